@@ -96,6 +96,7 @@ export async function recordApplied(
     authorities: inspectChain({ inspect }, known.ca.client?.certificatePem ?? '').map(identifyAuthority),
     rotation: known.rotation?.phase,
     clients: clients.filter(({ notAfter }) => notAfter > now()).slice(-MAX_CLIENTS),
+    disks: resolved.disks,
   };
   // First, so that after an interruption this computer does not take its own record for another's.
   if (!isBehind) await markSeen(options, record);

@@ -12,16 +12,17 @@ export async function withLosses(
   plan: Plan,
 ): Promise<Plan> {
   const { restored, leftOut = [] } = operation.plan ?? {};
-  const moves = listDataToRead(input, plan, restored);
-  if (plan.actions.length === 0 || moves.length + leftOut.length === 0) return plan;
+  const folders = listDataToRead(input, plan, restored);
+  if (plan.actions.length === 0 || folders.length + leftOut.length === 0) return plan;
   const [{ readDatabase }, { readLostHosts }] = await Promise.all([
     import('./read-database.ts'),
     import('../state/lost-hosts.ts'),
   ]);
   const readings = await Promise.all(
-    moves.map(({ host, from }) => {
-      const transport = connected.get(host);
-      return transport && readDatabase(transport, from, signal);
+    folders.map((folder) => {
+      if ('problem' in folder) return folder;
+      const transport = connected.get(folder.host);
+      return transport && readDatabase(transport, folder.from, signal);
     }),
   );
   return withDataLosses(input, plan, {

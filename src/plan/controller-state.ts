@@ -122,6 +122,8 @@ export interface Resolved {
   revoked?: RevokedCertificate[];
   /** By architecture: the release archive in use. `source` is the profile's url or path. */
   archives?: Partial<Record<ReleasedArch, { source: string; sha256: string; version: string }>>;
+  /** By host address: the mount points of the disks that hold its data. */
+  disks?: Record<string, string[]>;
 }
 
 export interface RevokedCertificate {

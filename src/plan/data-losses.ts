@@ -5,12 +5,13 @@ import { t } from '../base/language.ts';
 import { hasKnownMember } from '../etcd/member-id.ts';
 import { formatMemberId, getQuorum } from '../etcd/members.ts';
 import type { SnapshotContent } from '../etcd/snapshot-file.ts';
+import { listMissingFormerDisks } from './disks/missing.ts';
 import { type Findings, flattenFindings, note, warn } from './finding.ts';
 import { isPackageDefault } from './foreign-etcd.ts';
 import type { PlanInput } from './input.ts';
 import { listPresentVoters } from './safety/find-outage.ts';
 import type { ActionOf, Plan } from './types.ts';
-import { buildClusterView, type ClusterView } from './view.ts';
+import { buildClusterView, type ClusterView, type HostView } from './view.ts';
 
 interface ReadData {
   host: string;
@@ -52,12 +53,29 @@ export const toRestorePoint = (content: SnapshotContent): RestorePoint => ({
   memberIds: content.members.map(({ id }) => id),
 });
 
-/** An uninstall keeps nothing to compare with. */
-export function listDataToRead(input: PlanInput, plan: Plan, restored?: RestoredData): ActionOf<'move-aside'>[] {
-  if (plan.removal) return [];
+interface DataFolder {
+  host: string;
+  from: string;
+}
+
+/** The data that the plan moves aside or leaves behind. An uninstall keeps nothing to compare with. */
+export function listDataToRead(input: PlanInput, plan: Plan, restored?: RestoredData): (DataFolder | UnreadData)[] {
+  if (plan.removal || plan.actions.length === 0) return [];
   const known = restored?.isCompared ? (input.observed?.serving ?? []) : [];
   const moves = plan.actions.filter((action) => action.kind === 'move-aside');
-  return moves.filter((move) => !known.includes(move.host) && isDataFolder(input, move));
+  const moved = moves.filter((move) => isDataFolder(input, move));
+  const left = buildClusterView(input).hosts.flatMap(listDataLeftBehind);
+  return [...moved, ...left].filter(({ host }) => !known.includes(host));
+}
+
+/** A member that gets new data in a new folder leaves its old data where it is. */
+function listDataLeftBehind(view: HostView): (DataFolder | UnreadData)[] {
+  const { name: host, returns, current, layout } = view;
+  const from = current?.ETCD_DATA_DIR;
+  if (!returns || from === undefined || from === layout.dataDir) return [];
+  const missing = listMissingFormerDisks(view);
+  if (missing.length === 0) return [{ host, from }];
+  return [{ host, problem: t`Its disk is not mounted at ${formatList(missing)}.` }];
 }
 
 function isDataFolder({ facts, retired }: PlanInput, { host, from }: ActionOf<'move-aside'>): boolean {

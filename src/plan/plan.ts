@@ -13,6 +13,8 @@ import { mergeResolvedArchives } from './archive-actions.ts';
 import { checkHostCertificates, isDue } from './certificates.ts';
 import { planClients } from './client-actions.ts';
 import { noteCompaction } from './compaction.ts';
+import { guardDataDisks } from './disks/guard.ts';
+import { resolveDisks } from './disks/missing.ts';
 import { withFallbacks } from './fallback.ts';
 import type { Findings, PreflightFinding } from './finding.ts';
 import { flattenFindings, note, warn } from './finding.ts';
@@ -45,7 +47,7 @@ import { buildClusterView, type ClusterView, type HostView, isRunning } from './
  */
 export function planCluster(input: PlanInput, operation: OperationPlan = {}): Plan {
   const cluster = buildClusterView(input);
-  const plan = buildPlan(input, cluster, operation);
+  const plan = guardDataDisks(cluster, buildPlan(input, cluster, operation));
   const safe = refuseIfUnsafe(cluster, {
     ...plan,
     ...summarizeSkipped(cluster, plan.actions),
@@ -73,6 +75,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
     ...(Object.keys(keyAlgorithms).length > 0 && { keyAlgorithms }),
     ...(Object.keys(archives).length > 0 && { archives }),
     ...(revoked.length > 0 && { revoked }),
+    ...resolveDisks(cluster),
   };
   const down = hosts.map(({ name }) => name).filter((name) => !input.observed?.serving.includes(name));
   const isDegraded = state === 'running' && down.length > 0;

@@ -3,9 +3,10 @@
 import { t } from '../base/language.ts';
 import { adviseNewAddresses, listNewAddresses } from '../base/moved-hosts.ts';
 import { getQuorum } from '../etcd/members.ts';
+import { checkDataDisks } from './disks/guard.ts';
 import { flattenFindings, type PreflightFinding, warn } from './finding.ts';
 import type { PlanInput } from './input.ts';
-import { checkDataDisks, listLostMembers } from './preflight/data.ts';
+import { listLostMembers } from './preflight/data.ts';
 import { checkPrivileges } from './preflight/host.ts';
 import { formatCommand } from './preflight/identity.ts';
 import { checkMovedHosts, formatCorrectedMove, listSilentHosts } from './preflight/moved.ts';
@@ -69,17 +70,13 @@ function describeAbsence(cluster: ClusterView, name: string): PreflightFinding |
 }
 
 function describeUnreachable(cluster: ClusterView, name: string): Absence | undefined {
-  const { input, profileArg } = cluster;
+  const { input } = cluster;
   const found = input.unreachable.find(({ host }) => host === name);
   if (found === undefined) return undefined;
   const what = found.what ?? t`${name} could not be reached.`;
   const why = [found.reason, describeConsequence(cluster)].filter(Boolean).join(' ');
   if (found.isWithheld) return { what, why, remedy: found.next };
-  const catchUp =
-    input.allowed.renews === undefined
-      ? formatCommand('doctor', profileArg, '--fix')
-      : formatCommand('certs', 'renew', profileArg, ...(input.allowed.renews === 'all' ? ['--all'] : []));
-  const update = [t`When ${name} can be reached again, bring it up to date:`, catchUp];
+  const update = [t`When ${name} can be reached again, bring it up to date:`, formatCatchUp(cluster)];
   if (!listSilentHosts(cluster).includes(name)) return { what, why, remedy: [...found.next, ...update] };
   return {
     what,
@@ -91,6 +88,12 @@ function describeUnreachable(cluster: ClusterView, name: string): Absence | unde
       ...describeWayOn(cluster, name),
     ],
   };
+}
+
+/** Brings a skipped host up to date. Repeating a CA rotation would replace the CA once more. */
+function formatCatchUp({ input: { allowed }, profileArg }: ClusterView): string {
+  if (allowed.renews === undefined) return formatCommand('doctor', profileArg, '--fix');
+  return formatCommand('certs', 'renew', profileArg, ...(allowed.renews === 'all' ? ['--all'] : []));
 }
 
 /** Replacing a member requires quorum. */
@@ -116,8 +119,10 @@ function describeUnusable(cluster: ClusterView, name: string): Absence | undefin
   const view = cluster.hosts.find((each) => each.name === name);
   if (view === undefined) return undefined;
   const alone = { ...cluster, hosts: [view] };
+  const disks = checkDataDisks({ ...cluster, command: formatCatchUp(cluster) });
+  const missingDisk = disks.find(({ severity, hosts }) => severity === 'stop' && hosts.includes(name));
   // Both hide the member's data, which may be intact.
-  const [obstacle] = flattenFindings([checkPrivileges(alone), checkDataDisks(alone)]);
+  const [obstacle] = flattenFindings([checkPrivileges(alone), missingDisk]);
   if (obstacle !== undefined) return obstacle;
   if (listLostMembers(alone).length === 0) return undefined;
   return {

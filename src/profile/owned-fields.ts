@@ -17,6 +17,8 @@ export function ownFields(...fields: (string | FieldPath)[]): Owns {
 /** Which etcd runs. These fields are valid only together. */
 export const RELEASE_FIELDS = ['install', 'version', 'archives', 'image', 'program'].map((key) => ['etcd', key]);
 
+export const isDataFolder = ownFields('etcd.dataDir', 'etcd.walDir', 'hosts.*.dataDir', 'hosts.*.walDir');
+
 const isHostName = ownFields(...['address', 'dnsNames', 'peerPort', 'zone'].map((key) => `hosts.*.${key}`));
 
 /** Who the members are, and where. A host's other fields only override etcd's settings. */

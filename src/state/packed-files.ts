@@ -17,6 +17,7 @@ import { COPY_SECRET_FORMS } from '../hosts/copy-secrets.ts';
 import { inspectCertificates } from '../pki/certificate.ts';
 import { readPkiFile } from '../pki/pki-file.ts';
 import type { LeafSpec } from '../pki/types.ts';
+import { disksSchema } from '../plan/applied/record.ts';
 import type {
   AdoptedMember,
   CaPart,
@@ -122,6 +123,7 @@ const resolved = z
     keyAlgorithms: z.record(word, name),
     archives: z.partialRecord(z.enum(RELEASED_ARCHES), z.object({ source: text, sha256, version: name })),
     revoked: revokedCertificates,
+    disks: disksSchema,
   } satisfies Fields<Resolved>)
   .partial();
 

@@ -1,16 +1,10 @@
 /** Members whose data is on a disk of its own: none starts in the empty folder that is left without it. */
 import { describe, expect, it } from 'vitest';
-import { readDisks, renderDiskSettings, withoutDiskSettings } from '../../src/etcd/data-disk.ts';
+import { listMissingDisks, readDisks, renderDiskSettings, withoutDiskSettings } from '../../src/etcd/data-disk.ts';
 import { planCluster } from '../../src/plan/plan.ts';
-import { brief, factsOf, filesOn, healthyWorld, mountData, newWorld, stopMember, type World } from './fixtures.ts';
+import { brief, factsOf, filesOn, healthyWorld, mountData, newWorld, type World } from './fixtures.ts';
 
 const UNIT = '/etc/systemd/system/etcd.service';
-
-const loseData = (world: World, name: string) => {
-  stopMember(world, name);
-  const { dataDirs } = factsOf(world, name);
-  for (const path of Object.keys(dataDirs)) dataDirs[path] = { path, exists: true, hasWal: false, empty: true };
-};
 
 const unitOf = (world: World) => {
   const content = filesOn(world, 'pi1')?.files.find(({ path }) => path === UNIT)?.content;
@@ -46,21 +40,29 @@ describe('the unit of a member with its data on a disk of its own', () => {
   });
 });
 
-describe('a member whose disk is not mounted', () => {
-  it('is not taken for one that lost its data', () => {
-    const world = newWorld();
-    mountData(world, '/mnt/ssd');
-    const built = healthyWorld();
-    // What the hosts have after a replay with the disk.
-    for (const { files } of built.input.facts) {
-      const unit = files[UNIT];
-      if (unit) unit.content = unitOf(world).replace(/.*/, () => unit.content?.split('\n')[0] ?? '');
-    }
-    loseData(built, 'pi2');
-    mountData(built, '/mnt/ssd');
-    for (const mount of factsOf(built, 'pi2').mounts) mount.point = '/';
-    const { findings } = planCluster(built.input);
-    expect(brief(findings.filter(({ severity }) => severity === 'stop'))).toBe('stop disk-missing pi2');
-    expect(findings[0]?.remedy).toContain('sudo mount /mnt/ssd');
+describe('a disk is missing', () => {
+  it.each([
+    ['if /etc/fstab expects it', '/mnt/ssd/etcd', ['/'], ['/', '/mnt/ssd'], ['/mnt/ssd']],
+    ['if the folder is the mount point', '/mnt/ssd', ['/'], ['/mnt/ssd'], ['/mnt/ssd']],
+    ['although a disk above it is mounted', '/mnt/ssd/etcd', ['/', '/mnt'], ['/mnt/ssd'], ['/mnt/ssd']],
+    ['not once it is mounted', '/mnt/ssd/etcd', ['/', '/mnt/ssd'], ['/mnt/ssd'], []],
+    ['not for a folder with a similar name', '/mnt/ssd2/etcd', ['/'], ['/mnt/ssd'], []],
+    ['not if the folder’s own disk is mounted below it', '/mnt/data/etcd', ['/', '/mnt/data'], ['/mnt'], []],
+    ['not in a chroot, which lists no root file system', '/var/lib/etcd', ['/dev'], ['/'], []],
+  ])('%s', (_what, folder, mounted, inFstab, missing) => {
+    expect(listMissingDisks({ mountPoints: { mounted, inFstab } }, [folder], [])).toEqual(missing);
+  });
+
+  it.each([
+    ['the folder is a link to it', {}, '/var/lib/etcd/homelab'],
+    ['it has only the write-ahead log', { etcd: { walDir: '/srv/wal' } }, '/srv/wal'],
+  ])('for a plan if %s', (_what, fields, path) => {
+    const world = newWorld(fields);
+    const facts = factsOf(world, 'pi2');
+    const mount = { fsType: 'ext4', availableBytes: 9e9, sizeBytes: 9e10, source: '/dev/mmcblk0p2' };
+    facts.mounts.unshift({ ...mount, path, realPath: '/mnt/ssd/etcd' });
+    facts.mountPoints = { mounted: ['/'], inFstab: ['/mnt/ssd'] };
+    const { findings, actions } = planCluster(world.input);
+    expect([brief(findings.slice(0, 1)), actions]).toEqual(['stop disk-missing pi2', []]);
   });
 });

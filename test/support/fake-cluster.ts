@@ -15,7 +15,7 @@ import { ClusterState } from '../../src/state/cluster.ts';
 import { makeAuthority } from '../health/cluster.ts';
 import type { EtcdTls } from '../health/servers.ts';
 import { leafSpec } from '../pki/certificates.ts';
-import { listFacts } from './fake-facts.ts';
+import { type DataDisk, listFacts } from './fake-facts.ts';
 import { MANIFEST, WAITING_MANIFEST } from './fake-kubelet.ts';
 import { type FakeScript, listScripts, NAMES, type Name, VERSION } from './fake-scripts.ts';
 import { trustLikeGo } from './go-trust.ts';
@@ -82,6 +82,7 @@ export class FakeCluster extends Home {
   packageArch = 'arm64';
   /** Hosts with a member’s data. */
   readonly data = new Set<Name>();
+  readonly dataDisks = new Map<Name, DataDisk>();
   /** Parts of scripts that fail, once, by host. */
   readonly failures = new Map<Name, string>();
   /** What happens to members one after another. */
@@ -113,7 +114,7 @@ export class FakeCluster extends Home {
       if (start === 'built') await this.#build();
       await this.#return(this.#checkpoint);
     });
-    beforeEach(() => this.#return(this.#checkpoint));
+    beforeEach(() => this.reset());
   }
 
   protected override async stopServers(): Promise<void> {
@@ -154,6 +155,9 @@ export class FakeCluster extends Home {
   async checkpoint(): Promise<void> {
     this.#checkpoint = await this.#keep();
   }
+
+  /** Goes back to the state with which each test begins. */
+  reset = (): Promise<void> => this.#return(this.#checkpoint);
 
   /** Goes back to hosts on which nothing has run. */
   wipe = (): Promise<void> => this.#return(this.#empty);
@@ -207,7 +211,7 @@ export class FakeCluster extends Home {
       if (bytes) writeFileSync(join(this.path, path), bytes, { mode });
       else mkdirSync(join(this.path, path), { mode });
     await this.etcd.reset();
-    for (const each of [this.installed, this.failures, this.data]) each.clear();
+    for (const each of [this.installed, this.failures, this.data, this.dataDisks]) each.clear();
     this.candidate = VERSION;
     for (const name of moment.data) this.data.add(name);
     for (const name of NAMES) {
@@ -337,7 +341,8 @@ export class FakeCluster extends Home {
       candidate: this.candidate,
       installed: this.installed.get(name) ?? VERSION,
       running: this.etcd.isRunning(name) ? { version: this.etcd.versionOf(name), settings } : undefined,
-      dataDir: this.data.has(name) ? settings.ETCD_DATA_DIR : undefined,
+      dataDir: this.data.has(name) ? (settings.ETCD_DATA_DIR ?? '/var/lib/etcd/lab') : undefined,
+      disk: this.dataDisks.get(name),
     });
   }
 }

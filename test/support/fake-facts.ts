@@ -16,6 +16,13 @@ interface HostState {
   running: { version: string | undefined; settings: Record<string, string> } | undefined;
   /** Absent: without data. */
   dataDir: string | undefined;
+  disk?: DataDisk | undefined;
+}
+
+/** A disk for /var/lib/etcd. */
+export interface DataDisk {
+  isMounted: boolean;
+  isInFstab: boolean;
 }
 
 const UNITS = '/etc/systemd/system/';
@@ -46,12 +53,19 @@ export function listFacts(files: MemoryHost['files'], state: HostState): FactRec
     ['etcd', release ? getProgramLink('etcd') : '/usr/bin/etcd'],
     ['etcdutl', 'there'],
     ['etcdversion', `etcd Version: ${installed}`],
-    ...['/', '/var/lib/etcd/lab', '/etc/etcd', '/usr', PROGRAM_FOLDER, '/usr/local/bin'].map(
-      (path): [string, ...string[]] => ['mount', path, '/'],
-    ),
+    ['mount', '/var/lib/etcd/lab', '/var/lib/etcd', '/lab'],
+    ['fs', '4096', '8000000', '6000000', 'ext4', '/var/lib/etcd'],
+    ...['/', '/etc/etcd', '/usr', PROGRAM_FOLDER, '/usr/local/bin'].map((path): [string, ...string[]] => [
+      'mount',
+      path,
+      '/',
+      path,
+    ]),
     ['fs', '4096', '8000000', '6000000', 'ext4', '/'],
     ['mounted', '/', 'ext4', '/dev/mmcblk0p2'],
   ];
+  if (state.disk?.isMounted) facts.push(['mounted', '/var/lib/etcd', 'ext4', '/dev/sda1']);
+  if (state.disk?.isInFstab) facts.push(['fstab', '/var/lib/etcd']);
   if (dataDir)
     facts.push(
       ['stat', dataDir, '700', 'etcd', 'etcd', '4096', 'directory', '1700000000'],

@@ -31,11 +31,11 @@ export async function buildRequest(
   options: RescueOptions,
 ): Promise<OperationRequest> {
   const state = await checkOptions(io, loaded, options);
-  const present = await withPresentLayout(loaded, state);
+  const profiles = { loaded: await withPresentLayout(loaded, state), wanted: loaded.profile };
   return {
     profile: loaded,
     profileName: reference,
-    around: (converge, run) => rescueCluster({ io, loaded: present, reference, options, state, run }, converge),
+    around: (converge, run) => rescueCluster({ io, ...profiles, reference, options, state, run }, converge),
   };
 }
 
@@ -45,7 +45,8 @@ export async function planRescue(given: CommandIo, reference: string, options: R
   const loaded = await openProfile(io, reference);
   const state = await checkOptions(io, loaded, options);
   const run = { interaction: await createInteraction(io), emit: () => undefined, signal: io.signal };
-  const rescue = { io, loaded: await withPresentLayout(loaded, state), reference, options, state, run };
+  const present = await withPresentLayout(loaded, state);
+  const rescue = { io, loaded: present, wanted: loaded.profile, reference, options, state, run };
   const interrupted = await findInterrupted(rescue);
   const salvage = await salvageData(rescue, interrupted);
   try {

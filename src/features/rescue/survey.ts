@@ -11,9 +11,12 @@ import { gatherDials } from '../../doctor/gather/dials.ts';
 import { hasReachedTls } from '../../doctor/queries.ts';
 import { splitLines } from '../../engine/apply/script-output.ts';
 import { toUnreachableHosts } from '../../engine/host-errors.ts';
+import { inspectCluster } from '../../engine/scope.ts';
 import { listMembers } from '../../etcd/members.ts';
 import { sampleCluster } from '../../health/wait.ts';
 import type { Transport } from '../../hosts/transport.ts';
+import { adviseMount, describeDisk } from '../../plan/disks/advice.ts';
+import { listDiskProblems } from '../../plan/disks/guard.ts';
 import { canAsk } from '../../runner/confirm.ts';
 import { getLayout } from '../../runtimes/index.ts';
 import { readMemberAccess } from '../../state/cluster.ts';
@@ -62,13 +65,7 @@ export async function surveyHosts(
       next: [t`Diagnose the problem:`, `etcd-wizard doctor ${quote(reference)}`],
     });
   const survey = await assertRescueNeeded(rescue, transports, interrupted);
-  if (survey.withData.length === 0 && interrupted === undefined)
-    throw new WizardError('preflight', t`None of the reachable hosts has any data of ${name}.`, {
-      next: [
-        t`Restore a backup, or the data directory from a dead host’s disk. To list the backups:`,
-        `etcd-wizard snapshot list ${quote(reference)}`,
-      ],
-    });
+  if (survey.withData.length === 0 && interrupted === undefined) throw await createNoDataError(rescue, transports);
   if (!asks && silent.length > 0)
     throw new WizardError('preflight', t`${formatList(silent)} cannot be reached.`, {
       why: t`If these hosts are only off, turn them on: no data is lost that way.`,
@@ -83,6 +80,29 @@ export async function surveyHosts(
   if (!asks && refusal)
     throw refusal.extend({ next: [t`To go on without it:`, formatCommand(rescue, survey.gone), ...refusal.next] });
   return survey;
+}
+
+/** The data may be intact on a disk that is not mounted. */
+async function createNoDataError(rescue: Rescue, transports: Transports): Promise<WizardError> {
+  const { loaded, reference, state, run } = rescue;
+  const { profile } = loaded;
+  const cluster = await inspectCluster({ profile, state, signal: run.signal }, transports);
+  const disks = listDiskProblems(cluster);
+  const listBackups = `etcd-wizard snapshot list ${quote(reference)}`;
+  if (disks.length > 0)
+    return new WizardError('preflight', disks.map(describeDisk).join(' '), {
+      why: t`None of the reachable hosts has any other data of ${profile.name}.`,
+      next: [
+        ...disks.flatMap(adviseMount),
+        t`Then run:`,
+        `etcd-wizard doctor ${quote(reference)}`,
+        t`If the disk is lost, restore a backup. To list the backups:`,
+        listBackups,
+      ],
+    });
+  return new WizardError('preflight', t`None of the reachable hosts has any data of ${profile.name}.`, {
+    next: [t`Restore a backup, or the data directory from a dead host’s disk. To list the backups:`, listBackups],
+  });
 }
 
 export const pickOpen = (opened: ReadonlyMap<string, Transport | WizardError>): Map<string, Transport> =>
@@ -112,17 +132,17 @@ export async function assertRescueNeeded(
   throw createRefusal(rescue, { ...decision, transports, gone, intact, changed });
 }
 
-function inspectDisks({ loaded: { profile }, run }: Rescue, transports: Transports, interrupted?: Interrupted) {
+function inspectDisks({ loaded, wanted, run }: Rescue, transports: Transports, interrupted?: Interrupted) {
   const disks = [...transports].map(async ([host, transport]) => {
-    const { dataDir } = getLayout(profile, { name: host, init: transport.init });
-    const options = { args: [dataDir], privileged: true, signal: run.signal, label: t`look for data` };
+    const args = [loaded.profile, wanted].map((each) => getLayout(each, { name: host, init: transport.init }).dataDir);
+    const options = { args, privileged: true, signal: run.signal, label: t`look for data` };
     const lines = splitLines((await transport.exec(SURVEY, options)).stdout);
     const hasData = lines.includes('data');
     if (interrupted === undefined) return { host, hasData, isChanged: false };
     // Stamps sort by time, and come from this computer's clock.
     const begun = `aside ${formatStamp(interrupted.begunAt)}`;
     const isMoved = lines.some((line) => line.startsWith('aside ') && line >= begun);
-    return { host, hasData, isChanged: isMoved || !interrupted.survivors.includes(host) };
+    return { host, hasData, isChanged: isMoved || lines.includes('restored') || !interrupted.survivors.includes(host) };
   });
   return Promise.all(disks);
 }

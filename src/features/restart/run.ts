@@ -24,7 +24,7 @@ export const RESTART: OperationPlan = {
       ),
       stopForAdopted(cluster, t`Until then, their services may have different names.`),
       members.length === 0 &&
-        stop('no-members', [], {
+        stop('no-members', cluster.hosts, {
           what: t`No host runs a member of ${cluster.input.profile.name} yet.`,
           why: t`Only members that have been started before can be restarted.`,
           remedy: [t`To build the cluster:`, `etcd-wizard replay ${cluster.profileArg}`],

@@ -1,6 +1,6 @@
 /** Edits that an operation cannot work without: its plan stops, and the advice is to edit that field. */
 import type { Difference } from '../../profile/differences.ts';
-import { type Owns, ownFields, RELEASE_FIELDS } from '../../profile/owned-fields.ts';
+import { isDataFolder, type Owns, ownFields, RELEASE_FIELDS } from '../../profile/owned-fields.ts';
 import type { Plan } from '../types.ts';
 
 const correctsFlag: Owns = (edit) => ownFields('etcd.extraArgs')(edit) && edit.from !== undefined;
@@ -17,7 +17,7 @@ const REMEDIES: readonly { stops: readonly string[]; fields: Owns }[] = [
   { stops: ['plain-http-version'], fields: ownFields('etcd.plainHttp') },
   {
     stops: ['disk-missing', 'data-dir-changed', 'read-only', 'disk-full', 'disk-space'],
-    fields: ownFields('etcd.dataDir', 'etcd.walDir', 'hosts.*.dataDir', 'hosts.*.walDir'),
+    fields: isDataFolder,
   },
   { stops: ['port-in-use'], fields: ownFields('hosts.*.clientPort', 'hosts.*.metricsUrl') },
   { stops: ['init'], fields: ownFields('runtime') },

@@ -3,6 +3,7 @@ import * as z from 'zod';
 import type { HostFacts } from '../../base/facts.ts';
 import { groupBy } from '../../base/group.ts';
 import { parseJson } from '../../base/objects.ts';
+import { isPlainPath } from '../../etcd/data-disk.ts';
 import { CONFIGURATIONS } from '../../etcd/render.ts';
 import { CLIENT_NAME } from '../../profile/names.ts';
 import { parseProfile } from '../../profile/parse.ts';
@@ -24,6 +25,9 @@ const profileField = z.unknown().transform((file, context): Profile => {
 });
 const serial = z.int().min(1).max(MAX_SERIAL);
 
+/** By host address: the mount points of the disks that hold its data. */
+export const disksSchema = z.record(z.string(), z.array(z.string().refine(isPlainPath)));
+
 const recordSchema = z.object({
   format: z.literal(1),
   serial,
@@ -43,6 +47,7 @@ const recordSchema = z.object({
       }),
     )
     .max(MAX_CLIENTS),
+  disks: disksSchema.optional(),
 });
 
 export type AppliedRecord = z.output<typeof recordSchema>;
@@ -88,8 +93,9 @@ export function formatRecord({
   authorities,
   rotation,
   clients,
+  disks,
 }: AppliedRecord): string {
   const omitRoute = (key: string, value: Record<string, unknown>) =>
     key === 'ssh' ? { user: value.user, port: value.port } : value;
-  return `${JSON.stringify({ format, serial, date, version, profile, authorities, rotation, clients }, omitRoute)}\n`;
+  return `${JSON.stringify({ format, serial, date, version, profile, authorities, rotation, clients, disks }, omitRoute)}\n`;
 }

@@ -3,10 +3,10 @@
 import { formatList, pluralize } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
-import { readDisks } from '../../etcd/data-disk.ts';
 import { getQuorum } from '../../etcd/members.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
 import { getInit } from '../../runtimes/init.ts';
+import { adviseUnmount } from '../disks/advice.ts';
 import { type PreflightFinding, stop } from '../finding.ts';
 import { hasLeftoverData } from '../foreign-etcd.ts';
 import { isServing } from '../input.ts';
@@ -76,44 +76,6 @@ export const checkDataDirs: Check = ({ input, profileArg, hosts }) => {
   });
 };
 
-const DISK_MISSING = 'disk-missing';
-
-/** If a member waits for a disk that is not mounted, the state of its data is unknown. */
-export const checkDataDisks: Check = ({ profileArg, hosts }) =>
-  hosts.map((view) => {
-    const { name, host, newcomer, disks, layout, facts } = view;
-    const started = facts.files[layout.unitFile ?? layout.confFile]?.content ?? '';
-    const missing = readDisks(started).filter((disk) => !disks.includes(disk));
-    if (newcomer || missing.length === 0 || findPreviousDataFolder(view) !== undefined) return [];
-    return stop(DISK_MISSING, [name], {
-      what: t`${name}’s data disk is not mounted at ${formatList(missing)}.`,
-      why: t`etcd does not start without the disk: in an empty directory it would create an empty cluster.`,
-      remedy: [
-        t`Check that the disk is plugged in, then mount it; etcd starts automatically:`,
-        ...toRootCommands(
-          facts,
-          missing.map((disk) => `mount ${disk}`),
-        ),
-        t`If the disk is lost and the other members are working, replace the member:`,
-        formatCommand('member', 'replace', profileArg, name, '--address', host.address),
-        ...(layout.unitFile === undefined
-          ? []
-          : [
-              t`If you moved the data off that disk, remove this file from the host and replay the profile:`,
-              layout.unitFile,
-            ]),
-      ],
-    });
-  });
-
-/** Drops findings about data on hosts whose data disk is not mounted. */
-export function withoutUnmountedData(findings: PreflightFinding[]): PreflightFinding[] {
-  const hosts = findings.flatMap((each) => (each.id === DISK_MISSING ? each.hosts : []));
-  return findings.filter(
-    (each) => !/^(data-lost|wal-|leftover-)/.test(each.id) || !each.hosts.some((name) => hosts.includes(name)),
-  );
-}
-
 const listEmptyHosts = ({ hosts }: ClusterView): HostView[] =>
   hosts.filter((view) => !view.hasStarted && findPreviousDataFolder(view) === undefined && !hasLeftoverData(view));
 
@@ -140,6 +102,7 @@ export const checkLogs: Check = (cluster) => {
         t`Starting now would replace it with an empty cluster.`,
       ),
       remedy: [
+        ...adviseUnmount(cluster, lost),
         ...(hasOnlyNewHosts(cluster)
           ? [
               t`${profile.name} ran at other addresses. For a second cluster, change the name in the profile and remove its token and fingerprint. With this name, both would accept the same certificates.`,
@@ -181,6 +144,8 @@ export const checkLogs: Check = (cluster) => {
           t`If started empty with its old identity, it could vote twice and lose committed writes. It must rejoin as a new member.`,
         ),
         remedy: [
+          // Only a single member has no other copy of the data.
+          ...(total === 1 ? adviseUnmount(cluster, lost) : []),
           ...(serves || input.allowed.skipsAbsent
             ? []
             : [

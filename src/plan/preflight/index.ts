@@ -20,7 +20,7 @@ import { checkArchives } from './archive.ts';
 import { checkAuthority } from './authority.ts';
 import { checkJoiningHost } from './ca-holders.ts';
 import type { Check } from './check.ts';
-import { checkDataDirs, checkDataDisks, checkLogs, withoutUnmountedData } from './data.ts';
+import { checkDataDirs, checkLogs } from './data.ts';
 import { checkRestoreTools } from './etcdutl.ts';
 import { checkAllowedNames, checkSharedAuthority, checkSigning } from './external-ca.ts';
 import { checkEqualTiming, checkMachineSize, checkMemoryCgroup, checkSdCards, checkTiming } from './hardware.ts';
@@ -86,7 +86,6 @@ const CHECKS: readonly Check[] = [
   checkAdopted,
   checkLearnerTls,
   checkDataDirs,
-  onHosts(checkDataDisks),
   checkRuntime,
   checkIdentity,
   checkPeerTls,
@@ -162,7 +161,7 @@ export function preflight(cluster: ClusterView, own: Check = () => []): Prefligh
   if (moved) return [moved];
   // A changed source also changes the CAs: reported once.
   const another = found.some(({ id }) => id === 'ca-source-changed');
-  const shown = keepUnfinished(withoutUnmountedData(found))
+  const shown = keepUnfinished(found)
     .filter((each) => !(another && each.id === 'trust-changed') && !isCoveredByKubeadm(each, found))
     .sort((a, b) => ORDER[a.severity] - ORDER[b.severity]);
   return cluster.input.profile.hosts.length === 1 ? withoutBlockedMove(shown) : shown;

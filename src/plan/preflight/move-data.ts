@@ -1,13 +1,16 @@
 /** The steps that move the data of a cluster's only member to the profile's data directory. */
 
+import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { isPlainPath } from '../../etcd/data-disk.ts';
 import { formatOnHost, toRootCommands } from '../../hosts/service-commands.ts';
+import { listMissingFormerDisks } from '../disks/missing.ts';
 import type { PreflightFinding } from '../finding.ts';
 import type { HostView } from '../view.ts';
 
 /** The configuration changes last, so etcd starts with all its data wherever the commands are interrupted. */
-export function adviseDataMove({ host, layout, runtime, facts, current }: HostView, profileArg: string): string[] {
+export function adviseDataMove(view: HostView, profileArg: string): string[] {
+  const { host, layout, runtime, facts, current } = view;
   const { dataDir: to, confFile, waitingFile } = layout;
   const from = current?.ETCD_DATA_DIR ?? to;
   // The old path comes from the host, and both become part of a script for sed.
@@ -29,8 +32,11 @@ export function adviseDataMove({ host, layout, runtime, facts, current }: HostVi
     'sync',
     `sed -i /${setting}/s,${from},${to}, ${waitingFile ?? confFile}`,
   ];
+  const missing = listMissingFormerDisks(view);
   return [
-    t`To move it, mount the new disk through /etc/fstab, then run both commands. etcd is down in between; the old copy is kept.`,
+    missing.length > 0
+      ? t`To move it, leave ${formatList(missing)} unmounted and run both commands. etcd is down in between; the old copy is kept.`
+      : t`To move it, mount the new disk through /etc/fstab, then run both commands. etcd is down in between; the old copy is kept.`,
     formatOnHost(host, toRootCommands(facts, commands), facts),
     replay,
   ];

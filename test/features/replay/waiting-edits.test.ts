@@ -243,12 +243,22 @@ describe('limits that are off', () => {
   });
 });
 
-it('rescues the data from the folder in effect', async () => {
+it('rescues the data from the folder in effect into the profile’s folder', async () => {
   await cluster.loseMajority();
   await set({ 'etcd.dataDir': '/srv/pending', 'hosts.0.dataDir': '/srv/pending' });
   const answer = vi.spyOn(cluster.hosts.pi1, 'answer');
   await run('rescue lab --without pi2 --without pi3');
-  expect(answer.mock.calls.flatMap(([{ args }]) => args)).not.toContain('/srv/pending');
+  const reads = answer.mock.calls.filter(([{ script }]) => script.includes('@status'));
+  expect(reads.map(([{ args }]) => args.includes('/var/lib/etcd/lab'))).toEqual([true]);
+  expect(readConfigurations()[0]).toContain('/srv/pending');
+});
+
+it('lets edits wait while a fix rewrites the missing configuration of every member', async () => {
+  await cluster.stopMembers(...MEMBERS);
+  for (const name of MEMBERS) cluster.hosts[name].files.delete('/etc/etcd/etcd.conf');
+  await set(FLAG);
+  expect((await run('doctor lab --fix')).findings).toContain('settings-differ');
+  expect([cluster.etcd.isRunning('pi1'), countFlags()]).toEqual([true, 0]);
 });
 
 describe('a restore', () => {
@@ -271,6 +281,22 @@ describe('a restore', () => {
     expect(await cluster.interrupt(`${restore} --yes`, 'pi1', START)).toContain('exit 130');
     await run(restore);
     expect(countFlags()).toBe(count);
+  });
+
+  it('applies the clients’ limits and removals, but lets a new client wait', async () => {
+    cluster.etcd.users = new MemoryUsers();
+    onTestFinished(() => {
+      cluster.etcd.users = undefined;
+    });
+    const app = { commonName: 'app', access: [{ prefix: '/app/', may: 'read' }] };
+    await set({ 'certificates.clients': [{ commonName: 'root' }, { commonName: 'app' }, { commonName: 'old' }] });
+    await run('replay lab');
+    const restore = await saveSnapshot();
+    await set({ 'certificates.clients': [{ commonName: 'root' }, app, { commonName: 'new' }] });
+    await run(restore);
+    const { profile } = JSON.parse(cluster.hosts.pi1.files.get(RECORD_FILE)?.text ?? '');
+    expect(cluster.etcd.users.isOn).toBe(true);
+    expect(profile.certificates.clients).toMatchObject([{ commonName: 'root' }, app]);
   });
 
   it.each([

@@ -42,7 +42,7 @@ it.each<[stops: string, harmful: () => World, harmless: () => World]>([
   ['restore-unfinished', () => healthy(restores(true)), () => healthy(restores(false))],
   ['uninstall-unfinished', () => healthy(({ input }) => Object.assign(input.state, { uninstall: 'go on' })), healthy],
   ['adopted-first pi1,pi2,pi3', adoptedWorld, () => changed(adoptedWorld(), replay)],
-  ['no-members', newWorld, () => healthy(stopAll)],
+  ['no-members pi1,pi2,pi3', newWorld, () => healthy(stopAll)],
   [
     'restart-loses-quorum pi2,pi3',
     () => changed(healthyWorld(firstHosts(3)), losesLastMember),

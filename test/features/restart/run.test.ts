@@ -28,7 +28,7 @@ describe('a restart', () => {
     world.input.state.restore = { checksum: '', token: '', begunAt: 0, command: 'go on', exchanges: true };
     expect(stopsOf(plan(world))).toBe('restore-unfinished');
     expect(plan(world).actions).toEqual([]);
-    expect(stopsOf(plan(newWorld()))).toBe('no-members');
+    expect(stopsOf(plan(newWorld()))).toBe('no-members pi1,pi2,pi3');
     expect(plan(newWorld()).findings.find(({ id }) => id === 'no-members')).toMatchObject({
       what: 'No host runs a member of homelab yet.',
       remedy: ['To build the cluster:', 'etcd-wizard replay homelab'],

@@ -11,7 +11,7 @@ import { formatMoment } from '../../../etcd/snapshot-file.ts';
 import type { RestoreRecord } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';
 import type { Difference } from '../../../profile/differences.ts';
-import { isAddress, ownFields } from '../../../profile/owned-fields.ts';
+import { isAddress, isDataFolder, ownFields } from '../../../profile/owned-fields.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import { recordLostHosts } from '../../../state/lost-hosts.ts';
 import { formatBytes } from '../../../terminal/units.ts';
@@ -41,9 +41,15 @@ function isNeededQuota(edit: Difference, bytes: number): boolean {
   return toBytes(edit.to) > toBytes(edit.from) && bytes > toBytes(edit.from) * NEARLY_FULL;
 }
 
+/** A restore replaces the users in the snapshot. A new client waits for a replay, because the CA may be unable to sign now. */
+function changesUser(edit: Difference): boolean {
+  const isRemoval = ownFields('certificates.clients.*')(edit) && edit.path.length === 3 && edit.to === undefined;
+  return isRemoval || ownFields('certificates.clients.*.access')(edit);
+}
+
 export const createRestore = (restore: RestoreRequest): Operation => ({
   command: restore.command,
-  owns: (edit) => isAddress(edit) || isNeededQuota(edit, restore.bytes),
+  owns: (edit) => isAddress(edit) || isDataFolder(edit) || changesUser(edit) || isNeededQuota(edit, restore.bytes),
   allowed: {
     newToken: restore.token,
     undoesLimits: restore.limitsClients,

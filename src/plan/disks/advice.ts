@@ -1,0 +1,142 @@
+/** What a plan says about a data disk that is not mounted. Pure. */
+
+import { formatList, pluralize } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quoteAll } from '../../base/quote.ts';
+import { isBelow } from '../../etcd/data-disk.ts';
+import { getQuorum } from '../../etcd/members.ts';
+import { formatOnHost, toRootCommands } from '../../hosts/service-commands.ts';
+import { type PreflightFinding, stop, warn } from '../finding.ts';
+import type { ClusterView, HostView } from '../view.ts';
+import { isDataDisk, listGuardedDisks, type MissingDisk } from './missing.ts';
+
+const DISK_MISSING = 'disk-missing';
+
+/** Hosts that lack a disk in the same way. */
+export interface DiskProblem {
+  views: HostView[];
+  /** Mount points at which nothing is mounted. */
+  points: string[];
+  /** The profile's folders below them. Empty if the profile already has other folders. */
+  fields: MissingDisk['field'][];
+  /**
+   * What lies in those folders.
+   * - `old-copy`: data that the service does not start with, because it waits for the disk.
+   * - `stopped-data` and `running-data`: the data that the service starts the member with.
+   */
+  contents: 'no-data' | 'old-copy' | 'stopped-data' | 'running-data';
+}
+
+export const describeDisk = ({ views, points }: DiskProblem): string =>
+  pluralize(
+    views.length,
+    t`${formatList(views)}’s data disk is not mounted at ${formatList(points)}.`,
+    t`The data disks of ${formatList(views)} are not mounted at ${formatList(points)}.`,
+  );
+
+/** @param affected how many members cannot start for lack of a disk */
+export function describeMissingDisk(cluster: ClusterView, problem: DiskProblem, affected: number): PreflightFinding {
+  return stop(DISK_MISSING, problem.views, {
+    what: describeDisk(problem),
+    why: t`Anything written there now would be hidden when the disk returns.`,
+    remedy: [
+      ...adviseMount(problem),
+      t`Then run:`,
+      cluster.command,
+      ...adviseWithoutDisk(cluster, problem, affected),
+      ...adviseDroppingGuard(cluster, problem),
+    ],
+  });
+}
+
+export function adviseMount({ views, points }: DiskProblem): string[] {
+  const mounts = points.map((point) => quoteAll(['mount', point]));
+  const isListed = views.every(({ facts }) => points.every((point) => facts.mountPoints?.inFstab.includes(point)));
+  return [
+    isListed ? t`Plug the disk in and mount it:` : t`Plug the disk in, add it to /etc/fstab and mount it:`,
+    ...views.map(({ host, facts }) => formatOnHost(host, toRootCommands(facts, mounts), facts)),
+  ];
+}
+
+function adviseWithoutDisk(cluster: ClusterView, problem: DiskProblem, affected: number): string[] {
+  const recovery = listRecoveryCommands(cluster, problem.views, affected);
+  if (problem.fields.length === 0) return [t`If the disk is lost:`, ...recovery];
+  return [
+    t`If the disk is lost, set ${describeNewFolder(cluster, problem)}:`,
+    `etcd-wizard profile edit ${cluster.profileArg}`,
+    ...recovery,
+  ];
+}
+
+/** A replay never gives a member that had data an empty folder, so the advice names the operation that does. */
+function listRecoveryCommands(cluster: ClusterView, views: readonly HostView[], affected: number): string[] {
+  const { input, profileArg, state, command } = cluster;
+  if (state === 'new' || views.some(({ newcomer }) => newcomer)) return [command];
+  const total = input.profile.hosts.length;
+  if (affected === total) return [`etcd-wizard snapshot restore ${profileArg} FILE`];
+  if (total - affected < getQuorum(total)) return [`etcd-wizard rescue ${profileArg}`];
+  return views.map(({ name }) => `etcd-wizard member replace ${profileArg} ${name}`);
+}
+
+/** The files below the mount point may be a copy with which the user has retired the disk. */
+function adviseDroppingGuard({ profileArg }: ClusterView, { views, contents }: DiskProblem): string[] {
+  const unitFile = views[0]?.layout.unitFile;
+  if (contents !== 'old-copy' || unitFile === undefined) return [];
+  return [
+    t`If you moved the data off that disk, remove the disk from /etc/fstab, delete ${unitFile} and run:`,
+    `etcd-wizard replay ${profileArg}`,
+  ];
+}
+
+/** "etcd.dataDir to a folder outside /mnt/ssd, such as /var/lib/etcd/homelab" */
+function describeNewFolder({ input: { profile } }: ClusterView, { views, points, fields }: DiskProblem): string {
+  const hasOwnSetting = views.some(({ host }) => fields.some((field) => host[field] !== undefined));
+  const settings =
+    views.length === profile.hosts.length && !hasOwnSetting
+      ? formatList(fields.map((field) => `etcd.${field}`))
+      : formatList(fields) + t` (under hosts, for ${formatList(views)})`;
+  const outside = t`${settings} to a folder outside ${formatList(points)}`;
+  if (fields.join() !== 'dataDir') return outside;
+  const usual = `/var/lib/etcd/${profile.name}`;
+  // If the profile already has the usual folder, that is a link to the disk.
+  const isOnDisk = views.some(({ layout }) => layout.dataDir === usual) || points.some((each) => isBelow(usual, each));
+  return t`${outside}, such as ${isOnDisk ? `/srv/etcd/${profile.name}` : usual}`;
+}
+
+export function describeMisplacedData(cluster: ClusterView, problem: DiskProblem): PreflightFinding {
+  const { views, points, contents } = problem;
+  const text = {
+    what: t`The data of ${formatList(views)} is under ${formatList(points)}, whose disk is not mounted.`,
+    why: t`Mounting the disk, as a reboot may do, hides this data. etcd would then start with whatever is on the disk.`,
+    remedy: [
+      t`Do not mount it yet. Set ${describeNewFolder(cluster, problem)}, then get the steps that move the data:`,
+      `etcd-wizard profile edit ${cluster.profileArg}`,
+      `etcd-wizard plan ${cluster.profileArg}`,
+      t`If that disk will not be used again, remove it from /etc/fstab instead.`,
+    ],
+  };
+  if (contents === 'running-data') return warn('data-under-mount-point', views, { ...text, isLoss: true });
+  return stop(DISK_MISSING, views, text);
+}
+
+export const describeLeftDisk = (problem: DiskProblem): PreflightFinding =>
+  warn(DISK_MISSING, problem.views, {
+    what: describeDisk(problem),
+    why: t`The data on that disk stays there.`,
+  });
+
+/** A service that does not wait for its mounted disk was set up without it, so the data may lie hidden below the mount point. */
+export function adviseUnmount({ profileArg }: ClusterView, lost: readonly HostView[]): string[] {
+  const commands = lost.flatMap((view) => {
+    const { isOurs, disks, host, facts } = view;
+    const unguarded = disks.filter((disk) => isOurs && isDataDisk(disk) && !listGuardedDisks(view).includes(disk));
+    const unmounts = unguarded.map((disk) => quoteAll(['umount', disk]));
+    return unmounts.length > 0 ? formatOnHost(host, toRootCommands(facts, unmounts), facts) : [];
+  });
+  if (commands.length === 0) return [];
+  return [
+    t`A disk was mounted over the data directory, and may hide the data. To check, unmount it:`,
+    ...commands,
+    `etcd-wizard plan ${profileArg}`,
+  ];
+}

@@ -1,0 +1,78 @@
+/** The guard of every plan against a data disk that is not mounted. Pure. */
+
+import { groupBy } from '../../base/group.ts';
+import { unique } from '../../base/unique.ts';
+import type { PreflightFinding } from '../finding.ts';
+import type { Plan } from '../types.ts';
+import type { ClusterView, HostView } from '../view.ts';
+import { type DiskProblem, describeLeftDisk, describeMisplacedData, describeMissingDisk } from './advice.ts';
+import { findMissingDisks, listGuardedDisks, listMissingFormerDisks, type MissingDisk } from './missing.ts';
+
+function findProblem(cluster: ClusterView, view: HostView): DiskProblem | undefined {
+  const missing = findMissingDisks(cluster, view);
+  if (missing.length === 0) return findLostSource(view);
+  return {
+    views: [view],
+    points: unique(missing.map(({ point }) => point)),
+    fields: missing.map(({ field }) => field),
+    contents: classifyContents(view, missing),
+  };
+}
+
+function classifyContents(view: HostView, missing: readonly MissingDisk[]): DiskProblem['contents'] {
+  const { hasStarted, process, facts, layout } = view;
+  if (!hasStarted || missing.some(({ hasFiles }) => !hasFiles)) return 'no-data';
+  const guarded = listGuardedDisks(view);
+  if (missing.some(({ point }) => guarded.includes(point))) return 'old-copy';
+  if (process === undefined) return 'stopped-data';
+  // A process whose disk has vanished still runs, but not on the files that are visible.
+  return facts.dataDirs[layout.dataDir]?.notUsedBy?.includes(process.pid) ? 'old-copy' : 'running-data';
+}
+
+/** The profile has a new folder, but the data to move there is on a missing disk. A new member needs none of it. */
+function findLostSource(view: HostView): DiskProblem | undefined {
+  if (!view.isOurs) return undefined;
+  const guarded = listGuardedDisks(view);
+  const points = listMissingFormerDisks(view).filter((point) => guarded.includes(point));
+  return points.length > 0 ? { views: [view], points, fields: [], contents: 'no-data' } : undefined;
+}
+
+export function listDiskProblems(cluster: ClusterView): DiskProblem[] {
+  const problems = cluster.hosts.flatMap((view) => findProblem(cluster, view) ?? []);
+  const groups = groupBy(problems, ({ points, fields, contents }) => `${points} ${fields} ${contents}`);
+  return [...groups.values()].flatMap(([first, ...others]) =>
+    first ? { ...first, views: [first, ...others].flatMap(({ views }) => views) } : [],
+  );
+}
+
+/** Stops for hosts whose disk is missing. A member that already runs below the mount point only gets a warning. */
+export function checkDataDisks(cluster: ClusterView): PreflightFinding[] {
+  const problems = listDiskProblems(cluster);
+  const affected = problems.flatMap(({ views, contents }) => (contents === 'running-data' ? [] : views)).length;
+  return problems.map((problem) => {
+    const isMisplaced = problem.contents === 'stopped-data' || problem.contents === 'running-data';
+    return isMisplaced ? describeMisplacedData(cluster, problem) : describeMissingDisk(cluster, problem, affected);
+  });
+}
+
+const isStop = ({ severity }: PreflightFinding): boolean => severity === 'stop';
+
+/** Every plan passes here, also that of an operation which replaces the preflight checks. */
+export function guardDataDisks(cluster: ClusterView, plan: Plan): Plan {
+  // An uninstall writes no data, and leaves no service that could start.
+  if (plan.removal)
+    return { ...plan, findings: [...listDiskProblems(cluster).map(describeLeftDisk), ...plan.findings] };
+  const changesHosts = plan.actions.some(({ host }) => host !== 'controller');
+  const isStopped = plan.findings.some(isStop);
+  const found = checkDataDisks(cluster);
+  const stops = found.filter(isStop);
+  if (stops.length === 0 || !(changesHosts || isStopped)) {
+    const warnings = found.map((finding) => ({ ...finding, severity: 'warn' as const }));
+    return { ...plan, findings: [...plan.findings, ...warnings] };
+  }
+  // The other findings about these hosts describe the empty mount point, and would advise to replace the data.
+  const hosts = stops.flatMap((finding) => finding.hosts);
+  const others = plan.findings.filter((finding) => !finding.hosts.some((name) => hosts.includes(name)));
+  const { unfinished: _unfinished, waiting: _waiting, ...stopped } = plan;
+  return { ...stopped, findings: [...found, ...others], actions: [] };
+}

@@ -1,0 +1,76 @@
+/** Which data disks a host is expected to have, and which of them are not mounted. Pure. */
+
+import { unique } from '../../base/unique.ts';
+import { isBelow, listMissingDisks, readDisks } from '../../etcd/data-disk.ts';
+import { listDataFolders } from '../../runtimes/layout.ts';
+import { findRecord, RECORD_FILE } from '../applied/record.ts';
+import type { Resolved } from '../controller-state.ts';
+import type { PlanInput } from '../input.ts';
+import type { ClusterView, HostView } from '../view.ts';
+
+/** The disks without which the member's present unit, service script or manifest does not start it. */
+export function listGuardedDisks({ facts: { files }, layout }: HostView): string[] {
+  const file = files[layout.unitFile ?? layout.confFile] ?? files[layout.waitingFile ?? ''];
+  return readDisks(file?.content ?? '');
+}
+
+/** A reinstalled host has neither its unit nor its fstab line. If it was the only member, only this computer has a record. */
+function listRecordedDisks({ facts, state }: PlanInput, address: string): string[] {
+  const record = findRecord(facts) ?? state.resolved;
+  return record?.disks?.[address] ?? [];
+}
+
+/** A data or WAL folder of the profile, and the mount point above it at which nothing is mounted. */
+export interface MissingDisk {
+  field: 'dataDir' | 'walDir';
+  point: string;
+  /** The folder has files although the disk is missing. Mounting the disk hides them. */
+  hasFiles: boolean;
+}
+
+export function findMissingDisks({ input }: ClusterView, view: HostView): MissingDisk[] {
+  const { facts, layout, host } = view;
+  if (input.embedded) return [];
+  return listDataFolders(layout).flatMap((folder) => {
+    const contents = facts.dataDirs[folder];
+    // The advice depends on what the folder holds, and another check asks for the access.
+    if (contents?.unreadable) return [];
+    const hasFiles = contents?.exists === true && !contents.empty;
+    // If only the record names the disk, the user has moved the data off it on purpose.
+    const recorded = hasFiles ? [] : listRecordedDisks(input, host.address);
+    const realPath = facts.mounts.find(({ path }) => path === folder)?.realPath ?? folder;
+    const points = listMissingDisks(facts, [realPath], [...listGuardedDisks(view), ...recorded]);
+    const field = folder === layout.dataDir ? 'dataDir' : 'walDir';
+    return points.map((point) => ({ field, point, hasFiles }));
+  });
+}
+
+/** The folders in the host's configuration that the profile does not have any more. */
+export function listFormerFolders({ current, layout }: HostView): string[] {
+  const configured = [current?.ETCD_DATA_DIR, current?.ETCD_WAL_DIR].filter((folder) => folder !== undefined);
+  return configured.filter((folder) => folder !== layout.dataDir && folder !== layout.walDir);
+}
+
+/** The unmounted disks of those folders. */
+export function listMissingFormerDisks(view: HostView): string[] {
+  const folders = listFormerFolders(view);
+  if (folders.length === 0) return [];
+  // Where a former folder's links lead is unknown, but the unit names the real mount point.
+  const guarded = listGuardedDisks(view);
+  return unique(listMissingDisks(view.facts, [...folders, ...guarded], guarded));
+}
+
+/** The data disks to record for the next run. A host that was not seen with its disks keeps its entry. */
+export function resolveDisks(cluster: ClusterView): Pick<Resolved, 'disks'> {
+  const { input, hosts } = cluster;
+  const entries = input.profile.hosts.flatMap(({ name, address }) => {
+    const view = hosts.find((each) => each.name === name);
+    const isSeen = view !== undefined && findMissingDisks(cluster, view).length === 0;
+    const disks = isSeen ? view.disks.filter(isDataDisk) : listRecordedDisks(input, address);
+    return disks.length > 0 ? [[address, disks] as const] : [];
+  });
+  return entries.length > 0 ? { disks: Object.fromEntries(entries) } : {};
+}
+
+/** A partition such as /var belongs to the system, and a reinstalled host need not have it. */
+export const isDataDisk = (point: string): boolean => !isBelow(RECORD_FILE, point);
