@@ -1,0 +1,282 @@
+/** A data disk that is not mounted: no operation writes below its mount point, and the printed steps lose no acknowledged key. */
+import { appendFileSync } from 'node:fs';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { parse, stringify } from 'yaml';
+import type { PreflightFinding } from '../../src/plan/finding.ts';
+import { etcdBinaries } from '../setup/etcd.ts';
+import { must, waitFor } from '../setup/process.ts';
+import { release } from '../setup/release.ts';
+import { USERS } from './image.ts';
+import { hasKubelet, installKubelet } from './kubelet.ts';
+import { Lab } from './lab.ts';
+import { pasteCommand, runWizard } from './paste.ts';
+import { MOUNT_POINT, Ssd } from './ssd.ts';
+
+const timeout = 900_000;
+const ON_SSD = `${MOUNT_POINT}/etcd`;
+const ON_CARD = '/srv/etcd';
+const PROFILE = '.config/etcd-wizard/profiles/homelab.yaml';
+const SERVICE_FILES = '/etc/systemd/system/etcd.service /etc/init.d/etcd /etc/kubernetes/manifests/etcd.yaml';
+
+interface Layout {
+  runtime: 'systemd' | 'openrc' | 'static-pod';
+  members: 1 | 3;
+}
+
+interface Outcome {
+  code: number | null;
+  findings: PreflightFinding[];
+  /** The commands that the error recommends. */
+  next: string[];
+  output: string;
+}
+
+/** The members have their data on an SSD. One more host is spare. */
+class Homelab {
+  lab!: Lab;
+  ssds: Ssd[] = [];
+  acknowledged: string[] = [];
+
+  constructor(readonly layout: Layout) {}
+
+  async start(): Promise<void> {
+    const { runtime, members } = this.layout;
+    const init = runtime === 'openrc' ? 'openrc' : 'systemd';
+    this.lab = await Lab.start({ hosts: members + 1, etcd: '3.5', init });
+    const { hosts, controller } = this.lab;
+    for (const host of hosts) this.ssds.push(await Ssd.attach(host, join(controller.home, '..')));
+    const version = /etcd Version: (\S+)/.exec(await must((await etcdBinaries('3.5')).etcd, ['--version']))?.[1];
+    const isPod = runtime === 'static-pod';
+    if (isPod) await Promise.all(hosts.map((host) => installKubelet(host, `registry.k8s.io/etcd:${version}-0`)));
+    const listed = hosts.slice(0, members).map(({ name, address }) => ({ name, address, ssh: { user: 'pat' } }));
+    const etcd = { dataDir: ON_SSD, ...(isPod && { version }) };
+    await runWizard(this.lab, `profile import ${await controller.profile({ hosts: listed, runtime, etcd })} --yes`);
+  }
+
+  async stop(): Promise<void> {
+    for (const ssd of this.ssds) await ssd.remove();
+    await this.lab?.stop();
+  }
+
+  async try(line: string): Promise<Outcome> {
+    const env = { ETCD_WIZARD_SUDO_PASSWORD: USERS.pat.password };
+    const { code, stdout, stderr } = await this.lab.run([...line.split(' '), '--json'], { env, timeoutMs: 600_000 });
+    const texts = stdout.startsWith('{\n') ? [stdout] : stdout.split('\n').filter(Boolean);
+    const documents = texts.map((each) => JSON.parse(each));
+    const findings = documents.flatMap((each) => (each.plan ?? each).findings ?? []);
+    const error = documents.findLast((each) => each.error)?.error;
+    const next = (error?.next ?? []).filter((each: string) => /^(?:ssh|etcd-wizard) /.test(each));
+    const log = process.env.ETCD_WIZARD_TEST_TRANSCRIPT;
+    if (log)
+      appendFileSync(log, `\n$ ${line}\n${code} ${findings.map(({ id }) => id)}\n${JSON.stringify(error, null, 1)}\n`);
+    return { code, findings, next, output: `${line}\n${stdout}${stderr}` };
+  }
+
+  /** Runs a printed command on a terminal, without --yes. */
+  async follow(command: string | undefined): Promise<void> {
+    await pasteCommand(this.lab, command?.replace(/^etcd-wizard /, '$EW '), 400_000);
+  }
+
+  async etcdctl(...args: string[]): Promise<string> {
+    const endpoints = this.lab.hosts.slice(0, this.layout.members).map(({ address }) => `https://${address}:2379`);
+    const tls = ['--cacert', 'root/ca.pem', '--cert', 'root/root.pem', '--key', 'root/root-key.pem'];
+    const { etcdctl } = await etcdBinaries('3.5');
+    return (await this.lab.controller.exec(etcdctl, ['--endpoints', endpoints.join(), ...tls, ...args])).stdout;
+  }
+
+  async write(): Promise<void> {
+    const key = `written/${this.acknowledged.length}`;
+    await waitFor('a write', async () => (await this.etcdctl('put', key, 'x')).includes('OK'), 120_000);
+    this.acknowledged.push(key);
+  }
+
+  /** Every member serves, and has each acknowledged key. */
+  async expectAllKeys(): Promise<void> {
+    const serves = async () => (await this.etcdctl('endpoint', 'status')).trim().split('\n').filter(Boolean);
+    await waitFor('all members', async () => (await serves()).length === this.layout.members, 120_000);
+    await this.write();
+    const keys = (await this.etcdctl('get', 'written/', '--prefix', '--keys-only')).split('\n');
+    expect(this.acknowledged.filter((key) => !keys.includes(key))).toEqual([]);
+  }
+
+  async saveSnapshot(): Promise<string> {
+    await runWizard(this.lab, 'snapshot save homelab');
+    return (await readdir(this.lab.controller.home)).sort().findLast((name) => name.endsWith('.db')) ?? '';
+  }
+
+  /** @param index of the host that gets the folder as its own setting; default: all hosts get it */
+  async setDataDir(dataDir: string, index?: number): Promise<void> {
+    const path = join(this.lab.controller.home, PROFILE);
+    const profile = parse(await readFile(path, 'utf8'));
+    Object.assign(index === undefined ? profile.etcd : profile.hosts[index], { dataDir });
+    await writeFile(path, stringify(profile));
+  }
+
+  /** What a host has below the mount point, and the file that makes its member wait for the disk. */
+  inspect = (index = 0): Promise<string> =>
+    this.lab.host(index).sh(`find ${MOUNT_POINT}; cat ${SERVICE_FILES} 2>/dev/null; pgrep -x etcd; true`);
+}
+
+const listStops = ({ findings }: Outcome): string[] =>
+  findings.filter(({ severity }) => severity === 'stop').map(({ id }) => id);
+
+const LAYOUTS: Layout[] = [
+  { runtime: 'systemd', members: 1 },
+  { runtime: 'systemd', members: 3 },
+  { runtime: 'openrc', members: 1 },
+  ...(hasKubelet ? [{ runtime: 'static-pod', members: 1 } as const] : []),
+];
+
+describe.each(LAYOUTS)('$members on an SSD under $runtime', { timeout }, (layout) => {
+  const home = new Homelab(layout);
+  const isAlone = layout.members === 1;
+  const addSpare = () => {
+    const { name, address } = home.lab.host(layout.members);
+    return `member add homelab ${name} --address pat@${address} --yes`;
+  };
+  let snapshot: string;
+  beforeAll(() => home.start(), timeout);
+  afterAll(() => home.stop());
+
+  it('is not set up on a disk that was never mounted, until the printed commands mount it', async () => {
+    const refused = await home.try('replay homelab --yes');
+    expect(listStops(refused), refused.output).toEqual(['disk-missing']);
+    expect(await home.inspect()).toBe(`${MOUNT_POINT}\n`);
+    for (const command of refused.next.filter((each) => each.startsWith('ssh '))) await home.follow(command);
+    await home.follow(refused.next.find((each) => each.includes(' replay ')));
+    await runWizard(home.lab, 'certs export homelab --client root --out root');
+    await home.write();
+    snapshot = await home.saveSnapshot();
+    await home.write();
+  });
+
+  it('adds no member on a disk that was never mounted', async () => {
+    const refused = await home.try(addSpare());
+    expect(listStops(refused), refused.output).toEqual(['disk-missing']);
+    expect(await home.inspect(layout.members)).toBe(`${MOUNT_POINT}\n`);
+  });
+
+  it('writes nothing and keeps the guard in any operation while the disk is missing', async () => {
+    await home.ssds[0]?.unplug();
+    const before = await home.inspect();
+    const { folder, name } = await release('3.5-latest');
+    const upgrade =
+      layout.runtime === 'static-pod' ? [] : [`upgrade homelab --archive ${join(folder, name)}.tar.gz --yes`];
+    const planned = ['replay homelab', 'restart homelab', `snapshot restore homelab ${snapshot} --over homelab`];
+    if (!isAlone) planned.push('member replace homelab pi1');
+    for (const line of planned) {
+      const refused = await home.try(`${line} --yes`);
+      expect(listStops(refused), refused.output).toEqual(['disk-missing']);
+    }
+    for (const line of ['rescue homelab --yes', addSpare(), ...upgrade, 'doctor homelab --fix --yes']) {
+      const refused = await home.try(line);
+      expect(refused.code, refused.output).not.toBe(0);
+    }
+    // The kubelet itself creates the empty data directory.
+    const omitFolder = (text: string) => (layout.runtime === 'static-pod' ? text.replace(`${ON_SSD}\n`, '') : text);
+    expect(omitFolder(await home.inspect())).toBe(omitFolder(before));
+    if (!isAlone) await home.write();
+  });
+
+  it('has the doctor name the disk first', async () => {
+    const { findings, output } = await home.try('doctor homelab');
+    expect(findings[0], output).toMatchObject({ id: 'disk-missing', hosts: ['pi1'] });
+  });
+
+  it('has every key once the printed commands have brought the disk back', async () => {
+    const [mount, replay] = (await home.try('replay homelab --yes')).next;
+    await home.ssds[0]?.plugIn();
+    await home.follow(mount);
+    await home.follow(replay);
+    await home.expectAllKeys();
+    await runWizard(home.lab, 'restart homelab --yes');
+    await runWizard(home.lab, `snapshot restore homelab ${await home.saveSnapshot()} --over homelab --yes`);
+    if (!isAlone) await runWizard(home.lab, 'member replace homelab pi1 --yes');
+    await home.expectAllKeys();
+    expect(await home.inspect()).toContain(`${ON_SSD}/member/wal`);
+  });
+
+  it('goes on without a lost disk, and hides no key if the disk returns', async () => {
+    snapshot = await home.saveSnapshot();
+    const lost = isAlone ? [0] : [0, 1];
+    for (const index of lost) await home.ssds[index]?.unplug();
+    await home.setDataDir(ON_CARD);
+    const refused = await home.try('replay homelab --yes');
+    expect(listStops(refused), refused.output).toEqual(['disk-missing']);
+    const recovery = refused.next
+      .find((each) => each.includes(isAlone ? ' restore ' : ' rescue '))
+      ?.replace('FILE', snapshot);
+    const plan = await home.try(`${recovery?.replace('etcd-wizard ', '')} --dry-run`);
+    expect(
+      plan.findings.find(({ id }) => id === 'data-unread'),
+      plan.output,
+    ).toMatchObject({ isLoss: true });
+    await home.follow(recovery);
+    await home.write();
+    for (const index of lost) {
+      await home.ssds[index]?.comeBack();
+      await home.expectAllKeys();
+    }
+    await runWizard(home.lab, 'plan homelab');
+  });
+});
+
+describe.each(LAYOUTS.slice(0, 2))('$members with the data under the mount point', { timeout }, (layout) => {
+  const home = new Homelab(layout);
+  beforeAll(async () => {
+    await home.start();
+    // The same state as after a restore by 1.6.0 without the disk.
+    await home.lab.host(0).sh('rm /etc/fstab');
+    for (const ssd of home.ssds.slice(1)) await ssd.mount();
+    await runWizard(home.lab, 'replay homelab --yes');
+    await runWizard(home.lab, 'certs export homelab --client root --out root');
+    await home.ssds[0]?.addToFstab();
+    await home.write();
+  }, timeout);
+  afterAll(() => home.stop());
+
+  it.each(['certs renew homelab --all', 'restart homelab', 'replay homelab'])(
+    'runs %s, with a warning',
+    async (line) => {
+      const { code, findings, output } = await home.try(`${line} --yes`);
+      expect(code, output).toBe(0);
+      expect(findings.find(({ id }) => id === 'data-under-mount-point')).toMatchObject({ hosts: ['pi1'] });
+    },
+  );
+
+  it.runIf(layout.members === 1)('finds the data again after the disk has hidden it', async () => {
+    await home.ssds[0]?.comeBack();
+    await waitFor('etcd is down', async () => !(await home.etcdctl('get', 'x', '-w', 'json')).includes('header'));
+    const [unmount] = (await home.try('replay homelab --yes')).next;
+    await home.follow(unmount);
+    await home.expectAllKeys();
+  });
+
+  it('moves the data by the printed steps, so that mounting hides no key', async () => {
+    const doctor = await home.try('doctor homelab');
+    expect([doctor.code, doctor.output.includes(MOUNT_POINT)], doctor.output).toEqual([0, true]);
+    await home.setDataDir(ON_CARD, layout.members === 1 ? undefined : 0);
+    const { findings } = await home.try('plan homelab');
+    const steps = findings.find(({ id }) => id === 'data-dir-changed')?.remedy ?? [];
+    expect(steps).not.toEqual([]);
+    for (const command of steps.filter((each) => /^(?:ssh|etcd-wizard) /.test(each))) await home.follow(command);
+    await home.write();
+    await home.ssds[0]?.comeBack();
+    await home.expectAllKeys();
+    expect((await home.try('plan homelab')).findings.map(({ id }) => id)).not.toContain('data-under-mount-point');
+  });
+
+  it.runIf(layout.members === 3)('remembers the disk of a reinstalled host, which has no fstab line', async () => {
+    await home.lab.host(1).reflash();
+    const refused = await home.try('member replace homelab pi2 --yes');
+    expect(listStops(refused), refused.output).toEqual(['disk-missing']);
+    await home.ssds[1]?.addToFstab();
+    await home.ssds[1]?.plugIn();
+    await home.follow(refused.next[0]);
+    const occupied = await home.try('member replace homelab pi2 --yes');
+    await home.follow(occupied.next.find((each) => each.includes('--take-over')));
+    await home.expectAllKeys();
+  });
+});
