@@ -59,10 +59,18 @@ interface Restore {
 
 /** `upgrade`, and its rollback after a failure. */
 interface Upgrade {
-  /** `upgrade`: etcd's packages are upgraded. `return`: the rollback uses them again in place of a release archive. */
-  packages?: 'upgrade' | 'return';
+  /** `upgrade`: etcd's packages are upgraded. The rollback from a first release archive names the etcd that each host returns to. */
+  packages?: 'upgrade' | Readonly<Record<string, PreviousEtcd>>;
   /** The upgrade saves a snapshot before its first change, so the plan need not recommend one. */
   savesSnapshot?: true;
   /** The rollback after a member did not start with the new etcd. The cluster's version has not risen, so this is no downgrade. */
   undoesUpgrade?: true;
+}
+
+/** A host's etcd before its first release archive: a package's, or one that was installed by hand. */
+export interface PreviousEtcd {
+  path: string;
+  version?: string | undefined;
+  /** Has the copies of the programs that the archive replaced. */
+  backupFolder: string;
 }

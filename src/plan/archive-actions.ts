@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
+import { quote } from '../base/quote.ts';
 import {
   CURRENT,
   getLinkTarget,
@@ -25,20 +26,24 @@ export function getPresentVersion(view: HostView): string | undefined {
   if (podVersion !== undefined) return hasStarted ? podVersion : undefined;
   if (process?.version !== undefined) return process.version;
   if (process?.exe === undefined) return hasStarted ? (archive?.installed ?? facts.etcd?.version) : undefined;
-  return parseVersionFolder(process.exe) ?? (process.exe === facts.etcd?.path ? facts.etcd.version : undefined);
+  // An etcd that was installed by hand may be a link, so the process has another path.
+  const isUsual = process.exe === facts.etcd?.path;
+  return parseVersionFolder(process.exe) ?? (isUsual ? facts.etcd?.version : view.reportedVersion);
 }
 
 /** The versions of etcd before and after this plan; undefined if it stays, or if the present one is not known. */
 export function findVersionChange(view: HostView): { from: string; to: string } | undefined {
-  const { archive, upgradesPackage, returnsToPackage, podVersion, process, version: to } = view;
+  const { archive, upgradesPackage, returnsTo, podVersion, process, version: to } = view;
   // A process reports its version if its program was replaced, as by an upgrade of the distribution: its next start changes the version.
-  const isKnown = archive || upgradesPackage || returnsToPackage || podVersion || process?.version;
+  const isKnown = archive || upgradesPackage || returnsTo || podVersion || process?.version;
   const from = isKnown ? getPresentVersion(view) : undefined;
   return from === undefined || to === undefined || from === to ? undefined : { from, to };
 }
 
 export function listProgramChanges(view: HostView): string[] {
-  const { archive, process } = view;
+  const { archive, process, returnsTo } = view;
+  // An etcd that was installed by hand returns to the same path, so no file of the service changes.
+  if (returnsTo && parseVersionFolder(process?.exe ?? '')) return [`etcd ${getPresentVersion(view)} → ${view.version}`];
   if (process?.exe === undefined || archive?.version === undefined) return [];
   const wanted = posix.join(getVersionFolder(archive.version), 'etcd');
   // Another archive of the same version replaces the folder.
@@ -70,7 +75,7 @@ export function planArchiveTransfer({ name, archive }: HostView): Action[] {
 }
 
 /** Activates the unpacked version. A running member keeps the old one until its restart. */
-export function planProgramSwitch({ name, archive, takeOver }: HostView): Action[] {
+export function planProgramSwitch({ name, archive }: HostView): Action[] {
   if (!archive?.needsSwitch || archive.entry === undefined) return [];
   const { version = '', installed } = archive;
   return planAction('switch-etcd', name, {
@@ -86,20 +91,22 @@ export function planProgramSwitch({ name, archive, takeOver }: HostView): Action
       `ln -sfn ${getLinkTarget('etcd')} ${getProgramLink('etcd')}`,
     ],
     version,
-    replace: takeOver ? archive.conflicting : [],
+    replace: archive.conflicting,
   });
 }
 
-/** Takes away the links to a release archive, of which the programs stay. */
-export function planReturnToPackage({ name, returnsToPackage }: HostView): Action[] {
-  if (!returnsToPackage) return [];
+/** Takes away the links to a release archive, and puts back the programs that they replaced. The release's own folder stays. */
+export function planReturnToPrevious({ name, returnsTo }: HostView): Action[] {
+  if (returnsTo === undefined) return [];
   return planAction('mend', name, {
     id: `return-to-package:${name}`,
-    title: t`reactivate the packaged etcd`,
-    why: t`The symlinks in ${LINK_FOLDER} would shadow it.`,
+    title: t`reactivate the previous etcd (${returnsTo.path})`,
+    why: t`The symlinks in ${LINK_FOLDER} lead to the release archive.`,
     commands: PROGRAMS.map((program) => {
       const link = getProgramLink(program);
-      return `[ "$(readlink ${link})" != ${getLinkTarget(program)} ] || rm ${link}`;
+      const copy = quote(posix.join(returnsTo.backupFolder, link));
+      const putBack = `cp -pP ${copy} ${link}.previous && mv -f ${link}.previous ${link}`;
+      return `[ "$(readlink ${link})" != ${getLinkTarget(program)} ] || if [ -e ${copy} ]; then ${putBack}; else rm ${link}; fi`;
     }),
   });
 }

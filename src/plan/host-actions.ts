@@ -7,7 +7,7 @@ import { getInit, toInitField } from '../runtimes/init.ts';
 import { listDataFolders } from '../runtimes/layout.ts';
 import { planAction } from './action.ts';
 import { planConversion } from './adopted.ts';
-import { findVersionChange, planArchiveTransfer, planProgramSwitch, planReturnToPackage } from './archive-actions.ts';
+import { findVersionChange, planArchiveTransfer, planProgramSwitch, planReturnToPrevious } from './archive-actions.ts';
 import { type HostFiles, planHostFiles } from './file-changes.ts';
 import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign-etcd.ts';
 import { planJobs } from './host-packages.ts';
@@ -42,7 +42,7 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
     ...planLogParent(view),
     ...planConversion(cluster, view),
     ...planProgramSwitch(view),
-    ...planReturnToPackage(view),
+    ...planReturnToPrevious(view),
     ...buildFilesAction(view, files),
   ];
   const change = findVersionChange(view);

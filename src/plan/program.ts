@@ -4,6 +4,7 @@ import { getProgramLink } from '../etcd/release.ts';
 import { parseUpstreamVersion } from '../etcd/versions.ts';
 import { parseImageVersion } from '../profile/names.ts';
 import type { Runtime, RuntimeHost } from '../runtimes/types.ts';
+import type { PreviousEtcd } from './allowed.ts';
 import { type HostArchive, inspectHostArchive } from './archive.ts';
 import type { PlanInput } from './input.ts';
 
@@ -12,8 +13,8 @@ export interface Program extends Pick<RuntimeHost, 'version' | 'binary' | 'image
   /** The package manager has a later version of the installed package, which was asked for. */
   upgradesPackage: boolean;
   archive?: HostArchive;
-  /** The links to a release archive are taken away, so that the package's etcd is found again. */
-  returnsToPackage: boolean;
+  /** The links to a release archive are taken away, so that this etcd is found again. */
+  returnsTo?: PreviousEtcd | undefined;
 }
 
 export function selectProgram(
@@ -37,9 +38,9 @@ export function selectProgram(
     candidate !== undefined &&
     candidate !== installed;
   const archive = source === 'archive' ? inspectHostArchive(input, facts, goArch) : undefined;
-  const returnsToPackage =
-    allowed.packages === 'return' && installed !== undefined && facts.etcd?.path === getProgramLink('etcd');
-  const etcd = returnsToPackage ? { path: PACKAGE_BINARY, version: parseUpstreamVersion(installed) } : facts.etcd;
+  const previous = allowed.packages === 'upgrade' ? undefined : allowed.packages?.[facts.host];
+  const returnsTo = facts.etcd?.path === getProgramLink('etcd') ? previous : undefined;
+  const etcd = returnsTo ?? facts.etcd;
   const offered = candidate ?? (needsPackage ? installed : undefined);
   const packaged = offered === undefined ? undefined : parseUpstreamVersion(offered);
   const image = profile.etcd.image ?? presentImage;
@@ -50,7 +51,7 @@ export function selectProgram(
     needsPackage,
     upgradesPackage,
     archive,
-    returnsToPackage,
+    returnsTo,
     version,
     binary:
       embedded?.etcdPath ??

@@ -43,6 +43,8 @@ export interface HostView extends RuntimeHost, Program {
   foreign: EtcdProcess[];
   /** Etcd's version in the present manifest of a static pod. */
   podVersion?: string;
+  /** Etcd's version, as the serving member reports it. */
+  reportedVersion?: string | undefined;
   takeOver: boolean;
   /** The host joins the cluster in this run. Any data on it belongs to a former member. */
   newcomer: boolean;
@@ -230,6 +232,7 @@ function buildHostView(
     hasStarted: isOurs && hasLog,
     service: layout.serviceName === undefined ? undefined : facts.services[layout.serviceName],
     process,
+    reportedVersion: input.observed?.versions?.[host.name],
     // Embedded members share one machine with any other etcd; conflicts show in the check of ports.
     foreign: embedded ? [] : facts.etcdProcesses.filter((each) => each !== process),
     newcomer,

@@ -96,7 +96,7 @@ describe('guide 002: etcd from release archives', () => {
     await lab?.stop();
   });
 
-  it('refuses a wrong checksum, a missing archive, an unwritable or full disk and a foreign etcd binary', async () => {
+  it('refuses a wrong checksum, a missing archive, an unwritable or full disk, and lists a foreign etcd binary', async () => {
     const wrong = await profile('wrong.yaml', old, (text) =>
       text.replaceAll(/(url: \S+)/g, `$1\n      sha256: ${'ab'.repeat(32)}`),
     );
@@ -129,18 +129,16 @@ describe('guide 002: etcd from release archives', () => {
     );
     await host.sh('umount /usr/local/lib/etcd-wizard && rmdir /usr/local/lib/etcd-wizard');
     await host.sh('printf "#!/bin/sh\\necho mine\\n" >/usr/local/bin/etcd && chmod 755 /usr/local/bin/etcd');
-    expect(await expectRefusal(good)).toMatch(
-      /\/usr\/local\/bin\/etcd is already on master2 and did not come from etcd-wizard/,
-    );
+    expect((await lab.run(['plan', good])).stdout).toContain('/usr/local/bin/etcd on master2 will be replaced');
   });
 
   it('builds a healthy cluster from the example, downloads the archive once and backs up a foreign binary', async () => {
     await run('--yes', 'profile', 'import', 'k8s-etcd.yaml');
     const before = await readFileTrees();
     const plan = await lab.run(['plan', 'k8s-etcd', '--diff']);
-    expect(plan, plan.stdout + plan.stderr).toMatchObject({ code: 1 });
+    expect(plan, plan.stdout + plan.stderr).toMatchObject({ code: 2 });
     expect(await readFileTrees()).toEqual(before);
-    const output = await run('replay', 'k8s-etcd', '--yes', '--take-over', 'master2');
+    const output = await run('replay', 'k8s-etcd', '--yes');
     expect(output).toContain('k8s-etcd is healthy: 3 of 3 up, tolerates 1 failure');
     expect(output).toMatch(
       new RegExp(`upload ${old.name}\\.tar\\.gz \\(\\d+ MiB\\) and extract it to ${LIB}/etcd-v${old.version}`),

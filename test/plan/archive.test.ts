@@ -117,10 +117,9 @@ describe('a new cluster from release archives', () => {
     expect(plan(world, { version: '3.4.9', sha256: 'd'.repeat(64) }).resolved.versions).toMatchObject({ pi1: '3.4.9' });
   });
 
-  it('replaces a program of another installation on a host named with --take-over', () => {
+  it('lists and replaces a program of another installation', () => {
     const path = '/usr/local/bin/etcd';
     const world = on('pi1', { files: { [path]: rootFile(path) } })(bareWorld(etcdOf('3.5.33')));
-    world.input.takeOver = ['pi1'];
     const made = plan(world);
     expect(found(made)).toBe('warn programs-replaced pi1');
     expect(made.actions.find(({ id }) => id === 'switch-etcd:pi1')).toMatchObject({ replace: ['/usr/local/bin/etcd'] });
@@ -137,6 +136,13 @@ describe('a running cluster from release archives', () => {
     world.input.state.resolved = resolved;
     expect([...listNeededArchives(planCluster(world.input)).keys()]).toEqual(['arm64']);
     expect(plan(world).actions).toEqual([]);
+  });
+
+  it('takes the version of a program at another path from the member', () => {
+    const world = wants(healthyWorld('3.4.23'), etcdOf('3.5.33'));
+    on('pi1', ({ etcdProcesses: [process] }) => Object.assign(process ?? {}, { exe: '/opt/etcd/etcd' }))(world);
+    Object.assign(world.input.observed ?? {}, { versions: { pi1: '3.4.23', pi2: '3.4.23', pi3: '3.4.23' } });
+    expect(plan(world).findings.find(({ id }) => id === 'upgrade')?.hosts).toEqual(['pi1', 'pi2', 'pi3']);
   });
 
   it('is upgraded host by host, the leader last', () => {

@@ -136,12 +136,13 @@ it.each<[string, ids: string, () => Plan]>([
 });
 
 it.each([
-  ['return', '/usr/local/bin/etcd', true],
-  ['return', '/usr/bin/etcd', false],
-  [undefined, '/usr/local/bin/etcd', false],
-] as const)('with packages: %s, the links to %s are taken away: %s', (packages, path, returns) => {
+  ['a rollback', '/usr/local/bin/etcd', true],
+  ['a rollback', '/usr/bin/etcd', false],
+  ['a replay', '/usr/local/bin/etcd', false],
+] as const)('in %s, the links to %s are taken away: %s', (run, path, returns) => {
   const world = healthyWorld();
-  world.input.allowed = { packages, undoesUpgrade: true };
+  const pi1 = { path: '/usr/bin/etcd', version: factsOf(world, 'pi1').etcd?.version, backupFolder: '/backup' };
+  world.input.allowed = { packages: run === 'a rollback' ? { pi1 } : undefined, undoesUpgrade: true };
   factsOf(world, 'pi1').etcd = { path, version: '3.5.36' };
   expect(stopsOf(plan(world))).toBe('');
   const step = plan(world).actions.find(({ id }) => id === 'return-to-package:pi1');

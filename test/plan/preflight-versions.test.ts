@@ -92,12 +92,11 @@ it('a plan says what stands against a release archive', () =>
         fresh({ ...from([entry('3.6.17')], { version: '3.6.17' }), ...hostsOf(1) }),
         examined('3.6.17', { version: '3.6.16' }),
       ],
-      'other programs are in the way, one of which may be replaced': [
+      'other programs are in the way': [
         fresh(archive('3.6.17')),
         file('pi1', '/usr/local/bin/etcd'),
         file('pi1', '/usr/local/bin/etcdctl'),
         file('pi2', '/usr/local/bin/etcd'),
-        given({ takeOver: ['pi2'], profileName: './my lab.yaml' }),
       ],
       'a folder of programs is read-only or full': [
         fresh(archive('3.6.17')),

@@ -1,6 +1,6 @@
 /** `upgrade`: a snapshot, then a replay with other archives. Rolls back if a member does not start. */
 
-import { join, resolve } from 'node:path';
+import { join, posix, resolve } from 'node:path';
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
@@ -11,6 +11,8 @@ import { COMPARISON } from '../../etcd/member-state.ts';
 import { findOldest } from '../../etcd/next-releases.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
+import type { PreviousEtcd } from '../../plan/allowed.ts';
+import type { PlanInput } from '../../plan/input.ts';
 import type { RunContext } from '../../plan/interaction.ts';
 import type { Plan } from '../../plan/types.ts';
 import { adviseSystemUpgrade, formatUpgradeCommand } from '../../plan/upgrade-command.ts';
@@ -24,6 +26,7 @@ import type { ConvergeRequest } from '../../runner/converge.ts';
 import { createOwnFileError } from '../../runner/profile-edit.ts';
 import type { Converge, OperationRequest } from '../../runner/run.ts';
 import { selectRuntime } from '../../runtimes/index.ts';
+import { getBackupRoot } from '../../runtimes/layout.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { expandHome } from '../../state/paths.ts';
 import { withRelease } from './edit.ts';
@@ -132,6 +135,11 @@ function adviseBetterRelease(profile: Profile, profileArg: string, { resolved }:
   return advice === undefined ? [] : [advice];
 }
 
+function listPreviousPrograms({ facts, profile, stamp }: PlanInput): Record<string, PreviousEtcd> {
+  const backupFolder = posix.join(getBackupRoot(profile), stamp);
+  return Object.fromEntries(facts.flatMap(({ host, etcd }) => (etcd ? [[host, { ...etcd, backupFolder }]] : [])));
+}
+
 async function upgradeWith(
   io: CommandIo,
   { loaded, request, snapshots }: { loaded: LoadedProfile; request: UpgradeRequest; snapshots?: string },
@@ -146,8 +154,12 @@ async function upgradeWith(
     const { takeSnapshot } = await import('../snapshots/file/take.ts');
     saved ??= (await takeSnapshot(run, transports, place)).file;
   };
+  let previous: Record<string, PreviousEtcd> | undefined;
+  const onPlanned = (input: PlanInput) => {
+    previous ??= listPreviousPrograms(input);
+  };
   try {
-    const upgrade = { ...request, operation: { ...request.operation, begin, headline: describeUpgrade } };
+    const upgrade = { ...request, onPlanned, operation: { ...request.operation, begin, headline: describeUpgrade } };
     const { outcome, summary, plan } = await converge(upgrade, run);
     if (outcome === 'nothing-to-do' && isPackage) {
       const advice = adviseBetterRelease(loaded.profile, quote(request.profileName), plan);
@@ -169,7 +181,7 @@ async function upgradeWith(
         owns: RELEASE,
         allowed: {
           ...(error.step === 'start' && { undoesUpgrade: true }),
-          ...(loaded.profile.etcd.install !== 'archive' && { packages: 'return' }),
+          ...(loaded.profile.etcd.install !== 'archive' && { packages: previous }),
         },
       },
     };

@@ -9,7 +9,7 @@ const REMEDIES: readonly { stops: readonly string[]; fields: Owns }[] = [
   {
     stops: [
       ...['snapshot-too-new', 'member-too-old', 'etcdutl-missing', 'downgrade', 'version-mix'],
-      ...['etcd-missing', 'etcd-version', 'no-package', 'archive-architecture', 'programs-in-the-way'],
+      ...['etcd-missing', 'etcd-version', 'no-package', 'archive-architecture'],
     ],
     fields: ownFields(...RELEASE_FIELDS),
   },

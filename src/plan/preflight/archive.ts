@@ -1,5 +1,6 @@
 /** Checks of release archives: one for every host, and enough free space. */
 
+import { posix } from 'node:path';
 import { formatBytes, formatList } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
@@ -7,13 +8,13 @@ import { isReleasedArch } from '../../etcd/arch.ts';
 import { findEtcdSource } from '../../etcd/packages.ts';
 import { LINK_FOLDER, PROGRAM_FOLDER, parseReleaseName } from '../../etcd/release.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
+import { getBackupRoot } from '../../runtimes/layout.ts';
 import { getArchiveSource } from '../archive.ts';
 import type { Findings, PreflightFinding } from '../finding.ts';
 import { stop, warn } from '../finding.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
 import { adviseOnFreeSpace } from './machine.ts';
-import { formatTakeOver } from './occupied.ts';
 
 /** Bytes for links, checksums and file system overhead. */
 const MARGIN = 8 * 2 ** 20;
@@ -88,23 +89,15 @@ function checkVersion({ input: { profile }, hosts }: ClusterView): Findings {
   });
 }
 
-function checkForeignPrograms(cluster: ClusterView, { name, archive, takeOver }: HostView): Findings {
+function checkForeignPrograms({ input }: ClusterView, { name, archive }: HostView): Findings {
   const there = archive?.conflicting ?? [];
   if (there.length === 0) return [];
-  const what = t`${formatList(there, t`is`, t`are`)} already on ${name} and did not come from etcd-wizard.`;
-  return takeOver
-    ? warn('programs-replaced', [name], {
-        what,
-        why: t`You passed this host to --take-over: the existing files are copied to /var/backups/etcd-wizard and replaced.`,
-      })
-    : stop('programs-in-the-way', [name], {
-        what,
-        why: t`Release binaries are symlinked into ${LINK_FOLDER}; existing binaries there are not replaced unless you confirm.`,
-        remedy: [
-          t`To use the existing etcd, set etcd.install to present. Otherwise, confirm replacing it; a copy is kept:`,
-          formatTakeOver(cluster, [name]),
-        ],
-      });
+  const folder = posix.join(getBackupRoot(input.profile), input.stamp);
+  return warn('programs-replaced', [name], {
+    what: t`${formatList(there)} on ${name} will be replaced by the release archive.`,
+    why: t`etcd-wizard did not install what is there now. A copy is kept in ${folder}.`,
+    isLoss: true,
+  });
 }
 
 function checkSpace({ name, facts, archive }: HostView): Findings {

@@ -46,10 +46,10 @@ export function listStartProblems(cluster: ClusterView, view: HostView, start: P
 const INSTALLS: readonly Action['kind'][] = ['install-package', 'switch-etcd'];
 
 function listPrograms(view: HostView, actions: readonly Action[]): ProgramFact[] {
-  const { facts, binary, version, returnsToPackage } = view;
+  const { facts, binary, version, returnsTo } = view;
   const planned = { path: binary, exists: true, version };
   const present = [...(facts.launch?.programs ?? []), ...(facts.etcd ? [{ ...facts.etcd, exists: true }] : [])];
-  const isInstalled = returnsToPackage || actions.some(({ kind }) => INSTALLS.includes(kind));
+  const isInstalled = returnsTo !== undefined || actions.some(({ kind }) => INSTALLS.includes(kind));
   return isInstalled ? [planned, ...present] : present;
 }
 
