@@ -1,7 +1,7 @@
 /** Gathers the input of a plan: facts of the hosts, dials between them, state of the running cluster. */
 
 import { asWizardError, type WizardError } from '../base/errors.ts';
-import type { HostFacts } from '../base/facts.ts';
+import type { FactQuestions, FileFact, HostFacts } from '../base/facts.ts';
 import { listLoopbackMembers, listMembers, type Member } from '../etcd/members.ts';
 import type { ClusterTarget } from '../health/wait.ts';
 import type { Transport } from '../hosts/transport.ts';
@@ -68,7 +68,7 @@ export async function gather({
     try {
       const found = await gatherFacts(transport, { ...asked, files, reverse, ...upgrades }, { signal, onBegun });
       if (!embedded) await countForeignKeys(transport, found);
-      facts.set(name, found);
+      facts.set(name, withoutDanglingLinks(found, asked));
       emit({ type: 'host', host: name, state: 'facts' });
     } catch (thrown) {
       const error = asWizardError(thrown);
@@ -118,6 +118,12 @@ export async function gather({
   const reached = members.filter(({ name }) => facts.has(name));
   const dials = whole || embedded ? [] : await dialAll(transports, reached, signal);
   return { facts: list(), unreachable, observed, dials, ...(formerPorts && { formerPorts }) };
+}
+
+/** A link whose file is gone counts as a missing file, so the plan writes it again. Links that were asked for as paths stay. */
+function withoutDanglingLinks(facts: HostFacts, { paths = [] }: FactQuestions): HostFacts {
+  const isKept = ({ kind, path }: FileFact) => kind !== 'link' || paths.includes(path);
+  return { ...facts, files: Object.fromEntries(Object.entries(facts.files).filter(([, file]) => isKept(file))) };
 }
 
 /** Counts the keys of an etcd without certificates: the package's default member is only stopped if it is empty. */
