@@ -1,7 +1,8 @@
 /** Creates and opens the cluster's own self-signed CAs, whose keys are in the state folder. */
 
-import { asWizardError, WizardError } from '../base/errors.ts';
+import { asWizardError, getErrorCode, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { nameProgram } from '../base/program-name.ts';
 import { createSkippedPassphraseError } from '../base/secrets/skipped-passphrase.ts';
 import type { CaMaterials } from '../pki/ca.ts';
 import type { Anchor, CertificateAuthority } from '../pki/types.ts';
@@ -33,6 +34,14 @@ export function createOwnSource({ profile, state, ask, now }: OwnSourceOptions):
   };
 }
 
+/** The step of every error about a passphrase that is missing or was rejected. */
+export const UNLOCK_STEP = 'ca-passphrase';
+
+export const adviseOnLostPassphrase = (cluster: string): string[] => [
+  t`If the passphrase is lost, switch to a new CA. All members restart together, and every client needs new files:`,
+  nameProgram(`etcd-wizard certs rotate-ca ${cluster} --lost`),
+];
+
 /** @throws WizardError `state` when the key is missing or unusable, `pki` after three wrong passphrases */
 export async function openOwnCa(
   profile: Profile,
@@ -43,8 +52,21 @@ export async function openOwnCa(
   const { decryptKey, isEncryptedKey } = await import('../pki/private-key.ts');
   const { openCa } = await import('../pki/ca.ts');
   const { createAuthority } = await import('../pki/signing-authority.ts');
-  const known = (await state.read()).ca;
+  const { ca: known, rotation } = await state.read();
   let passphrase: string | undefined;
+  const unlock = async (keyPem: string): Promise<string> => {
+    if (!isEncryptedKey(keyPem)) return keyPem;
+    for (let tries = 0; ; tries += 1) {
+      passphrase ??= await ask({ retry: tries > 0, prompt: t`Passphrase for ${profile.name}’s CA key` });
+      if (passphrase === undefined) throw createSkippedPassphraseError();
+      try {
+        return decryptKey(keyPem, passphrase);
+      } catch (cause) {
+        passphrase = undefined;
+        if (getErrorCode(cause) === 'bad-input' || tries === 2) throw cause;
+      }
+    }
+  };
   const open = async (anchor: Anchor) => {
     const { certificatePem, chainPem } = known[anchor] ?? {};
     let keyPem = await state.cas.key(anchor);
@@ -55,16 +77,15 @@ export async function openOwnCa(
       });
     }
     const path = (await state.cas.keyPath(anchor)) ?? state.folder;
-    for (let tries = 0; isEncryptedKey(keyPem); tries += 1) {
-      passphrase ??= await ask({ retry: tries > 0, prompt: t`Passphrase for ${profile.name}’s CA key` });
-      if (passphrase === undefined) throw createSkippedPassphraseError();
-      try {
-        keyPem = decryptKey(keyPem, passphrase);
-      } catch (cause) {
-        passphrase = undefined;
-        if (cause instanceof WizardError && cause.code === 'bad-input') throw createKeyError(profile, path, cause);
-        if (tries === 2) throw cause;
-      }
+    try {
+      keyPem = await unlock(keyPem);
+    } catch (thrown) {
+      const error = asWizardError(thrown);
+      if (error.code === 'bad-input') throw createKeyError(profile, path, error);
+      if (error.code === 'interrupted') throw thrown;
+      // --lost would continue a rotation that has begun, whose key is the locked one.
+      const wayOut = rotation ? [] : adviseOnLostPassphrase(profile.name);
+      throw error.extend({ step: UNLOCK_STEP, next: [...error.next, ...wayOut] });
     }
     try {
       return openCa({ certificatePem, keyPem, chainPem });

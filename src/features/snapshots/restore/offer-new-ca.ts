@@ -1,8 +1,9 @@
 /** Offers a new CA if a restore or a rescue cannot get certificates. Only the user knows whether the CA is gone or merely unplugged. */
 
-import { asWizardError, type WizardError } from '../../../base/errors.ts';
+import { asWizardError, type ErrorCode, type WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { formatRetry } from '../../../base/retry.ts';
+import { adviseOnLostPassphrase, UNLOCK_STEP } from '../../../ca/own.ts';
 import { isCaFileError } from '../../../ca/queries.ts';
 import type { ConvergeResult } from '../../../engine/converge.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
@@ -15,6 +16,8 @@ const CA_UNAVAILABLE = [
   ...['vault-', 'ca-file-', 'ca-key-', 'ca-host', 'ca-passphrase', 'ca-expired', 'ca-missing', 'ca-elsewhere'],
   ...['ca-replaced', 'ca-source-changed', 'rotation-cannot-sign'],
 ];
+
+const UNANSWERED: readonly ErrorCode[] = ['no-terminal', 'authentication'];
 
 const OFFER = t`If the CA is gone for good, restore with a new, self-signed CA. Every client then needs new files.`;
 const ADVICE = t`If the CA is gone for good, restore with a new one; every client then needs new files:`;
@@ -43,7 +46,7 @@ export function watchCa(run: RunContext): { watched: RunContext; isCause(error: 
     run.emit(event);
   };
   const secret: RunContext['interaction']['secret'] = async (question) => {
-    // Without a terminal, the prompt throws.
+    // Without a terminal, the prompt throws: also when it asks again, because the secret of a file was rejected.
     lacksSecret = question.kind === 'ca-passphrase' || question.kind.startsWith('vault-');
     const answer = await run.interaction.secret(question);
     if (answer !== undefined) lacksSecret = false;
@@ -51,7 +54,11 @@ export function watchCa(run: RunContext): { watched: RunContext; isCause(error: 
   };
   return {
     watched: { ...run, emit, interaction: { ...run.interaction, secret } },
-    isCause: (error) => isStopped || isCaFileError(error) || (lacksSecret && error.code === 'no-terminal'),
+    isCause: (error) =>
+      isStopped ||
+      isCaFileError(error) ||
+      error.step === UNLOCK_STEP ||
+      (lacksSecret && UNANSWERED.includes(error.code)),
   };
 }
 
@@ -77,7 +84,10 @@ export async function convergeWithOffer(
     const error = asWizardError(thrown);
     if (!isCause(error)) throw thrown;
     const reason = error.code === 'no-terminal' ? t`The restore needs signatures from your CA.` : error.message;
-    if (!(await isAccepted(reason))) throw error.extend({ next: [...error.next, ADVICE, command] });
+    // A rotation needs members with data, so the restore makes the new CA itself.
+    const rotation = adviseOnLostPassphrase(request.profile.profile.name);
+    const next = [...error.next.filter((line) => !rotation.includes(line)), ADVICE, command];
+    if (!(await isAccepted(reason))) throw error.extend({ next });
   }
   return converge(await withNewCa({ ...request, operation: { ...request.operation, command } }, context), run);
 }
