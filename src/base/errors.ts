@@ -94,10 +94,11 @@ export class WizardError extends Error {
     this.step = details.step;
     this.why = details.why === undefined ? undefined : hideSecrets(details.why);
     const toStep = (line: string) => hideSecrets(nameProgram(line));
-    this.next = (details.next ?? []).map(toStep);
     this.shortcuts = Object.fromEntries(
       Object.entries(details.shortcuts ?? {}).map(([id, line]) => [id, toStep(line)]),
     );
+    const failure = code === 'partly-applied' && details.cause instanceof WizardError ? details.cause.code : code;
+    this.next = withFirstStep((details.next ?? []).map(toStep), this.shortcuts.retry, failure);
     this.evidence = hideInLines(details.evidence ?? []);
     this.partial = details.partial ?? code === 'partly-applied';
   }
@@ -152,6 +153,27 @@ export class WizardError extends Error {
   }
 }
 
+/** Lines that only introduce the command that repeats a run. A function, because this file is loaded before the language. */
+export const getRetryHeadings = () => ({
+  again: t`Then run this again:`,
+  resume: t`Completed steps are kept. To resume:`,
+  startOver: t`To start over with the first member:`,
+});
+
+/** Failures that may be gone at the next attempt, although the user has changed nothing. */
+const TEMPORARY: readonly ErrorCode[] = ['timeout', 'connect', 'locked'];
+
+/** Keeps a failed run from recommending only itself. Every front end, and JSON, shows the steps that this returns. */
+function withFirstStep(steps: string[], retry: string | undefined, failure: ErrorCode): string[] {
+  if (retry === undefined || !steps.includes(retry) || failure === 'interrupted') return steps;
+  const repetition = [retry, ...Object.values(getRetryHeadings())];
+  if (steps.some((step) => !repetition.includes(step))) return steps;
+  const first = TEMPORARY.includes(failure)
+    ? t`This may be temporary, so wait a moment.`
+    : t`Fix the cause first, or the run will fail the same way.`;
+  return [first, ...steps];
+}
+
 export const createInterruptedError = (details?: ErrorDetails): WizardError =>
   new WizardError('interrupted', 'Interrupted.', details);
 
@@ -194,7 +216,7 @@ const createMemoryError = (cause: Error): WizardError =>
 /** Ensures that an error after work has begun names the command that resumes it. */
 export function withResumeCommand(thrown: unknown, command: string): unknown {
   if (!(thrown instanceof WizardError) || thrown.next.includes(nameProgram(command))) return thrown;
-  const next = [...thrown.next, t`Then run this again:`, command];
+  const next = [...thrown.next, getRetryHeadings().again, command];
   return new WizardError(thrown.code, thrown.message, {
     ...thrown,
     next,

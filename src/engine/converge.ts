@@ -7,7 +7,7 @@ import type { Transport } from '../hosts/transport.ts';
 import { listNeededEdits } from '../plan/applied/needed-edits.ts';
 import type { PlanInput } from '../plan/input.ts';
 import { type Difference, withoutOverlapping } from '../profile/differences.ts';
-import { addProgress } from './failures.ts';
+import { addProgress, markRetry } from './failures.ts';
 import { pickMembers } from './gather.ts';
 import { toUnreachableHosts } from './host-errors.ts';
 import type { ConvergeOptions } from './options.ts';
@@ -52,7 +52,8 @@ async function connectAndRun(given: ConvergeOptions): Promise<RoundResult> {
   } catch (thrown) {
     const error = asWizardError(thrown);
     // Interrupted before any change. Later errors already report the progress.
-    throw error.code === 'interrupted' && error.next.length === 0 ? addProgress(error, new Set(), given) : error;
+    if (error.code === 'interrupted' && error.next.length === 0) throw addProgress(error, new Set(), given);
+    throw markRetry(error, given);
   } finally {
     const { transports } = sortResults(opened);
     await Promise.all([...transports.values()].map((transport) => transport.close().catch(() => undefined)));

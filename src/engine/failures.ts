@@ -1,8 +1,9 @@
 /** Errors of a run: what blocks it, what has been changed, and how to continue. */
 
-import { WizardError } from '../base/errors.ts';
+import { getRetryHeadings, WizardError } from '../base/errors.ts';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
+import { nameProgram } from '../base/program-name.ts';
 import { formatOwnCommand, formatRetry } from '../base/retry.ts';
 import { formatChange } from '../plan/applied/changes.ts';
 import { selectFindings } from '../plan/groups.ts';
@@ -50,7 +51,7 @@ function listNext(remedies: string[], run: StoppedRun): string[] {
     ];
   // A corrected move replaces the one that was tried.
   const same = /^etcd-wizard member update \S+ /.exec(command)?.[0] ?? command;
-  return remedies.some((line) => line.startsWith(same)) ? remedies : [...remedies, t`Then run this again:`, command];
+  return remedies.some((line) => line.startsWith(same)) ? remedies : [...remedies, getRetryHeadings().again, command];
 }
 
 /** The first actions are done, but the facts that they should provide are still missing. */
@@ -83,6 +84,13 @@ export function createUnfinishedError({ actions }: Plan): WizardError {
 
 const SHOW_PACKAGE = { apt: 'apt-cache policy', apk: 'apk policy', dnf: 'dnf info' };
 
+/** For an error before the first change, whose own advice may be the very command that is running. */
+export function markRetry(error: WizardError, options: RunChoices): WizardError {
+  if (error.next.length === 0 || error.shortcuts.retry !== undefined) return error;
+  const retry = getGivenCommand(options);
+  return error.next.includes(nameProgram(retry)) ? error.extend({ shortcuts: { retry } }) : error;
+}
+
 /** Adds to an error what has been changed, and the command to continue. */
 export function addProgress(error: WizardError, touched: ReadonlySet<string>, options: RunChoices): WizardError {
   const { command, beginsAnew } = options.operation;
@@ -93,10 +101,10 @@ export function addProgress(error: WizardError, touched: ReadonlySet<string>, op
     '--encrypt-ca': encrypts || undefined,
   });
   const isDone = beginsAnew && error.step === 'proof';
-  const continues = beginsAnew ? t`To start over with the first member:` : t`Completed steps are kept. To resume:`;
+  const continues = getRetryHeadings()[beginsAnew ? 'startOver' : 'resume'];
   const next = isDone
     ? [...error.next]
-    : [...error.next.filter((line) => line !== resume), ...(touched.size > 0 ? [continues] : []), resume];
+    : [...error.next.filter((line) => line !== nameProgram(resume)), ...(touched.size > 0 ? [continues] : []), resume];
   const hosts = [...touched].filter((host) => host !== CONTROLLER).sort();
   const where = [
     hosts.length > 0 ? t`Changed so far: ${hosts.join(', ')}.` : t`This run did not change any hosts.`,

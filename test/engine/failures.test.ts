@@ -151,6 +151,6 @@ describe('the error of a stopped plan', () => {
 it('a replay that fails its verification is continued, and keeps the cause', () => {
   const cause = new WizardError('proof', 'A host is off.', { step: 'proof' });
   const error = addProgress(cause, new Set(), { profileName: 'lab', takeOver: [], operation: REPLAY });
-  expect(error.next).toEqual(['etcd-wizard replay lab']);
+  expect(error.next).toEqual([expect.stringContaining('first'), 'etcd-wizard replay lab']);
   expect(error.cause).toBe(cause);
 });
