@@ -40,7 +40,7 @@ export async function verifyRevocation(
   if (accepting.length > 0)
     throw new WizardError('proof', t`The revoked certificate is still accepted by ${formatList(accepting)}.`, {
       step: 'proof',
-      next: [`etcd-wizard replay ${quote(profileName)}`],
+      next: [t`Find out why:`, `etcd-wizard doctor ${quote(profileName)}`],
     });
   await state.clients.deleteRevoked();
   return [t`Every member rejects the revoked certificate.`];

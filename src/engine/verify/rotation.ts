@@ -50,11 +50,8 @@ export async function verifyPhase(
   if (others.length === 0) return [t`${subject} is ${isAccepted ? t`accepted` : t`refused`} by every member.`];
   const names = others.map(({ endpoint }) => endpoint.name);
   // A member that is down or has a bad certificate of its own has not accepted anything.
-  const verdict = isAccepted
-    ? t`not accepted`
-    : others.every(({ tls }) => tls === 'verified')
-      ? t`still accepted`
-      : undefined;
+  const isStillAccepted = others.every(({ tls }) => tls === 'verified');
+  const verdict = isAccepted ? t`not accepted` : isStillAccepted ? t`still accepted` : undefined;
   throw new WizardError(
     'proof',
     verdict === undefined
@@ -63,7 +60,9 @@ export async function verifyPhase(
     {
       step: 'proof',
       why: others.map(({ endpoint, error }) => `${endpoint.name}: ${error ?? t`it responded`}.`).join(' '),
-      next: [`etcd-wizard replay ${quote(profileName)}`],
+      next: isStillAccepted
+        ? [t`Members read their trusted CAs only when they start:`, `etcd-wizard restart ${quote(profileName)}`]
+        : [t`Find out why:`, `etcd-wizard doctor ${quote(profileName)}`],
     },
   );
 }

@@ -10,6 +10,7 @@ import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { formatTable } from '../../frontends/text.ts';
 import { formatMissing } from '../../plan/plan-requests.ts';
+import { canNeedRequests } from '../../plan/requests.ts';
 import { listResumeCommands } from '../../plan/unfinished.ts';
 import { openProfile } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
@@ -52,8 +53,8 @@ export async function importCertificates(io: CommandIo, name: string, paths: rea
   const { requests = {} } = await state.read();
   if (Object.keys(requests).length === 0) {
     throw new WizardError('bad-input', t`${cleanLine(name)} has no open certificate signing requests.`, {
-      why: t`Certificates can be imported only for CSRs created by a replay.`,
-      next: [`etcd-wizard replay ${quote(name)}`],
+      why: t`Certificates can be imported only for CSRs that the wizard has written for an external CA.`,
+      next: await adviseWithoutRequests(io, name),
     });
   }
   const files = await Promise.all(paths.map(async (path) => ({ path, bytes: await readCertificateFile(path) })));
@@ -97,6 +98,18 @@ export async function importCertificates(io: CommandIo, name: string, paths: rea
       ],
     },
   );
+}
+
+async function adviseWithoutRequests(io: CommandIo, name: string): Promise<string[]> {
+  const { profile } = await openProfile(io, name);
+  const renewal = `etcd-wizard certs renew ${quote(name)} --all`;
+  if (!canNeedRequests(profile)) return [t`This cluster’s CA signs without CSRs. To get new certificates:`, renewal];
+  return [
+    t`To write CSRs for missing certificates:`,
+    `etcd-wizard replay ${quote(name)}`,
+    t`Or for all of them:`,
+    renewal,
+  ];
 }
 
 async function openClusterState(io: CommandIo, name: string): Promise<ClusterState> {

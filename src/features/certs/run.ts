@@ -12,6 +12,7 @@ import { openProfile } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
 import { readLastPack } from '../../state/last-pack.ts';
+import { adviseOnMissingClient } from '../../state/missing-client.ts';
 import { readSecretFile } from '../../state/secret-file.ts';
 import { readUnappliedEdits } from '../../state/unapplied-edits.ts';
 import { buildProgramCa, fetchMissingRoot, formatProgramCa } from '../handoff/program-ca.ts';
@@ -64,8 +65,7 @@ export async function writeBundle(io: CommandIo, name: string, options: ExportOp
   const bundle = await state.clients.read(client.commonName);
   if (!bundle) {
     throw new WizardError('state', t`The certificate for "${client.commonName}" is not on this computer.`, {
-      why: t`A replay issues it on the computer where the replay runs.`,
-      next: [`etcd-wizard replay ${quote(name)}`],
+      ...(await adviseOnMissingClient(profile, state, quote(name))),
     });
   }
   const { caPem, certPem, keyPem } = bundle;

@@ -36,7 +36,8 @@ export function createMemberChange(request: MemberChange): Operation {
       joining: joins,
       off: skipped,
       isMidMove,
-      takeOverCommand: command,
+      // `member remove` has no --take-over.
+      takeOverCommand: joins && command,
     },
     plan: planMemberChange(request),
     formerHost: retires,

@@ -11,7 +11,7 @@ import { getInit } from '../../runtimes/init.ts';
 import { type PreflightFinding, stop, warn } from '../finding.ts';
 import { isStart } from '../rounds.ts';
 import type { Action, Plan } from '../types.ts';
-import type { ClusterView, HostView } from '../view.ts';
+import { type ClusterView, getReplayCommand, type HostView } from '../view.ts';
 import { listStartProblems } from './start-problems.ts';
 
 const UNSAFE_START = 'unsafe-start';
@@ -60,7 +60,7 @@ function checkHost(
   const stops = starts.find((problems) => problems.some(isStop))?.filter(isStop);
   if (stops !== undefined) {
     const why = t`This run would start ${name}, and it would not come back as it is.`;
-    return stop(UNSAFE_START, [name], { ...describe(name, stops, why), remedy: advise(cluster, view, stops) });
+    return stop(UNSAFE_START, [name], { ...describe(name, stops, why), remedy: advise(cluster, view, plan, stops) });
   }
   const hasRun = hasStarted || process !== undefined;
   // What cannot be checked is no known danger, so only a plan that starts the member mentions it.
@@ -72,7 +72,7 @@ function checkHost(
   }
   if (remaining.length > 0) {
     const text = describe(name, remaining, t`A reboot or a crash starts etcd, too.`);
-    return warn(UNSAFE_START, [name], { ...text, remedy: advise(cluster, view, remaining), isLoss: true });
+    return warn(UNSAFE_START, [name], { ...text, remedy: advise(cluster, view, plan, remaining), isLoss: true });
   }
   const isChanged = plan.actions.some(({ host }) => host === name);
   // The plan's own steps name a damaged file well enough.
@@ -94,7 +94,8 @@ function describe(name: string, [first, ...rest]: readonly StartProblem[], why: 
   };
 }
 
-function advise({ profileArg, input }: ClusterView, view: HostView, [first]: readonly StartProblem[]): string[] {
+function advise(cluster: ClusterView, view: HostView, plan: Plan, [first]: readonly StartProblem[]): string[] {
+  const { profileArg, input } = cluster;
   const { name, host, layout, facts, runtime } = view;
   const path = dropLineNumber(first?.from ?? '');
   const onHost = (...commands: string[]) => formatOnHost(host, toRootCommands(facts, commands), facts);
@@ -126,9 +127,12 @@ function advise({ profileArg, input }: ClusterView, view: HostView, [first]: rea
       `etcd-wizard snapshot save ${profileArg}`,
       `etcd-wizard member replace ${profileArg} ${name}`,
     ];
-  if (first?.kind === 'version')
+  // The problem is what remains after this replay's own steps. One that waits for signatures has not planned them yet.
+  const isReplayed = cluster.command === getReplayCommand(cluster) && plan.waiting === undefined;
+  if (first?.kind === 'version' && !isReplayed)
     return [t`To check this upgrade and apply it one member at a time:`, `etcd-wizard replay ${profileArg}`];
   if (facts.files[path] === undefined && facts.launch?.texts.some((each) => each.path === path))
     return [t`Correct that line on ${name}.`];
+  if (isReplayed) return [t`A replay does not change that. Correct it on ${name}.`];
   return [t`To restore the cluster’s own files:`, `etcd-wizard replay ${profileArg}`];
 }

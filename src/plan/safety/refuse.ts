@@ -7,8 +7,9 @@ import { flattenFindings, type PreflightFinding, stop } from '../finding.ts';
 import { checkPeerSources } from '../preflight/peer-source.ts';
 import { isStart } from '../rounds.ts';
 import type { Plan } from '../types.ts';
-import type { ClusterView } from '../view.ts';
+import { type ClusterView, getReplayCommand } from '../view.ts';
 import { findHazard, type Hazard, listVoters } from './find-hazard.ts';
+import { checkNextStarts } from './next-start.ts';
 
 export function refuseIfUnsafe(cluster: ClusterView, plan: Plan): Plan {
   const hazard = findHazard(cluster, plan);
@@ -25,7 +26,8 @@ const HARM = {
 };
 
 /** A hazard that does not follow from the state of the hosts is the planner's fault. */
-function explain(cluster: ClusterView, { actions }: Plan, { kind, action, members }: Hazard): PreflightFinding[] {
+function explain(cluster: ClusterView, plan: Plan, { kind, action, members }: Hazard): PreflightFinding[] {
+  const { actions } = plan;
   if (kind === 'isolated')
     return flattenFindings(checkPeerSources(cluster)).map((each) => ({ ...each, severity: 'stop' }));
   const { host, title } = action;
@@ -45,14 +47,21 @@ function explain(cluster: ClusterView, { actions }: Plan, { kind, action, member
         ],
       }),
     ];
+  // A member whose certificate is gone cannot come back, which the model sees only as a lost quorum.
+  const { findings } = checkNextStarts(cluster, plan, { followsProfile: true });
+  const failingStarts = findings.filter(({ severity }) => severity === 'stop');
+  if (failingStarts.length > 0) return failingStarts;
   return [
     stop('unsafe-plan', [host], {
       what: t`This plan has an unsafe step on ${host}: ${title}.`,
       why: `${HARM[kind]} ${t`This is a bug in etcd-wizard, not a problem with your hosts.`}`,
-      remedy: [
-        t`Please report it. If other changes are pending, applying them first may help:`,
-        `etcd-wizard replay ${cluster.profileArg}`,
-      ],
+      remedy:
+        cluster.command === getReplayCommand(cluster)
+          ? [t`Please report it. If you made several changes to the profile, applying one at a time may help.`]
+          : [
+              t`Please report it. If other changes are pending, applying them first may help:`,
+              getReplayCommand(cluster),
+            ],
     }),
   ];
 }

@@ -214,3 +214,18 @@ it('points to the profile if etcd would refuse one of its extraArgs', () => {
     remedy: [expect.stringContaining('etcd.extraArgs.auto-compaction-mode')],
   });
 });
+
+it('a replay does not recommend itself for a file that it does not write', () => {
+  const world = healthyWorld();
+  const path = '/etc/default/etcd-local';
+  const launch = withDropIn(`EnvironmentFile=${path}`).input.facts.find(({ host }) => host === 'pi2')?.launch;
+  factsOf(world, 'pi2').launch = launch && { ...launch, texts: [...launch.texts, { path, text: FORCE }] };
+  const remedies = listUnsafe(world).map(({ remedy }) => remedy.join());
+  expect(remedies).toEqual([expect.not.stringContaining('etcd-wizard replay')]);
+});
+
+it('a restart blames a missing certificate, not the planner', () => {
+  const world = healthyWorld();
+  for (const host of ['pi1', 'pi2', 'pi3']) delete factsOf(world, host).files['/etc/etcd/ssl/server.pem'];
+  expect(judge(restart(world))).toMatch(/^refuses stop unsafe-start /);
+});
