@@ -175,7 +175,7 @@ describe.each(LAYOUTS)('$members on an SSD under $runtime', { timeout }, (layout
       expect(refused.code, refused.output).not.toBe(0);
     }
     // The kubelet itself creates the empty data directory.
-    const omitFolder = (text: string) => (layout.runtime === 'static-pod' ? text.replace(`${ON_SSD}\n`, '') : text);
+    const omitFolder = (text: string) => (layout.runtime === 'static-pod' ? text.replace(`\n${ON_SSD}\n`, '\n') : text);
     expect(omitFolder(await home.inspect())).toBe(omitFolder(before));
     if (!isAlone) await home.write();
   });

@@ -291,9 +291,9 @@ const hasOwnTool = memoizeByLog((lines) =>
   lines.some(({ raw }) => /(?:^|[$#] ?|\bsudo |\bETCDCTL_API=\d )(?:\S*\/)?etcdctl /.test(raw)),
 );
 
-/** A member's data is moved away only on its own host. '' if that is not certain. */
+/** A member's data is moved away, and its disk is mounted, only on its own host. '' if that is not certain. */
 function onItsHost(command: string, { certainty, hosts }: Finding, member: MemberEvidence | undefined): string {
-  if (!/\bmv /.test(command)) return command;
+  if (!/\bmv |^sudo mount \//.test(command)) return command;
   const host = member?.host;
   if (certainty !== 'proved' || hosts.length !== 1 || host === undefined) return '';
   // A member of a `try` cluster runs here, as this user.

@@ -4,8 +4,6 @@ import { describeMisplacedData, findMissingDisks, MOVE_MISPLACED_DATA } from '..
 import { forEachMember } from '../../checks/helpers.ts';
 import { type Cause, DOWN } from '../types.ts';
 
-const SHOW_PLAN = 'etcd-wizard plan PROFILE';
-
 const detectMissingDisk = forEachMember((member) => {
   const missing = findMissingDisks(member);
   if (missing === undefined || missing.isInUse) return undefined;
@@ -15,7 +13,6 @@ const detectMissingDisk = forEachMember((member) => {
     return {
       text: describeMisplacedData(name, points),
       instructions: [MOVE_MISPLACED_DATA, t`If that disk will not be used again, remove it from /etc/fstab instead.`],
-      commands: [SHOW_PLAN],
     };
   const [point = ''] = points;
   const isListed = facts?.mountPoints?.inFstab.includes(point);
@@ -24,12 +21,10 @@ const detectMissingDisk = forEachMember((member) => {
     text: t`On ${name}, nothing is mounted at ${formatList(points)}.`,
     values: { point },
     instructions: [
-      isListed
-        ? t`Plug the disk in and mount it, then check again.`
-        : t`Plug the disk in, add it to /etc/fstab and mount it, then check again.`,
-      t`If the disk is lost, the member needs a data directory outside {point}, and its data from the other members or a backup.`,
+      isListed ? t`Plug the disk in and mount it.` : t`Plug the disk in, add it to /etc/fstab and mount it.`,
+      t`If it is lost, the member needs a new data directory and a copy of the data.`,
     ],
-    commands: ['sudo mount {point}', SHOW_PLAN],
+    commands: ['sudo mount {point}'],
   };
 });
 
@@ -48,5 +43,11 @@ export const diskMissing: Cause = {
     'peer-unreachable',
     'majority-lost',
   ],
-  instructions: t`Plug the disk in and mount it, then check again.`,
+  instructions: t`Plug the disk in and mount it.`,
+  remedies: {
+    profile: {
+      instructions: ['…', t`A replay then starts the member, or shows the steps.`],
+      commands: ['etcd-wizard replay PROFILE'],
+    },
+  },
 };
