@@ -23,8 +23,8 @@ export interface Operations {
   };
   /** Rebuilds the cluster from the data that is left. */
   rescue: NoOptions;
-  /** Whichever operation the journal lists first. */
-  resume: NoOptions;
+  /** The operation that waits for this client's certificate, else whichever the journal lists first. */
+  resume: { client?: string };
   /** Applied to the profile once the plan is accepted. fields: other edits of the profile wait. */
   settings: { apply(file: ProfileFile): ProfileFile; fields?: readonly string[]; writesNames?: true };
 }

@@ -39,5 +39,6 @@ export function ErrorScreen({ error: thrown, onBack }: { error: unknown; onBack(
     { keys: [KEYS.back, 'enter', 'q'], hint: t`back`, run: onBack },
   ]);
   const output = error.evidence.map((each) => paragraph(each, columns - 2, { indent: 1 }));
-  return <Frame title={line(bold(t`Something went wrong`))} body={isOutputShown ? output : rows} />;
+  const title = error.code === 'waiting' ? t`Waiting for the external CA` : t`Something went wrong`;
+  return <Frame title={line(bold(title))} body={isOutputShown ? output : rows} />;
 }

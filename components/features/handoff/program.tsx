@@ -1,6 +1,7 @@
 /** Gives any program a certificate: a form, the plans, and the files with a command that tests them. */
 
 import { type ReactNode, useState } from 'react';
+import { getErrorCode } from '../../../src/base/errors.ts';
 import { t } from '../../../src/base/language.ts';
 import { CLIENT_NAME } from '../../../src/profile/names.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
@@ -19,7 +20,7 @@ import { type Clients, hasOtherRights, type ProgramFiles, proposeClient, propose
 
 type Stage = { at: 'form' } | { at: 'run' } | { at: 'failed'; error: unknown } | { at: 'done'; result: ProgramFiles };
 
-interface AnotherProgramProps extends Pick<PageProps, 'name' | 'services' | 'prompts' | 'onBack'> {
+interface AnotherProgramProps extends Pick<PageProps, 'name' | 'services' | 'prompts' | 'onOperate' | 'onBack'> {
   /** Also asks for a key prefix. It affects the whole cluster, so the usual form leaves it out. */
   isLimited: boolean;
 }
@@ -27,7 +28,8 @@ interface AnotherProgramProps extends Pick<PageProps, 'name' | 'services' | 'pro
 /** The typed text, by field. */
 type Values = Record<'client' | 'prefix' | 'place', string>;
 
-export function AnotherProgram({ name, services, prompts, isLimited, onBack }: AnotherProgramProps): ReactNode {
+export function AnotherProgram(props: AnotherProgramProps): ReactNode {
+  const { name, services, prompts, isLimited, onOperate, onBack } = props;
   const [values, setValues] = useState<Values>({ client: '', prefix: '', place: '' });
   const [stage, setStage] = useState<Stage>({ at: 'form' });
   const title = line(bold(name), dim(t`   connect another program`));
@@ -47,6 +49,9 @@ export function AnotherProgram({ name, services, prompts, isLimited, onBack }: A
   if (stage.at === 'done') return <ProgramResult {...{ title, onBack }} result={stage.result} />;
   const { client = '', prefix, place = '' } = Object.fromEntries(fields.map((each) => [each.id, getAnswer(each)]));
   const request = { client, prefix, ...(isFolder(place) ? { out: place } : { host: place }) };
+  // The run screen watches for the signed certificate, as it does in a setup.
+  const stop = (error: unknown) =>
+    getErrorCode(error) === 'waiting' ? onOperate({ kind: 'resume', client }) : setStage({ at: 'failed', error });
   return (
     <DoctorRun
       changes
@@ -54,7 +59,7 @@ export function AnotherProgram({ name, services, prompts, isLimited, onBack }: A
       prompts={prompts}
       run={(job) => services.connectProgram(name, request, job)}
       onDone={(result) => setStage(result === undefined ? { at: 'form' } : { at: 'done', result })}
-      onFailed={(error) => setStage({ at: 'failed', error })}
+      onFailed={stop}
       onBack={showForm}
     />
   );

@@ -29,8 +29,8 @@ export const canIssue = ({ profile, stored }: LoadedProfile, getsLogin: boolean)
   (signsWithKey(profile) || getsLogin);
 
 export type PlanJob = Pick<DoctorJob, 'interaction' | 'signal' | 'confirm' | 'confirmPlan'> & {
-  /** Shows a note of the run. */
-  note?(text: string): void;
+  /** Shows what the run does. Without it, the run cannot wait for a signature. */
+  report?: Emit;
 };
 
 /** Runs an operation as part of other work. @param question follows the plan in plain text @returns false if it was declined */
@@ -44,11 +44,9 @@ export async function runInJob(
     ...job.interaction,
     acceptPlan: job.confirmPlan ?? ((plan) => job.confirm(formatPlan(plan), question)),
   };
-  const emit: Emit = (event) => {
-    if (event.type === 'note') job.note?.(event.text);
-  };
-  const run = { interaction, signal: job.signal, emit };
-  return (await startRequest(io, request, access, run)).outcome !== 'declined';
+  const run = { interaction, signal: job.signal, emit: job.report ?? (() => undefined) };
+  const operation = request.operation && { ...request.operation, isSilent: job.report === undefined };
+  return (await startRequest(io, { ...request, ...(operation && { operation }) }, access, run)).outcome !== 'declined';
 }
 
 type Client = Profile['certificates']['clients'][number];
@@ -82,10 +80,9 @@ export async function issueClient(
   const operation: Operation = (await isOrdinary(io, loaded.profile, client))
     ? { owns, allowed: { postpones: true }, hasOwnRecord: true, plan: planClient(commonName) }
     : { owns, allowed: {} };
-  const isSilent = context.job.note === undefined;
   return runInJob(
     io,
-    { ...request, operation: { ...operation, command, isSilent } },
+    { ...request, operation: { ...operation, command } },
     t`Add the client "${commonName}" to ${name}?`,
     context,
   );

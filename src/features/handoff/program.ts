@@ -18,6 +18,7 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import { formatOnHost } from '../../hosts/service-commands.ts';
+import type { Emit } from '../../plan/events.ts';
 import { hasLimitedClients } from '../../profile/client-access.ts';
 import { CLIENT_NAME } from '../../profile/names.ts';
 import { ownFields } from '../../profile/owned-fields.ts';
@@ -222,9 +223,12 @@ export async function runProgramHandoff(
     for (const line of plan) io.err(line);
     return confirmAction(io, question);
   };
+  const report: Emit = (event) => {
+    if (event.type === 'note') io.err(event.text);
+  };
   const job = io.appRun
     ? createRunJob(io.appRun, name)
-    : { interaction: await createInteraction(io), signal: io.signal, confirm, note: (text: string) => io.err(text) };
+    : { interaction: await createInteraction(io), signal: io.signal, confirm, report };
   const result = await connectProgram(io, name, options, { access: options, job });
   if (io.appRun) {
     io.appRun.onEnd(

@@ -7,14 +7,18 @@ import type { PlanJob } from './issue-client.ts';
 
 /** That screen confirms only plans, so any other question becomes a plan with one step. */
 export function createRunJob({ interaction, signal, emit }: RunContext, cluster: string): PlanJob {
-  const confirmPlan = (plan: Plan) => {
-    emit({ type: 'plan', plan });
-    return interaction.acceptPlan(plan, false);
-  };
   const confirm = (facts: readonly string[], question: string) => {
     const title = [...facts, question].map((line) => line.trim()).join(' ');
     const actions = planAction('mend', 'controller', { title, why: '' });
-    return confirmPlan({ cluster, state: 'running', resolved: { token: '', versions: {} }, findings: [], actions });
+    const plan: Plan = { cluster, state: 'running', resolved: { token: '', versions: {} }, findings: [], actions };
+    emit({ type: 'plan', plan });
+    return interaction.acceptPlan(plan, false);
   };
-  return { interaction, signal, confirm, confirmPlan };
+  return {
+    interaction,
+    signal,
+    confirm,
+    confirmPlan: (plan, changed) => interaction.acceptPlan(plan, changed),
+    report: emit,
+  };
 }

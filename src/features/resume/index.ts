@@ -3,6 +3,6 @@ import type { Feature } from '../../runner/feature.ts';
 export const resume: Feature = {
   commands: {},
   operations: {
-    resume: { start: async (io, name, _operation, run) => (await import('./run.ts')).resumeOperation(io, name, run) },
+    resume: { start: async (...args) => (await import('./run.ts')).resumeOperation(...args) },
   },
 };

@@ -1,4 +1,5 @@
 /** Runs the command that the journal has recorded, so every kind of operation resumes in the same way, also from earlier releases. */
+import type { OperationOf } from '../../../components/operations.ts';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
@@ -12,13 +13,21 @@ import { ClusterState } from '../../state/cluster.ts';
 import { readProgress } from '../../state/progress.ts';
 
 /** @throws WizardError as that command does */
-export async function resumeOperation(io: CommandIo, name: string, run: RunContext): Promise<RunEnd> {
+export async function resumeOperation(
+  io: CommandIo,
+  name: string,
+  { client }: OperationOf<'resume'>,
+  run: RunContext,
+): Promise<RunEnd> {
   const { profile } = await openProfile(io, name);
   const state = new ClusterState(io.paths.state, profile.name);
   const progress = await readProgress(state, quote(name), io.features?.journalKinds);
   // The screen that offered this may be several seconds old.
   if (progress.running) return { outcome: 'declined', summary: [progress.running.what] };
-  const unfinished = progress.unfinished[0] ?? listWaiting(progress.known, quote(name))[0];
+  const ownRequest = client === undefined ? undefined : progress.known.requests?.[`client/${client}`];
+  const [unfinished] = ownRequest
+    ? listWaiting({ requests: { ownRequest } }, quote(name))
+    : [...progress.unfinished, ...listWaiting(progress.known, quote(name))];
   if (unfinished === undefined) return { outcome: 'nothing-to-do', summary: [t`The operation has already finished.`] };
 
   const [, ...args] = splitShellWords(unfinished.command, () => undefined);

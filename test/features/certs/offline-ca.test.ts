@@ -7,6 +7,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { basicConstraints, extendedKeyUsage, keyUsage, subjectAltName } from '../../../src/pki/extension-builder.ts';
 import { exportPrivateKey } from '../../../src/pki/keys.ts';
 import { OID } from '../../../src/pki/oids.ts';
+import type { RunEvent } from '../../../src/plan/events.ts';
 import { caExtensions, DAY, makeCertificate, type TestCertificate } from '../../pki/certificates.ts';
 import { operateInApp } from '../../support/app.ts';
 import { ADDRESSES, PORTS } from '../../support/fake-cluster.ts';
@@ -73,6 +74,15 @@ describe('an operation that waits for a signature', () => {
     expect(end.outcome, end.error).toBe('healthy');
     expect(await cluster.state.requests.read()).toEqual({});
     expect(existsSync(join(cluster.path, 'etcd-app/app-key.pem'))).toBe(line.includes('--client app'));
+  });
+
+  it('keeps a new program’s run open in the app until its own certificate arrives', async () => {
+    await expectExit('handoff program lab --client earlier', 4);
+    await expectExit('handoff program lab --client app', 4);
+    const onEvent = (event: RunEvent) => void (event.type === 'waiting' && event.host === 'controller' && sign());
+    const end = await operateInApp(cluster, { kind: 'resume', client: 'app' }, { accepts: true, onEvent });
+    expect(end.outcome, end.error).toBe('healthy');
+    expect(existsSync(join(cluster.path, 'etcd-app/app-key.pem'))).toBe(true);
   });
 
   it.each([

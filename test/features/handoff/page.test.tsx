@@ -134,6 +134,25 @@ test('"Another program" asks for a name, and ends with the files and a command',
   expect(connectProgram).toHaveBeenCalledWith('homelab', request, expect.anything());
 });
 
+test('"Another program" goes on to the run screen while it waits for a signature', async () => {
+  const connectProgram = () => Promise.reject(new WizardError('waiting', '1 certificate is missing.'));
+  const screen = await openCluster({ cluster: { connectProgram } }, 'p');
+  await screen.shows('Another program');
+  await screen.press(KEY.up, KEY.enter, KEY.enter, KEY.enter);
+  expect(screen.operations()).toEqual([{ kind: 'resume', client: 'my-app' }]);
+});
+
+test('"Another program" proposes the folder that the client already has', async () => {
+  const connectProgram = vi.fn(async () => undefined);
+  const findClientFolders = async () => new Map([['my-app', '/srv/app/tls']]);
+  const screen = await openCluster({ cluster: { connectProgram, findClientFolders } }, 'p');
+  await screen.shows('Another program');
+  await screen.press(KEY.up, KEY.enter);
+  await screen.shows('/srv/app/tls');
+  await screen.press(KEY.enter, KEY.enter);
+  expect(connectProgram).toHaveBeenCalledWith('homelab', { client: 'my-app', out: '/srv/app/tls' }, expect.anything());
+});
+
 test('"Another program" leads with the step for a missing root CA, also in a small window', async () => {
   const result = {
     files: { ca: '/etc/app/ca.pem', cert: '/etc/app/client.pem', key: '/etc/app/client-key.pem' },
