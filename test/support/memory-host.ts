@@ -58,6 +58,8 @@ export class MemoryHost {
   readonly changes: string[] = [];
   port = 0;
   refusesLogins = false;
+  /** Its login is not root, and sudo wants a password. */
+  asksSudoPassword = false;
   /** Absent: every login is accepted. */
   acceptsLogin: ((context: AuthContext) => boolean) | undefined;
   /** SSH connections so far, with or without a login. */
@@ -172,7 +174,7 @@ export class MemoryHost {
     return [
       '',
       clock,
-      '@etcd-wizard-look root uid=0(root) gid=0(root)',
+      `@etcd-wizard-look ${this.asksSudoPassword ? 'sudo-password uid=1000(pi)' : 'root uid=0(root) gid=0(root)'}`,
       '@etcd-wizard-facts',
       ...lines,
       'end\t\n',

@@ -1,6 +1,8 @@
-/** If every login fails, there is nothing to diagnose, and the SSH error is the answer. */
+/** If every login fails, there is nothing to diagnose, and its error is the answer. */
 
 import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import type { Evidence } from '../../doctor/evidence.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { EndpointOptions } from './options.ts';
@@ -24,7 +26,18 @@ export function assertAnyLogin(opened: Logins): void {
 }
 
 /** Endpoints can be diagnosed without a login. @throws NoLoginError */
-export function assertInspectable({ environment }: CommandIo, given: EndpointOptions, opened: Logins): void {
-  const hasEndpoints = given.endpoints || (!given.isGuided && environment.ETCDCTL_ENDPOINTS);
-  if (!hasEndpoints) assertAnyLogin(opened);
+export function assertInspectable(io: CommandIo, given: EndpointOptions, opened: Logins, { members }: Evidence): void {
+  if (given.endpoints || (!given.isGuided && io.environment.ETCDCTL_ENDPOINTS)) return;
+  // Only the inspection shows that sudo needs a password.
+  const lacksPassword = (host: string) =>
+    members.some(({ name, sshError }) => name === host && sshError === 'no-terminal');
+  const logins = new Map(opened);
+  for (const [host, login] of opened)
+    if (!(login instanceof WizardError) && lacksPassword(host)) logins.set(host, createSudoPasswordError(host));
+  assertAnyLogin(logins);
 }
+
+const createSudoPasswordError = (host: string): WizardError =>
+  new WizardError('no-terminal', t`sudo on ${host} needs a password.`, {
+    next: [t`Run the command in a terminal, or provide the password with:`, '--sudo-password-file FILE'],
+  });

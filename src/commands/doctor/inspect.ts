@@ -155,8 +155,8 @@ export async function inspectEndpoints(
 ): Promise<EndpointsInspection> {
   const located = await locateEndpoints(io, given);
   return withHosts(io, located, options, async (opened) => {
-    assertInspectable(io, given, opened);
     const gathered = await gatherEndpoints(io, given, { located, opened }, options);
+    assertInspectable(io, given, opened, gathered.evidence);
     if (!given.caKey?.length) return diagnoseGathered(io, gathered);
     const { withCaKeys } = await import('./ca-keys.ts');
     const request = { io, names: given.caKey, evidence: gathered.evidence, opened, signal: options.signal };

@@ -80,11 +80,7 @@ export function repairEndpoints(
   job: RepairJob,
   client?: ClientUnderRepair,
 ): Promise<RepairResult> {
-  return withIdleHosts(io, given, options, (hosts) => {
-    // A client's repair may do without the members.
-    if (client === undefined) assertInspectable(io, given, hosts.opened);
-    return repairOnHosts(io, given, { ...hosts, client }, options, job);
-  });
+  return withIdleHosts(io, given, options, (hosts) => repairOnHosts(io, given, { ...hosts, client }, options, job));
 }
 
 /** As {@link repairEndpoints}, over open connections. */
@@ -139,6 +135,9 @@ class RepairSession {
 
   async run(): Promise<RepairResult> {
     let gathered = await this.#gather();
+    // A client's repair may do without the members.
+    if (this.#hosts.client === undefined)
+      assertInspectable(this.#io, this.#given, this.#hosts.opened, gathered.evidence);
     this.#given = keepInstance(this.#given, gathered.evidence);
     const before = await this.#withKeys(gathered, async (inspection) => inspection);
     await this.#job.onDiagnosis?.(before);

@@ -4,7 +4,7 @@
  */
 
 import { posix } from 'node:path';
-import { asWizardError, WizardError } from '../../base/errors.ts';
+import { asWizardError, getErrorCode, WizardError } from '../../base/errors.ts';
 import type { FactQuestions } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
 import { CONFIGURATIONS, readClusterName } from '../../etcd/render.ts';
@@ -149,7 +149,11 @@ export async function gatherHost(
     const ofHost = gaps.map((each) => ({ ...each, host: first.member.name }));
     return { ...first, gaps: [...ofHost, ...first.gaps], fellows, clusters, instances: all };
   } catch (thrown) {
-    gap(describeFailure(thrown));
+    // After the login, only sudo prompts. Without its password nothing was seen, as if the login had failed.
+    if (getErrorCode(thrown) === 'no-terminal') {
+      member.sshError = 'no-terminal';
+      gap(t`sudo needs a password. Run this in a terminal, or add --sudo-password-file FILE`);
+    } else gap(describeFailure(thrown));
     return { member, lines: [], gaps };
   }
 }

@@ -83,5 +83,10 @@ export function reportGaps({ diagnosis: { gaps } }: ReportInput): ReportSection[
 }
 
 /** For an answer that has no room for the gaps themselves. */
-export const countGaps = ({ diagnosis: { gaps } }: ReportInput): ReportSection[] =>
-  gaps.length === 0 ? [] : [text(t`Some checks could not run.`)];
+export function countGaps({ diagnosis: { gaps }, evidence }: ReportInput): ReportSection[] {
+  if (gaps.length === 0) return [];
+  // A member has a host only once its SSH login has succeeded.
+  const needsSudo = evidence.members.some(({ host, sshError }) => host !== undefined && sshError === 'no-terminal');
+  if (needsSudo) return [text(t`Some checks need a terminal or --sudo-password-file FILE.`)];
+  return [text(t`Some checks could not run.`)];
+}
