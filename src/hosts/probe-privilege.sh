@@ -11,7 +11,7 @@ if command -v doas >/dev/null 2>&1; then
 fi
 if command -v sudo >/dev/null 2>&1; then
   how=sudo-password
-  ## -k ignores a remembered password without erasing it. doas -n never uses one.
+  ## -k ignores a remembered password without erasing it. doas remembers one only for the terminal it was typed in.
   said=$(sudo -k -n -- sh -c : 2>&1 </dev/null) && free=sudo
 fi
 answer "${free:-$how}" "$said"
