@@ -259,6 +259,7 @@ const clientLine = z.object({
   notAfter: z.number(),
   serial: serial.optional(),
   to: shown.optional(),
+  login: shown.optional(),
 });
 
 /** What an external CA sent back, and the requests. */

@@ -6,6 +6,7 @@ import { listFingerprints } from '../../../../src/features/handoff/connect/copie
 import { exportPrivateKey } from '../../../../src/pki/keys.ts';
 import { ROTATION_PHASES } from '../../../../src/plan/controller-state.ts';
 import { caExtensions, DAY, makeCertificate } from '../../../pki/certificates.ts';
+import { ADDRESSES, PORTS } from '../../../support/fake-cluster.ts';
 import { CERTIFICATE, OTHER, setUpCluster } from '../../handoff/connected-cluster.ts';
 
 const { cluster, read, readCurrent, run, connect } = setUpCluster();
@@ -72,7 +73,19 @@ it('keeps a file with another etcd’s CA, and prints the step that frees it', a
   expect([read('pi4', K3S_CA), read('pi4', CERTIFICATE)]).toEqual([own.pem, await readCurrent()]);
 });
 
-it('forces no export into a folder that holds other files by now', async () => {
+it('offers a plain export if the folder holds other files by now, or 1.6.0 recorded the host without its login', async () => {
   await copyFile(join(cluster.path, 'home.pem'), join(cluster.path, 'files/my-app.pem'));
-  expect(await listPrinted('certs revoke lab my-app')).toContain('certs export lab --client my-app --out ./my-app');
+  const log = join(cluster.state.folder, 'issued-clients.ndjson');
+  await writeFile(log, (await readFile(log, 'utf8')).replaceAll(/,"login":"[^"]*"/g, ''));
+  const exports = ['my-app', 'sensor'].map((client) => `certs export lab --client ${client} --out ./${client}`);
+  expect(await listPrinted('certs renew lab --all')).toEqual(expect.arrayContaining(exports));
+});
+
+it('lets the doctor repair a program in its recorded folder', async () => {
+  const at = (file: string) => join(cluster.path, 'files', file);
+  await writeFile(at('ca.pem'), oldCas.client);
+  const files = `--cacert ${at('ca.pem')} --cert ${at('my-app.pem')} --key ${at('my-app-key.pem')}`;
+  await writeFile(at('job.sh'), `etcdctl --endpoints https://${ADDRESSES.pi1}:${PORTS.client} ${files} get a\n`);
+  await run(`doctor --client ${at('job.sh')} --fix`);
+  expect(await readHere('files/ca.pem')).toBe(own.pem);
 });
