@@ -166,7 +166,9 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
     );
   throw new WizardError('proof', t`The snapshot could not be verified on ${name}: ${reason}.`, {
     evidence,
-    next: options.next ?? [t`Nothing was saved. Run the same command again.`],
+    next: options.next ?? [
+      t`Nothing was saved. Run the same command again in case the transfer was damaged. If it fails the same way, run the doctor.`,
+    ],
   });
 }
 
