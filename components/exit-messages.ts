@@ -1,5 +1,6 @@
 /** What the app prints on exit. A message is dropped once a later run has made it obsolete. */
 
+import { EXIT } from '../src/base/errors.ts';
 import { nameProgram } from '../src/base/program-name.ts';
 import type { AppOperation } from './operations.ts';
 import { isSuccess } from './screens/run-progress.ts';
@@ -8,6 +9,8 @@ import type { ExitReport, RunResult } from './services.ts';
 interface Result {
   cluster: string;
   hasSucceeded: boolean;
+  /** Of a run that failed. */
+  exitCode: number | undefined;
   lines: readonly string[];
 }
 
@@ -19,7 +22,7 @@ export class ExitMessages {
     this.#errors = [{ error }];
   }
 
-  addResult(cluster: string, operation: AppOperation | undefined, { outcome, summary }: RunResult): void {
+  addResult(cluster: string, operation: AppOperation | undefined, { outcome, summary, error }: RunResult): void {
     if (outcome === 'declined') return;
     const hasSucceeded = isSuccess(outcome);
     const command = getCommand(operation);
@@ -31,7 +34,13 @@ export class ExitMessages {
     this.#results = this.#results
       .filter((earlier) => !isObsolete(earlier))
       .map((earlier) => ({ ...earlier, lines: earlier.lines.filter((line) => !isFollowed(line)) }));
-    this.#results.push({ cluster, hasSucceeded, lines: summary });
+    const exitCode = outcome === 'failed' ? (error?.exitCode ?? EXIT.failed) : undefined;
+    this.#results.push({ cluster, hasSucceeded, exitCode, lines: summary });
+  }
+
+  /** That of a failed run which no later run has made obsolete. */
+  getExitCode(): number {
+    return this.#results.findLast(({ exitCode }) => exitCode !== undefined)?.exitCode ?? EXIT.ok;
   }
 
   list(): ExitReport['messages'] {

@@ -23,7 +23,7 @@ const HANDOFF: Entry = {
 };
 
 const ENTRIES: Record<string, Entry> = {
-  new: { codes: '0, 65 invalid answers', page: 'answers.md' },
+  new: { codes: '0, 65 invalid answers; after a failed run, same as `replay`', page: 'answers.md' },
   try: { codes: '0, 1', modes: { '--fault': { codes: '0, 1; with `--once` or `--fix`, same as `doctor`' } } },
   plan: { codes: '0 the profile is met, 2 it is not, 1 a replay would stop', page: 'replay.md' },
   replay: {
@@ -37,7 +37,10 @@ const ENTRIES: Record<string, Entry> = {
     codes: '0 no findings, 5 findings',
     page: 'doctor.md',
     modes: {
-      '--fix': { codes: '0 no findings left, 5 findings, 4 a restarted member has changed', page: 'repair.md' },
+      '--fix': {
+        codes: '0 no findings left, 5 findings, 1 none left but the repair failed, 4 a restarted member has changed',
+        page: 'repair.md',
+      },
       '--undo': { codes: '0, 1 refused, 4 partly undone', page: 'repair.md#interrupt-or-undo' },
       '--client': {
         codes: '0, 5, 6 not fully checked (with `--strict`), 65 unusable file',

@@ -1,7 +1,5 @@
 /** A verdict, and what front ends ask of it. Apart from its computation, which screens must not load. */
 
-import type { Finding } from './types.ts';
-
 export interface NotSeen {
   /**
    * etcd: none was found. request: none was served. member: it could not be asked. login: its host was not read.
@@ -28,9 +26,3 @@ export const isUnseen = ({ notSeen }: Verdict, what: NotSeen['what']): boolean =
 
 export const listUnseen = ({ notSeen }: Verdict, what: NotSeen['what']): string[] =>
   notSeen.flatMap((each) => (each.what === what ? (each.name ?? []) : []));
-
-/** Whether an earlier finding that is absent now may be called resolved. */
-export function confirmsRepair(verdict: Verdict, { hosts }: Pick<Finding, 'hosts'>): boolean {
-  const open = [...verdict.failing, ...listUnseen(verdict, 'member')];
-  return verdict.isServed && !hosts.some((host) => open.includes(host));
-}

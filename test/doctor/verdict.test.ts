@@ -7,6 +7,7 @@ import { compareFindings } from '../../src/commands/doctor/fix.ts';
 import { getExitCode, toDiagnosisJson } from '../../src/commands/doctor/report.ts';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
 import { buildReportSections } from '../../src/doctor/report/render.ts';
+import type { Finding } from '../../src/doctor/types.ts';
 import { type Break, broken } from './clusters/break.ts';
 import { all, crashed, fails, has, hasPart, logs, sets } from './clusters/changes.ts';
 import { NOW } from './clusters/healthy.ts';
@@ -43,9 +44,64 @@ describe('a cluster without a finding', () => {
 });
 
 it('calls a fault fixed only if its member serves', async () => {
-  const { diagnosis } = await inspect(crashed);
-  expect(compareFindings(diagnosis, await inspect())[0]).toMatch(/^✓/);
-  expect(compareFindings(diagnosis, await inspect(has({ sample: undefined })))[0]).toMatch(/^\?/);
+  const before = await inspect(crashed);
+  expect(compareFindings(before, await inspect())[0]).toMatch(/^✓/);
+  expect(compareFindings(before, await inspect(has({ sample: undefined })))[0]).toMatch(/^\?/);
+});
+
+describe('a finding that is gone', () => {
+  const OFF = '10.0.20.99';
+  const listed = (name: string, address: string) => ({
+    id: '1',
+    name,
+    peerUrls: [`https://${address}:2380`],
+    clientUrls: [],
+    isLearner: false,
+  });
+  const lists =
+    (...more: ReturnType<typeof listed>[]): Break =>
+    ({ evidence }) => {
+      const memberList = [...evidence.members.map(({ name, addresses }) => listed(name, addresses[0] ?? '')), ...more];
+      for (const member of evidence.members) member.memberList = memberList;
+    };
+  const withOffHost = lists(listed('pi4', OFF));
+  const logsOffHost = logs(`dial tcp ${OFF}:2380: i/o timeout`);
+  const isOwnProbe: Break = ({ evidence }) => void Object.assign(evidence.lines.at(-1) ?? {}, { isFromWizard: true });
+  const losesEtcd = has({ isAbsent: true, sample: undefined, process: undefined, manager: undefined });
+  const finding = (id: string, host: string): Finding => ({
+    id,
+    title: id,
+    certainty: 'likely',
+    hosts: [host],
+    evidence: [],
+    explanation: '',
+    fix: { words: [], commands: [] },
+  });
+  async function check(change: Break, ...findings: Finding[]) {
+    const { evidence, diagnosis } = await inspect(change);
+    return { evidence, diagnosis: { ...diagnosis, findings } };
+  }
+
+  it.each<[string, string, Break, Break, string]>([
+    ['names a serving member by its address', '10.0.20.12', lists(), lists(), '✓'],
+    ['names a member that has left the cluster', OFF, withOffHost, lists(), '✓'],
+    ['names a member that only the profile has lost', OFF, withOffHost, withOffHost, '?'],
+    ['names an address that only a log has', OFF, logsOffHost, all(), '?'],
+    ['names this computer by its address', OFF, all(logsOffHost, isOwnProbe), all(), '✓'],
+    ['names a member whose etcd is gone', 'pi2', all(), losesEtcd, '?'],
+    ['names a member whose process was not read again', 'pi2', all(), has({ process: undefined }), '?'],
+    ['leaves a fault without a cause', 'pi2', all(), has({ cannotReach: ['pi3'] }), '?'],
+  ])('%s', async (_, host, before, after, mark) => {
+    expect(compareFindings(await check(before, finding('old', host)), await check(after))[0]?.[0]).toBe(mark);
+  });
+
+  it.each([
+    ['pi2', '?'],
+    ['pi3', '✓'],
+  ])('of pi2 is followed by a new one of %s', async (host, mark) => {
+    const [before, after] = [await check(all(), finding('old', 'pi2')), await check(all(), finding('new', host))];
+    expect(compareFindings(before, after)[0]?.[0]).toBe(mark);
+  });
 });
 
 it.each([

@@ -6,6 +6,7 @@ import { t } from '../../../src/base/language.ts';
 import { flatten } from '../../../src/base/nested.ts';
 import { listNewFindings } from '../../../src/doctor/new-findings.ts';
 import type { Check, Checks } from '../../../src/doctor/progress.ts';
+import { confirmsRepair } from '../../../src/doctor/recheck.ts';
 import type { Matrix, MatrixCell } from '../../../src/doctor/report/matrix.ts';
 import { type Emphasis, fixText, type ReportSection } from '../../../src/doctor/report/sections.ts';
 import { EVIDENCE_KEY } from '../../common-keys.ts';
@@ -33,7 +34,7 @@ import {
 import type { Role } from '../../theme.ts';
 import { type Cell, renderTable } from '../../widgets/table.ts';
 import { foldCode } from './commands.ts';
-import { isConfirmed, listMissingLogins, listUnchecked } from './recheck.ts';
+import { listMissingLogins, listUnchecked } from './recheck.ts';
 import type { DoctorReport } from './services.ts';
 
 /** Width of the label column, such as "evidence" or "fix". */
@@ -245,7 +246,9 @@ export function renderChange(before: DoctorReport, now: DoctorReport, cells: num
       // A login can replace a guess about its host without any repair.
       const wasGuess = finding.hosts.some((host) => entered.includes(host));
       if (isImplied || wasGuess) return false;
-      return isConfirmed(finding, now) ? say('ok', t`resolved`, finding) : say('warn', t`not confirmed`, finding);
+      return confirmsRepair(finding, before, now)
+        ? say('ok', t`resolved`, finding)
+        : say('warn', t`not confirmed`, finding);
     }),
     listNewFindings(before.findings, now.findings)
       .filter(({ under }) => under === undefined)

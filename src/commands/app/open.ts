@@ -9,7 +9,7 @@ import { createAppServices } from './services.ts';
 
 /**
  * Opens the app at a screen. Prints the app's exit messages after it has closed.
- * @returns 0, or 130 when a signal ended it. @throws the error that kept `try` from starting
+ * @returns 0, 130 when a signal ended it, or the code of a setup that failed. @throws the error that kept `try` from starting
  */
 export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> {
   const services = withDownloadCleanup(createAppServices(io));
@@ -32,7 +32,9 @@ export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> 
       for (const line of (await import('../../frontends/text.ts')).formatError(asWizardError(each.error))) io.out(line);
   }
   if (failed !== undefined) throw failed.error;
-  return io.signal.aborted ? EXIT.interrupted : EXIT.ok;
+  if (io.signal.aborted) return EXIT.interrupted;
+  // `new` has one task, whereas the app is a session of many.
+  return start.start === 'new' ? messages.getExitCode() : EXIT.ok;
 }
 
 /** Runs a program that needs the terminal, and adds its error to `messages`. @returns where the app opens again */

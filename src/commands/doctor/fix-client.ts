@@ -20,7 +20,7 @@ import { type ClientRepairResult, repairClient } from './repair-client.ts';
 import { explainIdentity } from './repair-notes.ts';
 import { printReport } from './report.ts';
 
-/** @returns 0 if the client works afterward with the settings that it has, otherwise 5 */
+/** @returns 0 if the client works afterward with the settings that it has, otherwise 5; 1 if it works, but a step failed */
 export async function fixClient(
   io: CommandIo,
   source: ClientTarget,
@@ -79,7 +79,8 @@ async function printResult(io: CommandIo, result: ClientRepairResult): Promise<n
   const { outcome, after, undoId, isResolved } = result;
   const left = describeLeftEdits(after);
   const notes = [...result.notes, ...(left?.sections ?? [])];
-  const code = isResolved ? EXIT.ok : EXIT.findings;
+  const ofRepair = outcome === 'failed' ? EXIT.failed : EXIT.ok;
+  const code = isResolved ? ofRepair : EXIT.findings;
   if (outcome === 'declined') io.err(t`Nothing was changed.`);
   if (io.flags.json) {
     const repair = { outcome, notes: toTexts([...notes, ...offerUndo(result)]), undoId };

@@ -28,7 +28,7 @@ import { areMembersSound, dropProfileCommands, getExitCode, printReport, toDiagn
 
 /**
  * @param isQuestionNext the caller goes on to ask which program fails
- * @returns with code 0 without findings afterwards, 5 if some remain, also after a declined plan
+ * @returns with code 0 without findings afterwards, 5 if some remain, also after a declined plan; 1 without findings if a step failed
  */
 export async function fixEndpoints(
   io: CommandIo,
@@ -60,7 +60,8 @@ export async function fixEndpoints(
     else result = await repair(completed, false);
   }
   const code = io.flags.json ? printJson(io, result) : await printResult(io, result, isQuestionNext);
-  return { code, after: result.after, hadPlan: result.outcome !== 'nothing' };
+  const hasFailed = code === EXIT.ok && result.outcome === 'failed';
+  return { code: hasFailed ? EXIT.failed : code, after: result.after, hadPlan: result.outcome !== 'nothing' };
 }
 
 /** @returns 0 undone, declined or nothing to undo; 1 refused; 4 partly undone */
@@ -161,7 +162,7 @@ async function printResult(io: CommandIo, result: RepairResult, isQuestionNext: 
   io.out('');
   if (before.diagnosis.findings.length + diagnosis.findings.length > 0) {
     io.out(t`Before and after:`);
-    for (const line of compareFindings(before.diagnosis, after)) io.out(`  ${line}`);
+    for (const line of compareFindings(before, after)) io.out(`  ${line}`);
     io.out('');
   }
   // The answers to this repair's questions must not carry over to the next one.
@@ -177,7 +178,7 @@ async function printResult(io: CommandIo, result: RepairResult, isQuestionNext: 
     { kind: 'blank' },
     ...notes,
     ...offerUndo(result),
-    ...(code === EXIT.ok && canAdopt(evidence) ? adopt : []),
+    ...(code === EXIT.ok && outcome === 'repaired' && canAdopt(evidence) ? adopt : []),
   ]);
   return code;
 }

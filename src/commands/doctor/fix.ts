@@ -1,14 +1,14 @@
 /** `doctor PROFILE --fix`: inspects, applies the smallest sufficient fix, inspects again and compares the findings. */
 
 import { cleanLine } from '../../base/clean.ts';
-import { asWizardError, type WizardError } from '../../base/errors.ts';
+import { asWizardError, EXIT, type WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { chooseFix, type FixChoice, type FixLimits } from '../../doctor/fix/choose.ts';
 import { listNewFindings } from '../../doctor/new-findings.ts';
+import { confirmsRepair } from '../../doctor/recheck.ts';
 import type { Diagnosis, Finding } from '../../doctor/types.ts';
 import { decideVerdict } from '../../doctor/verdict.ts';
-import { confirmsRepair } from '../../doctor/verdict-queries.ts';
 import { COMPARISON } from '../../etcd/member-state.ts';
 import { membersOperation } from '../../features/members/operations.ts';
 import { replayOperation } from '../../features/replay/operations.ts';
@@ -16,8 +16,10 @@ import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { runWithFrontend } from '../../frontends/run.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
+import { formatError } from '../../frontends/text.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import { canAsk } from '../../runner/confirm.ts';
+import { getLineWidth } from '../../terminal/plain-lines.ts';
 import { displayWidth, pad } from '../../terminal/width.ts';
 import type { Inspection } from './diagnosis.ts';
 import type { FixOperation } from './fix-operation.ts';
@@ -94,7 +96,7 @@ async function perform(io: CommandIo, name: string, operation: FixOperation, opt
 
 /**
  * @param named fills this cluster's names into commands
- * @returns 0 without findings afterwards, 5 if some remain, also after a declined plan
+ * @returns 0 without findings afterwards, 5 if some remain, also after a declined plan; 1 without findings if the last run failed
  * @throws WizardError of a run that stopped before it changed anything
  */
 export async function fixAndReport(
@@ -116,7 +118,7 @@ async function fixMembers(
   const nextFix = patient.isSaved ? chooseFix(first, patient) : undefined;
   const report = { evidence: first.evidence, diagnosis: before, next: [], nextFix };
   if (!io.flags.json) await printReport(io, { ...report, isQuestionNext });
-  const { now, runs } = await applyFixes(patient, first, {
+  const { now, runs, failure } = await applyFixes(patient, first, {
     signal: io.signal,
     onRun: () => (io.flags.json ? undefined : io.out('')),
     // Inspects again anyway: the new findings say more than the failed step.
@@ -128,11 +130,15 @@ async function fixMembers(
   const after = { evidence: now.evidence, diagnosis: named(now.diagnosis), next: [], checkCommand };
   const code = await reportFixes(io, report, after, runs > 0);
   if (!io.flags.json) explainOpenFix(io, after, patient, runs > 0);
-  return { ...end, code };
+  if (failure === undefined || code !== EXIT.ok) return { ...end, code };
+  // The report above has no finding, so it would pass for a success.
+  if (!io.flags.json) for (const line of formatError(failure, getLineWidth(io.stdout))) io.err(line);
+  return { ...end, code: EXIT.failed };
 }
 
 /**
  * Repeats fixing and inspecting until no automatic fix is left.
+ * @returns with `failure` if the last run failed
  * @throws WizardError of a run that stopped before it changed anything
  */
 export async function applyFixes(
@@ -143,35 +149,33 @@ export async function applyFixes(
     onFailure,
     signal,
   }: { onRun?(choice: FixChoice): void; onFailure(error: WizardError): void; signal?: AbortSignal },
-): Promise<{ now: Inspection; runs: number }> {
+): Promise<{ now: Inspection; runs: number; failure: WizardError | undefined }> {
   let now = first;
+  let failure: WizardError | undefined;
   const tried: FixChoice[] = [];
   for (;;) {
     const choice = chooseFix(now, { ...patient, tried });
     if (choice === undefined) break;
     tried.push(choice);
     onRun?.(choice);
-    if (!(await runFix(patient, choice, onFailure))) break;
+    const end = await runFix(patient, choice);
+    if (end === 'declined') break;
+    failure = end === 'done' ? undefined : end;
+    if (failure) onFailure(failure);
     now = await inspectAfterFix(first.diagnosis, now, (before) => patient.inspect(before), signal);
   }
-  return { now: dismissGuesses(first.diagnosis, now), runs: tried.length };
+  return { now: dismissGuesses(first.diagnosis, now), runs: tried.length, failure };
 }
 
-/** @returns false if the user declined */
-async function runFix(
-  patient: FixTarget,
-  choice: FixChoice,
-  onFailure: (error: WizardError) => void,
-): Promise<boolean> {
+async function runFix(patient: FixTarget, choice: FixChoice): Promise<'done' | 'declined' | WizardError> {
   try {
     const { outcome } = await patient.run(toOperation(choice));
-    return outcome !== 'declined';
+    return outcome === 'declined' ? outcome : 'done';
   } catch (thrown) {
     const error = asWizardError(thrown);
     // An inspection cannot see that data is missing, and the next fix would start the member again.
     if (NOTHING_CHANGED.has(error.code) || error.step === COMPARISON) throw error;
-    onFailure(error);
-    return true;
+    return error;
   }
 }
 
@@ -188,7 +192,7 @@ async function reportFixes(io: CommandIo, before: Inspection, report: ReportInpu
   if (!mended) return code;
   io.out('');
   io.out(t`Before and after:`);
-  for (const line of compareFindings(before.diagnosis, report)) io.out(`  ${line}`);
+  for (const line of compareFindings(before, report)) io.out(`  ${line}`);
   io.out('');
   return printReport(io, report);
 }
@@ -204,11 +208,16 @@ function explainOpenFix(io: CommandIo, now: Inspection, { isSaved, isAttended }:
   else if (!mended && now.diagnosis.findings.length > 0) io.out(t`No automatic fix is available.`);
 }
 
+const toCheckResult = (inspection: Inspection) => ({
+  inspection,
+  findings: inspection.diagnosis.findings,
+  verdict: decideVerdict(inspection),
+});
+
 /** One line per finding: fixed, remaining or new. */
-export function compareFindings(before: Diagnosis, now: Inspection): string[] {
-  const after = now.diagnosis;
-  const verdict = decideVerdict(now);
-  const isFixed = (finding: Finding) => !finding.isOnlyLogged && confirmsRepair(verdict, finding);
+export function compareFindings(first: Inspection, now: Inspection): string[] {
+  const [before, after] = [toCheckResult(first), toCheckResult(now)];
+  const isFixed = (finding: Finding) => confirmsRepair(finding, before, after);
   const still = new Set(after.findings.map(({ id }) => id));
   const [remains, fixed, added, unchecked] = [t`not fixed`, t`fixed`, t`new`, t`not confirmed`];
   const hasUnchecked = before.findings.some((each) => !isFixed(each) && !still.has(each.id));

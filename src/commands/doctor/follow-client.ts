@@ -20,7 +20,7 @@ import { repeatCommand } from './next.ts';
 import type { DoctorOptions } from './options.ts';
 import { printReport } from './report.ts';
 
-/** @returns 0 if the client works afterward, otherwise 5 */
+/** @returns 0 if the client works afterward, otherwise 5; 1 if it works, but a repair failed */
 export async function troubleshootClient(io: CommandIo, target: ClientTarget, options: DoctorOptions): Promise<number> {
   const logins = [...options.ssh.slice(1), ...(options.member ?? [])];
   const end = await testClient(io, target, await createInspectOptions(io, options), { logins });
@@ -61,7 +61,8 @@ export async function followClient(
   const end = await fixMembers(io, step, { ...options, clientUrls });
   if (end === undefined || !end.hadPlan) return EXIT.findings;
   io.out('');
-  return fixClient(io, target, options, look, await inspectClient(io, target, look));
+  const code = await fixClient(io, target, options, look, await inspectClient(io, target, look));
+  return code === EXIT.ok && end.code === EXIT.failed ? end.code : code;
 }
 
 const formatFix = (profile: string): string => `etcd-wizard doctor ${quote(profile)} --fix`;

@@ -84,7 +84,8 @@ class Troubleshooter {
 
   async #goOn(target: ClusterTarget, end: MembersEnd, ssh: string | undefined): Promise<number> {
     const io = this.#io;
-    if (!canGoOn(io)) return end.code;
+    // The exit code of a client's test would hide a failed repair.
+    if (!canGoOn(io) || end.code === EXIT.failed) return end.code;
     const report = { ...toReport('', []), inspection: end.after, members: judgeMembers(end.after) };
     const checked: Checked = { kind: 'exit', target, report };
     const context = { ...this.#context, ssh };

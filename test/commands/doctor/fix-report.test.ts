@@ -112,7 +112,10 @@ describe('doctor --fix', () => {
     [undefined, 'pi2 failed.'],
   ])('reports a failed run, and inspects again: %s', async (why, message) => {
     const run = () => Promise.reject(new WizardError('remote', 'pi2 failed.', { why }));
-    expect(await fix(having(LIMIT), { run })).toMatchObject({ code: 0, steps: ['remediation', message, 'inspect'] });
+    const steps = ['remediation', message, 'inspect', '✗ pi2 failed.', ...(why ? [`  ${why}`] : [])];
+    expect(await fix(having(LIMIT), { run })).toMatchObject({ code: 1, steps });
+    expect(await fix(having(LIMIT), { run, json: true })).toMatchObject({ code: 1 });
+    expect(await fix(diagnoseEvidence(stopped), { run, after: stopped })).toMatchObject({ code: 5 });
   });
 
   it.each(['interrupted', 'no-terminal', 'usage', 'preflight', 'locked', 'waiting'] as const)(

@@ -21,7 +21,7 @@ describe('the result of a repair', () => {
     ['likely', 1, 5],
   ] as const)('lists a %s finding %i times as new, and exits with %i', (certainty, count, code) => {
     const now = withFinding(certainty);
-    expect(compareFindings(before, now)).toHaveLength(count);
+    expect(compareFindings(healthy, now)).toHaveLength(count);
     expect(getExitCode(now.evidence, dismissGuesses(before, now).diagnosis)).toBe(code);
   });
 

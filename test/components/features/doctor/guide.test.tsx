@@ -190,7 +190,7 @@ test('a finding is not resolved while the login to its host is skipped', async (
   const reports = [
     says('Wrong address.', inspect({ facts: {} })),
     { ...HEALTHY, ...inspect({ sshError: 'authentication' }) },
-    { ...HEALTHY, ...inspect({ facts: {} }) },
+    { ...HEALTHY, ...inspect({ facts: {} }), verdict: HEALTHY.verdict && { ...HEALTHY.verdict, serving: ['pi3'] } },
   ];
   const screen = await paste({ diagnose: async () => reports.shift() ?? HEALTHY });
   await screen.shows('Wrong address.');

@@ -1,0 +1,111 @@
+/** Decides whether a finding that is absent from a later check may be called fixed. Every front end asks here. */
+
+import type { Evidence, MemberEvidence } from './evidence.ts';
+import { findMembership } from './membership.ts';
+import { listNewFindings } from './new-findings.ts';
+import { CLIENT, parseUrl } from './queries.ts';
+import type { Diagnosis, Finding as FullFinding } from './types.ts';
+import { listUnseen, type Verdict } from './verdict-queries.ts';
+
+type Finding = Pick<FullFinding, 'id' | 'certainty' | 'hosts' | 'source' | 'isOnlyLogged'>;
+
+interface CheckResult {
+  findings: readonly Finding[];
+  verdict?: Verdict | undefined;
+  /** Absent if nothing was inspected. */
+  inspection?: { evidence: Evidence; diagnosis: Diagnosis } | undefined;
+}
+
+/** Whether what the finding was about has been seen to work. */
+export function confirmsRepair(finding: Finding, before: CheckResult, now: CheckResult): boolean {
+  const { verdict, findings } = now;
+  if (!verdict?.isServed || !isRechecked(finding, before, now)) return false;
+  // A fault that has lost its explanation, or has got another one, may be the same fault.
+  if (verdict.result === 'fails' && findings.length === 0) return false;
+  if (listNewFindings(before.findings, findings).some((added) => sharesPlace(finding, added))) return false;
+
+  const open = [...verdict.failing, ...listUnseen(verdict, 'member')];
+  if (finding.hosts.some((host) => open.includes(host))) return false;
+  const [earlier, latest] = [before.inspection, now.inspection];
+  if (earlier === undefined || latest === undefined || latest.diagnosis.client !== undefined) return true;
+  return finding.hosts.every((host) => isHostSettled(host, verdict.serving, earlier.evidence, latest.evidence));
+}
+
+const sharesPlace = (one: Finding, other: Finding): boolean =>
+  one.hosts.length === 0 ? other.hosts.length === 0 : one.hosts.some((host) => other.hosts.includes(host));
+
+/** Whether the host's member serves, or has left the cluster. @param host a member's name, or an address from a log */
+function isHostSettled(host: string, serving: readonly string[], before: Evidence, now: Evidence): boolean {
+  if (host === CLIENT || serving.includes(host)) return true;
+  const was = before.members.find(({ name }) => name === host);
+  const member = was && findSuccessor(was, before, now);
+  const name = member?.name ?? findMemberName(host, now);
+  if (name !== undefined) return serving.includes(name);
+  if (findMemberName(host, before) !== undefined) return findMembership(now).source === 'answer';
+  // The doctor checks this computer and the hosts of connected clients, but cannot ask an address that only a log names.
+  return before.lines.every(({ remote, isFromWizard }) => remote !== host || isFromWizard);
+}
+
+/** Also finds a member that the cluster lists, but the profile does not. */
+function findMemberName(host: string, evidence: Evidence): string | undefined {
+  const inspected = evidence.members.find(({ name, addresses }) => name === host || addresses.includes(host));
+  const listed = findMembership(evidence).listed.find(
+    ({ name, peerUrls }) => name === host || peerUrls.some((url) => parseUrl(url)?.host === host),
+  );
+  return (inspected ?? listed)?.name;
+}
+
+/** Without a profile, a member's name depends on whether its settings could be read, but its position does not. */
+const findSuccessor = (was: MemberEvidence, before: Evidence, now: Evidence): MemberEvidence | undefined =>
+  now.members.find(({ name }) => name === was.name) ??
+  (now.source === 'profile' ? undefined : now.members[before.members.indexOf(was)]);
+
+/** Whether the checks behind the finding have run again. */
+export function isRechecked(
+  finding: Finding,
+  { inspection: before }: CheckResult,
+  { inspection: now }: CheckResult,
+): boolean {
+  if (before === undefined || now === undefined) return true;
+  const { client } = now.diagnosis;
+  if (client !== undefined) {
+    // Its files work, but the program does not.
+    if (client.process === 'stale') return false;
+    // Only the program itself can show that it uses its new settings.
+    if (client.isGuessed && finding.hosts.includes('')) return false;
+    // A client's checks stop at the first failure, so a new fault can hide the old one.
+    const failed = before.diagnosis.client?.checks.find(({ state }) => state === 'failed');
+    return client.verdict === 'works' || client.checks.some(({ id, state }) => id === failed?.id && state === 'passed');
+  }
+  if (finding.isOnlyLogged) return false;
+  if (before.evidence.client !== undefined && now.evidence.client === undefined) return false;
+  const { members } = before.evidence;
+  const named = members.filter(({ name }) => finding.hosts.includes(name));
+  // The gaps of a saved cluster's clients are not part of the evidence.
+  const isAboutOthers = named.length < finding.hosts.length || finding.source !== undefined;
+  if (isAboutOthers && now.diagnosis.gaps.length > before.diagnosis.gaps.length) return false;
+  // A finding that is not proved may come from any member's log.
+  const sources = named.length > 0 && finding.certainty === 'proved' ? named : members;
+  return sources.every((member) => isStillVisible(member, before.evidence, now.evidence));
+}
+
+function isStillVisible(was: MemberEvidence, before: Evidence, now: Evidence): boolean {
+  const member = findSuccessor(was, before, now);
+  if (member === undefined) return now.source === 'profile';
+  const visible = listVisible(member, now);
+  if (listVisible(was, before).some((part) => !visible.includes(part))) return false;
+  return was.facts === undefined || countGaps(member, now) <= countGaps(was, before);
+}
+
+const countGaps = ({ name }: MemberEvidence, { gaps }: Evidence): number =>
+  gaps.filter(({ host }) => host === name).length;
+
+/** The parts of a member that an inspection has reached. */
+function listVisible({ name, facts, process, sample }: MemberEvidence, { dials }: Evidence): string[] {
+  const reached = dials.filter(({ to, stage }) => to === name && stage !== 'dns' && stage !== 'tcp');
+  const parts: string[] = reached.map(({ port }) => port);
+  if (facts !== undefined) parts.push('host');
+  if (process !== undefined) parts.push('process');
+  if (sample?.memberId !== undefined) parts.push('status');
+  return parts;
+}
