@@ -46,7 +46,7 @@ export function findMissingDisks({ input }: ClusterView, view: HostView): Missin
 }
 
 /** The folders in the host's configuration that the profile does not have any more. */
-export function listFormerFolders({ current, layout }: HostView): string[] {
+function listFormerFolders({ current, layout }: HostView): string[] {
   const configured = [current?.ETCD_DATA_DIR, current?.ETCD_WAL_DIR].filter((folder) => folder !== undefined);
   return configured.filter((folder) => folder !== layout.dataDir && folder !== layout.walDir);
 }
