@@ -23,6 +23,7 @@ import type { Profile } from '../../profile/schema.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { SshTunnels } from '../../runner/ssh-tunnels.ts';
 import { ClusterState } from '../../state/cluster.ts';
+import { adviseOnMissingClient } from '../../state/missing-client.ts';
 
 /** Each kind uses a subset. */
 export interface HandoffOptions extends AccessOptions {
@@ -91,11 +92,10 @@ export async function findBundle(
     files,
     credentials: found === undefined ? undefined : await readFiles(profile, files),
     why: t`the certificate for client ${client} is not on this computer (${files.cert}).`,
-    next: [
+    next:
       folder === undefined
-        ? `etcd-wizard replay ${profileArg}`
-        : `etcd-wizard certs export ${profileArg} --client ${quote(client)} --out ${quote(folder)}`,
-    ],
+        ? (await adviseOnMissingClient(profile, state, profileArg)).next
+        : [`etcd-wizard certs export ${profileArg} --client ${quote(client)} --out ${quote(folder)}`],
   };
 }
 

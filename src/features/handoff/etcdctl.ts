@@ -132,7 +132,7 @@ export async function planEtcdctlFiles(
     install.files.push(file);
   }
   if (account === undefined) return install;
-  const files = listBundleFiles(sent, transport, layout, facts, account, at);
+  const files = listBundleFiles(sent, { host: transport.host, cluster: profile.name }, layout, facts, account, at);
   if (files.every(({ file: each, sha256 }) => isInstalled(facts, each, sha256))) return install;
   install.changes.push(
     t`${folders.at(-1)}/: ${sent ? t`the client ${sent.client}` : t`a copy of the host’s own client certificate`}, readable only by ${account.name}`,
@@ -145,7 +145,7 @@ export async function planEtcdctlFiles(
 
 function listBundleFiles(
   sent: SentClient | undefined,
-  { host }: Transport,
+  { host, cluster }: { host: string; cluster: string },
   layout: Layout,
   facts: HostFacts,
   account: Account,
@@ -166,7 +166,7 @@ function listBundleFiles(
     throw new WizardError('state', t`The host’s own client certificate is missing.`, {
       host,
       why: t`Looked for ${layout.trust.client}, ${pair.cert} and ${pair.key}.`,
-      next: [t`Bring the cluster up first:`, 'etcd-wizard replay --help'],
+      next: [t`Bring the cluster up first:`, `etcd-wizard replay ${cluster}`],
     });
   }
   // Files of a versioned folder are links; their targets are copied.
