@@ -17,6 +17,7 @@ import { planRevokedKey } from '../plan/revocation.ts';
 import type { Plan } from '../plan/types.ts';
 import { getSnapshotFolder } from '../profile/snapshots-schema.ts';
 import { readMemberAccess } from '../state/cluster.ts';
+import { findRunning } from '../state/running.ts';
 import { countBackups } from './applied-record.ts';
 import { planAccess, withAccess } from './ca-access.ts';
 import { type Gathered, gather, inspectFormerHost, pickMembers } from './gather.ts';
@@ -172,7 +173,7 @@ async function withRevokedKey(
 async function readRecords(options: ConvergeOptions): Promise<ControllerState> {
   const { state, journalKinds, dryRun } = options;
   const known = await state.read();
-  if (dryRun) return known;
+  if (dryRun) return { ...known, running: await findRunning(state.folder) };
   const isOpen = (each: UnfinishedOperation) =>
     getJournalKind(each, journalKinds).isReportedByReplay || !isFinishedBy(options, each);
   const isRestored = known.restore?.token === known.resolved?.token && !known.restore?.exchanges;

@@ -24,6 +24,8 @@ export interface ControllerState {
   beginsPhase?: true;
   /** PEM of the CAs that members trusted before. A host that was away since then still has them. */
   formerCas?: string[];
+  /** In a dry run: the command that works on the cluster in another window. */
+  running?: string | undefined;
   /** A restore that has begun and not ended. */
   restore?: RestoreRecord;
   /**

@@ -138,9 +138,11 @@ export const checkUnfinishedRemoval: Check = ({ input: { state } }) =>
 
 export const checkUnfinishedOperations: Check = ({ input: { state, allowed, journalKinds }, profileArg }) => {
   if (allowed.interrupts) return [];
-  const { operations = [], restore } = state;
+  const { operations = [], restore, running } = state;
   const warnOf = (id: string, members: string[], begunAt: number, { what, command }: Unfinished) =>
-    warn(id, members, { what, why: formatStart(begunAt), remedy: [t`To continue:`, command] });
+    running === undefined
+      ? warn(id, members, { what, why: formatStart(begunAt), remedy: [t`To continue:`, command] })
+      : warn(id, members, { what: describeRunning(running), why: formatStart(begunAt) });
   return [
     operations.map((each) => {
       const { findingId = 'operation-unfinished', describe } = getJournalKind(each, journalKinds);
@@ -176,3 +178,5 @@ export function keepUnfinished(findings: PreflightFinding[]): PreflightFinding[]
   if (open.length === 0 || findings.every(({ severity }) => severity !== 'stop')) return findings;
   return open.map((each) => ({ ...each, severity: 'stop' }));
 }
+
+export const describeRunning = (command: string): string => t`"${command}" is running in another window.`;

@@ -1,9 +1,14 @@
 /** What runs on a cluster, what was interrupted and what waits. Everything that shows a cluster's status takes it from here. */
 
-import { t } from '../base/language.ts';
 import type { ControllerState } from '../plan/controller-state.ts';
 import type { JournalKinds } from '../plan/journal-kinds.ts';
-import { findWaitingRotation, listUnfinished, type Progress, type Unfinished } from '../plan/unfinished.ts';
+import {
+  describeRunning,
+  findWaitingRotation,
+  listUnfinished,
+  type Progress,
+  type Unfinished,
+} from '../plan/unfinished.ts';
 import type { ClusterState } from './cluster.ts';
 import { findRunning } from './running.ts';
 
@@ -19,5 +24,5 @@ export async function readProgress(
   const name = before ?? (await findRunning(state.folder));
   const unfinished = listUnfinished(known, profileArg, kinds);
   if (name === undefined) return { known, unfinished, waitingRotation: findWaitingRotation(known, profileArg) };
-  return { known, unfinished, running: { name, what: t`"${name}" is running in another window.` } };
+  return { known, unfinished, running: { name, what: describeRunning(name) } };
 }

@@ -33,6 +33,8 @@ it('shows an operation in another window as running, and offers no way to start 
   const restart = operateInApp(cluster, { kind: 'resume' }, { accepts: true });
   await Promise.race([reached, restart]);
   try {
+    const { findings } = await readJson('plan lab');
+    expect(findings).toMatchObject([{ id: 'operation-unfinished', remedy: [] }]);
     const health = await readJson('health lab');
     expect(health).toMatchObject({ running: { name: 'restart' }, unfinished: [{ command: RESTART }] });
     for (const line of ['health lab', 'doctor lab', 'certs list lab']) {
