@@ -49,7 +49,7 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
     commands: ['kubectl get csr', 'sudo crictl exec -it $(sudo crictl ps --name etcd -q | head -n 1) sh'],
   },
   {
-    match: /[Bb]ack-off pulling image "?(?<image>[\w.:/@-]*\betcd[\w.:/@-]*)/,
+    match: /[Bb]ack-off pulling image \\{0,3}"?(?<image>[\w.:/@-]*\betcd[\w.:/@-]*)/,
     followedBy: /:(?:6443|8443)\b.{0,200}(?:connection refused|EOF|timeout)|(?:ErrImagePull|ImagePullBackOff)/,
     title: t`The etcd image cannot be pulled, so etcd does not start`,
     instructions: [
@@ -60,7 +60,7 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
   },
   {
     match:
-      /Container \{Name:etcd .{0,9000}is dead, but RestartPolicy|"StartContainer\\*" for \\*"etcd\\*" with|[Bb]ack-off (?:\S+ )?restarting failed container[= ]"?etcd"?(?: in)? pod[= ]"?etcd-\S+kube-system/,
+      /Container \{Name:etcd .{0,9000}is dead, but RestartPolicy|"StartContainer\\*" for \\*"etcd\\*" with(?! ErrImage| ImagePull)|[Bb]ack-off (?:\S+ )?restarting failed container[= ]"?etcd"?(?: in)? pod[= ]"?etcd-\S+kube-system/,
     isVague: true,
     followedBy:
       /:(?:6443|8443)\b.{0,200}(?:connection refused|EOF|timeout)|restarting failed container|No such container/,
