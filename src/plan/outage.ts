@@ -2,13 +2,21 @@
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { type Findings, flattenFindings, note, warn } from './finding.ts';
-import { findOutage, listPresentVoters, type Outage, runsReplacedMember } from './safety/find-outage.ts';
+import {
+  findOutage,
+  listInterrupted,
+  listPresentVoters,
+  type Outage,
+  runsReplacedMember,
+} from './safety/find-outage.ts';
 import type { Action, Plan } from './types.ts';
-import type { ClusterView } from './view.ts';
+import type { ClusterView, HostView } from './view.ts';
 
-/** Before the kubelet of a Kubernetes node starts etcd, it waits out two requests to the API server, which hangs without etcd. */
+const isKubernetesNode = (view: HostView): boolean => view.isControlPlane || view.runtime.isShared(view);
+
+/** etcd waits for the API server's watches when it stops, and the kubelet is restarted before it starts etcd again. */
 export const estimateOutage = ({ hosts }: Pick<ClusterView, 'hosts'>): string =>
-  hosts.some((view) => view.isControlPlane || view.runtime.isShared(view)) ? t`one to two minutes` : t`a few seconds`;
+  hosts.some(isKubernetesNode) ? t`about half a minute` : t`a few seconds`;
 
 /** The losses that say that the cluster will be unavailable. A plan needs only one of them. */
 const OUTAGES = ['restart-outage', 'rotation-at-once', 'drill-outage', 'cluster-ends'];
@@ -17,7 +25,7 @@ export function withOutages(cluster: ClusterView, plan: Plan): Plan {
   const { actions, findings } = plan;
   const isStated = findings.some(({ id, isLoss }) => isLoss && OUTAGES.includes(id));
   const outages = [!isStated && warnOfOutage(cluster, actions), noteFormerMembers(cluster, actions)];
-  return { ...plan, findings: flattenFindings([findings, outages]) };
+  return { ...plan, findings: flattenFindings([findings, outages, noteKubeletRestarts(cluster, actions)]) };
 }
 
 function warnOfOutage(cluster: ClusterView, actions: readonly Action[]): Findings {
@@ -54,5 +62,16 @@ function noteFormerMembers(cluster: ClusterView, actions: readonly Action[]): Fi
     what: t`The old etcd on ${formatList(stopped)} will be stopped, which disconnects any client that still uses it.`,
     why: '',
     isLoss: true,
+  });
+}
+
+/** The scripts of `runtimes/static-pod/` decide on the host whether the restart is needed. */
+function noteKubeletRestarts({ hosts }: ClusterView, actions: readonly Action[]): Findings {
+  const interrupted = listInterrupted(actions);
+  const nodes = hosts.filter((view) => isKubernetesNode(view) && interrupted.includes(view.name));
+  if (nodes.length === 0) return [];
+  return note('kubelet-restart', nodes, {
+    what: t`If the API server stops responding, the kubelet on ${formatList(nodes)} is restarted, so that etcd does not wait for it.`,
+    why: t`Pods keep running. The kubelet reconnects by itself, even if this run is interrupted.`,
   });
 }

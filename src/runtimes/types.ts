@@ -172,8 +172,6 @@ export interface ServiceManager {
   logs(count: string): Command;
   /** For the user, as root: shows the files that decide how etcd starts. */
   definition: string;
-  /** Its own log, which has the reason if it did not start etcd in time. */
-  ownLog?: Command;
   /** By exit status of its scripts. */
   reasons?: Readonly<Record<number, string>>;
   /** Lines of progress. Absent: a start prints none, so the state is polled. */

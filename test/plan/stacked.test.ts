@@ -78,6 +78,23 @@ describe('a stacked cluster before kubeadm runs', () => {
   });
 });
 
+it.each([
+  ['a Kubernetes node', true],
+  ['a kubelet that runs only etcd', false],
+])('a plan that starts a member announces the restart of the kubelet, or not: %s', (_, isNode) => {
+  const world = stackedWorld();
+  const [first] = world.input.facts;
+  if (first && isNode) first.files[NODE_CONFIG] = rootFile(NODE_CONFIG, 'staticPodPath: /etc/kubernetes/manifests\n');
+  const findHosts = () => planCluster(world.input).findings.find(({ id }) => id === 'kubelet-restart')?.hosts;
+  expect(findHosts()).toEqual(isNode ? ['pi1'] : undefined);
+
+  const plan = planCluster(world.input);
+  carryOut(world, plan, plan.actions);
+  world.input.state.bootstrappedAt = world.input.now;
+  observe(world);
+  expect(findHosts()).toBeUndefined();
+});
+
 it('a replay after kubeadm keeps the kubelet’s settings and writes no drop-in', () => {
   const world = stackedWorld();
   const plan = planCluster(world.input);

@@ -22,9 +22,6 @@ export interface ServiceControl {
   logs(transport: Transport, lines: number): Promise<string[]>;
 }
 
-/** Exit status of a start that timed out. */
-const TIMED_OUT = 73;
-
 /** @param onState gets progress during a slow start */
 export function createServiceControl(
   findManager: (transport: Transport) => ServiceManager,
@@ -78,7 +75,7 @@ export function createServiceControl(
 
   const control: ServiceControl = {
     async start(transport, options) {
-      const { name, start, progress, reasons, ownLog } = findManager(transport);
+      const { name, start, progress, reasons } = findManager(transport);
       const done = new AbortController();
       const watching = progress ? undefined : watch(transport, name, done.signal);
       const command = start(options.restart ? 'restart' : 'start', toSeconds(options.timeoutMs));
@@ -89,11 +86,7 @@ export function createServiceControl(
           host: transport.host,
           step: 'start',
           why: reasons?.[code ?? 0] ?? t`${name} reports: ${await control.state(transport)}.`,
-          evidence: [
-            ...splitLines(stderr),
-            ...(await control.logs(transport, 20)),
-            ...(code === TIMED_OUT && ownLog ? await read(transport, ownLog) : []),
-          ],
+          evidence: [...splitLines(stderr), ...(await control.logs(transport, 20))],
         });
       } finally {
         done.abort();

@@ -96,6 +96,10 @@ const listStarted = (action: Action): string[] => (isStart(action) ? [action.hos
 
 const listStopped = (action: Action): string[] => (stopsMember(action) ? [action.host] : (action.starts ?? []));
 
+/** The members that the actions start or stop. */
+export const listInterrupted = (actions: readonly Action[]): string[] =>
+  actions.flatMap((action) => [...listStarted(action), ...listStopped(action)]);
+
 function stopsMember(action: Action): boolean {
   switch (action.kind) {
     case 'restart':

@@ -3,8 +3,16 @@ set -u
 manifest=$1 waiting=$2 argument="--data-dir=$3" limit=$4
 folder=${manifest%/*}
 . ../find-member.sh
+. ./kubelet-flag.sh
 began=$(date +%s)
-late() { [ $(($(date +%s) - began)) -ge "$limit" ]; }
+elapsed() { echo $(($(date +%s) - began)); }
+late() { [ "$(elapsed)" -ge "$limit" ]; }
+# A kubelet that runs only etcd has no API server. Without kubectl, nothing is known about it.
+is_api_down() {
+  kubeconfig=$(kubelet_flag kubeconfig)
+  [ -n "$kubeconfig" ] && command -v kubectl >/dev/null || return
+  ! kubectl --kubeconfig "$kubeconfig" --request-timeout 3s get --raw /readyz </dev/null >/dev/null 2>&1
+}
 # A waiting manifest is newer than the active one.
 out() {
   [ -e "$manifest" ] || return 0
@@ -12,8 +20,21 @@ out() {
   # shellcheck disable=SC2174 # Only the last folder has to be private.
   mkdir -p -m 700 -- "${waiting%/*}"
   if [ -e "$waiting" ]; then rm -f -- "$manifest"; else mv -f -- "$manifest" "$waiting"; fi || exit 70
+  # etcd needs up to 7 seconds to close its clients' watches.
+  has_ended_by 12 && return
+  # A kubelet that has not reached its API server since its own start stops no pod. Once restarted, it does not start this one again.
+  if is_api_down && [ -n "$(member)" ]; then
+    systemctl restart kubelet.service || exit 70
+    signal TERM
+    has_ended_by $(($(elapsed) + 30)) || signal KILL
+  fi
+  has_ended_by "$limit" || exit 74
+}
+signal() { kill -s "$1" "$(member)" 2>/dev/null; }
+# $1 seconds since the script began.
+has_ended_by() {
   while [ -n "$(member)" ]; do
-    ! late || exit 74
+    if late || [ "$(elapsed)" -ge "$1" ]; then return 1; fi
     echo 'the kubelet stops etcd'
     sleep 1
   done

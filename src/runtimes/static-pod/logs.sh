@@ -1,7 +1,20 @@
-## Logs of the last two containers, since the newest may just have started, without the runtime's time stamps; else the kubelet's own
-## log. $1 is the number of lines.
-newest=$(ls -tr /var/log/pods/kube-system_etcd-*/etcd/*.log 2>/dev/null | tail -n 2)
-# An etcd with wrong flags prints its help, which would hide the error.
+## Logs of the last two containers, since the newest may just have started, without the runtime's time stamps. If the manifest has led to
+## none, the kubelet's errors about etcd's pod, and those that ended the kubelet itself. $1 number of lines, $2 manifest.
+. ./kubelet-flag.sh
+count=$1 manifest=$2
+
+# Logs from before the manifest say nothing about its start. The manifest of a stopped member is elsewhere.
+placed=$(stat -c %Y -- "$manifest" 2>/dev/null) || placed=0
+newest=$(find /var/log/pods/kube-system_etcd-*/etcd -name '*.log' -size +0 -newermt "@$placed" -exec ls -tr {} + 2>/dev/null | tail -n 2)
 if [ -n "$newest" ]; then
-  cat -- $newest | tail -n 1000 | sed -e 's/^[^ ]* std[a-z]* [FP] //' -e '/^ /d' -e '/^[A-Z][A-Za-z ]*:$/d' -e '/^$/d' | tail -n "$1"
-else exec journalctl --no-pager -o cat -n "$1" -u kubelet.service; fi
+  # An etcd with wrong flags prints its help, which would hide the error.
+  cat -- $newest | tail -n 1000 | sed -e 's/^[^ ]* std[a-z]* [FP] //' -e '/^ /d' -e '/^[A-Z][A-Za-z ]*:$/d' -e '/^$/d' | tail -n "$count"
+  exit
+fi
+
+# The kubelet repeats its long errors every few seconds.
+node=$(kubelet_flag hostname-override)
+pod=etcd-$(printf '%s\n' "${node:-$(uname -n)}" | tr '[:upper:]' '[:lower:]')
+journalctl --no-pager -o cat -n 5000 --since "@$placed" -u kubelet.service | grep '^[EF][0-9]' |
+  grep -F -e "pod=\"kube-system/$pod\"" -e "pod \"$pod\"" -e "pod \\\"$pod\\\"" -e "path=\"$manifest\"" -e '"command failed"' -e '"Failed to start ' |
+  tail -n 4

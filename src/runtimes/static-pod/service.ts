@@ -12,8 +12,6 @@ import SHOW from './show.sh';
 import START from './start.sh';
 import STOP from './stop.sh';
 
-const KUBELET_LOGS = 'exec journalctl --no-pager -o cat -n "$1" -u kubelet.service';
-
 /** @throws RangeError for a layout without a kubelet */
 export function createKubeletManager({
   confFile,
@@ -34,14 +32,13 @@ export function createKubeletManager({
     }),
     stop: (seconds) => ({ script: STOP, args: [...pod, seconds], label: t`remove the manifest`, graceMs }),
     show: { script: SHOW, args: [...pod, '0'], label },
-    logs: (count) => ({ script: LOGS, args: [count], label }),
+    logs: (count) => ({ script: LOGS, args: [count, confFile], label }),
     // The kubelet starts every file in the manifest's folder, and the manifest of a stopped member waits beside it.
     definition: quoteAll(['grep', '-r', '^', posix.dirname(confFile), posix.dirname(waitingFile)]),
-    ownLog: { script: KUBELET_LOGS, args: ['20'], label },
     reasons: {
       71: t`Its manifest is missing.`,
       72: t`The kubelet starts etcd, but it exits immediately.`,
-      73: t`The kubelet did not start it in time: the image pull may have failed.`,
+      73: t`The kubelet did not start it in time.`,
       74: t`The kubelet did not stop it in time.`,
     },
     progress: /kubelet/,

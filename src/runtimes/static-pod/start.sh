@@ -1,6 +1,7 @@
 ## The kubelet ignores dot files, so it never sees an incomplete manifest. An etcd with wrong settings ends within a second. Whether a
 ## running one joins its cluster is verified by dialling it.
 . ./common.sh
+. ./offline-kubelet.sh
 
 if [ "$(systemctl show -p NeedDaemonReload -- kubelet.service)" != NeedDaemonReload=no ]; then
   systemctl daemon-reload && systemctl restart kubelet.service || exit 70
@@ -22,21 +23,29 @@ attempt() {
   find /var/log/pods/kube-system_etcd-*/etcd -name '*.log' -newer "$manifest" 2>/dev/null |
     sed 's/.*\/\([0-9]*\)[^/]*$/\1/' | sort -n | tail -n 1
 }
-seen= changes=0 first= ended=0
+is_blocked() { is_api_down && can_go_offline && [ -z "$(member)" ]; }
+finish() {
+  bring_online
+  exit "$1"
+}
+seen= changes=0 first= ended=0 next_check=$(($(elapsed) + 3))
 while :; do
   pid=$(member) number=$(attempt)
   first=${first:-$number}
   if [ -n "$pid" ] && [ "$pid" = "$seen" ]; then
-    exit 0
+    finish 0
   elif [ -n "$pid" ]; then
     seen=$pid changes=$((changes + 1)) ended=0
-    [ "$changes" -lt 4 ] || exit 72
+    [ "$changes" -lt 4 ] || finish 72
   elif [ "${number:-0}" -gt "${first:-0}" ]; then
     # A container has a log before it has a process.
     ended=$((ended + 1))
-    [ "$ended" -lt 3 ] || exit 72
+    [ "$ended" -lt 3 ] || finish 72
+  elif [ -z "$is_offline" ] && [ "$(elapsed)" -ge "$next_check" ]; then
+    if is_blocked && take_offline; then echo 'the API server is not ready: restarting the kubelet without it'; fi
+    next_check=$(($(elapsed) + 5))
   fi
-  ! late || exit 73
+  ! late || finish 73
   printf '%s\n' "kubelet: $(systemctl is-active kubelet.service), etcd $([ -n "$seen" ] && echo 'was started' || echo 'has not been started yet')"
   sleep 1
 done

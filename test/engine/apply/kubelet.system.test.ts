@@ -14,6 +14,19 @@ import { failureOf, shellTransport } from './shell-transport.ts';
 
 type Behaviour = 'runs' | 'ends' | 'absent' | 'stubborn';
 
+/** A Kubernetes node, whose kubelet has an API server. */
+interface KubernetesNode {
+  isApiReady: boolean;
+  server?: string;
+}
+
+const KUBELET_LOG = [
+  'E0104 pod_workers.go:1324] "Error syncing pod" err="image not found" pod="kube-system/etcd-pi1"',
+  'E0104 pod_workers.go:1324] "Error syncing pod" err="no kube-proxy" pod="kube-system/kube-proxy-r6hbq"',
+  'E0104 pod_workers.go:1324] "Error syncing pod" err="no backup" pod="kube-system/etcd-pi1-backup"',
+  'I0104 kubelet.go:3220] "Creating a mirror pod for static pod" pod="kube-system/etcd-pi1"',
+];
+
 /** A host in a folder: `systemctl` and `journalctl` that write down how they were called, and the kubelet's folder. */
 class FakeHost {
   readonly root = mkdtempSync(join(tmpdir(), 'kubelet-'));
@@ -26,18 +39,32 @@ class FakeHost {
   /** Manifests that were started, in order. */
   readonly started: string[] = [];
 
-  constructor(behaviour: Behaviour, { active = true, reload = false } = {}) {
+  readonly #kubelet: ChildProcess;
+  /** Seconds that the kubelet takes to start a pod, unless it is restarted. */
+  delay = 0;
+
+  constructor(
+    behaviour: Behaviour,
+    { active = true, reload = false, node }: { active?: boolean; reload?: boolean; node?: KubernetesNode } = {},
+  ) {
     for (const folder of ['bin', 'manifests', 'beside']) mkdirSync(join(this.root, folder));
+    const kubeconfig = join(this.root, 'kubelet.conf');
+    writeFileSync(kubeconfig, `server: https://${node?.server ?? '192.0.2.1'}:6443`);
+    const flags = ['--hostname-override=Pi1', ...(node ? [`--kubeconfig=${kubeconfig}`] : [])];
+    this.#kubelet = spawn('sh', ['-c', 'read -r line', 'kubelet', ...flags]);
+    this.#script('kubectl', `exit ${node?.isApiReady ? 0 : 1}`);
+    this.#script('systemd-run', `echo offline >>${this.root}/calls`);
     this.#script(
       'systemctl',
       `echo "$*" >>${this.root}/calls
 case "$*" in
   *NeedDaemonReload*) echo NeedDaemonReload=${reload ? 'yes' : 'no'} ;;
+  *MainPID*) echo ${this.#kubelet.pid} ;;
   *is-active*) ${active ? 'echo active' : `[ -e ${join(this.root, 'up')} ] && echo active`} ;;
   'start kubelet.service') touch ${this.root}/up ;;
 esac`,
     );
-    this.#script('journalctl', 'echo "kubelet: image not found"');
+    this.#script('journalctl', `echo '${KUBELET_LOG.join('\n')}'`);
     this.#script('etcd', behaviour === 'ends' ? 'sleep 0.2' : 'sleep 60 & wait');
     this.#timer = setInterval(() => this.#sync(behaviour), 50);
   }
@@ -51,7 +78,8 @@ esac`,
   #sync(behaviour: Behaviour): void {
     const wanted = existsSync(this.manifest);
     const runs = this.#pod !== undefined && this.#pod.exitCode === null && this.#pod.signalCode === null;
-    if (wanted && !runs && behaviour !== 'absent') {
+    if (wanted && this.delay > 0) this.delay = this.calls().includes('offline\n') ? 0 : this.delay - 0.05;
+    if (wanted && !runs && behaviour !== 'absent' && this.delay <= 0) {
       this.started.push(readFileSync(this.manifest, 'utf8'));
       // In a group of its own, so that its sleep ends with it.
       this.#pod = spawn(join(this.root, 'bin/etcd'), [`--data-dir=${this.data}`], { stdio: 'ignore', detached: true });
@@ -81,6 +109,7 @@ esac`,
   remove(): void {
     clearInterval(this.#timer);
     this.#end();
+    this.#kubelet.kill();
     rmSync(this.root, { recursive: true });
   }
 }
@@ -151,7 +180,37 @@ describe.runIf(existsSync('/proc/self/comm'))('a static pod', { concurrent: true
     const error = await failureOf(pi.service.start(pi.transport, { timeoutMs, restart: false }));
     expect(error).toMatchObject({ code: 'start', host: 'pi1' });
     expect(error.why).toContain(why);
-    expect(error.evidence.join('\n')).toContain('image not found');
+    expect(error.why).not.toContain('image');
+    expect(error.evidence).toEqual([KUBELET_LOG[0]]);
+  });
+
+  it.for<[string, KubernetesNode | undefined, boolean]>([
+    ['whose API server hangs', { isApiReady: false }, true],
+    ['whose API server is ready', { isApiReady: true }, false],
+    ['that no proxy would keep from its API server', { isApiReady: false, server: '127.0.0.1' }, false],
+    ['that runs only etcd', undefined, false],
+  ])('starts late under a kubelet %s', async ([, node, isRestarted], test) => {
+    const pi = host(test, 'runs', { node });
+    pi.delay = isRestarted ? Number.POSITIVE_INFINITY : 6;
+    writeFileSync(pi.waiting, 'new');
+    await pi.service.start(pi.transport, { ...options, restart: false });
+    expect(pi.calls().includes('offline\n')).toBe(isRestarted);
+    expect(/stop \S+offline\S+\n$/.test(pi.calls())).toBe(isRestarted);
+  });
+
+  it('brings the kubelet back online after a failed start', async (test) => {
+    const pi = host(test, 'absent', { node: { isApiReady: false } });
+    writeFileSync(pi.waiting, 'new');
+    await failureOf(pi.service.start(pi.transport, { timeoutMs: 7000, restart: false }));
+    expect(pi.calls()).toMatch(/^offline$.*^stop \S+offline/ms);
+  });
+
+  it('is stopped although a kubelet without its API server ignores the manifest', async (test) => {
+    const pi = host(test, 'stubborn', { node: { isApiReady: false } });
+    writeFileSync(pi.manifest, 'one');
+    await waitFor('the pod', () => pi.runs());
+    await pi.service.stop(pi.transport, options);
+    expect(pi.calls()).toContain('restart kubelet.service');
   });
 
   it('causes an error if it does not stop in time', async (test) => {

@@ -162,7 +162,7 @@ describe('a member under OpenRC', () => {
   });
 });
 
-describe('a service manager with a log of its own', () => {
+describe('a service manager with reasons of its own', () => {
   const command = (...words: string[]) => ({ script: '', args: [], label: words.join(' ') });
   const fake: ServiceManager = {
     name: 'fake',
@@ -171,7 +171,6 @@ describe('a service manager with a log of its own', () => {
     show: command('show'),
     logs: (count) => command('logs', count),
     definition: '',
-    ownLog: command('own log'),
     reasons: { 73: 'Too slow.' },
   };
 
