@@ -71,7 +71,7 @@ function noteKubeletRestarts({ hosts }: ClusterView, actions: readonly Action[])
   const nodes = hosts.filter((view) => isKubernetesNode(view) && interrupted.includes(view.name));
   if (nodes.length === 0) return [];
   return note('kubelet-restart', nodes, {
-    what: t`If the API server stops responding, the kubelet on ${formatList(nodes)} is restarted, so that etcd does not wait for it.`,
-    why: t`Pods keep running. The kubelet reconnects by itself, even if this run is interrupted.`,
+    what: t`The kubelet is restarted on ${formatList(nodes)} if the API server stops responding.`,
+    why: t`Otherwise etcd could take minutes to start. Pods keep running, and the kubelet reconnects by itself, even if this run is interrupted.`,
   });
 }
