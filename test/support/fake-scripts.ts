@@ -129,14 +129,6 @@ export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScr
       return 'hash 9 [{"HashKV":{"header":{"revision":9},"hash":77}}]\n';
     },
   ],
-  ['systemctl show', () => 'ActiveState=failed\nSubState=failed\nResult=exit-code\nNRestarts=5\n'],
-  [
-    'cat -- "$1"',
-    (name, [path = '']) => {
-      const file = cluster.hosts[name].files.get(path);
-      return file ? { stdout: file.bytes ?? file.text } : { code: 1 };
-    },
-  ],
   [
     'the kubelet stops etcd',
     (name, [, , , seconds]) => {
@@ -144,6 +136,15 @@ export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScr
       if (seconds === '0') return undefined;
       removeManifest(cluster.hosts[name].files);
       return halt(cluster, name, 'stop');
+    },
+  ],
+  ['/var/log/pods/', () => undefined],
+  ['systemctl show', () => 'ActiveState=failed\nSubState=failed\nResult=exit-code\nNRestarts=5\n'],
+  [
+    'cat -- "$1"',
+    (name, [path = '']) => {
+      const file = cluster.hosts[name].files.get(path);
+      return file ? { stdout: file.bytes ?? file.text } : { code: 1 };
     },
   ],
   ['grep -l QGET', () => undefined],
