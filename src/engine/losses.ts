@@ -19,10 +19,12 @@ export async function withLosses(
     import('../state/lost-hosts.ts'),
   ]);
   const readings = await Promise.all(
-    folders.map((folder) => {
+    folders.map(async (folder) => {
       if ('problem' in folder) return folder;
-      const transport = connected.get(folder.host);
-      return transport && readDatabase(transport, folder.from, signal);
+      const { host, from, problemIfEmpty: problem } = folder;
+      const transport = connected.get(host);
+      const reading = transport && (await readDatabase(transport, from, signal));
+      return reading ?? (problem === undefined ? undefined : { host, problem });
     }),
   );
   return withDataLosses(input, plan, {

@@ -5,7 +5,7 @@ import { t } from '../base/language.ts';
 import { hasKnownMember } from '../etcd/member-id.ts';
 import { formatMemberId, getQuorum } from '../etcd/members.ts';
 import type { SnapshotContent } from '../etcd/snapshot-file.ts';
-import { listMissingFormerDisks } from './disks/missing.ts';
+import { listGuardedDisks, listMissingFormerDisks } from './disks/missing.ts';
 import { type Findings, flattenFindings, note, warn } from './finding.ts';
 import { isPackageDefault } from './foreign-etcd.ts';
 import type { PlanInput } from './input.ts';
@@ -56,6 +56,8 @@ export const toRestorePoint = (content: SnapshotContent): RestorePoint => ({
 interface DataFolder {
   host: string;
   from: string;
+  /** What to report if the folder has no data. */
+  problemIfEmpty?: string;
 }
 
 /** The data that the plan moves aside or leaves behind. An uninstall keeps nothing to compare with. */
@@ -75,7 +77,10 @@ function listDataLeftBehind(view: HostView): (DataFolder | UnreadData)[] {
   if (!returns || from === undefined || from === layout.dataDir) return [];
   const missing = listMissingFormerDisks(view);
   if (missing.length === 0) return [{ host, from }];
-  return [{ host, problem: t`Its disk is not mounted at ${formatList(missing)}.` }];
+  const problem = t`Its disk is not mounted at ${formatList(missing)}.`;
+  // A member that does not wait for the disk may have its data below the mount point.
+  const isGuarded = missing.some((point) => listGuardedDisks(view).includes(point));
+  return [isGuarded ? { host, problem } : { host, from, problemIfEmpty: problem }];
 }
 
 function isDataFolder({ facts, retired }: PlanInput, { host, from }: ActionOf<'move-aside'>): boolean {

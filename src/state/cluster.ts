@@ -194,7 +194,10 @@ export class ClusterState {
     await this.cas.conclude();
     await this.clients.deleteProbe();
     await this.operations.end(() => true);
-    await this.#update(({ resolved: { token: _, ...resolved } = {}, withheld }) => ({ resolved, withheld }));
+    await this.#update(({ resolved: { token: _token, disks: _disks, ...resolved } = {}, withheld }) => ({
+      resolved,
+      withheld,
+    }));
   }
 
   /** Records that the trusted CAs of a running member are replaced, or that it was started since. */

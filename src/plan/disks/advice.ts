@@ -21,10 +21,11 @@ export interface DiskProblem {
   fields: MissingDisk['field'][];
   /**
    * What lies in those folders.
+   * - `data-elsewhere`: nothing yet, because the profile is about to move the data there.
    * - `old-copy`: data that the service does not start with, because it waits for the disk.
    * - `stopped-data` and `running-data`: the data that the service starts the member with.
    */
-  contents: 'no-data' | 'old-copy' | 'stopped-data' | 'running-data';
+  contents: 'no-data' | 'data-elsewhere' | 'old-copy' | 'stopped-data' | 'running-data';
 }
 
 export const describeDisk = ({ views, points }: DiskProblem): string =>
@@ -34,7 +35,7 @@ export const describeDisk = ({ views, points }: DiskProblem): string =>
     t`The data disks of ${formatList(views)} are not mounted at ${formatList(points)}.`,
   );
 
-/** @param affected how many members cannot start for lack of a disk */
+/** @param affected how many members have their data on a missing disk */
 export function describeMissingDisk(cluster: ClusterView, problem: DiskProblem, affected: number): PreflightFinding {
   return stop(DISK_MISSING, problem.views, {
     what: describeDisk(problem),
@@ -59,13 +60,12 @@ export function adviseMount({ views, points }: DiskProblem): string[] {
 }
 
 function adviseWithoutDisk(cluster: ClusterView, problem: DiskProblem, affected: number): string[] {
+  const edit = `etcd-wizard profile edit ${cluster.profileArg}`;
+  if (problem.contents === 'data-elsewhere')
+    return [t`Or leave the data where it is, and undo the change of ${formatList(problem.fields)}:`, edit];
   const recovery = listRecoveryCommands(cluster, problem.views, affected);
   if (problem.fields.length === 0) return [t`If the disk is lost:`, ...recovery];
-  return [
-    t`If the disk is lost, set ${describeNewFolder(cluster, problem)}:`,
-    `etcd-wizard profile edit ${cluster.profileArg}`,
-    ...recovery,
-  ];
+  return [t`If the disk is lost, set ${describeNewFolder(cluster, problem)}:`, edit, ...recovery];
 }
 
 /** A replay never gives a member that had data an empty folder, so the advice names the operation that does. */
@@ -105,13 +105,15 @@ function describeNewFolder({ input: { profile } }: ClusterView, { views, points,
 
 export function describeMisplacedData(cluster: ClusterView, problem: DiskProblem): PreflightFinding {
   const { views, points, contents } = problem;
+  // An operation that gives these hosts new data takes the new folder itself. Otherwise the plan shows how to move the data.
+  const getsNewData = views.some(({ newcomer }) => newcomer);
   const text = {
     what: t`The data of ${formatList(views)} is under ${formatList(points)}, whose disk is not mounted.`,
     why: t`Mounting the disk, as a reboot may do, hides this data. etcd would then start with whatever is on the disk.`,
     remedy: [
-      t`Do not mount it yet. Set ${describeNewFolder(cluster, problem)}, then get the steps that move the data:`,
+      t`Do not mount it yet. Set ${describeNewFolder(cluster, problem)}, then follow the plan:`,
       `etcd-wizard profile edit ${cluster.profileArg}`,
-      `etcd-wizard plan ${cluster.profileArg}`,
+      getsNewData ? cluster.command : `etcd-wizard plan ${cluster.profileArg}`,
       t`If that disk will not be used again, remove it from /etc/fstab instead.`,
     ],
   };

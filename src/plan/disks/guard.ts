@@ -6,7 +6,14 @@ import type { PreflightFinding } from '../finding.ts';
 import type { Plan } from '../types.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import { type DiskProblem, describeLeftDisk, describeMisplacedData, describeMissingDisk } from './advice.ts';
-import { findMissingDisks, listGuardedDisks, listMissingFormerDisks, type MissingDisk } from './missing.ts';
+import {
+  findMissingDisks,
+  isDataDisk,
+  listFormerFolders,
+  listGuardedDisks,
+  listMissingFormerDisks,
+  type MissingDisk,
+} from './missing.ts';
 
 function findProblem(cluster: ClusterView, view: HostView): DiskProblem | undefined {
   const missing = findMissingDisks(cluster, view);
@@ -20,8 +27,10 @@ function findProblem(cluster: ClusterView, view: HostView): DiskProblem | undefi
 }
 
 function classifyContents(view: HostView, missing: readonly MissingDisk[]): DiskProblem['contents'] {
-  const { hasStarted, process, facts, layout } = view;
-  if (!hasStarted || missing.some(({ hasFiles }) => !hasFiles)) return 'no-data';
+  const { isOurs, process, facts, layout } = view;
+  if (isOurs && listFormerFolders(view).length > 0) return 'data-elsewhere';
+  // The data counts even if the operation would replace it: the user may yet decline, and a rescue needs it.
+  if (!hasLog(view) || missing.some(({ hasFiles }) => !hasFiles)) return 'no-data';
   const guarded = listGuardedDisks(view);
   if (missing.some(({ point }) => guarded.includes(point))) return 'old-copy';
   if (process === undefined) return 'stopped-data';
@@ -29,9 +38,13 @@ function classifyContents(view: HostView, missing: readonly MissingDisk[]): Disk
   return facts.dataDirs[layout.dataDir]?.notUsedBy?.includes(process.pid) ? 'old-copy' : 'running-data';
 }
 
+const hasLog = ({ facts, layout }: HostView): boolean =>
+  facts.dataDirs[layout.walDir ?? layout.dataDir]?.hasWal === true;
+
 /** The profile has a new folder, but the data to move there is on a missing disk. A new member needs none of it. */
 function findLostSource(view: HostView): DiskProblem | undefined {
-  if (!view.isOurs) return undefined;
+  // Data on a mounted disk may be the same disk at a new mount point.
+  if (!view.isOurs || (hasLog(view) && view.disks.some(isDataDisk))) return undefined;
   const guarded = listGuardedDisks(view);
   const points = listMissingFormerDisks(view).filter((point) => guarded.includes(point));
   return points.length > 0 ? { views: [view], points, fields: [], contents: 'no-data' } : undefined;
@@ -45,10 +58,12 @@ export function listDiskProblems(cluster: ClusterView): DiskProblem[] {
   );
 }
 
+const KEEPS_DATA: readonly DiskProblem['contents'][] = ['data-elsewhere', 'stopped-data', 'running-data'];
+
 /** Stops for hosts whose disk is missing. A member that already runs below the mount point only gets a warning. */
 export function checkDataDisks(cluster: ClusterView): PreflightFinding[] {
   const problems = listDiskProblems(cluster);
-  const affected = problems.flatMap(({ views, contents }) => (contents === 'running-data' ? [] : views)).length;
+  const affected = problems.flatMap(({ views, contents }) => (KEEPS_DATA.includes(contents) ? [] : views)).length;
   return problems.map((problem) => {
     const isMisplaced = problem.contents === 'stopped-data' || problem.contents === 'running-data';
     return isMisplaced ? describeMisplacedData(cluster, problem) : describeMissingDisk(cluster, problem, affected);

@@ -14,10 +14,10 @@ export function listGuardedDisks({ facts: { files }, layout }: HostView): string
   return readDisks(file?.content ?? '');
 }
 
-/** A reinstalled host has neither its unit nor its fstab line. If it was the only member, only this computer has a record. */
+/** A reinstalled host has neither its unit nor its fstab line. The other members have a record, or else this computer. */
 function listRecordedDisks({ facts, state }: PlanInput, address: string): string[] {
-  const record = findRecord(facts) ?? state.resolved;
-  return record?.disks?.[address] ?? [];
+  const disks = findRecord(facts)?.disks ?? state.resolved?.disks;
+  return disks?.[address] ?? [];
 }
 
 /** A data or WAL folder of the profile, and the mount point above it at which nothing is mounted. */
@@ -46,7 +46,7 @@ export function findMissingDisks({ input }: ClusterView, view: HostView): Missin
 }
 
 /** The folders in the host's configuration that the profile does not have any more. */
-function listFormerFolders({ current, layout }: HostView): string[] {
+export function listFormerFolders({ current, layout }: HostView): string[] {
   const configured = [current?.ETCD_DATA_DIR, current?.ETCD_WAL_DIR].filter((folder) => folder !== undefined);
   return configured.filter((folder) => folder !== layout.dataDir && folder !== layout.walDir);
 }

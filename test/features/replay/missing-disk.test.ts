@@ -2,6 +2,8 @@
 import { readdir } from 'node:fs/promises';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
+import type { Resolved } from '../../../src/plan/controller-state.ts';
+import { record } from '../../hosts/discovery/report.ts';
 import { ADDRESSES, type Name } from '../../support/fake-cluster.ts';
 import { setFields } from '../pending-edits.ts';
 import { Disaster } from '../rescue/disaster.ts';
@@ -42,6 +44,24 @@ describe('a disk that is only in /etc/fstab', () => {
     expect((await run('replay lab', 1)).findings[0]).toBe('disk-missing');
     setDisk('pi2', { isMounted: true, isInFstab: true });
     await run('replay lab');
+  });
+
+  it('offers no recovery while the data is still in its old folder', async () => {
+    cluster.hosts.pi2.records.push(record('fstab', ['/mnt/ssd']));
+    await setFields(cluster, { 'etcd.dataDir': '/mnt/ssd/etcd' });
+    const { findings, next } = await run('replay lab', 1);
+    expect([findings, next]).toEqual([['disk-missing'], ['replay lab', 'profile edit lab', 'plan lab']]);
+  });
+
+  it('is not mounted over the data by a restore, which compares that data and goes on in a new folder', async () => {
+    const restore = `snapshot restore lab ${await saveSnapshot()} --over lab`;
+    setDisk('pi2', { isMounted: false, isInFstab: true });
+    await cluster.stopMembers(...MEMBERS);
+    const { findings, output } = await run(restore, 1);
+    expect([findings[0], output.includes("'mount ")]).toEqual(['disk-missing', false]);
+    await setFields(cluster, { 'hosts.1.dataDir': '/srv/etcd' });
+    cluster.disks.set('pi2', { revision: 99 });
+    expect((await run(restore)).losses.find(({ id }) => id === 'newer-data')?.hosts).toEqual(['pi2']);
   });
 
   it('is suspected of hiding the data if it was mounted after the setup', async () => {
@@ -118,17 +138,29 @@ describe('members whose units wait for their disks', () => {
     await run('plan lab');
   });
 
+  it('repeat a blocked renewal, not the last command of its advice', async () => {
+    await unplug(...MEMBERS);
+    expect(await cluster.show('certs renew lab --all --yes')).not.toMatch(/try again:\s+etcd-wizard snapshot/);
+  });
+
   it('are not reported as empty by a rescue', async () => {
     await unplug(...MEMBERS);
     expect((await run('rescue lab', 1)).output).toContain('mount /var/lib/etcd');
   });
 
   it.each([
-    ['the other members', ['pi2'], 'member replace lab pi2'],
-    ['this computer', MEMBERS, 'snapshot restore lab FILE'],
-  ] as const)('are remembered by %s after a reinstall', async (_source, reinstalled, line) => {
+    ['the other members', ['pi2'], [], 'member replace lab pi2'],
+    ['this computer', MEMBERS, [], 'snapshot restore lab FILE'],
+    ['this computer, beside a record of 1.6.0,', ['pi2'], MEMBERS, 'member replace lab pi2'],
+  ] as const)('are remembered by %s after a reinstall', async (source, reinstalled, withoutDisks, line) => {
+    const { resolved } = await cluster.state.read();
     await unplug(...reinstalled);
     for (const name of reinstalled) await cluster.lose(name);
+    for (const name of withoutDisks) {
+      const file = cluster.hosts[name].files.get(RECORD_FILE);
+      if (file) file.text = JSON.stringify({ ...JSON.parse(file.text), disks: undefined });
+    }
+    if (source === 'the other members') await cluster.state.saveResolved({ ...resolved, disks: {} } as Resolved);
     expect((await run(line.replace('FILE', snapshot), 1)).findings[0]).toBe('disk-missing');
   });
 
@@ -142,8 +174,9 @@ describe('members whose units wait for their disks', () => {
     expect(Object.keys(disks)).toHaveLength(2);
   });
 
-  it('can be uninstalled without the disk', async () => {
+  it('can be uninstalled without the disk, and set up again without it', async () => {
     await unplug('pi2');
     expect((await run('uninstall lab --confirm lab')).findings).toContain('disk-missing');
+    await run('plan lab', 2);
   });
 });
