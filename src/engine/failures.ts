@@ -21,8 +21,7 @@ export function assertNoStop(plan: Plan, options: StoppedRun): void {
   const [first] = problems;
   if (first === undefined) return;
   const isOne = problems.length === 1;
-  const next = listNext(formatRemedies(stops), options);
-  const retry = options.operation.command ?? next.at(-1);
+  const { next, retry } = listNext(formatRemedies(stops), options);
   throw new WizardError('preflight', isOne ? first.what : t`${problems.length} problems block ${plan.cluster}.`, {
     step: 'preflight',
     host: isOne && first.hosts.length === 1 ? first.hosts[0] : undefined,
@@ -32,7 +31,7 @@ export function assertNoStop(plan: Plan, options: StoppedRun): void {
           .flatMap(([why, same]) => [...same.map(({ what }) => what), why])
           .join('\n'),
     cause: new BlockedPlan(stops),
-    shortcuts: { retry, ...(plan.state === 'new' && findArchiveShortcut(stops)) },
+    shortcuts: { retry: options.operation.command ?? retry, ...(plan.state === 'new' && findArchiveShortcut(stops)) },
     next,
   });
 }
@@ -40,18 +39,19 @@ export function assertNoStop(plan: Plan, options: StoppedRun): void {
 type StoppedRun = Pick<ConvergeOptions, 'profileName' | 'operation' | 'isUnsaved'> & Partial<RunChoices>;
 
 /** After a blocked replay the next step is `plan`. Flags and other operations are not part of that plan, so they are run again. */
-function listNext(remedies: string[], run: StoppedRun): string[] {
+function listNext(remedies: string[], run: StoppedRun): { next: string[]; retry: string } {
   const { profileName, isUnsaved, takeOver = [] } = run;
   const command = getGivenCommand({ ...run, takeOver });
   const isPlainReplay = command === formatOwnCommand(['replay', profileName]);
-  if (isPlainReplay)
-    return [
-      ...remedies,
-      isUnsaved ? t`Fix that, then run the same command again.` : formatOwnCommand(['plan', profileName]),
-    ];
+  if (isPlainReplay) {
+    const retry = isUnsaved ? t`Fix that, then run the same command again.` : formatOwnCommand(['plan', profileName]);
+    return { next: [...remedies, retry], retry };
+  }
   // A corrected move replaces the one that was tried.
   const same = /^etcd-wizard member update \S+ /.exec(command)?.[0] ?? command;
-  return remedies.some((line) => line.startsWith(same)) ? remedies : [...remedies, getRetryHeadings().again, command];
+  const advised = remedies.findLast((line) => line.startsWith(same));
+  if (advised !== undefined) return { next: remedies, retry: advised };
+  return { next: [...remedies, getRetryHeadings().again, command], retry: command };
 }
 
 /** The first actions are done, but the facts that they should provide are still missing. */
