@@ -1,9 +1,10 @@
-/** Decides whether a finding that is absent from a later check may be called fixed. Every front end asks here. */
+/**
+ * Decides whether a finding that is absent from a later check may be called fixed. Every front end asks here, so this file loads with
+ * the first screen and must not import the doctor's queries.
+ */
 
 import type { Evidence, MemberEvidence } from './evidence.ts';
-import { findMembership } from './membership.ts';
 import { listNewFindings } from './new-findings.ts';
-import { CLIENT, parseUrl } from './queries.ts';
 import type { Diagnosis, Finding as FullFinding } from './types.ts';
 import { listUnseen, type Verdict } from './verdict-queries.ts';
 
@@ -36,12 +37,13 @@ const sharesPlace = (one: Finding, other: Finding): boolean =>
 
 /** Whether the host's member serves, or has left the cluster. @param host a member's name, or an address from a log */
 function isHostSettled(host: string, serving: readonly string[], before: Evidence, now: Evidence): boolean {
-  if (host === CLIENT || serving.includes(host)) return true;
+  const isClient = host === '';
+  if (isClient || serving.includes(host)) return true;
   const was = before.members.find(({ name }) => name === host);
   const member = was && findSuccessor(was, before, now);
   const name = member?.name ?? findMemberName(host, now);
   if (name !== undefined) return serving.includes(name);
-  if (findMemberName(host, before) !== undefined) return findMembership(now).source === 'answer';
+  if (findMemberName(host, before) !== undefined) return listAnsweredMembers(now).length > 0;
   // The doctor checks this computer and the hosts of connected clients, but cannot ask an address that only a log names.
   return before.lines.every(({ remote, isFromWizard }) => remote !== host || isFromWizard);
 }
@@ -49,11 +51,20 @@ function isHostSettled(host: string, serving: readonly string[], before: Evidenc
 /** Also finds a member that the cluster lists, but the profile does not. */
 function findMemberName(host: string, evidence: Evidence): string | undefined {
   const inspected = evidence.members.find(({ name, addresses }) => name === host || addresses.includes(host));
-  const listed = findMembership(evidence).listed.find(
-    ({ name, peerUrls }) => name === host || peerUrls.some((url) => parseUrl(url)?.host === host),
+  const listed = [...listAnsweredMembers(evidence), ...(evidence.storedMembers ?? [])].find(
+    ({ name, peerUrls }) => name === host || peerUrls.some((url) => hasHost(url, host)),
   );
   return (inspected ?? listed)?.name;
 }
+
+/** The members that a running member has listed, on either port. */
+const listAnsweredMembers = ({ members, dials }: Evidence) => [
+  ...members.flatMap(({ memberList = [] }) => memberList),
+  ...dials.flatMap(({ etcd }) => etcd?.members ?? []),
+];
+
+const hasHost = (url: string, host: string): boolean =>
+  URL.canParse(url) && [host, `[${host}]`].includes(new URL(url).hostname);
 
 /** Without a profile, a member's name depends on whether its settings could be read, but its position does not. */
 const findSuccessor = (was: MemberEvidence, before: Evidence, now: Evidence): MemberEvidence | undefined =>
