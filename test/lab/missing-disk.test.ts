@@ -246,6 +246,12 @@ describe.each(LAYOUTS.slice(0, 2))('$members with the data under the mount point
     },
   );
 
+  it('is not told by a restore to mount the disk over the data', async () => {
+    const refused = await home.try(`snapshot restore homelab ${await home.saveSnapshot()} --over homelab --yes`);
+    expect(listStops(refused), refused.output).toEqual(['disk-missing']);
+    expect(refused.next.filter((each) => each.startsWith('ssh '))).toEqual([]);
+  });
+
   it.runIf(layout.members === 1)('finds the data again after the disk has hidden it', async () => {
     await home.ssds[0]?.comeBack();
     await waitFor('etcd is down', async () => !(await home.etcdctl('get', 'x', '-w', 'json')).includes('header'));
