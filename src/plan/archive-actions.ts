@@ -106,7 +106,7 @@ export function planReturnToPrevious({ name, returnsTo }: HostView): Action[] {
       const link = getProgramLink(program);
       const copy = quote(posix.join(returnsTo.backupFolder, link));
       const putBack = `cp -pP ${copy} ${link}.previous && mv -f ${link}.previous ${link}`;
-      return `[ "$(readlink ${link})" != ${getLinkTarget(program)} ] || if [ -e ${copy} ]; then ${putBack}; else rm ${link}; fi`;
+      return `[ "$(readlink ${link})" != ${getLinkTarget(program)} ] || if [ -e ${copy} ] || [ -h ${copy} ]; then ${putBack}; else rm ${link}; fi`;
     }),
   });
 }

@@ -60,19 +60,23 @@ it('upgrades an etcd that was installed by hand, and returns to it if a member d
   const mirror = await serveReleases(lab, '3.5');
   const { version } = await release('3.5');
   const listPrograms = () => Promise.all(lab.hosts.map((host) => host.sh('readlink "/proc/$(pgrep -x etcd)/exe"')));
+  // As GNU Stow installs it. The copy of a relative link leads nowhere.
+  await lab.host(1).sh('cd /usr/local/bin && mkdir ../stow && mv etcd ../stow && ln -s ../stow/etcd etcd');
   const dropIn = '/etc/systemd/system/etcd.service.d/only-by-hand.conf';
-  await lab.host(1).write(dropIn, '[Service]\nExecStartPre=/usr/bin/test ! -h /usr/local/bin/etcd\n');
+  await lab
+    .host(1)
+    .write(dropIn, '[Service]\nExecStartPre=/usr/bin/test /usr/local/bin/etcd -ef /usr/local/stow/etcd\n');
   await lab.host(1).sh('systemctl daemon-reload');
 
   const undone = await type(lab, `etcd-wizard upgrade homelab --to ${version}`, 4, mirror);
   expect(undone.replace(/\s+/g, ' ')).toContain('All members were rolled back');
-  expect(await listPrograms()).toEqual(Array(3).fill('/usr/local/bin/etcd\n'));
+  expect(await listPrograms()).toEqual(['bin', 'stow', 'bin'].map((folder) => `/usr/local/${folder}/etcd\n`));
   await runWizard(lab, 'plan homelab');
 
   await lab.host(1).sh(`rm ${dropIn} && systemctl daemon-reload`);
   await type(lab, findCommand(undone, 'upgrade'), 0, mirror);
   expect(await listPrograms()).toEqual(Array(3).fill(`/usr/local/lib/etcd-wizard/etcd-v${version}/etcd\n`));
-  for (const host of lab.hosts)
+  for (const host of [lab.host(0), lab.host(2)])
     expect(
       await host.sh('for copy in /var/backups/etcd-wizard/homelab/*/usr/local/bin/etcd; do $copy --version; done'),
     ).toContain('3.4.');
@@ -107,4 +111,18 @@ it('leads from a forgotten CA passphrase to a new CA', LONG, async () => {
   await lab.host(0).sh('rm "$(readlink -f /etc/etcd/ssl/peer-key.pem)"');
   expect(await type(lab, 'etcd-wizard rescue homelab --without pi2 --without pi3', 0)).toContain(NEW_CA);
   expect(await servesEarlierKey(lab.host(0))).toBe(true);
+});
+
+it('gives a program on a host its new files in the folder that it already uses', LONG, async () => {
+  const lab = await build({ hosts: 1 });
+  const host = lab.host(0);
+  const folder = '/etc/etcd-clients/homelab-sensor';
+  await runWizard(lab, `handoff program homelab --client sensor --host pat@${host.address} --yes`);
+  const files = `--cacert ${folder}/ca.pem --cert ${folder}/client.pem --key ${folder}/client-key.pem`;
+  const script = `etcdctl --endpoints https://${host.address}:2379 ${files} get earlier\n`;
+  await host.write('/home/pat/job.sh', script, { owner: 'pat:pat' });
+  await type(lab, 'etcd-wizard certs rotate-ca homelab --lost', 0);
+  await type(lab, `etcd-wizard doctor --client /home/pat/job.sh --ssh pat@${host.address} --fix`, 0);
+  expect(await host.sh('ls /etc/etcd-clients')).toBe('homelab-sensor\n');
+  expect(await host.sh('runuser -u pat sh /home/pat/job.sh')).toContain('kept');
 });
