@@ -12,6 +12,7 @@ import { findOldest } from '../../etcd/next-releases.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
 import type { PreviousEtcd } from '../../plan/allowed.ts';
+import { listArchiveVersions } from '../../plan/applied/pending-edits.ts';
 import type { PlanInput } from '../../plan/input.ts';
 import type { RunContext } from '../../plan/interaction.ts';
 import type { Plan } from '../../plan/types.ts';
@@ -135,6 +136,9 @@ function adviseBetterRelease(profile: Profile, profileArg: string, { resolved }:
   return advice === undefined ? [] : [advice];
 }
 
+const identifyRelease = (profile: Profile): string =>
+  [profile.etcd.install, profile.etcd.version, ...listArchiveVersions(profile)].join();
+
 function listPreviousPrograms({ facts, profile, stamp }: PlanInput): Record<string, PreviousEtcd> {
   const backupFolder = posix.join(getBackupRoot(profile), stamp);
   return Object.fromEntries(facts.flatMap(({ host, etcd }) => (etcd ? [[host, { ...etcd, backupFolder }]] : [])));
@@ -172,6 +176,8 @@ async function upgradeWith(
     if (error.code !== 'partly-applied' || run.signal.aborted || isPackage) throw error;
     // The version is not the cause, and going back would restart more members.
     if (error.step === COMPARISON) throw error;
+    // An interrupted run or the user has put the new release into the profile, so going back to the profile would go on upgrading.
+    if (identifyRelease(loaded.profile) === identifyRelease(request.profile.profile)) throw error;
     run.emit({ type: 'note', text: t`${error.message} Rolling back to the previous etcd version.` });
     const before: ConvergeRequest = {
       profile: loaded,

@@ -53,6 +53,14 @@ describe('an upgrade', () => {
   it.each<[string, string, UpgradeOptions, FakeEnd[], why: string, savedVersions: (string | undefined)[]]>([
     ['of packages that fails is not undone', '', {}, [fail('partly-applied')], 'It ended.', [undefined]],
     ['that fails before any change is not undone', ARCHIVE, TO, [fail('start')], 'It ended.', ['3.5.37']],
+    [
+      'that the profile already has is not undone, since that would go on upgrading',
+      ARCHIVE,
+      { to: '3.5.33' },
+      [fail('partly-applied')],
+      'It ended.',
+      ['3.5.33'],
+    ],
     ['that does not start is undone', ARCHIVE, TO, [fail('partly-applied'), putBack], UNDONE, ['3.5.37', '3.5.33']],
     [
       'from packages returns to them',
