@@ -95,10 +95,10 @@ export function createLocalConnection(): SshConnection {
 const buildOwnCommandLine = (script: string, args: readonly string[] = []): string =>
   `PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; exec ${quoteAll(['sh', '-c', script, 'sh', ...args])}`;
 
-/** There is no prompt for a password here. One that sudo remembers does not count (-k), since it may expire at any time. */
+/** There is no prompt for a password here, so one that sudo remembers counts: nothing else gives the doctor root's view. */
 async function probe(host: string, { signal, timeoutMs }: ExecOptions): Promise<Privilege> {
   if (process.getuid?.() === 0) return 'root';
-  const script = 'sudo -k -n true 2>/dev/null && exit 10; doas -n true 2>/dev/null && exit 11; exit 12';
+  const script = 'sudo -n true 2>/dev/null && exit 10; doas -n true 2>/dev/null && exit 11; exit 12';
   const { code } = await runCommand(host, { signal, timeoutMs, label: t`check for root privileges` }, async () =>
     start(script),
   );

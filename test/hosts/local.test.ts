@@ -139,8 +139,12 @@ describe('exec on this machine', () => {
       'while [ "$1" != sh ]; do [ "$1" = true ] && exit 0; shift; done; echo "by sudo"; exec "$@"',
       undefined,
     ],
+    [
+      'sudo that remembers a password',
+      '[ "$1" != -k ] || exit 1; while [ "$1" != sh ]; do [ "$1" = true ] && exit 0; shift; done; echo "by sudo"; exec "$@"',
+      undefined,
+    ],
     ['sudo that requires a password', 'echo "a password is required" >&2; exit 1', 'privilege'],
-    ['sudo that only remembers a password', '[ "$1" != -k ]', 'privilege'],
   ])('runs as root through sudo, or suggests it: %s', async (_, sudo, code) => {
     vi.spyOn(process, 'getuid').mockReturnValue(1000);
     mkdirSync(join(folder, 'bin'));
