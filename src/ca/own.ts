@@ -37,9 +37,10 @@ export function createOwnSource({ profile, state, ask, now }: OwnSourceOptions):
 /** The step of every error about a passphrase that is missing or was rejected. */
 export const UNLOCK_STEP = 'ca-passphrase';
 
-export const adviseOnLostPassphrase = (cluster: string): string[] => [
+/** @param isRotating then `--lost` would continue with the locked CA, whereas `--stolen` starts over */
+export const adviseOnLostPassphrase = (cluster: string, isRotating: boolean): string[] => [
   t`If the passphrase is lost, switch to a new CA. All members restart together, and every client needs new files:`,
-  nameProgram(`etcd-wizard certs rotate-ca ${cluster} --lost`),
+  nameProgram(`etcd-wizard certs rotate-ca ${cluster} ${isRotating ? '--stolen' : '--lost'}`),
 ];
 
 /** @throws WizardError `state` when the key is missing or unusable, `pki` after three wrong passphrases */
@@ -83,8 +84,7 @@ export async function openOwnCa(
       const error = asWizardError(thrown);
       if (error.code === 'bad-input') throw createKeyError(profile, path, error);
       if (error.code === 'interrupted') throw thrown;
-      // --lost would continue a rotation that has begun, whose key is the locked one.
-      const wayOut = rotation ? [] : adviseOnLostPassphrase(profile.name);
+      const wayOut = adviseOnLostPassphrase(profile.name, rotation !== undefined);
       throw error.extend({ step: UNLOCK_STEP, next: [...error.next, ...wayOut] });
     }
     try {

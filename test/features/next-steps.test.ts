@@ -1,6 +1,6 @@
 /** A user who does what a failed or blocked command prints gets another result. */
 import { createPrivateKey } from 'node:crypto';
-import { appendFile, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { EXIT } from '../../src/base/errors.ts';
@@ -20,8 +20,10 @@ const breakLink = (name: string) => files.set(`/etc/etcd/ssl/${name}`, { text: '
 const removeState = (...paths: string[]) => Promise.all(paths.map((path) => rm(join(cluster.state.folder, path))));
 
 async function forgetPassphrase(): Promise<void> {
-  for (const anchor of ['client', 'peer'] as const) {
-    const path = (await cluster.state.cas.keyPath(anchor)) ?? '';
+  // During a rotation, the folder also has the keys of the next CAs.
+  const keys = (await readdir(cluster.state.folder)).filter((name) => name.endsWith('ca-key.pem'));
+  for (const key of keys) {
+    const path = join(cluster.state.folder, key);
     // Node derives the key in far fewer rounds than the wizard does.
     const encryption = { cipher: 'aes-256-cbc', passphrase: 'long forgotten' };
     await writeFile(
@@ -107,6 +109,12 @@ const FALLBACKS: Record<string, { fault(): unknown; command: string; step: strin
     fault: forgetPassphrase,
     command: `certs renew lab --all ${WRONG}`,
     step: 'certs rotate-ca lab --lost',
+  },
+  'the passphrase is forgotten between two phases of a rotation': {
+    fault: () => cluster.expectRun('certs rotate-ca lab --yes', 0, []).then(forgetPassphrase),
+    command: `certs rotate-ca lab ${WRONG}`,
+    step: `certs rotate-ca lab --stolen ${WRONG}`,
+    after: 'plan lab',
   },
   'a restore’s passphrase is forgotten': {
     fault: loseHostAndPassphrase,

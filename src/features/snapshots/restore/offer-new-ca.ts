@@ -85,7 +85,9 @@ export async function convergeWithOffer(
     if (!isCause(error)) throw thrown;
     const reason = error.code === 'no-terminal' ? t`The restore needs signatures from your CA.` : error.message;
     // A rotation needs members with data, so the restore makes the new CA itself.
-    const rotation = adviseOnLostPassphrase(request.profile.profile.name);
+    const rotation = [true, false].flatMap((isRotating) =>
+      adviseOnLostPassphrase(request.profile.profile.name, isRotating),
+    );
     const next = [...error.next.filter((line) => !rotation.includes(line)), ADVICE, command];
     if (!(await isAccepted(reason))) throw error.extend({ next });
   }
