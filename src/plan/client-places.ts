@@ -1,5 +1,7 @@
 /** The commands that bring a client's new files to where this computer has put its files before. Pure. */
 
+import { formatList } from '../base/format.ts';
+import { t } from '../base/language.ts';
 import { quoteAll } from '../base/quote.ts';
 import { isInstalledAutomatically } from '../profile/consumers.ts';
 import type { Profile } from '../profile/schema.ts';
@@ -19,7 +21,14 @@ interface ClientLogin {
   login: string;
 }
 
-export type ClientPlace = ClientFolder | ClientLogin;
+/** A copy on a host that no command can update: the doctor made it, or a release that did not record the login. */
+interface OtherCopy {
+  client: string;
+  /** "sensor on 10.0.40.1" */
+  description: string;
+}
+
+export type ClientPlace = ClientFolder | ClientLogin | OtherCopy;
 
 export interface ClusterClients {
   profile: Pick<Profile, 'certificates' | 'consumers'>;
@@ -33,19 +42,28 @@ export const listFolders = (places: readonly ClientPlace[]): ClientFolder[] =>
 
 /** One command for each recorded place of these clients. */
 export const listPlaceUpdates = ({ profileArg, places }: ClusterClients, clients: readonly string[]): string[] =>
-  places.filter(({ client }) => clients.includes(client)).map((place) => formatUpdate(profileArg, place));
+  places.flatMap((place) => (clients.includes(place.client) ? formatUpdate(profileArg, place) : []));
 
 /** Also offers a first export for a client without a recorded place, unless the plan itself updates its files. */
 export const listClientUpdates = (cluster: ClusterClients, clients: readonly string[]): string[] =>
   clients.flatMap((client) => {
     const updates = listPlaceUpdates(cluster, [client]);
-    if (updates.length > 0 || isInstalledAutomatically(cluster.profile, client)) return updates;
+    if (isInstalledAutomatically(cluster.profile, client)) return updates;
     // Without --force, because a folder of that name may hold another cluster's files.
-    return formatExport(cluster.profileArg, client, [`./${client}`]);
+    const commands = updates.length > 0 ? updates : [formatExport(cluster.profileArg, client, [`./${client}`])];
+    return [...commands, ...nameOtherCopies(cluster, client)];
   });
 
-function formatUpdate(profileArg: string, place: ClientPlace): string {
+function nameOtherCopies({ places }: ClusterClients, client: string): string[] {
+  const copies = places.flatMap((place) =>
+    place.client === client && 'description' in place ? place.description : [],
+  );
+  return copies.length > 0 ? [t`Then replace the copies of these files yourself: ${formatList(copies)}.`] : [];
+}
+
+function formatUpdate(profileArg: string, place: ClientPlace): string | [] {
   const { client } = place;
+  if ('description' in place) return [];
   if ('login' in place)
     return `etcd-wizard handoff program ${profileArg} ${quoteAll(['--client', client, '--host', place.login])}`;
   return formatExport(profileArg, client, [place.folder, ...(place.hasP12 ? ['--p12'] : []), '--force']);

@@ -96,15 +96,16 @@ export const describeDone = (phase: Phase): string =>
     : t`CA rotation ${formatPhase(phase)} is complete. ${TEXTS[phase].done}`;
 
 /** @returns lines, with commands indented by two blanks */
-export function listStepsAfter(clients: ClusterClients, { phase, atOnce }: Rotation): string[] {
+export function listStepsAfter(clients: ClusterClients, { phase, atOnce, stolen }: Rotation): string[] {
   if (phase !== 'removal') return ['', ...indentCommands(listOpenSteps(clients, { phase, verified: true }))];
   const exports = atOnce ? listExports(clients) : listPlaceUpdates(clients, listNames(clients));
   if (exports.length === 0) return [];
+  const rejection = stolen
+    ? t`Clients on other machines are rejected until you give them their new files. Do that only on hosts that you trust:`
+    : t`Clients on other machines are rejected until you give them their new files:`;
   return [
     '',
-    atOnce
-      ? t`Clients on other machines are rejected until you give them their new files:`
-      : t`Exported files keep working, but trust the old CA until you update them:`,
+    atOnce ? rejection : t`Exported files keep working, but trust the old CA until you update them:`,
     ...indentCommands(exports),
   ];
 }

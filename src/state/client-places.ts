@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
+import { cleanLine } from '../base/clean.ts';
 import { readRegularFile } from '../base/regular-file.ts';
 import { uniqueBy } from '../base/unique.ts';
 import type { ClientPlace } from '../plan/client-places.ts';
@@ -15,13 +16,17 @@ export async function findClientPlaces(log: readonly IssuedClient[]): Promise<Cl
     .flatMap(({ client, copies }) => copies.map((copy) => ({ client, ...copy })))
     .toSorted((one, other) => other.at.localeCompare(one.at));
   const places: ClientPlace[] = [];
-  for (const { client, to, login } of uniqueBy(copies, (copy) => `${copy.client} ${copy.login ?? copy.to}`)) {
+  for (const { client, to, login } of uniqueBy(copies, (copy) => `${copy.client} ${copy.to}`)) {
     if (login !== undefined) places.push({ client, login });
+    else if (isOnHost(to)) places.push({ client, description: cleanLine(to) });
     else if (isAbsolute(to) && (await hasIssuedCertificate(join(to, `${client}.pem`), log)))
       places.push({ client, folder: to, hasP12: existsSync(join(to, `${client}.p12`)) });
   }
   return places;
 }
+
+/** The log describes a host in the user's language, as in "k3s on 10.0.40.1". Early releases logged relative folders. */
+const isOnHost = (to: string): boolean => to.includes(' ') && !/[/\\]/.test(to);
 
 /** A recorded folder may be gone, belong to the computer that a pack came from, or hold another cluster's files by now. */
 async function hasIssuedCertificate(path: string, log: readonly IssuedClient[]): Promise<boolean> {

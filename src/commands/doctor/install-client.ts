@@ -61,9 +61,10 @@ function choosePlace(test: ClientTest, cluster: string, client: string | undefin
   }
   const access = service === undefined ? { owner: place.owner } : { group: service.group };
   const isCombined = limits.readsKeyFromCertificate === true && config.edit({ key: '/key.pem' }).length === 0;
-  // Up to 1.4.0, all clients of one kind shared a folder. Settings that cannot be edited still name it.
-  const former = getOtherPlace(`${cluster}-${id}`, access, isCombined);
-  if (files.key?.path === former.files.key && files.key.owner === former.owner) return former;
+  // The settings may name the folder of `handoff program`, or the one that all clients of a kind shared up to 1.4.0.
+  const known = [client ?? id, id].map((name) => getOtherPlace(`${cluster}-${name}`, access, isCombined));
+  const used = known.find((each) => files.key?.path === each.files.key && files.key.owner === each.owner);
+  if (used !== undefined) return used;
   return getOtherPlace(`${cluster}-${basename(place.folder)}`, access, isCombined);
 }
 

@@ -79,6 +79,11 @@ it('offers a plain export if the folder holds other files by now, or 1.6.0 recor
   await writeFile(log, (await readFile(log, 'utf8')).replaceAll(/,"login":"[^"]*"/g, ''));
   const exports = ['my-app', 'sensor'].map((client) => `certs export lab --client ${client} --out ./${client}`);
   expect(await listPrinted('certs renew lab --all')).toEqual(expect.arrayContaining(exports));
+  await run('certs renew lab --all', 'yourself: sensor on');
+});
+
+it('asks for trust before it prints a command that sends new keys to a host after a theft', async () => {
+  await run('certs rotate-ca lab --stolen --to self-signed', 'only on hosts that you trust');
 });
 
 it('lets the doctor repair a program in its recorded folder', async () => {
