@@ -13,6 +13,7 @@ import { env, switchOff, switchOn } from './neglect.ts';
 import { buildCluster, listSshCommands, pasteCommand } from './paste.ts';
 
 const KUBECTL = 'kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout 10s';
+const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
 const SETTINGS = { 'heartbeat-interval': 200, 'election-timeout': 2000 };
 const OFFLINE = /restarting the kubelet without it/;
 const IS_ONLINE = `systemctl -q is-active kubelet && ! grep -qa HTTPS_PROXY /proc/$(pidof kubelet)/environ &&
@@ -101,6 +102,15 @@ describe.skipIf(!hasKubeadm)('a stacked member whose API server runs', { timeout
     await wizard.done;
     await expectKubernetes();
     await run('replay homelab');
+  });
+
+  it('comes back by itself after Ctrl-C while etcd stops', async () => {
+    const wizard = lab.controller.start(['restart', 'homelab', '--yes'], { env });
+    await waitFor('the stop', async () => (await host.exec(`test -e ${MANIFEST}`)).code !== 0, KUBEADM_MS, 100);
+    wizard.child.kill('SIGINT');
+    await wizard.done;
+    await waitFor('the manifest', async () => (await host.exec(`test -e ${MANIFEST}`)).code === 0, 30_000);
+    await expectKubernetes();
   });
 
   it('goes back from a setting that etcd refuses, and quotes no other pod', async () => {

@@ -15,7 +15,8 @@ take_offline() {
   systemctl stop "$unit" 2>/dev/null
   # An EnvironmentFile overrides the host's own proxy settings, wherever they are.
   # The way back is a script, because a reload of systemd 252 garbles the punctuation in a transient unit's commands.
-  systemd-run --quiet --collect --unit "$unit" --setenv "argument=$argument" \
+  systemd-run --quiet --collect --unit "$unit" --description 'Kubelet without its API server, until etcd runs' \
+    --setenv "argument=$argument" \
     --property "RuntimeMaxSec=$limit" --property "ExecStopPost=/bin/sh $override.sh" \
     /bin/sh -ec "mkdir -p ${override%/*}
       echo 'rm -f $override.*; systemctl daemon-reload; systemctl restart kubelet.service' >$override.sh

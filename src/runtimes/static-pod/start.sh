@@ -10,13 +10,23 @@ if ! systemctl -q is-active kubelet.service; then
   systemctl reset-failed kubelet.service 2>/dev/null
   systemctl start kubelet.service || exit 70
 fi
-[ "$5" != restart ] || out
-if [ -e "$waiting" ]; then
+install_manifest() {
+  [ -e "$waiting" ] || return 0
   # Logs of containers that start from now on are newer.
   touch -- "$waiting"
-  mv -f -- "$waiting" "$folder/.etcd-wizard.manifest" && mv -f -- "$folder/.etcd-wizard.manifest" "$manifest" || exit 70
+  mv -f -- "$waiting" "$staged" && mv -f -- "$staged" "$manifest" || exit 70
   sync -- "$manifest" "$folder" 2>/dev/null || sync
+}
+staged=$folder/.etcd-wizard.manifest
+if [ "$5" = restart ]; then
+  # An interrupted restart must not leave the member stopped. Under sudo, the interruption arrives as a broken pipe.
+  trap 'install_manifest; exit 143' HUP INT TERM PIPE
+  out
 fi
+# No signal may end the script between the two moves.
+trap '' HUP INT TERM PIPE
+install_manifest
+trap - HUP INT TERM PIPE
 [ -e "$manifest" ] || exit 71
 # The kubelet numbers the logs of its attempts and keeps the last two. It pauses 10 seconds after the first, and longer each time.
 attempt() {

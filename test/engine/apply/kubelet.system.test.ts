@@ -3,6 +3,7 @@
  * called etcd, and ends it when the manifest is gone.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -93,15 +94,17 @@ esac`,
       process.kill(-pid, 'SIGKILL');
   }
 
+  readonly kubelet = createKubeletManager({ confFile: this.manifest, waitingFile: this.waiting, dataDir: this.data });
+
   get service() {
-    const kubelet = createKubeletManager({ confFile: this.manifest, waitingFile: this.waiting, dataDir: this.data });
     return createServiceControl(
-      () => kubelet,
+      () => this.kubelet,
       (_, state) => this.states.push(state),
     );
   }
 
-  readonly transport = shellTransport(`${join(this.root, 'bin')}:/usr/bin:/bin`);
+  readonly path = `${join(this.root, 'bin')}:/usr/bin:/bin`;
+  readonly transport = shellTransport(this.path);
 
   calls = (): string => (existsSync(join(this.root, 'calls')) ? readFileSync(join(this.root, 'calls'), 'utf8') : '');
   runs = (): boolean => this.#pod !== undefined && this.#pod.exitCode === null && this.#pod.signalCode === null;
@@ -149,6 +152,21 @@ describe.runIf(existsSync('/proc/self/comm'))('a static pod', { concurrent: true
     await waitFor('the pod', () => pi.runs());
     await pi.service.start(pi.transport, { ...options, restart: true });
     expect(pi.started).toEqual(['same', 'same']);
+  });
+
+  it.for<[string, (script: ChildProcess) => void]>([
+    ['a signal', (script) => script.kill('SIGTERM')],
+    ['a closed connection', (script) => script.stdout?.destroy()],
+  ])('gets its manifest back if %s interrupts the stop of a restart', async ([, interrupt], test) => {
+    const pi = host(test, 'stubborn');
+    writeFileSync(pi.manifest, 'one');
+    await waitFor('the pod', () => pi.runs());
+    const { script, args = [] } = pi.kubelet.start('restart', '20');
+    const child = spawn('sh', ['-c', script, 'sh', ...args], { env: { PATH: pi.path } });
+    await waitFor('the stop', () => existsSync(pi.waiting));
+    interrupt(child);
+    await once(child, 'exit');
+    expect(readFileSync(pi.manifest, 'utf8')).toBe('one');
   });
 
   it('stops when its manifest is moved out of the kubelet’s folder', async (test) => {
