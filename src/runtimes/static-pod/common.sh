@@ -5,7 +5,7 @@ folder=${manifest%/*}
 . ../find-member.sh
 . ./kubelet-flag.sh
 began=$(date +%s)
-elapsed() { echo $(($(date +%s) - began)); }
+elapsed() { printf '%s\n' $(($(date +%s) - began)); }
 late() { [ "$(elapsed)" -ge "$limit" ]; }
 # A kubelet that runs only etcd has no API server. Without kubectl, nothing is known about it.
 is_api_down() {

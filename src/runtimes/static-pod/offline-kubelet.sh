@@ -21,7 +21,7 @@ take_offline() {
     /bin/sh -ec "mkdir -p ${override%/*}
       echo 'rm -f $override.*; systemctl daemon-reload; systemctl restart kubelet.service' >$override.sh
       { echo HTTPS_PROXY=127.0.0.1:1; echo NO_PROXY=; echo no_proxy=; } >$override.env
-      { echo '[Service]'; echo EnvironmentFile=-$override.env; } >$override.conf
+      { echo '[Service]'; echo 'EnvironmentFile=-$override.env'; } >$override.conf
       systemctl daemon-reload
       systemctl restart kubelet.service
       until grep -qszxF -e \"\$argument\" /proc/[0-9]*/cmdline; do sleep 1; done
