@@ -1,5 +1,5 @@
 /** Reports on standalone clusters with certificates from cfssl. */
-import type { Report } from './site.ts';
+import type { BrokenCluster } from './cluster-site.ts';
 import {
   CLIENT,
   cfsslCa,
@@ -12,10 +12,8 @@ import {
   startUnit,
 } from './tools.ts';
 
-// https://github.com/etcd-io/etcd/issues/9276
 // CentOS's package with the CoreOS guide. Assumed: the guide's folder, with the CA key, is on the controller.
-export const wildcardPeer: Report = {
-  title: 'the peer certificate has a wildcard name, and the peer URLs have addresses',
+export const wildcardPeer: BrokenCluster = {
   version: '3.4',
   controllerFiles: ['cfssl/ca.pem', 'cfssl/client.pem', 'cfssl/client-key.pem'],
   symptoms: [/rejected connection.*remote error: tls: bad certificate/],
@@ -71,11 +69,9 @@ export const wildcardPeer: Report = {
   },
 };
 
-// https://github.com/etcd-io/etcd/issues/16802, which explains https://github.com/etcd-io/etcd/issues/11736
+// The report explains etcd-io/etcd#11736.
 // Assumed: the folder, and that the certificate files include the intermediate.
-export const restrictedIntermediate: Report = {
-  title: 'the intermediate CA has the usage "ocsp signing", and etcd was started in a shell',
-  isMissed: true,
+export const restrictedIntermediate: BrokenCluster = {
   version: '3.5',
   members: 1,
   hostFiles: () => ['/home/pi/tls/root.pem', '/home/pi/tls/client.pem', '/home/pi/tls/client-key.pem'],
@@ -108,10 +104,8 @@ export const restrictedIntermediate: Report = {
   },
 };
 
-// https://github.com/etcd-io/etcd/issues/19691
 // The reporter's reproduction with cfssl, not Vault. Assumed: the hosts' paths, and that both CAs are on the controller.
-export const halfwayToNewCa: Report = {
-  title: 'during a move to a new CA, one member got a certificate without its address',
+export const halfwayToNewCa: BrokenCluster = {
   version: '3.5',
   controllerFiles: ['pki/bundle.pem', 'pki/client.pem', 'pki/client-key.pem'],
   symptoms: [/cannot validate certificate for .* because it doesn't contain any IP SANs/],

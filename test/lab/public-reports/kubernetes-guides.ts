@@ -5,7 +5,7 @@ import { must, waitFor } from '../../setup/process.ts';
 import { LAYOUTS } from '../hand-built/layouts.ts';
 import type { Host } from '../host.ts';
 import { MANIFEST } from '../kubelet.ts';
-import type { Report, Site } from './site.ts';
+import type { BrokenCluster, ClusterSite } from './cluster-site.ts';
 import {
   CERT_AUTH,
   cfsslCa,
@@ -23,10 +23,8 @@ const names = [{ C: 'CN', ST: 'BeiJing', L: 'BeiJing', O: 'k8s', OU: 'System' }]
 const KUBERNETES_CA = [cfsslConfig({ kubernetes: PEER }), cfsslCa({ CN: 'kubernetes', names })];
 const CA_FILES = 'ca.pem ca-key.pem ca-config.json';
 
-// https://github.com/opsnull/follow-me-install-kubernetes-cluster/issues/352
 // The cause is from a comment. The guide's 2018 edition runs etcd as k8s and gives every host the CA key.
-export const sampleAddresses: Report = {
-  title: "the shared certificate has the guide's sample addresses",
+export const sampleAddresses: BrokenCluster = {
   version: '3.4',
   etcdctl: '/opt/k8s/bin/etcdctl',
   hostFiles: () => ['/etc/kubernetes/cert/ca.pem', '/etc/etcd/cert/etcd.pem', '/etc/etcd/cert/etcd-key.pem'],
@@ -54,10 +52,8 @@ export const sampleAddresses: Report = {
   },
 };
 
-// https://github.com/opsnull/follow-me-install-kubernetes-cluster/issues/176
 // The guide's 2017 edition signs on each host. The log shows one peer without its address and one with another CA.
-export const emptyVariableAndSecondCa: Report = {
-  title: 'one member is certified for loopback only, and another made its own CA',
+export const emptyVariableAndSecondCa: BrokenCluster = {
   version: '3.4',
   etcdctl: '/root/local/bin/etcdctl',
   hostFiles: () => ['/etc/kubernetes/ssl/ca.pem', '/etc/etcd/ssl/etcd.pem', '/etc/etcd/ssl/etcd-key.pem'],
@@ -87,7 +83,7 @@ export const emptyVariableAndSecondCa: Report = {
   },
 };
 
-async function distributeHardWayFiles(site: Site): Promise<void> {
+async function distributeHardWayFiles(site: ClusterSite): Promise<void> {
   const subject = [{ C: 'US', ST: 'Oregon', L: 'Portland', O: 'Kubernetes' }];
   const hosts = [...site.hosts.map(({ address }) => address), '127.0.0.1', 'kubernetes', 'kubernetes.default'];
   await site.generate(
@@ -102,10 +98,8 @@ async function distributeHardWayFiles(site: Site): Promise<void> {
   });
 }
 
-// https://github.com/kelseyhightower/kubernetes-the-hard-way/pull/647
 // Only a reboot helped. Inferred: the certificate chapter was repeated while etcd ran, and etcd reads its CA only once.
-export const staleCa: Report = {
-  title: 'all files were made again, and the members were not restarted',
+export const staleCa: BrokenCluster = {
   version: '3.4',
   controllerFiles: ['hard-way/ca.pem', 'hard-way/kubernetes.pem', 'hard-way/kubernetes-key.pem'],
   hostFiles: () => ['/etc/etcd/ca.pem', '/etc/etcd/kubernetes.pem', '/etc/etcd/kubernetes-key.pem'],
@@ -136,7 +130,7 @@ const PKI = '/etc/kubernetes/pki';
 
 const isRunning = async (host: Host): Promise<boolean> => (await host.exec('pgrep -x etcd')).code === 0;
 
-async function startKubeadmMembers(site: Site): Promise<void> {
+async function startKubeadmMembers(site: ClusterSite): Promise<void> {
   const { etcd, etcdctl } = await etcdBinaries('3.5');
   const imageTag = `${/etcd Version: (\S+)/.exec(await must(etcd, ['--version']))?.[1]}-0`;
   const extraArgs = [{ name: 'initial-cluster', value: site.formatCluster((index) => site.lab.host(index).name) }];
@@ -162,17 +156,14 @@ async function startKubeadmMembers(site: Site): Promise<void> {
   );
 }
 
-async function copyFromFirstHost(site: Site, files: string): Promise<void> {
+async function copyFromFirstHost(site: ClusterSite, files: string): Promise<void> {
   const input = await site.lab.host(0).sh(`cd ${PKI} && tar -c ${files} | base64`);
   for (const host of site.hosts.slice(1)) await host.sh(`mkdir -p ${PKI} && base64 -d | tar -x -C ${PKI}`, { input });
 }
 
-// https://github.com/etcd-io/etcd/issues/15949
 // The report has no etcdctl command; this one uses kubeadm's health check pair.
-export const renewedAndCopied: Report = {
-  title: 'kubeadm renewed one node, and its files were copied to the others',
+export const renewedAndCopied: BrokenCluster = {
   version: '3.5',
-  needsKubelet: true,
   etcdctl: '/opt/test/etcdctl',
   hostFiles: () => [`${PKI}/etcd/ca.crt`, `${PKI}/etcd/healthcheck-client.crt`, `${PKI}/etcd/healthcheck-client.key`],
   logCommand: 'cat /var/log/pods/*etcd*/etcd/*.log',

@@ -1,5 +1,5 @@
 /** Reports on standalone clusters whose certificates come from openssl or from a company's CA. */
-import type { ClientFiles, Report } from './site.ts';
+import type { BrokenCluster, ClientFiles } from './cluster-site.ts';
 import {
   CERT_AUTH,
   execStart,
@@ -17,10 +17,8 @@ const NO_IP_SANS = /cannot validate certificate for .* because it doesn't contai
 const controlPlaneName = (index: number) => `etcd-controlplane${index + 1}.uat.test`;
 const INFRA_FILES: ClientFiles = ['/etc/etcd/certs/ca.crt', '/etc/etcd/certs/etcd.crt', '/etc/etcd/certs/etcd.key'];
 
-// https://github.com/etcd-io/etcd/issues/15917
 // Assumed: openssl, the unit, the certificates' paths, and that the CA is in root's home on the first host.
-export const addressesToNames: Report = {
-  title: 'certificates and settings moved to DNS names, and the member list kept the addresses',
+export const addressesToNames: BrokenCluster = {
   keyFlags: ['--ca-key', 'infra0:/root/etcd-ca/ca.key'],
   version: '3.4',
   hostFiles: () => INFRA_FILES,
@@ -75,11 +73,9 @@ const listMachineFiles = (index: number): ClientFiles => [
   `/opt/my/certs/${machineFqdn(index)}.key`,
 ];
 
-// https://github.com/etcd-io/etcd/issues/7544
 // The unit names no peer CA. Inferred: the short names come from --initial-cluster, and the root's key is out of reach.
 // The listen URLs have addresses, as etcd requires since 3.2.
-export const shortPeerNames: Report = {
-  title: "the peers use short names, and the company's certificates have full ones",
+export const shortPeerNames: BrokenCluster = {
   keyFlags: ['--new-ca', 'etcd-ca'],
   version: '3.4',
   hostFiles: listMachineFiles,
@@ -117,10 +113,9 @@ export const shortPeerNames: Report = {
   },
 };
 
-// https://github.com/etcd-io/etcd/issues/10128, after the reporter deleted the data directories
+// This is the state after the reporter deleted the data directories.
 // Assumed: one pair for all members and etcdctl, made on the controller, and the cluster state "new".
-export const noAddresses: Report = {
-  title: 'an openssl certificate without addresses serves all members',
+export const noAddresses: BrokenCluster = {
   version: '3.4',
   controllerFiles: ['certs/CA.pem', 'certs/etcd.pem', 'certs/etcd.key'],
   symptoms: [NO_IP_SANS, /remote error: tls: bad certificate/],

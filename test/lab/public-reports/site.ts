@@ -1,125 +1,137 @@
-/** The machines of one reporter, and what every report says about them. */
-import { readFile, stat } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+/** The computer and the hosts of a reporter who pastes an error, and the parts that such reports have in common. */
+import { generateKeyPairSync } from 'node:crypto';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { etcdBinaries } from '../../setup/etcd.ts';
-import { must, type Result, waitFor } from '../../setup/process.ts';
+import { waitFor } from '../../setup/process.ts';
 import type { Controller } from '../controller.ts';
+import { issue, type Pair, type Request } from '../hand-built/pki.ts';
 import type { Host } from '../host.ts';
 import type { Lab } from '../lab.ts';
+import type { Scenario } from '../scenario.ts';
+import { execStart, RESTARTING, startUnit } from './tools.ts';
 
-export type ClientFiles = [ca: string, certificate: string, key: string];
+/** Leaves the program failing. */
+export type Build = (site: Site) => Promise<Scenario & Solution>;
 
-export interface Report {
-  title: string;
-  /** The lab's release that is nearest to the reporter's. */
-  version: '3.4' | '3.5';
-  /** Default 3. */
-  members?: number;
-  needsKubelet?: boolean;
-  /** Client files in the controller's home, if the reporter had any there. The doctor gets them. */
-  controllerFiles?: ClientFiles;
-  /** Present if the reporter's etcdctl runs on the hosts, as root. Otherwise it runs on the controller. */
-  hostFiles?: (index: number) => ClientFiles;
-  /** Path on the hosts, if it is not in PATH. */
-  etcdctl?: string;
-  /** Default: `endpoint health`. */
-  command?: string;
-  /** What etcdctl connects to. Default: the member's address. */
-  serverName?: (index: number) => string;
-  /** Prints etcd's log on a host. Default: the journal. */
-  logCommand?: string;
-  /** Each must appear in the first member's log or in etcdctl's output. */
-  symptoms: RegExp[];
-  /** The answer if the doctor asks for the CA's key. */
-  keyFlags?: string[];
-  /** The doctor does not find this fault yet. */
-  isMissed?: true;
-  /** Leaves the cluster broken. */
-  build(site: Site): Promise<void>;
+interface Solution {
+  /**
+   * Does what the thread says. If the doctor fails, this shows that the program can work at all.
+   * @returns the client's new command line, if that changes
+   */
+  solve?(): Promise<string | undefined>;
 }
+
+export const BOTH_USAGES = 'serverAuth,clientAuth';
+
+const createRsaKey = (): string =>
+  generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' }).toString();
 
 export class Site {
   readonly lab: Lab;
-  readonly report: Report;
-  readonly hosts: readonly Host[];
-  readonly controller: Controller;
-  /** Where certificates are made. Without `controllerFiles`, this is outside the controller's home. */
-  readonly #folder: string;
-  /** The output of `get kept`. */
-  keptValue = '';
+  /** The reporter's computer. */
+  readonly computer: Controller;
+  /** Certificates are made here, where the doctor does not look. */
+  readonly #scratch: string;
 
-  constructor(lab: Lab, report: Report, controller: Controller, scratchFolder: string) {
+  constructor(lab: Lab, computer: Controller) {
     this.lab = lab;
-    this.report = report;
-    this.hosts = lab.hosts.slice(0, report.members);
-    this.controller = controller;
-    this.#folder = report.controllerFiles ? controller.home : scratchFolder;
+    this.computer = computer;
+    this.#scratch = join(lab.controller.home, 'pki');
   }
 
-  async onEachHost(task: (host: Host, index: number) => Promise<unknown>): Promise<void> {
-    await Promise.all(this.hosts.map(task));
+  /** The first three have etcd 3.4, which is nearest to most reports. The fourth has Prometheus. */
+  host(index: number): Host {
+    return this.lab.host(index);
   }
 
-  /** Runs cfssl or openssl commands in a subfolder. The hosts have no cfssl. */
-  async generate(folder: string, ...lines: string[]): Promise<void> {
-    const script = ['set -eo pipefail', `mkdir -p ${folder}`, `cd ${folder}`, ...lines].join('\n');
-    await must('bash', ['-c', script], { cwd: this.#folder });
+  threeHosts(): [Host, Host, Host] {
+    return [this.host(0), this.host(1), this.host(2)];
   }
 
-  /** Copies generated files into a host's folder, with their modes. @param names separated by spaces */
-  async upload(host: Host, from: string, names: string, to: string, owner = 'root:root'): Promise<void> {
-    for (const name of names.split(' ')) {
-      const path = join(this.#folder, from, name);
-      const mode = (await stat(path)).mode & 0o777;
-      await host.write(join(to, basename(name)), await readFile(path), { mode, owner });
-    }
+  issue(request: Request): Promise<Pair> {
+    return issue(this.#scratch, { key: createRsaKey(), ...request });
   }
 
-  /** Makes names resolve on the controller, and in both directions on the hosts. */
-  async addNames(listNames: (index: number) => string[]): Promise<void> {
-    const records = this.hosts.flatMap(({ address }, index) => listNames(index).map((name) => [name, address]));
-    await this.lab.dns(Object.fromEntries(records));
-    const input = this.hosts.map(({ address }, index) => `${address} ${listNames(index).join(' ')}\n`).join('');
-    await this.onEachHost((host) => host.sh('cat >>/etc/hosts', { input }));
+  /** @returns the path of the CA's key, from the reporter's home */
+  async keepCa(folder: string, ca: Pair): Promise<string> {
+    await mkdir(join(this.computer.home, folder), { recursive: true });
+    await writeFile(join(this.computer.home, folder, 'ca.pem'), ca.certificate);
+    await writeFile(join(this.computer.home, folder, 'ca-key.pem'), ca.key, { mode: 0o600 });
+    return join(folder, 'ca-key.pem');
   }
 
-  /** The value of `--initial-cluster`. */
-  formatCluster(name: (index: number) => string, peerName?: (index: number) => string): string {
-    return this.hosts
-      .map(({ address }, index) => `${name(index)}=https://${peerName?.(index) ?? address}:2380`)
-      .join(',');
+  /** @returns a test that a real etcdctl, with a certificate from this CA, can write through every member */
+  async createJudge(ca: Pair, hosts: readonly Host[], port = 2379): Promise<() => Promise<boolean>> {
+    const { controller } = this.lab;
+    const { etcdctl } = await etcdBinaries('3.4');
+    const pair = await this.issue({ name: 'admin', signer: ca, usages: 'clientAuth' });
+    const files = { cacert: ca.certificate, cert: pair.certificate, key: pair.key };
+    for (const [name, text] of Object.entries(files)) await writeFile(join(controller.home, name), text);
+    const flags = [...Object.keys(files).map((name) => `--${name}=${name}`), '--command-timeout=3s'];
+    const put = ({ address }: Host) =>
+      controller.exec(etcdctl, [...flags, `--endpoints=https://${address}:${port}`, 'put', 'key', 'value']);
+    return async () => (await Promise.all(hosts.map(put))).every(({ code }) => code === 0);
   }
 
-  endpoint(host: Host): string {
-    return `https://${this.report.serverName?.(this.hosts.indexOf(host)) ?? host.address}:2379`;
-  }
-
-  /** Runs the reporter's etcdctl against one member. */
-  async etcdctl(host: Host, command = this.report.command ?? 'endpoint health'): Promise<Result> {
-    const { hostFiles, controllerFiles, version, etcdctl = 'etcdctl' } = this.report;
-    const files = hostFiles?.(this.hosts.indexOf(host)) ?? controllerFiles;
-    const timeouts = ['--dial-timeout=2s', '--command-timeout=3s'];
-    const args = [...toClientFlags(files), `--endpoints=${this.endpoint(host)}`, ...timeouts, ...command.split(' ')];
-    if (hostFiles) return host.exec(`${etcdctl} "$@"`, { args });
-    return this.controller.exec((await etcdBinaries(version)).etcdctl, args);
-  }
-
-  /** For a cluster that worked before it broke: waits for all members and stores a key. */
-  async storeKey(): Promise<void> {
-    for (const host of this.hosts) {
-      const isStored = async () => (await this.etcdctl(host, 'put kept before')).code === 0;
-      await waitFor(`${host.name} stores a key`, isStored, 90_000, 500);
-    }
-    this.keptValue = 'before\n';
-  }
-
-  async readLog(): Promise<string> {
-    const command = this.report.logCommand ?? 'journalctl -u etcd -o cat';
-    return (await this.lab.host(0).exec(`${command} | tail -n 1500`)).stdout;
+  async waitUntilServing(ca: Pair, hosts: readonly Host[], port?: number): Promise<void> {
+    await waitFor('the members serve', await this.createJudge(ca, hosts, port), 90_000, 500);
   }
 }
 
-export function toClientFlags(files: ClientFiles | undefined): string[] {
-  if (files === undefined) return [];
-  return ['--cacert', files[0], '--cert', files[1], '--key', files[2]];
+export async function writePair(
+  host: Host,
+  [certificate, key]: readonly [string, string],
+  pair: Pair,
+  owner?: string,
+): Promise<void> {
+  await host.write(certificate, pair.certificate);
+  await host.write(key, pair.key, { mode: 0o600, owner });
+}
+
+export const listMemberFlags = (host: Host, all: readonly Host[]): string[] => [
+  `--name=${host.name}`,
+  '--data-dir=/var/lib/etcd',
+  `--initial-cluster=${all.map(({ name, address }) => `${name}=https://${address}:2380`).join(',')}`,
+];
+
+export const ETCD = '/usr/local/bin/etcd';
+export const SERVER_FILES = ['/etc/ssl/etcd/server.pem', '/etc/ssl/etcd/server-key.pem'] as const;
+
+export async function startService(host: Host, flags: string[]): Promise<void> {
+  await host.sh('install -d -m 700 -o etcd /var/lib/etcd');
+  await startUnit(host, ['Type=notify', 'User=etcd', ...RESTARTING, execStart(ETCD, flags)]);
+}
+
+export const addAccount = (host: Host) => host.sh('id etcd || useradd --system etcd');
+
+interface Member {
+  ca: Pair;
+  /** Default: its address, its name and loopback. */
+  sans?: string[];
+  port?: number;
+  /** Without a CA file, etcd asks for no client certificate. */
+  caFile?: string | false;
+  files?: readonly [string, string];
+  more?: string[];
+}
+
+/** One member under systemd, for a report that says little about its cluster. */
+export async function startMember(site: Site, host: Host, member: Member): Promise<void> {
+  const { ca, port = 2379, caFile = '/etc/ssl/etcd/ca.pem', files = SERVER_FILES, more = [] } = member;
+  const { sans = [`IP:${host.address}`, `DNS:${host.name}.lan`, 'IP:127.0.0.1'] } = member;
+  await addAccount(host);
+  await host.write(caFile || '/etc/ssl/etcd/ca.pem', ca.certificate);
+  await writePair(host, files, await site.issue({ name: 'etcd', signer: ca, usages: BOTH_USAGES, sans }), 'etcd');
+  await startService(host, [
+    `--name=${host.name}`,
+    '--data-dir=/var/lib/etcd',
+    `--listen-client-urls=https://0.0.0.0:${port}`,
+    `--advertise-client-urls=https://${host.address}:${port}`,
+    `--cert-file=${files[0]}`,
+    `--key-file=${files[1]}`,
+    ...(caFile ? [`--trusted-ca-file=${caFile}`, '--client-cert-auth'] : []),
+    ...more,
+  ]);
+  await host.sh('systemctl start etcd');
 }
