@@ -82,7 +82,6 @@ export default defineConfig({
       ...defineProjects('system', /\.system\.test\./, {
         include: [system],
         exclude: ['test/lab/**'],
-        globalSetup: ['test/setup/global.ts'],
         // They wait for other programs most of the time.
         maxWorkers: 3,
         sequence: { groupOrder: 1 },

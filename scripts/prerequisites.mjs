@@ -21,10 +21,14 @@ export const PACKAGES = {
   'dnsmasq-base': ['dnsmasq'],
   'dpkg-dev': ['dpkg-scanpackages'],
   'golang-cfssl': ['cfssl', 'cfssljson'],
-  // With its community collections.
   // Alpine's disk in the lab.
   'qemu-utils': ['qemu-img'],
   'python3-pip': ['pip3'],
+};
+
+/** Large packages, which a run needs only if its tests name one of the commands. */
+const LARGE_PACKAGES = {
+  // With its community collections.
   ansible: ['ansible-playbook', 'ansible-community'],
   // For Node's Windows build.
   ...(process.arch === 'x64' && { wine: ['wine'] }),
@@ -71,9 +75,11 @@ export function has(command) {
   });
 }
 
-/** Packages of which a command or file is missing. @returns {string[]} */
-export function missingPackages() {
+/** Packages of which a command or file is missing. @param {string} source of the selected tests @returns {string[]} */
+export function missingPackages(source) {
+  const isNamed = (command) => new RegExp(`\\b${command}\\b`).test(source);
   const missing = Object.entries({ ...PACKAGES, ...(ARM64_WANTED && process.arch !== 'arm64' && EMULATOR) })
+    .concat(Object.entries(LARGE_PACKAGES).filter(([, commands]) => commands.some(isNamed)))
     .filter(([, commands]) => !commands.every(has))
     .map(([name]) => name);
   if (!existsSync(DEBIAN_KEYRING)) missing.push('debian-archive-keyring');

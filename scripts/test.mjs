@@ -16,7 +16,7 @@ import { missingPackages } from './prerequisites.mjs';
 import { installTools } from './test/install.mjs';
 import { isolation } from './test/isolate.mjs';
 import { parseArguments } from './test/parts.mjs';
-import { prepare } from './test/prepare.mjs';
+import { listSelectedFiles, prepare, readWithHelpers } from './test/prepare.mjs';
 import { listNotRun, readReport } from './test/summary.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -30,20 +30,29 @@ const run = (command, args, env = {}) =>
     .status ?? 1;
 
 /** Runs one part with vitest and reads its report. */
-async function runPart({ name, vitest, setup, hasOneAddress }, filters) {
+async function runPart({ name, vitest, needs, hasOneAddress }, filters) {
   heading(`${name} tests`);
   const begun = Date.now();
   const report = join(reports, `${name}.json`);
   rmSync(report, { force: true });
+  const sources = needs ? listSelectedFiles([...vitest, ...filters]).map(readWithHelpers) : [];
+  let listUnprepared = () => [];
   // Downloads come first: the tests have no network.
-  if (setup !== undefined) await prepare(setup);
+  if (sources.length > 0) {
+    const source = sources.join('\n');
+    installTools(source);
+    for (const tool of missingPackages(source)) missingTools.add(tool);
+    listUnprepared = await prepare(needs, sources, join(reports, `${name}-downloads.txt`));
+  }
   const prefix = isolation({ hasOneAddress });
   const [command, ...args] = [...prefix, process.execPath, 'node_modules/vitest/vitest.mjs', 'run', ...vitest];
   const reporters = ['--reporter=minimal', '--reporter=./scripts/test/reporter.mjs'];
   const status = run(command, [...args, '--passWithNoTests', ...reporters, ...filters], {
     ETCD_WIZARD_TEST_REPORT: report,
   });
-  return { name, seconds: Math.round((Date.now() - begun) / 1000), ...readReport(report, status) };
+  const result = readReport(report, status);
+  result.failures.push(...listUnprepared());
+  return { name, seconds: Math.round((Date.now() - begun) / 1000), ...result };
 }
 
 requireNode();
@@ -51,8 +60,9 @@ const { parts, filters, needsBuild } = parseArguments(process.argv.slice(2));
 mkdirSync(reports, { recursive: true });
 rmSync(summary, { force: true });
 ensurePackages();
-if (parts.some(({ needsTools }) => needsTools)) installTools();
-const missingTools = parts.some(({ needsTools }) => needsTools) ? missingPackages() : [];
+// The check for obstacles needs the common tools.
+if (parts.some(({ needs }) => needs)) installTools('');
+const missingTools = new Set();
 
 const results = [];
 if (needsBuild) heading('building the command');
@@ -75,7 +85,7 @@ if (passed === 0 && failures.length === 0 && results.length > 0) failures.push(`
 for (const result of results)
   console.log(`${result.name}: ${result.passed} passed, ${result.failures.length} failed (${result.seconds} s)`);
 for (const failure of failures) console.log(`✗ ${failure}`);
-const notRun = listNotRun(results, obstacles, missingTools);
+const notRun = listNotRun(results, obstacles, [...missingTools]);
 if (notRun.length > 0) console.log(`\nNot run:\n${notRun.map((line) => `  ${line}`).join('\n')}`);
 writeFileSync(summary, JSON.stringify({ passed, failed: failures.length, failures, results, notRun }, null, 2));
 console.log(`\n${passed} passed, ${failures.length} failed`);

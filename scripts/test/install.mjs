@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { has, missingPackages } from '../prerequisites.mjs';
 
-/** Installs the missing tools; only as root and where apt is. */
-export function installTools() {
-  const missing = missingPackages();
+/** Installs the missing tools; only as root and where apt is. @param {string} source of the selected tests */
+export function installTools(source) {
+  const missing = missingPackages(source);
   if (missing.length === 0 || process.getuid?.() !== 0 || !has('apt-get')) return;
   console.log(`\n── installing ${missing.join(', ')}`);
   // Nothing that a package brings along may start here: not an sshd that was not there before.

@@ -14,15 +14,13 @@ export const PARTS = [
     name: 'system',
     content: 'tests that start real programs (etcd, sshd, openssl, tmux, …) or take long',
     vitest: ['--config=vitest.config.ts', '--project=system*'],
-    needsTools: true,
-    setup: 'test/setup/global.ts',
+    needs: 'test/setup/needs.ts',
   },
   {
     name: 'lab',
     content: 'end-to-end tests on real hosts in containers',
     vitest: ['--config=vitest.lab.config.ts'],
-    needsTools: true,
-    setup: 'test/lab/global.ts',
+    needs: 'test/lab/needs.ts',
     obstacle: labObstacle,
   },
 ];

@@ -4,7 +4,7 @@
  */
 import { copyFile, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { type Arch, debianMirror, NATIVE_ARCH, type Release, unpackPackages } from '../setup/apt.ts';
+import { type Arch, debianMirror, NATIVE_ARCH, type Release, requireNetwork, unpackPackages } from '../setup/apt.ts';
 import { once, unmountUnder } from '../setup/cache.ts';
 import { DEFAULT_ETCD, type EtcdVersion, etcdBinaries } from '../setup/etcd.ts';
 import { must } from '../setup/process.ts';
@@ -14,7 +14,7 @@ import { PI_CUSTOMISE, PI_RELEASE } from './raspberry-pi.ts';
 import { RPM_CUSTOMISE, rpmSources } from './rpm.ts';
 import { UBUNTU_BASE, UBUNTU_CUSTOMISE, UBUNTU_PACKAGES } from './ubuntu.ts';
 
-export const ETCD_VARIANTS = [
+const ETCD_VARIANTS = [
   'none',
   'present',
   'package-default',
@@ -157,6 +157,7 @@ async function baseImage(release: Release, init: Init, arch: Arch): Promise<stri
   const customise = BEFORE[init] + CUSTOMISE + AFTER[init];
   const recipe = { release, PACKAGES: packages, CUSTOMISE: customise, key, ...foreign(arch) };
   return await once(named(`base-${release}`, init, arch), recipe, async (folder) => {
+    requireNetwork(basename(folder, '.part'));
     if (arch !== NATIVE_ARCH) await emulate(arch);
     const include = `--include=${packages.join(',')}`;
     await must('debootstrap', [`--arch=${arch}`, '--variant=minbase', include, release, folder, await debianMirror()], {
@@ -187,7 +188,7 @@ const downloadPackages = (name: string, base: string, packages: string[]): Promi
   once(name, { base, packages }, async (folder) => {
     const scratch = join(folder, '.scratch');
     await withLayer(base, scratch, async (root) => {
-      await copyFile('/etc/resolv.conf', join(root, 'etc/resolv.conf'));
+      await connect(root, folder);
       const script = `apt-get -qq update && apt-get -qq install -y --download-only --no-install-recommends ${packages.join(' ')}`;
       await must('chroot', [root, 'sh', '-c', script], { timeoutMs: 300_000 });
       const debs = join(root, 'var/cache/apt/archives');
@@ -254,7 +255,7 @@ apt-get -qq update
 DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends install ${packages}${afterward}`;
   return await once(`layer-${release}-${name}`, { base, install }, async (folder) => {
     await withLayer(base, folder, async (root) => {
-      await copyFile('/etc/resolv.conf', join(root, 'etc/resolv.conf'));
+      await connect(root, folder);
       await must('chroot', [root, 'sh', '-c', install], { timeoutMs: 300_000 });
     });
     for (const each of await readdir(folder))
@@ -299,7 +300,7 @@ async function rpmLayer(base: string, release: Release): Promise<string> {
       await mkdir(join(root, 'build'));
       for (const [name, content] of Object.entries(sources)) await writeFile(join(root, 'build', name), content);
       for (const program of [etcd, etcdctl]) await copyFile(program, join(root, 'build', basename(program)));
-      await copyFile('/etc/resolv.conf', join(root, 'etc/resolv.conf'));
+      await connect(root, folder);
       await must('chroot', [root, 'sh', '-c', customise], { timeoutMs: 300_000 });
     }),
   );
@@ -311,6 +312,7 @@ async function alpineImage(release: Release): Promise<string> {
   const key = `${await clientKey()}.pub`;
   const customise = ALPINE_CUSTOMISE + GRANT_ACCESS;
   return await once('alpine', { base, customise, COPY_PROGRAM }, async (folder) => {
+    requireNetwork('Alpine');
     await unpackAlpine(folder);
     await must('sh', ['-c', COPY_PROGRAM, 'sh', base, folder, '/usr/sbin/sshd']);
     await copyFile(key, join(folder, 'authorized_keys'));
@@ -331,7 +333,7 @@ async function alpineImage(release: Release): Promise<string> {
 function consumersLayer(base: string, release: Release): Promise<string> {
   return once(named(`layer-${release}`, 'systemd', NATIVE_ARCH, 'consumers'), { base, CONSUMERS }, (folder) =>
     withLayer(base, folder, async (root) => {
-      await copyFile('/etc/resolv.conf', join(root, 'etc/resolv.conf'));
+      await connect(root, folder);
       await must('chroot', [root, 'sh', '-c', CONSUMERS], { timeoutMs: 600_000 });
     }),
   );
@@ -341,7 +343,7 @@ async function proxyLayers(base: string, release: Release): Promise<string[]> {
   const below = [await consumersLayer(base, release), base];
   const layer = await once(`layer-${release}-proxies`, { below, PROXIES }, (folder) =>
     withLayer(below.join(':'), folder, async (root) => {
-      await copyFile('/etc/resolv.conf', join(root, 'etc/resolv.conf'));
+      await connect(root, folder);
       await must('chroot', [root, 'sh', '-c', PROXIES], { timeoutMs: 600_000 });
     }),
   );
@@ -353,7 +355,7 @@ async function raspberryPiLayers(): Promise<string[]> {
   const customise = `set -e\n${NO_START}\n${PI_CUSTOMISE}`;
   const layer = await once('layer-raspberry-pi', { base, customise }, (folder) =>
     withLayer(base, folder, async (root) => {
-      await copyFile('/etc/resolv.conf', join(root, 'etc/resolv.conf'));
+      await connect(root, folder);
       await must('chroot', [root, 'sh', '-c', customise], { timeoutMs: 600_000 });
     }),
   );
@@ -369,6 +371,12 @@ async function ubuntuLayers(): Promise<string[]> {
     }),
   );
   return [layer, base];
+}
+
+/** Lets programs in `root` download. @param folder in the cache, which they build */
+async function connect(root: string, folder: string): Promise<void> {
+  requireNetwork(basename(folder, '.part'));
+  await copyFile('/etc/resolv.conf', join(root, 'etc/resolv.conf'));
 }
 
 /** Mounts `folder` as a writable layer above the base for as long as `change` runs: what it writes is the new layer. */

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runUntil, startAgain } from './interruption.ts';
 import { Lab } from './lab.ts';
-import { findRelease, RELEASES, type ReleaseCommit } from './releases.ts';
+import { findRelease, type ReleaseCommit } from './releases.ts';
 import { askEtcd } from './while-writing.ts';
 
 interface Change {
@@ -83,10 +83,8 @@ export async function testChanges(table: Partial<Record<ReleaseCommit, Change[]>
   });
   afterAll(async () => await lab?.stop());
 
-  for (const commit of RELEASES) {
-    const changes = table[commit];
-    if (changes === undefined) continue;
-    const cli = await findRelease(commit);
+  for (const [commit, changes] of Object.entries(table)) {
+    const cli = await findRelease(commit as ReleaseCommit);
     describe.skipIf(cli === undefined)(`killed in release ${commit}`, () => {
       it.each(changes)('$command goes on by the command that a plan names', async (change) => {
         expect(await killAt(change.killedAt, cli, change)).toBe(true);

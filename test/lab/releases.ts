@@ -2,6 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { requireNetwork } from '../setup/apt.ts';
 import { once } from '../setup/cache.ts';
 import { must, run } from '../setup/process.ts';
 
@@ -31,6 +32,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 export async function findRelease(commit: ReleaseCommit): Promise<string | undefined> {
   if ((await run('git', ['cat-file', '-e', commit], { cwd: root })).code !== 0) return undefined;
   const built = await once('release', commit, async (folder) => {
+    requireNetwork(`the packages of release ${commit}`);
     await must('sh', ['-c', 'git archive "$0" | tar -x -C "$1"', commit, folder], { cwd: root });
     await must('npm', ['ci', '--ignore-scripts'], { cwd: folder, timeoutMs: 600_000 });
     const build = () => must(process.execPath, ['scripts/build.mjs'], { cwd: folder, timeoutMs: 600_000 });

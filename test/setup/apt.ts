@@ -1,5 +1,5 @@
 /** Debian packages without installing them and without root: apt with lists, cache and sources of its own. */
-import { existsSync } from 'node:fs';
+import { appendFileSync, existsSync } from 'node:fs';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { arch, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
@@ -32,8 +32,15 @@ export async function debianMirror(): Promise<string> {
   return mirror?.replace(/\/$/, '') ?? PUBLIC_MIRROR;
 }
 
-/** A download without a network takes long to fail. @throws Error */
+/** Lets `npm test` fail a run that needs something unprepared, even if the test catches the error and skips itself. */
+export function recordDownload(what: string): void {
+  const log = process.env.ETCD_WIZARD_TEST_DOWNLOADS;
+  if (log !== undefined) appendFileSync(log, `${what}\n`);
+}
+
+/** Call it before each download, which would take long to fail without a network. @throws Error */
 export function requireNetwork(what: string): void {
+  recordDownload(what);
   if (Object.values(networkInterfaces()).every((addresses) => addresses?.every(({ internal }) => internal)))
     throw new Error(`there is no network to fetch ${what}`);
 }
@@ -45,7 +52,7 @@ export async function unpackPackages(
   folder: string,
   arch = NATIVE_ARCH,
 ): Promise<void> {
-  requireNetwork(packages.join(', '));
+  requireNetwork(`${packages.join(', ')} of ${release}`);
   const state = join(folder, '.apt');
   for (const part of ['lists/partial', 'cache/archives/partial', 'debs'])
     await mkdir(join(state, part), { recursive: true });

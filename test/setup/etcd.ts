@@ -48,11 +48,3 @@ export async function etcdBinaries(version: EtcdVersion, arch = NATIVE_ARCH): Pr
 export async function findEtcd(version: EtcdVersion): Promise<EtcdBinaries | undefined> {
   return await etcdBinaries(version).catch(() => undefined);
 }
-
-/** Fills the cache one version at a time, so that each build reuses the previous one's work. Reports failures and never rejects. */
-export async function prepareEtcd(...versions: EtcdVersion[]): Promise<void> {
-  for (const version of versions)
-    await etcdBinaries(version).catch((error: Error) =>
-      console.error(`etcd ${version} is not available, so its tests are skipped: ${error.message}`),
-    );
-}

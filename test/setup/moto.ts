@@ -1,11 +1,12 @@
 /** moto, which answers as Amazon's S3 does. From PyPI, into the tests' cache. */
-
+import { requireNetwork } from './apt.ts';
 import { once } from './cache.ts';
 import { must, type Running, start } from './process.ts';
 
 /** @returns undefined where pip cannot get it */
 export const findMoto = (): Promise<string | undefined> =>
   once('moto', { packages: 'moto[server]' }, async (folder) => {
+    requireNetwork('moto');
     await must('pip3', ['install', '-q', '--no-warn-script-location', '--target', folder, 'moto[server]'], {
       timeoutMs: 300_000,
     });

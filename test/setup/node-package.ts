@@ -3,15 +3,18 @@ import { spawnSync } from 'node:child_process';
 import { mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { requireNetwork } from './apt.ts';
+import { recordDownload, requireNetwork } from './apt.ts';
 import { once } from './cache.ts';
 import { must } from './process.ts';
 
-const fetchNode = (targets: readonly string[]) =>
-  spawnSync(process.execPath, ['scripts/executables.mjs', '--fetch', process.arch, ...targets], {
+function fetchNode(targets: readonly string[]) {
+  const result = spawnSync(process.execPath, ['scripts/executables.mjs', '--fetch', process.arch, ...targets], {
     cwd: fileURLToPath(new URL('../..', import.meta.url)),
     encoding: 'utf8',
   });
+  if (result.status !== 0) recordDownload(['Node', ...targets].join(' '));
+  return result;
+}
 
 /** @returns false where there is none for this machine, or no network to fetch it. Later calls find it in the cache. */
 export const hasNodePackage = (...targets: string[]): boolean => fetchNode(targets).status === 0;
