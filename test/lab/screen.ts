@@ -1,7 +1,7 @@
 /** `etcd-wizard` in a terminal of its own (tmux with a socket of its own), for what asks a person. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { must, run, waitFor } from '../setup/process.ts';
+import { must, run, sleep, waitFor } from '../setup/process.ts';
 import { CLI } from './cli.ts';
 import type { Controller } from './controller.ts';
 
@@ -15,6 +15,16 @@ interface Window {
   rows: number;
   /** Added to the controller's environment. */
   env: Record<string, string>;
+}
+
+/** Each poll starts a process, so a long wait polls less often and leaves the CPU to the hosts. */
+async function waitForText(pattern: RegExp, read: () => Promise<string>, timeoutMs: number): Promise<void> {
+  const begun = performance.now();
+  for (let text = await read(); !pattern.test(text); text = await read()) {
+    const waitedMs = performance.now() - begun;
+    if (waitedMs > timeoutMs) throw new Error(`${pattern}: not within ${timeoutMs} ms\n${text}`);
+    await sleep(Math.min(150, 25 + waitedMs / 20));
+  }
 }
 
 export class Screen {
@@ -90,11 +100,8 @@ export class Screen {
   }
 
   /** Waits until the window, without what has scrolled away, shows this. */
-  async shows(pattern: RegExp, timeoutMs = 30_000): Promise<void> {
-    const seen = async () => pattern.test(await this.visible());
-    await waitFor(`${pattern}`, seen, timeoutMs).catch(async (error: Error) => {
-      throw new Error(`${error.message}\n${await this.visible()}`);
-    });
+  shows(pattern: RegExp, timeoutMs = 30_000): Promise<void> {
+    return waitForText(pattern, () => this.visible(), timeoutMs);
   }
 
   /** Presses keys by tmux's names: Enter, Escape, Up, C-c, y. */
@@ -127,11 +134,8 @@ export class Screen {
     return Number((await must('ps', ['-o', 'pid=', '--ppid', shell])).trim().split(/\s+/)[0]);
   }
 
-  async until(pattern: RegExp, timeoutMs = 30_000): Promise<void> {
-    const seen = async () => pattern.test(await this.text());
-    await waitFor(`${pattern}`, seen, timeoutMs).catch(async (error: Error) => {
-      throw new Error(`${error.message}\n${await this.text()}`);
-    });
+  until(pattern: RegExp, timeoutMs = 30_000): Promise<void> {
+    return waitForText(pattern, () => this.text(), timeoutMs);
   }
 
   /** Types the text, then Enter. */
@@ -140,15 +144,12 @@ export class Screen {
     await this.#tmux('send-keys', 'Enter');
   }
 
+  hasEnded = async (): Promise<boolean> => (await readFile(this.#status, 'utf8').catch(() => '')).endsWith('\n');
+
   /** Waits for the end. @returns the exit code */
   async exitCode(): Promise<number> {
-    let status = '';
-    const hasEnded = async () => {
-      status = await readFile(this.#status, 'utf8').catch(() => '');
-      return status.endsWith('\n');
-    };
-    await waitFor('the command ends', hasEnded, 60_000);
-    return Number(status);
+    await waitFor('the command ends', this.hasEnded, 60_000);
+    return Number(await readFile(this.#status, 'utf8'));
   }
 
   /** Ends the command, if it still runs, and the terminal. */
