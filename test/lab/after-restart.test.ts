@@ -5,10 +5,13 @@ import { expectExit, Writer } from './after-restart.ts';
 import { hasKubelet, installKubelet } from './kubelet.ts';
 import { Lab } from './lab.ts';
 import { expectThreeMembers, listPids } from './next-start.ts';
+import { expectOutcome, listIds } from './outcome.ts';
 import { buildCluster, pasteAll } from './paste.ts';
 
 const DROP_IN = '/etc/systemd/system/etcd.service.d/own.conf';
-const PUT_BACK = /settings\s+were\s+put\s+back,\s+and\s+it\s+is\s+running\s+again/;
+/** Only a member that runs again with its previous settings leads to this step. */
+const EDIT_PROFILE = expect.stringMatching(/^etcd-wizard profile edit /);
+const RESTORE = 'etcd-wizard snapshot restore homelab FILE';
 const WEEK = { 'auto-compaction-retention': '7d' };
 
 type Fields = { etcd: object; runtime?: string };
@@ -29,21 +32,22 @@ function useCluster(start: () => Promise<[Lab, Fields]>) {
 }
 type Cluster = ReturnType<typeof useCluster>;
 
-async function replayWith({ lab, fields }: Cluster, extraArgs: object, code: number): Promise<string> {
-  const path = await lab.controller.profile({ ...fields, etcd: { ...fields.etcd, extraArgs } }, { user: 'pat' });
-  return expectExit(lab, `replay ${path} --yes`, code);
-}
+const writeProfile = ({ lab, fields }: Cluster, extraArgs: object): Promise<string> =>
+  lab.controller.profile({ ...fields, etcd: { ...fields.etcd, extraArgs } }, { user: 'pat' });
 
+/** @param reason in etcd's own words */
 async function expectGoingBack(cluster: Cluster, extraArgs: object, reason: RegExp): Promise<void> {
   const { lab, writer } = cluster;
   const [before, began] = [await listPids(lab), Date.now()];
-  const output = await replayWith(cluster, extraArgs, 4);
+  const { next, output } = await expectOutcome(lab, `replay ${await writeProfile(cluster, extraArgs)} --yes`, 4);
   expect(Date.now() - began).toBeLessThan(120_000);
-  expect(output).toMatch(PUT_BACK);
+  expect(next, output).toContainEqual(EDIT_PROFILE);
   expect(output).toMatch(reason);
   expect((await listPids(lab)).filter((pid) => !before.includes(pid))).toEqual([expect.stringMatching(/\d/)]);
   await expectExit(lab, 'health homelab --once', 0);
-  expect(await replayWith(cluster, {}, 0)).toContain('Nothing to do');
+  const previous = await writeProfile(cluster, {});
+  // A plan with an action exits with 2.
+  for (const line of [`plan ${previous}`, `replay ${previous} --yes`]) await expectExit(lab, line, 0);
   expect(await writer.listLost()).toEqual([]);
 }
 
@@ -77,11 +81,12 @@ describe('a single member under systemd', { timeout: 400_000 }, () => {
     const { lab, writer } = cluster;
     await lab.host(0).write('/etc/etcd/own.env', `ETCD_${setting}\n`);
     await setDropIn('EnvironmentFile=/etc/etcd/own.env');
-    const output = await expectExit(lab, 'restart homelab --yes', 4);
-    expect(output).toMatch(/nothing\s+to\s+put\s+back/);
+    const { next, output } = await expectOutcome(lab, 'restart homelab --yes', 4);
+    expect(next).not.toContainEqual(EDIT_PROFILE);
+    expect(next, output).toContainEqual(expect.stringContaining(' cat etcd.service'));
     expect(output).toMatch(reason);
     expect(output).not.toContain('disk is failing');
-    await pasteAll(lab, output);
+    await pasteAll(lab, next.join('\n'));
     await removeDropIn();
     await expectExit(lab, 'restart homelab --yes', 0);
     expect(await writer.listLost()).toEqual([]);
@@ -93,9 +98,11 @@ describe('a single member under systemd', { timeout: 400_000 }, () => {
     await lab.host(0).write('/etc/etcd/more/data.env', 'ETCD_DATA_DIR=/var/lib/other\n');
     await setDropIn('ReadWritePaths=/var/lib/other\nEnvironmentFile=-/etc/etcd/more/*.env');
     const kept = await writer.listAcknowledged();
-    expect(await expectExit(lab, 'restart homelab --yes', 4)).toContain('came back without its data');
+    const { error, next } = await expectOutcome(lab, 'restart homelab --yes', 4);
+    expect(error).toMatchObject({ step: 'compare', host: 'pi1' });
+    expect(next).toContain(RESTORE);
     await expectExit(lab, 'health homelab --once', 1);
-    expect(await expectExit(lab, 'plan homelab --json', 2)).toContain('"data-unverified"');
+    expect(listIds(await expectOutcome(lab, 'plan homelab', 2))).toContain('data-unverified');
     await removeDropIn();
     await expectExit(lab, 'restart homelab --yes', 0);
     expect(await writer.listLost(kept)).toEqual([]);
@@ -106,10 +113,12 @@ describe('a single member under systemd', { timeout: 400_000 }, () => {
     const kept = await writer.listAcknowledged();
     const [file = ''] = /\S+\.db/.exec(await expectExit(lab, 'snapshot save homelab --to saved', 0)) ?? [];
     await setDropIn(`ExecStartPre=/bin/sh -c 'cd "$$ETCD_DATA_DIR" && rm -r member'`);
-    const output = await expectExit(lab, 'restart homelab --yes', 4);
-    expect(output).toContain('etcd-wizard snapshot restore homelab FILE');
+    expect((await expectOutcome(lab, 'restart homelab --yes', 4)).next).toContain(RESTORE);
     await removeDropIn();
-    expect(await expectExit(lab, 'replay homelab --yes', 0)).toMatch(/revision\s+fell/);
+    const started = await expectOutcome(lab, 'replay homelab --yes', 0);
+    expect(listIds(started)).toContain('data-unverified');
+    // The comparison follows the start, so its result is a line of the summary and has no id.
+    expect(started.output).toContain('revision fell');
     await expectExit(lab, `snapshot restore homelab ${file} --over homelab --yes`, 0);
     expect(await writer.listLost(kept)).toEqual([]);
     await expectExit(lab, 'restart homelab --yes', 0);
@@ -118,10 +127,10 @@ describe('a single member under systemd', { timeout: 400_000 }, () => {
   it('keeps its data with a quota below its size, and accepts writes after the printed steps', async () => {
     const { lab, writer } = cluster;
     await setDropIn('Environment=ETCD_QUOTA_BACKEND_BYTES=8192');
-    expect(await expectExit(lab, 'restart homelab --yes', 4)).toContain('etcd will reject all writes');
-    expect(await expectExit(lab, 'doctor homelab', 5)).toContain('quota');
+    expect(listIds(await expectOutcome(lab, 'restart homelab --yes', 4))).toContain('quota-too-small');
+    expect(listIds(await expectOutcome(lab, 'doctor homelab', 5))).toContain('quota-exceeded');
     await removeDropIn();
-    expect(await expectExit(lab, 'restart homelab --yes', 4)).toContain('etcd-wizard defrag homelab');
+    expect((await expectOutcome(lab, 'restart homelab --yes', 4)).next).toContain('etcd-wizard defrag homelab');
     await expectExit(lab, 'defrag homelab --yes', 0);
     await expectExit(lab, 'replay homelab --yes', 0);
     expect(await writer.listLost()).toEqual([]);

@@ -1,16 +1,14 @@
 /** A data disk that is not mounted: no operation writes below its mount point, and the printed steps lose no acknowledged key. */
-import { appendFileSync } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import type { PreflightFinding } from '../../src/plan/finding.ts';
 import { etcdBinaries } from '../setup/etcd.ts';
 import { must, waitFor } from '../setup/process.ts';
 import { release } from '../setup/release.ts';
-import { USERS } from './image.ts';
 import { hasKubelet, installKubelet } from './kubelet.ts';
 import { Lab } from './lab.ts';
+import { type Outcome, readOutcome } from './outcome.ts';
 import { pasteCommand, runWizard } from './paste.ts';
 import { MOUNT_POINT, Ssd } from './ssd.ts';
 
@@ -25,14 +23,6 @@ interface Layout {
   members: 1 | 3;
 }
 
-interface Outcome {
-  code: number | null;
-  findings: PreflightFinding[];
-  /** The commands that the error recommends. */
-  next: string[];
-  output: string;
-}
-
 /** The members have their data on an SSD. One more host is spare. */
 class Homelab {
   lab!: Lab;
@@ -44,11 +34,11 @@ class Homelab {
   async start(): Promise<void> {
     const { runtime, members } = this.layout;
     const init = runtime === 'openrc' ? 'openrc' : 'systemd';
-    this.lab = await Lab.start({ hosts: members + 1, etcd: '3.5', init });
+    const isPod = runtime === 'static-pod';
+    this.lab = await Lab.start({ hosts: members + 1, etcd: isPod ? '3.5' : '3.6', init });
     const { hosts, controller } = this.lab;
     for (const host of hosts) this.ssds.push(await Ssd.attach(host, join(controller.home, '..')));
     const version = /etcd Version: (\S+)/.exec(await must((await etcdBinaries('3.5')).etcd, ['--version']))?.[1];
-    const isPod = runtime === 'static-pod';
     if (isPod) await Promise.all(hosts.map((host) => installKubelet(host, `registry.k8s.io/etcd:${version}-0`)));
     const listed = hosts.slice(0, members).map(({ name, address }) => ({ name, address, ssh: { user: 'pat' } }));
     const etcd = { dataDir: ON_SSD, ...(isPod && { version }) };
@@ -60,19 +50,7 @@ class Homelab {
     await this.lab?.stop();
   }
 
-  async try(line: string): Promise<Outcome> {
-    const env = { ETCD_WIZARD_SUDO_PASSWORD: USERS.pat.password };
-    const { code, stdout, stderr } = await this.lab.run([...line.split(' '), '--json'], { env, timeoutMs: 600_000 });
-    const texts = stdout.startsWith('{\n') ? [stdout] : stdout.split('\n').filter(Boolean);
-    const documents = texts.map((each) => JSON.parse(each));
-    const findings = documents.flatMap((each) => (each.plan ?? each).findings ?? []);
-    const error = documents.findLast((each) => each.error)?.error;
-    const next = (error?.next ?? []).filter((each: string) => /^(?:ssh|etcd-wizard) /.test(each));
-    const log = process.env.ETCD_WIZARD_TEST_TRANSCRIPT;
-    if (log)
-      appendFileSync(log, `\n$ ${line}\n${code} ${findings.map(({ id }) => id)}\n${JSON.stringify(error, null, 1)}\n`);
-    return { code, findings, next, output: `${line}\n${stdout}${stderr}` };
-  }
+  try = (line: string): Promise<Outcome> => readOutcome(this.lab, line);
 
   /** Runs a printed command on a terminal, without --yes. */
   async follow(command: string | undefined): Promise<void> {
@@ -161,7 +139,7 @@ describe.each(LAYOUTS)('$members on an SSD under $runtime', { timeout }, (layout
   it('writes nothing and keeps the guard in any operation while the disk is missing', async () => {
     await home.ssds[0]?.unplug();
     const before = await home.inspect();
-    const { folder, name } = await release('3.5-latest');
+    const { folder, name } = await release('3.7');
     const upgrade =
       layout.runtime === 'static-pod' ? [] : [`upgrade homelab --archive ${join(folder, name)}.tar.gz --yes`];
     const planned = ['replay homelab', 'restart homelab', `snapshot restore homelab ${snapshot} --over homelab`];

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { waitFor } from '../setup/process.ts';
 import { askMember, env, switchOn } from './neglect.ts';
+import { expectOutcome } from './outcome.ts';
 import { runOn, servesAll, survive, write } from './worst-day.ts';
 
 it(
@@ -11,8 +12,8 @@ it(
     survive(
       { lost: 'dead', survivor: 'rebooted', certificates: 'valid', computer: 'the same' },
       async (lab, computer) => {
-        const refused = await computer.run(['rescue', 'homelab', '--yes'], { env });
-        expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('has quorum') });
+        const refused = await expectOutcome(lab, 'rescue homelab --yes', 1);
+        expect(refused).toMatchObject({ error: { code: 'preflight' }, next: ['etcd-wizard doctor homelab --fix'] });
 
         await Promise.all(lab.hosts.slice(1).map(switchOn));
         await waitFor('a second cluster', async () => (await askMember(lab.host(1), 'put second x')).includes('OK'));

@@ -157,10 +157,9 @@ describe('snapshot', () => {
     const built = await lab.run(['replay', 'another', '--yes']);
     expect(built, built.stdout + built.stderr).toMatchObject({ code: 0 });
     const args = ['snapshot', 'restore', 'another', old, '--over', 'another', '--yes'];
-    const refused = await lab.run(args);
+    const refused = await lab.run([...args, '--json']);
     expect(refused.code).toBe(65);
-    expect(refused.stderr).toContain('is not a snapshot of another');
-    expect(refused.stderr).toContain(`${old} --over another --other-cluster`);
+    expect(errorOf(refused).next.join('\n')).toContain(`${old} --over another --other-cluster`);
     // From then on that data is this cluster's own.
     for (const more of [['--other-cluster'], []]) {
       const restored = await lab.run([...args, ...more]);

@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { etcdBinaries } from '../setup/etcd.ts';
-import { must } from '../setup/process.ts';
+import { must, waitFor } from '../setup/process.ts';
 import type { Controller } from './controller.ts';
 import type { Host } from './host.ts';
 import { USERS } from './image.ts';
 import { Lab } from './lab.ts';
 import { askMember, switchOff, switchOn } from './neglect.ts';
+import { expectOutcome, readOutcome } from './outcome.ts';
 import { Screen } from './screen.ts';
 import { runOn } from './worst-day.ts';
 
@@ -60,12 +61,14 @@ async function answerQuestions(computer: Controller, ...answers: string[]): Prom
 async function reportTheft(computer: Controller, ...answers: string[]): Promise<string> {
   const terminal = await answerQuestions(computer, ...answers);
   let accepted = 0;
-  while (!(await terminal.text()).includes('Change them:')) {
-    await terminal.until(new RegExp(`Change them:|(?:\\[y/N\\][^]*){${accepted + 1}}`), 120_000);
-    if ((await terminal.text()).split('[y/N]').length <= accepted + 1) break;
-    await terminal.type('y');
-    accepted++;
-  }
+  const acceptPlans = async () => {
+    if ((await terminal.text()).split('[y/N]').length > accepted + 1) {
+      await terminal.type('y');
+      accepted++;
+    }
+    return terminal.hasEnded();
+  };
+  await waitFor('the command ends', acceptPlans, 240_000, 200).catch(async () => expect.fail(await terminal.text()));
   expect([0, 4], await terminal.text()).toContain(await terminal.exitCode());
   return terminal.text();
 }
@@ -216,10 +219,11 @@ it('a host is removed, and reads nothing when it is back in the network', { time
   await switchOn(stolen);
   const logins = await countLogins(stolen);
   await lab.run(TIMER);
-  for (const line of ['doctor --ssh pi@ADDRESS', 'member add homelab pi3 --address ADDRESS --yes']) {
-    const { stdout, stderr } = await lab.run(line.replace('ADDRESS', stolen.address).split(' '));
-    expect(stdout + stderr, line).toContain('gets no login');
-  }
+  const doctor = await readOutcome(lab, `doctor --ssh pi@${stolen.address}`);
+  expect(doctor.error?.code, doctor.output).toBe('host-withheld');
+  const { findings } = await expectOutcome(lab, `member add homelab pi3 --address ${stolen.address} --yes`, 1);
+  const remedy = expect.arrayContaining([expect.stringContaining('/withheld/pi3-')]);
+  expect(findings).toMatchObject([{ id: 'unreachable', severity: 'stop', hosts: ['pi3'], remedy }]);
   expect(await countLogins(stolen)).toBe(logins);
   await writeLater();
   await sleep(5_000);
