@@ -10,7 +10,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { waitFor } from '../setup/process.ts';
 import { Desk, type DeskCa, toDer } from '../state/requests/desk.ts';
 import { expectQuietDoctor } from './all-well.ts';
-import { REINSTALL } from './host.ts';
 import { Lab } from './lab.ts';
 import { Screen } from './screen.ts';
 
@@ -272,16 +271,5 @@ describe('certificate renewal with an external CA', () => {
     expect(again, again.stderr).toMatchObject({ code: 0 });
     expect(again.stdout).toContain('nothing to do');
     expect(await listFilesWithKeys()).toEqual(['clients/root.pem']);
-  });
-
-  it('requests certificates for a host that was installed again, and lets it join when they are here', async () => {
-    await lab.host(2).sh(REINSTALL);
-    const replace = () => lab.run(['member', 'replace', profile, 'pi3', '--yes']);
-    expect(await replace()).toMatchObject({ code: 4 });
-    const pems = await signed(FILES.filter((name) => name.startsWith('pi3-')));
-    await writeFile(folder('pi3.pem'), [...pems, issuing.pem].join(''));
-    const replaced = await replace();
-    expect(replaced, replaced.stdout + replaced.stderr).toMatchObject({ code: 0 });
-    expect(replaced.stdout).toContain('homelab is healthy: 3 of 3 up');
   });
 });

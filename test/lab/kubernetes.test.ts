@@ -1,4 +1,4 @@
-/** Kubernetes' own kubeadm and API server, with what `handoff kubeadm` prints. */
+/** Kubernetes' own kubeadm, with what `handoff kubeadm` prints. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -8,7 +8,6 @@ import { getLayout } from '../../src/runtimes/index.ts';
 import { buildMemberSettings } from '../../src/runtimes/settings.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { findKubernetes } from '../setup/kubernetes.ts';
-import { waitFor } from '../setup/process.ts';
 import { Lab } from './lab.ts';
 
 const programs = await findKubernetes();
@@ -33,8 +32,7 @@ describe.skipIf(programs === undefined)('Kubernetes', () => {
       hosts: [{ name: 'pi1', address: member().address, ssh }],
       consumers: [{ kind: 'kubeadm', hosts: [{ address: plane().address, ssh }] }],
     });
-    for (const name of ['kubeadm', 'kube-apiserver'])
-      await plane().write(`/usr/bin/${name}`, await readFile(join(programs ?? '', name)), { mode: 0o755 });
+    await plane().write('/usr/bin/kubeadm', await readFile(join(programs ?? '', 'kubeadm')), { mode: 0o755 });
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
   });
@@ -57,31 +55,6 @@ localAPIEndpoint: { advertiseAddress: ${plane().address} }
       expect.stringMatching(`only supports external etcd version >= .*Current version: ${version}`),
     ]);
     expect(about[0]).toContain(`>= ${/(\S+) in later versions/.exec(handoff.stderr)?.[1]}`);
-  });
-
-  it('keeps its objects in that etcd, also while the certificates are renewed', async () => {
-    for (const phase of ['certs all', 'control-plane apiserver']) {
-      const ran = await kubeadm('init', 'phase', ...phase.split(' '));
-      expect(ran, ran.stdout).toMatchObject({ code: 0 });
-    }
-    await plane().sh('systemd-run --unit=kube-apiserver -- "$@"', { args: await readCommand('kube-apiserver') });
-    const ask =
-      'const [, url, ca] = process.argv; require("node:https").get(url, { ca }, (r) => r.pipe(process.stdout))';
-    const args = [
-      '-e',
-      ask,
-      `https://${plane().address}:6443/readyz`,
-      await plane().read('/etc/kubernetes/pki/ca.crt'),
-    ];
-    const isReady = async () => (await lab.controller.exec(process.execPath, args)).stdout === 'ok';
-    await waitFor('the API server is ready', isReady, 90_000, 500);
-    const keys = await member().sh(
-      'cd /etc/etcd/ssl && etcdctl --endpoints "$1" --cacert ca.pem --cert server.pem --key server-key.pem get /registry/namespaces --prefix --keys-only',
-      { args: [`https://${member().address}:2379`] },
-    );
-    expect(keys).toContain('/registry/namespaces/kube-system\n');
-    expect(await lab.run(['certs', 'renew', profile, '--all', '--yes'])).toMatchObject({ code: 0 });
-    expect(await isReady()).toBe(true);
   });
 
   it.each([

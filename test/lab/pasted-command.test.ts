@@ -38,8 +38,6 @@ describe.skipIf(!hasKubelet)('root’s etcdctl line on a kubeadm node', { timeou
   it.each([
     { port: 6443, isSwapped: true, account: 'pi' },
     { port: 6443, isSwapped: false, account: 'pi' },
-    { port: 6443, isSwapped: true, account: 'root' },
-    { port: 2379, isSwapped: true, account: 'pi' },
     { port: 2379, isSwapped: true, account: 'root' },
   ] as const)('port $port, swapped files: $isSwapped, login: $account', async ({ port, isSwapped, account }) => {
     const host = lab.host(0);

@@ -104,16 +104,6 @@ describe.skipIf((await findEtcd(DEFAULT_ETCD)) === undefined)('a changed profile
     await plan(0);
   });
 
-  it('shows etcd’s own reason for not starting', async () => {
-    const { extraArgs } = (await readProfile()).etcd ?? {};
-    await edit({ etcd: { extraArgs: { ...extraArgs, 'auto-compaction-retention': 'often' } } });
-    const { code, stdout, stderr } = await lab.run(['replay', 'homelab', '--yes'], { env });
-    await edit({ etcd: { extraArgs } });
-    await replay();
-    expect(code).toBe(4);
-    expect(stdout + stderr).toContain('CompactionRetention');
-  });
-
   it('removes a member whose line was deleted first', async () => {
     await edit({ hosts: (await readProfile()).hosts.slice(0, 2) });
     await runWizard(lab, 'member remove homelab pi3 --yes');

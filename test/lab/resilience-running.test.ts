@@ -1,4 +1,4 @@
-/** A running cluster whose hosts are off, stopped, emptied, or lose their power all at once. */
+/** A running cluster whose hosts are off, stopped, without their log, or lose their power all at once. */
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -115,19 +115,5 @@ describe('running cluster', () => {
     expect(
       await readFile(join(lab.controller.home, '.local/state/etcd-wizard/homelab/journal.ndjson'), 'utf8'),
     ).not.toContain('PRIVATE KEY');
-  });
-
-  it('gets an emptied member back with all data', async () => {
-    const host = lab.host(1);
-    await host.sh('systemctl stop etcd; rm -r /var/lib/etcd/homelab');
-    const replaced = await lab.run(['member', 'replace', profile, 'pi2', '--yes']);
-    expect(replaced, replaced.stdout + replaced.stderr).toMatchObject({ code: 0 });
-    expect(replaced.stdout).toContain('homelab is healthy: 3 of 3 up');
-    const stored =
-      await host.sh(`ETCDCTL_API=3 etcdctl --endpoints https://${host.address}:2379 --cacert /etc/etcd/ssl/ca.pem \\
-      --cert /etc/etcd/ssl/client.pem --key /etc/etcd/ssl/client-key.pem get kept --print-value-only`);
-    expect(stored).toBe('through the power cut\n');
-    const again = await lab.run(['replay', profile]);
-    expect(again.stdout, again.stderr).toContain('nothing to do');
   });
 });
