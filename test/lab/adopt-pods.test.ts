@@ -6,6 +6,7 @@ import { etcdBinaries } from '../setup/etcd.ts';
 import { must } from '../setup/process.ts';
 import { editManifest, hasKubelet, installKubelet } from './kubelet.ts';
 import { Lab } from './lab.ts';
+import { expectNothingToDo } from './outcome.ts';
 
 let lab: Lab;
 const PKI = '/etc/kubernetes/pki/etcd';
@@ -48,7 +49,7 @@ it.skipIf(!hasKubelet)('are adopted from a member without the CA’s key, and ke
   const replay = await lab.run(['replay', 'pods', '--yes']);
   expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
   expect(await readCertificates()).toEqual(before);
-  expect((await lab.run(['replay', 'pods'])).stdout).toContain('nothing to do');
+  await expectNothingToDo(lab, 'pods');
 });
 
 it.skipIf(!hasKubelet)(

@@ -7,6 +7,7 @@ import { waitFor } from '../setup/process.ts';
 import { buildByHand, buildGuide003, type ManualCluster, TOKEN } from './by-hand.ts';
 import { runUntil } from './interruption.ts';
 import { Lab } from './lab.ts';
+import { expectNothingToDo } from './outcome.ts';
 import { expectComesBack } from './reboot.ts';
 import { startClient } from './while-writing.ts';
 
@@ -81,7 +82,7 @@ describe.each([{ tls: false }, { tls: true }])('cluster built by guide 002 (TLS:
     expect(await listIds()).toEqual(ids);
     await stopClient();
     expect(await ctl('get kept')).toContain('from-before');
-    expect(await run('replay', 'byhand')).toContain('nothing to do');
+    await expectNothingToDo(lab, 'byhand');
     expect(await run('health', 'byhand', '--once')).toContain('3 of 3 up');
   });
 
@@ -92,7 +93,7 @@ describe.each([{ tls: false }, { tls: true }])('cluster built by guide 002 (TLS:
     expect(await lab.host(0).exec(`${CTL} --command-timeout 2s --endpoints ${endpoints()} get kept`)).toMatchObject({
       code: 1,
     });
-    expect(await run('replay', 'byhand')).toContain('nothing to do');
+    await expectNothingToDo(lab, 'byhand');
   });
 });
 
@@ -128,7 +129,7 @@ describe('cluster built by guide 003, one of whose members has failed', () => {
     await run('member', 'replace', 'masters', 'master03', '--yes');
     await run('replay', 'masters', '--yes');
     await stopClient();
-    expect(await run('replay', 'masters')).toContain('nothing to do');
+    await expectNothingToDo(lab, 'masters');
     await expectComesBack(lab, 'masters', lab.hosts.slice(1));
   }, 300_000);
 });
@@ -151,5 +152,5 @@ it('adopts members whose log lies apart from the data, and which have a CA for p
     expect(await host.sh('ls /var/lib/etcd-log')).toContain('.wal');
     expect(await host.sh('cmp /etc/etcd/ssl/ca.pem /etc/etcd/ssl/peer-ca.pem || true')).toContain('differ');
   }
-  expect((await lab.run(['replay', 'apart'])).stdout).toContain('nothing to do');
+  await expectNothingToDo(lab, 'apart');
 }, 300_000);

@@ -1,6 +1,7 @@
 /** Hosts with Alpine: see alpine.ts for what of them is real. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Lab } from './lab.ts';
+import { expectNothingToDo } from './outcome.ts';
 
 /** Nothing that this one is told to install gets there: a stand-in for whatever keeps a package as it is. */
 const IDLE_APK = `#!/bin/sh
@@ -26,7 +27,7 @@ describe('a cluster on Alpine', () => {
     expect(await run('replay', profile, '--yes')).toMatch(/install etcd, etcd-ctl and etcd-openrc 3\.4/);
     for (const host of lab.hosts)
       expect(await host.read('/etc/etcd-wizard/snapshots/last')).toMatch(/^ok \d+ Saved revision/);
-    expect(await run('replay', profile, '--yes')).toContain('nothing to do');
+    await expectNothingToDo(lab, profile, '--yes');
     await run('doctor', profile);
   });
 

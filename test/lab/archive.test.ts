@@ -13,6 +13,7 @@ import { GO_ARCH, type Release, release } from '../setup/release.ts';
 import { ownDisk } from './disks.ts';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
+import { expectNothingToDo } from './outcome.ts';
 import { countWrites } from './while-writing.ts';
 
 const LIB = '/usr/local/lib/etcd-wizard';
@@ -177,7 +178,7 @@ describe('guide 002: etcd from release archives', () => {
     await rename(join(lab.www, 'releases'), join(lab.www, 'away'));
     await rename(join(lab.controller.home, '.cache'), join(lab.controller.home, 'away'));
     const before = await readFileTrees();
-    expect(await run('replay', 'k8s-etcd')).toContain('nothing to do');
+    await expectNothingToDo(lab, 'k8s-etcd');
     expect(await readFileTrees()).toEqual(before);
     await rename(join(lab.controller.home, 'away'), join(lab.controller.home, '.cache'));
   });
@@ -223,7 +224,7 @@ describe('guide 002: etcd from release archives', () => {
     const since = await Promise.all(lab.hosts.map(describeProcess));
     for (const each of since) expect(each).toContain(`${LIB}/etcd-v${next.version}/etcd\n`);
     expect(await lab.host(0).sh('etcdutl version')).toContain(`etcdutl version: ${next.version}`);
-    expect(await run('replay', 'k8s-etcd')).toContain('nothing to do');
+    await expectNothingToDo(lab, 'k8s-etcd');
     expect(await readdir(join(lab.controller.home, '.local/state/etcd-wizard/k8s-etcd/snapshots'))).toHaveLength(2);
     expect(await Promise.all(lab.hosts.map(describeProcess))).toEqual(since);
   });
@@ -251,7 +252,7 @@ describe('guide 002: etcd from release archives', () => {
       expect(await host.sh(`ls -A ${LIB}`)).toBe(`current\netcd-v${next.version}\netcd-v${next.version}.before\n`);
       expect(await describeProcess(host)).toContain(`${LIB}/etcd-v${next.version}/etcd\n`);
     }
-    expect(await run('replay', repacked)).toContain('nothing to do');
+    await expectNothingToDo(lab, repacked);
   });
 
   it('refuses a downgrade and an upgrade by more than one minor version', async () => {

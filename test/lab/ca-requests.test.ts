@@ -11,6 +11,7 @@ import { waitFor } from '../setup/process.ts';
 import { Desk, type DeskCa, toDer } from '../state/requests/desk.ts';
 import { expectQuietDoctor } from './all-well.ts';
 import { Lab } from './lab.ts';
+import { expectHealthy, expectNothingToDo } from './outcome.ts';
 import { Screen } from './screen.ts';
 
 const IDS = ['pi1', 'pi2', 'pi3'].flatMap((host) => ['server', 'peer', 'client'].map((role) => `${host}-${role}`));
@@ -163,7 +164,7 @@ describe('new cluster with an external CA', () => {
     expect(imported.stdout).toContain('All 10 certificates have arrived.');
     const done = await replay();
     expect(done, done.stderr).toMatchObject({ code: 0 });
-    expect(done.stdout).toContain('homelab is healthy: 3 of 3 up, tolerates 1 failure');
+    await expectHealthy(lab, profile);
   });
 
   it('uses the pending keys with safe file modes and writes every certificate with its chain', async () => {
@@ -191,9 +192,7 @@ describe('new cluster with an external CA', () => {
 
   it('has nothing to do on another replay and writes nothing', async () => {
     const before = await readFileTrees();
-    const again = await replay();
-    expect(again, again.stderr).toMatchObject({ code: 0 });
-    expect(again.stdout).toContain('nothing to do');
+    await expectNothingToDo(lab, profile, '--yes');
     expect(await readFileTrees()).toEqual(before);
   });
 });
@@ -267,9 +266,7 @@ describe('certificate renewal with an external CA', () => {
     await writeFile(folder('second.pem'), pems.slice(2).join(''));
     await screen.until(/^status 0$/m, 60_000);
     expect(await screen.visible()).toContain('homelab is healthy: 3 of 3 up');
-    const again = await replay();
-    expect(again, again.stderr).toMatchObject({ code: 0 });
-    expect(again.stdout).toContain('nothing to do');
+    await expectNothingToDo(lab, profile, '--yes');
     expect(await listFilesWithKeys()).toEqual(['clients/root.pem']);
   });
 });

@@ -10,6 +10,7 @@ import { expectQuietDoctor } from './all-well.ts';
 import { type Host, REINSTALL } from './host.ts';
 import { Lab } from './lab.ts';
 import { MEMBER_NET } from './network.ts';
+import { expectNothingToDo } from './outcome.ts';
 import { LabVault, VAULT_NAME } from './vault.ts';
 import { findFiles, findHostFiles, lines, listSentTokens, readSecrets, watchProcesses } from './vault-secrets.ts';
 
@@ -167,9 +168,7 @@ describeVault('guide 000: Vault with one role and one user per host', () => {
   it('needs no Vault when there is nothing to do', async () => {
     await vault.close(PLAIN);
     const before = await readFileTrees(members);
-    const replay = await lab.run(['replay', profile]);
-    expect(replay, replay.stderr).toMatchObject({ code: 0 });
-    expect(replay.stdout).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
     expect(await readFileTrees(members)).toEqual(before);
     await vault.open(PLAIN);
   });

@@ -8,6 +8,7 @@ import { waitFor } from '../setup/process.ts';
 import { ageClient, ageHost } from './expire.ts';
 import { Lab } from './lab.ts';
 import { expectOldKeysDeleted } from './old-keys.ts';
+import { expectHealthy, expectNothingToDo } from './outcome.ts';
 import { moveIn } from './own-computer.ts';
 import { Screen } from './screen.ts';
 
@@ -70,7 +71,7 @@ describe('certificates of a running cluster', () => {
     const [before, running, configured] = [await fingerprints(), await pids(), await configuration()];
     const result = await renew();
     expect(result, result.stderr).toMatchObject({ code: 0 });
-    expect(result.stdout).toContain('homelab is healthy: 3 of 3 up');
+    await expectHealthy(lab, profile);
     const after = await fingerprints();
     expect(after.map((prints, index) => prints === before[index])).toEqual([false, false, true]);
     expect([await pids(), await configuration()]).toEqual([running, configured]);
@@ -157,7 +158,7 @@ describe('certificates of a running cluster', () => {
     expect((await lab.run(['health', profile, '--once'])).code).not.toBe(0);
     const result = await renew();
     expect(result, result.stdout + result.stderr).toMatchObject({ code: 0 });
-    expect(result.stdout).toContain('homelab is healthy: 3 of 3 up');
+    await expectHealthy(lab, profile);
     expect((await list()).code).toBe(0);
   });
 
@@ -178,8 +179,7 @@ describe('certificates of a running cluster', () => {
     expect(steps).toEqual(order.flatMap((host) => [`${host} started`, `${host} done`]));
     expect((await fingerprints()).some((prints, index) => prints === before[index])).toBe(false);
     expect(await pids()).toEqual(running);
-    const again = await lab.run(['replay', profile]);
-    expect(again.stdout, again.stderr).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
   });
 
   it('are renewed and exported in the app', async () => {
@@ -237,7 +237,7 @@ describe('certificates of a running cluster', () => {
     expect(await pids()).toEqual(running);
     const second = await lab.run(['replay', profile, '--yes']);
     expect(second, second.stdout + second.stderr).toMatchObject({ code: 0 });
-    expect(second.stdout).toContain('is healthy: 3 of 3 up');
+    await expectHealthy(lab, profile);
     expect(await each('tr "\\0" "\\n" </proc/$(pidof etcd)/environ | grep ALLOWED | sort')).toEqual(
       Array(3).fill(
         'ETCD_CLIENT_CERT_ALLOWED_HOSTNAME=clients.homelab\nETCD_PEER_CERT_ALLOWED_HOSTNAME=members.homelab\n',
@@ -246,8 +246,7 @@ describe('certificates of a running cluster', () => {
     expect((await sendRequests()).map(({ code }) => code === 0)).toEqual([false, false]);
     expect(await lab.host(0).journal('etcd')).toContain('client certificate authentication failed');
     expect(await lab.run(['health', profile, '--once', '--json'])).toMatchObject({ code: 0 });
-    const again = await lab.run(['replay', profile]);
-    expect(again.stdout, again.stderr).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
   });
 
   it('with required names still work for etcdctl', async () => {

@@ -6,6 +6,7 @@ import type { Result } from '../setup/process.ts';
 import type { ProfileOverrides } from './controller.ts';
 import { ageClient, ageHost } from './expire.ts';
 import { Lab } from './lab.ts';
+import { expectHealthy, expectNothingToDo, stopsOf } from './outcome.ts';
 import { countWrites } from './while-writing.ts';
 
 const WATCHED = ['/etc/etcd', '/etc/systemd/system', '/var/backups'];
@@ -32,11 +33,9 @@ describe('replay of a running cluster', () => {
     countWrites(lab, client('--command-timeout=12s', 'put', 'somebody', 'writes'), work);
 
   const replay = (...args: string[]) => lab.run(['replay', profile, ...args]);
-  async function expectNothingToDo(): Promise<void> {
+  async function expectUnchanged(): Promise<void> {
     const before = await readFileTrees();
-    const again = await replay();
-    expect(again, again.stdout + again.stderr).toMatchObject({ code: 0 });
-    expect(again.stdout).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
     expect(await readFileTrees()).toEqual(before);
   }
 
@@ -73,7 +72,7 @@ describe('replay of a running cluster', () => {
     expect(writes).toBeGreaterThan(3);
     const names = await lab.host(1).sh('openssl x509 -in /etc/etcd/ssl/server.pem -noout -ext subjectAltName');
     expect(names).toContain('DNS:etcd.az2.home');
-    await expectNothingToDo();
+    await expectUnchanged();
   });
 
   it('reissues every server certificate for an additional common name, without a restart', async () => {
@@ -83,7 +82,7 @@ describe('replay of a running cluster', () => {
     expect(result, result.stderr).toMatchObject({ code: 0 });
     expect(await pids()).toEqual(running);
     expect(failed).toEqual([]);
-    await expectNothingToDo();
+    await expectUnchanged();
   });
 
   it('restarts one member at a time for changed flags, the leader last, without losing a write', async () => {
@@ -104,7 +103,7 @@ describe('replay of a running cluster', () => {
     expect(leader).toBeDefined();
     expect(restarts.at(-1)?.[0]).toBe(leader);
     expect(failed).toEqual([]);
-    await expectNothingToDo();
+    await expectUnchanged();
   });
 
   it('refuses an unknown flag and a restart that would lose the quorum', async () => {
@@ -124,15 +123,14 @@ describe('replay of a running cluster', () => {
     const [command, args] = client('--command-timeout=20s', 'get', 'somebody');
     expect(await lab.controller.exec(command, args), 'the other two agree on a leader').toMatchObject({ code: 0 });
     const before = await readFileTrees();
-    const quorum = await replay('--yes');
+    const quorum = await replay('--yes', '--json');
     await lab.host(1).sh('systemctl kill -s CONT etcd');
     expect(quorum, quorum.stdout).toMatchObject({ code: 1 });
-    expect(quorum.stderr).toContain('pi1 cannot be restarted now: the cluster would lose quorum.');
-    expect(quorum.stderr).toContain('Not serving requests: pi2. Without pi1, 1 of 3 would remain; quorum needs 2.');
+    expect(stopsOf(quorum)).toMatchObject([{ id: 'restart-loses-quorum', hosts: ['pi1', 'pi2'] }]);
     expect(await readFileTrees()).toEqual(before);
     expect((await pids()).slice(1)).toEqual(running.slice(1));
     expect(await replay('--yes')).toMatchObject({ code: 0 });
-    await expectNothingToDo();
+    await expectUnchanged();
   });
 
   it('stops after the first member when etcd rejects a value, and the next replay recovers it', async () => {
@@ -147,7 +145,7 @@ describe('replay of a running cluster', () => {
     expect(bad.stderr).not.toContain('"level":"info"');
     expect((await pids()).filter((pid, index) => pid === running[index])).toHaveLength(2);
     expect(await replay('--yes')).toMatchObject({ code: 0 });
-    await expectNothingToDo();
+    await expectUnchanged();
   });
 
   it('restores changed modes, owners, configuration and unit and keeps a backup of what it replaces', async () => {
@@ -194,7 +192,7 @@ describe('replay of a running cluster', () => {
       expect(await host.sh('ls -A /etc/etcd; ls -A /etc/systemd/system | grep etcd')).toBe(
         'etcd.conf\nssl\netcd.service\n',
       );
-    await expectNothingToDo();
+    await expectUnchanged();
   });
 
   it('reports certificates in the last third of their life and renews them in the last tenth', async () => {
@@ -213,7 +211,7 @@ describe('replay of a running cluster', () => {
     expect(JSON.parse(health.stdout).daysLeft).toBeGreaterThan(1800);
     expect((await readFileTrees()).map((tree, index) => tree === trees[index])).toEqual([false, true, true]);
     expect(await pids()).toEqual(running);
-    await expectNothingToDo();
+    await expectUnchanged();
   });
 
   it('recovers a cluster whose certificates have all expired after a power cut', async () => {
@@ -223,9 +221,9 @@ describe('replay of a running cluster', () => {
     await lab.boot();
     const replayed = await replay('--yes');
     expect(replayed, replayed.stdout + replayed.stderr).toMatchObject({ code: 0 });
-    expect(replayed.stdout).toContain('homelab is healthy: 3 of 3 up');
+    await expectHealthy(lab, profile);
     const bundle = await lab.run(['certs', 'export', profile, '--client', 'root', '--out', 'root-2']);
     expect(bundle).toMatchObject({ code: 0 });
-    await expectNothingToDo();
+    await expectUnchanged();
   });
 });

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Controller } from './controller.ts';
 import { startAgain } from './interruption.ts';
 import { Lab } from './lab.ts';
+import { expectNothingToDo } from './outcome.ts';
 
 const WATCHED = ['/etc/etcd', '/etc/systemd/system', '/var/backups', '/run/etcd-wizard.lock', '/var/tmp'];
 const NAME = 'homelab.yaml';
@@ -28,12 +29,6 @@ const folder = (controller: Controller) => join(controller.home, '.local/state/e
 const readFileTrees = () => Promise.all(lab.hosts.map((host) => host.tree(...WATCHED)));
 const replay = (controller: Controller, ...more: string[]) => controller.run(['replay', NAME, ...more]);
 
-async function expectNothingToDo(controller: Controller): Promise<void> {
-  const again = await replay(controller);
-  expect(again, again.stdout + again.stderr).toMatchObject({ code: 0 });
-  expect(again.stdout).toContain('nothing to do');
-}
-
 describe('two replays at the same time', () => {
   it.each(['one machine', 'two machines'])(
     'from %s: one builds the cluster, the other stops without a change',
@@ -48,7 +43,7 @@ describe('two replays at the same time', () => {
       expect(runs.map(({ code }) => code).sort(), both).toEqual([0, 1]);
       expect(loser?.stderr).toMatch(/is locked by another run|hold homelab’s CAs, which this computer does not have/);
       expect(loser?.stderr).not.toContain('Changed so far');
-      await expectNothingToDo(pair[winner] ?? mine);
+      await expectNothingToDo(pair[winner] ?? mine, NAME);
       // From now on `mine` is the machine that has the cluster.
       if (pair[winner] === other) [mine, other] = [other, mine];
     },
@@ -71,7 +66,7 @@ describe('two replays at the same time', () => {
     expect(await lab.host(1).read('/run/etcd-wizard.lock')).toBe(foreignLock);
     for (const index of [0, 2]) expect(await lab.host(index).exists('/run/etcd-wizard.lock')).toBe(false);
     // What changes nothing needs no lock.
-    await expectNothingToDo(mine);
+    await expectNothingToDo(mine, NAME);
     await lab.host(1).sh('rm /run/etcd-wizard.lock');
   });
 
@@ -102,7 +97,7 @@ describe('controller state folder', () => {
     expect(stopped.stderr).toContain('etcd-wizard profile export homelab --with-state');
     expect(await other.exec('ls', ['.local/state/etcd-wizard/homelab'])).not.toMatchObject({ code: 0 });
     await cp(folder(mine), folder(other), { recursive: true });
-    await expectNothingToDo(other);
+    await expectNothingToDo(other, NAME);
     expect(await other.run(['health', NAME, '--once'])).toMatchObject({ code: 0 });
     expect(await readFileTrees()).toEqual(before);
   });
@@ -198,7 +193,7 @@ describe('CA key with a passphrase', () => {
     expect(made, made.stdout + made.stderr).toMatchObject({ code: 0 });
     for (const file of ['ca-key.pem', 'peer-ca-key.pem'])
       expect(await readFile(join(folder(mine), file), 'utf8')).toMatch(/^-----BEGIN ENCRYPTED PRIVATE KEY-----\n/);
-    await expectNothingToDo(mine);
+    await expectNothingToDo(mine, NAME);
 
     const before = await readFileTrees();
     const missing = await mine.run(['replay', changed, '--yes']);

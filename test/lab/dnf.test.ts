@@ -5,6 +5,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
+import { expectHealthy, expectNothingToDo } from './outcome.ts';
 import { RPM_BUILD, rpmSources } from './rpm.ts';
 
 const WATCHED = ['/etc', '/var/lib/etcd', '/var/lib/dnf', '/usr/lib/sysimage', '/var/backups', '/run/systemd/system'];
@@ -53,7 +54,7 @@ describe('replay of three hosts with dnf', () => {
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
     expect(replay.stdout).toMatch(/pi2 +fetch dnf’s metadata and install etcd\n[\s\S]*pi1 +install etcd 3\.5/);
-    expect(replay.stdout).toContain('homelab is healthy: 3 of 3 up');
+    await expectHealthy(lab, profile);
     for (const host of lab.hosts) {
       expect(await host.sh('rpm -q etcd')).toMatch(/^etcd-3\.5\.\d+-1\.fc42/);
       expect(await host.sh("find /var/backups -name etcd.conf -exec grep -l 'default.etcd' {} +")).toContain(
@@ -79,9 +80,7 @@ describe('replay of three hosts with dnf', () => {
 
   it('has nothing to do afterwards', async () => {
     const before = await readFileTrees();
-    const again = await lab.run(['replay', profile, '--yes']);
-    expect(again, again.stderr).toMatchObject({ code: 0 });
-    expect(again.stdout).toContain('nothing to do');
+    await expectNothingToDo(lab, profile, '--yes');
     expect(await readFileTrees()).toEqual(before);
   });
 

@@ -6,6 +6,7 @@ import { etcdBinaries } from '../setup/etcd.ts';
 import { must } from '../setup/process.ts';
 import { hasKubelet, installKubelet } from './kubelet.ts';
 import { Lab } from './lab.ts';
+import { expectHealthy, expectNothingToDo } from './outcome.ts';
 
 let lab: Lab | undefined;
 afterEach(async () => await lab?.stop());
@@ -19,10 +20,8 @@ async function expectHealthyCluster(file: string, change: (text: string) => stri
   await writeFile(join(lab.controller.home, file), text);
   const first = await lab.run(['replay', `./${file}`, '--yes']);
   expect(first, first.stdout + first.stderr).toMatchObject({ code: 0 });
-  expect(first.stdout).toContain('is healthy: 3 of 3 up, tolerates 1 failure');
-  const second = await lab.run(['replay', `./${file}`]);
-  expect(second, second.stdout + second.stderr).toMatchObject({ code: 0 });
-  expect(second.stdout).toContain('nothing to do');
+  await expectHealthy(lab, `./${file}`);
+  await expectNothingToDo(lab, `./${file}`);
 }
 
 it('three-pis.yaml builds a healthy cluster', async () => {

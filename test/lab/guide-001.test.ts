@@ -11,6 +11,7 @@ import { must, waitFor } from '../setup/process.ts';
 import { hasKubelet, installKubelet } from './kubelet.ts';
 import { Lab } from './lab.ts';
 import { expectOldKeysDeleted } from './old-keys.ts';
+import { expectHealthy, expectNothingToDo } from './outcome.ts';
 import { expectRevocable } from './revocable.ts';
 
 const WATCHED = ['/etc/kubernetes', '/etc/systemd/system', '/etc/etcd', '/var/backups', '/run/etcd-wizard.lock'];
@@ -99,7 +100,8 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
   });
 
   it('builds a healthy cluster that etcdctl reaches with the installed client certificates', async () => {
-    expect(await run('replay', profile, '--yes')).toContain('kubeadm-etcd is healthy: 3 of 3 up, tolerates 1 failure');
+    await run('replay', profile, '--yes');
+    await expectHealthy(lab, profile);
     expect(await endpointHealth('etcd/peer')).toMatch(/(is healthy[\s\S]*){3}/);
     expect(await endpointHealth('apiserver-etcd-client')).toMatch(/(is healthy[\s\S]*){3}/);
     for (const host of lab.hosts)
@@ -160,7 +162,7 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
 
   it('has nothing to do afterwards and writes nothing', async () => {
     const [before, running] = [await readFileTrees(), await pids()];
-    expect(await run('replay', profile)).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
     expect(await readFileTrees()).toEqual(before);
     expect(await pids()).toEqual(running);
   });
@@ -185,7 +187,7 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
       expect(await host.sh('ls -A /etc/kubernetes/manifests')).toBe('etcd.yaml\n');
       expect(await host.exists(WAITING)).toBe(false);
     }
-    expect(await run('replay', profile)).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
   });
 
   it('passes a drill, with the CA’s key and the hosts’ snapshots', async () => {
@@ -210,7 +212,7 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
       expect(kept).toContain('kind: Pod');
       expect(kept).not.toContain('quota-backend-bytes');
     }
-    expect(await run('replay', profile)).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
   });
 
   it('reports why etcd exits at once, and gives the member its previous settings back', async () => {
@@ -224,7 +226,7 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
     expect(await run('health', profile, '--once')).toContain('3 of 3 up');
     await writeFile(profile, right);
     expect(await run('replay', profile, '--yes')).toContain('3 of 3 up');
-    expect(await run('replay', profile)).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
   });
 
   it('starts a member that an interrupted run left stopped', async () => {
@@ -235,7 +237,7 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
     expect(output).toMatch(/infra2 {2}start the member/);
     expect(await host.exists(WAITING)).toBe(false);
     expect(await host.sh(`stat -c '%a %U:%G' ${MANIFEST}`)).toBe('600 root:root\n');
-    expect(await run('replay', profile)).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
   });
 
   it(
@@ -256,6 +258,6 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
     await lab.boot();
     const healthy = async () => (await lab.run(['health', profile, '--once'])).code === 0;
     await waitFor('the cluster is healthy', healthy, 60_000, 500);
-    expect(await run('replay', profile)).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
   });
 });

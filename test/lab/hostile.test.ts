@@ -8,6 +8,7 @@ import { must, type Result } from '../setup/process.ts';
 import { clock, HOSTILE, hang, shout } from './faults.ts';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
+import { expectNothingToDo } from './outcome.ts';
 import { findFiles, findHostFiles, watchProcesses } from './vault-secrets.ts';
 
 const WATCHED = ['/etc/etcd', '/etc/systemd/system', '/var/lib/etcd', '/var/backups', '/run/etcd-wizard.lock', '/tmp'];
@@ -257,9 +258,7 @@ describe('replay of hosts with faults or unusual names', () => {
     const replay = await lab.run(['replay', odd, '--yes']);
     expect(replay.code, replay.stderr).toBe(0);
     expect(replay.stdout).toContain('4 of 4 up');
-    const again = await lab.run(['replay', odd]);
-    expect(again.code, again.stderr).toBe(0);
-    expect(again.stdout).toContain('nothing to do');
+    await expectNothingToDo(lab, odd);
     const health = await lab.run(['health', odd, '--once', '--json']);
     expect(health.code).toBe(0);
     const { members } = JSON.parse(health.stdout) as { members: { name: string }[] };

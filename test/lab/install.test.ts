@@ -11,6 +11,7 @@ import { fillDisk, holdLock } from './faults.ts';
 import { aptRepository } from './image.ts';
 import { expectNamed, runUntil } from './interruption.ts';
 import { Lab } from './lab.ts';
+import { expectHealthy, expectNothingToDo, findingsOf, stopsOf } from './outcome.ts';
 import { expectComesBack } from './reboot.ts';
 
 const WATCHED = [
@@ -27,13 +28,13 @@ describe('replay of three hosts without etcd', () => {
   let profile: string;
   const readFileTrees = () => Promise.all(lab.hosts.map((host) => host.tree(...WATCHED)));
 
-  /** A replay that stops before anything is changed. @returns what it said */
-  async function expectRefusal(path = profile): Promise<string> {
+  /** A replay that stops before anything is changed. @returns the findings that stop it */
+  async function expectRefusal(path = profile) {
     const before = await readFileTrees();
-    const replay = await lab.run(['replay', path, '--yes']);
+    const replay = await lab.run(['replay', path, '--yes', '--json']);
     expect(replay, replay.stdout).toMatchObject({ code: 1 });
     expect(await readFileTrees()).toEqual(before);
-    return replay.stderr;
+    return stopsOf(replay);
   }
 
   beforeAll(async () => {
@@ -44,11 +45,11 @@ describe('replay of three hosts without etcd', () => {
 
   it('refuses install: present without etcd and a version that no package provides', async () => {
     const present = await lab.controller.profile({ etcd: { install: 'present' } }, { file: 'present.yaml' });
-    expect(await expectRefusal(present)).toMatch(
-      /etcd is not installed on pi1, pi2 and pi3\.[\s\S]*set etcd\.install to package/,
-    );
+    expect(await expectRefusal(present)).toMatchObject([{ id: 'etcd-missing', hosts: ['pi1', 'pi2', 'pi3'] }]);
     const pinned = await lab.controller.profile({ etcd: { version: '3.5.16' } }, { file: 'pinned.yaml' });
-    expect(await expectRefusal(pinned)).toMatch(/would get etcd 3\.4\.\d+, but the profile specifies 3\.5\.16/);
+    expect(await expectRefusal(pinned)).toMatchObject([
+      { id: 'etcd-version', what: expect.stringMatching(/3\.4\.\d+.*3\.5\.16/) },
+    ]);
   });
 
   it('refuses a port that another program uses and names the program', async () => {
@@ -56,13 +57,17 @@ describe('replay of three hosts without etcd', () => {
     await lab.host(0).sh('setsid -f perl -e "$1" "$2:2380" >/dev/null 2>&1 </dev/null; sleep 0.3', {
       args: [listen, lab.host(0).address],
     });
-    expect(await expectRefusal()).toMatch(/Port 2380 on pi1 is in use by perl \(process \d+\)/);
+    expect(await expectRefusal()).toMatchObject([
+      { id: 'port-in-use', hosts: ['pi1'], what: expect.stringMatching(/2380.*perl/) },
+    ]);
     await lab.host(0).sh('pkill -x perl');
   });
 
   it('refuses a full disk and names the file system', async () => {
     await fillDisk(lab.host(1), '/etc/etcd');
-    expect(await expectRefusal()).toMatch(/pi2 has \d+ KiB free on the file system of \/etc\/etcd/);
+    expect(await expectRefusal()).toMatchObject([
+      { id: 'disk-full', hosts: ['pi2'], what: expect.stringContaining('/etc/etcd') },
+    ]);
     await lab.host(1).sh('umount /etc/etcd && rmdir /etc/etcd');
   });
 
@@ -71,7 +76,9 @@ describe('replay of three hosts without etcd', () => {
     const scratch = join(lab.controller.home, '..');
     const disk = await fullDisk(lab.host(1), '/var/lib/etcd', { bytes: 800 << 20, free: 20 << 20, scratch });
     try {
-      expect(await expectRefusal()).toMatch(/pi2 has (19|20) MiB free for \/var\/lib\/etcd\/homelab\./);
+      expect(await expectRefusal()).toMatchObject([
+        { id: 'disk-space', hosts: ['pi2'], what: expect.stringMatching(/(19|20) MiB/) },
+      ]);
       await disk.makeRoom();
       expect(await lab.run(['plan', profile])).toMatchObject({ code: 2 });
     } finally {
@@ -114,10 +121,8 @@ describe('replay of three hosts without etcd', () => {
     await makeRoom();
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
-    expect(replay.stdout).toContain('homelab is healthy: 3 of 3 up');
-    const again = await lab.run(['replay', profile]);
-    expect(again, again.stderr).toMatchObject({ code: 0 });
-    expect(again.stdout).toContain('nothing to do');
+    await expectHealthy(lab, profile);
+    await expectNothingToDo(lab, profile);
   });
 
   it('never starts the package’s default member and leaves no unit masked', async () => {
@@ -149,7 +154,7 @@ describe('replay of three hosts without etcd', () => {
     expect(undone.stderr).toContain('All members were rolled back to the previous etcd version');
     expect(await programs()).toEqual(Array(3).fill('/usr/bin/etcd\n'));
     for (const host of lab.hosts) expect(await host.exists(GUARD_FILE)).toBe(false);
-    expect((await lab.run(['replay', 'homelab'])).stdout).toContain('nothing to do');
+    await expectNothingToDo(lab, 'homelab');
 
     await lab.host(1).sh(`rm ${dropIn} && systemctl daemon-reload`);
     const done = await upgrade();
@@ -157,7 +162,7 @@ describe('replay of three hosts without etcd', () => {
     expect(await programs()).toEqual(Array(3).fill(`/usr/local/lib/etcd-wizard/etcd-v${version}/etcd\n`));
     expect(await lab.host(0).sh('etcdctl version')).toContain(`etcdctl version: ${version}`);
     // Neither the mirror nor GitHub is asked again.
-    expect((await lab.run(['replay', 'homelab'])).stdout).toContain('nothing to do');
+    await expectNothingToDo(lab, 'homelab');
   });
 
   it('keeps apt from purging the unused package, and the data with it', async () => {
@@ -173,7 +178,7 @@ describe('replay of three hosts without etcd', () => {
     const fix = await lab.run(['doctor', 'homelab', '--fix', '--yes']);
     expect(fix, fix.stdout + fix.stderr).toMatchObject({ code: 0 });
     expect(await listFilesOfFormerIds(host)).toBe('');
-    expect((await lab.run(['replay', 'homelab'])).stdout).toContain('nothing to do');
+    await expectNothingToDo(lab, 'homelab');
   });
 });
 
@@ -195,18 +200,16 @@ describe('replay of two hosts with different Debian releases and DNS names', () 
     expect(await lab.host(0).read('/etc/etcd/etcd.conf')).toContain(
       'ETCD_ADVERTISE_CLIENT_URLS="https://etcd.az1.home:2379"',
     );
-    const again = await lab.run(['replay', profile]);
-    expect(again.stdout, again.stderr).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
   });
 
   it('restarts one member at a time and warns that two members cannot keep a quorum', async () => {
     const profile = await lab.controller.profile({ etcd: { extraArgs: { 'heartbeat-interval': 120 } } }, options);
-    const replay = await lab.run(['replay', profile, '--yes']);
+    const replay = await lab.run(['replay', profile, '--yes', '--json']);
     expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
-    expect(replay.stdout).toMatch(
-      /WARNING: The cluster will be unavailable for a few seconds while pi\d and pi\d restart\./,
-    );
-    expect((await lab.run(['replay', profile])).stdout).toContain('nothing to do');
+    const outage = findingsOf(replay).find(({ id }) => id === 'restart-outage');
+    expect(outage).toMatchObject({ severity: 'warn', hosts: expect.arrayContaining(['pi1', 'pi2']) });
+    await expectNothingToDo(lab, profile);
   });
 
   it('upgrades the package of the older one, as after an upgrade of Debian', async () => {

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sleep } from '../setup/process.ts';
 import { Lab } from './lab.ts';
+import { expectNothingToDo } from './outcome.ts';
 
 describe('replay that is interrupted during the package installation', () => {
   let lab: Lab;
@@ -36,8 +37,6 @@ describe('replay that is interrupted during the package installation', () => {
     );
     // The package's default member was never started.
     expect(await host.exists('/var/lib/etcd/default')).toBe(false);
-    const again = await lab.run(['replay', profile]);
-    expect(again, again.stdout + again.stderr).toMatchObject({ code: 0 });
-    expect(again.stdout).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
   });
 });

@@ -14,7 +14,7 @@ export interface ActionEvent {
 }
 
 /** What `--json` printed, line by line; the error that may stand at the end is no event. */
-const eventsOf = ({ stdout }: Pick<Result, 'stdout'>): Record<string, unknown>[] =>
+export const eventsOf = ({ stdout }: Pick<Result, 'stdout'>): Record<string, unknown>[] =>
   stdout
     .split('\n')
     .filter((line) => line !== '')

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { expectAllWell } from './all-well.ts';
 import { Lab } from './lab.ts';
+import { expectHealthy } from './outcome.ts';
 import { expectRevocable } from './revocable.ts';
 
 const WATCHED = ['/etc/etcd', '/etc/kubernetes', '/etc/systemd/system', '/var/backups'];
@@ -26,7 +27,7 @@ describe('kubeadm’s certificate layout under systemd', () => {
   it('builds a healthy cluster with a note about the layout', async () => {
     const result = await replay('--yes');
     expect(result, result.stdout + result.stderr).toMatchObject({ code: 0 });
-    expect(result.stdout).toContain('homelab is healthy: 3 of 3 up, tolerates 1 failure');
+    await expectHealthy(lab, profile);
     expect(result.stdout).toContain('kubeadm’s layout');
   });
 

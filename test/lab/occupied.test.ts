@@ -4,6 +4,7 @@ import type { Result } from '../setup/process.ts';
 import type { ProfileOverrides } from './controller.ts';
 import { startAgain } from './interruption.ts';
 import { Lab } from './lab.ts';
+import { expectNothingToDo, findingsOf, stopsOf } from './outcome.ts';
 
 /** Somebody's own etcd under a unit of its own, on the address and port that ours is to have. */
 const KV = `[Service]
@@ -25,13 +26,13 @@ describe('replay of hosts that already run etcd', () => {
   const expectExitCode = (result: Result, code: number) =>
     expect(result, result.stdout + result.stderr).toMatchObject({ code });
 
-  /** A replay that stops before it changes anything. @returns what it said */
-  async function expectRefusal(path = profile, ...args: string[]): Promise<string> {
+  /** A replay that stops before it changes anything. */
+  async function expectRefusal(path = profile, ...args: string[]) {
     const before = [await readFileTrees(), await pids()];
-    const result = await lab.run(['replay', path, '--yes', ...args]);
+    const result = await lab.run(['replay', path, '--yes', '--json', ...args]);
     expectExitCode(result, 1);
     expect([await readFileTrees(), await pids()]).toEqual(before);
-    return result.stderr;
+    return result;
   }
 
   /** The value of a key in a data directory that no etcd runs on, as pi3's etcd reads it. */
@@ -53,14 +54,12 @@ describe('replay of hosts that already run etcd', () => {
 
   it('refuses to stop a package’s member that stores a key unless --take-over names its host', async () => {
     await lab.host(2).sh('ETCDCTL_API=3 etcdctl put precious value');
-    const plan = await lab.run(['plan', profile]);
-    expect(plan).toMatchObject({ code: 1 });
-    expect(plan.stdout).toContain('note: The package’s default etcd is running on pi2 and holds no data.');
-    expect(plan.stdout).toContain(
-      'STOP: Another etcd is running on pi3 (etcd.service, data in /var/lib/etcd/default).\n  It holds 1 key and may still be in use.',
-    );
-    expect(await expectRefusal()).toContain(`etcd-wizard replay ${profile} --take-over pi3`);
-    expect(await expectRefusal(profile, '--take-over', 'pi2')).toContain('Another etcd is running on pi3');
+    const refused = await expectRefusal();
+    expect(findingsOf(refused)).toContainEqual(expect.objectContaining({ id: 'package-default', hosts: ['pi2'] }));
+    const stop = { id: 'foreign-etcd', hosts: ['pi3'], why: expect.stringContaining('1 key') };
+    const remedy = expect.arrayContaining([`etcd-wizard replay ${profile} --take-over pi3`]);
+    expect(stopsOf(refused)).toMatchObject([{ ...stop, remedy }]);
+    expect(stopsOf(await expectRefusal(profile, '--take-over', 'pi2'))).toMatchObject([stop]);
   });
 
   it('stops the named member and keeps its data, and stops an empty one without being told to', async () => {
@@ -68,9 +67,7 @@ describe('replay of hosts that already run etcd', () => {
     for (const host of lab.hosts)
       expect(await host.sh('systemctl is-enabled etcd; systemctl is-active etcd')).toBe('enabled\nactive\n');
     expect(await readStoredValue('/var/lib/etcd/default', 'precious')).toBe('value');
-    const again = await replay();
-    expectExitCode(again, 0);
-    expect(again.stdout).toContain('nothing to do');
+    await expectNothingToDo(lab, profile, '--yes');
   });
 
   it('moves existing data out of the configured data directory instead of deleting it', async () => {
@@ -82,7 +79,7 @@ describe('replay of hosts that already run etcd', () => {
     expect(done.stdout).toMatch(/pi2 +stop the existing etcd[^\n]*\n +pi2 +move \/var\/lib\/etcd\/default aside\n/);
     const kept = await lab.host(1).sh("find /var/backups/etcd-wizard/homelab -name '*.wal' -printf '%P\\n'");
     expect(kept).toMatch(/^\w+Z\/var-lib-etcd-default\/member\/wal\/\S+\.wal\n$/);
-    expect((await lab.run(['replay', own])).stdout).toContain('nothing to do');
+    await expectNothingToDo(lab, own);
   });
 
   it('refuses another etcd and takes over only one that a systemd unit runs', async () => {
@@ -97,14 +94,14 @@ describe('replay of hosts that already run etcd', () => {
       'cd; exec setsid -f etcd --listen-client-urls http://127.0.0.1:4001 --advertise-client-urls http://127.0.0.1:4001 --listen-peer-urls http://127.0.0.1:4002';
     await lab.host(1).sh('su pi -s /bin/sh -c "$1" >/dev/null 2>&1 </dev/null; sleep 0.5', { args: [byHand] });
 
-    const output = await expectRefusal();
-    expect(output).toMatch(/Another etcd is running on pi1 \(kv\.service, data in \/var\/lib\/etcd\/kv\)/);
-    expect(output).toMatch(
-      /Another etcd is running on pi2 \(process \d+, user pi, data in \/home\/pi\/default\.etcd\)\.\s+It has no service of its own/,
-    );
-    expect(await expectRefusal(profile, '--take-over', 'pi1', '--take-over', 'pi2')).toContain(
-      'Stop it where it was started',
-    );
+    const ofUnit = {
+      id: 'foreign-etcd',
+      hosts: ['pi1'],
+      what: expect.stringMatching(/kv\.service.*\/var\/lib\/etcd\/kv/),
+    };
+    const ofShell = { id: 'foreign-etcd', hosts: ['pi2'], what: expect.stringContaining('/home/pi/default.etcd') };
+    expect(stopsOf(await expectRefusal())).toMatchObject([ofUnit, ofShell]);
+    expect(stopsOf(await expectRefusal(profile, '--take-over', 'pi1', '--take-over', 'pi2'))).toMatchObject([ofShell]);
     await lab.host(1).sh('pkill -x -u pi etcd');
 
     expectExitCode(await replay('--take-over', 'pi1'), 0);
@@ -115,56 +112,60 @@ describe('replay of hosts that already run etcd', () => {
     const copy = await lab.host(0).sh('base64 </tmp/kv.tar');
     await lab.host(2).sh('mkdir /root/kv && base64 -d | tar -C /root/kv -xf -', { input: copy });
     expect(await readStoredValue('/root/kv', 'a')).toBe('b');
-    expect((await replay()).stdout).toContain('nothing to do');
+    await expectNothingToDo(lab, profile, '--yes');
   });
 
   const changeHosts = (change: (index: number) => object) =>
     lab.hosts.map(({ name, address }, index) => ({ name, address, ssh: { user: 'pi' }, ...change(index) }));
-  it.each<[string, () => ProfileOverrides, RegExp]>([
+  it.each<[string, () => ProfileOverrides, string, RegExp]>([
     [
       'another name',
       () => ({ name: 'second' }),
-      /pi1, pi2 and pi3 run members of another cluster, homelab\.[\s\S]*restore name: homelab\.[\s\S]*etcd-wizard uninstall homelab[\s\S]*--take-over pi1 --take-over pi2 --take-over pi3/,
+      'other-cluster-runs',
+      /name: homelab.*etcd-wizard uninstall homelab.*--take-over pi1 --take-over pi2 --take-over pi3/,
     ],
     [
       'another data directory',
       () => ({ etcd: { dataDir: '/var/lib/etcd/other' } }),
-      /it is currently in \/var\/lib\/etcd\/homelab[\s\S]*Restore etcd\.dataDir: \/var\/lib\/etcd\/homelab in the profile[\s\S]*etcd-wizard member replace \S+ pi1/,
+      'data-dir-changed',
+      /etcd\.dataDir: \/var\/lib\/etcd\/homelab.*etcd-wizard member replace \S+ pi1/,
     ],
-    [
-      'another token',
-      () => ({ etcd: { token: 'other' } }),
-      /pi1, pi2 and pi3 belong to a cluster with the token (homelab-\w+), not other[\s\S]*Set etcd\.token back to \1 in the profile/,
-    ],
+    ['another token', () => ({ etcd: { token: 'other' } }), 'token-changed', /(homelab-\w+).*etcd\.token.*\1/],
     [
       'another peer port',
       () => ({ etcd: { peerPort: 3380 } }),
-      /pi1 is registered in the cluster as https:\/\/10\.77\.0\.11:2380, but the profile specifies https:\/\/10\.77\.0\.11:3380[\s\S]*etcd-wizard member update \S+/,
+      'peer-address-changed',
+      /10\.77\.0\.11:2380.*10\.77\.0\.11:3380.*etcd-wizard member update/,
     ],
     [
       'DNS names instead of addresses',
       () => ({ hosts: changeHosts((index) => ({ dnsNames: [`etcd.az${index + 1}.home`] })) }),
-      /the profile specifies https:\/\/etcd\.az1\.home:2380[\s\S]*restore the old address \(addressing, /,
+      'peer-address-changed',
+      /etcd\.az1\.home:2380.*addressing/,
     ],
     [
       'one CA for clients and peers',
       () => ({ ca: { peers: 'same' } }),
-      /a separate CA for peers, but the profile specifies ca\.peers: same[\s\S]*etcd-wizard certs rotate-ca/,
+      'trust-changed',
+      /ca\.peers: same.*etcd-wizard certs rotate-ca/,
     ],
     [
       'one host less',
       () => ({ hosts: changeHosts(() => ({})).slice(0, 2) }),
-      /pi3 is in the cluster but not in the profile[\s\S]*etcd-wizard member remove \S+ pi3/,
+      'member-surplus',
+      /etcd-wizard member remove \S+ pi3/,
     ],
     [
       'another host name',
       () => ({ hosts: changeHosts((index) => (index === 2 ? { name: 'pi9' } : {})) }),
-      /The member on 10\.77\.0\.13 is named pi3, not pi9[\s\S]*etcd-wizard member replace \S+ pi3 --address 10\.77\.0\.13 --name pi9/,
+      'name-changed',
+      /etcd-wizard member replace \S+ pi3 --address 10\.77\.0\.13 --name pi9/,
     ],
-  ])('refuses to give a running cluster %s', async (difference, overrides, output) => {
+  ])('refuses to give a running cluster %s', async (difference, overrides, id, advice) => {
     const path = await lab.controller.profile(overrides(), { file: `${difference.replaceAll(' ', '-')}.yaml` });
-    const stderr = await expectRefusal(path);
-    expect(stderr).toMatch(output);
-    expect(stderr).not.toMatch(/member add|undefined|null/);
+    const stops = stopsOf(await expectRefusal(path));
+    const expected = stops.filter((stop) => stop.id === id);
+    expect(JSON.stringify(expected), JSON.stringify(stops)).toMatch(advice);
+    expect(JSON.stringify(stops)).not.toMatch(/member add|undefined|null/);
   });
 });

@@ -11,6 +11,7 @@ import { GO_ARCH, type Release, release } from '../setup/release.ts';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
 import { expectOldKeysDeleted } from './old-keys.ts';
+import { expectHealthy, expectNothingToDo } from './outcome.ts';
 import { expectRevocable } from './revocable.ts';
 
 const OURS = ['/etc/etcd', '/etc/init.d', '/etc/conf.d', '/etc/runlevels', '/etc/systemd/system', '/var/backups'];
@@ -60,7 +61,8 @@ describe('guide 004 on hosts with OpenRC', () => {
     expect(plan, plan.stdout + plan.stderr).toMatchObject({ code: 2 });
     expect(plan.stdout).toContain('/etc/init.d/etcd');
     expect(await readFileTrees()).toEqual(before);
-    expect(await run('replay', profile, '--yes')).toContain('k3s-edge is healthy: 3 of 3 up, tolerates 1 failure');
+    await run('replay', profile, '--yes');
+    await expectHealthy(lab, profile);
   });
 
   it('installs the guide’s files with the modes used under systemd and certificates for ten years', async () => {
@@ -93,7 +95,7 @@ describe('guide 004 on hosts with OpenRC', () => {
 
   it('has nothing to do afterwards and writes nothing', async () => {
     const [before, running] = [await readFileTrees(), await pids()];
-    expect(await run('replay', profile, '--yes')).toContain('nothing to do');
+    await expectNothingToDo(lab, profile, '--yes');
     expect([await readFileTrees(), await pids()]).toEqual([before, running]);
   });
 
@@ -107,7 +109,7 @@ describe('guide 004 on hosts with OpenRC', () => {
     expect(output).toContain('k3s-edge is healthy: 3 of 3 up');
     expect(await programs()).toEqual(Array(3).fill(`${folder}${next.version}/etcd\n`));
     expect(await lab.host(0).read('/etc/etcd/conf.yml')).not.toContain('gateway');
-    expect(await run('replay', profile, '--yes')).toContain('nothing to do');
+    await expectNothingToDo(lab, profile, '--yes');
   });
 
   it('restarts members for a changed setting and for a process that runs with old settings', async () => {
@@ -127,7 +129,7 @@ describe('guide 004 on hosts with OpenRC', () => {
     expect(again.stdout).toContain('its files have changed since it was started');
     expect(again.stdout.match(/restart the member/g)).toHaveLength(1);
     await run('replay', profile, '--yes');
-    expect(await run('replay', profile, '--yes')).toContain('nothing to do');
+    await expectNothingToDo(lab, profile, '--yes');
   });
 
   it('reports why etcd does not start and recovers it with the next replay', async () => {
@@ -140,7 +142,8 @@ describe('guide 004 on hosts with OpenRC', () => {
     expect(failed.stderr).toMatch(/etcd did not start\.[\s\S]*OpenRC starts etcd, but it exits immediately\./);
     expect(failed.stderr).toContain('sometimes');
     await writeFile(profile, text);
-    expect(await run('replay', profile, '--yes')).toContain('k3s-edge is healthy: 3 of 3 up');
+    await run('replay', profile, '--yes');
+    await expectHealthy(lab, profile);
   });
 
   it('recovers after a crash, the end of its supervisor and a power cut', async () => {
@@ -152,11 +155,12 @@ describe('guide 004 on hosts with OpenRC', () => {
     });
     await lab.host(1).sh('pkill -KILL -x supervise-daemo; pkill -KILL -x etcd; sleep 0.3');
     expect((await status(lab.host(1))).code).not.toBe(0);
-    expect(await run('replay', profile, '--yes')).toContain('k3s-edge is healthy: 3 of 3 up');
+    await run('replay', profile, '--yes');
+    await expectHealthy(lab, profile);
     await lab.powerCut();
     await lab.boot();
     await waitFor('health', async () => (await lab.run(['health', profile])).code === 0, 60_000, 500);
-    expect(await run('replay', profile, '--yes')).toContain('nothing to do');
+    await expectNothingToDo(lab, profile, '--yes');
   });
 });
 
@@ -179,7 +183,7 @@ describe('replay of hosts with systemd and OpenRC', () => {
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
     expect(replay.stdout).toContain('The package’s default etcd is running on pi3 and holds no data.');
-    expect(replay.stdout).toContain('homelab is healthy: 3 of 3 up');
+    await expectHealthy(lab, profile);
     expect(await Promise.all(lab.hosts.map((host) => host.exists('/var/lib/etcd/default/member')))).toEqual([
       false,
       false,
@@ -187,9 +191,7 @@ describe('replay of hosts with systemd and OpenRC', () => {
     ]);
     expect(await Promise.all(lab.hosts.map((host) => host.exists('/etc/etcd/conf.yml')))).toEqual([false, true, true]);
     expect(await lab.host(1).exists('/usr/sbin/policy-rc.d')).toBe(false);
-    const again = await lab.run(['replay', profile, '--yes']);
-    expect(again, again.stdout + again.stderr).toMatchObject({ code: 0 });
-    expect(again.stdout + again.stderr).toContain('nothing to do');
+    await expectNothingToDo(lab, profile, '--yes');
   });
 
   it('restarts each member with the service manager of its host', async () => {

@@ -1,10 +1,15 @@
-/** The result of a command with `--json`, for assertions on ids and codes. */
+/** What a command achieved, read from `--json`, so that a reworded message fails no lab test. */
 import { appendFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import type { ErrorCode } from '../../src/base/errors.ts';
-import type { PreflightFinding } from '../../src/plan/finding.ts';
+import { listUnmet, type PreflightFinding } from '../../src/plan/finding.ts';
+import type { Result } from '../setup/process.ts';
+import type { Controller } from './controller.ts';
 import { USERS } from './image.ts';
+import { eventsOf } from './interruption.ts';
 import type { Lab } from './lab.ts';
+
+type Computer = Pick<Controller, 'run'>;
 
 export interface Outcome {
   code: number | null;
@@ -37,3 +42,26 @@ export async function expectOutcome(lab: Lab, line: string, code: number): Promi
 }
 
 export const listIds = ({ findings }: Outcome): string[] => findings.map(({ id }) => id);
+
+/** The findings of a run's first plan. */
+export function findingsOf(result: Result): PreflightFinding[] {
+  const event = eventsOf(result).find(({ type }) => type === 'plan') ?? expect.fail(`no plan in:\n${result.stdout}`);
+  return (event.plan as { findings: PreflightFinding[] }).findings;
+}
+
+export const stopsOf = (result: Result): PreflightFinding[] =>
+  findingsOf(result).filter(({ severity }) => severity === 'stop');
+
+/** A replay finds that the hosts match the profile. */
+export async function expectNothingToDo(computer: Computer, profile: string, ...flags: string[]): Promise<void> {
+  const result = await computer.run(['replay', profile, ...flags, '--json']);
+  const output = result.stdout + result.stderr;
+  expect(result.code, output).toBe(0);
+  expect(eventsOf(result).at(-1), output).toMatchObject({ type: 'finished', outcome: 'nothing-to-do' });
+  expect(listUnmet({ findings: findingsOf(result) })).toEqual([]);
+}
+
+export async function expectHealthy(computer: Computer, profile: string, members = 3): Promise<void> {
+  const { stdout, stderr } = await computer.run(['health', profile, '--once', '--json']);
+  expect(JSON.parse(stdout), stdout + stderr).toMatchObject({ state: 'healthy', up: members });
+}

@@ -4,6 +4,7 @@ import type { Result } from '../setup/process.ts';
 import { cable } from './faults.ts';
 import { startAgain } from './interruption.ts';
 import { Lab } from './lab.ts';
+import { expectHealthy, expectNothingToDo } from './outcome.ts';
 
 /** What a replay writes to on a host. */
 const WATCHED = ['/etc/etcd', '/etc/systemd/system', '/var/backups', '/run/etcd-wizard.lock'];
@@ -22,10 +23,8 @@ const started = (kind: string) => new RegExp(`"kind":"${kind}","state":"started"
 async function expectRecovery(after: Result): Promise<void> {
   const next = await lab.run(['replay', profile, '--yes']);
   expect(next, `${after.stdout}${after.stderr}\n${next.stdout}${next.stderr}`).toMatchObject({ code: 0 });
-  expect(next.stdout).toContain('homelab is healthy: 3 of 3 up');
-  const again = await lab.run(['replay', profile]);
-  expect(again, again.stdout + again.stderr).toMatchObject({ code: 0 });
-  expect(again.stdout).toContain('nothing to do');
+  await expectHealthy(lab, profile);
+  await expectNothingToDo(lab, profile);
 }
 
 describe('replay of a new cluster', () => {

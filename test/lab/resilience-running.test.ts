@@ -7,6 +7,7 @@ import type { Result } from '../setup/process.ts';
 import { waitFor } from '../setup/process.ts';
 import { cable } from './faults.ts';
 import { Lab } from './lab.ts';
+import { expectHealthy, expectNothingToDo, stopsOf } from './outcome.ts';
 
 /** What a replay writes to on a host. */
 const WATCHED = ['/etc/etcd', '/etc/systemd/system', '/var/backups', '/run/etcd-wizard.lock'];
@@ -30,10 +31,8 @@ const processes = () =>
 async function expectRecovery(after: Result): Promise<void> {
   const next = await lab.run(['replay', profile, '--yes']);
   expect(next, `${after.stdout}${after.stderr}\n${next.stdout}${next.stderr}`).toMatchObject({ code: 0 });
-  expect(next.stdout).toContain('homelab is healthy: 3 of 3 up');
-  const again = await lab.run(['replay', profile]);
-  expect(again, again.stdout + again.stderr).toMatchObject({ code: 0 });
-  expect(again.stdout).toContain('nothing to do');
+  await expectHealthy(lab, profile);
+  await expectNothingToDo(lab, profile);
 }
 
 describe('running cluster', () => {
@@ -74,10 +73,10 @@ describe('running cluster', () => {
     for (const down of [[], [0, 2]]) {
       for (const index of down) await lab.host(index).sh('systemctl stop etcd');
       const before = await readFileTrees();
-      const replay = await lab.run(['replay', profile, '--yes']);
+      const replay = await lab.run(['replay', profile, '--yes', '--json']);
       expect(replay, replay.stdout).toMatchObject({ code: 1 });
-      expect(replay.stderr).toContain(`its data is gone (${log})`);
-      expect(replay.stderr).toContain(`etcd-wizard member replace ${profile} pi2 --address 10.77.0.12`);
+      const remedy = expect.arrayContaining([`etcd-wizard member replace ${profile} pi2 --address 10.77.0.12`]);
+      expect(stopsOf(replay)).toMatchObject([{ id: 'wal-lost', hosts: ['pi2'], remedy }]);
       expect(await readFileTrees()).toEqual(before);
       expect((await lab.host(1).exec('systemctl is-active etcd')).stdout).toBe('inactive\n');
     }
@@ -110,8 +109,7 @@ describe('running cluster', () => {
       1000,
     );
     expect((await etcd('get', 'kept', '--print-value-only')).stdout).toBe('through the power cut\n');
-    const replay = await lab.run(['replay', profile]);
-    expect(replay.stdout, replay.stderr).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
     expect(
       await readFile(join(lab.controller.home, '.local/state/etcd-wizard/homelab/journal.ndjson'), 'utf8'),
     ).not.toContain('PRIVATE KEY');

@@ -1,6 +1,7 @@
 /** Revokes a client where members are not started by systemd with the wizard's own layout. */
 import { expect } from 'vitest';
 import type { Lab } from './lab.ts';
+import { expectNothingToDo } from './outcome.ts';
 
 /** @param ports that accepted the client before, and must not afterwards */
 export async function expectRevocable(
@@ -28,5 +29,5 @@ export async function expectRevocable(
     'Every member rejects the revoked certificate',
   );
   expect(await listOpen()).toEqual([]);
-  expect(await run('replay', profile)).toContain('nothing to do');
+  await expectNothingToDo(lab, profile);
 }

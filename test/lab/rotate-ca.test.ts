@@ -6,6 +6,7 @@ import { describeVault } from '../ca/vault/under-test.ts';
 import { must } from '../setup/process.ts';
 import { Lab } from './lab.ts';
 import { MEMBER_NET } from './network.ts';
+import { expectNothingToDo } from './outcome.ts';
 import { LabVault, VAULT_NAME } from './vault.ts';
 import { whileUsing } from './while-writing.ts';
 
@@ -97,8 +98,7 @@ describeVault('the CA of a running cluster', () => {
     // A member that restarts may break off a request; nobody is refused for a certificate.
     expect(errors.filter((error) => /x509|tls|certificate|authentication/i.test(error))).toEqual([]);
     expect(errors.length, errors.join('\n')).toBeLessThan(13 * sources.length);
-    const again = await lab.run(['replay', profile]);
-    expect(again.stdout, again.stderr).toContain('nothing to do');
+    await expectNothingToDo(lab, profile);
   }, 900_000);
 
   it('is replaced at once where files can be written, and on the last host by the same command later', async () => {

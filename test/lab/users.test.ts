@@ -6,6 +6,7 @@ import { parse, stringify } from 'yaml';
 import { SAVE_SCRIPT } from '../../src/features/snapshots/schedule/plan.ts';
 import { Lab } from './lab.ts';
 import { MEMBER_NET } from './network.ts';
+import { expectNothingToDo } from './outcome.ts';
 import { askEtcd } from './while-writing.ts';
 
 /** Has the host save its data with its own certificate. */
@@ -72,7 +73,7 @@ describe('a cluster with limited clients', () => {
     await limit(K3S);
     expect(await run('replay', 'homelab', '--yes')).toContain('k3s can');
     await expectLimits();
-    expect(await run('replay', 'homelab', '--yes')).toContain('nothing to do');
+    await expectNothingToDo(lab, 'homelab', '--yes');
     await run('health', 'homelab', '--once');
     await run('defrag', 'homelab', '--yes');
     await run('doctor', 'homelab');
@@ -92,7 +93,7 @@ describe('a cluster with limited clients', () => {
   it('gives a new member its user', async () => {
     await run('member', 'add', 'homelab', 'pi3', '--address', `pi@${lab.host(2).address}`, '--yes');
     expect(await lab.host(2).exec(SAVE)).toMatchObject({ code: 0 });
-    expect(await run('replay', 'homelab', '--yes')).toContain('nothing to do');
+    await expectNothingToDo(lab, 'homelab', '--yes');
     await expectLimits();
   });
 
@@ -106,7 +107,7 @@ describe('a cluster with limited clients', () => {
     await limit();
     await run('replay', 'homelab', '--yes');
     expect((await asK3s('get --print-value-only /service/a')).stdout).toBe('b\n');
-    expect(await run('replay', 'homelab', '--yes')).toContain('nothing to do');
+    await expectNothingToDo(lab, 'homelab', '--yes');
     // It brings the limits of before.
     await run('snapshot', 'restore', 'homelab', saved, '--over', 'homelab', '--yes');
     expect((await asK3s('get --print-value-only /service/a')).stdout).toBe('b\n');
