@@ -73,17 +73,19 @@ export async function setUpChosenTimer(io: CommandIo, name: string, access: Acce
     const { removal } = prepared.job;
     return { lines: [t`This computer now renews the certificates automatically. To turn this off:`, `  ${removal}`] };
   } catch (thrown) {
-    const { message, next } = asWizardError(thrown);
+    const { message, next, cause } = asWizardError(thrown);
     const command = `etcd-wizard certs renew ${quote(name)} --timer`;
-    if (thrown instanceof TimerPasswordError) {
+    // The CA wraps the error to add its advice for a lost passphrase.
+    const missing = [thrown, cause].find((error) => error instanceof TimerPasswordError);
+    if (missing !== undefined) {
       const problem = t`Auto-renewal was not set up: a timer cannot type a password. ${message}`;
       const lines = [
         problem,
         t`Instead, have the hosts alert you before the certificates expire:`,
         `  etcd-wizard notify ${quote(name)}`,
-        ...(thrown.flag === undefined
+        ...(missing.flag === undefined
           ? [t`To see how a timer can work without it:`, `  ${command}`]
-          : [t`Or keep the password in a file that only you can read:`, `  ${command} ${thrown.flag}`]),
+          : [t`Or keep the password in a file that only you can read:`, `  ${command} ${missing.flag}`]),
       ];
       return { lines, problem };
     }

@@ -106,7 +106,8 @@ describe('a timer', () => {
     );
     vi.stubEnv('PATH', env.PATH);
     const { lines, problem } = await createAppServices(fakeIo(cluster.path, env)).setUpTimer('lab');
-    expect([problem !== undefined, lines.includes('  etcd-wizard notify lab')]).toEqual([true, true]);
+    expect(problem).toBeDefined();
+    expect(lines, lines.join('\n')).toContain('  etcd-wizard notify lab');
   });
 });
 
