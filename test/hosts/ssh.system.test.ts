@@ -114,16 +114,19 @@ describe.skipIf(MISSING !== undefined)('an SSH transport', () => {
   });
 
   test('does not finish a canceled upload to a command that ignores the signal, as under sudo', async () => {
+    // It needs two sessions at once, and a refused session in an earlier test may have left the shared connection only one.
+    const own = await openTransport(world.host(sshd), world.options());
+    onTestFinished(() => own.close());
     const stop = new AbortController();
     const input = Buffer.alloc(16 << 20);
-    const args = [(await pi.exec('mktemp -d')).stdout.toString().trim()];
+    const args = [(await own.exec('mktemp -d')).stdout.toString().trim()];
     const receive = 'trap "" TERM; cd "$1"; : >started; until [ -e go ]; do sleep 0.1; done; wc -c >count';
-    const upload = pi.exec(receive, { args, input, signal: stop.signal });
-    await pi.exec('until [ -e "$1/started" ]; do sleep 0.1; done', { args });
+    const upload = own.exec(receive, { args, input, signal: stop.signal });
+    await own.exec('until [ -e "$1/started" ]; do sleep 0.1; done', { args });
     stop.abort();
     await expect(upload).rejects.toMatchObject({ code: 'interrupted' });
     const count = 'cd "$1"; : >go; until [ -s count ]; do sleep 0.1; done; cat count; rm -r "$1"';
-    expect(Number((await pi.exec(count, { args })).stdout)).toBeLessThan(input.length);
+    expect(Number((await own.exec(count, { args })).stdout)).toBeLessThan(input.length);
   });
 
   test('fails when the output exceeds 64 MiB', async () => {
