@@ -32,7 +32,7 @@ beforeEach(async () => {
   const options = {
     profile: input.profile,
     profileName: 'homelab',
-    state: { read: async () => input.state, cas: {} },
+    state: { read: async () => input.state, readClientPlaces: async () => input.clientPlaces, cas: {} },
     takeOver: [],
     operation: REPLAY,
     now: () => input.now,

@@ -268,7 +268,7 @@ describe.runIf(root)('gatherFacts as an ordinary user', () => {
   it.each(['sudo', 'doas'])('uses %s without a password in the same round trip', async (tool) => {
     // The real ones become root; the stand-in cannot, but passes input and status on as they do.
     if (tool === 'doas') wrapped('sudo', 'exit 1');
-    unwrap = wrapped(tool, 'shift; exec "$@"');
+    unwrap = wrapped(tool, '[ "$1" != -k ] || shift; shift; exec "$@"');
     const transport = asNobody(never);
     const facts = await gatherFacts(transport, questions());
     expect(facts).toMatchObject({ privilege: tool, user: 'nobody', uid: 65534 });
