@@ -18,6 +18,10 @@ export const memoize = <T>(find: (evidence: Evidence) => T): ((evidence: Evidenc
 export const findMember = ({ members }: Evidence, name: string): MemberEvidence | undefined =>
   members.find((member) => member.name === name);
 
+/** etcd’s own last message, or that of Go’s runtime. */
+export const isFatalLine = ({ level, message }: LogLine): boolean =>
+  level === 'fatal' || /^(?:panic|fatal error): /.test(message);
+
 /** The member with that name or address. An address that several members share identifies none. */
 export function findMemberAt(evidence: Evidence, host: string): MemberEvidence | undefined {
   const having = evidence.members.filter(

@@ -3,6 +3,7 @@
 import { groupBy } from '../../base/group.ts';
 import type { Cause, RuleMatch } from '../causes/types.ts';
 import type { Evidence } from '../evidence.ts';
+import { isFatalLine } from '../queries.ts';
 import type { Finding } from '../types.ts';
 import { addEvidence, CERTAINTY_ORDER, findCause, isHarmless, leadsDirectlyTo } from './finding.ts';
 
@@ -70,8 +71,7 @@ export const decideCertainties = (observed: readonly RuleMatch[], causes: readon
 };
 
 /** A fatal line outranks earlier warnings. */
-const isLast = ({ lines = [] }: RuleMatch): boolean =>
-  lines.some(({ level, message }) => level === 'fatal' || message.startsWith('panic: '));
+const isLast = ({ lines = [] }: RuleMatch): boolean => lines.some(isFatalLine);
 
 /** Reasons for stopping come first, then decisive messages. The catalog's order breaks ties. */
 export function sortCauses(

@@ -3,6 +3,7 @@
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import type { LogLine } from '../evidence.ts';
+import { isFatalLine } from '../queries.ts';
 import { quoted, type ReportInput, type ReportSection } from './sections.ts';
 
 /** About two rows. */
@@ -10,15 +11,13 @@ const MAX_LENGTH = 120;
 
 const getTime = ({ at = 0, lastAt = at }: LogLine): number => lastAt;
 
-const isFatal = ({ level, message }: LogLine): boolean => level === 'fatal' || /^(?:panic|fatal error): /.test(message);
-
 /** @param preferred members whose line is taken if several have stopped */
 export function findFatalLine({ source, members, lines }: ReportInput['evidence'], preferred: readonly string[] = []) {
   if (source === 'lines') return undefined;
   const found = members.flatMap(({ name, notRunning }) => {
     if (notRunning === undefined) return [];
     const own = lines.filter(({ host, program }) => host === name && program === 'etcd');
-    const last = own.toSorted((a, b) => getTime(a) - getTime(b)).findLast(isFatal);
+    const last = own.toSorted((a, b) => getTime(a) - getTime(b)).findLast(isFatalLine);
     if (last === undefined) return [];
     // The log also covers the start before the last one.
     const hasRunSince =

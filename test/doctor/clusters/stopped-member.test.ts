@@ -22,3 +22,21 @@ it.each([
   expect(findings[0]).toMatchObject({ id, certainty: 'proved' });
   expect(findings.map((each) => each.id)).toContain('key-pair-incomplete');
 });
+
+it('puts a member’s crash before a timeout that another member logged earlier', async () => {
+  const timeout = `{"level":"warn","caller":"rafthttp/probing_status.go:68","msg":"prober detected unhealthy status","error":"net/http: TLS handshake timeout"}`;
+  const crash = [
+    'unexpected fault address 0x7f766b602000',
+    'fatal error: fault',
+    '[signal SIGBUS: bus error code=0x2 addr=0x7f766b602000 pc=0xa423e0]',
+    'go.etcd.io/bbolt.(*DB).freepages(0xc000132248)',
+  ].join('\n');
+  const evidence = await broken(({ evidence, pi2 }) => {
+    down(evidence, pi2, 2);
+    evidence.lines.push(...parsePaste(timeout, { host: 'pi1', program: 'etcd' }));
+    evidence.lines.push(...parsePaste(crash, { host: 'pi2', program: 'etcd' }));
+  });
+  const ids = diagnose(evidence, CATALOGUE).findings.map(({ id }) => id);
+  expect(ids).toContain('silent-port');
+  expect(ids[0]).toBe('database-damaged');
+});
