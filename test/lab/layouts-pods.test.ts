@@ -12,6 +12,12 @@ import { describeLayouts, type Site } from './layouts/table.ts';
 
 const PKI = '/etc/kubernetes/pki';
 const SLOW = { timeoutMs: 480_000 };
+/** With its default limits, etcd beside two control planes is too slow on a busy machine, and the doctor rightly reports that. */
+const GENEROUS_LIMITS = [
+  { name: 'heartbeat-interval', value: '1000' },
+  { name: 'election-timeout', value: '5000' },
+  { name: 'warning-apply-duration', value: '1m' },
+];
 
 /** @returns the tag of etcd's image */
 async function installKubernetes(host: Host): Promise<string> {
@@ -43,7 +49,7 @@ async function setUpKubeadm(lab: Lab): Promise<Site> {
     kind: 'ClusterConfiguration',
     kubernetesVersion: (await first.sh('kubeadm version -o short')).trim(),
     controlPlaneEndpoint: `${first.address}:6443`,
-    etcd: { local: { imageTag } },
+    etcd: { local: { imageTag, extraArgs: GENEROUS_LIMITS } },
   };
   await first.write('/root/kubeadm.json', JSON.stringify(configuration));
   const lenient = '--ignore-preflight-errors=all';
