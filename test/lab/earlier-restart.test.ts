@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { RECORD_FILE } from '../../src/plan/applied/record.ts';
+import { TEST_MS } from '../setup/limits.ts';
 import { waitFor } from '../setup/process.ts';
 import { release } from '../setup/release.ts';
 import { expectExit, Writer } from './after-restart.ts';
@@ -163,13 +164,20 @@ describe('a single member', { timeout: 400_000 }, () => {
 describe('a database of more than 2 GiB', { timeout: 600_000 }, () => {
   useCluster({ hosts: 1 });
 
+  /** Stores 2.25 GB. A put with --ignore-value repeats the key's value, which then passes neither the network nor the raft log. */
+  async function growDatabase(): Promise<void> {
+    const etcdctl =
+      'etcdctl --endpoints https://127.0.0.1:2379 --cacert ca.pem --cert client.pem --key client-key.pem --command-timeout 200s';
+    const run = (script: string) => lab.host(0).sh(`cd /etc/etcd/ssl; ${script}`, { timeoutMs: TEST_MS });
+    await run(`for n in $(seq 20); do head -c 1500000 /dev/zero | ${etcdctl} put large-$n || exit; done`);
+    const repeat = `{ echo; seq -f 'put large-%g --ignore-value' 20; echo; echo; } | ${etcdctl} txn`;
+    for (let batch = 1; batch < 75; batch++) await run(repeat);
+  }
+
   it('makes the removal of its quota a loss', async () => {
     await editProfile({ 'quota-backend-bytes': `${4 * 2 ** 30}` });
     await expectExit(lab, 'replay homelab --yes', 0);
-    const put =
-      'etcdctl --endpoints https://127.0.0.1:2379 --cacert ca.pem --cert client.pem --key client-key.pem --command-timeout 60s put large';
-    for (let batch = 0; batch < 30; batch++)
-      await lab.host(0).sh(`cd /etc/etcd/ssl; for n in $(seq 50); do head -c 1500000 /dev/zero | ${put}; done`);
+    await growDatabase();
     await editProfile({});
     expect(await expectExit(lab, 'plan homelab --json', 2)).toContain('"quota-too-small"');
     expect(await expectExit(lab, 'restart homelab --dry-run --json', 2)).not.toContain('"quota-too-small"');
