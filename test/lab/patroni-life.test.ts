@@ -19,6 +19,7 @@ describe.skipIf((await findEtcd(DEFAULT_ETCD)) === undefined).each([
     lab = await Lab.start({ hosts, etcd: hosts.map((name) => (nodes.includes(name) ? 'consumers' : DEFAULT_ETCD)) });
     await buildCluster(lab);
     patroni = new Patroni(lab);
+    await patroni.backportRetry();
     await patroni.connect({ isSynchronous });
   }, 300_000);
   afterAll(async () => {
@@ -34,7 +35,7 @@ describe.skipIf((await findEtcd(DEFAULT_ETCD)) === undefined).each([
       await runWizard(lab, `member replace homelab pi3 --name pi4 --address ${lab.host(3).address} --yes`),
     );
     await patroni.expectAllRows();
-    expect(await patroni.readTerm()).toBe(term);
+    await patroni.expectTerm(term);
   });
 
   it('loses no row in a restore from before a failover', async () => {

@@ -27,6 +27,16 @@ export class Patroni {
     this.hosts = lab.hosts.filter(({ name }) => name.startsWith('db'));
   }
 
+  /**
+   * Applies the fix of Patroni 4.1.1 (its pull request 3562). Without it, the primary demotes itself if it renews its lease
+   * in the moment in which that member stops, however the member is stopped.
+   */
+  async backportRetry(): Promise<void> {
+    const file = '/usr/lib/python3/dist-packages/patroni/dcs/etcd3.py';
+    for (const host of this.hosts)
+      await host.sh(`sed -i "s/= error\\['grpc_code'\\]/= error.get('code') or error['grpc_code']/" ${file}`);
+  }
+
   async connect({ isSynchronous = false } = {}): Promise<void> {
     for (const host of this.hosts)
       await host.sh(`pg_createconfig_patroni --hostip=${host.address} --network=${MEMBER_NET}.0/24 15 main
@@ -92,6 +102,13 @@ export class Patroni {
   async readTerm(): Promise<string> {
     const sql = 'select left(pg_walfile_name(pg_current_wal_lsn()), 8), pg_postmaster_start_time()';
     return (await query(await this.findHost('primary'), sql)).stdout;
+  }
+
+  /** Patroni logs why it demoted the primary. docs/connect-clients.md has the causes that lie in Patroni and etcd. */
+  async expectTerm(term: string): Promise<void> {
+    const script = `journalctl -u ${SERVICE} -o cat | grep -E 'ERROR|Unknown|[Dd]emot' | cut -c 1-200 | tail -n 25`;
+    const logs = await Promise.all(this.hosts.map(async (host) => `${host.name}:\n${await host.sh(script)}`));
+    expect(await this.readTerm(), logs.join('\n')).toBe(term);
   }
 
   /** Stops the primary, and commits rows that it does not have. @returns that host */
