@@ -48,6 +48,16 @@ it.each([CA, ''])('connects a running Patroni that lists a member without a rest
   expect(printed).not.toContain('systemctl');
 });
 
+it.each([
+  [undefined, false],
+  [1500, false],
+  [2000, true],
+])('with the election timeout %s, advises the failsafe mode: %s', (electionMs, isAdvised) => {
+  const host = buildHost('db1', RUNNING);
+  host.input.profile = profileOf({ etcd: { extraArgs: electionMs ? { 'election-timeout': electionMs } : {} } });
+  expect(patroni.listNextSteps([host]).join('\n').includes('failsafe_mode')).toBe(isAdvised);
+});
+
 it('prints how to stop a disconnected Patroni, replicas first', () => {
   const printed = patroni.listStepsAfterDisconnect?.(buildPair({ ...RUNNING, ca: CA }));
   expect(printed?.join('\n')).toMatch(/db2.*systemctl stop.*db1.*systemctl stop/s);

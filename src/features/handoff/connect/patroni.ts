@@ -4,6 +4,7 @@ import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quoteAll } from '../../../base/quote.ts';
 import { unique } from '../../../base/unique.ts';
+import { parseTiming } from '../../../etcd/tuning.ts';
 import { FIXED_PATH } from '../../../hosts/scripts/path.ts';
 import { warn } from '../../../plan/finding.ts';
 import { renderPatroni } from '../render/patroni.ts';
@@ -53,6 +54,20 @@ function listSwitchSteps(connected: readonly PatroniInstance[]): string[] {
   ];
 }
 
+/**
+ * A stopping member can answer "unavailable" for 5 s plus two election timeouts, and Patroni then tries no other one.
+ * It gives up after 8 to 10 s.
+ */
+const MAX_SAFE_ELECTION_MS = 1500;
+
+function adviseOnFailsafe({ profile }: ProgramInput): string[] {
+  const timing = parseTiming(undefined, profile.etcd.extraArgs['election-timeout']);
+  if (timing === undefined || timing.electionMs <= MAX_SAFE_ELECTION_MS) return [];
+  return [
+    t`With this cluster’s election-timeout, restarting a member can demote the primary of Patroni before 4.0.6. To prevent that, set failsafe_mode to true with patronictl edit-config.`,
+  ];
+}
+
 export const patroni: Program = {
   script: FIND_PATRONI,
   listArguments: listMemberAddresses,
@@ -92,6 +107,7 @@ export const patroni: Program = {
         ({ host, input }) =>
           t`${host.name} has no Patroni configuration yet. When you create it, add the section in ${getSection(input)}.`,
       );
+    lines.push(...adviseOnFailsafe(hosts[0].input));
     const updates = listSwitchSteps(instances.filter(isConnected).reverse());
     if (open.length === 0) return [...updates, ...lines];
     return [
