@@ -4,9 +4,8 @@ import { startLongestFirst } from './scripts/test/sequencer.mjs';
 
 /** The files of CI that take more than a minute. */
 const LONG =
-  `life-cycle hand-built client-repair pane-events connect members released-changes patroni-restore snapshot copies
-  choices-vault choices-offline layouts-containers layouts-services doctor doctor-fix first-evening stacked endings
-  ca-existing access`
+  `life-cycle hand-built client-repair released-changes losses patroni-restore stacked neglect doctor-fix connect theft
+  pane-events ca-existing rescue missing-disk layouts-containers members doctor first-evening access endings after-restart`
     .split(/\s+/)
     .map((name) => `/${name}.test.ts`);
 
