@@ -53,7 +53,7 @@ describe('replay of three hosts without etcd', () => {
   });
 
   it('refuses a port that another program uses and names the program', async () => {
-    const listen = `use IO::Socket::INET; $s = IO::Socket::INET->new(LocalAddr => shift, Listen => 1) or die; sleep 60`;
+    const listen = `use IO::Socket::INET; $s = IO::Socket::INET->new(LocalAddr => shift, Listen => 64) or die; sleep 60`;
     await lab.host(0).sh('setsid -f perl -e "$1" "$2:2380" >/dev/null 2>&1 </dev/null; sleep 0.3', {
       args: [listen, lab.host(0).address],
     });
