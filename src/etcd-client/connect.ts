@@ -162,8 +162,11 @@ function verifyServer(socket: TLSSocket, chain: readonly string[], host: string)
     return createVerifyError(
       String(getErrorCode(socket.authorizationError) || socket.authorizationError || 'UNSPECIFIED'),
     );
-  return checkHostname(new X509Certificate(leaf), host);
+  return checkHostname(parseLeaf(leaf), host);
 }
+
+/** A member presents the same certificate on every connection. */
+const parseLeaf = memoizeRecent(100, (pem: string) => new X509Certificate(pem));
 
 function readChain(socket: TLSSocket): string[] {
   const seen = new Set<string>();

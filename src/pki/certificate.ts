@@ -3,7 +3,7 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
-import { memoizeRecent } from '../base/memoize.ts';
+import { memoizeRecent, memoizeWeakly } from '../base/memoize.ts';
 import { uniqueBy } from '../base/unique.ts';
 import { type Extensions, readExtensions } from './certificate-extensions.ts';
 import { expectTag, readElement, readOid, readSequence, readSmallInteger, readTime, TAG } from './der-reader.ts';
@@ -119,13 +119,18 @@ export const toCertificatePem = (...certificates: Certificate[]): string =>
   certificates.map(({ x509 }) => toPem('CERTIFICATE', x509.raw)).join('');
 
 /** False also for a key of another type than the signature's. */
-export function isSignedBy(x509: X509Certificate, publicKey: KeyObject): boolean {
-  try {
-    return x509.verify(publicKey);
-  } catch {
-    return false;
-  }
-}
+export const isSignedBy = (x509: X509Certificate, publicKey: KeyObject): boolean => getVerifier(x509)(publicKey);
+
+/** Plans and diagnoses check the same few signatures many times. */
+const getVerifier = memoizeWeakly((x509: X509Certificate) =>
+  memoizeWeakly((publicKey: KeyObject) => {
+    try {
+      return x509.verify(publicKey);
+    } catch {
+      return false;
+    }
+  }),
+);
 
 /** Formats the content of an INTEGER in upper-case hex, without the zero byte that marks it as positive. */
 export const formatSerial = (content: Buffer): string =>

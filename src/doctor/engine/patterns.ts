@@ -72,9 +72,9 @@ const SETTING_NAME = /(?<![\w-])(?:--?[a-z]\w*(?:-\w+)+=?|[a-z]\w*(?:-\w+)+["']?
 /** Ignores a match inside the name of a setting. */
 function matchMessage(pattern: RegExp, text: string): RegExpExecArray | null {
   const match = pattern.exec(text);
-  const isName = [...(match === null ? [] : text.matchAll(SETTING_NAME))].some(
-    ({ 0: name, index }) =>
-      match !== null && index <= match.index && match.index + match[0].length <= index + name.length,
+  if (match === null) return null;
+  const isName = [...text.matchAll(SETTING_NAME)].some(
+    ({ 0: name, index }) => index <= match.index && match.index + match[0].length <= index + name.length,
   );
   return isName ? pattern.exec(text.replace(SETTING_NAME, (name) => '-'.repeat(name.length))) : match;
 }
