@@ -160,16 +160,10 @@ const cataloguesApart = {
   },
 };
 
-export const plugins = [
-  stubs,
-  yogaWithoutFetch,
-  inkWithoutTools,
-  quickWidths,
-  quickStyles,
-  quickRows,
-  cataloguesApart,
-  scriptsForEsbuild,
-];
+/** Screen tests draw with the same Ink as the command. */
+export const inkPlugins = [inkWithoutTools, quickWidths, quickStyles, quickRows];
+
+export const plugins = [stubs, yogaWithoutFetch, ...inkPlugins, cataloguesApart, scriptsForEsbuild];
 
 /** It takes a few seconds on most computers. */
 const WARM_UP_MS = 120_000;

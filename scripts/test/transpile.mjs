@@ -1,13 +1,15 @@
 // Transpiles the source once per test run, so that Node loads it directly. Vitest's own module runner is much slower.
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
+import { inkPlugins, stubs } from '../build.mjs';
 import { readCatalogue } from '../languages.mjs';
 import { scriptsForEsbuild } from '../shell-scripts.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const FOLDERS = ['src', 'components'];
+const INK_PACKAGES = ['ink', 'ink-testing-library'];
 const TYPESCRIPT = /(?<!\.d)\.tsx?$/;
 /** Names the transpiled source. Without it, as in vitest's watch mode, tests run on the source itself. */
 export const TRANSPILED = 'ETCD_WIZARD_TEST_TRANSPILED';
@@ -47,19 +49,40 @@ function needsIsolation(file) {
 /** Test files that cannot share a process with other files. */
 export const listIsolatedTests = () => listFiles('test', /\.test\.tsx?$/).filter(needsIsolation);
 
-/** @type {import('esbuild').Plugin} */
-const keepModules = {
+/** @returns {import('esbuild').Plugin} */
+const keepModules = (outdir) => ({
   name: 'keep-modules',
   setup(builder) {
     builder.onResolve({ filter: /\.tsx?$/ }, ({ kind, path }) =>
       kind === 'entry-point' ? undefined : { path: path.replace(TYPESCRIPT, '.js'), external: true },
     );
+    builder.onResolve({ filter: /^ink$/ }, () => ({
+      path: pathToFileURL(join(outdir, 'ink.js')).href,
+      external: true,
+    }));
     builder.onLoad({ filter: /\.po$/ }, ({ path }) => ({
       contents: JSON.stringify(readCatalogue(readFileSync(path, 'utf8'))),
       loader: 'json',
     }));
   },
-};
+});
+
+/** Ink with the build's changes, which draw a frame several times faster. */
+const bundleInk = (outdir) =>
+  build({
+    absWorkingDir: root,
+    entryPoints: Object.fromEntries(INK_PACKAGES.map((name) => [name, name])),
+    outdir,
+    bundle: true,
+    splitting: true,
+    external: ['react'],
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    // The reconciler is CommonJS.
+    banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
+    plugins: [stubs, ...inkPlugins],
+  });
 
 /** @returns a folder that is removed when this process ends */
 export async function transpileSource() {
@@ -78,8 +101,9 @@ export async function transpileSource() {
     format: 'esm',
     target: 'node20',
     sourcemap: true,
-    plugins: [keepModules, scriptsForEsbuild],
+    plugins: [keepModules(outdir), scriptsForEsbuild],
   });
+  await bundleInk(outdir);
   return outdir;
 }
 
@@ -88,6 +112,7 @@ export const transpiledForVite = {
   enforce: 'pre',
   resolveId(id, importer) {
     const folder = process.env[TRANSPILED];
+    if (folder && INK_PACKAGES.includes(id)) return join(folder, `${id}.js`);
     if (!folder || !importer || !id.startsWith('.') || !TYPESCRIPT.test(id)) return undefined;
     const path = relative(root, resolve(dirname(importer), id));
     return FOLDERS.includes(path.split(/[\\/]/)[0]) ? join(folder, path.replace(TYPESCRIPT, '.js')) : undefined;
