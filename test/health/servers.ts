@@ -4,6 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import {
   createServer as createHttp2Server,
   createSecureServer,
+  type Http2SecureServer,
   type IncomingHttpHeaders,
   type SecureServerOptions,
   type ServerHttp2Stream,
@@ -11,7 +12,8 @@ import {
 import { createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
+import { createSecureContext, createServer as createTlsServer, type TLSSocket } from 'node:tls';
+import { memoizeRecent } from '../../src/base/memoize.ts';
 import { encodeMessage } from '../../src/etcd/protobuf.ts';
 import { must } from '../setup/process.ts';
 
@@ -76,6 +78,19 @@ export interface EtcdTls extends SecureServerOptions {
   revoked?: Buffer | undefined;
 }
 
+/** OpenSSL takes milliseconds to read a key, and each test of a fake cluster starts the same members again. */
+const getContext = memoizeRecent(100, (files: string) => createSecureContext(JSON.parse(files)));
+
+function createTlsEtcd({ readPair, ca, ...options }: EtcdTls): Http2SecureServer {
+  if (readPair === undefined) return createSecureServer({ ...options, ca });
+  const server = createSecureServer(options);
+  // Only this internal field takes a finished context. SNICallback would not see clients that dial an address.
+  return server.prependListener('connection', () => {
+    const files = JSON.stringify({ ...readPair(), ca, sessionIdContext: 'etcd' });
+    Object.assign(server, { _sharedCreds: getContext(files) });
+  });
+}
+
 /** As much of etcd's API as a sample asks. @param pair absent: without TLS */
 export function etcdServer(
   pair?: EtcdTls,
@@ -83,14 +98,13 @@ export function etcdServer(
     answerCall(stream, encodeMessage(path.endsWith('/Status') ? STATUS : {})),
   at = LOOPBACK,
 ): Promise<Running> {
-  const secure = pair && createSecureServer({ ...pair, ...pair.readPair?.() });
-  if (pair?.readPair)
-    secure?.prependListener('connection', () => secure.setSecureContext({ ...pair, ...pair.readPair?.() }));
+  const secure = pair && createTlsEtcd(pair);
   const server = secure ?? createHttp2Server();
   server.on('stream', (stream, headers) => answer(stream, headers[':path'] ?? '', headers));
   server.on('secureConnection', (socket: TLSSocket) => {
+    if (pair?.revoked === undefined) return;
     const { serialNumber } = socket.getPeerCertificate();
-    if (serialNumber && pair?.revoked?.includes(serialNumber, 'hex')) socket.destroy();
+    if (serialNumber && pair.revoked.includes(serialNumber, 'hex')) socket.destroy();
   });
   // With `allowHTTP1`, as etcd tells its version. Node would also hand the calls to a listener for requests.
   if (pair?.allowHTTP1)

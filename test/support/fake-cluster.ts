@@ -18,6 +18,7 @@ import { leafSpec } from '../pki/certificates.ts';
 import { type DataDisk, listFacts } from './fake-facts.ts';
 import { MANIFEST, WAITING_MANIFEST } from './fake-kubelet.ts';
 import { type FakeScript, listScripts, NAMES, type Name, VERSION } from './fake-scripts.ts';
+import { cheapenScrypt } from './fast.ts';
 import { trustLikeGo } from './go-trust.ts';
 import { Home } from './home.ts';
 import { MemoryEtcd } from './memory-etcd.ts';
@@ -105,6 +106,7 @@ export class FakeCluster extends Home {
     this.#profile = join(this.path, start === 'serving' ? 'lab.yaml' : '.config/etcd-wizard/profiles/lab.yaml');
     this.words.set(`${NETWORK}.`, '10.0.11.').set(`${ssh}`, 'SSH');
     this.words.set(`${client}`, '2379').set(`${peer}`, '2380').set(`${spare}`, '2390');
+    cheapenScrypt();
     beforeAll(async () => {
       for (const name of NAMES) await this.hosts[name].start(ADDRESSES[name], ssh);
       if (this.#members.length > 0) await this.configure();

@@ -3,10 +3,11 @@ import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { beforeAll, onTestFinished, vi } from 'vitest';
 
+const { scrypt } = crypto;
+
 /** scrypt derives keys at a low cost in this file. test/compatibility/ opens files that were packed at the real one. */
 export function cheapenScrypt(): void {
   beforeAll(() => {
-    const { scrypt } = crypto;
     type Arguments = Parameters<typeof scrypt>;
     const spy = vi
       .spyOn(crypto, 'scrypt')

@@ -6,6 +6,8 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import ssh2, { type AuthContext, type ServerChannel } from 'ssh2';
 import { extract } from 'tar-stream';
+import { groupBy } from '../../src/base/group.ts';
+import { memoizeRecent } from '../../src/base/memoize.ts';
 import { splitShellWords } from '../../src/base/shell-words.ts';
 import type { FactRecord } from '../../src/hosts/facts-lines.ts';
 import { PROBE_SCRIPT } from '../../src/hosts/privilege.ts';
@@ -40,6 +42,7 @@ export interface Request {
 }
 
 const sha256 = (text: string | Buffer) => createHash('sha256').update(text).digest('hex');
+const readKnownPublicKey = memoizeRecent(100, readPublicKey);
 const { private: HOST_KEY } = ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256 });
 
 export class MemoryHost {
@@ -142,7 +145,9 @@ export class MemoryHost {
       .toString()
       .split('\n')
       .map((line) => line.split('\t'));
-    const asked = (kind: string) => questions.flatMap(([name, value = '']) => (name === kind ? [value] : []));
+    const byKind = groupBy(questions, ([kind]) => kind);
+    const asked = (kind: string) => (byKind.get(kind) ?? []).map(([, value = '']) => value);
+    const withContent = new Set(asked('files'));
     const lines: string[] = [];
     for (const path of [...asked('files'), ...asked('secrets'), ...asked('paths')]) {
       const file = this.files.get(path);
@@ -160,12 +165,12 @@ export class MemoryHost {
       else lines.push(`stat\t${path}\t${mode}\t${owner}\t${group}\t${bytes.length}\t${kind}\t1700000000`);
       if (kind === 'directory' || target !== undefined) continue;
       lines.push(`sum\t${sha256(bytes)}  ${path}`);
-      if (asked('files').includes(path)) lines.push(`content\t${path}`, bytes.toString('base64'));
+      if (withContent.has(path)) lines.push(`content\t${path}`, bytes.toString('base64'));
     }
     if (asked('publicKeys').length > 0)
       for (const path of asked('secrets')) {
         const { text = '' } = this.files.get(path) ?? {};
-        if (text.includes('PRIVATE KEY')) lines.push(`publickey\t${path}`, readPublicKey(text));
+        if (text.includes('PRIVATE KEY')) lines.push(`publickey\t${path}`, readKnownPublicKey(text));
       }
     for (const name of asked('names')) lines.push(`address\t${name}\t${this.names.get(name) ?? ''}`);
     for (const { key, fields, data } of this.records)
