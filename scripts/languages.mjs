@@ -11,7 +11,7 @@ const folder = new URL('languages/', root);
  * Texts tagged with `t`, and the nouns that `formatCount` counts.
  * @returns {{ id: string, plural?: string, comments: string[] }[]}
  */
-function collect(path, source) {
+function collect({ path, source, program }) {
   const found = [];
   const show = (node) => source.slice(node.start, node.end).replace(/\s+/g, ' ');
   new Visitor({
@@ -30,12 +30,11 @@ function collect(path, source) {
         if (typeof value === 'string') found.push({ id: `{0} ${value}`, plural: `{0} ${value}s`, comments: [] });
         else throw new Error(`${path}: the noun of ${show(callee)} must be a text, so that it can be translated`);
     },
-  }).visit(parseSync(path, source).program);
+  }).visit(program);
   return found;
 }
 
-/** @returns {Promise<[path: string, source: string][]>} */
-async function readSources() {
+export async function parseSources() {
   const paths = [];
   for (const top of ['src', 'components']) {
     const names = await readdir(new URL(top, root), { recursive: true });
@@ -46,16 +45,21 @@ async function readSources() {
         .map((name) => `${top}/${name}`),
     );
   }
-  return Promise.all(paths.map(async (path) => [path, await readFile(new URL(path, root), 'utf8')]));
+  return Promise.all(
+    paths.map(async (path) => {
+      const source = await readFile(new URL(path, root), 'utf8');
+      return { path, source, program: parseSync(path, source).program };
+    }),
+  );
 }
 
 /** All messages of the program by id, with their files. */
-export async function collectMessages() {
+export function collectMessages(sources) {
   const messages = new Map();
-  for (const [path, source] of await readSources())
-    for (const { id, plural, comments } of collect(path, source)) {
+  for (const file of sources)
+    for (const { id, plural, comments } of collect(file)) {
       const known = messages.get(id) ?? { id, plural, files: new Set(), comments: new Set() };
-      known.files.add(path);
+      known.files.add(file.path);
       for (const comment of comments) known.comments.add(comment);
       messages.set(id, known);
     }
@@ -83,10 +87,10 @@ const listResults = (node) =>
       ? [node.consequent, node.alternate].flatMap(listResults)
       : [node];
 
-/** Sentences and phrases without the tag: nobody can translate them. @returns {Promise<string[]>} */
-export async function collectUntagged() {
+/** Sentences and phrases without the tag: nobody can translate them. @returns {string[]} */
+export function collectUntagged(sources) {
   const found = [];
-  for (const [path, source] of (await readSources()).filter(([name]) => !ENGLISH.test(name))) {
+  for (const { path, program } of sources.filter((file) => !ENGLISH.test(file.path))) {
     const tagged = new Set();
     const check = (text, start) => {
       if (SENTENCE.test(text) && !tagged.has(start)) found.push(`${path}: ${text}`);
@@ -120,7 +124,7 @@ export async function collectUntagged() {
       Literal({ value, start }) {
         check(`${value}`, start);
       },
-    }).visit(parseSync(path, source).program);
+    }).visit(program);
   }
   return found;
 }
@@ -186,7 +190,7 @@ export const cataloguesForVite = {
 };
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  const messages = await collectMessages();
+  const messages = collectMessages(await parseSources());
   await writeFile(new URL('messages.pot', folder), formatTemplate(messages));
   for (const file of await listCatalogues()) {
     const text = updateCatalogue(await readFile(file), messages);

@@ -6,16 +6,18 @@ import {
   collectMessages,
   collectUntagged,
   listCatalogues,
+  parseSources,
   readCatalogue,
   updateCatalogue,
 } from '../scripts/languages.mjs';
 
-const messages = await collectMessages();
+const sources = await parseSources();
+const messages = collectMessages(sources);
 const files = (await listCatalogues()).map((file) => ({ name: basename(file.pathname), file }));
 const getPlaceholders = (text: string): string[] => text.match(/\{\w+\}/g) ?? [];
 
-it('every sentence has the tag by which it is translated', async () => {
-  const untagged = await collectUntagged();
+it('every sentence has the tag by which it is translated', () => {
+  const untagged = collectUntagged(sources);
   expect(untagged, untagged.join('\n')).toEqual([]);
 });
 
