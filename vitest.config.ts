@@ -7,6 +7,7 @@ import { scriptsForVite } from './scripts/shell-scripts.mjs';
 import { startLongestFirst } from './scripts/test/sequencer.mjs';
 import { listIsolatedTests, transpiledForVite } from './scripts/test/transpile.mjs';
 import { TEST_MS, WAIT_MS } from './test/setup/limits.ts';
+import { LOCALE } from './test/setup/this-computer.ts';
 
 const LONG = [
   'test/install.',
@@ -35,6 +36,18 @@ const LONG = [
 
 // On macOS it is behind a symbolic link, and a working directory there would have another path than the test expects.
 process.env.TMPDIR = realpathSync(tmpdir());
+
+const QUICK_V8_FLAGS = [
+  // Commands leave much short-lived garbage, which a larger young generation collects less often.
+  '--max-semi-space-size=64',
+  '--min-semi-space-size=64',
+  // Later files would compile the same functions again.
+  '--no-flush-bytecode',
+  // The workers use every core, so V8's own threads only add work.
+  '--single-threaded-gc',
+  // Node 20 optimizes much code that tests run too rarely for that to pay off. Later versions lack this flag.
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : []),
+];
 
 const system = 'test/**/*.system.test.{ts,tsx}';
 const isolated = listIsolatedTests();
@@ -75,8 +88,9 @@ export default defineConfig({
         exclude: ['test/lab/**', system],
         setupFiles: ['test/setup/any-machine.ts', 'test/setup/guard.ts'],
         maxWorkers: availableParallelism(),
+        execArgv: QUICK_V8_FLAGS,
         // Ink draws otherwise in CI. The command turns that off before it loads Ink (src/terminal/prepare.ts).
-        env: { NODE_ENV: 'production', CI: 'false', CONTINUOUS_INTEGRATION: 'false' },
+        env: { ...LOCALE, NODE_ENV: 'production', CI: 'false', CONTINUOUS_INTEGRATION: 'false' },
         sequence: { groupOrder: 0 },
       }),
       ...defineProjects('system', /\.system\.test\./, {

@@ -94,3 +94,9 @@ export function createQueue(): Queue {
     return result;
   };
 }
+
+/** Quick tests lower the factor, because their fake hosts settle at once. */
+export const SETTLING = { factor: 1 };
+
+/** A pause between a fixed number of readings, in which the hosts can settle. @throws WizardError `interrupted` */
+export const letHostsSettle = (ms: number, signal?: AbortSignal): Promise<void> => pause(ms * SETTLING.factor, signal);

@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import type { HostFacts } from '../base/facts.ts';
-import { pause } from '../base/parallel.ts';
+import { letHostsSettle } from '../base/parallel.ts';
 import type { CaSource } from '../ca/types.ts';
 import { listMembers } from '../etcd/members.ts';
 import type { HeldLock } from '../hosts/lock.ts';
@@ -213,7 +213,7 @@ export async function readUntilStable(read: () => Promise<Reading>, signal: Abor
   for (let count = 1; count < READINGS; count += 1) {
     const before = formatConclusions(reading);
     if (before === '') break;
-    await pause(PAUSE_MS, signal);
+    await letHostsSettle(PAUSE_MS, signal);
     reading = await read();
     if (formatConclusions(reading) === before && !reading.input.facts.some(hasChangingService)) break;
   }

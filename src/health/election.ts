@@ -1,5 +1,5 @@
 /** A cluster is briefly unavailable during a leader election, which is not an outage. */
-import { pause } from '../base/parallel.ts';
+import { letHostsSettle } from '../base/parallel.ts';
 import type { ClusterHealth } from './types.ts';
 
 /** The polls span three times etcd's default election timeout of 1 s, enough to elect a new leader. */
@@ -18,6 +18,6 @@ export async function pollPastElection<Result>(
   for (let polls = 1; ; polls += 1) {
     const result = await poll();
     if (polls === POLLS || !isElecting(result)) return result;
-    await pause(PAUSE_MS, signal);
+    await letHostsSettle(PAUSE_MS, signal);
   }
 }

@@ -1,7 +1,10 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { SETTLING } from '../../src/base/parallel.ts';
 import { pollPastElection } from '../../src/health/election.ts';
 
 beforeEach(() => {
+  // The setup file lowers it again for the next file.
+  SETTLING.factor = 1;
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: 0 }).setTimerTickMode('nextTimerAsync');
 });
 afterEach(() => void vi.useRealTimers());

@@ -1,13 +1,19 @@
-/** Setup file of the quick tests: they depend neither on this machine's loopback addresses nor on its speed. */
+/** Setup file of the quick tests: they depend on nothing of this machine, not even its loopback addresses or its speed. */
+import { SETTLING } from '../../src/base/parallel.ts';
 import { raiseLatencyThreshold } from './latency.ts';
 import { installOneAddress } from './one-address.ts';
 import { installPatientTimers } from './patient-timers.ts';
+import { bypassThreadPool } from './quick-files.ts';
+import { hideThisComputer } from './this-computer.ts';
 
 // Test files that share a process load this file once each.
 const installed = Symbol.for('any-machine');
 if (!(installed in globalThis)) {
   Object.assign(globalThis, { [installed]: true });
+  hideThisComputer();
+  bypassThreadPool();
   installOneAddress();
   installPatientTimers();
 }
 raiseLatencyThreshold();
+SETTLING.factor = 0.01;

@@ -1,8 +1,7 @@
 /** The inspection after a repair: waits for the members to settle, and does not count guesses as new faults. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
-import { createInterruptedError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { letHostsSettle } from '../../base/parallel.ts';
 import { hasFailingGateway } from '../../doctor/dial-answers.ts';
 import { hasUnprovedNews, listNewFindings } from '../../doctor/new-findings.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
@@ -26,9 +25,7 @@ export async function waitUntilSettled<T extends Inspection>(
   let now = await inspect();
   for (const pauseMs of PAUSES_MS) {
     if (!isSettling(before, now)) break;
-    await sleep(pauseMs, undefined, { signal }).catch((cause: unknown) => {
-      throw createInterruptedError({ cause });
-    });
+    await letHostsSettle(pauseMs, signal);
     now = await inspect();
   }
   return now;
