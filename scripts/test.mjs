@@ -3,6 +3,7 @@
 //   npm run test:all         everything this machine can run; as root it installs the Debian packages that tests use
 //   npm test -- --system     one part: --quick, --system, --lab
 //   npm test -- --lab certs  further words go to vitest: only files whose path contains them
+//   npm test -- --variants   the quick part with further cases of the same behavior, as in CI
 //   npm test -- --no-build   tests the command as it was last built
 //   ETCD_WIZARD_TEST_ARM64=1 npm test -- --lab arm64   the lab's hosts of architecture arm64, emulated: minutes
 
@@ -56,7 +57,8 @@ async function runPart({ name, vitest, needs, hasOneAddress }, filters) {
 }
 
 requireNode();
-const { parts, filters, needsBuild } = parseArguments(process.argv.slice(2));
+const { parts, filters, needsBuild, withVariants } = parseArguments(process.argv.slice(2));
+if (withVariants) process.env.ETCD_WIZARD_TEST_VARIANTS = '1';
 mkdirSync(reports, { recursive: true });
 rmSync(summary, { force: true });
 ensurePackages();
@@ -85,7 +87,7 @@ if (passed === 0 && failures.length === 0 && results.length > 0) failures.push(`
 for (const result of results)
   console.log(`${result.name}: ${result.passed} passed, ${result.failures.length} failed (${result.seconds} s)`);
 for (const failure of failures) console.log(`✗ ${failure}`);
-const notRun = listNotRun(results, obstacles, [...missingTools]);
+const notRun = listNotRun(results, obstacles, [...missingTools], withVariants);
 if (notRun.length > 0) console.log(`\nNot run:\n${notRun.map((line) => `  ${line}`).join('\n')}`);
 writeFileSync(summary, JSON.stringify({ passed, failed: failures.length, failures, results, notRun }, null, 2));
 console.log(`\n${passed} passed, ${failures.length} failed`);

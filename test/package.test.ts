@@ -18,7 +18,7 @@ describe('the package', () => {
     expect(manifest.scripts).toMatchObject({
       start: 'node scripts/start.mjs',
       test: 'node scripts/test.mjs',
-      'test:all': 'node scripts/test.mjs --quick --system --lab',
+      'test:all': 'node scripts/test.mjs --quick --variants --system --lab',
       build: expect.any(String),
       bench: expect.any(String),
       lint: expect.any(String),

@@ -2,6 +2,7 @@
 import { labObstacle } from '../prerequisites.mjs';
 
 const NO_BUILD = '--no-build';
+const VARIANTS = '--variants';
 
 export const PARTS = [
   {
@@ -33,7 +34,10 @@ export function parseArguments(words) {
   const selected = PARTS.filter(({ name }) => words.includes(`--${name}`));
   return {
     parts: selected.length > 0 ? selected : PARTS.slice(0, 1),
-    filters: words.filter((word) => word !== NO_BUILD && !PARTS.some(({ name }) => word === `--${name}`)),
+    filters: words.filter(
+      (word) => word !== NO_BUILD && word !== VARIANTS && !PARTS.some(({ name }) => word === `--${name}`),
+    ),
     needsBuild: !words.includes(NO_BUILD),
+    withVariants: words.includes(VARIANTS),
   };
 }

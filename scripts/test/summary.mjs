@@ -30,12 +30,15 @@ function skipReason(file, missingTools) {
  * @param results of the parts that ran, each with `skipped` as the reporter writes it
  * @param {Record<string, string>} obstacles of selected parts that cannot run on this machine
  * @param {string[]} missingTools Debian packages
+ * @param {boolean} withVariants of the quick tests
  * @returns {string[]} one line for everything that was left out
  */
-export function listNotRun(results, obstacles, missingTools) {
+export function listNotRun(results, obstacles, missingTools, withVariants) {
   const lines = PARTS.filter(({ name }) => !results.some((result) => result.name === name)).map(({ name, content }) =>
     name in obstacles ? `${content}: ${obstacles[name]}` : `${content}: npm test -- --${name}`,
   );
+  if (!withVariants && results.some(({ name }) => name === 'quick'))
+    lines.unshift('variants of the quick tests: npm test -- --variants');
   if (lines.length > 1 && Object.keys(obstacles).length === 0) lines.push('everything: npm run test:all');
   return lines.concat(
     results.flatMap(({ skipped }) =>

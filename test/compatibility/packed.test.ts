@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { Home } from '../support/home.ts';
+import { variants } from '../support/variants.ts';
 
 const before = join(import.meta.dirname, 'state-616d8f1/state/etcd-wizard');
 const home = new Home();
@@ -84,7 +85,7 @@ it('a pack of 1.1.0 keeps its hosts, its keys and its unfinished change of membe
   expect(JSON.parse(read(state, 'homelab/operations.json'))).toMatchObject([{ kind: 'members', members: ['pi4'] }]);
 });
 
-it.each(['9c78cbe7', 'f9a41ad6', '53b894f8', '27814d65'])(
+it.each([...variants('9c78cbe7', 'f9a41ad6', '53b894f8'), '27814d65'])(
   'a pack of %s keeps its settings, its unfinished change of CAs and its last record',
   async (commit) => {
     await expectImported(commit, 'rotate-ca', ['next-ca-key.pem', 'next-peer-ca-key.pem']);

@@ -26,6 +26,7 @@ import { Disaster } from '../features/rescue/disaster.ts';
 import { SITUATIONS } from '../plan/situations.ts';
 import { operateInApp } from '../support/app.ts';
 import { PORTS, START } from '../support/fake-cluster.ts';
+import { listRows, variants } from '../support/variants.ts';
 import { draw, settle } from './draw.tsx';
 
 const cluster = new Disaster();
@@ -191,7 +192,21 @@ async function drawPlan(plan: Plan) {
   return { standard: await read({ columns: 80, rows: 24 }), small: await read({ columns: 60, rows: 20 }) };
 }
 
-it.each(Object.entries(CASES))('%s', async (name, each) => {
+const VARIANTS = [
+  'resume',
+  'members: remove',
+  'members: replace',
+  'members: update',
+  'rotate-ca',
+  'rotate-ca: at once',
+  'revoke',
+  'restore',
+  'copies',
+  'drill',
+  'connect',
+];
+
+it.each(listRows(CASES, VARIANTS))('%s', async (name, each) => {
   const plan = await makePlan(name, each);
   const { losses } = splitPlan(plan);
   const { standard, small } = await drawPlan(plan);
@@ -217,8 +232,8 @@ it.each(Object.entries(CASES))('%s', async (name, each) => {
 
 it.each([
   ['rotate-ca: at once', 'CA rotation'],
-  ['rescue', 'rescue'],
-  ['restore', 'snapshot restore'],
+  ...variants(['rescue', 'rescue']),
+  ...variants(['restore', 'snapshot restore']),
 ])('the heading of %s says what the user asked for', async (name, purpose) => {
   const { standard } = await drawPlan(await makePlan(name, CASES[name] ?? expect.fail()));
   expect(standard.text).toContain(`Plan for lab   ${purpose};`);

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { RECORD_FILE } from '../../src/plan/applied/record.ts';
 import { FakeCluster, type Name, PORTS, START } from '../support/fake-cluster.ts';
 import { hurryDeadlines } from '../support/fast.ts';
+import { variants } from '../support/variants.ts';
 import { archive, elf, sumOf, usual } from './archive/fixtures.ts';
 import { CONF, fail, onStart, REASON, refuseStarts, setRevisionAtStart, WEEK, WEEK_SETTING } from './fake-starts.ts';
 
@@ -47,24 +48,24 @@ describe('three members', () => {
     expect(later).toEqual([]);
   });
 
-  it.each([
-    ['the service manager reports', 1],
-    ['shows only at its closed port', 0],
-  ])('go back to the previous settings after a failure that %s', async (_, code) => {
-    const [before, record] = [readConf('pi2'), cluster.hosts.pi2.files.get(RECORD_FILE)?.text];
-    await cluster.configure(WEEK);
-    const starts = refuseStarts(cluster, 'pi2', WEEK_SETTING, code);
-    if (code === 0) hurryDeadlines(300);
-    const error = await fail(cluster, 'replay lab');
-    expect(error).toMatchObject({ exitCode: 4, host: 'pi2', step: 'start', why: expect.stringContaining(REASON) });
-    expect(error.why).toContain('etcd.extraArgs');
-    expect(error.next).toContain('etcd-wizard profile edit lab');
-    expect(starts).toEqual([expect.stringMatching(WEEK_SETTING), before]);
-    expect([readConf('pi2'), cluster.etcd.isRunning('pi2')]).toEqual([before, true]);
-    expect(readConf('pi3')).not.toMatch(WEEK_SETTING);
-    expect(cluster.hosts.pi2.files.get(RECORD_FILE)?.text).toBe(record);
-    expect((await cluster.state.read()).provedAt).toBeUndefined();
-  });
+  it.each([['the service manager reports', 1], ...variants(['shows only at its closed port', 0])])(
+    'go back to the previous settings after a failure that %s',
+    async (_, code) => {
+      const [before, record] = [readConf('pi2'), cluster.hosts.pi2.files.get(RECORD_FILE)?.text];
+      await cluster.configure(WEEK);
+      const starts = refuseStarts(cluster, 'pi2', WEEK_SETTING, code);
+      if (code === 0) hurryDeadlines(300);
+      const error = await fail(cluster, 'replay lab');
+      expect(error).toMatchObject({ exitCode: 4, host: 'pi2', step: 'start', why: expect.stringContaining(REASON) });
+      expect(error.why).toContain('etcd.extraArgs');
+      expect(error.next).toContain('etcd-wizard profile edit lab');
+      expect(starts).toEqual([expect.stringMatching(WEEK_SETTING), before]);
+      expect([readConf('pi2'), cluster.etcd.isRunning('pi2')]).toEqual([before, true]);
+      expect(readConf('pi3')).not.toMatch(WEEK_SETTING);
+      expect(cluster.hosts.pi2.files.get(RECORD_FILE)?.text).toBe(record);
+      expect((await cluster.state.read()).provedAt).toBeUndefined();
+    },
+  );
 
   it('try the previous settings only once, and are finished by a replay', async () => {
     const before = readConf('pi2');

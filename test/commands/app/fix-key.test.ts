@@ -10,6 +10,7 @@ import { AcceptedSecrets } from '../../../src/hosts/prompter.ts';
 import { type Break, broken, down, failDials, redial } from '../../doctor/clusters/break.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 import { typing } from '../../support/home.ts';
+import { variants } from '../../support/variants.ts';
 import { CAUTIOUS, fakeIo } from './fake-io.ts';
 
 const cluster = new FakeCluster('built');
@@ -52,8 +53,8 @@ it.each<[string, () => unknown, string | undefined]>([
     () => cluster.hosts.pi3.files.set('/etc/etcd/ssl/server.pem', { text: '', mode: '0644' }) && cluster.refresh(),
     'replay',
   ],
-  ['a full database', fill, 'defrag'],
-  ['a wiped member', wipe, 'members'],
+  ...variants(['a full database', fill, 'defrag']),
+  ...variants(['a wiped member', wipe, 'members']),
   ['a full database beside a reinstalled host', () => cluster.lose('pi3').then(fill), undefined],
   ['a reinstalled host, which has its own choices', () => cluster.lose('pi3'), undefined],
 ])('for %s, f is absent or resolves it', async (_name, cause, kind) => {

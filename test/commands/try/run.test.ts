@@ -9,6 +9,7 @@ import type { CommandIo } from '../../../src/frontends/io.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import { findFault } from '../../../src/sandbox/faults/index.ts';
 import { EmbeddedService } from '../../../src/sandbox/supervisor.ts';
+import { variant } from '../../support/variants.ts';
 import { CAUTIOUS, fakeIo } from '../app/fake-io.ts';
 import { PracticeHome } from './practice-home.ts';
 
@@ -106,7 +107,7 @@ describe('try --fault', () => {
     expect(messages).not.toContain('In another terminal:');
   });
 
-  it('reveals it at once with --tell, and fixes it after Enter', async () => {
+  variant('reveals it at once with --tell, and fixes it after Enter', async () => {
     const { output, messages } = await practise({ fault: DOWN, tell: true }, { yes: true }, '\n');
     expect(output).toEqual(expect.arrayContaining([STARTED, 'Before and after:']));
     expect(messages.slice(0, 4)).toEqual([...BEGIN, findFault(DOWN).description, 'In another terminal:']);

@@ -1,11 +1,13 @@
 /**
  * The doctor's answers to pasted texts (FAMILY.txt) and to inspected clusters (../clusters/FAMILY.ts). Verdicts and checks are written
- * by hand. After a change of texts, update the summaries with `npx vitest run --project quick test/doctor/cases -u`, and read the diff.
+ * by hand. After a change of texts, update the summaries with `npm test -- --variants test/doctor/cases -u`, and read the diff.
  */
 import { describe, expect, it } from 'vitest';
+import { uniqueBy } from '../../../src/base/unique.ts';
 import { diagnoseEvidence, type Inspection } from '../../../src/commands/doctor/diagnosis.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
 import { NOW } from '../../pki/certificates.ts';
+import { variant, WITH_VARIANTS } from '../../support/variants.ts';
 import { type Answer, toAnswer } from '../answer.ts';
 import { broken } from '../clusters/break.ts';
 import type { ClusterCase } from '../clusters/changes.ts';
@@ -53,7 +55,10 @@ function expectCheck(check: string, answer: Answer): void {
 describe.each(Object.entries(FAMILIES))('%s', (family, clusters) => {
   const texts = readTextCases(family);
 
-  it.for(texts.map((each) => [each.verdict, each.title, each] as const))('pasted, %s: %s', ([verdict, , each]) => {
+  const firstOfEachVerdict = uniqueBy(texts, ({ verdict }) => verdict);
+  const selected = WITH_VARIANTS ? texts : firstOfEachVerdict;
+
+  it.for(selected.map((each) => [each.verdict, each.title, each] as const))('pasted, %s: %s', ([verdict, , each]) => {
     const result = explain(each);
     expect(formatVerdict(result.diagnosis)).toBe(verdict);
     expectShortAnswer(result);
@@ -71,7 +76,7 @@ describe.each(Object.entries(FAMILIES))('%s', (family, clusters) => {
       expect(first.fix.commands.filter((command) => PLACEHOLDER.test(command))).toEqual([]);
   });
 
-  it('gives the recorded answers', async () => {
+  variant('gives the recorded answers', async () => {
     const summarizer = new Summarizer();
     const pasted = texts.map((each) => formatTextCase(each, summarizer.summarize(explain(each).diagnosis)));
     const inspected: string[] = [];
@@ -85,7 +90,6 @@ describe.each(Object.entries(FAMILIES))('%s', (family, clusters) => {
   });
 
   it('lets no cause hide a second fault in the text', () => {
-    const firstOfEachVerdict = texts.filter((each) => each === texts.find(({ verdict }) => verdict === each.verdict));
     const hiding = firstOfEachVerdict.filter(({ text }) => {
       const { findings } = explainText(`${text}\n${SECOND_FAULT}`).diagnosis;
       return !findings.some(({ id, certainty }) => id === 'name-unknown' && certainty !== 'possible');

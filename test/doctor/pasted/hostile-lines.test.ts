@@ -5,6 +5,7 @@ import { readUserContext } from '../../../src/doctor/context/read.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
 import { listApiUses } from '../../../src/doctor/log/api-use.ts';
 import { parseLine } from '../../../src/doctor/log/read.ts';
+import { WITH_VARIANTS } from '../../support/variants.ts';
 
 const LENGTH = 100_000;
 const fill = (unit: string): string => unit.repeat(Math.ceil(LENGTH / unit.length)).slice(0, LENGTH);
@@ -59,7 +60,7 @@ describe('the doctor', () => {
     expect(RULES.length).toBeGreaterThan(200);
   });
 
-  it.each(UNITS)('proves nothing from repeated %j', (unit) => {
+  it.each(WITH_VARIANTS ? UNITS : ['x509: ', '{"msg":'])('proves nothing from repeated %j', (unit) => {
     const { diagnosis } = explainText(fill(unit));
     expect(diagnosis.findings.filter(({ certainty }) => certainty === 'proved')).toEqual([]);
   });

@@ -12,6 +12,7 @@ import { caExtensions, DAY, makeCertificate, type TestCertificate } from '../../
 import { operateInApp } from '../../support/app.ts';
 import { ADDRESSES, PORTS } from '../../support/fake-cluster.ts';
 import { typing } from '../../support/home.ts';
+import { variant, variants } from '../../support/variants.ts';
 import { Disaster } from '../rescue/disaster.ts';
 
 const cluster = new Disaster();
@@ -59,9 +60,9 @@ describe('an operation that waits for a signature', () => {
   const losePair = () => cluster.hosts.pi2.files.delete('/etc/etcd/ssl/server-key.pem');
 
   it.each<[string, (() => unknown)?]>([
-    ['handoff program lab --client app'],
+    ...variants(['handoff program lab --client app']),
     ['handoff k3s lab --hosts pi1 --no-check'],
-    ['certs revoke lab root'],
+    ...variants(['certs revoke lab root']),
     ['doctor lab --fix', () => losePair() && cluster.stopMembers('pi2')],
   ])('names itself everywhere, and the app finishes it: %s', async (line, before) => {
     await before?.();
@@ -126,7 +127,7 @@ describe('after a theft', () => {
     expect(await isThiefIn()).toBe(false);
   });
 
-  it('a terminal offers a self-signed CA, and says what declining means', async () => {
+  variant('a terminal offers a self-signed CA, and says what declining means', async () => {
     await cluster.expectRun(`${STOLEN} --plain`, 0, STILL_IN, typing('1', 'kit', 'n'));
     await cluster.expectRun(`${STOLEN} --plain`, 0, 'Never switch back', typing('1', 'kit', 'y'));
     expect(await isThiefIn()).toBe(false);
@@ -144,7 +145,7 @@ describe('after a theft', () => {
       expect((await expectExit(await offer(each), 65)).next).toEqual([`${STOLEN} --to self-signed`]);
   });
 
-  it('a new offline CA signs no key from before, and shuts the thief out in the end', async () => {
+  variant('a new offline CA signs no key from before, and shuts the thief out in the end', async () => {
     const readKey = async () => (await cluster.state.requests.read())['client/root']?.publicKey;
     await expectExit('certs renew lab --all', 4);
     const exposed = await readKey();

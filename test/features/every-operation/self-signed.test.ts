@@ -12,4 +12,23 @@ it('has a row for every operation and command', () => {
   expect(kinds.filter((kind) => !covered.includes(kind))).toEqual([]);
 });
 
-testEveryOperation('self-signed');
+const VARIANTS = [
+  'settings: one field',
+  'restart',
+  'upgrade',
+  'members: add',
+  'members: replace',
+  'rotate-ca: at once',
+  'restore-keys',
+  'recovery-kit',
+  'save-daily',
+  'stop-daily',
+  'connect',
+  'disconnect',
+  'handoff: a new client',
+  'uninstall',
+  'resume: a revocation',
+  'settings',
+];
+
+testEveryOperation('self-signed', {}, VARIANTS);

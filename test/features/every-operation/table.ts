@@ -1,6 +1,7 @@
 /** Runs every operation on fake hosts, while each section of the profile has an edit that no replay has applied. */
 import { readFile } from 'node:fs/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { listRows } from '../../support/variants.ts';
 import { fakeTimers, getProfilePath, readHosts, setFields } from '../pending-edits.ts';
 import { type Choice, ChosenCluster } from './cluster.ts';
 import { ALL, EDITS, type Edit, ROWS, type Row } from './rows.ts';
@@ -30,10 +31,17 @@ function watchStops({ etcd }: ChosenCluster): Pick<Row, 'stops'> {
 
 const findEdits = (text: string): Edit[] => ALL.filter((name) => new RegExp(`pending-${name}\\b`).test(text));
 
-/** @param differences from the usual rows */
-export function testEveryOperation(choice: Choice, differences: Record<string, Partial<Row>> = {}): void {
+/**
+ * @param differences from the usual rows
+ * @param variantNames the rows that `npm test` leaves out
+ */
+export function testEveryOperation(
+  choice: Choice,
+  differences: Record<string, Partial<Row>> = {},
+  variantNames: string[] = [],
+): void {
   const cluster = new ChosenCluster(choice);
-  it.each(Object.entries(ROWS))(
+  it.each(listRows(ROWS, variantNames))(
     '%s applies only its own edits, names its outage, and prints steps that work',
     async (name, usual) => {
       const row = { ...usual, ...differences[name] };

@@ -3,6 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { ADDRESSES, type Name } from '../../support/fake-cluster.ts';
+import { variant } from '../../support/variants.ts';
 import { OTHER, setUpCluster } from './connected-cluster.ts';
 
 const { cluster, read, run } = setUpCluster();
@@ -32,7 +33,7 @@ function startKubernetes(name: Name): Record<string, string | undefined> {
 }
 
 describe('the pod network', () => {
-  it('is offered before the init, and survives later runs', async () => {
+  variant('is offered before the init, and survives later runs', async () => {
     expect(await connect('pi1')).toContain(`handoff kubeadm lab --hosts pi1 ${NETWORK}`);
     expect(await connect(`pi1 ${NETWORK}`)).not.toContain(NETWORK);
     await connect('pi1,pi2');
@@ -56,7 +57,7 @@ describe('the pod network', () => {
 });
 
 describe('the API server’s endpoints', () => {
-  it('get a command after a member change, until they are updated', async () => {
+  variant('get a command after a member change, until they are updated', async () => {
     await connect(OTHER);
     startKubernetes('pi4');
     await run('member remove lab pi3', `${SCRIPT} endpoints`);

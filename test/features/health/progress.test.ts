@@ -8,6 +8,7 @@ import { createAppServices } from '../../../src/commands/app/services.ts';
 import { fakeIo } from '../../commands/app/fake-io.ts';
 import { expectMenu, operateInApp } from '../../support/app.ts';
 import { FakeCluster, START } from '../../support/fake-cluster.ts';
+import { variants } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('built');
 const RESTART = 'etcd-wizard restart lab';
@@ -57,7 +58,7 @@ const endedPid = spawnSync(process.execPath, ['--version']).pid;
 
 it.each([
   ['was interrupted, or belongs to an earlier release', undefined, 0],
-  ['was killed', endedPid, 0],
+  ...variants(['was killed', endedPid, 0]),
   ['has left its process ID to another process', process.ppid, -60_000],
   ['ended before the computer booted into the past', process.ppid, 3_600_000],
 ])('offers to finish an operation that %s', async (_, pid, offsetMs) => {

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { expectMenu } from '../../support/app.ts';
 import { FakeCluster, START } from '../../support/fake-cluster.ts';
 import { typing } from '../../support/home.ts';
+import { variants } from '../../support/variants.ts';
 
 const cluster = new FakeCluster('built', { members: ['pi1'] });
 const listVoters = () => cluster.etcd.members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
@@ -20,16 +21,19 @@ it('adds several members one after another, with one confirmation', async () => 
   await cluster.expectRun('plan lab --json', 0, '"actions":[]');
 });
 
-it.each(['pi2', 'pi3'] as const)('resumes with all hosts after an interruption at the start of %s', async (name) => {
-  await addHosts();
-  expect(await cluster.interrupt(`${ADD} --yes`, name, START)).toContain('etcd-wizard member add lab pi2 pi3');
-  expect(cluster.etcd.members.filter(({ isLearner }) => isLearner)).toHaveLength(1);
-  // etcd refuses a first start with a member that the cluster does not list.
-  expect(cluster.hosts.pi2.files.get('/etc/etcd/etcd.conf')?.text).not.toContain('pi3=');
-  await cluster.expectRun('member add lab pi2 pi3 --yes', 0, []);
-  expect(listVoters()).toEqual(['pi1', 'pi2', 'pi3']);
-  await cluster.expectRun('plan lab --json', 0, '"actions":[]');
-});
+it.each(['pi2', ...variants('pi3')] as const)(
+  'resumes with all hosts after an interruption at the start of %s',
+  async (name) => {
+    await addHosts();
+    expect(await cluster.interrupt(`${ADD} --yes`, name, START)).toContain('etcd-wizard member add lab pi2 pi3');
+    expect(cluster.etcd.members.filter(({ isLearner }) => isLearner)).toHaveLength(1);
+    // etcd refuses a first start with a member that the cluster does not list.
+    expect(cluster.hosts.pi2.files.get('/etc/etcd/etcd.conf')?.text).not.toContain('pi3=');
+    await cluster.expectRun('member add lab pi2 pi3 --yes', 0, []);
+    expect(listVoters()).toEqual(['pi1', 'pi2', 'pi3']);
+    await cluster.expectRun('plan lab --json', 0, '"actions":[]');
+  },
+);
 
 it('adds none if a later one has no address', async () => {
   await cluster.addHost('pi4');

@@ -1,6 +1,7 @@
 /** Which edits count after a first setup has failed, when the members have no record yet. On fake hosts. */
 import { expect, it } from 'vitest';
 import { START } from '../../support/fake-cluster.ts';
+import { variants } from '../../support/variants.ts';
 import { setFields } from '../pending-edits.ts';
 import { Disaster } from '../rescue/disaster.ts';
 
@@ -25,25 +26,25 @@ async function failSetup(...names: readonly (typeof MEMBERS)[number][]): Promise
   cluster.failures.clear();
 }
 
-it.each([
-  ['run', []],
-  ['are stopped', MEMBERS],
-] as const)('leaves an edit to a replay if members have started, and %s', async (_, stopped) => {
-  await failSetup('pi3');
-  await cluster.stopMembers(...stopped);
-  await setLevel('error');
-  expect((await run('doctor lab --fix')).findings).toContain('settings-differ');
-  expect(readLevels()).toEqual(['warn', 'warn', 'warn']);
-  await run('replay lab');
-  expect(readLevels()).toEqual(['error', 'error', 'error']);
-});
+it.each([['run', []], ...variants(['are stopped', MEMBERS])] as const)(
+  'leaves an edit to a replay if members have started, and %s',
+  async (_, stopped) => {
+    await failSetup('pi3');
+    await cluster.stopMembers(...stopped);
+    await setLevel('error');
+    expect((await run('doctor lab --fix')).findings).toContain('settings-differ');
+    expect(readLevels()).toEqual(['warn', 'warn', 'warn']);
+    await run('replay lab');
+    expect(readLevels()).toEqual(['error', 'error', 'error']);
+  },
+);
 
-it.each([
-  ['replay lab', ['pi3']],
-  ['doctor lab --fix', MEMBERS],
-] as const)('%s takes a correction after a failed start on %j', async (line, failing) => {
-  await failSetup(...failing);
-  await setLevel('error');
-  await run(line);
-  expect(readLevels()).toEqual(['error', 'error', 'error']);
-});
+it.each([...variants(['replay lab', ['pi3']] as const), ['doctor lab --fix', MEMBERS]] as const)(
+  '%s takes a correction after a failed start on %j',
+  async (line, failing) => {
+    await failSetup(...failing);
+    await setLevel('error');
+    await run(line);
+    expect(readLevels()).toEqual(['error', 'error', 'error']);
+  },
+);

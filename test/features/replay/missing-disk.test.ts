@@ -5,6 +5,7 @@ import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
 import type { Resolved } from '../../../src/plan/controller-state.ts';
 import { record } from '../../hosts/discovery/report.ts';
 import { ADDRESSES, type Name } from '../../support/fake-cluster.ts';
+import { variants } from '../../support/variants.ts';
 import { setFields } from '../pending-edits.ts';
 import { Disaster } from '../rescue/disaster.ts';
 
@@ -123,7 +124,7 @@ describe('members whose units wait for their disks', () => {
   it.each([
     ['member replace', ['pi2']],
     ['rescue', ['pi2', 'pi3']],
-    ['snapshot restore', MEMBERS],
+    ...variants(['snapshot restore', MEMBERS]),
   ] as const)('go on in a new folder by the printed %s', async (operation, lost) => {
     await unplug(...lost);
     // While it runs without a leader, each plan first waits for an election.
@@ -151,7 +152,7 @@ describe('members whose units wait for their disks', () => {
   it.each([
     ['the other members', ['pi2'], [], 'member replace lab pi2'],
     ['this computer', MEMBERS, [], 'snapshot restore lab FILE'],
-    ['this computer, beside a record of 1.6.0,', ['pi2'], MEMBERS, 'member replace lab pi2'],
+    ...variants(['this computer, beside a record of 1.6.0,', ['pi2'], MEMBERS, 'member replace lab pi2'] as const),
   ] as const)('are remembered by %s after a reinstall', async (source, reinstalled, withoutDisks, line) => {
     const { resolved } = await cluster.state.read();
     await unplug(...reinstalled);

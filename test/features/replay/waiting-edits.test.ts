@@ -8,6 +8,7 @@ import { readUnappliedEdits } from '../../../src/state/unapplied-edits.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 import { ADDRESSES, describeHost, PORTS, START } from '../../support/fake-cluster.ts';
 import { MemoryUsers } from '../../support/memory-users.ts';
+import { variant, variants } from '../../support/variants.ts';
 import { fakeTimers, getProfilePath, readHosts, setFields } from '../pending-edits.ts';
 import { Disaster } from '../rescue/disaster.ts';
 
@@ -44,7 +45,10 @@ beforeEach(() => fakeTimers(cluster));
 
 it.each([
   ['a new host', PI4],
-  ['ports and folders', { 'etcd.clientPort': PORTS.spare, 'etcd.dataDir': '/srv/etcd', 'hosts.1.walDir': '/srv/wal' }],
+  ...variants([
+    'ports and folders',
+    { 'etcd.clientPort': PORTS.spare, 'etcd.dataDir': '/srv/etcd', 'hosts.1.walDir': '/srv/wal' },
+  ]),
   ['another topology', { topology: 'stacked' }],
   ['another CA', { 'ca.source': 'existing', 'ca.existing.certFile': '/nonexistent/ca.pem' }],
   ['an archive', { 'etcd.install': 'archive', 'etcd.archives': [{ arch: 'arm64', path: '/nonexistent/etcd.tar.gz' }] }],
@@ -69,7 +73,7 @@ it('lists an edit until a replay has applied it, also in a profile that is given
   expect([countFlags(), await listFields()]).toEqual([3, []]);
 });
 
-it('keeps the members’ flags on a cluster without any record', async () => {
+variant('keeps the members’ flags on a cluster without any record', async () => {
   for (const name of MEMBERS) cluster.hosts[name].files.delete(RECORD_FILE);
   await rm(join(cluster.state.folder, 'last-applied.json'));
   await set(FLAG);
@@ -77,7 +81,7 @@ it('keeps the members’ flags on a cluster without any record', async () => {
   expect(countFlags()).toBe(0);
 });
 
-it('does not take back a setting that members already serve with after an interrupted replay', async () => {
+variant('does not take back a setting that members already serve with after an interrupted replay', async () => {
   await set(FLAG);
   await cluster.interrupt('replay lab --yes', 'pi3', START);
   await set({ 'certificates.extraSans': ['later.home'] });
@@ -124,7 +128,7 @@ it('does not reconnect a program that was disconnected while the members refused
   expect(cluster.hosts.pi4.connections).toBe(0);
 });
 
-it('keeps the requests that an offline CA is signing for a waiting edit', async () => {
+variant('keeps the requests that an offline CA is signing for a waiting edit', async () => {
   const { caPem, caKeyPem } = await makeAuthority();
   await cluster.wipe();
   const existing = { certFile: join(cluster.path, 'ca.pem'), keyFile: join(cluster.path, 'ca-key.pem') };
@@ -149,7 +153,7 @@ it('resumes a failed setup of alerts without the other edits', async () => {
   expect([countFlags(), (await cluster.state.read()).operations]).toEqual([0, undefined]);
 });
 
-it('gives no new key to a program’s host that was removed from the profile', async () => {
+variant('gives no new key to a program’s host that was removed from the profile', async () => {
   await run(`handoff k3s lab --hosts pi1,root@${ADDRESSES.pi4}:${PORTS.ssh} --no-check`);
   await set({ 'consumers.1.hosts': [] });
   cluster.hosts.pi4.connections = 0;
@@ -157,7 +161,7 @@ it('gives no new key to a program’s host that was removed from the profile', a
   expect(cluster.hosts.pi4.connections).toBe(0);
 });
 
-it('removes a member while another one’s port waits, which explains a failed health check', async () => {
+variant('removes a member while another one’s port waits, which explains a failed health check', async () => {
   await set({ 'hosts.1.clientPort': PORTS.spare });
   await run('member remove lab pi3');
   expect(readConfigurations()[1]).not.toContain(`:${PORTS.spare}`);
@@ -175,7 +179,7 @@ it('opens the metrics port that Prometheus is to use', async () => {
   expect([readConfigurations()[0]?.includes('0.0.0.0:2381'), countFlags()]).toEqual([true, 0]);
 });
 
-it('moves only the replaced member to an edited data directory', async () => {
+variant('moves only the replaced member to an edited data directory', async () => {
   await set({ 'etcd.dataDir': '/srv/etcd' });
   await run('member replace lab pi2');
   expect(readConfigurations().map((text) => text?.includes('/srv/etcd'))).toEqual([false, true, false]);
@@ -205,7 +209,7 @@ it('does not keep the old version’s defaults in an upgrade', async () => {
 
 it.each([
   ['leaves limits off that were never applied', false],
-  ['turns applied limits on again, as after an interrupted upgrade', true],
+  ...variants(['turns applied limits on again, as after an interrupted upgrade', true]),
 ])('%s', async (_what, isApplied) => {
   cluster.etcd.users = new MemoryUsers();
   onTestFinished(() => {
@@ -235,7 +239,7 @@ describe('limits that are off', () => {
     expect((await run('replay lab')).findings).toContain('users-on');
   });
 
-  it('come back with an upgrade on a cluster without any record', async () => {
+  variant('come back with an upgrade on a cluster without any record', async () => {
     for (const name of MEMBERS) cluster.hosts[name].files.delete(RECORD_FILE);
     await rm(join(cluster.state.folder, 'last-applied.json'));
     cluster.etcd.users = new MemoryUsers();
@@ -271,7 +275,7 @@ describe('a restore', () => {
 
   it.each([
     ['keeps the settings in effect', [], 0],
-    ['keeps them if one host still has them', ['pi2', 'pi3'], 0],
+    ...variants(['keeps them if one host still has them', ['pi2', 'pi3'], 0] as const),
     ['follows the profile on blank hosts', MEMBERS, 3],
   ] as const)('%s, also when it is resumed', async (_what, blank, count) => {
     const restore = await saveSnapshot();
@@ -301,7 +305,7 @@ describe('a restore', () => {
 
   it.each([
     ['takes a larger quota if the snapshot needs it', 1000, true],
-    ['leaves a larger quota that the snapshot does not need', 2 ** 30, false],
+    ...variants(['leaves a larger quota that the snapshot does not need', 2 ** 30, false]),
   ])('%s', async (_what, quota, isTaken) => {
     const restore = await saveSnapshot();
     await set({ 'etcd.extraArgs.quota-backend-bytes': quota });
@@ -315,7 +319,7 @@ describe('a restore', () => {
 describe('a new client', () => {
   it.each([
     ['a host is off', () => cluster.switchOff('pi3')],
-    ['a member is stopped', () => cluster.stopMembers('pi3')],
+    ...variants(['a member is stopped', () => cluster.stopMembers('pi3')]),
   ])('is signed and recorded while %s', async (_what, fail) => {
     await fail();
     await run('handoff program lab --client app');
@@ -331,7 +335,7 @@ describe('a new client', () => {
     await run('handoff program lab --client app --host pi1', 1);
   });
 
-  it('does not hide another computer’s change if no host could record it', async () => {
+  variant('does not hide another computer’s change if no host could record it', async () => {
     await replayElsewhere(FLAG);
     for (const name of MEMBERS) cluster.hosts[name].refusesLogins = true;
     for (const client of ['one', 'two']) await run(`handoff program lab --client ${client}`);
@@ -339,7 +343,7 @@ describe('a new client', () => {
     expect((await run('snapshot schedule lab', 1)).findings).toEqual(['profile-outdated']);
   });
 
-  it('gets the endpoints in effect, even if the user has listed it without a replay', async () => {
+  variant('gets the endpoints in effect, even if the user has listed it without a replay', async () => {
     await set({
       'etcd.clientPort': PORTS.spare,
       'certificates.clients': [{ commonName: 'root' }, { commonName: 'app' }],

@@ -6,22 +6,23 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CHECKSUM_BYTES } from '../../../src/etcd/snapshot-file.ts';
 import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
+import { variant, variants } from '../../support/variants.ts';
 import { Disaster, RESCUE } from './disaster.ts';
 
 const cluster = new Disaster();
 const STRANGERS = [71n, 72n, 73n];
 
 describe('a rescue', () => {
-  it.each([
-    ['pi1', 30, 20],
-    ['pi2', 20, 30],
-  ])('takes the disk that is furthest ahead: %s', async (member, first, second) => {
-    await cluster.stopMembers('pi1', 'pi2');
-    await cluster.switchOff('pi3');
-    cluster.disks.set('pi1', { revision: first }).set('pi2', { revision: second });
-    const { snapshot } = await cluster.try('rescue lab --without pi3 --over lab --yes');
-    expect(snapshot).toMatchObject({ member, revision: 30, fromDisk: true });
-  });
+  it.each([...variants(['pi1', 30, 20]), ['pi2', 20, 30]])(
+    'takes the disk that is furthest ahead: %s',
+    async (member, first, second) => {
+      await cluster.stopMembers('pi1', 'pi2');
+      await cluster.switchOff('pi3');
+      cluster.disks.set('pi1', { revision: first }).set('pi2', { revision: second });
+      const { snapshot } = await cluster.try('rescue lab --without pi3 --over lab --yes');
+      expect(snapshot).toMatchObject({ member, revision: 30, fromDisk: true });
+    },
+  );
 
   it('passes over a disk from before the last restore, although its revision is higher', async () => {
     await cluster.stopMembers('pi1', 'pi2');
@@ -35,7 +36,7 @@ describe('a rescue', () => {
     expect(snapshot).toMatchObject({ member: 'pi2', revision: 20 });
   });
 
-  it('reads the disk of a running learner', async () => {
+  variant('reads the disk of a running learner', async () => {
     await cluster.switchOff('pi2', 'pi3');
     Object.assign(cluster.etcd.members[0] ?? {}, { isLearner: true });
     expect(await cluster.try(RESCUE)).toMatchObject({ code: 0, snapshot: { fromDisk: true } });
@@ -109,7 +110,7 @@ describe('a rescue with a backup', () => {
     expect(await cluster.listRescued()).toEqual([]);
   });
 
-  it('takes the furthest one, even if another has a later date', async () => {
+  variant('takes the furthest one, even if another has a later date', async () => {
     await cluster.saveBackup({ revision: 20 }, { day: 2 });
     expect(await rescueWith({ revision: 30 })).toMatchObject({ code: 0, revision: 30 });
   });
@@ -125,7 +126,7 @@ describe('a rescue with a backup', () => {
     expect(await rescueWith({ revision: 8 }, { named: 57 })).toEqual({ code: 0, revision: 9, findings: [] });
   });
 
-  it('from before a restore names it, and restores the survivor’s data', async () => {
+  variant('from before a restore names it, and restores the survivor’s data', async () => {
     const end = await rescueWith({ revision: 57, memberIds: STRANGERS });
     expect(end).toEqual({ code: 0, revision: 9, findings: ['backup-unused'] });
   });

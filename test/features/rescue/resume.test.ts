@@ -4,6 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { makeAuthority } from '../../health/cluster.ts';
 import { etcdServer } from '../../health/servers.ts';
 import { ADDRESSES, PORTS, START } from '../../support/fake-cluster.ts';
+import { variant, variants } from '../../support/variants.ts';
 import { Disaster, RESCUE } from './disaster.ts';
 
 const cluster = new Disaster();
@@ -20,7 +21,7 @@ async function interruptAt(script: string): Promise<void> {
 }
 
 describe('an interrupted rescue', () => {
-  it('reads the survivor again if its data is still in place', async () => {
+  variant('reads the survivor again if its data is still in place', async () => {
     await interruptAt(STOP);
     cluster.disks.set('pi1', { revision: 40 });
     expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 0, snapshot: { revision: 40 } });
@@ -41,17 +42,17 @@ describe('an interrupted rescue', () => {
     expect(await cluster.listRescued()).toEqual([expect.stringContaining('-r40-')]);
   });
 
-  it.each([
-    ['its data was replaced', PLACE],
-    ['it was started', START],
-  ])('goes on without being told the lost hosts again, after %s', async (_, script) => {
-    await interruptAt(script);
-    expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 0 });
-    expect(await readRecord()).toBeUndefined();
-    expect(await cluster.listRescued()).toHaveLength(1);
-  });
+  it.each([['its data was replaced', PLACE], ...variants(['it was started', START])])(
+    'goes on without being told the lost hosts again, after %s',
+    async (_, script) => {
+      await interruptAt(script);
+      expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 0 });
+      expect(await readRecord()).toBeUndefined();
+      expect(await cluster.listRescued()).toHaveLength(1);
+    },
+  );
 
-  it('goes by its stored fields, whatever its command says', async () => {
+  variant('goes by its stored fields, whatever its command says', async () => {
     await interruptAt(PLACE);
     const record = await readRecord();
     await cluster.state.saveRestore(record && { ...record, command: 'go on' });
@@ -115,7 +116,7 @@ describe('after a rescue', () => {
   }
   const diagnose = async () => JSON.parse((await cluster.try('doctor lab')).output);
 
-  it('an old member that runs again is the doctor’s first finding', async () => {
+  variant('an old member that runs again is the doctor’s first finding', async () => {
     await rescue();
     const read = (file: string) => cluster.hosts.pi2.files.get(`/etc/etcd/ssl/${file}`)?.text ?? '';
     await servePeerPort({ cert: read('peer.pem'), key: read('peer-key.pem') });

@@ -5,10 +5,11 @@ import { RESTART } from '../../../src/features/restart/run.ts';
 import type { Plan } from '../../../src/plan/types.ts';
 import { chooseSeed, createRandom, type Random } from '../../doctor/measures/random.ts';
 import { planMembers, planMemberUpdate, planOperation } from '../../features/plans.ts';
+import { WITH_VARIANTS } from '../../support/variants.ts';
 import { factsOf, readyFacts, stopsOf } from '../fixtures.ts';
 import { ChangingWorld } from './changing-world.ts';
 
-const SEEDS = 30;
+const SEEDS = WITH_VARIANTS ? 30 : 8;
 
 const listNames = ({ world }: ChangingWorld) => world.input.profile.hosts.map(({ name }) => name);
 

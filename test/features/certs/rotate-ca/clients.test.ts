@@ -7,6 +7,7 @@ import { exportPrivateKey } from '../../../../src/pki/keys.ts';
 import { ROTATION_PHASES } from '../../../../src/plan/controller-state.ts';
 import { caExtensions, DAY, makeCertificate } from '../../../pki/certificates.ts';
 import { ADDRESSES, PORTS } from '../../../support/fake-cluster.ts';
+import { variant } from '../../../support/variants.ts';
 import { CERTIFICATE, OTHER, setUpCluster } from '../../handoff/connected-cluster.ts';
 
 const { cluster, read, readCurrent, run, connect } = setUpCluster();
@@ -56,7 +57,7 @@ it('gives no client the peer CA, and leaves each with only the new CA', () => {
   expect(trusted).toEqual([both, both, current].map((cas) => [cas, cas, cas]));
 });
 
-it('renews a client that an earlier release left with the peer CA, and the recorded folder', async () => {
+variant('renews a client that an earlier release left with the peer CA, and the recorded folder', async () => {
   writeK3sCa(own.pem + oldCas.client + oldCas.peer);
   const printed = await listPrinted('certs renew lab --all');
   await listPrinted(printed.find((each) => each.includes('my-app')) ?? '');

@@ -19,6 +19,7 @@ import { FakeCluster, START } from '../../../support/fake-cluster.ts';
 import { VERSION } from '../../../support/fake-scripts.ts';
 import { FakeVault } from '../../../support/fake-vault.ts';
 import { type CommandOptions, typing } from '../../../support/home.ts';
+import { variant } from '../../../support/variants.ts';
 import { PREPARED, signBy } from '../../../support/vault-replies.ts';
 
 const cluster = new FakeCluster('empty', { members: ['pi1'] });
@@ -116,7 +117,7 @@ describe('a kit of a direct CA', () => {
     await expectRestored('existing');
   });
 
-  it('leaves the profile as it was, so that a copy of it from Git still has nothing to do', async () => {
+  variant('leaves the profile as it was, so that a copy of it from Git still has nothing to do', async () => {
     await buildExisting();
     const text = await readFile(PROFILE, 'utf8');
     await saveKit('');
@@ -126,7 +127,7 @@ describe('a kit of a direct CA', () => {
     await cluster.expectRun('plan git/lab.yaml', 0, []);
   });
 
-  it('signs with the packed certificate if only the key is back, but not for another path', async () => {
+  variant('signs with the packed certificate if only the key is back, but not for another path', async () => {
     await buildExisting();
     await saveKit('');
     await importKit();
@@ -136,7 +137,7 @@ describe('a kit of a direct CA', () => {
     await cluster.expectRun('certs renew lab --all --yes --json', 1, 'ca-file-missing');
   });
 
-  it('follows files that arrive after the import, and never returns to the packed CA', async () => {
+  variant('follows files that arrive after the import, and never returns to the packed CA', async () => {
     await buildExisting();
     await saveKit('');
     await importKit();
