@@ -3,7 +3,14 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
+import {
+  connect as connectTls,
+  createSecureContext,
+  type DetailedPeerCertificate,
+  type PeerCertificate,
+  type SecureContext,
+  type TLSSocket,
+} from 'node:tls';
 import { getErrorCode } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { memoizeRecent } from '../base/memoize.ts';
@@ -115,6 +122,8 @@ export function openTls(
 ): Promise<Secured> {
   const { host } = address;
   return new Promise((resolve, reject) => {
+    // Node reads an accepted certificate for its check of the name. That is slow, so the result is kept.
+    let accepted: PeerCertificate | undefined;
     // Verified below before any data is sent: Node's own refusal would hide the chain that explains it.
     const socket = connectTls({
       socket: raw,
@@ -122,7 +131,10 @@ export function openTls(
       servername: isIP(host) === 0 ? host.replace(/\.$/, '') : '',
       ALPNProtocols: options.isHttp2 ? ['h2', 'http/1.1'] : ['http/1.1'],
       rejectUnauthorized: false,
-      checkServerIdentity: () => undefined,
+      checkServerIdentity: (_, certificate) => {
+        accepted = certificate;
+        return undefined;
+      },
     });
     const fail = (error: EndpointError) => {
       clearTimeout(timer);
@@ -145,7 +157,7 @@ export function openTls(
       socket.on('error', (error) => {
         secured.ending ??= error;
       });
-      options.chain.splice(0, options.chain.length, ...readChain(socket));
+      options.chain.splice(0, options.chain.length, ...listChain(accepted ?? socket.getPeerCertificate(true)));
       const refusal = verifyServer(socket, options.chain, host);
       if (refusal && options.tolerant) secured.refusal = refusal;
       if (refusal && !options.tolerant) fail(refusal);
@@ -168,10 +180,11 @@ function verifyServer(socket: TLSSocket, chain: readonly string[], host: string)
 /** A member presents the same certificate on every connection. */
 const parseLeaf = memoizeRecent(100, (pem: string) => new X509Certificate(pem));
 
-function readChain(socket: TLSSocket): string[] {
+function listChain(leaf: PeerCertificate): string[] {
   const seen = new Set<string>();
   const chain: string[] = [];
-  let certificate = socket.getPeerCertificate(true);
+  // Node also passes the chain to its check of the name, although the type does not say so.
+  let certificate = leaf as DetailedPeerCertificate;
   while (certificate?.raw && !seen.has(certificate.fingerprint256)) {
     seen.add(certificate.fingerprint256);
     chain.push(toPem('CERTIFICATE', certificate.raw));
