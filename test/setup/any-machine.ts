@@ -3,7 +3,7 @@ import { SETTLING } from '../../src/base/parallel.ts';
 import { raiseLatencyThreshold } from './latency.ts';
 import { installOneAddress } from './one-address.ts';
 import { installPatientTimers } from './patient-timers.ts';
-import { bypassThreadPool } from './quick-files.ts';
+import { bypassThreadPool, skipFlushes } from './quick-files.ts';
 import { hideThisComputer } from './this-computer.ts';
 
 // Test files that share a process load this file once each.
@@ -12,6 +12,7 @@ if (!(installed in globalThis)) {
   Object.assign(globalThis, { [installed]: true });
   hideThisComputer();
   bypassThreadPool();
+  await skipFlushes();
   installOneAddress();
   installPatientTimers();
 }
