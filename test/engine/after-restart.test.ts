@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { RECORD_FILE } from '../../src/plan/applied/record.ts';
 import { FakeCluster, type Name, PORTS, START } from '../support/fake-cluster.ts';
 import { hurryDeadlines } from '../support/fast.ts';
-import { variants } from '../support/variants.ts';
+import { variant, variants } from '../support/variants.ts';
 import { archive, elf, sumOf, usual } from './archive/fixtures.ts';
 import { CONF, fail, onStart, REASON, refuseStarts, setRevisionAtStart, WEEK, WEEK_SETTING } from './fake-starts.ts';
 
@@ -21,21 +21,24 @@ describe('three members', () => {
     expect(starts.flat()).toHaveLength(3);
   });
 
-  it.each(['restart lab', 'replay lab', 'drill lab'])('stop "%s" at a member with another ID', async (line) => {
-    await cluster.configure('etcd: { extraArgs: { snapshot-count: "5000" } }');
-    const changed: string[] = [];
-    const { run } = cluster.etcd;
-    cluster.etcd.run = (name, ...rest) => {
-      changed.push(name);
-      for (const member of cluster.etcd.members) if (member.name === name) member.id += 10n;
-      return run.call(cluster.etcd, name, ...rest);
-    };
-    const error = await fail(cluster, line).finally(() => Object.assign(cluster.etcd, { run }));
-    expect(error).toMatchObject({ exitCode: 4, step: 'compare', host: changed[0] });
-    expect(error.next).toContain(`etcd-wizard member replace lab ${changed[0]}`);
-    expect(changed).toHaveLength(1);
-    expect(cluster.etcd.isRunning(error.host)).toBe(false);
-  });
+  it.each(['restart lab', ...variants('replay lab', 'drill lab')])(
+    'stop "%s" at a member with another ID',
+    async (line) => {
+      await cluster.configure('etcd: { extraArgs: { snapshot-count: "5000" } }');
+      const changed: string[] = [];
+      const { run } = cluster.etcd;
+      cluster.etcd.run = (name, ...rest) => {
+        changed.push(name);
+        for (const member of cluster.etcd.members) if (member.name === name) member.id += 10n;
+        return run.call(cluster.etcd, name, ...rest);
+      };
+      const error = await fail(cluster, line).finally(() => Object.assign(cluster.etcd, { run }));
+      expect(error).toMatchObject({ exitCode: 4, step: 'compare', host: changed[0] });
+      expect(error.next).toContain(`etcd-wizard member replace lab ${changed[0]}`);
+      expect(changed).toHaveLength(1);
+      expect(cluster.etcd.isRunning(error.host)).toBe(false);
+    },
+  );
 
   it('keep a member running that has the data, but lists other members', async () => {
     onStart(cluster, 'pi2', () => {
@@ -198,7 +201,7 @@ describe('a single member that comes back empty', () => {
     expect(starts).toHaveLength(1);
   });
 
-  it('can be restored from an older snapshot', async () => {
+  variant('can be restored from an older snapshot', async () => {
     cluster.etcd.revision = 5;
     const [file] = /\S+\.db/.exec((await cluster.run(['snapshot', 'save', 'lab', '--to', 'saved'])).stdout) ?? [];
     cluster.etcd.revision = 9;

@@ -8,6 +8,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Diagnosis } from '../../../src/doctor/types.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 import { ADDRESSES, FakeCluster, PORTS } from '../../support/fake-cluster.ts';
+import { variant } from '../../support/variants.ts';
 
 const home = new FakeCluster('built', { members: ['pi1'] });
 const [ours, theirs] = await Promise.all([makeAuthority(), makeAuthority('company')]);
@@ -102,7 +103,7 @@ describe('an edit of shared settings', () => {
     expect(result.output).not.toContain('has changed since the diagnosis');
   });
 
-  it('is printed with a warning, by the diagnosis and by the repair', async () => {
+  variant('is printed with a warning, by the diagnosis and by the repair', async () => {
     const etcd = toJob('etcd', `'127.0.0.2:${await serve(ours)}'`, '&tls {ca_file: company.pem}');
     const result = await repair('prometheus.yml', `scrape_configs:\n${etcd}${toJob('node', 'web', '*tls')}`);
     expect(result).toMatchObject({ code: 5, isEdited: false });

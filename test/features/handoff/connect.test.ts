@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { expectMenu } from '../../support/app.ts';
 import { ADDRESSES } from '../../support/fake-cluster.ts';
+import { variant } from '../../support/variants.ts';
 import { CERTIFICATE, DROP_IN, OTHER, setUpCluster } from './connected-cluster.ts';
 
 const { cluster, read, readCurrent, run, connect } = setUpCluster();
@@ -18,7 +19,7 @@ it('installs a certificate of its own and the settings, which a replay then main
   expect(read('pi4', DROP_IN)).toContain(ADDRESSES.pi3);
 });
 
-it('is the command that the printed settings lead to', async () => {
+variant('is the command that the printed settings lead to', async () => {
   const [, command] = /etcd-wizard (handoff k3s lab --hosts .*)/.exec(await cluster.show('handoff k3s lab')) ?? [];
   await run(`${command} --no-check`);
   const { files } = cluster.hosts.pi3;

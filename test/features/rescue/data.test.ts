@@ -122,7 +122,7 @@ describe('a rescue with a backup', () => {
     expect(await rescueWith({ revision: 57 })).toEqual({ code: 0, revision: 9, findings: ['backup-unused'] });
   });
 
-  it('that is not ahead restores the survivor’s data, whatever the file’s name says', async () => {
+  variant('that is not ahead restores the survivor’s data, whatever the file’s name says', async () => {
     expect(await rescueWith({ revision: 8 }, { named: 57 })).toEqual({ code: 0, revision: 9, findings: [] });
   });
 
@@ -175,7 +175,7 @@ describe('a rescue replaces the CA', () => {
 });
 
 describe('"snapshot save"', () => {
-  it('says whether it had to read a disk', async () => {
+  variant('says whether it had to read a disk', async () => {
     expect((await cluster.try('snapshot save lab')).snapshot).toMatchObject({ fromDisk: false, hasQuorum: true });
     await cluster.stopMembers('pi1', 'pi2', 'pi3');
     expect((await cluster.try('snapshot save lab')).snapshot).toMatchObject({ fromDisk: true, hasQuorum: false });
@@ -191,7 +191,7 @@ describe('"snapshot save"', () => {
 
 it.each([
   ['another cluster’s card is refused before it is saved as a backup', STRANGERS, 65, 0],
-  ['the cluster’s own card is restored', undefined, 0, 1],
+  ...variants(['the cluster’s own card is restored', undefined, 0, 1]),
 ])('%s', async (_, memberIds, code, saved) => {
   const folder = join(cluster.path, 'card/member/snap');
   await mkdir(folder, { recursive: true });

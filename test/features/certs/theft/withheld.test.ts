@@ -5,6 +5,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { readTimerRecord } from '../../../../src/features/certs/auto-renewal/record.ts';
 import { ADDRESSES, type Name, PORTS } from '../../../support/fake-cluster.ts';
 import { typing } from '../../../support/home.ts';
+import { variant, variants } from '../../../support/variants.ts';
 import { Disaster } from '../../rescue/disaster.ts';
 
 const cluster = new Disaster();
@@ -38,7 +39,7 @@ describe('a withheld member', () => {
   beforeEach(() => cluster.state.saveWithheld(() => ['pi3']));
 
   it.each([
-    ['doctor lab', 0],
+    ...variants(['doctor lab', 0]),
     ['certs list lab', 6],
     ['snapshot save lab', 0],
     ['profile pull lab --yes', 0],
@@ -62,7 +63,7 @@ describe('a withheld member', () => {
     expect(pi3.connections).toBe(0);
   });
 
-  it('is recognized without the profile, by its address or an alias', async () => {
+  variant('is recognized without the profile, by its address or an alias', async () => {
     await mkdir(join(cluster.path, '.ssh'), { recursive: true });
     const aliases = (['pi1', 'pi3'] as const).map((name) => `Host ${name}-alias\nHostName ${ADDRESSES[name]}\n`);
     await writeFile(join(cluster.path, '.ssh/config'), aliases.join(''));
