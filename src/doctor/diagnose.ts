@@ -38,7 +38,8 @@ export function diagnose(given: Evidence, catalogue: Catalogue): Diagnosis {
 
   const build = createFindingBuilder(evidence, symptoms);
   const fatal = listFatalCauses(ofCauses.current, evidence, causes);
-  const found = buildFindings(ofCauses.current, sortCauses(causes, ofCauses.current, fatal), evidence, build);
+  const ranked = sortCauses(causes, ofCauses.current, fatal, evidence.lines);
+  const found = buildFindings(ofCauses.current, ranked, evidence, build);
   const candidates = listCandidates(
     evidence,
     symptoms,

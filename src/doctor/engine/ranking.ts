@@ -2,7 +2,8 @@
 
 import { groupBy } from '../../base/group.ts';
 import type { Cause, RuleMatch } from '../causes/types.ts';
-import type { Evidence } from '../evidence.ts';
+import type { Evidence, LogLine } from '../evidence.ts';
+import { hasServedSince } from '../log/recovered.ts';
 import { isFatalLine } from '../queries.ts';
 import type { Finding } from '../types.ts';
 import { addEvidence, CERTAINTY_ORDER, findCause, isHarmless, leadsDirectlyTo } from './finding.ts';
@@ -70,15 +71,18 @@ export const decideCertainties = (observed: readonly RuleMatch[], causes: readon
   });
 };
 
-/** A fatal line outranks earlier warnings. */
-const isLast = ({ lines = [] }: RuleMatch): boolean => lines.some(isFatalLine);
+const hasFatalLine = ({ lines = [] }: RuleMatch): boolean => lines.some(isFatalLine);
 
 /** Reasons for stopping come first, then decisive messages. The catalog's order breaks ties. */
 export function sortCauses(
   causes: readonly Cause[],
   matches: readonly RuleMatch[],
   fatal: ReadonlySet<string>,
+  log: readonly LogLine[],
 ): Cause[] {
+  // A fatal line outranks other lines, unless the member has recovered from it.
+  const isLast = ({ lines = [] }: RuleMatch): boolean =>
+    lines.some((line) => isFatalLine(line) && !hasServedSince(line, log));
   const byId = groupBy(matches, ({ id }) => id);
   const getWeight = ({ id }: Cause): number =>
     fatal.has(id)
@@ -96,7 +100,7 @@ export function listFatalCauses(
   const stopped = members.flatMap(({ name, notRunning }) => (notRunning ? name : []));
   const isFatal = (each: RuleMatch): boolean =>
     each.certainty === 'proved' &&
-    (isLast(each) || isRootOf(causes, each.id, 'member-down')) &&
+    (hasFatalLine(each) || isRootOf(causes, each.id, 'member-down')) &&
     each.lines?.some(({ host = '', isOwn }) => isOwn && stopped.includes(host)) === true;
   const all = observed.filter(isFatal);
   const getTime = ({ lines = [] }: RuleMatch): number =>

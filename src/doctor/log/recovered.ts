@@ -63,6 +63,17 @@ const ROWS_BEFORE_STOP = 20;
 /** A prober reports its last failure for both of its round trips even after it has reconnected. */
 const MAX_LATE_PROBES = 4;
 
+/** Both the order and the times must show it, because a crash has only the journal's time, which may be in another zone. */
+export function hasServedSince(line: LogLine, lines: readonly LogLine[]): boolean {
+  const { host, at, lastAt = at } = line;
+  if (lastAt === undefined) return false;
+  const serving = listServing(lines).filter((each) => each.host === host && (each.at ?? 0) > lastAt);
+  const last = serving.at(-1);
+  return last !== undefined && lines.indexOf(last) > lines.indexOf(line);
+}
+
+const listServing = memoizeByLog((lines) => lines.filter(({ message }) => SERVING.test(message)));
+
 /** @param rowsOf in which rows of the text a line occurs, in order */
 export function dropRecovered(
   lines: readonly LogLine[],

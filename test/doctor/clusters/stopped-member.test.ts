@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { diagnose } from '../../../src/doctor/diagnose.ts';
+import { explainText } from '../../../src/doctor/explain-text.ts';
 import { parsePaste } from '../../../src/doctor/log/lines.ts';
 import { broken, down, set } from './break.ts';
 
@@ -39,4 +40,17 @@ it('puts a member’s crash before a timeout that another member logged earlier'
   const ids = diagnose(evidence, CATALOGUE).findings.map(({ id }) => id);
   expect(ids).toContain('silent-port');
   expect(ids[0]).toBe('database-damaged');
+});
+
+it.each([
+  ['03:00:09', false],
+  ['02:59:09', true],
+])('with a start at %s, puts a crash at 03:00 before a later fault: %s', (time, isFirst) => {
+  const crash = 'Jan 01 03:00:00 pi1 etcd[5]: fatal error: runtime: out of memory';
+  const start = `Jan 01 ${time} pi1 etcd[6]: {"level":"info","ts":"2027-01-01T${time}Z","msg":"ready to serve client requests"}`;
+  const expired = `Jan 04 10:00:00 pi1 etcd[6]: {"level":"warn","ts":"2027-01-04T10:00:00Z","msg":"rejected connection","remote-addr":"10.0.0.2:4000","error":"x509: certificate has expired or is not yet valid: current time 2027-01-04T10:00:00Z is after 2027-01-03T10:00:00Z"}`;
+  const text = [...[crash, start].sort(), expired].join('\n');
+  const ids = explainText(text, { now: Date.parse('2027-01-05') }).diagnosis.findings.map(({ id }) => id);
+  expect(ids.toSorted()).toEqual(['certificate-expired', 'out-of-memory']);
+  expect(ids[0] === 'out-of-memory').toBe(isFirst);
 });
