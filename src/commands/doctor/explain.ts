@@ -73,12 +73,11 @@ export async function openStandardInput(io: InputIo, request: string): Promise<A
   }
 }
 
-/** A single word that names an existing file is a file, not a log line. */
+/** A text that names an existing file is a file, not a log line. */
 async function isFile(text: string): Promise<boolean> {
-  if (/\s/.test(text.trim()) || text.includes('\0')) return false;
   return stat(text).then(
     (found) => found.isFile(),
-    () => false, // no such file: a log line
+    () => false, // no such file, or no valid path: a log line
   );
 }
 

@@ -75,6 +75,11 @@ describe('doctor --explain', () => {
   ])('reads %s', async (_what, args, input) => {
     expect((await json(args, input)).findings[0]?.id).toBe('peer-san-missing');
   });
+
+  it('reads a file whose name has a space', async () => {
+    await writeFile(join(home.path, 'etcd log.txt'), PROBER('10.0.20.31', '10.0.31.1'));
+    expect((await json(['--explain', 'etcd log.txt'])).findings[0]?.id).toBe('peer-san-missing');
+  });
 });
 
 describe('doctor --explain with an ambiguous log line', () => {
