@@ -1,5 +1,5 @@
 // Prepares what the selected tests need, while there still is a network.
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -11,10 +11,11 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 const PROVIDERS = /^test\/(?:setup\/[\w-]+|lab\/(?:image|lab|releases))\.ts$/;
 const PARALLEL_DOWNLOADS = 3;
 
-/** @param {readonly string[]} args for vitest @returns {string[]} the files that it would run */
+/** @param {readonly string[]} args for vitest @returns {string[]} the files that it would run; none for --help or a wrong option, which the run itself reports */
 export function listSelectedFiles(args) {
   const list = ['node_modules/vitest/vitest.mjs', 'list', ...args, '--filesOnly', '--json'];
-  return JSON.parse(execFileSync(process.execPath, list, { cwd: root, encoding: 'utf8' })).map(({ file }) => file);
+  const { stdout } = spawnSync(process.execPath, list, { cwd: root, encoding: 'utf8' });
+  return stdout.startsWith('[') ? JSON.parse(stdout).map(({ file }) => file) : [];
 }
 
 /** @param {string} file an absolute path @returns {string} its text, and that of all that it imports from test/ */
