@@ -86,6 +86,7 @@ export default defineConfig({
       ...defineProjects('quick', /(?<!\.system)\.test\./, {
         include: ['test/**/*.test.{ts,tsx}'],
         exclude: ['test/lab/**', system],
+        globalSetup: ['test/setup/run-folder.ts'],
         setupFiles: ['test/setup/any-machine.ts', 'test/setup/guard.ts'],
         maxWorkers: availableParallelism(),
         execArgv: QUICK_V8_FLAGS,

@@ -1,4 +1,5 @@
 /** Setup file of the quick tests: they depend on nothing of this machine, not even its loopback addresses or its speed. */
+import { inject } from 'vitest';
 import { SETTLING } from '../../src/base/parallel.ts';
 import { raiseLatencyThreshold } from './latency.ts';
 import { installOneAddress } from './one-address.ts';
@@ -10,7 +11,7 @@ import { hideThisComputer } from './this-computer.ts';
 const installed = Symbol.for('any-machine');
 if (!(installed in globalThis)) {
   Object.assign(globalThis, { [installed]: true });
-  hideThisComputer();
+  hideThisComputer(inject('runFolder'));
   bypassThreadPool();
   await skipFlushes();
   installOneAddress();

@@ -5,11 +5,9 @@ import { delimiter, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { cleanEnvironment } from './this-computer.ts';
 
-const removeLater = (folder: string) => onTestFinished(() => rmSync(folder, { recursive: true }));
-
 it('hides an installed etcdctl and the user’s variables from a program, but not the tests’ own', () => {
   const home = mkdtempSync(join(tmpdir(), 'home-'));
-  removeLater(home);
+  onTestFinished(() => rmSync(home, { recursive: true }));
   writeFileSync(join(home, 'etcdctl'), '#!/bin/sh\necho installed\n', { mode: 0o755 });
   const env = {
     PATH: `${home}${delimiter}${process.env.PATH}`,
@@ -23,7 +21,7 @@ it('hides an installed etcdctl and the user’s variables from a program, but no
   const script = 'echo $(etcdctl) $(ls ~) $TZ $ETCDCTL_CACERT $VAULT_TOKEN $SSH_AUTH_SOCK $ETCD_WIZARD_TEST_SEED';
   const look = () => execFileSync('sh', ['-c', script], { env, encoding: 'utf8' }).trim();
   expect(look()).toBe('installed etcdctl Asia/Tokyo ca.pem token agent 4711');
-  removeLater(cleanEnvironment(env));
+  cleanEnvironment(env, home);
   expect(look()).toBe('UTC 4711');
 });
 

@@ -1,8 +1,7 @@
 /** Hides this computer's settings and programs from the quick tests, and from the programs that they start. */
 import childProcess, { type ExecFileOptions } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -21,9 +20,9 @@ const STUBS = {
   crontab: 'echo no crontab for this user >&2; exit 1',
 };
 
-/** Changes the variables in place. @returns the temporary folder that they now point to */
-export function cleanEnvironment(environment: NodeJS.ProcessEnv): string {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-wizard-computer-'));
+/** Changes the variables in place. @param parent gets a folder for the new home and the stubs */
+export function cleanEnvironment(environment: NodeJS.ProcessEnv, parent: string): void {
+  const folder = mkdtempSync(join(parent, 'computer-'));
   const [home, programs] = [join(folder, 'home'), join(folder, 'bin')];
   for (const each of [home, programs]) mkdirSync(each, { mode: 0o755 });
   for (const [name, script] of Object.entries(STUBS))
@@ -32,12 +31,11 @@ export function cleanEnvironment(environment: NodeJS.ProcessEnv): string {
   for (const name of Object.keys(environment)) if (!KEPT_VARIABLES.test(name)) delete environment[name];
   // With a home other than the account's, the wizard lets ssh read neither the account's nor the system's configuration.
   Object.assign(environment, LOCALE, { HOME: home, PATH: `${programs}${delimiter}${environment.PATH}` });
-  return folder;
 }
 
-export function hideThisComputer(): void {
-  const folder = cleanEnvironment(process.env);
-  process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
+export function hideThisComputer(runFolder: string): void {
+  cleanEnvironment(process.env, runFolder);
+  process.umask(0o022);
   rememberSshDefaults();
 }
 
