@@ -5,7 +5,7 @@ import type { ConvergeOptions } from '../../src/engine/options.ts';
 import { verifyRun } from '../../src/engine/verify/run.ts';
 import { Link } from '../../src/health/link.ts';
 import { ProfileStore } from '../../src/profile/store.ts';
-import { FakeCluster } from '../support/fake-cluster.ts';
+import { FakeCluster, PORTS } from '../support/fake-cluster.ts';
 import { formatOutcome, settle } from './outcome.ts';
 
 const cluster = new FakeCluster('serving');
@@ -70,14 +70,14 @@ it.each<[string, failure: string, times: number, expected: RegExp]>([
 });
 
 it('does not dial peer ports from a host whose member chooses its own source address', async () => {
-  const spy = vi.spyOn(await import('../../src/health/verify-cluster.ts'), 'verifyCluster');
-  onTestFinished(() => spy.mockRestore());
   const options = await prepare({});
-  const peers = new Map([['pi1', { caPem: 'peer CA' }]]);
-  await settle(verifyRun(options, new Map(), true, peers));
-  const getPeerCredentials = () => spy.mock.lastCall?.[0].peerCredentials?.('pi1');
-  expect(getPeerCredentials()).toBeDefined();
+  async function listDialedPorts(): Promise<number[]> {
+    const dial = vi.fn((_host: string, _port: number) => Promise.reject(new Error('refused')));
+    const transports = new Map([['pi1', { dial } as never]]);
+    await settle(verifyRun(options, transports, true, new Map([['pi1', { caPem: 'peer CA' }]])));
+    return [...new Set(dial.mock.calls.map(([, port]) => port))];
+  }
+  expect(await listDialedPorts()).toEqual([PORTS.client, PORTS.peer]);
   options.profile.etcd.extraArgs['feature-gates'] = 'SetMemberLocalAddr=true';
-  await settle(verifyRun(options, new Map(), true, peers));
-  expect(getPeerCredentials()).toBeUndefined();
+  expect(await listDialedPorts()).toEqual([PORTS.client]);
 });

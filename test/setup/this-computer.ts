@@ -1,6 +1,6 @@
 /** Hides this computer's settings and programs from the quick tests, and from the programs that they start. */
 import childProcess, { type ExecFileOptions } from 'node:child_process';
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -39,17 +39,20 @@ export function hideThisComputer(runFolder: string): void {
   rememberSshDefaults();
 }
 
+const listFolders = ({ PATH = '' }: NodeJS.ProcessEnv): string[] => PATH.split(delimiter);
+
 /** Each login asks `ssh -G` for the host's settings. Without a configuration they never change, and forking a worker is slow. */
 function rememberSshDefaults(): void {
   const { execFile } = childProcess;
   const run = promisify(execFile);
-  const { PATH } = process.env;
+  const usualFolders = listFolders(process.env);
   const results = new Map<string, unknown>();
   async function runOnce(program: string, args: string[], options: ExecFileOptions): Promise<unknown> {
     const asksForDefaults = program === 'ssh' && args.includes('-G') && args.includes('/dev/null');
-    const mayBeFake = (options?.env ?? process.env).PATH !== PATH;
-    if (!asksForDefaults || mayBeFake) return run(program, args, options);
-    const key = JSON.stringify(args);
+    const added = listFolders(options?.env ?? process.env).filter((folder) => !usualFolders.includes(folder));
+    const isFake = added.some((folder) => existsSync(join(folder, 'ssh')));
+    if (!asksForDefaults || isFake) return run(program, args, options);
+    const key = JSON.stringify([args, options.env?.PATH]);
     if (!results.has(key)) results.set(key, await run(program, args, options));
     return results.get(key);
   }

@@ -4,7 +4,15 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
-import * as profile from '../../../src/features/profile/run.ts';
+import {
+  deleteProfile,
+  exportProfile,
+  importProfile,
+  listProfiles,
+  showProfile,
+  showProfilePath,
+  validateProfile,
+} from '../../../src/features/profile/run.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
 import { fakeIo } from '../../commands/app/fake-io.ts';
@@ -49,13 +57,13 @@ const file = (text = TEXT): string => {
   writeFileSync(path, text);
   return path;
 };
-const imported = () => profile.importProfile(surroundings({ yes: true }).io, file());
+const imported = () => importProfile(surroundings({ yes: true }).io, file());
 const saved = () => join(root, '.config/etcd-wizard/profiles/lab.yaml');
 
 describe('profile import', () => {
   it('shows hosts, downloads and extra flags, asks, and saves the text with its comments', async () => {
     const { io, out, err } = surroundings({}, 'y\n');
-    expect(await profile.importProfile(io, file())).toBe(0);
+    expect(await importProfile(io, file())).toBe(0);
     expect(err.join('\n')).toMatch(
       /pi1 {2}10\.0\.11\.1 {2}over ssh pi@10\.0\.11\.1 through bastion[\s\S]*https:\/\/example\.org\/etcd\.tar\.gz {2}\(no SHA-256 given\)[\s\S]*--quota-backend-bytes=8589934592/,
     );
@@ -72,7 +80,7 @@ hosts: [{ name: pi1, address: 10.0.11.1, metricsUrl: "http://10.0.11.1:2383" }]
 etcd: { install: present, program: /opt/etcd/etcd, plainHttp: true, metricsUrl: "http://0.0.0.0:2381" }
 consumers: [etcdctl, { kind: k3s, hosts: [{ address: 10.0.40.1, ssh: { user: pi, port: 2222 } }] }]
 `;
-    expect(await profile.importProfile(io, file(text))).toBe(0);
+    expect(await importProfile(io, file(text))).toBe(0);
     expect(err).toEqual(
       expect.arrayContaining([
         '  k3s        10.0.40.1  over ssh pi@10.0.40.1 port 2222',
@@ -87,7 +95,7 @@ consumers: [etcdctl, { kind: k3s, hosts: [{ address: 10.0.40.1, ssh: { user: pi,
   it('shows where copies and alerts would go', async () => {
     const { io, err } = surroundings({}, 'n\n');
     const more = 'snapshots: { copies: { to: "ssh://eve@example.org/srv" } }\nnotify: { to: "command:/opt/run" }\n';
-    await profile.importProfile(io, file(TEXT + more));
+    await importProfile(io, file(TEXT + more));
     expect(err).toEqual(
       expect.arrayContaining([
         '  copies     all data is copied to ssh://eve@example.org/srv',
@@ -106,18 +114,18 @@ hosts: [{ name: pi1, address: 10.0.11.1 }]
 etcd: { image: "elsewhere.example.org/etcd:3.6.8-0" }
 ca: { source: existing, existing: { host: pi1, certFile: /srv/ca.crt, keyFile: /srv/ca.key } }
 `;
-    await profile.importProfile(io, file(text));
+    await importProfile(io, file(text));
     expect(err).toContain('  CA files   /srv/ca.crt, /srv/ca.key  read by root on pi1');
     expect(err).toContain('  etcd image elsewhere.example.org/etcd:3.6.8-0');
   });
 
   it('saves nothing when the user declines, and exits with 0', async () => {
-    expect(await profile.importProfile(surroundings({}, 'n\n').io, file())).toBe(0);
+    expect(await importProfile(surroundings({}, 'n\n').io, file())).toBe(0);
     expect(existsSync(saved())).toBe(false);
   });
 
   it('requires --yes without a terminal, and exits with 64', async () => {
-    await expect(profile.importProfile(surroundings().io, file())).rejects.toMatchObject({
+    await expect(importProfile(surroundings().io, file())).rejects.toMatchObject({
       exitCode: 64,
       next: [expect.stringContaining('--yes')],
     });
@@ -128,7 +136,7 @@ ca: { source: existing, existing: { host: pi1, certFile: /srv/ca.crt, keyFile: /
     await imported();
     await expect(imported()).rejects.toMatchObject({ code: 'bad-input', exitCode: 65 });
     const { io, out } = surroundings({ yes: true, json: true });
-    expect(await profile.importProfile(io, file(), { name: 'other' })).toBe(0);
+    expect(await importProfile(io, file(), { name: 'other' })).toBe(0);
     expect(JSON.parse(out[0] ?? '')).toMatchObject({ name: 'other' });
     expect(readFileSync(saved().replace('lab.yaml', 'other.yaml'), 'utf8')).toBe(
       TEXT.replace('name: lab', 'name: other'),
@@ -136,7 +144,7 @@ ca: { source: existing, existing: { host: pi1, certFile: /srv/ca.crt, keyFile: /
   });
 
   it.each(['../../x', 'Lab'])('refuses to save as %s', async (name) => {
-    await expect(profile.importProfile(surroundings({ yes: true }).io, file(), { name })).rejects.toMatchObject({
+    await expect(importProfile(surroundings({ yes: true }).io, file(), { name })).rejects.toMatchObject({
       exitCode: 64,
     });
   });
@@ -145,13 +153,13 @@ ca: { source: existing, existing: { host: pi1, certFile: /srv/ca.crt, keyFile: /
 describe('profile validate', () => {
   it('accepts a valid profile', async () => {
     const { io, out } = surroundings();
-    expect(await profile.validateProfile(io, file())).toBe(0);
+    expect(await validateProfile(io, file())).toBe(0);
     expect(out).toEqual([`${join(root, 'given.yaml')} is a valid profile: lab, 1 host.`]);
   });
 
   it('escapes control characters in field names, also in JSON', async () => {
     const { io, out } = surroundings({ json: true });
-    expect(await profile.validateProfile(io, file(`${TEXT}"x\\u202ey\\u009b2J": 1\n`))).toBe(65);
+    expect(await validateProfile(io, file(`${TEXT}"x\\u202ey\\u009b2J": 1\n`))).toBe(65);
     expect(out.join('')).toMatch(/x.*202e.*y/);
     expect(out.join('')).not.toMatch(/[\u202e\u009b]/);
   });
@@ -159,13 +167,13 @@ describe('profile validate', () => {
   it('lists every problem with its line number, as text or JSON, and exits with 65', async () => {
     const path = file(TEXT.replace('10.0.11.1', '10.0.11').replace('arm64', 'arm'));
     const lines = surroundings();
-    expect(await profile.validateProfile(lines.io, path)).toBe(65);
+    expect(await validateProfile(lines.io, path)).toBe(65);
     expect(lines.out).toEqual([
       expect.stringMatching(/^hosts\[0\]\.address \(line 5\)/),
       expect.stringMatching(/^etcd\.archives\[0\]\.arch \(line 8\)/),
     ]);
     const json = surroundings({ json: true });
-    expect(await profile.validateProfile(json.io, path)).toBe(65);
+    expect(await validateProfile(json.io, path)).toBe(65);
     expect(JSON.parse(json.out.join(''))).toEqual({
       valid: false,
       path,
@@ -183,12 +191,12 @@ describe('profile validate', () => {
 
   it('reports invalid YAML, as text or JSON', async () => {
     const path = file('name: [');
-    await expect(profile.validateProfile(surroundings().io, path)).rejects.toMatchObject({
+    await expect(validateProfile(surroundings().io, path)).rejects.toMatchObject({
       code: 'bad-profile',
       exitCode: 65,
     });
     const { io, out } = surroundings({ json: true });
-    expect(await profile.validateProfile(io, path)).toBe(65);
+    expect(await validateProfile(io, path)).toBe(65);
     expect(JSON.parse(out.join(''))).toMatchObject({
       valid: false,
       path,
@@ -198,9 +206,9 @@ describe('profile validate', () => {
   });
 
   it('refuses an unknown name and a folder', async () => {
-    for (const work of [profile.validateProfile, profile.showProfilePath, profile.showProfile])
+    for (const work of [validateProfile, showProfilePath, showProfile])
       await expect(work(surroundings().io, 'gone')).rejects.toMatchObject({ code: 'no-such-profile', exitCode: 65 });
-    const folder = profile.validateProfile(surroundings().io, root);
+    const folder = validateProfile(surroundings().io, root);
     await expect(folder).rejects.toMatchObject({ why: 'It is a folder, not a file.', exitCode: 65 });
   });
 });
@@ -213,25 +221,25 @@ describe('commands for saved profiles', () => {
       expect(await work(io)).toBe(0);
       return out.join('\n');
     };
-    expect(await run(profile.listProfiles)).toBe('lab  1 host, external');
-    expect(JSON.parse(await run(profile.listProfiles, true))).toEqual({
+    expect(await run(listProfiles)).toBe('lab  1 host, external');
+    expect(JSON.parse(await run(listProfiles, true))).toEqual({
       profiles: [{ name: 'lab', path: saved(), hosts: 1, topology: 'external' }],
     });
-    expect(await run((io) => profile.showProfile(io, 'lab'))).toBe(TEXT.trimEnd());
-    expect(JSON.parse(await run((io) => profile.showProfile(io, 'lab'), true))).toMatchObject({
+    expect(await run((io) => showProfile(io, 'lab'))).toBe(TEXT.trimEnd());
+    expect(JSON.parse(await run((io) => showProfile(io, 'lab'), true))).toMatchObject({
       name: 'lab',
       etcd: { clientPort: 2379 },
     });
-    expect(await run((io) => profile.showProfilePath(io, 'lab'))).toBe(saved());
-    expect(await run((io) => profile.exportProfile(io, 'lab'))).toBe(TEXT.trimEnd());
+    expect(await run((io) => showProfilePath(io, 'lab'))).toBe(saved());
+    expect(await run((io) => exportProfile(io, 'lab'))).toBe(TEXT.trimEnd());
     const target = join(root, 'out.yaml');
-    expect(await run((io) => profile.exportProfile(io, 'lab', target))).toBe(target);
+    expect(await run((io) => exportProfile(io, 'lab', target))).toBe(target);
     expect(readFileSync(target, 'utf8')).toBe(TEXT);
   });
 
   it('list suggests "etcd-wizard new" when no profile is saved', async () => {
     const { io, out, err } = surroundings();
-    expect(await profile.listProfiles(io)).toBe(0);
+    expect(await listProfiles(io)).toBe(0);
     expect([out, err]).toEqual([[], ['No saved profiles yet. Create one: etcd-wizard new']]);
   });
 
@@ -239,44 +247,44 @@ describe('commands for saved profiles', () => {
     await imported();
     const target = join(root, 'out.yaml');
     writeFileSync(target, 'precious');
-    await expect(profile.exportProfile(surroundings().io, 'lab', target)).rejects.toBeInstanceOf(WizardError);
-    expect(await profile.exportProfile(surroundings({}, '\n').io, 'lab', target)).toBe(0);
+    await expect(exportProfile(surroundings().io, 'lab', target)).rejects.toBeInstanceOf(WizardError);
+    expect(await exportProfile(surroundings({}, '\n').io, 'lab', target)).toBe(0);
     expect(readFileSync(target, 'utf8')).toBe('precious');
   });
 
   it('delete asks first, and reports that certificates stay', async () => {
     await imported();
     const declined = surroundings({}, '\n');
-    expect(await profile.deleteProfile(declined.io, 'lab')).toBe(0);
+    expect(await deleteProfile(declined.io, 'lab')).toBe(0);
     expect(existsSync(saved())).toBe(true);
     expect(declined.err.join('\n')).toContain('certificates are not affected');
-    await expect(profile.deleteProfile(surroundings().io, 'lab')).rejects.toMatchObject({ exitCode: 64 });
-    expect(await profile.deleteProfile(surroundings({ yes: true }).io, 'lab')).toBe(0);
+    await expect(deleteProfile(surroundings().io, 'lab')).rejects.toMatchObject({ exitCode: 64 });
+    expect(await deleteProfile(surroundings({ yes: true }).io, 'lab')).toBe(0);
     expect(existsSync(saved())).toBe(false);
-    await expect(profile.deleteProfile(surroundings({ yes: true }).io, 'lab')).rejects.toMatchObject({ exitCode: 65 });
+    await expect(deleteProfile(surroundings({ yes: true }).io, 'lab')).rejects.toMatchObject({ exitCode: 65 });
   });
 
   it.each([false, true])('delete names the file (json: %s)', async (json) => {
     await imported();
     const { io, out } = surroundings({ yes: true, json });
-    await profile.deleteProfile(io, 'lab');
+    await deleteProfile(io, 'lab');
     expect(out).toEqual([json ? JSON.stringify({ deleted: saved() }) : `Deleted ${saved()}`]);
   });
 
   it('delete asks nothing about a profile that is not there', async () => {
     const { io, err } = surroundings({}, 'y\n');
-    await expect(profile.deleteProfile(io, 'lab')).rejects.toMatchObject({ code: 'no-such-profile' });
+    await expect(deleteProfile(io, 'lab')).rejects.toMatchObject({ code: 'no-such-profile' });
     expect(err).toEqual([]);
   });
 
   it('export names the file in its question, keeps it private, and asks nothing for the same text', async () => {
     await imported();
     const target = file('precious');
-    await expect(profile.exportProfile(surroundings().io, 'lab', target)).rejects.toThrow(`Replace ${target}?`);
-    await profile.exportProfile(surroundings({ yes: true }).io, 'lab', target);
+    await expect(exportProfile(surroundings().io, 'lab', target)).rejects.toThrow(`Replace ${target}?`);
+    await exportProfile(surroundings({ yes: true }).io, 'lab', target);
     const { io, out } = surroundings({ json: true });
-    await profile.exportProfile(io, 'lab', target);
-    await profile.exportProfile(io, 'lab');
+    await exportProfile(io, 'lab', target);
+    await exportProfile(io, 'lab');
     expect(out.map((line) => JSON.parse(line))).toEqual([{ path: target }, { text: TEXT }]);
     expect(statSync(target).mode & 0o777).toBe(0o600);
   });
@@ -285,7 +293,7 @@ describe('commands for saved profiles', () => {
     const { io, out, err } = surroundings();
     const clients = '[{ commonName: root }, { commonName: app }, { commonName: sensor, access: [] }]';
     const text = `schemaVersion: 1\nname: lab\nhosts: [{ name: a, address: 10.0.11.1 }]\ncertificates: { clients: ${clients} }`;
-    await profile.exportProfile(io, file(text), undefined, { answers: true });
+    await exportProfile(io, file(text), undefined, { answers: true });
     expect(out.join('\n')).toMatch(/clients:\W+root\W+app\b/);
     expect(out.join('\n')).not.toContain('sensor');
     expect(err).toEqual([expect.stringContaining('sensor')]);
@@ -293,7 +301,7 @@ describe('commands for saved profiles', () => {
 
   it('export --answers names settings that no question asks for', async () => {
     const { io, err } = surroundings();
-    await profile.exportProfile(
+    await exportProfile(
       io,
       file(
         'schemaVersion: 1\nname: lab\nhosts: [{ name: a, address: 10.0.11.1 }]\netcd: { extraArgs: { snapshot-count: "7" } }',
@@ -307,13 +315,13 @@ describe('commands for saved profiles', () => {
   it('validate refuses a saved profile whose file has another name in it', async () => {
     await imported();
     writeFileSync(saved(), TEXT.replace('name: lab', 'name: other'));
-    await expect(profile.validateProfile(surroundings().io, 'lab')).rejects.toThrow('a profile with a different name');
+    await expect(validateProfile(surroundings().io, 'lab')).rejects.toThrow('a profile with a different name');
   });
 
   it('show escapes control characters', async () => {
     const path = file(`${TEXT}# \x1b[2J\u202e\n`);
     const { io, out } = surroundings();
-    expect(await profile.showProfile(io, path)).toBe(0);
+    expect(await showProfile(io, path)).toBe(0);
     expect(out.join('')).toContain('# \\x1b[2J\\u{202e}');
   });
 });
