@@ -14,7 +14,8 @@ export const findCondaPackage = (name: string, version: string): Promise<string 
     await must('micromamba', ['create', '-q', '-y', '-r', downloads, '-p', join(folder, 'root'), ...from], {
       timeoutMs: 300_000,
     });
-    await rm(downloads, { recursive: true });
+    // The folder is not created if CONDA_PKGS_DIRS names another one.
+    await rm(downloads, { recursive: true, force: true });
   }).then(
     (folder) => join(folder, 'root/bin'),
     () => undefined,
