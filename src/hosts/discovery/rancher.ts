@@ -13,12 +13,13 @@ import { readUnitState } from './unit-state.ts';
 export function addRancherServers(given: Discovery, { records, facts }: HostReport): Discovery {
   let found = given;
   for (const { fields } of records.filter(({ key }) => key === 'rancher')) {
-    const [program, name = '', init, folder = '', pid] = fields;
+    const [program, name = '', init, folder = '', pid, path] = fields;
     const dataDir = posix.resolve('/', folder);
     const config = found.findText(`${dataDir}/server/db/etcd/config`);
     if (config === undefined || (program !== 'k3s' && program !== 'rke2')) continue;
     const unit = parseUnitProperties(records).find(({ Id }) => Id === `${name}.service`);
-    const service = describeServer({ program, dataDir, usesOpenrc: init === 'openrc' }, name, config);
+    const rancher: Rancher = { program, ...(path && { path }), dataDir, usesOpenrc: init === 'openrc' };
+    const service = describeServer(rancher, name, config);
     if (unit !== undefined) Object.assign(service, readUnitState(unit));
     if (program === 'rke2') found = addRke2(found, service, config);
     else found = addK3s(found, service, config, hasOpenPort(config, facts) ? Number(pid) : 0);

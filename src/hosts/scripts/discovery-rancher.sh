@@ -1,5 +1,5 @@
 ## K3s and RKE2 servers with their embedded etcd, running or not. Sets `rke2_data`.
-## Their units and settings hold the cluster's token, so only the data directory is taken from them.
+## Their units and settings hold the cluster's token, so only the program and the data directory are taken from them.
 
 rke2_data=
 # read_option LONG SHORT: prints the last value of that option in $words.
@@ -24,13 +24,17 @@ find_data() {
 # report_rancher SERVICE INIT: reports the server that $launch starts. Returns 1 if it has no etcd.
 report_rancher() {
   words=$(printf '%s\n' "$launch" | tr -d "\"'\\\\" | tr -s "= $TAB" '\n\n\n')
-  ! has_line "$words" agent || return 1
+  ## "agent" is also a value of a server's option --egress-selector-mode.
+  has_line "$words" server || ! has_line "$words" agent || return 1
   case $1 in rke2*) program=rke2; find_data rke2 RKE2 ;; *) program=k3s; find_data k3s K3S ;; esac
   config=${data%/}/server/db/etcd/config
   [ ! -d "$data/server" ] || [ -x "$data/server" ] || say unread "$config" ''
   [ -f "$config" ] || return 1
   [ "$program" = k3s ] || rke2_data=${data%/}
-  say rancher "$program" "$1" "$2" "$data" "$k3s"
+  executable=$(printf '%s\n' "$words" | grep "^/.*/$program\$" | while IFS= read -r word; do
+    if [ -f "$word" ] && [ -x "$word" ]; then printf '%s\n' "$word"; fi
+  done | head -n 1)
+  say rancher "$program" "$1" "$2" "$data" "$k3s" "$executable"
   text "$config"
 }
 
@@ -55,7 +59,7 @@ elif [ -d /run/openrc ]; then
   for path in /etc/init.d/k3s*; do
     [ -f "$path" ] || continue
     id=${path##*/}
-    launch=$(grep -hsv '^[[:space:]]*#' "$path" "/etc/conf.d/$id" | sed -n -e '/^K3S_[A-Z]*=/p' -e '/^command_args=/,/"$/p')
+    launch=$(grep -hsv '^[[:space:]]*#' "$path" "/etc/conf.d/$id" | sed -n -e '/^K3S_[A-Z]*=/p' -e '/^command=/p' -e '/^command_args=/,/"$/p')
     variable_files=/etc/rancher/k3s/$id.env
     ! report_rancher "$id" openrc || servers=$servers$NL$id
   done

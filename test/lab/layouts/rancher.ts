@@ -55,7 +55,7 @@ async function install(host: Host, program: Program, dataDir: string | undefined
   await host.write(`/usr/local/bin/${program}`, script, { mode: 0o755 });
   const words = ['server'];
   const settings = [`node-ip: ${host.address}`, `token: ${TOKEN}`];
-  if (program === 'k3s') words.push("'--token'", `'${TOKEN}'`);
+  if (program === 'k3s') words.push("'--token'", `'${TOKEN}'`, "'--egress-selector-mode=agent'");
   if (dataDir && program === 'k3s') words.push("'--data-dir'", `'${dataDir}'`);
   if (dataDir && program === 'rke2') settings.push(`data-dir: "${dataDir}"`);
   await host.write(`/etc/rancher/${program}/config.yaml`, `${settings.join('\n')}\n`);
@@ -108,7 +108,10 @@ export async function setUpRancher(lab: Lab, program: Program, dataDir?: string)
     expect(code, output).toBe(5);
     expect(output).not.toContain(TOKEN);
     expect(await first.tree(tls, '/etc')).toBe(before);
+    // The PATH of sudo on Red Hat.
+    await first.sh('echo "Defaults secure_path=/sbin:/bin:/usr/sbin:/usr/bin" >/etc/sudoers.d/path');
     for (const command of diagnosis.findings[0]?.fix.commands ?? []) await first.sh(command);
+    await first.sh('rm /etc/sudoers.d/path');
     await waitFor('the printed commands have helped', serves, 120_000, 500);
   }
   const rotate = `${program} certificate rotate --data-dir ${data}; ${unit.restart}`;
