@@ -1,8 +1,10 @@
 /** The quorum as `health` evaluates it. Logs only show past states. */
 
+import { getQuorum } from '../../etcd/members.ts';
 import { evaluateHealth, isMajorityGone } from '../../health/evaluate.ts';
 import type { ClusterHealth } from '../../health/types.ts';
 import type { Evidence } from '../evidence.ts';
+import type { OtherMember } from '../member-answers.ts';
 import { getMemberList, memoize } from '../queries.ts';
 
 interface QuorumVerdict {
@@ -14,6 +16,14 @@ interface QuorumVerdict {
   isMajorityGone?: boolean;
 }
 
+const NOT_RULED_OUT: readonly OtherMember['state'][] = ['serving', 'unseen', 'unreachable'];
+
+/** The members without a login, which `health` does not count. */
+function canOthersFormQuorum({ members, otherMembers = [] }: Evidence): boolean {
+  const possible = otherMembers.filter(({ state }) => NOT_RULED_OUT.includes(state));
+  return possible.length >= getQuorum(members.length + otherMembers.length);
+}
+
 export const evaluateQuorum = memoize((evidence: Evidence): QuorumVerdict => {
   const { at: now, source, members } = evidence;
   const samples = members.flatMap(({ sample }) => sample ?? []);
@@ -21,6 +31,7 @@ export const evaluateQuorum = memoize((evidence: Evidence): QuorumVerdict => {
   const known = getMemberList(evidence);
   const options = { now, ...(known.length > 0 && { known }), ...(source === 'profile' && { expected: members }) };
   const health = evaluateHealth(samples, options);
+  if (health.up === 0 && canOthersFormQuorum(evidence)) return { health };
   return {
     health,
     hasQuorum: health.state === 'unknown' ? undefined : health.state !== 'no-quorum',

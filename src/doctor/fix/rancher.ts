@@ -11,9 +11,13 @@ import type { Evidence, MemberEvidence } from '../evidence.ts';
 /** A rotation replaces every certificate and its key, but no CA. */
 const ROTATED: readonly CauseId[] = ['certificate-expired', 'key-mismatch', 'key-not-parsable', 'certificate-not-pem'];
 
-function formatRotation({ program, dataDir }: Rancher): string {
+/** On Red Hat and its relatives, sudo does not search /usr/local/bin. */
+const formatProgram = ({ program, path = program }: Rancher): string => quote(cleanLine(path));
+
+function formatRotation(rancher: Rancher): string {
+  const { program, dataDir } = rancher;
   const option = dataDir === `/var/lib/rancher/${program}` ? '' : ` --data-dir ${quote(cleanLine(dataDir))}`;
-  return `${program} certificate rotate${option}`;
+  return `${formatProgram(rancher)} certificate rotate${option}`;
 }
 
 export const explainOwnership = (rancher: Rancher): string =>
@@ -34,11 +38,11 @@ export function findRancherRemedy(
     };
   if (id === 'ca-expired')
     return {
-      instructions: t`Replace the CA with "${rancher.program} certificate rotate-ca", as the ${title} documentation describes.`,
+      instructions: t`Replace the CA with "${formatProgram(rancher)} certificate rotate-ca", as the ${title} documentation describes.`,
     };
   if (id === 'member-down')
     return {
-      instructions: t`${title} runs this etcd. Check the end of its log to find out why it is not running. Then start it.`,
+      instructions: t`Check the end of the ${title} log to find out why its etcd is not running. Then restart ${title}.`,
       // The service may be active while its etcd is not.
       commands: [({ log }) => log(), ({ restart }) => restart],
     };

@@ -52,7 +52,7 @@ function reportCluster({ evidence, diagnosis: { warnings = [] } }: ReportInput, 
 }
 
 const reportNoEtcd = ({ evidence: { members: hosts }, isQuestionNext }: ReportInput): ReportSection[] => [
-  head('unknown', t`No etcd is running on ${formatList(hosts)}, and no service there is set up to start one.`),
+  head('unknown', t`No etcd was found on ${formatList(hosts)}: no process, and no service that the doctor knows.`),
   text(
     isQuestionNext
       ? t`If you start etcd there by hand, choose "Another program" and paste its command line.`

@@ -3,6 +3,8 @@ import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { diagnose } from '../../../src/doctor/diagnose.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
 import { parsePaste } from '../../../src/doctor/log/lines.ts';
+import { inspect } from '../repair/plans.ts';
+import { printAnswer } from '../short-answer.ts';
 import { broken, down, set } from './break.ts';
 
 it.each([
@@ -54,3 +56,30 @@ it.each([
   expect(ids.toSorted()).toEqual(['certificate-expired', 'out-of-memory']);
   expect(ids[0] === 'out-of-memory').toBe(isFirst);
 });
+
+it.each([
+  [undefined, true],
+  [1, false],
+])('for a hand-built member that ended with the code %s, advises just a start: %s', async (exitCode, isAdvised) => {
+  const inspection = await inspect(({ evidence, pi2 }) => down(evidence, pi2, exitCode));
+  expect(inspection.diagnosis.findings[0]?.id).toBe('member-down');
+  expect(printAnswer(inspection).includes('sudo systemctl start etcd')).toBe(isAdvised);
+});
+
+it.each([
+  ['unseen', undefined],
+  ['down', true],
+] as const)(
+  'with only a crashed member’s login, and the others %s, claims a lost quorum: %s',
+  async (state, isClaimed) => {
+    const { diagnosis } = await inspect(({ evidence, pi1 }) => {
+      down(evidence, pi1, 1);
+      delete pi1.memberList;
+      evidence.members = [pi1];
+      evidence.dials = evidence.dials.filter(({ to }) => to === 'pi1');
+      evidence.otherMembers = ['pi2', 'pi3'].map((name) => ({ name, state, isListening: false }));
+    });
+    const finding = diagnosis.findings.find(({ id }) => id === 'member-down') ?? expect.fail();
+    expect(finding.fix.withoutQuorum).toBe(isClaimed);
+  },
+);

@@ -16,10 +16,10 @@ it.each<[string, Rancher, string[]]>([
   ],
   [
     'rke2-server',
-    { program: 'rke2', dataDir: '/srv/my data', usesOpenrc: false },
+    { program: 'rke2', path: '/opt/rke2/bin/rke2', dataDir: '/srv/my data', usesOpenrc: false },
     [
       'sudo systemctl stop rke2-server',
-      "sudo rke2 certificate rotate --data-dir '/srv/my data'",
+      "sudo /opt/rke2/bin/rke2 certificate rotate --data-dir '/srv/my data'",
       'sudo systemctl start rke2-server',
     ],
   ],

@@ -29,6 +29,10 @@ export const describeUnit = (name: string): Service => ({
 export const stopService = (host: Host, { stop, restart }: Service): Fault => ({
   cause: 'member-down',
   apply: () => host.sh(stop),
+  async check({ findings }) {
+    for (const command of findings[0]?.fix.commands ?? []) await host.sh(command);
+    await waitFor('the printed commands have started etcd', () => succeeds(host, 'pgrep -x etcd'));
+  },
   revert: () => host.sh(restart),
 });
 

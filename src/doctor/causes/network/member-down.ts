@@ -11,7 +11,7 @@ import { listAbsentHosts } from '../../checks/lost-hosts.ts';
 import { checkOtherMembers } from '../../checks/other-members.ts';
 import { checkPastedClients } from '../../checks/pasted-clients.ts';
 import { quoteLine } from '../../engine/patterns.ts';
-import type { DialEvidence, LogLine, MemberEvidence } from '../../evidence.ts';
+import type { DialEvidence, Evidence, LogLine, ManagerKind, MemberEvidence } from '../../evidence.ts';
 import { readInitialCluster } from '../../log/pasted-settings.ts';
 import { ifText } from '../../log/whole-text.ts';
 import { listFacts } from '../../printed/later.ts';
@@ -44,6 +44,20 @@ const describeUnseen = ({ facts, name }: MemberEvidence, refused: readonly DialE
   commands: [],
 });
 
+const STARTABLE: readonly (ManagerKind | undefined)[] = ['systemd', 'openrc', 'container', 'k3s'];
+
+/** A member that was only stopped needs just a start. A saved cluster has the wizard's own fix. */
+function adviseStart({ name, manager }: MemberEvidence, { source, members }: Evidence): Partial<Remedy> {
+  if (source === 'profile' || !STARTABLE.includes(manager?.kind)) return {};
+  // Several members may have to start together, and the first start then blocks.
+  if (members.some((other) => other.name !== name && other.notRunning !== undefined)) return {};
+  return {
+    instructions: t`Start it on ${name}. If it stops again, run the doctor again.`,
+    // The service of K3s or RKE2 may be active while its etcd is not.
+    commands: [({ start, restart }) => (manager?.rancher ? restart : start)],
+  };
+}
+
 /** Stopped according to its service manager, or all of its ports are closed. */
 const detectStoppedMember = forEachMember((member, evidence) => {
   const { name, notRunning } = member;
@@ -67,7 +81,9 @@ const detectStoppedMember = forEachMember((member, evidence) => {
     // Another program uses its port.
     const isReplaced = dials.some((dial) => dial.port === 'client' && hasReachedTls(dial));
     const code = exitCode === undefined || isReplaced ? '' : t` (exit code ${exitCode})`;
-    return found(!hasFailed && !isReplaced, t`${manager} on ${name}: ${said || t`it is not running`}${code}.`);
+    const text = t`${manager} on ${name}: ${said || t`it is not running`}${code}.`;
+    if (hasFailed || isReplaced) return found(false, text);
+    return { certainty: 'proved', text, ...adviseStart(member, evidence) };
   }
   const refused = dials.filter(isRefused);
   if (refused.length === 0 || dials.some(hasReachedTls)) return [];
@@ -290,7 +306,7 @@ export const memberDown: Cause = {
     pod: INSPECT_POD,
     'no-majority': {
       instructions: [
-        t`More than half of the members must be running. Start the members that are down; if one fails to start, check the end of its log.`,
+        t`Start the members that are down: more than half must be running. If one fails to start, check the end of its log.`,
         ifQuorumLost(
           t`If they are permanently lost, copy a remaining member’s data directory, start that member once with --force-new-cluster, then without it, and add new members. Removing the lost members also requires a quorum.`,
         ),
