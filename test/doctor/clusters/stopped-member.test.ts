@@ -83,3 +83,16 @@ it.each([
     expect(finding.fix.withoutQuorum).toBe(isClaimed);
   },
 );
+
+it.each([true, false])(
+  'advises no single start if another member is down too; with its login: %s',
+  async (hasLogin) => {
+    const inspection = await inspect(({ evidence, pi2, pi3 }) => {
+      down(evidence, pi2);
+      if (hasLogin) down(evidence, pi3);
+      else evidence.otherMembers = [{ name: 'pi4', state: 'down', isListening: false, said: 'It is down.' }];
+    });
+    expect(inspection.diagnosis.findings[0]?.id).toBe('member-down');
+    expect(printAnswer(inspection)).not.toContain('sudo systemctl start etcd');
+  },
+);

@@ -47,10 +47,14 @@ const describeUnseen = ({ facts, name }: MemberEvidence, refused: readonly DialE
 const STARTABLE: readonly (ManagerKind | undefined)[] = ['systemd', 'openrc', 'container', 'k3s'];
 
 /** A member that was only stopped needs just a start. A saved cluster has the wizard's own fix. */
-function adviseStart({ name, manager }: MemberEvidence, { source, members }: Evidence): Partial<Remedy> {
+function adviseStart(
+  { name, manager }: MemberEvidence,
+  { source, members, otherMembers = [] }: Evidence,
+): Partial<Remedy> {
   if (source === 'profile' || !STARTABLE.includes(manager?.kind)) return {};
   // Several members may have to start together, and the first start then blocks.
   if (members.some((other) => other.name !== name && other.notRunning !== undefined)) return {};
+  if (otherMembers.some(({ state }) => state === 'down')) return {};
   return {
     instructions: t`Start it on ${name}. If it stops again, run the doctor again.`,
     // The service of K3s or RKE2 may be active while its etcd is not.
