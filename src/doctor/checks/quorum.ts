@@ -18,7 +18,7 @@ interface QuorumVerdict {
 
 const NOT_RULED_OUT: readonly OtherMember['state'][] = ['serving', 'unseen', 'unreachable'];
 
-/** The members without a login, which `health` does not count. */
+/** Whether the members without a login, which `health` does not count, may have a quorum by themselves. */
 function canOthersFormQuorum({ members, otherMembers = [] }: Evidence): boolean {
   const possible = otherMembers.filter(({ state }) => NOT_RULED_OUT.includes(state));
   return possible.length >= getQuorum(members.length + otherMembers.length);

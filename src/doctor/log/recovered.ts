@@ -63,7 +63,10 @@ const ROWS_BEFORE_STOP = 20;
 /** A prober reports its last failure for both of its round trips even after it has reconnected. */
 const MAX_LATE_PROBES = 4;
 
-/** Both the order and the times must show it, because a crash has only the journal's time, which may be in another zone. */
+/**
+ * Whether the member served again after this line. Both the order of the lines and their times must show it, because a crash has
+ * only the journal's time, which may be in another zone.
+ */
 export function hasServedSince(line: LogLine, lines: readonly LogLine[]): boolean {
   const { host, at, lastAt = at } = line;
   if (lastAt === undefined) return false;
