@@ -82,8 +82,6 @@ export function isRechecked(
   if (client !== undefined) {
     // Its files work, but the program does not.
     if (client.process === 'stale') return false;
-    // Only the program itself can show that it uses its new settings.
-    if (client.isGuessed && finding.hosts.includes('')) return false;
     // A client's checks stop at the first failure, so a new fault can hide the old one.
     const failed = before.diagnosis.client?.checks.find(({ state }) => state === 'failed');
     return client.verdict === 'works' || client.checks.some(({ id, state }) => id === failed?.id && state === 'passed');

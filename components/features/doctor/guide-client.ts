@@ -160,13 +160,14 @@ function showResult(test: ClientTest, tested: TestedClient, before: DoctorReport
     report: { ...report, pasted: test.context.pasted },
     before: canCompare ? before : undefined,
     actions: actions.filter((each) => each !== false),
+    isFinal: true,
   };
   return result;
 }
 
 function showPending(test: ClientTest, { profile }: TestedClient, history: History, report: DoctorReport): GuideStep {
   const repairs = offerRepairs(test, { report, profile }, history.before, () => step);
-  const step: GuideStep = { kind: 'report', report, actions: [...repairs, offerCheck(test, history)] };
+  const step: GuideStep = { kind: 'report', report, actions: [...repairs, offerCheck(test, history)], isFinal: true };
   return step;
 }
 

@@ -18,6 +18,10 @@ export interface GuideHost {
   show(screen: ReactNode): void;
   onChanging?: ((isChanging: boolean) => void) | undefined;
   onExit(step: Extract<GuideStep, { kind: 'exit' }>, back: () => void): void;
+  /** Leaves a finished test. */
+  onClose(): void;
+  /** Starts over with the text that was pasted on a report. */
+  onPaste(text: string): void;
 }
 
 interface Exits {
@@ -82,6 +86,13 @@ export function showStep(host: GuideHost, step: GuideStep, back: () => void, exi
       ...action,
       run: () => showStep(host, action.next(), action.replaces ? back : here, { retreat: here }),
     }));
-    show(<DoctorReportScreen report={step.report} before={step.before} actions={actions} onBack={back} />);
+    const { report, before, isFinal } = step;
+    show(
+      <DoctorReportScreen
+        {...{ report, before, actions }}
+        onPaste={host.onPaste}
+        onBack={isFinal ? host.onClose : back}
+      />,
+    );
   }
 }

@@ -232,6 +232,8 @@ export function renderChange(before: DoctorReport, now: DoctorReport, cells: num
   const unchecked = listUnchecked(before, now);
   const missing = listMissingLogins(now);
   const entered = listMissingLogins(before).filter((host) => !missing.includes(host));
+  // The client's new settings were tested, and the report itself asks for the restart.
+  const awaitsRestart = now.inspection?.diagnosis.client?.process === 'stale';
   // Causes that were only possible may never have existed, so do not report them as fixed.
   const sure = before.findings.filter(({ certainty }) => certainty !== 'possible');
   const say = (severity: 'ok' | 'warn' | 'bad', word: string, { hosts, title }: DoctorReport['findings'][number]) =>
@@ -242,7 +244,7 @@ export function renderChange(before: DoctorReport, now: DoctorReport, cells: num
       const left = present.get(finding.id);
       if (left !== undefined) return left.under === undefined && say('bad', t`still present`, left);
       const isImplied = finding.under !== undefined && !present.has(finding.under);
-      if (unchecked.includes(finding)) return !isImplied && say('warn', t`could not check`, finding);
+      if (unchecked.includes(finding)) return !isImplied && !awaitsRestart && say('warn', t`could not check`, finding);
       // A login can replace a guess about its host without any repair.
       const wasGuess = finding.hosts.some((host) => entered.includes(host));
       if (isImplied || wasGuess) return false;

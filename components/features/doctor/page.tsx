@@ -129,6 +129,15 @@ class DoctorScreens {
     );
   };
 
+  /** Returns to where the user came from: the doctor's menu, or the screen that opened the doctor. */
+  readonly #close = (): void => (this.#props.start.at === 'choose' ? this.#choose() : this.#props.onBack());
+
+  readonly #startOver = (text: string): void => {
+    const { start } = this.#props;
+    const dashboard = 'target' in start ? getProfile(start.target) : undefined;
+    this.#explain(text, this.#close, start.at === 'text' ? start.profile : dashboard);
+  };
+
   #paste(text?: string): void {
     this.#show(
       <DoctorPaste
@@ -158,6 +167,8 @@ class DoctorScreens {
       show: this.#show,
       onChanging: this.#props.onChanging,
       onExit: ({ target, report }, to) => this.#showReport(report, to, { target, pasted: report.pasted }),
+      onClose: this.#close,
+      onPaste: this.#startOver,
     };
     showStep(host, step, back);
   }
@@ -211,10 +222,10 @@ class DoctorScreens {
   }
 
   #diagnose(target: DiagnoseTarget, options: CheckOptions = {}): void {
-    const { services, prompts, start, onBack } = this.#props;
+    const { services, prompts } = this.#props;
     const { before, pasted, origin, isAfterFix } = options;
     const typed = 'endpoints' in target ? target : undefined;
-    let back = start.at === 'choose' ? this.#choose : onBack;
+    let back = this.#close;
     if (typed !== undefined) {
       this.#memory.rememberCluster(typed, pasted);
       if (origin !== undefined) back = () => this.#askEndpoints(typed);
@@ -256,7 +267,11 @@ class DoctorScreens {
       if (outcome === 'declined') return stop(false);
       const before = work.isUndo ? undefined : keepUnchecked(shown.before, report);
       const message = outcome === 'nothing' ? UNCHANGED : undefined;
-      this.#showReport({ ...now, title, pasted }, back, { ...shown, before, message });
+      this.#showReport({ ...now, title, pasted }, outcome === 'nothing' ? back : this.#close, {
+        ...shown,
+        before,
+        message,
+      });
     };
     this.#show(
       <DoctorRepair
@@ -328,6 +343,7 @@ class DoctorScreens {
         onRestore={open('restore')}
         onRetry={target && (() => this.#checkAgain(target, report, shown))}
         onTestClient={target && 'embedded' in target ? undefined : testClient}
+        onPaste={this.#startOver}
         onBack={back}
       />,
     );

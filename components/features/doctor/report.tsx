@@ -16,6 +16,7 @@ import { renderComparison, renderContext, renderMatrices, renderSections } from 
 import { listMissingLogins } from './recheck.ts';
 import type { DoctorReport } from './services.ts';
 import type { GuideAction } from './steps.ts';
+import { usePastedError } from './symptoms.tsx';
 
 export interface DoctorReportProps {
   report: DoctorReport;
@@ -43,6 +44,7 @@ export interface DoctorReportProps {
   onTestClient?: (() => void) | undefined;
   /** The steps that follow a report of the guide. */
   actions?: readonly (Pick<GuideAction, 'key' | 'label' | 'detail'> & { run(): void })[];
+  onPaste(text: string): void;
   onBack(): void;
   message?: string | undefined;
 }
@@ -91,6 +93,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
     ],
     { active: !commands },
   );
+  usePastedError(props.onPaste);
   if (commands) return <DoctorCommands report={report} onBack={() => setCommands(false)} />;
   const matrices = all && before === undefined ? renderMatrices(report.matrices, columns) : [];
   const sections = offerKeys(all ? report.details : report.summary, props);

@@ -61,7 +61,8 @@ export type GuideStep =
       isPath?: boolean;
       next(text: string): GuideStep;
     }
-  | { kind: 'report'; report: DoctorReport; before?: DoctorReport | undefined; actions: GuideAction[] }
+  /** `isFinal`: the result of a test. Going back leaves the guide, since its questions are answered. */
+  | { kind: 'report'; report: DoctorReport; before?: DoctorReport | undefined; actions: GuideAction[]; isFinal?: true }
   /** Leaves the guide for the report on a cluster, which offers its repair. */
   | { kind: 'exit'; target: ClusterTarget; report: DoctorReport };
 

@@ -141,6 +141,8 @@ function describeEnd(before: ClientInspection, after: ClientInspection): ReportS
     return [text(t`${name} reaches etcd. Check its log to see whether its requests succeed.`)];
   const hasNewKey = test.files.key !== undefined && test.files.key.path !== before.tests[0]?.files.key?.path;
   const owner = hasNewKey ? describeKeyOwner(test) : [];
+  // The report's heading already asks the user to run the program.
+  if (reload === 'rerun' && client.isGuessed && isServed) return owner;
   if (reload === 'rerun' && result === 'works') return [text(t`Run it again: its settings work now.`)];
   if (reload === 'rerun') return [...owner, text(t`Run it again to see whether it works.`)];
   if (test.service?.others.length) return [text(adviseRestart(test))];

@@ -31,9 +31,9 @@ export function diagnoseClient(
   const untested = outcomes.filter(({ failure, passed }) => !failure && !passed.includes('request'));
   const suspicions = unique(outcomes.flatMap(({ suspicion }) => suspicion ?? []));
   const gaps = [...listGaps(tests, untested), ...suspicions.map((each) => cleanLine(t`Not confirmed: ${each}.`))];
-  if (failed.length === 0 && tests.some(({ config }) => config.program.isGuessed && config.endpoints.length > 0))
-    gaps.push(t`Whether the program uses these settings as the doctor assumes. Run it to find out.`);
-  const verdict = failed.length > 0 ? 'fails' : gaps.length > 0 ? 'unchecked' : 'works';
+  // Only the program itself can show that it uses its settings as the doctor assumes.
+  const isGuessed = tests.some(({ config }) => config.program.isGuessed && config.endpoints.length > 0);
+  const verdict = failed.length > 0 ? 'fails' : gaps.length > 0 || isGuessed ? 'unchecked' : 'works';
   const access = outcomes.map(({ probe }) => probe?.access).find((each) => typeof each === 'object');
   const limit = access && { allowedKey: cleanLine(access.reads) };
   return {

@@ -29,8 +29,9 @@ export const reportAssumptions = ({ assumptions }: ClientSummary): ReportSection
 function reportVerdict(client: ClientSummary, { result, isServed }: Verdict): ReportSection {
   const { name, isGuessed } = client;
   const passed = formatCount(listChecks(client, 'passed').length, 'check');
-  if (isGuessed && isServed)
-    return head('unknown', t`These files and endpoints connect. The program itself was not tested.`);
+  // The settings of an unknown program may have other names than the doctor has guessed.
+  const mark = client.id === 'other' ? 'unknown' : 'ok';
+  if (isGuessed && isServed) return head(mark, t`These settings connect. Run your program to confirm that it works.`);
   if (result !== 'works') return head('unknown', t`${name}’s settings could not be fully checked.`);
   return head('ok', t`${name}’s settings work: ${passed} passed.`);
 }

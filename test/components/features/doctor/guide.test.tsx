@@ -8,7 +8,7 @@ import { WizardError } from '../../../../src/base/errors.ts';
 import { EMPTY_EVIDENCE } from '../../../../src/doctor/diagnose-symptom.ts';
 import type { ClientResult } from '../../../../src/doctor/route/choose-step.ts';
 import { fakeDoctor, fakeReport } from '../../../terminal/fixtures/doctor.ts';
-import { draw, KEY, paste as toPaste } from '../../draw.tsx';
+import { draw, KEY, paste as toPaste, waitFor } from '../../draw.tsx';
 
 const says = (text: string, more: Partial<DoctorReport> = {}) =>
   fakeReport({ summary: [{ kind: 'text', text }], commands: [], matrices: [], ...more });
@@ -22,12 +22,12 @@ const PASTED = says('Several causes.', {
 });
 const SOURCE = { file: '/etc/patroni/config.yml', ssh: { name: 'db1', address: '192.0.2.4', ssh: {} } };
 
-function open(services: Partial<DoctorServices>, text = 'bad certificate') {
+function open(services: Partial<DoctorServices>, text = 'bad certificate', onBack = () => {}) {
   const all = fakeDoctor({ explain: async () => PASTED, diagnose: async () => HEALTHY, ...services });
   const nothing = () => {};
   return draw(
     <Doctor
-      {...{ services: all, prompts: new PromptQueue(), onFix: nothing, onPage: nothing, onBack: nothing }}
+      {...{ services: all, prompts: new PromptQueue(), onFix: nothing, onPage: nothing, onBack }}
       listProfiles={async () => []}
       start={{ at: 'text', text }}
     />,
@@ -77,8 +77,6 @@ test('an undecided error leads from a healthy cluster to its client, the right f
   isFixed = true;
   await screen.press('r');
   await screen.shows('Still failing');
-  await screen.press(KEY.escape);
-  await screen.shows('Which client reports the error?');
 });
 
 test('a pasted command line replaces the suggested file', async () => {
@@ -271,6 +269,34 @@ async function enterFile(services: Partial<DoctorServices>, typed = '/etc/app.ym
   await screen.press(KEY.down, KEY.enter, typed, KEY.enter);
   return screen;
 }
+
+test('one Esc leaves a finished test', async () => {
+  const onBack = vi.fn();
+  const screen = await paste({ testClient: async () => ({ report: says('Wrong CA.') }) }, 'bad certificate', onBack);
+  await screen.shows('Another client');
+  await screen.press(KEY.down, KEY.enter, '/etc/app.yml', KEY.enter);
+  await screen.shows('Wrong CA.');
+  await screen.press(KEY.escape);
+  await waitFor(() => expect(onBack).toHaveBeenCalledOnce());
+});
+
+test.each([
+  ['a client', HEALTHY],
+  ['a cluster', says('Wrong CA.')],
+])('a paste on the result for %s starts a new test', async (_, checked) => {
+  const screen = await paste({
+    explain: async (text) => (text === 'no leader' ? says('A second error.') : PASTED),
+    diagnose: async () => checked,
+    testClient: async () => ({ report: says('Wrong CA.') }),
+  });
+  if (checked === HEALTHY) {
+    await screen.shows('Another client');
+    await screen.press(KEY.down, KEY.enter, '/etc/app.yml', KEY.enter);
+  }
+  await screen.shows('Wrong CA.');
+  await screen.press(toPaste('no leader'));
+  await screen.shows('A second error.');
+});
 
 test('"check again" rereads the script that a command line names', async () => {
   const testClient = vi.fn<DoctorServices['testClient']>(async () => ({ report: says('It works.') }));

@@ -5,7 +5,9 @@ import { renderCommands } from '../../../../components/features/doctor/commands.
 import { renderChange, renderChecks, renderMatrices } from '../../../../components/features/doctor/lines.ts';
 import { splitCommand } from '../../../../components/fold-command.ts';
 import { toText, toTexts } from '../../../../components/lines.ts';
+import { EMPTY_EVIDENCE } from '../../../../src/doctor/diagnose-symptom.ts';
 import type { Matrix } from '../../../../src/doctor/report/matrix.ts';
+import type { ClientSummary } from '../../../../src/doctor/types.ts';
 import { displayWidth } from '../../../../src/terminal/width.ts';
 import { must } from '../../../setup/process.ts';
 import { fakeReport } from '../../../terminal/fixtures/doctor.ts';
@@ -136,4 +138,26 @@ test.each([
   const now = fakeReport({ findings: [] });
   const verdict = now.verdict && { ...now.verdict, isServed };
   expect(toTexts(renderChange(fakeReport(), { ...now, verdict }, 80))[0]).toContain(word);
+});
+
+describe('a client’s fault in source code', () => {
+  const finding = { id: 'server-san-missing', title: 'Wrong name.', hosts: [''], certainty: 'proved' } as const;
+  function report(state: ClientSummary['checks'][number]['state'], process?: ClientSummary['process']) {
+    const client: ClientSummary = {
+      ...{ id: 'python', name: 'Python', isGuessed: true, endpoints: [], settings: [], assumptions: [], process },
+      verdict: state === 'failed' ? 'fails' : 'unchecked',
+      checks: [{ id: 'name', title: 'name', state }],
+    };
+    const diagnosis = { findings: [], harmless: [], unknown: { lines: [], gather: [] }, gaps: [], client };
+    const findings = state === 'failed' ? [{ ...finding, hosts: [''] }] : [];
+    return fakeReport({ findings, inspection: { evidence: EMPTY_EVIDENCE, diagnosis } });
+  }
+
+  test.each([
+    ['is resolved once its check passes', report('passed'), ['✓']],
+    ['stays open if its check did not run', report('skipped'), ['▲']],
+    ['is not repeated while only the restart is left', report('passed', 'stale'), []],
+  ])('%s', (_, now, marks) => {
+    expect(toTexts(renderChange(report('failed'), now, 80)).map((line) => line.trim()[0])).toEqual(marks);
+  });
 });
