@@ -4,21 +4,20 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isolation } from '../../../scripts/test/isolate.mjs';
 import { CLI } from '../../lab/cli.ts';
 import { etcdBinaries } from '../../setup/etcd.ts';
-import { run } from '../../setup/process.ts';
+import { must, run } from '../../setup/process.ts';
 import { chooseSeed } from '../measures/random.ts';
-import type { Case } from './cases.ts';
 import { Certificates } from './certificates.ts';
 import { describeSlip, trySlips } from './differential.ts';
 import { FAULTS } from './faults.ts';
 import { LIBRARIES } from './libraries.ts';
-import { listMisses, nameCase, type Result, tryFault } from './matrix.ts';
+import { inspectCase, listMisses, nameCase, type Result, tryFault } from './matrix.ts';
 import { PROGRAMS } from './programs.ts';
 
 export interface Measurement {
@@ -29,9 +28,9 @@ export interface Measurement {
 
 const VERSIONS = ['3.5', '3.4'] as const;
 /** Failing clients mostly wait for their timeouts. */
-const PARALLEL_FAULTS = 4;
+const PARALLEL_FAULTS = 6;
 
-const [, , part = '', place] = process.argv;
+const [, , part = '', place, trialIndex] = process.argv;
 const self = fileURLToPath(import.meta.url);
 const folder = dirname(self);
 const selection = new RegExp(process.env.ETCD_WIZARD_TEST_CASES ?? '');
@@ -65,34 +64,48 @@ async function saveCapture(result: Result): Promise<void> {
   for (const [extension, text] of Object.entries(parts)) await writeFile(`${path}.${extension}`, text);
 }
 
-async function measure(certificates: Certificates): Promise<Measurement> {
-  const shared = {
-    certificates,
-    folder: join(folder, 'cases'),
-    reusesRuns: process.env.ETCD_WIZARD_TEST_REUSE === '1',
-  };
+const getShared = (certificates: Certificates) => ({
+  certificates,
+  folder: join(folder, 'cases'),
+  reusesRuns: process.env.ETCD_WIZARD_TEST_REUSE === '1',
+});
+
+const locateResults = (index: number): string => join(folder, 'cases', `results-${index}.json`);
+
+async function saveTrial(certificates: Certificates): Promise<void> {
+  const index = Number(trialIndex);
+  const results = await tryFault({ ...(trials[index] as (typeof trials)[number]), ...getShared(certificates) });
+  for (const result of results) await saveCapture(result);
+  await writeFile(locateResults(index), JSON.stringify(results));
+}
+
+/** Each fault gets its own process, because a process runs one doctor at a time and uses one core. */
+async function tryFaults(): Promise<Result[]> {
   const results: Result[] = [];
-  const waiting = [...trials];
+  const waiting = trials.entries();
   const work = async (): Promise<void> => {
-    for (let trial = waiting.shift(); trial; trial = waiting.shift()) {
-      console.error(`etcd ${trial.version}, ${trial.fault.id}`);
-      for (const result of await tryFault({ ...trial, ...shared })) {
-        results.push(result);
-        await saveCapture(result);
-      }
+    for (const [index, { version, fault }] of waiting) {
+      const start = Date.now();
+      await must(process.execPath, [self, 'trial', 'isolated', String(index)], { timeoutMs: 0 });
+      results.push(...JSON.parse(await readFile(locateResults(index), 'utf8')));
+      console.error(`etcd ${version}, ${fault.id}: ${Math.round((Date.now() - start) / 1000)} s`);
     }
   };
   await Promise.all(Array.from({ length: PARALLEL_FAULTS }, work));
+  return results.sort((a, b) => nameCase(a).localeCompare(nameCase(b)));
+}
+
+async function measure(certificates: Certificates): Promise<Measurement> {
+  const results = await tryFaults();
   // Timed last and alone: each fault once, with the clients in turn.
   const times: number[] = [];
-  const inspect = async ({ file, settings }: Case): Promise<void> => {
-    times.push((await run(process.execPath, [CLI, 'doctor', '--client', file], { cwd: settings.folder })).elapsedMs);
-  };
   for (const [index, trial] of trials.filter(({ version }) => version === trials[0]?.version).entries()) {
     const clients = trial.clients.slice(index % trial.clients.length).slice(0, 1);
-    await tryFault({ ...trial, ...shared, clients, reusesRuns: true, inspect });
+    await inspectCase({ ...trial, ...getShared(certificates), clients }, async ({ file, settings }) => {
+      times.push((await run(process.execPath, [CLI, 'doctor', '--client', file], { cwd: settings.folder })).elapsedMs);
+    });
   }
-  return { results: results.sort((a, b) => nameCase(a).localeCompare(nameCase(b))), times };
+  return { results, times };
 }
 
 async function saveMatrix(certificates: Certificates): Promise<void> {
@@ -121,5 +134,5 @@ async function saveSlips(certificates: Certificates): Promise<void> {
 
 if (place !== 'isolated') process.exit(await isolate());
 const scratch = await mkdtemp(join(tmpdir(), 'etcd-wizard-clients-'));
-const save = part === 'slips' ? saveSlips : saveMatrix;
+const save = { slips: saveSlips, trial: saveTrial }[part] ?? saveMatrix;
 await save(new Certificates(scratch)).finally(() => rm(scratch, { recursive: true }));

@@ -4,7 +4,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cacheFolder } from '../../setup/cache.ts';
 import { type EtcdVersion, etcdBinaries } from '../../setup/etcd.ts';
-import { type Case, type ClientRun, runClient, startMember, writeCase } from './cases.ts';
+import { type Case, type ClientRun, type Member, runClient, startMember, writeCase } from './cases.ts';
 import type { Certificates } from './certificates.ts';
 import type { Client } from './client.ts';
 import type { Fault } from './faults.ts';
@@ -31,8 +31,6 @@ export interface Trial {
   folder: string;
   /** Takes the clients' runs from the cache where their configuration is the same. The doctor always runs. */
   reusesRuns?: boolean;
-  /** More to measure while the case is as it was written. */
-  inspect?(subject: Case): Promise<void>;
 }
 
 export interface Result {
@@ -71,11 +69,10 @@ async function readFiles({ settings: { folder } }: Case): Promise<string> {
   return hash(await Promise.all(files.map(async ({ name }) => [name, await readFile(join(folder, name), 'utf8')])));
 }
 
-async function score(subject: Case, run: ClientRun, { reusesRuns, inspect }: Trial): Promise<Result> {
+async function score(subject: Case, run: ClientRun, { reusesRuns }: Trial): Promise<Result> {
   const { member, client, file } = subject;
   const about = { version: member.version, client: client.id, fault: member.fault, file, run };
   const configuration = await readFile(file, 'utf8');
-  await inspect?.(subject);
   if (run.works) {
     const [control, before] = [await scoreControl(subject), await readFiles(subject)];
     await runRepair(subject);
@@ -93,21 +90,36 @@ async function score(subject: Case, run: ClientRun, { reusesRuns, inspect }: Tri
   return { ...about, configuration, cell: { ...cell, repair } };
 }
 
-export async function tryFault(trial: Trial): Promise<Result[]> {
-  const { version, fault, reusesRuns } = trial;
-  const binaries = await etcdBinaries(version);
-  const member = await startMember(trial, binaries);
+async function withMember<T>(trial: Trial, work: (member: Member) => Promise<T>): Promise<T> {
+  const member = await startMember(trial, await etcdBinaries(trial.version));
   try {
+    return await work(member);
+  } finally {
+    member.etcd.child.kill('SIGKILL');
+    await member.etcd.done;
+  }
+}
+
+async function prepareCase({ version, fault, folder }: Trial, member: Member, client: Client): Promise<Case> {
+  const launch = await client.install(await etcdBinaries(version));
+  if (launch === undefined) throw new Error(`${client.id} is not available on this machine`);
+  // The path is in error messages, so it must not give the fault or the client away.
+  return writeCase({ member, client, launch }, join(folder, hash([version, fault.id, client.id])));
+}
+
+/** Builds each case, without running its client or scoring it. */
+export const inspectCase = (trial: Trial, inspect: (subject: Case) => Promise<void>): Promise<void> =>
+  withMember(trial, async (member) => {
+    for (const client of trial.clients) await inspect(await prepareCase(trial, member, client));
+  });
+
+export function tryFault(trial: Trial): Promise<Result[]> {
+  const { fault, reusesRuns } = trial;
+  return withMember(trial, async (member) => {
     // The clients come first, so that the doctor's connections are not in etcd's log.
     const runs: [Case, ClientRun][] = [];
     for (const client of trial.clients) {
-      const launch = await client.install(binaries);
-      if (launch === undefined) throw new Error(`${client.id} is not available on this machine`);
-      // The path is in error messages, so it must not give the fault or the client away.
-      const subject = await writeCase(
-        { member, client, launch },
-        join(trial.folder, hash([version, fault.id, client.id])),
-      );
+      const subject = await prepareCase(trial, member, client);
       runs.push([subject, await findRun(subject, '', fault.cause === undefined, reusesRuns)]);
     }
     const results: Result[] = [];
@@ -116,10 +128,7 @@ export async function tryFault(trial: Trial): Promise<Result[]> {
       await member.restoreFault();
     }
     return results;
-  } finally {
-    member.etcd.child.kill('SIGKILL');
-    await member.etcd.done;
-  }
+  });
 }
 
 export const nameCase = ({ version, client, fault }: Result): string => `${version}/${client}/${fault.id}`;

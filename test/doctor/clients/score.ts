@@ -41,7 +41,7 @@ export async function diagnose(args: string[], subject: Case, input?: string) {
   const { code, out, err } = await runDoctor([...args, '--json'], subject, input);
   const document: {
     findings?: (Finding & { variant?: string; aliasOf?: string })[];
-    next?: string[];
+    repairCommand?: string;
     client?: { verdict?: string };
   } = code === 0 || code === 5 || code === 65 ? JSON.parse(out) : {};
   const findings = (document.findings ?? [])
@@ -49,7 +49,7 @@ export async function diagnose(args: string[], subject: Case, input?: string) {
     .map((finding) => ({ ...finding, id: finding.variant ?? finding.id }));
   const listed = findings.map(({ id, certainty }) => `${id} (${certainty})`).join(', ');
   const got = listed || (code === 0 ? 'nothing' : `exit ${code} ${(err || out).trim().slice(0, 200)}`);
-  return { code, findings, verdict: document.client?.verdict, next: document.next ?? [], got };
+  return { code, findings, verdict: document.client?.verdict, repairCommand: document.repairCommand, got };
 }
 
 const isRight = ({ member: { fault }, client }: Case, { id }: Finding): boolean =>
@@ -81,17 +81,16 @@ export async function scoreControl(subject: Case): Promise<Score<'clean' | 'find
 }
 
 export interface TextScore extends Score<Grade> {
-  /** The answer offers exactly one command of the doctor, and it tests or watches the client. */
+  /** The answer offers exactly one command of the doctor, the same as in its JSON, and that checks the failing host. */
   hasNextStep: boolean;
 }
 
 export async function scoreText(subject: Case, pasted: string): Promise<TextScore> {
-  const { findings, next, got } = await diagnose(['--explain', '-'], subject, pasted);
+  const { findings, repairCommand, got } = await diagnose(['--explain', '-'], subject, pasted);
   const { out } = await runDoctor(['--explain', '-'], subject, pasted);
   const offered = out.match(/etcd-wizard doctor.*/g) ?? [];
-  const hasNextStep =
-    offered.length === 1 && [offered[0], next[0]].every((step) => /--(client|watch)\b/.test(step ?? ''));
-  return { grade: grade(subject, findings), got: `${got}; next: ${next.join(' | ')}`, hasNextStep };
+  const hasNextStep = offered.length === 1 && offered[0] === repairCommand && / --ssh \S+ --fix$/.test(offered[0]);
+  return { grade: grade(subject, findings), got: `${got}; next: ${offered.join(' | ')}`, hasNextStep };
 }
 
 export interface FixScore extends Score<'works' | 'fails' | 'words'> {
