@@ -16,6 +16,8 @@ export interface ClientLimits {
   needsRoot?: true;
   /** Has no system CAs to fall back on. */
   needsCa?: true;
+  /** Ignores the scheme, and uses TLS only if it has a CA file. */
+  needsCaForTls?: true;
   /** Completes its own certificate's chain from the CA file, as OpenSSL does by default. */
   completesChain?: true;
   /** Reads keys only as PKCS#8. */

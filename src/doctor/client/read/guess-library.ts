@@ -1,6 +1,7 @@
 /** What a known client library adds to the guesses about source code. */
 
 import type { ClientFileRole } from '../evidence.ts';
+import { quoteLike } from './literals.ts';
 import type { Field, Section, Source, Splice, TextRange } from './source.ts';
 
 export interface Library {
@@ -12,6 +13,8 @@ export interface Library {
   tls?: RegExp;
   /** The call that takes these names as keyword arguments. */
   call?: RegExp;
+  /** The marker matches a whole call, and the rest of the file is about other things. */
+  isInTemplate?: true;
 }
 
 export function addArguments(
@@ -20,7 +23,9 @@ export function addArguments(
   settings: [string, string][],
 ): Splice[] | undefined {
   const match = call?.exec(source.text);
-  const keywords = settings.map(([role, value]) => [names[role as ClientFileRole], JSON.stringify(value)]);
+  // A call with single quotes may be part of a template in double quotes.
+  const mark = match?.[0].includes("'") ? "'" : '"';
+  const keywords = settings.map(([role, value]) => [names[role as ClientFileRole], quoteLike(mark, value)]);
   if (!match || keywords.some(([name]) => name === undefined)) return undefined;
   // Keyword arguments must not come before positional ones.
   const end = match.index + match[0].length;

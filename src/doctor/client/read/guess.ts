@@ -47,6 +47,14 @@ function findEndpoints(literals: Literal[], isCode: boolean): Literal[] {
   return choices.find((choice) => choice.length > 0) ?? [];
 }
 
+/** A longer string may be only a message, so it counts only if no setting has an endpoint. */
+function selectLiterals(all: Literal[], isCode: boolean): Literal[] {
+  const settings = all.filter(({ within }) => within === undefined);
+  if (findEndpoints(settings, isCode).length > 0) return settings;
+  const [first] = findEndpoints(all, isCode);
+  return all.filter(({ within }) => within === undefined || within === first?.within);
+}
+
 /** The settings that belong to the endpoint: those named after etcd, or else those in its block. */
 function listRelated(literals: Literal[], endpoint: Literal, isCode: boolean): Literal[] {
   const usable = literals.filter((each) => !OTHER_SIDE.test(describe(each)));
@@ -123,12 +131,13 @@ export const guessed =
   (library?: Library): Format =>
   (source) => {
     if (library !== undefined) {
-      const literals = library.marker.test(source.text) ? listLiterals(source) : [];
-      return guessSection(
-        source,
-        literals.filter(({ start }) => contains(source.part, start)),
-        library,
+      const use = library.marker.exec(source.text);
+      if (use === null) return [];
+      const range = library.isInTemplate ? { start: use.index, end: use.index + use[0].length } : source.part;
+      const literals = listLiterals(source).filter(
+        ({ start }) => contains(source.part, start) && contains(range, start),
       );
+      return guessSection(source, literals, library);
     }
     const passed = listPassed(source).flatMap((literals) => guessSection(source, literals));
     if (passed.length > 0 || ETCD_SERVER.test(getOwnText(source))) return passed;
@@ -199,8 +208,9 @@ function listAssumptions(source: Source, files: Map<ClientFileRole, Literal>, li
 const WORKLOAD = /^kind: *(?:Pod|ConfigMap|Deployment|\w+Set|\w*Job)\b/m;
 
 /** @returns the client's settings around the first endpoint; empty if there is no endpoint */
-function guessSection(source: Source, literals: Literal[], library?: Library): Section[] {
+function guessSection(source: Source, all: Literal[], library?: Library): Section[] {
   const isCode = library !== undefined;
+  const literals = selectLiterals(all, isCode);
   const endpoints = findEndpoints(literals, isCode);
   const [first] = endpoints;
   if (first === undefined) return [];

@@ -8,12 +8,16 @@ export interface Literal extends Field {
   scope: string;
   /** Inline PEM, or a part of a path that code puts together. */
   isOpaque: boolean;
+  /** The start of the longer string that it is a part of, such as a template or a command line. */
+  within?: number | undefined;
 }
 
 /** A comment, a string that is not a list of flags, a brace, the start of a YAML block, or a bare word. */
 const TOKEN =
   /(?<!\S)(?:#|\/\/|;|\/?\*\s).*|(["'`])(?!-\w|--\w)((?:(?!\1| --?\w).){0,999})\1|(?<!\$)\{|\}|\|[-+]?$|(?:[\w+]{1,12}:\/\/)?(?:\[[\da-f]{0,4}:[\da-f]{0,4}:[\da-f:]{0,40}\]|\$\{\w{1,99}\}|[\w@%+$~./\\-]|:(?=[^\s@]{0,99}@|\d|\\)){1,999}/gim;
 export const ADDRESS = /^(?:https?:\/\/\S|(?:\[[\da-f:]+\]|[\w.-]+):\d{2,5}(?:$|[,;]))/i;
+/** A string with other words before an address or a port. */
+const LONGER_STRING = /[\s=(].*(?:https?:\/\/|\w:2379\b|\bport=)/;
 /** Some programs name the back end in the URL: etcd://kv1:2379, etcd3+https://kv1:2379. */
 const BACKEND = /^etcd\w{0,2}(?:\+(?=https?:)|:\/\/)/;
 export const CERTIFICATE_FILE = /\.(?:pem|crt|cer|cert|key|pk8|p8)$/i;
@@ -34,15 +38,17 @@ interface Scanner {
   outer: string[];
   /** For a value that has no name in its own line, such as an item of a list. */
   inherited: string;
+  within?: number;
 }
 
-function quoteLike(mark: string | undefined, text: string): string {
+export function quoteLike(mark: string | undefined, text: string): string {
   if (mark === undefined) return isPlainWord(text) ? text : JSON.stringify(text);
   return mark + text.replaceAll('\\', '\\\\').replaceAll(mark, `\\${mark}`) + mark;
 }
 
 /** @returns the names that the line gives to the block below it */
-function scanLine({ source, literals, outer, inherited }: Scanner, row: string, offset: number): string[] {
+function scanLine(scanner: Scanner, row: string, offset: number): string[] {
+  const { source, literals, outer, inherited, within } = scanner;
   const opensBlock = /[{[(]\s*$/.test(row.slice(-9));
   const head: string[] = [];
   const braces: string[] = [];
@@ -53,6 +59,11 @@ function scanLine({ source, literals, outer, inherited }: Scanner, row: string, 
     if (token === '{' && braces.length < 9) braces.push(name);
     if (token === '}') braces.pop();
     const [at, end] = [offset + index, offset + index + token.length];
+    if (mark && !ADDRESS.test(text) && !isInline(text) && LONGER_STRING.test(text)) {
+      const inner = { ...scanner, outer: [...outer, ...braces], inherited: name, within: within ?? at };
+      if (!SECRET.test(name)) scanLine(inner, written, at + 1);
+      continue;
+    }
     const [before, after] = [source.text.slice(Math.max(offset, at - 40), at), source.text.slice(end, end + 12)];
     const isName = /^\s?(?:=|[:(](?!\/))/.test(after);
     // client("host", 2379)
@@ -76,7 +87,7 @@ function scanLine({ source, literals, outer, inherited }: Scanner, row: string, 
       ];
       const scope = splitName([...outer, ...braces].join(' '));
       if (!SECRET.test(name))
-        literals.push({ key: '', name, start: isNear ? start : at, end, values, text, scope, isOpaque });
+        literals.push({ key: '', name, start: isNear ? start : at, end, values, text, scope, isOpaque, within });
       [names, start, pair] = [[], -1, PAIR.test(name) ? name : ''];
     } else if (/^(?!-$|value$)[\w$.-]{1,80}$/.test(text)) {
       // A word after a name is its value, which may be a secret.

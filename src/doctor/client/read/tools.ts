@@ -26,14 +26,29 @@ const refineEtcdctl = readEtcdctl({
   ),
 });
 
-const library = (id: string, name: string, limits: ClientLimits, format: Format, output?: ClientProgram['output']) => ({
+const PYTHON_NAMES = { ca: 'ca_cert', certificate: 'cert_cert', key: 'cert_key' };
+
+/** Ansible passes the keyword arguments of this lookup on to python-etcd3. */
+const ansibleLookup = guessed({
+  marker: /\b(?:lookup|query|q)\( *['"](?:community\.general\.)?etcd3['"](?:[^()]|\([^()]{0,200}\)){0,999}/,
+  names: PYTHON_NAMES,
+  call: /\b(?:lookup|query|q)\( *['"](?:community\.general\.)?etcd3['"][^=()\n]{0,200}, */,
+  isInTemplate: true,
+});
+
+const library = (
+  id: string,
+  name: string,
+  limits: ClientLimits,
+  format: Format | Format[],
+  output?: ClientProgram['output'],
+) => ({
   program: { id, name, limits, reload: 'rerun' as const, isGuessed: true as const, ...(output && { output }) },
   paths: [],
-  formats: [format],
+  formats: [format].flat(),
   settings: {},
   isLibrary: true as const,
 });
-const PYTHON_NAMES = { ca: 'ca_cert', certificate: 'cert_cert', key: 'cert_key' };
 
 export const TOOLS: Client[] = [
   {
@@ -169,16 +184,14 @@ export const TOOLS: Client[] = [
     usesTls: ({ scheme, hasTlsSettings }) => hasTlsSettings || scheme === 'https',
   },
   {
-    ...library(
-      'python-etcd3',
-      'python-etcd3',
-      OPENSSL,
+    ...library('python-etcd3', 'python-etcd3', { ...OPENSSL, needsCaForTls: true }, [
+      ansibleLookup,
       guessed({
         marker: /\betcd3\.(?:client|Etcd3Client)\(|^from etcd3 import/m,
         names: PYTHON_NAMES,
         call: /\b(?:Etcd3Client|client)\(/,
       }),
-    ),
+    ]),
     api: 'grpc',
     usesTls: ({ hasCa }) => hasCa,
   },
