@@ -8,6 +8,7 @@ import {
   type Failure,
   fixServer,
   formatProbeAddress,
+  isPastedCommand,
   isRefused,
   isSecure,
   type Remedy,
@@ -16,17 +17,37 @@ import { provideCa, provideCertificate } from './find-files.ts';
 import type { ClientChange } from './types.ts';
 
 /** Comes before the checks of the files, which would be compared with that server's certificate. */
-export function checkIsEtcd(probe: Probe): Failure | undefined {
-  const { endpoint, isApiServer, hasEtcdPort } = probe;
-  if (!isApiServer) return undefined;
+export function checkIsEtcd(test: ClientTest, probe: Probe): Failure | undefined {
+  const { endpoint, otherServer } = probe;
+  if (otherServer === undefined) return undefined;
+  const { kind, memberPort: port } = otherServer;
+  const address = formatProbeAddress(probe);
+  const failure = { id: 'listens-elsewhere', setting: endpoint.setting } as const;
+  const move = port === undefined ? {} : { change: { endpoint: { of: endpoint, port } } };
+  if (kind === 'api-server')
+    return {
+      ...failure,
+      title: t`${address} is not etcd`,
+      fact: t`It responds as a Kubernetes API server.`,
+      fix: { words: t`Use etcd’s address and client port, usually 2379.`, ...move },
+    };
+  const title = t`No etcd member serves clients on ${address}`;
+  if (kind === 'other-service')
+    return {
+      ...failure,
+      title,
+      fact: t`The server on that port does not respond like etcd.`,
+      fix: { words: t`Use port ${port}.`, ...move },
+    };
   return {
-    id: 'listens-elsewhere',
-    title: t`${formatProbeAddress(probe)} is not etcd`,
-    fact: t`It responds as a Kubernetes API server.`,
-    setting: endpoint.setting,
+    ...failure,
+    title,
+    certainty: 'likely',
+    fact: t`The client trusts the member on port ${port}, but not the server on this port.`,
     fix: {
-      words: t`Use etcd’s address and client port, usually 2379.`,
-      ...(hasEtcdPort && { change: { endpoint: { of: endpoint, port: 2379 } } }),
+      words: t`Use port ${port}. If you meant a proxy or a tunnel, use the CA file and certificate for that server.`,
+      // An edit could take a program off its proxy, or to another cluster.
+      ...(isPastedCommand(test) && move),
     },
   };
 }
@@ -71,7 +92,7 @@ function explainLocalMember(test: ClientTest, probe: Probe, url: string): Failur
 
 /** A client that was set up without TLS also needs the files for it. */
 function turnOnTls(test: ClientTest, probe: Probe): Remedy {
-  const { ca, certificate, verifies, unread } = test.config;
+  const { ca, certificate, verifies, unread, program } = test.config;
   const isBare = ca === undefined && certificate === undefined && !unread?.length;
   const parts = [
     ...(isBare && verifies ? [provideCa(test, probe)] : []),
@@ -79,8 +100,9 @@ function turnOnTls(test: ClientTest, probe: Probe): Remedy {
   ];
   // Files that already exist need no instructions.
   const words = parts.flatMap((part) => (part.needsFiles ? part.words : []));
+  const first = program.limits.needsCaForTls ? t`Give it etcd’s CA file.` : t`Switch to HTTPS.`;
   return {
-    words: [t`Switch to HTTPS.`, ...words].join(' '),
+    words: [first, ...words].join(' '),
     commands: parts.flatMap(({ commands = [] }) => commands),
     needsFiles: words.length > 0,
     change: Object.assign({ scheme: 'https' }, ...parts.map(({ change }) => change)),
@@ -102,7 +124,9 @@ export const checkProtocol: ClientCheck = (test, probe) => {
     return {
       id: 'http-to-tls-port',
       title: t`${name} uses plain HTTP, but etcd expects TLS`,
-      fact: t`${address} accepts only TLS.`,
+      fact: config.program.limits.needsCaForTls
+        ? t`${address} accepts only TLS. Without a CA file, ${name} sends plain text, even to an https:// address.`
+        : t`${address} accepts only TLS.`,
       setting: ignored?.setting ?? setting,
       fix: ignored ? { words: t`Correct the setting.`, edits: ignored.edits } : turnOnTls(test, probe),
     };

@@ -44,7 +44,7 @@ export function compareWithPaste(pasted: string, tests: readonly ClientTest[]): 
   if (errors.length === 0 || diagnosis.findings.length === 0) return undefined;
   // The program does not know which server it has reached.
   const outcomes = tests.flatMap((test) =>
-    listOutcomes({ ...test, probes: test.probes.map((probe) => ({ ...probe, isApiServer: undefined })) }),
+    listOutcomes({ ...test, probes: test.probes.map((probe) => ({ ...probe, otherServer: undefined })) }),
   );
   const failures = outcomes.flatMap(({ failure }) => failure ?? []);
   if (failures.length === 0) return outcomes.some(isConnected) ? 'absent' : undefined;

@@ -112,10 +112,8 @@ export interface Probe {
   answer?: Answer;
   /** What etcd says of the certificate's user. Asked only after a denied request. */
   access?: OwnAccess | undefined;
-  /** It answers as a Kubernetes API server. */
-  isApiServer?: true | undefined;
-  /** That server's host accepts connections on etcd's usual port. */
-  hasEtcdPort?: boolean;
+  /** Set if no member listens at the endpoint, but something else does. */
+  otherServer?: OtherServer | undefined;
   /** The server's clock minus that of the client's host, in milliseconds. */
   skewMs?: number;
   /** Set if this is a peer port: the members that it lists. */
@@ -128,6 +126,13 @@ export interface Probe {
   isServing?: true;
   /** A name or address from the server's certificate that leads to the same server. Tried only after a failure. */
   alias?: string;
+}
+
+export interface OtherServer {
+  /** `unidentified`: it refuses the client before it shows what it serves, so it may be a proxy or a tunnel. */
+  kind: 'api-server' | 'other-service' | 'unidentified';
+  /** The client port of a member at the same address. */
+  memberPort: number | undefined;
 }
 
 export type Answer =

@@ -13,7 +13,11 @@ import { compareWithOthers } from './odd-member.ts';
 import type { ClientConfig } from './types.ts';
 
 export const CHECKS: readonly { id: string; title: string; run: ClientCheck }[] = [
-  { id: 'settings', title: t`settings are valid`, run: (test, probe) => checkSettings(test) ?? checkIsEtcd(probe) },
+  {
+    id: 'settings',
+    title: t`settings are valid`,
+    run: (test, probe) => checkSettings(test) ?? checkIsEtcd(test, probe),
+  },
   { id: 'files', title: t`files are readable`, run: checkReadable },
   { id: 'roles', title: t`file roles are correct`, run: checkRoles },
   { id: 'key', title: t`key matches certificate`, run: checkKey },

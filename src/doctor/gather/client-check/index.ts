@@ -10,6 +10,7 @@ import { findAccount } from './account.ts';
 import { getPathRules, type PlannedFiles, readClientFiles, readNearbyFiles } from './client-files.ts';
 import type { ClientHost } from './host.ts';
 import { findLocalMember } from './local-member.ts';
+import { findOtherServer } from './other-server.ts';
 import { doubtUnitVariables } from './outside-variables.ts';
 import { findPlace } from './place.ts';
 import { findAlias, reprobeEndpoint } from './probe.ts';
@@ -67,6 +68,7 @@ export async function testClient({
     nearby: [],
     cluster,
   };
+  for (const probe of probes) probe.otherServer = await findOtherServer(host, test, probe, signal);
   for (const { probe, id } of listFailures(test)) {
     if (id !== 'majority-lost' || !probe.isServing) continue;
     probe.answer = undefined;

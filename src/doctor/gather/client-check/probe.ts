@@ -40,25 +40,25 @@ export async function probeEndpoint(
   endpoint: ClientEndpoint,
   signal: AbortSignal,
 ): Promise<Probe> {
-  const probe = await sendRequests(host, client, { endpoint, port: await inspectEndpoint(host, endpoint, signal) });
-  if (!(await isApiServer(host, client, probe))) return probe;
-  const socket = await host.dial(parseAddress(endpoint.url).host, 2379).catch(() => undefined);
-  socket?.destroy();
-  return { ...probe, isApiServer: true, hasEtcdPort: socket !== undefined };
+  return sendRequests(host, client, { endpoint, port: await inspectEndpoint(host, endpoint, signal) });
 }
 
-/** Some guides give etcd the API server's certificate, so only an answer decides. etcd would log the request as rejected. */
-async function isApiServer(host: ClientHost, { account }: Client, { endpoint, port, answer }: Probe): Promise<boolean> {
-  const hasItsName = port.chain[0]?.dnsNames.some((name) => name.startsWith('kubernetes.default'));
-  if (!hasItsName || answer?.kind === 'ok') return false;
+/** Sends a GET with the client's certificate, if it has one. @returns undefined without a response */
+export async function requestPath(
+  host: ClientHost,
+  { files, account }: Client,
+  endpoint: ClientEndpoint,
+  path: string,
+) {
   const address = parseAddress(endpoint.url);
-  const timeoutMs = getRequestMs(host.name === undefined);
-  const response = await host
-    .connect({ ...address, name: endpoint.name ?? address.host, alpn: 'http/1.1', files: {}, account })
-    .then(({ socket }) => requestOnce(socket, { ...address, path: '/version' }, timeoutMs))
-    .catch(() => undefined); // the other checks report it
-  const { gitVersion, kind } = parseFields(response?.body ?? '');
-  return gitVersion !== undefined || kind === 'Status';
+  const pair = { certificate: files.certificate, key: files.key };
+  const request = { ...address, name: endpoint.name ?? address.host, alpn: 'http/1.1', files: pair, account } as const;
+  try {
+    const socket = address.secure ? (await host.connect(request)).socket : await host.dial(address.host, address.port);
+    return await requestOnce(socket, { ...address, path }, getRequestMs(host.name === undefined));
+  } catch {
+    return undefined; // the other checks report it
+  }
 }
 
 /** For a fix on trial. A port that is already known is not inspected again, so a dead member costs no second wait. */
@@ -70,7 +70,7 @@ export async function reprobeEndpoint(
 ): Promise<Probe> {
   signal.throwIfAborted();
   const known = earlier.find(({ endpoint: { url, name } }) => url === endpoint.url && name === endpoint.name);
-  if (known?.localMember !== undefined || known?.isApiServer) return { ...known, endpoint };
+  if (known?.localMember !== undefined || known?.otherServer) return { ...known, endpoint };
   const probe = { endpoint, port: known?.port ?? (await inspectEndpoint(host, endpoint, signal)) };
   // The program would not present a certificate to a server that it cannot verify.
   const isVerified = [checkChain, checkName].every((check) => (check(test, probe) ?? 'irrelevant') === 'irrelevant');
@@ -78,7 +78,7 @@ export async function reprobeEndpoint(
   return known?.answer?.kind === 'timeout' ? { ...probe, answer: known.answer } : sendRequests(host, test, probe);
 }
 
-async function sendRequests(host: ClientHost, client: Client, { endpoint, port }: Probe): Promise<Probe> {
+export async function sendRequests(host: ClientHost, client: Client, { endpoint, port }: Probe): Promise<Probe> {
   const address = parseAddress(endpoint.url);
   const { certificate, key, ca } = client.files;
   const hasPair =

@@ -1,0 +1,103 @@
+/** Recognizes a server on the client's port that is neither a member nor a proxy in front of one. */
+
+import { unique } from '../../../base/unique.ts';
+import { parseAddress } from '../../../etcd-client/connect.ts';
+import { stripBrackets } from '../../../pki/hostname.ts';
+import type { ClientTest, OtherServer, Probe } from '../../client/evidence.ts';
+import { isLoopbackProbe, isSecure } from '../../client/failure.ts';
+import { isTrusted } from '../../client/find-files.ts';
+import { listFailures } from '../../client/run-checks.ts';
+import { parseFields } from '../exchange.ts';
+import type { ClientHost } from './host.ts';
+import { inspectEndpoint, requestPath, sendRequests } from './probe.ts';
+
+const CLIENT_PORT = 2379;
+const PEER_PORT = 2380;
+
+const getPort = (url: string): number => parseAddress(url).port;
+
+export async function findOtherServer(
+  host: ClientHost,
+  test: ClientTest,
+  probe: Probe,
+  signal: AbortSignal,
+): Promise<OtherServer | undefined> {
+  if (probe.localMember !== undefined || probe.answer?.kind === 'ok') return undefined;
+  const kind = (await isApiServer(host, test, probe)) ? 'api-server' : await classifyServer(host, test, probe);
+  if (kind === undefined) return undefined;
+  const member = await findMemberPort(host, test, probe, signal);
+  if (kind === 'api-server') return { kind, memberPort: member && getPort(member.endpoint.url) };
+  if (member === undefined) return undefined;
+  if (kind === 'unidentified' && !(await isMeantForMember(host, test, probe, member))) return undefined;
+  return { kind, memberPort: getPort(member.endpoint.url) };
+}
+
+/** Some guides give etcd the API server's certificate, so only an answer decides. etcd would log the request as rejected. */
+async function isApiServer(host: ClientHost, test: ClientTest, probe: Probe): Promise<boolean> {
+  if (!probe.port.chain[0]?.dnsNames.some((name) => name.startsWith('kubernetes.default'))) return false;
+  const response = await requestPath(host, { ...test, files: {} }, probe.endpoint, '/version');
+  const { gitVersion, kind } = parseFields(response?.body ?? '');
+  return gitVersion !== undefined || kind === 'Status';
+}
+
+/** Any of the client's files counts, because their roles may be swapped. */
+const hasIssuer = (test: ClientTest, probe: Probe): boolean =>
+  probe.port.chainPem !== undefined &&
+  [test.systemCas, test.files.ca?.text, test.files.certificate?.text].some((roots) => isTrusted(test, probe, roots));
+
+const isEtcdAnswer = ({ config }: ClientTest, { answer, peers }: Probe): boolean =>
+  peers !== undefined || answer?.kind === 'ok' || (answer?.kind === 'error' && config.api === 'grpc');
+
+/** A client that is set up for a server may get a proxy's refusal only because the doctor sends no password. */
+function cannotUseServer(test: ClientTest, probe: Probe): boolean {
+  const [failure] = listFailures({ ...test, probes: [probe] });
+  if (failure === undefined) return false;
+  if (failure.id === 'proxy-without-http2') return true;
+  if (test.config.api === 'grpc' && probe.answer?.kind === 'other') return true;
+  if (probe.port.plain !== (isSecure(probe) ? 'tls' : 'http')) return true;
+  return isSecure(probe) && test.config.verifies && !hasIssuer(test, probe);
+}
+
+/** @returns undefined if the server may well be etcd, or a proxy for it */
+async function classifyServer(host: ClientHost, test: ClientTest, probe: Probe) {
+  const { endpoint, port, answer } = probe;
+  if (isEtcdAnswer(test, probe) || answer?.kind === 'timeout' || !cannotUseServer(test, probe)) return undefined;
+  if (port.plain === 'other') return 'other-service';
+  if (port.plain !== 'tls' && port.plain !== 'http') return undefined;
+  // A member would log each further request as rejected.
+  if ([CLIENT_PORT, PEER_PORT].includes(getPort(endpoint.url)) && answer?.kind !== 'other') return undefined;
+
+  const corrected = { ...endpoint, url: endpoint.url.replace(/^https?/, port.plain === 'tls' ? 'https' : 'http') };
+  const client = answer === undefined ? { ...test, files: {} } : test;
+  if (answer === undefined && isEtcdAnswer(test, await sendRequests(host, client, { endpoint: corrected, port })))
+    return undefined;
+  const response = await requestPath(host, client, corrected, '/health');
+  if (response === undefined) return 'unidentified';
+  // A proxy responds with 400 to a missing certificate, with 401 to a missing password, and with 5xx if etcd is down.
+  const mayBeProxy = response.status === 400 || response.status === 401 || response.status >= 500;
+  if (mayBeProxy) return 'unidentified';
+  return parseFields(response.body).health === undefined ? 'other-service' : undefined;
+}
+
+/** @returns a member's client port at the address that the client dials */
+async function findMemberPort(host: ClientHost, { cluster }: ClientTest, { endpoint }: Probe, signal: AbortSignal) {
+  const saved = cluster?.members.map(({ clientUrl }) => clientUrl) ?? [];
+  const known = [...saved, ...(await host.listMemberUrls())].map(getPort);
+  const dialed = getPort(endpoint.url);
+  if (known.includes(dialed)) return undefined;
+  for (const number of unique([...known, CLIENT_PORT]).filter((each) => each !== dialed)) {
+    const moved = { ...endpoint, url: endpoint.url.replace(/:\d+$/, `:${number}`) };
+    const port = await inspectEndpoint(host, moved, signal);
+    if (port.plain === 'tls' || port.plain === 'http') return { endpoint: moved, port };
+  }
+  return undefined;
+}
+
+/** The client trusts only the member, and the host has no second etcd that could be the unidentified server. */
+async function isMeantForMember(host: ClientHost, test: ClientTest, probe: Probe, member: Probe): Promise<boolean> {
+  if (probe.port.chain.length === 0 || hasIssuer(test, probe) || !hasIssuer(test, member)) return false;
+  const urls = await host.listMemberUrls();
+  const addresses = urls.map((url) => stripBrackets(parseAddress(url).host));
+  const dialed = stripBrackets(parseAddress(probe.endpoint.url).host);
+  return urls.length > 0 && (isLoopbackProbe(probe) || addresses.includes(dialed));
+}
