@@ -22,13 +22,13 @@ import {
   shortenName,
 } from './failure.ts';
 import {
+  adviseRenewal,
   findKeyFile,
   getServerIssuer,
   hasCaWithSameName,
   isAcceptable,
   listCaFiles,
   provideCertificate,
-  renewCertificate,
 } from './find-files.ts';
 
 /** False once etcd has answered. Without a request, only the certificate can be checked. */
@@ -41,7 +41,7 @@ export const checkDates: ClientCheck = (test, probe) => {
   const failure = findServerDateFault(test, probe);
   if (failure !== undefined || own === undefined || !mayBeRefused(probe)) return failure;
   const { program, certificate: setting } = test.config;
-  const found = describeDates(own, test.now, t`${program.name}’s certificate`, renewCertificate(test, probe));
+  const found = describeDates(own, test.now, t`${program.name}’s certificate`, adviseRenewal(test, probe));
   return found && { ...found, setting };
 };
 

@@ -136,3 +136,11 @@ export function renewCertificate(test: ClientTest, probe: Probe): Remedy {
   const isOwn = isOwnPair(test, other) || other.certificates[0]?.publicKey === key?.key?.publicKey;
   return isOwn ? fix : describeIssuing(test, probe, false);
 }
+
+/** A valid certificate with the same subject is most likely the renewed one. A name proves nothing, so only advice relies on it. */
+export function adviseRenewal(test: ClientTest, probe: Probe): Remedy {
+  const fix = provideCertificate(test, probe);
+  const other = test.nearby.find(({ path }) => path === fix.change?.certificate);
+  const hasSameSubject = other?.certificates[0]?.subject === test.files.certificate?.certificates[0]?.subject;
+  return hasSameSubject ? fix : renewCertificate(test, probe);
+}

@@ -141,6 +141,15 @@ describe.skipIf(binaries === undefined)('doctor --client', { timeout: 60_000 }, 
     expect(JSON.stringify(fix)).not.toContain('other.pem');
   });
 
+  it('advises for an expired certificate the valid one with the same subject', async () => {
+    await putExpiredPair();
+    const renewed = await authority.issue({ role: 'client', commonName: 'job' });
+    put('renewed.pem', renewed.certificatePem);
+    put('renewed-key.pem', renewed.keyPem);
+    writeEtcdctl();
+    expect(JSON.stringify((await check()).fix)).toContain('renewed.pem');
+  });
+
   it('offers a repair for a script, but only the edit for source code, given as its command line', async () => {
     copy('client.pem', 'client-key.pem');
     writeEtcdctl({ cacert: '' });

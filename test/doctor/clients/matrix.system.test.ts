@@ -22,6 +22,7 @@ describe.skipIf(!isAvailable)('the doctor with real clients', () => {
     ['3.4', 'no-client-certificate', { curl: 'works', haproxy: 'works', nginx: 'works' }],
     ['3.5', 'files-swapped', { etcdctl: 'works', haproxy: 'no fault', nginx: 'works' }],
     ['3.4', 'key-encrypted', { 'etcdctl-env': 'works', curl: 'works' }],
+    ['3.5', 'client-expired', { curl: 'works' }],
     ['3.5', 'peer-port', { curl: 'works', haproxy: 'works' }],
     ['3.4', 'server-no-clientauth', { etcdctl: 'no fault', curl: 'words' }],
     ['3.4', 'gateway-common-name', { etcdctl: 'no fault', curl: 'works', nginx: 'works' }],

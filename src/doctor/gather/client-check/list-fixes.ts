@@ -5,7 +5,7 @@ import { addCorrectedCommands, applyEdits } from '../../client/apply-edits.ts';
 import { assumeChange } from '../../client/assume-change.ts';
 import { type ClientTest, FILE_ROLES } from '../../client/evidence.ts';
 import { isPastedCommand, type Remedy } from '../../client/failure.ts';
-import { isOwnPair, provideCertificate } from '../../client/find-files.ts';
+import { isOwnPair, provideCertificate, renewCertificate } from '../../client/find-files.ts';
 import { type ClientFix, type ClientFixes, changesFiles, type FileEdits } from '../../client/fixes.ts';
 import { describeIssuing } from '../../client/issue-certificate.ts';
 import { formatCorrectedCommand } from '../../client/pasted-command.ts';
@@ -95,6 +95,8 @@ function findNextGroup(tests: readonly ClientTest[], result: ClientFixes, seen: 
 
 /** A passphrase is never read. */
 function chooseRemedy({ test, probe, failure }: FailureGroup[number]): Remedy {
+  const isOfCertificate = failure.setting !== undefined && failure.setting === test.config.certificate;
+  if (probe !== undefined && isOfCertificate && failure.check === 'dates') return renewCertificate(test, probe);
   const isLocked = test.files.key?.key?.encrypted && failure.id === 'key-not-parsable';
   if (probe === undefined || !isLocked) return failure.fix;
   const issued = provideCertificate(test, probe);
