@@ -13,6 +13,7 @@ import { inspectEndpoint, requestPath, sendRequests } from './probe.ts';
 
 const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
+const GRPC_UNIMPLEMENTED = 12;
 
 const getPort = (url: string): number => parseAddress(url).port;
 
@@ -45,8 +46,10 @@ const hasIssuer = (test: ClientTest, probe: Probe): boolean =>
   probe.port.chainPem !== undefined &&
   [test.systemCas, test.files.ca?.text, test.files.certificate?.text].some((roots) => isTrusted(test, probe, roots));
 
-const isEtcdAnswer = ({ config }: ClientTest, { answer, peers }: Probe): boolean =>
-  peers !== undefined || answer?.kind === 'ok' || (answer?.kind === 'error' && config.api === 'grpc');
+function isEtcdAnswer({ config }: ClientTest, { answer, peers }: Probe): boolean {
+  if (peers !== undefined || answer?.kind === 'ok') return true;
+  return config.api === 'grpc' && answer?.kind === 'error' && answer.status !== GRPC_UNIMPLEMENTED;
+}
 
 /** A client that is set up for a server may get a proxy's refusal only because the doctor sends no password. */
 function cannotUseServer(test: ClientTest, probe: Probe): boolean {
