@@ -6,7 +6,7 @@
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
-import { canBeCa } from '../../pki/certificate.ts';
+import { canBeCa, toCertificatePem } from '../../pki/certificate.ts';
 import { decodePemBlocks } from '../../pki/go-pem.ts';
 import { toPem } from '../../pki/pem.ts';
 import type { Purpose, VerifyProblem } from '../../pki/problems.ts';
@@ -28,6 +28,7 @@ import {
   memoize,
 } from '../queries.ts';
 import { getHostTime } from './clocks.ts';
+import { chooseServerCas, leadsToCa } from './server-cas.ts';
 
 /** Certificates from a file of a host, or from a connection. */
 export interface CertificateSource {
@@ -126,11 +127,35 @@ export const simulateHandshakes = memoize((evidence: Evidence): Handshake[] => [
   ...evidence.members.flatMap((member) => [...clientPort(evidence, member), ...peerPort(evidence, member)]),
 ]);
 
+/** The CAs by which clients can use most members. */
+export const listCommonServerCas = memoize((evidence) =>
+  chooseServerCas(
+    evidence,
+    evidence.members.flatMap((member) => findServerCertificate(evidence, member, 'client')?.pem ?? []),
+  ),
+);
+
+/** @returns the CAs of most members, if they have not signed this member's server certificate */
+function findRejectingCas(
+  evidence: Evidence,
+  member: MemberEvidence,
+  presented: CertificateSource,
+): CertificateSource | undefined {
+  if (!evidence.members.every((other) => isSameCluster(member, other))) return undefined;
+  const cas = listCommonServerCas(evidence);
+  const [first] = cas;
+  if (first === undefined || leadsToCa(presented.pem, cas)) return undefined;
+  const { path, host } = first;
+  const certificates = cas.map(({ info }) => info);
+  return { label: formatFile(first, host), path, host, pem: toCertificatePem(...cas), certificates };
+}
+
 function clientPort(evidence: Evidence, member: MemberEvidence): Handshake[] {
   const found: Handshake[] = [];
   const presented = findServerCertificate(evidence, member, 'client');
-  const ca = openCertificateFile(evidence.client?.ca, CLIENT);
   if (presented !== undefined && !hasAutoTls(member, 'client')) {
+    const given = evidence.client?.ca;
+    const ca = given ? openCertificateFile(given, CLIENT) : findRejectingCas(evidence, member, presented);
     const names = unique(
       getClientUrls(evidence, member).flatMap(({ scheme, host }) => (scheme === 'https' ? host : [])),
     );
@@ -274,5 +299,8 @@ export function isConnectionAccepted(
 
 export const isFromController = ({ from }: DialEvidence): boolean => isController(from);
 
-export const formatRefusal = ({ presented, trusted, verifier, now }: Handshake, { message }: VerifyProblem): string =>
-  t`${presented.label} is rejected by ${formatSide(verifier)}${trusted ? t`, which trusts ${trusted.label}` : ''} (its clock: ${formatTime(now)}): ${message}`;
+export function formatRefusal({ presented, trusted, verifier, now }: Handshake, { message }: VerifyProblem): string {
+  if (verifier === CLIENT && trusted !== undefined && trusted.host !== CLIENT)
+    return t`${presented.label} is rejected by clients that trust ${trusted.label}, which fits most members: ${message}`;
+  return t`${presented.label} is rejected by ${formatSide(verifier)}${trusted ? t`, which trusts ${trusted.label}` : ''} (its clock: ${formatTime(now)}): ${message}`;
+}

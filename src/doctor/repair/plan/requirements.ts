@@ -3,6 +3,7 @@
 import { unique } from '../../../base/unique.ts';
 import { isValidForHost } from '../../../pki/hostname.ts';
 import { findSource, listRejectedSources } from '../../causes/name/peer-source-not-in-san.ts';
+import { listCommonServerCas } from '../../checks/handshakes.ts';
 import type { Evidence, MemberEvidence } from '../../evidence.ts';
 import {
   CLIENT,
@@ -69,7 +70,7 @@ function listIssuingCas(
   return [authority, ...leaves.flatMap((leaf) => findChain(leaf, [authority], listCas(context.evidence)) ?? [])];
 }
 
-function ofClientPort({ member, trusts }: MemberChange, context: Context): Requirements {
+function ofClientPort({ member }: MemberChange, context: Context): Requirements {
   const { evidence, authorities } = context;
   const { servers } = authorities;
   const urls = ['advertise-client-urls', 'listen-client-urls'].flatMap((flag) => getSettingUrls(member, flag));
@@ -78,7 +79,8 @@ function ofClientPort({ member, trusts }: MemberChange, context: Context): Requi
   const hasFailingGateway = hasFinding(context, gateway, member) || faults.some(({ id }) => id === gateway);
   const dialed = faults.flatMap(({ probe }) => probe.endpoint.name ?? []);
   const ofClient = readCertificates(evidence.client?.ca, CLIENT);
-  const accepted = [...listServerCas(ofClient, context), ...(evidence.client ? ofClient : (trusts.client ?? []))];
+  const trusted = evidence.client?.ca ? ofClient : listCommonServerCas(evidence);
+  const accepted = [...listServerCas(ofClient, context), ...trusted];
   const isLost = (ca: StoredCertificate) => isMoving(context, ca) && !isValid(ca, context.now);
   return {
     names: [...getClientUrls(evidence, member).map(({ host }) => host), ...dialed],
