@@ -86,6 +86,8 @@ export interface Issuance {
   name: string;
   keyPath: string;
   isNewKey: boolean;
+  /** The key file that the new key replaces. It waits at `keyPath` until its certificate is installed. */
+  replacedKey?: string;
   /** Absent for a new key. */
   publicKey?: string | undefined;
   /** As `openssl req -subj` takes it. */
@@ -163,6 +165,8 @@ export interface MemberChange {
   hasNewCa: boolean;
   /** Until it is restarted, it may refuse new connections of its repaired peers, although the open ones work. */
   refusesPeers?: boolean;
+  /** It is down, and is started only after the members that would refuse it have restarted. */
+  startsLast?: boolean;
   /** Its process cannot reach its peers until it is restarted. */
   isCutOff: boolean;
 }

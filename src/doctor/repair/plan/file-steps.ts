@@ -1,6 +1,7 @@
 /** The steps that install files and correct their access. All certificates are signed before the first file changes. */
 
 import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
 import { CLIENT } from '../../queries.ts';
 import { readCertificates } from './certificates.ts';
 import type { Cluster, Installation, Issuance, MemberChange } from './change.ts';
@@ -98,29 +99,38 @@ function installOnHost(change: MemberChange, files: readonly Prepared[], record:
   const host = member.name;
   const listPaths = (exists: boolean) => files.flatMap(({ target }) => (target.exists === exists ? target.path : []));
   const { before, after, putBack, undo } = record.guard({
-    replaced: listPaths(true),
+    replaced: [...listPaths(true), ...files.flatMap(({ issuance }) => issuance?.replacedKey ?? [])],
     created: [...listPaths(false), ...created],
     renewed,
     opened,
   });
   const { task, results } = assemble(host, files, cluster);
-  const installs = files.map(({ target }, index) => {
+  const installs = files.flatMap(({ target, issuance }, index) => {
     const [from, to] = [inFolder(cluster, host, results[index] ?? ''), toWord(target.path)];
     // Writing into the file keeps its owner and mode, and a container's mount of it. BusyBox's cp would not.
-    return target.exists ? `tee ${to} <${from} >/dev/null` : `install -D -m 644 ${from} ${to}`;
+    const install = target.exists ? `tee ${to} <${from} >/dev/null` : `install -D -m 644 ${from} ${to}`;
+    return [install, ...replaceKey(issuance)];
   });
   const test = testInstallation(change, files, cluster);
   task.commands.push(...before, ...test.before);
   const changes = [...[...installs, ...commands].map((each) => asRoot(member, each)), ...after, ...test.after];
   const report = { host, commands: [`echo ${toWord(t`The previous files of ${host} were put back.`)}`] };
 
-  const sentences = files.map(({ target }) => t`Install ${target.path}.`);
+  const paths = files.flatMap(({ target, issuance }) => [target.path, issuance?.replacedKey ?? []].flat());
+  const sentences = paths.map((path) => t`Install ${path}.`);
   if (files.length === 0) sentences.push(...summary.filter(({ issuance }) => !issuance).map(({ text }) => text));
   else sentences.push(...created.map((path) => t`Install ${path}.`));
   if (files.length > 0 && opened.length > 0) sentences.push(t`Correct the file access.`);
   if (test.after.length > 0) sentences.push(t`Test the member.`);
   const tasks = [task, ...withFallback([{ host, commands: changes }], [putBack, report])];
   return { host, text: sentences.join(' '), tasks, undo: [undo] };
+}
+
+/** Commands for root. The key is written into the existing file, like a certificate. */
+function replaceKey(issuance: Issuance | undefined): string[] {
+  if (issuance?.replacedKey === undefined) return [];
+  const { keyPath, replacedKey } = issuance;
+  return [`sh -c ${toWord(`cat ${quote(keyPath)} >${quote(replacedKey)}`)}`, `rm ${toWord(keyPath)}`];
 }
 
 /** The client's files. This computer may be a Mac, whose stat has other options. */

@@ -6,7 +6,7 @@ import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
 import { isValidForHost } from '../../../pki/hostname.ts';
 import { isUnsupportedKey } from '../../checks/files.ts';
-import type { MemberEvidence } from '../../evidence.ts';
+import type { FileEvidence, MemberEvidence } from '../../evidence.ts';
 import { parseUrl } from '../../queries.ts';
 import { needsCopy } from './access.ts';
 import {
@@ -21,7 +21,6 @@ import {
 } from './certificates.ts';
 import {
   assignFile,
-  canOverwrite,
   chooseNewFile,
   type Fault,
   hasFinding,
@@ -37,6 +36,7 @@ import {
 import { describeCertificate } from './identity.ts';
 import { planMisplacedPair } from './misplaced-pair.ts';
 import { listHostNames, listIssuedNames } from './names.ts';
+import { canReplaceCertificate, canReplacePair } from './own-pair.ts';
 import { findBystander, isForeignFile, isRenewedElsewhere } from './ownership.ts';
 import { type Context, completeChain, listDefects, listRequirements } from './requirements.ts';
 import { isRevokedKey } from './revocations.ts';
@@ -142,7 +142,9 @@ function reissue(
   const isCaKey = listCas(context.evidence).some((ca) => isBareCa(ca) && ca.info.publicKey === key?.key?.publicKey);
   const isShared = isForeign && key?.key?.publicKey === leaf.info.publicKey;
   const isNewKey = key?.key?.publicKey === undefined || isUnsupportedKey(key) || isShared || isCaKey;
-  if (key === undefined || (isNewKey && key.exists)) key = chooseNewFile(member, `${kind}-key`, context);
+  const replacesKey = isNewKey && key?.exists === true && canReplacePair(change, ports, context);
+  if (key !== undefined && replacesKey) key = withoutKey(key);
+  else if (key === undefined || (isNewKey && key.exists)) key = chooseNewFile(member, `${kind}-key`, context);
   for (const each of ports) assignFile(change, ROLES[each].key, key);
 
   if (!isNewKey && isRevokedKey(context.evidence, key.key?.publicKey))
@@ -154,6 +156,10 @@ function reissue(
   const name = `${toFileName(context, member.name)}-${kind}`;
   const subject = { name, member, ports, key, isNewKey, previous: leaf, isForeign };
   const issuance = describeCertificate(subject, requirements, context);
+  if (replacesKey) {
+    issuance.replacedKey = key.path;
+    issuance.keyPath = chooseNewFile(member, `${name}-key`, context).path;
+  }
   const { signer, chain } = issuance;
   const isDeferred = !isNewKey && mustWaitForTrust(change, { ports, leaf, signer }, context);
   const path = install(change, { ports, issuance, certificates: chain, isDeferred }, context);
@@ -161,13 +167,17 @@ function reissue(
   for (const each of ports) change.presents[each] = [signer, ...chain];
   for (const fault of faults) change.faults.add(fault);
 
-  if (isNewKey) change.summary.push({ text: t`Create the key ${key.path}.` });
+  if (replacesKey) change.summary.push({ text: t`Replace the key ${key.path}.` });
+  else if (isNewKey) change.summary.push({ text: t`Create the key ${key.path}.` });
   const added = listIssuedNames(issuance).filter((each) => leaf === undefined || !isValidForHost(leaf.info, each));
   let text = t`Reissue ${path} from the CA ${labelCa(context.evidence, signer)}.`;
   if (faults.includes('name')) text = t`Reissue ${path} with ${added.join(', ')} in its SANs.`;
   else if (faults.includes('usage')) text = t`Reissue ${path} with ${formatList(issuance.usages)}.`;
   change.summary.push({ text, issuance });
 }
+
+/** Later checks must not judge the new key by the one that the file holds now. */
+const withoutKey = ({ key: _, ...file }: FileEvidence): FileEvidence => file;
 
 /** Clients trust a certificate from an ACME client through a public CA, which no private one can replace. */
 function assertPrivateIssuer(
@@ -228,14 +238,11 @@ function install(
   const hasOtherKey = files[key]?.path !== member.files[key]?.path;
   const isKeyMoving =
     (hasOtherKey && (member.process !== undefined || !files[key]?.exists)) || needsCopy(member, files[key]);
-  const isCaFile = old !== undefined && old.certificates.length > 0 && old.certificates.every(({ isCa }) => isCa);
   const isReplaced =
     old !== undefined &&
     !isKeyMoving &&
-    !isCaFile &&
-    !needsCopy(member, old) &&
     !(isForeignFile(member, old) && changesCa(content.issuance, context)) &&
-    canOverwrite(change, old, roles);
+    canReplaceCertificate(change, old, roles);
   if (content.isDeferred && !isReplaced)
     throw new NoStepsError(t`A new CA needs a new certificate in ${old?.path ?? ''}, which cannot be replaced safely.`);
   const target = isReplaced ? old : chooseNewFile(member, certificate, context);

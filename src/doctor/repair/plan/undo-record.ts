@@ -148,6 +148,6 @@ export function listGrants({ cluster: { evidence, now }, program: change }: Repa
 export const listNewKeys = ({ changes }: Repair): string[] =>
   changes.flatMap(({ member: { name }, installations }) =>
     installations.flatMap(({ issuance }) =>
-      issuance?.isNewKey && name !== CLIENT ? `${name}:${issuance.keyPath}` : [],
+      issuance?.isNewKey && issuance.replacedKey === undefined && name !== CLIENT ? `${name}:${issuance.keyPath}` : [],
     ),
   );

@@ -1,0 +1,60 @@
+/** Whether a member's certificate and key can be replaced in place. Installers such as kubeadm rely on their names. */
+
+import { posix } from 'node:path';
+import type { FileEvidence, FileRole, MemberEvidence } from '../../evidence.ts';
+import { needsCopy } from './access.ts';
+import { isPair, isValid, listCas, listKeyCopies, readCertificates } from './certificates.ts';
+import { type Cluster, canOverwrite, listHostFiles, type MemberChange, type Port, ROLES } from './change.ts';
+import { isForeignFile } from './ownership.ts';
+import { areOnOneHost } from './shared-files.ts';
+
+export function canReplaceCertificate(change: MemberChange, file: FileEvidence, roles: readonly FileRole[]): boolean {
+  const isCaFile = file.certificates.length > 0 && file.certificates.every(({ isCa }) => isCa);
+  return !isCaFile && !needsCopy(change.member, file) && canOverwrite(change, file, roles);
+}
+
+/** Both files are replaced, or neither: half of a pair is of no use to whatever else reads it. */
+export function canReplacePair(change: MemberChange, ports: readonly Port[], cluster: Cluster): boolean {
+  const { member, files } = change;
+  const roles = ROLES[ports[0] ?? 'client'];
+  const [certificate, key] = [files[roles.certificate], files[roles.key]];
+  if (certificate === undefined || key === undefined || key.path !== member.files[roles.key]?.path) return false;
+  const certificateRoles = ports.map((port) => ROLES[port].certificate);
+  if (!canReplaceCertificate(change, certificate, certificateRoles)) return false;
+  if (![certificate, key].every((file) => isOwnFile(member, file, cluster))) return false;
+
+  const keyRoles: string[] = ports.map((port) => ROLES[port].key);
+  const settings = [...Object.entries(member.files), ...Object.entries(files)];
+  if (settings.some(([role, { path }]) => path === key.path && !keyRoles.includes(role))) return false;
+  return holdsOnlyKey(key) && !isNeededElsewhere(member, { certificate, key }, cluster);
+}
+
+/** A file with other content was probably configured by mistake. */
+const holdsOnlyKey = ({ form, blocks = [] }: FileEvidence): boolean =>
+  form === 'empty' || (form === 'pem' && blocks.every((label) => /PRIVATE KEY|EC PARAMETERS/.test(label)));
+
+function isOwnFile(member: MemberEvidence, file: FileEvidence, { evidence }: Cluster): boolean {
+  if (isForeignFile(member, file) || needsCopy(member, file)) return false;
+  const others = evidence.members.filter((other) => other !== member);
+  const isUsedBy = (other: MemberEvidence) =>
+    areOnOneHost(other, member) && Object.values(other.files).some(({ path }) => path === file.path);
+  // Some installers give each host the files of all members.
+  const isNamedAfter = ({ name }: MemberEvidence) => posix.basename(file.path).includes(name);
+  return !others.some(isUsedBy) && (isNamedAfter(member) || !others.some(isNamedAfter));
+}
+
+/** The key is a CA's, or also belongs to another valid certificate on the host. */
+function isNeededElsewhere(
+  member: MemberEvidence,
+  { certificate, key }: { certificate: FileEvidence; key: FileEvidence },
+  { evidence, now }: Cluster,
+): boolean {
+  const caKeys = listCas(evidence).flatMap((ca) => listKeyCopies(evidence, ca));
+  if (caKeys.some(({ host, path }) => host === member.name && path === key.path)) return true;
+  const own = certificate.certificates[0]?.fingerprint;
+  const configured = Object.values(member.files).map(({ path }) => path);
+  return listHostFiles(member)
+    .filter((file) => !configured.includes(file.path) && isPair(file, key))
+    .flatMap((file) => readCertificates(file, member.name).slice(0, 1))
+    .some((leaf) => leaf.info.fingerprint !== own && isValid(leaf, now));
+}
