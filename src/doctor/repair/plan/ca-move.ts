@@ -9,14 +9,13 @@ import {
   findChain,
   hasCa,
   isIssuedBy,
-  isSameCa,
   isValid,
   listCas,
   listKeyCopies,
   readCertificates,
   type StoredCertificate,
 } from './certificates.ts';
-import type { CaMove, Cluster, MemberChange } from './change.ts';
+import type { CaMove, Cluster } from './change.ts';
 import { NoStepsError } from './change.ts';
 
 /** A member that the doctor does not know of would reject the certificates of the new CA. */
@@ -84,16 +83,6 @@ function isOfOnePort({ evidence: { members } }: Cluster, ca: StoredCertificate):
       files.some((trusted) => trusted.length > 0 && !hasCa(trusted, ca)),
   );
   return separating.length > members.length / 2;
-}
-
-/** A member may need a peer certificate from the new CA at once, which the others accept only after their own restart. */
-export function markRefusingMembers(changes: readonly MemberChange[], { move }: Cluster): void {
-  const isAhead = ({ presents: { peer: [first] = [] }, awaitsCertificate }: MemberChange): boolean => {
-    if (move === undefined || first === undefined || awaitsCertificate) return false;
-    return isSameCa(first, move.successor) || isIssuedBy(first, move.successor);
-  };
-  if (!changes.some(isAhead)) return;
-  for (const change of changes) change.refusesPeers ||= change.hasNewCa;
 }
 
 /** Whether the successor takes over from that CA, or already has. */

@@ -12,6 +12,7 @@ import type { MemberChange } from './change.ts';
 import { editSettings } from './edit-settings.ts';
 import type { FileSteps } from './file-steps.ts';
 import type { HostRecord } from './host-record.ts';
+import { compareTurns } from './restart-steps.ts';
 import { asAccount, asRoot } from './shell.ts';
 import type { Step } from './task.ts';
 
@@ -31,12 +32,9 @@ export function listManualSteps(
   evidence: Evidence,
 ): Step[] {
   const prepare = (change: MemberChange) => [...files.install('restart', change), ...editFile(change, records)];
-  // Members that are down come first, since they add to the quorum.
-  const stoppedFirst = restarted.toSorted((a, b) => Number(isRunning(a)) - Number(isRunning(b)));
-  return [...restarted.flatMap(prepare), ...stoppedFirst.map((each) => describeStart(each, restarted, evidence))];
+  const inTurn = restarted.toSorted(compareTurns);
+  return [...restarted.flatMap(prepare), ...inTurn.map((each) => describeStart(each, restarted, evidence))];
 }
-
-const isRunning = ({ member }: MemberChange): boolean => member.process !== undefined;
 
 function editFile(change: MemberChange, records: ReadonlyMap<MemberChange, HostRecord>): Step[] {
   const { sentences, commands, paths } = editSettings(change.member, change.settings);

@@ -57,6 +57,10 @@ function rankHealth(change: MemberChange): number {
   return change.member.sample?.healthy === true ? 3 : 2;
 }
 
+/** Members that are down come first, since they add to the quorum, unless that quorum would refuse them. */
+export const compareTurns = (a: MemberChange, b: MemberChange): number =>
+  Number(a.startsLast === true) - Number(b.startsLast === true) || rankHealth(a) - rankHealth(b);
+
 export function countMembers({ evidence }: Cluster): number {
   const configured = evidence.members.map(
     (member) => new Set(parseInitialCluster(member).map(({ name }) => name)).size,
@@ -70,9 +74,16 @@ export function countMembers({ evidence }: Cluster): number {
 const isSplit = (changes: readonly MemberChange[]): boolean =>
   changes.length > 2 && changes.filter(({ refusesPeers }) => refusesPeers).length >= changes.length / 2;
 
+/** Until the members that start last have joined, the quorum needs all of the others. */
+function lacksSpareMember(voters: readonly MemberChange[]): boolean {
+  const early = voters.filter(({ startsLast }) => !startsLast);
+  return early.length < voters.length && early.length <= getQuorum(voters.length);
+}
+
 /** The restart of a member that refuses an unhealthy peer cannot wait for that peer. */
 export const mayRestartEarly = (changes: readonly MemberChange[]): boolean =>
   isSplit(changes) ||
+  lacksSpareMember(changes) ||
   changes.some(
     (one) =>
       one.refusesPeers &&
@@ -124,7 +135,7 @@ class Rollout {
     this.#records = records;
     this.#files = files;
     this.#cluster = cluster;
-    this.#pending = new Set(restarted.toSorted((a, b) => rankHealth(a) - rankHealth(b)));
+    this.#pending = new Set(restarted.toSorted(compareTurns));
     this.#unconfirmed = new Set(
       this.#changes.filter(({ member, faults }) => faults.size > 0 || member.sample?.healthy !== true),
     );
