@@ -153,7 +153,7 @@ export interface Diagnosis {
   /** Set if a client was tested with its own settings. */
   client?: ClientSummary;
   /** Set if that test did not end like the error that the user pasted. `absent`: it passed. */
-  pastedError?: 'absent' | 'different' | 'other-account' | undefined;
+  pastedError?: 'absent' | 'different' | undefined;
   /** How `--fix` ended for that client. */
   repair?: { outcome: string; notes: string[]; undoId?: string | undefined };
 }
@@ -190,7 +190,13 @@ export interface ClientSummary {
   host?: string;
   file?: string;
   /** The account with whose rights its files were used. */
-  user?: string;
+  user: string;
+  /** The folder from which its relative paths start, if it has any and the folder is known. */
+  folder?: string;
+  /** The unit or the process that runs it. */
+  startedBy?: string;
+  /** It was tested with the names of its container's network. */
+  isInContainerNetwork?: true;
   /** Its etcd user is limited to some keys. The doctor has read this one. */
   allowedKey?: string;
   endpoints: string[];

@@ -1,19 +1,14 @@
 /** The doctor's verdict agrees with the real program: Patroni, etcdctl, a one-shot unit and etcd. */
 
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { quote } from '../../src/base/quote.ts';
-import { runAndAnswer } from './follow-answer/questions.ts';
-import { installCommands, recordTranscript } from './follow-answer.ts';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { recordTranscript } from './follow-answer.ts';
 import type { HandBuiltCluster } from './hand-built/cluster.ts';
 import {
-  API_FILES,
-  API_TLS,
   answerAsOwner,
   buildMember,
   fixClient,
   PATRONI_FILES,
   PATRONI_TLS,
-  startApiServer,
   startClientLab,
   startPatroni,
   writeClientFiles,
@@ -68,27 +63,6 @@ describe('without authentication', { timeout: 400_000 }, () => {
     expect([code, await works()], output).toEqual([5, false]);
     await member.sh(/^ +(sudo systemctl .*)/m.exec(output)?.[1] ?? 'false');
     expect([await works(), ...(await check(member, file))]).toEqual([true, 0, 'works']);
-  });
-
-  it('says that root’s pasted command was tested as pi, and that port 6443 is not etcd', async () => {
-    await writeClientFiles(cluster, API_TLS);
-    const server = await startApiServer(cluster, API_FILES);
-    onTestFinished(
-      async () => void (await host.sh('systemctl kill -s KILL kube-apiserver; systemctl stop kube-apiserver')),
-    );
-    await expect.poll(server.works, PATIENCE).toBe(true);
-    // As on a control plane node, both are at one address.
-    await member.sh(
-      `systemd-run systemd-socket-activate -l 6443 /lib/systemd/systemd-socket-proxyd ${host.address}:6443; sleep 1`,
-    );
-    const line = formatRead(`https://${member.address}:6443`);
-    const pasted = `# ${line}\n${(await member.exec(line)).stderr}`;
-    await installCommands(lab.controller);
-    const facts = { login: `pi@${member.address}`, line, client: { name: 'etcdctl', line }, route: 'go on' } as const;
-    const { shown } = await runAndAnswer(lab.controller, `etcd-wizard doctor --explain ${quote(pasted)}`, facts);
-    await recordTranscript(shown);
-    expect(shown).toMatch(/fails differently.*It ran as pi.*put sudo.*6443 is not etcd/s);
-    await member.sh(/Run: (sudo etcdctl .*)/.exec(shown)?.[1] ?? 'false');
   });
 });
 

@@ -28,6 +28,9 @@ export interface Client {
   file?: string;
   /** What the user types, if it is a command. */
   line?: string;
+  /** Who types the line, and where. Default: as the doctor suggests. */
+  account?: string;
+  folder?: string;
   /** The service to restart after an edit by hand. */
   unit?: string;
 }

@@ -2,11 +2,13 @@
 
 import { formatList } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
+import type { ClientShell } from '../../../src/doctor/client/evidence.ts';
 import { findScript } from '../../../src/doctor/client/pasted-command.ts';
 import { head } from '../../../src/doctor/report/sections.ts';
 import { chooseNextStep, type MembersStep } from '../../../src/doctor/route/choose-step.ts';
 import { KEYS } from '../../common-keys.ts';
 import { type Checked, checkCluster, toMembersResult, toTarget, withNote } from './guide-cluster.ts';
+import { askContext } from './guide-context.ts';
 import { keepUnchecked } from './recheck.ts';
 import type {
   ClientSource,
@@ -14,6 +16,7 @@ import type {
   DoctorReport,
   DoctorServices,
   MemberSettings,
+  Mismatch,
   TestedClient,
 } from './services.ts';
 import type { GuideAction, GuideContext, GuideStep } from './steps.ts';
@@ -22,6 +25,9 @@ export interface ClientTest {
   services: DoctorServices;
   context: GuideContext;
   source: ClientSource;
+  /** The user has said how the client runs. */
+  isContextAnswered?: true;
+  askHost(): GuideStep;
   /** Watches etcd's logs. @param profile the saved cluster that the client connects to */
   watch(profile: string | undefined, source: ClientSource): Promise<GuideStep>;
 }
@@ -46,10 +52,19 @@ export function runClientTest(test: ClientTest, { pending, before }: History = {
     pasted: before === undefined ? pasted?.text : undefined,
     members: checked?.report.inspection?.evidence.members,
   };
+  const ask = (mismatch: Mismatch | undefined) => {
+    // Piped answers expect no such question.
+    if (mismatch === undefined || test.isContextAnswered || test.context.memory === undefined) return undefined;
+    const retest = (shell: ClientShell | undefined) =>
+      runClientTest({ ...test, source: { ...test.source, shell }, isContextAnswered: true });
+    return askContext(mismatch, { retest, askHost: test.askHost });
+  };
   const run = async (job: DoctorJob): Promise<GuideStep> => {
     const tested = await test.services.testClient(request, job);
     if (test.context.memory !== undefined) test.context.memory.handedOver = undefined;
     if ('settings' in tested) return followSettings(test, tested);
+    const question = ask(tested.mismatch);
+    if (question !== undefined) return question;
     const fault = tested.report.findings[0]?.title;
     // The report's own fix would name other files than the installed ones.
     if (pending === undefined || fault !== pending.fault) return showResult(test, tested, before);
@@ -57,7 +72,7 @@ export function runClientTest(test: ClientTest, { pending, before }: History = {
     const report = { ...pending.report, summary, details: summary };
     return showPending(test, tested, { pending, before: keepUnchecked(before, tested.report) }, report);
   };
-  return { kind: 'work', title: t`Testing the client`, task: { test: request }, run };
+  return { kind: 'work', title: t`Testing the client`, task: { test: request, ask }, run };
 }
 
 /** @param settings etcd's own, or the client's endpoints: they choose among the clusters of a host */

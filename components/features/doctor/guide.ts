@@ -4,6 +4,7 @@ import { asWizardError } from '../../../src/base/errors.ts';
 import { t } from '../../../src/base/language.ts';
 import { isPath } from '../../../src/doctor/client/is-path.ts';
 import { findScript } from '../../../src/doctor/client/pasted-command.ts';
+import { findPastedShell } from '../../../src/doctor/client/pasted-shell.ts';
 import { KEYS } from '../../common-keys.ts';
 import { runClientTest } from './guide-client.ts';
 import { offerEtcdctl } from './guide-etcdctl.ts';
@@ -204,11 +205,16 @@ function askFile(services: DoctorServices, context: GuideContext, program?: Prog
   };
 }
 
+/** The prompt in the pasted error shows where the user started the client. */
+const findShell = ({ pasted }: GuideContext, { file, text = '' }: ClientSource) =>
+  findPastedShell(pasted?.text ?? '', findScript(text)?.file ?? file);
+
 const testClient = (services: DoctorServices, context: GuideContext, source: ClientSource): GuideStep =>
   runClientTest({
     services,
     context,
-    source,
+    source: { ...source, shell: source.shell ?? findShell(context, source) },
+    askHost: () => chooseHost(services, context),
     watch: async (profile, tested) =>
       chooseWatch(services, { ...context, profile, tested }, await services.listClusters()),
   });

@@ -1,6 +1,7 @@
 /** Services of the doctor's screens. Commands provide them, so that components access neither hosts nor files. */
 
 import { t } from '../../../src/base/language.ts';
+import type { ClientShell } from '../../../src/doctor/client/evidence.ts';
 import type { Evidence, MemberEvidence } from '../../../src/doctor/evidence.ts';
 import type { FixChoice } from '../../../src/doctor/fix/choose.ts';
 import type { ClientConfigFile } from '../../../src/doctor/gather/find-clients.ts';
@@ -188,6 +189,20 @@ export interface ClientSource {
   text?: string;
   /** Default: this computer. */
   ssh?: string | ConnectHost | undefined;
+  /** Where the user starts it. */
+  shell?: ClientShell | undefined;
+}
+
+/** A test failed differently from the pasted error. */
+export interface Mismatch {
+  program: string;
+  /** A sentence about how the test ran. */
+  context: string;
+  /** What the paste shows. */
+  shell: ClientShell | undefined;
+  tested: ClientShell;
+  /** The parts of `tested` that nothing shows, and that can explain the difference. */
+  assumed: ClientShell | undefined;
 }
 
 export interface FoundClient {
@@ -213,6 +228,8 @@ export interface TestedClient {
   profile?: string | undefined;
   /** What decides the next step. Absent after a repair. */
   result?: ClientResult | undefined;
+  /** Comes before the report. */
+  mismatch?: Mismatch | undefined;
   /** The URLs that it dials. */
   endpoints?: readonly string[];
   /** Installs that cluster's files. @returns what is left to do; undefined if the plan was declined */

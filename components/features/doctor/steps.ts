@@ -9,6 +9,7 @@ import type {
   DoctorJob,
   DoctorReport,
   FoundClients,
+  Mismatch,
   RepairEnd,
 } from './services.ts';
 
@@ -25,7 +26,10 @@ export interface GuideAction extends GuideChoice {
 }
 
 /** The command line carries these out in its own way, since it prints each result and repairs at once. */
-export type GuideTask = { check: ClusterTarget } | { test: ClientRequest };
+export type GuideTask =
+  | { check: ClusterTarget }
+  /** `ask` gives the question that a mismatch leads to; undefined if the user has answered it, or cannot. */
+  | { test: ClientRequest; ask(mismatch: Mismatch | undefined): GuideStep | undefined };
 
 export type GuideStep =
   /** `canFinish`: the user may end it early, and still gets its result. */

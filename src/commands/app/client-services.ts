@@ -27,7 +27,7 @@ export async function testClient(
   toOptions: ToOptions,
 ): ReturnType<DoctorServices['testClient']> {
   const target = await toClientTarget(io, request);
-  const { found, result } = await runClientTest(io, target, toOptions(job), request);
+  const { found, result, mismatch } = await runClientTest(io, target, toOptions(job), request);
   if (found instanceof MemberSettingsError) {
     // Piped answers expect no check of the members.
     if (!io.interactive) throw found;
@@ -35,7 +35,7 @@ export async function testClient(
   }
   const repairs = offerClientRepairs(io, { target, inspection: found, members: result.allowedLogins }, toOptions);
   const endpoints = found.tests.flatMap(({ config }) => config.endpoints.map(({ url }) => url));
-  return { ...repairs, profile: result.profile, result, endpoints };
+  return { ...repairs, profile: result.profile, result, endpoints, mismatch };
 }
 
 export const listHosts = async (io: CommandIo, profile: string): ReturnType<DoctorServices['listHosts']> =>

@@ -56,14 +56,12 @@ function hasWorkingFiles({ fixes, trial, isEditable }: ClientFixes): boolean {
 const FILE_CHECKS = ['files', 'roles', 'key', 'protocol', 'chain', 'dates', 'client-certificate'];
 
 /** @returns the connection whose first fault is in the client's own files, if a saved cluster has the right ones */
-function findFixable({ diagnosis: { findings, client }, tests, target }: ClientInspection): FixableTest | undefined {
+function findFixable({ diagnosis: { findings, client }, tests }: ClientInspection): FixableTest | undefined {
   const isOfFiles = client?.checks.some(({ id, state }) => state === 'failed' && FILE_CHECKS.includes(id));
   const test = tests.find((each) => listFailures(each).some(({ id }) => id === findings[0]?.id));
   const movesWithFiles = test && listFailures(test).some(({ probe, needsFiles }) => probe.localMember && needsFiles);
   if (test?.cluster === undefined || !(isOfFiles || movesWithFiles) || !findings[0]?.hosts.includes(''))
     return undefined;
-  // The files would be installed for the login's account.
-  if (target.mayRunAsRoot && findings[0].id === 'file-unreadable') return undefined;
   const { config, host, account, cluster, probes } = test;
   const speaksTls = probes.some(({ port }) => port.plain !== 'http');
   // The paths inside a container are unknown, and nothing is installed as root on this computer.

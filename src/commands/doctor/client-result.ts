@@ -1,6 +1,8 @@
 /** Tests a client, and collects what decides the next step. */
 
+import type { Mismatch } from '../../../components/features/doctor/services.ts';
 import type { MemberEvidence } from '../../doctor/evidence.ts';
+import { describeContext } from '../../doctor/report/render-client.ts';
 import type { ClientResult } from '../../doctor/route/choose-step.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { formatLogin } from '../../hosts/service-commands.ts';
@@ -21,6 +23,8 @@ export interface Known {
 export interface ClientEnd {
   found: ClientInspection | MemberSettingsError;
   result: ClientResult;
+  /** Set if the test is no diagnosis until the user has said how the client runs. */
+  mismatch?: Mismatch | undefined;
 }
 
 export async function testClient(
@@ -55,5 +59,19 @@ export async function testClient(
     memberLogins: listMemberLogins(found, target),
     allowedLogins: logins.length > 0 ? logins : known,
   };
-  return { found, result };
+  return { found, result, mismatch: await findMismatch(found) };
+}
+
+async function findMismatch({ diagnosis, tests, target }: ClientInspection): Promise<Mismatch | undefined> {
+  const { client, pastedError } = diagnosis;
+  const [test] = tests;
+  if (pastedError !== 'different' || client === undefined || test === undefined) return undefined;
+  const { findAssumedContext } = await import('../../doctor/client/compare-paste.ts');
+  return {
+    program: client.name,
+    context: describeContext(client),
+    shell: target.shell,
+    tested: { user: test.account.name, folder: test.workingFolder ?? test.folder },
+    assumed: findAssumedContext(tests),
+  };
 }

@@ -1,6 +1,6 @@
 /** `doctor --client`: reads a client's own settings, and tests its connection to etcd with them. */
 
-import { resolve } from 'node:path';
+import { posix, resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { decodeText } from '../../base/decode-text.ts';
 import { asWizardError, WizardError } from '../../base/errors.ts';
@@ -10,12 +10,14 @@ import { readRegularFile, UnreadableFileError } from '../../base/regular-file.ts
 import { unique } from '../../base/unique.ts';
 import { CATALOGUE } from '../../doctor/catalogue.ts';
 import { diagnoseClient } from '../../doctor/client/diagnose-client.ts';
-import type { ClientTest } from '../../doctor/client/evidence.ts';
+import type { ClientShell, ClientTest } from '../../doctor/client/evidence.ts';
 import { isPastedCommand } from '../../doctor/client/failure.ts';
 import type { ClientFixes } from '../../doctor/client/fixes.ts';
 import { addSudo, findScript } from '../../doctor/client/pasted-command.ts';
+import { findPastedShell } from '../../doctor/client/pasted-shell.ts';
 import type { ClientChange, ClientConfig } from '../../doctor/client/types.ts';
 import { EMPTY_EVIDENCE } from '../../doctor/diagnose-symptom.ts';
+import { resolveShell } from '../../doctor/gather/client-check/context.ts';
 import type { ClientHost } from '../../doctor/gather/client-check/host.ts';
 import { testClient } from '../../doctor/gather/client-check/index.ts';
 import { listFixes } from '../../doctor/gather/client-check/list-fixes.ts';
@@ -56,8 +58,8 @@ export interface ClientTarget {
   profile?: string | undefined;
   /** A saved cluster has just installed these files, which the settings have yet to name. */
   installed?: ClientChange | undefined;
-  /** The user may run it as root, so the login's account gets no access to its files. */
-  mayRunAsRoot?: boolean | undefined;
+  /** Where the user starts it. Default: what a prompt in `text` shows. */
+  shell?: ClientShell | undefined;
 }
 
 export interface ClientInspection extends Inspection {
@@ -106,13 +108,22 @@ export async function inspectClient(
   pasted?: string,
 ): Promise<ClientInspection> {
   const script = findScript(given.text ?? given.file ?? '');
-  const target = script ? { ...given, text: undefined, file: script.file, mayRunAsRoot: script.hasSudo } : given;
+  const shell = given.shell ?? findPastedShell(given.text ?? '');
+  const target = script ? toScriptTarget(given, script) : { ...given, shell };
   const inspection = await withClientHost(io, target, options, (transport) =>
     inspectOver(io, transport, { ...target, pasted }, options),
   );
   // The running program's older settings explain any difference.
   if (inspection.diagnosis.client?.process === 'stale') inspection.diagnosis.pastedError = undefined;
   return inspection;
+}
+
+/** A line such as `python app.py` stands for that script, which is in the folder where the line was typed. */
+function toScriptTarget(given: ClientTarget, { file, hasSudo }: { file: string; hasSudo: boolean }): ClientTarget {
+  const { folder } = given.shell ?? {};
+  const isInFolder = folder !== undefined && !/^[/~]/.test(file);
+  const shell = hasSudo ? { ...given.shell, hasSudo } : given.shell;
+  return { ...given, text: undefined, file: isInFolder ? posix.join(folder, file) : file, shell };
 }
 
 export function withClientHost<T>(
@@ -208,7 +219,9 @@ async function inspectOn(
   if (isMemberSettings(text, file)) throw new MemberSettingsError(text);
   // The variables of this computer say nothing about another host.
   const environment = host.name === undefined ? io.environment : {};
-  const { configs, problem, texts } = await readClient(host, text, { fileName: file, environment });
+  const shell = given.shell && (await resolveShell(host, given.shell));
+  const readOptions = { fileName: file, environment, shell };
+  const { configs, problem, texts } = await readClient(host, text, readOptions);
   const place = cleanLine(problem?.file ?? file ?? t`the input`);
   if (problem !== undefined)
     throw new WizardError('bad-input', t`Line ${problem.line} of ${place} is not usable.`, { why: problem.message });
@@ -233,7 +246,7 @@ async function inspectOn(
     signal,
     cluster && (async (url) => isMemberServing(io, (await openProfile(io, cluster.name)).profile, url)),
   );
-  const testing = configs.map((config) => testClient({ host, config, file, cluster, signal, prober }));
+  const testing = configs.map((config) => testClient({ host, config, file, shell, cluster, signal, prober }));
   const tests = await Promise.all(testing).catch(explainFailure);
   const [first, ...others] = tests;
   if (first === undefined)
@@ -248,14 +261,12 @@ async function inspectOn(
     pasted === undefined
       ? undefined
       : (await import('../../doctor/client/compare-paste.ts')).compareWithPaste(pasted, tests);
-  const mayRunAsRoot = given.mayRunAsRoot || pastedError === 'other-account';
   for (const test of tests) {
     test.cluster ??= await findClusterByCa(io, test);
     if (isPastedCommand(test) && host.getSudo('root') === 'sudo ') test.sudoEdits = addSudo(text);
-    else if (mayRunAsRoot) test.sudoEdits = [];
   }
   const reread = async (overrides: ReadonlyMap<string, string>) => {
-    const read = await readClient(host, overrides.get(file ?? '') ?? text, { fileName: file, environment, overrides });
+    const read = await readClient(host, overrides.get(file ?? '') ?? text, { ...readOptions, overrides });
     return hasTooManyEndpoints(read.configs) ? [] : read.configs;
   };
   const originals = new Map([...texts, [file ?? '', text]]);
@@ -271,7 +282,7 @@ async function inspectOn(
     evidence: { ...EMPTY_EVIDENCE, source: 'endpoints', at: Date.now() },
     diagnosis: { ...diagnosis, pastedError },
     next,
-    target: { ...given, mayRunAsRoot },
+    target: given,
     tests,
     preview,
     listFixes: async () => (preview?.trial ? preview : listFixes({ ...request, signal: options.signal })),

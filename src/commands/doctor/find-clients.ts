@@ -72,10 +72,10 @@ const listKnownHosts = async (io: CommandIo, profile: string | undefined): Promi
 /** The profile only helps to reach the host: the client may well use another cluster. */
 export async function toClientTarget(
   io: CommandIo,
-  { file, text, ssh, profile }: ClientRequest,
+  { file, text, ssh, shell, profile }: ClientRequest,
 ): Promise<ClientTarget & { ssh: ConnectHost | undefined }> {
   const host = typeof ssh === 'string' ? await findHost(io, ssh, await listKnownHosts(io, profile)) : ssh;
-  return { file, text, ssh: host };
+  return { file, text, ssh: host, shell };
 }
 
 /** @param known the hosts of the cluster in question, which come before those of other saved clusters */

@@ -10,6 +10,7 @@ import type { ClientFix, ClientFixes } from '../../doctor/client/fixes.ts';
 import { adviseRestart, formatRestart } from '../../doctor/client/restart.ts';
 import type { ClientChange } from '../../doctor/client/types.ts';
 import type { Repair } from '../../doctor/repair/plan/repair.ts';
+import { describeContext } from '../../doctor/report/render-client.ts';
 import { describeTrial, reportFileChange } from '../../doctor/report/render-fix.ts';
 import { command, head, type ReportSection, text, verbatim } from '../../doctor/report/sections.ts';
 import type { Diagnosis, Edit } from '../../doctor/types.ts';
@@ -33,7 +34,11 @@ export function describeLeftEdits(inspection: ClientInspection): LeftEdits | und
   }));
   const edits = line === undefined ? reportLeftFixes(fixes) : [{ ...command(line), item: t`Run:` }];
   if (isPastedCommand(test) && trial !== undefined && trial.connected === trial.endpoints) {
-    const sections = [head('ok', t`The corrected command connects to etcd.`), ...faults, ...edits];
+    const { client } = inspection.diagnosis;
+    // The doctor's own fix may have put sudo before the command.
+    const context =
+      client === undefined || fixes.some(({ id }) => id === 'file-unreadable') ? [] : [text(describeContext(client))];
+    const sections = [head('ok', t`The corrected command connects to etcd.`), ...context, ...faults, ...edits];
     return { sections, diagnosis: undefined };
   }
   const sections = [

@@ -63,9 +63,10 @@ export function listMemberLogins({ tests }: ClientInspection, target: ClientTarg
   const login = formatClientLogin(target);
   const own = login === undefined ? undefined : toConnectHost(login);
   const probes = tests.flatMap((test) => test.probes).filter(({ port }) => port.stage !== 'dns');
+  const isContainer = (name: string) => tests.some(({ config }) => config.containerAddresses?.has(name));
   const logins = probes.map(({ endpoint }) => {
     const address = getUrlHost(endpoint.url);
-    if (isLoopback(address) || address === own?.address) return login ?? '';
+    if (isLoopback(address) || isContainer(address) || address === own?.address) return login ?? '';
     return formatLogin({ address, ssh: { user: own?.ssh.user, port: own?.ssh.port } });
   });
   return unique(logins).slice(0, MAX_LOGINS);

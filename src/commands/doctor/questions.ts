@@ -13,8 +13,8 @@ import { findHost } from './find-clients.ts';
 import { askText, printReport } from './guide-menu.ts';
 
 type Question = Extract<GuideStep, { kind: 'choice' | 'text' | 'report' }>;
-/** @returns the exit code; undefined to ask the last question again */
-export type CarryOut = (task: GuideTask) => Promise<number | undefined>;
+/** @returns the exit code, a further question, or undefined to ask the last question again */
+export type CarryOut = (task: GuideTask) => Promise<number | GuideStep | undefined>;
 
 /** The command's own work is done by now, so the end of the input declines and keeps the exit code. */
 const declineAtEnd =
@@ -55,8 +55,9 @@ export async function askQuestions(
       next = answer;
     } else if (step.task === undefined) next = await step.run(job).catch(reportMistake(io));
     else {
-      const code = await carryOut(step.task);
-      if (code !== undefined) return code;
+      const outcome = await carryOut(step.task);
+      if (typeof outcome === 'number') return outcome;
+      next = outcome;
     }
     step = next ?? asked.pop();
   }

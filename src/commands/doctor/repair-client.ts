@@ -277,7 +277,8 @@ async function findMembers(fixes: ClientFixes, given: EndpointOptions, { transpo
   const urls = fixes.test.probes.filter(({ port }) => port.stage !== 'dns').map(({ endpoint }) => endpoint.url);
   const hosts = unique(urls.map(getUrlHost)).slice(0, MAX_LOGINS);
   const login = formatClientLogin(target);
-  const isOwn = (host: string) => LOOPBACK.test(host) || host === transport.login?.address;
+  const isOwn = (host: string) =>
+    LOOPBACK.test(host) || host === transport.login?.address || fixes.test.config.containerAddresses?.has(host);
   const isNeeded = needsMembers(fixes, given);
   if (given.ssh.length > 0) return { given, hint: none };
   if (hosts.some(isOwn)) {

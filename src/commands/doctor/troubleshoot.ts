@@ -3,8 +3,8 @@
 import { type Checked, toMembersResult, toTarget } from '../../../components/features/doctor/guide-cluster.ts';
 import { askClient, startCheck } from '../../../components/features/doctor/guide-start.ts';
 import { DoctorMemory, notePaste } from '../../../components/features/doctor/memory.ts';
-import type { ClientRequest, ClusterTarget, DoctorServices } from '../../../components/features/doctor/services.ts';
-import type { GuideContext, GuideStep } from '../../../components/features/doctor/steps.ts';
+import type { ClusterTarget, DoctorServices } from '../../../components/features/doctor/services.ts';
+import type { GuideContext, GuideStep, GuideTask } from '../../../components/features/doctor/steps.ts';
 import { EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { RememberedSecrets } from '../../ca/remembered-secrets.ts';
@@ -111,7 +111,7 @@ class Troubleshooter {
     let isOtherCluster = false;
     const code = await askQuestions(io, step, job, (task) => {
       isOtherCluster = 'check' in task;
-      return 'check' in task ? this.#check(task.check) : this.#test(task.test);
+      return 'check' in task ? this.#check(task.check) : this.#test(task);
     });
     // A repaired client also settles what the members have logged about it.
     return members === undefined || isOtherCluster || isSound(members) ? code : undefined;
@@ -146,7 +146,7 @@ class Troubleshooter {
   }
 
   /** @returns undefined to ask for other settings */
-  async #test(request: ClientRequest): Promise<number | undefined> {
+  async #test({ test: request, ask }: Exclude<GuideTask, { check: unknown }>): Promise<number | GuideStep | undefined> {
     const io = this.#io;
     const options = { ...this.#options, ssh: [] };
     const test = async () => {
@@ -154,7 +154,8 @@ class Troubleshooter {
       return { target, end: await testClient(io, target, await createInspectOptions(io, options), request) };
     };
     const tested = await test().catch(reportMistake(io));
-    return tested && followClient(io, tested.target, options, tested.end);
+    if (tested === undefined) return undefined;
+    return ask(tested.end.mismatch) ?? followClient(io, tested.target, options, tested.end);
   }
 }
 

@@ -8,6 +8,7 @@ import {
   convertFile,
   type Failure,
   isBlockedAtFolder,
+  isRelative,
   isSecure,
   isUnread,
   type Remedy,
@@ -55,10 +56,11 @@ const findUnreadable: FileCheck = (test, probe, role, file) => {
   const { name } = test.config.program;
   if (!file.exists) {
     const isElsewhere = test.host === undefined && Object.values(test.files).every(({ exists }) => !exists);
+    const isInAssumedFolder = test.workingFolder === undefined && isRelative(test.config[role]);
     const words = t`If ${name} runs on another host, add --ssh USER@HOST. Otherwise correct the path.`;
     return {
       id: 'file-missing',
-      certainty: isElsewhere ? 'likely' : 'proved',
+      certainty: isElsewhere || isInAssumedFolder ? 'likely' : 'proved',
       title: t`${name}’s ${ROLE_NAMES[role]} does not exist`,
       fact: file.target ? t`${file.path} is a broken link to ${file.target}.` : t`${file.path} does not exist.`,
       fix: isElsewhere && test.nearby.length === 0 ? { words } : replaceFile(test, probe, role),
@@ -69,7 +71,7 @@ const findUnreadable: FileCheck = (test, probe, role, file) => {
       id: 'file-unreadable',
       title: t`${name} cannot read its ${ROLE_NAMES[role]}`,
       fact: t`It runs as ${test.account.name}, which cannot access ${file.denied}.`,
-      certainty: test.account.basis === 'login' ? 'likely' : 'proved',
+      certainty: test.account.isAssumed || test.account.basis === 'process' ? 'likely' : 'proved',
       fix: provideAccess(test, probe, role, file),
     };
   // A folder has a description, and is reported as the wrong content.
@@ -166,6 +168,8 @@ const findWrongContent: FileCheck = (test, probe, role, file) => {
     });
   if (role === 'key' && config.key === undefined)
     return fail('key-pair-incomplete', t`${name} has a certificate but no key`);
+  if (file.blocks?.[0]?.endsWith('CERTIFICATE REQUEST'))
+    return fail('wrong-file-content', t`${name}’s ${ROLE_NAMES[role]} is a signing request`);
   if (file.form === 'pem' && file.damage === undefined)
     return fail('wrong-file-content', t`${name}’s ${ROLE_NAMES[role]} is the wrong kind of file`);
   const title = t`${name}’s ${ROLE_NAMES[role]} cannot be parsed`;

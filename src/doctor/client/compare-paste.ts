@@ -6,8 +6,9 @@ import type { Family } from '../causes/types.ts';
 import { matchPatterns } from '../engine/patterns.ts';
 import { explainText } from '../explain-text.ts';
 import type { Diagnosis } from '../types.ts';
-import type { ClientTest } from './evidence.ts';
-import { isConnected, listOutcomes } from './run-checks.ts';
+import { type ClientShell, type ClientTest, FILE_ROLES } from './evidence.ts';
+import { isRelative } from './failure.ts';
+import { isConnected, listFailures, listOutcomes } from './run-checks.ts';
 
 /** How far a client gets. Causes within one stage are not compared, because one message has several. */
 type Stage = 'open-files' | 'parse-files' | 'network' | 'tls' | 'login';
@@ -51,9 +52,26 @@ export function compareWithPaste(pasted: string, tests: readonly ClientTest[]): 
 
   const [theirs, ours] = [listStages(diagnosis.findings), listStages(failures)];
   if (theirs.length === 0 || ours.length === 0 || ours.some((stage) => theirs.includes(stage))) return undefined;
-  const isUnreadable = failures.some(({ id }) => id === 'file-unreadable');
-  if (isUnreadable && tests.some(({ account }) => account.basis !== 'named')) return 'other-account';
   // Many programs report every fault as a timeout.
   const isVague = theirs.includes('network') && theirs.includes('tls');
-  return isVague ? undefined : 'different';
+  return isVague && findAssumedContext(tests) === undefined ? undefined : 'different';
+}
+
+const IN_HOME = /~|\$\{?HOME\b/;
+
+/** @returns the parts of the context that a test had to assume, if they can explain why it could not open a file */
+export function findAssumedContext(tests: readonly ClientTest[]): ClientShell | undefined {
+  for (const test of tests) {
+    const { account, config, folder, workingFolder } = test;
+    const failures = listFailures(test).map(({ id }) => id);
+    if (!failures.some((id) => BY_CAUSE[id] === 'open-files')) continue;
+    const files = FILE_ROLES.flatMap((role) => config[role] ?? []);
+    const needsFolder = workingFolder === undefined && files.some(isRelative);
+    const dependsOnAccount =
+      needsFolder || failures.includes('file-unreadable') || files.some(({ text }) => IN_HOME.test(text));
+    const needsAccount = account.isAssumed && dependsOnAccount;
+    if (needsFolder || needsAccount)
+      return { user: needsAccount ? account.name : undefined, folder: needsFolder ? folder : undefined };
+  }
+  return undefined;
 }

@@ -8,7 +8,7 @@ import type { Cause } from '../causes/types.ts';
 import type { ClientSummary, Diagnosis, Finding, FixTrial } from '../types.ts';
 import { describeDenialGap, isDenied } from './check-denial.ts';
 import { type ClientTest, FILE_ROLES } from './evidence.ts';
-import { formatProbeAddress, type Remedy, ROLE_NAMES } from './failure.ts';
+import { formatProbeAddress, isRelative, type Remedy, ROLE_NAMES } from './failure.ts';
 import { adviseRestart, formatRestart } from './restart.ts';
 import { CHECKS, type FailureGroup, groupFailures, listOutcomes, type Outcome } from './run-checks.ts';
 import type { Trial } from './trial.ts';
@@ -131,7 +131,7 @@ export const toSentence = (text: string, { id, name }: Program): string =>
   cleanLine(id === 'other' && text.startsWith(name) ? capitalize(text) : text);
 
 function summarize(
-  { config, host, file, account }: ClientTest,
+  { config, host, file, account, workingFolder, launch }: ClientTest,
   outcomes: readonly Outcome[],
 ): Omit<ClientSummary, 'verdict'> {
   const { program, endpoints, scheme, ca, certificate, key, serverName, assumptions } = config;
@@ -151,6 +151,7 @@ function summarize(
         ]
       : [],
   );
+  const hasRelativePath = [ca, certificate, key].some(isRelative);
   const getState = (id: string) => {
     if (outcomes.some(({ failure }) => failure?.check === id)) return 'failed';
     return outcomes.some(({ passed }) => passed.includes(id)) ? 'passed' : 'skipped';
@@ -162,6 +163,9 @@ function summarize(
     ...(host && { host }),
     ...(file && { file: cleanLine(file) }),
     user: cleanLine(account.name),
+    ...(workingFolder && hasRelativePath && { folder: cleanLine(workingFolder) }),
+    ...(launch && { startedBy: cleanLine(launch.name) }),
+    ...(config.containerAddresses && { isInContainerNetwork: true }),
     endpoints: unique(outcomes.flatMap(({ probe }) => (probe ? cleanLine(probe.endpoint.url) : []))),
     settings: uniqueBy(settings, (each) => JSON.stringify(each)).toSorted((a, b) => a.line - b.line),
     assumptions: assumptions.map(cleanLine),

@@ -19,10 +19,48 @@ export interface ClientFileEvidence extends FileEvidence {
 /** The account with whose rights the client's files are used. */
 export interface ClientAccount {
   name: string;
-  /** `login`: nothing names one, and the user runs the command. `guess`: another account may well run the program. */
-  basis: 'named' | 'login' | 'guess';
+  /**
+   * - `named`: its settings, its unit or its process show it.
+   * - `login`: a user runs the command in a shell, and could put sudo before it.
+   * - `process`: only a process shows it, which any account could have started.
+   * - `guess`: another account may well run the program.
+   */
+  basis: 'named' | 'login' | 'process' | 'guess';
+  /** Nothing shows which account runs the client. */
+  isAssumed?: true | undefined;
   /** Absent for root, for this process's own user, and for an account that the host does not know. */
   ids?: { uid: string; gid: string; groups: string; group: string; isGroupShared: boolean } | undefined;
+}
+
+/** The shell from which the user starts a client, as a pasted prompt or an answer shows it. */
+export interface ClientShell {
+  user?: string | undefined;
+  folder?: string | undefined;
+  /** In place of `user`: an account that the doctor's login cannot become. */
+  untestedUser?: string | undefined;
+  /** The line that starts a script begins with sudo. */
+  hasSudo?: boolean | undefined;
+}
+
+/** The unit or the running process that uses a client's file. */
+export interface ClientLaunch {
+  kind: 'unit' | 'process';
+  /** "patroni.service", "python3[4711]". */
+  name: string;
+  /** The unit's file. */
+  path?: string | undefined;
+  /** "name" or "name:group". */
+  user: string | undefined;
+  folder: string | undefined;
+  /** Only their names, because a value may be a secret. */
+  variables: string[];
+}
+
+/** Every file check and connection test runs in this context. A container's network is part of the settings. */
+export interface ClientContext {
+  account: ClientAccount;
+  /** Absent if nothing shows it. */
+  workingFolder?: string | undefined;
 }
 
 /** Where a client's new files go. */
@@ -57,12 +95,12 @@ export interface ClientService {
   sudo: string;
 }
 
-export interface ClientTest {
+export interface ClientTest extends ClientContext {
   config: ClientConfig;
   /** Absent for this computer, and for settings that were pasted. */
   host?: string | undefined;
   file?: string | undefined;
-  /** The folder that relative paths start from. */
+  /** The folder of its file. For pasted settings, the login's working folder. */
   folder: string;
   place: ClientPlace;
   /** The clock of the client's host, epoch milliseconds. */
@@ -73,8 +111,9 @@ export interface ClientTest {
   service?: ClientService | undefined;
   /** The main processes that are shown to use this file. */
   pids?: number[] | undefined;
-  account: ClientAccount;
-  /** Set if sudo is advised instead of access for `account`. Empty if no edit of the settings can add it. */
+  launch?: ClientLaunch | undefined;
+  shell?: ClientShell | undefined;
+  /** Set for a pasted command, which gets sudo instead of access for `account`. Empty if no edit can add it. */
   sudoEdits?: Edit[] | undefined;
   /** It runs in a container, and the doctor cannot see all that it has there. */
   isInContainer: boolean;

@@ -1,13 +1,13 @@
 /** What a check returns, and the parts that many fixes share. */
 
-import { posix, sep } from 'node:path';
+import { posix, sep, win32 } from 'node:path';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import type { CertificateInfo } from '../../pki/types.ts';
 import type { CauseId } from '../causes/ids.ts';
 import type { Certainty, Edit } from '../types.ts';
 import type { ClientFileEvidence, ClientFileRole, ClientTest, Probe } from './evidence.ts';
-import type { ClientChange, ClientConfig, ClientSetting } from './types.ts';
+import type { ClientChange, ClientConfig, ClientFile, ClientSetting } from './types.ts';
 
 export interface Remedy {
   words: string;
@@ -68,6 +68,10 @@ export const isUnread = (config: ClientConfig, ...roles: ClientFileRole[]): bool
 /** It is easier to type another line than to repair the files, which often belong to other programs. */
 export const isPastedCommand = ({ file, config }: ClientTest): boolean =>
   file === undefined && config.program.isTool === true;
+
+/** Whether the path depends on the folder in which the program runs. */
+export const isRelative = (file: ClientFile | undefined): boolean =>
+  file?.base === 'cwd' && !file.isInContainer && !win32.isAbsolute(file.path);
 
 export const isPermitted = ({ denied, isWithheld }: ClientFileEvidence): boolean => !denied && !isWithheld;
 

@@ -56,7 +56,13 @@ export function findScript(line: string): { file: string; hasSudo: boolean } | u
   );
   const hasSudo = words[0] === 'sudo';
   const [program = '', ...args] = words.slice(hasSudo ? 1 : 0);
+  const file = findScriptArgument(program, args);
+  return file === undefined ? undefined : { file, hasSudo };
+}
+
+/** @returns undefined unless the program is an interpreter that runs a file */
+export function findScriptArgument(program: string, args: readonly string[]): string | undefined {
+  if (!INTERPRETER.test(program.replace(/.*\//, ''))) return undefined;
   const file = args.find((word) => !/^-[uexBO]+$/.test(word));
-  if (!INTERPRETER.test(program.replace(/.*\//, '')) || !file || file.startsWith('-')) return undefined;
-  return { file, hasSudo };
+  return file && !file.startsWith('-') ? file : undefined;
 }

@@ -208,6 +208,8 @@ export interface ClientConfig {
   user?: string;
   /** It runs in a container that is not known to share the host's network. */
   mayHaveOwnNetwork?: true;
+  /** The containers that its own container reaches by name, with their addresses. */
+  containerAddresses?: ReadonlyMap<string, string>;
   /** Absolute, on the host. Absent if the settings do not show it. */
   workingFolder?: string;
   /**

@@ -30,7 +30,7 @@ interface Typed {
 /** A whole path before the mark of a prompt. */
 const FOLDER = /^(?:\S{1,100}[:@])?(?<folder>\/[^\s#$%>:]*) ?[#$%>]/;
 
-function readPrompt(row: string): Typed | undefined {
+export function readPrompt(row: string): Typed | undefined {
   const named = (NAMED_PROMPT.exec(row) ?? HOST_PROMPT.exec(row))?.groups;
   if (named !== undefined) {
     const host = named.host ?? named.mac;

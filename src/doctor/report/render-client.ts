@@ -37,13 +37,13 @@ function reportVerdict(client: ClientSummary, { result, isServed }: Verdict): Re
 }
 
 export function reportWorkingClient(client: ClientSummary, verdict: Verdict): ReportSection[] {
-  const { host, endpoints, allowedKey } = client;
+  const { endpoints, allowedKey } = client;
   if (endpoints.length === 0) return [reportVerdict(client, verdict)];
   const targets = formatSome(endpoints);
   const limit = t`Its etcd user may use only some keys. The doctor read "${allowedKey}", and did not try the client’s own keys.`;
   return [
     reportVerdict(client, verdict),
-    text(host === undefined ? t`Tested ${targets} from this computer.` : t`Tested ${targets} from ${host}.`),
+    text(`${describeContext(client)} ${t`Endpoints: ${targets}.`}`),
     ...(allowedKey === undefined ? [] : [text(limit)]),
   ];
 }
@@ -51,16 +51,21 @@ export function reportWorkingClient(client: ClientSummary, verdict: Verdict): Re
 /** Comes before any advice or plan. */
 export function reportPastedError({ pastedError, client }: Diagnosis): ReportSection[] {
   if (pastedError === undefined || client === undefined) return [];
-  const { user, host = t`this computer` } = client;
   const title =
     pastedError === 'absent'
       ? t`The pasted error did not occur in this test.`
       : t`This test fails differently from the pasted error.`;
-  const reason =
-    pastedError === 'other-account'
-      ? t`If the program runs as root, log in as root, or put sudo before its command.`
-      : t`The program may use another account, network or server, or the error may be old.`;
-  return [head('warn', title), text(`${t`It ran as ${user} on ${host}.`} ${reason}`), BLANK];
+  const reason = t`The program may use another account, network or server, or the error may be old.`;
+  return [head('warn', title), text(`${describeContext(client)} ${reason}`), BLANK];
+}
+
+/** "Tested on db1 as postgres (patroni.service), in /var/lib/postgresql." */
+export function describeContext(client: ClientSummary): string {
+  const { host = t`this computer`, user, startedBy, folder, isInContainerNetwork } = client;
+  const account = startedBy === undefined ? user : `${user} (${startedBy})`;
+  if (isInContainerNetwork) return t`Tested on ${host} as ${account}, in its container’s network.`;
+  if (folder !== undefined) return t`Tested on ${host} as ${account}, in ${folder}.`;
+  return t`Tested on ${host} as ${account}.`;
 }
 
 /** The checks that could not run: counted, and then named. */
@@ -81,7 +86,7 @@ export function reportClientDetails(client: ClientSummary): ReportSection[][] {
         text(`${name}: ${value}${file ? ` (${file})` : ''}`, t`line ${line}`),
       ),
       ...client.assumptions.map((each) => text(each)),
-      ...(client.user ? [text(t`Files were used with the rights of ${client.user}.`)] : []),
+      text(describeContext(client)),
     ],
     [
       head('note', t`Checks, in order`),

@@ -13,7 +13,7 @@ import { countSectionLines, fitSections, listBeginnings } from './fit-sections.t
 import { CHECK_CLIENT, explainNextStep, isFoundClient } from './next-step.ts';
 import { isComplete } from './placeholders.ts';
 import { looksOnly } from './read-only.ts';
-import { listCheckForms, reportAssumptions, reportSource } from './render-client.ts';
+import { describeContext, listCheckForms, reportAssumptions, reportSource } from './render-client.ts';
 import { reportEnding } from './render-ending.ts';
 import { reportCommand, reportFileChange, reportTrial, showEdits, summarizeSteps } from './render-fix.ts';
 import { reportNothingFound, reportWorkingCommand } from './render-nothing.ts';
@@ -90,6 +90,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
       fact: [],
       fatal: reportFatalLine(fatal),
       change: [],
+      context: [],
       assumptions: [],
       gap: [],
       blank: [],
@@ -114,6 +115,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
         !input.isQuestionNext && { next: looks.slice(0, 1).map((each) => ({ ...command(each), item: t`Inspect:` })) },
       next.length > 0 && { next },
       { gap: reportGaps(input) },
+      client && !input.diagnosis.pastedError && { context: [text(describeContext(client))] },
       { blank: [BLANK] },
     ],
     // A client's exact fix and its reason matter more than the last line.

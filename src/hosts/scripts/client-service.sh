@@ -6,6 +6,8 @@
 programs=$1 usual=$2 instance=$3 units=
 send() { [ -f "$1" ] && say text "$1" && head -c 65536 "$1" 2>/dev/null | base64; }
 read_parent() { sed -n 's/^PPid:[[:space:]]*//p' "$1/status" 2>/dev/null; }
+## The values stay on the host, because they may be secrets.
+list_variable_names() { { tr '\n\0' ' \n' <"$1/environ"; } 2>/dev/null | sed -n 's/^\([A-Z][A-Z0-9_]*\)=.*/\1/p' | tr '\n' ' '; }
 
 printf '@etcd-wizard-facts\n'
 for dir in $(grep -lsE "$programs" /proc/[0-9]*/cmdline | head -n 500); do
@@ -14,7 +16,7 @@ for dir in $(grep -lsE "$programs" /proc/[0-9]*/cmdline | head -n 500); do
   root=
   [ ! -e "$dir/root/" ] || [ "$dir/root/" -ef / ] || root=$dir/root
   say process "${dir##*/}" "$parent" "$(cat "/proc/$parent/comm" 2>/dev/null)" "$(stat -c %U "$dir" 2>/dev/null)" \
-    "$(readlink "$dir/cwd" 2>/dev/null)" "$root"
+    "$(readlink "$dir/cwd" 2>/dev/null)" "$root" "$(list_variable_names "$dir")"
   head -c 65536 "$dir/cmdline" 2>/dev/null | base64
   units=$units$NL$(sed -n 's|^.*:/system\.slice/\(.*/\)*\([^/]*\.service\)$|\2|p' "$dir/cgroup" 2>/dev/null)
 done

@@ -1,9 +1,9 @@
 /** How `doctor --fix` hands over between a client and the members of a fake cluster. */
 import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ADDRESSES, FakeCluster, type Name, PORTS } from '../../support/fake-cluster.ts';
-import { typing } from '../../support/home.ts';
+import { replying, typing } from '../../support/home.ts';
 
 const cluster = new FakeCluster('built');
 
@@ -41,7 +41,7 @@ it.each([
   await cluster.expectRun(
     `doctor --explain 'dial tcp ${ADDRESSES.pi2}:${PORTS.client}: connect: connection refused'`,
     code,
-    'Tested https:',
+    'Endpoints: https:',
     typing('y', ...(isStopped ? ['n', 'y'] : []), 'Another client', './job.sh'),
   );
 });
@@ -52,7 +52,6 @@ describe('the test of a client after a pasted error', () => {
   it.each([
     [EXPIRED, '', 'did not occur'],
     ['curl: (60) SSL certificate problem: unable to get local issuer certificate', '', 'did not occur'],
-    [EXPIRED, '.missing', 'fails differently'],
     ['Error: open /etc/app/key.pem: no such file or directory', '.missing', undefined],
     ['Error: context deadline exceeded', '.missing', undefined],
   ])('compares "%s" with key%s', async (error, suffix, notice) => {
@@ -63,5 +62,29 @@ describe('the test of a client after a pasted error', () => {
     );
     expect(stdout + stderr).toMatch(/etcdctl’s (?:settings work|key does not exist)/);
     expect(/did not occur|fails differently/.exec(stdout)?.[0]).toBe(notice);
+  });
+
+  it('names no cause for another failure until the user has confirmed how the client runs', async () => {
+    await writeClient('pi1', '.missing');
+    const answer = async (...more: string[]) => {
+      const typed = replying('y', 'Another client', './job.sh', ...more);
+      const { stdout, stderr } = await cluster.run(['doctor', '--explain', EXPIRED], typed);
+      return [/fails differently/, /key does not exist/].map((pattern) => pattern.test(stdout + stderr));
+    };
+    expect(await answer()).toEqual([true, false]);
+    expect(await answer('Yes')).toEqual([true, true]);
+  });
+
+  it('asks for the folder of relative paths, and tests the client there', async () => {
+    const { ca, cert, key } = cluster.state.clients.paths('root');
+    const files = `--cacert ${relative(dirname(key), ca)} --cert ${basename(cert)} --key ${basename(key)}`;
+    await writeFile(
+      join(cluster.path, 'job.sh'),
+      `etcdctl --endpoints https://${ADDRESSES.pi1}:${PORTS.client} ${files} get a\n`,
+    );
+    const typed = replying('y', 'Another client', './job.sh', '', dirname(key));
+    const { code, stdout, stderr } = await cluster.run(['doctor', '--explain', EXPIRED], typed);
+    expect([code, /does not exist/.test(stdout + stderr)], stdout + stderr).toEqual([0, false]);
+    expect(stdout).toContain('settings work');
   });
 });

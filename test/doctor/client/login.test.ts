@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { ClientHost } from '../../../src/doctor/gather/client-check/host.ts';
-import { doubtUnitVariables } from '../../../src/doctor/gather/client-check/outside-variables.ts';
+import { doubtLaunchVariables } from '../../../src/doctor/gather/client-check/outside-variables.ts';
 import { readClient } from '../../../src/doctor/gather/client-check/read-client.ts';
 import { PROFILE_SCRIPT, renderProfileScript } from '../../../src/features/handoff/render/etcdctl.ts';
 
@@ -67,6 +67,6 @@ it.each([
   ['PATRONI_NAME', undefined],
 ])('a Patroni whose unit sets %s has the doubts %j', async (variable, doubts) => {
   const config = await read('/app/patroni.yml', { '/app/patroni.yml': 'etcd3:\n  hosts: kv1:2379\n' });
-  const unit = { path: '/lib/systemd/system/patroni.service', variables: [variable] };
-  expect(config && doubtUnitVariables(config, { unit }).doubts).toEqual(doubts);
+  const unit = { kind: 'unit', name: 'patroni.service', user: 'postgres', folder: '/' } as const;
+  expect(config && doubtLaunchVariables(config, { ...unit, variables: [variable] }).doubts).toEqual(doubts);
 });

@@ -172,3 +172,19 @@ describe('the processes that count', () => {
     expect((await find('kube-apiserver', put('manifest.yaml'), own, other)).pids).toEqual([100]);
   });
 });
+
+describe('a script or an unknown program', () => {
+  const [script, config] = [put('app/job.py'), put('app/agent.toml')];
+  const ONE_SHOT = { Type: 'oneshot', User: 'app', ...STOPPED };
+
+  it.each([
+    ['a one-shot unit', script, [unit('job', `/usr/bin/python3 ${script}`, ONE_SHOT)], 'job.service'],
+    ['a process that runs it', script, [running(`python3 -u ${script}`)], 'python3[100]'],
+    ['a process that loads it', config, [running(`agent --config-file=${config}`)], 'agent[100]'],
+    ['no editor', script, [running(`vim ${script}`)], undefined],
+    ['neither of two units', script, [unit('one', script), unit('two', script)], undefined],
+  ])('gets the context of %s, and no restart', async (_, file, records, name) => {
+    const { launch, restart } = await find('etcdctl', file, ...records);
+    expect([launch?.name, restart]).toEqual([name, undefined]);
+  });
+});

@@ -29,6 +29,7 @@ const list = (result: string) => SAMPLES.filter((each) => each.result === result
 const createFakeHost = (files: Files) =>
   ({
     workingFolder: '/',
+    findValue: async () => undefined,
     readText: async (path: string) => ({ text: files.get(path), refusal: 'missing' }),
     listFolder: async (folder: string) =>
       [...files.keys()].flatMap((path) => [path, posix.dirname(path)]).filter((path) => posix.dirname(path) === folder),

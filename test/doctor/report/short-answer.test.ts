@@ -9,6 +9,7 @@ describe('the answer for a client', () => {
     name: 'Patroni',
     verdict: 'works',
     host: 'db1',
+    user: 'postgres',
     file: '/etc/patroni/config.yml',
     endpoints: ['https://10.0.11.1:2379'],
     settings: [{ role: 'ca', name: 'cacert', value: '/etc/ssl/old-ca.pem', line: 14 }],
@@ -65,7 +66,7 @@ describe('the answer for a client', () => {
   it('says what was tested, skipped and assumed, and claims no success without a request', () => {
     expect(show([], ASSUMED)).toMatchInlineSnapshot(`
       "? Patroni’s settings could not be fully checked.
-        Tested https://10.0.11.1:2379 from db1.
+        Tested on db1 as postgres. Endpoints: https://10.0.11.1:2379.
         Skipped: A request succeeds.
         Assuming tls_ca (line 4) is the CA file.
 
@@ -97,6 +98,7 @@ describe('the answer for a client', () => {
 
       · Patroni’s settings in db1:/etc/patroni/config.yml
         line 14   cacert: /etc/ssl/old-ca.pem
+        Tested on db1 as postgres.
 
       · Checks, in order
         ✓ Files are readable

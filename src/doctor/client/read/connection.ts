@@ -4,6 +4,8 @@ import { t } from '../../../base/language.ts';
 import { FILE_ROLES } from '../evidence.ts';
 import type { ClientConfig, ClientEndpoint, ClientFile, ClientProgram, ClientSetting, ReadSettings } from '../types.ts';
 import { type ConfiguredAddress, changeAddresses, formatAddress, listAddresses } from './addresses.ts';
+import { toUserId } from './containers.ts';
+import { findImageUser, listContainerAddresses } from './docker.ts';
 import { type ConnectionSettings, chooseKey, join, setValues } from './edit.ts';
 import { followMounts, getFolder, joinPath } from './files.ts';
 import { reportNotes, unseen } from './notes.ts';
@@ -244,11 +246,15 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
   const targets = selected.length > 0 ? selected : all;
   const connection = { source, section, rules, limits: program.limits, targets, getScheme };
   const usesScheme = schemeField !== undefined && addresses.some(({ scheme }) => scheme === undefined);
-  const isIsolated = source.isFile && section.container?.hasOwnNetwork;
-  const reachable = targets.filter(
-    ({ address }) => !section.obstacle && !(isIsolated && SERVICE_NAME.test(address.host)),
-  );
-  const { user, folder, container } = section;
+  const { folder, container } = section;
+  // A pasted manifest may be an excerpt without its network settings, whereas a command is complete.
+  const isIsolated = container?.hasOwnNetwork && (source.isFile || (container.networks && !source.knownOnly));
+  const neighbors = isIsolated && container.networks ? listContainerAddresses(source, container.networks) : undefined;
+  const isUnresolved = (host: string) =>
+    source.isFile && isIsolated && SERVICE_NAME.test(host) && !neighbors?.has(host);
+  const reachable = targets.filter(({ address }) => !section.obstacle && !isUnresolved(address.host));
+  const dialsNeighbor = reachable.some(({ address }) => neighbors?.has(address.host));
+  const user = section.user ?? toUserId(findImageUser(source, container?.image));
   const hasLogin =
     section.hasLogin || findField(section, settings.login) || addresses.some(({ login }) => login !== '');
   const config: ReadSettings = {
@@ -267,13 +273,14 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
     ...(user && /^\w[\w.-]*(?::\w[\w.-]*)?$/.test(user) && { user }),
     ...(folder?.startsWith('/') && !container && !UNRESOLVED.test(folder) && { workingFolder: folder }),
     ...(container && container.hasOwnNetwork !== false && { mayHaveOwnNetwork: true }),
+    ...(dialsNeighbor && { containerAddresses: neighbors }),
     unreadVariables: listUnreadVariables(section, rules),
     loginVariables: settings.login?.filter(isVariable),
     ignored: listIgnored(connection),
     assumptions: [...(section.assumptions ?? []), ...assumptions],
   };
   const internal = targets
-    .filter(({ address: { host } }) => isIsolated && (SERVICE_NAME.test(host) || LOOPBACK.test(host)))
+    .filter(({ address: { host } }) => isUnresolved(host) || (isIsolated && LOOPBACK.test(host)))
     .map(({ address: { host, value } }) =>
       unseen(value.start, t`The container has its own network, in which ${host} could not be tested.`),
     );

@@ -46,7 +46,7 @@ export const usesContainer = (words: readonly { text: string }[]): boolean => fi
 const listItems = (node: YamlNode | undefined, path: string): YamlNode[] => getChild(node, path)?.children ?? [];
 
 /** A name belongs to the image's accounts, which the host does not have. */
-const toUserId = (user = ''): string | undefined => /^\d+(?=:|$)/.exec(user)?.[0];
+export const toUserId = (user = ''): string | undefined => /^\d+(?=:|$)/.exec(user)?.[0];
 
 function toMount(folder: string, from = '', inside = ''): ClientMount {
   const path = from.replace(/^\$(?:PWD\b|\{PWD\}|\(pwd\))/, '.');
@@ -101,6 +101,21 @@ function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): Manif
       text: value.text.replace(/\$\((\w+)\)/g, (whole, name) => findText({ fields: variables }, [name]) ?? whole),
     }),
   };
+}
+
+/** A service lists its networks, or has them as the keys of a map. */
+function listNetworks(root: YamlNode, service: YamlNode): string[] {
+  if (getChild(service, 'network_mode')) return [];
+  const joined = getChild(service, 'networks');
+  const keys = joined?.kind === 'map' ? joined.children.map(({ key }) => key) : joined?.values.map(({ text }) => text);
+  const definitions = listItems(root, 'networks');
+  return (keys ?? ['default']).map(
+    (key) =>
+      getText(
+        definitions.find((each) => each.key === key),
+        'name',
+      ) ?? key,
+  );
 }
 
 function readService(source: Source, root: YamlNode, node: YamlNode): ManifestContainer {
@@ -162,6 +177,8 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
       mounts: [...volumes, ...files],
       ...(!inherited && !override && { mount }),
       hasOwnNetwork: getText(node, 'network_mode') !== 'host',
+      networks: source.isFile ? { names: listNetworks(root, node), composeFolder: folder } : undefined,
+      image: getChild(node, 'user') || getChild(node, 'build') ? undefined : fill(getText(node, 'image')),
       folder: getText(node, 'working_dir'),
     },
     addVariables: isMap ? (settings) => addYaml(source, environment, Object.fromEntries(settings)) : undefined,
@@ -219,6 +236,9 @@ export function readContainerCommand(source: Source, command: Launch & { words: 
     /(?:docker|podman|nerdctl|container) (?:run|create)$/.test(`${command.words[verb - 1]?.text} ${run.text}`);
   const hasAllMounts = isNew && !options.some(({ text }) => /^\$[^:]*$|^--volumes-from/.test(text));
   const passed = list('-e', '--env');
+  const networks = list('--network', '--net').map(({ text }) => text);
+  const user = findText({ fields }, ['-u', '--user']);
+  const isDocker = isNew && command.words[tool]?.text.endsWith('docker') === true;
   // Only the command that creates a container shows its mounts, variables and network.
   if (run !== undefined && !isNew) {
     const fact = t`This command runs in a container. The doctor cannot see its files, variables and network.`;
@@ -233,13 +253,14 @@ export function readContainerCommand(source: Source, command: Launch & { words: 
       ...command.variables.filter(({ key }) => passed.some(({ text }) => text === key)),
       ...readAssignments(source, passed),
     ],
-    user: toUserId(findText({ fields }, ['-u', '--user'])),
+    user: toUserId(user),
     container: {
       mounts,
       ...(hasAllMounts && {
         mount: (paths) => append(run, paths.map((path) => ` -v ${quote(`${path}:${path}:ro`)}`).join('')),
       }),
-      ...(isNew && { hasOwnNetwork: findText({ fields }, ['--network', '--net']) !== 'host' }),
+      ...(isNew && { hasOwnNetwork: !networks.includes('host'), networks: { names: networks } }),
+      image: isDocker && user === undefined ? words[image]?.text : undefined,
       folder: findText({ fields }, ['-w', '--workdir']),
     },
   };

@@ -104,7 +104,7 @@ class ShellReader {
     this.#exported = new Set([...this.#environment.keys(), ...this.variables.map(({ key }) => key)]);
     this.#exportsAll = !source.isFile || CRON_LINE.test(getOwnText(source)) || /^#!\S+ -\w*a/.test(getOwnText(source));
     this.#notes = [...(launch?.notes ?? [])];
-    this.#folder = launch?.folder;
+    this.#folder = launch ? launch.folder : source.shell?.folder;
     if (this.#unit) this.#readUnit(this.#unit);
     else this.#readScript(source);
     // An alias is used after the whole file has been read.

@@ -5,7 +5,7 @@ import { hideKeys } from '../../../base/secrets/keys.ts';
 import { uniqueBy } from '../../../base/unique.ts';
 import type { CauseId } from '../../causes/ids.ts';
 import type { Edit } from '../../types.ts';
-import type { ClientFileRole } from '../evidence.ts';
+import type { ClientFileRole, ClientShell } from '../evidence.ts';
 import type { ClientApi, Doubt } from '../types.ts';
 
 /** `refusal` says why there is no text. */
@@ -15,6 +15,8 @@ export interface ReadOptions {
   fileName?: string | undefined;
   /** Expands variables and `~` in command lines, and supplies ETCDCTL_*. */
   environment?: Record<string, string | undefined> | undefined;
+  /** Where the user has typed the command. */
+  shell?: ClientShell | undefined;
   /** For pasted text: reads only programs of the table, and only connections that clearly go to etcd. */
   knownOnly?: boolean | undefined;
   /** Detects a file's role from its content, for files whose setting name is ambiguous. */
@@ -22,7 +24,7 @@ export interface ReadOptions {
   /** The further files that have been requested so far. */
   files?: ReadonlyMap<string, FileText>;
   requestFile?(path: string): void;
-  /** Asks the host for `hostname`, `hostname -s`, `hostname -f`, `~USER`, or `~` of the account that runs the script. */
+  /** Asks the host for a value that `ClientHost.findValue` knows, or for `~` of the account that runs the script. */
   findHostValue?(name: string): string | undefined;
   listFolder?(folder: string): string[];
   /** One of `files`, at which reading starts: the unit or Compose file that uses the given file. */
@@ -158,12 +160,23 @@ export interface ClientMount {
   host?: string | undefined;
 }
 
+/** The Docker networks that a container joins. */
+export interface ContainerNetworks {
+  names: string[];
+  /** The folder of its Compose file. */
+  composeFolder?: string;
+}
+
 interface Container {
   mounts: ClientMount[];
   /** Adds mounts. Present if all of them are known. */
   mount?(paths: string[]): Splice[] | undefined;
   isPod?: true;
   hasOwnNetwork?: boolean;
+  /** Present if all of them are known. */
+  networks?: ContainerNetworks | undefined;
+  /** Of a Docker container whose settings name no user. */
+  image?: string | undefined;
   folder?: string | undefined;
 }
 

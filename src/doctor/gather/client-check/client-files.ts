@@ -15,7 +15,7 @@ const PKI_FILE = /\.(?:pem|crt|cer|cert|key)$/;
 
 export const getPathRules = (host: ClientHost) => (host.name === undefined ? nativePath : posix);
 
-type Client = Pick<ClientTest, 'config' | 'folder' | 'account'>;
+type Client = Pick<ClientTest, 'config' | 'folder' | 'account' | 'workingFolder'>;
 
 /** Files that a fix has yet to create, by path, with their content if that is known. */
 export type PlannedFiles = ReadonlyMap<string, ClientFileEvidence | undefined>;
@@ -73,9 +73,10 @@ const listUnread = (config: ClientConfig): string[] => [
   }),
 ];
 
-async function locateFiles(host: ClientHost, { config, folder, account }: Client): Promise<ClientTest['files']> {
-  // If the settings do not show the working directory, that of their file is the usual one.
-  const workingFolders = config.workingFolder === undefined ? [host.workingFolder, folder] : [config.workingFolder];
+async function locateFiles(host: ClientHost, client: Client): Promise<ClientTest['files']> {
+  const { config, folder, account, workingFolder } = client;
+  // If nothing shows the working folder, the login's and that of the settings are the usual ones.
+  const workingFolders = workingFolder === undefined ? [host.workingFolder, folder] : [workingFolder];
   const listPlaces = ({ path, base }: ClientFile): string[] =>
     (base === 'cwd' ? workingFolders : [folder]).map((each) => getPathRules(host).resolve(each, path));
   const named = FILE_ROLES.flatMap((role) => {

@@ -21,11 +21,9 @@ export interface Channel {
 }
 
 /** What is shown to use a client's file. */
-export interface ClientUse extends Pick<ClientTest, 'service' | 'pids'> {
+export interface ClientUse extends Pick<ClientTest, 'service' | 'pids' | 'launch'> {
   /** If no service does: "name:group" of the program's usual service. */
   usualAccount?: string | undefined;
-  /** The unit of its service, and the names of the variables that it sets. */
-  unit?: { path: string; variables: string[] } | undefined;
 }
 
 export interface ClientHost {
@@ -33,7 +31,7 @@ export interface ClientHost {
   name?: string;
   /** The user who runs the doctor, or logs in over SSH. */
   login: string;
-  /** The SSH login can become root. */
+  /** The login is root, or can become root over SSH. */
   hasRoot?: boolean;
   workingFolder: string;
   now(): number;
@@ -44,7 +42,7 @@ export interface ClientHost {
   findOwner(path: string): Promise<{ owner?: string | undefined; mode?: number | undefined }>;
   /** @param user "name" or "name:group", also as numbers */
   findIds(user: string): Promise<ClientAccount['ids']>;
-  /** @param name `hostname`, `hostname -s`, `hostname -f` or `~USER` */
+  /** @param name `hostname`, `hostname -s`, `hostname -f`, `~USER`, `docker containers` or `docker user IMAGE` */
   findValue(name: string): Promise<string | undefined>;
   /** @param account tests whether it can read them */
   readFiles(paths: readonly string[], account?: ClientAccount): Promise<ClientFileEvidence[]>;

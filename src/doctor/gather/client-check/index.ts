@@ -6,19 +6,20 @@ import { parseAddress } from '../../../etcd-client/connect.ts';
 import { type ClientTest, FILE_ROLES, type Probe } from '../../client/evidence.ts';
 import { listFailures } from '../../client/run-checks.ts';
 import type { ClientConfig, ClientEndpoint } from '../../client/types.ts';
-import { findAccount } from './account.ts';
 import { getPathRules, type PlannedFiles, readClientFiles, readNearbyFiles } from './client-files.ts';
+import { findContext } from './context.ts';
 import type { ClientHost } from './host.ts';
 import { findLocalMember } from './local-member.ts';
+import { enterNetwork } from './network.ts';
 import { findOtherServer } from './other-server.ts';
-import { doubtUnitVariables } from './outside-variables.ts';
+import { doubtLaunchVariables } from './outside-variables.ts';
 import { findPlace } from './place.ts';
 import { findAlias, reprobeEndpoint } from './probe.ts';
 import { Prober } from './prober.ts';
 
 const MAX_DISCOVERED = 16;
 
-export interface ClientTestRequest extends Pick<ClientTest, 'config' | 'file' | 'cluster'> {
+export interface ClientTestRequest extends Pick<ClientTest, 'config' | 'file' | 'cluster' | 'shell'> {
   host: ClientHost;
   /** The account that runs the client. Default: that of its service, its settings or the login. */
   user?: string | undefined;
@@ -34,16 +35,20 @@ export async function testClient({
   file,
   cluster,
   user,
+  shell,
   signal,
   prober = new Prober(host, signal),
 }: ClientTestRequest): Promise<ClientTest> {
   const path = getPathRules(host);
   const folder = file === undefined ? host.workingFolder : path.dirname(file);
   const use = file === undefined ? {} : await host.findUse(written, file);
-  const config = doubtUnitVariables(written, use);
-  const { account, gaps } = await findAccount(host, { config, file, ...use }, user);
+  // A script that the user has started by hand gets nothing from a unit that also runs it.
+  const launch = shell === undefined || use.service !== undefined ? use.launch : undefined;
+  const config = doubtLaunchVariables(written, launch);
+  const { context, gaps } = await findContext(host, { ...use, config, file, launch, shell }, user);
+  const { account } = context;
   const [read, systemCas] = await Promise.all([
-    readClientFiles(host, { config, folder, account }),
+    readClientFiles(host, { config, folder, ...context }),
     readSystemCas(host, config),
   ]);
   const dialed = await probeAll(config.endpoints, (each) => prober.probe({ ...read, account }, each));
@@ -62,13 +67,16 @@ export async function testClient({
     sudo,
     service: use.service,
     pids: use.pids,
-    account,
+    launch,
+    shell,
+    ...context,
     systemCas,
     probes,
     nearby: [],
     cluster,
   };
-  for (const probe of probes) probe.otherServer = await findOtherServer(host, test, probe, signal);
+  const dialer = enterNetwork(host, config);
+  for (const probe of probes) probe.otherServer = await findOtherServer(dialer, test, probe, signal);
   for (const { probe, id } of listFailures(test)) {
     if (id !== 'majority-lost' || !probe.isServing) continue;
     probe.answer = undefined;
@@ -81,7 +89,7 @@ export async function testClient({
   test.nearby = await readNearbyFiles(host, test);
   await Promise.all(
     failures.map(async ({ probe, id }) => {
-      if (id === 'server-san-missing') probe.alias = await findAlias(host, probe, !config.program.limits.ignoresIpSans);
+      if (id === 'server-san-missing') probe.alias = await findAlias(dialer, probe, config);
     }),
   );
   return test;
@@ -108,7 +116,9 @@ export async function retestClient(
 }
 
 const isHiddenInContainer = (config: ClientConfig): boolean =>
-  config.doubts?.includes('container') === true || FILE_ROLES.some((role) => config[role]?.isInContainer);
+  config.doubts?.includes('container') === true ||
+  config.containerAddresses !== undefined ||
+  FILE_ROLES.some((role) => config[role]?.isInContainer);
 
 function readSystemCas(host: ClientHost, { endpoints, verifies, ca }: ClientConfig) {
   const isHttps = endpoints.some(({ url }) => url.startsWith('https:'));

@@ -13,9 +13,9 @@ import { CLIENTS } from '../../client/read/clients.ts';
 import { type FailureGroup, groupFailures, isConnected, listOutcomes, mergeEdits } from '../../client/run-checks.ts';
 import type { ClientChange } from '../../client/types.ts';
 import type { Edit } from '../../types.ts';
-import { findAccount } from './account.ts';
 import { checkEdits, describeBroken, isSameCluster } from './check-edits.ts';
 import { readNearbyFiles } from './client-files.ts';
+import { findContext, hasOtherContext } from './context.ts';
 import { retestClient } from './index.ts';
 import { findPlace } from './place.ts';
 import type { TrialRequest } from './try-fixes.ts';
@@ -193,9 +193,9 @@ async function retest(
   });
   return Promise.all(
     retests.map(async ({ before, changed }) => {
-      // Settings that did not parse show their account only now.
-      if (changed.config.user !== before.config.user) {
-        changed.account = (await findAccount(host, changed, undefined)).account;
+      // Settings that did not parse show their context only now.
+      if (hasOtherContext(changed.config, before.config)) {
+        Object.assign(changed, (await findContext(host, changed)).context);
         changed.place = await findPlace(host, changed);
       }
       const test = await retestClient(host, changed, { planned, earlier, signal });

@@ -27,6 +27,7 @@ export function createLocalHost(
   const login = getLogin();
   return {
     login,
+    hasRoot: isRoot,
     workingFolder: process.cwd(),
     now: Date.now,
     getSudo: (owner) => (isRoot || isWindows() || owner === undefined || owner === login ? '' : 'sudo '),

@@ -8,7 +8,7 @@ import { splitShellWords } from '../../../base/shell-words.ts';
 import { FILE_ROLES } from '../../client/evidence.ts';
 import { isPermitted } from '../../client/failure.ts';
 import type { ClientConfig } from '../../client/types.ts';
-import { findScriptUser } from './account.ts';
+import { findScriptUser } from './context.ts';
 import type { ClientHost } from './host.ts';
 
 /** It only chooses the output format. */

@@ -23,7 +23,8 @@ export async function findPlace(host: ClientHost, client: Client): Promise<Clien
 
 /** @param author the owner of the client's settings @returns the account that gets the new files */
 function chooseOwner(host: ClientHost, { account, files }: Client, author: string): string {
-  if (account.basis !== 'guess') return account.name;
+  if (account.basis === 'named' || account.basis === 'login') return account.name;
+  if (account.basis === 'process') return files.key?.owner ?? author;
   // Any other author could name a key of its choice, and so decide which account gets the new one.
   if (author !== 'root' && author !== host.login) return account.name;
   // The program's account is unknown, and the owner of its present key is the best hint.

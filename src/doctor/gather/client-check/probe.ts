@@ -13,13 +13,15 @@ import { getCertificateUser, isDenied } from '../../client/check-denial.ts';
 import { checkChain, checkName } from '../../client/check-server.ts';
 import type { Answer, ClientTest, Probe } from '../../client/evidence.ts';
 import { hasUsage, isPermitted, isUnread } from '../../client/failure.ts';
-import type { ClientEndpoint } from '../../client/types.ts';
+import type { ClientConfig, ClientEndpoint } from '../../client/types.ts';
 import type { DialEvidence } from '../../evidence.ts';
+import { isLoopback } from '../../queries.ts';
 import { inspectPort } from '../dial.ts';
 import { parseFields, requestOnce } from '../exchange.ts';
 import { sendHello, toDialEvidence } from '../hello.ts';
 import { findOwnAccess, type UserSession } from '../own-access.ts';
 import type { Channel, ClientHost, TlsRequest } from './host.ts';
+import { enterNetwork } from './network.ts';
 
 export type Client = Pick<ClientTest, 'config' | 'files' | 'account'>;
 
@@ -35,11 +37,12 @@ const getRequestMs = (isLocal: boolean): number => (isLocal ? TIMEOUTS.request :
 
 /** @throws WizardError `remote` if the host has no way to open a connection; the signal's reason */
 export async function probeEndpoint(
-  host: ClientHost,
+  clientHost: ClientHost,
   client: Client,
   endpoint: ClientEndpoint,
   signal: AbortSignal,
 ): Promise<Probe> {
+  const host = enterNetwork(clientHost, client.config);
   return sendRequests(host, client, { endpoint, port: await inspectEndpoint(host, endpoint, signal) });
 }
 
@@ -63,12 +66,13 @@ export async function requestPath(
 
 /** For a fix on trial. A port that is already known is not inspected again, so a dead member costs no second wait. */
 export async function reprobeEndpoint(
-  host: ClientHost,
+  clientHost: ClientHost,
   test: ClientTest,
   endpoint: ClientEndpoint,
   { earlier, signal }: { earlier: readonly Probe[]; signal: AbortSignal },
 ): Promise<Probe> {
   signal.throwIfAborted();
+  const host = enterNetwork(clientHost, test.config);
   const known = earlier.find(({ endpoint: { url, name } }) => url === endpoint.url && name === endpoint.name);
   if (known?.localMember !== undefined || known?.otherServer) return { ...known, endpoint };
   const probe = { endpoint, port: known?.port ?? (await inspectEndpoint(host, endpoint, signal)) };
@@ -248,10 +252,13 @@ const MAX_ALIASES = 6;
 const ALIAS_TIMEOUT_MS = 500;
 
 /** Finds a name in the server's certificate under which the client's host reaches the same server. */
-export async function findAlias(host: ClientHost, { endpoint, port }: Probe, isIpAllowed: boolean) {
+export async function findAlias(host: ClientHost, { endpoint, port }: Probe, config: ClientConfig) {
   const [leaf] = port.chain;
   if (leaf === undefined) return undefined;
-  const names = [...leaf.dnsNames.filter((name) => /^[\w.-]+$/.test(name)), ...(isIpAllowed ? leaf.ipAddresses : [])];
+  const addresses = config.program.limits.ignoresIpSans ? [] : leaf.ipAddresses;
+  const listed = [...leaf.dnsNames.filter((name) => /^[\w.-]+$/.test(name)), ...addresses];
+  // In a container with its own network, loopback is that container and not the host.
+  const names = config.mayHaveOwnNetwork ? listed.filter((name) => !isLoopback(name)) : listed;
   const reach = async (name: string): Promise<DialEvidence['chain'] | undefined> => {
     const socket = await host.dial(name, parseAddress(endpoint.url).port, ALIAS_TIMEOUT_MS);
     return (await toDialEvidence(await sendHello(socket, stripBrackets(name), ALIAS_TIMEOUT_MS))).chain;

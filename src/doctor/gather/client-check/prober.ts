@@ -31,7 +31,14 @@ export class Prober {
   async probe(client: Client, endpoint: ClientEndpoint): Promise<Probe> {
     const { config, files, account } = client;
     const request = [config.program.id, config.api, config.path, config.followsMembers, config.certificate?.value];
-    const key = JSON.stringify([endpoint.url, endpoint.name, request, files, account]);
+    const key = JSON.stringify([
+      endpoint.url,
+      endpoint.name,
+      [...(config.containerAddresses ?? [])],
+      request,
+      files,
+      account,
+    ]);
     const probing = this.#probes.get(key) ?? this.#run(() => probeEndpoint(this.#host, client, endpoint, this.#signal));
     this.#probes.set(key, probing);
     return { ...(await probing), endpoint };

@@ -7,7 +7,7 @@ import { K3S_CONFIG } from '../../client/read/layers.ts';
 import type { FileText, ReadOptions } from '../../client/read/source.ts';
 import { UNIT_FOLDERS } from '../../client/read/unit.ts';
 import type { FileEvidence } from '../../evidence.ts';
-import { findScriptUser } from './account.ts';
+import { findScriptUser } from './context.ts';
 import type { ClientHost } from './host.ts';
 import { type LoginScript, markInstalledFiles, resolveLoginScript } from './login-script.ts';
 import { doubtLoginVariables } from './outside-variables.ts';
@@ -43,7 +43,7 @@ async function listEntries(host: ClientHost, file: string): Promise<string[]> {
 }
 
 async function readWithFiles(host: ClientHost, given: string, options: ClientReadOptions) {
-  const { fileName, overrides, entry } = options;
+  const { fileName, overrides, entry, shell } = options;
   const scripts = new Map<string | undefined, LoginScript>();
   const resolveScript = async (path: string | undefined, raw: string) => {
     const script = await resolveLoginScript(host, raw, fileName);
@@ -93,20 +93,20 @@ async function readWithFiles(host: ClientHost, given: string, options: ClientRea
         [...files].flatMap(([path, file]) => (file.text === undefined ? [] : [[path, file.text] as const])),
       );
       const marked = result.configs.map((config) => markInstalledFiles(config, scripts, fileName));
-      const configs = await doubtLoginVariables(host, marked, fileName);
+      const configs = await doubtLoginVariables(host, marked, fileName, shell);
       return { ...result, configs, texts, usesGivenFile: wanted.files.has(fileName ?? '') };
     }
     // One at a time: sshd limits the sessions of a connection.
     for (const path of newFiles) await load(path);
     for (const name of newValues)
-      values.set(name, await host.findValue(name === '~' ? `~${await findScriptUser(host, fileName)}` : name));
+      values.set(name, await host.findValue(name === '~' ? `~${await findScriptUser(host, fileName, shell)}` : name));
     // For an empty folder, a shell lists its own wildcard.
     for (const path of newFolders)
       folders.set(
         path,
         (await host.listFolder(path)).filter((each) => !each.endsWith('*')),
       );
-    const base = fileName === undefined ? host.workingFolder : dirname(fileName);
+    const base = fileName === undefined ? (shell?.folder ?? host.workingFolder) : dirname(fileName);
     const inspected = newRoles.length > 0 ? await host.readFiles(newRoles.map((path) => resolve(base, path))) : [];
     for (const [index, file] of inspected.entries()) roles.set(newRoles[index] ?? '', describeRole(file));
   }

@@ -11,6 +11,7 @@ import BOOT from '../../../hosts/scripts/boot.sh';
 import { scriptThenInput } from '../../../hosts/scripts/boot.ts';
 import { CLIENT_CONFIG_SCRIPT, LIST_FOLDER_SCRIPT, OWNER_SCRIPT } from '../../../hosts/scripts/client.ts';
 import CLIENT_ACCOUNT_SCRIPT from '../../../hosts/scripts/client-account.sh';
+import CLIENT_DOCKER_SCRIPT from '../../../hosts/scripts/client-docker.sh';
 import TLS_PIPE_SCRIPT from '../../../hosts/scripts/client-tls-pipe.sh';
 import CLIENT_VALUE_SCRIPT from '../../../hosts/scripts/client-value.sh';
 import { DOCTOR_FILES_SCRIPT } from '../../../hosts/scripts/doctor-files.ts';
@@ -75,7 +76,9 @@ export class HostScripts {
   }
 
   async findValue(name: string): Promise<string | undefined> {
-    const records = await this.run(CLIENT_VALUE_SCRIPT, { args: [name], privileged: false });
+    const records = name.startsWith('docker ')
+      ? await this.run(CLIENT_DOCKER_SCRIPT, { args: [name.slice('docker '.length)] })
+      : await this.run(CLIENT_VALUE_SCRIPT, { args: [name], privileged: false });
     return records.find(({ key }) => key === 'value')?.fields[0] || undefined;
   }
 

@@ -4,7 +4,6 @@ import { posix } from 'node:path';
 import { uniqueBy } from '../../../base/unique.ts';
 import { parseUnit } from '../../../hosts/discovery/systemd.ts';
 import type { FactRecord } from '../../../hosts/facts-lines.ts';
-import { findCommand } from '../../client/command-line.ts';
 import type { ClientService } from '../../client/evidence.ts';
 import type { CommandLine } from '../../client/types.ts';
 
@@ -23,6 +22,7 @@ export interface Process extends Start {
   pid: number;
   parent: number;
   hasShellAsParent: boolean;
+  variableNames: string[];
 }
 
 export interface Candidate extends Omit<ClientService, 'others' | 'test' | 'sudo'> {
@@ -35,18 +35,23 @@ export interface Candidate extends Omit<ClientService, 'others' | 'test' | 'sudo
   named: string[];
   /** A test outside its unit would lack variables, and its reload begins with a test of its own. */
   testsItself?: boolean;
+  /** It runs a command once. */
+  isOneShot?: boolean;
   /** 0 if it has no process. */
   pid: number;
 }
 
+/** @returns undefined if the words run another program than the one that is looked for */
+export type FindCommand = (words: readonly string[], variables?: CommandLine['variables']) => CommandLine | undefined;
+
 const SERVICE_NAME = /^\w[\w@:.\\-]*$/;
 
-export function parseProcesses(records: readonly FactRecord[], executables: readonly string[]): Process[] {
+export function parseProcesses(records: readonly FactRecord[], findCommand: FindCommand): Process[] {
   return records.flatMap(({ key, fields, data }) => {
     if (key !== 'process') return [];
-    const command = findCommand(data.toString().split('\0').filter(Boolean), executables);
+    const command = findCommand(data.toString().split('\0').filter(Boolean));
     if (command === undefined) return [];
-    const [pid, parent, parentName = '', user, folder, root = ''] = fields;
+    const [pid, parent, parentName = '', user, folder, root = '', names = ''] = fields;
     const hasShellAsParent = /sh$/.test(parentName);
     return {
       command,
@@ -56,20 +61,21 @@ export function parseProcesses(records: readonly FactRecord[], executables: read
       user,
       folder: folder || undefined,
       root,
+      variableNames: names.split(' ').filter(Boolean),
     };
   });
 }
 
 export function parseServices(
   records: readonly FactRecord[],
-  executables: readonly string[],
+  findCommand: FindCommand,
   processes: readonly Process[],
 ): Candidate[] {
   const texts = new Map(
     records.flatMap(({ key, fields, data }) => (key === 'text' ? [[fields[0], data.toString()]] : [])),
   );
   const services = records.flatMap((record) => {
-    if (record.key === 'systemd') return parseSystemd(record, texts, executables) ?? [];
+    if (record.key === 'systemd') return parseSystemd(record, texts, findCommand);
     return record.key === 'openrc' ? parseOpenrc(record, texts) : [];
   });
   return uniqueBy(services, ({ name }) => name)
@@ -86,19 +92,17 @@ function findOwnProcess(pid: number, processes: readonly Process[]): Process | u
 type Texts = ReadonlyMap<string | undefined, string>;
 type Service = Omit<Candidate, 'process'>;
 
-function parseSystemd({ fields, data }: FactRecord, texts: Texts, executables: readonly string[]): Service | undefined {
+function parseSystemd({ fields, data }: FactRecord, texts: Texts, findCommand: FindCommand): Service {
   const lines = data.toString().split('\n');
   const list = (key: string) => lines.flatMap((line) => (line.startsWith(`${key}=`) ? line.slice(key.length + 1) : []));
   const get = (key: string) => list(key)[0] ?? '';
-  // Such a unit runs the program only to test, signal or query it.
-  if (get('Type') === 'oneshot') return undefined;
   const name = get('Id');
   const paths = [get('FragmentPath'), ...get('DropInPaths').split(' ')].filter(Boolean);
   const unit = paths.map((path) => ({ path, text: texts.get(path) ?? '' }));
   const launch = parseUnit({ name, hostname: '', texts: unit, file: (path) => texts.get(path) });
   const words = launch?.image === undefined ? (launch?.command.map(({ value }) => value) ?? []) : [];
   const variables = Object.fromEntries(launch?.environment.map((each) => [each.name, each.value]) ?? []);
-  const command = findCommand(words, executables, variables);
+  const command = findCommand(words, variables);
   const user = get('User') || 'root';
   const folder = launch?.workingDirectory ?? '/';
   const environmentFiles = list('EnvironmentFiles').map((value) => value.replace(/ \(ignore_errors=.*/, ''));
@@ -109,6 +113,7 @@ function parseSystemd({ fields, data }: FactRecord, texts: Texts, executables: r
     user: user === 'root' ? undefined : user,
     group: get('Group') || fields[0] || undefined,
     canReload: get('CanReload') === 'yes',
+    isOneShot: get('Type') === 'oneshot',
     pid: Number(get('MainPID')),
     testsItself: needsOwnTest(unit.map(({ text }) => text).join('\n'), Object.keys(variables)),
     next: command && {

@@ -11,10 +11,19 @@ import SERVICE_SCRIPT from '../../../hosts/scripts/client-service.sh';
 import USES_SCRIPT from '../../../hosts/scripts/client-uses.sh';
 import { toRootCommands } from '../../../hosts/service-commands.ts';
 import type { ExecOptions, Transport } from '../../../hosts/transport.ts';
+import { findCommand } from '../../client/command-line.ts';
 import { type ClientService, FILE_ROLES } from '../../client/evidence.ts';
 import type { ClientConfig, ClientDaemon, ClientProgram } from '../../client/types.ts';
 import type { ClientUse } from './host.ts';
-import { type Candidate, type Process, parseProcesses, parseServices, type Start } from './service-report.ts';
+import { describeProcesses, describeUnit, listLoadedFiles } from './launch.ts';
+import {
+  type Candidate,
+  type FindCommand,
+  type Process,
+  parseProcesses,
+  parseServices,
+  type Start,
+} from './service-report.ts';
 
 interface Scripts {
   readonly transport: Transport;
@@ -40,20 +49,44 @@ export class ServiceFinder {
 
   async findUse(config: ClientConfig, file: string): Promise<ClientUse> {
     const { program } = config;
-    if (program.daemon === undefined) return {};
+    const { daemon } = program;
     const key = JSON.stringify([program.id, program.service, file]);
-    const survey = this.#surveys.get(key) ?? this.#survey(program, program.daemon, file);
+    const survey = this.#surveys.get(key) ?? (daemon ? this.#survey(program, daemon, file) : this.#findLaunch(file));
     this.#surveys.set(key, survey);
     const { processes, ...use } = await survey;
-    if (use.service !== undefined || use.pids?.length) return use;
+    if (daemon === undefined || use.service !== undefined || use.pids?.length) return use;
     return { ...use, pids: processes.filter((each) => hasSameFiles(each, config)).map(({ pid }) => pid) };
+  }
+
+  /** For a script, or a program without a row in the table. The doctor never restarts those, so they get no service. */
+  async #findLaunch(file: string): Promise<Survey> {
+    const { base, name } = posix.parse(file);
+    const records = await this.#run(SERVICE_SCRIPT, [base.replace(/[^\w-]/g, '.'), name, name]);
+    const toCommand: FindCommand = ([executable, ...args], variables = {}) =>
+      executable === undefined ? undefined : { executable, args, variables };
+    const processes = parseProcesses(records, toCommand);
+    const units = parseServices(records, toCommand, processes);
+    const loader = { listConfigs: listLoadedFiles };
+    const starts = [...processes, ...units.flatMap(({ next }) => next ?? [])];
+    const used = await this.#listUsed(
+      file,
+      {},
+      starts.flatMap((start) => listConfigs(start, loader)),
+    );
+    const loads = (start: Start | undefined) => start && listConfigs(start, loader).some((path) => used.has(path));
+    const [unit, second] = units.filter(({ next }) => loads(next));
+    // Several units may run one script, each in its own way.
+    if (second !== undefined) return { processes };
+    return { processes, launch: unit ? describeUnit(unit) : describeProcesses(processes.filter(loads)) };
   }
 
   async #survey({ service: usual = '' }: ClientProgram, daemon: ClientDaemon, file: string): Promise<Survey> {
     const { executables } = daemon;
     const records = await this.#run(SERVICE_SCRIPT, [executables.join('|'), usual, posix.parse(file).name]);
-    const processes = parseProcesses(records, executables);
-    const candidates = parseServices(records, executables, processes);
+    const toCommand: FindCommand = (words, variables) => findCommand(words, executables, variables);
+    const processes = parseProcesses(records, toCommand);
+    // A one-shot unit runs a daemon's program only to test, signal or query it.
+    const candidates = parseServices(records, toCommand, processes).filter(({ isOneShot }) => !isOneShot);
     const starts = [...processes, ...candidates.flatMap(({ next }) => next ?? [])];
     const used = await this.#listUsed(file, daemon, [
       ...starts.flatMap((start) => listConfigs(start, daemon)),
@@ -65,10 +98,12 @@ export class ServiceFinder {
     const [first, ...others] = candidates
       .filter((each) => usesFile(each, usual, { loads, isAmong }))
       .toSorted((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state));
-    const pids = processes.filter(loads).map(({ pid }) => pid);
+    const loading = processes.filter(loads);
+    const pids = loading.map(({ pid }) => pid);
     if (first === undefined) {
       const { user, group = '' } = candidates.find(({ name }) => [usual, `${usual}.service`].includes(name)) ?? {};
-      return { processes, pids, usualAccount: user && SYSTEM_FOLDER.test(file) ? `${user}:${group}` : undefined };
+      const usualAccount = user && SYSTEM_FOLDER.test(file) ? `${user}:${group}` : undefined;
+      return { processes, pids, usualAccount, launch: describeProcesses(loading) };
     }
     const { init, name, state, user, group, canReload, pidFile, process, pid } = first;
     const [sudo = ''] = toRootCommands(this.#scripts.transport, ['']);
@@ -76,7 +111,7 @@ export class ServiceFinder {
     const test = first.testsItself ? undefined : await this.#findTest(first.next ?? process, daemon);
     return {
       processes,
-      unit: first.next && { path: first.ownFiles[0] ?? name, variables: Object.keys(first.next.command.variables) },
+      launch: describeUnit(first),
       // The user may run the program by hand while its service is stopped.
       pids: pid > 0 ? [process?.pid ?? pid] : pids,
       service: {
@@ -95,7 +130,11 @@ export class ServiceFinder {
   }
 
   /** @returns those of the paths that lead to the file */
-  async #listUsed(file: string, { includes = '' }: ClientDaemon, given: readonly string[]): Promise<Set<string>> {
+  async #listUsed(
+    file: string,
+    { includes = '' }: Pick<ClientDaemon, 'includes'>,
+    given: readonly string[],
+  ): Promise<Set<string>> {
     const paths = unique(given).filter((path) => cleanLine(path) === path);
     if (paths.length === 0) return new Set();
     const records = await this.#run(USES_SCRIPT, [file, includes], `${paths.join('\n')}\n`);
@@ -129,7 +168,7 @@ export class ServiceFinder {
 const onHost = (path: string): string => `:${path}`;
 
 /** In the form that client-uses.sh takes. */
-function listConfigs({ command, folder, root }: Start, daemon: ClientDaemon): string[] {
+function listConfigs({ command, folder, root }: Start, daemon: Pick<ClientDaemon, 'listConfigs'>): string[] {
   return daemon.listConfigs(command).flatMap((path) => {
     if (folder === undefined && !path.startsWith('/')) return [];
     return `${root}:${posix.resolve(folder ?? '/', path)}`;

@@ -7,9 +7,9 @@ import { type FailureGroup, groupFailures, listOutcomes, mergeEdits, type Outcom
 import { judgeTrial, type Trial } from '../../client/trial.ts';
 import type { ClientConfig } from '../../client/types.ts';
 import type { Edit } from '../../types.ts';
-import { findAccount } from './account.ts';
 import { checkEdits } from './check-edits.ts';
 import type { PlannedFiles } from './client-files.ts';
+import { findContext, hasOtherContext } from './context.ts';
 import type { ClientHost } from './host.ts';
 import { retestClient } from './index.ts';
 
@@ -68,8 +68,8 @@ async function tryFix(request: TrialRequest, group: FailureGroup, before: Outcom
   const retests = configs.map(async (config, index) => {
     const original = tests[index] ?? first.test;
     const changed = { ...original, config };
-    // Settings that did not parse show their account only now.
-    if (config.user !== original.config.user) changed.account = (await findAccount(host, changed, undefined)).account;
+    // Settings that did not parse show their context only now.
+    if (hasOtherContext(config, original.config)) Object.assign(changed, (await findContext(host, changed)).context);
     return retestClient(host, changed, options);
   });
   const trial = judgeTrial(first, edits, { before, after: (await Promise.all(retests)).flatMap(listOutcomes) });

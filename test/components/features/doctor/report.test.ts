@@ -144,6 +144,7 @@ describe('a client’s fault in source code', () => {
   const finding = { id: 'server-san-missing', title: 'Wrong name.', hosts: [''], certainty: 'proved' } as const;
   function report(state: ClientSummary['checks'][number]['state'], process?: ClientSummary['process']) {
     const client: ClientSummary = {
+      user: 'pi',
       ...{ id: 'python', name: 'Python', isGuessed: true, endpoints: [], settings: [], assumptions: [], process },
       verdict: state === 'failed' ? 'fails' : 'unchecked',
       checks: [{ id: 'name', title: 'name', state }],

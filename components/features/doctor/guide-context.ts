@@ -1,0 +1,57 @@
+/** Asks how a client is run. Until then, a test that failed differently from the pasted error is no diagnosis. */
+
+import { t } from '../../../src/base/language.ts';
+import type { ClientShell } from '../../../src/doctor/client/evidence.ts';
+import type { Mismatch } from './services.ts';
+import type { GuideStep } from './steps.ts';
+
+const ACCOUNT = /^[a-z_][\w.-]{0,31}$/i;
+
+interface NextSteps {
+  retest(shell: ClientShell | undefined): GuideStep;
+  askHost(): GuideStep;
+}
+
+export function askContext(mismatch: Mismatch, { retest, askHost }: NextSteps): GuideStep {
+  const { program, context, shell, tested, assumed } = mismatch;
+  if (assumed !== undefined) return askShell(mismatch, assumed, retest);
+  return {
+    kind: 'choice',
+    intro: [t`This test fails differently from the pasted error.`, context],
+    question: t`Is that how ${program} runs?`,
+    choices: [
+      { label: t`Yes`, detail: t`show this test’s result; the error may be old`, next: () => retest(shell) },
+      { label: t`Another account or folder`, detail: t`test it again`, next: () => askShell(mismatch, tested, retest) },
+      { label: t`On another host`, detail: t`search it for clients over SSH`, next: askHost },
+    ],
+  };
+}
+
+/** @param suggested the parts to ask for, with the values that Enter confirms */
+function askShell({ program, shell }: Mismatch, suggested: ClientShell, retest: NextSteps['retest']): GuideStep {
+  const reason = t`This test fails differently from the pasted error.`;
+  const askFolder = (known: ClientShell): GuideStep => {
+    if (suggested.folder === undefined) return retest(known);
+    const step: GuideStep = {
+      kind: 'text',
+      question: t`In which folder does ${program} run?`,
+      why: `${reason} ${t`Relative paths start from the folder that pwd prints.`}`,
+      initial: suggested.folder,
+      next: (folder) =>
+        /^[/~]/.test(folder) ? retest({ ...known, folder }) : { ...step, problem: t`Type the folder’s full path.` },
+    };
+    return step;
+  };
+  if (suggested.user === undefined) return askFolder({ ...shell });
+  const step: GuideStep = {
+    kind: 'text',
+    question: t`Which account runs ${program}?`,
+    why: `${reason} ${t`Type root if you start it with sudo.`}`,
+    initial: suggested.user,
+    next: (user) =>
+      ACCOUNT.test(user)
+        ? askFolder({ folder: shell?.folder, user })
+        : { ...step, problem: t`Type the account’s name.` },
+  };
+  return step;
+}

@@ -1,0 +1,46 @@
+/** Finds what starts a client: its unit, or else its running processes. */
+
+import { posix } from 'node:path';
+import { listOptionValues } from '../../client/command-line.ts';
+import type { ClientLaunch } from '../../client/evidence.ts';
+import { findScriptArgument } from '../../client/pasted-command.ts';
+import type { CommandLine } from '../../client/types.ts';
+import type { Candidate, Process } from './service-report.ts';
+
+const CONFIG_OPTION = /^(?:-c|--?(?:[\w.-]*[-._])?conf[\w.-]*)(?==|$)/;
+
+/** For a program without a row in the table. An editor or a pager names the file too, but in none of these places. */
+export function listLoadedFiles({ executable, args }: CommandLine): string[] {
+  const options = args.flatMap((word) => CONFIG_OPTION.exec(word)?.[0] ?? []);
+  const script = findScriptArgument(executable, args);
+  return [executable, ...(script === undefined ? [] : [script]), ...listOptionValues(args, ...options)];
+}
+
+export function describeUnit({ name, user = 'root', group, next, ownFiles }: Candidate): ClientLaunch | undefined {
+  if (next === undefined) return undefined;
+  return {
+    kind: 'unit',
+    name,
+    path: ownFiles[0],
+    // A dynamic account exists only while the unit runs.
+    user: next.user === undefined ? undefined : [user, group].filter(Boolean).join(':'),
+    folder: next.folder,
+    variables: Object.keys(next.command.variables),
+  };
+}
+
+/** @returns undefined unless all of them run alike */
+export function describeProcesses(processes: readonly Process[]): ClientLaunch | undefined {
+  // A container's paths and accounts are not the host's. They are read from the file that describes it.
+  const [first, ...others] = processes.filter(({ root }) => root === '');
+  if (first === undefined || others.some(({ user, folder }) => user !== first.user || folder !== first.folder))
+    return undefined;
+  return {
+    kind: 'process',
+    name: `${posix.basename(first.command.executable)}[${first.pid}]`,
+    user: first.user === 'UNKNOWN' ? undefined : first.user,
+    // A daemon moves to the root folder after it has read its settings.
+    folder: first.folder === '/' ? undefined : first.folder,
+    variables: first.variableNames,
+  };
+}

@@ -1,0 +1,122 @@
+/** As whom, in which folder and in which network a client is tested. The host is a fake. */
+import { describe, expect, it } from 'vitest';
+import type { ClientLaunch } from '../../../src/doctor/client/evidence.ts';
+import { findPastedShell } from '../../../src/doctor/client/pasted-shell.ts';
+import { findContext, resolveShell } from '../../../src/doctor/gather/client-check/context.ts';
+import type { ClientHost } from '../../../src/doctor/gather/client-check/host.ts';
+import { findPlace } from '../../../src/doctor/gather/client-check/place.ts';
+import { readClient } from '../../../src/doctor/gather/client-check/read-client.ts';
+
+const ETCDCTL = 'etcdctl --endpoints=https://kv1:2379 --cacert=ca.pem get a';
+const CONTAINERS = [
+  'shop_default 172.18.0.2 /shop-etcd-1,etcd shop /srv/shop',
+  'blog_default 172.19.0.2 /blog-etcd-1,etcd blog /srv/my blog',
+  'bridge 172.17.0.2 /kv,  ',
+].join('|');
+const VALUES: Record<string, string> = {
+  '~pi': '/home/pi',
+  '~root': '/root',
+  '~app': '/srv/app',
+  'docker containers': CONTAINERS,
+  'docker user bitnami/etcd': '1001',
+};
+
+const createHost = (hasRoot = true) =>
+  ({
+    name: 'kv1',
+    login: 'pi',
+    hasRoot,
+    workingFolder: '/home/pi',
+    findOwner: async () => ({ owner: 'root', mode: 0o644 }),
+    findIds: async () => undefined,
+    findValue: async (name: string) => VALUES[name],
+    readText: async () => ({ refusal: 'missing' }),
+    listFolder: async () => [],
+  }) as unknown as ClientHost;
+
+async function read(text: string, fileName?: string) {
+  const [config] = (await readClient(createHost(), text, { fileName })).configs;
+  if (config === undefined) throw new Error('no connection was read');
+  return config;
+}
+
+describe('a pasted command', () => {
+  async function findPastedContext(prompt: string, hasRoot = true) {
+    const host = createHost(hasRoot);
+    const pasted = findPastedShell(`pi@kv1:/tmp$ ls\n${prompt}${ETCDCTL}\nError: context deadline exceeded`);
+    const shell = pasted && (await resolveShell(host, pasted));
+    const config = await read(`${prompt.includes('sudo') ? 'sudo ' : ''}${ETCDCTL}`);
+    const { context, gaps } = await findContext(host, { config, shell });
+    return [context.account.name, context.workingFolder, gaps.length];
+  }
+
+  it.each([
+    ['root@kv1:/etc/etcd# ', 'root', '/etc/etcd'],
+    ['app@kv1:~/tls$ ', 'app', '/srv/app/tls'],
+    ['(venv) pi@kv1:~ $ ', 'pi', '/home/pi'],
+    ['pi@kv1:~/tls$ sudo ', 'root', '/home/pi/tls'],
+    ['kv1:~# ', 'root', '/root'],
+    ['[root@kv1 etcd]# ', 'root', undefined],
+    ['# ', 'root', undefined],
+    ['$ ', 'pi', undefined],
+    ['', 'pi', undefined],
+    ['stranger@laptop:/data$ ', 'pi', undefined],
+    ['root@laptop:/data# ssh kv1 ', 'pi', undefined],
+  ])('after %j runs as %s in %s', async (prompt, account, folder) => {
+    expect(await findPastedContext(prompt)).toEqual([account, folder, 0]);
+  });
+
+  it.each(['root@kv1:/etc/etcd# ', 'app@kv1:/etc/etcd$ '])(
+    'after %j gains nothing for a login without root',
+    async (prompt) => {
+      expect(await findPastedContext(prompt, false)).toEqual(['pi', '/etc/etcd', 1]);
+    },
+  );
+});
+
+it.each([
+  ['sudo python3 app.py', { user: 'pi', folder: '~', hasSudo: true }],
+  ['./app.py', { user: 'pi', folder: '~' }],
+  ['cat app.py', undefined],
+])('the prompt before %j shows a script’s shell: %j', (command, shell) => {
+  expect(findPastedShell(`pi@kv1:~$ ${command}\nTraceback`, '/home/pi/app.py')).toEqual(shell);
+});
+
+it.each<[ClientLaunch['kind'], string, string]>([
+  ['unit', 'app', 'app'],
+  ['process', 'pi', 'pi'],
+  ['process', 'app', 'root'],
+])('a %s of %s that runs root’s script is tested as that account, and %s gets a new key', async (kind, user, owner) => {
+  const [host, file] = [createHost(), '/opt/job.sh'];
+  const launch = { kind, name: 'job', user, folder: '/srv/app', variables: [] };
+  const config = await read(ETCDCTL, file);
+  const { context } = await findContext(host, { config, file, launch });
+  expect(context).toMatchObject({ account: { name: user }, workingFolder: '/srv/app' });
+  expect(await findPlace(host, { config, file, files: {}, ...context })).toMatchObject({ owner });
+});
+
+describe('a container that dials another by name', () => {
+  const command = ETCDCTL.replace('kv1', 'etcd').replace(' --cacert=ca.pem', '');
+  const compose = (more = '') => `services:\n  job:\n    image: bitnami/etcd\n    command: ${command}\n${more}`;
+  const external = '    networks: [shared]\nnetworks:\n  shared: { external: true, name: blog_default }\n';
+
+  it.each([
+    ['its own project’s', compose(), '/srv/shop/compose.yml', '172.18.0.2'],
+    ['that of a project in a folder with a space', compose(), '/srv/my blog/compose.yml', '172.19.0.2'],
+    ['that of an external network', compose(external), '/srv/shop/compose.yml', '172.19.0.2'],
+    ['that of its --network', `docker run --network shop_default bitnami/etcd ${command}`, undefined, '172.18.0.2'],
+  ])('reaches %s, as its image’s user', async (_, text, file, address) => {
+    const { containerAddresses, user, unchecked } = await read(text, file);
+    expect([containerAddresses?.get('etcd'), user, unchecked]).toEqual([address, '1001', undefined]);
+  });
+
+  it('is not tested from the host if its project does not run', async () => {
+    const { endpoints, unchecked } = await read(compose(), '/srv/wiki/compose.yml');
+    expect([endpoints, unchecked?.length]).toEqual([[], 1]);
+  });
+
+  it('finds no names in Docker’s default network', async () => {
+    const { containerAddresses } = await read(`docker run --network bridge app ${command.replace('//etcd', '//kv')}`);
+    expect(containerAddresses).toBeUndefined();
+  });
+});
