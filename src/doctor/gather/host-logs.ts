@@ -11,8 +11,8 @@ const MAX_UNPACKED_BYTES = 4_000_000;
 const PROGRAMS: Readonly<Record<string, Program>> = { kernel: 'kernel', file: 'etcd', container: 'etcd' };
 
 /**
+ * A line of an earlier start proves nothing about the latest one, so it counts only until that has an outcome.
  * @param host member name
- * @param isRunning true: only the last start counts. Otherwise the last two, as the latest attempt may have just begun
  */
 export function parseLogs(
   logs: FileReport['logs'],
@@ -20,15 +20,39 @@ export function parseLogs(
   isRunning: boolean,
 ): { lines: LogLine[]; broken: string[] } {
   const read = logs.map(({ name, kind, data }) => ({ name, program: PROGRAMS[kind], text: decompress(data) }));
-  const lines = read.flatMap(({ program, text = '' }) => {
+  const current = read.filter((log, index) => !read.slice(0, index).some((newer) => supersedes(newer, log)));
+  const lines = current.flatMap(({ program, text = '' }) => {
     const collector = new LogCollector({ host, tracksLast: true, program });
-    collector.push(selectLastStarts(text, isRunning ? 1 : 2));
+    const latest = selectLastStarts(text, 1);
+    collector.push(isRunning || hasOutcome(latest) ? latest : selectLastStarts(text, 2));
     return collector.end().lines;
   });
   return {
     lines,
     broken: read.flatMap(({ name, text }) => (text === undefined ? name : [])),
   };
+}
+
+/** k0s quotes etcd's lines in its own, with backslashes. */
+const START_MARKS = [
+  / systemd\[1\]: (?:Starting|Started) /,
+  /etcd Version: |"msg\\?":\\?"(?:Running: |loaded server configuration|initializing|starting (?:etcd|an etcd server)\\?")/,
+];
+const END_MARK =
+  /systemd\[1\]: .*(?:Main process exited|Failed with result|Stopped |Deactivated)|closed etcd server|"level\\?":\\?"fatal| C \| /;
+
+/** Whether the log of one start shows that etcd has served or ended. A long log has lost its beginning. */
+function hasOutcome(start: string): boolean {
+  if (END_MARK.test(start) || start.includes('ready to serve client requests')) return true;
+  return start !== '' && !START_MARKS.some((mark) => mark.test(start));
+}
+
+const getPod = (path: string): string | undefined => /^\/var\/log\/pods\/([^/]+)_/.exec(path)?.[1];
+
+/** The kubelet writes one file for each start of a pod. */
+function supersedes(newer: { name: string; text: string | undefined }, older: { name: string }): boolean {
+  const pod = getPod(newer.name);
+  return pod !== undefined && pod === getPod(older.name) && hasOutcome(newer.text ?? '');
 }
 
 /**
@@ -71,11 +95,7 @@ function decompress(data: Buffer): string | undefined {
  */
 export function selectLastStarts(text: string, attempts: number): string {
   const rows = text.split('\n');
-  const starts = [
-    / systemd\[1\]: (?:Starting|Started) /,
-    /etcd Version: |"msg":"(?:Running: |starting etcd"|loaded server configuration|initializing|starting an etcd server")/,
-  ];
-  for (const pattern of starts) {
+  for (const pattern of START_MARKS) {
     const at = rows.flatMap((row, index) => (pattern.test(row) ? [index] : []));
     // One start logs several marks close together: "Starting" and "Started", "Running" and "etcd Version".
     const first = at.filter((index, position) => position === 0 || !isSameStart(rows, at[position - 1] ?? 0, index));
@@ -87,10 +107,4 @@ export function selectLastStarts(text: string, attempts: number): string {
 
 /** Two marks belong to one start if no process ended between them. */
 const isSameStart = (rows: readonly string[], from: number, to: number): boolean =>
-  !rows
-    .slice(from, to)
-    .some((row) =>
-      /systemd\[1\]: .*(?:Main process exited|Failed with result|Stopped |Deactivated)|closed etcd server|"level":"fatal"| C \| /.test(
-        row,
-      ),
-    ) && to - from < 60;
+  !rows.slice(from, to).some((row) => END_MARK.test(row)) && to - from < 60;

@@ -1,6 +1,9 @@
 import { gzipSync as gzip } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
+import { diagnose } from '../../../src/doctor/diagnose.ts';
 import { listLoggedPeers, parseLogs, selectLastStarts } from '../../../src/doctor/gather/host-logs.ts';
+import { broken as breakCluster, down } from '../clusters/break.ts';
 
 describe('the log of a host', () => {
   const at = (seconds: number, tag: string, text: string) =>
@@ -63,10 +66,12 @@ describe('the last starts', () => {
   ])('%s', (_, rows, from) => expect(selectLastStarts(rows.join('\n'), 1)).toBe(rows.slice(from).join('\n')));
 
   it.each([
-    [true, ['c']],
-    [false, ['b', 'c']],
-  ])('are one if etcd runs, else two: %s', (isRunning, expected) => {
-    const data = gzip([...'abc'].flatMap((name) => [STARTING, `E | raft: ${name}`, STOPPED]).join('\n'));
+    ['one if etcd runs', true, [], ['c']],
+    ['one if the latest has ended', false, [STOPPED], ['c']],
+    ['two if the latest has just begun', false, [], ['b', 'c']],
+  ])('are %s', (_, isRunning, end, expected) => {
+    const earlier = [...'ab'].flatMap((name) => [STARTING, `E | raft: ${name}`, STOPPED]);
+    const data = gzip([...earlier, STARTING, 'E | raft: c', ...end].join('\n'));
     const logs = [
       { name: 'etcd', kind: 'journal', data },
       { name: 'empty', kind: 'file', data: Buffer.alloc(0) },
@@ -83,4 +88,32 @@ it('takes the last member that a log names for an address, not that of an earlie
   ];
   const logs = [{ name: 'etcd', kind: 'journal', data: gzip(rows.join('\n')) }];
   expect(listLoggedPeers(logs)).toEqual([{ id: 'bb', peerUrls: ['http://10.0.0.1:2380'] }]);
+});
+
+describe('the removal of a member in an earlier start', () => {
+  const say = (level: string, msg: string, error?: string) =>
+    JSON.stringify({ level, ts: '2026-01-02T09:00:00Z', caller: 'etcdmain/etcd.go:1', msg, error });
+  const START = say('info', 'Running: ');
+  const removed = [START, say('warn', 'server error', 'the member has been permanently removed from the cluster')];
+  const ended = [...removed, say('info', 'closed etcd server')];
+  const failed = [START, say('fatal', 'discovery failed', 'cannot fetch cluster info from peer urls')];
+  const quoteAsK0s = (row: string) => `time="2026-01-02 09:00:00" level=info msg=${JSON.stringify(row)} component=etcd`;
+  const toLog = (name: string, rows: string[]) => ({ name, kind: 'file', data: gzip(rows.join('\n')) });
+  const ofPod = (pod: string, rows: string[]) => toLog(`/var/log/pods/kube-system_${pod}/etcd/0.log`, rows);
+
+  it.each([
+    ['is over after another failure', [toLog('etcd.log', [...ended, ...failed])], false],
+    ['is over after another failure under k0s', [toLog('k0s.log', [...ended, ...failed].map(quoteAsK0s))], false],
+    ['counts while the next start has no outcome', [toLog('etcd.log', [...ended, START])], true],
+    ['is over after another failure of the pod', [ofPod('etcd-pi2_b', failed), ofPod('etcd-pi2_a', removed)], false],
+    ['counts while the pod’s next log is empty', [ofPod('etcd-pi2_a', []), ofPod('etcd-pi2_a', removed)], true],
+    ['counts beside another pod’s failure', [ofPod('etcd-events_b', failed), ofPod('etcd-pi2_a', removed)], true],
+  ])('%s', async (_, logs, isFound) => {
+    const evidence = await breakCluster(({ evidence, pi2 }) => {
+      down(evidence, pi2, 1);
+      for (const member of evidence.members) delete member.memberList;
+      evidence.lines.push(...parseLogs(logs, 'pi2', false).lines);
+    });
+    expect(diagnose(evidence, CATALOGUE).findings.some(({ id }) => id === 'member-removed')).toBe(isFound);
+  });
 });
