@@ -186,7 +186,8 @@ function classifyNameMismatch({ presented, name, port }: Handshake): Verdict['id
 /** @returns the other member that the presented certificate was issued for */
 function findOwner({ presented, presenter }: Handshake, evidence: Evidence): string | undefined {
   const [leaf] = presented.certificates;
-  if (leaf === undefined) return undefined;
+  // A wildcard is not issued for one member, even if it covers only one of those that are known.
+  if (leaf === undefined || leaf.dnsNames.some((name) => name.startsWith('*'))) return undefined;
   const [owner, ...others] = evidence.members.filter((member) => isValidForMember(leaf, member));
   // A certificate with the names of several members identifies none of them.
   if (owner === undefined || others.length > 0 || owner.name === presenter) return undefined;

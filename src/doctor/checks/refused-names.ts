@@ -63,9 +63,10 @@ const getHost = (name: string): string => (isIpAddress(name) ? name : name.repla
 
 const getKind = (name: string): string => (!isIpAddress(name) ? 'name' : name.includes(':') ? 'IPv6' : 'IPv4');
 
-/** A host may have two addresses; more are those of several hosts. */
+/** A host may have two addresses; more are those of several hosts, and so is a wildcard. */
 function isOfOneHost(names: readonly string[]): boolean {
-  const telling = names.filter((name) => !isLoopback(name) && !name.startsWith('*'));
+  if (names.some((name) => name.startsWith('*'))) return false;
+  const telling = names.filter((name) => !isLoopback(name));
   const addresses = telling.filter(isIpAddress);
   const hosts = new Set(telling.filter((name) => !isIpAddress(name)).map(getHost));
   return telling.length > 0 && hosts.size <= 1 && addresses.length <= 2;

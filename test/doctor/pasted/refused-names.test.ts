@@ -76,6 +76,12 @@ describe.each(Object.entries(LOGGED))('as %s logs it', (by, log) => {
     expect(findFirst(log(OF_ATTIC, '10.7.1.11'), log(OF_ATTIC, 'fd00::11'))).toBe(expected);
   });
 
+  it.each([[['*.etcd.lan']], [['*.etcd.lan', 'etcd.lan', 'localhost']]])('a wildcard is no member’s own: %j', (dns) => {
+    const wildcard = { ips: ['127.0.0.1'], dns };
+    const expected = by.startsWith('the dialled') ? 'peer-source-not-in-san' : 'peer-san-missing';
+    expect(findFirst(log(wildcard, '10.7.0.12'), log(wildcard, '10.7.0.13'))).toBe(expected);
+  });
+
   it('a certificate for all members is no member’s own', () => {
     const ofAll = { ips: ['10.7.0.11', '10.7.0.12', '10.7.0.13'], dns: ['attic', 'barn', 'cellar'] };
     expect(findFirst(log(ofAll, '10.7.1.12'), log(ofAll, '10.7.1.13'))).not.toBe('certificate-of-other-member');
