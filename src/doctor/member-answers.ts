@@ -42,6 +42,8 @@ export interface MembershipEvidence {
   clusters?: string[];
   /** The other clusters there that the user may as well have meant. */
   uncheckedClusters?: string[];
+  /** A member of one of those clusters has crashed. */
+  hasCrashedCluster?: true;
   /** Hosts whose login failed, and that are not among the members. */
   failedLogins?: string[];
 }

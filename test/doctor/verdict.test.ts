@@ -22,6 +22,10 @@ const withoutEtcd: Break = ({ evidence }) => {
   const host = { name: 'db1', isAbsent: true, settings: [], unknownSettings: [], files: {}, addresses: [] };
   Object.assign(evidence, { source: 'endpoints', members: [host], dials: [], client: undefined });
 };
+const unread: Break = ({ evidence }) => {
+  const host = { name: 'db1', settings: [], unknownSettings: [], files: {}, addresses: [] };
+  Object.assign(evidence, { source: 'endpoints', members: [host], dials: [], client: undefined });
+};
 
 describe('a cluster without a finding', () => {
   it.each<[string, Break, string, string, string, number]>([
@@ -31,6 +35,7 @@ describe('a cluster without a finding', () => {
     ['has a host without a login', has({ sshError: 'authentication' }), 'unchecked', 'unknown', 'login to pi2', 0],
     ['has a member that does not serve', hasPart('sample', { healthy: false }), 'fails', 'bad', 'pi2 fail', 5],
     ['is not there', withoutEtcd, 'unchecked', 'unknown', 'No etcd', 6],
+    ['is on a host that could not be read', unread, 'unchecked', 'unknown', 'db1', 6],
   ])('%s', async (_, change, result, mark, words, code) => {
     const inspection = await inspect(change);
     expect(toDiagnosisJson(inspection)).toMatchObject({ findings: [], verdict: { result } });

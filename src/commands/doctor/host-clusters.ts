@@ -4,7 +4,9 @@ import type { DoctorJob } from '../../../components/features/doctor/services.ts'
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { buildMemberEvidence } from '../../doctor/gather/member-evidence.ts';
 import type { GatherRequest } from '../../doctor/gather/request.ts';
+import { hasCrashed } from '../../doctor/repair/plan/restart-steps.ts';
 import type { HostCluster } from '../../hosts/discovery/clusters.ts';
 import { getSetting } from '../../hosts/discovery/instances.ts';
 import { formatDoctorCommand } from './format-command.ts';
@@ -13,12 +15,21 @@ import type { EndpointOptions } from './options.ts';
 export interface UncheckedCluster {
   name: string;
   warning: string;
+  hasCrashed: boolean;
 }
 
-function describeCluster({ instances }: HostCluster): string {
-  const state = instances.some(({ process }) => process !== undefined) ? t`running` : t`not running`;
+const hasCrashedMember = ({ instances }: HostCluster): boolean =>
+  instances.some((etcd) => hasCrashed(buildMemberEvidence(etcd, [])));
+
+function describeState(cluster: HostCluster): string {
+  if (hasCrashedMember(cluster)) return t`crashed`;
+  return cluster.instances.some(({ process }) => process !== undefined) ? t`running` : t`not running`;
+}
+
+function describeCluster(cluster: HostCluster): string {
+  const { instances } = cluster;
   const ofFirst = instances.slice(0, 1).flatMap((etcd) => [getSetting(etcd, 'advertise-client-urls'), etcd.label]);
-  return cleanLine([state, ...ofFirst].filter(Boolean).join(', '));
+  return cleanLine([describeState(cluster), ...ofFirst].filter(Boolean).join(', '));
 }
 
 /**
@@ -33,7 +44,7 @@ export const createTieBreaker =
         const command = formatDoctorCommand({ ...given, clientArguments: undefined, instance: other.name });
         const about = describeCluster(other);
         const warning = t`Another etcd on ${host} was not checked: ${other.name} (${about}). To check it: ${command}`;
-        leftOut.push({ name: cleanLine(other.name), warning: cleanLine(warning) });
+        leftOut.push({ name: cleanLine(other.name), warning: cleanLine(warning), hasCrashed: hasCrashedMember(other) });
       }
       return 0;
     }

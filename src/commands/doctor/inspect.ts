@@ -192,6 +192,7 @@ export async function gatherEndpoints(
   });
   const { leftOut } = located;
   if (leftOut.length > 0) evidence.uncheckedClusters = leftOut.map(({ name }) => name);
+  if (leftOut.some(({ hasCrashed }) => hasCrashed)) evidence.hasCrashedCluster = true;
   const warnings = [...leftOut.map(({ warning }) => warning), ...warnOfWithheld(opened)];
   const clients = await listClients(located.hosts, opened, options.signal);
   return { evidence: withReplaceable(await addWarnings(evidence, ONLY_SAMPLES, warnings), given), clients };

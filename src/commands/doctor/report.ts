@@ -86,7 +86,7 @@ function findUntestedError({ client, gaps }: Diagnosis): WizardError | undefined
   return new WizardError('bad-input', t`No etcd endpoint was found in ${place}.`, { why: gaps.join(' ') });
 }
 
-/** Prints a diagnosis. @returns 0 nothing found, 5 a fault, 6 no etcd, 65 a client without an endpoint to test */
+/** Prints a diagnosis. @returns 0 nothing found, 5 a fault, 6 nothing seen, 65 a client without an endpoint to test */
 export async function printReport(io: CommandIo, shown: ReportInput): Promise<number> {
   const { evidence, diagnosis, next, bundle, repairCommand } = shown;
   const matrices = buildMatrices(evidence, diagnosis.findings, CATALOGUE);
@@ -125,9 +125,16 @@ export const toDiagnosisJson = (inspection: VerdictInput) => ({
   verdict: decideVerdict(inspection),
 });
 
-/** A partial check exits with 0, as released. One that found no etcd has checked nothing. */
+/** A partial check exits with 0, as released, unless it saw nothing or left out an etcd that has crashed. */
 export function getExitCode(evidence: Evidence, diagnosis: Diagnosis): number {
   const verdict = decideVerdict({ evidence, diagnosis });
   if (verdict.result === 'fails') return EXIT.findings;
-  return isUnseen(verdict, 'etcd') ? EXIT.unknown : EXIT.ok;
+  const isUnknown = isUnseen(verdict, 'etcd') || evidence.hasCrashedCluster || hasSeenNothing(evidence);
+  return isUnknown ? EXIT.unknown : EXIT.ok;
+}
+
+/** The hosts could not be read, and no port of etcd was tried. */
+function hasSeenNothing({ source, members, dials }: Evidence): boolean {
+  if (source === 'lines' || members.length === 0 || dials.length > 0) return false;
+  return members.every(({ process, sample }) => process === undefined && sample === undefined);
 }

@@ -4,14 +4,17 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
+import { diagnoseEvidence } from '../../../src/commands/doctor/diagnosis.ts';
 import { inspectEndpoints } from '../../../src/commands/doctor/inspect.ts';
 import { createInspectOptions } from '../../../src/commands/doctor/inspect-options.ts';
 import { canAdopt } from '../../../src/commands/doctor/next.ts';
 import type { EndpointOptions } from '../../../src/commands/doctor/options.ts';
+import { getExitCode } from '../../../src/commands/doctor/report.ts';
 import { decideVerdict } from '../../../src/doctor/verdict.ts';
 import { listUnseen } from '../../../src/doctor/verdict-queries.ts';
 import { renderHeader } from '../../../src/etcd/render.ts';
 import { createFolder } from '../../create-folder.ts';
+import { broken } from '../../doctor/clusters/break.ts';
 import { fakeIo } from '../app/fake-io.ts';
 import { createHost, describeEtcd, FILES, formatSettings } from './shared-host.ts';
 
@@ -83,6 +86,20 @@ it('takes files that fit neither etcd, or one each, for no evidence', async () =
 it('stops at an unknown name, and if the user chooses none', async () => {
   await expect(inspect({ instance: 'stage' })).rejects.toMatchObject({ code: 'usage' });
   await expect(inspect({}, BOTH, '')).rejects.toMatchObject({ code: 'interrupted' });
+});
+
+it.each([
+  ['crashed', { ActiveState: 'failed' }, 6],
+  ['stopped', { ActiveState: 'inactive' }, 0],
+])('beside a healthy etcd, one that is left out and %s decides the exit code', async (_, state, code) => {
+  const { evidence } = await inspect({}, [
+    describeEtcd('production'),
+    describeEtcd('staging', { isRunning: false, state }),
+  ]);
+  const healthy = diagnoseEvidence(
+    await broken((cluster) => void Object.assign(cluster.evidence, { hasCrashedCluster: evidence.hasCrashedCluster })),
+  );
+  expect(getExitCode(healthy.evidence, healthy.diagnosis)).toBe(code);
 });
 
 it('offers two members of the same name by their units', async () => {

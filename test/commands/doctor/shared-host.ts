@@ -35,12 +35,18 @@ export const formatSettings = (name: Name, more: object = {}): string =>
     .map(([key, value]) => `${key}=${value}\n`)
     .join('');
 
-export function describeEtcd(name: Name, { isRunning = true, more = {}, file = `/etc/${name}.env`, header = '' } = {}) {
+export function describeEtcd(
+  name: Name,
+  { isRunning = true, more = {}, file = `/etc/${name}.env`, header = '', state = { ActiveState: 'failed' } } = {},
+) {
   const pid = PORTS[name];
-  const state: Record<string, string | number> = isRunning ? { MainPID: pid } : { ActiveState: 'failed' };
   return [
     ...(isRunning ? process({ pid, environment: listVariables(name, more), user: 'root' }) : []),
-    ...unit(`etcd-${name}`, `[Service]\nEnvironmentFile=${file}\nExecStart=/usr/bin/etcd\n`, state),
+    ...unit(
+      `etcd-${name}`,
+      `[Service]\nEnvironmentFile=${file}\nExecStart=/usr/bin/etcd\n`,
+      isRunning ? { MainPID: pid } : state,
+    ),
     text(file, header + formatSettings(name, more)),
   ];
 }

@@ -23,7 +23,7 @@ export const START_WAIT = 120;
 export const CHECK_WAIT = 20;
 
 /** Only systemd has an exit code. A static pod should always run, and the kubelet waits up to five minutes between starts. */
-export function hasCrashed({ process, notRunning, manager }: MemberEvidence): boolean {
+export function hasCrashed({ process, notRunning, manager }: Partial<MemberEvidence>): boolean {
   if (process !== undefined || notRunning === undefined) return false;
   const hasFailed = Boolean(notRunning.exitCode) || /crashed|failed|auto-restart/.test(notRunning.said);
   return hasFailed || manager?.kind === 'static-pod';
