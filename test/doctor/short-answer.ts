@@ -3,6 +3,7 @@ import { expect } from 'vitest';
 import type { Inspection } from '../../src/commands/doctor/diagnosis.ts';
 import { dropProfileCommands, fillProfileName } from '../../src/commands/doctor/report.ts';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
+import { listBeginnings } from '../../src/doctor/report/fit-sections.ts';
 import { suggestCheck, suggestNextSteps } from '../../src/doctor/report/next-step.ts';
 import { buildReportSections } from '../../src/doctor/report/render.ts';
 import { formatDiagnosis } from '../../src/frontends/doctor-text.ts';
@@ -40,8 +41,13 @@ export function expectShortAnswer(inspection: Inspection): void {
   const isOnHosts = members.every(({ container, manager }) => !container && manager?.kind === 'systemd');
   if (source === 'profile' && isOnHosts) expect(text).not.toMatch(CONTAINER_ADVICE);
 
+  const [first] = dropProfileCommands(inspection.diagnosis).findings;
+  const [firstStep = ''] = first?.fix.words ?? [];
+  const [opening = ''] = listBeginnings(firstStep);
+  if (unwrap(text).includes(unwrap(`Fix: ${opening}`)) && opening !== '' && first?.fix.procedure === undefined)
+    expect(unwrap(text), 'the first step is whole').toContain(unwrap(firstStep));
+
   const fix = /Fix: (?!You may have to).*/s.exec(text)?.[0].replace(/\s+/g, ' ') ?? '';
   if (!HARMFUL_STEP.test(fix)) return;
-  const [first] = dropProfileCommands(inspection.diagnosis).findings;
   for (const step of first?.fix.words ?? []) expect(unwrap(text)).toContain(unwrap(step));
 }

@@ -166,7 +166,7 @@ interface FixForms {
   least: FixForm;
   /** A client's commands and edits in their most compact form. They are useless if incomplete. */
   exact?: ReportSection[];
-  /** Growing parts of the first step. */
+  /** The first step beside the wizard's own command. */
   partial: ReportSection[][];
   whole: FixForm;
   /** Read-only commands of a fix that has no others. */
@@ -191,8 +191,8 @@ function listFixForms(finding: Finding, input: ReportInput): FixForms {
     return [fixText(steps.join(' '))];
   };
   const approach = describeProcedure(finding, catalogue.causes, hasOneMember(evidence));
-  const beginnings = approach === undefined ? words.slice(0, 1).flatMap(listBeginnings) : [approach];
-  const first = say(...beginnings.slice(0, 1));
+  // The first step is never cut: its action, or half of it, may follow an explanation.
+  const first = approach === undefined ? say(...words.slice(0, 1)) : say(approach);
   const rest = approach === undefined ? t`All steps` : t`Read all steps before you start`;
   const repair = describeRepair(finding, evidence, catalogue.causes);
   const isEnough = repair !== undefined || finding.fix.by === 'defrag' || finding.fix.by === 'restart';
@@ -205,7 +205,7 @@ function listFixForms(finding: Finding, input: ReportInput): FixForms {
   if (fixCommand !== undefined) {
     const run = { ...command(fixCommand), item: t`Or let the wizard fix it:` };
     const sections = [{ ...run, item: t`Fix:` }];
-    const partial = beginnings.map((each) => [...say(each), run]);
+    const partial = first.length === 0 ? [] : [[...first, run]];
     return { least: { sections, rest }, partial, whole: { sections: partial.at(-1) ?? sections, rest }, look: [] };
   }
   const changes = commands.filter((each) => !looksOnly(each));
@@ -226,7 +226,7 @@ function listFixForms(finding: Finding, input: ReportInput): FixForms {
   const least = { sections: first, rest };
   return {
     least,
-    partial: beginnings.slice(1).map((each) => say(each)),
+    partial: [],
     whole: isSeparable ? { sections: all, rest: shown === changes ? t`Details` : rest } : least,
     look: looks,
   };

@@ -179,7 +179,8 @@ const detectDialledElsewhere: Check = inPastedText(({ lines }) => {
     lines: failed,
     values: { given: first.name, listed: address },
     instructions: [
-      t`Set etcd’s --advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) to http://{given}:2379 (https with TLS), then restart it or recreate its container. The client’s settings are correct: it reached {given}, and the member list sent it to {listed}.`,
+      t`Set etcd’s --advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) to http://{given}:2379 (https with TLS), then restart it or recreate its container.`,
+      t`The client’s settings are correct: it reached {given}, and the member list sent it to {listed}.`,
       t`If the member list has no such address, the client’s host resolves {given} to itself: check its /etc/hosts.`,
     ],
     commands: ['etcdctl --endpoints={given}:2379 member list', 'getent hosts {given}'],
@@ -209,9 +210,15 @@ const detectHandedOutAddress: Check = inPastedText(({ lines }) => {
     lines: found.lines,
     values: { url: given.url, listed: listed.url },
     instructions: [
-      isName
-        ? t`Make the listed names resolvable on the client’s host. Alternatively, change each member’s advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) from {listed} to its own client-reachable address and restart it.`
-        : t`On etcd’s host, change advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) from {listed} to {url} and restart it. With several members, each uses its own address.`,
+      ...(isName
+        ? [
+            t`Make the listed names resolvable on the client’s host.`,
+            t`Alternatively, change each member’s advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) from {listed} to its own client-reachable address and restart it.`,
+          ]
+        : [
+            t`On etcd’s host, change advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) from {listed} to {url} and restart it.`,
+            t`With several members, each uses its own address.`,
+          ]),
       ...(isOfPatroni
         ? [t`Until then, use_proxies: true in Patroni’s etcd section stops it from requesting the list.`]
         : []),

@@ -80,7 +80,8 @@ const ENDED_WATCH: Pattern = {
   when: (line, _match, lines) => isEndedWatch(line, lines),
   title: t`etcdctl’s own timeout ends the watch: nothing changed within a second`,
   instructions: [
-    t`If "get" works on the same endpoint, the address, network and etcd are fine. A watch waits until the key changes, and a proxy holds back even the response header until then. etcdctl up to 2.2.4 does not wait that long: use 2.2.5, 2.3 or later.`,
+    t`Use etcdctl 2.2.5, 2.3 or later: older versions do not wait until the key changes.`,
+    t`If "get" works on the same endpoint, the address, network and etcd are fine. A watch waits until the key changes, and a proxy holds back even the response header until then.`,
     t`Until then, set a longer timeout or watch with curl.`,
   ],
   commands: ['etcdctl --version', 'etcdctl --timeout 24h watch KEY', 'curl "http://{target}/v2/keys/KEY?wait=true"'],

@@ -119,7 +119,10 @@ const detectListenerElsewhere: Check = ({ lines, printed = [] }) => {
 const CLIENT_PORT = 2379;
 
 const OPEN_PORT: Remedy = {
-  instructions: t`Set --listen-client-urls to 0.0.0.0 or the host’s address, and --advertise-client-urls to the address clients use (in Debian’s /etc/default/etcd: ETCD_LISTEN_CLIENT_URLS and ETCD_ADVERTISE_CLIENT_URLS). Without TLS, anyone who can reach the port can then read and write all data.`,
+  instructions: [
+    t`Set --listen-client-urls to 0.0.0.0 or the host’s address, and --advertise-client-urls to the address clients use. Without TLS, anyone who can reach the port can then read and write all data.`,
+    t`In Debian’s /etc/default/etcd, these are ETCD_LISTEN_CLIENT_URLS and ETCD_ADVERTISE_CLIENT_URLS.`,
+  ],
   commands: [({ settings }) => settings, ({ restart }) => restart, 'sudo ss -ltnp | grep etcd'],
 };
 const DIAL_IT: Remedy = {

@@ -37,7 +37,8 @@ const UNKNOWN_SERVICE: Pattern = {
   when: (_line, { groups }, lines) => /\.svc\b/.test(groups?.name ?? '') || isInPod(lines),
   title: t`The pod is waiting for {name}, which the cluster DNS cannot resolve`,
   instructions: [
-    t`Compare the name with the existing services: SERVICE.NAMESPACE.svc. Charts derive it from the release name, so if you use a different release name or your own etcd, point the chart’s etcd host setting to the existing service.`,
+    t`Compare the name with the existing services: SERVICE.NAMESPACE.svc.`,
+    t`Charts derive it from the release name, so if you use a different release name or your own etcd, point the chart’s etcd host setting to the existing service.`,
     t`A name with a pod before the service resolves only while that pod is ready, unless the service has publishNotReadyAddresses: true. If all of that is correct, check that the DNS pods are running.`,
   ],
   commands: ['kubectl get service -A | grep -i etcd', 'kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide'],
@@ -193,7 +194,10 @@ export const nameUnknown: Cause = {
   checks: [detectFailedNames, detectDefaultBridge],
   ruledOutBy: [nameResolves],
   leadsTo: ['server-san-missing', 'initial-cluster-mismatch', 'service-restarts'],
-  instructions: t`Make the name resolvable on that host, or use IP addresses. With /etc/hosts entries on every member, etcd does not depend on a DNS server that may itself need etcd. If cloud-init rewrites the file on every boot, as on Raspberry Pi OS, also add the entries to its template in /etc/cloud/templates; "handoff dns --install-hosts" does both.`,
+  instructions: [
+    t`Make the name resolvable on that host, or use IP addresses.`,
+    t`With /etc/hosts entries on every member, etcd does not depend on a DNS server that may itself need etcd. If cloud-init rewrites the file on every boot, as on Raspberry Pi OS, also add the entries to its template in /etc/cloud/templates; "handoff dns --install-hosts" does both.`,
+  ],
   commands: ['getent hosts {name}', 'cat /etc/resolv.conf', 'etcd-wizard handoff dns PROFILE'],
   fixedBy: 'names',
   remedies: {

@@ -18,7 +18,8 @@ const PROXY_ALONE: Pattern = {
   blames: 'nobody',
   title: t`The etcd proxy cannot forward requests because no member is responding`,
   instructions: [
-    t`The proxy gets the member list from the peer URLs in --initial-cluster or from its discovery URL. Test each URL from the proxy’s host: it should return a list. If none does, etcd is not running on those hosts or a firewall blocks port 2380.`,
+    t`From the proxy’s host, test each peer URL that it gets from --initial-cluster or its discovery URL: it should return a member list.`,
+    t`If none does, etcd is not running on those hosts or a firewall blocks port 2380.`,
     t`If the members have moved, the proxy still has their old addresses in the "proxy" subdirectory of its data directory. Stop the proxy, move that subdirectory aside and start the proxy with the new addresses. It stores no keys.`,
   ],
   commands: ['curl http://MEMBER:2380/members', ({ settings }) => settings, ({ restart }) => restart],
@@ -37,7 +38,8 @@ const GONE_ENDPOINT: Pattern = {
   when: (line, _match, lines) => line.program !== 'etcd' && line.port !== 'peer' && namesAsGone(line, lines),
   title: t`A client still lists {remote} as an endpoint, but that host is gone`,
   instructions: [
-    t`Remove {remote} from the client’s endpoints and restart the client. For the API server, the setting is --etcd-servers: with RKE, remove the host from cluster.yml and run "rke up"; with Kubespray, remove it from the inventory. Until then, the client uses the other endpoints.`,
+    t`Remove {remote} from the client’s endpoints and restart the client.`,
+    t`For the API server, the setting is --etcd-servers: with RKE, remove the host from cluster.yml and run "rke up"; with Kubespray, remove it from the inventory. Until then, the client uses the other endpoints.`,
     t`Also check whether the host is still in the member list: if so, it counts toward the quorum.`,
   ],
   commands: ['etcdctl member list -w table'],
@@ -65,7 +67,10 @@ const detectContainerAddress: Check = inPastedText(({ lines }) => {
     text: quoteLine(failed),
     lines: [failed],
     values: { remote: address, port },
-    instructions: t`That address is reachable only from the container’s host, and on macOS and Windows not even from there. Publish the port (-p {port}:{port}) and connect to localhost on that host, or to the host’s address from elsewhere. This requires etcd to listen on 0.0.0.0.`,
+    instructions: [
+      t`Publish the port (-p {port}:{port}) and connect to localhost on the container’s host, or to that host’s address from elsewhere. This requires etcd to listen on 0.0.0.0.`,
+      t`The container’s own address is reachable only from its host, and on macOS and Windows not even from there.`,
+    ],
     commands: ['docker port CONTAINER', 'curl http://localhost:{port}/version'],
   };
 });
@@ -114,7 +119,8 @@ export const peerUnreachable: Cause = {
       blames: 'other',
       when: (line, _match, lines) => line.port !== 'peer' && !isEndedWatch(line, lines),
       instructions: [
-        t`{remote} looks like a Docker network address, which is reachable only from the container’s host, and on macOS and Windows not even from there. Connect to the host’s own address and a published port (-p 2379:2379).`,
+        t`Connect to the Docker host’s own address and a published port (-p 2379:2379).`,
+        t`{remote} looks like a Docker network address, which is reachable only from the container’s host, and on macOS and Windows not even from there.`,
         t`If it is a host’s address, open port 2379 to this client and check that the host is up.`,
       ],
       commands: ['sudo docker port CONTAINER', 'nc -vz -w 3 {remote} 2379'],

@@ -62,7 +62,8 @@ const describeTlsTermination = (named: LogLine, failed: readonly LogLine[]): Obs
   text: [quoteLine(named), ...failed.slice(0, 2).map(quoteLine)],
   lines: failed,
   instructions: [
-    t`Configure it to forward TCP unchanged (AWS: a network load balancer with a TCP listener; nginx: "stream"; HAProxy: "mode tcp"; an ingress: TLS passthrough). Every member’s certificate must then include the name that clients connect to.`,
+    t`Configure it to forward TCP unchanged (AWS: a network load balancer with a TCP listener; nginx: "stream"; HAProxy: "mode tcp"; an ingress: TLS passthrough).`,
+    t`Every member’s certificate must then include the name that clients connect to.`,
     t`Or skip the load balancer and give the client all member addresses: the etcd client does its own load balancing.`,
   ],
   commands: ['openssl s_client -connect HOST:PORT -showcerts </dev/null | grep issuer'],

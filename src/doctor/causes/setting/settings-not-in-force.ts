@@ -164,7 +164,10 @@ const detectOldAddress: Check = inPastedText(({ lines }) => {
     title: t`etcd listens only on localhost: since 2.0, --addr only advertises an address`,
     text: [command, ...refused.slice(0, 1)].map(quoteLine),
     lines: refused,
-    instructions: t`Remove --addr and start etcd with --listen-client-urls=http://0.0.0.0:2379,http://0.0.0.0:4001 and --advertise-client-urls=http://ADDRESS:2379,http://ADDRESS:4001. ADDRESS is what clients connect to: for a container, its host’s address, with both ports published.`,
+    instructions: [
+      t`Remove --addr and start etcd with --listen-client-urls=http://0.0.0.0:2379,http://0.0.0.0:4001 and --advertise-client-urls=http://ADDRESS:2379,http://ADDRESS:4001.`,
+      t`ADDRESS is what clients connect to: for a container, its host’s address, with both ports published.`,
+    ],
   };
 });
 

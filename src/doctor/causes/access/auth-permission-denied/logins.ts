@@ -156,7 +156,8 @@ export const ENDED_LOGIN: Pattern = {
   when: ifText((lines) => !usesJwt(lines)),
   title: t`The client’s etcd token has expired, and the client does not log in again`,
   instructions: [
-    t`Restart the client, and have it log in again on this error (code 16, Unauthenticated): create a new client object or call Authenticate again. etcdctl, the Go client and newer versions of some other clients do this automatically.`,
+    t`Restart the client, and have it log in again on this error (code 16, Unauthenticated): create a new client object or call Authenticate again.`,
+    t`etcdctl, the Go client and newer versions of some other clients do this automatically.`,
     t`The user, password and roles are correct: the client was logged in. A member drops a token after five minutes without a request, when it restarts and when users or roles change.`,
     t`For clients with long idle periods, extend the token lifetime: --auth-token-ttl=86400 (seconds) on all members (etcd 3.5 and later, and the last 3.3 and 3.4 releases). With --auth-token=jwt,… a token is also valid on all members and across restarts.`,
   ],

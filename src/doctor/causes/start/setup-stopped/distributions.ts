@@ -7,7 +7,10 @@ const K3S: readonly SetupPattern[] = [
   {
     match: /critical configuration (?:value )?mismatch(?:ed)?(?: between servers)?: (?<setting>[\w-]+)/,
     title: t`This server cannot join because its {setting} differs from the first server’s`,
-    instructions: t`Set {setting} to the first server’s value, in /etc/rancher/k3s/config.yaml (RKE2: /etc/rancher/rke2/config.yaml) or in the service flags. If the first server does not set it, remove it here too. Then restart this server.`,
+    instructions: [
+      t`Set {setting} to the first server’s value, in /etc/rancher/k3s/config.yaml (RKE2: /etc/rancher/rke2/config.yaml) or in the service flags.`,
+      t`If the first server does not set it, remove it here too. Then restart this server.`,
+    ],
     commands: ['sudo grep -rn {setting} /etc/rancher /etc/systemd/system', ({ restart }) => restart],
   },
   {
@@ -113,7 +116,8 @@ const KOPS: readonly SetupPattern[] = [
     match: /cannot find self "?(?<name>[\w.-]+)"? in list of peers|no volumes (?:found to mount|were mounted)/i,
     title: t`etcd-manager has no volume or cannot find itself among the control plane nodes`,
     instructions: [
-      t`etcd’s data is on cloud volumes, which etcd-manager finds by their tags. Check that each volume exists, is in its host’s zone, is not attached to an old host and has the tags k8s.io/etcd/main (or events) and KubernetesCluster.`,
+      t`Check that each of etcd’s cloud volumes exists, is in its host’s zone, is not attached to an old host and has the tags k8s.io/etcd/main (or events) and KubernetesCluster.`,
+      t`etcd’s data is on cloud volumes, which etcd-manager finds by their tags.`,
       t`Do not create new volumes: the old ones hold the data.`,
     ],
     commands: [

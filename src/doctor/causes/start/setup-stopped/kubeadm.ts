@@ -159,7 +159,8 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
     match: /no etcd endpoint annotations were found/,
     title: t`kubeadm cannot find etcd’s address because the pod’s annotation is missing`,
     instructions: [
-      t`An old kubeadm created this pod, or its manifest was edited manually. On each control plane node, add the annotation to /etc/kubernetes/manifests/etcd.yaml with that host’s own address: kubeadm.kubernetes.io/etcd.advertise-client-urls: https://ADDRESS:2379`,
+      t`On each control plane node, add the annotation to /etc/kubernetes/manifests/etcd.yaml with that host’s own address: kubeadm.kubernetes.io/etcd.advertise-client-urls: https://ADDRESS:2379`,
+      t`An old kubeadm created this pod, or its manifest was edited manually.`,
       t`The kubelet then restarts etcd, so change one host at a time.`,
     ],
     commands: ['grep -n advertise-client-urls /etc/kubernetes/manifests/etcd.yaml'],
