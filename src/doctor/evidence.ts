@@ -27,7 +27,7 @@ export type EvidenceSource = 'profile' | 'endpoints' | 'lines';
 
 /** Includes kinds that only occur in pasted text. `command`: started by hand. `etcd-manager`: kOps. */
 export type ManagerKind = EtcdService['kind'] | PastedKind;
-type PastedKind = 'pod' | 'k0s' | 'rke' | 'talos' | 'snap' | 'etcd-manager' | 'windows' | 'command';
+type PastedKind = 'pod' | 'rke' | 'talos' | 'snap' | 'etcd-manager' | 'windows' | 'command';
 
 /** What starts etcd on a host. */
 export interface Manager {
@@ -38,6 +38,8 @@ export interface Manager {
   logFile?: string;
   /** Only of an inspected host. */
   rancher?: Rancher;
+  /** Only of k0s on an inspected host. */
+  usesOpenrc?: boolean;
 }
 
 export interface Evidence extends PastedClient, MembershipEvidence {

@@ -50,12 +50,25 @@ it.each([true, false])('counts a refused promotion only while there is a learner
   expect(diagnosis.findings.some(({ id }) => id === 'learner')).toBe(isLearner);
 });
 
-it.each([true, false])('forgets an election only once both members serve: %s', (servesGrpc) => {
-  const row = { level: 'info', caller: 'raft/raft.go:1', msg: '252902638f78db76 is starting a new election at term 2' };
-  const { lines } = parseLogs([{ name: 'log', kind: 'file', data: gzipSync(JSON.stringify(row)) }], 'pi1', true);
-  const hostAnswers = { url: 'https://pi1:2379', servesGrpc };
-  const members = [{ name: 'pi1', addresses: [], files: {}, settings: [], unknownSettings: [], hostAnswers }];
-  const otherMembers = [{ name: 'pi2', state: 'serving', isListening: true } as const];
-  const current = dropOutdatedLines({ ...EMPTY_EVIDENCE, source: 'endpoints', lines, members, otherMembers });
-  expect(current.lines).toHaveLength(servesGrpc ? 0 : 1);
-});
+it.each([
+  [true, 'serving', true, true],
+  [false, 'serving', true, false],
+  [true, 'unseen', true, true],
+  [true, 'unseen', false, false],
+  [true, 'failing', true, false],
+] as const)(
+  'if it serves (%s) and its peer is %s and listens (%s), a member’s election is over: %s',
+  (servesGrpc, state, isListening, isOver) => {
+    const row = {
+      level: 'info',
+      caller: 'raft/raft.go:1',
+      msg: '252902638f78db76 is starting a new election at term 2',
+    };
+    const { lines } = parseLogs([{ name: 'log', kind: 'file', data: gzipSync(JSON.stringify(row)) }], 'pi1', true);
+    const hostAnswers = { url: 'https://pi1:2379', servesGrpc };
+    const members = [{ name: 'pi1', addresses: [], files: {}, settings: [], unknownSettings: [], hostAnswers }];
+    const otherMembers = [{ name: 'pi2', state, isListening }];
+    const current = dropOutdatedLines({ ...EMPTY_EVIDENCE, source: 'endpoints', lines, members, otherMembers });
+    expect(current.lines).toHaveLength(isOver ? 0 : 1);
+  },
+);

@@ -47,9 +47,10 @@ function suggestForCluster({ evidence, diagnosis }: Inspection, given: EndpointO
   return others ? [repeatCommand({ ...given, ssh: [...given.ssh, ...others.logins] }), ...adopt] : adopt;
 }
 
-/** `adopt` cannot be told which of a host's clusters is meant. */
+/** `adopt` cannot be told which of a host's clusters is meant, and refuses an etcd that has no service of its own. */
 export const canAdopt = ({ members, clusters }: Evidence): boolean =>
-  clusters === undefined && members.every(({ manager }) => manager === undefined || isInitName(manager.kind));
+  clusters === undefined &&
+  members.every(({ manager, process }) => (manager ? isInitName(manager.kind) : process === undefined));
 
 const isProved = ({ certainty }: Finding): boolean => certainty === 'proved';
 const isPossible = ({ certainty }: Finding): boolean => certainty === 'possible';

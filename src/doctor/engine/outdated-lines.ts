@@ -123,13 +123,13 @@ function isAlarmCleared(evidence: Evidence, { host = '', raw }: LogLine): boolea
 
 const WITHOUT_PEERS = /starting a new election|sent Msg(?:Pre)?Vote request|prober detected unhealthy status/;
 
-/** The member waited for peers without a login. It serves now, and its host reaches each of them. */
+/** The member waited for peers without a login. It serves now, and its host reaches each of their peer ports. */
 function isQuorumBack(evidence: Evidence, { host = '', raw }: LogLine): boolean {
   const { otherMembers = [] } = evidence;
   if (otherMembers.length === 0 || !WITHOUT_PEERS.test(raw) || /x509|tls: |EOF/.test(raw)) return false;
   const { sample, hostAnswers } = findMember(evidence, host) ?? {};
   if (!(sample?.healthy ?? hostAnswers?.servesGrpc)) return false;
-  return otherMembers.every(({ state, isListening }) => state === 'serving' && isListening);
+  return otherMembers.every(({ state, isListening }) => (state === 'serving' || state === 'unseen') && isListening);
 }
 
 /** kubeadm and K3s keep asking until a joining member has caught up. No member is a learner now. */

@@ -111,14 +111,6 @@ const createPod = (name = 'POD'): Service => ({
   log: () => `kubectl logs ${name} --previous`,
 });
 
-const K0S: Service = {
-  ...createUnit('k0scontroller'),
-  status: 'sudo k0s status',
-  start: 'sudo k0s start',
-  stop: 'sudo k0s stop',
-  restart: 'sudo k0s stop && sudo k0s start',
-};
-
 const createSnap = (name: string): Service => ({
   ...NONE,
   status: `snap services ${name}`,
@@ -177,7 +169,9 @@ const SERVICES: Record<ManagerKind, ((name: string | undefined, manager: Manager
   k3s: (name = 'k3s', { rancher, logFile }) =>
     rancher?.usesOpenrc ? createOpenrcService(name, toWord(logFile)) : createUnit(name),
   pod: createPod,
-  k0s: () => K0S,
+  // The service's own commands need no path, whereas sudo on Red Hat does not find k0s in /usr/local/bin.
+  k0s: (_name, { usesOpenrc, logFile }) =>
+    usesOpenrc ? createOpenrcService('k0scontroller', toWord(logFile)) : createUnit('k0scontroller'),
   rke: () => createContainer('sudo docker', 'etcd'),
   snap: (name = 'etcd') => createSnap(name),
   talos: () => TALOS,

@@ -162,7 +162,7 @@ function listLogQuestions({ etcd, others, found }: InspectionTarget): HostQuesti
 /** Where an etcd instance logs. */
 export function listOwnLogs({ process, manager, effective }: EtcdInstance): HostQuestion[] {
   // Its log file is not etcd's alone.
-  if (manager?.rancher) return listRancherLogs(manager);
+  if (manager?.kind === 'k3s' || manager?.kind === 'k0s') return listKubernetesLogs(manager);
   const outputs = effective.settings.find(({ flag }) => flag === 'log-outputs')?.value.split(',') ?? [];
   const files = [
     process?.output ?? '',
@@ -176,11 +176,11 @@ export function listOwnLogs({ process, manager, effective }: EtcdInstance): Host
 }
 
 /** Lines of etcd, about etcd, and about the service's end. TLS errors of the other components are not etcd's. */
-const RANCHER_WORDS = String.raw`words:"caller":|etcd|:2379|:2380|level=fatal|systemd\[1\]`;
+const ETCD_WORDS = String.raw`words:"caller":|etcd|:2379|:2380|level=fatal|systemd\[1\]`;
 
-function listRancherLogs({ name, rancher, launch }: EtcdService): HostQuestion[] {
+function listKubernetesLogs({ name, rancher, launch }: EtcdService): HostQuestion[] {
   const [file] = launch.logFiles;
-  const own: HostQuestion = file ? ['log', file, RANCHER_WORDS] : ['journal', `${name}.service`, RANCHER_WORDS];
+  const own: HostQuestion = file ? ['log', file, ETCD_WORDS] : ['journal', `${name}.service`, ETCD_WORDS];
   return rancher?.program === 'rke2' ? [['log', '/var/log/pods/kube-system_etcd-*/*/*.log'], own] : [own];
 }
 
@@ -189,7 +189,8 @@ const MANAGER_LOGS: Record<EtcdService['kind'], (manager: EtcdService) => HostQu
   systemd: ({ name, invocation = '' }) => [['journal', `${name}.service`, invocation]],
   // Its log files are among the settings of the service.
   openrc: () => [],
-  k3s: listRancherLogs,
+  k3s: listKubernetesLogs,
+  k0s: listKubernetesLogs,
   'static-pod': ({ name }) => [['log', `/var/log/pods/*_${name}-*/*/*.log`]],
   container: ({ tool = '', name, owner, unit }) => [
     ['container', tool, name, ...(owner === undefined ? [] : [owner])],

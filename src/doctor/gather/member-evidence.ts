@@ -7,14 +7,14 @@ import type { MemberEvidence } from '../evidence.ts';
 /** Process or stop reason, and settings. Files and data need a second script. */
 export function buildMemberEvidence(etcd: EtcdInstance, all: readonly EtcdInstance[]): Partial<MemberEvidence> {
   const { process, manager, label, effective, container } = etcd;
-  const { kind, name, restarts, needsReload, directives, rancher } = manager ?? {};
+  const { kind, name, restarts, needsReload, directives, rancher, usesOpenrc } = manager ?? {};
   // Ignores idle units, such as a package's unused default.
   const others = all.filter((each) => each.process || !each.manager?.isIdle);
   const { configFile, settings, unknown } = effective;
   return {
     settings,
     unknownSettings: unknown,
-    manager: kind && { kind, name, logFile: manager?.launch.logFiles[0], ...(rancher && { rancher }) },
+    manager: kind && { kind, name, logFile: manager?.launch.logFiles[0], usesOpenrc, ...(rancher && { rancher }) },
     process: process && {
       pid: process.pid,
       user: process.user,

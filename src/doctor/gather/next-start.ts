@@ -11,7 +11,7 @@ import type { EtcdInstance } from '../../hosts/discovery/instances.ts';
 import type { Discovery } from '../../hosts/discovery/types.ts';
 
 export function readNextStart({ manager, process }: EtcdInstance, found: Discovery): NextStartEvidence | undefined {
-  if (manager === undefined || manager.kind === 'k3s') return undefined;
+  if (manager === undefined || manager.kind === 'k3s' || manager.kind === 'k0s') return undefined;
   const { files = [], kind, unitLaunch } = manager;
   // A container's entry point, and an --env-file, may add settings.
   const launch =

@@ -73,9 +73,10 @@ export function readRunningMember(report: HostReport, host: string): RunningMemb
   const found = parseDiscovery(report);
   const { member, others } = chooseEtcd(found, { name: '' });
   const { process, manager } = member ?? {};
-  if (manager?.rancher !== undefined)
+  const owner = manager?.kind === 'k0s' ? 'k0s' : manager?.rancher && RANCHER_TITLES[manager.rancher.program];
+  if (owner !== undefined)
     throw new AdoptionError([
-      t`${RANCHER_TITLES[manager.rancher.program]} manages the etcd on ${host}, so it cannot be adopted. To check it, use "etcd-wizard doctor --ssh".`,
+      t`${owner} manages the etcd on ${host}, so it cannot be adopted. To check it, use "etcd-wizard doctor --ssh".`,
     ]);
   const builtAs = findAuthor(facts);
   if (member === undefined || (process === undefined && builtAs === undefined))

@@ -10,6 +10,7 @@ import { parseUnitProperties } from '../facts-parse.ts';
 import { listLines, parseTexts, readFlag } from '../facts-system.ts';
 import { assignToUnits, parseContainer } from './container.ts';
 import { selectDirectives } from './directives.ts';
+import { addK0sController } from './k0s.ts';
 import { parseServiceScript } from './openrc.ts';
 import { addRancherServers } from './rancher.ts';
 import { parseStaticPod } from './static-pod.ts';
@@ -44,7 +45,7 @@ export function parseDiscovery({ records, facts }: HostReport): Discovery {
     denied: all('unread').map(({ fields: [path = ''] }) => path),
     masked: units.flatMap(({ Id = '', LoadState }) => (LoadState === 'masked' ? [Id] : [])),
   };
-  return addRancherServers(found, { records, facts });
+  return addK0sController(addRancherServers(found, { records, facts }), { records, facts });
 }
 
 /** Defaults are etcdmain's. */

@@ -15,6 +15,7 @@ const STARTS_CONTAINER: Record<EtcdService['kind'], boolean> = {
   systemd: false,
   openrc: false,
   k3s: false,
+  k0s: false,
   'static-pod': true,
   container: true,
 };
@@ -136,7 +137,11 @@ function createInstance(found: Discovery, manager?: EtcdService, running?: EtcdP
   const configFile = createConfigReader(found, manager, process);
   const args = launch && getEtcdArguments(launch.command);
   const onDisk = args && resolveSettings({ args, environment: launch.environment, configFile, version });
-  const effective = process ? resolveSettings({ ...locateSources(process, launch), configFile, version }) : onDisk;
+  // k0s computes etcd's arguments at each start.
+  const whileStopped = manager?.kind === 'k0s' ? { settings: [], unknown: [] } : onDisk;
+  const effective: EffectiveSettings | undefined = process
+    ? resolveSettings({ ...locateSources(process, launch), configFile, version })
+    : whileStopped;
   if (effective === undefined) return [];
   // If its environment is unreadable, a default may be overridden there.
   if (process?.isEnvironmentHidden && !manager && !effective.configFile)

@@ -39,9 +39,11 @@ export interface ComposeService {
 
 /** A service that starts etcd, or should. */
 export interface EtcdService {
-  kind: RuntimeName | 'container' | 'k3s';
+  kind: RuntimeName | 'container' | 'k3s' | 'k0s';
   /** Set with the kind `k3s`, which stands for RKE2 too. */
   rancher?: Rancher;
+  /** Set with the kind `k0s`. */
+  usesOpenrc?: boolean;
   /** "systemd: etcd.service" */
   label: string;
   name: string;

@@ -2,6 +2,8 @@
 ## Their units and settings hold the cluster's token, so only the program and the data directory are taken from them.
 
 rke2_data=
+# split_launch: sets words to those of $launch, one on each line.
+split_launch() { words=$(printf '%s\n' "$launch" | tr -d "\"'\\\\" | tr -s "= $TAB" '\n\n\n'); }
 # read_option LONG SHORT: prints the last value of that option in $words.
 read_option() { printf '%s\n' "$words" | sed -n -e "/^--*$1\$/{n;p;}" -e "/^-$2\$/{n;p;}" | tail -n 1; }
 # read_variable NAME: prints its last value in the service's environment.
@@ -23,7 +25,7 @@ find_data() {
 }
 # report_rancher SERVICE INIT: reports the server that $launch starts. Returns 1 if it has no etcd.
 report_rancher() {
-  words=$(printf '%s\n' "$launch" | tr -d "\"'\\\\" | tr -s "= $TAB" '\n\n\n')
+  split_launch
   ## "agent" is also a value of a server's option --egress-selector-mode.
   has_line "$words" server || ! has_line "$words" agent || return 1
   case $1 in rke2*) program=rke2; find_data rke2 RKE2 ;; *) program=k3s; find_data k3s K3S ;; esac
@@ -36,6 +38,12 @@ report_rancher() {
   done | head -n 1)
   say rancher "$program" "$1" "$2" "$data" "$k3s" "$executable"
   text "$config"
+}
+# report_unit_state UNIT
+report_unit_state() {
+  say unit ''
+  systemctl show -p Id,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,NRestarts -- "$1" | prefixed unit
+  ! starts_at_boot "$1" || say atboot "$1"
 }
 
 servers=
@@ -50,9 +58,7 @@ if [ -d /run/systemd/system ]; then
       variable_files=$(printf '%s\n' "$launch" | sed -n 's,^EnvironmentFiles*=\(/[^ ]*\).*,\1,p')
       report_rancher "${id%.service}" systemd || continue
       servers=$servers$NL$id
-      say unit ''
-      systemctl show -p Id,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,NRestarts -- "$id" | prefixed unit
-      ! starts_at_boot "$id" || say atboot "$id"
+      report_unit_state "$id"
     done
   done
 elif [ -d /run/openrc ]; then

@@ -1,8 +1,9 @@
-## Static pods, K3s, RKE2 and containers.
+## Static pods, K3s, RKE2, k0s and containers.
 
 IFS=" $TAB$NL"
 set +f
 . ./discovery-rancher.sh
+. ./discovery-k0s.sh
 
 # --- static pods
 pods=

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../../src/doctor/types.ts';
+import { text } from '../../hosts/discovery/report.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 import type { CommandOptions } from '../../support/home.ts';
 
@@ -88,6 +89,7 @@ describe('for endpoints', () => {
 
   it('proposes to adopt a cluster with a finding, and no command that needs a profile', async () => {
     await stop();
+    cluster.hosts.pi1.records.push(text('/etc/systemd/system/etcd.service', '[Service]\nExecStart=/usr/bin/etcd\n'));
     const line = `doctor --json --endpoints ${getUrl()},${getUrl(1)} --ssh ${getLogin()} --ssh ${getLogin(1)} --bundle found.tgz`;
     const { code, stdout, stderr } = await run(line, { env: VARIABLES });
     const { findings, next } = JSON.parse(stdout) as { findings: Finding[]; next: string[] };

@@ -44,7 +44,7 @@ const describeUnseen = ({ facts, name }: MemberEvidence, refused: readonly DialE
   commands: [],
 });
 
-const STARTABLE: readonly (ManagerKind | undefined)[] = ['systemd', 'openrc', 'container', 'k3s'];
+const STARTABLE: readonly (ManagerKind | undefined)[] = ['systemd', 'openrc', 'container', 'k3s', 'k0s'];
 
 /** A member that was only stopped needs just a start. A saved cluster has the wizard's own fix. */
 function adviseStart(
@@ -55,10 +55,11 @@ function adviseStart(
   // Several members may have to start together, and the first start then blocks.
   if (members.some((other) => other.name !== name && other.notRunning !== undefined)) return {};
   if (otherMembers.some(({ state }) => state === 'down')) return {};
+  // The service of K3s, RKE2 or k0s may be active while its etcd is not.
+  const mayBeActive = manager?.rancher !== undefined || manager?.kind === 'k0s';
   return {
     instructions: t`Start it on ${name}. If it stops again, run the doctor again.`,
-    // The service of K3s or RKE2 may be active while its etcd is not.
-    commands: [({ start, restart }) => (manager?.rancher ? restart : start)],
+    commands: [({ start, restart }) => (mayBeActive ? restart : start)],
   };
 }
 

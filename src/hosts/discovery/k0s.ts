@@ -1,0 +1,30 @@
+/** The etcd of a k0s controller. k0s passes its settings as arguments, so they are known only while it runs. */
+
+import { posix } from 'node:path';
+import type { HostReport } from '../facts.ts';
+import { parseUnitProperties } from '../facts-parse.ts';
+import { readFlag } from '../facts-system.ts';
+import type { Discovery, EtcdService } from './types.ts';
+import { readUnitState } from './unit-state.ts';
+
+const NAME = 'k0scontroller';
+
+export function addK0sController(found: Discovery, { records }: HostReport): Discovery {
+  const [init, dataDir] = records.find(({ key }) => key === 'k0s')?.fields ?? [];
+  if (dataDir === undefined) return found;
+  const usesOpenrc = init === 'openrc';
+  const unit = parseUnitProperties(records).find(({ Id }) => Id === `${NAME}.service`);
+  const etcd = found.processes.find(({ argv }) => readFlag(argv, 'data-dir') === posix.resolve('/', dataDir));
+  const service: EtcdService = {
+    kind: 'k0s',
+    usesOpenrc,
+    label: `k0s: ${NAME}`,
+    name: NAME,
+    launch: { command: [], environment: [], logFiles: usesOpenrc ? ['/var/log/k0s.log'] : [] },
+    ...(unit ? readUnitState(unit) : { state: '', isActive: etcd !== undefined }),
+    // Even a disabled controller is a member, because it has etcd's data.
+    isIdle: false,
+    mainPid: etcd?.pid,
+  };
+  return { ...found, managers: [...found.managers, service] };
+}

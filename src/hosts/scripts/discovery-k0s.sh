@@ -1,0 +1,18 @@
+## A k0s controller with its own etcd, running or not. Uses the functions of discovery-rancher.sh.
+
+launch= k0s_init=
+if [ -d /run/systemd/system ] && [ -e /etc/systemd/system/k0scontroller.service ]; then
+  k0s_init=systemd launch=$(systemctl show -p ExecStart k0scontroller.service 2>/dev/null)
+elif [ -d /run/openrc ] && [ -f /etc/init.d/k0scontroller ]; then
+  k0s_init=openrc launch=$(grep -s '^command_args=' /etc/init.d/k0scontroller)
+fi
+if [ -n "$k0s_init" ]; then
+  split_launch
+  data=$(read_option data-dir data-dir)
+  data=${data:-/var/lib/k0s}
+  ## A controller on SQLite or on an external etcd has no such folder.
+  if [ -d "$data/etcd" ]; then
+    say k0s "$k0s_init" "$data/etcd"
+    [ "$k0s_init" != systemd ] || report_unit_state k0scontroller.service
+  fi
+fi
