@@ -45,7 +45,8 @@ const listFormerLabels = (): Record<string, string> => ({
   'Check it': t`Run checks`,
   'The pasted settings': t`Pasted settings`,
   'Another program': t`Another client`,
-  'Install the right files': t`Install the correct files`,
+  'Install the right files': t`Repair the client`,
+  'Install the correct files': t`Repair the client`,
   'It still fails': t`Still failing`,
 });
 

@@ -45,11 +45,9 @@ it('repairs a client, as the identity that the user chooses from a menu', async 
   await answer(/Which client on pi1/, 'Down', 'Enter');
   await screen.shows(/Where are its etcd settings/);
   await screen.type('/home/pi/report.sh');
-  await answer(/f Install the correct files/, 'f');
+  await answer(/f Repair the client/, 'f');
   await answer(/Which client of homelab[\s\S]*❯ sensor/, 'Enter');
   await answer(/connect as "sensor"\?/, 'y');
-  await answer(/Copy these files/, 'y');
-  await answer(/f Repair the client/, 'f');
   await answer(/Press y to apply/, 'y');
   await screen.shows(/✓ resolved/, 120_000);
   expect(await read('/sensor/a')).toMatchObject({ code: 0 });

@@ -105,8 +105,6 @@ const ENDINGS: Record<string, (command: string) => Promise<void>> = {
       answer('Which host does the client run on', login(1)),
       choose('Another client'),
       answer('Where are its etcd settings', SCRIPT),
-      agree('Add the client'),
-      agree('Copy these files'),
       agree('Repair the client'),
     );
     expect([code, await scriptWorks()], shown).toEqual([0, true]);

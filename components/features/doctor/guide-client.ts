@@ -70,7 +70,7 @@ export function runClientTest(test: ClientTest, { pending, before }: History = {
     if (pending === undefined || fault !== pending.fault) return showResult(test, tested, before);
     const summary = [head('bad', t`Not fixed yet: ${fault}`), ...pending.report.summary.slice(1)];
     const report = { ...pending.report, summary, details: summary };
-    return showPending(test, tested, { pending, before: keepUnchecked(before, tested.report) }, report);
+    return showPending(test, { pending, before: keepUnchecked(before, tested.report) }, report);
   };
   return { kind: 'work', title: t`Testing the client`, task: { test: request, ask }, run };
 }
@@ -140,24 +140,12 @@ function offerMembers(test: ClientTest, tested: TestedClient, before: DoctorRepo
 }
 
 function showResult(test: ClientTest, tested: TestedClient, before: DoctorReport | undefined): GuideStep {
-  const { report, profile, install } = tested;
+  const { report, profile } = tested;
   const latest = keepUnchecked(before, report);
   const fault = report.findings[0]?.title;
-  const installFiles = async (job: DoctorJob): Promise<GuideStep> => {
-    const left = await install?.(job);
-    if (left === undefined) return result;
-    return showPending(test, tested, { pending: { fault: fault ?? '', report: left }, before: latest }, left);
-  };
   const members = offerMembers(test, tested, before);
   const actions: (GuideAction | false)[] = [
     members,
-    install !== undefined && {
-      key: 'f',
-      label: t`Install the correct files`,
-      detail: t`shows the plan first`,
-      replaces: true,
-      next: () => ({ kind: 'work', title: t`Installing the files`, changes: true, run: installFiles }),
-    },
     ...offerRepairs(test, { report, profile }, latest, () => result),
     fault === undefined &&
       !members && {
@@ -180,16 +168,17 @@ function showResult(test: ClientTest, tested: TestedClient, before: DoctorReport
   return result;
 }
 
-function showPending(test: ClientTest, { profile }: TestedClient, history: History, report: DoctorReport): GuideStep {
-  const repairs = offerRepairs(test, { report, profile }, history.before, () => step);
-  const step: GuideStep = { kind: 'report', report, actions: [...repairs, offerCheck(test, history)], isFinal: true };
-  return step;
-}
+const showPending = (test: ClientTest, history: History, report: DoctorReport): GuideStep => ({
+  kind: 'report',
+  report,
+  actions: [offerCheck(test, history)],
+  isFinal: true,
+});
 
 /** @param stay the step that a declined or stopped repair returns to */
 function offerRepairs(
   test: ClientTest,
-  { report: { title, repair, undo }, profile }: TestedClient,
+  { report: { title, findings, repair, undo }, profile }: TestedClient,
   before: DoctorReport | undefined,
   stay: () => GuideStep,
 ): GuideAction[] {
@@ -205,6 +194,12 @@ function offerRepairs(
       isUndo,
       next(end) {
         if (end === undefined || end.outcome === 'declined') return stay();
+        if (end.isPending)
+          return showPending(
+            test,
+            { pending: { fault: findings[0]?.title ?? '', report: end.report }, before },
+            end.report,
+          );
         return showResult(test, { report: end.report, profile }, isUndo ? undefined : before);
       },
     }),

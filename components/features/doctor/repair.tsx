@@ -12,7 +12,7 @@ import { type PromptQueue, usePrompt } from '../../prompt-queue.ts';
 import { PromptScreen } from '../../screens/prompt-screen.tsx';
 import { renderChecks } from './lines.ts';
 import { DoctorPaste } from './paste.tsx';
-import { PlanConfirmation, useJob } from './run.tsx';
+import { JobChoice, PlanConfirmation, useJob } from './run.tsx';
 import { CA_KEY_HELP, type DoctorReport, type RepairEnd, type RepairStep } from './services.ts';
 
 export interface DoctorRepairProps {
@@ -46,7 +46,7 @@ export function DoctorRepair(props: DoctorRepairProps): ReactNode {
   const { title, isUndo, prompts, onChanging } = props;
   const { columns } = useWindowSize();
   const prompt = usePrompt(prompts);
-  const { checks, confirmation, pathQuestion, steps, isStopping, stop } = useRepair(props);
+  const { checks, confirmation, choice, pathQuestion, steps, isStopping, stop } = useRepair(props);
   const typedPath = useRef('');
   const last = steps.at(-1);
   const hasBegun = last !== undefined;
@@ -61,11 +61,12 @@ export function DoctorRepair(props: DoctorRepairProps): ReactNode {
       help: isUndo ? t`stops; z finishes the undo later` : t`stops; f finishes the repair later`,
       run: stop,
     },
-    { active: (prompt ?? confirmation ?? pathQuestion) === undefined },
+    { active: (prompt ?? confirmation ?? choice ?? pathQuestion) === undefined },
   );
   if (prompt !== undefined) return <PromptScreen prompt={prompt} consent={{ isForAll: true }} />;
   if (confirmation !== undefined)
     return <PlanConfirmation key={confirmation.question} {...confirmation} title={t`Before the plan`} />;
+  if (choice !== undefined) return <JobChoice {...choice} />;
   if (pathQuestion !== undefined)
     return (
       <DoctorPaste
@@ -121,7 +122,7 @@ function useRepair({ repair, prompts, onDone, onStopped, onFailed }: DoctorRepai
   const [isStopping, setStopping] = useState(false);
   // The job may end before the first step is rendered.
   const hasBegun = useRef(false);
-  const { checks, confirmation, finish } = useJob({
+  const { checks, confirmation, choice, finish } = useJob({
     prompts,
     run(job) {
       const ask = (question: Omit<PathQuestion, 'answer'>) =>
@@ -131,8 +132,6 @@ function useRepair({ repair, prompts, onDone, onStopped, onFailed }: DoctorRepai
         }).finally(() => setPathQuestion(undefined));
       return repair({
         ...job,
-        // This screen shows no menus.
-        choose: undefined,
         acceptPlan: (plan) => job.interaction.acceptPlan(plan, false),
         askCaKey: ({ ca, problem }) =>
           ask({ title: t`Where is the key of the CA "${cleanLine(ca)}"?`, why: CA_KEY_HELP, problem, isPath: true }),
@@ -157,5 +156,5 @@ function useRepair({ repair, prompts, onDone, onStopped, onFailed }: DoctorRepai
     setStopping(true);
     finish();
   };
-  return { checks, confirmation, pathQuestion, steps, isStopping, stop };
+  return { checks, confirmation, choice, pathQuestion, steps, isStopping, stop };
 }

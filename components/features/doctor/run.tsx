@@ -66,15 +66,7 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
     return <PromptScreen prompt={question} consent={{ isForAll: true }} onUser={changeUser} />;
   }
   if (confirmation !== undefined) return <PlanConfirmation key={confirmation.question} {...confirmation} />;
-  if (choice !== undefined)
-    return (
-      <DoctorQuestion
-        {...choice}
-        title={choice.title ?? t`Before the plan`}
-        onChoose={(index) => choice.answer(choice.choices[index]?.label)}
-        onBack={() => choice.answer(undefined)}
-      />
-    );
+  if (choice !== undefined) return <JobChoice {...choice} />;
   const [first, ...later] = notes;
   const progress = checks.size === 0 ? line('   ', dim(t`${spinner} connecting…`)) : renderChecks(checks, columns);
   return (
@@ -103,6 +95,14 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
     />
   );
 }
+
+export const JobChoice = ({ answer, title = t`Before the plan`, ...question }: Choice): ReactNode => (
+  <DoctorQuestion
+    {...{ ...question, title }}
+    onChoose={(index) => answer(question.choices[index]?.label)}
+    onBack={() => answer(undefined)}
+  />
+);
 
 export function PlanConfirmation({ plan, question, title = t`Plan`, answer }: Confirmation): ReactNode {
   const { columns } = useWindowSize();

@@ -179,6 +179,8 @@ export interface RepairEnd {
   outcome: 'repaired' | 'declined' | 'nothing' | 'failed' | 'undone' | 'partly' | 'refused';
   /** The cluster as it is now. It begins with what is left for the user to do. */
   report: DoctorReport;
+  /** A client has got its files, and the user has yet to change its settings. */
+  isPending?: true;
 }
 
 export const CA_KEY_HELP = t`It is needed to sign new certificates. Type its path on this computer, or HOST:PATH if it is on a member’s host. If the key is lost, leave this blank to plan a new CA.`;
@@ -232,8 +234,6 @@ export interface TestedClient {
   mismatch?: Mismatch | undefined;
   /** The URLs that it dials. */
   endpoints?: readonly string[];
-  /** Installs that cluster's files. @returns what is left to do; undefined if the plan was declined */
-  install?: ((job: DoctorJob) => Promise<DoctorReport | undefined>) | undefined;
 }
 
 /** What was given as a client's settings turned out to be etcd's own. */

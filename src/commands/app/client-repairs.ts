@@ -8,16 +8,15 @@ import type {
 } from '../../../components/features/doctor/services.ts';
 import { t } from '../../base/language.ts';
 import { isPastedCommand } from '../../doctor/client/failure.ts';
-import { isEditable } from '../../doctor/gather/client-check/list-fixes.ts';
 import { reportPastedError } from '../../doctor/report/render-client.ts';
 import { joinSections } from '../../doctor/report/sections.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import { type ClientInspection, type ClientTarget, inspectClient } from '../doctor/client.ts';
-import { chooseClientRepair } from '../doctor/client-command.ts';
+import { chooseClientRepair, type FixableTest } from '../doctor/client-command.ts';
 import type { InspectOptions } from '../doctor/inspect.ts';
-import { installClientFiles } from '../doctor/install-client.ts';
 import { describeLeftEdits, type LeftEdits } from '../doctor/left-edits.ts';
+import type { ClientRepairResult } from '../doctor/repair-client.ts';
 import { buildReport, toReport, withLead } from './doctor-report.ts';
 
 type ToOptions = (job: DoctorJob) => InspectOptions;
@@ -33,37 +32,10 @@ export function offerClientRepairs(
   io: CommandIo,
   { target: { ssh: host }, inspection, members }: Tested,
   toOptions: ToOptions,
-): Pick<TestedClient, 'report' | 'install'> {
-  const { target } = inspection;
+): Pick<TestedClient, 'report'> {
   const name = inspection.diagnosis.client?.name ?? '';
   const title = host === undefined ? name : t`${name} on ${host.name}`;
-  const chosen = chooseClientRepair(inspection);
-  const test = chosen.kind === 'install' ? chosen.test : undefined;
-  const repairs = new ClientRepairs(io, title, members, toOptions);
-  return {
-    report: repairs.describe(inspection),
-    install:
-      test &&
-      (async (later) => {
-        const { interaction } = toOptions(later);
-        const installed = await installClientFiles(io, {
-          test,
-          host,
-          access: {},
-          job: { ...later, interaction },
-          confirmIdentity: ({ facts, question }) => later.confirm(facts, question, t`Before the plan`),
-        });
-        if (installed === undefined) return undefined;
-        const { change, sections } = installed;
-        if (isPastedCommand(test)) {
-          const now = await inspectClient(io, { ...target, installed: change }, toOptions(later));
-          if (chooseClientRepair(now).kind === 'edit') return repairs.describe(now);
-        }
-        const hasEdits = isEditable(test) && Object.keys(change).length > 0;
-        const repair = hasEdits ? repairs.offer({ ...target, installed: change }) : undefined;
-        return { ...toReport(title, sections), repair };
-      }),
-  };
+  return { report: new ClientRepairs(io, title, members, toOptions).describe(inspection) };
 }
 
 /** The check's own advice names other files than the key installs. */
@@ -90,9 +62,31 @@ class ClientRepairs {
     const left = describeLeftEdits(inspection);
     if (left !== undefined) return this.#describeEdits(inspection, left);
     const chosen = chooseClientRepair(inspection);
-    const repair = chosen.kind === 'repair' ? this.offer(inspection.target) : undefined;
-    const shown = chosen.kind === 'install' ? adviseInstalling(inspection, chosen.test.cluster.name) : inspection;
-    return { ...buildReport(this.#io, this.#title, shown, []), inspection, repair };
+    if (chosen.kind === 'install') {
+      const shown = adviseInstalling(inspection, chosen.test.cluster.name);
+      const repair: DoctorReport['repair'] = (job) => this.#install(inspection, chosen.test, job);
+      return { ...buildReport(this.#io, this.#title, shown, []), inspection, repair };
+    }
+    const repair = chosen.kind === 'repair' ? this.#offer(inspection.target) : undefined;
+    return { ...buildReport(this.#io, this.#title, inspection, []), inspection, repair };
+  }
+
+  async #install(before: ClientInspection, test: FixableTest, job: DoctorJob & RepairHooks): Promise<RepairEnd> {
+    const { repairSavedClient } = await import('../doctor/repair-saved-client.ts');
+    const end = await repairSavedClient(this.#io, {
+      ...{ test, job, target: before.target, given: { ssh: this.#members }, options: this.#toOptions(job) },
+      confirmIdentity: ({ facts, question }) => job.confirm(facts, question),
+      confirmEach: this.#io.interactive ? undefined : job.confirm,
+    });
+    if (end.kind === 'declined') return { outcome: 'declined', report: this.describe(before) };
+    if (end.kind === 'edited') return this.#describeEnd(before.target, end.result);
+
+    const { now, installation } = end;
+    if (now.diagnosis.findings[0]?.id !== before.diagnosis.findings[0]?.id)
+      return { outcome: 'repaired', report: withLead(this.describe(now), installation.sections) };
+    const isCorrected = isPastedCommand(test) && chooseClientRepair(now).kind === 'edit';
+    const report = isCorrected ? this.describe(now) : toReport(this.#title, installation.sections);
+    return { outcome: 'repaired', report, isPending: true };
   }
 
   #describeEdits(inspection: ClientInspection, { sections, diagnosis }: LeftEdits): DoctorReport {
@@ -103,20 +97,20 @@ class ClientRepairs {
     return { ...report, summary, details: joinSections([sections, report.details]), inspection };
   }
 
-  /** Piped dialogs offer no repair. */
-  offer(target: ClientTarget): DoctorReport['repair'] {
+  /** Piped dialogs offer only a saved cluster's files. */
+  #offer(target: ClientTarget): DoctorReport['repair'] {
     const io = this.#io;
     if (!io.interactive) return undefined;
     return async (job) => {
       const { repairClient } = await import('../doctor/repair-client.ts');
       const given = { ssh: this.#members };
-      const { outcome, after, notes, undoId } = await repairClient(io, target, given, this.#toOptions(job), job);
-      const report = withLead(this.describe(after), notes);
-      return {
-        outcome,
-        report: { ...report, undo: undoId === undefined ? undefined : this.#offerUndo(target, undoId) },
-      };
+      return this.#describeEnd(target, await repairClient(io, target, given, this.#toOptions(job), job));
     };
+  }
+
+  #describeEnd(target: ClientTarget, { outcome, after, notes, undoId }: ClientRepairResult): RepairEnd {
+    const report = withLead(this.describe(after), notes);
+    return { outcome, report: { ...report, undo: undoId === undefined ? undefined : this.#offerUndo(target, undoId) } };
   }
 
   #offerUndo(target: ClientTarget, id: string): DoctorReport['undo'] {

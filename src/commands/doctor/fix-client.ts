@@ -4,16 +4,14 @@ import { resolve } from 'node:path';
 import { EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import type { IdentityQuestion } from '../../doctor/client/identity.ts';
-import { isEditable } from '../../doctor/gather/client-check/list-fixes.ts';
 import { reportPastedError } from '../../doctor/report/render-client.ts';
 import { BLANK, text } from '../../doctor/report/sections.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { confirmAction } from '../../runner/confirm.ts';
-import { type ClientInspection, type ClientTarget, inspectClient } from './client.ts';
-import { chooseClientRepair, type FixableTest, formatClientArguments } from './client-command.ts';
+import type { ClientInspection, ClientTarget } from './client.ts';
+import { chooseClientRepair, formatClientArguments } from './client-command.ts';
 import { createJob, offerUndo, printSections, toTexts } from './fix-endpoints.ts';
-import { type InspectOptions, toConnectHost } from './inspect.ts';
-import { type Installed, type InstallRequest, installClientFiles } from './install-client.ts';
+import type { InspectOptions } from './inspect.ts';
+import type { Installation } from './install-client.ts';
 import { describeLeftEdits } from './left-edits.ts';
 import type { DoctorOptions } from './options.ts';
 import { type ClientRepairResult, repairClient } from './repair-client.ts';
@@ -51,25 +49,18 @@ export async function fixClient(
     if (!isAgreed) refused = asked;
     return isAgreed;
   };
-  const installed =
-    repair.kind === 'install'
-      ? await installSavedFiles(io, target, repair.test, { ...options, confirmIdentity })
-      : undefined;
+  if (repair.kind !== 'install') return printResult(io, await repairClient(io, target, members, options, job));
+
+  const { repairSavedClient } = await import('./repair-saved-client.ts');
+  const end = await repairSavedClient(io, { test: repair.test, target, given: members, options, job, confirmIdentity });
+  if (end.kind === 'edited') return printResult(io, end.result);
+  if (end.kind === 'installed') return leaveEdits(io, end.installation, before, end.now);
   if (refused !== undefined) {
     const notes = explainIdentity(refused, { ...members, clientArguments: formatClientArguments(target) });
     return printResult(io, { ...unchanged, notes });
   }
-  if (installed === 'declined') {
-    io.err(t`Nothing was changed.`);
-    return printReport(io, before);
-  }
-
-  if (installed !== undefined && !isEditable(installed.test)) return leaveEdits(io, target, installed, before, options);
-
-  const result = await repairClient(io, { ...target, installed: installed?.change }, members, options, job);
-  if (installed && (result.outcome === 'declined' || result.outcome === 'nothing'))
-    return leaveEdits(io, target, installed, before, options);
-  return printResult(io, result);
+  io.err(t`Nothing was changed.`);
+  return printReport(io, before);
 }
 
 const isNamed = (path: string, { replace = [] }: DoctorOptions, { ssh }: ClientTarget): boolean =>
@@ -95,36 +86,7 @@ async function printResult(io: CommandIo, result: ClientRepairResult): Promise<n
   return code;
 }
 
-/** A saved cluster issues the files itself.  */
-async function installSavedFiles(
-  io: CommandIo,
-  target: ClientTarget,
-  test: FixableTest,
-  { confirmIdentity, ...options }: InspectOptions & Pick<InstallRequest, 'confirmIdentity'>,
-) {
-  const host = typeof target.ssh === 'string' ? toConnectHost(target.ssh) : target.ssh;
-  const confirm = (plan: readonly string[], question: string) => {
-    for (const line of plan) io.err(line);
-    return confirmAction(io, question);
-  };
-  const installed = await installClientFiles(io, {
-    test,
-    host,
-    access: options.access,
-    job: { ...options, confirm },
-    confirmIdentity,
-  });
-  return installed ? { ...installed, test } : 'declined';
-}
-
-async function leaveEdits(
-  io: CommandIo,
-  target: ClientTarget,
-  installed: Installed,
-  before: ClientInspection,
-  options: InspectOptions,
-) {
-  const now = await inspectClient(io, { ...target, installed: installed.change }, options);
+async function leaveEdits(io: CommandIo, installed: Installation, before: ClientInspection, now: ClientInspection) {
   const left = describeLeftEdits(now);
   const { sections } = left !== undefined && left.diagnosis === undefined ? left : installed;
   printSections(io.flags.json ? { ...io, out: io.err } : io, sections);

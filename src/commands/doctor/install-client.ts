@@ -6,32 +6,45 @@ import type { DoctorJob, JobQuestion } from '../../../components/features/doctor
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
+import { unique } from '../../base/unique.ts';
 import { moveToLocalMember } from '../../doctor/client/check-port.ts';
 import type { ClientTest } from '../../doctor/client/evidence.ts';
-import { buildIdentityQuestion, describeRights, type IdentityQuestion } from '../../doctor/client/identity.ts';
+import {
+  buildIdentityQuestion,
+  describeRights,
+  type Identity,
+  type IdentityQuestion,
+} from '../../doctor/client/identity.ts';
 import { adviseRestart, formatRestart } from '../../doctor/client/restart.ts';
 import type { ClientChange } from '../../doctor/client/types.ts';
 import { describeMounts, listWarnings } from '../../doctor/client/warnings.ts';
+import { EMPTY_EVIDENCE } from '../../doctor/diagnose-symptom.ts';
+import { describeAccess } from '../../doctor/repair/plan/program-identity.ts';
+import { buildPlan } from '../../doctor/repair/plan/to-plan.ts';
 import { reportFileChange } from '../../doctor/report/render-fix.ts';
 import { head, type ReportSection, text } from '../../doctor/report/sections.ts';
 import { writeBundle } from '../../features/certs/run.ts';
 import { findBundle } from '../../features/handoff/check.ts';
 import { installFiles } from '../../features/handoff/consumers.ts';
 import { issueClient } from '../../features/handoff/issue-client.ts';
+import { buildProgramCa, fetchMissingRoot } from '../../features/handoff/program-ca.ts';
 import { getInstallPlace, getOtherPlace, type InstallPlace } from '../../features/handoff/render/places.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import { verifyLikeGo } from '../../pki/verify.ts';
 import { listFolders } from '../../plan/client-places.ts';
+import type { PreflightFinding } from '../../plan/finding.ts';
+import type { Plan } from '../../plan/types.ts';
 import { type ClientFiles, OWN_CLIENT } from '../../profile/handoffs.ts';
 import { openProfile } from '../../profile/store.ts';
 import { canAsk } from '../../runner/confirm.ts';
-import type { AccessOptions } from '../../runner/connect-options.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { askOnTerminal } from './ask-choice.ts';
 import { chooseClient } from './choose-client.ts';
 import type { FixableTest } from './client-command.ts';
+import type { InspectOptions } from './inspect.ts';
 import { reportUnwritten } from './left-edits.ts';
+import type { StepEvent } from './repair-run.ts';
 
 /** A client keeps a certificate that works: the cluster's own may have more rights. */
 function hasValidCertificate({ files: { certificate, key = certificate }, cluster, now }: FixableTest): boolean {
@@ -81,58 +94,133 @@ export interface InstallRequest {
   test: FixableTest;
   /** Absent for this computer. */
   host: ConnectHost | undefined;
-  access: AccessOptions;
-  job: Pick<DoctorJob, 'interaction' | 'signal' | 'confirm' | 'choose'>;
+  options: Pick<InspectOptions, 'access' | 'interaction' | 'signal'>;
+  choose: DoctorJob['choose'];
   /** Asked before the plan, if the client has not proved who it is. `--yes` does not answer it. */
   confirmIdentity(question: IdentityQuestion): Promise<boolean>;
 }
 
-export interface Installed {
+interface Installed {
   /** What has to change in the client's settings. */
   change: ClientChange;
   /** The same for a user. */
   sections: ReportSection[];
 }
 
-/** Shows the plan, and installs the files once it is confirmed. @returns undefined if the plan was declined */
-export async function installClientFiles(io: CommandIo, request: InstallRequest): Promise<Installed | undefined> {
-  const { test, host, access, job } = request;
+export interface Installation extends Installed {
+  /** Only for the files. If the profile gets a new client, `install` passes that plan to `confirmPlan`. */
+  plan: Plan;
+  step: Pick<StepEvent, 'host' | 'text'>;
+  addsClient: boolean;
+  /** @returns false if the user declined */
+  install(consent: Pick<DoctorJob, 'confirm' | 'confirmPlan'>): Promise<boolean>;
+}
+
+/** Where the files go. */
+interface Destination {
+  files: ClientFiles;
+  /** What the plan has to say about the CA file. */
+  caFinding?: PreflightFinding | undefined;
+  write(confirm: (plan: readonly string[], question: string) => Promise<boolean>): Promise<boolean>;
+}
+
+/** Settles whose files the client gets, and where. Changes nothing. @returns undefined if the user stops */
+export async function prepareInstallation(io: CommandIo, request: InstallRequest): Promise<Installation | undefined> {
+  const { test, host, options } = request;
   const { name } = test.cluster;
-  const kind = test.config.program.handoff;
   const isCaOnly = host !== undefined && hasValidCertificate(test);
   const loaded = await openProfile(io, name);
   const state = new ClusterState(io.paths.state, loaded.profile.name);
-  const ask = job.choose ?? (canAsk(io) ? (question: JobQuestion) => askOnTerminal(io, question) : undefined);
+  const ask = request.choose ?? (canAsk(io) ? (question: JobQuestion) => askOnTerminal(io, question) : undefined);
   const chosen = isCaOnly ? undefined : await chooseClient(test, nameOwnClient(test), loaded, { state, ask });
   if (!isCaOnly && chosen === undefined) return undefined;
   const question = chosen && buildIdentityQuestion(test, [chosen.identity]);
   if (question && !(await request.confirmIdentity(question))) return undefined;
-  if (chosen?.isNew && !(await issueClient(io, loaded, { commonName: chosen.name }, request))) return undefined;
-  const { profile } = chosen?.isNew ? await openProfile(io, name) : loaded;
-  const choice = { format: '', check: false, ...(chosen && { client: chosen.name }) };
-  const bundle = await findBundle(io, profile, quote(name), kind ?? 'etcdctl', choice);
-  const { client } = bundle;
+
+  const destination =
+    host === undefined
+      ? await locateHere(io, test, state, chosen?.name ?? '')
+      : await locateOnHost(io, { ...request, host }, state, chosen?.name);
   const rights = chosen
-    ? [t`With these files, it can connect to ${profile.name} as client "${client}".`, describeRights(chosen.identity)]
+    ? [t`With these files, it can connect to ${name} as client "${chosen.name}".`, describeRights(chosen.identity)]
     : [];
-  if (host === undefined) {
-    const newFolder = join(io.environment.HOME ?? homedir(), `etcd-${profile.name}-${client}`);
-    const out = (await findFolder(state, client, test)) ?? newFolder;
-    const files = { ca: join(out, 'ca.pem'), cert: join(out, `${client}.pem`), key: join(out, `${client}-key.pem`) };
-    const plan = [`${t`this computer`}:`, ...Object.values(files).map((path) => `  ${path}`), ...rights];
-    if (!(await job.confirm(plan, t`Write these files?`))) return undefined;
-    await writeBundle(io, name, { client, out, force: true });
-    return describeChange(test, files, false);
-  }
-  const place = choosePlace(test, profile.name, chosen?.name);
-  const plan: string[] = [];
-  const { changed } = await installFiles(
-    { ...io, signal: job.signal, err: (line) => void plan.push(line) },
-    { profile, kind: test.config.program.id, bundle, settings: undefined, hosts: [host], place, isCaOnly },
-    access,
-    { interaction: job.interaction, confirm: (question) => job.confirm([...plan, ...rights], question) },
-  );
-  return changed === 'declined' ? undefined : describeChange(test, place.files, isCaOnly);
+  const words = isCaOnly ? t`Install the CA file of ${name}.` : t`Install the client’s files from ${name}.`;
+  const step = { host: host?.name ?? '', text: words };
+  return {
+    ...describeChange(test, destination.files, isCaOnly),
+    plan: planFiles(test, step, destination, chosen?.identity),
+    step,
+    addsClient: chosen?.isNew === true,
+    async install(consent) {
+      const context = { access: options.access, job: { ...options, ...consent } };
+      if (chosen?.isNew && !(await issueClient(io, loaded, { commonName: chosen.name }, context))) return false;
+      return destination.write((plan, asked) => consent.confirm([...plan, ...rights], asked));
+    },
+  };
+}
+
+async function locateHere(io: CommandIo, test: FixableTest, state: ClusterState, client: string): Promise<Destination> {
+  const { name } = test.cluster;
+  const newFolder = join(io.environment.HOME ?? homedir(), `etcd-${name}-${client}`);
+  const out = (await findFolder(state, client, test)) ?? newFolder;
+  const files = { ca: join(out, 'ca.pem'), cert: join(out, `${client}.pem`), key: join(out, `${client}-key.pem`) };
+  return {
+    files,
+    async write(confirm) {
+      const plan = [`${t`this computer`}:`, ...Object.values(files).map((path) => `  ${path}`)];
+      if (!(await confirm(plan, t`Write these files?`))) return false;
+      await writeBundle(io, name, { client, out, force: true });
+      return true;
+    },
+  };
+}
+
+/** @param client undefined if it gets only the CA */
+async function locateOnHost(
+  io: CommandIo,
+  { test, host, options: { access, interaction, signal } }: InstallRequest & { host: ConnectHost },
+  state: ClusterState,
+  client: string | undefined,
+): Promise<Destination> {
+  const { name, caPem = '' } = test.cluster;
+  const { id, handoff = 'etcdctl' } = test.config.program;
+  const place = choosePlace(test, name, client);
+  if (place.needsRoot) await fetchMissingRoot((await openProfile(io, name)).profile, state, signal);
+  return {
+    files: place.files,
+    caFinding: place.needsRoot ? (await buildProgramCa(state, caPem)).finding : undefined,
+    async write(confirm) {
+      // The client may have been added since the plan.
+      const { profile } = await openProfile(io, name);
+      const choice = { format: '', check: false, ...(client !== undefined && { client }) };
+      const bundle = await findBundle(io, profile, quote(name), handoff, choice);
+      const plan: string[] = [];
+      const { changed } = await installFiles(
+        { ...io, signal, err: (line) => void plan.push(line) },
+        { profile, kind: id, bundle, settings: undefined, hosts: [host], place, isCaOnly: client === undefined },
+        access,
+        { interaction, confirm: (question) => confirm(plan, question) },
+      );
+      return changed !== 'declined';
+    },
+  };
+}
+
+/** @param identity undefined if the client gets only the CA */
+function planFiles(
+  { config: { program } }: ClientTest,
+  step: Installation['step'],
+  { files, caFinding }: Destination,
+  identity: Identity | undefined,
+): Plan {
+  const title = program.id === 'other' ? t`the client` : program.name;
+  const details = identity === undefined ? [files.ca] : unique([files.ca, files.cert, files.key]);
+  const plan = buildPlan(EMPTY_EVIDENCE, {
+    entries: [{ ...step, details }],
+    losses: identity === undefined ? [] : [{ ...describeAccess(title, identity), hosts: [] }],
+    notes: caFinding === undefined ? [] : [caFinding],
+  });
+  return { ...plan, cluster: title, actions: plan.actions.map((action) => ({ ...action, id: 'client-files' })) };
 }
 
 function describeChange(test: ClientTest, { ca, cert, key }: ClientFiles, isCaOnly: boolean): Installed {

@@ -76,8 +76,8 @@ export class RepairLog {
   }
 
   /** Each round needs its own backup folder, whose name has the time in seconds. A round can be shorter. */
-  withNewStamp(evidence: RepairEvidence): RepairEvidence {
-    return { ...evidence, stampedAt: Math.max(evidence.at, this.#stampedAt + 1000) };
+  withNewStamp(evidence: RepairEvidence, plannedAt = evidence.at): RepairEvidence {
+    return { ...evidence, stampedAt: Math.max(plannedAt, this.#stampedAt + 1000) };
   }
 
   async beforeStep(

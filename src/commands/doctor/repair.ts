@@ -42,6 +42,8 @@ export interface RepairJob extends PathQuestions {
   /** Asks before a file is replaced that may not be this cluster's alone. Absent if there is no user to ask. */
   confirm?(facts: readonly string[], question: string): Promise<boolean>;
   onStep(event: StepEvent): void;
+  /** The time in the names of backups, if an earlier plan has shown them. Default: that of the inspection. */
+  plannedAt?: number;
   /** Gets the first diagnosis, before any question. */
   onDiagnosis?(inspection: EndpointsInspection): Promise<void>;
 }
@@ -254,7 +256,7 @@ class RepairSession {
     const { diagnosis } = inspection;
     let evidence = chooseWork(inspection, this.#given);
     if (evidence === undefined) return 'nothing';
-    evidence = this.#log.withNewStamp(evidence);
+    evidence = this.#log.withNewStamp(evidence, this.#job.plannedAt);
     const faults = listFaults(inspection);
     const isStalled = this.#rounds.some((earlier) => earlier.every((fault) => faults.includes(fault)));
     if (!isStalled && (await this.#askForConsents(listOpenConsents(evidence, diagnosis.findings)))) return 'asked';

@@ -157,8 +157,8 @@ describe.skipIf(binaries === undefined)('doctor --client', { timeout: 60_000 }, 
 
     const target = `host="127.0.0.1", port=${cluster.member('m1').clientPort}`;
     put('app.py', `import etcd3\netcd = etcd3.client(${target}, ca_cert="${at('ca.pem')}")\n`);
-    const { report, install } = await testInApp({ text: `python3 -u ${at('app.py')}` });
-    expect([report.repair, install]).toEqual([undefined, undefined]);
+    const { report } = await testInApp({ text: `python3 -u ${at('app.py')}` });
+    expect(report.repair).toBeUndefined();
     expect(report.findings).toMatchObject([{ id: 'client-without-certificate' }]);
     expect(JSON.stringify(report.summary)).toContain(at('client-key.pem'));
     const { stdout } = await home.run(['--json', 'doctor', '--client', 'python app.py'], { cwd: at('.') });

@@ -1,5 +1,5 @@
 /** Whose certificate `doctor --client --fix` hands out on a fake cluster. */
-import { readdir, writeFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { makeAuthority } from '../../health/cluster.ts';
@@ -49,6 +49,22 @@ it('a program with a client’s certificate and key gets that client’s files',
   await writeCorefile(cert, key);
   await cluster.expectRun(FIX, 0, []);
   expect(await listWritten()).toEqual(['etcd-lab-dns']);
+});
+
+it.each([
+  ['y', 0, ['etcd-lab-dns']],
+  ['n', 5, []],
+])('one answer (%s) decides on both the files and the edits', async (answer, expected, written) => {
+  await importProfile(CLIENTS);
+  const { cert, key } = cluster.state.clients.paths('dns');
+  await writeCorefile(cert, key);
+  const { code, stdout, stderr } = await cluster.run(['doctor', '--client', 'Corefile', '--fix'], typing(answer));
+  expect([code, await listWritten()], stderr + stdout).toEqual([expected, written]);
+  expect(stderr.match(/\[y\/N]/g)).toHaveLength(1);
+  const ca = join(cluster.path, 'etcd-lab-dns', 'ca.pem');
+  expect(stdout.match(/^Plan for/gm)).toHaveLength(1);
+  expect(stdout).toMatch(/edit \S+Corefile/);
+  expect((await readFile(join(cluster.path, 'Corefile'), 'utf8')).includes(ca)).toBe(answer === 'y');
 });
 
 it('an undo says that the installed key stays, and how to revoke it', async () => {
@@ -103,7 +119,7 @@ it('an unknown program gets all three files, each with its role', async () => {
 });
 
 it.each<[string, string[], string[]]>([
-  ['the client that the user chooses and agrees to', ['nosuch', 'dns', 'y', 'y', 'y'], ['etcd-lab-dns']],
+  ['the client that the user chooses and agrees to', ['nosuch', 'dns', 'y', 'y'], ['etcd-lab-dns']],
   ['nothing if the user declines the chosen client’s rights', ['root', 'n', 'y'], []],
   ['nothing if the user only presses Enter', ['', 'y', 'y'], []],
 ])('in a terminal, a program of unknown identity gets %s', async (_, typed, written) => {

@@ -181,7 +181,8 @@ async function retest(
   texts: ReadonlyMap<string, string>,
   fixes: readonly ClientFix[],
 ): Promise<ClientTest[]> {
-  const created = fixes.filter(changesFiles).flatMap(({ change }) => FILE_ROLES.flatMap((role) => change[role] ?? []));
+  const providing = fixes.filter((fix) => changesFiles(fix) || fix.isInstalled);
+  const created = providing.flatMap(({ change }) => FILE_ROLES.flatMap((role) => change[role] ?? []));
   const planned = new Map(created.map((path) => [path, undefined]));
   const earlier = originals.flatMap(({ probes }) => probes);
   const retests = (await reread(texts)).flatMap((config, index) => {

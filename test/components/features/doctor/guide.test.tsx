@@ -50,18 +50,15 @@ const chooseAnotherHost = async (screen: ReturnType<typeof open>) => {
 
 test('an undecided error leads from a healthy cluster to its client, the right files, and a new check', async () => {
   let isFixed = false;
+  const repair: DoctorReport['repair'] = async (job) => ({
+    outcome: (await job.confirm(['db1:', '  /etc/patroni/ca.pem'], 'Copy these files?')) ? 'repaired' : 'declined',
+    report: says('Now change line 6.'),
+    isPending: true,
+  });
   const screen = await paste({
     findClients: async () => ({ clients: [{ ...PATRONI, detail: SOURCE.file, source: SOURCE }], gaps: [] }),
     testClient: async () =>
-      isFixed
-        ? { report: says('The settings work.', { findings: [] }) }
-        : {
-            report: says('Wrong CA.'),
-            install: async (job) => {
-              const isInstalled = await job.confirm(['db1:', '  /etc/patroni/ca.pem'], 'Copy these files?');
-              return isInstalled ? says('Now change line 6.') : undefined;
-            },
-          },
+      isFixed ? { report: says('The settings work.', { findings: [] }) } : { report: says('Wrong CA.', { repair }) },
   });
   await screen.shows('❯ Patroni on db1');
   await screen.press(KEY.enter);
@@ -365,15 +362,11 @@ test.each([
 
 test('a question of the installation is a menu, which Esc leaves without an answer', async () => {
   const choices = ['sensor', 'root'].map((label) => ({ label, detail: '' }));
-  const screen = await enterFile({
-    testClient: async () => ({
-      report: says('No certificate.'),
-      async install(job) {
-        const name = await job.choose?.({ intro: [], question: 'As whom?', choices });
-        return name === undefined ? undefined : says(`Installed for ${name}.`);
-      },
-    }),
-  });
+  const repair: DoctorReport['repair'] = async (job) => {
+    const name = await job.choose?.({ intro: [], question: 'As whom?', choices });
+    return { outcome: name === undefined ? 'declined' : 'repaired', report: says(`Installed for ${name}.`) };
+  };
+  const screen = await enterFile({ testClient: async () => ({ report: says('No certificate.', { repair }) }) });
   for (const keys of [[KEY.escape], [KEY.down, KEY.enter]]) {
     await screen.shows('No certificate.');
     await screen.press('f');
