@@ -132,11 +132,7 @@ class DoctorScreens {
   /** Returns to where the user came from: the doctor's menu, or the screen that opened the doctor. */
   readonly #close = (): void => (this.#props.start.at === 'choose' ? this.#choose() : this.#props.onBack());
 
-  readonly #startOver = (text: string): void => {
-    const { start } = this.#props;
-    const dashboard = 'target' in start ? getProfile(start.target) : undefined;
-    this.#explain(text, this.#close, start.at === 'text' ? start.profile : dashboard);
-  };
+  readonly #startOver = (text: string): void => this.#explain(text, this.#close);
 
   #paste(text?: string): void {
     this.#show(

@@ -4,9 +4,9 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { pause } from '../../base/parallel.ts';
 import { unique } from '../../base/unique.ts';
-import { type ClientTest, FILE_ROLES } from '../../doctor/client/evidence.ts';
+import type { ClientTest } from '../../doctor/client/evidence.ts';
 import { isAcceptable } from '../../doctor/client/find-files.ts';
-import { type ClientFix, type ClientFixes, changesFiles } from '../../doctor/client/fixes.ts';
+import type { ClientFix, ClientFixes } from '../../doctor/client/fixes.ts';
 import { holdsKey } from '../../doctor/client/identity.ts';
 import {
   adviseRestart,
@@ -25,7 +25,6 @@ import { decideVerdict } from '../../doctor/verdict.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { formatLogin } from '../../hosts/service-commands.ts';
 import type { Transport } from '../../hosts/transport.ts';
-import type { Plan } from '../../plan/types.ts';
 import { type ClientInspection, type ClientTarget, inspectOver, withClientHost } from './client.ts';
 import { formatClientArguments, formatClientLogin } from './client-command.ts';
 import { getUrlHost, type InspectOptions } from './inspect.ts';
@@ -99,40 +98,9 @@ export function repairClient(
   });
 }
 
-function describeStart(target: ClientTarget, given: EndpointOptions, { test }: ClientFixes): EndpointOptions {
+export function describeStart(target: ClientTarget, given: EndpointOptions, { test }: ClientFixes): EndpointOptions {
   const clientUrls = test.config.endpoints.map(({ url }) => url);
   return { ...given, endpoints: '', isGuided: true, clientArguments: formatClientArguments(target), clientUrls };
-}
-
-export interface RepairPreview {
-  /** Absent if the doctor can make no edit. */
-  plan?: Plan;
-  stepCount: number;
-  /** The user's answer, if the question came up. */
-  restart: EndpointOptions['restart'];
-}
-
-/** Plans what follows the installation of `target.installed`, before those files exist. Changes nothing. */
-export function previewClientRepair(
-  io: CommandIo,
-  target: ClientTarget,
-  given: EndpointOptions,
-  options: InspectOptions,
-  { onDiagnosis: _, ...job }: ClientRepairJob,
-): Promise<RepairPreview> {
-  return withClientHost(io, target, options, async (transport) => {
-    const client = new PreviewedClient(io, transport, target, options);
-    const preview: RepairPreview = { stepCount: 0, restart: given.restart };
-    const fixes = await client.findFixes();
-    if (fixes === undefined) return preview;
-    const acceptPlan = async (plan: Plan) => {
-      Object.assign(preview, { plan, stepCount: client.stepCount });
-      return false;
-    };
-    const start = describeStart(target, { ...given, ssh: [] }, fixes);
-    const result = await repairEndpoints(io, start, options, { ...job, acceptPlan }, client);
-    return { ...preview, restart: result.given.restart };
-  });
 }
 
 function judge(before: ClientInspection, after: ClientInspection) {
@@ -208,7 +176,7 @@ function describeStopped(test: ClientTest): ReportSection[] {
   ];
 }
 
-class TestedClient implements ClientUnderRepair {
+export class TestedClient implements ClientUnderRepair {
   readonly transport: Transport;
   readonly login: string;
   /** The fixes whose edits are in the notes. */
@@ -281,35 +249,13 @@ class TestedClient implements ClientUnderRepair {
   }
 }
 
-const requireRestart = (test: ClientTest): ClientFixes => ({
+export const requireRestart = (test: ClientTest): ClientFixes => ({
   test,
   fixes: [],
   memberFaults: [],
   isEditable: false,
   isStale: true,
 });
-
-/** A client that has yet to get its files from a saved cluster. */
-class PreviewedClient extends TestedClient {
-  stepCount = 0;
-
-  override async findFixes(): Promise<ClientFixes | undefined> {
-    const all = await super.findFixes();
-    if (all === undefined) return undefined;
-    if (Object.keys(this.installed ?? {}).length === 0) return requireRestart(all.test);
-    if (!all.fixes[0]?.isInstalled) return undefined;
-    // Any further fault in its files is in one that the installation replaces.
-    const end = all.fixes.findIndex((fix) => !fix.isInstalled && concernsFiles(fix));
-    return end === -1 ? all : { ...all, fixes: all.fixes.slice(0, end) };
-  }
-
-  override onPlan({ steps }: Repair): void {
-    this.stepCount = steps.filter(({ tasks }) => tasks.length > 0).length;
-  }
-}
-
-const concernsFiles = (fix: ClientFix): boolean =>
-  changesFiles(fix) || FILE_ROLES.some((role) => fix.change[role] !== undefined);
 
 /** With that list, the client may prove who it is, and the user need not be asked. */
 const needsRevocations = ({ fixes }: ClientFixes): boolean =>

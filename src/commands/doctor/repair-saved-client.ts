@@ -8,7 +8,8 @@ import { type ClientInspection, type ClientTarget, inspectClient } from './clien
 import { type InspectOptions, toConnectHost } from './inspect.ts';
 import { type Installation, type InstallRequest, prepareInstallation } from './install-client.ts';
 import type { EndpointOptions } from './options.ts';
-import { type ClientRepairJob, type ClientRepairResult, previewClientRepair, repairClient } from './repair-client.ts';
+import { previewClientRepair } from './preview-client-repair.ts';
+import { type ClientRepairJob, type ClientRepairResult, repairClient } from './repair-client.ts';
 
 export interface SavedRepairRequest extends Pick<InstallRequest, 'test' | 'confirmIdentity'> {
   target: ClientTarget;
