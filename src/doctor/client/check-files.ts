@@ -16,7 +16,7 @@ import {
   shortenName,
 } from './failure.ts';
 import { findKeyFile, hasReservedKey, provideCa, provideCertificate } from './find-files.ts';
-import { grantAccess } from './grant-access.ts';
+import { copyFiles, grantAccess } from './grant-access.ts';
 
 type FileCheck = (
   test: ClientTest,
@@ -92,6 +92,12 @@ function provideAccess(test: ClientTest, probe: Probe, role: ClientFileRole, fil
     const other = test.files[each];
     return other?.denied === undefined || findAlternativeToAccess(test, probe, each, other) ? [] : other;
   });
+  const guarded = closed.filter((each) => staysClosed(test, each));
+  if (guarded.length > 0)
+    return {
+      words: t`Use copies that ${test.account.name} can read: opening ${guarded[0]?.blockedAt?.path} could expose other keys.`,
+      ...copyFiles(test, guarded),
+    };
   const isLogin = test.account.basis === 'login';
   const words = isLogin ? t`Run it with sudo, or grant that user access.` : t`Grant that user access.`;
   const opensKey = !file.key && closed.some(({ key }) => key);
@@ -109,7 +115,7 @@ function findAlternativeToAccess(
   role: ClientFileRole,
   file: ClientFileEvidence,
 ): Remedy | undefined {
-  const { account, files, nearby, sudoEdits } = test;
+  const { account, files, sudoEdits } = test;
   if (file.unreadable !== undefined) return { words: t`Run this check as root.` };
   if (sudoEdits !== undefined && account.basis === 'login')
     return {
@@ -123,21 +129,21 @@ function findAlternativeToAccess(
   const usesReservedKey =
     hasReservedKey(test, file) || (role === 'certificate' && hasReservedKey(test, files.key ?? file));
   if (!fitsRole || (file.key && !isOwnKey) || usesReservedKey) return replaceFile(test, probe, role);
-  const blocked = `${file.blockedAt?.path}/`;
-  const guardsKeys = nearby.some(
-    (each) => (each.target ?? each.path).startsWith(blocked) && needsClosedFolder(test, each),
-  );
-  if (guardsKeys || /^\/(?:root|home\/[^/]+)\/$/.test(blocked) || (file.target && isBlockedAtFolder(file)))
+  const isInHome = /^\/(?:root|home\/[^/]+)$/.test(file.blockedAt?.path ?? '');
+  if (isInHome || (file.target && isBlockedAtFolder(file)))
     return { words: t`Copy the file to a directory that ${account.name} can read, and use the copy.` };
   return undefined;
 }
 
-/** Whether the file has a key that is not for this client, and for which the folder may be the only protection. */
-function needsClosedFolder(test: ClientTest, file: ClientFileEvidence): boolean {
-  if (hasReservedKey(test, file)) return true;
-  const hasForeignKey = file.key !== undefined && file.key.publicKey !== test.files.key?.key?.publicKey;
-  const isWorldReadable = ((file.mode ?? 0) & 0o004) !== 0;
-  return hasForeignKey && isWorldReadable;
+/** A closed folder may be all that protects another key, so it is opened only if it has the client's own files and nothing else. */
+function staysClosed(test: ClientTest, file: ClientFileEvidence): boolean {
+  if (!isBlockedAtFolder(file)) return false;
+  const publicKey = test.files.certificate?.certificates[0]?.publicKey;
+  const isOwn = (each: ClientFileEvidence): boolean =>
+    each.key === undefined
+      ? each.certificates.length > 0
+      : each.key.publicKey === publicKey && !hasReservedKey(test, each);
+  return !file.isInOwnFolder || !Object.values(test.files).every(isOwn);
 }
 
 export const checkReadable: ClientCheck = (test, probe) => checkEach(findUnreadable, test, probe);

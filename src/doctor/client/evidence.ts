@@ -12,6 +12,8 @@ export type ClientFileRole = (typeof FILE_ROLES)[number];
 export interface ClientFileEvidence extends FileEvidence {
   /** The file or folder that keeps the client's account out, with its "owner:group". */
   blockedAt?: { path: string; owner: string };
+  /** The closed folder in `blockedAt` was listed, and has nothing but files that the client's settings name. */
+  isInOwnFolder?: boolean;
   /** It is not known whether the client may read it, so it is not used to connect. */
   isWithheld?: true;
 }

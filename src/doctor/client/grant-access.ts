@@ -3,8 +3,9 @@
 import { groupBy } from '../../base/group.ts';
 import { quoteAll } from '../../base/quote.ts';
 import { unique } from '../../base/unique.ts';
-import type { ClientFileEvidence, ClientTest } from './evidence.ts';
-import { isBlockedAtFolder, type Remedy } from './failure.ts';
+import { type ClientFileEvidence, type ClientTest, FILE_ROLES } from './evidence.ts';
+import { choosePath, createFolder, handOver, isBlockedAtFolder, type Remedy } from './failure.ts';
+import type { ClientChange } from './types.ts';
 
 /** Paths that need the same command share it. */
 export function grantAccess(
@@ -22,6 +23,28 @@ export function grantAccess(
     ([command, group]) => `${sudo}${command} ${quoteAll(listPaths(group))}`,
   );
   return { commands, opened: listPaths(grants) };
+}
+
+const COPY_NAMES = { ca: 'etcd-ca.pem', certificate: 'etcd-client.pem', key: 'etcd-client-key.pem' };
+
+/** The copies go into the client's own folder. Only its account can read that of a key. */
+export function copyFiles(test: ClientTest, files: readonly ClientFileEvidence[]): Pick<Remedy, 'commands' | 'change'> {
+  const { config, sudo } = test;
+  const change: ClientChange = {};
+  const commands = [createFolder(test)];
+  for (const role of FILE_ROLES) {
+    const file = test.files[role];
+    if (file === undefined || !files.includes(file)) continue;
+    // Without a setting of its own, the key is in the certificate's file or beside it.
+    const followsCertificate = role === 'key' && config.key === undefined;
+    if (followsCertificate && file.path === test.files.certificate?.path) continue;
+    const copy = followsCertificate ? `${change.certificate}.key` : choosePath(test, COPY_NAMES[role]);
+    change[role] = copy;
+    commands.push(`${sudo}${quoteAll(['install', '-m', file.key ? '600' : '644', file.path, copy])}`);
+    if (file.key) commands.push(...handOver(test, [copy]));
+  }
+  // One line, so that the short report has room for all steps.
+  return { commands: [commands.join(' && ')], change };
 }
 
 /** Changes the group only where that takes access from no other service, and gives a key to no other. */

@@ -10,7 +10,9 @@ export const MAX_CONFIG_BYTES = 512 * 1024;
 export const CLIENT_CONFIG_SCRIPT = fillScript(clientConfigTemplate, { MAX_CONFIG_BYTES });
 
 /** Argument: a folder. Lists its entries, one path a line. */
-export const LIST_FOLDER_SCRIPT = `for entry in "$1"/*; do printf '%s\\n' "$entry"; done | head -n 1000`;
+export const LIST_FOLDER_SCRIPT = `for entry in "$1"/* "$1"/.[!.]* "$1"/..?*; do
+  if [ -e "$entry" ] || [ -L "$entry" ]; then printf '%s\\n' "$entry"; fi
+done | head -n 1000`;
 
 /** Argument: a file. Prints its mode, and its owner's id and name. */
 export const OWNER_SCRIPT = `stat -L -c '%a %u %U' -- "$1"`;

@@ -1,9 +1,18 @@
 /** The rights that `doctor --client` uses and grants, against real etcd, etcdctl and sshd. */
 import { once } from 'node:events';
-import { chmodSync, chownSync, copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  copyFileSync,
+  mkdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { Diagnosis } from '../../../src/doctor/types.ts';
 import type { TestCluster } from '../../health/cluster.ts';
@@ -101,22 +110,22 @@ describe.skipIf(isSkipped)('doctor --client over SSH as a user with sudo', { tim
     ]);
   });
 
-  it.each([
-    ['admin-key.pem', '600', true],
-    ['admin-key.pem', '644', false],
-    ['admin/key.pem', '600', true],
-    ['admin/key.pem', '644', false],
-  ])('opens a folder that has another client’s %s with mode %s: %s', async (adminKey, mode, isOpened) => {
-    mkdirSync(at('tls'), 0o700);
-    mkdirSync(at('tls/admin'));
-    for (const name of ['ca.pem', 'client.pem', 'client-key.pem']) put(`tls/${name}`, readFileSync(at(name), 'utf8'));
-    const admin = await authority.issue({ role: 'client', commonName: 'admin' });
-    put(`tls/${adminKey}`, admin.keyPem, Number.parseInt(mode, 8));
-    writeEtcdctl({ cacert: 'tls/ca.pem', cert: 'tls/client.pem', key: 'tls/client-key.pem' });
-    const { id, fix } = await check(...ssh);
-    expect(id).toBe('file-unreadable');
-    expect(fix?.commands.includes(`sudo chmod g+x ${at('tls')}`)).toBe(isOpened);
-  });
+  it.each(['admin-key.pem', '.admin', 'old.d/2024/key.pem'])(
+    'copies the files out of a closed folder that also has %s, and the client works',
+    async (adminKey) => {
+      mkdirSync(at('tls'), 0o700);
+      mkdirSync(dirname(at(`tls/${adminKey}`)), { recursive: true });
+      for (const name of ['ca.pem', 'client.pem', 'client-key.pem']) put(`tls/${name}`, readFileSync(at(name), 'utf8'));
+      put(`tls/${adminKey}`, (await authority.issue({ role: 'client', commonName: 'admin' })).keyPem, 0o644);
+      writeEtcdctl({ cacert: 'tls/ca.pem', cert: 'tls/client.pem', key: 'tls/client-key.pem' });
+      put('job.sh', `sudo -u app ${readFileSync(at('job.sh'))}`);
+      const repair = ['--fix', '--yes', '--replace', at('tls/client.pem')];
+      const { code, stdout } = await home.run(['doctor', '--client', at('job.sh'), ...ssh, ...repair]);
+      expect(code, stdout).toBe(0);
+      expect(await check(...ssh)).toMatchObject({ verdict: 'works' });
+      expect(statSync(at('tls'))).toMatchObject({ mode: 0o40700, gid: 0 });
+    },
+  );
 
   it('does not open a key to the account’s own group if that has another member', async () => {
     const groups = readFileSync(groupFile, 'utf8');

@@ -89,6 +89,11 @@ async function locateFiles(host: ClientHost, client: Client): Promise<ClientTest
     const found = read.filter((each) => places.includes(each.path));
     files[role] = (role === 'key' && found.find(({ key }) => key)) || (found.find(({ exists }) => exists) ?? found[0]);
   }
+  const paths = Object.values(files).map(({ path }) => path);
+  for (const file of Object.values(files).filter(isBlockedAtFolder)) {
+    const entries = await host.listFolder(file.blockedAt?.path ?? '');
+    file.isInOwnFolder = entries.includes(file.path) && entries.every((each) => each === '' || paths.includes(each));
+  }
   return files;
 }
 
@@ -109,7 +114,7 @@ function listSettings(config: ClientConfig, role: ClientFileRole): ClientFile[] 
 export async function readNearbyFiles(host: ClientHost, test: ClientTest) {
   const { config, files, folder, place, account } = test;
   const beside = Object.values(files).map((each) => getPathRules(host).dirname(each.path));
-  const folders = unique([...beside, folder, place.folder, ...(await listGuardedFolders(host, test))]);
+  const folders = unique([...beside, folder, place.folder]);
   const lists = await Promise.all(folders.map((each) => host.listFolder(each)));
   const others = lists
     .map((list) => list.filter((each) => PKI_FILE.test(each)))
@@ -122,17 +127,9 @@ export async function readNearbyFiles(host: ClientHost, test: ClientTest) {
 }
 
 async function listSubfolders(host: ClientHost, parent: string): Promise<string[]> {
-  const { extname } = getPathRules(host);
-  const entries = (await host.listFolder(parent)).filter((each) => each !== '' && extname(each) === '');
+  const { basename } = getPathRules(host);
+  const entries = (await host.listFolder(parent)).filter((each) => each !== '' && !basename(each).includes('.'));
   return entries.length <= MAX_SUBFOLDERS ? entries : [];
-}
-
-/** Opening a closed folder also opens the way to the keys in its subfolders. */
-async function listGuardedFolders(host: ClientHost, { files }: ClientTest): Promise<string[]> {
-  const blocked = Object.values(files).filter(isBlockedAtFolder);
-  const closed = unique(blocked.flatMap(({ blockedAt }) => blockedAt?.path ?? []));
-  const below = await Promise.all(closed.map((each) => listSubfolders(host, each)));
-  return [...closed, ...below.flat()];
 }
 
 /** Where a missing file may be under its name: up to two folders higher, one lower or to the side, or beside the settings. */

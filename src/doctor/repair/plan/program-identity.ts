@@ -21,7 +21,7 @@ export function findGainedIdentity(fix: ClientFix): Identity | undefined {
   return { name: nameSubject(file?.certificates[0]), doubt: 'keyless', file };
 }
 
-/** A folder may guard keys that are readable by themselves, and a converted copy of a key is the account's own. */
+/** A folder may guard keys that are readable by themselves, and a copy of a key is the account's own. */
 function opensKey({ test, opened, commands, change }: ClientFix): boolean {
   const publicFiles = Object.values(test.files).filter(({ key }) => key === undefined);
   const isPublic = (path: string) => publicFiles.some((file) => (file.target ?? file.path) === path);

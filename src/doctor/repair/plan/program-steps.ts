@@ -44,7 +44,7 @@ function installOnHost(change: ProgramChange, files: readonly Prepared[], cluste
     writers: cluster.evidence.failing?.writers,
   });
   const { task, results } = assemble(host, files, cluster);
-  const root = (command: string) => asRoot(member, command.includes(' >') ? `sh -c ${toWord(command)}` : command);
+  const root = (command: string) => asRoot(member, / >| && /.test(command) ? `sh -c ${toWord(command)}` : command);
   const installs = files.map(({ target }, index) => {
     const [from, to] = [inFolder(cluster, host, results[index] ?? ''), toWord(target.path)];
     if (target.exists) return `${runOn(target.path, 'tee', change, cluster)} <${from} >/dev/null`;

@@ -108,7 +108,7 @@ function planFiles(change: ProgramChange, fix: ClientFix, context: Context): Cli
     const { name } = fix.test.account;
     const text =
       created.length > 0
-        ? t`Write a converted copy to ${created.join(', ')}.`
+        ? t`Write a copy to ${created.join(', ')}.`
         : t`Give the user ${name} access to ${unique(fix.opened).join(', ')}.`;
     change.summary.push({ text });
   }
