@@ -46,6 +46,11 @@ function isAlwaysDenied({ members, otherMembers = [] }: Evidence): boolean {
   return denials.length > 0 && denials.every(Boolean);
 }
 
+/** Only an etcd with authentication denies a request. */
+export const hasDeniedRequest = ({ members, otherMembers = [] }: Evidence): boolean =>
+  members.some(({ hostAnswers }) => hostAnswers?.isDenied) ||
+  [...members, ...otherMembers].some(({ sample }) => sample?.denied !== undefined);
+
 function serves({ sample, hostAnswers, notRunning }: MemberEvidence): boolean | undefined {
   return sample?.healthy ?? hostAnswers?.servesGrpc ?? (notRunning === undefined ? undefined : false);
 }

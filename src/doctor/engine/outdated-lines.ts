@@ -5,6 +5,7 @@ import { isConnectionAccepted } from '../checks/handshakes.ts';
 import { isPortFree } from '../checks/listeners.ts';
 import { isOwnRejection, mayBeOwnProbe } from '../checks/own-traffic.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../evidence.ts';
+import { hasDeniedRequest } from '../observations.ts';
 import { findMember, findMemberAt, getMemberList, hasReachedTls, isController, isLoopback } from '../queries.ts';
 import {
   getFileTime,
@@ -75,9 +76,16 @@ function listCurrentLines(evidence: Evidence): LogLine[] {
     const time = getLastTime(evidence, line);
     const isPast = time !== undefined && time < Math.max(changedAt, endOf(line), ...settled);
     if (isPast || mayBeOwnProbe(line) || isHistory(evidence, line) || isWaitForLeader(evidence, line)) return false;
-    return ![isOwnRejection, isPortFree, isNameKnown, isAlarmCleared, isPromoted, isQuorumBack, isHostBack].some(
-      (refutes) => refutes(evidence, line),
-    );
+    return ![
+      isOwnRejection,
+      isPortFree,
+      isNameKnown,
+      isAlarmCleared,
+      isPromoted,
+      isQuorumBack,
+      isHostBack,
+      isAuthEnabled,
+    ].some((refutes) => refutes(evidence, line));
   });
   if (!isWell) return recent;
   // Clients on this computer were rejected before the fix and are accepted now.
@@ -119,6 +127,12 @@ function isAlarmCleared(evidence: Evidence, { host = '', raw }: LogLine): boolea
   const { sample } = findMember(evidence, host) ?? {};
   const isCleared = sample?.healthy === true && sample.alarms?.length === 0;
   return isCleared && /database space exceeded|\bNOSPACE\b|exceeded backend quota|etcdserver: no space/.test(raw);
+}
+
+/** Enabling authentication failed once, and has succeeded since. etcdctl provokes the error about the role, and then adds it. */
+function isAuthEnabled(evidence: Evidence, { raw }: LogLine): boolean {
+  if (raw.includes('root user does not have root role')) return true;
+  return /root (?:user|role) does not exist/.test(raw) && hasDeniedRequest(evidence);
 }
 
 const WITHOUT_PEERS = /starting a new election|sent Msg(?:Pre)?Vote request|prober detected unhealthy status/;

@@ -3,8 +3,17 @@
 import { t } from '../../../base/language.ts';
 import { formatUrlHost } from '../../../etcd/members.ts';
 import { isValidForHost } from '../../../pki/hostname.ts';
-import type { FileEvidence } from '../../evidence.ts';
-import { CLIENT, getSettingUrls, getSettingValue, isWildcardAddress, parseUrl, splitList } from '../../queries.ts';
+import type { FileEvidence, MemberEvidence } from '../../evidence.ts';
+import { hasDeniedRequest } from '../../observations.ts';
+import {
+  CLIENT,
+  getSettingUrls,
+  getSettingValue,
+  isFlagOn,
+  isWildcardAddress,
+  parseUrl,
+  splitList,
+} from '../../queries.ts';
 import { findChain, isValid, readCertificates } from './certificates.ts';
 import { type Cluster, listHostFiles, type MemberChange, NoStepsError, type Registration, ROLES } from './change.ts';
 import { isLearner } from './present.ts';
@@ -14,6 +23,15 @@ import { asRoot, toWord } from './shell.ts';
 import type { Task } from './task.ts';
 
 const CURL = 'curl -fsS -m 5 --noproxy "*"';
+
+/** etcd denies a read only after its quorum has confirmed it, so this answer is a sign of health. */
+const DENIAL = 'etcdserver: (user name is empty|permission denied)';
+
+/** Whether only a password gives root's rights. Without --client-cert-auth, etcd takes no certificate for a user. */
+export function needsPassword(member: MemberEvidence, { evidence }: Cluster): boolean {
+  if (member.hostAnswers?.isDenied) return true;
+  return hasDeniedRequest(evidence) && !isFlagOn(member, 'client-cert-auth');
+}
 
 interface Client {
   host: string;
@@ -145,10 +163,14 @@ function formatHealthCheck({ tool, command, url }: Client, learner: boolean | un
   const isCurl = tool === 'curl';
   const ask = (path: string, request: string) =>
     `${command} ${isCurl ? toWord(`${url}${path}`) : `--endpoints ${toWord(url)} ${request}`}`;
-  const health = ask('/health', 'endpoint health');
+  const request = ask('/health', 'endpoint health');
+  // etcdctl fails without an etcd user. Its second run shows why an unhealthy member failed.
+  const health = isCurl ? request : `{ ${request} 2>&1 | grep -qE "is healthy|${DENIAL}" || ${request}; }`;
   if (learner === false) return health;
   const status = ask('/metrics', 'endpoint status -w json');
-  if (learner) return `${status} | grep -q ${isCurl ? '"^etcd_server_has_leader 1"' : '"leader.:[1-9]"'}`;
+  if (learner && isCurl) return `${status} | grep -q "^etcd_server_has_leader 1"`;
+  // Newer releases deny the status, too. A learner answers at all only after it has joined.
+  if (learner) return `${status} 2>&1 | grep -qE "leader.:[1-9]|${DENIAL}"`;
   const follows = isCurl
     ? 'grep -cE "^etcd_server_(has_leader|is_learner) 1" | grep -qx 2'
     : 'grep "isLearner.:true" | grep -q "leader.:[1-9]"';
@@ -172,8 +194,9 @@ export function formatUserCommand(change: MemberChange, cluster: Cluster): strin
   const url = chooseUrl(change, member.clientUrl ?? '');
   if (options === undefined || !url.startsWith('https:')) return undefined;
   const route = formatCurlRoute(change, url);
+  const user = needsPassword(member, cluster) ? ' --user root' : '';
   if (etcdctl && route === '')
-    return asRoot(member, `${toWord(etcdctl)} --endpoints ${toWord(url)}${options} endpoint health`);
+    return asRoot(member, `${toWord(etcdctl)} --endpoints ${toWord(url)}${options}${user} endpoint health`);
   const httpUrl = chooseHttpUrl(change, url);
   return curl && httpUrl && asRoot(member, `curl${route}${options} ${toWord(`${httpUrl}/health`)}`);
 }
@@ -226,9 +249,10 @@ export function listStateRequests(change: MemberChange, cluster: Cluster) {
 /** Seconds. Above what a full database takes on an SD card. */
 const SNAPSHOT_WAIT = 300;
 
-/** @returns commands for the member's host; undefined if it has no client that the member accepts */
+/** @returns commands for the member's host; undefined if it has no client that the member gives a snapshot */
 export function saveSnapshot(change: MemberChange, path: string, cluster: Cluster): string[] | undefined {
   const { member } = change;
+  if (needsPassword(member, cluster)) return undefined;
   const clients = listClients(change, cluster).filter(({ host }) => host !== CLIENT);
   const client = clients.find(({ tool }) => tool === 'etcdctl') ?? clients[0];
   if (client === undefined) return undefined;
@@ -250,6 +274,11 @@ export function saveSnapshot(change: MemberChange, path: string, cluster: Cluste
 
 /** @param change of the member that is asked */
 export function updatePeerUrls(change: MemberChange, { id, peerUrls }: Registration, cluster: Cluster): Task {
+  const update = `member update ${id} --peer-urls ${toWord(peerUrls.join(','))}`;
+  if (needsPassword(change.member, cluster))
+    throw new NoStepsError(
+      t`Only etcd’s root user may change the member list. Run "${`etcdctl --user root ${update}`}", and then the doctor again.`,
+    );
   const clients = listClients(change, cluster);
   // The JSON gateway, which curl needs, may be turned off.
   const client = clients.find(({ tool, host }) => tool === 'etcdctl' && host !== CLIENT) ?? clients[0];
@@ -259,7 +288,7 @@ export function updatePeerUrls(change: MemberChange, { id, peerUrls }: Registrat
   const request =
     tool === 'curl'
       ? `${toWord(`${url}/v3/cluster/member/update`)} -d ${toWord(JSON.stringify({ ID: decimalId, peerURLs: peerUrls }))}`
-      : `--endpoints ${toWord(url)} member update ${id} --peer-urls ${toWord(peerUrls.join(','))}`;
+      : `--endpoints ${toWord(url)} ${update}`;
   const operations = [{ kind: 'update-member' as const, member: change.member.name, url, id: decimalId, peerUrls }];
   return { host, commands: [`${command} ${request}`], operations };
 }

@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import type { Cluster, MemberChange } from './change.ts';
 import { locateBackups } from './host-record.ts';
 import { describePresent } from './present.ts';
-import { saveSnapshot } from './requests.ts';
+import { needsPassword, saveSnapshot } from './requests.ts';
 import { asRoot } from './shell.ts';
 import type { Step } from './task.ts';
 
@@ -13,6 +13,12 @@ const RESERVE_KB = 262_144;
 
 const rank = ({ member: { sample } }: MemberChange): number =>
   Number(sample?.healthy === true) + Number(sample?.quorumRead === true);
+
+/** For a plan that starts a member without a snapshot. */
+export const explainNoSnapshot = (cluster: Cluster): string =>
+  cluster.evidence.members.some((member) => needsPassword(member, cluster))
+    ? t`No snapshot can be saved first: that needs the password of etcd’s root user. To have one, run "etcdctl --user root snapshot save FILE" before you go on.`
+    : t`No snapshot can be saved first: no member accepts a client on its host.`;
 
 export function planSnapshot(changes: readonly MemberChange[], cluster: Cluster): Step | undefined {
   const folder = locateBackups(cluster);

@@ -18,6 +18,7 @@ import { locateBackups } from './host-record.ts';
 import { countDays } from './identity.ts';
 import { describeLoading } from './program-restart.ts';
 import type { Repair } from './repair.ts';
+import { explainNoSnapshot } from './snapshot-step.ts';
 import { type HostLoss, listEntries, listStarts } from './summary.ts';
 
 export interface PlanEntry {
@@ -142,10 +143,7 @@ function listNotes({ cluster, changes, steps, program }: Repair): PreflightFindi
   const texts: Record<string, string | false> = {
     'no-restart': affected.length === 0 && t`No member is restarted.`,
     'client-loading': describeLoading(program, cluster.evidence),
-    'no-snapshot':
-      affected.length > 0 &&
-      steps.every(({ snapshot }) => !snapshot) &&
-      t`No snapshot can be saved first: no member accepts a client on its host.`,
+    'no-snapshot': affected.length > 0 && steps.every(({ snapshot }) => !snapshot) && explainNoSnapshot(cluster),
     'stays-stopped': idle.length > 0 && t`etcd stays stopped on ${formatList(idle)}.`,
     backups: steps.some(({ undo }) => undo?.length)
       ? t`Each host saves its previous files in ${locateBackups(cluster)}${changes.length === 1 ? '-client' : ''}.`
