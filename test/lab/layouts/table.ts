@@ -17,10 +17,12 @@ export interface Fault {
   revert(): Promise<unknown>;
   /** What else has to hold in this state. */
   check?(diagnosis: Diagnosis): unknown;
+  /** The host that the doctor logs in to, if not the first one. */
+  login?: Host;
 }
 
 /** A layout that has been set up. */
-export interface Site {
+export interface Site<State extends string = (typeof STATES)[number]> {
   /** The doctor logs in to the first one. A repair must leave all of them alone. */
   hosts: readonly [Host, ...Host[]];
   /** What the user gives the doctor beside the login. */
@@ -29,7 +31,9 @@ export interface Site {
   folders?: readonly string[];
   /** Asks the first host's member with a real etcdctl, on a new connection. */
   serves(): Promise<boolean>;
-  faults: Record<(typeof STATES)[number], Fault>;
+  faults: Record<State, Fault>;
+  /** etcd denies every read without a password, which the doctor does not have. */
+  needsPassword?: boolean;
   /** What else has to hold while it is healthy. */
   check?(diagnosis: Diagnosis): unknown;
   /** Frees the hosts for the next layout. */
@@ -38,8 +42,10 @@ export interface Site {
 
 export interface Layout {
   name: string;
+  /** The states after the healthy one, in order. Default: stopped, crash-looping and expired. */
+  states?: readonly string[];
   /** Leaves the hosts as the layout's own installer does. */
-  setUp(lab: Lab): Promise<Site>;
+  setUp(lab: Lab): Promise<Site<string>>;
 }
 
 /** ETCD_WIZARD_TEST_DOCTOR names the `cli.js` of another version, to compare with it. */
@@ -52,14 +58,14 @@ export async function runDoctor(lab: Lab, { hosts, args = [] }: Pick<Site, 'host
   return { code, stdout, output };
 }
 
-async function diagnose(lab: Lab, site: Site) {
+async function diagnose(lab: Lab, site: Site<string>) {
   const { code, stdout, output } = await runDoctor(lab, site, '--json');
   const diagnosis: Diagnosis & { verdict?: { result: string } } = JSON.parse(stdout);
   expect(diagnosis.findings, output).toBeDefined();
   return { code, diagnosis, output };
 }
 
-const readFilesAndProcesses = ({ hosts, folders = [] }: Site) =>
+const readFilesAndProcesses = ({ hosts, folders = [] }: Site<string>) =>
   Promise.all(
     hosts.map(async (host) => ({
       files: await host.tree('/etc', '/var/backups', ...folders),
@@ -67,10 +73,10 @@ const readFilesAndProcesses = ({ hosts, folders = [] }: Site) =>
     })),
   );
 
-const waitForEtcdctl = (site: Site, isServed: boolean) =>
+const waitForEtcdctl = (site: Site<string>, isServed: boolean) =>
   waitFor(`etcdctl ${isServed ? 'succeeds' : 'fails'}`, async () => (await site.serves()) === isServed, 120_000, 500);
 
-async function expectHealthy(lab: Lab, site: Site): Promise<void> {
+async function expectHealthy(lab: Lab, site: Site<string>): Promise<void> {
   const before = await readFilesAndProcesses(site);
   // The second run reads what the first one has left in the logs.
   for (let run = 0; run < 2; run++) {
@@ -78,7 +84,9 @@ async function expectHealthy(lab: Lab, site: Site): Promise<void> {
     const { gaps, uncheckedMembers = [] } = diagnosis;
     const seen = { code, ids: ids(diagnosis), gaps, uncheckedMembers };
     expect(seen, output).toEqual({ code: 0, ids: [], gaps: [], uncheckedMembers: [] });
-    expect(diagnosis.verdict, output).toMatchObject({ result: 'works', notSeen: [] });
+    const denied = [...site.hosts.map(() => ({ what: 'read' })), { what: 'request' }];
+    const notSeen = site.needsPassword ? denied : [];
+    expect(diagnosis.verdict, output).toMatchObject({ result: site.needsPassword ? 'unchecked' : 'works', notSeen });
     expect(`${diagnosis.warnings}`, output).not.toContain('not checked');
     await site.check?.(diagnosis);
   }
@@ -88,11 +96,12 @@ async function expectHealthy(lab: Lab, site: Site): Promise<void> {
   expect(await site.serves()).toBe(true);
 }
 
-async function expectFault(lab: Lab, site: Site, fault: Fault): Promise<void> {
+async function expectFault(lab: Lab, site: Site<string>, fault: Fault | undefined): Promise<void> {
+  if (fault === undefined) throw new Error('the layout lacks this state');
   try {
     await fault.apply();
     await waitForEtcdctl(site, false);
-    const { code, diagnosis, output } = await diagnose(lab, site);
+    const { code, diagnosis, output } = await diagnose(lab, fault.login ? { ...site, hosts: [fault.login] } : site);
     expect({ code, cause: ids(diagnosis)[0] }, output).toEqual({ code: 5, cause: fault.cause });
     expect(diagnosis.verdict?.result, output).toBe('fails');
     expect(await site.serves()).toBe(false);
@@ -111,9 +120,9 @@ export function describeLayouts(options: LabOptions, layouts: readonly Layout[])
   });
   afterAll(() => lab?.stop());
 
-  for (const { name, setUp } of layouts) {
+  for (const { name, states = STATES, setUp } of layouts) {
     describe(name, { timeout: 400_000 }, () => {
-      let site: Site;
+      let site: Site<string>;
       beforeAll(async () => {
         site = await setUp(lab);
         await waitForEtcdctl(site, true);
@@ -121,7 +130,7 @@ export function describeLayouts(options: LabOptions, layouts: readonly Layout[])
       afterAll(() => site?.remove?.());
 
       it('is healthy', () => expectHealthy(lab, site));
-      it.each(STATES)('is %s', (state) => expectFault(lab, site, site.faults[state]));
+      it.each(states)('is %s', (state) => expectFault(lab, site, site.faults[state]));
     });
   }
 }
