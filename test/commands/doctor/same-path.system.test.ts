@@ -92,7 +92,9 @@ const CASES: Record<string, () => Promise<Case>> = {
   },
   async 'a client fails through a hand-built member'() {
     await writeFile(script, 'etcdctl --endpoints http://127.0.0.1:1 get a\n');
-    const steps = [...testOnMember(script), { check: `Check ${handBuilt}` }];
+    // The pasted error is about TLS, whereas this connection is refused.
+    const confirm = { asks: 'Is that how etcdctl runs?', choose: 'Yes' };
+    const steps = [...testOnMember(script), confirm, { check: `Check ${handBuilt}` }];
     return { error: NO_HOST, cluster: 'saved', steps, result: /staging/, checksLab: true };
   },
   async 'a command runs in a container'() {
