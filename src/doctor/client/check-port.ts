@@ -94,8 +94,9 @@ function explainLocalMember(test: ClientTest, probe: Probe, url: string): Failur
 function turnOnTls(test: ClientTest, probe: Probe): Remedy {
   const { ca, certificate, verifies, unread, program } = test.config;
   const isBare = ca === undefined && certificate === undefined && !unread?.length;
+  const lacksCa = isBare || (program.limits.needsCaForTls && ca === undefined);
   const parts = [
-    ...(isBare && verifies ? [provideCa(test, probe)] : []),
+    ...(lacksCa && verifies ? [provideCa(test, probe)] : []),
     ...(isBare && probe.port.asksCertificate ? [provideCertificate(test, probe)] : []),
   ];
   // Files that already exist need no instructions.

@@ -91,3 +91,18 @@ it('does not blame the port of a host without a known member', async () => {
   const port = await serveTls('other-root', withStatus(403));
   expect(await diagnose(ETCDCTL, port, { hasMember: false })).toEqual(['wrong-ca', false]);
 });
+
+it('gives python-etcd3 a CA file, without which it ignores its certificate', async () => {
+  const port = await serveTls('root', likeEtcd);
+  const pair = await certificates.issue('client', { subject: '/CN=app', isEcdsa: true });
+  const path = join(folder, 'app.pem');
+  await writeFile(path, pair.certificate + pair.key);
+  const call = `etcd3.client(host="127.0.0.1", port=${port}, cert_cert="${path}", cert_key="${path}")`;
+  const host = { ...createLocalHost({ HOME: folder }, {} as never), listMemberUrls: async () => [] };
+  const config = readClientConfigs(call)[0] as ClientConfig;
+  const test = await testClient({ host, config, user: host.login, signal: AbortSignal.timeout(20_000) });
+  expect(listOutcomes(test)[0]?.failure).toMatchObject({
+    id: 'http-to-tls-port',
+    fix: { change: { ca: expect.any(String) } },
+  });
+});

@@ -86,7 +86,12 @@ async function tryFaults(): Promise<Result[]> {
   const work = async (): Promise<void> => {
     for (const [index, { version, fault }] of waiting) {
       const start = Date.now();
-      await must(process.execPath, [self, 'trial', 'isolated', String(index)], { timeoutMs: 0 });
+      const tryOnce = () => must(process.execPath, [self, 'trial', 'isolated', String(index)], { timeoutMs: 0 });
+      // A miss is a result. An error, such as a healthy client's timeout on a busy machine, would end the whole run.
+      await tryOnce().catch((error: Error) => {
+        console.error(error.message);
+        return tryOnce();
+      });
       results.push(...JSON.parse(await readFile(locateResults(index), 'utf8')));
       console.error(`etcd ${version}, ${fault.id}: ${Math.round((Date.now() - start) / 1000)} s`);
     }

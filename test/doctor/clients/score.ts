@@ -42,14 +42,19 @@ export async function diagnose(args: string[], subject: Case, input?: string) {
   const document: {
     findings?: (Finding & { variant?: string; aliasOf?: string })[];
     repairCommand?: string;
-    client?: { verdict?: string };
+    client?: { verdict?: string; isGuessed?: boolean };
+    gaps?: string[];
+    verdict?: { isServed: boolean };
   } = code === 0 || code === 5 || code === 65 ? JSON.parse(out) : {};
   const findings = (document.findings ?? [])
     .filter(({ aliasOf }) => aliasOf === undefined)
     .map((finding) => ({ ...finding, id: finding.variant ?? finding.id }));
   const listed = findings.map(({ id, certainty }) => `${id} (${certainty})`).join(', ');
   const got = listed || (code === 0 ? 'nothing' : `exit ${code} ${(err || out).trim().slice(0, 200)}`);
-  return { code, findings, verdict: document.client?.verdict, repairCommand: document.repairCommand, got };
+  // A library is never said to work, because the doctor does not run it. "These files and endpoints connect" is an all-clear.
+  const connects = document.client?.isGuessed && document.verdict?.isServed && document.gaps?.length === 0;
+  const verdict = connects ? 'works' : document.client?.verdict;
+  return { code, findings, verdict, repairCommand: document.repairCommand, got };
 }
 
 const isRight = ({ member: { fault }, client }: Case, { id }: Finding): boolean =>
