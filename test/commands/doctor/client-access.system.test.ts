@@ -71,14 +71,17 @@ describe.skipIf(isSkipped)('doctor --client over SSH as a user with sudo', { tim
   });
 
   it.each([
-    ['tls: private key does not match public key', false],
-    ['open /etc/app/client-key.pem: permission denied', true],
-  ])('after the error %j, offers the login access to a script’s key: %s', async (error, isOffered) => {
-    writeEtcdctl();
-    const { report } = await testInApp({ file: at('job.sh'), ssh: ssh[1], pasted: `Error: ${error}` });
-    expect(report.findings).toMatchObject([{ id: 'file-unreadable' }]);
-    expect([report.repair !== undefined, report.commands.length > 0]).toEqual([isOffered, isOffered]);
-  });
+    ['tls: private key does not match public key', 'pat'],
+    ['open /etc/app/client-key.pem: permission denied', undefined],
+  ])(
+    'after the error %j, asks before it offers access to a script’s key whether it runs as %s',
+    async (error, user) => {
+      writeEtcdctl();
+      const { report, mismatch } = await testInApp({ file: at('job.sh'), ssh: ssh[1], pasted: `Error: ${error}` });
+      expect(report.findings).toMatchObject([{ id: 'file-unreadable' }]);
+      expect([mismatch?.assumed?.user, report.repair !== undefined]).toEqual([user, true]);
+    },
+  );
 
   it('grants read access to the key behind a link', async () => {
     symlinkSync(at('client-key.pem'), at('link.pem'));
