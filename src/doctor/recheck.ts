@@ -75,7 +75,7 @@ const findSuccessor = (was: MemberEvidence, before: Evidence, now: Evidence): Me
 export function isRechecked(
   finding: Finding,
   { inspection: before }: CheckResult,
-  { inspection: now }: CheckResult,
+  { inspection: now, verdict }: CheckResult,
 ): boolean {
   if (before === undefined || now === undefined) return true;
   const { client } = now.diagnosis;
@@ -95,13 +95,15 @@ export function isRechecked(
   if (isAboutOthers && now.diagnosis.gaps.length > before.diagnosis.gaps.length) return false;
   // A finding that is not proved may come from any member's log.
   const sources = named.length > 0 && finding.certainty === 'proved' ? named : members;
-  return sources.every((member) => isStillVisible(member, before.evidence, now.evidence));
+  return sources.every((member) => isStillVisible(member, before.evidence, now.evidence, verdict?.serving ?? []));
 }
 
-function isStillVisible(was: MemberEvidence, before: Evidence, now: Evidence): boolean {
+function isStillVisible(was: MemberEvidence, before: Evidence, now: Evidence, serving: readonly string[]): boolean {
   const member = findSuccessor(was, before, now);
   if (member === undefined) return now.source === 'profile';
   const visible = listVisible(member, now);
+  // Once a repair has turned on TLS, a member may answer only on its own host, which has a client certificate.
+  if (serving.includes(member.name)) visible.push('status');
   if (listVisible(was, before).some((part) => !visible.includes(part))) return false;
   return was.facts === undefined || countGaps(member, now) <= countGaps(was, before);
 }

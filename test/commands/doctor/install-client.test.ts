@@ -67,6 +67,17 @@ it.each([
   expect((await readFile(join(cluster.path, 'Corefile'), 'utf8')).includes(ca)).toBe(answer === 'y');
 });
 
+it('piped answers of earlier releases install the files, and edit nothing', async () => {
+  await importProfile(CLIENTS);
+  const { cert, key } = cluster.state.clients.paths('dns');
+  await writeCorefile(cert, key);
+  const file = join(cluster.path, 'Corefile');
+  const answers = ['Test a client', 'Another client', file, 'Install the correct files', 'y', 'q'];
+  const { code, stdout, stderr } = await cluster.run(['doctor', '--plain'], { input: `${answers.join('\n')}\n` });
+  expect([code, await listWritten()], stderr + stdout).toEqual([0, ['etcd-lab-dns']]);
+  expect(await readFile(file, 'utf8')).toContain('lost-ca.pem');
+});
+
 it('an undo says that the installed key stays, and how to revoke it', async () => {
   await importProfile(CLIENTS);
   const { cert, key } = cluster.state.clients.paths('dns');

@@ -6,6 +6,7 @@ import { renderChange, renderChecks, renderMatrices } from '../../../../componen
 import { splitCommand } from '../../../../components/fold-command.ts';
 import { toText, toTexts } from '../../../../components/lines.ts';
 import { EMPTY_EVIDENCE } from '../../../../src/doctor/diagnose-symptom.ts';
+import type { MemberEvidence } from '../../../../src/doctor/evidence.ts';
 import type { Matrix } from '../../../../src/doctor/report/matrix.ts';
 import type { ClientSummary } from '../../../../src/doctor/types.ts';
 import { displayWidth } from '../../../../src/terminal/width.ts';
@@ -161,4 +162,21 @@ describe('a client’s fault in source code', () => {
   ])('%s', (_, now, marks) => {
     expect(toTexts(renderChange(report('failed'), now, 80)).map((line) => line.trim()[0])).toEqual(marks);
   });
+});
+
+test.each([
+  ['resolved if it serves on its host', ['pi3'], '✓'],
+  ['open if it was not seen to serve', [], '▲'],
+])('the fault of a member that no longer answers this computer is %s', (_, serving, mark) => {
+  const inspect = (more: object) => {
+    const members = [
+      { name: 'pi3', settings: [], unknownSettings: [], files: {}, addresses: [], ...more } as MemberEvidence,
+    ];
+    const diagnosis = { findings: [], harmless: [], unknown: { lines: [], gather: [] }, gaps: [] };
+    return { evidence: { ...EMPTY_EVIDENCE, members }, diagnosis };
+  };
+  const before = fakeReport({ inspection: inspect({ sample: { memberId: '1' } }) });
+  const verdict = { result: 'works' as const, isServed: true, serving, failing: [], notSeen: [] };
+  const now = fakeReport({ findings: [], verdict, inspection: inspect({}) });
+  expect(toTexts(renderChange(before, now, 200))[0]?.trim()[0]).toBe(mark);
 });
