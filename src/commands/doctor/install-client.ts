@@ -36,6 +36,7 @@ import { listFolders } from '../../plan/client-places.ts';
 import type { PreflightFinding } from '../../plan/finding.ts';
 import type { Plan } from '../../plan/types.ts';
 import { type ClientFiles, OWN_CLIENT } from '../../profile/handoffs.ts';
+import type { Profile } from '../../profile/schema.ts';
 import { openProfile } from '../../profile/store.ts';
 import { canAsk } from '../../runner/confirm.ts';
 import { ClusterState } from '../../state/cluster.ts';
@@ -127,10 +128,11 @@ interface Destination {
 /** Settles whose files the client gets, and where. Changes nothing. @returns undefined if the user stops */
 export async function prepareInstallation(io: CommandIo, request: InstallRequest): Promise<Installation | undefined> {
   const { test, host, options } = request;
-  const { name } = test.cluster;
   const isCaOnly = host !== undefined && hasValidCertificate(test);
-  const loaded = await openProfile(io, name);
-  const state = new ClusterState(io.paths.state, loaded.profile.name);
+  // The test names the cluster as the user did, which may be by the path of its profile.
+  const loaded = await openProfile(io, test.cluster.name);
+  const { name } = loaded.profile;
+  const state = new ClusterState(io.paths.state, name);
   const ask = request.choose ?? (canAsk(io) ? (question: JobQuestion) => askOnTerminal(io, question) : undefined);
   const chosen = isCaOnly ? undefined : await chooseClient(test, nameOwnClient(test), loaded, { state, ask });
   if (!isCaOnly && chosen === undefined) return undefined;
@@ -139,8 +141,8 @@ export async function prepareInstallation(io: CommandIo, request: InstallRequest
 
   const destination =
     host === undefined
-      ? await locateHere(io, test, state, chosen?.name ?? '')
-      : await locateOnHost(io, { ...request, host }, state, chosen?.name);
+      ? await locateHere(io, test, loaded.profile, chosen?.name ?? '')
+      : await locateOnHost(io, { ...request, host }, loaded.profile, chosen?.name);
   const rights = chosen
     ? [t`With these files, it can connect to ${name} as client "${chosen.name}".`, describeRights(chosen.identity)]
     : [];
@@ -159,8 +161,8 @@ export async function prepareInstallation(io: CommandIo, request: InstallRequest
   };
 }
 
-async function locateHere(io: CommandIo, test: FixableTest, state: ClusterState, client: string): Promise<Destination> {
-  const { name } = test.cluster;
+async function locateHere(io: CommandIo, test: FixableTest, { name }: Profile, client: string): Promise<Destination> {
+  const state = new ClusterState(io.paths.state, name);
   const newFolder = join(io.environment.HOME ?? homedir(), `etcd-${name}-${client}`);
   const out = (await findFolder(state, client, test)) ?? newFolder;
   const files = { ca: join(out, 'ca.pem'), cert: join(out, `${client}.pem`), key: join(out, `${client}-key.pem`) };
@@ -169,7 +171,7 @@ async function locateHere(io: CommandIo, test: FixableTest, state: ClusterState,
     async write(confirm) {
       const plan = [`${t`this computer`}:`, ...Object.values(files).map((path) => `  ${path}`)];
       if (!(await confirm(plan, t`Write these files?`))) return false;
-      await writeBundle(io, name, { client, out, force: true });
+      await writeBundle(io, test.cluster.name, { client, out, force: true });
       return true;
     },
   };
@@ -179,13 +181,14 @@ async function locateHere(io: CommandIo, test: FixableTest, state: ClusterState,
 async function locateOnHost(
   io: CommandIo,
   { test, host, options: { access, interaction, signal } }: InstallRequest & { host: ConnectHost },
-  state: ClusterState,
+  planned: Profile,
   client: string | undefined,
 ): Promise<Destination> {
   const { name, caPem = '' } = test.cluster;
   const { id, handoff = 'etcdctl' } = test.config.program;
-  const place = choosePlace(test, name, client);
-  if (place.needsRoot) await fetchMissingRoot((await openProfile(io, name)).profile, state, signal);
+  const state = new ClusterState(io.paths.state, planned.name);
+  const place = choosePlace(test, planned.name, client);
+  if (place.needsRoot) await fetchMissingRoot(planned, state, signal);
   return {
     files: place.files,
     caFinding: place.needsRoot ? (await buildProgramCa(state, caPem)).finding : undefined,

@@ -78,6 +78,14 @@ it('piped answers of earlier releases install the files, and edit nothing', asyn
   expect(await readFile(file, 'utf8')).toContain('lost-ca.pem');
 });
 
+it('names the folder after the cluster if its profile is given by path', async () => {
+  await importProfile(CLIENTS);
+  const { cert, key } = cluster.state.clients.paths('dns');
+  await writeCorefile(cert, key);
+  await cluster.expectRun('doctor ./lab.yaml --client Corefile --fix --yes', 0, []);
+  expect(await listWritten()).toEqual(['etcd-lab-dns']);
+});
+
 it('an undo says that the installed key stays, and how to revoke it', async () => {
   await importProfile(CLIENTS);
   const { cert, key } = cluster.state.clients.paths('dns');
