@@ -22,6 +22,7 @@ const list = (result: string) => SAMPLES.filter((each) => each.result === result
 async function read(files: Map<string, string>, overrides?: Map<string, string>): Promise<ClientConfig> {
   const fakeHost = {
     workingFolder: '/',
+    findLaunch: async () => undefined,
     findOwner: async () => ({ owner: 'app' }),
     findValue: async (name: string) => ({ 'hostname -s': 'kv1', '~app': '/pki' })[name],
     readText: async (path: string) => ({ text: files.get(path), refusal: 'missing' }),

@@ -31,6 +31,8 @@ const createHost = (hasRoot = true) =>
     findIds: async () => undefined,
     findValue: async (name: string) => VALUES[name],
     readText: async () => ({ refusal: 'missing' }),
+    findLaunch: async (file: string) => (file === '/opt/unit.sh' ? { user: 'app:app' } : undefined),
+    readFiles: async (paths: string[]) => paths.map((path) => ({ path, exists: !path.startsWith('/e/') })),
     listFolder: async () => [],
   }) as unknown as ClientHost;
 
@@ -56,6 +58,7 @@ describe('a pasted command', () => {
     ['(venv) pi@kv1:~ $ ', 'pi', '/home/pi'],
     ['pi@kv1:~/tls$ sudo ', 'root', '/home/pi/tls'],
     ['kv1:~# ', 'root', '/root'],
+    ['root@kv1 /e/etcd# ', 'root', undefined],
     ['[root@kv1 etcd]# ', 'root', undefined],
     ['# ', 'root', undefined],
     ['$ ', 'pi', undefined],
@@ -93,6 +96,25 @@ it.each<[ClientLaunch['kind'], string, string]>([
   const { context } = await findContext(host, { config, file, launch });
   expect(context).toMatchObject({ account: { name: user }, workingFolder: '/srv/app' });
   expect(await findPlace(host, { config, file, files: {}, ...context })).toMatchObject({ owner });
+});
+
+it.each([
+  ['by hand', '/opt/job.sh', { user: 'pi' }, '/home/pi'],
+  ['with sudo', '/opt/job.sh', { user: 'pi', hasSudo: true }, '/root'],
+  ['by a unit', '/opt/unit.sh', undefined, '/srv/app'],
+  ['by hand beside its unit', '/opt/unit.sh', { user: 'pi' }, '/home/pi'],
+])('a script that is started %s has that account’s home folder', async (_, fileName, shell, home) => {
+  const script = `#!/bin/sh\n${ETCDCTL.replace('ca.pem', '$HOME/ca.pem')}\n`;
+  const { configs } = await readClient(createHost(), script, { fileName, shell });
+  expect(configs[0]?.ca?.path).toBe(`${home}/ca.pem`);
+});
+
+it.each([
+  ['root', '0'],
+  ['root:root', '0'],
+  ['rootless', undefined],
+])('a container with the user %s runs as %s', async (name, id) => {
+  expect((await read(`docker run -u ${name} --net=host bitnami/etcd ${ETCDCTL}`)).user).toBe(id);
 });
 
 describe('a container that dials another by name', () => {

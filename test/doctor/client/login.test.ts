@@ -17,6 +17,7 @@ async function read(fileName: string, files: Record<string, string>, { login = '
     name: 'kv1',
     login,
     workingFolder: '/',
+    findLaunch: async () => undefined,
     findOwner: async () => ({ owner: 'root' }),
     findIds: async () => undefined,
     findValue: async () => '/home/pi',

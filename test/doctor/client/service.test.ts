@@ -187,4 +187,14 @@ describe('a script or an unknown program', () => {
     const { launch, restart } = await find('etcdctl', file, ...records);
     expect([launch?.name, restart]).toEqual([name, undefined]);
   });
+
+  it.each([
+    ['/bin/sh -c', 'root'],
+    ['/bin/su app -c', 'app'],
+    ['/bin/su - app -c', 'app'],
+    ['/usr/sbin/runuser app -c', undefined],
+  ])('that root’s unit starts with %s runs as %s', async (start, user) => {
+    const { launch } = await find('etcdctl', script, unit('job', `${start} ${script}`));
+    expect(launch).toMatchObject({ name: 'job.service', user });
+  });
 });

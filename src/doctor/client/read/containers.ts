@@ -45,8 +45,8 @@ export const usesContainer = (words: readonly { text: string }[]): boolean => fi
 
 const listItems = (node: YamlNode | undefined, path: string): YamlNode[] => getChild(node, path)?.children ?? [];
 
-/** A name belongs to the image's accounts, which the host does not have. */
-export const toUserId = (user = ''): string | undefined => /^\d+(?=:|$)/.exec(user)?.[0];
+/** Any name but root belongs to the image's accounts, which the host does not have. */
+export const toUserId = (user = ''): string | undefined => /^\d+(?=:|$)/.exec(user.replace(/^root(?=:|$)/, '0'))?.[0];
 
 function toMount(folder: string, from = '', inside = ''): ClientMount {
   const path = from.replace(/^\$(?:PWD\b|\{PWD\}|\(pwd\))/, '.');

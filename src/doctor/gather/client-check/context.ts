@@ -52,12 +52,16 @@ export async function resolveShell(host: ClientHost, { user, folder, hasSudo }: 
   if (user !== undefined && home === undefined && user !== host.login) return { hasSudo };
   const ownHome = home ?? (await host.findValue(`~${host.login}`));
   const expanded = ownHome === undefined ? folder : folder?.replace(/^~(?=\/|$)/, () => ownHome);
-  const shell = { folder: expanded?.startsWith('/') ? expanded : undefined, hasSudo };
+  // A prompt may shorten its path, as fish does, or show a folder of another host.
+  const [found] = expanded?.startsWith('/') ? await host.readFiles([expanded]) : [];
+  const shell = { folder: found?.exists ? expanded : undefined, hasSudo };
   const isWithinReach = user === host.login || host.hasRoot === true;
   return isWithinReach ? { ...shell, user } : { ...shell, untestedUser: user };
 }
 
 const getName = (user: string): string => user.replace(/:.*/, '').replace(/^0$/, 'root');
+
+const getShellUser = (shell: ClientShell | undefined) => (shell?.hasSudo ? 'root' : shell?.user);
 
 const isRunByRoot = (file: string | undefined, mode: number): boolean =>
   (mode & 0o044) === 0 || RUN_BY_ROOT.test(file ?? '');
@@ -67,9 +71,11 @@ async function findOwner(host: ClientHost, file: string | undefined) {
   return { owner, mode };
 }
 
-/** The account whose shell runs a script. It expands `~` before sudo changes the user. */
+/** The account whose shell runs a script. It expands `~` before a sudo within the script changes the user. */
 export async function findScriptUser(host: ClientHost, file: string | undefined, shell?: ClientShell): Promise<string> {
-  if (shell?.user !== undefined) return shell.user;
+  const launch = shell === undefined && file !== undefined ? await host.findLaunch(file) : undefined;
+  const starter = getShellUser(shell) ?? launch?.user;
+  if (starter !== undefined) return getName(starter);
   const { owner, mode } = await findOwner(host, file);
   return owner !== 'root' || isRunByRoot(file, mode) ? owner : host.login;
 }
@@ -101,7 +107,7 @@ async function chooseUser(host: ClientHost, client: Client): Promise<Choice> {
 /** The account that is seen to start the client: in the user's shell, from a unit, or as a process. */
 function findStarter(host: ClientHost, client: Client, owner: string): Choice | undefined {
   const { config, shell, launch, usualAccount = 'root' } = client;
-  const shellUser = shell?.hasSudo ? 'root' : shell?.user;
+  const shellUser = getShellUser(shell);
   if (shellUser !== undefined) {
     const isCommand = config.program.reload === 'rerun' && shellUser !== 'root';
     return { user: shellUser, basis: isCommand ? 'login' : 'named' };

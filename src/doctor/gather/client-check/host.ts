@@ -39,6 +39,8 @@ export interface ClientHost {
   getSudo(owner: string | undefined): string;
   /** @param file absolute */
   findUse(config: ClientConfig, file: string): Promise<ClientUse>;
+  /** What runs a script. Unlike `findUse`, it can be asked before the script has been read. */
+  findLaunch(file: string): Promise<ClientUse['launch']>;
   findOwner(path: string): Promise<{ owner?: string | undefined; mode?: number | undefined }>;
   /** @param user "name" or "name:group", also as numbers */
   findIds(user: string): Promise<ClientAccount['ids']>;

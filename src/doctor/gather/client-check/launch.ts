@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { listOptionValues } from '../../client/command-line.ts';
 import type { ClientLaunch } from '../../client/evidence.ts';
 import { findScriptArgument } from '../../client/pasted-command.ts';
+import { findSwitchedUser } from '../../client/read/shell-host.ts';
 import type { CommandLine } from '../../client/types.ts';
 import type { Candidate, Process } from './service-report.ts';
 
@@ -16,6 +17,14 @@ export function listLoadedFiles({ executable, args }: CommandLine): string[] {
   return [executable, ...(script === undefined ? [] : [script]), ...listOptionValues(args, ...options)];
 }
 
+/** su runs its command as another account, and may move to that account's home folder. */
+const switchesUser = ({ executable }: CommandLine): boolean => ['su', 'runuser'].includes(posix.basename(executable));
+
+function describeSwitch({ executable, args }: CommandLine): Pick<ClientLaunch, 'user' | 'folder'> {
+  const words = [posix.basename(executable), ...args].map((text) => ({ text }));
+  return { user: findSwitchedUser(words), folder: undefined };
+}
+
 export function describeUnit({ name, user = 'root', group, next, ownFiles }: Candidate): ClientLaunch | undefined {
   if (next === undefined) return undefined;
   return {
@@ -26,13 +35,15 @@ export function describeUnit({ name, user = 'root', group, next, ownFiles }: Can
     user: next.user === undefined ? undefined : [user, group].filter(Boolean).join(':'),
     folder: next.folder,
     variables: Object.keys(next.command.variables),
+    ...(switchesUser(next.command) && describeSwitch(next.command)),
   };
 }
 
 /** @returns undefined unless all of them run alike */
 export function describeProcesses(processes: readonly Process[]): ClientLaunch | undefined {
   // A container's paths and accounts are not the host's. They are read from the file that describes it.
-  const [first, ...others] = processes.filter(({ root }) => root === '');
+  const onHost = processes.filter(({ root }) => root === '');
+  const [first, ...others] = onHost.filter(({ command }) => !switchesUser(command));
   if (first === undefined || others.some(({ user, folder }) => user !== first.user || folder !== first.folder))
     return undefined;
   return {

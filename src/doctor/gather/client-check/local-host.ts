@@ -18,7 +18,7 @@ import { type Channel, type ClientHost, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type T
 export function createLocalHost(
   environment: NodeJS.ProcessEnv,
   /** Services and their users are looked up by the same scripts as on other hosts. */
-  scripts: Pick<ClientHost, 'findUse' | 'findIds' | 'findValue' | 'readFiles' | 'listMemberUrls'>,
+  scripts: Pick<ClientHost, 'findUse' | 'findLaunch' | 'findIds' | 'findValue' | 'readFiles' | 'listMemberUrls'>,
 ): ClientHost {
   const texts = new Map<string | undefined, string>();
   const isRoot = process.getuid?.() === 0;
@@ -32,6 +32,7 @@ export function createLocalHost(
     now: Date.now,
     getSudo: (owner) => (isRoot || isWindows() || owner === undefined || owner === login ? '' : 'sudo '),
     findUse: async (config, file) => (isLinux ? scripts.findUse(config, file) : {}),
+    findLaunch: async (file) => (isLinux ? scripts.findLaunch(file) : undefined),
     findOwner: async (path) => (isLinux ? (await readLocalFile(path)).evidence : {}),
     findIds: async (user) => (isLinux && user !== login ? scripts.findIds(user) : undefined),
     async findValue(name) {

@@ -63,6 +63,10 @@ export class HostScripts {
     return this.#services.findUse(config, file);
   }
 
+  findLaunch(file: string): Promise<ClientUse['launch']> {
+    return this.#services.findLaunch(file);
+  }
+
   listMemberUrls(): Promise<string[]> {
     this.#memberUrls ??= listMemberUrls(this.transport, this.#signal);
     return this.#memberUrls;
@@ -140,6 +144,7 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
     now: () => Date.now() + skewMs,
     getSudo: (owner) => (transport.label.startsWith(`${owner}@`) ? '' : (toRootCommands(transport, [''])[0] ?? '')),
     findUse: (config, path) => scripts.findUse(config, path),
+    findLaunch: (path) => scripts.findLaunch(path),
     async findOwner(path) {
       const { stdout } = await transport.exec(OWNER_SCRIPT, { ...scripts.options, args: [path] });
       const [mode = '', uid, name] = stdout.toString().trim().split(' ');

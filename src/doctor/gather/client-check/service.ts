@@ -41,6 +41,7 @@ const SYSTEM_FOLDER = /^\/(?:etc|usr|opt)\//;
 export class ServiceFinder {
   readonly #scripts: Scripts;
   /** One file may have many connections. */
+  readonly #launches = new Map<string, Promise<ClientUse['launch']>>();
   readonly #surveys = new Map<string, Promise<Survey>>();
 
   constructor(scripts: Scripts) {
@@ -50,16 +51,23 @@ export class ServiceFinder {
   async findUse(config: ClientConfig, file: string): Promise<ClientUse> {
     const { program } = config;
     const { daemon } = program;
+    if (daemon === undefined) return { launch: await this.findLaunch(file) };
     const key = JSON.stringify([program.id, program.service, file]);
-    const survey = this.#surveys.get(key) ?? (daemon ? this.#survey(program, daemon, file) : this.#findLaunch(file));
+    const survey = this.#surveys.get(key) ?? this.#survey(program, daemon, file);
     this.#surveys.set(key, survey);
     const { processes, ...use } = await survey;
-    if (daemon === undefined || use.service !== undefined || use.pids?.length) return use;
+    if (use.service !== undefined || use.pids?.length) return use;
     return { ...use, pids: processes.filter((each) => hasSameFiles(each, config)).map(({ pid }) => pid) };
   }
 
   /** For a script, or a program without a row in the table. The doctor never restarts those, so they get no service. */
-  async #findLaunch(file: string): Promise<Survey> {
+  findLaunch(file: string): Promise<ClientUse['launch']> {
+    const launch = this.#launches.get(file) ?? this.#searchLaunch(file);
+    this.#launches.set(file, launch);
+    return launch;
+  }
+
+  async #searchLaunch(file: string): Promise<ClientUse['launch']> {
     const { base, name } = posix.parse(file);
     const records = await this.#run(SERVICE_SCRIPT, [base.replace(/[^\w-]/g, '.'), name, name]);
     const toCommand: FindCommand = ([executable, ...args], variables = {}) =>
@@ -76,8 +84,8 @@ export class ServiceFinder {
     const loads = (start: Start | undefined) => start && listConfigs(start, loader).some((path) => used.has(path));
     const [unit, second] = units.filter(({ next }) => loads(next));
     // Several units may run one script, each in its own way.
-    if (second !== undefined) return { processes };
-    return { processes, launch: unit ? describeUnit(unit) : describeProcesses(processes.filter(loads)) };
+    if (second !== undefined) return undefined;
+    return unit ? describeUnit(unit) : describeProcesses(processes.filter(loads));
   }
 
   async #survey({ service: usual = '' }: ClientProgram, daemon: ClientDaemon, file: string): Promise<Survey> {
