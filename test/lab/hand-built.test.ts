@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { fix } from './hand-built/fix.ts';
 import { expectNoHarm, type HarmCase } from './hand-built/harm.ts';
 import { LAYOUTS } from './hand-built/layouts.ts';
-import { buildBroken, type Case, repair, startLab } from './hand-built/repair.ts';
+import { buildBroken, type Case, repair, runDoctor, startLab } from './hand-built/repair.ts';
 import { USERS } from './image.ts';
 import type { Lab } from './lab.ts';
 import { Screen } from './screen.ts';
@@ -24,6 +24,20 @@ it('repairs a wrong CA and unreadable keys in one round', async () => {
     caKey: 'hidden',
   };
   expect(await repair(await buildBroken(lab, layout, given), given)).toBe(1);
+});
+
+it('opens a closed folder only once it protects no other key', async () => {
+  const given: Case = { faults: [['closed folder', 'peer', 2]] };
+  const cluster = await buildBroken(lab, layout, given);
+  const host = lab.host(2);
+  const other = '/etc/etcd/.old/a b/2024/admin';
+  await host.sh(`install -D -m 644 ${cluster.key('peer')} '${other}'`);
+  const { code, stdout } = await runDoctor(lab, given, '--fix', '--yes');
+  expect(code, stdout).toBe(5);
+  expect(stdout.replace(/\s+/g, ' ')).toContain(other);
+  expect(await host.sh('stat -c "%a %G" /etc/etcd')).toBe('700 root\n');
+  await host.sh(`chmod 600 '${other}'`);
+  expect(await repair(cluster, given)).toBe(1);
 });
 
 it('finishes a repair that was killed, with passwords and without tools on this computer', async () => {

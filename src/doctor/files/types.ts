@@ -30,7 +30,13 @@ export interface FileEvidence {
   /** First folder or file on the path that the service user cannot access, with mode and owner. */
   denied?: string;
   /** The same as data. */
-  blockedBy?: { path: string; mode: number; group: string };
+  blockedBy?: {
+    path: string;
+    mode: number;
+    group: string;
+    /** The keys in and below that folder that only the folder protects. Absent unless all of it was searched. */
+    keys?: string[];
+  };
   /** Resolved path, if links lead to the file. */
   target?: string;
   /** Format of the content. `none`: text without a PEM block. `oversized`: too large to be inspected. */

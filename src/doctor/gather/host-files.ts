@@ -67,9 +67,10 @@ function readDenial(found: FileReport, path: string): Pick<FileEvidence, 'denied
   if (which === undefined) return {};
   const [mode = '', owner = ''] = (owned ?? '').split(' ');
   const words = /^[0-7]+$/.test(mode) ? t`mode ${formatMode(Number.parseInt(mode, 8))}, ${owner}` : t`mode unknown`;
+  const keys = found.has('searched', which) && { keys: found.all('guarded', which).flat() };
   return {
     denied: `${which} (${words}${label && label !== '?' ? `, ${label}` : ''})`,
-    blockedBy: { path: which, mode: Number.parseInt(mode, 8) || 0, group: owner.split(':')[1] ?? '' },
+    blockedBy: { path: which, mode: Number.parseInt(mode, 8) || 0, group: owner.split(':')[1] ?? '', ...keys },
   };
 }
 

@@ -265,6 +265,17 @@ if [ "$me" = 0 ] && [ -n "$uid" ] && [ "$uid" != 0 ]; then
     # su only if setpriv does not work at all: it is missing, or BusyBox's.
     ! setpriv --reuid="$uid" --regid="$gid" --clear-groups true && su -s /bin/sh "$user" -c "$walk"
   } 2>/dev/null
+  # guarded_keys FOLDER: the keys, at any depth, that the user might read if the folder were open. The group's bits also show an ACL.
+  guarded_keys() {
+    ! has_line "$closed" "$1" || return 0
+    closed=$closed$NL$1
+    keys=$(briefly find -H "$1" -type f \( -perm -004 -o -perm -040 -o -user "$uid" \) \
+      \( \( -name '*.key' -o -name '*key*.der' -o -name '*.p12' -o -name '*.pfx' -o -name '*.jks' \) -print -o \
+      -exec sh -c 'grep -lI -e "PRIVATE KEY" -e client-key-data -- "$@"; [ $? -le 1 ]' sh {} + \) 2>/dev/null) || return 0
+    say searched "$1"
+    printf '%s\n' "$keys" | head -n 20 | while IFS= read -r each; do [ -z "$each" ] || say guarded "$1" "$each"; done
+  }
+  closed=
   # tell FROM: prints the denied paths with mode, owner and SELinux label.
   tell() {
     while IFS=$TAB read -r key path which; do
@@ -273,6 +284,7 @@ if [ "$me" = 0 ] && [ -n "$uid" ] && [ "$uid" != 0 ]; then
       label=
       [ ! -d /sys/fs/selinux ] || label=$(ls -Zd "$which" 2>/dev/null | sed 's/ .*//')
       say denied "$path" "$which" "$(stat -c '%a %U:%G' "$which" 2>/dev/null)" "$label"
+      if [ -d "$which" ] && has_line "$reported" "$path"; then guarded_keys "$which"; fi
     done
   }
   [ -n "$mounted" ] || { printf %s "${walked#"$NL"}${walked:+$NL}" | try && echo tried; } | tell ''

@@ -143,7 +143,12 @@ describe('a repair', () => {
   ] as const)('%s', async (_title, next, plans) => {
     world.fault = (bench) => {
       const isFirst = world.ran.length === 0;
-      const blockedBy = { path: isFirst ? '/etc/ssl/etcd/peer-key.pem' : '/etc/ssl/etcd', mode: 0o700, group: 'root' };
+      const blockedBy = {
+        path: isFirst ? '/etc/ssl/etcd/peer-key.pem' : '/etc/ssl/etcd',
+        mode: 0o700,
+        group: 'root',
+        keys: [],
+      };
       assign(bench[isFirst ? 'pi2' : next].files['peer-key'], {
         owner: 'root',
         mode: 0o600,

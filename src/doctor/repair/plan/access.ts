@@ -5,7 +5,15 @@ import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import type { FileEvidence, FileRole, MemberEvidence } from '../../evidence.ts';
-import { assignFile, type Cluster, chooseNewFile, type MemberChange, NoStepsError, ROLES } from './change.ts';
+import {
+  assignFile,
+  type Cluster,
+  chooseNewFile,
+  HarmfulRepairError,
+  type MemberChange,
+  NoStepsError,
+  ROLES,
+} from './change.ts';
 import { getServiceUser, HOME, isForeignFile, isOtherAccount } from './ownership.ts';
 import { toWord } from './shell.ts';
 
@@ -37,7 +45,9 @@ export function planAccess(change: MemberChange, cluster: Cluster): void {
   const siblings = hasNewFile ? Object.values(member.files).filter((file) => !isForeignFile(member, file)) : [];
   for (const file of [...used, ...siblings]) {
     if (file.blockedBy === undefined) continue;
-    for (const folder of listClosedFolders(file, file.blockedBy.path)) {
+    const folders = listClosedFolders(file, file.blockedBy.path);
+    if (folders.length > 0) assertNoOtherKey(change, file.blockedBy);
+    for (const folder of folders) {
       commands.push(`chgrp ${getServiceGroup(member)} ${toWord(folder)}`, `chmod u+x,g+x,g-w ${toWord(folder)}`);
       opened.push(folder);
     }
@@ -77,6 +87,24 @@ function planCopies(change: MemberChange, cluster: Cluster): void {
     change.created.push(copy.path);
     change.summary.push({ text: t`Copy ${path} to ${copy.path}, for etcd alone.` });
   }
+}
+
+/** Copies are no way out here: they go beside the member's files, and the folder often has its settings, too. */
+function assertNoOtherKey(
+  { member, files }: MemberChange,
+  { path, keys }: NonNullable<FileEvidence['blockedBy']>,
+): void {
+  const user = getServiceUser(member);
+  if (keys === undefined)
+    throw new HarmfulRepairError(
+      t`${path} on ${member.name} could not be searched completely for keys. Check it, and give the user ${user} access yourself.`,
+    );
+  const own = Object.values(files).flatMap((file) => [file.path, file.target]);
+  const other = keys.find((key) => !own.includes(key));
+  if (other === undefined) return;
+  throw new HarmfulRepairError(
+    t`Opening ${path} on ${member.name} could expose the key in ${other}. Move that file, or give it to root with mode 600, and run the doctor again.`,
+  );
 }
 
 /** The access test stops at the first closed folder, so those below it may be closed too. */
