@@ -66,6 +66,7 @@ describe('members under systemd', { timeout: 400_000 }, () => {
   it('accept a replacement with its own CA after one run, if the CA’s key is lost', async () => {
     const cluster = await buildWithReplacement('lost');
     const printed = await expectDoctor(lab, 0, '--fix', '--yes', '--new-ca', 'new-ca');
+    expect(printed.slice(0, printed.indexOf('[1/'))).toContain('new CA file');
     const [, name, path = ''] = /needs the new CA file:\s+(\w+):(\S+)/.exec(printed) ?? expect.fail(printed);
     const holder = lab.hosts.find((host) => host.name === name) ?? expect.fail(printed);
     await cluster.writeOwn({ 'ca.pem': await holder.read(path) });

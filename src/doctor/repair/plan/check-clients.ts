@@ -24,6 +24,7 @@ import { isOfOtherHost, isPermitted, listHostNames, listIssuedNames, toNames } f
 import { describePresent, isAccepted } from './present.ts';
 import type { Context } from './requirements.ts';
 import { isRevokedKey } from './revocations.ts';
+import { changesServerCa } from './summary.ts';
 
 /** One member before and after. */
 interface Transition {
@@ -42,6 +43,7 @@ export function checkClients(own: MemberChange, context: Context): Map<MemberEvi
   const all = context.changes.map((after) => ({ before: describePresent(after.member, context), after }));
   const check = (each: Transition): Loss[] => [
     ...checkServer(each, all, context),
+    ...checkNewCa(each, context),
     ...checkPlainClients(each),
     ...checkLostCas(each, all, context),
     ...checkGainedCas(each, all, context),
@@ -65,7 +67,7 @@ function checkIssuance(issuance: Issuance, path: string, { evidence }: Context):
 
 /** Clients must still accept the member's certificate, at the same names and with the same CA file. */
 function checkServer({ before, after }: Transition, all: readonly Transition[], context: Context): Loss[] {
-  const { evidence, now, move, authorities } = context;
+  const { evidence, now, authorities } = context;
   const { member, installations } = after;
   const chain = before.presents.client;
   const [leaf] = chain ?? [];
@@ -89,14 +91,7 @@ function checkServer({ before, after }: Transition, all: readonly Transition[], 
   const working = caFiles.filter((roots) => isAccepted(chain, roots, { purpose: 'server', now }));
   const isOfUnknownIssuer = !findChain(leaf, listCas(evidence), listCas(evidence));
   if (!isOfUnknownIssuer && working.every((roots) => findChain(first, roots, rest))) return [];
-  if (move !== undefined && isSameCa(first, move.successor))
-    return [
-      {
-        id: 'clients-need-ca',
-        what: t`Clients cannot connect until they get the new CA file.`,
-        why: t`Reissued certificates come from ${labelCa(evidence, move.successor)}, which clients do not trust yet.`,
-      },
-    ];
+  if (changesServerCa([after], context)) return [];
   // Only a certificate that differs from the other members' may be replaced by one of theirs.
   if (authorities.servers !== undefined && findChain(leaf, [authorities.servers], listCas(evidence)))
     throw new HarmfulRepairError(t`The repair would lock out clients that trust only ${leaf.info.issuer}.`);
@@ -107,6 +102,14 @@ function checkServer({ before, after }: Transition, all: readonly Transition[], 
       why: t`That issuer is not the cluster’s CA.`,
     },
   ];
+}
+
+/** Also for a member that serves no client today, because its clients have only the previous CA. */
+function checkNewCa({ after }: Transition, context: Context): Loss[] {
+  const { evidence, move } = context;
+  if (move === undefined || !changesServerCa([after], context)) return [];
+  const why = t`Reissued certificates come from ${labelCa(evidence, move.successor)}, which clients do not trust yet.`;
+  return [{ id: 'clients-need-ca', what: t`Clients cannot connect until they get the new CA file.`, why }];
 }
 
 /** The member's own settings name certificate files, so https is what was meant. */
