@@ -1,6 +1,7 @@
 /** Evidence about members that the doctor has no login to. It comes from the hosts, so it is untrusted. */
 
 import type { Sample } from '../health/types.ts';
+import type { CertificateInfo } from '../pki/types.ts';
 
 export interface ListedMember {
   /** Hexadecimal. Settings have none. */
@@ -24,6 +25,8 @@ export interface OtherMember {
   peerPort?: string;
   /** Its peer port accepts connections. */
   isListening: boolean;
+  /** What its peer port presents. */
+  presented?: { url: string; chain: readonly CertificateInfo[]; chainPem?: string | undefined } | undefined;
   /** A sentence about a fault. */
   said?: string;
   sample?: Sample;

@@ -16,6 +16,7 @@ import {
   listOwnCertificates,
   locate,
   simulateHandshakes,
+  simulateOtherHandshakes,
   verifyHandshake,
 } from './handshakes.ts';
 import { explainUnknownAuthority, type Make } from './unknown-authority.ts';
@@ -35,17 +36,23 @@ interface Refusal {
 }
 
 export const checkHandshakes = memoize((evidence: Evidence): Verdict[] => {
-  const refusals = simulateHandshakes(evidence).flatMap((handshake): Refusal[] => {
+  const others = simulateOtherHandshakes(evidence);
+  const all = [...simulateHandshakes(evidence), ...others];
+  const refusals = all.flatMap((handshake): Refusal[] => {
     const observations = handshake.problems.flatMap((problem) => toVerdict(evidence, handshake, problem) ?? []);
     return observations
-      .filter(({ id }, index) => observations.findIndex((each) => each.id === id) === index)
+      .filter(({ id }) => TRUST.has(id) || !others.includes(handshake))
+      .filter((one) => observations.find(({ id }) => id === one.id) === one)
       .map((observation) => ({ handshake, observation }));
   });
   return refusals.map(({ handshake, observation }) => {
     const alike = refusals.filter((each) => each.observation.id === observation.id);
-    return TRUST.has(observation.id)
-      ? { ...observation, hosts: [chooseBlamedHost(evidence, alike, handshake)] }
-      : observation;
+    if (TRUST.has(observation.id)) return { ...observation, hosts: [chooseBlamedHost(all, alike, handshake)] };
+    // A finding has one title for all of its hosts, so that can name a member only if there is no other.
+    const isSingle = alike.every((each) => each.handshake.presenter === handshake.presenter);
+    if (isSingle && observation.id === 'server-san-missing')
+      return { ...observation, ...blameCopy(handshake, evidence) };
+    return observation;
   });
 });
 
@@ -57,7 +64,7 @@ export const isShownByHandshakes = (evidence: Evidence, ids: readonly Verdict['i
  * refused handshakes in both directions, else the presenter.
  */
 function chooseBlamedHost(
-  evidence: Evidence,
+  all: readonly Handshake[],
   refusals: readonly Refusal[],
   { presenter, verifier, port }: Handshake,
 ): string {
@@ -68,8 +75,7 @@ function chooseBlamedHost(
         .map((each) => (each.presenter === host ? each.verifier : each.presenter)),
     ).size;
   const failing = refusals.map(({ handshake }) => handshake);
-  const share = (host: string): number =>
-    othersOf(host, failing) / Math.max(1, othersOf(host, simulateHandshakes(evidence)));
+  const share = (host: string): number => othersOf(host, failing) / Math.max(1, othersOf(host, all));
   if (share(presenter) !== share(verifier)) return share(presenter) > share(verifier) ? presenter : verifier;
   const countRefused = (host: string): number =>
     failing.filter((each) => each.port === port && (each.presenter === host || each.verifier === host)).length;
@@ -102,10 +108,7 @@ function toVerdict(evidence: Evidence, handshake: Handshake, problem: VerifyProb
     case 'no-san':
       return make('certificate-without-san', { text: describeNameMismatch(handshake, evidence) });
     case 'name-mismatch':
-      return make(classifyNameMismatch(handshake), {
-        text: describeNameMismatch(handshake, evidence),
-        ...(port === 'client' && blameCopy(handshake, evidence)),
-      });
+      return make(classifyNameMismatch(handshake), { text: describeNameMismatch(handshake, evidence) });
     case 'incompatible-usage':
       if (isAllowedByLeaf(handshake)) return make('ca-usage-limited', findLimitedCa(handshake));
       if (purpose === 'server') return make('peer-without-server-auth');

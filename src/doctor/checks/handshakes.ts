@@ -13,6 +13,7 @@ import type { Purpose, VerifyProblem } from '../../pki/problems.ts';
 import type { CertificateInfo } from '../../pki/types.ts';
 import { verifyLikeGo } from '../../pki/verify.ts';
 import type { DialEvidence, Evidence, FileEvidence, MemberEvidence } from '../evidence.ts';
+import type { OtherMember } from '../member-answers.ts';
 import {
   CLIENT,
   formatFile,
@@ -74,7 +75,10 @@ export function openCertificateFile(file: FileEvidence | undefined, host: string
   return { label: formatFile(file, host), path: file.path, host, pem, certificates: file.certificates };
 }
 
-const sent = ({ url, chain, chainPem }: DialEvidence, host: string): CertificateSource | undefined =>
+const sent = (
+  { url, chain, chainPem }: NonNullable<OtherMember['presented']>,
+  host: string,
+): CertificateSource | undefined =>
   chain.length === 0 || chainPem === undefined
     ? undefined
     : {
@@ -126,6 +130,22 @@ export const listOwnCertificates = (evidence: Evidence, member: MemberEvidence):
 export const simulateHandshakes = memoize((evidence: Evidence): Handshake[] => [
   ...evidence.members.flatMap((member) => [...clientPort(evidence, member), ...peerPort(evidence, member)]),
 ]);
+
+/** Each member with a login verifies the peer certificates of those without one. It takes three members to tell which one differs. */
+export function simulateOtherHandshakes(evidence: Evidence): Handshake[] {
+  const { members, otherMembers = [] } = evidence;
+  const seen = otherMembers.flatMap(({ name, presented }) => (presented && sent(presented, name)) ?? []);
+  const cas = members
+    .filter((member) => !hasAutoTls(member, 'peer') && members.every((other) => isSameCluster(member, other)))
+    .flatMap(({ name, files }) => openCertificateFile(files['peer-ca'], name) ?? []);
+  if (seen.length + cas.length < 3) return [];
+  return cas.flatMap((trusted) =>
+    seen.map((presented) => {
+      const sides = { presenter: presented.host, verifier: trusted.host };
+      return buildHandshake(evidence, { port: 'peer', purpose: 'server', ...sides, presented, trusted });
+    }),
+  );
+}
 
 /** The CAs by which clients can use most members. */
 export const listCommonServerCas = memoize((evidence) =>

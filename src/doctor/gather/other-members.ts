@@ -78,7 +78,9 @@ async function observe(listed: ListedMember, observer: Observer): Promise<OtherM
   const dials = (await Promise.all([probe('client'), probe('peer')])).flat();
   const found = findPortFault(dials, observer) ?? (await request(listed, urls.client, dials[0], observer));
   const isListening = dials.some((dial) => dial.port === 'peer' && hasReachedTls(dial));
-  return { name, host: urls.peer.host, peerPort: urls.peer.port, isListening, ...found };
+  const peer = dials.find(({ port, chain }) => port === 'peer' && chain.length > 0);
+  const presented = peer && { url: peer.url, chain: peer.chain, chainPem: peer.chainPem };
+  return { name, host: urls.peer.host, peerPort: urls.peer.port, isListening, presented, ...found };
 }
 
 /** Without a client URL that another host can use, the member may listen like this one. Its ID then shows who answers. */

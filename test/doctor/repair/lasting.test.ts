@@ -6,7 +6,7 @@ import { listNewKeys } from '../../../src/doctor/repair/plan/undo-record.ts';
 import { type Break, down, loseQuorum, put } from '../clusters/break.ts';
 import { all, assign, crashed, hasPart, makeCa, presents, SANS } from '../clusters/changes.ts';
 import { fileOf } from '../clusters/healthy.ts';
-import { hasCaKey, hasFile, inspect, listInstalled, OTHER_CA, plan, toKeyPem } from './plans.ts';
+import { EXPIRED, hasCaKey, hasFile, inspect, listInstalled, OTHER_CA, plan, toKeyPem } from './plans.ts';
 
 const FOLDER = '/etc/ssl/etcd';
 const NEW_CA = await makeCa('new');
@@ -88,6 +88,30 @@ describe('a member with a copy of another member’s pair', () => {
   });
 });
 
+describe('a copy of another member’s server certificate', () => {
+  const copyTo =
+    (...names: ('pi2' | 'pi3')[]): Break =>
+    (bench) => {
+      for (const name of names)
+        for (const role of ['server-cert', 'server-key'] as const)
+          assign(bench[name].files, { [role]: { ...bench.pi1.files[role] } });
+    };
+  const find = async (...changes: Break[]) =>
+    (await inspect(...changes)).diagnosis.findings.find(({ id }) => id === 'server-san-missing');
+
+  it('is named in the title if one member has it', async () => {
+    expect(await find(copyTo('pi3'))).toMatchObject({ hosts: ['pi3'], title: expect.stringMatching(/pi3.*pi1/) });
+  });
+
+  it.each<[string, Break]>([
+    ['has it, too', copyTo('pi2')],
+    ['lacks a name', presents('server', { dns: ['other.lan'], ips: [] })],
+  ])('is not named in the title if a second member %s', async (_title, second) => {
+    const title = expect.not.stringMatching(/pi\d/);
+    expect(await find(copyTo('pi3'), second)).toMatchObject({ hosts: ['pi2', 'pi3'], title });
+  });
+});
+
 describe('a stopped member that made its own CA', () => {
   const trustsOnlyOtherCa = (member: MemberEvidence) => {
     for (const role of ['client-ca', 'peer-ca'] as const) put(member, role, OTHER_CA.pem);
@@ -110,6 +134,17 @@ describe('a stopped member that made its own CA', () => {
       expect.arrayContaining([`pi2:${FOLDER}/server.pem`, `pi2:${FOLDER}/peer.pem`]),
     );
     expect(repair.losses.map(({ id }) => id)).toContain('restart-outage');
+  });
+
+  it.each<[string, Break]>([
+    ['has exited', all(hasOwnCa, crashed)],
+    ['runs', hasOwnCa],
+    ['has an expired certificate instead', all(withoutClient, presents('server', { ...SANS, ...EXPIRED }))],
+  ])('gets a plan that warns of the clients’ new CA file, if it %s', async (_title, state) => {
+    expect((await plan(state, namesNewCa)).losses).toContainEqual(
+      expect.objectContaining({ id: 'clients-need-ca', hosts: ['pi2'] }),
+    );
+    expect((await plan(state, hasCaKey)).losses.map(({ id }) => id)).not.toContain('clients-need-ca');
   });
 
   it('starts first if the others have no quorum', async () => {

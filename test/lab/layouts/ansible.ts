@@ -2,6 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import type { Diagnosis } from '../../../src/doctor/types.ts';
 import { waitFor } from '../../setup/process.ts';
 import { issue, type Pair } from '../hand-built/pki.ts';
 import type { Host } from '../host.ts';
@@ -238,7 +239,12 @@ export const describePigsty = (first: number): Layout => ({
         // The doctor takes the errors of a few seconds for a restart. etcd logs two lines every five seconds.
         await waitFor('the errors repeat', async () => (await countErrors()) > before + 4, 90_000, 500);
       },
-      check: async () => expect(await repair(...args)).toContain('"no-snapshot"'),
+      async check({ findings }) {
+        const own: Diagnosis = JSON.parse((await runDoctor(lab, { hosts }, '--json')).stdout);
+        const named = { id: 'ca-same-name-other-key', certainty: 'proved', hosts: [nameMember(host)] };
+        expect([findings[0], own.findings[0]]).toMatchObject([named, named]);
+        expect(await repair(...args)).toContain('"no-snapshot"');
+      },
       revert: async () => (await site.serves()) || reinstall(ca),
     });
     const repairs = {
