@@ -29,7 +29,7 @@ const LIBRARY_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
     match:
       /\*errPicker does not implement|cannot use &?errPicker|(?:etcd|clientv3)\/\S*\.go:\d+:\d+: (?:undefined: (?:balancer|resolver|naming|grpc)\.|cannot use .{0,200}(?:Picker|resolver|balancer))|undefined: grpc\.SupportPackageIsVersion|module google\.golang\.org\/grpc\S* found.{0,80}does not contain package google\.golang\.org\/grpc\/naming/,
     values: {
-      step: t`The etcd client up to 3.4 needs grpc v1.26.0 or older. Import go.etcd.io/etcd/client/v3 (3.5 or later), which works with current grpc. Until then: go mod edit -replace google.golang.org/grpc=google.golang.org/grpc@v1.26.0`,
+      step: t`Import go.etcd.io/etcd/client/v3 (3.5 or later), which works with current grpc. Until then, pin the old grpc: go mod edit -replace google.golang.org/grpc=google.golang.org/grpc@v1.26.0`,
     },
     title: t`This program’s etcd client is incompatible with the newer grpc package`,
   },

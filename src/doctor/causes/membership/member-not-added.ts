@@ -122,7 +122,7 @@ export const memberNotAdded: Cause = {
       certainty: 'proved',
       when: ifText((lines) => lines.some(({ raw }) => /\bkubespray\b/i.test(raw))),
       instructions: [
-        t`Kubespray adds members only one at a time, and not in a plain cluster.yml run. Add one new host to the end of the [etcd] group and run cluster.yml with --limit=etcd,kube_control_plane -e ignore_assert_errors=yes. Repeat for the next host.`,
+        t`With Kubespray, add only one new host to the end of the [etcd] group, and run cluster.yml with --limit=etcd,kube_control_plane -e ignore_assert_errors=yes. Repeat for the next host.`,
         t`Then run cluster.yml for all hosts so that the API servers learn about the new members.`,
       ],
       commands: ['etcdctl member list -w table'],

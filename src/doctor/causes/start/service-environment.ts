@@ -159,7 +159,7 @@ export const serviceEnvironment: Cause = {
     },
     {
       match: /System has not been booted with systemd/,
-      instructions: t`This system runs without systemd, like containers and older WSL: start etcd directly (etcd --config-file FILE). To enable systemd in WSL 2, add [boot] and systemd=true to /etc/wsl.conf, then run "wsl --shutdown" in Windows.`,
+      instructions: t`Start etcd directly (etcd --config-file FILE): this system has no systemd. To enable it in WSL 2, add [boot] and systemd=true to /etc/wsl.conf, then run "wsl --shutdown" in Windows.`,
     },
   ],
   checks: [

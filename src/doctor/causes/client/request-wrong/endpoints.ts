@@ -71,7 +71,7 @@ export const ENDPOINT_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, 
   {
     match: /501: All the given peers are not reachable/,
     values: {
-      step: t`By default, this client connects to 127.0.0.1:4001. Pass etcd’s address (confd: -node http://ADDRESS:2379; etcdctl: --peers or --endpoint). In a container, 127.0.0.1 is the container itself, so use the host’s address and have etcd listen on it (--listen-client-urls).`,
+      step: t`Pass etcd’s address (confd: -node http://ADDRESS:2379; etcdctl: --peers or --endpoint); the default is 127.0.0.1:4001. In a container, use the host’s address and have etcd listen on it (--listen-client-urls).`,
     },
     title: t`The client cannot reach any endpoint, and the text does not name one`,
     when: ifText((lines) => !lines.some(({ raw }) => NAMES_ENDPOINT.test(raw))),

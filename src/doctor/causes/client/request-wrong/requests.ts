@@ -31,7 +31,7 @@ export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
   {
     match: /\[ERROR ExternalEtcd\w+\]: (?<file>\/\S+) doesn't exist/,
     values: {
-      step: t`Copy the external etcd’s CA, a client certificate and its key to this host, at the paths under etcd.external in the kubeadm configuration (caFile, certFile, keyFile). They are issued wherever that etcd’s CA is kept. Each control-plane host needs them before "init" or "join".`,
+      step: t`Copy the external etcd’s CA, a client certificate and its key from wherever that CA is kept to the paths under etcd.external in kubeadm’s configuration. Each control-plane host needs them before "init" or "join".`,
     },
     title: t`kubeadm cannot find {file}, its certificate for the external etcd`,
   },
@@ -118,7 +118,7 @@ export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
   {
     match: /required revision has been compacted/,
     values: {
-      step: t`The watch was interrupted for longer than etcd keeps old revisions. The client must reread the keys and watch from the revision in that response; in Go, the channel closes with CompactRevision set. Restart any client that does not do this automatically.`,
+      step: t`Have the client reread the keys and watch from the revision in that response; in Go, the channel closes with CompactRevision set. Restart any client that does not do this automatically.`,
     },
     title: t`The client’s watch has ended: etcd no longer keeps the requested revisions`,
     // Most clients recover by themselves, so the user has to report missed changes.

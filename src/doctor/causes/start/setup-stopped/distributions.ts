@@ -147,7 +147,7 @@ const OTHERS: readonly SetupPattern[] = [
   {
     match: /no snapshot was found|There was no snapshot to restore/,
     title: t`The Bitnami image is set to start from a snapshot but cannot find the file`,
-    instructions: t`Mount the snapshot volume at /init-snapshot and specify the file name: startFromSnapshot.existingClaim and startFromSnapshot.snapshotFilename in the chart. To start without a snapshot, set startFromSnapshot.enabled to false.`,
+    instructions: t`Mount the snapshot volume at /init-snapshot and name the file: existingClaim and snapshotFilename under startFromSnapshot in the chart. To start without a snapshot, set its enabled to false.`,
     commands: [({ status }) => status],
   },
   {
