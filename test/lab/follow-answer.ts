@@ -42,7 +42,8 @@ export async function followAnswer(computer: Controller, scenario: Scenario, rou
 export async function installCommands({ home }: Controller): Promise<void> {
   // OpenSSH ignores HOME.
   const options = `-F none -i ${home}/.ssh/id_ed25519 -o UserKnownHostsFile=${home}/.ssh/known_hosts`;
-  const commands = { ssh: `/usr/bin/ssh ${options}`, 'etcd-wizard': `${process.execPath} ${CLI}` };
+  const cli = process.env.ETCD_WIZARD_TEST_DOCTOR ?? CLI;
+  const commands = { ssh: `/usr/bin/ssh ${options}`, 'etcd-wizard': `${process.execPath} ${cli}` };
   await mkdir(join(home, 'bin'), { recursive: true });
   for (const [name, program] of Object.entries(commands))
     await writeFile(join(home, 'bin', name), `#!/bin/sh\nexec ${program} "$@"\n`, { mode: 0o755 });

@@ -38,6 +38,8 @@ export interface Client {
 interface Command extends Pick<Scenario, 'host' | 'account'> {
   name: string;
   line: string;
+  /** Where the user types it. Default: the home folder. */
+  folder?: string;
   /** In the output of the failing command. */
   symptom: RegExp;
   /** In the output of a command that does what the user wanted. */
@@ -45,10 +47,11 @@ interface Command extends Pick<Scenario, 'host' | 'account'> {
 }
 
 /** Runs a command that has to fail. The user pastes it with its prompt and its output. */
-export async function failCommand(lab: Lab, { host, account, name, line, symptom, success }: Command) {
+export async function failCommand(lab: Lab, { host, account, name, line, folder, symptom, success }: Command) {
   // Programs print other things if they have no terminal.
   const type = async (typed: string) => {
-    const result = await lab.controller.openssh(['-tt', `${account}@${host.address}`, typed], { timeoutMs: 60_000 });
+    const script = folder === undefined ? typed : `cd ${folder}\n${typed}`;
+    const result = await lab.controller.openssh(['-tt', `${account}@${host.address}`, script], { timeoutMs: 60_000 });
     return { ...result, stdout: result.stdout.replaceAll('\r', '') };
   };
   let output = '';
@@ -58,7 +61,7 @@ export async function failCommand(lab: Lab, { host, account, name, line, symptom
   };
   // With TLS 1.3, a client sometimes notices the closed connection before it reads the alert.
   await expect.poll(fail, { timeout: 60_000 }).toMatch(symptom);
-  const prompt = `${account}@${host.name}:~${account === 'root' ? '#' : '$'}`;
+  const prompt = `${account}@${host.name}:${folder ?? '~'}${account === 'root' ? '#' : '$'}`;
   return {
     error: `${prompt} ${line}\n${output}`,
     host,

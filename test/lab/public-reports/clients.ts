@@ -284,3 +284,128 @@ export const privateCa: Build = async (site) => {
     caKey: await site.keepCa('ca', ca),
   };
 };
+
+// A plain unit stands for the snap's. The command needs sudo, which is assumed, as is its subcommand.
+export const documentedPaths: Build = async (site) => {
+  const host = site.host(0);
+  const folder = '/etc/kubernetes/pki/etcd';
+  const ca = await site.issue({ name: 'etcd-ca' });
+  await startMember(site, host, {
+    ca,
+    caFile: `${folder}/ca.crt`,
+    files: [`${folder}/server.crt`, `${folder}/server.key`],
+  });
+  const formatLine = (from: string) =>
+    `sudo etcdctl --endpoints=https://127.0.0.1:2379 --cert=${from}/server.crt --key=${from}/server.key --cacert=${from}/ca.crt member list`;
+  const line = formatLine('/var/snap/k8s/common/var/lib/etcd');
+  const symptom = /server\.crt: no such file or directory/;
+  return {
+    ...(await failCommand(site.lab, { host, account: 'pi', name: 'etcdctl', line, symptom, success: /started/ })),
+    caKey: await site.keepCa('ca', ca),
+    solve: async () => formatLine(folder),
+  };
+};
+
+// The report does not say where its relative paths led. Kubespray had these names in Kubernetes' folder, from another CA.
+export const otherFolder: Build = async (site) => {
+  const host = site.host(0);
+  const [etcdFolder, folder] = ['/etc/ssl/etcd/ssl', '/etc/kubernetes/ssl'];
+  const files = [`${etcdFolder}/member-pi1.pem`, `${etcdFolder}/member-pi1-key.pem`] as const;
+  const [ca, otherCa] = [await site.issue({ name: 'etcd-ca' }), await site.issue({ name: 'kube-ca' })];
+  await startMember(site, host, { ca, caFile: `${etcdFolder}/ca.pem`, files, more: ['--enable-v2'] });
+  await host.write(`${etcdFolder}/ca-key.pem`, ca.key, { mode: 0o600 });
+  await host.write(`${folder}/ca.pem`, otherCa.certificate);
+  const admin = await site.issue({ name: 'kube-admin-pi1', signer: otherCa, usages: 'clientAuth' });
+  await writePair(host, [`${folder}/admin-pi1.pem`, `${folder}/admin-pi1-key.pem`], admin);
+  const formatLine = (caFile: string, certificate: string, key: string) =>
+    `ETCDCTL_API=2 etcdctl --endpoints https://${host.address}:2379 --ca-file=${caFile} --cert-file=${certificate} --key-file=${key} member list`;
+  const scenario = await failCommand(site.lab, {
+    host,
+    account: 'root',
+    folder,
+    name: 'etcdctl',
+    line: formatLine('ca.pem', 'admin-pi1.pem', 'admin-pi1-key.pem'),
+    symptom: /certificate signed by unknown authority/,
+    success: /pi1/,
+  });
+  return {
+    ...scenario,
+    caKey: `root@${host.address}:${etcdFolder}/ca-key.pem`,
+    solve: async () => formatLine(`${etcdFolder}/ca.pem`, ...files),
+  };
+};
+
+// The reporter had exported the variables. Here they precede the command, so that the paste shows them, as the report does.
+export const oldVariables: Build = async (site) => {
+  const host = site.host(0);
+  const ca = await site.issue({ name: 'etcd-ca' });
+  const [caFile, certificate, key] = [
+    '/etc/ssl/etcd/ca.pem',
+    '/etc/ssl/etcd/etcdv3ssl.pem',
+    '/etc/ssl/etcd/etcdv3ssl.key',
+  ] as const;
+  await startMember(site, host, { ca, caFile, files: [certificate, key] });
+  const variables = `ETCDCTL_CA_FILE=${caFile} ETCDCTL_KEY_FILE=${key} ETCDCTL_API=3 ETCDCTL_CERT_FILE=${certificate}`;
+  const line = `${variables} etcdctl member list`;
+  const symptom = /context deadline exceeded/;
+  return {
+    ...(await failCommand(site.lab, { host, account: 'root', name: 'etcdctl', line, symptom, success: /started/ })),
+    caKey: await site.keepCa('cfssl', ca),
+    solve: async () => `${line} --cacert ${caFile} --cert ${certificate} --key ${key}`,
+  };
+};
+
+// The report's settings are screenshots. Assumed: a second run made a CA of the same name, and Patroni has no client certificate.
+export const regeneratedCa: Build = async (site) => {
+  const [member, host] = [site.host(0), site.host(3)];
+  const [ca, otherCa] = [await site.issue({ name: 'pigsty-ca' }), await site.issue({ name: 'pigsty-ca' })];
+  const cacert = '/etc/pki/ca.crt';
+  await startMember(site, member, { ca, caFile: false, files: ['/etc/etcd/server.crt', '/etc/etcd/server.key'] });
+  await member.sh('mv /etc/ssl/etcd/ca.pem /etc/etcd/ca.crt');
+  await host.write(cacert, otherCa.certificate);
+  const { file, works } = await startPatroni(site.lab, { protocol: 'https', cacert }, false, host);
+  return {
+    error: await copyFromJournal(host, 'patroni', /Failed to get list of machines.*CERTIFICATE_VERIFY_FAILED/),
+    host,
+    account: 'pi',
+    client: { name: 'Patroni', file, unit: 'patroni' },
+    caKey: await site.keepCa('pigsty/files/pki', ca),
+    works,
+    async solve() {
+      await host.write(cacert, ca.certificate);
+      await host.sh('systemctl restart patroni');
+      return undefined;
+    },
+  };
+};
+
+// The reporter's Prometheus is a pod; here it is a unit. The user copies the error from the page of targets.
+export const plainScrape: Build = async (site) => {
+  const ca = await site.issue({ name: 'etcd-ca' });
+  const [member, host] = [site.host(0), site.host(3)];
+  await startMember(site, member, { ca });
+  const file = '/etc/prometheus/prometheus.yml';
+  const configure = async (...more: string[]) => {
+    const job = ['scrape_interval: 5s', 'static_configs:', `  - targets: ['${member.address}:2379']`, ...more];
+    await host.write(file, `scrape_configs:\n  - job_name: kube-etcd\n${job.map((line) => `    ${line}\n`).join('')}`);
+    await host.sh('systemctl restart prometheus');
+  };
+  const readTargets = async () => (await host.exec('curl -s 127.0.0.1:9090/api/v1/targets')).stdout;
+  await configure();
+  await waitFor('a failed scrape', async () => (await readTargets()).includes('"health":"down"'), 90_000, 1_000);
+  return {
+    error: JSON.parse(await readTargets()).data.activeTargets[0].lastError,
+    host,
+    account: 'pi',
+    client: { name: 'Prometheus', file, unit: 'prometheus' },
+    caKey: await site.keepCa('ca', ca),
+    works: async () => (await readTargets()).includes('"health":"up"'),
+    async solve() {
+      const pair = await site.issue({ name: 'prometheus', signer: ca, usages: 'clientAuth' });
+      await host.write('/etc/prometheus/ca.crt', ca.certificate);
+      await writePair(host, ['/etc/prometheus/client.crt', '/etc/prometheus/client.key'], pair, 'prometheus');
+      await configure('scheme: https', 'tls_config: { ca_file: ca.crt, cert_file: client.crt, key_file: client.key }');
+      return undefined;
+    },
+  };
+};

@@ -1,9 +1,14 @@
 /** Pasted errors for which a member is at fault. table.ts names each one's source. */
 import { generateKeyPairSync } from 'node:crypto';
+import { copyFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { quote } from '../../../src/base/quote.ts';
+import { must, waitFor } from '../../setup/process.ts';
 import type { Pair } from '../hand-built/pki.ts';
 import type { Host } from '../host.ts';
-import { copyFromJournal, failCommand } from '../scenario.ts';
+import { editManifest } from '../kubelet.ts';
+import { changeLease } from '../outside-events.ts';
+import { copyFromJournal, failCommand, startKubeadmNode } from '../scenario.ts';
 import {
   addAccount,
   BOTH_USAGES,
@@ -23,12 +28,13 @@ const ADD_ACCOUNT = 'useradd --system etcd && install -d -m 700 -o etcd /var/lib
 
 const listAddresses = (...addresses: string[]): string[] => [...addresses, '127.0.0.1'].map((each) => `IP:${each}`);
 
+function toVariable(flag: string): string {
+  const [, name = '', value = 'true'] = /^--([^=]+)(?:=(.*))?$/.exec(flag) ?? [];
+  return `ETCD_${name.toUpperCase().replaceAll('-', '_')}=${value}`;
+}
+
 /** The same settings as variables in the unit, as on CoreOS. */
-const toEnvironment = (flags: string[]): string[] =>
-  flags.map((flag) => {
-    const [, name = '', value = 'true'] = /^--([^=]+)(?:=(.*))?$/.exec(flag) ?? [];
-    return `Environment="ETCD_${name.toUpperCase().replaceAll('-', '_')}=${value}"`;
-  });
+const toEnvironment = (flags: string[]): string[] => flags.map((flag) => `Environment="${toVariable(flag)}"`);
 
 // The addresses are those of a commenter, who numbered the hosts from 11 where the guide starts at 10.
 export const shiftedAddresses: Build = async (site) => {
@@ -284,5 +290,79 @@ export const noAddress: Build = async (site) => {
     ...scenario,
     client: { ...scenario.client, file },
     caKey: await site.keepCa('ca', ca),
+  };
+};
+
+// The report has no error text, so the user pastes the journal. Assumed: etcdadm's layout, and a restart since the expiry.
+export const allExpired: Build = async (site) => {
+  const hosts = site.threeHosts();
+  const folder = '/etc/etcd/pki';
+  const ca = await site.issue({ name: 'etcd-ca' });
+  const listFiles = (stem: string) => [`${folder}/${stem}.crt`, `${folder}/${stem}.key`] as const;
+  const issueAll = async (isExpired: boolean) => {
+    for (const host of hosts) {
+      const sans = [`DNS:${host.name}`, ...listAddresses(host.address)];
+      const member = { name: host.name, signer: ca, usages: BOTH_USAGES, sans, isExpired };
+      for (const stem of ['server', 'peer']) await writePair(host, listFiles(stem), await site.issue(member));
+      for (const name of ['etcdctl-etcd-client', 'apiserver-etcd-client'])
+        await writePair(host, listFiles(name), await site.issue({ name, signer: ca, usages: 'clientAuth', isExpired }));
+    }
+  };
+  const restartAll = async () => {
+    for (const host of hosts) await host.sh('systemctl stop etcd');
+    for (const host of hosts) await host.sh('systemctl start --no-block etcd');
+  };
+  await issueAll(false);
+  for (const host of hosts) {
+    await writePair(host, listFiles('ca'), ca);
+    const serverFlags = listTlsFlags(`${folder}/ca.crt`, ...listFiles('server')).slice(0, 3);
+    const peerFlags = listTlsFlags(`${folder}/ca.crt`, ...listFiles('peer')).slice(3);
+    const flags = [...listFlags(host, hosts), ...serverFlags, ...peerFlags, ...CERT_AUTH];
+    await host.write('/etc/etcd/etcd.env', flags.map((flag) => `${toVariable(flag)}\n`).join(''));
+    await startUnit(host, [...SERVICE, 'EnvironmentFile=/etc/etcd/etcd.env', `ExecStart=${ETCD}`]);
+  }
+  await site.waitUntilServing(ca, hosts);
+  await issueAll(true);
+  await restartAll();
+  return {
+    error: await copyFromJournal(hosts[0], 'etcd', /certificate has expired/),
+    host: hosts[0],
+    account: 'pi',
+    caKey: `pi@${hosts[0].address}:${folder}/ca.key`,
+    works: await site.createJudge(ca, hosts),
+    async solve() {
+      await issueAll(false);
+      await restartAll();
+      return undefined;
+    },
+  };
+};
+
+// The report describes the error, so the user pastes the end of the pod's log. As for the API server, loopback has to serve.
+export const newLease: Build = async (site) => {
+  const host = site.host(0);
+  const folder = '/etc/kubernetes/pki/etcd';
+  await startKubeadmNode(host);
+  const formerAddress = host.address;
+  await changeLease(site.lab, host);
+  await copyFile(join(site.lab.controller.home, '.ssh/known_hosts'), join(site.computer.home, '.ssh/known_hosts'));
+  // The new lease brings a default route. Ending etcd stands for the reporter's reboot.
+  await must('ip', ['-n', host.ns, 'route', 'replace', 'default', 'via', site.lab.address]);
+  await host.sh('systemctl restart kubelet && kill $(pidof etcd)');
+  const readError = () =>
+    host.sh(`cat /var/log/pods/*etcd*/etcd/*.log | grep '"fatal"' | tail -n 1 | cut -d ' ' -f 4-`);
+  await waitFor('the pod fails', async () => /cannot assign requested address/.test(await readError()), 90_000, 1_000);
+  const files = `--cacert ${folder}/ca.crt --cert ${folder}/healthcheck-client.crt --key ${folder}/healthcheck-client.key`;
+  return {
+    error: (await readError()).trim(),
+    host,
+    account: 'pi',
+    caKey: `pi@${host.address}:${folder}/ca.key`,
+    works: async () =>
+      (await host.exec(`etcdctl --endpoints https://127.0.0.1:2379 ${files} put key value`)).code === 0,
+    async solve() {
+      await host.sh(editManifest(`'s/${formerAddress}/${host.address}/g'`));
+      return undefined;
+    },
   };
 };

@@ -8,7 +8,7 @@ import { LAYOUTS, type LayoutName } from '../hand-built/layouts.ts';
 import { answerAsOwner, buildMember, fixClient, startClientLab } from '../hand-built/programs.ts';
 import { buildBroken, type Case, repair, runDoctor, startLab } from '../hand-built/repair.ts';
 import { hasKubelet } from '../kubelet.ts';
-import { Lab } from '../lab.ts';
+import { Lab, type LabOptions } from '../lab.ts';
 import { followInApp } from './app-user.ts';
 import { type BrokenCluster, ClusterSite, expectSymptoms, followDoctor, listFailures } from './cluster-site.ts';
 import type { BreakProgram } from './programs.ts';
@@ -23,10 +23,20 @@ export interface Replay {
 
 const hasApiServer = (await findKubernetes()) !== undefined;
 
-function paste(name: string, follow: typeof followInApp, build: Build): Replay {
+const USUAL_HOSTS: LabOptions = { hosts: ['pi1', 'pi2', 'pi3', 'db1'], etcd: ['3.4', '3.4', '3.4', 'clients'] };
+export const RECENT_HOSTS: LabOptions = { ...USUAL_HOSTS, etcd: ['3.5', '3.5', '3.5', 'clients'] };
+export const DOCKER_HOST: LabOptions = {
+  hosts: 1,
+  release: 'trixie',
+  etcd: '3.5',
+  docker: true,
+  changesAddresses: true,
+};
+
+function paste(name: string, follow: typeof followInApp, build: Build, hosts = USUAL_HOSTS): Replay {
   return {
     name,
-    startLab: () => Lab.start({ hosts: ['pi1', 'pi2', 'pi3', 'db1'], etcd: ['3.4', '3.4', '3.4', 'clients'] }),
+    startLab: () => Lab.start(hosts),
     async run(lab) {
       const site = new Site(lab, await lab.newController('reporter'));
       const scenario = await build(site);
@@ -49,10 +59,11 @@ const worksWithin = (works: () => Promise<boolean>, timeoutMs: number): Promise<
   );
 
 /** The reporter gives the error to `doctor --explain`, and does only what the screen says. */
-export const pasteInTerminal = (build: Build): Replay => paste('command line', followAnswer, build);
+export const pasteInTerminal = (build: Build, hosts?: LabOptions): Replay =>
+  paste('command line', followAnswer, build, hosts);
 
 /** The reporter pastes the error on the app's home screen, and does only what the screen says. */
-export const pasteInApp = (build: Build): Replay => paste('app', followInApp, build);
+export const pasteInApp = (build: Build, hosts?: LabOptions): Replay => paste('app', followInApp, build, hosts);
 
 /** The reporter runs `doctor --fix --yes` with a login to each member, and does what it then says. */
 export function fixCluster(cluster: BrokenCluster): Replay {

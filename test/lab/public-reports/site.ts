@@ -40,7 +40,7 @@ export class Site {
     this.#scratch = join(lab.controller.home, 'pki');
   }
 
-  /** The first three have etcd 3.4, which is nearest to most reports. The fourth has Prometheus. */
+  /** Unless a row names other hosts, the first three have etcd 3.4, which is nearest to most reports. The fourth has Prometheus. */
   host(index: number): Host {
     return this.lab.host(index);
   }

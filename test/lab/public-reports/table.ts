@@ -2,11 +2,21 @@
 import { hasKubelet } from '../kubelet.ts';
 import * as cfssl from './cfssl.ts';
 import * as clients from './clients.ts';
+import * as containers from './containers.ts';
 import * as guides from './kubernetes-guides.ts';
 import * as members from './members.ts';
 import * as openssl from './openssl.ts';
 import * as programs from './programs.ts';
-import { fixCluster, fixProgram, pasteInApp, pasteInTerminal, type Replay, runPrintedSteps } from './replays.ts';
+import {
+  DOCKER_HOST,
+  fixCluster,
+  fixProgram,
+  pasteInApp,
+  pasteInTerminal,
+  RECENT_HOSTS,
+  type Replay,
+  runPrintedSteps,
+} from './replays.ts';
 
 interface Report {
   /** The issue or pull request on GitHub. */
@@ -298,6 +308,59 @@ export const REPORT_SETS: Record<string, Report[]> = {
       source: 'apache/apisix#4333',
       title: 'curl does not know the private CA',
       replay: pasteInApp(clients.privateCa),
+    },
+  ],
+  'set 6': [
+    {
+      source: 'kubernetes-retired/etcdadm#379',
+      title: 'every certificate but the CA’s has expired',
+      replay: pasteInApp(members.allExpired, RECENT_HOSTS),
+    },
+    {
+      source: 'kubernetes/kubeadm#3299',
+      title: 'DHCP gave a kubeadm node another address',
+      replay: pasteInTerminal(members.newLease, RECENT_HOSTS),
+      isSkipped: !hasKubelet,
+    },
+    {
+      source: 'etcd-io/etcd#12449',
+      title: 'a container’s variables include their quotation marks (inferred)',
+      replay: pasteInApp(containers.quotedPaths, DOCKER_HOST),
+    },
+    {
+      source: 'etcd-io/etcd#8667',
+      title: 'etcd listens on its container’s loopback (inferred)',
+      replay: pasteInTerminal(containers.innerLoopback, DOCKER_HOST),
+    },
+    {
+      source: 'canonical/k8s-snap#2145',
+      title: 'etcdctl has documented paths that do not exist',
+      replay: pasteInApp(clients.documentedPaths, RECENT_HOSTS),
+    },
+    {
+      source: 'kubernetes-sigs/kubespray#3514',
+      title: 'etcdctl has relative paths to the files of another CA',
+      replay: pasteInTerminal(clients.otherFolder),
+    },
+    {
+      source: 'etcd-io/etcd#6915',
+      title: 'etcdctl’s variables have the names of the v2 API',
+      replay: pasteInApp(clients.oldVariables),
+    },
+    {
+      source: 'bitnami/containers#70554',
+      title: 'a health check in a container has no CA file',
+      replay: pasteInTerminal(containers.healthCheck, DOCKER_HOST),
+    },
+    {
+      source: 'pgsty/pigsty#261',
+      title: 'Patroni’s CA file differs from etcd’s',
+      replay: pasteInApp(clients.regeneratedCa, RECENT_HOSTS),
+    },
+    {
+      source: 'helm/charts#13605',
+      title: 'Prometheus scrapes the TLS port over HTTP (inferred)',
+      replay: pasteInTerminal(clients.plainScrape),
     },
   ],
 };
