@@ -41,10 +41,13 @@ export function readInstructions(screen: string, client: Client | undefined): In
 
 /** @param rest loses the lines that belong to the edit */
 function readEdit(instruction: string, rest: string[]): Edit | undefined {
-  const [, verb, number, detail = ''] = /^(Change|Add after|On) line (\d+)(?: to:|:|, (.*))$/.exec(instruction) ?? [];
+  const [, verb, number, firstRow = ''] = /^(Change|Add after|On) line (\d+)(?: to:|:|, (.*))$/.exec(instruction) ?? [];
   if (verb === undefined) return undefined;
   const line = Number(number);
   if (verb === 'On') {
+    let detail = firstRow;
+    // The app wraps a long replacement between its flags.
+    while (/^ +--/.test(rest[0] ?? '')) detail += ` ${rest.shift()?.trim()}`;
     const [, old = '', added = ''] = /^replace (.*) with (.*)$/.exec(detail) ?? /^remove (.*)$/.exec(detail) ?? [];
     return { line, change: (text) => text.replace(old, () => added) };
   }
