@@ -3,7 +3,7 @@
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { compareVersions } from '../../etcd/versions.ts';
-import type { Observation, Verdict } from '../causes/types.ts';
+import { ifContainer, type Observation, type Remedy, type Verdict } from '../causes/types.ts';
 import type { Evidence, FileEvidence, FileRole, MemberEvidence } from '../evidence.ts';
 import { CLIENT, findMember, formatFile, formatSide, formatTime, memoize } from '../queries.ts';
 import { getEtcdVersion } from './settings.ts';
@@ -78,6 +78,18 @@ export function getFileState(member: MemberEvidence, role: FileRole): 'good' | '
   return file.form === undefined || file.key?.unread || !isAccessKnown ? 'not-examined' : 'good';
 }
 
+const QUOTATION_MARK = /["'“”‘’„]/;
+/** The file is usually in place, so the advice to copy or mount it would mislead. */
+const REMOVE_QUOTES: Remedy = {
+  instructions: [
+    t`Remove the quotation marks around the path in etcd’s settings, and start etcd again.`,
+    ifContainer(
+      t`A container keeps its old settings until it is recreated. First make sure that etcd’s data is in a volume.`,
+    ),
+  ],
+  commands: [],
+};
+
 /** All file problems are proved, because the content shows them. */
 export const checkFiles = memoize((evidence: Evidence): Verdict[] => {
   const ofFile = (id: Verdict['id'], host: string, file: FileEvidence, text: string): Verdict => ({
@@ -87,6 +99,7 @@ export const checkFiles = memoize((evidence: Evidence): Verdict[] => {
     values: { file: file.path, host: formatSide(host) },
     // A replay does not replace a directory with a file.
     ...(file.damage === FOLDER && { isManual: true }),
+    ...(id === 'file-missing' && host !== CLIENT && QUOTATION_MARK.test(file.path) && REMOVE_QUOTES),
   });
   return [
     ...listFiles(evidence).flatMap((placed) => {
@@ -198,7 +211,7 @@ function findCrlProblem(file: FileEvidence): Problem {
 
 /** Characters that a shell removes, but an environment file keeps. */
 function describePath(path: string): string {
-  if (/["'“”‘’„]/.test(path)) return t`: the path includes the quotation marks`;
+  if (QUOTATION_MARK.test(path)) return t`: the path includes the quotation marks`;
   return / #/.test(path) ? t`: the path includes the text after "#", which is not treated as a comment` : '';
 }
 

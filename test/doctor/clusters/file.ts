@@ -51,6 +51,11 @@ export const FILE: ClusterCase[] = [
     'a path that is misspelt',
     ({ pi2 }) => void Object.assign(pi2.files['peer-key'] ?? {}, { ...GONE, path: '/etc/etcd/peer.key' }),
   ],
+  [
+    'proved file-missing',
+    'a path in quotation marks',
+    ({ pi2 }) => void Object.assign(pi2.files['peer-key'] ?? {}, { ...GONE, path: '"/etc/etcd/peer-key.pem"' }),
+  ],
   ['proved file-missing', 'a folder as key', stopsWith('peer-key', '', { damage: 'it is a directory' })],
   [
     'proved file-unreadable',
