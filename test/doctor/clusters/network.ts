@@ -198,5 +198,13 @@ export const NETWORK: ClusterCase[] = [
       redial(bench.evidence, { to: 'pi2', port: 'peer' }, { stage: 'tcp', code: 'ECONNREFUSED' });
     },
   ],
+  [
+    'proved listens-elsewhere',
+    'a published port, while etcd listens on its container’s loopback',
+    all(runsInContainer(2379, 2380), ({ evidence, pi2 }) => {
+      set(pi2, 'listen-client-urls', 'https://127.0.0.1:2379');
+      redial(evidence, { to: 'pi2', port: 'client' }, { ...CLOSED, ...CLOSES_AT_ONCE });
+    }),
+  ],
   ['possible member-down', 'a refusal at a published port', all(runsInContainer(2379, 2380), CLIENT_REFUSED)],
 ];

@@ -1,14 +1,24 @@
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
+import { isRunning } from '../../checks/answers.ts';
 import { clusterIsHealthy, portIsOpen } from '../../checks/contradictions.ts';
-import { checkDials } from '../../checks/dials.ts';
-import { inPastedText } from '../../checks/helpers.ts';
+import { checkDials, isRefused } from '../../checks/dials.ts';
+import { forEachDial, inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
 import { hasListedAddresses } from '../../fix/conditions.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
 import { listFacts } from '../../printed/later.ts';
-import { findCommand, isLoopback, isReachableAt, isWildcardAddress, parseUrl } from '../../queries.ts';
+import {
+  findCommand,
+  findMember,
+  getSettingUrls,
+  hasKnownSettings,
+  isLoopback,
+  isReachableAt,
+  isWildcardAddress,
+  parseUrl,
+} from '../../queries.ts';
 import type { Cause, Check, Pattern, Remedy } from '../types.ts';
 
 /** kubeadm and K3s open it for Prometheus. */
@@ -70,6 +80,29 @@ function findPublished(lines: readonly LogLine[]): readonly LogLine[] | undefine
   return rows.some(({ raw }) => COMPOSE_IMAGE.test(raw)) && rows.length > 1 ? rows : undefined;
 }
 
+const LOOPBACK_TITLE = t`etcd listens only on 127.0.0.1 in its container, so the published port cannot reach it`;
+const LOOPBACK_FIX = t`Start etcd with --listen-client-urls=http://0.0.0.0:2379 (https for TLS) and --advertise-client-urls set to the address clients use. Both are required.`;
+const LOOPBACK_EVIDENCE = t`The port is published, but etcd listens on 127.0.0.1 in its container.`;
+
+/** Docker's proxy accepts a connection and then closes it, so the dial need not be refused. */
+const detectPublishedLoopback = forEachDial((dial, evidence) => {
+  const member = findMember(evidence, dial.to);
+  const isUnanswered = isRefused(dial) || dial.plain === 'closed';
+  if (member === undefined || !isRunning(member) || !hasKnownSettings(member) || !isUnanswered) return undefined;
+  const published = member.container?.network?.ports.find(({ outside }) => `${outside}` === parseUrl(dial.url)?.port);
+  const listening = getSettingUrls(member, 'listen-client-urls').filter(({ port }) => port === `${published?.inside}`);
+  if (listening.length === 0 || !listening.every(({ host }) => isLoopback(host))) return undefined;
+  return {
+    title: LOOPBACK_TITLE,
+    text: LOOPBACK_EVIDENCE,
+    instructions: [
+      LOOPBACK_FIX,
+      t`First make sure that etcd’s data is in a volume, and that the volume and the image stay the same.`,
+    ],
+    commands: [],
+  };
+});
+
 /** By default etcd listens on 127.0.0.1, so no client outside its container can connect. */
 const detectContainerLoopback: Check = inPastedText(({ lines }) => {
   const published = findPublished(lines);
@@ -83,10 +116,10 @@ const detectContainerLoopback: Check = inPastedText(({ lines }) => {
   const failed = unconnected[0] ?? failures[0];
   if (failed === undefined) return [];
   return {
-    title: t`etcd listens only on 127.0.0.1 in its container, so the published port cannot reach it`,
-    text: [t`The port is published, but etcd listens on 127.0.0.1 in its container.`, quoteLine(failed)],
+    title: LOOPBACK_TITLE,
+    text: [LOOPBACK_EVIDENCE, quoteLine(failed)],
     lines: unconnected,
-    instructions: t`Start etcd with --listen-client-urls=http://0.0.0.0:2379 (https for TLS) and --advertise-client-urls set to the address clients use. Both are required.`,
+    instructions: LOOPBACK_FIX,
   };
 });
 
@@ -185,7 +218,13 @@ export const listensElsewhere: Cause = {
       blames: 'nobody',
     },
   ],
-  checks: [checkDials, detectContainerLoopback, detectListenerElsewhere, detectOtherListenAddress],
+  checks: [
+    checkDials,
+    detectPublishedLoopback,
+    detectContainerLoopback,
+    detectListenerElsewhere,
+    detectOtherListenAddress,
+  ],
   ruledOutBy: [portIsOpen, clusterIsHealthy],
   blocksRequests: true,
   instructions: t`Connect to a URL in --listen-client-urls (for HTTP requests, --listen-client-http-urls if set), or add the host’s address to --listen-client-urls and --listen-peer-urls.`,
