@@ -275,7 +275,7 @@ async function inspectOn(
   const preview = await listFixes({ ...request, isPreview: true }).catch(explainFailure);
   options.emit({ ...check, state: 'done' });
   const diagnosis = diagnoseClient([first, ...others], CATALOGUE.causes, trials);
-  const hosts = unique(first.config.endpoints.map(({ url }) => findMemberLogin(url, ssh)));
+  const hosts = unique(first.config.endpoints.map(({ url }) => findMemberLogin(url, ssh, first)));
   const watched = first.cluster ? quote(first.cluster.name) : hosts.map((each) => `--ssh ${quote(each)}`).join(' ');
   const next = diagnosis.findings.length === 0 && watched !== '' ? [`etcd-wizard doctor ${watched} --watch`] : [];
   return {
@@ -289,9 +289,14 @@ async function inspectOn(
   };
 }
 
-/** For a remote client, loopback is the client's host and not this computer. */
-function findMemberLogin(url: string, ssh: ClientTarget['ssh']): string {
-  const host = getUrlHost(url);
+function isContainerName(url: string, { isInContainer, config, probes }: ClientTest): boolean {
+  const isUnknownToHost = probes.some(({ endpoint, port }) => endpoint.url === url && port.stage === 'dns');
+  return isInContainer && (isUnknownToHost || config.containerAddresses?.has(getUrlHost(url)) === true);
+}
+
+/** For a remote client, loopback is the client's host and not this computer. So is the name of another container. */
+function findMemberLogin(url: string, ssh: ClientTarget['ssh'], test: ClientTest): string {
+  const host = isContainerName(url, test) ? 'localhost' : getUrlHost(url);
   if (ssh === undefined || !/^(?:localhost$|127\.|\[?::1\]?$)/.test(host)) return host;
   return typeof ssh === 'string' ? ssh : ssh.address;
 }

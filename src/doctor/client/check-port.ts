@@ -92,12 +92,15 @@ function explainLocalMember(test: ClientTest, probe: Probe, url: string): Failur
 
 /** A client that was set up without TLS also needs the files for it. */
 function turnOnTls(test: ClientTest, probe: Probe): Remedy {
-  const { ca, certificate, verifies, unread, program } = test.config;
+  const { ca, certificate, verifies, unread, ignored, program } = test.config;
+  // A setting with a wrong name already points to a file. A later check corrects it, so no new file is needed.
+  const isMisnamed = (role: 'ca' | 'certificate') =>
+    ignored.some((each) => each.role === role && each.edits.length > 0);
   const isBare = ca === undefined && certificate === undefined && !unread?.length;
   const lacksCa = isBare || (program.limits.needsCaForTls && ca === undefined);
   const parts = [
-    ...(lacksCa && verifies ? [provideCa(test, probe)] : []),
-    ...(isBare && probe.port.asksCertificate ? [provideCertificate(test, probe)] : []),
+    ...(lacksCa && verifies && !isMisnamed('ca') ? [provideCa(test, probe)] : []),
+    ...(isBare && probe.port.asksCertificate && !isMisnamed('certificate') ? [provideCertificate(test, probe)] : []),
   ];
   // Files that already exist need no instructions.
   const words = parts.flatMap((part) => (part.needsFiles ? part.words : []));

@@ -163,6 +163,33 @@ it.each([
 });
 
 it.each([
+  ['names its files in variables of the v2 API', true],
+  ['names no files', false],
+])('turns on TLS for an etcdctl that %s', async (_, hasFiles) => {
+  const [, url = ''] = (await serve({ status: STATUS })).split(' ');
+  const files = { CA: ca.pem, CERT: pair.pem, KEY: key };
+  const folder = await mkdtemp(join(home.path, 'variables-'));
+  for (const [name, content] of Object.entries(files)) await writeFile(join(folder, `${name}.pem`), content);
+  const variables = hasFiles ? Object.keys(files).map((name) => `ETCDCTL_${name}_FILE=${folder}/${name}.pem `) : [];
+  const script = join(await mkdtemp(join(home.path, 'script-')), 'job.sh');
+  await writeFile(script, `${variables.join('')}etcdctl --endpoints ${new URL(url).host} member list\n`);
+
+  const [{ id, fix }] = JSON.parse((await home.run(['doctor', '--client', script, '--json'])).stdout).findings;
+  expect(id).toBe('http-to-tls-port');
+  expect(JSON.stringify(fix.edits).includes('--cacert')).toBe(!hasFiles);
+});
+
+it.each([
+  ['etcd.invalid', 'localhost'],
+  ['127.0.0.2', '127.0.0.2'],
+])('offers to watch a host, not a container, after a command in a container dials %s', async (dialed, host) => {
+  const script = join(home.path, 'job.sh');
+  await writeFile(script, `docker compose exec etcd etcdctl --endpoints https://${dialed}:1 get a\n`);
+  const { next } = JSON.parse((await home.run(['doctor', '--client', script, '--json'])).stdout);
+  expect(next).toEqual([`etcd-wizard doctor --ssh ${host} --watch`]);
+});
+
+it.each([
   ['yes', 'sudo systemctl daemon-reload'],
   ['no', undefined],
 ])('asks for a reload of a one-shot unit if systemd says %s', async (answer, command) => {
