@@ -320,17 +320,20 @@ export const REPORT_SETS: Record<string, Report[]> = {
       source: 'kubernetes/kubeadm#3299',
       title: 'DHCP gave a kubeadm node another address',
       replay: pasteInTerminal(members.newLease, RECENT_HOSTS),
+      knownLimit: 'The doctor names the fault, but gives its fix only in prose.',
       isSkipped: !hasKubelet,
     },
     {
       source: 'etcd-io/etcd#12449',
       title: 'a container’s variables include their quotation marks (inferred)',
       replay: pasteInApp(containers.quotedPaths, DOCKER_HOST),
+      knownLimit: 'The doctor names the fault, but gives its fix only in prose.',
     },
     {
       source: 'etcd-io/etcd#8667',
       title: 'etcd listens on its container’s loopback (inferred)',
       replay: pasteInTerminal(containers.innerLoopback, DOCKER_HOST),
+      knownLimit: 'The doctor names the fault, but does not recreate a container from docker run.',
     },
     {
       source: 'canonical/k8s-snap#2145',
@@ -351,6 +354,7 @@ export const REPORT_SETS: Record<string, Report[]> = {
       source: 'bitnami/containers#70554',
       title: 'a health check in a container has no CA file',
       replay: pasteInTerminal(containers.healthCheck, DOCKER_HOST),
+      knownLimit: 'The doctor cannot test a command in an existing container.',
     },
     {
       source: 'pgsty/pigsty#261',
