@@ -193,7 +193,7 @@ function findUnusableKey(test: ClientTest, probe: Probe, { key, path }: ClientFi
       title: t`${program.name}’s key is encrypted`,
       fact: t`${path} needs a passphrase, but ${program.name} has none.`,
       fix: {
-        words: `${t`Use a copy without the passphrase.`} ${t`An automatic repair issues a new certificate instead.`}`,
+        words: t`Use a copy without the passphrase.`,
         ...convertFile(test, 'key', '-plain', ['pkey']),
       },
     };
