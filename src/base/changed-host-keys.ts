@@ -8,19 +8,19 @@ import { unique } from './unique.ts';
 export interface ChangedHostKey {
   host: string;
   address: string;
-  /** Of the new key. */
+  /** Type and fingerprint of the new key. */
   type: string;
   fingerprint: string;
-  /** `place`: file and line. */
+  /** The key that was known before. `place` is its file and line in known_hosts. */
   old: { fingerprint: string; place: string };
   /** Commands that remove the host's old keys, one for each file. `isOwn`: the wizard's file, which ssh does not read. */
   removals: { command: string; isOwn: boolean }[];
 }
 
-/** Typed in full, so that no single key or habit confirms a changed key. The same in every language. */
+/** The user types this word in full, so that no reflex keypress confirms a changed key. It is not translated. */
 export const TRUST_WORD = 'trust';
 
-/** Prints a host's key of this type on the host itself. */
+/** The command that prints the fingerprint of this type of key, when run on the host itself. */
 export const getFingerprintCommand = (type: string): string =>
   `ssh-keygen -lf /etc/ssh/ssh_host_${/ecdsa|rsa/.exec(type)?.[0] ?? 'ed25519'}_key.pub`;
 

@@ -22,17 +22,17 @@ export function chooseLanguage({ argv, environment, isUnicodeTerminal }: Languag
   if (argv.includes('--json')) return 'en';
   const index = argv.findIndex((argument) => /^--lang(?:=|$)/.test(argument));
   if (index >= 0) {
-    const asked = argv[index]?.slice('--lang='.length) || argv[index + 1];
-    return isLanguage(asked) ? asked : 'en';
+    const requestedLanguage = argv[index]?.slice('--lang='.length) || argv[index + 1];
+    return isLanguage(requestedLanguage) ? requestedLanguage : 'en';
   }
   const { LC_ALL, LC_MESSAGES, LANG } = environment;
   const locale = (LC_ALL || LC_MESSAGES || LANG || readWindowsLocale())?.slice(0, 2);
   // Linux' own console has no Chinese characters.
-  const isShown = isUnicodeTerminal && !(locale === 'zh' && environment.TERM === 'linux');
-  return isShown && isLanguage(locale) ? locale : 'en';
+  const canDisplay = isUnicodeTerminal && !(locale === 'zh' && environment.TERM === 'linux');
+  return canDisplay && isLanguage(locale) ? locale : 'en';
 }
 
-/** Windows has no variable for it. */
+/** Windows has no environment variable for the locale. */
 const readWindowsLocale = (): string | undefined =>
   isWindows() ? Intl.DateTimeFormat().resolvedOptions().locale : undefined;
 

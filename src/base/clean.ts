@@ -24,15 +24,10 @@ export function cleanLine(text: string): string {
 
 /** Cleans all strings of a record that is written to a file, including its keys. */
 export function cleanTexts<Value>(value: Value): Value {
-  const cleaned =
-    typeof value === 'string'
-      ? clean(value)
-      : Array.isArray(value)
-        ? value.map(cleanTexts)
-        : typeof value === 'object' && value !== null
-          ? Object.fromEntries(Object.entries(value).map(([name, inner]) => [clean(name), cleanTexts(inner)]))
-          : value;
-  return cleaned as Value;
+  if (typeof value === 'string') return clean(value) as Value;
+  if (Array.isArray(value)) return value.map(cleanTexts) as Value;
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, inner]) => [clean(name), cleanTexts(inner)])) as Value;
 }
 
 /** True when the text holds anything that {@link clean} would change, or a line break. */

@@ -1,4 +1,7 @@
-/** Decides which clock is wrong. Shared by plan, doctor and wizard, so that they blame the same machine. Pure. */
+/**
+ * Decides which clock is wrong when the hosts and this computer disagree about the time. The plan, the doctor and the
+ * wizard share this rule, so that they all blame the same machine. Pure.
+ */
 
 /** etcd's prober warns from this drift on (rafthttp, monitorProbingStatus). */
 const DRIFT_MS = 1000;
@@ -6,7 +9,7 @@ const DRIFT_MS = 1000;
 export const SKEW_STOP_MS = 30_000;
 
 export interface ClockReading {
-  /** Against this computer's clock, milliseconds. */
+  /** How far the clock is ahead of this computer's, in milliseconds. */
   skewMs: number;
   /** How far `skewMs` may be off, milliseconds. */
   errorMs: number;
@@ -18,8 +21,8 @@ export interface ClockReading {
 export const CONTROLLER_CLOCK: ClockReading = { skewMs: 0, errorMs: 0 };
 
 /**
- * Hosts without a time server agree on a wrong date if they boot from one image or lose power together, so they cannot
- * show that this computer is wrong. Close to its time they do count: only drift between members matters there.
+ * Whether a host's clock may help to choose the reference. Hosts without a time server can share a wrong date, if they
+ * boot from one image or lose power together. Such a host therefore counts only if it is close to this computer's time.
  */
 const isCredible = (clock: ClockReading): boolean =>
   clock.synchronised !== false || getClockError(clock, CONTROLLER_CLOCK, SKEW_STOP_MS) === 0;
@@ -28,13 +31,12 @@ const isCredible = (clock: ClockReading): boolean =>
  * The reference clock: the median of the synchronized hosts, or of the credible hosts and this computer if none is synchronized.
  */
 export function findTrueClock(hosts: readonly ClockReading[]): ClockReading {
-  const synchronised = hosts.filter((each) => each.synchronised === true);
-  const sorted = (synchronised.length > 0 ? synchronised : [CONTROLLER_CLOCK, ...hosts.filter(isCredible)]).toSorted(
-    (a, b) => a.skewMs - b.skewMs,
-  );
+  const synchronizedHosts = hosts.filter((each) => each.synchronised === true);
+  const candidates = synchronizedHosts.length > 0 ? synchronizedHosts : [CONTROLLER_CLOCK, ...hosts.filter(isCredible)];
+  const sorted = candidates.toSorted((a, b) => a.skewMs - b.skewMs);
   const lower = sorted[Math.floor((sorted.length - 1) / 2)] ?? CONTROLLER_CLOCK;
   const upper = sorted[Math.floor(sorted.length / 2)] ?? CONTROLLER_CLOCK;
-  // With only two clocks that disagree, this computer's wins.
+  // An even number of clocks has two medians. The one closer to this computer's time wins.
   return Math.abs(upper.skewMs) < Math.abs(lower.skewMs) ? upper : lower;
 }
 
@@ -42,7 +44,7 @@ export function findTrueClock(hosts: readonly ClockReading[]): ClockReading {
  * Milliseconds that a clock is ahead of the reference (negative: behind); 0 unless it is certainly off by more than the
  * tolerance.
  */
-export function getClockError(clock: ClockReading, right: ClockReading, toleranceMs = DRIFT_MS): number {
-  const off = clock.skewMs - right.skewMs;
-  return Math.abs(off) <= clock.errorMs + right.errorMs + toleranceMs ? 0 : off;
+export function getClockError(clock: ClockReading, reference: ClockReading, toleranceMs = DRIFT_MS): number {
+  const differenceMs = clock.skewMs - reference.skewMs;
+  return Math.abs(differenceMs) <= clock.errorMs + reference.errorMs + toleranceMs ? 0 : differenceMs;
 }

@@ -1,3 +1,5 @@
+/** Decodes text files whose encoding is unknown. */
+
 /** Detects UTF-16, as Notepad and PowerShell write it, also without a byte-order mark: every other byte is zero. */
 export function detectEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   const [first, second] = bytes;
@@ -13,14 +15,15 @@ export function detectEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-1
 export const decodeText = (bytes: Uint8Array): string => new TextDecoder(detectEncoding(bytes)).decode(bytes);
 
 /**
- * Also decodes Windows-1252, as exported by spreadsheets and old editors. It is recognized by its isolated non-ASCII
- * letters; Japanese bytes would become "ƒ". Bytes of any other encoding become U+FFFD, because a guess would silently
- * change names.
+ * Like {@link decodeText}, but also decodes Windows-1252, which spreadsheets and old editors export. Bytes of any other
+ * encoding become U+FFFD, because a wrong guess would silently change names.
  */
 export function decodeAnyText(bytes: Uint8Array): string {
   const text = decodeText(bytes);
   // If other non-ASCII letters decode, the text is UTF-8 with a damaged character.
   if (!text.includes('\ufffd') || /[^\0-\x7f\ufffd]/.test(text)) return text;
-  const western = new TextDecoder('windows-1252').decode(bytes);
-  return /[^\0-\x7f]{3}|[ƒ‚\u0082\u0083]/.test(western) ? text : western;
+  const westernText = new TextDecoder('windows-1252').decode(bytes);
+  // Western text has only isolated non-ASCII letters. Longer runs mean another script, and Shift JIS yields "ƒ" and "‚".
+  const isOtherEncoding = /[^\0-\x7f]{3}|[ƒ‚\u0082\u0083]/.test(westernText);
+  return isOtherEncoding ? text : westernText;
 }

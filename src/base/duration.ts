@@ -4,7 +4,10 @@ const SECOND = 1;
 const HOUR = 3600;
 const DAY = 24 * HOUR;
 
-/** In seconds. `m` are minutes, as in Go and systemd. */
+/**
+ * Each unit's spellings in English, French, Russian and Chinese, and its length in seconds. `m` means minutes, as in Go
+ * and systemd.
+ */
 const UNITS: readonly (readonly [name: RegExp, seconds: number])[] = [
   [/^ms$/, SECOND / 1000],
   [/^(s(ec(onde?)?s?)?|с(ек(унд[аы]?)?)?|秒)$/, SECOND],
@@ -20,16 +23,17 @@ export const SECONDS_PER_DAY = DAY;
 
 /**
  * `90`, `5 years`, `1y 6mo`, `1h30m`, `2.5 days`.
- * @param plain the unit of a bare number, in seconds
+ * @param defaultUnit the unit of a bare number, in seconds
  * @returns seconds; undefined if the text is not a duration
  */
-export function parseDuration(text: string, plain: number): number | undefined {
-  const typed = text.trim().toLowerCase();
-  if (typed.length > 40) return undefined;
-  if (/^\d+(\.\d+)?$/.test(typed)) return Number(typed) * plain;
-  if (!/^(\d+(\.\d+)?\s*\p{L}+[\s,]*)+$/u.test(typed)) return undefined;
+export function parseDuration(text: string, defaultUnit: number): number | undefined {
+  const input = text.trim().toLowerCase();
+  if (input.length > 40) return undefined;
+  if (/^\d+(\.\d+)?$/.test(input)) return Number(input) * defaultUnit;
+  // Anything else must be a series of numbers, each followed by its unit.
+  if (!/^(\d+(\.\d+)?\s*\p{L}+[\s,]*)+$/u.test(input)) return undefined;
   let seconds = 0;
-  for (const [, count, name = ''] of typed.matchAll(/(\d+(?:\.\d+)?)\s*(\p{L}+)/gu)) {
+  for (const [, count, name = ''] of input.matchAll(/(\d+(?:\.\d+)?)\s*(\p{L}+)/gu)) {
     const unit = UNITS.find(([names]) => names.test(name));
     if (unit === undefined) return undefined;
     seconds += Number(count) * unit[1];

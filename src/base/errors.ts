@@ -66,11 +66,13 @@ export interface ErrorDetails {
   why?: string;
   /** What to do next, one line each; a command gets its own line. */
   next?: readonly string[];
-  /** Steps that the app can take for the user, each with the line of `next` that its key replaces, or ''. */
+  /**
+   * Next steps that the app offers as a key. Each value is the line of `next` that the key replaces, or '' for none.
+   */
   shortcuts?: Partial<Record<Shortcut, string>>;
   /** Lines of evidence (log tails); raw, cleaned when shown. */
   evidence?: readonly string[];
-  /** Something had been changed before the failure. Default: true for `partly-applied` alone. */
+  /** Something was changed before the failure. By default this is true only for the code `partly-applied`. */
   partial?: boolean;
   cause?: unknown;
 }
@@ -93,12 +95,12 @@ export class WizardError extends Error {
     this.host = details.host;
     this.step = details.step;
     this.why = details.why === undefined ? undefined : hideSecrets(details.why);
-    const toStep = (line: string) => hideSecrets(nameProgram(line));
+    const formatStep = (line: string) => hideSecrets(nameProgram(line));
     this.shortcuts = Object.fromEntries(
-      Object.entries(details.shortcuts ?? {}).map(([id, line]) => [id, toStep(line)]),
+      Object.entries(details.shortcuts ?? {}).map(([id, line]) => [id, formatStep(line)]),
     );
-    const failure = code === 'partly-applied' && details.cause instanceof WizardError ? details.cause.code : code;
-    this.next = withFirstStep((details.next ?? []).map(toStep), this.shortcuts.retry, failure);
+    const failureCode = code === 'partly-applied' && details.cause instanceof WizardError ? details.cause.code : code;
+    this.next = withFirstStep((details.next ?? []).map(formatStep), this.shortcuts.retry, failureCode);
     this.evidence = hideInLines(details.evidence ?? []);
     this.partial = details.partial ?? code === 'partly-applied';
   }
@@ -161,17 +163,21 @@ export const getRetryHeadings = () => ({
 });
 
 /** Failures that may be gone at the next attempt, although the user has changed nothing. */
-const TEMPORARY: readonly ErrorCode[] = ['timeout', 'connect', 'locked'];
+const TEMPORARY_FAILURES: readonly ErrorCode[] = ['timeout', 'connect', 'locked'];
 
-/** Keeps a failed run from recommending only itself. Every front end, and JSON, shows the steps that this returns. */
-function withFirstStep(steps: string[], retry: string | undefined, failure: ErrorCode): string[] {
-  if (retry === undefined || !steps.includes(retry) || failure === 'interrupted') return steps;
-  const repetition = [retry, ...Object.values(getRetryHeadings())];
-  if (steps.some((step) => !repetition.includes(step))) return steps;
-  const first = TEMPORARY.includes(failure)
+/**
+ * Guard: a failed run never recommends only itself. If the next steps do nothing but repeat the run, a step is put
+ * before them: wait, or fix the cause. Every WizardError passes this in its constructor, so it holds in every front end
+ * and in JSON.
+ */
+function withFirstStep(steps: string[], retry: string | undefined, failureCode: ErrorCode): string[] {
+  if (retry === undefined || !steps.includes(retry) || failureCode === 'interrupted') return steps;
+  const retryLines = [retry, ...Object.values(getRetryHeadings())];
+  if (steps.some((step) => !retryLines.includes(step))) return steps;
+  const firstStep = TEMPORARY_FAILURES.includes(failureCode)
     ? t`This may be temporary, so wait a moment.`
     : t`Fix the cause first, or the run will fail the same way.`;
-  return [first, ...steps];
+  return [firstStep, ...steps];
 }
 
 export const createInterruptedError = (details?: ErrorDetails): WizardError =>

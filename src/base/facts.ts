@@ -51,7 +51,10 @@ export interface EtcdProcess {
   dataDir?: string;
   /** Its program file, links resolved; absent if unreadable. */
   exe?: string;
-  /** Only with the question `discover`, or if its program was replaced since it was started; not in a container. */
+  /**
+   * etcd's version. It is read only with the question `discover`, or if the program file was replaced after the start,
+   * and never in a container.
+   */
   version?: string;
   /** Epoch milliseconds by the host's clock. */
   startedAt?: number;
@@ -63,7 +66,7 @@ export interface EtcdProcess {
   openFiles?: { used: number; limit?: number };
   uid?: number;
   gid?: number;
-  /** Numbers, separated by commas. */
+  /** Ids of its supplementary groups, separated by commas. */
   groups?: string;
   /** Has CAP_DAC_OVERRIDE or CAP_DAC_READ_SEARCH. */
   canReadAll?: boolean;
@@ -225,7 +228,7 @@ export interface HostFacts {
     name?: string;
     installed?: string;
     candidate?: string;
-    /** The optional package of etcd is installed, or would be. */
+    /** Alpine's separate package etcd-utl is installed, or would be installed together with etcd. */
     optional?: true;
     /** Debian's package was removed, but not purged yet. */
     canBePurged?: true;
@@ -266,7 +269,7 @@ export interface HostFacts {
   lastRelease?: string;
 }
 
-/** What the facts script reports beside its fixed part. */
+/** The "questions" of the facts script: what it is asked to report in addition to the facts that it always gathers. */
 export interface FactQuestions {
   /** Public files: content, mode, owner, checksum. */
   files: string[];

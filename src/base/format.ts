@@ -70,8 +70,8 @@ export function formatBytes(count: number): string {
 }
 
 /** "a, b, c and 4 more". */
-export const formatSome = (words: readonly string[], most = 3): string =>
-  words.length > most ? t`${words.slice(0, most).join(', ')} and ${words.length - most} more` : words.join(', ');
+export const formatSome = (words: readonly string[], limit = 3): string =>
+  words.length > limit ? t`${words.slice(0, limit).join(', ')} and ${words.length - limit} more` : words.join(', ');
 
 export const capitalize = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 

@@ -78,7 +78,10 @@ const FORMER_SYMPTOMS: Record<string, string> = {
   silence: 'deadline-exceeded',
 };
 
-/** The choice that was labeled `typed` before. Call it only after no current value or label has matched. */
+/**
+ * Finds the choice that had the label `typed` in an earlier release. Call it only after no current value or label has
+ * matched.
+ */
 export function findByFormerLabel<T extends { value: string; label: string }>(
   choices: readonly T[],
   typed: string,

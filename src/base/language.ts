@@ -15,46 +15,49 @@ let language: Language = 'en';
 let catalogue: Catalogue | undefined;
 let pluralForms: readonly string[] = [];
 
-export function setLanguage(chosen: Language, translations?: Catalogue): void {
-  language = chosen;
+export function setLanguage(newLanguage: Language, translations?: Catalogue): void {
+  language = newLanguage;
   catalogue = translations;
-  const used = new Intl.PluralRules(chosen).resolvedOptions().pluralCategories;
-  pluralForms = PLURAL_ORDER.filter((form) => used.includes(form));
+  const usedForms = new Intl.PluralRules(newLanguage).resolvedOptions().pluralCategories;
+  pluralForms = PLURAL_ORDER.filter((form) => usedForms.includes(form));
 }
 
 /** Renders texts in a language other than the user's, such as texts stored on a host. */
-export function withLanguage<T>(chosen: Language, translations: Catalogue | undefined, render: () => T): T {
-  const before = [language, catalogue] as const;
-  setLanguage(chosen, translations);
+export function withLanguage<T>(newLanguage: Language, translations: Catalogue | undefined, render: () => T): T {
+  const previous = [language, catalogue] as const;
+  setLanguage(newLanguage, translations);
   try {
     return render();
   } finally {
-    setLanguage(...before);
+    setLanguage(...previous);
   }
 }
 
 export const getLanguage = (): Language => language;
 
-/** For dates. */
+/** The locale in which dates are formatted. */
 export const getLocale = (): string => (language === 'en' ? 'en-GB' : language);
 
 /** Id of a message in the catalogs: placeholders are numbered. */
 const toMessageId = (texts: readonly string[]): string =>
   texts.reduce((id, text, index) => `${id}{${index - 1}}${text}`);
 
-const fill = (text: string, values: readonly unknown[]): string =>
+const fillPlaceholders = (text: string, values: readonly unknown[]): string =>
   text.replace(/\{(\d+)\}/g, (slot, index: string) => (Number(index) in values ? String(values[Number(index)]) : slot));
 
 const CHINESE = '[\\u3400-\\u9fff，。；：？！、（）]';
-const BLANKS = new RegExp(`(?<=${CHINESE}) (?=${CHINESE})`, 'g');
+const SPACES_WITHIN_CHINESE = new RegExp(`(?<=${CHINESE}) (?=${CHINESE})`, 'g');
 
-/** Chinese has spaces only next to Latin words, and a translator cannot know which script a value is in. */
-const joinChinese = (text: string): string => (language === 'zh' ? text.replace(BLANKS, '') : text);
+/**
+ * Removes spaces between Chinese characters. Translations put spaces around placeholders, which is right only if the
+ * value turns out to be a Latin word.
+ */
+const joinChinese = (text: string): string => (language === 'zh' ? text.replace(SPACES_WITHIN_CHINESE, '') : text);
 
 /** Tags a text that users read. A text without a translation stays English. */
 export function t(texts: TemplateStringsArray, ...values: readonly unknown[]): string {
   const translated = catalogue?.[toMessageId(texts)];
-  if (typeof translated === 'string') return joinChinese(fill(translated, values));
+  if (typeof translated === 'string') return joinChinese(fillPlaceholders(translated, values));
   return texts.reduce((text, part, index) => `${text}${values[index - 1]}${part}`);
 }
 
@@ -63,7 +66,7 @@ export function translateCount(count: number, noun: string): string {
   const forms = catalogue?.[`{0} ${noun}`];
   if (!Array.isArray(forms)) return `${count} ${noun}${count === 1 ? '' : 's'}`;
   const form = pluralForms.indexOf(new Intl.PluralRules(language).select(count));
-  return fill(forms[Math.min(form, forms.length - 1)] ?? '', [count]);
+  return fillPlaceholders(forms[Math.min(form, forms.length - 1)] ?? '', [count]);
 }
 
 /** "3 days ago", "in 3 days". Some languages inflect the noun here, so {@link translateCount} does not fit. */

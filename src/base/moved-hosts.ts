@@ -1,23 +1,33 @@
-/** Hosts that have another address than the profile says. */
+/** Advice and errors for hosts whose address has changed since the profile was saved, for example through DHCP. */
 
 import { WizardError } from './errors.ts';
 import { t } from './language.ts';
 import { quoteAll } from './quote.ts';
 
-/** Stands for an address that only the user knows. */
+/** Placeholder in a printed command, for an address that the user has to look up. */
 export const UNKNOWN_ADDRESS = 'ADDRESS';
 
-/** @param addresses new ones, by member name */
+/**
+ * The command that gives members new addresses.
+ * @param addresses the new addresses, by member name
+ */
 export function formatMoveCommand(profileArg: string, addresses: Readonly<Record<string, string>>): string {
   const flags = Object.entries(addresses).flatMap((pair) => ['--address', pair.join('=')]);
   return `etcd-wizard member update ${profileArg} ${quoteAll(flags)}`;
 }
 
-/** @param hosts those that are not where the profile has them @param found the addresses at which hosts were recognized */
+/**
+ * The new address of each moved host, or the placeholder if it is unknown.
+ * @param hosts names of the hosts that are not at the profile's address
+ * @param knownAddresses the addresses at which hosts were recognized, by name
+ */
 export const listNewAddresses = (
   hosts: readonly string[],
-  found: Readonly<Record<string, string>> = {},
-): Record<string, string> => ({ ...Object.fromEntries(hosts.map((name) => [name, UNKNOWN_ADDRESS])), ...found });
+  knownAddresses: Readonly<Record<string, string>> = {},
+): Record<string, string> => ({
+  ...Object.fromEntries(hosts.map((name) => [name, UNKNOWN_ADDRESS])),
+  ...knownAddresses,
+});
 
 export const adviseNewAddresses = (count: number): string =>
   count === 1

@@ -21,7 +21,7 @@ export async function forEachHost<T>(items: readonly T[], work: (item: T) => Pro
   await Promise.all(Array.from({ length: Math.min(limit, items.length) }, worker));
   if (failures.length === 0) return;
   failures.sort((left, right) => left.index - right.index);
-  // An interruption explains the other failures that it causes.
+  // An interruption is reported in preference to other failures, which are probably its consequences.
   const interrupted = failures.find(({ error }) => error instanceof WizardError && error.code === 'interrupted');
   const first = (interrupted ?? failures[0])?.error;
   if (!(first instanceof WizardError) || first.code === 'interrupted' || failures.length === 1) throw first;
@@ -31,7 +31,10 @@ export async function forEachHost<T>(items: readonly T[], work: (item: T) => Pro
   );
 }
 
-/** Hosts that failed for the same reason share one headline. Other failures follow the cause of the first. */
+/**
+ * Makes one error of several. Hosts that failed like the first share its headline; other failures are listed after its
+ * reason.
+ */
 function mergeErrors(first: WizardError, all: readonly WizardError[]): WizardError {
   const isSame = ({ withoutHost, why }: WizardError) => withoutHost === first.withoutHost && why === first.why;
   const hosts = [...new Set(all.filter(isSame).flatMap(({ host }) => host ?? []))].sort((a, b) =>
@@ -95,7 +98,9 @@ export function createQueue(): Queue {
   };
 }
 
-/** Quick tests lower the factor, because their fake hosts settle at once. */
+/**
+ * Scales the pauses of {@link letHostsSettle}. Quick tests lower the factor, because their fake hosts settle at once.
+ */
 export const SETTLING = { factor: 1 };
 
 /** A pause between a fixed number of readings, in which the hosts can settle. @throws WizardError `interrupted` */

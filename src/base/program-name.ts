@@ -1,22 +1,34 @@
+/**
+ * Messages write this program's commands as `etcd-wizard …`, but the user may have started it with `npm start` or as a
+ * renamed executable. This file rewrites such commands so that they can be pasted, also into PowerShell.
+ */
+
 import { quote } from './quote.ts';
 import { isPowerShell, isWindows, quoteForPowerShell } from './system.ts';
 
-const matchCommands = (names: string) => new RegExp(`(?<![\\w./\\\\-])etcd-wizard (?=(?:${names})\\b|--)`, 'g');
+/** Matches `etcd-wizard ` before one of these subcommands or a flag, but not at the end of a path or a longer name. */
+const buildCommandPattern = (names: string) => new RegExp(`(?<![\\w./\\\\-])etcd-wizard (?=(?:${names})\\b|--)`, 'g');
 
-let command = matchCommands('[a-z]+');
+let commandPattern = buildCommandPattern('[a-z]+');
 let executable: string | undefined;
 
-/** Distinguishes command lines from sentences that mention the program. Until then any word counts as a command. */
+/**
+ * Registers the subcommands, so that a sentence that only mentions the program is not rewritten. Before this call, any
+ * word counts as a subcommand.
+ */
 export function setCommandNames(names: readonly string[]): void {
-  command = matchCommands(names.join('|'));
+  commandPattern = buildCommandPattern(names.join('|'));
 }
 
-/** For the single executable, which may have any path and name. @param name as the user typed it */
+/** Registers the name of the single-file executable, as the user typed it. That file may have any path and name. */
 export function setExecutable(name: string): void {
   executable = name;
 }
 
-/** `npm start` does not put `etcd-wizard` on the PATH; without --silent npm would add its own lines to the output. */
+/**
+ * What the user types to start this program. `npm start` does not put `etcd-wizard` on the PATH, and without --silent
+ * npm would add its own lines to the output.
+ */
 function getProgramName(environment: NodeJS.ProcessEnv): string {
   if (executable !== undefined) {
     if (!isPowerShell(environment)) return quote(executable);
@@ -29,13 +41,17 @@ function getProgramName(environment: NodeJS.ProcessEnv): string {
 }
 
 /** Rewrites this program's commands in a text to the form that the user can type. */
-export const nameProgram = (text: string, environment: NodeJS.ProcessEnv = process.env): string =>
-  (isPowerShell(environment) ? text.replace(EVALUATION, '$1 | Out-String | Invoke-Expression') : text).replace(
-    command,
-    () => `${getProgramName(environment)} `,
-  );
+export function nameProgram(text: string, environment: NodeJS.ProcessEnv = process.env): string {
+  const textForShell = isPowerShell(environment)
+    ? text.replace(SHELL_EVAL, '$1 | Out-String | Invoke-Expression')
+    : text;
+  return textForShell.replace(commandPattern, () => `${getProgramName(environment)} `);
+}
 
-/** The command of this program that a text is, or ends with after a colon. @param text from {@link nameProgram} */
+/**
+ * Finds a command of this program that is the whole text, or that ends the text after a colon.
+ * @param text from {@link nameProgram}
+ */
 export function findOwnCommand(text: string): string | undefined {
   const at = text.lastIndexOf(`${getProgramName(process.env)} `);
   return at >= 0 && /(?:^|[:：]) *$/.test(text.slice(0, at)) ? text.slice(at) : undefined;
@@ -47,4 +63,5 @@ export function runsInPowerShell(text: string): boolean {
   return text.startsWith('ssh ') || findOwnCommand(text) === text;
 }
 
-const EVALUATION = /eval "\$\((etcd-wizard [^"]+)\)"/g;
+/** `eval "$(etcd-wizard …)"`, for which PowerShell needs another syntax. */
+const SHELL_EVAL = /eval "\$\((etcd-wizard [^"]+)\)"/g;

@@ -11,10 +11,10 @@ export type ReadFailure = 'missing' | 'folder' | 'special' | 'forbidden' | 'huge
 
 /** Why a file cannot be read; its message is a sentence that follows the file's name. */
 export class UnreadableFileError extends Error {
-  readonly hindrance: ReadFailure;
-  constructor(hindrance: ReadFailure, message: string, cause?: unknown) {
+  readonly failure: ReadFailure;
+  constructor(failure: ReadFailure, message: string, cause?: unknown) {
     super(message, { cause });
-    this.hindrance = hindrance;
+    this.failure = failure;
   }
 }
 
@@ -25,7 +25,7 @@ export interface RegularFile {
   uid: number;
 }
 
-const BY_CODE: Readonly<Record<string, readonly [ReadFailure, string]>> = {
+const FAILURES_BY_CODE: Readonly<Record<string, readonly [ReadFailure, string]>> = {
   ENOENT: ['missing', t`It does not exist.`],
   ENOTDIR: ['missing', t`It does not exist.`],
   ENXIO: ['special', t`It is not a regular file.`],
@@ -39,11 +39,11 @@ export function explainFileError(cause: unknown): { why: string; next: string[] 
   if (cause instanceof WizardError)
     return { why: [cause.message, cause.why].filter((each) => each !== undefined).join(' '), next: [...cause.next] };
   const { code = '', message } = cause as NodeJS.ErrnoException;
-  return { why: BY_CODE[code]?.[1] ?? message, next: [] };
+  return { why: FAILURES_BY_CODE[code]?.[1] ?? message, next: [] };
 }
 
-/** Counts in the kilobytes in which the limit is a round number. */
-function describeExcess(size: number, limit: number): string {
+/** Uses kilobytes of 1024 or 1000 bytes, whichever makes the limit a round number. */
+function describeSizeLimit(size: number, limit: number): string {
   const unit = limit % 1024 === 0 ? 1024 : 1000;
   return t`It is too large: ${Math.ceil(size / unit)} kB (the limit is ${Math.floor(limit / unit)} kB).`;
 }
@@ -56,7 +56,7 @@ export async function readRegularFile(path: string, maxBytes: number): Promise<R
       const stats = await handle.stat();
       if (stats.isDirectory()) throw new UnreadableFileError('folder', t`It is a folder, not a file.`);
       if (!stats.isFile()) throw new UnreadableFileError('special', t`It is not a regular file.`);
-      if (stats.size > maxBytes) throw new UnreadableFileError('huge', describeExcess(stats.size, maxBytes));
+      if (stats.size > maxBytes) throw new UnreadableFileError('huge', describeSizeLimit(stats.size, maxBytes));
       return { bytes: await handle.readFile(), mode: stats.mode, uid: stats.uid };
     } finally {
       await handle.close();
@@ -64,7 +64,7 @@ export async function readRegularFile(path: string, maxBytes: number): Promise<R
   } catch (cause) {
     if (cause instanceof UnreadableFileError) throw cause;
     const { code = '', message } = cause as NodeJS.ErrnoException;
-    const [hindrance, reason] = BY_CODE[code] ?? ['failed' as const, `${message}.`];
-    throw new UnreadableFileError(hindrance, reason, cause);
+    const [failure, reason] = FAILURES_BY_CODE[code] ?? ['failed' as const, `${message}.`];
+    throw new UnreadableFileError(failure, reason, cause);
   }
 }

@@ -1,9 +1,17 @@
-/** Builds the lines that repeat a command: the user's own command, plus what was missing. */
+/**
+ * Builds the command that an error recommends for the next attempt.
+ *
+ * Guard: a retry keeps the user's flags, and changes only those that were missing or wrong. The errors and blocked
+ * plans of operations build their commands here; runner/typed-command.ts adds the flags for password files.
+ */
 
 import { quoteAll } from './quote.ts';
 import { splitShellWords } from './shell-words.ts';
 
-/** By name, such as `--over`. `true` is a switch, a list repeats its flag, and `false` or `undefined` leaves it out. */
+/**
+ * Flags by name, such as `--over`. `true` is a switch, a list repeats its flag, and `false` or `undefined` leaves it
+ * out.
+ */
 export type Flags = Readonly<Record<`--${string}`, string | readonly string[] | boolean | undefined>>;
 
 const toWords = (flags: Flags): string[] =>
@@ -20,18 +28,19 @@ export const formatOwnCommand = (words: readonly string[], flags: Flags = {}): s
   quoteAll(['etcd-wizard', ...words, ...toWords(flags)]);
 
 /**
+ * Returns the command with some of its flags changed.
  * @param command from {@link formatOwnCommand}, so its arguments come before its flags
- * @param missing a value replaces the present one, a list adds to the present ones, and `false` removes the flag
+ * @param changes a value replaces the present one, a list adds to the present ones, and `false` removes the flag
  */
-export function formatRetry(command: string, missing: Flags): string {
+export function formatRetry(command: string, changes: Flags): string {
   let groups = splitAtFlags(command);
-  for (const [flag, value] of Object.entries(missing)) {
+  for (const [flag, value] of Object.entries(changes)) {
     if (value === undefined) continue;
-    const isReplaced = ([name, present = '']: string[]) =>
-      name === flag && (typeof value !== 'object' || value.includes(present));
+    const isReplaced = ([name, presentValue = '']: string[]) =>
+      name === flag && (typeof value !== 'object' || value.includes(presentValue));
     groups = groups.filter((group) => !isReplaced(group));
   }
-  return quoteAll([...groups.flat(), ...toWords(missing)]);
+  return quoteAll([...groups.flat(), ...toWords(changes)]);
 }
 
 /** The words before the first flag, then each flag with its values. */

@@ -4,44 +4,80 @@
  * @param variable returns undefined if unknown; the reference then stays
  */
 export function splitShellWords(text: string, variable: (name: string) => string | undefined): string[] {
-  const found: string[] = [];
-  let word: string | undefined;
-  let quoted = '';
+  const words = new WordList();
+  let openQuote = '';
   for (let at = 0; at < text.length; at++) {
-    const c = text[at] ?? '';
-    const reference = c === '$' && quoted !== "'" ? REFERENCE.exec(text.slice(at, at + 4096)) : null;
+    const character = text[at] ?? '';
+    const isLiteral = openQuote === "'";
+    const reference = character === '$' && !isLiteral ? REFERENCE.exec(text.slice(at, at + 4096)) : null;
     if (reference !== null) {
-      const [whole, braced, , otherwise, plain] = reference;
-      const value = variable(braced ?? plain ?? '');
-      const filled = value !== undefined && value !== '' ? value : (otherwise ?? value ?? whole);
-      at += whole.length - 1;
-      // Unquoted values are split at spaces.
-      const parts = quoted === '' ? filled.split(/\s+/) : [filled];
-      for (const [index, part] of parts.entries()) {
-        if (index > 0 && word !== undefined) {
-          found.push(word);
-          word = undefined;
-        }
-        if (part !== '' || quoted !== '') word = (word ?? '') + part;
-      }
-    } else if (c === '\\' && quoted !== "'" && at + 1 < text.length) {
-      const next = text[++at] ?? '';
-      if (next === '\n') continue;
-      word = (word ?? '') + (quoted === '"' && !'"\\`$'.includes(next) ? `\\${next}` : next);
-    } else if (quoted !== '') {
-      if (c === quoted) quoted = '';
-      else word = (word ?? '') + c;
-    } else if (c === '"' || c === "'") [quoted, word] = [c, word ?? ''];
-    else if (c === '#' && word === undefined) {
-      const end = text.indexOf('\n', at);
-      at = end < 0 ? text.length : end;
-    } else if (/[\s;&|]/.test(c)) {
-      if (word !== undefined) found.push(word);
-      word = undefined;
-    } else word = (word ?? '') + c;
+      const value = expandReference(reference, variable);
+      if (openQuote === '') words.appendAndSplit(value);
+      else words.append(value);
+      at += reference[0].length - 1;
+    } else if (character === '\\' && !isLiteral && at + 1 < text.length) {
+      const escaped = text[++at] ?? '';
+      // A backslash before a line break only continues the line.
+      if (escaped !== '\n') words.append(resolveEscape(escaped, openQuote));
+    } else if (openQuote !== '') {
+      if (character === openQuote) openQuote = '';
+      else words.append(character);
+    } else if (character === '"' || character === "'") {
+      openQuote = character;
+      // Even an empty pair of quotes is a word.
+      words.append('');
+    } else if (character === '#' && !words.isInWord) {
+      const lineEnd = text.indexOf('\n', at);
+      at = lineEnd < 0 ? text.length : lineEnd;
+    } else if (/[\s;&|]/.test(character)) {
+      words.endWord();
+    } else {
+      words.append(character);
+    }
   }
-  if (word !== undefined) found.push(word);
-  return found;
+  words.endWord();
+  return words.finished;
 }
 
+/** `${name}`, `${name:-default}` (also with `-`, `=` or `:=`), or `$name`. */
 const REFERENCE = /^\$(?:\{([A-Za-z_]\w*)(?:(:?[-=])([^}]*))?\}|([A-Za-z_]\w*))/;
+
+/** The variable's value, or the default if it is empty or unknown. An unknown variable without a default stays as written. */
+function expandReference(reference: RegExpExecArray, variable: (name: string) => string | undefined): string {
+  const [asWritten, bracedName, , defaultValue, plainName] = reference;
+  const value = variable(bracedName ?? plainName ?? '');
+  if (value !== undefined && value !== '') return value;
+  return defaultValue ?? value ?? asWritten;
+}
+
+/** Within double quotes, a backslash escapes only four characters, and stays before all others. */
+const resolveEscape = (escaped: string, openQuote: string): string =>
+  openQuote === '"' && !'"\\`$'.includes(escaped) ? `\\${escaped}` : escaped;
+
+/** Collects words piece by piece. */
+class WordList {
+  readonly finished: string[] = [];
+  /** Undefined between words. */
+  #current: string | undefined;
+
+  get isInWord(): boolean {
+    return this.#current !== undefined;
+  }
+
+  append(text: string): void {
+    this.#current = (this.#current ?? '') + text;
+  }
+
+  /** Appends the value of an unquoted variable, which the shell splits at spaces. */
+  appendAndSplit(value: string): void {
+    for (const [index, part] of value.split(/\s+/).entries()) {
+      if (index > 0) this.endWord();
+      if (part !== '') this.append(part);
+    }
+  }
+
+  endWord(): void {
+    if (this.#current !== undefined) this.finished.push(this.#current);
+    this.#current = undefined;
+  }
+}

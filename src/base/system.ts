@@ -6,7 +6,7 @@ import { quote } from './quote.ts';
 
 export const isWindows = (): boolean => process.platform === 'win32';
 
-/** Git Bash sets these variables, PowerShell and the classic prompt do not. */
+/** Whether commands are printed for PowerShell. Git Bash sets MSYSTEM or SHELL; PowerShell and cmd.exe set neither. */
 export const isPowerShell = (environment: NodeJS.ProcessEnv = process.env): boolean =>
   isWindows() && environment.MSYSTEM === undefined && environment.SHELL === undefined;
 
@@ -26,7 +26,10 @@ export const splitLines = (text: string): string[] => text.split(/\r?\n/);
 export const formatLookup = (name: string): string =>
   process.platform === 'linux' ? `getent hosts ${quote(name)}` : `ping ${quote(name)}`;
 
-/** Since macOS 15, connections of a terminal without this permission fail as if the host were off. Apple's own Terminal needs none. */
+/**
+ * Advice for an unreachable host, on macOS only. Since macOS 15, a terminal without the Local Network permission fails
+ * as if the host were off.
+ */
 export const listMissingPermissions = (): string[] =>
   process.platform === 'darwin'
     ? [
@@ -34,7 +37,10 @@ export const listMissingPermissions = (): string[] =>
       ]
     : [];
 
-/** Clusters are saved in the home folder, which sudo usually changes to root's. */
+/**
+ * A hint for a user who started the wizard with sudo and misses the saved clusters. They are in the home folder, which
+ * sudo usually changes to root's.
+ */
 export function describeSudo({ SUDO_USER: user }: NodeJS.ProcessEnv): string | undefined {
   if (!user || user === 'root' || process.getuid?.() !== 0 || homedir() !== userInfo().homedir) return undefined;
   return t`With sudo, you see only the clusters of root. To see those of ${user}, start without sudo.`;

@@ -6,6 +6,8 @@ export function uniqueBy<T>(items: readonly T[], getKey: (item: T) => unknown): 
   const keys = new Set<unknown>();
   return items.filter((item) => {
     const key = getKey(item);
-    return !keys.has(key) && keys.add(key);
+    const isFirst = !keys.has(key);
+    keys.add(key);
+    return isFirst;
   });
 }

@@ -7,12 +7,12 @@ const MAX_NESTING = 500;
 /** The lexer's marker before a plain scalar, and the first characters of other keys and values. */
 const VALUE_START = /^[\x1f"'*[{]/;
 
-/** Stops reading as soon as the limit is exceeded. */
-export function hasMoreValues(text: string, most: number): boolean {
+/** Whether the YAML has more keys and values than the limit. Stops reading as soon as it is exceeded. */
+export function hasMoreValues(text: string, limit: number): boolean {
   // Each value needs at least one character.
-  if (text.length <= most) return false;
+  if (text.length <= limit) return false;
   let count = 0;
-  for (const token of new Lexer().lex(text)) if (VALUE_START.test(token) && ++count > most) return true;
+  for (const token of new Lexer().lex(text)) if (VALUE_START.test(token) && ++count > limit) return true;
   return false;
 }
 
@@ -23,31 +23,31 @@ export function hasMoreValues(text: string, most: number): boolean {
 export function isNestedTooDeeply(text: string): boolean {
   // Each level needs at least one character.
   if (text.length <= MAX_NESTING) return false;
-  const open: { token: CST.Token; depth: number }[] = [...new Parser().parse(text)].map((token) => ({
+  const pending: { token: CST.Token; depth: number }[] = [...new Parser().parse(text)].map((token) => ({
     token,
     depth: 0,
   }));
-  for (let next = open.pop(); next !== undefined; next = open.pop()) {
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     const { token, depth } = next;
     if (depth > MAX_NESTING) return true;
-    if (token.type === 'document' && token.value) open.push({ token: token.value, depth });
+    if (token.type === 'document' && token.value) pending.push({ token: token.value, depth });
     for (const { key, value } of 'items' in token ? token.items : [])
-      for (const inner of [key, value]) if (inner) open.push({ token: inner, depth: depth + 1 });
+      for (const inner of [key, value]) if (inner) pending.push({ token: inner, depth: depth + 1 });
   }
   return false;
 }
 
 /** The name of the first alias inside its own anchor, which would expand forever. */
 export function findEndlessAlias(document: Document): string | undefined {
-  let found: string | undefined;
+  let aliasName: string | undefined;
   visit(document, {
     Alias(_key, alias, path) {
       if (!path.some((node) => isNode(node) && !isAlias(node) && node.anchor === alias.source)) return undefined;
-      const repeated = alias.resolve(document);
-      if (repeated === undefined || !path.some((node) => node === repeated)) return undefined;
-      found = alias.source;
+      const target = alias.resolve(document);
+      if (target === undefined || !path.some((node) => node === target)) return undefined;
+      aliasName = alias.source;
       return visit.BREAK;
     },
   });
-  return found;
+  return aliasName;
 }

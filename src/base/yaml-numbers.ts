@@ -1,4 +1,8 @@
-/** Numbers in YAML that are names: a zone 1.10 is not 1.1, and a client 0042 is not 42. */
+/**
+ * Keeps the spelling of names that YAML reads as numbers: a zone named 1.10 must not become 1.1, nor a client 0042
+ * become 42.
+ */
+
 import { type Document, isScalar, visit } from 'yaml';
 
 /** @returns the number's source text, if it differs from the formatted value */
@@ -7,7 +11,7 @@ export const findNumberText = (node: unknown): string | undefined =>
     ? node.source
     : undefined;
 
-/** Turns such numbers into text. */
+/** Replaces each number that would lose its spelling with its source text. */
 export function keepNumberTexts(document: Document): void {
   visit(document, {
     Scalar(_key, node) {

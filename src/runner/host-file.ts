@@ -15,7 +15,7 @@ export async function readHostFile(path: string, home?: string): Promise<{ text:
     return { text: decodeAnyText(bytes) };
   } catch (thrown) {
     if (!(thrown instanceof UnreadableFileError)) throw thrown;
-    if (thrown.hindrance === 'huge') return { problem: TOO_LONG };
+    if (thrown.failure === 'huge') return { problem: TOO_LONG };
     return { problem: t`The host list file cannot be read. ${thrown.message}` };
   }
 }

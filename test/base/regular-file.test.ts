@@ -30,7 +30,7 @@ it.each([
   ['/dev/zero', 'special'],
   ['large', 'huge'],
   ['loop', 'failed'],
-])('readRegularFile refuses "%s": %s', async (name, hindrance) => {
+])('readRegularFile refuses "%s": %s', async (name, failure) => {
   const path = name.startsWith('/') ? name : join(folder, name);
-  await expect(readRegularFile(path, 2048)).rejects.toMatchObject({ hindrance, message: expect.stringMatching(/\.$/) });
+  await expect(readRegularFile(path, 2048)).rejects.toMatchObject({ failure, message: expect.stringMatching(/\.$/) });
 });

@@ -14,13 +14,14 @@ export const HIDDEN = '[left out]';
  * by format or name.
  */
 export function hideSecrets(text: string): string {
-  if (text.length > LONGEST_REPEATED) return hide(text);
-  if (repeated.size >= MOST_REPEATED || changesBefore !== countChanges()) repeated.clear();
-  changesBefore = countChanges();
-  const before = repeated.get(text);
-  if (before !== undefined) return before;
+  if (text.length > MAX_CACHED_LENGTH) return hide(text);
+  // A newly registered secret makes the cached results stale.
+  if (cache.size >= MAX_CACHE_SIZE || cachedChangeCount !== countChanges()) cache.clear();
+  cachedChangeCount = countChanges();
+  const cachedResult = cache.get(text);
+  if (cachedResult !== undefined) return cachedResult;
   const result = hide(text);
-  repeated.set(text, result);
+  cache.set(text, result);
   return result;
 }
 
@@ -29,22 +30,25 @@ const hide = (text: string): string => hideKnown(hideByForm(text), HIDDEN);
 
 const hideByForm = (text: string): string => hideNamed(hideForms(hideKeys(text), HIDDEN), HIDDEN);
 
-/** By format only, since a registered password may be an ordinary word. */
+/**
+ * Whether the text has a secret by its format or name. Registered secrets do not count, since a password may be an
+ * ordinary word.
+ */
 export const looksSecret = (text: string): boolean => hideByForm(text) !== text;
 
-/** A screen draws the same short texts many times a second. */
-const repeated = new Map<string, string>();
-const LONGEST_REPEATED = 200;
-const MOST_REPEATED = 4000;
-let changesBefore = 0;
+/** Results for short texts, which a screen draws many times a second. */
+const cache = new Map<string, string>();
+const MAX_CACHED_LENGTH = 200;
+const MAX_CACHE_SIZE = 4000;
+let cachedChangeCount = 0;
 
 /** Whether {@link hideSecrets} would change the text. */
 export const hasSecret = (text: string): boolean => hideSecrets(text) !== text;
 
-/** Also finds secrets that span lines. */
+/** Redacts the lines as one text, so that a secret that spans several lines is found. */
 export const hideInLines = (lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : hideSecrets(lines.join('\n')).split('\n');
 
-/** For `JSON.stringify`. */
+/** A replacer for `JSON.stringify` that redacts every string. */
 export const hideInValue = (_key: string, value: unknown): unknown =>
   typeof value === 'string' ? hideSecrets(value) : value;

@@ -8,14 +8,20 @@ const HIDDEN_KEY = '[private key left out]';
 /** What a terminal, a log or JSON puts between two characters of a wrapped text. */
 const GAP = '(?:\\s|\\\\[nrt]){0,80}';
 const allowGaps = (word: string): string => [...word].join(GAP);
-const MARK = new RegExp(`${allowGaps('PRIVATEKEY')}${GAP}(?:${allowGaps('BLOCK')}${GAP})?-(?:${GAP}-){0,4}`, 'g');
-const MARK_START = new RegExp(`(?:-${GAP}){0,5}(${allowGaps('BEGIN')}|${allowGaps('END')})[A-Z0-9\\s\\\\]{0,60}$`);
+/** The end of a PEM marker: `PRIVATE KEY-----`, or PGP's `PRIVATE KEY BLOCK-----`. */
+const MARKER_TAIL = new RegExp(
+  `${allowGaps('PRIVATEKEY')}${GAP}(?:${allowGaps('BLOCK')}${GAP})?-(?:${GAP}-){0,4}`,
+  'g',
+);
+/** What precedes that end: `-----BEGIN RSA ` or `-----END `. */
+const MARKER_HEAD = new RegExp(`(?:-${GAP}){0,5}(${allowGaps('BEGIN')}|${allowGaps('END')})[A-Z0-9\\s\\\\]{0,60}$`);
 /** An RSA key of 16384 bits has 13 kB. */
 export const LONGEST_KEY = 32_768;
 
 /** Limit for a line of a key's body, including a log prefix. */
 const LONGEST_LINE = 2000;
 
+/** The position of a private key's BEGIN or END marker in a text. */
 export interface Mark {
   begins: boolean;
   start: number;
@@ -23,13 +29,13 @@ export interface Mark {
 }
 
 export function* findKeyMarks(text: string): Generator<Mark> {
-  for (const { index, 0: found } of text.matchAll(MARK)) {
+  for (const { index, 0: found } of text.matchAll(MARKER_TAIL)) {
     const from = Math.max(0, index - 200);
-    const before = MARK_START.exec(text.slice(from, index));
+    const head = MARKER_HEAD.exec(text.slice(from, index));
     // An END marker without a BEGIN marker ends a key whose start was truncated.
     yield {
-      begins: before?.[1]?.startsWith('B') === true,
-      start: before === null ? index : from + before.index,
+      begins: head?.[1]?.startsWith('B') === true,
+      start: head === null ? index : from + head.index,
       end: index + found.length,
     };
   }
@@ -37,16 +43,18 @@ export function* findKeyMarks(text: string): Generator<Mark> {
 
 /** Replaces private keys with a placeholder. @param marks the text's markers, if already found */
 export function hideKeys(text: string, marks: readonly Mark[] = [...findKeyMarks(text)]): string {
-  let out = '';
+  let redacted = '';
   let at = 0;
   for (const [index, { begins, start, end }] of marks.entries()) {
     if (start < at) continue;
     const next = marks[index + 1];
-    const isWhole = begins && next?.begins === false && next.start - end < LONGEST_KEY;
-    out += `${text.slice(at, begins ? start : findBodyStart(text, at, start))}${HIDDEN_KEY}`;
-    at = isWhole ? next.end : begins ? findBodyEnd(text, end, true) : end;
+    const hasEndMarker = begins && next?.begins === false && next.start - end < LONGEST_KEY;
+    redacted += `${text.slice(at, begins ? start : findBodyStart(text, at, start))}${HIDDEN_KEY}`;
+    if (hasEndMarker) at = next.end;
+    else if (begins) at = findBodyEnd(text, end, true);
+    else at = end;
   }
-  return hideEncodedKeys(out + text.slice(at));
+  return hideEncodedKeys(redacted + text.slice(at));
 }
 
 /** The last word on a line of a key, with any suffix from a log, JSON or YAML. */
@@ -60,18 +68,21 @@ export function isBodyLine(line: string): boolean {
   return word.length >= 40 || (word !== '' && line.trim().length <= word.length + 4);
 }
 
-/** @param isCut a marker precedes it, so the rest of its line and the next line always belong to the key */
-function findBodyEnd(text: string, from: number, isCut: boolean): number {
+/**
+ * Finds where the base64 of a key ends, if no END marker shows it.
+ * @param followsMarker a BEGIN marker precedes `from`, so the next line belongs to the key whatever it looks like
+ */
+function findBodyEnd(text: string, from: number, followsMarker: boolean): number {
   let end = findLineEnd(text, from);
   const sameLine =
     /^(?:[A-Za-z0-9+/=]|\\[nrt]|[ \t\r])*/.exec(text.slice(from, Math.min(end, from + LONGEST_KEY)))?.[0] ?? '';
   if (from + sameLine.length < end) return from + sameLine.length;
   // Blank lines belong to the key only if more of it follows.
-  for (let [first, at] = [isCut, end]; at < text.length && at - from < LONGEST_KEY; first = false) {
+  for (let [isFirstLine, at] = [followsMarker, end]; at < text.length && at - from < LONGEST_KEY; isFirstLine = false) {
     const next = findLineEnd(text, at + 1);
     const line = text.slice(at + 1, next);
     const isEmpty = line.trim() === '';
-    if (!first && !isEmpty && !isBodyLine(line) && !BODY_HEADER.test(line)) break;
+    if (!isFirstLine && !isEmpty && !isBodyLine(line) && !BODY_HEADER.test(line)) break;
     at = next;
     if (!isEmpty) end = next;
   }
@@ -79,11 +90,11 @@ function findBodyEnd(text: string, from: number, isCut: boolean): number {
 }
 
 /** Finds the first line of a key whose end is known. */
-function findBodyStart(text: string, least: number, from: number): number {
+function findBodyStart(text: string, lowerLimit: number, from: number): number {
   let start = from;
-  while (start > least && from - start < LONGEST_KEY) {
-    const near = text.slice(Math.max(least, start - LONGEST_LINE), start);
-    const line = near.slice(near.slice(0, -1).lastIndexOf('\n') + 1);
+  while (start > lowerLimit && from - start < LONGEST_KEY) {
+    const precedingText = text.slice(Math.max(lowerLimit, start - LONGEST_LINE), start);
+    const line = precedingText.slice(precedingText.slice(0, -1).lastIndexOf('\n') + 1);
     // The mark may follow the last word of the key on its line.
     if (!(isBodyLine(line) || (start === from && line.trim() === ''))) break;
     start -= line.length;
@@ -98,37 +109,37 @@ const findLineEnd = (text: string, from: number): number => {
 };
 
 /** In wrapped base64, shorter lines only follow one of at least this length. */
-const LEAST_ENCODED = 40;
+const MIN_BASE64_RUN = 40;
 const IS_BASE64 = Array.from({ length: 128 }, (_, code) => /[A-Za-z0-9+/]/.test(String.fromCharCode(code)));
 
 /**
  * Finds long runs of base64. Each includes a position divisible by 40, so only those are tested: logs can have many
  * megabytes.
  */
-function* findEncoded(text: string): Generator<{ start: number; end: number }> {
+function* findBase64Runs(text: string): Generator<{ start: number; end: number }> {
   const isEncoded = (at: number): boolean => IS_BASE64[text.charCodeAt(at)] === true;
-  for (let at = LEAST_ENCODED - 1; at < text.length; at += LEAST_ENCODED) {
+  for (let at = MIN_BASE64_RUN - 1; at < text.length; at += MIN_BASE64_RUN) {
     if (!isEncoded(at)) continue;
     let start = at;
     while (isEncoded(start - 1)) start--;
     while (isEncoded(at)) at++;
-    if (at - start >= LEAST_ENCODED) yield { start, end: at };
+    if (at - start >= MIN_BASE64_RUN) yield { start, end: at };
   }
 }
 
 /** Hides base64 that holds a private key. Certificates and checksums stay. */
 function hideEncodedKeys(text: string): string {
-  let out = '';
+  let redacted = '';
   let at = 0;
-  let checked = 0;
-  for (const { start, end } of findEncoded(text)) {
-    if (start < checked) continue;
-    checked = Math.max(end, findBodyEnd(text, start, false));
-    if (!holdsKey(text.slice(start, checked))) continue;
-    out += `${text.slice(at, start)}${HIDDEN_KEY}`;
-    at = checked;
+  let checkedUntil = 0;
+  for (const { start, end } of findBase64Runs(text)) {
+    if (start < checkedUntil) continue;
+    checkedUntil = Math.max(end, findBodyEnd(text, start, false));
+    if (!holdsKey(text.slice(start, checkedUntil))) continue;
+    redacted += `${text.slice(at, start)}${HIDDEN_KEY}`;
+    at = checkedUntil;
   }
-  return out + text.slice(at);
+  return redacted + text.slice(at);
 }
 
 function holdsKey(base64: string): boolean {
@@ -136,7 +147,10 @@ function holdsKey(base64: string): boolean {
   return isPrivateDer(bytes) || /PRIVATE KEY-|openssh-key-v1/.test(bytes.toString('latin1'));
 }
 
-/** PKCS#8, PKCS#1 and SEC 1 begin with a version, as PKCS#12 does; an encrypted PKCS#8 with the identifier of PKCS#5. */
+/**
+ * Recognizes a key by the start of its outer SEQUENCE. PKCS#8, PKCS#1, SEC 1 and PKCS#12 begin with a version number,
+ * and an encrypted PKCS#8 with the object identifier of PKCS#5.
+ */
 function isPrivateDer(bytes: Buffer): boolean {
   if (bytes[0] !== 0x30 || bytes[1] === undefined) return false;
   const head = bytes.subarray(bytes[1] < 0x80 ? 2 : 2 + (bytes[1] & 0x0f)).subarray(0, 16);

@@ -1,64 +1,66 @@
 /** Secrets that this run read from prompts, files and variables. They are redacted in every encoding. */
 
 /** Shorter values occur in any text: redacting them would damage it and reveal the secret. */
-const SHORTEST = 4;
-const SHORTEST_WORD = 6;
+const MIN_LENGTH = 4;
+/** Plain words and numbers occur by chance more often, so they must be longer. */
+const MIN_WORD_LENGTH = 6;
 /** Words in this program's own texts that are also weak passwords. */
 const OWN_WORDS = /^(?:password|passphrase|secret|token|cluster|member|healthy)$/i;
 
-const known = new Set<string>();
+const secrets = new Set<string>();
 /** Names of clusters and hosts. A password may be the same word, and hiding it would make every text and command useless. */
-const names = new Set<string>();
+const publicNames = new Set<string>();
 let pattern: RegExp | undefined;
-let changes = 0;
+let changeCount = 0;
 
 /** Call it where a secret enters the program. */
 export function registerSecret(value: string | undefined): void {
   const secret = value?.trim() ?? '';
-  if (known.has(secret) || secret.length < SHORTEST || OWN_WORDS.test(secret)) return;
-  if (secret.length < SHORTEST_WORD && /^[a-z]*\d*$/i.test(secret)) return;
-  known.add(secret);
-  noteChange();
+  if (secrets.has(secret) || secret.length < MIN_LENGTH || OWN_WORDS.test(secret)) return;
+  if (secret.length < MIN_WORD_LENGTH && /^[a-z]*\d*$/i.test(secret)) return;
+  secrets.add(secret);
+  invalidatePattern();
 }
 
+/** Exempts the names of a cluster and its hosts from redaction, even if a password is the same word. */
 export function keepNamesReadable(words: readonly string[]): void {
   for (const word of words) {
-    if (names.has(word)) continue;
-    names.add(word);
-    noteChange();
+    if (publicNames.has(word)) continue;
+    publicNames.add(word);
+    invalidatePattern();
   }
 }
 
-/** For the next run in the same process, whose texts may contain ordinary words that were a password in this one. */
+/** Forgets all secrets before the next run in the same process, where a former password may be an ordinary word. */
 export function forgetKnown(): void {
-  known.clear();
-  names.clear();
-  noteChange();
+  secrets.clear();
+  publicNames.clear();
+  invalidatePattern();
 }
 
-function noteChange(): void {
+function invalidatePattern(): void {
   pattern = undefined;
-  changes++;
+  changeCount++;
 }
 
-/** Grows with each secret and name. */
-export const countChanges = (): number => changes;
+/** A counter that changes whenever the registered secrets or names do, so that callers can drop cached results. */
+export const countChanges = (): number => changeCount;
 
-export function hideKnown(text: string, note: string): string {
-  if (known.size === 0) return text;
+export function hideKnown(text: string, placeholder: string): string {
+  if (secrets.size === 0) return text;
   pattern ??= buildPattern();
-  return text.replace(pattern, () => note);
+  return text.replace(pattern, () => placeholder);
 }
 
 function buildPattern(): RegExp {
-  const forms = [...known].filter((secret) => !names.has(secret)).flatMap(listForms);
+  const forms = [...secrets].filter((secret) => !publicNames.has(secret)).flatMap(listForms);
   // An empty pattern would match everywhere.
   return new RegExp([...new Set(forms)].sort((a, b) => b.length - a.length).join('|') || '(?!)', 'g');
 }
 
 /** Patterns for the literal value and for its JSON, URL, shell and base64 encodings. */
 function listForms(secret: string): string[] {
-  const plain = [
+  const textForms = [
     secret,
     JSON.stringify(secret).slice(1, -1),
     encodeURIComponent(secret),
@@ -66,17 +68,20 @@ function listForms(secret: string): string[] {
   ].map(escapePattern);
   // A plain word may be a part of a name: the password "raspberry" on the host raspberrypi.
   const isWord = /^(?:[a-z]+|\d+)$/i.test(secret);
-  return [...(isWord ? plain.map((each) => `(?<![\\w./-])${each}(?![\\w.-])`) : plain), ...listBase64(secret)];
+  return [...(isWord ? textForms.map((each) => `(?<![\\w./-])${each}(?![\\w.-])`) : textForms), ...listBase64(secret)];
 }
 
-/** The base64 characters that do not depend on the surrounding bytes. */
+/**
+ * Patterns for the secret inside longer base64, plain and URL-safe. It can start at three offsets in a group of three
+ * bytes. The characters at both ends are dropped, because they depend on the neighboring bytes.
+ */
 const listBase64 = (secret: string): string[] =>
   [0, 1, 2].flatMap((offset) => {
     const bytes = Buffer.concat([Buffer.alloc(offset), Buffer.from(secret)]);
-    const inner = bytes.toString('base64').slice(Math.ceil((offset * 4) / 3), Math.floor((bytes.length * 4) / 3));
-    return inner.length < SHORTEST_WORD
+    const stablePart = bytes.toString('base64').slice(Math.ceil((offset * 4) / 3), Math.floor((bytes.length * 4) / 3));
+    return stablePart.length < MIN_WORD_LENGTH
       ? []
-      : [inner, inner.replaceAll('+', '-').replaceAll('/', '_')].map(escapePattern);
+      : [stablePart, stablePart.replaceAll('+', '-').replaceAll('/', '_')].map(escapePattern);
   });
 
 const escapePattern = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');

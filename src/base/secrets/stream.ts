@@ -2,49 +2,56 @@
 import { findKeyMarks, hideKeys, isBodyLine, LONGEST_KEY, type Mark } from './keys.ts';
 
 export class KeyFilter {
-  #held = '';
+  #heldBack = '';
 
   /** @returns the text that is safe to release. Lines that may belong to an unfinished key are held back. */
   push(chunk: string): string {
-    const text = this.#held + chunk;
+    const text = this.#heldBack + chunk;
     const marks = [...findKeyMarks(text)];
-    const unfinished = findUnfinished(text, marks);
-    // No key is so long.
-    const end = text.length - unfinished > 2 * LONGEST_KEY ? text.length - 1000 : unfinished;
-    this.#held = text.slice(end);
+    const holdFrom = findHoldPosition(text, marks);
+    // No key is this long, so all but the last characters are released. That bounds the memory.
+    const isTooLong = text.length - holdFrom > 2 * LONGEST_KEY;
+    const end = isTooLong ? text.length - 1000 : holdFrom;
+    this.#heldBack = text.slice(end);
     return hideKeys(
       text.slice(0, end),
       marks.filter((mark) => mark.end <= end),
     );
   }
 
-  /** @returns the rest */
+  /** Call it at the end of the stream. @returns the text that was held back, redacted */
   end(): string {
-    const rest = hideKeys(this.#held);
-    this.#held = '';
+    const rest = hideKeys(this.#heldBack);
+    this.#heldBack = '';
     return rest;
   }
 }
 
 /** A BEGIN line that a terminal has wrapped. */
-const CUT_MARK = /-{5}\s{0,80}B[^-]{0,100}-{0,4}$/;
+const WRAPPED_BEGIN = /-{5}\s{0,80}B[^-]{0,100}-{0,4}$/;
 
-/** The start of the last line, of base64 before it, or of a key whose end is not here yet. */
-function findUnfinished(text: string, marks: readonly Mark[]): number {
+/**
+ * Where the text that must be held back begins: at the incomplete last line, at the base64 lines before that, or at a
+ * key whose END marker has not arrived.
+ */
+function findHoldPosition(text: string, marks: readonly Mark[]): number {
   const lastLine = text.lastIndexOf('\n') + 1;
-  const open = marks.findLast(({ end }) => end <= lastLine);
-  const cut = CUT_MARK.exec(text.slice(Math.max(0, lastLine - 200), lastLine));
-  const held = open?.begins ? open.start : cut === null ? lastLine : Math.max(0, lastLine - 200) + cut.index;
-  return Math.min(findEncoded(text, lastLine), text.lastIndexOf('\n', held) + 1);
+  const lastMark = marks.findLast(({ end }) => end <= lastLine);
+  const searchStart = Math.max(0, lastLine - 200);
+  const wrappedBegin = WRAPPED_BEGIN.exec(text.slice(searchStart, lastLine));
+  let keyStart = lastLine;
+  if (lastMark?.begins) keyStart = lastMark.start;
+  else if (wrappedBegin !== null) keyStart = searchStart + wrappedBegin.index;
+  return Math.min(findBase64Start(text, lastLine), text.lastIndexOf('\n', keyStart) + 1);
 }
 
 /** The start of the base64 lines that end at `end`. A single word on a line does not count. */
-function findEncoded(text: string, end: number): number {
+function findBase64Start(text: string, end: number): number {
   let start = end;
   while (start > 0 && end - start < LONGEST_KEY) {
-    const before = start < 2 ? 0 : text.lastIndexOf('\n', start - 2) + 1;
-    if (!isBodyLine(text.slice(before, start))) break;
-    start = before;
+    const lineStart = start < 2 ? 0 : text.lastIndexOf('\n', start - 2) + 1;
+    if (!isBodyLine(text.slice(lineStart, start))) break;
+    start = lineStart;
   }
   return /[A-Za-z0-9+/]{40}/.test(text.slice(start, end)) ? start : end;
 }

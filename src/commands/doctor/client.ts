@@ -320,7 +320,7 @@ async function readLocalConfig(path: string): Promise<string> {
   try {
     return decodeText((await readRegularFile(path, MAX_CONFIG_BYTES)).bytes);
   } catch (thrown) {
-    throw refuseFile(path, thrown instanceof UnreadableFileError ? thrown.hindrance : '', thrown);
+    throw refuseFile(path, thrown instanceof UnreadableFileError ? thrown.failure : '', thrown);
   }
 }
 

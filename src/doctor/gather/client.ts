@@ -73,9 +73,9 @@ export async function readLocalFile(path: string): Promise<{ evidence: FileEvide
     return { evidence: buildFileEvidence(bytes, about), text: bytes.toString('latin1') };
   } catch (error) {
     if (!(error instanceof UnreadableFileError)) throw error;
-    const { hindrance, message } = error;
-    const absent = buildAbsentFileEvidence(about, hindrance === 'missing' ? undefined : message);
-    return { evidence: hindrance === 'folder' ? { ...absent, damage: t`it is a directory` } : absent, text: '' };
+    const { failure, message } = error;
+    const absent = buildAbsentFileEvidence(about, failure === 'missing' ? undefined : message);
+    return { evidence: failure === 'folder' ? { ...absent, damage: t`it is a directory` } : absent, text: '' };
   }
 }
 

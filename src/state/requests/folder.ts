@@ -141,7 +141,7 @@ export class RequestFolder {
         } catch (cause) {
           if (!(cause instanceof UnreadableFileError)) throw cause;
           const problem = t`It cannot be read. ${cause.message}`;
-          return cause.hindrance === 'missing' ? [] : [{ ...NOTHING, name, problem }];
+          return cause.failure === 'missing' ? [] : [{ ...NOTHING, name, problem }];
         }
       }),
     );
@@ -177,7 +177,7 @@ export class RequestFolder {
         if (there.bytes.equals(bytes)) return name;
       } catch (cause) {
         if (!(cause instanceof UnreadableFileError)) throw cause;
-        if (cause.hindrance !== 'missing') continue;
+        if (cause.failure !== 'missing') continue;
         await writeAtomic(join(this.folder, name), bytes, 0o644);
         return name;
       }

@@ -55,7 +55,7 @@ export function createLocalHost(
     readText: (path) =>
       readRegularFile(path, MAX_CONFIG_BYTES).then(
         ({ bytes }) => ({ text: decodeText(bytes) }),
-        (thrown: unknown) => ({ refusal: thrown instanceof UnreadableFileError ? thrown.hindrance : undefined }),
+        (thrown: unknown) => ({ refusal: thrown instanceof UnreadableFileError ? thrown.failure : undefined }),
       ),
     listFolder: async (folder) => (await readdir(folder).catch(() => [])).sort().map((name) => join(folder, name)),
     async readSystemCas() {
