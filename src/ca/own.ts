@@ -37,7 +37,11 @@ export function createOwnSource({ profile, state, ask, now }: OwnSourceOptions):
 /** The step of every error about a passphrase that is missing or was rejected. */
 export const UNLOCK_STEP = 'ca-passphrase';
 
-/** @param isRotating then `--lost` would continue with the locked CA, whereas `--stolen` starts over */
+/**
+ * The command that replaces a CA whose passphrase is lost.
+ * @param isRotating a rotation is unfinished. `--lost` would continue it with the locked CA, whereas `--stolen` starts
+ * over
+ */
 export const adviseOnLostPassphrase = (cluster: string, isRotating: boolean): string[] => [
   t`If the passphrase is lost, switch to a new CA. All members restart together, and every client needs new files:`,
   nameProgram(`etcd-wizard certs rotate-ca ${cluster} ${isRotating ? '--stolen' : '--lost'}`),
@@ -53,7 +57,7 @@ export async function openOwnCa(
   const { decryptKey, isEncryptedKey } = await import('../pki/private-key.ts');
   const { openCa } = await import('../pki/ca.ts');
   const { createAuthority } = await import('../pki/signing-authority.ts');
-  const { ca: known, rotation } = await state.read();
+  const { ca: savedCas, rotation } = await state.read();
   let passphrase: string | undefined;
   const unlock = async (keyPem: string): Promise<string> => {
     if (!isEncryptedKey(keyPem)) return keyPem;
@@ -69,7 +73,7 @@ export async function openOwnCa(
     }
   };
   const open = async (anchor: Anchor) => {
-    const { certificatePem, chainPem } = known[anchor] ?? {};
+    const { certificatePem, chainPem } = savedCas[anchor] ?? {};
     let keyPem = await state.cas.key(anchor);
     if (certificatePem === undefined || keyPem === undefined) {
       throw new WizardError('state', t`The CA key for ${profile.name} is not on this computer.`, {
@@ -84,8 +88,8 @@ export async function openOwnCa(
       const error = asWizardError(thrown);
       if (error.code === 'bad-input') throw createKeyError(profile, path, error);
       if (error.code === 'interrupted') throw thrown;
-      const wayOut = adviseOnLostPassphrase(profile.name, rotation !== undefined);
-      throw error.extend({ step: UNLOCK_STEP, next: [...error.next, ...wayOut] });
+      const advice = adviseOnLostPassphrase(profile.name, rotation !== undefined);
+      throw error.extend({ step: UNLOCK_STEP, next: [...error.next, ...advice] });
     }
     try {
       return openCa({ certificatePem, keyPem, chainPem });

@@ -1,6 +1,7 @@
 /**
- * An import keeps the packed copy of each certificate file that the profile names and this computer lacks. The profile
- * stays as it is: a copy is read only while its original is missing.
+ * A profile may name certificate files by paths that exist only on the computer that exported it. An export therefore
+ * packs copies of them, and an import saves those in the state folder. The profile is not changed: a copy is read only
+ * while its original is missing.
  */
 
 import { existsSync } from 'node:fs';
@@ -9,7 +10,10 @@ import { sha256 } from '../base/sha256.ts';
 import type { Profile } from '../profile/schema.ts';
 import { expandHome } from '../state/paths.ts';
 
-/** In the state folder. It depends on the path, so that a copy never stands in for a file that is named later. */
+/**
+ * The copy's name within the state folder. It is derived from the path, so the copy is no longer used once the profile
+ * names another file.
+ */
 export const getCopyName = (path: string): string => `profile-files/${sha256(path).slice(0, 16)}.pem`;
 
 /** @param path as written in the profile @param folder the cluster's state folder @returns the path or its copy */
@@ -19,7 +23,10 @@ export function findOriginalOrCopy(path: string, folder: string, home?: string):
   return existsSync(copy) ? copy : path;
 }
 
-/** For connecting to Vault. The result must not be saved. */
+/**
+ * The profile with the copy of `ca.vault.caFile`, if the original is missing. Use it only to connect to Vault, and
+ * never save it.
+ */
 export function withVaultCaCopy(profile: Profile, folder: string): Profile {
   const { vault } = profile.ca;
   if (vault?.caFile === undefined) return profile;

@@ -1,4 +1,4 @@
-/** Questions about a profile's CA that need no secret, and so no open source. */
+/** Information about a profile's CA that can be had without a passphrase or a login, and so without a `CaSource`. */
 
 import { t } from '../base/language.ts';
 import type { Certificate } from '../pki/certificate.ts';
@@ -25,7 +25,7 @@ export async function canAddLogins({ ca, name }: Profile, state: ClusterState): 
   return (await import('./vault/access/record.ts')).isPreparedByWizard(name, state);
 }
 
-/** What signing with a CA outside the state folder takes. */
+/** Names the secret that an existing CA or Vault needs for signing, as a phrase for a message. */
 export function describeSigningSecret({ ca: { existing, vault } }: Profile, keyFile: string | undefined): string {
   if (vault) return t`a login for Vault at ${vault.address}`;
   if (keyFile === undefined) return t`the CA’s private key`;

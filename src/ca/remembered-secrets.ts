@@ -2,30 +2,36 @@
 import type { Interaction } from '../plan/interaction.ts';
 
 type Kind = Parameters<Interaction['secret']>[0]['kind'];
-const KEPT: readonly Kind[] = ['ca-passphrase', 'p12-password', 'vault-token', 'vault-password', 'vault-secret-id'];
+const REMEMBERED_KINDS: readonly Kind[] = [
+  'ca-passphrase',
+  'p12-password',
+  'vault-token',
+  'vault-password',
+  'vault-secret-id',
+];
 
 export class RememberedSecrets {
-  readonly #kept = new Map<string, string>();
+  readonly #answers = new Map<string, string>();
 
   /** Repeats earlier answers unless they were refused or a new secret is chosen, and prompts for all others. */
   wrap(interaction: Interaction): Interaction {
     return {
       ...interaction,
       secret: async (question) => {
-        if (!KEPT.includes(question.kind)) return interaction.secret(question);
-        const known = this.#kept.get(question.id);
-        if (known !== undefined && !question.retry && !question.isNew) return known;
-        this.#kept.delete(question.id);
+        if (!REMEMBERED_KINDS.includes(question.kind)) return interaction.secret(question);
+        const earlierAnswer = this.#answers.get(question.id);
+        if (earlierAnswer !== undefined && !question.retry && !question.isNew) return earlierAnswer;
+        this.#answers.delete(question.id);
         const answer = await interaction.secret(question);
-        // An empty token only skips the prompt.
+        // An empty token means that the user skipped the prompt, which is not remembered.
         if (answer === '' && question.kind === 'vault-token') return answer;
-        if (answer !== undefined) this.#kept.set(question.id, answer);
+        if (answer !== undefined) this.#answers.set(question.id, answer);
         return answer;
       },
     };
   }
 
   forget(): void {
-    this.#kept.clear();
+    this.#answers.clear();
   }
 }

@@ -28,12 +28,12 @@ export async function createCaSource(options: SourceOptions): Promise<CaSource> 
 const createPassphrasePrompt =
   (
     { profile, interaction, caPassphrase }: Pick<SourceOptions, 'profile' | 'interaction' | 'caPassphrase'>,
-    which: 'ca' | 'existing-ca' = 'ca',
+    promptId: 'ca' | 'existing-ca' = 'ca',
   ): AskPassphrase =>
   async ({ retry, prompt }) => {
     if (caPassphrase !== undefined && !retry) return caPassphrase;
-    // The wizard checks an existing CA before the cluster has its final name.
-    const existing = which === 'existing-ca' ? profile.ca.existing : undefined;
-    const owner = existing ? `${existing.host ?? ''}:${existing.keyFile ?? existing.certFile}` : profile.name;
-    return interaction.secret({ id: `${which}:${owner}`, kind: 'ca-passphrase', prompt, retry });
+    // An existing CA's prompt is identified by its file, because the wizard asks before the cluster has its final name.
+    const existing = promptId === 'existing-ca' ? profile.ca.existing : undefined;
+    const keyOwner = existing ? `${existing.host ?? ''}:${existing.keyFile ?? existing.certFile}` : profile.name;
+    return interaction.secret({ id: `${promptId}:${keyOwner}`, kind: 'ca-passphrase', prompt, retry });
   };

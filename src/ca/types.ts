@@ -10,7 +10,7 @@ import type { Profile } from '../profile/schema.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { VaultSecrets } from './vault/secrets.ts';
 
-/** Lives as long as a run and may hold secrets in memory (a passphrase, a token) until then. */
+/** The CA of one run. It may hold secrets in memory, such as a passphrase or a token, until `close`. */
 export interface CaSource {
   /**
    * Checks whether the CA can sign these certificates; changes nothing. May prompt for secrets. Cheap when repeated for the
@@ -45,11 +45,11 @@ export interface CaAccessControl {
 }
 
 export interface AccessPlan extends Pick<Plan, 'actions' | 'findings'> {
-  /** Renewing hosts for which this run has no secret, and gets none. */
+  /** Hosts that are to renew their own certificates, but whose Vault secret this run neither has nor creates. */
   withoutLogin: string[];
 }
 
-/** Facts without any finding, to be completed. */
+/** Empty facts about a CA, which its source then fills in. */
 export const createFacts = (name: string, signs: AuthorityFacts['signs'] = 'now'): AuthorityFacts => ({
   name,
   anchors: {},
@@ -70,12 +70,12 @@ export interface SourceOptions {
   /** Connected hosts, for a CA whose files are on one of them. */
   transports: ReadonlyMap<string, Transport>;
   interaction: Pick<Interaction, 'secret' | 'sendCredentials' | 'readsPlans'>;
-  /** A timer's run, which never changes the CA's roles or logins. */
+  /** True in a run that a timer started, which never changes the CA's roles or logins. */
   isUnattended?: boolean | undefined;
   /** From a flag or the environment. */
   caPassphrase?: string;
   vault?: VaultSecrets;
-  /** Without secrets. */
+  /** Environment variables, with the secrets removed. */
   environment: Readonly<Record<string, string | undefined>>;
   signal: AbortSignal;
   /** Tells the user why a step takes long. */

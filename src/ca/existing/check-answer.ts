@@ -1,4 +1,7 @@
-/** Checks a CA file at the wizard's question for it, by the rules of the plan. Never prompts. */
+/**
+ * Validates the path of a CA's certificate, key or chain as soon as the user enters it in the wizard. It applies the
+ * same rules as the plan, so that a wrong file is noticed early. Never prompts.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
@@ -12,7 +15,7 @@ import { type CaFile, CaFileError } from './files.ts';
 import { type LoadOptions, loadExistingCa, readContent } from './load.ts';
 import { createUnlock } from './unlock.ts';
 
-/** The file that was just entered, and those of earlier questions. */
+/** `field` names the file that was just entered. The paths include the answers to earlier questions. */
 export interface CaAnswer {
   field: CaFile['field'];
   certFile: string;
@@ -24,8 +27,8 @@ interface CheckOptions extends Pick<LoadOptions, 'environment' | 'signal' | 'now
   passphrase?: string;
 }
 
-/** These do not show that the file is wrong: it may be put there or unlocked later. */
-const UNDECIDED = ['ca-file-missing', 'ca-file-unreadable', 'ca-file-failed', 'ca-passphrase'];
+/** Ids of findings that do not reject the answer: the user may still create the file, or unlock it later. */
+const TOLERATED_FINDINGS = ['ca-file-missing', 'ca-file-unreadable', 'ca-file-failed', 'ca-passphrase'];
 
 /** @returns why no later answer can make this file work, and what to enter; undefined if it may work */
 export async function checkCaAnswer(
@@ -46,7 +49,7 @@ export async function checkCaAnswer(
   } catch (thrown) {
     if (thrown instanceof WizardError && thrown.code === 'no-terminal') return undefined;
     if (!(thrown instanceof CaFileError)) throw thrown;
-    return UNDECIDED.includes(thrown.finding.id) ? undefined : `${thrown.finding.what} ${ADVICE[field]}`;
+    return TOLERATED_FINDINGS.includes(thrown.finding.id) ? undefined : `${thrown.finding.what} ${ADVICE[field]}`;
   }
 }
 
@@ -63,9 +66,10 @@ async function checkCertificateFile(options: LoadOptions): Promise<string | unde
   // The wizard has its own message for a key.
   if (content.certificates.length === 0 && hasKey) return undefined;
   if (content.certificates.length === 0) throw createNoCertificateError(file, content);
-  // In a bundle, the answer for the key selects the CA. A PKCS#12 file with a key gets no such question.
-  const isDecided = hasKey && /\.(p12|pfx)$/i.test(file.path);
-  const candidates = isDecided ? [(await loadExistingCa(options)).ca] : content.certificates;
+  // If the file has several CAs, the key that is entered next selects one, so any usable CA will do. A PKCS#12 file
+  // with a key is not followed by that question, and its own key selects the CA.
+  const isSelfContained = hasKey && /\.(p12|pfx)$/i.test(file.path);
+  const candidates = isSelfContained ? [(await loadExistingCa(options)).ca] : content.certificates;
   if (candidates.some((each) => findFault(each, options) === undefined)) return undefined;
   const ca = findLowestCa(candidates);
   const fault = ca && findFault(ca, options);
@@ -76,6 +80,6 @@ async function checkCertificateFile(options: LoadOptions): Promise<string | unde
 
 const isStop = ({ severity }: PreflightFinding): boolean => severity === 'stop';
 
-/** Only faults that hold for every use of the CA and for any names. */
+/** Finds a fault that rules out the CA, regardless of how it will be used and which names it will sign. */
 const findFault = (ca: Certificate, { existing: { certFile }, now }: LoadOptions): PreflightFinding | undefined =>
   evaluateCa({ ca, chain: [], intermediate: false, due: [], certFile, hosts: [], now }).find(isStop);

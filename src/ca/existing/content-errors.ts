@@ -19,44 +19,45 @@ const formatOther = ({ others: [other] }: CaFileContent): string => (other === u
 
 export function createNoCertificateError(
   certFile: CaFile,
-  certs: CaFileContent,
+  certContent: CaFileContent,
   keyFile?: CaFile,
-  keys?: CaFileContent,
+  keyContent?: CaFileContent,
 ): CaFileError {
   const name = formatFileName(certFile);
   const why = t`ca.existing.certFile must point to the CA certificate that members trust.`;
-  if (certs.keys.length > 0 && keyFile && keys && keys.certificates.length > 0 && keys.keys.length === 0)
+  const keyFileHasOnlyCertificates = keyContent && keyContent.certificates.length > 0 && keyContent.keys.length === 0;
+  if (certContent.keys.length > 0 && keyFile && keyFileHasOnlyCertificates)
     return createFileError(certFile, 'ca-files-swapped', {
       what: t`${name} contains the key and ${formatFileName(keyFile)} contains the certificate.`,
       why: t`The two paths are swapped in the profile.`,
       remedy: [t`Swap them:`, `certFile: ${cleanLine(keyFile.path)}`, `keyFile: ${cleanLine(certFile.path)}`],
     });
-  if (certs.keys.length > 0)
+  if (certContent.keys.length > 0)
     return createFileError(certFile, 'ca-certificate-is-key', {
       what: t`${name} contains a private key but no certificate.`,
       why,
       remedy: [t`Specify the certificate that matches this key, and set ca.existing.keyFile to this file.`],
     });
-  if (certs.hasRequest)
+  if (certContent.hasRequest)
     return createFileError(certFile, 'ca-certificate-is-request', {
       what: t`${name} is a certificate signing request (CSR), not a certificate.`,
       why: t`A CA has to sign it first.`,
       remedy: [t`Specify the certificate that was issued for this CSR.`],
     });
   return createFileError(certFile, 'ca-certificate-missing', {
-    what: t`${name} contains no certificate${formatOther(certs)}.`,
+    what: t`${name} contains no certificate${formatOther(certContent)}.`,
     why,
     remedy: [t`Check its contents:`, 'openssl storeutl -noout -text FILE'],
   });
 }
 
-export function createNoKeyError(keyFile: CaFile, keys: CaFileContent): CaFileError {
-  const isCertificate = keys.certificates.length > 0;
+export function createNoKeyError(keyFile: CaFile, keyContent: CaFileContent): CaFileError {
+  const isCertificate = keyContent.certificates.length > 0;
   const name = formatFileName(keyFile);
   return createFileError(keyFile, isCertificate ? 'ca-key-is-certificate' : 'ca-key-missing', {
     what: isCertificate
       ? t`${name} contains a certificate but no private key.`
-      : t`${name} contains no private key${formatOther(keys)}.`,
+      : t`${name} contains no private key${formatOther(keyContent)}.`,
     why: t`ca.existing.keyFile must point to the signing key.`,
     remedy: [
       t`Specify the key file. If you have no access to the key, remove ca.existing.keyFile to generate certificate signing requests (CSRs) instead.`,
@@ -64,15 +65,21 @@ export function createNoKeyError(keyFile: CaFile, keys: CaFileContent): CaFileEr
   });
 }
 
-/** Ignores certificates that are not above the CA while the chain is complete without them; a gap in the chain stops the run. */
+/**
+ * Reports the certificates of the chain file that are not above the CA. They are ignored with a warning, unless the
+ * chain is incomplete and other CAs stand in the place of the missing issuer: that stops the run.
+ */
 export function evaluateChainFile(
   chainFile: CaFile,
   certificates: readonly Certificate[],
   ca: Certificate,
   { strays, missing, chain }: OrderedChain,
 ): PreflightFinding[] {
-  const own = certificates.filter((each) => strays.includes(each));
-  const [cas, leaves] = [own.filter(({ info }) => info.isCa), own.filter(({ info }) => !info.isCa)];
+  const strayCertificates = certificates.filter((each) => strays.includes(each));
+  const [strayCas, strayLeaves] = [
+    strayCertificates.filter(({ info }) => info.isCa),
+    strayCertificates.filter(({ info }) => !info.isCa),
+  ];
   const name = formatFileName(chainFile);
   const hosts = listHosts(chainFile);
   const warnIgnored = (id: string, ignored: readonly Certificate[], why: string) =>
@@ -87,22 +94,24 @@ export function evaluateChainFile(
         ];
   const findings = warnIgnored(
     'ca-chain-leaf',
-    leaves,
+    strayLeaves,
     t`It is not a CA. A chain contains only the CAs above the signing CA.`,
   );
   if (missing === undefined)
     return [
       ...findings,
-      ...warnIgnored('ca-chain-stray', cas, t`It is not in the chain of ${formatCertificateName(ca)}.`),
+      ...warnIgnored('ca-chain-stray', strayCas, t`It is not in the chain of ${formatCertificateName(ca)}.`),
     ];
-  if (cas.length === 0) return findings;
-  const top = formatCertificateName(chain.at(-1) ?? ca);
+  if (strayCas.length === 0) return findings;
+  const topCaName = formatCertificateName(chain.at(-1) ?? ca);
   const isUnrelated = chain.length === 0;
   return [
     ...findings,
     stop(isUnrelated ? 'ca-chain-unrelated' : 'ca-chain-gap', hosts, {
-      what: isUnrelated ? t`${name} does not contain the issuer of ${top}.` : t`The chain in ${name} ends at ${top}.`,
-      why: t`${top} was signed by "${cleanLine(missing)}", which is not in the file. The file contains ${formatList(cas.map(formatCertificateName))}.`,
+      what: isUnrelated
+        ? t`${name} does not contain the issuer of ${topCaName}.`
+        : t`The chain in ${name} ends at ${topCaName}.`,
+      why: t`${topCaName} was signed by "${cleanLine(missing)}", which is not in the file. The file contains ${formatList(strayCas.map(formatCertificateName))}.`,
       remedy: [t`Add that CA’s certificate, or remove ca.existing.chainFile (etcd does not need it).`],
     }),
   ];

@@ -21,7 +21,7 @@ export interface RuleInput {
   ca: Certificate;
   /** The CAs above it, nearest first. */
   chain: readonly Certificate[];
-  /** It signs an intermediate CA for etcd, which then signs the certificates. */
+  /** True if the CA signs only an intermediate CA for etcd, which then signs the certificates. */
   intermediate: boolean;
   /** Certificates to be issued. */
   due: readonly LeafSpec[];
@@ -35,15 +35,18 @@ export interface RuleInput {
 
 type Rule = (input: RuleInput) => Findings;
 
-const ASK_ISSUER = t`Have this CA reissued to fix this, or use a different CA.`;
-const ROOT_CLIENTS = t`Members and clients that trust the signing CA are not affected. Clients that trust only the root will reject the certificates.`;
+const REISSUE_REMEDY = t`Have this CA reissued to fix this, or use a different CA.`;
+const ONLY_ROOT_CLIENTS_AFFECTED = t`Members and clients that trust the signing CA are not affected. Clients that trust only the root will reject the certificates.`;
 
 const buildInspectCommand = ({ certFile, hosts: [host] }: RuleInput, extension: string): string[] => [
   host === undefined ? t`Inspect it:` : t`Inspect it on ${host}:`,
   `${host === undefined ? '' : 'sudo '}openssl x509 -noout -ext ${extension} -in ${quotePath(cleanLine(certFile))}`,
 ];
 
-/** Certificates sent in a handshake must be readable; a root is not sent. */
+/**
+ * Go must be able to parse the signing CA, and the CAs above it that are sent in a handshake. A root above it is not
+ * sent.
+ */
 const checkEncoding: Rule = ({ ca, chain, hosts }) =>
   [ca, ...chain.filter(({ info }) => !info.selfSigned)].map(
     (each) =>
@@ -51,7 +54,7 @@ const checkEncoding: Rule = ({ ca, chain, hosts }) =>
       stop('ca-malformed', hosts, {
         what: t`${formatCertificateName(each)} uses an encoding that etcd cannot parse.`,
         why: t`Go reports: "${cleanLine(each.malformed)}".`,
-        remedy: [ASK_ISSUER],
+        remedy: [REISSUE_REMEDY],
       }),
   );
 
@@ -102,20 +105,20 @@ const checkPathLength: Rule = ({ ca, chain, intermediate, hosts }) => {
         t`or have its parent CA sign an intermediate CA for etcd.`,
       ],
     });
-  return chain.flatMap((above, index) => {
-    const between = index + 1 + (intermediate ? 1 : 0);
-    const allowed = above.info.pathLength;
-    if (allowed === undefined || between <= allowed) return [];
+  return chain.flatMap((parent, index) => {
+    const casBelow = index + 1 + (intermediate ? 1 : 0);
+    const maxCasBelow = parent.info.pathLength;
+    if (maxCasBelow === undefined || casBelow <= maxCasBelow) return [];
     return warn('ca-chain-path-length', hosts, {
-      what: t`${formatCertificateName(above)} has path length ${allowed}, but this chain needs ${between}.`,
-      why: ROOT_CLIENTS,
-      remedy: [ASK_ISSUER],
+      what: t`${formatCertificateName(parent)} has path length ${maxCasBelow}, but this chain needs ${casBelow}.`,
+      why: ONLY_ROOT_CLIENTS_AFFECTED,
+      remedy: [REISSUE_REMEDY],
     });
   });
 };
 
 /** Applies one check to the signing CA, where a fault stops, and to those above it, where the same fault is a warning. */
-function checkEach(
+function checkCaAndChain(
   { ca, chain, hosts }: RuleInput,
   id: string,
   check: (certificate: Certificate) => Omit<PreflightFinding, 'id' | 'severity' | 'hosts'> | undefined,
@@ -125,7 +128,7 @@ function checkEach(
     if (fault === undefined) return [];
     return index === 0
       ? stop(`ca-${id}`, hosts, fault)
-      : warn(`ca-chain-${id}`, hosts, { what: fault.what, why: ROOT_CLIENTS, remedy: [ASK_ISSUER] });
+      : warn(`ca-chain-${id}`, hosts, { what: fault.what, why: ONLY_ROOT_CLIENTS_AFFECTED, remedy: [REISSUE_REMEDY] });
   });
 }
 
@@ -134,21 +137,21 @@ function checkEach(
  * port for the JSON gateway with the server certificate.
  */
 const checkExtendedUsage: Rule = (input) =>
-  checkEach(input, 'usage', (certificate) => {
+  checkCaAndChain(input, 'usage', (certificate) => {
     const usages = certificate.info.extendedKeyUsage ?? [];
     if (usages.length === 0 || usages.includes('anyExtendedKeyUsage')) return undefined;
-    const lacking = ['serverAuth', 'clientAuth'].filter((usage) => !usages.includes(usage));
-    if (lacking.length === 0) return undefined;
+    const missing = ['serverAuth', 'clientAuth'].filter((usage) => !usages.includes(usage));
+    if (missing.length === 0) return undefined;
     return {
-      what: t`${formatCertificateName(certificate)} restricts certificates below it to ${formatList(usages)}, but etcd’s certificates also need ${formatList(lacking)}.`,
+      what: t`${formatCertificateName(certificate)} restricts certificates below it to ${formatList(usages)}, but etcd’s certificates also need ${formatList(missing)}.`,
       why: t`Its extended key usage applies to every certificate below it, so etcd would report "certificate specifies an incompatible key usage".`,
-      remedy: [ASK_ISSUER, ...buildInspectCommand(input, 'extendedKeyUsage')],
+      remedy: [REISSUE_REMEDY, ...buildInspectCommand(input, 'extendedKeyUsage')],
     };
   });
 
 /** Checks every name on its own, so that one finding lists all excluded names. */
 const checkNameConstraints: Rule = (input) =>
-  checkEach(input, 'names', (certificate) => {
+  checkCaAndChain(input, 'names', (certificate) => {
     const isExcluded = (dnsNames: string[], ipAddresses: string[]) =>
       findConstraintViolation([{ info: { dnsNames, ipAddresses }, rawSan: Buffer.alloc(0) }, certificate]);
     const excluded = input.due.flatMap(({ dnsNames, ipAddresses }) => [
@@ -164,13 +167,13 @@ const checkNameConstraints: Rule = (input) =>
   });
 
 const checkCriticalExtensions: Rule = (input) =>
-  checkEach(input, 'critical-extension', (certificate) =>
+  checkCaAndChain(input, 'critical-extension', (certificate) =>
     certificate.unhandledCritical.length === 0
       ? undefined
       : {
           what: t`${formatCertificateName(certificate)} has a critical extension that Go does not recognize: ${formatList(certificate.unhandledCritical)}.`,
           why: t`etcd rejects any CA with an unrecognized critical extension.`,
-          remedy: [ASK_ISSUER],
+          remedy: [REISSUE_REMEDY],
         },
   );
 
@@ -191,12 +194,12 @@ const checkDates: Rule = ({ ca, chain, due, now, hosts }) => {
       why: t`The time on this computer is ${formatMinute(now)}.`,
       remedy: [t`Check the clock on this computer and where the CA was created:`, 'date -u'],
     });
-  const left = countDaysLeft(notAfter, now);
-  const wanted = Math.max(0, ...due.map(({ validityDays }) => validityDays));
+  const daysLeft = countDaysLeft(notAfter, now);
+  const wantedDays = Math.max(0, ...due.map(({ validityDays }) => validityDays));
   return [
-    wanted > left &&
+    wantedDays > daysLeft &&
       warn('ca-ends-early', hosts, {
-        what: t`${formatCertificateName(ca)} expires on ${formatDay(notAfter)} (in ${formatCount(left, 'day')}), but certificates should be valid for ${formatCount(wanted, 'day')}.`,
+        what: t`${formatCertificateName(ca)} expires on ${formatDay(notAfter)} (in ${formatCount(daysLeft, 'day')}), but certificates should be valid for ${formatCount(wantedDays, 'day')}.`,
         why: t`A certificate cannot outlive the CA that signed it, and a new CA must be trusted everywhere before that date.`,
         remedy: [t`Renew the CA first, or set a shorter lifetime in the profile (certificates.validityDays).`],
       }),
@@ -208,7 +211,7 @@ const checkDates: Rule = ({ ca, chain, due, now, hosts }) => {
         dates !== 'valid' &&
         warn('ca-chain-expired', hosts, {
           what: t`${formatCertificateName(each)}, in the chain of ${formatCertificateName(ca)}, ${dates === 'expired' ? end : begin}.`,
-          why: ROOT_CLIENTS,
+          why: ONLY_ROOT_CLIENTS_AFFECTED,
           remedy: [t`Set ca.existing.chainFile to its renewed certificate.`],
         })
       );
@@ -216,7 +219,7 @@ const checkDates: Rule = ({ ca, chain, due, now, hosts }) => {
   ];
 };
 
-const REMEDY = [t`Use a CA with an RSA key of at least 2048 bits, or a P-256 or P-384 EC key.`];
+const KEY_REMEDY = [t`Use a CA with an RSA key of at least 2048 bits, or a P-256 or P-384 EC key.`];
 
 /** Runs before all other rules: Go cannot even parse certificates with some of these keys. */
 const checkKeyKind: Rule = ({ ca, hosts }) =>
@@ -225,7 +228,7 @@ const checkKeyKind: Rule = ({ ca, hosts }) =>
     : stop('ca-key-kind', hosts, {
         what: t`${formatCertificateName(ca)} has a key type that Go’s TLS library does not support: ${cleanLine(ca.info.publicKeyAlgorithm)}.`,
         why: t`etcd cannot verify its signatures.`,
-        remedy: REMEDY,
+        remedy: KEY_REMEDY,
       });
 
 const checkKeyStrength: Rule = ({ ca, hosts }) => {
@@ -235,13 +238,13 @@ const checkKeyStrength: Rule = ({ ca, hosts }) => {
     return stop('ca-key-weak', hosts, {
       what: t`${formatCertificateName(ca)} has a ${bits}-bit RSA key.`,
       why: t`Keys shorter than 2048 bits are no longer secure, and newer versions of Go and OpenSSL reject them.`,
-      remedy: REMEDY,
+      remedy: KEY_REMEDY,
     });
   if (algorithm !== 'ecdsa-p521' && algorithm !== 'ed25519') return undefined;
   return warn('ca-key-uncommon', hosts, {
     what: t`${formatCertificateName(ca)} has a key of type ${algorithm === 'ed25519' ? 'Ed25519' : 'P-521'}.`,
     why: t`etcd and Go support this type, but some browsers, Java clients and hardware do not and would be unable to connect to this cluster.`,
-    remedy: REMEDY,
+    remedy: KEY_REMEDY,
   });
 };
 
@@ -258,25 +261,25 @@ const checkSignature: Rule = ({ ca, chain, hosts }) =>
           })
         : warn('ca-weak-signature', hosts, {
             what: t`${formatCertificateName(each)} was signed with ${each.info.signatureAlgorithm}, which is rejected as insecure.`,
-            why: ROOT_CLIENTS,
+            why: ONLY_ROOT_CLIENTS_AFFECTED,
             remedy: [t`Have it re-signed with SHA-256.`],
           }),
     );
 
 /** Extensions that `openssl req -x509` omits by default and very old CAs lack. Go does not require them. */
 const checkStrictness: Rule = ({ ca: { info }, ca, hosts }) => {
-  const lacking = [
+  const missing = [
     ...(info.keyUsage.length === 0 ? [t`a key usage extension`] : []),
     ...(info.subjectKeyId === undefined ? [t`a subject key identifier`] : []),
   ];
-  if (lacking.length === 0) return undefined;
+  if (missing.length === 0) return undefined;
   return note('ca-not-strict', hosts, {
-    what: t`${formatCertificateName(ca)} lacks ${formatList(lacking)}.`,
+    what: t`${formatCertificateName(ca)} lacks ${formatList(missing)}.`,
     why: t`etcd does not require this, but strict clients (Python 3.13 and later, "openssl verify -x509_strict") reject such a CA.`,
   });
 };
 
-/** The first of these that finds a fault ends the evaluation. */
+/** Faults that make the other rules meaningless. The first of these rules that finds one ends the evaluation. */
 const BASIC_RULES: readonly Rule[] = [checkKeyKind, checkEncoding, checkIsCa];
 
 const RULES: readonly Rule[] = [
@@ -299,6 +302,6 @@ export function evaluateCa(input: RuleInput): PreflightFinding[] {
 
 /** By leaf id: the shortened validity in days, where the CA expires before the certificate would. */
 export function capDays(notAfter: number, due: readonly LeafSpec[], now: number): Record<string, number> {
-  const left = Math.max(0, countDaysLeft(notAfter, now));
-  return Object.fromEntries(due.filter(({ validityDays }) => validityDays > left).map(({ id }) => [id, left]));
+  const daysLeft = Math.max(0, countDaysLeft(notAfter, now));
+  return Object.fromEntries(due.filter(({ validityDays }) => validityDays > daysLeft).map(({ id }) => [id, daysLeft]));
 }

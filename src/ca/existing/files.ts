@@ -13,6 +13,7 @@ import { stop } from '../../plan/finding.ts';
 import { expandHome } from '../../state/paths.ts';
 import readTemplate from './read-files.sh';
 
+/** A CA file is unusable. The error carries the finding that stops the plan. */
 export class CaFileError extends Error {
   readonly finding: PreflightFinding;
   constructor(finding: PreflightFinding) {
@@ -27,11 +28,11 @@ export interface CaFile {
   path: string;
   /** The member that holds it; absent: this machine. */
   host?: string;
-  /** Not in a profile yet: typed by the user, or found next to the members' files. */
+  /** The path is not from a profile: the user typed it, or it was found next to the members' files. */
   isUnsaved?: boolean;
 }
 
-/** A system's whole bundle of CAs has a quarter of this. */
+/** Size limit of a CA file: four times a system's whole bundle of CAs. */
 const MAX_BYTES = 1024 * 1024;
 
 /** "ca.crt", "/etc/kubernetes/pki/etcd/ca.crt on pi1". */
@@ -55,7 +56,7 @@ export function createFileError(
   return new CaFileError(stop(id, listHosts(file), { what, why, remedy: lines }));
 }
 
-const CONTENT: Record<CaFile['field'], string> = {
+const EXPECTED_CONTENT: Record<CaFile['field'], string> = {
   certFile: t`the CA certificate`,
   keyFile: t`the CA’s private key`,
   chainFile: t`the CA’s certificate chain`,
@@ -84,8 +85,8 @@ function createReadError(file: CaFile, failure: keyof typeof FAILURES): CaFileEr
   return createFileError(file, id, {
     what: `${formatFileName(file)} ${sentence}.`,
     why: file.isUnsaved
-      ? t`It should contain ${CONTENT[file.field]}.`
-      : t`The profile lists it as ${CONTENT[file.field]} (ca.existing.${file.field}).`,
+      ? t`It should contain ${EXPECTED_CONTENT[file.field]}.`
+      : t`The profile lists it as ${EXPECTED_CONTENT[file.field]} (ca.existing.${file.field}).`,
     remedy,
   });
 }
@@ -109,7 +110,7 @@ async function readLocalFile(file: CaFile, { environment }: CaReadOptions): Prom
     return (await readRegularFile(resolve(expandHome(file.path, environment.HOME || undefined)), MAX_BYTES)).bytes;
   } catch (cause) {
     if (!(cause instanceof UnreadableFileError)) throw cause;
-    if (cause.hindrance !== 'failed') throw createReadError(file, cause.hindrance);
+    if (cause.failure !== 'failed') throw createReadError(file, cause.failure);
     throw createFileError(file, 'ca-file-failed', {
       what: t`${formatFileName(file)} could not be read.`,
       why: t`System error: ${cleanLine(cause.message)}`,
@@ -120,7 +121,7 @@ async function readLocalFile(file: CaFile, { environment }: CaReadOptions): Prom
 
 /** The path is read from standard input; the exit status says why the file cannot be read. */
 const READ_SCRIPT = fillScript(readTemplate, { MAX_BYTES });
-const BY_STATUS: Readonly<Record<number, keyof typeof FAILURES>> = {
+const FAILURES_BY_EXIT_STATUS: Readonly<Record<number, keyof typeof FAILURES>> = {
   41: 'folder',
   42: 'missing',
   43: 'special',
@@ -148,7 +149,7 @@ async function readRemoteFile(file: CaFile, host: string, { transports, signal }
       label: t`reading the CA`,
       signal,
     });
-    if (code !== 0) throw createReadError(file, BY_STATUS[code ?? -1] ?? 'forbidden');
+    if (code !== 0) throw createReadError(file, FAILURES_BY_EXIT_STATUS[code ?? -1] ?? 'forbidden');
     return stdout;
   } catch (thrown) {
     if (thrown instanceof CaFileError) throw thrown;
@@ -168,7 +169,7 @@ export function toFileError(file: CaFile, thrown: unknown): CaFileError {
   if (!(thrown instanceof WizardError) || (thrown.code !== 'bad-input' && thrown.code !== 'pki')) throw thrown;
   return createFileError(file, 'ca-file-unusable', {
     what: t`${formatFileName(file)} cannot be used. ${thrown.message}`,
-    why: thrown.why ?? t`It should contain ${CONTENT[file.field]}.`,
+    why: thrown.why ?? t`It should contain ${EXPECTED_CONTENT[file.field]}.`,
     remedy:
       thrown.next.length > 0
         ? thrown.next

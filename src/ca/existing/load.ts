@@ -36,13 +36,14 @@ export interface ExistingCa {
   /** The CAs above it, nearest first. */
   chain: Certificate[];
   findings: PreflightFinding[];
+  /** Sentences about the checks that passed, for the plan. */
   checks: string[];
 }
 
 export interface LoadOptions extends CaReadOptions {
   existing: NonNullable<Profile['ca']['existing']>;
   ask: AskPassphrase;
-  /** Of the CA that the cluster already trusts; preferred when several fit. */
+  /** Fingerprint of the CA that the cluster already trusts. That CA is preferred if the file has several that fit. */
   fingerprint?: string;
   /** Epoch milliseconds. */
   now: number;
@@ -50,60 +51,75 @@ export interface LoadOptions extends CaReadOptions {
 
 /** @throws CaFileError; WizardError `no-terminal`, `interrupted` */
 export async function loadExistingCa(options: LoadOptions): Promise<ExistingCa> {
+  const unlock = createUnlock(options.ask);
+  const { certFile, keyFile, chainFile, certContent, keyContent, chainContent } = await readCaFiles(options, unlock);
+
+  // Without a key file, the certificate file may hold the key, as PKCS#12 does.
+  const fileWithKey = keyFile ?? certFile;
+  const keys: KeyObject[] = [];
+  for (const storedKey of (keyContent ?? certContent).keys)
+    keys.push(
+      await unlock(fileWithKey, storedKey.encrypted ? 'key' : 'plain', (passphrase) => storedKey.open(passphrase)),
+    );
+  const candidates = certContent.certificates;
+  const { ca, key } =
+    keys.length > 0
+      ? matchKey(options, certFile, fileWithKey, candidates, keys)
+      : { ca: selectLowest(options, candidates), key: undefined };
+
+  const ordered = orderChain(ca, [...candidates, ...(chainContent?.certificates ?? [])], options.now);
+  const findings: PreflightFinding[] = [];
+  const otherCas = listOtherCas(candidates, ca, ordered.chain);
+  if (otherCas.length > 0)
+    findings.push(
+      note('ca-several', listHosts(certFile), {
+        what: t`${formatFileName(certFile)} contains ${otherCas.length + 1} different CAs; using ${formatCertificateName(ca)}.`,
+        why: key ? t`The key matches this CA.` : t`It did not sign any of the other CAs.`,
+        remedy: [],
+      }),
+    );
+  if (chainFile && chainContent)
+    findings.push(...evaluateChainFile(chainFile, uniqueCertificates(chainContent.certificates), ca, ordered));
+
+  const checks: string[] = [];
+  if (key) checks.push(t`The key in ${formatFileName(fileWithKey)} matches ${formatCertificateName(ca)}.`);
+  if (ordered.chain.length > 0) checks.push(t`Chain: ${formatList(ordered.chain.map(formatCertificateName))}.`);
+  return { ca, key, chain: ordered.chain, findings, checks };
+}
+
+/** Reads the certificate, key and chain files that the profile names. @throws CaFileError if one lacks its content */
+async function readCaFiles(options: LoadOptions, unlock: Unlock) {
   const { host, ...paths } = options.existing;
   const certFile: CaFile = { field: 'certFile', path: paths.certFile, host };
   const keyFile: CaFile | undefined = paths.keyFile ? { field: 'keyFile', path: paths.keyFile, host } : undefined;
   const chainFile: CaFile | undefined = paths.chainFile
     ? { field: 'chainFile', path: paths.chainFile, host }
     : undefined;
-  const unlock = createUnlock(options.ask);
-
-  const [certs, keys, above] = [
-    await readContent(certFile, options, unlock),
-    keyFile && (await readContent(keyFile, options, unlock)),
-    chainFile && (await readContent(chainFile, options, unlock)),
-  ];
-  if (certs.certificates.length === 0) throw createNoCertificateError(certFile, certs, keyFile, keys);
-  if (keyFile && keys?.keys.length === 0) throw createNoKeyError(keyFile, keys);
-  if (chainFile && above?.certificates.length === 0)
+  const certContent = await readContent(certFile, options, unlock);
+  const keyContent = keyFile && (await readContent(keyFile, options, unlock));
+  const chainContent = chainFile && (await readContent(chainFile, options, unlock));
+  if (certContent.certificates.length === 0) throw createNoCertificateError(certFile, certContent, keyFile, keyContent);
+  if (keyFile && keyContent?.keys.length === 0) throw createNoKeyError(keyFile, keyContent);
+  if (chainFile && chainContent?.certificates.length === 0)
     throw createFileError(chainFile, 'ca-chain-empty', {
-      what: t`${formatFileName(chainFile)} contains no certificate${above.keys.length > 0 ? t` (found a private key)` : ''}.`,
+      what: t`${formatFileName(chainFile)} contains no certificate${chainContent.keys.length > 0 ? t` (found a private key)` : ''}.`,
       why: t`The chain file must contain the certificates of the CAs above the signing CA.`,
       remedy: [t`Specify that file, or remove ca.existing.chainFile (etcd does not need it).`],
     });
 
-  const candidates = certs.certificates;
-  const opened: KeyObject[] = [];
-  for (const key of (keys ?? certs).keys)
-    opened.push(
-      await unlock(keyFile ?? certFile, key.encrypted ? 'key' : 'plain', (passphrase) => key.open(passphrase)),
-    );
-  const { ca, key } =
-    opened.length > 0
-      ? matchKey(options, certFile, keyFile ?? certFile, candidates, opened)
-      : { ca: selectLowest(options, candidates), key: undefined };
-  const findings: PreflightFinding[] = [];
-  const checks: string[] = [];
-  if (key) checks.push(t`The key in ${formatFileName(keyFile ?? certFile)} matches ${formatCertificateName(ca)}.`);
-  const ordered = orderChain(ca, [...candidates, ...(above?.certificates ?? [])], options.now);
+  return { certFile, keyFile, chainFile, certContent, keyContent, chainContent };
+}
+
+/** The CAs among the candidates that are neither this CA nor above it. */
+function listOtherCas(
+  candidates: readonly Certificate[],
+  ca: Certificate,
+  chain: readonly Certificate[],
+): Certificate[] {
   // A CA that was renewed with its key has several certificates.
   const isSameCa = ({ info, rawSubject }: Certificate) =>
     info.publicKey === ca.info.publicKey && rawSubject.equals(ca.rawSubject);
-  const unrelated = uniqueCertificates(candidates).filter(
-    (each) => each.info.isCa && !isSameCa(each) && !ordered.chain.includes(each),
-  );
-  if (unrelated.length > 0)
-    findings.push(
-      note('ca-several', listHosts(certFile), {
-        what: t`${formatFileName(certFile)} contains ${unrelated.length + 1} different CAs; using ${formatCertificateName(ca)}.`,
-        why: key ? t`The key matches this CA.` : t`It did not sign any of the other CAs.`,
-        remedy: [],
-      }),
-    );
-  if (chainFile && above)
-    findings.push(...evaluateChainFile(chainFile, uniqueCertificates(above.certificates), ca, ordered));
-  if (ordered.chain.length > 0) checks.push(t`Chain: ${formatList(ordered.chain.map(formatCertificateName))}.`);
-  return { ca, key, chain: ordered.chain, findings, checks };
+  return uniqueCertificates(candidates).filter((each) => each.info.isCa && !isSameCa(each) && !chain.includes(each));
 }
 
 /** @throws CaFileError; WizardError `no-terminal`, `interrupted` */
@@ -112,13 +128,13 @@ export async function readContent(file: CaFile, options: CaReadOptions, unlock: 
   try {
     const { certificates, keys, pkcs12Files, others, hasRequest } = readPkiFile(bytes);
     const found: KeyFile[] = [...keys];
-    const all = [...certificates];
+    const allCertificates = [...certificates];
     for (const container of pkcs12Files) {
       const content = await unlock(file, 'pkcs12', (password) => openPkcs12(container, password ?? ''));
-      all.push(...content.certificates);
+      allCertificates.push(...content.certificates);
       found.push(...content.keys.map((key) => ({ encrypted: false, open: () => key })));
     }
-    return { certificates: all.map(parseCertificate), keys: found, others, hasRequest };
+    return { certificates: allCertificates.map(parseCertificate), keys: found, others, hasRequest };
   } catch (thrown) {
     throw toFileError(file, thrown);
   }
@@ -132,6 +148,9 @@ function selectPreferred({ fingerprint }: LoadOptions, candidates: readonly Cert
   );
 }
 
+/**
+ * Finds the certificate that belongs to one of the keys, and prefers a CA to a leaf. @throws CaFileError if none does
+ */
 function matchKey(
   options: LoadOptions,
   certFile: CaFile,
@@ -140,10 +159,10 @@ function matchKey(
   keys: readonly KeyObject[],
 ): { ca: Certificate; key: KeyObject } {
   const pairs = keys.flatMap((key) => {
-    const text = derivePublicKey(key);
+    const publicKey = derivePublicKey(key);
     const ca = selectPreferred(
       options,
-      candidates.filter(({ info }) => info.publicKey === text),
+      candidates.filter(({ info }) => info.publicKey === publicKey),
     );
     return ca ? [{ ca, key }] : [];
   });
@@ -163,8 +182,8 @@ function matchKey(
 /** Selects the CA that signed none of the others, for files without a key. */
 function selectLowest(options: LoadOptions, candidates: readonly Certificate[]): Certificate {
   const cas = candidates.filter(({ info }) => info.isCa);
-  const known = (cas.length > 0 ? cas : candidates).find(({ info }) => info.fingerprint === options.fingerprint);
-  const found = known ?? findLowestCa(candidates);
+  const trustedCa = (cas.length > 0 ? cas : candidates).find(({ info }) => info.fingerprint === options.fingerprint);
+  const found = trustedCa ?? findLowestCa(candidates);
   if (found === undefined) throw new WizardError('bug', t`There is no certificate to choose from.`);
   return found;
 }

@@ -1,4 +1,9 @@
-/** Offers a passphrase for an intermediate CA, whose key would otherwise be a way around that of its parent. */
+/**
+ * Offers to encrypt the key of a new intermediate CA.
+ *
+ * Guard: if the parent CA's key has a passphrase, the user is offered one for the intermediate, whose unencrypted key
+ * could otherwise sign without any. Setup and CA rotation pass it, through `offerPassphrase` in source.ts.
+ */
 
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -19,7 +24,7 @@ export async function offerPassphrase({
   const ask = async (id: string, prompt: string, text: readonly string[]) => {
     const offer = { title, text };
     const typed = await interaction.secret({ id, kind: 'ca-passphrase', prompt, retry: false, isNew: true, offer });
-    // An interruption closes the prompt, which is no choice to go without.
+    // An interruption also closes the prompt, and must not be taken for the answer "no passphrase".
     if (signal.aborted) throw new WizardError('interrupted', 'Interrupted.');
     return typed;
   };
@@ -37,6 +42,7 @@ export async function offerPassphrase({
   }
 }
 
+/** @returns why the passphrase is too weak; empty if it is strong enough */
 function describeWeakness(passphrase: string): string[] {
   try {
     checkNewPassphrase(passphrase);

@@ -1,3 +1,5 @@
+## Prints one file of an existing CA on a member. The path comes on standard input.
+## Exits: 41 a folder, 42 missing, 43 not a regular file, 44 not readable, 45 too large.
 IFS= read -r path || exit 42
 [ -d "$path" ] && exit 41
 [ -e "$path" ] || exit 42

@@ -42,24 +42,26 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
   if (existing === undefined) throw new WizardError('bug', t`The profile does not specify an existing CA.`);
   const { intermediate } = existing;
   const fileName = formatFileName({ path: existing.certFile, host: existing.host });
-  const base = createFacts(t`the CA in ${fileName}`, existing.keyFile === undefined ? 'requests' : 'now');
+  const defaultFacts = createFacts(t`the CA in ${fileName}`, existing.keyFile === undefined ? 'requests' : 'now');
 
-  let hasPassphrase = false;
+  let parentHasPassphrase = false;
   const ask: AskPassphrase = (question) => {
-    hasPassphrase = true;
+    parentHasPassphrase = true;
     return options.ask(question);
   };
-  let chosen: string | undefined;
-  const askUnlessChosen: AskPassphrase = async (question) => (question.retry ? undefined : chosen) ?? askOwn(question);
+  // The passphrase that the user chose for a new intermediate CA in this run is not asked for again.
+  let newPassphrase: string | undefined;
+  const askForIntermediate: AskPassphrase = async (question) =>
+    (question.retry ? undefined : newPassphrase) ?? askOwn(question);
 
-  let loaded: Promise<ExistingCa> | undefined;
+  let loadingCa: Promise<ExistingCa> | undefined;
   const load = async (): Promise<ExistingCa> => {
-    loaded ??= loadTrustedCa({ ...options, ask }, existing);
+    loadingCa ??= loadTrustedCa({ ...options, ask }, existing);
     try {
-      return await loaded;
+      return await loadingCa;
     } catch (thrown) {
       // The wizard checks again after the user has corrected the files.
-      loaded = undefined;
+      loadingCa = undefined;
       throw thrown;
     }
   };
@@ -87,18 +89,24 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
 
   return {
     async inspect(due): Promise<AuthorityFacts> {
-      const known = (await state.read()).ca;
+      const savedCas = (await state.read()).ca;
       const anchors: Anchor[] = profile.ca.peers === 'same' ? ['client'] : ['client', 'peer'];
-      if (intermediate && anchors.every((anchor) => known[anchor] !== undefined))
-        return { ...base, name: t`${profile.name}’s own CA`, signs: 'now', cappedDays: capOwnDays(known, due, now()) };
-      let found: ExistingCa;
+      // Once the intermediates exist they do all the signing, so the parent's files need not be read.
+      if (intermediate && anchors.every((anchor) => savedCas[anchor] !== undefined))
+        return {
+          ...defaultFacts,
+          name: t`${profile.name}’s own CA`,
+          signs: 'now',
+          cappedDays: capDaysByOwnCas(savedCas, due, now()),
+        };
+      let existingCa: ExistingCa;
       try {
-        found = await load();
+        existingCa = await load();
       } catch (thrown) {
         if (!(thrown instanceof CaFileError)) throw thrown;
-        return { ...base, findings: [thrown.finding] };
+        return { ...defaultFacts, findings: [thrown.finding] };
       }
-      return { ...base, ...(await inspectCa(found, existing, due, base.name, now)) };
+      return { ...defaultFacts, ...(await inspectCa(existingCa, existing, due, defaultFacts.name, now)) };
     },
 
     async mint(_anchor, { commonName, validityDays }) {
@@ -109,19 +117,19 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
 
     async offerPassphrase() {
       await loadSigner();
-      if (hasPassphrase) chosen = await options.askNew?.();
-      return chosen;
+      if (parentHasPassphrase) newPassphrase = await options.askNew?.();
+      return newPassphrase;
     },
 
     async open() {
-      if (intermediate) return openOwnCa(profile, state, now, askUnlessChosen);
+      if (intermediate) return openOwnCa(profile, state, now, askForIntermediate);
       const signer = await loadSigner();
       return createAuthority({ client: signer, peer: signer }, now);
     },
 
     close() {
-      chosen = undefined;
-      loaded = undefined;
+      newPassphrase = undefined;
+      loadingCa = undefined;
       return Promise.resolve();
     },
   };
@@ -129,7 +137,7 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
 
 /** Evaluates the CA and, if it is usable and has a key, signs trial certificates with it. */
 async function inspectCa(
-  found: ExistingCa,
+  existingCa: ExistingCa,
   existing: ExistingSettings,
   due: readonly LeafSpec[],
   defaultName: string,
@@ -138,9 +146,9 @@ async function inspectCa(
   const { intermediate } = existing;
   const fileName = formatFileName({ path: existing.certFile, host: existing.host });
   const hosts = listHosts(existing);
-  const { ca, chain, key } = found;
+  const { ca, chain, key } = existingCa;
   const input = { ca, chain, intermediate, due, certFile: existing.certFile, hosts, now: now() };
-  const findings = [...found.findings, ...evaluateCa(input)];
+  const findings = [...existingCa.findings, ...evaluateCa(input)];
   if (key === undefined && intermediate)
     findings.push(
       stop('ca-key-missing', hosts, {
@@ -152,7 +160,7 @@ async function inspectCa(
   const isUsable = findings.every(({ severity }) => severity !== 'stop');
   if (key !== undefined && isUsable) {
     const trial = await signTrialCertificates({ ...input, key });
-    // The rules have already reported the limit of a CA further up, and more precisely.
+    // A warning about the chain already explains, more precisely, why clients that trust only the root would refuse.
     const isReported = findings.some(({ id }) => id.startsWith('ca-chain-') || id === 'ca-weak-signature');
     findings.push(...trial.filter(({ id }) => id !== 'ca-root-refuses' || !isReported));
   }
@@ -162,7 +170,7 @@ async function inspectCa(
     anchors: intermediate ? {} : { client: toCertificatePem(ca) },
     chainPem,
     signs: key === undefined ? 'requests' : 'now',
-    checks: isUsable ? [...found.checks, ...listChecks(found, now())] : found.checks,
+    checks: isUsable ? [...existingCa.checks, ...listChecks(existingCa, now())] : existingCa.checks,
     findings,
     cappedDays: capDays(ca.info.notAfter, due, now()),
   } satisfies Partial<AuthorityFacts>;
@@ -171,31 +179,34 @@ async function inspectCa(
 /** Loads the CA, with the certificate that members trust: the old one where the CA was renewed with the same key. */
 async function loadTrustedCa(options: ExistingSourceOptions, existing: ExistingSettings): Promise<ExistingCa> {
   const { profile, state, profileArg, now } = options;
-  // With an intermediate, the state folder and the profile's fingerprint name that one instead.
-  const adopted = existing.intermediate ? undefined : (await state.read()).ca.client?.certificatePem;
-  const [before] = adopted === undefined ? [] : parseCertificates(adopted);
-  const fingerprint = existing.intermediate ? undefined : (before?.info.fingerprint ?? profile.ca.fingerprint);
-  const found = await loadExistingCa({
+  // With an intermediate, the state folder and the profile's fingerprint describe the intermediate, not this CA.
+  const trustedPem = existing.intermediate ? undefined : (await state.read()).ca.client?.certificatePem;
+  const [trustedCa] = trustedPem === undefined ? [] : parseCertificates(trustedPem);
+  const fingerprint = existing.intermediate ? undefined : (trustedCa?.info.fingerprint ?? profile.ca.fingerprint);
+  const existingCa = await loadExistingCa({
     ...options,
     existing: await withPackedCopies(options, existing),
     now: now(),
     fingerprint,
   });
-  const { ca } = found;
+  const { ca } = existingCa;
   const isRenewed =
-    before !== undefined &&
-    before.info.fingerprint !== ca.info.fingerprint &&
-    before.info.publicKey === ca.info.publicKey &&
-    before.rawSubject.equals(ca.rawSubject);
-  if (!isRenewed) return found;
+    trustedCa !== undefined &&
+    trustedCa.info.fingerprint !== ca.info.fingerprint &&
+    trustedCa.info.publicKey === ca.info.publicKey &&
+    trustedCa.rawSubject.equals(ca.rawSubject);
+  if (!isRenewed) return existingCa;
   const finding = note('ca-renewed', listHosts(existing), {
     what: t`${formatCertificateName(ca)} was renewed with the same key, but members still trust its old certificate.`,
     why: t`Certificates signed with this key are valid under both until the old CA certificate expires.`,
     remedy: [t`To roll out the new CA certificate:`, `etcd-wizard certs rotate-ca ${profileArg}`],
   });
-  return { ...found, ca: before, findings: [...found.findings, finding] };
+  return { ...existingCa, ca: trustedCa, findings: [...existingCa.findings, finding] };
 }
 
+/**
+ * Replaces the paths of files that this computer lacks with the copies from an imported profile (see packed-copies.ts).
+ */
 async function withPackedCopies(
   { state, environment }: ExistingSourceOptions,
   existing: ExistingSettings,
@@ -203,24 +214,25 @@ async function withPackedCopies(
   if (existing.host !== undefined) return existing;
   const find = (path: string) => findOriginalOrCopy(path, state.folder, environment.HOME);
   const certFile = find(existing.certFile);
-  const copied = { ...existing, certFile, chainFile: existing.chainFile && find(existing.chainFile) };
-  if (certFile === existing.certFile || existing.intermediate) return copied;
-  // The CA may have been replaced since the import.
+  const withCopies = { ...existing, certFile, chainFile: existing.chainFile && find(existing.chainFile) };
+  if (certFile === existing.certFile || existing.intermediate) return withCopies;
+  // The CA may have been replaced since the import, so the copy counts only if it has the key that the cluster trusts.
   const trusted = await state.cas.read('client');
-  if (trusted === undefined) return copied;
+  if (trusted === undefined) return withCopies;
   const listKeys = (pem: string) => parseCertificates(pem).map(({ info }) => info.publicKey);
   const keys = listKeys(await readFile(certFile, 'utf8'));
-  return listKeys(trusted.certificatePem).some((key) => keys.includes(key)) ? copied : existing;
+  return listKeys(trusted.certificatePem).some((key) => keys.includes(key)) ? withCopies : existing;
 }
 
-function capOwnDays(
-  known: Partial<Record<Anchor, KnownCa>>,
+/** By leaf id: the shortened validity in days, where the cluster's own CA expires before the certificate would. */
+function capDaysByOwnCas(
+  savedCas: Partial<Record<Anchor, KnownCa>>,
   due: readonly LeafSpec[],
   now: number,
 ): Record<string, number> {
-  const entries = Object.entries(known).flatMap(([anchor, { certificatePem }]) => {
-    const own = due.filter((spec) => spec.anchor === anchor);
-    return Object.entries(capDays(inspectCertificate(certificatePem).notAfter, own, now));
+  const entries = Object.entries(savedCas).flatMap(([anchor, { certificatePem }]) => {
+    const leaves = due.filter((spec) => spec.anchor === anchor);
+    return Object.entries(capDays(inspectCertificate(certificatePem).notAfter, leaves, now));
   });
   return Object.fromEntries(entries);
 }

@@ -24,36 +24,36 @@ export async function signTrialCertificates({
   hosts,
   now,
 }: TrialOptions): Promise<PreflightFinding[]> {
-  const above = { certificate: ca, key, chain: [...chain] };
-  const common = { commonName: 'trial', keyAlgorithm: 'ecdsa-p256', validityDays: 1 } as const;
-  const minted = intermediate ? await createIntermediate(above, { ...common, now }) : undefined;
-  const anchor = minted?.certificatePem ?? toCertificatePem(ca);
+  const existingCa = { certificate: ca, key, chain: [...chain] };
+  const trialFields = { commonName: 'trial', keyAlgorithm: 'ecdsa-p256', validityDays: 1 } as const;
+  const trialIntermediate = intermediate ? await createIntermediate(existingCa, { ...trialFields, now }) : undefined;
+  const anchor = trialIntermediate?.certificatePem ?? toCertificatePem(ca);
   const root = [ca, ...chain].findLast(({ info }) => info.selfSigned);
   const roles = due.length === 0 ? (['server'] as const) : new Set(due.map(({ role }) => role));
   for (const role of roles) {
-    const same = due.filter((spec) => spec.role === role);
-    const dnsNames = [...new Set(same.flatMap((spec) => spec.dnsNames))];
-    const ipAddresses = [...new Set(same.flatMap((spec) => spec.ipAddresses))];
+    const specsOfRole = due.filter((spec) => spec.role === role);
+    const dnsNames = [...new Set(specsOfRole.flatMap((spec) => spec.dnsNames))];
+    const ipAddresses = [...new Set(specsOfRole.flatMap((spec) => spec.ipAddresses))];
     const { certificatePem: leaf } = await issueLeaf(
-      minted ? openCa(minted) : above,
-      { ...common, id: 'trial', role, anchor: 'client', dnsNames, ipAddresses },
+      trialIntermediate ? openCa(trialIntermediate) : existingCa,
+      { ...trialFields, id: 'trial', role, anchor: 'client', dnsNames, ipAddresses },
       now,
     );
-    const trusted = verifyForRole(role, { leaf, roots: anchor, now });
-    if (!trusted.ok)
+    const againstSigningCa = verifyForRole(role, { leaf, roots: anchor, now });
+    if (!againstSigningCa.ok)
       return [
         stop('ca-refused', hosts, {
           what: t`etcd would reject certificates signed by ${formatCertificateName(ca)}.`,
-          why: formatProblem(trusted.problems[0]),
+          why: formatProblem(againstSigningCa.problems[0]),
           remedy: [t`Use a different CA.`],
         }),
       ];
-    const fromRoot = root && verifyForRole(role, { leaf, roots: toCertificatePem(root), now });
-    if (root && fromRoot?.ok === false)
+    const againstRoot = root && verifyForRole(role, { leaf, roots: toCertificatePem(root), now });
+    if (root && againstRoot?.ok === false)
       return [
         warn('ca-root-refuses', hosts, {
           what: t`Clients that trust only ${formatCertificateName(root)} would reject etcd’s certificates.`,
-          why: formatProblem(fromRoot.problems[0]),
+          why: formatProblem(againstRoot.problems[0]),
           remedy: [t`Configure them to trust the signing CA: ca.pem is exported with every client certificate.`],
         }),
       ];

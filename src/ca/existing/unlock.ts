@@ -9,55 +9,73 @@ import { type CaFile, createFileError, formatFileName, toFileError } from './fil
 /** As many prompts as sudo gives. */
 const TRIES = 3;
 
+/** An unencrypted key, an encrypted key, or a PKCS#12 file. */
+type Protection = 'plain' | 'key' | 'pkcs12';
+
 /** Calls `attempt` with passphrases until one opens the file. */
 export type Unlock = <Result>(
   file: CaFile,
-  kind: 'plain' | 'key' | 'pkcs12',
+  kind: Protection,
   attempt: (passphrase?: string) => Result,
 ) => Promise<Result>;
 
 /** Tries the last working passphrase first: a key and its container often share one. */
 export function createUnlock(ask: AskPassphrase): Unlock {
-  let last: string | undefined;
+  let lastPassphrase: string | undefined;
   return async (file, kind, attempt) => {
-    const tryOpen = (passphrase?: string) => {
-      try {
-        return { result: attempt(passphrase) };
-      } catch (thrown) {
-        if (kind !== 'plain' && thrown instanceof WizardError && thrown.code === 'pki') return undefined;
-        throw toFileError(file, thrown);
-      }
-    };
-    // PKCS#12 files without a password are encrypted with an empty one.
-    const known = kind === 'plain' ? [undefined] : [...(kind === 'pkcs12' ? [''] : []), ...(last ? [last] : [])];
-    for (const passphrase of known) {
-      const opened = tryOpen(passphrase);
+    for (const passphrase of listKnownPassphrases(kind, lastPassphrase)) {
+      const opened = tryToOpen(file, kind, () => attempt(passphrase));
       if (opened) return opened.result;
     }
-    const noun = kind === 'pkcs12' ? t`password` : t`passphrase`;
     for (let tries = 0; tries < TRIES; tries += 1) {
-      const prompt =
-        kind === 'pkcs12' ? t`Password for ${formatFileName(file)}` : t`Passphrase for ${formatFileName(file)}`;
-      const passphrase = await ask({ retry: tries > 0, prompt });
-      if (passphrase === undefined && tries === 0)
-        throw createSkippedPassphraseError(
-          t`${formatFileName(file)} needs a ${noun}, but none was entered.`,
-          t`The CA cannot sign until it is unlocked.`,
-        );
+      const passphrase = await ask({ retry: tries > 0, prompt: formatPrompt(file, kind) });
+      if (passphrase === undefined && tries === 0) throw createSkippedError(file, kind);
       if (passphrase === undefined) break;
-      const opened = tryOpen(passphrase);
+      const opened = tryToOpen(file, kind, () => attempt(passphrase));
       if (opened) {
-        last = passphrase;
+        lastPassphrase = passphrase;
         return opened.result;
       }
     }
-    throw createFileError(file, 'ca-passphrase', {
-      what: t`Incorrect ${noun} for ${formatFileName(file)}.`,
-      why: t`It did not unlock the file.`,
-      remedy: [
-        t`Try it manually (it is case-sensitive):`,
-        kind === 'pkcs12' ? 'openssl pkcs12 -in FILE -noout' : 'openssl pkey -in FILE -noout',
-      ],
-    });
+    throw createWrongPassphraseError(file, kind);
   };
 }
+
+/** The passphrases that are tried before the user is asked. */
+function listKnownPassphrases(kind: Protection, lastPassphrase: string | undefined): (string | undefined)[] {
+  if (kind === 'plain') return [undefined];
+  const remembered = lastPassphrase ? [lastPassphrase] : [];
+  // PKCS#12 files without a password are encrypted with an empty one.
+  return kind === 'pkcs12' ? ['', ...remembered] : remembered;
+}
+
+/** @returns undefined if the passphrase is wrong @throws CaFileError if the content is unusable */
+function tryToOpen<Result>(file: CaFile, kind: Protection, open: () => Result): { result: Result } | undefined {
+  try {
+    return { result: open() };
+  } catch (thrown) {
+    if (kind !== 'plain' && thrown instanceof WizardError && thrown.code === 'pki') return undefined;
+    throw toFileError(file, thrown);
+  }
+}
+
+const getSecretNoun = (kind: Protection): string => (kind === 'pkcs12' ? t`password` : t`passphrase`);
+
+const formatPrompt = (file: CaFile, kind: Protection): string =>
+  kind === 'pkcs12' ? t`Password for ${formatFileName(file)}` : t`Passphrase for ${formatFileName(file)}`;
+
+const createSkippedError = (file: CaFile, kind: Protection): WizardError =>
+  createSkippedPassphraseError(
+    t`${formatFileName(file)} needs a ${getSecretNoun(kind)}, but none was entered.`,
+    t`The CA cannot sign until it is unlocked.`,
+  );
+
+const createWrongPassphraseError = (file: CaFile, kind: Protection) =>
+  createFileError(file, 'ca-passphrase', {
+    what: t`Incorrect ${getSecretNoun(kind)} for ${formatFileName(file)}.`,
+    why: t`It did not unlock the file.`,
+    remedy: [
+      t`Try it manually (it is case-sensitive):`,
+      kind === 'pkcs12' ? 'openssl pkcs12 -in FILE -noout' : 'openssl pkey -in FILE -noout',
+    ],
+  });

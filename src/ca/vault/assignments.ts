@@ -5,7 +5,7 @@ import { fillHost, fillMount, getSubject } from './path.ts';
 
 export interface RoleAssignment {
   leaf: LeafSpec;
-  /** Replaces `{host}`. */
+  /** The name of the member or client, which replaces `{host}` in the profile's mount and roles. */
   subject: string;
   mount: string;
   role: string;

@@ -22,8 +22,8 @@ import { readTrustedCas } from './trusted-cas.ts';
 
 const MAX_REDIRECTS = 3;
 /** Number of retries before a wait is reported. */
-const QUIET_WAITS = 3;
-const CONNECTIONS = 8;
+const SILENT_RETRIES = 3;
+const MAX_CONNECTIONS = 8;
 /** Milliseconds for revoking a token after the run. */
 const REVOKE_TIMEOUT_MS = 3000;
 const TIMEOUTS: VaultTimeouts = { connect: 10_000, request: 30_000 };
@@ -70,7 +70,7 @@ export class VaultClient {
   readonly #options: ClientOptions;
   #agent: Promise<HttpAgent> | undefined;
   readonly #consistency = new Consistency();
-  readonly #answers = new Map<string, Promise<VaultResponse>>();
+  readonly #cachedResponses = new Map<string, Promise<VaultResponse>>();
 
   constructor(settings: VaultSettings, options: ClientOptions) {
     this.#base = new URL(settings.address);
@@ -94,38 +94,39 @@ export class VaultClient {
     let url = new URL(`${this.#base.pathname.replace(/\/+$/, '')}/v1/${options.path}`, this.#base);
     // Vault accepts both forms (HTTP API, "Transport"); proxies and Node’s parser may not know the method LIST.
     if (options.method === 'LIST') url.searchParams.set('list', 'true');
-    let [waits, redirects] = [0, 0];
+    let [retries, redirects] = [0, 0];
     for (;;) {
-      const answer = await this.#once(url, options);
+      const answer = await this.#sendOnce(url, options);
       if (answer.location !== undefined) {
-        url = this.#redirected(url, answer.location, redirects++);
+        url = this.#resolveRedirect(url, answer.location, redirects++);
         continue;
       }
       this.#consistency.learn(options, answer);
       const isAccepted = answer.status < 400 || options.accept?.includes(answer.status) === true;
-      const obstacle =
+      const retryPolicy =
         this.#consistency.findLag(options.path, answer) ??
         findNewCa(answer) ??
         (isAccepted ? undefined : findTemporaryError(answer));
-      const pauseMs = options.isFinal ? undefined : obstacle?.pauses[waits];
-      if (obstacle === undefined || pauseMs === undefined) {
+      const pauseMs = options.isFinal ? undefined : retryPolicy?.pauses[retries];
+      if (retryPolicy === undefined || pauseMs === undefined) {
         if (isAccepted || options.isFinal) return answer;
         throw this.createError(answer, options);
       }
-      if (waits === QUIET_WAITS) this.#options.report?.(t`Vault at ${this.origin} ${obstacle.reason}; retrying.`);
+      if (retries === SILENT_RETRIES)
+        this.#options.report?.(t`Vault at ${this.origin} ${retryPolicy.reason}; retrying.`);
       await pause(Math.max(pauseMs, answer.retryMs ?? 0), this.#options.signal);
-      waits += 1;
+      retries += 1;
     }
   }
 
   /** As {@link request}, but sent once: a successful answer is kept for the whole run. */
   read(options: RequestOptions): Promise<VaultResponse> {
     const key = JSON.stringify([options.token, options.method, options.path, options.body]);
-    const known = this.#answers.get(key);
-    if (known !== undefined) return known;
+    const cached = this.#cachedResponses.get(key);
+    if (cached !== undefined) return cached;
     const answer = this.request(options);
-    this.#answers.set(key, answer);
-    const forget = () => this.#answers.delete(key);
+    this.#cachedResponses.set(key, answer);
+    const forget = () => this.#cachedResponses.delete(key);
     answer.then(({ status }) => {
       if (status >= 400) forget();
     }, forget);
@@ -134,7 +135,7 @@ export class VaultClient {
 
   /** After a change in Vault, {@link read} has to ask again. */
   forgetAnswers(): void {
-    this.#answers.clear();
+    this.#cachedResponses.clear();
   }
 
   /** Closes all connections; running requests fail. */
@@ -148,8 +149,8 @@ export class VaultClient {
     return createResponseError(answer, context, this.origin);
   }
 
-  /** Refuses other origins, which would receive the token. */
-  #redirected(from: URL, location: string, redirects: number): URL {
+  /** The URL to which a redirect leads. Another origin is refused, because it would receive the token. */
+  #resolveRedirect(from: URL, location: string, redirects: number): URL {
     let to: URL;
     try {
       to = new URL(location, from);
@@ -159,27 +160,27 @@ export class VaultClient {
     if (to.origin === this.origin && redirects < MAX_REDIRECTS) return to;
     if (to.origin === this.origin)
       throw createNotVaultError(from, t`It keeps redirecting, most recently to ${to.origin}${to.pathname}.`);
-    const downgrade = from.protocol === 'https:' && to.protocol === 'http:';
+    const isDowngrade = from.protocol === 'https:' && to.protocol === 'http:';
     throw new VaultError('redirect', t`Vault at ${this.origin} redirects to ${to.origin}.`, {
-      why: downgrade
+      why: isDowngrade
         ? t`The redirect target does not use TLS, so no token or password is sent to it.`
         : t`This happens when a standby does not forward requests (its api_addr, or a load balancer). Tokens and passwords are sent only to the confirmed address.`,
-      next: downgrade
+      next: isDowngrade
         ? [t`Correct api_addr in the Vault configuration: it must start with https://.`]
         : [t`If that is your Vault, set this in the profile:`, `ca.vault.address: ${to.origin}`],
     });
   }
 
-  async #once(url: URL, options: RequestOptions): Promise<ParsedResponse> {
+  async #sendOnce(url: URL, options: RequestOptions): Promise<ParsedResponse> {
     const { now } = this.#options;
     const signal = options.isFinal ? AbortSignal.timeout(REVOKE_TIMEOUT_MS) : this.#options.signal;
     const timeouts = { ...TIMEOUTS, ...this.#options.timeouts };
     if (signal.aborted) throw createInterruptedError();
     registerSecrets(options);
-    this.#agent ??= this.#open();
+    this.#agent ??= this.#createAgent();
     const agent = await this.#agent;
     const began = now();
-    const send = () => sendRequest(url, agent, this.#headers(options), options, { signal, timeouts });
+    const send = () => sendRequest(url, agent, this.#buildHeaders(options), options, { signal, timeouts });
     try {
       // Vault had closed the reused connection: repeats the request on a new one.
       const received = await send().catch((error: unknown) =>
@@ -196,8 +197,8 @@ export class VaultClient {
     }
   }
 
-  async #open(): Promise<HttpAgent> {
-    const common = { keepAlive: true, maxSockets: CONNECTIONS };
+  async #createAgent(): Promise<HttpAgent> {
+    const common = { keepAlive: true, maxSockets: MAX_CONNECTIONS };
     if (this.isPlainHttp) return new HttpAgent(common);
     const { caFile } = this.#settings;
     const ca = caFile === undefined ? await readSystemCas() : await readTrustedCas(caFile, this.#options.now());
@@ -205,7 +206,7 @@ export class VaultClient {
     return new HttpsAgent({ ...common, ca, minVersion: 'TLSv1.2', rejectUnauthorized: true });
   }
 
-  #headers({ token, body, isRootNamespace }: RequestOptions): Record<string, string> {
+  #buildHeaders({ token, body, isRootNamespace }: RequestOptions): Record<string, string> {
     return {
       accept: 'application/json',
       // Vault may require it against request forgery in browsers (listener: require_request_header).
@@ -218,7 +219,7 @@ export class VaultClient {
   }
 }
 
-/** A server or proxy may repeat the request in its errors. */
+/** Registers the request's secrets for redaction, because a server or proxy may repeat them in its errors. */
 function registerSecrets({ token, body }: RequestOptions): void {
   for (const each of [token, body?.password, body?.secret_id]) if (typeof each === 'string') registerSecret(each);
 }

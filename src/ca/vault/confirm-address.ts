@@ -28,12 +28,12 @@ export interface ConfirmOptions {
   now(): number;
 }
 
-interface Confirmed {
+interface Confirmation {
   origin: string;
   /** SHA-256 of the CAs in `ca.vault.caFile`. */
   ca?: string;
 }
-const isConfirmed = (value: unknown): value is Confirmed =>
+const isConfirmation = (value: unknown): value is Confirmation =>
   isObject(value) && typeof value.origin === 'string' && (value.ca === undefined || typeof value.ca === 'string');
 
 /**
@@ -44,14 +44,16 @@ const isConfirmed = (value: unknown): value is Confirmed =>
 export async function confirmAddress(options: ConfirmOptions): Promise<void> {
   const { origin, caFile, what, folder, environment, interaction, now } = options;
   const hashCas = async (file: string) => sha256((await readTrustedCas(file, now())).join('\n'));
-  const ca = caFile === undefined ? undefined : await hashCas(caFile);
+  const caHash = caFile === undefined ? undefined : await hashCas(caFile);
   if (URL.parse(environment.VAULT_ADDR ?? '')?.origin === origin) {
-    const given = environment.VAULT_CACERT;
-    if (ca === undefined || (given !== undefined && given !== '' && (await hashCas(given)) === ca)) return;
+    // VAULT_ADDR confirms the address. If the profile names a CA file, VAULT_CACERT must have the same CAs.
+    if (caHash === undefined) return;
+    const environmentCaFile = environment.VAULT_CACERT;
+    if (environmentCaFile && (await hashCas(environmentCaFile)) === caHash) return;
   }
   const path = join(folder, 'vault.json');
-  const confirmed = await readJson(path, isConfirmed);
-  if (confirmed?.origin === origin && confirmed.ca === ca) return;
+  const earlierConfirmation = await readJson(path, isConfirmation);
+  if (earlierConfirmation?.origin === origin && earlierConfirmation.ca === caHash) return;
   if (!(await interaction.sendCredentials({ address: origin, what, ...(caFile !== undefined && { caFile }) })))
     throw new VaultError('not-confirmed', t`Nothing was sent to ${origin}: you declined.`, {
       why: t`Vault cannot sign without credentials.`,
@@ -60,5 +62,5 @@ export async function confirmAddress(options: ConfirmOptions): Promise<void> {
         t`If it is, confirm it, or set it in the environment: ${formatVaultVariables(origin, caFile)}`,
       ],
     });
-  await writeJson(path, { origin, ...(ca !== undefined && { ca }) } satisfies Confirmed);
+  await writeJson(path, { origin, ...(caHash !== undefined && { ca: caHash }) } satisfies Confirmation);
 }

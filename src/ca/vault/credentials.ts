@@ -32,10 +32,10 @@ export interface VaultCredentialSources {
 /** "the passwords of etcd-pi1 and etcd-pi2". */
 export function describeCredentials(identities: readonly VaultIdentity[]): string {
   const [first] = identities;
-  const many = identities.length > 1;
-  if (first === undefined || first.auth === 'token') return many ? t`${identities.length} tokens` : t`a token`;
+  const isPlural = identities.length > 1;
+  if (first === undefined || first.auth === 'token') return isPlural ? t`${identities.length} tokens` : t`a token`;
   const names = [...new Set(identities.map(({ name = '' }) => cleanLine(name)))];
-  return t`the ${SECRETS[first.auth].noun}${many ? 's' : ''} for ${formatList(names)}`;
+  return t`the ${SECRETS[first.auth].noun}${isPlural ? 's' : ''} for ${formatList(names)}`;
 }
 
 /** Searches the identity's own variable, `VAULT_TOKEN` and `~/.vault-token`. @throws VaultError `token-file` */
@@ -90,7 +90,7 @@ async function readTokenFile(path: string): Promise<Credential | undefined> {
     file = await readRegularFile(path, MAX_TOKEN_FILE);
   } catch (cause) {
     if (!(cause instanceof UnreadableFileError)) throw cause;
-    if (cause.hindrance === 'missing') return undefined;
+    if (cause.failure === 'missing') return undefined;
     throw createFileError(cause.message, [`ls -l ${quote(path)}`]);
   }
   const value = file.bytes.toString('utf8').trim();

@@ -57,7 +57,7 @@ const KINDS = {
 
 export type VaultKind = keyof typeof KINDS;
 
-/** Holds no token and no password. */
+/** An error about Vault. Its texts never contain a token or a password. */
 export class VaultError extends WizardError {
   readonly kind: VaultKind;
 
@@ -113,72 +113,76 @@ export function createResponseError(
   origin: string,
 ): VaultError {
   const { status, errors } = response;
-  const { namespace, as = t`the token`, method, host } = context;
+  const { namespace, as: identity = t`the token`, method, host } = context;
   const message = formatVaultErrors(errors);
-  const reported = message === '' ? t`It returned status ${status}.` : t`Vault reports: ${message.replace(/\.$/, '')}.`;
+  const vaultReport =
+    message === '' ? t`It returned status ${status}.` : t`Vault reports: ${message.replace(/\.$/, '')}.`;
   const create = (kind: VaultKind, what: string, why: string, next: string[]) =>
     new VaultError(kind, what, { ...(host !== undefined && { host }), why, next });
   const path = cleanLine(context.path);
   const action = context.purpose ?? `${CAPABILITY[method]} ${path}`;
   const scope = namespace === undefined ? '' : t` in namespace ${cleanLine(namespace)}`;
-  const flag = formatNamespaceFlag(namespace);
+  const namespaceFlag = formatNamespaceFlag(namespace);
 
   if (/is sealed/i.test(message)) return createSealedError(origin);
   if (/local node not active|active cluster node not found/i.test(message))
-    return create('standby', t`Vault at ${origin} is a standby, and no node is active.`, reported, [
+    return create('standby', t`Vault at ${origin} is a standby, and no node is active.`, vaultReport, [
       t`Check the other nodes: one of them must be unsealed and become active.`,
       `VAULT_ADDR=${origin} vault status`,
     ]);
   if (status === 429 || /rate limit quota/i.test(message))
-    return create('rate-limit', t`Vault’s rate limit was exceeded.`, reported, [
+    return create('rate-limit', t`Vault’s rate limit was exceeded.`, vaultReport, [
       t`Wait and run the same command again, or raise the quota:`,
       'vault list sys/quotas/rate-limit',
     ]);
   if (/namespace not found/i.test(message))
-    return create('namespace', t`Vault has no namespace ${cleanLine(namespace ?? t`(root)`)}.`, reported, [
+    return create('namespace', t`Vault has no namespace ${cleanLine(namespace ?? t`(root)`)}.`, vaultReport, [
       t`Correct or remove ca.vault.namespace in the profile. Existing namespaces:`,
       'vault namespace list',
     ]);
   if (/operation unavailable in namespaces/i.test(message))
-    return create('namespace', t`Vault cannot ${action} within a namespace.`, reported, [
+    return create('namespace', t`Vault cannot ${action} within a namespace.`, vaultReport, [
       t`Remove ca.vault.namespace, or use the namespace that contains the PKI mount.`,
     ]);
   if (status === 404 || /no handler for route|unsupported path/i.test(message))
-    return create('mount', t`Path ${path} does not exist in Vault${scope}.`, reported, [
+    return create('mount', t`Path ${path} does not exist in Vault${scope}.`, vaultReport, [
       t`Check that ca.vault.mount points to a PKI mount. Mounts${scope}:`,
-      `vault secrets list${flag}`,
+      `vault secrets list${namespaceFlag}`,
       ...(namespace === undefined
         ? [t`If you use namespaces (Vault Enterprise, OpenBao), also set ca.vault.namespace.`]
         : []),
     ]);
   if (status === 403) {
     // Vault answers an unknown token before it checks policies: with this text alone instead of a list of errors.
-    const isUnknown = context.authenticated === true && errors.some((error) => error.trim() === 'permission denied');
-    if (isUnknown || /invalid token|bad token|token.*expired/i.test(message))
+    const isUnknownToken =
+      context.authenticated === true && errors.some((error) => error.trim() === 'permission denied');
+    if (isUnknownToken || /invalid token|bad token|token.*expired/i.test(message))
       return create(
         'token-invalid',
-        t`Vault rejected ${formatTokenName(as)}.`,
-        t`${reported} The token has expired, was revoked, or belongs to a different Vault or namespace.`,
-        [t`Log in again:`, `VAULT_ADDR=${origin} vault login${flag}`],
+        t`Vault rejected ${formatTokenName(identity)}.`,
+        t`${vaultReport} The token has expired, was revoked, or belongs to a different Vault or namespace.`,
+        [t`Log in again:`, `VAULT_ADDR=${origin} vault login${namespaceFlag}`],
       );
     return create(
       'permission',
       t`${context.as ?? t`This token`} is not allowed to ${action}${scope}.`,
-      t`${reported} Vault returns the same error for a missing mount or the wrong namespace.`,
+      t`${vaultReport} Vault returns the same error for a missing mount or the wrong namespace.`,
       [t`Add this to its policy with "vault policy write":`, formatPolicyRule(path, CAPABILITY[method])],
     );
   }
   if (status >= 500)
-    return create('internal', t`Vault failed to ${action}.`, reported, [
+    return create('internal', t`Vault failed to ${action}.`, vaultReport, [
       t`Check its log:`,
       'journalctl -u vault -n 50',
     ]);
-  return create('refused-request', t`Vault refused to ${action}.`, reported, []);
+  return create('refused-request', t`Vault refused to ${action}.`, vaultReport, []);
 }
 
 /** "the token (VAULT_TOKEN)", "your token", "the token of etcd-pi1 (userpass)". */
-const formatTokenName = (as: string): string =>
-  /^(the|your) token/i.test(as) ? `${as.charAt(0).toLowerCase()}${as.slice(1)}` : t`the token for ${as}`;
+const formatTokenName = (identity: string): string =>
+  /^(the|your) token/i.test(identity)
+    ? `${identity.charAt(0).toLowerCase()}${identity.slice(1)}`
+    : t`the token for ${identity}`;
 
 export const createSealedError = (origin: string): VaultError =>
   new VaultError('sealed', t`Vault at ${origin} is sealed.`, {

@@ -1,4 +1,7 @@
-/** Finds what a role would refuse, with the setting that changes it. Pure. */
+/**
+ * Predicts whether a PKI role of Vault will sign the certificates that are due. Each refusal becomes a finding with the
+ * command that changes the role. Pure.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { SECONDS_PER_DAY } from '../../base/duration.ts';
@@ -23,7 +26,7 @@ export interface Limits {
   /** Longest validity that the mount allows, seconds. */
   maxLease: number;
   namespace?: string;
-  /** Vault’s or OpenBao’s. */
+  /** The version of Vault or OpenBao. */
   version?: string;
   /** Epoch milliseconds, by Vault’s clock. */
   now: number;
@@ -33,11 +36,11 @@ type RoleReport = Pick<AuthorityFacts, 'checks' | 'findings' | 'keyAlgorithms' |
 
 /** A role setting that etcd cannot work with. */
 interface Mismatch {
-  /** Of the finding, without `vault-role-`. */
+  /** The finding's id, without its prefix `vault-role-`. */
   id: string;
   /** Continues "The role pi1 (mount pki) …". */
   what: string;
-  /** Settings that change it. */
+  /** The values that the role's settings need to fix it. */
   settings: Record<string, string | boolean>;
   /** Why it matters, if that is not obvious from the settings. */
   reason?: string;
@@ -46,7 +49,7 @@ interface Mismatch {
 /** @param leaves certificates that this role is to sign */
 export function evaluateRole(role: VaultRole, leaves: readonly LeafSpec[], limits: Limits): RoleReport {
   const keys = leaves.map((leaf) => [leaf, selectKeyAlgorithm(role, leaf.keyAlgorithm)] as const);
-  const days = getMaxDays(role, limits);
+  const maxDays = getMaxDays(role, limits);
   const mismatches = [
     ...listRefusedNames(role, leaves),
     ...listRefusedAddresses(role, leaves, limits.version),
@@ -59,10 +62,10 @@ export function evaluateRole(role: VaultRole, leaves: readonly LeafSpec[], limit
       settings: { key_type: 'ec', key_bits: '256' },
       reason: t`Supported types are ECDSA P-256 and P-384, and 2048-, 3072- and 4096-bit RSA.`,
     });
-  if (days < 1)
+  if (maxDays < 1)
     mismatches.push({
       id: 'ttl',
-      what: t`issues only ${Math.floor(days * 24 * 60)}-minute certificates`,
+      what: t`issues only ${Math.floor(maxDays * 24 * 60)}-minute certificates`,
       settings: role.text('not_after') === '' ? { max_ttl: '720h' } : { not_after: '' },
       reason: t`A member drops out of the cluster when its certificate expires, and a lifetime under one day is too short to renew in time.`,
     });
@@ -82,11 +85,11 @@ export function evaluateRole(role: VaultRole, leaves: readonly LeafSpec[], limit
   );
   const isUsable = findings.every(({ severity }) => severity !== 'stop');
   return {
-    checks: isUsable ? [formatCheck(role, leaves, Object.values(keyAlgorithms), days)] : [],
+    checks: isUsable ? [formatCheck(role, leaves, Object.values(keyAlgorithms), maxDays)] : [],
     findings,
     keyAlgorithms,
     cappedDays: Object.fromEntries(
-      leaves.flatMap(({ id, validityDays }) => (days < validityDays ? [[id, Math.floor(days)]] : [])),
+      leaves.flatMap(({ id, validityDays }) => (maxDays < validityDays ? [[id, Math.floor(maxDays)]] : [])),
     ),
   };
 }
@@ -95,7 +98,7 @@ function formatCheck(
   { name, isTemplated }: VaultRole,
   leaves: readonly LeafSpec[],
   keys: readonly KeyAlgorithm[],
-  days: number,
+  maxDays: number,
 ): string {
   const kinds = formatList([...new Set(leaves.map(({ role }) => role))]);
   const names = new Set(leaves.flatMap((leaf) => [leaf.commonName, ...leaf.dnsNames, ...leaf.ipAddresses]));
@@ -104,7 +107,9 @@ function formatCheck(
     t`Role ${cleanLine(name)} signs ${kinds} certificates for ${formatList([...names].map(cleanLine))}`,
     isTemplated ? t` (only Vault can resolve its templates)` : '',
     keys.length > 0 ? t`; it requires ${formatList([...new Set(keys)])} keys` : '',
-    days < wanted ? t`; certificates will be valid for ${formatCount(Math.floor(days), 'day')}, not ${wanted}` : '',
+    maxDays < wanted
+      ? t`; certificates will be valid for ${formatCount(Math.floor(maxDays), 'day')}, not ${wanted}`
+      : '',
     '.',
   ].join('');
 }
@@ -158,11 +163,11 @@ function listRefusedNames(role: VaultRole, leaves: readonly LeafSpec[]): Mismatc
     const settings = id === 'domains' ? { allowed_domains: domains, allow_bare_domains: true } : NAME_SETTINGS[id];
     return { id, what: t`would not sign for ${formatList([...names].map(cleanLine))}`, settings };
   });
-  const others = new Set(leaves.flatMap(({ dnsNames }) => dnsNames.filter((name) => !isHostname(name))));
-  if (!role.isOn('use_csr_sans') && others.size > 0)
+  const nonHostnames = new Set(leaves.flatMap(({ dnsNames }) => dnsNames.filter((name) => !isHostname(name))));
+  if (!role.isOn('use_csr_sans') && nonHostnames.size > 0)
     mismatches.push({
       id: 'csr-names',
-      what: t`would omit ${formatList([...others].map(cleanLine))} from certificates`,
+      what: t`would omit ${formatList([...nonHostnames].map(cleanLine))} from certificates`,
       settings: { use_csr_sans: true },
       reason: t`Vault silently drops any names that are not hostnames.`,
     });
@@ -189,14 +194,12 @@ const USAGES = [
 
 function listMissingUsages(role: VaultRole, leaves: readonly LeafSpec[]): Mismatch[] {
   const simplify = (name: string) => name.toLowerCase().replace(/^(?:ext)?keyusage/, '');
-  const others = role.list('ext_key_usage').map(simplify);
-  const missing = USAGES.filter(
-    ({ usage, setting, oid }) =>
-      !role.isOn(setting) &&
-      !others.includes(usage.toLowerCase()) &&
-      !role.list('ext_key_usage_oids').includes(oid) &&
-      (usage === 'clientAuth' || leaves.some((leaf) => leaf.role !== 'client')),
-  );
+  const usageNames = role.list('ext_key_usage').map(simplify);
+  const isIssued = ({ usage, setting, oid }: (typeof USAGES)[number]) =>
+    role.isOn(setting) || usageNames.includes(usage.toLowerCase()) || role.list('ext_key_usage_oids').includes(oid);
+  // Every certificate needs clientAuth. Only those of servers and peers need serverAuth.
+  const isNeeded = (usage: string) => usage === 'clientAuth' || leaves.some((leaf) => leaf.role !== 'client');
+  const missing = USAGES.filter((each) => !isIssued(each) && isNeeded(each.usage));
   const mismatches: Mismatch[] = [];
   if (missing.length > 0)
     mismatches.push({
@@ -217,8 +220,8 @@ function listMissingUsages(role: VaultRole, leaves: readonly LeafSpec[]): Mismat
   return mismatches;
 }
 
-/** By a role’s key_type, sorted by size: its key_bits is a minimum (cert_util.go, signCert). */
-const KINDS: ReadonlyMap<string, readonly [bits: number, algorithm: KeyAlgorithm][]> = new Map([
+/** Key algorithms by a role's key_type, smallest first. The role's key_bits is a minimum (cert_util.go, signCert). */
+const ALGORITHMS_BY_KEY_TYPE: ReadonlyMap<string, readonly [bits: number, algorithm: KeyAlgorithm][]> = new Map([
   [
     'rsa',
     [
@@ -240,10 +243,10 @@ const KINDS: ReadonlyMap<string, readonly [bits: number, algorithm: KeyAlgorithm
 export function selectKeyAlgorithm(role: VaultRole, wanted: KeyAlgorithm): KeyAlgorithm | undefined {
   const type = role.text('key_type');
   if (type === 'any') return wanted;
-  const taken = (KINDS.get(type) ?? []).flatMap(([bits, algorithm]) =>
+  const acceptedAlgorithms = (ALGORITHMS_BY_KEY_TYPE.get(type) ?? []).flatMap(([bits, algorithm]) =>
     bits >= role.number('key_bits') ? [algorithm] : [],
   );
-  return taken.includes(wanted) ? wanted : taken[0];
+  return acceptedAlgorithms.includes(wanted) ? wanted : acceptedAlgorithms[0];
 }
 
 function getMaxDays(role: VaultRole, { maxLease, now }: Limits): number {

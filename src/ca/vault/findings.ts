@@ -24,11 +24,11 @@ function mergeBy(
   const merged = new Map<string, PreflightFinding>();
   for (const finding of findings) {
     const key = `${finding.id}\n${getKey(finding)}`;
-    const known = merged.get(key) ?? finding;
+    const earlier = merged.get(key) ?? finding;
     merged.set(key, {
-      ...known,
-      what: known.what.includes(finding.what) ? known.what : `${known.what} ${finding.what}`,
-      hosts: [...new Set([...known.hosts, ...finding.hosts])],
+      ...earlier,
+      what: earlier.what.includes(finding.what) ? earlier.what : `${earlier.what} ${finding.what}`,
+      hosts: [...new Set([...earlier.hosts, ...finding.hosts])],
     });
   }
   return [...merged.values()];

@@ -1,4 +1,8 @@
-/** The files by which a host renews its own certificates at Vault. Pure. */
+/**
+ * Renders the files with which a host renews its own certificates at Vault (`renewOnHosts`): the script, its settings,
+ * and the timer that starts it. hosts/scripts/renewal.ts describes their format. Pure.
+ */
+
 import { posix } from 'node:path';
 import type { InitSystem } from '../../base/facts.ts';
 import { quote } from '../../base/quote.ts';
@@ -31,9 +35,9 @@ export interface HostRenewalInput {
   init: InitSystem;
   /** Types that the roles require, by leaf id. */
   keyAlgorithms?: Readonly<Record<string, KeyAlgorithm>>;
-  /** Of Vault's own certificate; absent: the host's CAs. */
+  /** The CA of Vault's own TLS certificate. If it is absent, the host's system CAs are used. */
   caPem?: string;
-  /** Alpine's cron has folders of its own. */
+  /** Alpine needs other paths for cron jobs. */
   isAlpine: boolean;
 }
 
@@ -41,15 +45,15 @@ export function renderHostRenewal(input: HostRenewalInput): HostTimerFiles {
   const { profile, vault, host, init, keyAlgorithms, caPem, isAlpine } = input;
   const layout = getLayout(profile, { name: host, init });
   const url = new URL(vault.address);
-  const name = url.hostname.replace(/^\[|\]$/g, '');
-  const isAddress = /^[\d.]+$|:/.test(name);
-  const at = (file: string) => posix.join(RENEWAL.folder, file);
+  const vaultHost = url.hostname.replace(/^\[|\]$/g, '');
+  const isAddress = /^[\d.]+$|:/.test(vaultHost);
+  const inRenewalFolder = (name: string) => posix.join(RENEWAL.folder, name);
   const settings = {
     host: url.host,
     connect: `${url.hostname}:${url.port || '443'}`,
     verify: [
-      isAddress ? `-verify_ip ${name}` : `-verify_hostname ${name} -servername ${name}`,
-      ...(caPem === undefined ? [] : [`-CAfile ${at('vault-ca.pem')}`]),
+      isAddress ? `-verify_ip ${vaultHost}` : `-verify_hostname ${vaultHost} -servername ${vaultHost}`,
+      ...(caPem === undefined ? [] : [`-CAfile ${inRenewalFolder('vault-ca.pem')}`]),
     ].join(' '),
     base: url.pathname.replace(/\/+$/, ''),
     namespace: vault.namespace ?? '',
@@ -60,7 +64,7 @@ export function renderHostRenewal(input: HostRenewalInput): HostTimerFiles {
     folder: layout.certificateRoot,
     validity: String(profile.certificates.validityDays * 86_400),
   };
-  const pairs = listLeafSpecs(profile, keyAlgorithms)
+  const pairLines = listLeafSpecs(profile, keyAlgorithms)
     .filter((leaf) => leaf.host === host)
     .map((leaf) =>
       [
@@ -74,12 +78,12 @@ export function renderHostRenewal(input: HostRenewalInput): HostTimerFiles {
       ].join('|'),
     );
   const header = renderHeader(profile.name);
-  const file = (path: string, lines: string, mode = 0o600) => ({ path, text: lines, mode });
+  const createFile = (path: string, lines: string, mode = 0o600) => ({ path, text: lines, mode });
   const starter = renderStarter(RENEWAL, {
     header,
     init,
     isAlpine,
-    script: at('renew.sh'),
+    script: inRenewalFolder('renew.sh'),
     description: 'Renew the etcd certificates of this host',
     timerDescription: 'Renew the etcd certificates of this host in time',
     delayReason: 'The hosts of a cluster do not change theirs in the same moment.',
@@ -98,13 +102,13 @@ export function renderHostRenewal(input: HostRenewalInput): HostTimerFiles {
   });
   return {
     files: [
-      file(
-        at('settings'),
+      createFile(
+        inRenewalFolder('settings'),
         `${[header, ...Object.entries(settings).map(([key, value]) => `${key}=${quote(value)}`)].join('\n')}\n`,
       ),
-      file(at('pairs'), `${pairs.join('\n')}\n`),
-      ...(caPem === undefined ? [] : [file(at('vault-ca.pem'), caPem)]),
-      file(at('renew.sh'), RENEWAL_SCRIPT, 0o700),
+      createFile(inRenewalFolder('pairs'), `${pairLines.join('\n')}\n`),
+      ...(caPem === undefined ? [] : [createFile(inRenewalFolder('vault-ca.pem'), caPem)]),
+      createFile(inRenewalFolder('renew.sh'), RENEWAL_SCRIPT, 0o700),
       ...starter.files,
     ],
     start: starter.start,

@@ -50,9 +50,9 @@ export function sendRequest(
       headers,
       signal,
     });
-    let began = false;
+    let hasResponse = false;
     let timer: NodeJS.Timeout | undefined;
-    const limit = (phase: keyof VaultTimeouts) => {
+    const startTimeout = (phase: keyof VaultTimeouts) => {
       clearTimeout(timer);
       timer = setTimeout(() => fail({ code: phase === 'connect' ? 'ETIMEDOUT' : 'ERR_NO_ANSWER' }), timeouts[phase]);
     };
@@ -60,17 +60,18 @@ export function sendRequest(
       clearTimeout(timer);
       outgoing.destroy();
       const code = (error as { code?: unknown }).code;
-      const closed = code === 'ECONNRESET' || code === 'EPIPE';
-      reject(closed && !began && outgoing.reusedSocket ? new StaleConnectionError('closed', { cause: error }) : error);
+      const isClosed = code === 'ECONNRESET' || code === 'EPIPE';
+      const isStale = isClosed && !hasResponse && outgoing.reusedSocket;
+      reject(isStale ? new StaleConnectionError('closed', { cause: error }) : error);
     };
     outgoing.once('socket', (socket) => {
-      if (!socket.connecting) return limit('request');
-      limit('connect');
-      socket.once(url.protocol === 'https:' ? 'secureConnect' : 'connect', () => limit('request'));
+      if (!socket.connecting) return startTimeout('request');
+      startTimeout('connect');
+      socket.once(url.protocol === 'https:' ? 'secureConnect' : 'connect', () => startTimeout('request'));
     });
     outgoing.once('error', fail);
     outgoing.once('response', (incoming) => {
-      began = true;
+      hasResponse = true;
       const chunks: Buffer[] = [];
       let size = 0;
       incoming.on('data', (chunk: Buffer) => {
@@ -104,23 +105,23 @@ export function parseResponse(
   ended: number,
 ): ParsedResponse {
   if (status >= 300 && status < 400 && headers.location !== undefined)
-    return { ...EMPTY, status, location: headers.location };
+    return { ...EMPTY_RESPONSE, status, location: headers.location };
   // Go’s HTTP server answers this in plain text, before Vault sees the request.
   if (url.protocol === 'http:' && status === 400 && /HTTP request to an HTTPS server/i.test(text))
     throw new VaultError('https-only', t`Vault at ${url.origin} requires HTTPS.`, {
       why: t`Its listener uses TLS, but the profile specifies http://.`,
       next: [t`Set this in the profile and remove plainHttp:`, `ca.vault.address: https://${url.host}`],
     });
-  const moment = Date.parse(headers.date ?? '');
+  const serverTime = Date.parse(headers.date ?? '');
   // The header has whole seconds, rounded down: half a second corrects that on average.
-  const clock = Number.isNaN(moment) ? {} : { aheadMs: moment + 500 - (began + ended) / 2 };
-  const retry = Number(headers['retry-after']);
+  const clock = Number.isNaN(serverTime) ? {} : { aheadMs: serverTime + 500 - (began + ended) / 2 };
+  const retryAfterSeconds = Number(headers['retry-after']);
   const index = headers['x-vault-index'];
   const base = {
-    ...EMPTY,
+    ...EMPTY_RESPONSE,
     ...clock,
     status,
-    ...(retry > 0 && { retryMs: Math.min(retry, 10) * 1000 }),
+    ...(retryAfterSeconds > 0 && { retryMs: Math.min(retryAfterSeconds, 10) * 1000 }),
     ...(typeof index === 'string' && { index }),
   };
   if (text.trim() === '') return base;
@@ -135,4 +136,4 @@ export function parseResponse(
   };
 }
 
-const EMPTY = { data: {}, errors: [], body: {} };
+const EMPTY_RESPONSE = { data: {}, errors: [], body: {} };

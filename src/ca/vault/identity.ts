@@ -1,4 +1,7 @@
-/** Identities that log in to Vault: one for all certificates, or one for each host. Pure. */
+/**
+ * Derives from the profile who logs in to Vault. A "subject" is a member or client that needs a certificate; an
+ * "identity" is the login that signs for it. There is one identity for all subjects, or one for each. Pure.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -49,25 +52,29 @@ export function listIdentities(
   subjects: readonly string[],
   byVariable: VaultSecrets['byVariable'],
 ): VaultIdentity[] {
-  const found = new Map<string, VaultIdentity>();
-  const owners = new Map<string, string>();
+  const identities = new Map<string, VaultIdentity>();
+  const subjectByVariable = new Map<string, string>();
   for (const subject of new Set(subjects)) {
-    const own = getVariable(vault.auth, subject);
-    const common = getVariable(vault.auth);
-    const variable = byVariable[own] !== undefined ? own : byVariable[common] !== undefined ? common : undefined;
-    const other = owners.get(own);
-    if (variable === own && other !== undefined)
-      throw new VaultError('credentials-variable', t`${own} would hold the secret for both ${other} and ${subject}.`, {
-        why: t`Variable names can contain only letters, digits and "_", so both names map to the same variable.`,
-        next: [t`Leave the variable unset and answer the prompts, or rename one of the two.`],
-      });
-    owners.set(own, subject);
+    const ownVariable = getVariable(vault.auth, subject);
+    const sharedVariable = getVariable(vault.auth);
+    const variable = [ownVariable, sharedVariable].find((name) => byVariable[name] !== undefined);
+    const otherSubject = subjectByVariable.get(ownVariable);
+    if (variable === ownVariable && otherSubject !== undefined)
+      throw new VaultError(
+        'credentials-variable',
+        t`${ownVariable} would hold the secret for both ${otherSubject} and ${subject}.`,
+        {
+          why: t`Variable names can contain only letters, digits and "_", so both names map to the same variable.`,
+          next: [t`Leave the variable unset and answer the prompts, or rename one of the two.`],
+        },
+      );
+    subjectByVariable.set(ownVariable, subject);
     const identity = createIdentity(vault, subject, variable);
-    const known = found.get(identity.key);
-    if (known === undefined) found.set(identity.key, identity);
-    else known.subjects.push(subject);
+    const sharedIdentity = identities.get(identity.key);
+    if (sharedIdentity === undefined) identities.set(identity.key, identity);
+    else sharedIdentity.subjects.push(subject);
   }
-  return [...found.values()];
+  return [...identities.values()];
 }
 
 function createIdentity(vault: VaultProfile, subject: string, variable: string | undefined): VaultIdentity {
@@ -75,8 +82,8 @@ function createIdentity(vault: VaultProfile, subject: string, variable: string |
   const mount = getAuthMount(vault, subject);
   const base = { auth, mount, subjects: [subject], variable };
   if (auth === 'token') {
-    const own = variable !== undefined && variable !== getVariable(auth);
-    return { ...base, key: `token ${variable ?? ''}`, label: own ? t`The token for ${subject}` : t`The token` };
+    const hasOwnToken = variable !== undefined && variable !== getVariable(auth);
+    return { ...base, key: `token ${variable ?? ''}`, label: hasOwnToken ? t`The token for ${subject}` : t`The token` };
   }
   const template = auth === 'approle' ? vault.roleId : vault.username;
   if (template === undefined)

@@ -21,7 +21,7 @@ import { VaultRole } from './role.ts';
 import type { TokenInfo, VaultSession } from './session.ts';
 
 /** Vault’s default for default_lease_ttl and max_lease_ttl: 768 hours. */
-const SYSTEM_LEASE = 2_764_800;
+const DEFAULT_LEASE_SECONDS = 2_764_800;
 
 /**
  * @param assignments certificates that this login is to have signed
@@ -43,19 +43,19 @@ export async function inspectLogin(
     session.lookup(),
     session.capabilities([...signPaths, ...byRole.map(([path]) => path)]),
   ]);
-  const isAllowed = (path: string, wanted: string): boolean =>
-    capabilities.get(path)?.some((each) => each === wanted || each === 'root') ?? true;
-  const forbidden = signPaths.filter((path) => !isAllowed(path, 'update'));
-  if (forbidden.length > 0) await requireMounts(session.client, assignments);
+  const isAllowed = (path: string, capability: string): boolean =>
+    capabilities.get(path)?.some((each) => each === capability || each === 'root') ?? true;
+  const forbiddenPaths = signPaths.filter((path) => !isAllowed(path, 'update'));
+  if (forbiddenPaths.length > 0) await requireMounts(session.client, assignments);
   const findings = evaluateLogin(identity, session, token, {
     hosts: listLeafHosts(assignments),
-    forbidden,
-    // Its capabilities, each role, and each certificate.
+    forbiddenPaths,
+    // One request for the capabilities, one for each role, and one for each certificate.
     needed: 1 + byRole.length + assignments.length,
   });
-  const reports = byRole.map(async ([path, own]): Promise<Partial<AuthorityFacts>> => {
+  const reports = byRole.map(async ([path, roleAssignments]): Promise<Partial<AuthorityFacts>> => {
     try {
-      const role = isAllowed(path, 'read') ? await readRole(session, own) : undefined;
+      const role = isAllowed(path, 'read') ? await readRole(session, roleAssignments) : undefined;
       if (role === undefined)
         return { checks: [t`Cannot read role ${cleanLine(path)}: any problems will show up only when it signs.`] };
       roles.set(path, role);
@@ -64,11 +64,11 @@ export async function inspectLogin(
       const { version } = await readHealth(session.client);
       return evaluateRole(
         role,
-        own.map(({ leaf }) => leaf),
+        roleAssignments.map(({ leaf }) => leaf),
         { maxLease, now, namespace, version },
       );
     } catch (thrown) {
-      return { findings: [toFinding(thrown, listLeafHosts(own))] };
+      return { findings: [toFinding(thrown, listLeafHosts(roleAssignments))] };
     }
   });
   return [{ checks: [formatLogin(session, token)], findings }, ...(await Promise.all(reports))];
@@ -114,7 +114,7 @@ async function readMaxLease(session: VaultSession, mount: string): Promise<numbe
   // Vault’s user interface uses this path too: every token with rights in the mount may read it.
   const path = `sys/internal/ui/mounts/${buildPath(mount)}`;
   const { data } = await session.read({ method: 'GET', path, accept: [400, 403, 404] });
-  return (isObject(data.config) && getNumber(data.config, 'max_lease_ttl')) || SYSTEM_LEASE;
+  return (isObject(data.config) && getNumber(data.config, 'max_lease_ttl')) || DEFAULT_LEASE_SECONDS;
 }
 
 const formatPolicies = ({ policies }: TokenInfo): string => formatList(policies.map(cleanLine));
@@ -124,21 +124,21 @@ function evaluateLogin(
   identity: VaultIdentity,
   session: VaultSession,
   token: TokenInfo | undefined,
-  { hosts, forbidden, needed }: { hosts: readonly string[]; forbidden: readonly string[]; needed: number },
+  { hosts, forbiddenPaths, needed }: { hosts: readonly string[]; forbiddenPaths: readonly string[]; needed: number },
 ): PreflightFinding[] {
   const { usesLeft = needed } = token ?? {};
   const path = `auth/${identity.mount}/${identity.auth === 'approle' ? 'role/ROLE' : 'users/USER'}`;
   return flattenFindings([
-    forbidden.length > 0 &&
+    forbiddenPaths.length > 0 &&
       stop('vault-permission', hosts, {
-        what: t`${session.label} is not allowed to sign at ${formatList(forbidden.map(cleanLine))}.`,
+        what: t`${session.label} is not allowed to sign at ${formatList(forbiddenPaths.map(cleanLine))}.`,
         why:
           token === undefined
             ? t`None of its policies allow this.`
             : t`None of its policies (${formatPolicies(token)}) allow this.`,
         remedy: [
           t`Add this to one of them with "vault policy write":`,
-          ...forbidden.map((each) => formatPolicyRule(each, 'update')),
+          ...forbiddenPaths.map((each) => formatPolicyRule(each, 'update')),
         ],
       }),
     usesLeft < needed &&

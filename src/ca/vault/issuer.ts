@@ -72,7 +72,7 @@ function createIssuerError(
   const { namespace, origin } = client;
   const message = formatVaultErrors(response.errors);
   const flag = formatNamespaceFlag(namespace);
-  const prepare = [t`Or have the wizard create it:`, `etcd-wizard vault prepare ${client.profileArg}`];
+  const prepareAdvice = [t`Or have the wizard create it:`, `etcd-wizard vault prepare ${client.profileArg}`];
   // No policy protects this path: Vault answers 403 only where nothing is mounted.
   if (response.status === 403 || /no handler for route/i.test(message))
     return new VaultError(
@@ -83,7 +83,7 @@ function createIssuerError(
         next: [
           t`Correct ca.vault.mount (and ca.vault.namespace) in the profile. Existing mounts:`,
           `vault secrets list${flag}`,
-          ...prepare,
+          ...prepareAdvice,
         ],
       },
     );
@@ -95,7 +95,7 @@ function createIssuerError(
         : t`PKI mount ${mount} has no issuer named ${reference}.`,
       {
         why: message === '' ? t`It has no signing certificate.` : t`Vault reports: ${message}`,
-        next: [t`List its issuers:`, `vault list${flag} ${mount}/issuers`, ...prepare],
+        next: [t`List its issuers:`, `vault list${flag} ${mount}/issuers`, ...prepareAdvice],
       },
     );
   return client.createError(response, { method: 'GET', path });
@@ -114,10 +114,10 @@ export function evaluateIssuers(
   if (first === undefined) return {};
   const format = ({ ca, mount }: Issuer) => t`${formatCertificateName(ca)} (mount ${cleanLine(mount)})`;
   const { ca, above } = first;
-  const different = others.filter((each) => each.ca.info.fingerprint !== ca.info.fingerprint);
-  if (different.length > 0) {
+  const issuersWithOtherCa = others.filter((each) => each.ca.info.fingerprint !== ca.info.fingerprint);
+  if (issuersWithOtherCa.length > 0) {
     const finding = stop('vault-different-cas', [], {
-      what: t`The roles sign with different CAs: ${formatList([first, ...different].map(format))}.`,
+      what: t`The roles sign with different CAs: ${formatList([first, ...issuersWithOtherCa].map(format))}.`,
       why: t`All members and clients of a cluster trust a single CA and reject certificates from any other.`,
       remedy: [
         t`Use the same intermediate CA in all mounts, or use a single mount with one role per host:`,

@@ -20,10 +20,10 @@ export class Logins {
   readonly #client: VaultClient;
   readonly #sources: VaultCredentialSources;
   readonly #sessions = new Map<string, Promise<VaultSession>>();
-  /** By identity, for hosts that log in for themselves. */
+  /** The secrets that Vault accepted, by identity. Hosts that renew their own certificates are given theirs. */
   readonly #secrets = new Map<string, string>();
   /** The last prompt; the next one waits for it. */
-  #prompt: Promise<unknown> = Promise.resolve();
+  #lastPrompt: Promise<unknown> = Promise.resolve();
   #closed = false;
 
   constructor(client: VaultClient, sources: VaultCredentialSources) {
@@ -69,32 +69,32 @@ export class Logins {
 
   async #open(identity: VaultIdentity): Promise<VaultSession> {
     for (let tries = 1; ; tries += 1) {
-      const given = tries === 1 ? await findCredential(identity, this.#sources) : undefined;
-      const credential = given ?? (await this.#ask(identity, tries > 1));
+      const storedCredential = tries === 1 ? await findCredential(identity, this.#sources) : undefined;
+      const credential = storedCredential ?? (await this.#ask(identity, tries > 1));
       try {
         const session =
           identity.auth === 'token'
-            ? await this.#tokenSession(identity, credential)
+            ? await this.#openWithToken(identity, credential)
             : await this.#logIn(identity, credential, tries);
         this.#secrets.set(identity.key, credential.value);
         return session;
       } catch (thrown) {
         const isRefused = thrown instanceof VaultError && (thrown.kind === 'login' || thrown.kind === 'token-invalid');
-        // A prompt does not correct a variable or a file.
-        if (!isRefused || given !== undefined || tries === TRIES) throw thrown;
+        // Only a typed secret is asked for again. A wrong one in a variable or a file has to be corrected there.
+        if (!isRefused || storedCredential !== undefined || tries === TRIES) throw thrown;
       }
     }
   }
 
   #ask(identity: VaultIdentity, retry: boolean): Promise<Credential> {
-    const answer = this.#prompt.then(() => promptCredential(identity, retry, this.#sources));
+    const answer = this.#lastPrompt.then(() => promptCredential(identity, retry, this.#sources));
     // An unanswered prompt rejects the waiting ones too.
-    this.#prompt = answer;
+    this.#lastPrompt = answer;
     answer.catch(() => undefined);
     return answer;
   }
 
-  async #tokenSession(identity: VaultIdentity, { value, from }: Credential): Promise<VaultSession> {
+  async #openWithToken(identity: VaultIdentity, { value, from }: Credential): Promise<VaultSession> {
     const where = from === undefined ? '' : ` (${from})`;
     if (!/^[\x21-\x7e]+$/.test(value))
       throw new VaultError('token-invalid', t`${identity.label}${where} is not a valid Vault token.`, {
@@ -116,13 +116,13 @@ export class Logins {
       purpose: t`authenticate ${label}`,
       accept: [400, 403, 404],
     });
-    if (answer.status >= 400) throw this.#refused(identity, answer, from, tries);
+    if (answer.status >= 400) throw this.#createRefusalError(identity, answer, from, tries);
     const token = answer.auth === undefined ? undefined : getText(answer.auth, 'client_token');
     if (token === undefined || token === '') throw createMissingTokenError(identity, answer, this.#client);
     return new VaultSession(this.#client, token, { label, obtained: true });
   }
 
-  #refused(
+  #createRefusalError(
     { auth, mount, label, name }: VaultIdentity,
     answer: VaultResponse,
     from: string | undefined,
@@ -132,20 +132,20 @@ export class Logins {
     const message = formatVaultErrors(errors);
     const { origin, namespace } = this.#client;
     const flag = formatNamespaceFlag(namespace);
-    const list = `vault auth list${flag}`;
+    const listCommand = `vault auth list${flag}`;
     if (/namespace not found|is sealed|not active/i.test(message))
       return this.#client.createError(answer, { method: 'POST', path: buildPath('auth', mount, 'login') });
     if (status === 404)
       return new VaultError('login-mount', t`Vault at ${origin} has no auth method at auth/${mount}.`, {
         why: t`Vault reports: ${message}`,
-        next: [t`Correct ca.vault.authMount in the profile. Existing auth methods:`, list],
+        next: [t`Correct ca.vault.authMount in the profile. Existing auth methods:`, listCommand],
       });
     if (status === 403)
       return new VaultError(tries > 1 ? 'login-locked' : 'login-mount', t`Vault denied the login for ${label}.`, {
         why: t`It returned "${message}": either nothing is mounted at auth/${mount}, or the ${auth === 'userpass' ? t`user` : t`role`} is locked out for 15 minutes after too many failed attempts.`,
         next: [
           t`Existing auth methods (ca.vault.authMount${namespace === undefined ? t`, ca.vault.namespace` : ''}):`,
-          list,
+          listCommand,
           ...(auth === 'userpass' ? [t`Locked users:`, `vault read${flag} sys/locked-users`] : []),
         ],
       });

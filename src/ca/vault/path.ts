@@ -12,10 +12,10 @@ export const buildPath = (...parts: readonly string[]): string =>
     .map(encodeURIComponent)
     .join('/');
 
-/** Replaces `{host}`: the member’s name, else the client’s. */
+/** The name that replaces `{host}` for a certificate: its member's name, or else the client's common name. */
 export const getSubject = ({ host, commonName }: Pick<LeafSpec, 'host' | 'commonName'>): string => host ?? commonName;
 
-/** Without the slash at the end; keeps `{host}` without a subject. */
+/** A mount's path with `{host}` filled in, and without a trailing slash. Without a subject, `{host}` stays. */
 export const fillMount = (mount: string, subject = '{host}'): string => fillHost(mount, subject).replace(/\/+$/, '');
 
 export const fillHost = (template: string, host: string): string => template.replaceAll('{host}', host);

@@ -6,7 +6,7 @@ import { t } from '../../base/language.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import { type Fields, getFlag, getList, getNumber, getText } from './response.ts';
 
-/** Older servers lack some of them, and behave like this. */
+/** Settings that count as on if the role does not have them, as on older servers. */
 const ON_BY_DEFAULT = [
   'allow_wildcard_certificates',
   'allow_localhost',
@@ -17,7 +17,7 @@ const ON_BY_DEFAULT = [
   'client_flag',
 ];
 
-/** Settings have Vault’s names. */
+/** A role's settings, read by the names that Vault's API gives them. */
 export class VaultRole {
   readonly mount: string;
   readonly name: string;
@@ -93,33 +93,51 @@ export type NameRefusal =
  */
 export function checkRoleName(role: VaultRole, name: string): NameRefusal | undefined {
   const parts = name.split('@');
-  let reduced = parts.at(-1) ?? '';
-  const isWildcard = reduced.includes('*');
+  let domain = parts.at(-1) ?? '';
+  const isWildcard = domain.includes('*');
   if (parts.length > 2 || (parts.length === 2 && isWildcard)) return 'hostname';
   if (isWildcard) {
     if (!role.isOn('allow_wildcard_certificates')) return 'wildcard';
-    const dot = reduced.indexOf('.');
-    reduced = dot < 0 ? '' : reduced.slice(dot + 1);
-    if (reduced.includes('*')) return 'hostname';
+    const dot = domain.indexOf('.');
+    domain = dot < 0 ? '' : domain.slice(dot + 1);
+    if (domain.includes('*')) return 'hostname';
   }
-  if (role.isOn('enforce_hostnames') && reduced !== '' && !isHostname(reduced)) return 'hostname';
+  if (role.isOn('enforce_hostnames') && domain !== '' && !isHostname(domain)) return 'hostname';
   if (role.isOn('allow_any_name')) return undefined;
-  const local = reduced === 'localhost' || reduced === 'localdomain';
-  const belowLocal = role.isOn('allow_subdomains') && /\.local(host|domain)$/.test(reduced);
-  if (role.isOn('allow_localhost') && (local || belowLocal)) return undefined;
-  const domains = role.list('allowed_domains').filter((domain) => domain !== '');
-  const same = (domain: string) =>
-    [name, ...(parts.length === 2 ? [reduced] : [])].some((each) => each.toLowerCase() === domain.toLowerCase());
-  const below = (domain: string) =>
-    reduced.endsWith(`.${domain}`) || (isWildcard && reduced.toLowerCase() === domain.toLowerCase());
-  const like = (domain: string) => domain.includes('*') && matchesGlob(domain, name);
-  if (role.isOn('allow_bare_domains') && domains.some(same)) return undefined;
-  if (role.isOn('allow_subdomains') && domains.some(below)) return undefined;
-  if (role.isOn('allow_glob_domains') && domains.some(like)) return undefined;
-  if (local) return 'localhost';
-  if (domains.some(same)) return 'bare';
-  if (domains.some(like)) return 'glob';
-  return domains.some(below) ? 'subdomain' : 'domains';
+  return checkAllowedDomains(role, { name, domain, isWildcard, isEmail: parts.length === 2 });
+}
+
+interface ParsedName {
+  name: string;
+  /** The name without the mailbox of an email address, and without a wildcard label. */
+  domain: string;
+  isWildcard: boolean;
+  isEmail: boolean;
+}
+
+/** Checks a well-formed name against `allow_localhost` and `allowed_domains`. */
+function checkAllowedDomains(
+  role: VaultRole,
+  { name, domain, isWildcard, isEmail }: ParsedName,
+): NameRefusal | undefined {
+  const isLocal = domain === 'localhost' || domain === 'localdomain';
+  const isBelowLocal = role.isOn('allow_subdomains') && /\.local(host|domain)$/.test(domain);
+  if (role.isOn('allow_localhost') && (isLocal || isBelowLocal)) return undefined;
+
+  const allowed = role.list('allowed_domains').filter((each) => each !== '');
+  const isListed = (text: string) => allowed.some((each) => each.toLowerCase() === text.toLowerCase());
+  const isBareDomain = isListed(name) || (isEmail && isListed(domain));
+  const isSubdomain = allowed.some((each) => domain.endsWith(`.${each}`)) || (isWildcard && isListed(domain));
+  const isGlobMatch = allowed.some((each) => each.includes('*') && matchesGlob(each, name));
+  if (isBareDomain && role.isOn('allow_bare_domains')) return undefined;
+  if (isSubdomain && role.isOn('allow_subdomains')) return undefined;
+  if (isGlobMatch && role.isOn('allow_glob_domains')) return undefined;
+
+  // The refusal names the setting that would allow the name.
+  if (isLocal) return 'localhost';
+  if (isBareDomain) return 'bare';
+  if (isGlobMatch) return 'glob';
+  return isSubdomain ? 'subdomain' : 'domains';
 }
 
 /** Applies `cn_validations` after the rules for all names. */
@@ -131,7 +149,7 @@ export function checkCommonName(role: VaultRole, name: string): NameRefusal | un
   return validations.includes(name.includes('@') ? 'email' : 'hostname') ? undefined : 'validation';
 }
 
-/** Until OpenBao 2.6.1 only addresses that did not come from the request were checked (GHSA-g892-p242-8g86). */
+/** Up to version 2.6.1, OpenBao does not check the IP addresses that it takes from the CSR (GHSA-g892-p242-8g86). */
 const isRequestUnchecked = (version = ''): boolean =>
   /^v?\d+\.\d+\.\d+/.test(version) && compareVersions(version.replace(/^v/, ''), '2.6.2') < 0;
 

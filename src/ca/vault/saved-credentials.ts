@@ -11,9 +11,10 @@ export const getSavedCredentialsPath = (folder: string): string => join(folder, 
 /** Credentials from the environment or a flag take precedence. @throws WizardError `bad-input` for an unusable file */
 export async function addSavedCredentials(folder: string, given?: VaultSecrets): Promise<VaultSecrets | undefined> {
   const path = getSavedCredentialsPath(folder);
-  // A saved secret of one host would override a given one for all hosts.
-  const hasShared = [getVariable('approle'), getVariable('userpass')].some((name) => given?.byVariable[name]);
-  if (hasShared || !existsSync(path)) return given;
+  // If the user supplies one secret for all hosts, the file is ignored: its secrets for single hosts would take
+  // precedence.
+  const hasSharedSecret = [getVariable('approle'), getVariable('userpass')].some((name) => given?.byVariable[name]);
+  if (hasSharedSecret || !existsSync(path)) return given;
   const { byVariable } = await readCredentialsFile(path);
   const saved = Object.keys(byVariable).filter((name) => given?.byVariable[name] === undefined);
   return { ...given, saved, byVariable: { ...byVariable, ...given?.byVariable } };

@@ -20,29 +20,29 @@ export class VaultSession {
   /** "etcd-pi1 (userpass)". */
   readonly label: string;
   readonly #token: string;
-  readonly #obtained: boolean;
+  readonly #isFromLogin: boolean;
 
   /** @param obtained the token comes from a login of this run and is revoked by {@link close} */
   constructor(client: VaultClient, token: string, { label, obtained }: { label: string; obtained: boolean }) {
     this.client = client;
     this.label = label;
     this.#token = token;
-    this.#obtained = obtained;
+    this.#isFromLogin = obtained;
   }
 
   /** @throws VaultError; WizardError `interrupted` */
   request(options: SessionRequest): Promise<VaultResponse> {
-    return this.client.request(this.#mine(options));
+    return this.client.request(this.#withToken(options));
   }
 
   /** As `request`, but sent only once in a run. */
   read(options: SessionRequest): Promise<VaultResponse> {
-    return this.client.read(this.#mine(options));
+    return this.client.read(this.#withToken(options));
   }
 
-  /** @param answer an accepted one of 400 or above */
+  /** @param answer a response with a status of 400 or above, which `accept` kept from being thrown */
   createError(answer: VaultResponse, options: SessionRequest): VaultError {
-    return this.client.createError(answer, this.#mine(options));
+    return this.client.createError(answer, this.#withToken(options));
   }
 
   write(path: string, body: RequestOptions['body'], purpose: string): Promise<VaultResponse> {
@@ -77,9 +77,9 @@ export class VaultSession {
 
   /** Revokes a token that this run obtained. Never rejects: the token also expires by itself. */
   async close(): Promise<void> {
-    if (!this.#obtained) return;
+    if (!this.#isFromLogin) return;
     await this.request({ method: 'POST', path: 'auth/token/revoke-self', isFinal: true }).catch(() => undefined);
   }
 
-  #mine = (options: SessionRequest): RequestOptions => ({ ...options, token: this.#token, as: this.label });
+  #withToken = (options: SessionRequest): RequestOptions => ({ ...options, token: this.#token, as: this.label });
 }

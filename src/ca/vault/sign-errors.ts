@@ -22,7 +22,7 @@ export interface SignAttempt {
   role: string;
 }
 
-/** What the inspection would have found if it had been allowed to read the role. */
+/** Vault's messages for each kind of refusal. The plan predicts these, unless the login may not read its role. */
 const REFUSALS: readonly [VaultKind, RegExp][] = [
   [
     'name-not-allowed',

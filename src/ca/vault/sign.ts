@@ -30,14 +30,14 @@ export interface SignOptions {
   now(): number;
 }
 
-/** Distance to the CA’s end, milliseconds: the request takes some seconds, and clocks differ. */
-const MARGIN = 300_000;
+/** A certificate ends this long before its CA, because the request takes some seconds and clocks differ. */
+const CA_EXPIRY_MARGIN_MS = 300_000;
 
 /** @throws VaultError when Vault refuses, or when etcd could not use the certificate */
 export async function signLeaf(spec: LeafSpec, options: SignOptions): Promise<IssuedLeaf> {
   const { session, mount, role, anchor, hasFixedEnd, now } = options;
   const { csrPem, keyPem } = await createCsr(spec);
-  const validity = Math.min(spec.validityDays * DAY_MS, anchor.info.notAfter - now() - MARGIN);
+  const validityMs = Math.min(spec.validityDays * DAY_MS, anchor.info.notAfter - now() - CA_EXPIRY_MARGIN_MS);
   const request = {
     method: 'POST',
     path: buildPath(mount, 'sign', role),
@@ -54,7 +54,7 @@ export async function signLeaf(spec: LeafSpec, options: SignOptions): Promise<Is
       ip_sans: spec.ipAddresses.join(','),
       exclude_cn_from_sans: true,
       format: 'pem',
-      ttl: hasFixedEnd ? undefined : `${Math.max(60, Math.floor(validity / 1000))}s`,
+      ttl: hasFixedEnd ? undefined : `${Math.max(60, Math.floor(validityMs / 1000))}s`,
     },
     accept: [400, 403, 404, 500],
   });
@@ -83,49 +83,49 @@ function verifyCertificate(
   { pem, above, keyPem, anchor, now }: SignedCertificate,
   rolePath: string,
 ): Certificate[] {
-  const fail = (what: string, why: string, next: string[] = [], kind: VaultKind = 'wrong-certificate') =>
+  const createError = (what: string, why: string, next: string[] = [], kind: VaultKind = 'wrong-certificate') =>
     new VaultError(kind, what, { why, next, host: spec.host, step: t`issuing ${spec.id}` });
-  const inspectRole = [t`Check the role’s settings:`, `vault read ${cleanLine(rolePath)}`];
+  const roleAdvice = [t`Check the role’s settings:`, `vault read ${cleanLine(rolePath)}`];
   let leaf: Certificate;
   let others: Certificate[];
   try {
     [leaf, ...others] = [...parseCertificates(pem), ...parseChain(above)];
   } catch (cause) {
-    throw fail(t`Vault returned no valid certificate for ${spec.id}.`, asWizardError(cause).message);
+    throw createError(t`Vault returned no valid certificate for ${spec.id}.`, asWizardError(cause).message);
   }
   const { info } = leaf;
   if (info.publicKey !== readPublicKey(keyPem))
-    throw fail(
+    throw createError(
       t`Vault returned a certificate for ${spec.id} that does not match the requested key.`,
       t`A proxy between this computer and Vault modified the request or the response.`,
       [t`Nothing was installed. Find that proxy before you continue.`],
     );
   if (info.notBefore > now)
-    throw fail(
+    throw createError(
       t`Vault’s clock is ahead of this computer’s: the certificate for ${spec.id} is not valid yet.`,
       t`It becomes valid in ${formatDuration(info.notBefore - now)}.`,
       [t`Sync both clocks with NTP, then run the same command again:`, 'timedatectl'],
       'clock',
     );
   const chain = orderChain(leaf, others, now).chain.filter((each) => !each.info.selfSigned);
-  const sent = chain.map((each) => each.info);
-  const differences = findLeafProblems(spec, info, now, anchor.info, sent, 'usages');
+  const sentChain = chain.map((each) => each.info);
+  const differences = findLeafProblems(spec, info, now, anchor.info, sentChain, 'usages');
   if (differences.length > 0)
-    throw fail(
+    throw createError(
       t`The certificate that Vault signed does not match what ${spec.id} needs.`,
       `${differences.join('; ')}.`,
-      inspectRole,
+      roleAdvice,
     );
-  const verified = verifyForRole(spec.role, {
+  const verification = verifyForRole(spec.role, {
     leaf: toCertificatePem(leaf, ...chain),
     roots: toCertificatePem(anchor),
     now,
   });
-  if (!verified.ok)
-    throw fail(
+  if (!verification.ok)
+    throw createError(
       t`etcd would reject the certificate that Vault signed for ${spec.id}.`,
-      verified.problems.map(({ message }) => message).join(' '),
-      inspectRole,
+      verification.problems.map(({ message }) => message).join(' '),
+      roleAdvice,
     );
   return [leaf, ...chain];
 }

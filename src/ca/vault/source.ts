@@ -1,4 +1,7 @@
-/** Vault as the CA: logs in only when something has to be signed, and never sends a key. */
+/**
+ * Vault or OpenBao as the cluster's CA: inspects it for the plan, and has it sign certificates. It logs in only when
+ * something has to be signed, and never sends a private key.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { createInterruptedError, WizardError } from '../../base/errors.ts';
@@ -44,13 +47,14 @@ class VaultSource implements CertificateAuthority {
   readonly #vault: NonNullable<VaultSourceOptions['profile']['ca']['vault']>;
   readonly #client: VaultClient;
   readonly access: VaultAccess;
-  #trusted: Pick<AuthorityFacts, 'anchors' | 'chainPem'> | undefined;
+  /** The signing CA and its chain, from the last inspection that found them. */
+  #inspectedCa: Pick<AuthorityFacts, 'anchors' | 'chainPem'> | undefined;
 
   constructor(options: VaultSourceOptions, vault: NonNullable<VaultSourceOptions['profile']['ca']['vault']>) {
     const { newHost, signal, now, report } = options;
     this.#options = options;
     this.#vault = vault;
-    // Only for "vault prepare".
+    // The client uses this argument only to recommend `vault prepare`, which must also be told about a joining host.
     const profileArg = options.profileArg + (newHost === undefined ? '' : ` --new-host ${quote(newHost)}`);
     this.#client = new VaultClient(vault, { signal, profileArg, now, report });
     this.access = new VaultAccess(options, vault, this.#client);
@@ -58,7 +62,7 @@ class VaultSource implements CertificateAuthority {
 
   async examine(due: readonly LeafSpec[]): Promise<AuthorityFacts> {
     const { origin, isPlainHttp } = this.#client;
-    const mounts = this.#mounts(due);
+    const mounts = this.#listMounts(due);
     const facts = createFacts(
       t`Vault at ${origin}, ${mounts.length === 1 ? t`mount` : t`mounts`} ${formatList(mounts.map(cleanLine))}`,
     );
@@ -73,13 +77,13 @@ class VaultSource implements CertificateAuthority {
     facts.checks.push(
       t`Vault at ${origin} is reachable and unsealed${version === undefined ? '' : t` (version ${cleanLine(version)})`}.`,
     );
-    if (due.length === 0 && this.#trusted !== undefined) return { ...facts, ...this.#trusted };
+    if (due.length === 0 && this.#inspectedCa !== undefined) return { ...facts, ...this.#inspectedCa };
     const assignments = due.map((leaf) => assignRole(this.#vault, leaf));
     const isLoggedIn = await this.#inspectLogins(assignments, facts);
-    // Without certificates only the CA is checked; without a login nothing more can be.
+    // If certificates are due but no login worked, their roles are unknown, and so are the issuers of those roles.
     if (due.length === 0 || isLoggedIn) addToFacts(facts, await this.#inspectIssuers(assignments, mounts, facts));
     const { anchors, chainPem } = facts;
-    if (anchors.client !== undefined) this.#trusted = { anchors, chainPem };
+    if (anchors.client !== undefined) this.#inspectedCa = { anchors, chainPem };
     const backdate = Math.min(DEFAULT_BACKDATE, ...[...this.access.roles.values()].map((role) => role.backdate));
     const isForwarding = health.standby && isLoggedIn;
     facts.findings = mergeFindings([
@@ -94,7 +98,7 @@ class VaultSource implements CertificateAuthority {
     if (assignments.length === 0) return false;
     let identities: VaultIdentity[];
     try {
-      identities = this.#identities(assignments);
+      identities = this.#listIdentities(assignments);
     } catch (thrown) {
       facts.findings.push(toFinding(thrown, listLeafHosts(assignments)));
       return false;
@@ -104,12 +108,12 @@ class VaultSource implements CertificateAuthority {
       identity,
       own: assignments.filter(({ subject }) => identity.subjects.includes(subject)),
     }));
-    const inspected = await Promise.allSettled(work.map(({ identity, own }) => this.access.inspect(identity, own)));
-    for (const [index, result] of inspected.entries()) {
+    const inspections = await Promise.allSettled(work.map(({ identity, own }) => this.access.inspect(identity, own)));
+    for (const [index, result] of inspections.entries()) {
       if (result.status === 'fulfilled') for (const report of result.value) addToFacts(facts, report);
       else facts.findings.push(toFinding(result.reason, listLeafHosts(work[index]?.own ?? [])));
     }
-    return inspected.some(({ status }) => status === 'fulfilled');
+    return inspections.some(({ status }) => status === 'fulfilled');
   }
 
   /** Checks the CAs that sign; members will trust them. @param mounts used when no certificate is due */
@@ -118,7 +122,7 @@ class VaultSource implements CertificateAuthority {
     mounts: readonly string[],
     { findings, cappedDays }: AuthorityFacts,
   ): Promise<Partial<AuthorityFacts>> {
-    const wanted = new Map(
+    const issuerReferences = new Map(
       assignments.length === 0
         ? mounts.map((mount) => [mount, [mount, 'default'] as const])
         : assignments.map((each) => {
@@ -128,12 +132,12 @@ class VaultSource implements CertificateAuthority {
     );
     const issuers: Issuer[] = [];
     // The check of a login has already reported a missing mount.
-    const reported = new Set(findings.map(({ id }) => id));
+    const reportedIds = new Set(findings.map(({ id }) => id));
     for (const result of await Promise.allSettled(
-      [...wanted.values()].map((each) => readIssuer(this.#client, ...each)),
+      [...issuerReferences.values()].map((each) => readIssuer(this.#client, ...each)),
     )) {
       if (result.status === 'fulfilled') issuers.push(result.value);
-      else findings.push(...[toFinding(result.reason, [])].filter(({ id }) => !reported.has(id)));
+      else findings.push(...[toFinding(result.reason, [])].filter(({ id }) => !reportedIds.has(id)));
     }
     // A role may limit the validity more than the end of the CA does.
     const due = assignments.map(({ leaf }) => ({ ...leaf, validityDays: cappedDays[leaf.id] ?? leaf.validityDays }));
@@ -148,16 +152,16 @@ class VaultSource implements CertificateAuthority {
     const assignments = specs.map((leaf) => assignRole(this.#vault, leaf));
     const [first] = assignments;
     if (first === undefined) return [];
-    const identities = this.#identities(assignments);
+    const identities = this.#listIdentities(assignments);
     await this.access.confirm(identities);
     // Reports the first failure in the order of the identities.
     for (const opened of await Promise.allSettled(identities.map((identity) => this.access.open(identity))))
       if (opened.status === 'rejected') throw opened.reason;
-    const anchor = await this.#anchor(first);
-    let failed = false;
+    const anchor = await this.#getTrustedCa(first);
+    let hasFailed = false;
     return mapWithKeyThreads(assignments, async (assignment) => {
       // One failure ends the run, so the remaining certificates would be unused.
-      if (failed) throw createInterruptedError();
+      if (hasFailed) throw createInterruptedError();
       const identity = identities.find(({ subjects }) => subjects.includes(assignment.subject));
       if (identity === undefined) throw new WizardError('bug', t`No identity is set up to sign ${assignment.leaf.id}.`);
       const sign = (session: VaultSession) =>
@@ -175,7 +179,7 @@ class VaultSource implements CertificateAuthority {
       } catch (thrown) {
         // The token may have expired while the user read the plan.
         const isExpired = thrown instanceof VaultError && thrown.kind === 'token-invalid' && identity.auth !== 'token';
-        failed ||= !isExpired;
+        hasFailed ||= !isExpired;
         if (!isExpired) throw thrown;
         await this.access.logins.forget(identity, session);
         return sign(await this.access.open(identity));
@@ -191,18 +195,20 @@ class VaultSource implements CertificateAuthority {
     await this.#client.close();
   }
 
-  /** The CA that members trust: the adopted one, else the inspected one. */
-  async #anchor(assignment: RoleAssignment): Promise<Certificate> {
-    const kept = (await this.#options.state.read()).ca.client?.certificatePem ?? this.#trusted?.anchors.client;
-    if (kept !== undefined) return parseCertificates(kept)[0];
+  /**
+   * The CA that members trust: the one in the state folder, else the one that was inspected, else the role's issuer.
+   */
+  async #getTrustedCa(assignment: RoleAssignment): Promise<Certificate> {
+    const knownPem = (await this.#options.state.read()).ca.client?.certificatePem ?? this.#inspectedCa?.anchors.client;
+    if (knownPem !== undefined) return parseCertificates(knownPem)[0];
     return (await readIssuer(this.#client, assignment.mount, this.#getIssuer(assignment))).ca;
   }
 
-  #identities(assignments: readonly RoleAssignment[]): VaultIdentity[] {
+  #listIdentities(assignments: readonly RoleAssignment[]): VaultIdentity[] {
     return this.access.listIdentities(assignments.map(({ subject }) => subject));
   }
 
-  #mounts(due: readonly LeafSpec[]): string[] {
+  #listMounts(due: readonly LeafSpec[]): string[] {
     const { profile } = this.#options;
     const subjects =
       due.length > 0 ? due.map((leaf) => assignRole(this.#vault, leaf).subject) : profile.hosts.map(({ name }) => name);

@@ -11,18 +11,24 @@ import { formatNamespaceFlag } from './errors.ts';
 import { listIdentities, type VaultIdentity } from './identity.ts';
 import { buildPath, getSubject } from './path.ts';
 
-/** The commands that remove them. @param left the removed host; absent if the whole cluster was uninstalled */
-export function listLoginRemovals(profile: Profile, left?: string): string[] {
+/**
+ * The commands that remove the unused logins.
+ * @param removedHost the host that left the cluster; absent if the whole cluster was uninstalled
+ */
+export function listLoginRemovals(profile: Profile, removedHost?: string): string[] {
   const { vault } = profile.ca;
   if (profile.ca.source !== 'vault' || vault === undefined || vault.auth === 'token') return [];
-  const used = unique(listLeafSpecs(profile).map(getSubject));
-  const stay = left === undefined ? [] : listIdentities(vault, used, {}).map(({ key }) => key);
-  return listIdentities(vault, left === undefined ? used : [left], {})
-    .filter(({ key }) => !stay.includes(key))
+  const subjects = unique(listLeafSpecs(profile).map(getSubject));
+  const keysInUse = removedHost === undefined ? [] : listIdentities(vault, subjects, {}).map(({ key }) => key);
+  return listIdentities(vault, removedHost === undefined ? subjects : [removedHost], {})
+    .filter(({ key }) => !keysInUse.includes(key))
     .map((each) => `vault delete${formatNamespaceFlag(vault.namespace)} ${quote(getLoginPath(each))}`);
 }
 
-/** Roles have the name of their id if `vault prepare` made them; Vault's own ids are random. */
+/**
+ * A login's path in Vault. An AppRole from `vault prepare` is named after its role ID. A role ID that Vault generated
+ * is a UUID and does not reveal the name, so the placeholder ROLE is printed.
+ */
 const getLoginPath = ({ auth, mount, name = '' }: VaultIdentity): string =>
   auth === 'userpass'
     ? buildPath('auth', mount, 'users', name)

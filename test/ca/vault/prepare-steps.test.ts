@@ -34,8 +34,8 @@ it('each step shows the commands that equal its requests, and names the rights f
   const lines = steps.flatMap((step) => [
     `=== ${step.id}`,
     ...formatPrepareStep({ step }),
-    ...Object.entries(step.look).map(([name, request]) => `reads ${name}: ${showRequest(request)}`),
-    ...step.make.map((request) => `sends ${showRequest(request)}`),
+    ...Object.entries(step.readRequests).map(([name, request]) => `reads ${name}: ${showRequest(request)}`),
+    ...step.createRequests.map((request) => `sends ${showRequest(request)}`),
     ...step.rights.map(({ path, capabilities }) => `needs ${path}: ${capabilities.join(', ')}`),
     '',
   ]);
@@ -51,7 +51,9 @@ const [USER, APPROLE] = ['user:userpass/etcd', 'approle:of-pi1/id-pi1'];
 const HCL = findStep(POLICY).hcl ?? '';
 const mounted = (config?: object): StepData => ({ mounts: { 'team/pki/': { type: 'pki', config } } });
 /** The planned object, but for these fields. */
-const stored = (id: string, fields: object = {}) => ({ object: { ...findStep(id).make[0]?.body, ...fields } });
+const stored = (id: string, fields: object = {}) => ({
+  object: { ...findStep(id).createRequests[0]?.body, ...fields },
+});
 const [RANDOM_ID, OWN_ID] = [{ roleId: { role_id: '0d4e' } }, { roleId: { role_id: 'id-pi1' } }];
 const SECRET = { secretIds: { keys: ['a'] } };
 

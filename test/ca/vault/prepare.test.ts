@@ -70,7 +70,7 @@ describe('planSteps', () => {
     const profile = profileOf({}, { certificates: { keyAlgorithm } });
     expect(stepOf(profile, 'role:pki/pi1', 'role').wanted).toMatchObject(key);
     for (const id of ['root:pki-root', 'intermediate:pki'])
-      expect(planSteps(profile).find((step) => step.id === id)?.make[0]?.body).toMatchObject(key);
+      expect(planSteps(profile).find((step) => step.id === id)?.createRequests[0]?.body).toMatchObject(key);
   });
 
   it.each([
@@ -92,9 +92,9 @@ describe('planSteps', () => {
 
   it('gives etcd’s CA path length 0 and twice the validity of certificates', () => {
     const profile = profileOf({}, { certificates: { validityDays: 3650 } });
-    const { make, days } = stepOf(profile, 'intermediate:pki', 'intermediate');
+    const { createRequests, days } = stepOf(profile, 'intermediate:pki', 'intermediate');
     expect(days).toBe(7300);
-    expect(make[1]?.body).toMatchObject({ max_path_length: 0, ttl: `${7300 * 24}h` });
+    expect(createRequests[1]?.body).toMatchObject({ max_path_length: 0, ttl: `${7300 * 24}h` });
     expect(stepOf(profile, 'mount:pki', 'mount').maxLeaseSeconds).toBe(7300 * 86_400);
   });
 });

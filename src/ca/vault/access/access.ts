@@ -1,4 +1,7 @@
-/** A run's access to Vault: the logins that it has, what they may do, and what is missing. */
+/**
+ * Manages a run's logins to Vault. Before a plan, it finds the "gaps": logins that lack a secret, a permission or a
+ * role for the certificates that are due. provider.ts then plans the actions that close them.
+ */
 
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
@@ -32,10 +35,13 @@ export class VaultAccess implements CaAccessControl {
   readonly #client: VaultClient;
   readonly #sources: VaultCredentialSources;
   readonly #provider: AccessProvider;
-  readonly #tests: LoginTests;
-  /** From `plan` for the next `inspect`, by identity, so that neither a failed login nor a token's use counts twice. */
+  readonly #loginTests: LoginTests;
+  /**
+   * Inspections that `plan` started, by identity. The next `inspect` reuses them, because repeating one would count
+   * another failed login toward a lockout, or spend more of a token's limited uses.
+   */
   readonly #inspections = new Map<string, Promise<Reports>>();
-  #confirmed: Promise<void> | undefined;
+  #addressConfirmation: Promise<void> | undefined;
 
   constructor(options: VaultSourceOptions, vault: VaultProfile, client: VaultClient) {
     const { profile, environment, interaction } = options;
@@ -45,14 +51,14 @@ export class VaultAccess implements CaAccessControl {
     this.#sources = { profile: profile.name, origin: client.origin, given: options.vault, environment, interaction };
     this.logins = new Logins(client, this.#sources);
     this.#provider = new AccessProvider(options, client, this.#sources);
-    this.#tests = new LoginTests(options, vault);
+    this.#loginTests = new LoginTests(options, vault);
   }
 
   async plan(due: readonly LeafSpec[], renewing: readonly string[]): Promise<AccessPlan> {
     const assignments = due.map((leaf) => assignRole(this.#vault, leaf));
-    const hosts = renewing.filter((host) => !this.#tests.working.has(host));
-    const nothing = { actions: [], findings: [], withoutLogin: hosts };
-    if (assignments.length === 0 && hosts.length === 0) return nothing;
+    const hosts = renewing.filter((host) => !this.#loginTests.working.has(host));
+    const emptyPlan = { actions: [], findings: [], withoutLogin: hosts };
+    if (assignments.length === 0 && hosts.length === 0) return emptyPlan;
     this.#inspections.clear();
     let identities: VaultIdentity[];
     try {
@@ -61,72 +67,85 @@ export class VaultAccess implements CaAccessControl {
       await requireMounts(this.#client, assignments);
       await this.confirm(identities);
     } catch (thrown) {
-      // The inspection or the step that needs Vault reports it.
-      if (thrown instanceof VaultError || isUnanswered(thrown)) return nothing;
+      // Nothing is lost by returning: the later inspection, or the first step that needs Vault, reports the same error.
+      if (thrown instanceof VaultError || isUnansweredPrompt(thrown)) return emptyPlan;
       throw thrown;
     }
-    const found = await Promise.all(identities.map((identity) => this.#findGap(identity, assignments, hosts)));
-    const gaps = found.filter((gap) => gap !== undefined);
-    // A secret from a flag or the environment would override a new one in every later run.
-    const planned = await this.#provider.plan(
-      gaps.filter(({ identity, lacks }) => lacks !== 'secret' || !this.#isGiven(identity)),
+    const gapByIdentity = await Promise.all(identities.map((identity) => this.#findGap(identity, assignments, hosts)));
+    const gaps = gapByIdentity.filter((gap) => gap !== undefined);
+    // No new secret is planned if the user supplies one by flag or environment, since that would override it in every
+    // later run.
+    const accessPlan = await this.#provider.plan(
+      gaps.filter(({ identity, lacks }) => lacks !== 'secret' || !this.#isSecretFromUser(identity)),
     );
-    const open = gaps.filter(({ identity, lacks }) => lacks === 'secret' && !this.#provider.getsSecret(identity));
-    const withoutLogin = hosts.filter((host) => open.some(({ identity }) => identity.subjects.includes(host)));
-    return { ...planned, withoutLogin };
+    const gapsWithoutSecret = gaps.filter(
+      ({ identity, lacks }) => lacks === 'secret' && !this.#provider.getsSecret(identity),
+    );
+    const withoutLogin = hosts.filter((host) =>
+      gapsWithoutSecret.some(({ identity }) => identity.subjects.includes(host)),
+    );
+    return { ...accessPlan, withoutLogin };
   }
 
+  /** What the identity lacks to sign its certificates or to be installed on its host; undefined if nothing. */
   async #findGap(
     identity: VaultIdentity,
     assignments: readonly RoleAssignment[],
     hosts: readonly string[],
   ): Promise<Gap | undefined> {
-    const own = assignments.filter(({ subject }) => identity.subjects.includes(subject));
+    const ownAssignments = assignments.filter(({ subject }) => identity.subjects.includes(subject));
     const gap = { identity, isForHost: hosts.some((host) => identity.subjects.includes(host)) };
     if (identity.auth !== 'token') {
       const secret = (await findCredential(identity, this.#sources))?.value;
       if (secret === undefined) return { ...gap, lacks: 'secret' };
-      const isTested = own.length === 0 || !this.#isGiven(identity);
-      if (isTested && (await this.#tests.test(identity.subjects[0] ?? '', secret)) === 'refused')
+      // If the user supplied the secret and certificates are due, the inspection below logs in and so tests it.
+      const needsLoginTest = ownAssignments.length === 0 || !this.#isSecretFromUser(identity);
+      if (needsLoginTest && (await this.#loginTests.test(identity.subjects[0] ?? '', secret)) === 'refused')
         return { ...gap, lacks: 'secret' };
     }
-    if (own.length === 0) return undefined;
-    const inspection = this.#inspectWith(this.logins.open(identity), identity, own);
+    if (ownAssignments.length === 0) return undefined;
+    const inspection = this.#inspectWith(this.logins.open(identity), identity, ownAssignments);
     this.#inspections.set(identity.key, inspection);
     try {
-      const ids = (await inspection).flatMap(({ findings = [] }) => findings.map(({ id }) => id));
-      if (ids.includes('vault-permission')) return { ...gap, lacks: 'permission' };
-      if (ids.includes('vault-unknown-role') || ids.includes('vault-role-domains')) return { ...gap, lacks: 'role' };
+      const findingIds = (await inspection).flatMap(({ findings = [] }) => findings.map(({ id }) => id));
+      if (findingIds.includes('vault-permission')) return { ...gap, lacks: 'permission' };
+      if (findingIds.includes('vault-unknown-role') || findingIds.includes('vault-role-domains'))
+        return { ...gap, lacks: 'role' };
     } catch (thrown) {
       if (thrown instanceof WrongSecretError) return { ...gap, lacks: 'secret' };
     }
     return undefined;
   }
 
-  #isGiven = ({ variable }: VaultIdentity): boolean =>
+  /** Whether the secret comes from a flag or the environment, rather than from the cluster's state folder. */
+  #isSecretFromUser = ({ variable }: VaultIdentity): boolean =>
     variable !== undefined && !this.#options.vault?.saved?.includes(variable);
 
   apply = (actionId: string): Promise<void> => this.#provider.apply(actionId);
 
-  testHostLogin = (host: string, login: string): Promise<LoginState> => this.#tests.testHost(host, login);
+  testHostLogin = (host: string, login: string): Promise<LoginState> => this.#loginTests.testHost(host, login);
 
   /** What the identity may do once the planned actions are done. @throws as {@link open} */
-  async inspect(identity: VaultIdentity, own: readonly RoleAssignment[]): Promise<Reports> {
-    const earlier = this.#provider.getSubstitute(identity) ? undefined : this.#inspections.get(identity.key);
+  async inspect(identity: VaultIdentity, ownAssignments: readonly RoleAssignment[]): Promise<Reports> {
+    const earlierInspection = this.#provider.getSubstitute(identity) ? undefined : this.#inspections.get(identity.key);
     this.#inspections.delete(identity.key);
     // Without the mount, Vault is not set up, and a prompt would ask for a secret that does not exist.
-    if (this.#isUnknown(identity)) await requireMounts(this.#client, own);
-    const reports = await (earlier ?? this.#inspectWith(this.open(identity), identity, own));
+    if (this.#needsSecretPrompt(identity)) await requireMounts(this.#client, ownAssignments);
+    const reports = await (earlierInspection ?? this.#inspectWith(this.open(identity), identity, ownAssignments));
     return reports.map(({ findings = [], ...report }) => ({
       ...report,
       findings: findings.filter((finding) => !this.#provider.resolves(identity, finding)),
     }));
   }
 
-  #isUnknown = ({ auth, variable }: VaultIdentity): boolean => auth !== 'token' && variable === undefined;
+  #needsSecretPrompt = ({ auth, variable }: VaultIdentity): boolean => auth !== 'token' && variable === undefined;
 
-  async #inspectWith(session: Promise<VaultSession>, identity: VaultIdentity, own: readonly RoleAssignment[]) {
-    return inspectLogin(identity, await session, own, this.roles, this.#options.now());
+  async #inspectWith(
+    session: Promise<VaultSession>,
+    identity: VaultIdentity,
+    ownAssignments: readonly RoleAssignment[],
+  ) {
+    return inspectLogin(identity, await session, ownAssignments, this.roles, this.#options.now());
   }
 
   /** @throws VaultError; WizardError `no-terminal`, `interrupted` */
@@ -134,7 +153,7 @@ export class VaultAccess implements CaAccessControl {
     try {
       return this.#provider.getSubstitute(identity) ?? (await this.logins.open(identity));
     } catch (thrown) {
-      if (!this.#provider.wantsAdmin || !isUnanswered(thrown)) throw thrown;
+      if (!this.#provider.wantsAdmin || !isUnansweredPrompt(thrown)) throw thrown;
       throw thrown.extend({ next: [...thrown.next, ...this.#adviseOnSecret()] });
     }
   }
@@ -152,20 +171,21 @@ export class VaultAccess implements CaAccessControl {
   async getHostLogin(host: string): Promise<string> {
     const [identity] = this.listIdentities([host]);
     if (identity === undefined) throw new WizardError('bug', t`${host} has no Vault login.`);
-    let secret = this.#tests.working.get(host);
+    let secret = this.#loginTests.working.get(host);
     if (secret === undefined) {
       await this.confirm([identity]);
       secret = await this.logins.getSecret(identity);
-      await this.#tests.recordDelivery(host, secret);
+      await this.#loginTests.recordDelivery(host, secret);
     }
     return JSON.stringify(
       identity.auth === 'approle' ? { role_id: identity.name, secret_id: secret } : { password: secret },
     );
   }
 
+  /** Has the user confirm Vault's address before the first credential is sent, once in a run. */
   confirm(identities: readonly VaultIdentity[]): Promise<void> {
     const { state, environment, interaction, now } = this.#options;
-    this.#confirmed ??= confirmAddress({
+    this.#addressConfirmation ??= confirmAddress({
       origin: this.#client.origin,
       caFile: this.#vault.caFile,
       what: describeCredentials(identities),
@@ -174,7 +194,7 @@ export class VaultAccess implements CaAccessControl {
       interaction,
       now,
     });
-    return this.#confirmed;
+    return this.#addressConfirmation;
   }
 
   listIdentities(subjects: readonly string[]): VaultIdentity[] {
@@ -182,5 +202,5 @@ export class VaultAccess implements CaAccessControl {
   }
 }
 
-const isUnanswered = (thrown: unknown): thrown is WizardError =>
+const isUnansweredPrompt = (thrown: unknown): thrown is WizardError =>
   thrown instanceof WizardError && thrown.code === 'no-terminal';

@@ -1,4 +1,9 @@
-/** Finds a token that may add roles and logins, and reads with it what Vault has. */
+/**
+ * Finds an admin token, with which a plan can add roles and logins to Vault, and reads Vault's current state with it.
+ *
+ * Guard: a token from the environment or from ~/.vault-token changes only a Vault that the wizard set up. Any other
+ * Vault needs a token that the user types for this purpose. Every plan passes this, through provider.ts.
+ */
 
 import { WizardError } from '../../../base/errors.ts';
 import { formatList } from '../../../base/format.ts';
@@ -22,7 +27,7 @@ export const ADMIN: VaultIdentity = {
 
 const TRIES = 3;
 
-interface Reading {
+interface AdminView {
   session: VaultSession;
   steps: InspectedStep[];
 }
@@ -31,7 +36,7 @@ export class Admin {
   readonly #client: VaultClient;
   readonly #sources: VaultCredentialSources;
   readonly #now: () => number;
-  #typed: string | undefined;
+  #typedToken: string | undefined;
   #hasAsked = false;
 
   constructor(client: VaultClient, sources: VaultCredentialSources, now: () => number) {
@@ -40,29 +45,33 @@ export class Admin {
     this.#now = now;
   }
 
-  /** @param subjects named in the prompt; none: no prompt @returns undefined without a suitable token */
-  async read(steps: readonly PrepareStep[], subjects: readonly string[]): Promise<Reading | undefined> {
-    if (this.#typed !== undefined) return this.#readWith(this.#typed, steps);
-    const found = await findCredential(ADMIN, this.#sources).catch(ignoreBadToken);
-    const reading = found && (await this.#readWith(found.value, steps).catch(ignoreBadToken));
+  /**
+   * Reads the state of these steps with an admin token.
+   * @param subjects the hosts and clients that the prompt names; if empty, the user is not prompted
+   * @returns undefined without a suitable token
+   */
+  async read(steps: readonly PrepareStep[], subjects: readonly string[]): Promise<AdminView | undefined> {
+    if (this.#typedToken !== undefined) return this.#readWith(this.#typedToken, steps);
+    const credential = await findCredential(ADMIN, this.#sources).catch(ignoreBadToken);
+    const view = credential && (await this.#readWith(credential.value, steps).catch(ignoreBadToken));
     // A token that happens to be set is no consent to change a Vault that its owner manages.
-    if (reading && isManaged(reading.steps)) return reading;
+    if (view && isManaged(view.steps)) return view;
     if (this.#hasAsked || subjects.length === 0) return undefined;
     this.#hasAsked = true;
     for (let tries = 1; ; tries += 1) {
       const token = await this.#ask(subjects, tries > 1);
       if (!token) return undefined;
       try {
-        const typed = await this.#readWith(token, steps);
-        this.#typed = token;
-        return typed;
+        const typedView = await this.#readWith(token, steps);
+        this.#typedToken = token;
+        return typedView;
       } catch (thrown) {
         if (tries === TRIES || !isBadToken(thrown)) throw thrown;
       }
     }
   }
 
-  async #readWith(token: string, steps: readonly PrepareStep[]): Promise<Reading> {
+  async #readWith(token: string, steps: readonly PrepareStep[]): Promise<AdminView> {
     if (!/^[\x21-\x7e]+$/.test(token))
       throw new VaultError('token-invalid', t`A token contains only ASCII characters and no spaces.`);
     const session = new VaultSession(this.#client, token, { label: ADMIN.label, obtained: false });

@@ -1,4 +1,9 @@
-/** Tests logins while planning, without using up a secret ID or locking an account. */
+/**
+ * Tests whether Vault accepts a login's secret, while a plan is made.
+ *
+ * Guard: a test neither uses a login up nor locks it. A secret ID that may have a use limit is not tried, and is
+ * reported as `limited`. A refused secret is not tried again for an hour. Every plan with `renewOnHosts` passes this.
+ */
 
 import { WizardError } from '../../../base/errors.ts';
 import { withTimeout } from '../../../base/parallel.ts';
@@ -11,7 +16,10 @@ import { Logins } from '../logins.ts';
 import { isReusableSecretId } from '../prepare/write-credentials.ts';
 import { digestSecret, isPreparedByWizard, readLoginRecord, updateLoginRecord } from './record.ts';
 
-/** Vault locks a login after five failures, and forgets them after 15 minutes without one. */
+/**
+ * How long a refused secret is not tried again. Vault locks a login after five failures, and forgets them after 15
+ * minutes without one.
+ */
 const RETRY_MS = 3_600_000;
 /** A plan that signs nothing should not wait for a Vault that is down. */
 const TIMEOUT_MS = 5000;
@@ -30,15 +38,20 @@ export class LoginTests {
     this.#vault = vault;
   }
 
-  /** @param login the host's file. Only its secret is used, so a host cannot make another login fail. */
+  /**
+   * Tests the login that is installed on a host.
+   * @param login the content of the host's file. Only its secret is used, so that a host cannot cause failed logins
+   * under another name
+   */
   async testHost(host: string, login: string): Promise<LoginState> {
     const secret = readSecret(login, this.#vault.auth === 'approle' ? 'secret_id' : 'password');
     if (secret === undefined) return 'refused';
     const result = await this.test(host, secret);
     if (result === 'works') this.working.set(host, secret);
     if (result !== 'limited') return result;
-    const replacement = (await readLoginRecord(this.#options.state)).replaced[host];
-    return replacement === undefined || replacement === digestSecret(host, secret) ? result : 'refused';
+    // A secret that cannot be tested still counts as refused if the record shows that another one has replaced it.
+    const replacementDigest = (await readLoginRecord(this.#options.state)).replaced[host];
+    return replacementDigest === undefined || replacementDigest === digestSecret(host, secret) ? result : 'refused';
   }
 
   /** Each secret is tried once in a run. @throws WizardError `interrupted` */
@@ -49,7 +62,10 @@ export class LoginTests {
     return result;
   }
 
-  /** Vault has accepted this secret, and the host is about to get it. */
+  /**
+   * Clears the record's doubts about a host. Call it when Vault has accepted the secret, and the host is about to get
+   * it.
+   */
   recordDelivery(host: string, secret: string): Promise<void> {
     return updateLoginRecord(this.#options.state, ({ refused, replaced }) => {
       delete refused[digestSecret(host, secret)];
@@ -70,8 +86,8 @@ export class LoginTests {
     const result = await this.#logIn(subject, secret);
     if (result === 'refused')
       await updateLoginRecord(state, (record) => {
-        const recent = Object.entries(record.refused).filter(([, at]) => isRecent(at));
-        record.refused = { ...Object.fromEntries(recent), [digest]: now() };
+        const recentRefusals = Object.entries(record.refused).filter(([, at]) => isRecent(at));
+        record.refused = { ...Object.fromEntries(recentRefusals), [digest]: now() };
       });
     return result;
   }

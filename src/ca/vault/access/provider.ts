@@ -1,4 +1,10 @@
-/** The one place that gives a plan the Vault roles and logins that it needs. Planning only reads. */
+/**
+ * Adds to a plan the Vault roles, policies and logins that it needs, and creates them when the plan is applied.
+ * Planning only reads.
+ *
+ * Guard: a run from a timer never changes Vault, and a password is reset only if a user reads the plan, so never with
+ * `--yes`. Every plan passes this, through engine/ca-access.ts.
+ */
 
 import { WizardError } from '../../../base/errors.ts';
 import { formatList } from '../../../base/format.ts';
@@ -24,7 +30,9 @@ import { getActionId, selectTasks, toAction } from './tasks.ts';
 /** An identity that cannot do what the plan needs. */
 export interface Gap {
   identity: VaultIdentity;
-  /** secret: it cannot log in. permission: it may not use its role. role: that is missing, or refuses a name. */
+  /**
+   * `secret`: it cannot log in. `permission`: it may not use its role. `role`: its role is missing, or refuses a name.
+   */
   lacks: 'secret' | 'permission' | 'role';
   /** Its secret is to be installed on a host. */
   isForHost: boolean;
@@ -37,14 +45,14 @@ export class AccessProvider {
   readonly #client: VaultClient;
   readonly #sources: VaultCredentialSources;
   readonly #admin: Admin;
-  #session: VaultSession | undefined;
-  #planned: (Gap & { tasks: Task[] })[] = [];
+  #adminSession: VaultSession | undefined;
+  #plannedGaps: (Gap & { tasks: Task[] })[] = [];
   /** Hosts whose secret only `vault prepare` may replace. */
   needingReset: string[] = [];
   /** The run has asked for an admin token, or would have on a terminal. */
   wantsAdmin = false;
 
-  /** @param sources get the new secrets */
+  /** @param sources new secrets are added to these, so that the rest of the run can log in with them */
   constructor(options: Options, client: VaultClient, sources: VaultCredentialSources) {
     this.#options = options;
     this.#client = client;
@@ -55,58 +63,62 @@ export class AccessProvider {
   /** Without an admin token nothing is planned, and Vault is left to its owner. */
   async plan(gaps: readonly Gap[]): Promise<Omit<AccessPlan, 'withoutLogin'>> {
     const { profile, interaction } = this.#options;
-    this.#planned = [];
-    const reading = await this.#read(gaps);
-    if (reading === undefined) return { actions: [], findings: [] };
-    const all = gaps.map((gap) => {
+    this.#plannedGaps = [];
+    const adminView = await this.#readAsAdmin(gaps);
+    if (adminView === undefined) return { actions: [], findings: [] };
+    const gapsWithTasks = gaps.map((gap) => {
       const lacksSecret = gap.lacks === 'secret';
       const mayResetPassword = gap.isForHost && interaction.readsPlans === true;
       const tasks = listLogins(profile)
         .filter(({ principals }) => principals.some((each) => gap.identity.subjects.includes(each)))
-        .flatMap((login) => selectTasks(reading.steps, { login, lacksSecret, mayResetPassword }));
+        .flatMap((login) => selectTasks(adminView.steps, { login, lacksSecret, mayResetPassword }));
       return { ...gap, tasks };
     });
     // The admin's token can sign in place of a login, but a host needs its own secret.
-    const blocked = all.filter(
+    const blockedGaps = gapsWithTasks.filter(
       ({ lacks, isForHost, tasks }) => lacks === 'secret' && isForHost && !hasTask(tasks, 'identity'),
     );
-    this.needingReset = blocked.flatMap(({ identity }) => identity.subjects);
-    const planned = all.filter((gap) => !blocked.includes(gap));
+    this.needingReset = blockedGaps.flatMap(({ identity }) => identity.subjects);
+    const plannedGaps = gapsWithTasks.filter((gap) => !blockedGaps.includes(gap));
     const tasks = uniqueBy(
-      planned.flatMap((each) => each.tasks),
+      plannedGaps.flatMap((each) => each.tasks),
       getActionId,
     );
-    await requireTaskRights(reading.session, tasks);
-    this.#session = reading.session;
-    this.#planned = planned;
-    return { actions: tasks.flatMap(toAction), findings: this.#describe() };
+    await requireTaskRights(adminView.session, tasks);
+    this.#adminSession = adminView.session;
+    this.#plannedGaps = plannedGaps;
+    return { actions: tasks.flatMap(toAction), findings: this.#listFindings() };
   }
 
   /** The admin's session, while the identity has no login of its own that could sign. */
   getSubstitute(identity: VaultIdentity): VaultSession | undefined {
-    const gap = this.#find(identity);
-    return gap && needsSubstitute(gap) ? this.#session : undefined;
+    const gap = this.#findGap(identity);
+    return gap && needsSubstitute(gap) ? this.#adminSession : undefined;
   }
 
-  getsSecret = (identity: VaultIdentity): boolean => this.#has(identity, 'identity');
+  getsSecret = (identity: VaultIdentity): boolean => this.#hasPlannedTask(identity, 'identity');
 
   /** Whether the planned actions remove the cause of this finding about the identity. */
   resolves(identity: VaultIdentity, { id }: PreflightFinding): boolean {
-    if (id === 'vault-unknown-role' || id === 'vault-role-domains') return this.#has(identity, 'role');
+    if (id === 'vault-unknown-role' || id === 'vault-role-domains') return this.#hasPlannedTask(identity, 'role');
     if (id !== 'vault-permission') return false;
-    return this.getSubstitute(identity) ? this.getsSecret(identity) : this.#has(identity, 'policy');
+    return this.getSubstitute(identity) ? this.getsSecret(identity) : this.#hasPlannedTask(identity, 'policy');
   }
 
   async apply(actionId: string): Promise<void> {
-    const task = this.#planned.flatMap(({ tasks }) => tasks).find((each) => getActionId(each) === actionId);
-    if (task === undefined || this.#session === undefined) throw new WizardError('bug', t`No step for ${actionId}.`);
+    const task = this.#plannedGaps.flatMap(({ tasks }) => tasks).find((each) => getActionId(each) === actionId);
+    if (task === undefined || this.#adminSession === undefined)
+      throw new WizardError('bug', t`No step for ${actionId}.`);
     const secret = await this.#createSecret(task);
-    await performTask(this.#session, { ...task, secret }, [], this.#options.now());
+    await performTask(this.#adminSession, { ...task, secret }, [], this.#options.now());
     this.#client.forgetAnswers();
-    if (secret !== undefined) this.#planned = this.#planned.filter(({ tasks }) => !tasks.includes(task));
+    if (secret !== undefined) this.#plannedGaps = this.#plannedGaps.filter(({ tasks }) => !tasks.includes(task));
   }
 
-  /** Saved before Vault gets it. Always a new one, because an earlier secret may have been revoked on purpose. */
+  /**
+   * Creates a login's secret, and saves it before Vault gets it. An earlier secret is never reused, because it may have
+   * been revoked on purpose.
+   */
   async #createSecret({ inspected }: Task): Promise<string | undefined> {
     if (inspected.step.kind !== 'identity') return undefined;
     const { identity, type: auth } = inspected.step;
@@ -126,7 +138,8 @@ export class AccessProvider {
     return secret;
   }
 
-  async #read(gaps: readonly Gap[]) {
+  /** Reads Vault's state with an admin token. @returns undefined if this run must not, or cannot, change Vault */
+  async #readAsAdmin(gaps: readonly Gap[]) {
     const { profile, state, isUnattended } = this.#options;
     if (gaps.length === 0 || isUnattended) return undefined;
     const steps = listAccessSteps(profile);
@@ -134,58 +147,63 @@ export class AccessProvider {
     const mayAsk = (await isPreparedByWizard(profile.name, state)) || (await this.#hasNewLogin(gaps));
     this.wantsAdmin = mayAsk;
     if (!mayAsk && this.#sources.given?.token === undefined) return undefined;
-    const reading = await this.#admin.read(steps, mayAsk ? gaps.flatMap(({ identity }) => identity.subjects) : []);
+    const adminView = await this.#admin.read(steps, mayAsk ? gaps.flatMap(({ identity }) => identity.subjects) : []);
     // A missing auth method is a mistake in the profile, or a task for `vault prepare`.
-    const lacksMethod = reading?.steps.some((each) => each.step.kind === 'auth' && each.state.state !== 'done');
-    return lacksMethod ? undefined : reading;
+    const lacksMethod = adminView?.steps.some((each) => each.step.kind === 'auth' && each.state.state !== 'done');
+    return lacksMethod ? undefined : adminView;
   }
 
-  /** The secret of a host or client that is new to a running cluster probably does not exist yet. */
+  /**
+   * Whether a host or client that is new to a running cluster lacks a secret. Its login probably does not exist yet.
+   */
   async #hasNewLogin(gaps: readonly Gap[]): Promise<boolean> {
     const { bootstrappedAt, clients, resolved } = await this.#options.state.read();
     if (bootstrappedAt === undefined) return false;
     const isKnown = (name: string) => name in clients || name in (resolved?.versions ?? {});
-    const lacking = gaps.flatMap(({ identity, lacks }) => (lacks === 'secret' ? identity.name : []));
+    const loginsWithoutSecret = gaps.flatMap(({ identity, lacks }) => (lacks === 'secret' ? identity.name : []));
     return listLogins(this.#options.profile).some(
-      ({ name, principals }) => lacking.includes(name) && !principals.some(isKnown),
+      ({ name, principals }) => loginsWithoutSecret.includes(name) && !principals.some(isKnown),
     );
   }
 
-  #describe(): PreflightFinding[] {
+  #listFindings(): PreflightFinding[] {
     const listSubjects = (gaps: readonly Gap[]) => formatList(gaps.flatMap(({ identity }) => identity.subjects));
-    const reset = this.#planned.filter(({ tasks }) => tasks.some(({ work }) => work === 'renew'));
-    const saved = this.#planned.filter(({ identity }) => this.getsSecret(identity));
-    const borrowing = this.#planned.filter((gap) => needsSubstitute(gap) && !saved.includes(gap));
+    const withNewPassword = this.#plannedGaps.filter(({ tasks }) => tasks.some(({ work }) => work === 'renew'));
+    const withNewSecret = this.#plannedGaps.filter(({ identity }) => this.getsSecret(identity));
+    const signedByAdmin = this.#plannedGaps.filter((gap) => needsSubstitute(gap) && !withNewSecret.includes(gap));
     return flattenFindings([
-      reset.length > 0 &&
+      withNewPassword.length > 0 &&
         warn('vault-password-reset', [], {
-          what: t`The old Vault password stops working for ${listSubjects(reset)}, also on other computers.`,
+          what: t`The old Vault password stops working for ${listSubjects(withNewPassword)}, also on other computers.`,
           why: t`If you still have it, decline and pass it with --vault-credentials FILE.`,
           isLoss: true,
         }),
-      saved.length > 0 &&
+      withNewSecret.length > 0 &&
         note('vault-logins-saved', [], {
           what: t`New Vault secrets are saved in ${getSavedCredentialsPath(this.#options.state.folder)}.`,
           why: t`Later runs on this computer use them. The admin token is not saved.`,
         }),
-      borrowing.length > 0 &&
+      signedByAdmin.length > 0 &&
         note('vault-admin-signs', [], {
-          what: t`Your admin token signs for ${listSubjects(borrowing)} in this run.`,
+          what: t`Your admin token signs for ${listSubjects(signedByAdmin)} in this run.`,
           why: t`This computer has no other login for that. Unattended renewal needs one: pass it with --vault-credentials FILE.`,
         }),
     ]);
   }
 
-  #find = ({ key }: VaultIdentity) => this.#planned.find(({ identity }) => identity.key === key);
+  #findGap = ({ key }: VaultIdentity) => this.#plannedGaps.find(({ identity }) => identity.key === key);
 
-  #has = (identity: VaultIdentity, kind: PrepareStep['kind']): boolean =>
-    hasTask(this.#find(identity)?.tasks ?? [], kind);
+  #hasPlannedTask = (identity: VaultIdentity, kind: PrepareStep['kind']): boolean =>
+    hasTask(this.#findGap(identity)?.tasks ?? [], kind);
 }
 
 const hasTask = (tasks: readonly Task[], kind: PrepareStep['kind']): boolean =>
   tasks.some(({ inspected }) => inspected.step.kind === kind);
 
-/** A token cannot be given a new policy. */
+/**
+ * Whether the admin's token has to sign in this identity's place: it has no secret, or it is a token without
+ * permission, whose policies cannot be extended.
+ */
 const needsSubstitute = ({ identity, lacks }: Gap): boolean =>
   lacks === 'secret' || (lacks === 'permission' && identity.auth === 'token');
 

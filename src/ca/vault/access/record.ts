@@ -23,7 +23,7 @@ const isRecord = (value: unknown): value is LoginRecord =>
 
 const getPath = ({ folder }: ClusterState): string => join(folder, 'vault-logins.json');
 
-/** Short, so that it tells secrets apart without identifying a password. */
+/** Tells secrets apart in the record. It has only 32 bits, so that many passwords share each value. */
 export const digestSecret = (subject: string, secret: string): string => sha256(`${subject}\n${secret}`).slice(0, 8);
 
 export const readLoginRecord = async (state: ClusterState): Promise<LoginRecord> =>

@@ -1,4 +1,7 @@
-/** Chooses the steps of `vault prepare` that a plan needs. They add access, and leave other settings alone. Pure. */
+/**
+ * Selects the steps of `vault prepare` that give one login its missing access, as tasks of an ordinary plan. They only
+ * add access, and leave Vault's other settings alone. Pure.
+ */
 
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
@@ -20,7 +23,10 @@ export interface Need {
   mayResetPassword: boolean;
 }
 
-/** A policy in the wizard's own words shows that it manages this cluster's part of Vault. */
+/**
+ * Whether the wizard manages this cluster's part of Vault. The sign of that is a policy whose text the wizard
+ * generated.
+ */
 export const isManaged = (steps: readonly InspectedStep[]): boolean => steps.some(isOwnPolicy);
 
 function isOwnPolicy({ step, state }: InspectedStep): boolean {
@@ -34,10 +40,10 @@ export function selectTasks(steps: readonly InspectedStep[], need: Need): Task[]
   const roles = steps.filter(({ step }) => login.roles.some((role) => step.id === `role:${role}`));
   const tasks = roles.flatMap((inspected): Task[] => {
     if (inspected.state.state === 'missing') return [{ inspected, work: 'make' }];
-    return isManaged(steps) ? addNames(inspected) : [];
+    return isManaged(steps) ? planAddedNames(inspected) : [];
   });
   const account = steps.find(({ step }) => step.kind === 'identity' && step.identity.name === login.name);
-  if (account && isForeign(account, need)) return tasks;
+  if (account && isCreatedByOwner(account, need)) return tasks;
   const policy = steps.find(({ step }) => step.id === `policy:${login.policy}`);
   if (policy?.state.state === 'missing') tasks.push({ inspected: policy, work: 'make' });
   if (policy?.state.state === 'different' && isOwnPolicy(policy)) tasks.push({ inspected: policy, work: 'change' });
@@ -49,22 +55,26 @@ export function selectTasks(steps: readonly InspectedStep[], need: Need): Task[]
   return tasks;
 }
 
-/** The owner has made this login, with other policies or under another name. */
-function isForeign({ state }: InspectedStep, { lacksSecret }: Need): boolean {
+/**
+ * Whether Vault's owner created this login by hand: it has other policies or another role ID, or it has a secret
+ * although it is not under the expected name.
+ */
+function isCreatedByOwner({ state }: InspectedStep, { lacksSecret }: Need): boolean {
   if (state.state === 'missing') return !lacksSecret;
   return state.differences.some(({ field }) => field === 'token_policies' || field === 'role_id');
 }
 
-function addNames({ step, state, object = {} }: InspectedStep): Task[] {
+/** A task that adds the missing names to a role's allowed_domains; none if it has them all. */
+function planAddedNames({ step, state, object = {} }: InspectedStep): Task[] {
   if (step.kind !== 'role') return [];
-  const present = getStrings(object.allowed_domains);
-  const added = getStrings(step.wanted.allowed_domains).filter((name) => !present.includes(name));
-  if (added.length === 0) return [];
-  const changed = { allowed_domains: unique([...present, ...added]) };
-  const commands = [`vault patch ${step.path} ${formatFields(changed)}`];
+  const allowedNames = getStrings(object.allowed_domains);
+  const missingNames = getStrings(step.wanted.allowed_domains).filter((name) => !allowedNames.includes(name));
+  if (missingNames.length === 0) return [];
+  const changedFields = { allowed_domains: unique([...allowedNames, ...missingNames]) };
+  const commands = [`vault patch ${step.path} ${formatFields(changedFields)}`];
   // A write resets the fields that it does not name.
-  const requests = [{ method: 'POST' as const, path: step.path, body: { ...object, ...changed } }];
-  const why = t`It also has to sign for ${formatList(added)}. Its other settings stay as they are.`;
+  const requests = [{ method: 'POST' as const, path: step.path, body: { ...object, ...changedFields } }];
+  const why = t`It also has to sign for ${formatList(missingNames)}. Its other settings stay as they are.`;
   return [{ inspected: { step: { ...step, why }, state: { ...state, commands, requests } }, work: 'change' }];
 }
 

@@ -1,4 +1,7 @@
-/** Compares a step with the current state of Vault. Pure. */
+/**
+ * For `vault prepare`: compares one step with what Vault has, and finds it missing, done, different or impossible.
+ * Pure.
+ */
 
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
@@ -20,47 +23,51 @@ const stop = (seen: string): StepState => ({ state: 'stop', seen, ...NO_CHANGE }
  */
 export function evaluateStep(
   step: PrepareStep,
-  found: StepData,
+  vaultData: StepData,
   ca: CertificateInfo | undefined,
   now: number,
 ): StepState {
   switch (step.kind) {
     case 'mount':
-      return evaluateMount(step, found.mounts ?? {});
+      return evaluateMount(step, vaultData.mounts ?? {});
     case 'auth': {
-      const entry = found.auths?.[`${step.mount}/`];
+      const entry = vaultData.auths?.[`${step.mount}/`];
       if (!isObject(entry)) return MISSING;
       if (entry.type === step.type) return done();
       return stop(t`auth/${step.mount} is a different auth method: ${cleanLine(String(entry.type))}.`);
     }
     case 'root':
     case 'intermediate':
-      return evaluateIssuer(step, found, ca, now);
+      return evaluateIssuer(step, vaultData, ca, now);
     case 'policy': {
-      if (found.object === undefined) return MISSING;
-      const has = getText(found.object, 'policy') ?? getText(found.object, 'rules') ?? '';
-      if (has.trim() === step.wanted.policy.trim()) return done();
-      return different([{ field: 'policy', has, wanted: step.wanted.policy }], step.commands, step.make);
+      if (vaultData.object === undefined) return MISSING;
+      const actual = getText(vaultData.object, 'policy') ?? getText(vaultData.object, 'rules') ?? '';
+      if (actual.trim() === step.wanted.policy.trim()) return done();
+      return createDifferentState(
+        [{ field: 'policy', has: actual, wanted: step.wanted.policy }],
+        step.commands,
+        step.createRequests,
+      );
     }
     case 'role': {
-      if (found.object === undefined) return MISSING;
-      const differences = findDifferences(found.object, step.wanted);
+      if (vaultData.object === undefined) return MISSING;
+      const differences = findDifferences(vaultData.object, step.wanted);
       if (differences.length === 0) return done();
-      const changed = getWanted(differences);
+      const changed = getWantedFields(differences);
       // A write resets fields that it does not name, so the existing ones are sent along.
-      const body = { ...found.object, ...changed };
-      return different(
+      const body = { ...vaultData.object, ...changed };
+      return createDifferentState(
         differences,
         [`vault patch ${step.path} ${formatFields(changed)}`],
         [{ method: 'POST', path: step.path, body }],
       );
     }
     case 'identity':
-      return evaluateLogin(step, found);
+      return evaluateLogin(step, vaultData);
   }
 }
 
-const different = (differences: Difference[], commands: string[], requests: ApiRequest[]): StepState => ({
+const createDifferentState = (differences: Difference[], commands: string[], requests: ApiRequest[]): StepState => ({
   state: 'different',
   differences,
   commands,
@@ -71,19 +78,21 @@ function evaluateMount(step: Extract<PrepareStep, { kind: 'mount' }>, mounts: Fi
   const entry = mounts[`${step.mount}/`];
   if (!isObject(entry)) {
     // Vault refuses a path below or above an existing mount.
-    const near = Object.keys(mounts).find(
+    const overlappingMount = Object.keys(mounts).find(
       (path) => `${step.mount}/`.startsWith(path) || path.startsWith(`${step.mount}/`),
     );
-    return near === undefined ? MISSING : stop(t`Path ${step.mount} conflicts with mount ${cleanLine(near)}.`);
+    return overlappingMount === undefined
+      ? MISSING
+      : stop(t`Path ${step.mount} conflicts with mount ${cleanLine(overlappingMount)}.`);
   }
   if (entry.type !== 'pki')
     return stop(t`${step.mount} is a different type of mount: ${cleanLine(String(entry.type))}.`);
-  const has = isObject(entry.config) ? (getNumber(entry.config, 'max_lease_ttl') ?? 0) : 0;
+  const actual = isObject(entry.config) ? (getNumber(entry.config, 'max_lease_ttl') ?? 0) : 0;
   // 0 is the server's own maximum: 32 days unless configured, which is too short for a CA.
-  if (has >= step.maxLeaseSeconds) return done();
+  if (actual >= step.maxLeaseSeconds) return done();
   const lease = `${step.maxLeaseSeconds / 3600}h`;
-  return different(
-    [{ field: 'max_lease_ttl', has: has === 0 ? t`the server default` : formatHours(has), wanted: lease }],
+  return createDifferentState(
+    [{ field: 'max_lease_ttl', has: actual === 0 ? t`the server default` : formatHours(actual), wanted: lease }],
     [`vault secrets tune -max-lease-ttl=${lease} ${step.mount}`],
     [{ method: 'POST', path: `sys/mounts/${step.mount}/tune`, body: { max_lease_ttl: lease } }],
   );
@@ -91,12 +100,12 @@ function evaluateMount(step: Extract<PrepareStep, { kind: 'mount' }>, mounts: Fi
 
 function evaluateIssuer(
   step: Extract<PrepareStep, { kind: 'root' | 'intermediate' }>,
-  found: StepData,
+  vaultData: StepData,
   ca: CertificateInfo | undefined,
   now: number,
 ): StepState {
   if (ca === undefined)
-    return found.issuers === undefined || getList(found.issuers, 'keys').length === 0
+    return vaultData.issuers === undefined || getList(vaultData.issuers, 'keys').length === 0
       ? MISSING
       : stop(t`${step.mount} has issuers but no default issuer: vault write ${step.mount}/config/issuers default=…`);
   const name = cleanLine(ca.commonName ?? ca.subject);
@@ -107,70 +116,70 @@ function evaluateIssuer(
     return ca.pathLength === 0
       ? stop(t`The CA in ${step.mount} cannot sign another CA (path length 0): ${name}.`)
       : done(`"${name}", ${until}`);
-  const above = ca.selfSigned ? t`a root CA` : t`signed by "${cleanLine(ca.issuer.replace(/^CN=/, ''))}"`;
-  return done(`"${name}", ${above}, ${until}`);
+  const issuerText = ca.selfSigned ? t`a root CA` : t`signed by "${cleanLine(ca.issuer.replace(/^CN=/, ''))}"`;
+  return done(`"${name}", ${issuerText}, ${until}`);
 }
 
-function evaluateLogin(step: Extract<PrepareStep, { kind: 'identity' }>, found: StepData): StepState {
-  if (found.object === undefined) return MISSING;
-  const differences = findDifferences(found.object, step.wanted);
+function evaluateLogin(step: Extract<PrepareStep, { kind: 'identity' }>, vaultData: StepData): StepState {
+  if (vaultData.object === undefined) return MISSING;
+  const differences = findDifferences(vaultData.object, step.wanted);
   const commands: string[] = [];
   const requests: ApiRequest[] = [];
   const write = (path: string, body: Fields) => {
     commands.push(`vault write ${path} ${formatFields(body)}`);
     requests.push({ method: 'POST', path, body });
   };
-  if (differences.length > 0) write(step.path, getWanted(differences));
+  if (differences.length > 0) write(step.path, getWantedFields(differences));
   if (step.type === 'approle') {
-    const has = getText(found.roleId ?? {}, 'role_id');
-    if (has !== step.identity.name) {
-      // Left by an interrupted run: its random role id is not in use yet.
-      if (!hasSecret(found) && differences.length === 0) return MISSING;
-      differences.push({ field: 'role_id', has, wanted: step.identity.name });
+    const actual = getText(vaultData.roleId ?? {}, 'role_id');
+    if (actual !== step.identity.name) {
+      // An interrupted run left this AppRole behind. It has no secret ID, so nothing uses its random role ID yet.
+      if (!hasSecret(vaultData) && differences.length === 0) return MISSING;
+      differences.push({ field: 'role_id', has: actual, wanted: step.identity.name });
       write(`${step.path}/role-id`, { role_id: step.identity.name });
     }
   }
-  if (differences.length > 0) return different(differences, commands, requests);
-  return step.type === 'approle' && !hasSecret(found) ? MISSING : done();
+  if (differences.length > 0) return createDifferentState(differences, commands, requests);
+  return step.type === 'approle' && !hasSecret(vaultData) ? MISSING : done();
 }
 
-const getWanted = (differences: readonly Difference[]): Fields =>
+const getWantedFields = (differences: readonly Difference[]): Fields =>
   Object.fromEntries(differences.map(({ field, wanted }) => [field, wanted]));
 
 /** An AppRole without a secret id is not in use yet. */
-const hasSecret = (found: StepData): boolean =>
-  found.secretIds !== undefined && getList(found.secretIds, 'keys').length > 0;
+const hasSecret = (vaultData: StepData): boolean =>
+  vaultData.secretIds !== undefined && getList(vaultData.secretIds, 'keys').length > 0;
 
 /** Compares lists as sets and durations in seconds; a role may allow more key types and a longer validity than planned. */
-function findDifferences(has: Fields, wanted: Fields): Difference[] {
+function findDifferences(actual: Fields, wanted: Fields): Difference[] {
   return Object.entries(wanted).flatMap(([field, value]): Difference[] => {
-    if (isEqual(field, has, value)) return [];
-    const present = Array.isArray(value) ? getList(has, field) : has[field];
+    if (isAcceptable(field, actual, value)) return [];
+    const actualValue = Array.isArray(value) ? getList(actual, field) : actual[field];
     return [
       {
         field,
-        has: DURATIONS.has(field) && typeof present === 'number' ? formatHours(present) : present,
+        has: DURATION_FIELDS.has(field) && typeof actualValue === 'number' ? formatHours(actualValue) : actualValue,
         wanted: value,
       },
     ];
   });
 }
 
-const DURATIONS = new Set(['max_ttl', 'token_ttl', 'token_max_ttl']);
+const DURATION_FIELDS = new Set(['max_ttl', 'token_ttl', 'token_max_ttl']);
 
-function isEqual(field: string, has: Fields, wanted: unknown): boolean {
-  const present = has[field];
+function isAcceptable(field: string, actual: Fields, wanted: unknown): boolean {
+  const actualValue = actual[field];
   if (Array.isArray(wanted)) {
-    const set = (values: readonly unknown[]) =>
+    const toComparableSet = (values: readonly unknown[]) =>
       [...new Set(values.map((each) => String(each).toLowerCase()))].sort().join('\n');
-    return set(getList(has, field)) === set(wanted);
+    return toComparableSet(getList(actual, field)) === toComparableSet(wanted);
   }
-  if (field === 'key_bits' && has.key_type === 'any') return true;
-  if (field === 'key_type' && present === 'any') return true;
-  if (field === 'max_ttl') return present === 0 || parseSeconds(present) >= parseSeconds(wanted);
-  if (DURATIONS.has(field)) return parseSeconds(present) === parseSeconds(wanted);
+  if (field === 'key_bits' && actual.key_type === 'any') return true;
+  if (field === 'key_type' && actualValue === 'any') return true;
+  if (field === 'max_ttl') return actualValue === 0 || parseSeconds(actualValue) >= parseSeconds(wanted);
+  if (DURATION_FIELDS.has(field)) return parseSeconds(actualValue) === parseSeconds(wanted);
   // An older server that lacks a setting behaves as if it were off.
-  return present === wanted || (present === undefined && wanted === false);
+  return actualValue === wanted || (actualValue === undefined && wanted === false);
 }
 
 /** Vault returns numbers and accepts "20m" and "43800h". */

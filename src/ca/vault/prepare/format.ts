@@ -53,14 +53,17 @@ const formatCommands = (commands: readonly string[]): string[] =>
 
 function formatDifference({ field, has, wanted }: Difference): string[] {
   if (field !== 'policy') return [t`    ${field}: currently ${formatValue(has)}, would be ${formatValue(wanted)}`];
-  const [old, fresh] = [has, wanted].map((text) => clean(String(text)).trimEnd().split('\n')) as [string[], string[]];
-  const [removed, added] = [old.filter((line) => !fresh.includes(line)), fresh.filter((line) => !old.includes(line))];
-  // The same lines under other paths: only the whole text shows what changes.
+  const toLines = (text: unknown) => clean(String(text)).trimEnd().split('\n');
+  const oldLines = toLines(has);
+  const newLines = toLines(wanted);
+  const removed = oldLines.filter((line) => !newLines.includes(line));
+  const added = newLines.filter((line) => !oldLines.includes(line));
+  // If both policies have the same lines in another order, only the whole texts show the change.
   const isReordered = removed.length + added.length === 0;
   return [
     t`    changed lines:`,
-    ...(isReordered ? old : removed).map((line) => `    - ${line}`),
-    ...(isReordered ? fresh : added).map((line) => `    + ${line}`),
+    ...(isReordered ? oldLines : removed).map((line) => `    - ${line}`),
+    ...(isReordered ? newLines : added).map((line) => `    + ${line}`),
   ];
 }
 
@@ -83,6 +86,6 @@ export function toStepJson({ step, state }: StepReport): Record<string, unknown>
     differences: state?.differences ?? [],
     commands: isToDo ? step.commands : state.commands,
     hcl,
-    requests: isToDo ? step.make : state.requests,
+    requests: isToDo ? step.createRequests : state.requests,
   };
 }

@@ -1,4 +1,5 @@
-/** Reads the current state of the steps. */
+/** For `vault prepare`: reads from Vault which of the planned steps are done already. Changes nothing. */
+
 import type { CertificateInfo } from '../../../pki/types.ts';
 import { type Fields, getText } from '../response.ts';
 import type { VaultSession } from '../session.ts';
@@ -9,7 +10,7 @@ import type { ApiRequest, PrepareStep, StepData, StepState } from './types.ts';
 export interface InspectedStep {
   step: PrepareStep;
   state: StepState;
-  /** Of an existing root or intermediate. */
+  /** The CA's certificate, if the step's root or intermediate exists. */
   ca?: CertificateInfo;
   /** An existing role, policy or login, as Vault has it. */
   object?: StepData[string];
@@ -24,8 +25,9 @@ export async function inspectSteps(
   steps: readonly PrepareStep[],
   now: number,
 ): Promise<InspectedStep[]> {
-  const reads = steps.flatMap(({ look }) => Object.values(look));
-  // One error lists the missing rights for reading and for creating. Vault publishes its CAs and their names.
+  const reads = steps.flatMap(({ readRequests }) => Object.values(readRequests));
+  // If a right to read is missing, the error also lists the missing rights to create, so that one policy edit is
+  // enough. Reading CAs and the list of issuers needs no rights.
   await requireRights(
     session,
     reads
@@ -46,23 +48,29 @@ export async function inspectSteps(
     );
   const inspected: InspectedStep[] = [];
   for (const step of steps) {
-    const found: Record<string, StepData[string]> = {};
-    for (const [name, request] of Object.entries(step.look))
-      if (isMounted(request.path)) found[name] = await readIfThere(session, request);
-    const pem = getText(found.ca ?? {}, 'certificate') ?? '';
+    const vaultData: Record<string, StepData[string]> = {};
+    for (const [name, request] of Object.entries(step.readRequests))
+      if (isMounted(request.path)) vaultData[name] = await readIfThere(session, request);
+    const pem = getText(vaultData.ca ?? {}, 'certificate') ?? '';
     const ca = pem === '' ? undefined : (await import('../../../pki/certificate.ts')).inspectCertificate(pem);
-    inspected.push({ step, state: evaluateStep(step, found, ca, now), ca, object: found.object });
+    inspected.push({ step, state: evaluateStep(step, vaultData, ca, now), ca, object: vaultData.object });
   }
+  // The root CA is needed only to sign the intermediate, so its steps are dropped once that exists.
   const intermediate = inspected.find(({ step }) => step.kind === 'intermediate');
   if (intermediate?.step.kind !== 'intermediate' || intermediate.state.state !== 'done') return inspected;
   const { root } = intermediate.step;
   return inspected.filter(({ step }) => !((step.kind === 'root' || step.kind === 'mount') && step.mount === root));
 }
 
-/** Undefined for a missing object: Vault answers 404, and other statuses for some paths. */
+/** The statuses with which Vault answers if the object at this path does not exist. */
+function listMissingStatuses(path: string): number[] {
+  if (path.endsWith('/cert/ca')) return [400, 404, 500];
+  return path.endsWith('/secret-id') ? [400, 404] : [404];
+}
+
+/** @returns undefined if the object does not exist */
 async function readIfThere(session: VaultSession, { method, path }: ApiRequest): Promise<Fields | undefined> {
-  const isCa = path.endsWith('/cert/ca');
-  const accept = isCa ? [400, 404, 500] : path.endsWith('/secret-id') ? [400, 404] : [404];
+  const accept = listMissingStatuses(path);
   const { status, data } = await session.read({ method, path, accept, purpose: `read ${path}` });
   return status < 400 ? data : undefined;
 }

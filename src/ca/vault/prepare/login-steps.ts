@@ -15,31 +15,31 @@ import type { PlannedLogin, PrepareStep } from './types.ts';
 /** In the profile's order; hosts and clients that share a login share an entry. */
 export function listLogins(profile: Profile): PlannedLogin[] {
   const { auth, username, roleId, roles, mount } = getVaultSettings(profile);
-  const perHost = Object.values(roles).some((role) => role.includes('{host}'));
-  const pattern =
-    (auth === 'userpass' ? username : auth === 'approle' ? roleId : undefined) ??
-    (perHost ? `${profile.name}-{host}` : profile.name);
-  const found = new Map<string, { principals: string[]; roles: string[] }>();
+  const hasRolePerHost = Object.values(roles).some((role) => role.includes('{host}'));
+  // A token has no name in the profile, so its login is named after the cluster.
+  const configuredName = { userpass: username, approle: roleId, token: undefined }[auth];
+  const namePattern = configuredName ?? (hasRolePerHost ? `${profile.name}-{host}` : profile.name);
+  const loginsByName = new Map<string, { principals: string[]; roles: string[] }>();
   for (const leaf of listLeafSpecs(profile)) {
     const principal = getSubject(leaf);
-    const name = fillHost(pattern, principal);
+    const name = fillHost(namePattern, principal);
     if (!API_NAME.test(name))
       throw new WizardError('bad-input', t`"${name}" is not a valid Vault login name.`, {
         why: t`Use only letters, digits, "_", "." and "-", and start and end with a letter or digit.`,
         next: [t`Correct ca.vault.${auth === 'userpass' ? 'username' : 'roleId'}, or rename ${principal}.`],
       });
-    const entry = found.get(name) ?? { principals: [], roles: [] };
+    const entry = loginsByName.get(name) ?? { principals: [], roles: [] };
     entry.principals = unique([...entry.principals, principal]);
     entry.roles = unique([...entry.roles, `${fillMount(mount, principal)}/${fillHost(roles[leaf.role], principal)}`]);
-    found.set(name, entry);
+    loginsByName.set(name, entry);
   }
-  const shared = !pattern.includes('{host}');
-  return [...found].map(([name, { principals, roles: usable }]) => ({
+  const shared = !namePattern.includes('{host}');
+  return [...loginsByName].map(([name, { principals, roles: usableRoles }]) => ({
     name,
     principals,
     // Vault stores policy names in lower case.
     policy: (shared ? `etcd-${profile.name}` : `etcd-${profile.name}-${principals[0]}`).toLowerCase(),
-    roles: usable,
+    roles: usableRoles,
     shared,
   }));
 }
@@ -77,8 +77,8 @@ export function createLoginSteps(profile: Profile, identities: readonly PlannedL
         title: t`enable ${auth} auth at ${mount}`,
         why: t`etcd-wizard uses this method to log in and request certificates.`,
         commands: [`vault auth enable ${option}${auth}`],
-        look: { auths: get('sys/auth') },
-        make: [{ method: 'POST', path, body: { type: auth } }],
+        readRequests: { auths: get('sys/auth') },
+        createRequests: [{ method: 'POST', path, body: { type: auth } }],
         // sys/auth/* always requires sudo.
         rights: [{ path, capabilities: ['update', 'sudo'] }],
       };
@@ -87,14 +87,14 @@ export function createLoginSteps(profile: Profile, identities: readonly PlannedL
   ];
 }
 
-/** A token is needed only during a run. */
-const TOKEN = { token_ttl: '20m', token_max_ttl: '1h' };
+/** Tokens are short-lived, because one is needed only during a run. */
+const TOKEN_LIFETIME = { token_ttl: '20m', token_max_ttl: '1h' };
 
 function createLoginStep(type: 'approle' | 'userpass', mount: string, identity: PlannedLogin): PrepareStep {
   const principals = formatList(identity.principals);
   if (type === 'userpass') {
     const path = `auth/${mount}/users/${identity.name}`;
-    const wanted = { token_policies: [identity.policy], ...TOKEN };
+    const wanted = { token_policies: [identity.policy], ...TOKEN_LIFETIME };
     const parts = createObjectParts(path, wanted);
     return {
       ...parts,
@@ -113,7 +113,7 @@ function createLoginStep(type: 'approle' | 'userpass', mount: string, identity: 
   // Secret ids do not expire: renewals are years apart, and Vault would cap a longer validity at its system maximum.
   const wanted = {
     token_policies: [identity.policy],
-    ...TOKEN,
+    ...TOKEN_LIFETIME,
     bind_secret_id: true,
     secret_id_num_uses: 0,
     secret_id_ttl: 0,
@@ -133,8 +133,11 @@ function createLoginStep(type: 'approle' | 'userpass', mount: string, identity: 
       `vault write ${path}/role-id role_id=${identity.name}`,
       `vault write ${path}/custom-secret-id secret_id=-   # reads the secret ID from standard input`,
     ],
-    look: { ...parts.look, roleId: get(`${path}/role-id`), secretIds: list(`${path}/secret-id`) },
-    make: [...parts.make, { method: 'POST', path: `${path}/role-id`, body: { role_id: identity.name } }],
+    readRequests: { ...parts.readRequests, roleId: get(`${path}/role-id`), secretIds: list(`${path}/secret-id`) },
+    createRequests: [
+      ...parts.createRequests,
+      { method: 'POST', path: `${path}/role-id`, body: { role_id: identity.name } },
+    ],
     rights: [write(path), update(`${path}/role-id`), write(`${path}/custom-secret-id`)],
   };
 }

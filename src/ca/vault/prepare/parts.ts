@@ -17,6 +17,7 @@ export function getVaultSettings(profile: Profile): VaultProfile {
   return vault;
 }
 
+// Shorthands for the rights that a step needs, and for the requests that read its state.
 export const write = (path: string): Right => ({ path, capabilities: ['create', 'update'] });
 export const update = (path: string): Right => ({ path, capabilities: ['update'] });
 export const get = (path: string): ApiRequest => ({ method: 'GET', path });
@@ -26,11 +27,11 @@ export const list = (path: string): ApiRequest => ({ method: 'LIST', path });
 export const formatFields = (fields: Readonly<Record<string, unknown>>): string =>
   quoteAll(Object.entries(fields).map(([name, value]) => `${name}=${Array.isArray(value) ? value.join(',') : value}`));
 
-/** The parts that all steps share which write one object. */
+/** The common fields of a step that writes one object at a path: a role, a policy or a login. */
 export const createObjectParts = (path: string, wanted: Readonly<Record<string, unknown>>) => ({
   path,
   commands: [`vault write ${path} ${formatFields(wanted)}`],
-  look: { object: get(path) },
-  make: [{ method: 'POST' as const, path, body: wanted }],
+  readRequests: { object: get(path) },
+  createRequests: [{ method: 'POST' as const, path, body: wanted }],
   rights: [update(path)],
 });

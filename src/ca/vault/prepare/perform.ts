@@ -1,4 +1,4 @@
-/** Prepares a Vault, one step after the other. */
+/** Carries out the steps of `vault prepare` in Vault. A task is one step, with the kind of work that it still needs. */
 
 import { t } from '../../../base/language.ts';
 import { isObject } from '../../../base/objects.ts';
@@ -16,9 +16,12 @@ const MARGIN_MS = 3_600_000;
 
 export interface Task {
   inspected: InspectedStep;
-  /** renew: the login gets a new secret. add-secret: an AppRole gets one more. */
+  /**
+   * `make` creates the object, and `change` corrects it. `renew` replaces a login's secrets, and `add-secret` gives an
+   * AppRole one more.
+   */
   work: 'make' | 'change' | 'renew' | 'add-secret';
-  /** For a new or renewed login. */
+  /** The password or secret ID to set, if the task is about a login. */
   secret?: string;
 }
 
@@ -42,7 +45,7 @@ export async function requireTaskRights(session: VaultSession, tasks: readonly T
 export async function performTask(
   session: VaultSession,
   { inspected, work, secret }: Task,
-  all: readonly InspectedStep[],
+  allSteps: readonly InspectedStep[],
   now: number,
 ): Promise<void> {
   const { step, state } = inspected;
@@ -57,8 +60,8 @@ export async function performTask(
     for (const request of state.requests) await send(request);
     return;
   }
-  if (step.kind === 'intermediate') return makeIntermediate(session, step, all, now);
-  const [first, ...rest] = step.make;
+  if (step.kind === 'intermediate') return makeIntermediate(session, step, allSteps, now);
+  const [first, ...rest] = step.createRequests;
   if (first === undefined) return;
   const password = step.kind === 'identity' && step.type === 'userpass' ? { password: secret } : {};
   await send({ ...first, body: { ...first.body, ...password } });
@@ -66,42 +69,50 @@ export async function performTask(
   if (step.kind === 'identity' && step.type === 'approle') await registerSecretId(session, step.path, secret ?? '');
 }
 
-/** Completes "… may not". */
+/** The step as a verb phrase for errors: "Vault refused to …". */
 const formatPurpose = ({ kind, title }: PrepareStep): string =>
   ['role', 'policy', 'identity'].includes(kind) ? t`create ${title}` : title;
 
 async function makeIntermediate(
   session: VaultSession,
   step: Extract<PrepareStep, { kind: 'intermediate' }>,
-  all: readonly InspectedStep[],
+  allSteps: readonly InspectedStep[],
   now: number,
 ): Promise<void> {
-  const [generate, sign, set] = step.make;
-  if (generate === undefined || sign === undefined || set === undefined) return;
+  const [generateRequest, signRequest, importRequest] = step.createRequests;
+  if (generateRequest === undefined || signRequest === undefined || importRequest === undefined) return;
   const purpose = formatPurpose(step);
-  // Key names are unique in a mount. An interrupted run may have left this key: it gets a new request.
+  // An interrupted run may have left the key behind. Its name cannot be used twice, so the existing key gets a new CSR.
   const keys = await session.request({ method: 'LIST', path: `${step.mount}/keys`, accept: [404, 405], purpose });
-  const info = isObject(keys.data.key_info) ? Object.values(keys.data.key_info) : [];
-  const hasKey = info.some((key) => isObject(key) && key.key_name === step.keyName);
+  const keyInfos = isObject(keys.data.key_info) ? Object.values(keys.data.key_info) : [];
+  const hasKey = keyInfos.some((key) => isObject(key) && key.key_name === step.keyName);
   const { data: request } = hasKey
     ? await session.write(
         `${step.mount}/intermediate/generate/existing`,
-        { common_name: generate.body?.common_name, key_ref: step.keyName },
+        { common_name: generateRequest.body?.common_name, key_ref: step.keyName },
         purpose,
       )
-    : await session.write(generate.path, generate.body, purpose);
+    : await session.write(generateRequest.path, generateRequest.body, purpose);
   // Vault refuses to sign beyond the end of an older root.
-  const root = all.find((each) => each.step.kind === 'root' && each.step.mount === step.root)?.ca;
+  const root = allSteps.find((each) => each.step.kind === 'root' && each.step.mount === step.root)?.ca;
   const days = Math.min(step.days, root === undefined ? step.days : (root.notAfter - now - MARGIN_MS) / DAY_MS);
   const ttl = `${Math.floor(days * 24)}h`;
-  const { data: signed } = await session.write(sign.path, { ...sign.body, csr: request.csr, ttl }, purpose);
-  const certificate = getText(signed, 'certificate');
+  const { data: signedData } = await session.write(
+    signRequest.path,
+    { ...signRequest.body, csr: request.csr, ttl },
+    purpose,
+  );
+  const certificate = getText(signedData, 'certificate');
   if (certificate === undefined)
     throw new VaultError('wrong-certificate', t`Vault returned no certificate when asked to ${purpose}.`);
-  const above = getList(signed, 'ca_chain').filter((pem) => pem.trim() !== certificate.trim());
-  const issuing = getText(signed, 'issuing_ca');
-  const chain = above.length > 0 || issuing === undefined ? above : [issuing];
-  await session.write(set.path, { certificate: [certificate, ...chain].map((pem) => pem.trim()).join('\n') }, purpose);
+  const caChain = getList(signedData, 'ca_chain').filter((pem) => pem.trim() !== certificate.trim());
+  const issuingCa = getText(signedData, 'issuing_ca');
+  const chain = caChain.length > 0 || issuingCa === undefined ? caChain : [issuingCa];
+  await session.write(
+    importRequest.path,
+    { certificate: [certificate, ...chain].map((pem) => pem.trim()).join('\n') },
+    purpose,
+  );
 }
 
 function listRenewalRights(step: PrepareStep): Right[] {

@@ -76,8 +76,8 @@ function createCaSteps(profile: Profile, mount: string, root: string): PrepareSt
   const common_name = `${profile.name} etcd CA`;
   const csrFile = `${profile.name}-etcd-ca.csr`;
   const pemFile = `${profile.name}-etcd-ca.pem`;
-  const signing = [`${root}/root/sign-intermediate`, `csr=@${csrFile}`, `common_name=${common_name}`];
-  const generate = { common_name, ...key, key_name: keyName };
+  const signArguments = [`${root}/root/sign-intermediate`, `csr=@${csrFile}`, `common_name=${common_name}`];
+  const generateBody = { common_name, ...key, key_name: keyName };
   return [
     createMountStep(root, days * 2, t`The root CA gets its own mount, which signs only CAs.`),
     {
@@ -87,8 +87,8 @@ function createCaSteps(profile: Profile, mount: string, root: string): PrepareSt
       title: t`create a root CA in ${root}`,
       why: t`It signs the etcd CA once and is not needed after that. Its key is generated in Vault and never leaves it.`,
       commands: [`vault write ${root}/root/generate/internal ${formatFields(rootBody)}`],
-      look: { issuers: list(`${root}/issuers`), ca: get(`${root}/cert/ca`) },
-      make: [{ method: 'POST', path: `${root}/root/generate/internal`, body: rootBody }],
+      readRequests: { issuers: list(`${root}/issuers`), ca: get(`${root}/cert/ca`) },
+      createRequests: [{ method: 'POST', path: `${root}/root/generate/internal`, body: rootBody }],
       rights: [update(`${root}/root/generate/internal`)],
     },
     createMountStep(
@@ -106,16 +106,16 @@ function createCaSteps(profile: Profile, mount: string, root: string): PrepareSt
       title: t`create the etcd CA in ${mount}, signed by the CA in ${root}`,
       why: t`Members trust only this CA, so etcd rejects other certificates issued under the root. It cannot sign other CAs (path length 0), and its key stays in Vault.`,
       commands: [
-        `vault write -field=csr ${mount}/intermediate/generate/internal ${formatFields(generate)} >${csrFile}`,
-        `vault write -field=certificate ${quoteAll([...signing, `ttl=${days * 24}h`, 'max_path_length=0'])} >${pemFile}`,
+        `vault write -field=csr ${mount}/intermediate/generate/internal ${formatFields(generateBody)} >${csrFile}`,
+        `vault write -field=certificate ${quoteAll([...signArguments, `ttl=${days * 24}h`, 'max_path_length=0'])} >${pemFile}`,
         // The output above has no line break at its end.
         `echo >>${pemFile}`,
         `vault read -field=ca_chain ${root}/cert/ca_chain >>${pemFile}`,
         `vault write ${mount}/intermediate/set-signed certificate=@${pemFile}`,
       ],
-      look: { issuers: list(`${mount}/issuers`), ca: get(`${mount}/cert/ca`) },
-      make: [
-        { method: 'POST', path: `${mount}/intermediate/generate/internal`, body: generate },
+      readRequests: { issuers: list(`${mount}/issuers`), ca: get(`${mount}/cert/ca`) },
+      createRequests: [
+        { method: 'POST', path: `${mount}/intermediate/generate/internal`, body: generateBody },
         {
           method: 'POST',
           path: `${root}/root/sign-intermediate`,
@@ -145,8 +145,8 @@ function createMountStep(mount: string, days: number, why: string): PrepareStep 
     title: t`mount a PKI engine at ${mount}`,
     why,
     commands: [`vault secrets enable -path=${mount} -max-lease-ttl=${lease} pki`],
-    look: { mounts: get('sys/mounts') },
-    make: [{ method: 'POST', path, body: { type: 'pki', config: { max_lease_ttl: lease } } }],
+    readRequests: { mounts: get('sys/mounts') },
+    createRequests: [{ method: 'POST', path, body: { type: 'pki', config: { max_lease_ttl: lease } } }],
     rights: [update(path)],
   };
 }

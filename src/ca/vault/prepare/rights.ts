@@ -1,4 +1,4 @@
-/** Checks the rights of a token. */
+/** Checks that a token has the rights for `vault prepare`, before anything is changed. */
 
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
@@ -6,23 +6,27 @@ import type { VaultSession } from '../session.ts';
 import { formatRights } from './policy.ts';
 import type { Right } from './types.ts';
 
-/** @param later rights that are reported too when one of the first is missing */
+/**
+ * @param laterRights rights that are needed afterwards. They cause no error here, but an error lists the missing ones
+ * too
+ * @throws WizardError `privilege` with the policy lines that grant the missing rights
+ */
 export async function requireRights(
   session: VaultSession,
   rights: readonly Right[],
-  later: readonly Right[] = [],
+  laterRights: readonly Right[] = [],
 ): Promise<void> {
   if (rights.length === 0) return;
-  const all = [...rights, ...later];
-  const has = await session.capabilities([...new Set(all.map(({ path }) => path))]);
-  const lacks = ({ path, capabilities }: Right): boolean => {
-    const own = has.get(path);
-    // Without an answer, Vault's refusal of the request itself is reported.
-    if (own === undefined || own.includes('root')) return false;
-    return !capabilities.every((each) => own.includes(each));
+  const allRights = [...rights, ...laterRights];
+  const grantedByPath = await session.capabilities([...new Set(allRights.map(({ path }) => path))]);
+  const isMissing = ({ path, capabilities }: Right): boolean => {
+    const granted = grantedByPath.get(path);
+    // If Vault did not report this path's capabilities, the request is tried, and a refusal is reported then.
+    if (granted === undefined || granted.includes('root')) return false;
+    return !capabilities.every((each) => granted.includes(each));
   };
-  if (!rights.some(lacks)) return;
-  const missing = all.filter(lacks);
+  if (!rights.some(isMissing)) return;
+  const missing = allRights.filter(isMissing);
   throw new WizardError('privilege', t`${session.label} lacks the required Vault permissions.`, {
     why: t`Nothing has been changed.`,
     next: [

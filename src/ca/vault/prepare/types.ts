@@ -23,7 +23,7 @@ export interface PlannedLogin {
   policy: string;
   /** `MOUNT/ROLE` that it may use. */
   roles: string[];
-  /** One login for all: its variable names no host. */
+  /** True if all hosts and clients share this login. The name of its environment variable then includes no host. */
   shared: boolean;
 }
 
@@ -37,9 +37,9 @@ interface Base {
   /** Text of a policy. */
   hcl?: string;
   /** Requests that read the current state, by name and in this order. */
-  look: Readonly<Record<string, ApiRequest>>;
+  readRequests: Readonly<Record<string, ApiRequest>>;
   /** Requests that create it; secrets are added when they are sent. */
-  make: ApiRequest[];
+  createRequests: ApiRequest[];
   /** Rights for creating it. */
   rights: Right[];
 }
@@ -72,13 +72,13 @@ export interface Difference {
 export interface StepState {
   /** missing: to be created. different: changed only after confirmation. stop: conflicts with something else. */
   state: 'missing' | 'done' | 'different' | 'stop';
-  /** Description for `done` and `stop`. */
+  /** What Vault has, in words. Only for `done` and `stop`. */
   seen?: string;
   differences: Difference[];
-  /** Remove the differences. */
+  /** The commands, and the equivalent requests, that remove the differences. */
   commands: string[];
   requests: ApiRequest[];
 }
 
-/** Data by the names in `look`; undefined: it does not exist. */
+/** Data by the names in `readRequests`; undefined: it does not exist. */
 export type StepData = Readonly<Record<string, Readonly<Record<string, unknown>> | undefined>>;

@@ -37,20 +37,20 @@ interface NewLogin {
 export const hasUseLimit = ({ object }: InspectedStep): boolean => Boolean(object?.secret_id_num_uses);
 
 /**
- * Tells every computer that testing this secret ID does not use it up. Releases up to 1.5.0 wrote no such prefix, and
- * their secret IDs may have a limit.
+ * Prefix of secret IDs without a use limit. It tells any computer that a test login does not use the secret up.
+ * Releases up to 1.5.0 wrote no prefix, so their secret IDs may have a limit.
  */
-const REUSABLE = 'unlimited-';
+const REUSABLE_PREFIX = 'unlimited-';
 
-export const isReusableSecretId = (secret: string): boolean => secret.startsWith(REUSABLE);
+export const isReusableSecretId = (secret: string): boolean => secret.startsWith(REUSABLE_PREFIX);
 
 function createSecret(auth: Auth, isLimited = false): string {
   const secret = randomBytes(24).toString('base64url');
-  return auth === 'approle' && !isLimited ? `${REUSABLE}${secret}` : secret;
+  return auth === 'approle' && !isLimited ? `${REUSABLE_PREFIX}${secret}` : secret;
 }
 
 /** Marks a replaced secret. It is kept because Vault still has it if the run is interrupted now. */
-const REPLACED = '# replaced: ';
+const REPLACED_PREFIX = '# replaced: ';
 
 export const getLoginVariable = (auth: Auth, { shared, principals }: PlannedLogin): string =>
   getVariable(auth, shared ? undefined : principals[0]);
@@ -61,28 +61,32 @@ export const getLoginVariable = (auth: Auth, { shared, principals }: PlannedLogi
  * @throws WizardError `bad-input` for a file with other content
  */
 export async function writeCredentials({ path, comment, auth, logins }: CredentialsFile): Promise<Map<string, string>> {
-  const before = await readExistingFile(path);
-  const known = before === undefined ? {} : parseCredentials(before, path).byVariable;
+  const oldText = await readExistingFile(path);
+  const savedSecrets = oldText === undefined ? {} : parseCredentials(oldText, path).byVariable;
   const secrets = new Map<string, string>();
-  let text = before ?? `${comment.map((line) => `# ${line}`).join('\n')}\n`;
-  const owners = new Map<string, string>();
-  for (const { identity, renewed, isLimited, secret: chosen } of logins) {
+  let text = oldText ?? `${comment.map((line) => `# ${line}`).join('\n')}\n`;
+  const loginByVariable = new Map<string, string>();
+  for (const { identity, renewed, isLimited, secret: chosenSecret } of logins) {
     const variable = getLoginVariable(auth, identity);
-    const other = owners.get(variable);
-    if (other !== undefined)
-      throw new WizardError('bad-input', t`${variable} would hold the secret for both ${other} and ${identity.name}.`, {
-        why: t`Variable names can contain only letters, digits and "_", so both names map to the same variable.`,
-        next: [t`Rename one of them in the profile.`],
-      });
-    owners.set(variable, identity.name);
-    const kept = renewed ? undefined : known[variable];
-    const secret = kept ?? chosen ?? createSecret(auth, isLimited);
+    const otherLogin = loginByVariable.get(variable);
+    if (otherLogin !== undefined)
+      throw new WizardError(
+        'bad-input',
+        t`${variable} would hold the secret for both ${otherLogin} and ${identity.name}.`,
+        {
+          why: t`Variable names can contain only letters, digits and "_", so both names map to the same variable.`,
+          next: [t`Rename one of them in the profile.`],
+        },
+      );
+    loginByVariable.set(variable, identity.name);
+    const savedSecret = renewed ? undefined : savedSecrets[variable];
+    const secret = savedSecret ?? chosenSecret ?? createSecret(auth, isLimited);
     secrets.set(identity.name, secret);
-    if (kept !== undefined) continue;
-    const old = new RegExp(`^(?=[ \\t]*(?:export\\s+)?${variable}=)`, 'gm');
-    text = `${text.replace(old, REPLACED).replace(/\n*$/, '\n')}${variable}=${secret}\n`;
+    if (savedSecret !== undefined) continue;
+    const oldLineStart = new RegExp(`^(?=[ \\t]*(?:export\\s+)?${variable}=)`, 'gm');
+    text = `${text.replace(oldLineStart, REPLACED_PREFIX).replace(/\n*$/, '\n')}${variable}=${secret}\n`;
   }
-  if (text !== before) await writeAtomic(path, text, 0o600);
+  if (text !== oldText) await writeAtomic(path, text, 0o600);
   return secrets;
 }
 
@@ -109,7 +113,7 @@ async function readExistingFile(path: string): Promise<string | undefined> {
     file = await readRegularFile(path, MAX_BYTES);
   } catch (cause) {
     if (!(cause instanceof UnreadableFileError)) throw cause;
-    if (cause.hindrance === 'missing') return undefined;
+    if (cause.failure === 'missing') return undefined;
     throw createFileError(cause.message, undefined, cause);
   }
   // Its secrets become those of the logins, so another user must not have chosen them.
