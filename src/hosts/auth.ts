@@ -25,6 +25,7 @@ export interface LoginSession {
 /** Identifies the login password among the accepted secrets. */
 export const formatPasswordId = (target: SshTarget): string => `ssh-password:${target.user}@${formatEndpoint(target)}`;
 
+/** The state of one login. ssh2 calls `next` for a method to try, again after each refusal. */
 export class Login {
   /** Attempts, for the error: "key ~/.ssh/id_ed25519", "password". */
   readonly tried: string[] = [];
@@ -33,19 +34,22 @@ export class Login {
   readonly #prompter: PromptQueue;
   readonly #pauseTimeout: PauseTimeout;
   readonly #identities: Identity[];
-  /** Labels of all keys. */
-  readonly #keys: readonly string[];
-  #triedNone = false;
+  /** Labels of all keys, including those that were tried and so removed from `#identities`. */
+  readonly #keyLabels: readonly string[];
+  #hasTriedNone = false;
   readonly #isPasswordPreset: boolean;
-  #turn: Promise<void> | undefined;
+  #passwordTurn: Promise<void> | undefined;
   #password: string | undefined;
   #passwordTries = 0;
   #keyboardTries = 0;
   /** The host asked for more than the password, such as a one-time code. */
-  #answersMore = false;
+  #hasExtraPrompts = false;
   #methods: readonly string[] = [];
-  /** The host accepted a key but not the login: it requires another method (AuthenticationMethods), or refused the signature. */
-  #signed = false;
+  /**
+   * A key has just signed. If `next` is called after that, the host refused the signature or requires a second method
+   * (AuthenticationMethods).
+   */
+  #hasJustSigned = false;
 
   /** Resolves when this login has succeeded or failed. */
   readonly #ended: Promise<void>;
@@ -66,7 +70,7 @@ export class Login {
     this.#ssh2 = ssh2;
     this.#target = target;
     this.#identities = [...identities];
-    this.#keys = identities.map(({ label }) => label);
+    this.#keyLabels = identities.map(({ label }) => label);
     this.#prompter = prompter;
     this.#pauseTimeout = pauseTimeout;
   }
@@ -74,10 +78,11 @@ export class Login {
   /** The next method for ssh2's authHandler; false if none is left. */
   async next(methodsLeft: readonly AuthenticationType[] | null): Promise<AnyAuthMethod | false> {
     const username = this.#target.user;
-    // "none" makes the host list its methods. ssh2 drops that list after an agent's key.
-    if (!this.#triedNone || this.#signed) {
-      this.#triedNone = true;
-      this.#signed = false;
+    // The method "none" makes the host list its methods. It is repeated after a signature, because ssh2 drops that list
+    // then.
+    if (!this.#hasTriedNone || this.#hasJustSigned) {
+      this.#hasTriedNone = true;
+      this.#hasJustSigned = false;
       return { type: 'none', username };
     }
     if (methodsLeft) this.#methods = methodsLeft;
@@ -97,7 +102,7 @@ export class Login {
           sign: async (data, hash) => {
             try {
               const signature = await this.#pauseTimeout(() => identity.sign(data, hash));
-              this.#signed = true;
+              this.#hasJustSigned = true;
               return signature;
             } catch (thrown) {
               this.tried.push(cleanLine((thrown as Error).message));
@@ -107,6 +112,7 @@ export class Login {
         }),
       };
     }
+    // The user may have a hardware key or a certificate. connect.ts then tries the ssh program before any password.
     const { prompts } = this.#target;
     if (prompts && (offers('password') || offers('keyboard-interactive')) && (await prompts.mustWait())) {
       prompts.areHeldBack = true;
@@ -125,41 +131,41 @@ export class Login {
     if (offers('keyboard-interactive') && this.#keyboardTries < TRIES && this.#passwordTries !== TRIES) {
       this.#keyboardTries++;
       this.tried.push('keyboard-interactive');
-      return { type: 'keyboard-interactive', username, prompt: this.#answer };
+      return { type: 'keyboard-interactive', username, prompt: this.#answerKeyboardPrompts };
     }
     return false;
   }
 
   createError(notes: readonly string[], detail?: string): WizardError {
     const { host, user, port, hostname } = this.#target;
-    const tooMany = detail !== undefined && /too many authentication/i.test(detail);
-    const tried =
+    const hasTooManyTries = detail !== undefined && /too many authentication/i.test(detail);
+    const triedText =
       this.tried.length > 0
         ? t`Tried: ${this.tried.map((each) => each.trim()).join('; ')}.`
         : t`No key, agent or password was available.`;
-    const accepts = this.#methods.length > 0 ? t` The host accepts: ${cleanLine(this.#methods.join(', '))}.` : '';
-    const unusable = notes.length > 0 ? t` Not usable: ${notes.join('; ')}.` : '';
-    const assumed = this.#target.isUserAssumed
+    const acceptsText = this.#methods.length > 0 ? t` The host accepts: ${cleanLine(this.#methods.join(', '))}.` : '';
+    const unusableText = notes.length > 0 ? t` Not usable: ${notes.join('; ')}.` : '';
+    const assumedUserText = this.#target.isUserAssumed
       ? t` ${user} is your username on this computer; it may be different on the host.`
       : '';
-    const file = this.#target.identityFiles.find(({ path }) => this.#keys.includes(path));
+    const file = this.#target.identityFiles.find(({ path }) => this.#keyLabels.includes(path));
     return new WizardError(
       'authentication',
       t`${host} (${formatEndpoint(this.#target)}) denied the login for ${user}.`,
       {
         host,
         step: t`logging in`,
-        why: `${tooMany ? t`The host disconnected after too many keys were tried (MaxAuthTries). ` : ''}${tried}${accepts}${unusable}${assumed}`,
+        why: `${hasTooManyTries ? t`The host disconnected after too many keys were tried (MaxAuthTries). ` : ''}${triedText}${acceptsText}${unusableText}${assumedUserText}`,
         next: [
           ...(this.#target.isUserAssumed
             ? [t`Put the remote username before the address, as in pi@${hostname}; in a profile: ssh: { user: pi }`]
             : []),
-          ...(tooMany
+          ...(hasTooManyTries
             ? [
                 t`Specify the correct key: ssh: { identityFile: … } in the profile, with "IdentitiesOnly yes" in ~/.ssh/config.`,
               ]
             : []),
-          ...(this.#keys.length === 0
+          ...(this.#keyLabels.length === 0
             ? [t`To log in without a password, generate a key and copy it to the host:`, 'ssh-keygen -t ed25519']
             : [t`Copy your public key to the host:`]),
           formatKeyCopy(file?.path, port, `${user}@${hostname}`),
@@ -185,20 +191,20 @@ export class Login {
     };
     this.#password = await this.#pauseTimeout(async () => {
       if (!this.#isPasswordPreset) await this.#waitForTurn();
-      return this.#prompter.secret(question, this.#password, this.#account, this.#answersMore);
+      return this.#prompter.secret(question, this.#password, this.#account, this.#hasExtraPrompts);
     });
     return this.#password;
   }
 
   /** The password of one host can be offered for the next one only after the first login has ended. */
   #waitForTurn(): Promise<void> {
-    this.#turn ??= new Promise((begin) => {
+    this.#passwordTurn ??= new Promise((begin) => {
       void this.#prompter.searchInTurn(this.#account, () => {
         begin();
         return this.#ended;
       });
     });
-    return this.#turn;
+    return this.#passwordTurn;
   }
 
   /** Call after a successful login, which proves the password, if one was used. */
@@ -217,25 +223,34 @@ export class Login {
     return formatPasswordId(this.#target);
   }
 
-  /** Differs from the account id of a sudo password, which may be a different password. */
+  /**
+   * Groups the hosts for which the same password is offered. The prefix keeps it apart from the sudo password, which
+   * may differ.
+   */
   get #account(): string {
     return `ssh ${this.#target.user}`;
   }
 
   /** PAM's usual "Password:" is the password. Other answers, such as one-time codes, are never kept. */
-  readonly #answer: KeyboardInteractiveAuthMethod['prompt'] = (_name, instructions, _language, prompts, finish) => {
+  readonly #answerKeyboardPrompts: KeyboardInteractiveAuthMethod['prompt'] = (
+    _name,
+    instructions,
+    _language,
+    prompts,
+    finish,
+  ) => {
     const reply = async (): Promise<string[]> => {
       const answers: string[] = [];
       for (const { prompt } of prompts) {
         const text = cleanLine(prompt.trim());
         if (/^(\([^)]*\) ?)?password( for [^:]*)?:?$/i.test(text)) answers.push((await this.#askPassword()) ?? '');
         else {
-          this.#answersMore = true;
-          const about = instructions.trim() === '' ? '' : ` (${cleanLine(instructions.trim())})`;
+          this.#hasExtraPrompts = true;
+          const instructionsText = instructions.trim() === '' ? '' : ` (${cleanLine(instructions.trim())})`;
           const question = {
             id: `keyboard:${this.#target.user}@${formatEndpoint(this.#target)}:${text}`,
             kind: 'keyboard-interactive' as const,
-            prompt: `${this.#target.host}: ${text}${about}`,
+            prompt: `${this.#target.host}: ${text}${instructionsText}`,
           };
           answers.push(
             (await this.#pauseTimeout(() => this.#prompter.oneTimeSecret(question, this.#keyboardTries > 1))) ?? '',

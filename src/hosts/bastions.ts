@@ -7,6 +7,7 @@ import { DIRECT, openConnection, type Route, type Session } from './connection.t
 import { dialThrough } from './dial.ts';
 import { formatEndpoint, parseHop, resolveTarget, type SshTarget, type TargetOptions } from './ssh-target.ts';
 
+/** An open connection. `release` gives up its share of the bastions in front of it. */
 interface Connected {
   client: Client;
   release: () => Promise<void>;
@@ -28,17 +29,17 @@ export class BastionPool {
 
   /** @param chain the bastions in front of the target; empty for a direct connection */
   async connect(target: SshTarget, chain: readonly SshTarget[]): Promise<Connected> {
-    const last = chain.at(-1);
-    if (last === undefined)
+    const nearestBastion = chain.at(-1);
+    if (nearestBastion === undefined)
       return { client: await openConnection(target, this.#session, DIRECT), release: async () => undefined };
-    const bastion = this.#share(last, chain.slice(0, -1));
+    const bastion = this.#share(nearestBastion, chain.slice(0, -1));
     const release = runOnce(bastion.release);
     try {
       const { client } = await bastion.connected.catch((thrown: unknown) => {
-        throw toHostError(target, last.host, asWizardError(thrown));
+        throw toHostError(target, nearestBastion.host, asWizardError(thrown));
       });
       const route: Route = {
-        bastion: last.host,
+        bastion: nearestBastion.host,
         dial: (hostname, port, limits) => dialThrough(client, hostname, port, limits.timeoutMs, limits.signal),
       };
       return { client: await openConnection(target, this.#session, route), release };
@@ -48,13 +49,13 @@ export class BastionPool {
     }
   }
 
-  /** The connection to a bastion closes with its last user. */
+  /** Opens the connection to a bastion, or joins the open one. It closes when its last user has released it. */
   #share(target: SshTarget, chain: readonly SshTarget[]): Bastion {
     const key = [...chain, target].map((each) => `${each.user}@${formatEndpoint(each)}`).join(',');
-    const known = this.#bastions.get(key);
-    if (known) {
-      known.users++;
-      return known;
+    const existing = this.#bastions.get(key);
+    if (existing) {
+      existing.users++;
+      return existing;
     }
     const connected = this.connect(target, chain);
     const bastion: Bastion = {
@@ -76,23 +77,24 @@ export class BastionPool {
 /** Bastions in the order of connection. @throws WizardError `bad-input` for a loop */
 export async function listBastions(target: SshTarget, options: TargetOptions): Promise<SshTarget[]> {
   const chain: SshTarget[] = [];
-  let behind = target;
-  let jump = [...target.jump];
-  for (let hop = jump.pop(); hop !== undefined; hop = jump.pop()) {
-    const named = parseHop(hop);
-    const bastion = await resolveTarget(hop, named.host, named, options);
+  let previousTarget = target;
+  let remainingHops = [...target.jump];
+  for (let hop = remainingHops.pop(); hop !== undefined; hop = remainingHops.pop()) {
+    const hopSettings = parseHop(hop);
+    const bastion = await resolveTarget(hop, hopSettings.host, hopSettings, options);
     // `Host *` with a ProxyJump matches the bastion, too, which is not reached through itself.
-    if (isSame(bastion, behind)) break;
-    if (isSame(bastion, target) || chain.some((each) => isSame(each, bastion))) throw createLoopError(target, hop);
+    if (isSameLogin(bastion, previousTarget)) break;
+    if (isSameLogin(bastion, target) || chain.some((each) => isSameLogin(each, bastion)))
+      throw createLoopError(target, hop);
     chain.unshift(bastion);
-    behind = bastion;
+    previousTarget = bastion;
     // As with ssh -J, only the first bastion of a chain uses its own ProxyJump.
-    if (jump.length === 0) jump = [...bastion.jump];
+    if (remainingHops.length === 0) remainingHops = [...bastion.jump];
   }
   return chain;
 }
 
-const isSame = (one: SshTarget, other: SshTarget): boolean =>
+const isSameLogin = (one: SshTarget, other: SshTarget): boolean =>
   one.hostname === other.hostname && one.port === other.port && one.user === other.user;
 
 function createLoopError(target: SshTarget, hop: string): WizardError {

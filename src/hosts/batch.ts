@@ -1,6 +1,10 @@
 /**
- * Runs neighboring scripts in one sudo call, because sudo takes longer to hash a password than most scripts take to run. The scripts are
- * fixed when the call begins, and each runs at most once. Each waits for its own `exec`, and has its own output, status and timeout.
+ * Runs several privileged scripts in one sudo call, because sudo takes longer to hash a password than most scripts take
+ * to run.
+ *
+ * Callers announce their scripts beforehand (`Transport.announce`). One root shell, scripts/batch.sh, then waits for
+ * requests on its input. Each `exec` sends one request, and gets its own output, exit status and timeout. A script runs
+ * at most once. A random mark, printed on both output streams with the exit status, shows where a script's output ends.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -17,28 +21,36 @@ import BOOT from './scripts/boot.sh';
 import { frameScript, scriptThenInput } from './scripts/boot.ts';
 import type { AnnouncedScript, ExecOptions, ExecResult } from './transport.ts';
 
-/** A root process must not wait for a user or a slow CA. After this time the remaining scripts get their own calls. */
-const IDLE_MS = 5000;
-/** Only a backstop: each script has its own timeout. */
-const CALL_MS = 60 * 60_000;
+/**
+ * The root shell ends after this idle time, rather than wait for a user or a slow CA. The remaining scripts then get
+ * their own sudo calls.
+ */
+const IDLE_TIMEOUT_MS = 5000;
+/** Timeout of the whole sudo call. It is only a backstop, since each script has its own timeout. */
+const CALL_TIMEOUT_MS = 60 * 60_000;
 
 const READY = '@etcd-wizard-ready';
 const ACCEPTED = '@etcd-wizard-accepted';
-const CHECK = fillScript(checkTemplate, { READY, ACCEPTED, PASSWORD_RIGHT, PASSWORD_NOT_WANTED });
+const PASSWORD_CHECK = fillScript(checkTemplate, { READY, ACCEPTED, PASSWORD_RIGHT, PASSWORD_NOT_WANTED });
 
 /** Runs a script under sudo. `onStart` is called again if the host has refused the channel. */
-type Call = (script: string, options: ExecOptions, onStart: (command: RunningCommand) => void) => Promise<ExecResult>;
+type SudoCall = (
+  script: string,
+  options: ExecOptions,
+  onStart: (command: RunningCommand) => void,
+) => Promise<ExecResult>;
 
 type Stream = 'stdout' | 'stderr';
 
 /** The password check or the script that is running. */
 interface Step extends Record<Stream, PassThrough> {
   isCheck: boolean;
-  /** Known from the first of its two marks. */
+  /** The exit status, from the mark on whichever stream came first. The step ends with the mark on the other stream. */
   code?: number;
   finish(code: number): void;
 }
 
+/** The bytes with which the command's input begins if boot.sh loads the script; otherwise none. */
 const getFrame = ({ loads }: AnnouncedScript): Buffer => (loads === undefined ? Buffer.of() : scriptThenInput(loads));
 
 /** True if the command runs that script, and fits into a request. */
@@ -54,19 +66,22 @@ export class Batch {
   readonly #host: string;
   readonly #scripts: readonly AnnouncedScript[];
   readonly #remaining: Set<AnnouncedScript>;
-  readonly #call: Call;
-  /** Never an argument: other accounts could read it there, and get it into a script's output. */
+  readonly #call: SudoCall;
+  /**
+   * Ends each script's output. It travels on standard input: other accounts could read an argument, and then fake the
+   * end of a script.
+   */
   readonly #mark = randomUUID();
-  readonly #inTurn = createQueue();
+  readonly #enqueue = createQueue();
   readonly #stop = new AbortController();
-  readonly #sent: Buffer[] = [];
-  readonly #options: ExecOptions = { input: () => this.#input, signal: this.#stop.signal, timeoutMs: CALL_MS };
+  readonly #sentInput: Buffer[] = [];
+  readonly #options: ExecOptions = { input: () => this.#input, signal: this.#stop.signal, timeoutMs: CALL_TIMEOUT_MS };
   #input = new PassThrough();
-  #result: Promise<ExecResult> | undefined;
-  #step: Step | undefined;
-  #idle: NodeJS.Timeout | undefined;
+  #callResult: Promise<ExecResult> | undefined;
+  #currentStep: Step | undefined;
+  #idleTimer: NodeJS.Timeout | undefined;
 
-  constructor(host: string, scripts: readonly AnnouncedScript[], call: Call) {
+  constructor(host: string, scripts: readonly AnnouncedScript[], call: SudoCall) {
     this.#host = host;
     this.#scripts = scripts;
     this.#remaining = new Set(scripts);
@@ -81,8 +96,8 @@ export class Batch {
   /** Begins the call with an unchecked password. The result is that of `CHECK_PASSWORD_SCRIPT`. */
   checkPassword(options: ExecOptions): Promise<ExecResult> {
     return runCommand(this.#host, options, async () => {
-      this.#endIfIdle();
-      return this.#begin(options, true);
+      this.#restartIdleTimer();
+      return this.#beginStep(options, true);
     });
   }
 
@@ -92,21 +107,24 @@ export class Batch {
     const { input = Buffer.of(), args = [], ...rest } = options;
     if (announced === undefined || !Buffer.isBuffer(input)) return undefined;
     const data = input.subarray(getFrame(announced).length);
-    const lines = [`${this.#scripts.indexOf(announced)} ${args.length} ${data.length}`, ...args];
+    const requestLines = [`${this.#scripts.indexOf(announced)} ${args.length} ${data.length}`, ...args];
     const start = async () => {
-      clearTimeout(this.#idle);
-      if (this.#remaining.size === this.#scripts.length) this.#send(scriptThenInput(this.#render()));
-      this.#send(Buffer.concat([Buffer.from(`${lines.join('\n')}\n`), data]));
+      clearTimeout(this.#idleTimer);
+      // The first request is preceded by batch.sh itself.
+      if (this.#remaining.size === this.#scripts.length) this.#send(scriptThenInput(this.#renderBatchScript()));
+      this.#send(Buffer.concat([Buffer.from(`${requestLines.join('\n')}\n`), data]));
       this.#remaining.delete(announced);
       if (this.#remaining.size === 0) this.end();
-      return this.#begin(options, false);
+      return this.#beginStep(options, false);
     };
-    return this.#inTurn(async () => (this.#remaining.has(announced) ? runCommand(this.#host, rest, start) : undefined));
+    return this.#enqueue(async () =>
+      this.#remaining.has(announced) ? runCommand(this.#host, rest, start) : undefined,
+    );
   }
 
   /** Ends the call once its running script has finished. */
   end(): void {
-    clearTimeout(this.#idle);
+    clearTimeout(this.#idleTimer);
     this.#remaining.clear();
     this.#input.end();
   }
@@ -114,15 +132,15 @@ export class Batch {
   /** Ends the call now. */
   async stop(): Promise<void> {
     this.#stop.abort();
-    await this.#result?.catch(() => undefined);
+    await this.#callResult?.catch(() => undefined);
   }
 
-  #endIfIdle(): void {
-    clearTimeout(this.#idle);
-    this.#idle = setTimeout(() => this.end(), IDLE_MS).unref();
+  #restartIdleTimer(): void {
+    clearTimeout(this.#idleTimer);
+    this.#idleTimer = setTimeout(() => this.end(), IDLE_TIMEOUT_MS).unref();
   }
 
-  #render(): string {
+  #renderBatchScript(): string {
     const cases = this.#scripts.map(
       ({ script, loads }, index) => `${index}) run ${quoteAll([script, loads ? frameScript(loads) : ''])} ;;`,
     );
@@ -131,42 +149,46 @@ export class Batch {
 
   #send(bytes: Buffer): void {
     if (this.#remaining.size === 0) return;
-    this.#sent.push(bytes);
+    this.#sentInput.push(bytes);
     this.#input.write(bytes);
   }
 
-  /** Presents the next part of the call as a command of its own. */
-  #begin({ label }: ExecOptions, isCheck: boolean): RunningCommand {
+  /** Starts the sudo call if necessary, and returns its next step as if that were a separate command. */
+  #beginStep({ label }: ExecOptions, isCheck: boolean): RunningCommand {
     // The error for a lost connection names the step.
     this.#options.label = label;
-    const script = isCheck ? CHECK + BOOT : BOOT;
-    this.#result ??= this.#call(script, this.#options, (command) => this.#attach(command)).finally(() => this.end());
-    const result = this.#result;
+    const script = isCheck ? PASSWORD_CHECK + BOOT : BOOT;
+    this.#callResult ??= this.#call(script, this.#options, (command) => this.#attach(command)).finally(() =>
+      this.end(),
+    );
+    const result = this.#callResult;
     const [stdout, stderr] = [new PassThrough(), new PassThrough()];
     const exited = new Promise<Awaited<RunningCommand['ended']>>((resolve, reject) => {
       const step: Step = { stdout, stderr, isCheck, finish: (code) => resolve({ code }) };
-      this.#step = step;
-      // Only its mark shows that a script has succeeded.
+      this.#currentStep = step;
+      // If the call ends before the step's mark, its status 0 does not mean that the script succeeded, and becomes
+      // null.
       result.then(({ code, signal }) => resolve({ code: step.code ?? (code || null), signal }), reject);
     });
     const ended = exited.finally(() => {
-      this.#step = undefined;
+      this.#currentStep = undefined;
       return Promise.all([finished(stdout.end()), finished(stderr.end())]);
     });
     return { stdin: new PassThrough(), stdout, stderr, ended, stop: () => this.stop() };
   }
 
   #attach({ stdout, stderr }: RunningCommand): void {
-    // A refused channel has run nothing, but may have taken input.
+    // This may be a second attempt after a refused channel, which ran nothing but may have consumed input. So all input
+    // is sent again.
     this.#input = new PassThrough();
-    for (const bytes of this.#sent) this.#input.write(bytes);
+    for (const bytes of this.#sentInput) this.#input.write(bytes);
     if (this.#remaining.size === 0) this.#input.end();
     forEachLine(stdout, (line) => this.#receive(line, 'stdout'));
     forEachLine(stderr, (line) => this.#receive(line, 'stderr'));
   }
 
   #receive(line: string, stream: Stream): void {
-    const step = this.#step;
+    const step = this.#currentStep;
     if (step === undefined) return;
     const [output = '', status] = line.split(this.#mark);
     step[stream].write(output, 'latin1');
@@ -179,7 +201,7 @@ export class Batch {
     if (status === undefined) return;
     if (step.code !== undefined) step.finish(step.code);
     step.code = Number(status);
-    this.#endIfIdle();
+    this.#restartIdleTimer();
   }
 }
 

@@ -1,4 +1,7 @@
-/** Builds the tar stream of a bundle: manifest for the put script, checksums, files. */
+/**
+ * Packs a `FileBundle` into the tar stream that scripts/put.sh unpacks on the host. The stream holds the checksums, a
+ * manifest of tab-separated instructions, and the files.
+ */
 
 import { posix } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -10,6 +13,7 @@ import { t } from '../base/language.ts';
 import { sha256 } from '../base/sha256.ts';
 import type { FileBundle, RemoteFile } from './transport.ts';
 
+/** The files that go into one folder. With `version`, they are switched together by one rename. */
 interface FileSet {
   folder: string;
   files: readonly RemoteFile[];
@@ -27,45 +31,48 @@ export function getUnpackFolder(bundle: FileBundle): string {
  */
 export async function buildBundleStream(bundle: FileBundle): Promise<Buffer> {
   const sets = listFileSets(bundle);
-  const lines: string[][] = [];
+  const manifest: string[][] = [];
   const entries: { name: string; content: Buffer }[] = [];
   const copies: { name: string; sha256: string }[] = [];
 
-  if (bundle.backupFolder !== undefined) lines.push(['backup', checkPath(bundle.backupFolder)]);
-  for (const folder of bundle.folders) lines.push(['folder', ...formatOwnership(folder), checkPath(folder.path)]);
+  if (bundle.backupFolder !== undefined) manifest.push(['backup', checkPath(bundle.backupFolder)]);
+  for (const folder of bundle.folders) manifest.push(['folder', ...formatOwnership(folder), checkPath(folder.path)]);
   sets.forEach(({ folder, files, version }, index) => {
     const staging = `s${index}`;
-    lines.push(['set', staging, version ? 'version' : 'files', checkPath(folder)]);
-    if (version) lines.push(['version', checkVersionName(version.name), ...formatOwnership(version)]);
-    let last = '';
+    manifest.push(['set', staging, version ? 'version' : 'files', checkPath(folder)]);
+    if (version) manifest.push(['version', checkVersionName(version.name), ...formatOwnership(version)]);
+    let previousOwnership = '';
     // Files of one mode and owner follow one another: one chown and one chmod for all of them.
     for (const file of files.toSorted((a, b) => (formatOwnership(a).join() < formatOwnership(b).join() ? -1 : 1))) {
-      const own = formatOwnership(file);
-      if (own.join() !== last) lines.push(['own', ...own]);
-      last = own.join();
+      const ownership = formatOwnership(file);
+      if (ownership.join() !== previousOwnership) manifest.push(['own', ...ownership]);
+      previousOwnership = ownership.join();
       const name = checkFileName(file.path);
-      lines.push(['file', name]);
+      manifest.push(['file', name]);
       const entry = `${staging}/${name}`;
       if (Buffer.isBuffer(file.content)) entries.push({ name: entry, content: file.content });
       else {
         assertValid(/^[0-9a-f]{64}$/.test(file.content.sha256), file.content.sha256, t`is not a SHA-256 checksum`);
         checkFileName(file.content.copyOf);
-        lines.unshift(['copy', entry, file.content.copyOf]);
+        manifest.unshift(['copy', entry, file.content.copyOf]);
         copies.push({ name: entry, sha256: file.content.sha256 });
       }
     }
   });
-  lines.push(['end']);
+  manifest.push(['end']);
   for (const path of bundle.remove ?? []) {
     checkFileName(path);
-    lines.push(['remove', path]);
+    manifest.push(['remove', path]);
   }
   if (bundle.after !== undefined) entries.unshift({ name: 'after', content: Buffer.from(bundle.after) });
-  entries.unshift({ name: 'manifest', content: Buffer.from(lines.map((fields) => `${fields.join('\t')}\n`).join('')) });
+  entries.unshift({
+    name: 'manifest',
+    content: Buffer.from(manifest.map((fields) => `${fields.join('\t')}\n`).join('')),
+  });
   const sums = [...entries.map(({ name, content }) => ({ name, sha256: sha256(content) })), ...copies]
     .map((file) => `${file.sha256}  ${file.name}\n`)
     .join('');
-  // First, so that it reveals a stream that ends early between two entries.
+  // The checksums come first, so that they reveal a stream that was cut off between two entries.
   entries.unshift({ name: 'sums', content: Buffer.from(sums) });
   return buildTar(entries);
 }
@@ -80,10 +87,10 @@ async function buildTar(entries: readonly { name: string; content: Buffer }[]): 
 
 /** Versioned folders first, since other files refer to the certificates in them. */
 function listFileSets(bundle: FileBundle): FileSet[] {
-  const versions = bundle.versioned.map(({ folder, files, version, ...own }) => ({
+  const versions = bundle.versioned.map(({ folder, files, version, ...ownership }) => ({
     folder,
     files,
-    version: { name: version, ...own },
+    version: { name: version, ...ownership },
   }));
   for (const { folder, files } of versions) {
     for (const { path } of files) assertValid(posix.dirname(path) === folder, path, t`is not in ${folder}`);
@@ -107,8 +114,8 @@ function formatOwnership({
   return [formatMode(mode), owner, group === '-' ? owner : group];
 }
 
-function assertValid(isGood: boolean, value: string, problem: string): void {
-  if (!isGood) throw new WizardError('bad-input', `${JSON.stringify(value)} ${problem}`);
+function assertValid(isValid: boolean, value: string, problem: string): void {
+  if (!isValid) throw new WizardError('bad-input', `${JSON.stringify(value)} ${problem}`);
 }
 
 function checkPath(path: string): string {
@@ -121,8 +128,8 @@ function checkPath(path: string): string {
 /** Plain ASCII of at most 80 characters: longer or other names need tar extensions that busybox does not read. */
 function checkFileName(path: string): string {
   const name = posix.basename(checkPath(path));
-  const isGood = /^[\x20-\x7e]{1,80}$/.test(name) && !/^(\.etcd-wizard\..*|\.current|\.versions)$/.test(name);
-  assertValid(isGood, path, t`is not a valid file name on a host: use at most 80 printable ASCII characters`);
+  const isValid = /^[\x20-\x7e]{1,80}$/.test(name) && !/^(\.etcd-wizard\..*|\.current|\.versions)$/.test(name);
+  assertValid(isValid, path, t`is not a valid file name on a host: use at most 80 printable ASCII characters`);
   return name;
 }
 

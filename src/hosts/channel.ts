@@ -41,23 +41,23 @@ export class ChannelRefused extends Error {}
  */
 function startOnChannel(client: Client, command: string, createLostError: () => WizardError): Promise<RunningCommand> {
   return new Promise((resolve, reject) => {
-    const opened = (error: (Error & { reason?: unknown }) | undefined, channel: ClientChannel) => {
+    const onOpened = (error: (Error & { reason?: unknown }) | undefined, channel: ClientChannel) => {
       if (error)
         return reject(typeof error.reason === 'number' ? new ChannelRefused(error.message) : createLostError());
-      const ended = new Promise<Exit>((end, lose) => {
+      const ended = new Promise<Exit>((resolveExit, rejectAsLost) => {
         let exit: Exit | undefined;
         channel.on('exit', (code: number | null, signal?: string) => {
           exit = { code, signal };
         });
-        channel.on('error', () => lose(createLostError()));
-        channel.on('close', () => (exit ? end(exit) : lose(createLostError())));
+        channel.on('error', () => rejectAsLost(createLostError()));
+        channel.on('close', () => (exit ? resolveExit(exit) : rejectAsLost(createLostError())));
       });
       const { stderr } = channel;
       resolve({ stdin: channel, stdout: channel, stderr, ended, stop: () => stop(client, channel) });
     };
     try {
-      if (isDropbear(client)) execBehindGate(client, command, opened);
-      else client.exec(command, opened);
+      if (isDropbear(client)) execBehindGate(client, command, onOpened);
+      else client.exec(command, onOpened);
     } catch {
       reject(createLostError()); // ssh2 throws only when the socket is gone
     }
@@ -70,13 +70,13 @@ function startOnChannel(client: Client, command: string, createLostError: () => 
  */
 function stop(client: Client, channel: ClientChannel): void {
   // channel.signal() has no effect after standard input has ended, so the message is sent directly.
-  const internals = client as unknown as { _protocol?: { signal?: (channel: number, name: string) => void } };
-  const remote = channel as unknown as { outgoing?: { id?: number; state?: string }; _chunk?: Buffer };
-  const id = remote.outgoing?.id;
-  if (id !== undefined && (remote.outgoing?.state === 'open' || remote.outgoing?.state === 'eof'))
-    internals._protocol?.signal?.(id, 'TERM');
+  const clientInternals = client as unknown as { _protocol?: { signal?: (channel: number, name: string) => void } };
+  const channelInternals = channel as unknown as { outgoing?: { id?: number; state?: string }; _chunk?: Buffer };
+  const id = channelInternals.outgoing?.id;
+  if (id !== undefined && (channelInternals.outgoing?.state === 'open' || channelInternals.outgoing?.state === 'eof'))
+    clientInternals._protocol?.signal?.(id, 'TERM');
   // ssh2 would send the remaining input before it closes, and so let a canceled upload finish.
-  remote._chunk = undefined;
+  channelInternals._chunk = undefined;
   channel.close();
   channel.resume();
   channel.stderr.resume();

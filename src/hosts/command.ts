@@ -30,22 +30,22 @@ export function runCommand(
   return new Promise((resolve, reject) => {
     if (signal?.aborted) return reject(createInterruptedError({ host, step }));
     let command: RunningCommand | undefined;
-    let done = false;
+    let isDone = false;
     const finish = () => {
-      done = true;
+      isDone = true;
       clearTimeout(timer);
       signal?.removeEventListener('abort', onAbort);
     };
     const fail = (error: Error) => {
-      if (done) return;
+      if (isDone) return;
       finish();
-      const giveUp = () => reject(error);
-      void Promise.resolve(command?.stop()).then(giveUp, giveUp);
+      const rejectWithError = () => reject(error);
+      void Promise.resolve(command?.stop()).then(rejectWithError, rejectWithError);
     };
     const onAbort = () => fail(createInterruptedError({ host, step }));
     const timer = setTimeout(() => fail(createTimeoutError(host, step, timeoutMs)), timeoutMs);
     signal?.addEventListener('abort', onAbort, { once: true });
-    const pass = (chunk: Buffer) => {
+    const forwardData = (chunk: Buffer) => {
       try {
         onData?.(chunk);
       } catch (thrown) {
@@ -55,8 +55,8 @@ export function runCommand(
     const collect = (from: Readable, stream: 'stdout' | 'stderr') => {
       const output = new Output(onLine && ((line) => onLine(line, stream)));
       from.on('data', (chunk: Buffer) => {
-        if (done) return;
-        if (stream === 'stdout' && onData !== undefined) return pass(chunk);
+        if (isDone) return;
+        if (stream === 'stdout' && onData !== undefined) return forwardData(chunk);
         output.take(chunk);
         if (output.size > MAX_OUTPUT) fail(createOutputError(host, step));
       });
@@ -66,19 +66,19 @@ export function runCommand(
       command = started;
       const [stdout, stderr] = [collect(started.stdout, 'stdout'), collect(started.stderr, 'stderr')];
       started.ended.then((exit) => {
-        if (done) return;
+        if (isDone) return;
         finish();
         resolve({ ...exit, stdout: stdout.all(), stderr: stderr.all(), elapsedMs: performance.now() - began });
       }, fail);
-      if (done) void started.stop();
-      else if (typeof input === 'function') feed(started, input(), fail);
+      if (isDone) void started.stop();
+      else if (typeof input === 'function') pipeInput(started, input(), fail);
       else started.stdin.end(input);
     }, fail);
   });
 }
 
-/** A command that ends before it has read everything decides by its exit status. */
-function feed({ stdin, ended }: RunningCommand, input: AsyncIterable<Buffer>, fail: (error: Error) => void): void {
+/** Streams the input to the command. A command may end without reading all of it; only its exit status counts then. */
+function pipeInput({ stdin, ended }: RunningCommand, input: AsyncIterable<Buffer>, fail: (error: Error) => void): void {
   const source = Readable.from(input, { objectMode: false });
   source.on('error', fail);
   source.pipe(stdin);

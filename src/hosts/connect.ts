@@ -1,4 +1,8 @@
-/** Opens SSH connections to all hosts of a profile at once. */
+/**
+ * Opens connections to the hosts of a profile, all at once. Every SSH connection starts here, behind the guard of
+ * withheld.ts. A host is reached through ssh2; through the ssh program, if only that can use the user's key; or without
+ * SSH, if it is this computer.
+ */
 
 import { setMaxListeners } from 'node:events';
 import { asWizardError, WizardError } from '../base/errors.ts';
@@ -33,7 +37,10 @@ export interface ConnectOptions extends TargetOptions {
   sudoPassword?: string;
   /** `questions` has the login password from the environment or a file. */
   isPasswordPreset?: boolean;
-  /** Absent: remembered for these connections only. */
+  /**
+   * Secrets that earlier connections have used successfully. Without it, secrets are shared only among these
+   * connections.
+   */
   accepted?: AcceptedSecrets;
   /** A public key, in base64, that is not offered. A login through the ssh program may still use it. */
   excludedKey?: string | undefined;
@@ -64,14 +71,15 @@ export async function openTransports(
 ): Promise<Map<string, Transport | WizardError>> {
   // The ssh program reads its configuration while ssh2 loads.
   const targets = hosts.map(({ name, address, ssh }) => resolveTarget(name, address, ssh, options));
-  for (const target of targets) target.catch(() => undefined); // `open` reports it
+  for (const target of targets) target.catch(() => undefined); // the connector reports it
   const open = await createConnector(options, listKnownMembers(hosts, targets, options));
-  const opened = hosts.map(
+  const connections = hosts.map(
     async (host, index) => [host.name, await open(host, targets[index]).catch(asWizardError)] as const,
   );
-  return new Map(await Promise.all(opened));
+  return new Map(await Promise.all(connections));
 }
 
+/** The members at their last known addresses, where their recorded host keys identify them even after a move. */
 async function listKnownMembers(
   hosts: readonly ConnectHost[],
   targets: readonly Promise<SshTarget>[],
@@ -94,7 +102,7 @@ export const openTransport = async (host: ConnectHost, options: ConnectOptions):
 type Open = (host: ConnectHost, resolving?: Promise<SshTarget>) => Promise<SshTransport>;
 
 async function createConnector(options: ConnectOptions, members?: Promise<KnownMember[]>): Promise<Open> {
-  const { signal, onState: report = () => undefined, onEnd, sudoPassword, excludedKey } = options;
+  const { signal, onState: reportState = () => undefined, onEnd, sudoPassword, excludedKey } = options;
   // All hosts share one signal, which is no listener leak.
   if (signal) setMaxListeners(0, signal);
   const [ssh2, withheld] = await Promise.all([loadSsh2(), options.listWithheld()]);
@@ -112,22 +120,26 @@ async function createConnector(options: ConnectOptions, members?: Promise<KnownM
   };
   const bastions = new BastionPool(session);
 
-  const open = async (name: string, target: SshTarget): Promise<SshTransport> => {
+  const openWithSsh2 = async (name: string, target: SshTarget): Promise<SshTransport> => {
+    // The password prompt may offer to install the user's SSH key. If the user accepts, this callback is set.
     let onInstalled: Parameters<AnswerKeyOffer>[0];
     const answerKeyOffer: AnswerKeyOffer = (answer) => {
       onInstalled = answer;
     };
     const chain = await listBastions(target, options);
     const { client, release } = await bastions.connect({ ...target, answerKeyOffer, excludedKey }, chain);
-    report(name, 'connected', `${target.user}@${target.hostname}`);
+    reportState(name, 'connected', `${target.user}@${target.hostname}`);
     client.once('close', () => onEnd?.(name));
     const transport = new SshTransport(wrapClient(client), target, { prompter, sudoPassword, onClose: release });
     onInstalled?.(await installLoginKey(transport, target, options));
     return transport;
   };
 
-  /** Tries the ssh program before it asks the user for a password. */
-  const openByAnyKey = async ({ name, address, ssh }: ConnectHost, target: SshTarget): Promise<SshTransport> => {
+  /**
+   * Logs in with ssh2. If the user has a key that only the ssh program can use, password prompts are held back until
+   * that program has failed too.
+   */
+  const openWithFallback = async ({ name, address, ssh }: ConnectHost, target: SshTarget): Promise<SshTransport> => {
     const login: ProgramLogin = {
       target,
       signal,
@@ -148,22 +160,22 @@ async function createConnector(options: ConnectOptions, members?: Promise<KnownM
       },
     };
     try {
-      return await open(name, { ...target, prompts });
+      return await openWithSsh2(name, { ...target, prompts });
     } catch (thrown) {
       const refusal = asWizardError(thrown);
       if (refusal.code !== 'authentication' || !(await prompts.mustWait())) throw refusal;
       try {
         const { loginWithSsh } = await import('./ssh-program.ts');
         const connection = await loginWithSsh(login, await session.hostKeys.formatCurrent(target));
-        report(name, 'connected', `${target.user}@${target.hostname}`);
+        reportState(name, 'connected', `${target.user}@${target.hostname}`);
         connection.onClose(() => onEnd?.(name));
         return new SshTransport(connection, target, { prompter, sudoPassword, onClose: async () => undefined });
       } catch (failure) {
         if (failure instanceof WizardError) throw failure;
         const reason = t`ssh reports: ${(failure as Error).message}`;
         if (!prompts.areHeldBack) throw withReason(refusal, reason);
-        return await open(name, target).catch((again: unknown) => {
-          throw withReason(asWizardError(again), reason);
+        return await openWithSsh2(name, target).catch((secondError: unknown) => {
+          throw withReason(asWizardError(secondError), reason);
         });
       }
     }
@@ -174,11 +186,14 @@ async function createConnector(options: ConnectOptions, members?: Promise<KnownM
     try {
       const target = await (resolving ?? resolveTarget(name, address, ssh, options));
       await assertNotWithheld(host, target, withheld, options);
-      report(name, 'connecting', `${target.user}@${target.hostname}`);
-      if (!isOwnLogin(target, options)) return await openByAnyKey(host, target);
-      const removals = await session.hostKeys.listForeignKeyRemovals(target);
-      if (removals.length > 0) return await openByAnyKey(host, target).catch(explainOwnAddress(target, removals));
-      report(name, 'connected', t`this computer`);
+      reportState(name, 'connecting', `${target.user}@${target.hostname}`);
+      if (!isOwnLogin(target, options)) return await openWithFallback(host, target);
+      // The address is this computer's. If another machine's host key is recorded for it, the member is that other
+      // machine.
+      const foreignKeyRemovals = await session.hostKeys.listForeignKeyRemovals(target);
+      if (foreignKeyRemovals.length > 0)
+        return await openWithFallback(host, target).catch(explainOwnAddress(target, foreignKeyRemovals));
+      reportState(name, 'connected', t`this computer`);
       return new SshTransport(createLocalConnection(), target, {
         prompter,
         sudoPassword,
@@ -187,22 +202,28 @@ async function createConnector(options: ConnectOptions, members?: Promise<KnownM
       });
     } catch (thrown) {
       const error = asWizardError(thrown);
-      report(name, 'failed', error.message);
+      reportState(name, 'failed', error.message);
       throw error;
     }
   };
 }
 
-/** The usual advice, to start sshd or trust the new key, would turn this computer into the member. */
+/**
+ * Replaces the advice of a failed connection to this computer's own address. The usual advice, to start sshd or to
+ * trust the new key, would turn this computer into the member.
+ */
 const explainOwnAddress =
-  ({ host, hostname }: SshTarget, removals: readonly string[]) =>
+  ({ host, hostname }: SshTarget, foreignKeyRemovals: readonly string[]) =>
   (thrown: unknown): never => {
     const error = asWizardError(thrown);
     if (error.code !== 'connect' && error.code !== 'host-key-changed') throw error;
     throw new WizardError(error.code, error.message, {
       ...error,
       why: t`This computer has the address ${hostname}, but the host key recorded for it belongs to another machine.`,
-      next: [t`Connect to the cluster’s network. If this computer really is ${host}, remove the old key:`, ...removals],
+      next: [
+        t`Connect to the cluster’s network. If this computer really is ${host}, remove the old key:`,
+        ...foreignKeyRemovals,
+      ],
     });
   };
 

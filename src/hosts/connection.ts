@@ -30,13 +30,16 @@ export interface Session extends LoginSession {
  * sshd's greeting when it rejects connections temporarily: after failed logins from this address (PerSourcePenalties, the default
  * since OpenSSH 9.8: 15 s to 10 min), or while too many other logins are under way.
  */
-const THROTTLED = /^(?:Not allowed at this time|Exceeded MaxStartups)/;
+const THROTTLED_GREETING = /^(?:Not allowed at this time|Exceeded MaxStartups)/;
 /** With the default `readyMs`: a retry every 5 s, for 90 s. */
 const RETRIES_PER_TIMEOUT = 3;
 const THROTTLED_TIMEOUTS = 6;
 
-/** A prompt that took longer than this waited for the user, or for another host's prompt. */
-const PROMPT_MS = 500;
+/**
+ * A prompt that returns faster than this had a stored answer. A slower one waited for the user, or for another host's
+ * prompt.
+ */
+const SLOW_PROMPT_MS = 500;
 
 /** A direct connection, or a channel of a bastion's connection. */
 export interface Route {
@@ -64,7 +67,7 @@ export async function openConnection(target: SshTarget, session: Session, route:
       return await openOnce(target, session, route, trace);
     } catch (thrown) {
       if (!(thrown instanceof WizardError) || thrown.code !== 'connect') throw thrown;
-      if (THROTTLED.test(trace.greeting) && performance.now() < deadline) {
+      if (THROTTLED_GREETING.test(trace.greeting) && performance.now() < deadline) {
         session.onWait(
           target.host,
           t`its sshd is temporarily refusing connections from this computer ("${trace.greeting}")`,
@@ -87,7 +90,7 @@ async function openOnce(target: SshTarget, session: Session, route: Route, trace
   const { signal } = session;
   if (signal?.aborted) throw createAbortError(target);
   const notes = [...target.notes];
-  const identities = await session.identities.of(target, notes);
+  const identities = await session.identities.listFor(target, notes);
   const algorithms = { serverHostKey: await session.hostKeys.algorithms(target) };
   const socket = await dialTarget(target, session, route);
   const client = new session.ssh2.Client();
@@ -104,13 +107,13 @@ async function openOnce(target: SshTarget, session: Session, route: Route, trace
     const pauseTimeout: PauseTimeout = (task) => {
       clearTimeout(timer);
       const began = performance.now();
-      const done = task();
+      const result = task();
       // The user may end the run at a prompt.
-      openPrompt = done.catch((error: unknown) => {
+      openPrompt = result.catch((error: unknown) => {
         if (error instanceof WizardError) fail(error);
       });
-      return done.finally(() => {
-        trace.prompt ||= performance.now() - began > PROMPT_MS;
+      return result.finally(() => {
+        trace.prompt ||= performance.now() - began > SLOW_PROMPT_MS;
         clearTimeout(timer);
         if (!isDone) startTimer();
       });
@@ -128,9 +131,10 @@ async function openOnce(target: SshTarget, session: Session, route: Route, trace
       finish();
       client.destroy();
       socket.destroy();
-      // The next attempt needs the accepted host key and the answer to an open prompt. A later run needs only the key.
-      const pending = signal?.aborted ? [hostKey.whenRecorded()] : [hostKey.whenRecorded(), openPrompt];
-      void Promise.allSettled(pending).then(() => reject(error));
+      // The error waits until the accepted host key is saved. Unless the run was aborted, it also waits for an open
+      // prompt, whose answer the next attempt reuses.
+      const unfinishedWork = signal?.aborted ? [hostKey.whenRecorded()] : [hostKey.whenRecorded(), openPrompt];
+      void Promise.allSettled(unfinishedWork).then(() => reject(error));
     };
     const hostKey = createHostKeyCheck(target, session.hostKeys, pauseTimeout, fail);
     signal?.addEventListener('abort', onAbort, { once: true });
@@ -141,7 +145,7 @@ async function openOnce(target: SshTarget, session: Session, route: Route, trace
       if (error.level === 'agent') return; // the next key follows
       if (error.level === 'client-authentication' || /too many authentication/i.test(error.message))
         fail(login.createError(notes, error.message));
-      else failWith(THROTTLED.test(trace.greeting) ? new Error(trace.greeting) : error);
+      else failWith(THROTTLED_GREETING.test(trace.greeting) ? new Error(trace.greeting) : error);
     });
     client.on('close', () => failWith(new Error(t`connection closed`)));
     client.on('handshake', () => {
@@ -170,9 +174,9 @@ async function openOnce(target: SshTarget, session: Session, route: Route, trace
       keepaliveCountMax: 3,
       // Our own timer pauses during prompts.
       readyTimeout: 0,
-      hostVerifier: (key: Buffer, done: (isValid: boolean) => void) => {
+      hostVerifier: (key: Buffer, onVerified: (isValid: boolean) => void) => {
         if (stage === 'greeting') stage = 'handshake';
-        hostKey.verify(key, done);
+        hostKey.verify(key, onVerified);
       },
       authHandler: (methodsLeft, _partial, next) => {
         // ssh2 accepts false for "no methods left", although its types do not.
@@ -201,33 +205,33 @@ function createHostKeyCheck(
   pauseTimeout: PauseTimeout,
   fail: (error: WizardError) => void,
 ) {
-  let accepted: Buffer | undefined;
-  let unrecorded: Buffer | undefined;
+  let acceptedKey: Buffer | undefined;
+  let unrecordedKey: Buffer | undefined;
   let recording = Promise.resolve();
   return {
-    verify(key: Buffer, done: (isValid: boolean) => void): void {
-      if (accepted) {
-        done(accepted.equals(key)); // a later key exchange
+    verify(key: Buffer, onVerified: (isValid: boolean) => void): void {
+      if (acceptedKey) {
+        onVerified(acceptedKey.equals(key)); // a later key exchange
         return;
       }
       pauseTimeout(() => hostKeys.verify(target, key)).then(
         (verdict) => {
-          accepted = Buffer.from(key);
-          if (verdict === 'new') unrecorded = accepted;
-          done(true);
+          acceptedKey = Buffer.from(key);
+          if (verdict === 'new') unrecordedKey = acceptedKey;
+          onVerified(true);
         },
         (error: WizardError) => {
           fail(error);
-          done(false);
+          onVerified(false);
         },
       );
     },
     /** Call it after the handshake, in which the host proves that it owns the key. The login may still fail. */
     recordIfNew(): void {
-      if (unrecorded === undefined) return;
-      recording = hostKeys.record(target, unrecorded);
+      if (unrecordedKey === undefined) return;
+      recording = hostKeys.record(target, unrecordedKey);
       recording.catch(fail);
-      unrecorded = undefined;
+      unrecordedKey = undefined;
     },
     whenRecorded: () => recording,
   };

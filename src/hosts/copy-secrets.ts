@@ -1,11 +1,18 @@
-/** Reads back what a host needs to copy snapshots elsewhere: without that password the copies cannot be read. */
+/**
+ * Reads from a host the secrets for its off-site copies of snapshots. The copies cannot be decrypted without their
+ * password.
+ */
+
 import { posix } from 'node:path';
 import { t } from '../base/language.ts';
 import { registerSecret } from '../base/secrets/known.ts';
 import { COPIES, COPY_SECRETS, type CopySecrets } from '../etcd/host-timers.ts';
 import type { Transport } from './transport.ts';
 
-/** Root reads these files on every host, so they are checked when they come from another host or from a pack. */
+/**
+ * The valid content of each file. Root uses these files on every host, so content from another host or from an import
+ * is checked first.
+ */
 export const COPY_SECRET_FORMS: Record<keyof CopySecrets, RegExp> = {
   password: /^[^\0\n]{1,4096}\n?$/,
   'ssh-key': /^-----BEGIN OPENSSH PRIVATE KEY-----\n[A-Za-z0-9+/=\n]{1,8000}-----END OPENSSH PRIVATE KEY-----\n$/,

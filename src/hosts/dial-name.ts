@@ -14,7 +14,9 @@ import { DialError, type Transport } from './transport.ts';
 const FALLBACK_DELAY_MS = 300;
 /** The addresses of a family share the time, but Go gives each at least this much (partialDeadline). */
 const MIN_ATTEMPT_MS = 2_000;
-/** Leaves time to report a refusal before the caller's own timeout. */
+/**
+ * The share of the timeout that the fallback may use. The rest leaves time to report a refusal before the timeout does.
+ */
 const FALLBACK_SHARE = 0.9;
 
 export interface NameDialer {
@@ -31,12 +33,12 @@ export function dialName(dialer: NameDialer, name: string, timeoutMs: number, si
   const stop = new AbortController();
   const stopped = AbortSignal.any([stop.signal, ...(signal ? [signal] : [])]);
   return new Promise((resolve, reject) => {
-    let fallback: Promise<void> | undefined;
+    let fallbackAttempts: Promise<void> | undefined;
     const finish = () => {
       clearTimeout(timer);
       stop.abort();
     };
-    const win = (socket: Duplex) => {
+    const succeed = (socket: Duplex) => {
       if (stop.signal.aborted) return void socket.on('error', () => undefined).destroy();
       finish();
       resolve(socket);
@@ -49,17 +51,18 @@ export function dialName(dialer: NameDialer, name: string, timeoutMs: number, si
       const families = [4, 6].map((family) => addresses.filter((address) => isIP(address) === family));
       const attempts = families
         .filter((family) => family.length > 0)
-        .map((family) => dialInTurn(dialer, family, deadline, stopped).then(win, (error: unknown) => error));
-      // etcd usually listens on IPv4 only. A refusal there says that it is down, and one on IPv6 says nothing.
+        .map((family) => dialInTurn(dialer, family, deadline, stopped).then(succeed, (error: unknown) => error));
+      // Only the first family's error counts, which is IPv4 if the name has it. etcd usually listens on IPv4 alone, so
+      // a refusal on IPv6 says nothing.
       const [error] = await Promise.all(attempts);
       if (hasReason(error, 'refused')) fail(error);
     };
     const timer = setTimeout(async () => {
       const addresses = await dialer.resolve(name);
-      if (addresses.length > 1) fallback = dialFamilies(addresses);
+      if (addresses.length > 1) fallbackAttempts = dialFamilies(addresses);
     }, FALLBACK_DELAY_MS);
-    dialer.dial(name, timeoutMs, stopped).then(win, async (error: unknown) => {
-      if (hasReason(error, 'timeout')) await fallback;
+    dialer.dial(name, timeoutMs, stopped).then(succeed, async (error: unknown) => {
+      if (hasReason(error, 'timeout')) await fallbackAttempts;
       fail(error);
     });
   });
@@ -68,7 +71,7 @@ export function dialName(dialer: NameDialer, name: string, timeoutMs: number, si
 const hasReason = (error: unknown, reason: DialError['reason']): boolean =>
   error instanceof DialError && error.reason === reason;
 
-/** @throws DialError a refusal if there was one */
+/** Dials the addresses one after another. @throws DialError: a refusal if there was one, else the last failure */
 async function dialInTurn(
   dialer: NameDialer,
   addresses: readonly string[],
@@ -77,11 +80,11 @@ async function dialInTurn(
 ): Promise<Duplex> {
   let failure: unknown = new DialError('timeout', t`no response`);
   for (const [index, address] of addresses.entries()) {
-    const left = deadline - performance.now();
-    if (left <= 0 || signal.aborted) break;
-    const share = Math.max(left / (addresses.length - index), MIN_ATTEMPT_MS);
+    const remainingMs = deadline - performance.now();
+    if (remainingMs <= 0 || signal.aborted) break;
+    const attemptMs = Math.max(remainingMs / (addresses.length - index), MIN_ATTEMPT_MS);
     try {
-      return await dialer.dial(address, Math.ceil(Math.min(left, share)), signal);
+      return await dialer.dial(address, Math.ceil(Math.min(remainingMs, attemptMs)), signal);
     } catch (error) {
       if (!hasReason(failure, 'refused')) failure = error;
     }
@@ -95,10 +98,11 @@ export function dialFromHere(
   port: number,
   { timeoutMs = 5000, signal }: { timeoutMs?: number; signal?: AbortSignal | undefined } = {},
 ): Promise<Duplex> {
-  // A second lookup would block another of Node's four worker threads if the DNS server is silent.
+  // The addresses come from the first dial's own lookup. A second lookup would block another of Node's four worker
+  // threads if the DNS server is silent.
   const addresses: string[] = [];
   let onAddress: (address: string) => void;
-  const found = new Promise<string[]>((resolve) => {
+  const addressesPromise = new Promise<string[]>((resolve) => {
     onAddress = (address) => {
       addresses.push(address);
       resolve(addresses);
@@ -106,7 +110,7 @@ export function dialFromHere(
   });
   const dialer: NameDialer = {
     dial: (to, timeoutMs, signal) => dialDirectly(to, port, { timeoutMs, signal, onAddress }),
-    resolve: () => found,
+    resolve: () => addressesPromise,
   };
   return dialName(dialer, host, timeoutMs, signal);
 }

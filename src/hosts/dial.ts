@@ -75,10 +75,13 @@ export function dialDirectly(
   });
 }
 
-/** RFC 4254, 5.1. */
+/** Reason codes of a channel that could not be opened (RFC 4254, 5.1). */
 const PROHIBITED = 1;
 const UNKNOWN_TYPE = 3;
-/** A refusal arrives within a round trip. Lost packets are retried for seconds. */
+/**
+ * A failure without a stated reason counts as a refusal if it comes faster than this. Lost packets would be retried for
+ * longer.
+ */
 const REFUSAL_MS = 2_500;
 
 /**
@@ -93,24 +96,24 @@ export function dialThrough(
   signal?: AbortSignal,
 ): Promise<Duplex> {
   const began = performance.now();
-  const where = t`${address} port ${port}`;
+  const endpoint = t`${address} port ${port}`;
   return new Promise((resolve, reject) => {
-    let done = false;
+    let isDone = false;
     const finish = () => {
-      done = true;
+      isDone = true;
       clearTimeout(timer);
       signal?.removeEventListener('abort', onAbort);
       client.off('close', onClose);
     };
     const fail = (reason: DialError['reason'], message: string) => {
-      if (done) return;
+      if (isDone) return;
       finish();
       reject(new DialError(reason, message));
     };
     const onAbort = () => fail('closed', 'interrupted');
-    const onClose = () => fail('closed', t`the connection was lost while connecting to ${where}`);
+    const onClose = () => fail('closed', t`the connection was lost while connecting to ${endpoint}`);
     const timer = setTimeout(
-      () => fail('timeout', t`${where} did not respond within ${timeoutMs / 1000} s`),
+      () => fail('timeout', t`${endpoint} did not respond within ${timeoutMs / 1000} s`),
       timeoutMs,
     );
     client.once('close', onClose);
@@ -121,9 +124,9 @@ export function dialThrough(
         if (error)
           return fail(
             classifyDialFailure(error, performance.now() - began),
-            `${where}: ${cleanLine(error.message.replace(/^\(SSH\) Channel open failure: /, ''))}`,
+            `${endpoint}: ${cleanLine(error.message.replace(/^\(SSH\) Channel open failure: /, ''))}`,
           );
-        if (done) {
+        if (isDone) {
           channel.on('error', () => undefined); // the dial has already failed
           channel.close();
           return;

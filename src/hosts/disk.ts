@@ -42,8 +42,8 @@ export async function measureFsync(
     label,
   });
   const times = parseTimes(`${stdout}${stderr}`);
-  const at = (share: number) => times[Math.min(times.length - 1, Math.ceil(share * times.length) - 1)];
-  const [p50Ms, p99Ms] = [at(0.5), at(0.99)];
+  const getPercentile = (share: number) => times[Math.min(times.length - 1, Math.ceil(share * times.length) - 1)];
+  const [p50Ms, p99Ms] = [getPercentile(0.5), getPercentile(0.99)];
   if (code !== 0 || p50Ms === undefined || p99Ms === undefined) {
     const evidence = stderr.toString().split('\n').filter(Boolean).slice(-5);
     throw new WizardError('remote', t`Could not benchmark the disk for ${folder}`, {
@@ -58,16 +58,17 @@ export async function measureFsync(
 
 /** @returns milliseconds of each write, ascending; if only the mean is known, the mean for each write */
 function parseTimes(text: string): number[] {
-  const single = [...text.matchAll(/copied, (\d+(?:\.\d+)?(?:e-?\d+)?) s/g)].map(
+  const individualTimes = [...text.matchAll(/copied, (\d+(?:\.\d+)?(?:e-?\d+)?) s/g)].map(
     ([, seconds]) => Number(seconds) * 1000,
   );
-  if (single.length > 0) return single.sort((a, b) => a - b);
-  const [flushed, plain] = [...text.matchAll(/^notrunc\S* (\d+) (\d+)$/gm)].map(([, hundredths, count]) => ({
+  if (individualTimes.length > 0) return individualTimes.sort((a, b) => a - b);
+  // If dd reports no times, disk.sh prints two totals instead: for writes with a flush, and for writes without.
+  const [flushed, unflushed] = [...text.matchAll(/^notrunc\S* (\d+) (\d+)$/gm)].map(([, hundredths, count]) => ({
     count: Number(count),
     mean: (Number(hundredths) * 10) / Number(count),
   }));
   // The difference removes the time for starting dd. Below the clock's resolution it counts as 0.1 ms.
-  return flushed && plain && flushed.count > 0 && plain.count > 0
-    ? Array(flushed.count).fill(Math.max(flushed.mean - plain.mean, 0.1))
+  return flushed && unflushed && flushed.count > 0 && unflushed.count > 0
+    ? Array(flushed.count).fill(Math.max(flushed.mean - unflushed.mean, 0.1))
     : [];
 }

@@ -6,15 +6,16 @@
 import type { Client, ClientChannel } from 'ssh2';
 
 /**
- * Holds a command back until a line arrives, which is sent only on a channel that stayed open. Otherwise it waits until the server has
- * forgotten the channel, because an early exit counts as output. The syntax suits every login shell.
+ * A prefix that holds a command back until a line arrives on its input. The line is sent only if the channel stayed
+ * open. On a closed channel the prefix sleeps until the server has forgotten the channel, because even an early exit
+ * counts as output. Its syntax suits every login shell.
  */
 export const GATE = "sh -c 'read line || { sleep 10; exit 1; }' && ";
 
 /** Each failure needs another command's exit, so only a server that runs no commands at all reaches this. */
 const MAX_ATTEMPTS = 50;
 
-/** Any version, because some systems hide it. */
+/** Matches every version of Dropbear, because some systems hide the version number. */
 export function isDropbear(client: Client): boolean {
   const { _remoteVer: software = '' } = client as unknown as { _remoteVer?: string };
   return software.startsWith('dropbear');

@@ -1,4 +1,8 @@
-/** Separates the files that facts-contents.sh sends in one piece. */
+/**
+ * To save processes, scripts/facts-contents.sh sends the contents of all files as one record. This file cuts that
+ * record apart by the files' sizes, and verifies each part by its checksum.
+ */
+
 import { sha256 } from '../base/sha256.ts';
 import type { FactRecord } from './facts-lines.ts';
 import { parseChecksums, readStat } from './facts-parse.ts';

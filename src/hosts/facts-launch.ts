@@ -1,11 +1,17 @@
-/** Parses what the next start of a service would use. */
+/**
+ * Parses the records of the facts script that show how a service would start etcd the next time: its unit files,
+ * settings files and programs.
+ */
 
 import { posix } from 'node:path';
 import type { LaunchFacts, ProgramFact } from '../base/facts.ts';
 import type { FactRecord } from './facts-lines.ts';
 import { listLines, parseTexts } from './facts-system.ts';
 
-/** @param usualVersion of the host's etcd */
+/**
+ * @param usualVersion the version of the host's main etcd, which the script does not repeat for each service that
+ * starts it
+ */
 export const parseLaunch = (records: readonly FactRecord[], usualVersion: string | undefined): LaunchFacts => ({
   unitFiles: listUnitFiles(records),
   manifests: listLines(records, 'manifest'),
@@ -20,7 +26,9 @@ export function listManagerEnvironment(records: readonly FactRecord[]): string[]
   return printed.split('\n').filter(Boolean);
 }
 
-/** systemd applies drop-ins in the order of their names, whichever folder they are in. */
+/**
+ * The unit file, then its drop-ins. systemd applies those in the order of their names, whichever folder they are in.
+ */
 export function listUnitFiles(records: readonly FactRecord[], unit?: string): string[] {
   const paths = records.flatMap(({ key, fields: [id, path] }) =>
     key === 'unitfile' && path && id === (unit ?? id) ? path : [],

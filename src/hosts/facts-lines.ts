@@ -16,14 +16,15 @@ export interface FactReport {
   complete: boolean;
 }
 
-const BEGIN = '@etcd-wizard-facts';
+const REPORT_START = '@etcd-wizard-facts';
 
 /** Finds the last report in a host's output, and skips banners and other noise. */
 export function parseFactReport(text: string): FactReport {
   const lines = text.split('\n');
-  const begin = lines.lastIndexOf(BEGIN);
-  const announced = lines.slice(0, Math.max(begin, 0)).findLast((line) => line.startsWith('@etcd-wizard-look ')) ?? '';
-  const [, privilege, uid, user] = /^@etcd-wizard-look (\S+) uid=(\d+)(?:\(([^)]*)\))?/.exec(announced) ?? [];
+  const begin = lines.lastIndexOf(REPORT_START);
+  const privilegeLine =
+    lines.slice(0, Math.max(begin, 0)).findLast((line) => line.startsWith('@etcd-wizard-look ')) ?? '';
+  const [, privilege, uid, user] = /^@etcd-wizard-look (\S+) uid=(\d+)(?:\(([^)]*)\))?/.exec(privilegeLine) ?? [];
   const records: { key: string; fields: string[]; encoding: BufferEncoding; encoded: string[] }[] = [];
   const addData = (encoding: BufferEncoding, part: string) => {
     const record = records.at(-1);

@@ -34,23 +34,17 @@ export interface ParseContext {
 
 const SELINUX_MODES: Record<string, HostFacts['selinux']> = { 0: 'permissive', 1: 'enforcing' };
 
+/** A field of the first record with this key; undefined if it is missing or empty. */
+const readField = (records: readonly FactRecord[], key: string, index = 0): string | undefined =>
+  records.find((record) => record.key === key)?.fields[index] || undefined;
+
 export function parseFacts(records: readonly FactRecord[], context: ParseContext): HostFacts {
-  const field = (key: string, index = 0) => records.find((record) => record.key === key)?.fields[index] || undefined;
-  const os = Object.fromEntries(
-    records
-      .filter(({ key }) => key === 'os')
-      .map(({ fields: [name = '', ...value] }) => [name, unquote(value.join('\t'))]),
-  );
+  const field = (key: string, index = 0) => readField(records, key, index);
   const init = field('init');
-  const synchronised = field('timekeeper', 1);
-  const timeUnit = field('timekeeper', 2) ?? '';
   const selinux = field('selinux');
   const uptime = field('uptime');
   const { names, routes, reverse } = context.questions;
-  const blocked = Object.entries(groupAnswers(records, 'blocked', routes)).flatMap(([to, [route]]) =>
-    route ? [[to, route]] : [],
-  );
-  const sources = Object.entries(groupAnswers(records, 'source', routes));
+  const blockedRoutes = readFirstAnswers(records, 'blocked', routes);
   const etcd = readProgram(records, 'etcd', /^etcd Version: (\S+)/);
   const etcdctl = readProgram(records, 'etcdctl', /^etcdctl version: (\S+)/);
   const kubelet = field('kubelet');
@@ -62,25 +56,19 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     ...(context.isThisComputer && { isThisComputer: true }),
     hostname: field('hostname') ?? '',
     machineId: field('machineid'),
-    os: { id: os.ID ?? '', versionId: os.VERSION_ID ?? '', name: os.PRETTY_NAME ?? '' },
+    os: parseOs(records),
     kernelArch: field('arch') ?? '',
     kernel: field('kernel'),
     bootedAt: uptime ? Math.round(context.hostNow - Number(uptime) * 1000) : undefined,
     userlandBits: field('bits') === '32' ? 32 : 64,
     packageArch: field('package', 1) ?? findRecord(records, 'installed', 'dpkg')?.fields[3],
     init: isInitName(init) ? init : 'other',
-    clock: {
-      ...context.clock,
-      synchronised: synchronised === 'yes' || synchronised === 'no' ? synchronised === 'yes' : undefined,
-      ...(synchronised === 'earlier' && { isSetAtBoot: true }),
-      service: field('timekeeper'),
-      unit: /^[\w.@-]+$/.test(timeUnit) ? timeUnit : undefined,
-    },
+    clock: { ...context.clock, ...parseTimeService(records) },
     addresses: parseAddresses(records),
     resolves: groupAnswers(records, 'address', names),
     cloudInit: readCloudInit(records, context.questions),
-    ...(blocked.length > 0 && { blockedRoutes: Object.fromEntries(blocked) as Record<string, string> }),
-    sources: routes && Object.fromEntries(sources.flatMap(([to, [from]]) => (from ? [[to, from]] : []))),
+    ...(Object.keys(blockedRoutes).length > 0 && { blockedRoutes }),
+    sources: routes && readFirstAnswers(records, 'source', routes),
     reverse: reverse && groupAnswers(records, 'reverse', reverse),
     // A program that does not run (another architecture, a broken download) cannot be used by a unit either.
     etcd: etcd?.version ? { path: etcd.path, version: etcd.version } : undefined,
@@ -110,29 +98,64 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
   };
 }
 
+function parseOs(records: readonly FactRecord[]): HostFacts['os'] {
+  const release = Object.fromEntries(
+    records
+      .filter(({ key }) => key === 'os')
+      .map(({ fields: [name = '', ...value] }) => [name, unquote(value.join('\t'))]),
+  );
+  return { id: release.ID ?? '', versionId: release.VERSION_ID ?? '', name: release.PRETTY_NAME ?? '' };
+}
+
+/** The part of the clock's facts that time-service.sh reports. */
+function parseTimeService(records: readonly FactRecord[]): Omit<HostFacts['clock'], 'skewMs' | 'errorMs'> {
+  const syncState = readField(records, 'timekeeper', 1);
+  const isSyncStateKnown = syncState === 'yes' || syncState === 'no';
+  const unit = readField(records, 'timekeeper', 2) ?? '';
+  return {
+    synchronised: isSyncStateKnown ? syncState === 'yes' : undefined,
+    ...(syncState === 'earlier' && { isSetAtBoot: true }),
+    service: readField(records, 'timekeeper'),
+    unit: /^[\w.@-]+$/.test(unit) ? unit : undefined,
+  };
+}
+
+/** The first answer to each question. Questions without an answer are left out. */
+function readFirstAnswers(
+  records: readonly FactRecord[],
+  key: string,
+  questions?: readonly string[],
+): Record<string, string> {
+  const answers = Object.entries(groupAnswers(records, key, questions));
+  return Object.fromEntries(answers.flatMap(([question, [first]]) => (first ? [[question, first]] : [])));
+}
+
 function readCloudInit(records: readonly FactRecord[], questions: FactQuestions): HostFacts['cloudInit'] {
   const path = records.find(({ key }) => key === 'hoststemplate')?.fields[0] ?? '';
-  // The wizard writes to this path.
+  // The wizard later writes to this path as root, so the host must not be able to name any other file.
   if (!/^\/etc\/cloud\/templates\/hosts\.[a-z]+\.tmpl$/.test(path)) return undefined;
   const template = parseFiles(records, { ...questions, files: [path], secrets: [], paths: [] })[path];
   return template && { template, inDns: groupAnswers(records, 'indns', questions.names) };
 }
 
-/** Groups answers by question, each once and in their order. */
+/**
+ * Collects the records `KEY QUESTION ANSWER`, such as a name and one of its addresses. Each question gets its distinct
+ * answers, in order.
+ */
 function groupAnswers(
   records: readonly FactRecord[],
-  wanted: string,
+  wantedKey: string,
   questions: readonly string[] = [],
 ): Record<string, string[]> {
-  const found: Record<string, string[]> = Object.fromEntries(questions.map((question) => [question, []]));
+  const answers: Record<string, string[]> = Object.fromEntries(questions.map((question) => [question, []]));
   for (const {
     key,
     fields: [question = '', answer],
   } of records) {
-    if (key === wanted && answer && Object.hasOwn(found, question) && !found[question]?.includes(answer))
-      found[question]?.push(answer);
+    if (key === wantedKey && answer && Object.hasOwn(answers, question) && !answers[question]?.includes(answer))
+      answers[question]?.push(answer);
   }
-  return found;
+  return answers;
 }
 
 /** Removes the simple shell quoting that os-release allows. */
@@ -214,10 +237,10 @@ const parseDataDirs = (records: readonly FactRecord[], { dataDirs }: FactQuestio
       const { mode, owner, group } = readStat(records, path) ?? {};
       const [, empty, wal] = findRecord(records, 'datadir', path)?.fields ?? [];
       const unreadable = findRecord(records, 'denied', path) ? true : undefined;
-      const about = { exists: mode !== undefined, hasWal: wal === 'yes', empty: empty === 'yes', unreadable };
-      const others = records.filter(({ key, fields }) => key === 'otherdatabase' && fields[0] === path);
-      const notUsedBy = others.map(({ fields }) => Number(fields[1]));
-      return [path, { path, ...about, mode, owner, group, ...(notUsedBy.length > 0 && { notUsedBy }) }];
+      const state = { exists: mode !== undefined, hasWal: wal === 'yes', empty: empty === 'yes', unreadable };
+      const otherDatabases = records.filter(({ key, fields }) => key === 'otherdatabase' && fields[0] === path);
+      const notUsedBy = otherDatabases.map(({ fields }) => Number(fields[1]));
+      return [path, { path, ...state, mode, owner, group, ...(notUsedBy.length > 0 && { notUsedBy }) }];
     }),
   );
 

@@ -28,7 +28,7 @@ export function parseAddresses(records: readonly FactRecord[]): HostFacts['addre
 }
 
 export function parseListeners(records: readonly FactRecord[]): Listener[] {
-  const toListener = (local: string, process?: string, pid?: string): Listener[] => {
+  const parseListener = (local: string, process?: string, pid?: string): Listener[] => {
     const [, full, port] = /^(.*):(\d+)$/.exec(local) ?? [];
     const address = full?.replace(/%\S+$/, '').replace(/^\[|\]$/g, '');
     return address ? [{ address, port: Number(port), process, pid: pid ? Number(pid) : undefined }] : [];
@@ -36,12 +36,12 @@ export function parseListeners(records: readonly FactRecord[]): Listener[] {
   const ss = listLines(records, 'ss').flatMap((line) => {
     const [state, , , local = ''] = line.split(/\s+/);
     const [, process, pid] = /users:\(\("(.{0,64}?)",pid=(\d+)/.exec(line) ?? [];
-    return state === 'LISTEN' ? toListener(local, process, pid) : [];
+    return state === 'LISTEN' ? parseListener(local, process, pid) : [];
   });
   const netstat = listLines(records, 'netstat').flatMap((line) => {
     const [protocol = '', , , local = ''] = line.split(/\s+/);
     const [, pid, process] = /LISTEN\s+(\d+)\/(.*)$/.exec(line.trimEnd()) ?? [];
-    return protocol.startsWith('tcp') ? toListener(local, process, pid) : [];
+    return protocol.startsWith('tcp') ? parseListener(local, process, pid) : [];
   });
   const kernel = listLines(records, 'proctcp').flatMap((line) => {
     const [, hex = '', port] = /^\s*\d+: ([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4}) /.exec(line) ?? [];
@@ -59,13 +59,13 @@ function parseKernelAddress(hex: string): string {
 }
 
 /** /proc/mounts and /etc/fstab write a blank as \040. */
-const decode = (text: string): string =>
+const decodeOctal = (text: string): string =>
   text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
 
 /** @returns nothing if no mounts were asked for */
 export function parseMountPoints(records: readonly FactRecord[]): HostFacts['mountPoints'] {
   const listPoints = (key: string) =>
-    records.flatMap((each) => (each.key === key ? posix.resolve('/', decode(each.fields[0] ?? '')) : []));
+    records.flatMap((each) => (each.key === key ? posix.resolve('/', decodeOctal(each.fields[0] ?? '')) : []));
   const mounted = listPoints('mounted');
   return mounted.length > 0 ? { mounted, inFstab: listPoints('fstab') } : undefined;
 }
@@ -74,12 +74,12 @@ export function parseMounts(records: readonly FactRecord[]): Mount[] {
   const mounted = records
     .filter(({ key }) => key === 'mounted')
     .map(({ fields: [point = '', type = '', source = '', access] }) => ({
-      point: decode(point),
+      point: decodeOctal(point),
       type,
-      source: decode(source),
+      source: decodeOctal(source),
       access,
     }));
-  const cards = new Set(listLines(records, 'sdcard'));
+  const sdCardPaths = new Set(listLines(records, 'sdcard'));
   const readOnly = new Set(listLines(records, 'readonly'));
   const sizes = new Map(
     records
@@ -92,7 +92,7 @@ export function parseMounts(records: readonly FactRecord[]): Mount[] {
       const size = sizes.get(real);
       if (size === undefined) return [];
       // The deepest mount; of several at one mount point, the last one is visible.
-      const on = mounted
+      const mountEntry = mounted
         .filter(({ point }) => point === '/' || real === point || real.startsWith(`${point}/`))
         .sort((a, b) => a.point.length - b.point.length)
         .at(-1);
@@ -102,13 +102,13 @@ export function parseMounts(records: readonly FactRecord[]): Mount[] {
         {
           path,
           ...(realPath !== path && { realPath }),
-          point: on?.point,
-          fsType: on?.type ?? size.type ?? 'unknown',
-          source: on?.source ?? '',
+          point: mountEntry?.point,
+          fsType: mountEntry?.type ?? size.type ?? 'unknown',
+          source: mountEntry?.source ?? '',
           availableBytes: Number(size.free) * block,
           sizeBytes: Number(size.total) * block,
-          readOnly: on?.access === 'ro' || readOnly.has(real) ? true : undefined,
-          sdCard: cards.has(real) ? true : undefined,
+          readOnly: mountEntry?.access === 'ro' || readOnly.has(real) ? true : undefined,
+          sdCard: sdCardPaths.has(real) ? true : undefined,
         },
       ];
     });
@@ -136,17 +136,17 @@ export function parseEtcdProcesses(records: readonly FactRecord[], hostNow: numb
   const texts = parseTexts(records);
   const uptime = Number(records.find(({ key }) => key === 'uptime')?.fields[0]);
   // The records of a process follow it.
-  const processes: { fields: string[]; own: Map<string, FactRecord> }[] = [];
+  const processes: { fields: string[]; ownRecords: Map<string, FactRecord> }[] = [];
   for (const record of records) {
     const { key, fields } = record;
-    if (key === 'etcdprocess') processes.push({ fields, own: new Map() });
-    else processes.at(-1)?.own.set(key === 'status' ? (fields[0]?.split(' ')[0] ?? '') : key, record);
+    if (key === 'etcdprocess') processes.push({ fields, ownRecords: new Map() });
+    else processes.at(-1)?.ownRecords.set(key === 'status' ? (fields[0]?.split(' ')[0] ?? '') : key, record);
   }
-  return processes.flatMap(({ fields, own }) => {
+  return processes.flatMap(({ fields, ownRecords }) => {
     const [pid = '', user = '', service, cwd, exe, container, version, limit, used, output] = fields;
     if (!/^\d+$/.test(pid)) return [];
-    const data = (name: string) => own.get(name)?.data.toString() ?? '';
-    const status = (name: string) => own.get(name)?.fields[0]?.split(/\s+/).slice(1).filter(Boolean) ?? [];
+    const data = (name: string) => ownRecords.get(name)?.data.toString() ?? '';
+    const status = (name: string) => ownRecords.get(name)?.fields[0]?.split(/\s+/).slice(1).filter(Boolean) ?? [];
     const argv = data('argv').split('\0').slice(0, -1);
     // A process that ended meanwhile, or that another run started to read its version, is no member.
     if (argv.length === 0 || argv.some((word) => /^--?(version|help|h)$/.test(word))) return [];
@@ -159,12 +159,12 @@ export function parseEtcdProcesses(records: readonly FactRecord[], hostNow: numb
           /^ETCD_\w+=/.test(line) ? [[line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]] : [],
         ),
     );
-    const place = (path: string) => posix.resolve(cwd?.startsWith('/') ? cwd : '/', path);
+    const toAbsolutePath = (path: string) => posix.resolve(cwd?.startsWith('/') ? cwd : '/', path);
     const config = readFlag(argv, 'config-file') ?? environment.ETCD_CONFIG_FILE;
     const text = texts.find(
-      ({ path, inside }) => config && path === place(config) && inside === (container ? pid : ''),
+      ({ path, inside }) => config && path === toAbsolutePath(config) && inside === (container ? pid : ''),
     );
-    // Real, effective, saved and file system's id; the effective one counts.
+    // /proc/PID/status lists the real, effective, saved and file system ids. The effective one counts.
     const [uid, gid] = [status('Uid')[1], status('Gid')[1]];
     const [capabilities = ''] = status('CapEff');
     return [
@@ -173,13 +173,14 @@ export function parseEtcdProcesses(records: readonly FactRecord[], hostNow: numb
         user,
         argv,
         environment,
-        isEnvironmentHidden: !own.has('environ') || undefined,
+        isEnvironmentHidden: !ownRecords.has('environ') || undefined,
         service: service || undefined,
-        dataDir: place(findDataDir(argv, environment, text?.text)),
+        dataDir: toAbsolutePath(findDataDir(argv, environment, text?.text)),
         exe: exe || undefined,
         version: version || undefined,
         // Its start is in hundredths of a second since boot.
-        startedAt: Math.round(hostNow - (uptime - Number(own.get('started')?.fields[0]) / 100) * 1000) || undefined,
+        startedAt:
+          Math.round(hostNow - (uptime - Number(ownRecords.get('started')?.fields[0]) / 100) * 1000) || undefined,
         container: container || undefined,
         cwd: cwd || undefined,
         output: output || undefined,
@@ -187,6 +188,7 @@ export function parseEtcdProcesses(records: readonly FactRecord[], hostNow: numb
         uid: uid === undefined ? undefined : Number(uid),
         gid: gid === undefined ? undefined : Number(gid),
         groups: status('Groups').join(','),
+        // Bits 1 and 2 are CAP_DAC_OVERRIDE and CAP_DAC_READ_SEARCH.
         canReadAll: /^[0-9a-f]{1,16}$/.test(capabilities) && (BigInt(`0x${capabilities}`) & 0b110n) !== 0n,
       },
     ];
@@ -202,13 +204,13 @@ export function readFlag(argv: readonly string[], name: string): string | undefi
 
 /** By etcd's own rules: only the configuration file counts, else flags, then the environment, then `NAME.etcd`. */
 function findDataDir(argv: readonly string[], environment: Record<string, string>, config: string | undefined): string {
-  const yaml = (name: string) => {
+  const readYamlSetting = (name: string) => {
     const value = new RegExp(`^(?:${name}|'${name}'|"${name}")\\s*:\\s*(.*?)\\s*(?:\\s#.*)?$`, 'm').exec(
       config ?? '',
     )?.[1];
     return value?.replace(/^(['"])(.*)\1$/, '$2') || undefined;
   };
-  if (config !== undefined) return yaml('data-dir') ?? `${yaml('name') ?? 'default'}.etcd`;
+  if (config !== undefined) return readYamlSetting('data-dir') ?? `${readYamlSetting('name') ?? 'default'}.etcd`;
   const name = readFlag(argv, 'name') ?? environment.ETCD_NAME ?? 'default';
   return readFlag(argv, 'data-dir') ?? environment.ETCD_DATA_DIR ?? `${name}.etcd`;
 }
@@ -246,10 +248,10 @@ function parseApkPackage(records: readonly FactRecord[]): Omit<HostFacts['packag
         return name && version ? [[name, version] as const] : [];
       }),
     );
-  const present = find('apkinstalled', /^(etcd|etcd-utl)-(\d\S*) /);
+  const installedVersions = find('apkinstalled', /^(etcd|etcd-utl)-(\d\S*) /);
   const changes = find('apkavailable', /^\(\d+\/\d+\) \w+ (\S+) \((?:\S+ -> )?(\S+)\)$/);
   const output = listLines(records, 'apkavailable');
-  const installed = present.get('etcd');
+  const installed = installedVersions.get('etcd');
   // A simulation that succeeds without this package leaves it as it is.
   const candidate = changes.get('etcd') ?? (output.some((line) => line.startsWith('OK')) ? installed : undefined);
   const hasLists = records.some(({ key }) => key === 'lists');
@@ -259,11 +261,11 @@ function parseApkPackage(records: readonly FactRecord[]): Omit<HostFacts['packag
     name: 'etcd',
     ...(installed && { installed }),
     ...(candidate && { candidate }),
-    ...((present.has('etcd-utl') || changes.has('etcd-utl')) && { optional: true as const }),
+    ...((installedVersions.has('etcd-utl') || changes.has('etcd-utl')) && { optional: true as const }),
   };
 }
 
-/** Empty if it was not asked for. */
+/** The version of etcd that apt or dnf would install. Empty if the facts script was not asked for it. */
 function parseAvailable(
   records: readonly FactRecord[],
   manager: HostFacts['package']['manager'],
@@ -285,13 +287,13 @@ function parseAvailable(
 function parseDnfPackage(lines: readonly string[]): Pick<HostFacts['package'], 'name' | 'candidate' | 'none'> {
   const [, name, candidate] = lines.map((line) => /^@(etcd) (\d\S*)$/.exec(line)).findLast(Boolean) ?? [];
   if (name !== undefined) return { name, candidate };
-  const lacksLists = lines.some((line) => !line.startsWith('@') && /cache|ignoring|error|fail/i.test(line));
-  return lines.includes('@end 0') && !lacksLists ? { none: true } : {};
+  const lacksMetadata = lines.some((line) => !line.startsWith('@') && /cache|ignoring|error|fail/i.test(line));
+  return lines.includes('@end 0') && !lacksMetadata ? { none: true } : {};
 }
 
 const FIREWALLS = ['firewalld', 'ufw', 'nftables', 'iptables'] as const;
 
-/** These values end up in commands that the user pastes. */
+/** The values are validated strictly, because they end up in commands that the user pastes. */
 export function parseFirewall(records: readonly FactRecord[]): Partial<HostFacts> {
   const firewall = FIREWALLS.find((name) => listLines(records, 'firewall').includes(name));
   const zones = listLines(records, 'firewallzone').flatMap((line) => {

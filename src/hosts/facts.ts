@@ -16,9 +16,9 @@ import { withFixedPath } from './scripts/path.ts';
 import type { ExecResult, Transport } from './transport.ts';
 
 /** The script takes about a second, on slow hosts a few. Its name lookups give up after ten. */
-const FACTS_MS = 30_000;
+const FACTS_TIMEOUT_MS = 30_000;
 
-const NOTHING: FactQuestions = {
+const NO_QUESTIONS: FactQuestions = {
   files: [],
   secrets: [],
   publicKeys: false,
@@ -40,6 +40,7 @@ export interface HostReport {
   records: FactRecord[];
 }
 
+/** Lets the facts script share a sudo call with other scripts (see batch.ts). */
 export const announceFacts = (transport: Transport): void =>
   transport.announce?.([{ script: BOOT, loads: FACTS_SCRIPT }]);
 
@@ -57,64 +58,74 @@ export async function inspectHost(
   { signal, onBegun }: GatherOptions = {},
 ): Promise<HostReport> {
   const { host } = transport;
-  const questions = { ...NOTHING, ...asked };
+  const questions = { ...NO_QUESTIONS, ...asked };
   // On standard input: a command has to fit into one SSH packet, of which servers need to accept only 35,000 bytes.
   const input = scriptThenInput(FACTS_SCRIPT, encodeQuestions(questions));
-  const options = { input, signal, timeoutMs: FACTS_MS, label: STEP };
-  const sent = Date.now();
+  const options = { input, signal, timeoutMs: FACTS_TIMEOUT_MS, label: STEP };
+  const sentAt = Date.now();
   // The clock is the first line of the output. Its arrival ends the measured round trip.
-  let arrived: number | undefined;
+  let clockArrivedAt: number | undefined;
   const onLine = (line: string) => {
-    if (arrived !== undefined || !line.startsWith('@etcd-wizard-clock ')) return;
-    arrived = Date.now();
+    if (clockArrivedAt !== undefined || !line.startsWith('@etcd-wizard-clock ')) return;
+    clockArrivedAt = Date.now();
     onBegun?.();
   };
   // The local transport has no prompt for a sudo password, so the facts of the current user have to do.
-  const canAsk = transport.kind !== 'local';
-  const elevation = canAsk ? 'ask' : 'auto';
+  const canAskPassword = transport.kind !== 'local';
+  const elevation = canAskPassword ? 'ask' : 'auto';
   const mode = transport.privilege === 'none' ? 'plain' : elevation;
   prepareTls();
-  const first = await transport.exec(FACTS_AS_ROOT_SCRIPT, {
+  const firstResult = await transport.exec(FACTS_AS_ROOT_SCRIPT, {
     ...options,
     args: [mode, BOOT, withFixedPath(BOOT)],
     onLine,
   });
-  const text = first.stdout.toString();
+  const text = firstResult.stdout.toString();
   const report = parseFactReport(text);
   const clock = parseClock(text);
   if (report.uid === undefined || report.user === undefined || clock === undefined || !report.complete)
-    throw createAnswerError(host, first);
+    throw createAnswerError(host, firstResult);
   const { uid, user } = report;
   const privilege = transport.privilege === 'none' && uid !== 0 ? 'none' : toPrivilege(report.privilege);
   transport.privilege = privilege;
 
-  const back = arrived ?? sent + first.elapsedMs;
-  const middle = (sent + back) / 2;
-  const measured = {
-    skewMs: Math.round(clock.epochMs - middle),
-    errorMs: Math.ceil((back - sent) / 2 + clock.resolutionMs),
+  const returnedAt = clockArrivedAt ?? sentAt + firstResult.elapsedMs;
+  const roundTripMiddle = (sentAt + returnedAt) / 2;
+  const measuredClock = {
+    skewMs: Math.round(clock.epochMs - roundTripMiddle),
+    errorMs: Math.ceil((returnedAt - sentAt) / 2 + clock.resolutionMs),
   };
-  const context = { host, questions, user, uid, privilege, clock: measured, isThisComputer: transport.isThisComputer };
-  const describe = async (found: readonly FactRecord[], at: number): Promise<HostReport> => {
-    const records = asked.separately ? [...found] : splitContents(found);
+  const context = {
+    host,
+    questions,
+    user,
+    uid,
+    privilege,
+    clock: measuredClock,
+    isThisComputer: transport.isThisComputer,
+  };
+  const toHostReport = async (rawRecords: readonly FactRecord[], at: number): Promise<HostReport> => {
+    const records = asked.separately ? [...rawRecords] : splitContents(rawRecords);
+    // A file changed while the host read all files in one piece. The second attempt reads them one by one.
     if (records === undefined) return inspectHost(transport, { ...asked, separately: true }, { signal });
     const facts = parseFacts(records, { ...context, hostNow: at });
     if (facts.firewall) facts.sshClient = /^@etcd-wizard-client ([\da-f.:]+)$/m.exec(text)?.[1];
     transport.init = facts.init;
     return { facts, records };
   };
-  if (privilege !== 'sudo-password' || !canAsk) return describe(report.records, clock.epochMs);
-  // Usually the first privileged script, which can share the call that checks the password.
+  if (privilege !== 'sudo-password' || !canAskPassword) return toHostReport(report.records, clock.epochMs);
+  // sudo needs a password, so the script runs again as root. Announcing it lets it share the sudo call that checks the
+  // password.
   announceFacts(transport);
-  const second = await transport.exec(BOOT, {
+  const rootResult = await transport.exec(BOOT, {
     ...options,
     privileged: true,
   });
-  const root = parseFactReport(second.stdout.toString());
-  if (root.records.length === 0) throw createPrivilegeError(host, user, second);
-  if (!root.complete) throw createAnswerError(host, second);
-  const hostNow = clock.epochMs + (Date.now() - back);
-  return describe(root.records, hostNow);
+  const rootReport = parseFactReport(rootResult.stdout.toString());
+  if (rootReport.records.length === 0) throw createPrivilegeError(host, user, rootResult);
+  if (!rootReport.complete) throw createAnswerError(host, rootResult);
+  const hostNow = clock.epochMs + (Date.now() - returnedAt);
+  return toHostReport(rootReport.records, hostNow);
 }
 
 const PATH_QUESTIONS = ['files', 'secrets', 'paths', 'programs', 'replaced', 'dataDirs', 'mounts', 'manifests'];

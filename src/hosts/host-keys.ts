@@ -38,27 +38,27 @@ export interface KnownMember {
 
 export class HostKeys {
   readonly #members: readonly KnownMember[];
-  readonly #own: string;
+  readonly #ownFile: string;
   readonly #prompter: PromptQueue;
   readonly #acceptNew: boolean;
   readonly #files = new Map<string, Promise<KnownHostEntry[]>>();
   /** Keys accepted in this run, so that a repeated connection does not ask again. */
   readonly #accepted: KnownHostEntry[] = [];
-  /** Those of them that are not in the file yet. sshd may close the connection while the user decides. */
+  /** Accepted keys that are not in the file yet, because sshd may close the connection while the user decides. */
   readonly #unrecorded = new Set<KnownHostEntry>();
   readonly #enqueue = createQueue();
 
   /** @param own the wizard's own known_hosts, the only file that is written */
   constructor(own: string, prompter: PromptQueue, acceptNew: boolean, members: readonly KnownMember[] = []) {
     this.#members = members;
-    this.#own = own;
+    this.#ownFile = own;
     this.#prompter = prompter;
     this.#acceptNew = acceptNew;
   }
 
   /** Algorithms to offer, those of known keys first. */
   async algorithms(target: SshTarget): Promise<ServerHostKeyAlgorithm[]> {
-    const entries = dropReplaced(await this.#entries(target), getName(target));
+    const entries = dropReplaced(await this.#readEntries(target), getName(target));
     const isKnown = entries.some(({ names }) => coversName(names, getName(target)));
     const { knownHostsHost, knownHostsPort } = isKnown ? target : (this.#findMember(target)?.target ?? target);
     return listHostKeyAlgorithms(entries, knownHostsHost, knownHostsPort);
@@ -66,9 +66,9 @@ export class HostKeys {
 
   /** A known_hosts file without the host's replaced keys, which ssh would still accept; undefined if there are none. */
   async formatCurrent(target: SshTarget): Promise<string | undefined> {
-    const all = await this.#entries(target);
-    const current = dropReplaced(all, getName(target));
-    return current.length < all.length ? current.map(formatEntry).join('') : undefined;
+    const allEntries = await this.#readEntries(target);
+    const current = dropReplaced(allEntries, getName(target));
+    return current.length < allEntries.length ? current.map(formatEntry).join('') : undefined;
   }
 
   /**
@@ -77,7 +77,7 @@ export class HostKeys {
    */
   async listForeignKeyRemovals(target: SshTarget): Promise<string[]> {
     const name = getName(target);
-    const recorded = dropReplaced(await this.#entries(target), name).filter(
+    const recorded = dropReplaced(await this.#readEntries(target), name).filter(
       ({ marker, names }) => marker === undefined && coversName(names, name),
     );
     const own = await readOwnHostKeys();
@@ -93,19 +93,22 @@ export class HostKeys {
   async verify(target: SshTarget, key: Buffer): Promise<'known' | 'new'> {
     await assertNotRevoked(target, key);
     const names = getName(target);
-    const all = await this.#entries(target);
-    const verdict = verifyHostKey(dropReplaced(all, names), target.knownHostsHost, target.knownHostsPort, key);
+    const allEntries = await this.#readEntries(target);
+    const verdict = verifyHostKey(dropReplaced(allEntries, names), target.knownHostsHost, target.knownHostsPort, key);
     if (verdict.state === 'known') return this.#findUnrecorded(names, key) ? 'new' : 'known';
     if (verdict.state === 'revoked')
       throw createRevokedError(target, key, `${verdict.entry.file}:${verdict.entry.line}`);
     const entry = this.#createEntry(names, key);
     if (await this.#recognize(target, key, verdict.state === 'changed')) {
-      const others = all.filter((each) => !each.marker && coversName(each.names, names) && !each.key.equals(key));
-      if (others.length > 0) {
-        entry.replaces = unique(others.map((each) => formatFingerprint(each.key)));
+      const otherEntries = allEntries.filter(
+        (each) => !each.marker && coversName(each.names, names) && !each.key.equals(key),
+      );
+      if (otherEntries.length > 0) {
+        entry.replaces = unique(otherEntries.map((each) => formatFingerprint(each.key)));
         entry.member = target.host;
       }
-    } else if (verdict.state === 'changed') entry.replaces = await this.#confirmChange(target, key, verdict.entry, all);
+    } else if (verdict.state === 'changed')
+      entry.replaces = await this.#confirmChange(target, key, verdict.entry, allEntries);
     else if (!this.#acceptNew && !(await this.#prompter.acceptHostKey(describeKey(target, key))))
       throw createUnknownError(target, entry.type, formatFingerprint(key));
     this.#accepted.push(entry);
@@ -118,6 +121,7 @@ export class HostKeys {
   }
 
   /**
+   * Checks whether an unknown or changed key belongs to a member that has moved.
    * @returns true if the member had this key at its former address
    * @throws WizardError if the key shows that this is another host
    */
@@ -127,7 +131,8 @@ export class HostKeys {
     const own = await this.#verifyMember(member.target, key);
     if (own.state === 'known') return true;
     if (own.state === 'revoked') throw createRevokedError(target, key, `${own.entry.file}:${own.entry.line}`);
-    // New hosts that were cloned from one image share their key.
+    // An unknown key at an unchanged address is not compared with other members, because hosts cloned from one image
+    // share their key.
     if (!isChanged && !member.hasMoved) return false;
     for (const other of this.#members) {
       const { state } = await this.#verifyMember(other.target, key);
@@ -137,10 +142,13 @@ export class HostKeys {
     return false;
   }
 
-  /** Ignores other members that have taken this one's address: their keys are recorded even if the move is not applied. */
+  /**
+   * Compares the key with those recorded at a member's former address. Entries of other members that have moved there
+   * are ignored: they are recorded even if the move was not applied.
+   */
   async #verifyMember(target: SshTarget, key: Buffer) {
-    const others = this.#members.map((each) => each.target.host).filter((name) => name !== target.host);
-    const entries = (await this.#entries(target)).filter(({ member = '' }) => !others.includes(member));
+    const otherMembers = this.#members.map((each) => each.target.host).filter((name) => name !== target.host);
+    const entries = (await this.#readEntries(target)).filter(({ member = '' }) => !otherMembers.includes(member));
     return verifyHostKey(dropReplaced(entries, getName(target)), target.knownHostsHost, target.knownHostsPort, key);
   }
 
@@ -148,25 +156,25 @@ export class HostKeys {
    * Only a person can confirm a changed key.
    * @returns fingerprints of all keys that the host had: a reinstalled host has lost those of every type
    */
-  async #confirmChange(target: SshTarget, key: Buffer, old: KnownHostEntry, all: readonly KnownHostEntry[]) {
-    const plain = all.filter(({ marker }) => marker === undefined);
-    const former = plain.filter(({ names }) => coversName(names, getName(target)));
-    const owner = plain.find((entry) => entry.key.equals(key) && !former.includes(entry));
+  async #confirmChange(target: SshTarget, key: Buffer, old: KnownHostEntry, allEntries: readonly KnownHostEntry[]) {
+    const unmarkedEntries = allEntries.filter(({ marker }) => marker === undefined);
+    const formerEntries = unmarkedEntries.filter(({ names }) => coversName(names, getName(target)));
+    const owner = unmarkedEntries.find((entry) => entry.key.equals(key) && !formerEntries.includes(entry));
     if (owner) throw createMovedError(target, owner, old);
     const change: ChangedHostKey = {
       ...describeKey(target, key),
       old: { fingerprint: formatFingerprint(old.key), place: `${old.file}:${old.line}` },
-      removals: unique(former.map(({ file }) => file)).map((file) => ({
+      removals: unique(formerEntries.map(({ file }) => file)).map((file) => ({
         command: formatRemoval(target, file),
-        isOwn: file === this.#own,
+        isOwn: file === this.#ownFile,
       })),
     };
     if (!(await this.#prompter.replaceHostKey(change))) throw new ChangedKeyError(change);
-    return unique(former.flatMap((entry) => (entry.key.equals(key) ? [] : formatFingerprint(entry.key))));
+    return unique(formerEntries.flatMap((entry) => (entry.key.equals(key) ? [] : formatFingerprint(entry.key))));
   }
 
   #createEntry(names: string, key: Buffer): KnownHostEntry {
-    return { marker: undefined, names, type: readKeyType(key), key, file: this.#own, line: 0 };
+    return { marker: undefined, names, type: readKeyType(key), key, file: this.#ownFile, line: 0 };
   }
 
   #findUnrecorded(names: string, key: Buffer): KnownHostEntry | undefined {
@@ -179,8 +187,8 @@ export class HostKeys {
     this.#unrecorded.delete(entry);
     const line = formatEntry(entry);
     const write = async () => {
-      await mkdir(dirname(this.#own), { recursive: true, mode: 0o700 });
-      const file = await open(this.#own, 'a+', 0o600);
+      await mkdir(dirname(this.#ownFile), { recursive: true, mode: 0o700 });
+      const file = await open(this.#ownFile, 'a+', 0o600);
       try {
         await file.chmod(0o600);
         const { size } = await file.stat();
@@ -196,15 +204,15 @@ export class HostKeys {
     return this.#enqueue(write).catch((cause: Error) => {
       throw new WizardError('state', t`Cannot save the host key for ${target.host}.`, {
         host: target.host,
-        why: `${this.#own}: ${cause.message}`,
-        next: [t`Make the file writable: ls -l ${quote(this.#own)}`],
+        why: `${this.#ownFile}: ${cause.message}`,
+        next: [t`Make the file writable: ls -l ${quote(this.#ownFile)}`],
         cause,
       });
     });
   }
 
-  async #entries(target: SshTarget): Promise<KnownHostEntry[]> {
-    const files = [...target.knownHostsFiles, this.#own];
+  async #readEntries(target: SshTarget): Promise<KnownHostEntry[]> {
+    const files = [...target.knownHostsFiles, this.#ownFile];
     const read = files.map((path) => {
       const known = this.#files.get(path) ?? readEntries(path);
       this.#files.set(path, known);
@@ -282,8 +290,8 @@ function createMovedError(target: SshTarget, owner: KnownHostEntry, entry: Known
   ]);
 }
 
-const createStrangerError = (target: SshTarget, former: SshTarget): WizardError =>
-  createKeyError(target, 'unknown', t`It is not the key that ${target.host} had at ${former.hostname}.`, [
+const createStrangerError = (target: SshTarget, formerTarget: SshTarget): WizardError =>
+  createKeyError(target, 'unknown', t`It is not the key that ${target.host} had at ${formerTarget.hostname}.`, [
     t`Check the address: it probably belongs to another device.`,
     t`If the host has a new key, accept it by connecting once:`,
     formatSshCommand(target),

@@ -1,4 +1,7 @@
-/** Keys for logins: read once for all hosts, and decrypted only when a host accepts them; or held by the agent. */
+/**
+ * Finds the SSH keys with which to log in, in files and in the agent. Each file is read once for all hosts, and an
+ * encrypted key is decrypted only after a host has accepted its public key.
+ */
 
 import { readFile } from 'node:fs/promises';
 import type { BaseAgent, ParsedKey } from 'ssh2';
@@ -51,37 +54,35 @@ export class Identities {
    * @param notes gets unusable keys and why
    * @throws WizardError `authentication` if the profile names an unusable key
    */
-  async of(target: SshTarget, notes: string[]): Promise<Identity[]> {
+  async listFor(target: SshTarget, notes: string[]): Promise<Identity[]> {
     const agent = target.agent === undefined ? undefined : this.#ssh2.createAgent(target.agent);
-    const held = agent === undefined ? [] : await this.#listAgentKeys(agent, target.agent ?? '', notes);
+    const agentKeys = agent === undefined ? [] : await this.#listAgentKeys(agent, target.agent ?? '', notes);
     const identities: Identity[] = [];
-    const used = new Set<string>();
+    const listedKeys = new Set<string>();
     for (const { path, from } of target.identityFiles) {
-      const file = await this.#file(path);
+      const file = await this.#loadFile(path);
       if ('why' in file) {
-        if (from === 'profile') throw createKeyError(target, path, file.why);
-        if (from === 'config' || file.state === 'broken') notes.push(`${path}: ${file.why}`);
+        reportUnusableFile(target, { path, from }, file, notes);
         continue;
       }
-      const fingerprint = file.key?.getPublicSSH().toString('base64');
-      if (fingerprint !== undefined && used.has(fingerprint)) continue;
-      if (fingerprint !== undefined) used.add(fingerprint);
-      const inAgent = held.find((key) => key.getPublicSSH().toString('base64') === fingerprint);
-      if (agent && inAgent) identities.push(createAgentIdentity(agent, inAgent, path));
+      // An encrypted file may not reveal its public key.
+      const publicKey = file.key && encodePublicKey(file.key);
+      if (publicKey !== undefined && listedKeys.has(publicKey)) continue;
+      if (publicKey !== undefined) listedKeys.add(publicKey);
+      const agentKey = agentKeys.find((key) => encodePublicKey(key) === publicKey);
+      if (agent && agentKey) identities.push(createAgentIdentity(agent, agentKey, path));
       else if (file.state === 'public')
         notes.push(t`${path}: this is a public key, and the agent does not have its private key`);
-      else identities.push(this.#fileIdentity(path, file));
+      else identities.push(this.#createFileIdentity(path, file));
     }
-    if (agent && !target.identitiesOnly) {
-      for (const key of held) {
-        if (!used.has(key.getPublicSSH().toString('base64')))
-          identities.push(createAgentIdentity(agent, key, t`agent key ${cleanLine(key.comment || key.type)}`));
-      }
-    }
-    return identities;
+    if (agent === undefined || target.identitiesOnly) return identities;
+    const otherAgentIdentities = agentKeys
+      .filter((key) => !listedKeys.has(encodePublicKey(key)))
+      .map((key) => createAgentIdentity(agent, key, t`agent key ${cleanLine(key.comment || key.type)}`));
+    return [...identities, ...otherAgentIdentities];
   }
 
-  #fileIdentity(path: string, file: Extract<KeyFile, { state: 'private' | 'encrypted' }>): Identity {
+  #createFileIdentity(path: string, file: Extract<KeyFile, { state: 'private' | 'encrypted' }>): Identity {
     const open = async () => (file.state === 'private' ? file.key : await this.#unlock(path, file.data));
     return {
       label: path,
@@ -96,7 +97,7 @@ export class Identities {
     };
   }
 
-  #file(path: string): Promise<KeyFile> {
+  #loadFile(path: string): Promise<KeyFile> {
     const file = this.#files.get(path) ?? this.#read(path);
     this.#files.set(path, file);
     return file;
@@ -140,17 +141,17 @@ export class Identities {
     if (body === undefined) return undefined;
     const blob = Buffer.from(body, 'base64');
     let at = 'openssh-key-v1\0'.length;
-    const next = (): Buffer => {
+    const readField = (): Buffer => {
       const start = at + 4;
       at = start + blob.readUInt32BE(at);
       return blob.subarray(start, at);
     };
     try {
-      next(); // cipher
-      next(); // key derivation
-      next(); // its options
+      readField(); // cipher
+      readField(); // key derivation
+      readField(); // its options
       at += 4; // number of keys
-      const key = this.#parse(Buffer.from(`${readTypeName(blob, at)} ${next().toString('base64')}`));
+      const key = this.#parse(Buffer.from(`${readTypeName(blob, at)} ${readField().toString('base64')}`));
       return key instanceof Error ? undefined : key;
     } catch (cause) {
       if (cause instanceof RangeError) return undefined; // truncated: reported when it is decrypted
@@ -161,7 +162,7 @@ export class Identities {
   /** Asks for the passphrase once for all hosts, at most three times. */
   #unlock(path: string, data: Buffer): Promise<ParsedKey | undefined> {
     const ask = async (): Promise<ParsedKey | undefined> => {
-      let wrong: string | undefined;
+      let wrongPassphrase: string | undefined;
       for (let tries = 0; tries < PASSPHRASE_TRIES; tries++) {
         const question = {
           id: `key-passphrase:${path}`,
@@ -169,14 +170,14 @@ export class Identities {
           prompt: t`Passphrase for ${path}`,
           ...(process.platform === 'darwin' && { hint: KEYCHAIN_HINT }),
         };
-        const passphrase = await this.#prompter.secret(question, wrong);
+        const passphrase = await this.#prompter.secret(question, wrongPassphrase);
         if (passphrase === undefined) return undefined;
         const key = this.#parse(data, passphrase);
         if (!(key instanceof Error)) {
           this.#prompter.rememberAccepted(question.id, question.id, path, passphrase);
           return key;
         }
-        wrong = passphrase;
+        wrongPassphrase = passphrase;
       }
       return undefined;
     };
@@ -197,7 +198,7 @@ export class Identities {
         return parsed instanceof Error ? [] : [parsed];
       });
     } catch (error) {
-      // Windows starts no agent by itself.
+      // On Windows the agent is off by default, so its absence is not worth a note.
       if (socket !== WINDOWS_AGENT || (error as NodeJS.ErrnoException).code !== 'ENOENT')
         notes.push(t`SSH agent ${socket}: ${cleanLine((error as Error).message)}`);
       return [];
@@ -205,6 +206,19 @@ export class Identities {
       clearTimeout(timer);
     }
   }
+}
+
+const encodePublicKey = (key: ParsedKey): string => key.getPublicSSH().toString('base64');
+
+/** A key from the profile must be usable. Other keys only get a note, and a default key that is missing not even that. */
+function reportUnusableFile(
+  target: SshTarget,
+  { path, from }: SshTarget['identityFiles'][number],
+  { state, why }: Extract<KeyFile, { why: string }>,
+  notes: string[],
+): void {
+  if (from === 'profile') throw createKeyError(target, path, why);
+  if (from === 'config' || state === 'broken') notes.push(`${path}: ${why}`);
 }
 
 function createAgentIdentity(agent: BaseAgent, key: ParsedKey, label: string): Identity {

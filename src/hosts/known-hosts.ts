@@ -17,7 +17,10 @@ export interface KnownHostEntry {
   line: number;
   /** Fingerprints of the host's former keys, from the comment `replaces=…` that the wizard writes. */
   replaces?: string[];
-  /** The member that was recognized at another host's address, from the comment `member=…` after that one. */
+  /**
+   * The member that has taken over this address from another host, from the comment `member=…` that follows
+   * `replaces=…`.
+   */
   member?: string;
 }
 
@@ -32,13 +35,13 @@ export function parseKnownHosts(text: string, file: string): KnownHostEntry[] {
   return text.split('\n').flatMap((raw, index): KnownHostEntry[] => {
     const fields = raw.trim().split(/\s+/);
     const marker = fields[0]?.startsWith('@') ? fields.shift()?.slice(1) : undefined;
-    const [names, type, encoded, comment, more] = fields;
+    const [names, type, encoded, comment, secondComment] = fields;
     if (!names || names.startsWith('#') || !type || !encoded) return [];
     if (marker !== undefined && marker !== 'revoked' && marker !== 'cert-authority') return [];
     const key = Buffer.from(encoded, 'base64');
     if (readKeyType(key) !== type) return [];
     const replaces = /^replaces=(.+)/.exec(comment ?? '')?.[1]?.split(',');
-    const member = replaces && /^member=(.+)/.exec(more ?? '')?.[1];
+    const member = replaces && /^member=(.+)/.exec(secondComment ?? '')?.[1];
     return [
       { marker, names, type, key, file, line: index + 1, ...(replaces && { replaces }), ...(member && { member }) },
     ];
@@ -119,19 +122,20 @@ export function verifyHostKey(
   port: number,
   key: Buffer,
 ): HostKeyVerdict {
-  const mine = entries.filter((entry) => coversName(entry.names, formatKnownHostsName(host, port)));
-  const same = (entry: KnownHostEntry) => entry.key.equals(key);
-  const revoked = mine.find((entry) => entry.marker === 'revoked' && same(entry));
+  const hostEntries = entries.filter((entry) => coversName(entry.names, formatKnownHostsName(host, port)));
+  const hasThisKey = (entry: KnownHostEntry) => entry.key.equals(key);
+  const revoked = hostEntries.find((entry) => entry.marker === 'revoked' && hasThisKey(entry));
   if (revoked) return { state: 'revoked', entry: revoked };
-  const plain = mine.filter((entry) => entry.marker === undefined);
-  if (plain.some(same)) return { state: 'known' };
+  const unmarkedEntries = hostEntries.filter((entry) => entry.marker === undefined);
+  if (unmarkedEntries.some(hasThisKey)) return { state: 'known' };
   const type = readKeyType(key);
-  const other = plain.find((entry) => entry.type === type) ?? plain.find((entry) => entry.type in ALGORITHMS);
-  if (other) return { state: 'changed', entry: other };
+  const formerEntry =
+    unmarkedEntries.find((entry) => entry.type === type) ?? unmarkedEntries.find((entry) => entry.type in ALGORITHMS);
+  if (formerEntry) return { state: 'changed', entry: formerEntry };
   // As in OpenSSH, an entry without port also confirms a key on another port, but a different key there means nothing.
   if (port !== 22) {
-    const bare = verifyHostKey(entries, host, 22, key);
-    if (bare.state === 'known' || bare.state === 'revoked') return bare;
+    const verdictWithoutPort = verifyHostKey(entries, host, 22, key);
+    if (verdictWithoutPort.state === 'known' || verdictWithoutPort.state === 'revoked') return verdictWithoutPort;
   }
   return { state: 'unknown' };
 }

@@ -26,8 +26,8 @@ export function buildChildEnvironment(from: NodeJS.ProcessEnv = process.env): No
     return Object.fromEntries(
       Object.entries(from).filter(([name]) => /^(PATH|PATHEXT|SYSTEMROOT|TEMP|TMP|USERPROFILE)$/i.test(name)),
     );
-  const kept = /^(PATH|HOME|USER|LOGNAME|SHELL|LANG|LC_[A-Z]+|TZ|TMPDIR|XDG_[A-Z_]+)$/;
-  const environment = Object.fromEntries(Object.entries(from).filter(([name]) => kept.test(name)));
+  const allowedNames = /^(PATH|HOME|USER|LOGNAME|SHELL|LANG|LC_[A-Z]+|TZ|TMPDIR|XDG_[A-Z_]+)$/;
+  const environment = Object.fromEntries(Object.entries(from).filter(([name]) => allowedNames.test(name)));
   return { ...environment, PATH: environment.PATH ?? '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' };
 }
 
@@ -41,7 +41,7 @@ export function createLocalTransport(host: string): Transport {
     isThisComputer: true,
     async exec(script, options = {}) {
       const { args, privileged, label: step } = options;
-      if (privileged) transport.privilege ??= await probe(host, options);
+      if (privileged) transport.privilege ??= await probePrivilege(host, options);
       if (privileged && !['root', 'sudo', 'doas'].includes(transport.privilege ?? ''))
         throw new WizardError('privilege', t`${step ?? t`This step`} requires root privileges on this computer`, {
           host,
@@ -91,18 +91,25 @@ export function createLocalConnection(): SshConnection {
   };
 }
 
-/** Without a change of account the script keeps the PATH that started this program. Debian leaves the sbin folders out of it. */
+/**
+ * The command line for a script that runs as the current user. It keeps this program's PATH, and adds the sbin folders,
+ * which Debian leaves out.
+ */
 const buildOwnCommandLine = (script: string, args: readonly string[] = []): string =>
   `PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; exec ${quoteAll(['sh', '-c', script, 'sh', ...args])}`;
 
-/** There is no prompt for a password here, so one that sudo remembers counts: nothing else gives the doctor root's view. */
-async function probe(host: string, { signal, timeoutMs }: ExecOptions): Promise<Privilege> {
+/**
+ * Finds out how to become root on this computer without a prompt. Unlike on other hosts, a password that sudo still
+ * remembers counts: it is the only way for the doctor to read root's files here.
+ */
+async function probePrivilege(host: string, { signal, timeoutMs }: ExecOptions): Promise<Privilege> {
   if (process.getuid?.() === 0) return 'root';
   const script = 'sudo -n true 2>/dev/null && exit 10; doas -n true 2>/dev/null && exit 11; exit 12';
   const { code } = await runCommand(host, { signal, timeoutMs, label: t`check for root privileges` }, async () =>
     start(script),
   );
-  return code === 10 ? 'sudo' : code === 11 ? 'doas' : 'none';
+  if (code === 10) return 'sudo';
+  return code === 11 ? 'doas' : 'none';
 }
 
 function start(line: string): RunningCommand {
@@ -115,7 +122,8 @@ function start(line: string): RunningCommand {
     child.stdout.destroy();
     child.stderr.destroy();
   };
-  // After a stall, timers run before pending output is read. An immediate runs after it.
+  // If the event loop was blocked, the timer fires before pending output is read. setImmediate lets that output come
+  // first.
   child.on('exit', () => setTimeout(() => setImmediate(closePipes), DRAIN_MS).unref());
   const ended = new Promise<Awaited<RunningCommand['ended']>>((resolve, reject) => {
     child.on('error', (cause) => reject(new WizardError('remote', t`could not start sh`, { why: cause.message })));

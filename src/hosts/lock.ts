@@ -48,16 +48,17 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
   const { host } = transport;
   const fields = [cluster, owner, run, String(Math.ceil(staleAfterMs / 1000))].map((field) => cleanLine(field));
   const input = scriptThenInput(LOCK_SCRIPT, Buffer.from(fields.map((field) => `${field}\n`).join('')));
-  const runLockScript = async (what: 'take' | 'refresh' | 'release', ended?: string) => {
-    const label = { take: t`acquire the lock`, refresh: t`refresh the lock`, release: t`release the lock` }[what];
+  const runLockScript = async (action: 'take' | 'refresh' | 'release', endedRun?: string) => {
+    const label = { take: t`acquire the lock`, refresh: t`refresh the lock`, release: t`release the lock` }[action];
     // The lock is also released after an interruption.
     const result = await transport.exec(BOOT, {
-      args: ended === undefined ? [what, path] : [what, path, ended],
+      args: endedRun === undefined ? [action, path] : [action, path, endedRun],
       input,
       privileged,
       label,
-      signal: what === 'release' ? undefined : signal,
+      signal: action === 'release' ? undefined : signal,
     });
+    // Exit status 2 means that another run holds the lock.
     if (result.code !== 0 && result.code !== 2) {
       const evidence = result.stderr.toString().split('\n').filter(Boolean).slice(-5);
       throw new WizardError('remote', t`Cannot write the lock file ${path}`, {
@@ -69,19 +70,19 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
     }
     const output = result.stdout.toString();
     const lastRelease = /^released\t(.+)$/m.exec(output)?.[1];
-    const [state, age = '0', theirs = '', name = '', held = ''] = (output.split('\n')[0] ?? '').split('\t');
-    const holder = t`${cleanLine(name) || t`an unknown user`} (cluster ${cleanLine(theirs) || t`name unknown`})`;
+    const [state, age = '0', holderCluster = '', name = '', held = ''] = (output.split('\n')[0] ?? '').split('\t');
+    const holder = t`${cleanLine(name) || t`an unknown user`} (cluster ${cleanLine(holderCluster) || t`name unknown`})`;
     return { refused: result.code === 2, state, lastRelease, age: formatDuration(Number(age) * 1000), holder, held };
   };
 
-  let taken = await runLockScript('take');
-  const ended = taken.refused && hasEnded(taken.held);
-  if (ended) taken = await runLockScript('take', taken.held);
-  if (taken.refused) {
+  let attempt = await runLockScript('take');
+  const hasHolderEnded = attempt.refused && hasEnded(attempt.held);
+  if (hasHolderEnded) attempt = await runLockScript('take', attempt.held);
+  if (attempt.refused) {
     throw new WizardError('locked', t`${host} is locked by another run`, {
       host,
       step: t`acquire the lock`,
-      why: t`The lock is held by ${taken.holder} and was last refreshed ${taken.age} ago.`,
+      why: t`The lock is held by ${attempt.holder} and was last refreshed ${attempt.age} ago.`,
       next: [
         t`Wait for that run to finish. If it is no longer running, the lock goes stale after ${formatDuration(staleAfterMs)}.`,
       ],
@@ -101,9 +102,9 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
     transport: guardTransport(transport, [path, fields[2] ?? ''], refresh),
     refresh,
     // A run that has died released nothing.
-    ...(taken.state !== 'stale' && { lastRelease: taken.lastRelease }),
-    ...(taken.state === 'stale' && {
-      note: t`${host}: took over the lock from ${taken.holder}: ${ended ? t`that run exited without releasing it` : t`it had not been refreshed for ${taken.age}`}.`,
+    ...(attempt.state !== 'stale' && { lastRelease: attempt.lastRelease }),
+    ...(attempt.state === 'stale' && {
+      note: t`${host}: took over the lock from ${attempt.holder}: ${hasHolderEnded ? t`that run exited without releasing it` : t`it had not been refreshed for ${attempt.age}`}.`,
     }),
     async release() {
       await runLockScript('release');
@@ -115,7 +116,10 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
 export const announceRelease = (transport: Transport): void =>
   transport.announce?.([{ script: BOOT, loads: LOCK_SCRIPT }]);
 
-/** A controller that was suspended does not know yet that another run has taken the lock. */
+/**
+ * Wraps a transport so that the host checks the lock before each script. A controller that was suspended would not know
+ * that another run has taken the lock meanwhile.
+ */
 const guardTransport = (transport: Transport, lock: readonly string[], refresh: () => Promise<void>): Transport => ({
   host: transport.host,
   kind: transport.kind,

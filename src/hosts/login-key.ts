@@ -21,10 +21,10 @@ export interface LoginKey {
   isNew: boolean;
 }
 
-const STOLEN_KEY = 77;
+const EXIT_STOLEN_KEY = 77;
 
 /** Hosts log in at once, and only one of them may generate the key. */
-const inTurn = createQueue();
+const enqueue = createQueue();
 
 /** Does what ssh-copy-id does. Never rejects: without the key, the password still works. */
 export async function installLoginKey(
@@ -35,7 +35,7 @@ export async function installLoginKey(
   const result: KeyInstallation = { host: transport.host };
   try {
     const configured = identityFiles.map(({ path }) => path);
-    const key = await inTurn(() => findOrCreateLoginKey(environment, configured));
+    const key = await enqueue(() => findOrCreateLoginKey(environment, configured));
     if (key.isNew) result.newKey = `~/.ssh/${basename(key.path)}`;
     await allowLoginKey(transport, key, signal);
   } catch (thrown) {
@@ -56,12 +56,12 @@ export async function findOrCreateLoginKey(
 ): Promise<LoginKey> {
   const folder = join(environment.HOME || userInfo().homedir, '.ssh');
   for (const path of [...configured, ...DEFAULT_KEYS.map((name) => join(folder, name))]) {
-    const isThere = existsSync(path);
-    const text = isThere ? await readFile(`${path}.pub`, 'utf8').catch(() => '') : '';
+    const hasPrivateKey = existsSync(path);
+    const text = hasPrivateKey ? await readFile(`${path}.pub`, 'utf8').catch(() => '') : '';
     const publicKey = text.split('\n')[0]?.trim() ?? '';
     if (/^(?:ssh|ecdsa)-[\w@.-]+ [A-Za-z0-9+/=]+/.test(publicKey)) return { path, publicKey, isNew: false };
-    // Never overwritten: other hosts may depend on it.
-    if (isThere)
+    // A private key without its .pub file is never overwritten, because other hosts may depend on it.
+    if (hasPrivateKey)
       throw new WizardError('state', t`The public key for ${path} is missing.`, {
         next: [t`Regenerate it, then try again:`, `ssh-keygen -y -f ${quote(path)} > ${quote(`${path}.pub`)}`],
       });
@@ -98,7 +98,7 @@ export async function allowLoginKey(
     throw new WizardError('state', t`Could not copy your SSH key to ${transport.host}.`, {
       host: transport.host,
       why:
-        code === STOLEN_KEY
+        code === EXIT_STOLEN_KEY
           ? t`It was reported as stolen. Replace it with ssh-keygen.`
           : stderr.toString('utf8').trim().split('\n')[0],
     });

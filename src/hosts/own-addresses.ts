@@ -6,15 +6,18 @@ import { networkInterfaces } from 'node:os';
 export const INTERNAL_INTERFACE =
   /^(lo|docker|br-|veth|cni|cbr|flannel|cali|cilium|kube|nodelocaldns|tunl|virbr|vxlan|weave|lxc|lxd|podman)/;
 
-/** Those of the default route's interface come first. Empty where this computer cannot be a host. */
+/**
+ * This computer's addresses, those of the default route's interface first. Empty on other systems than Linux, which
+ * cannot be hosts.
+ */
 export function listOwnAddresses(): string[] {
   if (process.platform !== 'linux') return [];
   try {
-    const [, main] = /^(\S+)\t0{8}\t/m.exec(readFileSync('/proc/net/route', 'utf8')) ?? [];
+    const [, defaultDevice] = /^(\S+)\t0{8}\t/m.exec(readFileSync('/proc/net/route', 'utf8')) ?? [];
     return Object.entries(networkInterfaces())
       .filter(([device]) => !INTERNAL_INTERFACE.test(device))
-      .sort(([one], [other]) => Number(other === main) - Number(one === main))
-      .flatMap(([, all = []]) => all.map(({ address }) => address));
+      .sort(([one], [other]) => Number(other === defaultDevice) - Number(one === defaultDevice))
+      .flatMap(([, entries = []]) => entries.map(({ address }) => address));
   } catch {
     // A sandbox may hide the network's configuration.
     return [];

@@ -1,4 +1,5 @@
-/** A command on a host as a stream, like a socket. */
+/** Uses a command on a host like a socket. That gives a TCP connection from a host whose sshd forbids forwarding. */
+
 import { Duplex, PassThrough } from 'node:stream';
 import { classifyDialFailure } from './dial.ts';
 import { dialName, type NameDialer, resolveOnHost } from './dial-name.ts';
@@ -76,6 +77,7 @@ function dialWithPipe(
     const { socket, ended } = openPipe(transport, TCP_PIPE_SCRIPT, { args: [host, String(port)], onLine });
     void ended.then((message) => {
       clearTimeout(timer);
+      // With neither bash nor nc, the host cannot dial at all. The reason 2 is SSH's "connect failed".
       const hasTool = !/nc: (?:command )?not found/.test(message);
       reject(new DialError(hasTool ? classifyDialFailure({ message, reason: 2 }, 0) : 'prohibited', message));
     });

@@ -1,7 +1,8 @@
-/** Warm-up work, done while this process waits for the hosts' facts. */
+/** Uses the idle time while hosts run the facts script for slow initialization that the run needs later. */
+
 import { createSecureContext, rootCertificates } from 'node:tls';
 
-/** The questions are sent by then; earlier work would delay them. */
+/** By this time the facts script has been sent to the hosts. Work that started earlier would delay that. */
 const QUESTIONS_SENT_MS = 150;
 
 export const whileHostsAnswer = (work: () => void): void => void setTimeout(work, QUESTIONS_SENT_MS).unref();

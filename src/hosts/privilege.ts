@@ -48,16 +48,16 @@ export interface Account {
 export function parsePrivilege(output: string, account: Account): Privilege {
   const { host, user } = account;
   const fail = (what: string, why: string, next: string[]) => new WizardError('privilege', what, { host, why, next });
-  const [, first, rest = ''] = output.match(new RegExp(`^${MARK} (\\S+) ?(.*)$`, 'm')) ?? [];
+  const [, method, rest = ''] = output.match(new RegExp(`^${MARK} (\\S+) ?(.*)$`, 'm')) ?? [];
   const detail = cleanLine(rest.trim());
-  const answer = cleanLine(output.replace(/\s+/g, ' ').trim().slice(0, 200)).replace(/\.$/, '');
-  switch (first) {
+  const hostOutput = cleanLine(output.replace(/\s+/g, ' ').trim().slice(0, 200)).replace(/\.$/, '');
+  switch (method) {
     case 'root':
     case 'sudo':
     case 'doas':
-      return first;
+      return method;
     case 'sudo-password':
-      if (/a password is required|^$|interactive authentication is required/i.test(detail)) return first;
+      if (/a password is required|^$|interactive authentication is required/i.test(detail)) return method;
       throw createSudoError(account, detail);
     case 'doas-password':
       throw fail(
@@ -68,7 +68,7 @@ export function parsePrivilege(output: string, account: Account): Privilege {
     case undefined:
       throw fail(
         t`The root privilege check failed for ${user} on ${host}.`,
-        t`The host returned: ${answer || t`nothing`}.`,
+        t`The host returned: ${hostOutput || t`nothing`}.`,
         [t`Try it manually:`, account.testCommand],
       );
     default:
@@ -91,15 +91,25 @@ export function isWrongPassword(output: string): boolean {
   return /try again|incorrect password|no password was provided|authentication failure/i.test(output);
 }
 
+const REFUSAL_PHRASES = [
+  'password',
+  'not in the sudoers',
+  'not allowed',
+  'a terminal is required',
+  'must have a tty',
+  'authenticat',
+  'not permitted',
+];
+const SUDO_REFUSAL = new RegExp(`^(?:sudo|sudo-rs|doas): (?=.*(?:${REFUSAL_PHRASES.join('|')})).*$`, 'im');
+
 /** Finds sudo's own refusal in the error output of a command: sudo exits with 1, and its line begins with its name. */
 export function findSudoRefusal(stderr: string): string | undefined {
-  return /^(?:sudo|sudo-rs|doas): (?=.*(?:password|not in the sudoers|not allowed|a terminal is required|must have a tty|authenticat|Operation not permitted|not permitted)).*$/im.exec(
-    stderr,
-  )?.[0];
+  return SUDO_REFUSAL.exec(stderr)?.[0];
 }
 
 /**
- * Works on every distribution, unlike groups, whose names differ. The file is not named after the user: sudo ignores file names with a dot.
+ * The command that lets a user run sudo. A sudoers line works on every distribution, whereas the names of groups
+ * differ. The file is not named after the user, because sudo ignores file names with a dot.
  */
 const formatSudoersLine = (user: string, what: string): string =>
   `echo ${quote(`${user} ALL=(ALL) ${what}`)} >>/etc/sudoers.d/etcd-wizard`;
@@ -107,30 +117,30 @@ const formatSudoersLine = (user: string, what: string): string =>
 /** @param output sudo's error message */
 export function createSudoError({ host, user, testCommand }: Account, output: string): WizardError {
   const text = cleanLine(output.trim());
-  const make = (why: string, next: string[]) =>
+  const createError = (why: string, next: string[]) =>
     new WizardError('privilege', t`sudo on ${host} does not let ${user} become root.`, { host, why, next });
   if (/not in the sudoers|not allowed|may not run|I'm sorry/i.test(text)) {
-    return make(t`${user} is not allowed to use sudo on the host (${text.replace(/\.$/, '')}).`, [
+    return createError(t`${user} is not allowed to use sudo on the host (${text.replace(/\.$/, '')}).`, [
       t`Run as root on ${host}:`,
       formatSudoersLine(user, 'ALL'),
       t`or log in as another user: ssh: { user: … } in the profile`,
     ]);
   }
   if (/must have a tty|terminal is required/i.test(text)) {
-    return make(t`Its sudoers file requires a terminal (${text}).`, [
+    return createError(t`Its sudoers file requires a terminal (${text}).`, [
       t`On ${host}, add this to a file in /etc/sudoers.d/ (visudo -f):`,
       `Defaults:${user} !requiretty`,
     ]);
   }
   if (isWrongPassword(text)) {
-    return make(t`The sudo password is incorrect.`, [
+    return createError(t`The sudo password is incorrect.`, [
       t`Try again with the correct password. To test it manually:`,
       testCommand,
       t`or allow passwordless sudo by running this as root on ${host}:`,
       formatSudoersLine(user, 'NOPASSWD: ALL'),
     ]);
   }
-  return make(text === '' ? t`No reason was given.` : text, [t`Try it manually:`, testCommand]);
+  return createError(text === '' ? t`No reason was given.` : text, [t`Try it manually:`, testCommand]);
 }
 
 /** True if boot.sh started but got only the end of its script (a syntax error) or none of it (its status 71). */

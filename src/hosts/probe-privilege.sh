@@ -1,3 +1,6 @@
+## Finds out how this account can become root, and prints one marked line: the method, and the tool's error message if
+## there is one. The methods are root, sudo and doas, which need no password, or sudo-password, doas-password and none.
+## privilege.ts parses the line.
 answer() { printf '@MARK@ %s %s\n' "$1" "$(printf %s "$2" | tr '\n' ' ')"; exit 0; }
 [ "$(id -u)" = 0 ] && answer root
 LC_ALL=C; export LC_ALL

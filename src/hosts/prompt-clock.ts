@@ -1,24 +1,24 @@
-/** Time limits for hosts that leave out the time that the user takes to type a password. */
+/** Timeouts for work on hosts that do not count the time which the user spends at a password prompt. */
 
-/** Keeps a limit that was nearly over from polling fast during a prompt. */
+/** While a prompt is open, a timeout is checked at most this often, even if little of it is left. */
 const MIN_POLL_MS = 100;
 
 let openPrompts = 0;
-let openedAt = 0;
-let closedMs = 0;
+let countingSince = 0;
+let earlierPromptsMs = 0;
 
 /** Milliseconds during which a prompt was open, since the program started. */
-export const getPromptMs = (): number => closedMs + (openPrompts > 0 ? performance.now() - openedAt : 0);
+export const getPromptMs = (): number => earlierPromptsMs + (openPrompts > 0 ? performance.now() - countingSince : 0);
 
 /** Stops the clock of every {@link createHostTimeout} until the user has answered. */
 export async function pauseHostTimeouts<T>(ask: () => Promise<T>): Promise<T> {
-  if (openPrompts === 0) openedAt = performance.now();
+  if (openPrompts === 0) countingSince = performance.now();
   openPrompts += 1;
   try {
     return await ask();
   } finally {
-    closedMs = getPromptMs();
-    openedAt = performance.now();
+    earlierPromptsMs = getPromptMs();
+    countingSince = performance.now();
     openPrompts -= 1;
   }
 }

@@ -14,7 +14,7 @@ type HostKeyQuestion = Parameters<ConnectQuestions['acceptHostKey']>[0];
 export class AcceptedSecrets {
   /** By question id. */
   readonly secrets = new Map<string, { secret: string; account: string; host: string }>();
-  /** By account. */
+  /** A queue for each account name, in which its hosts take turns to find their password. */
   readonly searches = new Map<string, Queue>();
 }
 
@@ -36,7 +36,7 @@ export class PromptQueue {
 
   acceptHostKey(key: HostKeyQuestion): Promise<boolean> {
     const ask = () => this.#questions.acceptHostKey(key);
-    return this.#questions.groupsHostKeys ? ask() : this.#inTurn(ask);
+    return this.#questions.groupsHostKeys ? ask() : this.#askInTurn(ask);
   }
 
   /** Not queued, because the front end asks about all hosts at once. */
@@ -53,21 +53,21 @@ export class PromptQueue {
    * @returns undefined without an answer, or if the same wrong one comes again (from a file, for example)
    */
   secret(question: SecretQuestion, wrong?: string, account?: string, mayBeRight = false): Promise<string | undefined> {
-    return this.#inTurn(async () => {
+    return this.#askInTurn(async () => {
       const { id } = question;
-      const known = this.#secrets.has(id) ? this.#secrets.get(id) : this.#accepted.secrets.get(id)?.secret;
-      if (known !== undefined && known !== wrong) return known ?? undefined;
+      const knownSecret = this.#secrets.has(id) ? this.#secrets.get(id) : this.#accepted.secrets.get(id)?.secret;
+      if (knownSecret !== undefined && knownSecret !== wrong) return knownSecret ?? undefined;
       const retry = wrong !== undefined;
-      const offer = retry
+      const sameAccountEntry = retry
         ? undefined
         : [...this.#accepted.secrets.values()].findLast((each) => each.account === account);
-      const offered = offer && {
-        prompt: t`${question.prompt} (Enter: same as ${offer.host})`,
+      const offerFields = sameAccountEntry && {
+        prompt: t`${question.prompt} (Enter: same as ${sameAccountEntry.host})`,
         mayBeEmpty: true,
       };
-      const typed = await pauseHostTimeouts(() => this.#questions.secret({ ...question, retry, ...offered }));
-      const given = typed === '' ? offer?.secret : typed;
-      const answer = given === wrong && !mayBeRight ? undefined : given;
+      const typed = await pauseHostTimeouts(() => this.#questions.secret({ ...question, retry, ...offerFields }));
+      const enteredSecret = typed === '' ? sameAccountEntry?.secret : typed;
+      const answer = enteredSecret === wrong && !mayBeRight ? undefined : enteredSecret;
       this.#secrets.set(id, answer ?? null);
       return answer;
     });
@@ -96,10 +96,10 @@ export class PromptQueue {
 
   /** Asks for a one-time code, which is never kept. */
   oneTimeSecret(question: SecretQuestion, retry: boolean): Promise<string | undefined> {
-    return this.#inTurn(() => this.#questions.secret({ ...question, retry }));
+    return this.#askInTurn(() => this.#questions.secret({ ...question, retry }));
   }
 
-  #inTurn<T>(ask: () => Promise<T>): Promise<T> {
+  #askInTurn<T>(ask: () => Promise<T>): Promise<T> {
     return this.#enqueue(() => {
       if (this.#signal?.aborted) throw createInterruptedError();
       return ask();

@@ -1,3 +1,5 @@
+/** Resolves host names with this computer's resolver. */
+
 import { lookup } from 'node:dns/promises';
 import { hostname } from 'node:os';
 import { listOwnAddresses } from './own-addresses.ts';
@@ -8,14 +10,14 @@ const LOOKUP_TIMEOUT_MS = 4_000;
 /** Resolves a name on this machine. Empty on failure or timeout; never rejects. */
 export async function resolveAddresses(name: string): Promise<string[]> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<string[]>((resolve) => {
+  const timeout = new Promise<string[]>((resolve) => {
     timer = setTimeout(() => resolve([]), LOOKUP_TIMEOUT_MS);
   });
-  const asked = lookup(name, { all: true }).then(
+  const answer = lookup(name, { all: true }).then(
     (found) => [...new Set(found.map(({ address }) => address))],
     () => [], // unknown name or no resolver
   );
-  return Promise.race([asked, late]).finally(() => clearTimeout(timer));
+  return Promise.race([answer, timeout]).finally(() => clearTimeout(timer));
 }
 
 /** The addresses at which other hosts reach a host. This computer's own names usually resolve to loopback addresses. */

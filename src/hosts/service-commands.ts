@@ -32,8 +32,9 @@ export function formatOnHost(
 const PRINTF_ESCAPES: Readonly<Record<string, string>> = { '"': '\\042', "'": '\\047', '%': '%%', '\\': '\\\\' };
 
 /**
- * Windows PowerShell 5.1 drops double quotes from a program's arguments, so printf on the host puts the quotes back.
- * A script of several lines is part of a file for a POSIX shell.
+ * Quotes a script as an argument of ssh. Windows PowerShell 5.1 drops double quotes from a program's arguments, so
+ * there the quotes are written as escapes, which printf restores on the host. A script of several lines is always
+ * quoted for a POSIX shell, because it becomes part of a shell script.
  */
 function quoteScript(script: string): string {
   if (!isPowerShell() || script.includes('\n') || !/["']/.test(script)) return quote(script);
@@ -59,8 +60,9 @@ export function toRootCommands(
   { privilege }: { privilege: Privilege | undefined },
   commands: readonly string[],
 ): string[] {
-  const prefix = privilege === 'root' ? '' : privilege === 'doas' ? 'doas ' : 'sudo ';
-  return commands.map((command) => `${prefix}${command}`);
+  if (privilege === 'root') return [...commands];
+  const tool = privilege === 'doas' ? 'doas' : 'sudo';
+  return commands.map((command) => `${tool} ${command}`);
 }
 
 /** The command with which root lets a user become root, by the distribution's own tools. */

@@ -15,7 +15,7 @@ export type ConfigLine = readonly [keyword: string, value: string];
 /** OpenSSH's limit of nested Includes. */
 const MAX_DEPTH = 16;
 
-interface Reading {
+interface ReadContext {
   home: string;
   /** Folder of relative Includes. */
   base: string;
@@ -30,7 +30,7 @@ export function readConfigFiles(
   notes: string[],
   system = '/etc/ssh/ssh_config',
 ): ConfigLine[] {
-  const matches: Reading['matches'] = (keyword, patterns, place) => {
+  const matches: ReadContext['matches'] = (keyword, patterns, place) => {
     if (keyword === 'host') return matchesPatterns(patterns, alias);
     if (patterns.join(' ').toLowerCase() === 'all') return true;
     notes.push(t`${place}: skipped "Match" because ssh is not installed to evaluate it.`);
@@ -40,7 +40,8 @@ export function readConfigFiles(
     ...readFile(join(home, '.ssh', 'config'), { base: join(home, '.ssh'), home, matches }),
     ...readFile(system, { base: dirname(system), home, matches }),
   ];
-  // As in ssh, the first of the two excludes the other, even "ProxyCommand none", but not "ProxyJump none".
+  // As in ssh, the first ProxyJump or ProxyCommand overrides all later ones of both kinds. "ProxyCommand none" does so
+  // too, but "ProxyJump none" does not override a ProxyCommand.
   const jump = lines.find(([keyword]) => keyword === 'proxyjump');
   const proxy = lines.find((line) => line[0] === 'proxycommand' || (line === jump && line[1].toLowerCase() !== 'none'));
   return lines.filter((line) => !/^proxy(jump|command)$/.test(line[0]) || line === proxy);
@@ -49,7 +50,7 @@ export function readConfigFiles(
 /** Names on Host lines of ~/.ssh/config and its Includes, in their order, without patterns. */
 export function listHostAliases(home: string): string[] {
   const aliases = new Set<string>();
-  const matches: Reading['matches'] = (keyword, patterns) => {
+  const matches: ReadContext['matches'] = (keyword, patterns) => {
     if (keyword === 'host') for (const pattern of patterns) if (!/[*?!]/.test(pattern)) aliases.add(pattern);
     return true;
   };
@@ -58,19 +59,19 @@ export function listHostAliases(home: string): string[] {
 }
 
 /** Returns the lines that apply. */
-function readFile(file: string, reading: Reading, depth = 0): ConfigLine[] {
+function readFile(file: string, context: ReadContext, depth = 0): ConfigLine[] {
   let applies = true;
   return splitLines(readText(file) ?? '').flatMap((line, index): ConfigLine[] => {
     const [first = '', ...words] = splitWords(line);
     const keyword = first.toLowerCase();
     if (keyword === 'host' || keyword === 'match') {
-      applies = reading.matches(keyword, words, `${file}:${index + 1}`);
+      applies = context.matches(keyword, words, `${file}:${index + 1}`);
       return [];
     }
     if (keyword === '' || !applies) return [];
     if (keyword !== 'include') return [[keyword, words.join(' ')]];
-    const files = depth < MAX_DEPTH ? words.flatMap((pattern) => expandInclude(pattern, reading)) : [];
-    return files.flatMap((each) => readFile(each, reading, depth + 1));
+    const files = depth < MAX_DEPTH ? words.flatMap((pattern) => expandInclude(pattern, context)) : [];
+    return files.flatMap((each) => readFile(each, context, depth + 1));
   });
 }
 
@@ -85,7 +86,7 @@ function splitWords(raw: string): string[] {
 }
 
 /** Expands wildcards in the last part of the path only. */
-function expandInclude(pattern: string, { base, home }: Reading): string[] {
+function expandInclude(pattern: string, { base, home }: ReadContext): string[] {
   const path = resolve(
     base,
     pattern.replace(/^~(?=\/)/, () => home),

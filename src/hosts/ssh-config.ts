@@ -89,12 +89,12 @@ function parseLine(line: string, home: string): ConfigLine {
   const [, keyword = '', value = ''] = /^(\S+) (.*)$/.exec(line) ?? [];
   if (!/^(identityagent|userknownhostsfile|revokedhostkeys)$/i.test(keyword))
     return [keyword.toLowerCase(), value.trim()];
-  const theirs = `${userInfo().homedir}/`;
-  const [first = '', ...inTheirs] = ` ${value}`.split(` ${theirs}`);
-  const moved = inTheirs.map((rest) =>
-    `${theirs}${rest}`.startsWith(`${home}/`) ? `${theirs}${rest}` : join(home, rest),
+  const accountHome = `${userInfo().homedir}/`;
+  const [first = '', ...pathsInAccountHome] = ` ${value}`.split(` ${accountHome}`);
+  const relocatedPaths = pathsInAccountHome.map((rest) =>
+    `${accountHome}${rest}`.startsWith(`${home}/`) ? `${accountHome}${rest}` : join(home, rest),
   );
-  return [keyword.toLowerCase(), [first, ...moved].join(' ').trim()];
+  return [keyword.toLowerCase(), [first, ...relocatedPaths].join(' ').trim()];
 }
 
 /** On Windows ssh lists `C:\Users\pi/.ssh/known_hosts __PROGRAMDATA__\ssh/ssh_known_hosts`. */
@@ -107,14 +107,16 @@ const PATH_START = /^(?:[/~%$]|[a-z]:[\\/]|__PROGRAMDATA__)/i;
  */
 export function splitPaths(value: string, expand: (path: string) => string): string[] {
   const words = value.split(' ');
-  const take = (start: number, end: number) => expand(words.slice(start, end).join(' '));
-  const findEnd = (start: number) =>
-    words.findLastIndex((_, last) => last >= start && isFile(take(start, last + 1))) + 1;
+  const joinPath = (start: number, end: number) => expand(words.slice(start, end).join(' '));
+  const findFileEnd = (start: number) =>
+    words.findLastIndex((_, last) => last >= start && isFile(joinPath(start, last + 1))) + 1;
   const paths: string[] = [];
   for (let start = 0, end = 0; start < words.length; start = end) {
-    const next = words.findIndex((word, index) => index > start && (PATH_START.test(word) || findEnd(index) > 0));
-    end = findEnd(start) || (next < 0 ? words.length : next);
-    paths.push(take(start, end));
+    const nextPathStart = words.findIndex(
+      (word, index) => index > start && (PATH_START.test(word) || findFileEnd(index) > 0),
+    );
+    end = findFileEnd(start) || (nextPathStart < 0 ? words.length : nextPathStart);
+    paths.push(joinPath(start, end));
   }
   return paths;
 }

@@ -10,7 +10,6 @@ import { formatEndpoint, formatSshCommand, type SshTarget } from './ssh-target.t
 
 export type ConnectStage = 'dialling' | 'greeting' | 'handshake' | 'login';
 
-/** Explains an error of the socket, of ssh2 or of a dial through a bastion. */
 const STAGES: Record<ConnectStage, string> = {
   dialling: t`connection attempt`,
   greeting: t`greeting`,
@@ -18,6 +17,7 @@ const STAGES: Record<ConnectStage, string> = {
   login: t`login`,
 };
 
+/** Explains an error of the socket, of ssh2 or of a dial through a bastion. */
 export function createConnectError(
   target: SshTarget,
   stage: ConnectStage,
@@ -45,31 +45,31 @@ function explain(
   thrown: Error,
   bastion: string | undefined,
 ): [why: string, ...next: string[]] {
-  const where = formatEndpoint(target);
+  const endpoint = formatEndpoint(target);
   const message = cleanLine(thrown.message);
   const startSshd = t`Start sshd on the host (Debian: "sudo systemctl enable --now ssh"), or correct the address and port (${target.port}).`;
   const ping = `ping ${quoteAll([target.hostname])}`;
   switch (toDialError(thrown).reason) {
     case 'refused':
-      return [t`${where} refused the connection: the host is up, but nothing is listening on that port.`, startSshd];
+      return [t`${endpoint} refused the connection: the host is up, but nothing is listening on that port.`, startSshd];
     case 'timeout':
       if (stage === 'greeting')
         return [
-          t`${where} accepts the connection but sends nothing: it is not an SSH server, or the server is hung.`,
+          t`${endpoint} accepts the connection but sends nothing: it is not an SSH server, or the server is hung.`,
           startSshd,
         ];
       if (stage !== 'dialling')
         return [
-          t`${where} stopped responding during the ${STAGES[stage]}.`,
+          t`${endpoint} stopped responding during the ${STAGES[stage]}.`,
           t`Check the host’s load and its sshd: journalctl -u ssh`,
         ];
       return [
-        t`${where} is not responding: the host is down, the address is wrong, or a firewall is dropping packets.`,
+        t`${endpoint} is not responding: the host is down, the address is wrong, or a firewall is dropping packets.`,
         ping,
       ];
     case 'unreachable':
       return [
-        t`${where} is unreachable (${message}): the host is off or unplugged, the address is wrong, or there is no route to it.`,
+        t`${endpoint} is unreachable (${message}): the host is off or unplugged, the address is wrong, or there is no route to it.`,
         ...listMissingPermissions(),
         ping,
       ];
@@ -87,21 +87,21 @@ function explain(
   }
   if (/^Not allowed at this time/.test(message))
     return [
-      t`${where} is blocking this address for a few minutes after failed logins (sshd’s PerSourcePenalties).`,
+      t`${endpoint} is blocking this address for a few minutes after failed logins (sshd’s PerSourcePenalties).`,
       t`Wait ten minutes and try again, or restart sshd from the host’s console: sudo systemctl restart ssh`,
     ];
   if (/^Exceeded MaxStartups/.test(message))
     return [
-      t`${where} has too many logins in progress (sshd’s MaxStartups).`,
+      t`${endpoint} has too many logins in progress (sshd’s MaxStartups).`,
       t`Check who is connecting: journalctl -u ssh`,
     ];
   if (stage !== 'login' && /before handshake/i.test(message))
     return [
-      t`${where} closed the connection before sending a greeting: it is not an SSH server, or its sshd is rejecting connections (MaxStartups, hosts.deny, fail2ban).`,
+      t`${endpoint} closed the connection before sending a greeting: it is not an SSH server, or its sshd is rejecting connections (MaxStartups, hosts.deny, fail2ban).`,
       startSshd,
     ];
   if (stage !== 'login' && /identification string|Invalid packet|Bad packet length|header/i.test(message))
-    return [t`The service at ${where} is not an SSH server (${message}).`, startSshd];
+    return [t`The service at ${endpoint} is not an SSH server (${message}).`, startSshd];
   if (/no matching/i.test(message))
     return [
       t`The host’s sshd and etcd-wizard have no algorithm in common (${message}).`,
@@ -109,7 +109,7 @@ function explain(
     ];
   if (/Keepalive timeout|ECONNRESET|EPIPE|closed|No response/i.test(message))
     return [
-      t`${where} closed the connection during the ${STAGES[stage]} (${message}).`,
+      t`${endpoint} closed the connection during the ${STAGES[stage]} (${message}).`,
       t`Check its sshd: journalctl -u ssh`,
     ];
   return [t`${message} (during the ${STAGES[stage]}).`];

@@ -1,6 +1,7 @@
 /**
- * Logins by the ssh program, for keys that ssh2 cannot use: hardware keys (FIDO) and keys with a user certificate. One ssh logs in and
- * stays (ControlMaster); commands and dials share its connection.
+ * Logs in with the ssh program, for keys that ssh2 cannot use: hardware keys (FIDO) and keys with a user certificate.
+ * One ssh process, the master, logs in and keeps running (ControlMaster). Each command and dial starts another ssh,
+ * which shares the master's connection.
  */
 
 import { type ChildProcess, type ChildProcessByStdio, execFile, spawn } from 'node:child_process';
@@ -23,10 +24,10 @@ import type { SshTarget } from './ssh-target.ts';
 import { DialError } from './transport.ts';
 
 /** Time to find and touch a hardware key. */
-const LOGIN_MS = 60_000;
-const TOUCH_AFTER_MS = 2_000;
+const LOGIN_TIMEOUT_MS = 60_000;
+const TOUCH_HINT_AFTER_MS = 2_000;
 const POLL_MS = 50;
-const ENDING_MS = 500;
+const MASTER_EXIT_WAIT_MS = 500;
 
 export interface ProgramLogin {
   target: SshTarget;
@@ -48,13 +49,13 @@ export async function needsSshProgram({ target, environment }: ProgramLogin): Pr
     ...target.identityFiles.map(({ path }) => path),
     ...['id_ed25519_sk', 'id_ecdsa_sk'].map((name) => join(home, '.ssh', name)),
   ];
-  const isSpecial = async (path: string) =>
+  const isHardwareOrCertificate = async (path: string) =>
     existsSync(`${path}-cert.pub`) || /^sk-/.test(await readFile(`${path}.pub`, 'latin1').catch(() => ''));
-  if (target.hasCertificate || (await Promise.all(files.map(isSpecial))).includes(true)) return true;
+  if (target.hasCertificate || (await Promise.all(files.map(isHardwareOrCertificate))).includes(true)) return true;
   if (target.agent === undefined) return false;
   const env = { ...dropSecretVariables(environment), SSH_AUTH_SOCK: target.agent };
-  const held = await promisify(execFile)('ssh-add', ['-L'], { env, timeout: 5_000 }).catch(() => ({ stdout: '' }));
-  return /^(?:sk-|\S+-cert-v01@)/m.test(held.stdout);
+  const agentKeys = await promisify(execFile)('ssh-add', ['-L'], { env, timeout: 5_000 }).catch(() => ({ stdout: '' }));
+  return /^(?:sk-|\S+-cert-v01@)/m.test(agentKeys.stdout);
 }
 
 /**
@@ -87,11 +88,13 @@ export async function loginWithSsh(login: ProgramLogin, knownHosts?: string): Pr
   const socket = join(folder, 's');
   const host = listHostArguments(query, environment.HOME ?? userInfo().homedir);
   const { values } = await readSshConfig(query, environment);
-  const newer = Object.entries(NEWER_LOGIN_OPTIONS).filter(([name]) => values.has(name.toLowerCase()));
-  const isReplaced = knownHosts !== undefined;
-  const copy = join(folder, 'known_hosts');
-  if (isReplaced) await writeFile(copy, knownHosts);
-  const known = (isReplaced ? [copy] : [login.ownKnownHosts, ...target.knownHostsFiles])
+  const supportedNewerOptions = Object.entries(NEWER_LOGIN_OPTIONS).filter(([name]) => values.has(name.toLowerCase()));
+  const hasCustomKnownHosts = knownHosts !== undefined;
+  const customKnownHostsFile = join(folder, 'known_hosts');
+  if (hasCustomKnownHosts) await writeFile(customKnownHostsFile, knownHosts);
+  const knownHostsFiles = (
+    hasCustomKnownHosts ? [customKnownHostsFile] : [login.ownKnownHosts, ...target.knownHostsFiles]
+  )
     .map((path) => `"${path.replaceAll('%', '%%')}"`)
     .join(' ');
   const master = spawn(
@@ -102,11 +105,11 @@ export async function loginWithSsh(login: ProgramLogin, knownHosts?: string): Pr
         BatchMode: 'yes',
         ControlPersist: 'no',
         ServerAliveInterval: '10',
-        StrictHostKeyChecking: login.acceptNewHostKeys && !isReplaced ? 'accept-new' : 'yes',
-        UserKnownHostsFile: known,
-        ...(isReplaced && { GlobalKnownHostsFile: '/dev/null' }),
+        StrictHostKeyChecking: login.acceptNewHostKeys && !hasCustomKnownHosts ? 'accept-new' : 'yes',
+        UserKnownHostsFile: knownHostsFiles,
+        ...(hasCustomKnownHosts && { GlobalKnownHostsFile: '/dev/null' }),
         ...LOGIN_OPTIONS,
-        ...Object.fromEntries(newer),
+        ...Object.fromEntries(supportedNewerOptions),
       }),
       ...(identityFile === undefined ? [] : ['-i', identityFile]),
       ...(jump === undefined ? [] : ['-J', jump]),
@@ -122,32 +125,33 @@ export async function loginWithSsh(login: ProgramLogin, knownHosts?: string): Pr
   });
   master.once('close', () => void rm(folder, { recursive: true, force: true }));
   const began = performance.now();
-  let isReported = false;
+  let hasShownHint = false;
   while (!existsSync(socket)) {
     const elapsed = performance.now() - began;
-    if (error !== undefined || isOver(master) || elapsed > LOGIN_MS) {
+    if (error !== undefined || hasExited(master) || elapsed > LOGIN_TIMEOUT_MS) {
       master.kill();
       throw error ?? new Error(cleanLine(masterLog.at(-1) ?? t`ssh could not log in`));
     }
-    if (elapsed > TOUCH_AFTER_MS && !isReported) onWait(t`touch your security key if it is blinking`);
-    isReported ||= elapsed > TOUCH_AFTER_MS;
+    if (elapsed > TOUCH_HINT_AFTER_MS && !hasShownHint) onWait(t`touch your security key if it is blinking`);
+    hasShownHint ||= elapsed > TOUCH_HINT_AFTER_MS;
     await pause(POLL_MS, signal).catch((interrupted: unknown) => {
       master.kill();
       throw interrupted;
     });
   }
-  const sharing = [
-    // The user's settings served the login. Some of them, such as RemoteCommand, would replace or refuse the commands.
+  const sharingArguments = [
+    // The user's configuration is needed only for the login. Settings such as RemoteCommand would replace or refuse the
+    // commands.
     ...['-F', '/dev/null', '-S', socket],
     // Without the shared connection it must fail instead of logging in again.
     ...toOptions({ ProxyCommand: 'false', ForwardAgent: values.get('forwardagent') ?? 'no' }),
   ];
   return shareLogin(master, folder, masterLog, (flags, ...command) =>
-    spawn('ssh', [...sharing, ...flags, '--', query.alias, ...command], { env: environment, stdio: 'pipe' }),
+    spawn('ssh', [...sharingArguments, ...flags, '--', query.alias, ...command], { env: environment, stdio: 'pipe' }),
   );
 }
 
-type Guest = ChildProcessByStdio<Writable, Readable, Readable>;
+type SharingProcess = ChildProcessByStdio<Writable, Readable, Readable>;
 
 /**
  * @param folder for ssh's own log during a command
@@ -157,12 +161,12 @@ function shareLogin(
   master: ChildProcess,
   folder: string,
   masterLog: readonly string[],
-  run: (flags: readonly string[], ...command: string[]) => Guest,
+  run: (flags: readonly string[], ...command: string[]) => SharingProcess,
 ): SshConnection {
-  let started = 0;
+  let commandCount = 0;
   return {
     start: async (command, createLostError): Promise<RunningCommand> => {
-      const log = join(folder, `${++started}`);
+      const log = join(folder, `${++commandCount}`);
       const child = run(['-T', '-E', log], command);
       // A command that does not read all input closes the pipe. Its exit status decides.
       child.stdin.on('error', () => undefined);
@@ -170,11 +174,11 @@ function shareLogin(
         child.on('error', () => reject(createLostError()));
         child.on('close', resolve);
       }).then(async (code) => {
-        const own = await readFile(log, 'utf8').catch(() => '');
+        const sshLog = await readFile(log, 'utf8').catch(() => '');
         await rm(log, { force: true });
         // ssh has the command's status, or 255 for its own failure.
-        if (code !== SSH_FAILED || (own === '' && !(await isEnding(master)))) return { code };
-        throw /session request failed/.test(own) ? new ChannelRefused(own) : createLostError();
+        if (code !== SSH_FAILED || (sshLog === '' && !(await exitsSoon(master)))) return { code };
+        throw /session request failed/.test(sshLog) ? new ChannelRefused(sshLog) : createLostError();
       });
       return { stdin: child.stdin, stdout: child.stdout, stderr: child.stderr, ended, stop: () => void child.kill() };
     },
@@ -215,22 +219,22 @@ function shareLogin(
         });
       }),
     onError: (listener) => void master.on('error', listener),
-    onClose: (listener) => void (isOver(master) ? listener() : master.once('close', listener)),
+    onClose: (listener) => void (hasExited(master) ? listener() : master.once('close', listener)),
     end: () => void master.kill(),
     destroy: () => void master.kill('SIGKILL'),
   };
 }
 
-const isOver = ({ exitCode, signalCode }: ChildProcess): boolean => exitCode !== null || signalCode !== null;
+const hasExited = ({ exitCode, signalCode }: ChildProcess): boolean => exitCode !== null || signalCode !== null;
 
 /** The master exits shortly after the commands whose connection broke. */
-async function isEnding(master: ChildProcess): Promise<boolean> {
-  for (let waited = 0; !isOver(master) && waited < ENDING_MS; waited += POLL_MS) await pause(POLL_MS);
-  return isOver(master);
+async function exitsSoon(master: ChildProcess): Promise<boolean> {
+  for (let waited = 0; !hasExited(master) && waited < MASTER_EXIT_WAIT_MS; waited += POLL_MS) await pause(POLL_MS);
+  return hasExited(master);
 }
 
 const SSH_FAILED = 255;
-/** RFC 4254, 5.1. */
+/** Reason codes of a channel that could not be opened (RFC 4254, 5.1). */
 const OPEN_PROHIBITED = 1;
 const OPEN_FAILED = 2;
 

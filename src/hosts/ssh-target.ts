@@ -22,7 +22,7 @@ export interface IdentityFile {
 export interface SshTarget {
   /** Member name, or the name of a bastion. */
   host: string;
-  /** What it was resolved from. */
+  /** The address and SSH settings from which this target was resolved. */
   login?: HostLogin;
   hostname: string;
   port: number;
@@ -36,9 +36,12 @@ export interface SshTarget {
   agent: string | undefined;
   /** ~/.ssh/config names a user certificate. */
   hasCertificate: boolean;
-  /** Passwords are asked for only after another way to log in without them has failed. */
+  /**
+   * Holds password prompts back while the ssh program may still log in with a hardware key or a certificate. `mustWait`
+   * tells whether the user has such a key, and the login sets `areHeldBack` if it skipped a prompt for that reason.
+   */
   prompts?: { mustWait: () => Promise<boolean>; areHeldBack: boolean };
-  /** Goes with the password prompt. Absent for bastions. */
+  /** Receives the user's answer to the offer, at the password prompt, to install an SSH key. Absent for bastions. */
   answerKeyOffer?: AnswerKeyOffer;
   /** A public key, in base64, that is not offered. Absent for bastions. */
   excludedKey?: string | undefined;
@@ -57,7 +60,10 @@ export interface TargetOptions {
   environment: NodeJS.ProcessEnv;
 }
 
-/** Logging in would only lead to this computer and the current user, so no SSH server, host key or password is needed. */
+/**
+ * Whether the login would only lead to the current user on this computer. No SSH server, host key or password is needed
+ * then.
+ */
 export const isOwnLogin = (
   { hostname, port, user, jump }: Pick<SshTarget, 'hostname' | 'port' | 'jump'> & Pick<SshSettings, 'user'>,
   { environment }: TargetOptions,
@@ -109,14 +115,14 @@ export async function resolveTarget(
     knownHostsFiles: [],
     notes: config.notes,
   };
-  const command = values.get('proxycommand') ?? 'none';
-  if (settings.jump === undefined && !values.has('proxyjump') && command !== 'none') {
+  const proxyCommand = values.get('proxycommand') ?? 'none';
+  if (settings.jump === undefined && !values.has('proxyjump') && proxyCommand !== 'none') {
     throw new WizardError(
       'unsupported',
       t`${host} is reached through a ProxyCommand, which etcd-wizard does not run.`,
       {
         host,
-        why: t`Your SSH configuration has "ProxyCommand ${command}" for ${alias}.`,
+        why: t`Your SSH configuration has "ProxyCommand ${proxyCommand}" for ${alias}.`,
         next: [t`Use ProxyJump instead, or set the bastion in the profile: ssh: { jump: user@bastion }`],
       },
     );
@@ -127,10 +133,11 @@ export async function resolveTarget(
   const ssh = join(home, '.ssh');
   const listFiles = (keyword: string, defaults: string[]) => {
     const value = values.get(keyword);
-    return value === undefined ? defaults : value === 'none' ? [] : splitPaths(value, expand);
+    if (value === undefined) return defaults;
+    return value === 'none' ? [] : splitPaths(value, expand);
   };
-  const revoked = values.get('revokedhostkeys');
-  if (revoked !== undefined && revoked !== 'none') target.revokedKeysFile = expand(revoked);
+  const revokedKeysFile = values.get('revokedhostkeys');
+  if (revokedKeysFile !== undefined && revokedKeysFile !== 'none') target.revokedKeysFile = expand(revokedKeysFile);
   target.knownHostsFiles = [
     ...listFiles('userknownhostsfile', [join(ssh, 'known_hosts'), join(ssh, 'known_hosts2')]),
     ...listFiles('globalknownhostsfile', ['/etc/ssh/ssh_known_hosts', '/etc/ssh/ssh_known_hosts2']),
@@ -147,13 +154,17 @@ export function parseHop(hop: string): { host: string; user?: string; port?: num
     throw new WizardError('usage', t`This is not a valid login name.`, {
       why: t`Expected user@host, host or user@host:port. Do not include a password; you will be prompted for it.`,
     });
-  const found = /^(?:ssh:\/\/)?(?:([^@]+)@)?(?:\[([^\]]+)\]|([^:]+)|([0-9a-f:]+:[0-9a-f:]*))(?::(\d+))?\/?$/i.exec(hop);
-  const host = found?.[2] ?? found?.[3] ?? found?.[4];
-  // A bare number is an address to the system: 4 is 0.0.0.4.
+  const [, user, bracketedIpv6, name, bareIpv6, port] = HOP.exec(hop) ?? [];
+  const host = bracketedIpv6 ?? name ?? bareIpv6;
+  // Refuses a host that ssh would read as an option, and a short number, which the system reads as an address: 4 is
+  // 0.0.0.4.
   if (!host || /^-|\s|^\d+(\.\d+){0,2}$/.test(host))
     throw new WizardError('bad-input', t`"${hop}" is not a valid bastion.`, { why: t`Expected [user@]host[:port].` });
-  return { host, ...(found?.[1] && { user: found[1] }), ...(found?.[5] && { port: Number(found[5]) }) };
+  return { host, ...(user && { user }), ...(port && { port: Number(port) }) };
 }
+
+/** `[ssh://][user@]host[:port]`, where the host is an IPv6 address in brackets, a name, or a bare IPv6 address. */
+const HOP = /^(?:ssh:\/\/)?(?:([^@]+)@)?(?:\[([^\]]+)\]|([^:]+)|([0-9a-f:]+:[0-9a-f:]*))(?::(\d+))?\/?$/i;
 
 /** `10.0.11.1:22`, `[fd00::1]:22`. */
 export function formatEndpoint(target: Pick<SshTarget, 'hostname' | 'port'>): string {
@@ -190,8 +201,8 @@ function listIdentityFiles(
   };
   if (settings.identityFile !== undefined) add(expand(settings.identityFile), 'profile');
   for (const path of configured) if (!isDefault(path)) add(path, 'config');
-  const named = settings.identityFile !== undefined || configured.length > 0;
-  for (const path of defaults) if (!identitiesOnly || !named || configured.includes(path)) add(path, 'default');
+  const hasNamedKey = settings.identityFile !== undefined || configured.length > 0;
+  for (const path of defaults) if (!identitiesOnly || !hasNamedKey || configured.includes(path)) add(path, 'default');
   return files;
 }
 
@@ -200,15 +211,16 @@ export const WINDOWS_AGENT = '\\\\.\\pipe\\openssh-ssh-agent';
 
 /** IdentityAgent: none, SSH_AUTH_SOCK, $VARIABLE or a path; else the environment's agent. */
 function resolveAgent(
-  named: string | undefined,
+  identityAgent: string | undefined,
   environment: NodeJS.ProcessEnv,
   expand: (path: string) => string,
 ): string | undefined {
-  if (named === 'none') return undefined;
-  if (named === undefined || named === 'SSH_AUTH_SOCK')
+  if (identityAgent === 'none') return undefined;
+  if (identityAgent === undefined || identityAgent === 'SSH_AUTH_SOCK')
     return environment.SSH_AUTH_SOCK || (isWindows() ? WINDOWS_AGENT : undefined);
-  if (named.startsWith('$') && !named.startsWith('${')) return environment[named.slice(1)] || undefined;
-  return expand(named);
+  if (identityAgent.startsWith('$') && !identityAgent.startsWith('${'))
+    return environment[identityAgent.slice(1)] || undefined;
+  return expand(identityAgent);
 }
 
 /** The ssh of Git Bash writes C:\Users as /c/Users. */

@@ -1,4 +1,7 @@
-/** Transport over one SSH connection. */
+/**
+ * The `Transport` over one SSH connection. It limits the number of open channels, finds out how to become root, and
+ * checks and supplies the sudo password.
+ */
 
 import { setMaxListeners } from 'node:events';
 import type { Duplex } from 'node:stream';
@@ -72,7 +75,7 @@ export class SshTransport implements Transport {
   /** Scripts for the next batch. */
   #announced: AnnouncedScript[] = [];
   #batch: Batch | undefined;
-  #lostBecause: string | undefined;
+  #lossReason: string | undefined;
   #closed = false;
   readonly #account: Account;
 
@@ -87,7 +90,7 @@ export class SshTransport implements Transport {
     this.#account = { host: target.host, user: target.user, testCommand };
     this.label = `${target.user}@${formatEndpoint(target)}`;
     connection.onError((error) => {
-      this.#lostBecause = error.message;
+      this.#lossReason = error.message;
     });
     connection.onClose(() => {
       this.#closed = true;
@@ -104,7 +107,7 @@ export class SshTransport implements Transport {
     if (!options.privileged) return this.#runScript(script, options);
     const privilege = await this.#findPrivilege(options);
     if (privilege === 'sudo-password') {
-      const password = await this.#checkedPassword(options);
+      const password = await this.#getCheckedPassword(options);
       // The check may have shown that sudo needs no password.
       if (this.privilege === 'sudo-password')
         return this.#assertNotRefused(await this.#runWithPassword(password, script, options));
@@ -142,7 +145,7 @@ export class SshTransport implements Transport {
   }
 
   async close(): Promise<void> {
-    // A lost peer would never end it, and its timeout would keep this process alive.
+    // A batch on a lost connection would never end, and its timeout would keep this process alive.
     void this.#batch?.stop();
     if (this.#closed) return;
     await new Promise<void>((resolve) => {
@@ -176,8 +179,13 @@ export class SshTransport implements Transport {
     return result ?? this.#runScript(script, options, 'sudo-password', password);
   }
 
-  #runScript(given: string, asked: ExecOptions, privilege?: Privilege, password?: string): Promise<ExecResult> {
-    const [script, options] = fitCommand(given, asked);
+  #runScript(
+    originalScript: string,
+    originalOptions: ExecOptions,
+    privilege?: Privilege,
+    password?: string,
+  ): Promise<ExecResult> {
+    const [script, options] = fitCommand(originalScript, originalOptions);
     const command = buildCommandLine(script, options.args, privilege);
     if (password === undefined) return this.#run(command, options);
     return this.#run(command, { ...options, input: prependPassword(password, options.input) });
@@ -195,7 +203,7 @@ export class SshTransport implements Transport {
 
   /** Waits for a free channel. If the host refuses one, fewer are used at once from then on. */
   async #run(command: string, options: ExecOptions, onStart?: (running: RunningCommand) => void): Promise<ExecResult> {
-    const lost = () => createLostError(this.#target, options.label, this.#lostBecause);
+    const lost = () => createLostError(this.#target, options.label, this.#lossReason);
     const interrupted = () => createInterruptedError({ host: this.host, step: options.label });
     const start = async () => {
       const running = await this.#connection.start(command, lost);
@@ -214,10 +222,11 @@ export class SshTransport implements Transport {
         return await runCommand(this.host, options, start);
       } catch (thrown) {
         if (!(thrown instanceof ChannelRefused)) throw thrown;
-        const others = this.#sessions.taken - 1;
-        this.#sessions.narrow(others);
-        // Refused as the only session: sshd may still count one that just ended. After five attempts it allows none at all.
-        if (others === 0 && ++refusals > 5) throw createSessionError(this.host, options.label, thrown);
+        const otherSessions = this.#sessions.taken - 1;
+        this.#sessions.narrow(otherSessions);
+        // If even a single session is refused, sshd may still be counting one that just ended. After five retries, it
+        // evidently allows none.
+        if (otherSessions === 0 && ++refusals > 5) throw createSessionError(this.host, options.label, thrown);
       } finally {
         this.#sessions.leave();
       }
@@ -226,7 +235,8 @@ export class SshTransport implements Transport {
   }
 
   #findPrivilege(options: ExecOptions): Promise<Privilege> {
-    // "none" from the facts has no reason. The probe reports one, or finds a method that the facts did not try.
+    // If the facts script found no way to root, the probe runs anyway: it reports the reason, or finds a method that
+    // the script did not try.
     if (this.privilege !== undefined && this.privilege !== 'none') return Promise.resolve(this.privilege);
     const probe = async () => {
       const { stdout } = await this.#run(buildCommandLine(PROBE_SCRIPT), {
@@ -244,7 +254,7 @@ export class SshTransport implements Transport {
   }
 
   /** Checks the password without a payload: after a wrong one sudo would read the payload as further attempts. */
-  #checkedPassword(options: ExecOptions): Promise<string> {
+  #getCheckedPassword(options: ExecOptions): Promise<string> {
     const { prompter, sudoPassword } = this.#options;
     // A preset password is checked on all hosts at once. Prompts come one host after another.
     const find = () => this.#findPassword(options);
@@ -260,19 +270,19 @@ export class SshTransport implements Transport {
 
   async #findPassword(options: ExecOptions): Promise<string> {
     const { user } = this.#target;
-    const { sudoPassword: given, prompter } = this.#options;
+    const { sudoPassword: presetPassword, prompter } = this.#options;
     // sudo asks for the user's own password, which this host knows already from the login.
-    let login = given === undefined ? prompter.recall(formatPasswordId(this.#target)) : undefined;
-    let wrong: string | undefined;
+    let loginPassword = presetPassword === undefined ? prompter.recall(formatPasswordId(this.#target)) : undefined;
+    let wrongPassword: string | undefined;
     for (let tries = 1; ; tries++) {
       const question = {
         id: `sudo-password:${user}@${formatEndpoint(this.#target)}`,
         kind: 'sudo-password' as const,
         prompt: t`sudo password for ${user} on ${this.host}`,
       };
-      const password = given ?? login ?? (await prompter.secret(question, wrong, user));
+      const password = presetPassword ?? loginPassword ?? (await prompter.secret(question, wrongPassword, user));
       if (password === undefined)
-        throw wrong === undefined
+        throw wrongPassword === undefined
           ? createPasswordError(this.#account)
           : createSudoError(this.#account, t`incorrect password`);
       const { code, stderr } = await this.#tryPassword(password, options);
@@ -280,10 +290,10 @@ export class SshTransport implements Transport {
       if (code === PASSWORD_RIGHT) prompter.rememberAccepted(question.id, user, this.host, password);
       if (code === PASSWORD_NOT_WANTED || code === PASSWORD_RIGHT) return password;
       const output = stderr.toString('utf8');
-      if (!isWrongPassword(output) || given !== undefined || tries >= PASSWORD_TRIES)
+      if (!isWrongPassword(output) || presetPassword !== undefined || tries >= PASSWORD_TRIES)
         throw createSudoError(this.#account, findSudoRefusal(output) ?? output);
-      wrong = login === undefined ? password : undefined;
-      login = undefined;
+      wrongPassword = loginPassword === undefined ? password : undefined;
+      loginPassword = undefined;
     }
   }
 

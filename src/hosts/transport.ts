@@ -37,10 +37,11 @@ export interface ExecResult {
   elapsedMs: number;
 }
 
+/** A privileged script that is about to run. See {@link Transport.announce}. */
 export interface AnnouncedScript {
   /** As `exec` gets it. */
   script: string;
-  /** If that is boot.sh: the script at the beginning of its input. */
+  /** If `script` is the loader boot.sh: the script that it will read from its input. */
   loads?: string;
 }
 
@@ -72,7 +73,7 @@ export interface Transport {
    * @throws DialError
    */
   dial(address: string, port: number, options?: { timeoutMs?: number; signal?: AbortSignal }): Promise<Duplex>;
-  /** The URL leads to this host's loopback or container. From this computer, it would lead nowhere, or to another program. */
+  /** Whether only this host can reach the URL, because it leads to the host's loopback or to one of its containers. */
   isOnlyRouteTo?(url: string): boolean;
   close(): Promise<void>;
 }

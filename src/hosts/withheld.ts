@@ -1,4 +1,8 @@
-/** Refuses logins to hosts that a thief may have. Even a login that changes nothing would hand over the SSH and sudo passwords. */
+/**
+ * Guard: a host that may have been stolen is "withheld", and gets no login. Even a login that changes nothing would
+ * hand the SSH and sudo passwords to the thief. Every SSH connection passes `assertNotWithheld`, through connect.ts;
+ * test/rules.test.ts keeps it so.
+ */
 
 import { isIP } from 'node:net';
 import { WizardError } from '../base/errors.ts';
@@ -35,29 +39,33 @@ export async function assertNotWithheld(
 ): Promise<void> {
   if (withheld.length === 0) return;
   const { name } = login;
-  const found = withheld.find((host) => isSameHost(login, host)) ?? (await findAt(target, withheld, options));
-  if (found) {
+  const withheldHost =
+    withheld.find((host) => isSameHost(login, host)) ?? (await findWithheldAt(target, withheld, options));
+  if (withheldHost) {
     const what = t`${name} gets no login, because it may have been stolen.`;
-    throw new WizardError('host-withheld', what, { host: name, why: found.why, next: found.next });
+    throw new WizardError('host-withheld', what, { host: name, why: withheldHost.why, next: withheldHost.next });
   }
   for (const bastion of await listBastions(target, options)) {
-    const behind = await findAt(bastion, withheld, options);
-    if (behind === undefined) continue;
+    const withheldBastion = await findWithheldAt(bastion, withheld, options);
+    if (withheldBastion === undefined) continue;
     throw new WizardError('host-withheld', t`${name} is behind a jump host that may have been stolen.`, {
       host: name,
-      why: behind.why,
+      why: withheldBastion.why,
       next: [t`Choose another jump host: ssh.jump in the profile, or ProxyJump in ~/.ssh/config.`],
     });
   }
 }
 
-/** A member that has moved would be recognized by its host key, and get a login without any question. */
+/**
+ * Matches by name and address. A member also matches by its last known address, because after a move its host key would
+ * get it a login without any question.
+ */
 function isSameHost({ name, address, lastSeen }: Login, host: WithheldHost): boolean {
   if (name !== host.name) return false;
   return address === host.address || (host.isMember && lastSeen?.address === host.address);
 }
 
-async function findAt(
+async function findWithheldAt(
   target: SshTarget,
   withheld: readonly WithheldHost[],
   options: TargetOptions,
@@ -71,10 +79,13 @@ async function findAt(
   return undefined;
 }
 
-/** A login by name may lead through a forwarded port, so the host's own address counts with the default port as well. */
+/**
+ * The addresses and SSH ports of a withheld host. Its SSH settings may lead through a forwarded port, so its own
+ * address counts too, also with port 22.
+ */
 async function listEndpoints({ name, address, ssh }: WithheldHost, options: TargetOptions): Promise<Endpoint[]> {
-  const asGiven = { hostname: ssh.host ?? address, port: ssh.port ?? 22 };
-  const login = await resolveTarget(name, address, ssh, options).catch(() => asGiven);
+  const unresolvedEndpoint = { hostname: ssh.host ?? address, port: ssh.port ?? 22 };
+  const login = await resolveTarget(name, address, ssh, options).catch(() => unresolvedEndpoint);
   if (login.hostname === address) return [login];
   return [login, { hostname: address, port: login.port }, { hostname: address, port: 22 }];
 }

@@ -68,7 +68,7 @@ async function list(
   const notes: string[] = [];
   const identityFiles = names.map((name) => ({ path: join(folder, name), from }));
   const target = { ...targetOf('pi1.home'), identityFiles, ...more };
-  const identities = await new Identities(ssh2, prompter).of(target, notes);
+  const identities = await new Identities(ssh2, prompter).listFor(target, notes);
   const withoutFolder = (text: string) => text.replaceAll(`${folder}/`, '');
   return { identities, labels: identities.map(({ label }) => withoutFolder(label)), notes: notes.map(withoutFolder) };
 }

@@ -1,7 +1,7 @@
 /** Decides which of a host's clusters the user means. Their health is no evidence of that. */
 
 import { dropLineNumber } from '../../etcd/next-start/describe.ts';
-import { areFellows, type HostCluster, listHostPorts } from '../../hosts/discovery/clusters.ts';
+import { areInSameCluster, type HostCluster, listHostPorts } from '../../hosts/discovery/clusters.ts';
 import { type EtcdInstance, getSetting } from '../../hosts/discovery/instances.ts';
 import type { ClientEvidence, FileEvidence, MemberEvidence } from '../evidence.ts';
 import { isMemberSettings } from '../log/member-settings.ts';
@@ -45,7 +45,7 @@ export function selectClusters(all: readonly Candidate[], evidence: UserEvidence
     (cluster) => !cluster.isRival || isDisplaced(cluster, all),
     ({ instances }) => instances.some((etcd) => hasAddress(etcd, endpoints)),
     ({ instances }) => instances.flatMap(listHostPorts).some((own) => endpoints.some(({ port }) => port === own.port)),
-    ({ instances }) => instances.some((etcd) => fellows.some((other) => areFellows(etcd, other))),
+    ({ instances }) => instances.some((etcd) => fellows.some((other) => areInSameCluster(etcd, other))),
     (cluster) => isVerifiedBy(cluster, client.ca) && accepts(cluster, client.certificate),
     (cluster) => isVerifiedBy(cluster, client.ca) || accepts(cluster, client.certificate),
     ({ instances }) => instances.some((etcd) => hasPortIn(etcd, words)),

@@ -1,11 +1,18 @@
-/** Sorts the etcd instances of one host into clusters, by their settings. */
+/**
+ * A host may run several etcd instances, of one cluster or of several. This file groups them into clusters by their
+ * settings: two instances belong together if one lists the other in `initial-cluster`, or if they share a discovery
+ * setting.
+ */
 
 import { normalizeUrl } from '../../etcd/members.ts';
 import { type EtcdInstance, getSetting, isUnused, parsePort } from './instances.ts';
 
 const splitUrls = (text: string): string[] => text.split(',').map((url) => normalizeUrl(url.trim()));
 
-/** etcd's default for initial-cluster names no real member. */
+/**
+ * The members in the instance's `initial-cluster`. etcd's default for that setting is ignored, because it names no real
+ * member.
+ */
 function listInitialMembers({ effective }: EtcdInstance): { name: string; url: string }[] {
   const setting = effective.settings.find(({ flag, kind }) => flag === 'initial-cluster' && kind !== 'default');
   return (setting?.value.split(',') ?? []).map((pair) => {
@@ -16,8 +23,11 @@ function listInitialMembers({ effective }: EtcdInstance): { name: string; url: s
 
 const getProject = ({ manager }: EtcdInstance): string | undefined => manager?.container?.compose?.project;
 
-/** Two projects may use the same names and addresses, each on a network of its own. */
-function areSeparated(one: EtcdInstance, other: EtcdInstance): boolean {
+/**
+ * Whether two containers are on separate networks, where the same peer URL means different containers. Two Compose
+ * projects may use the same names.
+ */
+function areOnSeparateNetworks(one: EtcdInstance, other: EtcdInstance): boolean {
   const [own, others] = [one, other].map(({ manager }) => manager?.container?.networks);
   if (own === undefined || others === undefined) return false;
   const isInOneProject = getProject(one) !== undefined && getProject(one) === getProject(other);
@@ -26,8 +36,11 @@ function areSeparated(one: EtcdInstance, other: EtcdInstance): boolean {
   return others.some(({ aliases }) => aliases.some((alias) => urls.includes(`//${alias}:`)));
 }
 
-/** Within a Compose project a name is enough, because a wrong URL may be the very fault. */
-function expects(one: EtcdInstance, other: EtcdInstance): boolean {
+/**
+ * Whether the settings of `one` name `other` as a member. Within a Compose project the name is enough, because a wrong
+ * URL may be the fault that is being diagnosed.
+ */
+function expectsAsMember(one: EtcdInstance, other: EtcdInstance): boolean {
   const isInOneProject = getProject(one) !== undefined && getProject(one) === getProject(other);
   const urls = splitUrls(getSetting(other, 'initial-advertise-peer-urls'));
   const isListed = listInitialMembers(one).some(
@@ -36,38 +49,41 @@ function expects(one: EtcdInstance, other: EtcdInstance): boolean {
   const sharesDiscovery = ['discovery', 'discovery-srv'].some(
     (flag) => getSetting(one, flag) !== '' && getSetting(one, flag) === getSetting(other, flag),
   );
-  return (isListed || sharesDiscovery) && !areSeparated(one, other);
+  return (isListed || sharesDiscovery) && !areOnSeparateNetworks(one, other);
 }
 
-export const areFellows = (one: EtcdInstance, other: EtcdInstance): boolean =>
-  expects(one, other) || expects(other, one);
+export const areInSameCluster = (one: EtcdInstance, other: EtcdInstance): boolean =>
+  expectsAsMember(one, other) || expectsAsMember(other, one);
 
 /**
  * @param others the best candidates first: of two instances with the same name, the second is the same member started twice
  * @returns `first`, and the other members of its cluster
  */
-function listFellows(first: EtcdInstance, others: readonly EtcdInstance[]): EtcdInstance[] {
+function listClusterMembers(first: EtcdInstance, others: readonly EtcdInstance[]): EtcdInstance[] {
   const members = [first];
   for (const member of members) {
     for (const other of others) {
-      const isTaken = members.some((each) => getSetting(each, 'name') === getSetting(other, 'name'));
-      if (!isTaken && areFellows(member, other)) members.push(other);
+      const isNameTaken = members.some((each) => getSetting(each, 'name') === getSetting(other, 'name'));
+      if (!isNameTaken && areInSameCluster(member, other)) members.push(other);
     }
   }
   return members;
 }
 
 export interface HostCluster {
-  /** No other cluster of the host has it. It outlasts a restart, and a new container. */
+  /** A name that no other cluster of the host has. It stays the same after a restart, and in a new container. */
   name: string;
-  /** All that select it: those of its members, units and containers. */
+  /** All names by which the user can select it: those of its members, units and containers. */
   names: string[];
   instances: EtcdInstance[];
-  /** It claims a port or the data of an earlier cluster, so it is rather a fault of that one. */
+  /**
+   * It claims a port or the data directory of a cluster earlier in the list, so it is probably a fault of that cluster
+   * rather than a second one.
+   */
   isRival: boolean;
 }
 
-/** The plainest first. Records of repairs may have the one with the label. */
+/** The names of an instance, simplest first. Saved records of repairs may use the one that includes the label. */
 function listNames(etcd: EtcdInstance): string[] {
   const { manager, label } = etcd;
   const name = getSetting(etcd, 'name');
@@ -90,6 +106,10 @@ export function listHostPorts(etcd: EtcdInstance): { address: string; port: stri
   });
 }
 
+/**
+ * Whether both use the same data directory on the host. A directory inside a container counts only if it is mounted
+ * from the host.
+ */
 export function sharesData(one: EtcdInstance, other: EtcdInstance): boolean {
   const [own, others] = [one, other].map((etcd) => {
     const value = getSetting(etcd, 'data-dir');
@@ -100,8 +120,9 @@ export function sharesData(one: EtcdInstance, other: EtcdInstance): boolean {
   return own !== undefined && own === others;
 }
 
-function competes(one: EtcdInstance, other: EtcdInstance): boolean {
+function competesForResources(one: EtcdInstance, other: EtcdInstance): boolean {
   if (sharesData(one, other)) return true;
+  // Two instances that both run cannot be competing for a port.
   if (one.process !== undefined && other.process !== undefined) return false;
   return listHostPorts(one).some((own) =>
     listHostPorts(other).some(
@@ -115,14 +136,19 @@ export function listClusters(all: readonly EtcdInstance[]): HostCluster[] {
   const inUse = all.filter((etcd) => !isUnused(etcd));
   const clusters: HostCluster[] = [];
   for (const etcd of inUse) {
-    const known = clusters.flatMap(({ instances }) => instances);
-    if (known.includes(etcd)) continue;
-    const rest = inUse.filter((each) => !known.includes(each));
-    const instances = listFellows(etcd, rest);
+    const groupedInstances = clusters.flatMap(({ instances }) => instances);
+    if (groupedInstances.includes(etcd)) continue;
+    const ungroupedInstances = inUse.filter((each) => !groupedInstances.includes(each));
+    const instances = listClusterMembers(etcd, ungroupedInstances);
     const names = sortByName(instances).flatMap(listNames);
-    const taken = inUse.filter((each) => !instances.includes(each)).flatMap(listNames);
-    const name = names.find((each) => !taken.includes(each)) ?? names.at(-1) ?? '';
-    clusters.push({ name, names, instances, isRival: known.some((each) => competes(each, etcd)) });
+    const foreignNames = inUse.filter((each) => !instances.includes(each)).flatMap(listNames);
+    const name = names.find((each) => !foreignNames.includes(each)) ?? names.at(-1) ?? '';
+    clusters.push({
+      name,
+      names,
+      instances,
+      isRival: groupedInstances.some((each) => competesForResources(each, etcd)),
+    });
   }
   return clusters;
 }

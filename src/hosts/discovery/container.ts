@@ -1,4 +1,7 @@
-/** Finds containers that run etcd, in the discovery script's template of `docker inspect` and `podman inspect`. */
+/**
+ * Turns the output of `docker inspect` or `podman inspect` into the service that runs etcd. scripts/discovery.ts has
+ * the template that selects the inspected fields.
+ */
 
 import { posix } from 'node:path';
 import { parseJson } from '../../base/objects.ts';
@@ -16,27 +19,27 @@ import type { ComposeService, ContainerNetwork, EtcdService } from './types.ts';
 
 /**
  * @param fields tool, id and owner of the container, and the host's command for Compose
- * @param answer a JSON object, then one JSON string per line for each variable
+ * @param output a JSON object, then one JSON string per line for each variable
  */
-export function parseContainer(fields: readonly string[], answer: string): EtcdService[] {
+export function parseContainer(fields: readonly string[], output: string): EtcdService[] {
   const [tool = '', id = '', owner = '', composeCommand = ''] = fields;
-  // If it is truncated or missing, evidence comes from the process alone.
-  const [about, ...variables] = answer.split('\n').map(parseJson);
-  const field = (name: string): string => toText(getField(about, name));
-  const command = [field('Path'), ...toArray(getField(about, 'Args')).map(toText)];
+  // If the JSON is truncated or missing, no service is returned, and the doctor knows only the process.
+  const [inspection, ...variables] = output.split('\n').map(parseJson);
+  const field = (name: string): string => toText(getField(inspection, name));
+  const command = [field('Path'), ...toArray(getField(inspection, 'Args')).map(toText)];
   const image = field('Image');
   if (!runsEtcd(command, image)) return [];
   const name = field('Name').replace(/^\//, '');
   const exitCode = Number(field('ExitCode')) || 0;
   const status = field('Status');
   const isActive = status === 'running';
-  const killed = getField(about, 'OOMKilled') === true ? ', its memory limit was reached (OOMKilled)' : '';
-  const state = [`${status}${killed}`, field('Error')].filter(Boolean).join(', ');
-  const data = getField(getField(about, 'GraphDriver'), 'Data');
-  const layers = [toText(getField(data, 'UpperDir')), ...toText(getField(data, 'LowerDir')).split(':')].filter((each) =>
-    each.startsWith('/'),
+  const oomText = getField(inspection, 'OOMKilled') === true ? ', its memory limit was reached (OOMKilled)' : '';
+  const state = [`${status}${oomText}`, field('Error')].filter(Boolean).join(', ');
+  const storage = getField(getField(inspection, 'GraphDriver'), 'Data');
+  const layers = [toText(getField(storage, 'UpperDir')), ...toText(getField(storage, 'LowerDir')).split(':')].filter(
+    (each) => each.startsWith('/'),
   );
-  const network = parseNetwork(about);
+  const network = parseNetwork(inspection);
   const launch: LaunchConfig = {
     command: toEtcdCommand(command, 'the container’s command'),
     environment: variables.flatMap((each) => {
@@ -48,7 +51,7 @@ export function parseContainer(fields: readonly string[], answer: string): EtcdS
     logFiles: [],
     image,
     mounts: normalizeMounts(
-      toArray(getField(about, 'Mounts')).map((each) => ({
+      toArray(getField(inspection, 'Mounts')).map((each) => ({
         containerPath: toText(getField(each, 'Destination')),
         hostPath: toText(getField(each, 'Source')),
       })),
@@ -64,8 +67,8 @@ export function parseContainer(fields: readonly string[], answer: string): EtcdS
       container: {
         name,
         network,
-        networks: network && parseNetworks(about, name),
-        extraHosts: network && parseExtraHosts(about),
+        networks: network && parseNetworks(inspection, name),
+        extraHosts: network && parseExtraHosts(inspection),
         compose: parseCompose(field, composeCommand),
         layers,
         // dockerd --userns-remap stores images in a folder with that name pattern.
@@ -84,21 +87,26 @@ export function parseContainer(fields: readonly string[], answer: string): EtcdS
   ];
 }
 
-/** Images with etcd as entry point pass their flags on. */
+/**
+ * The command that starts etcd. If the words do not name etcd, the image's entry point is assumed to pass their flags
+ * on to it.
+ */
 export function toEtcdCommand(words: readonly string[], from: string): LaunchConfig['command'] {
-  const own = words.map((value) => ({ value, from }));
-  return getEtcdArguments(own) ? own : [{ value: 'etcd', from }, ...own.filter(({ value }) => value.startsWith('-'))];
+  const sourcedWords = words.map((value) => ({ value, from }));
+  return getEtcdArguments(sourcedWords)
+    ? sourcedWords
+    : [{ value: 'etcd', from }, ...sourcedWords.filter(({ value }) => value.startsWith('-'))];
 }
 
 /** Undefined if it shares the network of the host or another container. */
-function parseNetwork(about: unknown): NonNullable<EtcdService['container']>['network'] {
-  const mode = toText(getField(about, 'NetworkMode'));
+function parseNetwork(inspection: unknown): NonNullable<EtcdService['container']>['network'] {
+  const mode = toText(getField(inspection, 'NetworkMode'));
   if (mode === '' || /^(host|none|container:.*|ns:.*)$/.test(mode)) return undefined;
-  const networks = getField(about, 'Networks');
+  const networks = getField(inspection, 'Networks');
   const addresses = Object.values(typeof networks === 'object' && networks !== null ? networks : {})
     .flatMap((each: unknown) => [toText(getField(each, 'IPAddress')), toText(getField(each, 'GlobalIPv6Address'))])
     .filter((address) => address !== '');
-  const bindings = getField(about, 'PortBindings');
+  const bindings = getField(inspection, 'PortBindings');
   const ports = Object.entries(typeof bindings === 'object' && bindings !== null ? bindings : {}).flatMap(
     ([port, all]: [string, unknown]) => {
       const inside = Number(/^(\d+)\/tcp$/.exec(port)?.[1]);
@@ -112,14 +120,14 @@ function parseNetwork(about: unknown): NonNullable<EtcdService['container']>['ne
   return { addresses, ports };
 }
 
-/** The default networks of Docker and Podman have no names. */
-const WITHOUT_NAMES = ['bridge', 'podman'];
+/** On the default networks of Docker and Podman, containers cannot find each other by name. */
+const NETWORKS_WITHOUT_DNS = ['bridge', 'podman'];
 
-function parseNetworks(about: unknown, container: string): ContainerNetwork[] {
-  const networks = getField(about, 'Networks');
+function parseNetworks(inspection: unknown, container: string): ContainerNetwork[] {
+  const networks = getField(inspection, 'Networks');
   return Object.entries(typeof networks === 'object' && networks !== null ? networks : {}).map(([name, each]) => {
-    const listed = ['Aliases', 'DNSNames'].flatMap((key) => toArray(getField(each, key)).map(toText));
-    const names = WITHOUT_NAMES.includes(name) ? [] : [container, ...listed];
+    const listedNames = ['Aliases', 'DNSNames'].flatMap((key) => toArray(getField(each, key)).map(toText));
+    const names = NETWORKS_WITHOUT_DNS.includes(name) ? [] : [container, ...listedNames];
     return {
       name,
       address: toText(getField(each, 'IPAddress')) || undefined,
@@ -130,8 +138,8 @@ function parseNetworks(about: unknown, container: string): ContainerNetwork[] {
   });
 }
 
-function parseExtraHosts(about: unknown): Record<string, string> | undefined {
-  const entries = toArray(getField(about, 'ExtraHosts')).flatMap((each) => {
+function parseExtraHosts(inspection: unknown): Record<string, string> | undefined {
+  const entries = toArray(getField(inspection, 'ExtraHosts')).flatMap((each) => {
     const [, name, address] = /^([\w.-]+):([\da-f.:]+)$/.exec(toText(each).toLowerCase()) ?? [];
     return name === undefined || address === undefined ? [] : [[name, address] as const];
   });
@@ -148,36 +156,41 @@ function parseCompose(field: (name: string) => string, command: string): Compose
 
 /** Assigns containers to the units that run them. Units that only start a missing container are dropped. */
 export function assignToUnits(units: readonly EtcdService[], containers: readonly EtcdService[]): EtcdService[] {
-  const words = ({ launch }: EtcdService) =>
+  const joinEtcdArguments = ({ launch }: EtcdService) =>
     getEtcdArguments(launch.command)
       ?.map(({ value }) => value)
       .join('\0');
-  const unitOf = (container: EtcdService): EtcdService | undefined =>
+  const findUnitOf = (container: EtcdService): EtcdService | undefined =>
     units.find(
       ({ launch: { container: run } }) =>
         run !== undefined && run.name !== '' && run.name === container.container?.name,
     ) ??
     units.find(
-      (unit) => unit.launch.container?.name === '' && words(unit) !== undefined && words(unit) === words(container),
+      (unit) =>
+        unit.launch.container?.name === '' &&
+        joinEtcdArguments(unit) !== undefined &&
+        joinEtcdArguments(unit) === joinEtcdArguments(container),
     );
-  const taken = new Set<EtcdService>();
+  const assignedUnits = new Set<EtcdService>();
   const merged = containers.map((container): EtcdService => {
-    const unit = unitOf(container);
+    const unit = findUnitOf(container);
     if (unit === undefined) return container;
-    taken.add(unit);
+    assignedUnits.add(unit);
     const { label, isEnabled, needsReload, isIdle } = unit;
     return {
       ...container,
       label,
       unit: unit.name,
       files: unit.files,
-      ...(words(unit) !== undefined && { unitLaunch: unit.launch }),
+      ...(joinEtcdArguments(unit) !== undefined && { unitLaunch: unit.launch }),
       isIdle: isIdle && container.isIdle,
       isEnabled,
       needsReload,
       restarts: (unit.restarts ?? 0) + (container.restarts ?? 0) || undefined,
     };
   });
-  const alone = units.filter((unit) => !taken.has(unit) && words(unit) !== undefined);
-  return [...alone, ...merged];
+  const unitsWithoutContainer = units.filter(
+    (unit) => !assignedUnits.has(unit) && joinEtcdArguments(unit) !== undefined,
+  );
+  return [...unitsWithoutContainer, ...merged];
 }

@@ -11,16 +11,16 @@ const PROXY = /(?:^|[\s"'])((?:https?|all)_proxy)=\S/i;
 
 /** @param settings of the section [Service] */
 export function selectDirectives(settings: readonly Directive[]): Directive[] {
-  let found: Directive[] = [];
-  for (const { key: written, value, from } of settings) {
-    const key = written.replace(/^(ReadOnly|ReadWrite|Inaccessible)Directories$/, '$1Paths');
+  let directives: Directive[] = [];
+  for (const { key: keyAsWritten, value, from } of settings) {
+    const key = keyAsWritten.replace(/^(ReadOnly|ReadWrite|Inaccessible)Directories$/, '$1Paths');
     // Only the name of a proxy variable: its value may contain a password.
     const proxy = key === 'Environment' ? PROXY.exec(value)?.[1] : undefined;
-    if (proxy !== undefined) found.push({ key, value: proxy, from });
+    if (proxy !== undefined) directives.push({ key, value: proxy, from });
     const isSingle = SINGLE_VALUE.test(key);
-    if (isSingle || (LIST_VALUE.test(key) && value === '')) found = found.filter((each) => each.key !== key);
+    if (isSingle || (LIST_VALUE.test(key) && value === '')) directives = directives.filter((each) => each.key !== key);
     if ((isSingle || LIST_VALUE.test(key)) && value !== '')
-      found.push({ key, value: key.startsWith('ExecStart') ? (value.split(/\s/)[0] ?? '') : value, from });
+      directives.push({ key, value: key.startsWith('ExecStart') ? (value.split(/\s/)[0] ?? '') : value, from });
   }
-  return found;
+  return directives;
 }

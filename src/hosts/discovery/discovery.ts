@@ -21,34 +21,36 @@ import { readUnitState } from './unit-state.ts';
 export function parseDiscovery({ records, facts }: HostReport): Discovery {
   const texts = parseTexts(records);
   const findText: Discovery['findText'] = (path, inside = '') => {
-    const same = texts.filter((each) => each.path === posix.normalize(path));
-    return same.find((each) => each.inside === String(inside)) ?? same.find((each) => each.inside === '');
+    const candidates = texts.filter((each) => each.path === posix.normalize(path));
+    return candidates.find((each) => each.inside === String(inside)) ?? candidates.find((each) => each.inside === '');
   };
-  const all = (key: string) => records.filter((record) => record.key === key);
+  const listRecords = (key: string) => records.filter((record) => record.key === key);
   // systemd shows a unit once for each of its names, and Debian's etcd.service is also etcd2.service.
   const units = uniqueBy(parseUnitProperties(records), ({ Id = '' }) => Id);
   const processes = facts.etcdProcesses.filter(({ container }) => container !== 'machine');
-  const found: Discovery = {
+  const discovery: Discovery = {
     processes: processes.filter(({ argv }) => !isProxy(argv[1])),
     proxies: processes.filter(({ argv }) => isProxy(argv[1])).map(parseProxy),
     managers: [
-      ...all('rc').flatMap(({ fields }) => parseOpenrcService(fields, findText)),
-      ...all('manifest').flatMap(({ fields: [path = ''] }) => parseStaticPod(path, findText, all('pod'))),
+      ...listRecords('rc').flatMap(({ fields }) => parseOpenrcService(fields, findText)),
+      ...listRecords('manifest').flatMap(({ fields: [path = ''] }) =>
+        parseStaticPod(path, findText, listRecords('pod')),
+      ),
       ...assignToUnits(
         units.flatMap((unit) => parseSystemdService(unit, { records, facts }, findText)),
-        all('container').flatMap(({ fields, data }) => parseContainer(fields, data.toString())),
+        listRecords('container').flatMap(({ fields, data }) => parseContainer(fields, data.toString())),
       ),
     ],
     programs: parsePrograms(records, facts.etcd?.version),
-    kubelet: all('runs').length > 0,
+    kubelet: listRecords('runs').length > 0,
     findText,
-    denied: all('unread').map(({ fields: [path = ''] }) => path),
+    denied: listRecords('unread').map(({ fields: [path = ''] }) => path),
     masked: units.flatMap(({ Id = '', LoadState }) => (LoadState === 'masked' ? [Id] : [])),
   };
-  return addK0sController(addRancherServers(found, { records, facts }), { records, facts });
+  return addK0sController(addRancherServers(discovery, { records, facts }), { records, facts });
 }
 
-/** Defaults are etcdmain's. */
+/** A running `etcd grpc-proxy` or `etcd gateway`. The default addresses are etcd's own. */
 const parseProxy = ({ pid, argv }: EtcdProcess): Discovery['proxies'][number] => ({
   pid,
   words: `etcd ${argv[1]}`,
@@ -57,22 +59,22 @@ const parseProxy = ({ pid, argv }: EtcdProcess): Discovery['proxies'][number] =>
 });
 
 function parseSystemdService(
-  about: Record<string, string>,
+  properties: Record<string, string>,
   { records, facts: { hostname } }: HostReport,
-  text: Discovery['findText'],
+  findText: Discovery['findText'],
 ): EtcdService[] {
-  const { Id: id = '', LoadState, InvocationID = '' } = about;
+  const { Id: id = '', LoadState, InvocationID = '' } = properties;
   if (id === '' || LoadState === 'not-found') return [];
-  const loaded = [about.FragmentPath ?? '', ...(about.DropInPaths ?? '').split(' ')].filter(Boolean);
-  const onDisk = listUnitFiles(records, id);
-  const paths = onDisk.length > 0 ? onDisk : loaded;
-  const texts = paths.flatMap((path) => text(path) ?? []);
+  const loadedPaths = [properties.FragmentPath ?? '', ...(properties.DropInPaths ?? '').split(' ')].filter(Boolean);
+  const pathsOnDisk = listUnitFiles(records, id);
+  const paths = pathsOnDisk.length > 0 ? pathsOnDisk : loadedPaths;
+  const texts = paths.flatMap((path) => findText(path) ?? []);
   const isMissing = (path: string): boolean => listLines(records, 'missing').includes(path);
-  const file = (path: string) => text(path)?.text;
+  const file = (path: string) => findText(path)?.text;
   const managerEnvironment = listManagerEnvironment(records);
   const launch = parseUnit({ name: id, hostname, texts, file, isMissing, managerEnvironment });
   if (launch === undefined || !(launch.container ?? getEtcdArguments(launch.command))) return [];
-  const state = readUnitState(about);
+  const state = readUnitState(properties);
   return [
     {
       kind: 'systemd',
@@ -82,8 +84,8 @@ function parseSystemdService(
       files: paths,
       ...state,
       directives: selectDirectives(listServiceSettings(texts)),
-      needsReload: about.NeedDaemonReload === 'yes' || undefined,
-      mainPid: Number(about.MainPID) || undefined,
+      needsReload: properties.NeedDaemonReload === 'yes' || undefined,
+      mainPid: Number(properties.MainPID) || undefined,
       invocation: state.isActive && /^[0-9a-f]{32}$/.test(InvocationID) ? InvocationID : undefined,
     },
   ];
@@ -91,10 +93,10 @@ function parseSystemdService(
 
 function parseOpenrcService(
   [name = '', state = '', , pid]: readonly string[],
-  text: Discovery['findText'],
+  findText: Discovery['findText'],
 ): EtcdService[] {
   const paths = ['/etc/rc.conf', `/etc/conf.d/${name}`, `/etc/init.d/${name}`];
-  const launch = parseServiceScript({ name, texts: paths.flatMap((path) => text(path) ?? []) });
+  const launch = parseServiceScript({ name, texts: paths.flatMap((path) => findText(path) ?? []) });
   if (launch === undefined || getEtcdArguments(launch.command) === undefined) return [];
   return [
     {

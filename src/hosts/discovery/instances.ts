@@ -49,8 +49,11 @@ export interface MemberTarget {
 }
 
 /** Returns the requested member and all other instances. A stopped member may have left no trace. */
-export function chooseEtcd(found: Discovery, wanted: MemberTarget): { member?: EtcdInstance; others: EtcdInstance[] } {
-  const all = listInstances(found)
+export function chooseEtcd(
+  discovery: Discovery,
+  wanted: MemberTarget,
+): { member?: EtcdInstance; others: EtcdInstance[] } {
+  const all = listInstances(discovery)
     .map((etcd) => ({ etcd, score: rankInstance(etcd, wanted) }))
     .sort((a, b) => b.score - a.score)
     .map(({ etcd }) => etcd);
@@ -62,14 +65,14 @@ export function chooseEtcd(found: Discovery, wanted: MemberTarget): { member?: E
  * True if name, addresses and ports all differ from the target. A container, or the only etcd of a host, may be reached
  * through a published or forwarded port.
  */
-function isOtherMember(etcd: EtcdInstance, wanted: MemberTarget, alone: boolean): boolean {
+function isOtherMember(etcd: EtcdInstance, wanted: MemberTarget, isOnlyInstance: boolean): boolean {
   const { process, manager, effective } = etcd;
-  const known = getSetting(etcd, 'listen-client-urls') !== '' && effective.configFile?.broken === undefined;
-  const contained = process?.container !== undefined || (manager !== undefined && STARTS_CONTAINER[manager.kind]);
-  if ((wanted.clientUrl ?? wanted.peerUrl) === undefined || contained) return false;
+  const hasKnownUrls = getSetting(etcd, 'listen-client-urls') !== '' && effective.configFile?.broken === undefined;
+  const isInContainer = process?.container !== undefined || (manager !== undefined && STARTS_CONTAINER[manager.kind]);
+  if ((wanted.clientUrl ?? wanted.peerUrl) === undefined || isInContainer) return false;
   if (isUnused(etcd)) return true;
-  if (!known) return false;
-  return rateMatch(etcd, wanted) === 0 && !(alone && wanted.name.includes(':'));
+  if (!hasKnownUrls) return false;
+  return rateMatch(etcd, wanted) === 0 && !(isOnlyInstance && wanted.name.includes(':'));
 }
 
 /** The default service of a newly installed package: never configured, with the host's name and the usual ports. */
@@ -81,34 +84,34 @@ export const isUnused = ({ process, manager, effective: { settings } }: EtcdInst
 export const getSetting = ({ effective }: EtcdInstance, flag: string): string =>
   effective.settings.find((each) => each.flag === flag)?.value ?? '';
 
+/** The match with the wanted member, plus a bonus for a running process and for a service that is in use. */
 const rankInstance = (etcd: EtcdInstance, wanted: MemberTarget): number =>
   rateMatch(etcd, wanted) + (etcd.process ? 3 : 0) + (etcd.manager && !etcd.manager.isIdle ? 1 : 0);
 
-/** Compares only name and addresses. */
+/** Scores how well the instance's name, URLs and ports match the wanted member; 0 if nothing matches. */
 function rateMatch(etcd: EtcdInstance, { name, clientUrl, peerUrl }: MemberTarget): number {
-  const has = (url: string | undefined, ...flags: string[]) =>
-    url !== undefined &&
+  const isInSettings = (urlOrPort: string | undefined, ...flags: string[]) =>
+    urlOrPort !== undefined &&
     flags.some((flag) =>
       getSetting(etcd, flag)
         .split(',')
-        .some((each) => isSameTarget(each, url)),
+        .some((each) => isSameTarget(each, urlOrPort)),
     );
-  return (
-    (getSetting(etcd, 'name') === name ? 8 : 0) +
-    (has(clientUrl, 'advertise-client-urls', 'listen-client-urls') ? 6 : 0) +
-    (has(peerUrl, 'initial-advertise-peer-urls', 'listen-peer-urls') ? 6 : 0) +
-    // Members dialed by DNS name listen on an address.
-    (has(parsePort(clientUrl), ...CLIENT_PORTS) || has(parsePort(peerUrl), 'listen-peer-urls') ? 4 : 0) +
-    // Containers may publish another port.
-    (etcd.manager?.container?.network?.ports.some(({ outside }) =>
-      [clientUrl, peerUrl].some((url) => parsePort(url) === `:${outside}`),
-    )
-      ? 6
-      : 0)
-  );
+  const clientPort = parsePort(clientUrl);
+  const peerPort = parsePort(peerUrl);
+  const publishedPorts = etcd.manager?.container?.network?.ports.map(({ outside }) => `:${outside}`) ?? [];
+  let score = 0;
+  if (getSetting(etcd, 'name') === name) score += 8;
+  if (isInSettings(clientUrl, 'advertise-client-urls', 'listen-client-urls')) score += 6;
+  if (isInSettings(peerUrl, 'initial-advertise-peer-urls', 'listen-peer-urls')) score += 6;
+  // A member that is dialed by DNS name listens on an address, so only the port can match.
+  if (isInSettings(clientPort, ...CLIENT_PORTS) || isInSettings(peerPort, 'listen-peer-urls')) score += 4;
+  // A container may publish another port than etcd listens on.
+  if (publishedPorts.some((port) => port === clientPort || port === peerPort)) score += 6;
+  return score;
 }
 
-/** The last two serve only HTTP, but users may dial them as client ports. */
+/** Settings with ports that a user may give as the client port, although the last two serve only HTTP. */
 const CLIENT_PORTS = ['listen-client-urls', 'listen-client-http-urls', 'listen-metrics-urls'];
 
 /** @param b a URL, or only a port */
@@ -120,33 +123,33 @@ const isSameTarget = (a: string, b: string): boolean => {
 /** Returns ":2379" of a URL. */
 export const parsePort = (url: string | undefined): string | undefined => /:\d+(?=\/?$)/.exec(url?.trim() ?? '')?.[0];
 
-export function listInstances(found: Discovery): EtcdInstance[] {
-  const running = found.processes.map((process) => ({ process, manager: findManager(process, found) }));
-  const stopped = found.managers.filter((manager) => !running.some((each) => each.manager === manager));
+export function listInstances(discovery: Discovery): EtcdInstance[] {
+  const running = discovery.processes.map((process) => ({ process, manager: findManager(process, discovery) }));
+  const stopped = discovery.managers.filter((manager) => !running.some((each) => each.manager === manager));
   return [
-    ...running.flatMap(({ process, manager }) => createInstance(found, manager, process)),
-    ...stopped.flatMap((manager) => createInstance(found, manager)),
+    ...running.flatMap(({ process, manager }) => createInstance(discovery, manager, process)),
+    ...stopped.flatMap((manager) => createInstance(discovery, manager)),
   ];
 }
 
 /** @returns none if the service manager does not start a member */
-function createInstance(found: Discovery, manager?: EtcdService, running?: EtcdProcess): EtcdInstance[] {
+function createInstance(discovery: Discovery, manager?: EtcdService, running?: EtcdProcess): EtcdInstance[] {
   const { launch, container } = manager ?? {};
   const version = running?.version ?? guessImageVersion(launch?.image);
   const process = running && { ...running, version };
-  const configFile = createConfigReader(found, manager, process);
+  const configFile = createConfigReader(discovery, manager, process);
   const args = launch && getEtcdArguments(launch.command);
-  const onDisk = args && resolveSettings({ args, environment: launch.environment, configFile, version });
+  const settingsOnDisk = args && resolveSettings({ args, environment: launch.environment, configFile, version });
   // k0s computes etcd's arguments at each start.
-  const whileStopped = manager?.kind === 'k0s' ? { settings: [], unknown: [] } : onDisk;
+  const stoppedSettings = manager?.kind === 'k0s' ? { settings: [], unknown: [] } : settingsOnDisk;
   const effective: EffectiveSettings | undefined = process
     ? resolveSettings({ ...locateSources(process, launch), configFile, version })
-    : whileStopped;
+    : stoppedSettings;
   if (effective === undefined) return [];
   // If its environment is unreadable, a default may be overridden there.
   if (process?.isEnvironmentHidden && !manager && !effective.configFile)
     effective.settings = effective.settings.filter(({ kind }) => kind !== 'default');
-  if (process && onDisk) effective.settings = markChangedSettings(effective, onDisk);
+  if (process && settingsOnDisk) effective.settings = markChangedSettings(effective, settingsOnDisk);
   for (const { name, from } of launch?.unexported ?? [])
     effective.unknown.push({ name, from: `${from}, without "export": etcd does not see it` });
   const mounts = launch?.mounts ?? [];
@@ -158,8 +161,8 @@ function createInstance(found: Discovery, manager?: EtcdService, running?: EtcdP
       label: manager?.label ?? (process?.container === undefined ? BY_HAND : 'a container'),
       effective,
       locate: (path) => {
-        const whole = resolvePath(path, manager, process);
-        return { ...toHostPath(whole, mounts), inside: isContained ? whole : undefined };
+        const absolutePath = resolvePath(path, manager, process);
+        return { ...toHostPath(absolutePath, mounts), inside: isContained ? absolutePath : undefined };
       },
       container: isContained
         ? {
@@ -172,7 +175,10 @@ function createInstance(found: Discovery, manager?: EtcdService, running?: EtcdP
   ];
 }
 
-/** systemd and OpenRC default to the root folder. Only root can read the working directory of other processes. */
+/**
+ * Makes a path absolute by etcd's working directory, which for a service is / by default. The path stays relative if
+ * that directory is unknown: only root can read it for another user's process.
+ */
 function resolvePath(path: string, manager?: EtcdService, process?: EtcdProcess): string {
   const directory = process?.cwd ?? (manager ? manager.launch.workingDirectory || '/' : '');
   return directory.startsWith('/') || path.startsWith('/') ? posix.resolve(directory, path) : path;
@@ -196,12 +202,12 @@ function hasSameArguments(command: LaunchConfig['command'], argv: readonly strin
 
 /** Reads configuration files and reports them by their host path. */
 const createConfigReader =
-  (found: Discovery, manager?: EtcdService, process?: EtcdProcess): LaunchInput['configFile'] =>
+  (discovery: Discovery, manager?: EtcdService, process?: EtcdProcess): LaunchInput['configFile'] =>
   (name) => {
-    const whole = resolvePath(name, manager, process);
+    const absolutePath = resolvePath(name, manager, process);
     const inside = process ? process.container && process.pid : manager?.kind === 'container' && manager.name;
-    const { path } = toHostPath(whole, manager?.launch.mounts);
-    const file = found.findText(whole, inside || undefined) ?? found.findText(path);
+    const { path } = toHostPath(absolutePath, manager?.launch.mounts);
+    const file = discovery.findText(absolutePath, inside || undefined) ?? discovery.findText(path);
     return file && { ...file, path };
   };
 
@@ -210,31 +216,33 @@ function locateSources(
   { argv, environment, isEnvironmentHidden }: EtcdProcess,
   launch?: LaunchConfig,
 ): Pick<LaunchInput, 'args' | 'environment'> {
-  const left = launch ? (getEtcdArguments(launch.command) ?? []) : [];
+  const unmatchedArguments = launch ? (getEtcdArguments(launch.command) ?? []) : [];
   const args = argv.slice(1).map((value) => {
-    const at = left.findIndex((each) => each.value === value);
-    return { value, from: (at < 0 ? undefined : left.splice(at, 1)[0]?.from) ?? 'command line' };
+    const at = unmatchedArguments.findIndex((each) => each.value === value);
+    return { value, from: (at < 0 ? undefined : unmatchedArguments.splice(at, 1)[0]?.from) ?? 'command line' };
   });
   const variables = launch?.environment ?? [];
   if (isEnvironmentHidden) return { args, environment: variables };
-  // The process has one value per name; other values of its service manager are overridden.
-  const seen = Object.entries(environment).flatMap(([name, value]) => {
+  // A service may set a variable several times. The values before the one that the process has are kept, so that they
+  // can be reported as overridden.
+  const processVariables = Object.entries(environment).flatMap(([name, value]) => {
     const same = variables.filter((each) => each.name === name);
-    const own = same.findLast((each) => each.value === value);
-    const hidden = own === undefined ? [] : same.slice(0, same.indexOf(own));
-    return [...hidden, { name, value, from: own?.from ?? 'environment of the process' }];
+    const effectiveVariable = same.findLast((each) => each.value === value);
+    const overriddenValues = effectiveVariable === undefined ? [] : same.slice(0, same.indexOf(effectiveVariable));
+    return [...overriddenValues, { name, value, from: effectiveVariable?.from ?? 'environment of the process' }];
   });
-  return { args, environment: seen };
+  return { args, environment: processVariables };
 }
 
 /** Marks settings that a restart would change. Values that only a shell can expand are not compared. */
-function markChangedSettings({ settings }: EffectiveSettings, onDisk: EffectiveSettings): EffectiveSetting[] {
+function markChangedSettings({ settings }: EffectiveSettings, settingsOnDisk: EffectiveSettings): EffectiveSetting[] {
   return settings.map((setting) => {
-    const now = onDisk.settings.find(({ flag }) => flag === setting.flag);
-    const same = now === undefined || now.value === setting.value || /[$`]/.test(now.value);
-    return same || (now.kind === 'default' && setting.kind === 'default')
-      ? setting
-      : { ...setting, onDisk: { value: now.value, from: now.from } };
+    const nextStart = settingsOnDisk.settings.find(({ flag }) => flag === setting.flag);
+    if (nextStart === undefined || nextStart.value === setting.value) return setting;
+    const needsShell = /[$`]/.test(nextStart.value);
+    const areBothDefaults = nextStart.kind === 'default' && setting.kind === 'default';
+    if (needsShell || areBothDefaults) return setting;
+    return { ...setting, onDisk: { value: nextStart.value, from: nextStart.from } };
   });
 }
 

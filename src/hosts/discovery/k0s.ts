@@ -7,24 +7,24 @@ import { readFlag } from '../facts-system.ts';
 import type { Discovery, EtcdService } from './types.ts';
 import { readUnitState } from './unit-state.ts';
 
-const NAME = 'k0scontroller';
+const SERVICE_NAME = 'k0scontroller';
 
-export function addK0sController(found: Discovery, { records }: HostReport): Discovery {
+export function addK0sController(discovery: Discovery, { records }: HostReport): Discovery {
   const [init, dataDir] = records.find(({ key }) => key === 'k0s')?.fields ?? [];
-  if (dataDir === undefined) return found;
+  if (dataDir === undefined) return discovery;
   const usesOpenrc = init === 'openrc';
-  const unit = parseUnitProperties(records).find(({ Id }) => Id === `${NAME}.service`);
-  const etcd = found.processes.find(({ argv }) => readFlag(argv, 'data-dir') === posix.resolve('/', dataDir));
+  const unit = parseUnitProperties(records).find(({ Id }) => Id === `${SERVICE_NAME}.service`);
+  const etcd = discovery.processes.find(({ argv }) => readFlag(argv, 'data-dir') === posix.resolve('/', dataDir));
   const service: EtcdService = {
     kind: 'k0s',
     usesOpenrc,
-    label: `k0s: ${NAME}`,
-    name: NAME,
+    label: `k0s: ${SERVICE_NAME}`,
+    name: SERVICE_NAME,
     launch: { command: [], environment: [], logFiles: usesOpenrc ? ['/var/log/k0s.log'] : [] },
     ...(unit ? readUnitState(unit) : { state: '', isActive: etcd !== undefined }),
     // Even a disabled controller is a member, because it has etcd's data.
     isIdle: false,
     mainPid: etcd?.pid,
   };
-  return { ...found, managers: [...found.managers, service] };
+  return { ...discovery, managers: [...discovery.managers, service] };
 }

@@ -10,10 +10,10 @@ export interface ScriptTexts {
   texts: readonly { path: string; text: string }[];
 }
 
-/** With revoked certificates, our own script lists its flags in a here-document. */
+/** The wizard's own service script lists etcd's flags in a here-document, if the cluster has revoked certificates. */
 const FLAG_LIST = /^command_args=\$\(sed .*<<'FLAGS'\n(?<flags>[\s\S]*?)^FLAGS\n\)/m;
 
-/** The other lines keep their numbers. */
+/** Removes a text but keeps its line breaks, so that the following lines keep their numbers. */
 const blankOut = (text: string): string => text.replace(/[^\n]/g, '');
 
 function readFlagList({ path, text }: ScriptTexts['texts'][number]): SourcedValue[] {
@@ -29,56 +29,68 @@ function readFlagList({ path, text }: ScriptTexts['texts'][number]): SourcedValu
 
 /** @returns launch settings, and ETCD_ variables that are set but not exported, so that etcd does not see them */
 export function parseServiceScript({ name, texts }: ScriptTexts): LaunchConfig | undefined {
-  const known = new Map<string, SourcedValue>([
+  const variables = new Map<string, SourcedValue>([
     ['RC_SVCNAME', { value: name, from: '' }],
     ['SVCNAME', { value: name, from: '' }],
     ['name', { value: name, from: '' }],
   ]);
   const exported = new Set<string>();
-  const value = (key: string) => known.get(key)?.value;
+  const value = (key: string) => variables.get(key)?.value;
   for (const { path, text } of texts) {
     for (const { key, words, line, isExport } of parseAssignments(text, value)) {
       if (isExport) exported.add(key);
-      if (words !== undefined) known.set(key, { value: words, from: `${path}:${line}` });
+      if (words !== undefined) variables.set(key, { value: words, from: `${path}:${line}` });
     }
   }
-  const place = (key: string) => known.get(key);
-  const command = place('command');
+  const getVariable = (key: string) => variables.get(key);
+  const command = getVariable('command');
   if (command === undefined) return undefined;
-  const args = [place('command_args'), place('command_args_foreground'), place('command_args_background')].flatMap(
-    (each) =>
-      each === undefined ? [] : splitShellWords(each.value, value).map((word) => ({ value: word, from: each.from })),
+  const args = [
+    getVariable('command_args'),
+    getVariable('command_args_foreground'),
+    getVariable('command_args_background'),
+  ].flatMap((each) =>
+    each === undefined ? [] : splitShellWords(each.value, value).map((word) => ({ value: word, from: each.from })),
   );
-  // supervise-daemon -e NAME=value, start-stop-daemon --env NAME=value
-  const handed = ['supervise_daemon_args', 'start_stop_daemon_args'].flatMap((key) => {
-    const each = place(key);
-    const words = each === undefined ? [] : splitShellWords(each.value, value);
-    return words.flatMap((word, index) => {
-      const given =
-        /^(?:-e|--env=)(\w+=.*)$/s.exec(word)?.[1] ?? (/^(?:-e|--env)$/.test(word) ? words[index + 1] : undefined);
-      const at = given?.indexOf('=') ?? -1;
-      return given === undefined || at < 1
-        ? []
-        : [{ name: given.slice(0, at), value: given.slice(at + 1), from: each?.from ?? '' }];
-    });
+  const daemonVariables = ['supervise_daemon_args', 'start_stop_daemon_args'].flatMap((key) => {
+    const options = getVariable(key);
+    return options === undefined ? [] : listDaemonVariables(splitShellWords(options.value, value), options.from);
   });
-  const all = [...known].flatMap(([key, each]) => (key.startsWith('ETCD_') ? [{ name: key, ...each }] : []));
-  const used = [value('command_args') ?? '', ...texts.map(({ text }) => text.replace(/^\s*: .*$/gm, ''))].join('\n');
-  const listed = texts.flatMap(readFlagList);
+  const etcdVariables = [...variables].flatMap(([key, each]) =>
+    key.startsWith('ETCD_') ? [{ name: key, ...each }] : [],
+  );
+  const referringText = [value('command_args') ?? '', ...texts.map(({ text }) => text.replace(/^\s*: .*$/gm, ''))].join(
+    '\n',
+  );
+  const listedFlags = texts.flatMap(readFlagList);
   return {
-    command: [{ value: command.value, from: command.from }, ...listed, ...args],
-    environment: [...all.filter((each) => exported.has(each.name)), ...handed],
-    unexported: all.filter((each) => !exported.has(each.name) && !new RegExp(`\\$\\{?${each.name}\\b`).test(used)),
-    // Nothing else can set etcd's flags in our own script.
-    ...(listed.length === 0 && { isIncomplete: true }),
+    command: [{ value: command.value, from: command.from }, ...listedFlags, ...args],
+    environment: [...etcdVariables.filter((each) => exported.has(each.name)), ...daemonVariables],
+    unexported: etcdVariables.filter(
+      (each) => !exported.has(each.name) && !new RegExp(`\\$\\{?${each.name}\\b`).test(referringText),
+    ),
+    // A script can compute more flags than its assignments show. Only the wizard's own list of flags is known to be
+    // complete.
+    ...(listedFlags.length === 0 && { isIncomplete: true }),
     user: value('command_user')?.split(':')[0] || undefined,
-    userFrom: place('command_user')?.from,
+    userFrom: getVariable('command_user')?.from,
     workingDirectory: value('directory'),
     logFiles: ['output_log', 'error_log', 'supervise_daemon_log', 'logfile'].flatMap((key) => {
       const path = value(key);
       return path?.startsWith('/') ? [path] : [];
     }),
   };
+}
+
+/** The variables that a supervisor passes on: `supervise-daemon -e NAME=value`, `start-stop-daemon --env NAME=value`. */
+function listDaemonVariables(words: readonly string[], from: string): LaunchConfig['environment'] {
+  return words.flatMap((word, index) => {
+    const isSeparateOption = word === '-e' || word === '--env';
+    const assignment = isSeparateOption ? words[index + 1] : /^(?:-e|--env=)(\w+=.*)$/s.exec(word)?.[1];
+    const at = assignment?.indexOf('=') ?? -1;
+    if (assignment === undefined || at < 1) return [];
+    return [{ name: assignment.slice(0, at), value: assignment.slice(at + 1), from }];
+  });
 }
 
 interface Assignment {
@@ -89,19 +101,20 @@ interface Assignment {
   isExport?: boolean;
 }
 
-const FUNCTION = /^\s*\w[\w-]*\s*\(\)(?:.*\}|[\s\S]*?^\})/gm;
-/** With continued lines: of quoted values, and after a backslash. */
-const COMMAND = /(?:\\[\s\S]|'[^']*'|"(?:\\[\s\S]|[^"\\])*"|(?<![^\s])#.*|[^\n])+/g;
+/** A function definition: on one line, or up to a "}" at the start of a line. */
+const SHELL_FUNCTION = /^\s*\w[\w-]*\s*\(\)(?:.*\}|[\s\S]*?^\})/gm;
+/** One command. It continues on the next line within quotes and after a backslash. */
+const SHELL_COMMAND = /(?:\\[\s\S]|'[^']*'|"(?:\\[\s\S]|[^"\\])*"|(?<![^\s])#.*|[^\n])+/g;
 
 /** Yields assignments outside functions. `: ${NAME:=value}` counts only if NAME is empty. */
 function* parseAssignments(text: string, value: (key: string) => string | undefined): Generator<Assignment> {
-  const outside = text.replace(FLAG_LIST, blankOut).replace(FUNCTION, blankOut);
-  for (const { 0: command, index } of outside.matchAll(COMMAND)) {
-    const line = outside.slice(0, index).split('\n').length;
-    const [, key = '', otherwise] = /^\s*:\s+"?\$\{(\w+):?=([\s\S]*)\}"?\s*$/.exec(command) ?? [];
+  const topLevelText = text.replace(FLAG_LIST, blankOut).replace(SHELL_FUNCTION, blankOut);
+  for (const { 0: command, index } of topLevelText.matchAll(SHELL_COMMAND)) {
+    const line = topLevelText.slice(0, index).split('\n').length;
+    const [, key = '', defaultValue] = /^\s*:\s+"?\$\{(\w+):?=([\s\S]*)\}"?\s*$/.exec(command) ?? [];
     const [, isExport, rest = ''] = /^\s*(export\s+)?([A-Za-z_]\w*(?:=[\s\S]*|\s*)?)$/.exec(command) ?? [];
-    if (otherwise !== undefined) {
-      if (!value(key)) yield { key, words: splitShellWords(otherwise, value).join(' '), line };
+    if (defaultValue !== undefined) {
+      if (!value(key)) yield { key, words: splitShellWords(defaultValue, value).join(' '), line };
     } else if (isExport !== undefined) {
       for (const word of splitShellWords(rest, value)) {
         const [, name, words] = /^([A-Za-z_]\w*)(?:=([\s\S]*))?$/.exec(word) ?? [];

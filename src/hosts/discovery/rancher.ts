@@ -1,4 +1,7 @@
-/** The etcd of K3s, which runs within its process, and of RKE2, which runs as a static pod. Both write its configuration file. */
+/**
+ * Adds the etcd of K3s and RKE2 to a host's discovery. K3s runs etcd inside its own process, and RKE2 runs it as a
+ * static pod. Both write a configuration file for it, from which its settings are read.
+ */
 
 import { posix } from 'node:path';
 import type { EtcdProcess, HostFacts } from '../../base/facts.ts';
@@ -10,21 +13,21 @@ import type { SettingsFile } from '../facts-system.ts';
 import type { Discovery, EtcdService } from './types.ts';
 import { readUnitState } from './unit-state.ts';
 
-export function addRancherServers(given: Discovery, { records, facts }: HostReport): Discovery {
-  let found = given;
+export function addRancherServers(initialDiscovery: Discovery, { records, facts }: HostReport): Discovery {
+  let discovery = initialDiscovery;
   for (const { fields } of records.filter(({ key }) => key === 'rancher')) {
     const [program, name = '', init, folder = '', pid, path] = fields;
     const dataDir = posix.resolve('/', folder);
-    const config = found.findText(`${dataDir}/server/db/etcd/config`);
+    const config = discovery.findText(`${dataDir}/server/db/etcd/config`);
     if (config === undefined || (program !== 'k3s' && program !== 'rke2')) continue;
     const unit = parseUnitProperties(records).find(({ Id }) => Id === `${name}.service`);
     const rancher: Rancher = { program, ...(path && { path }), dataDir, usesOpenrc: init === 'openrc' };
     const service = describeServer(rancher, name, config);
     if (unit !== undefined) Object.assign(service, readUnitState(unit));
-    if (program === 'rke2') found = addRke2(found, service, config);
-    else found = addK3s(found, service, config, hasOpenPort(config, facts) ? Number(pid) : 0);
+    if (program === 'rke2') discovery = addRke2(discovery, service, config);
+    else discovery = addK3s(discovery, service, config, hasOpenPort(config, facts) ? Number(pid) : 0);
   }
-  return found;
+  return discovery;
 }
 
 const listArguments = ({ path }: SettingsFile): string[] => ['etcd', `--config-file=${path}`];
@@ -41,15 +44,18 @@ function describeServer(rancher: Rancher, name: string, config: SettingsFile): E
   return { kind: 'k3s', rancher, label, name, launch, state: '', isIdle: false, isActive: false };
 }
 
-/** A K3s that keeps crashing has a process for seconds at a time, and no etcd in it. */
+/**
+ * Whether etcd's peer port is open. A process alone proves nothing: a K3s that keeps crashing has one for seconds at a
+ * time, without etcd.
+ */
 function hasOpenPort({ text }: SettingsFile, { listeners }: HostFacts): boolean {
   const port = Number(/^listen-peer-urls:.*:(\d+)/m.exec(text)?.[1] ?? 2380);
   return listeners.some((each) => each.port === port);
 }
 
 /** @param pid 0 if its etcd does not run */
-function addK3s(found: Discovery, service: EtcdService, config: SettingsFile, pid: number): Discovery {
-  if (!pid) return { ...found, managers: [service, ...found.managers] };
+function addK3s(discovery: Discovery, service: EtcdService, config: SettingsFile, pid: number): Discovery {
+  if (!pid) return { ...discovery, managers: [service, ...discovery.managers] };
   const process: EtcdProcess = {
     pid,
     user: 'root',
@@ -60,18 +66,21 @@ function addK3s(found: Discovery, service: EtcdService, config: SettingsFile, pi
     // K3s writes the file just before it starts etcd.
     startedAt: config.modifiedAt,
   };
-  const managers = [{ ...service, isActive: true, mainPid: pid }, ...found.managers];
-  return { ...found, managers, processes: [...found.processes, process] };
+  const managers = [{ ...service, isActive: true, mainPid: pid }, ...discovery.managers];
+  return { ...discovery, managers, processes: [...discovery.processes, process] };
 }
 
-/** The pod outlives a stopped service, and rke2-killall.sh removes its manifest. */
-function addRke2(found: Discovery, service: EtcdService, config: SettingsFile): Discovery {
-  const isOwn = (word: string): boolean => word === listArguments(config)[1];
-  const pod = found.managers.find(({ launch }) => launch.command.some(({ value }) => isOwn(value)));
-  const mainPid = found.processes.find(({ argv }) => argv.some(isOwn))?.pid;
-  const own = { ...service, mainPid, launch: pod?.launch ?? service.launch };
+/**
+ * Merges RKE2's service with its static pod. Either may exist alone: the pod outlives a stopped service, and
+ * rke2-killall.sh removes its manifest.
+ */
+function addRke2(discovery: Discovery, service: EtcdService, config: SettingsFile): Discovery {
+  const isConfigArgument = (word: string): boolean => word === listArguments(config)[1];
+  const pod = discovery.managers.find(({ launch }) => launch.command.some(({ value }) => isConfigArgument(value)));
+  const mainPid = discovery.processes.find(({ argv }) => argv.some(isConfigArgument))?.pid;
+  const rke2Service = { ...service, mainPid, launch: pod?.launch ?? service.launch };
   // While RKE2 runs, only the pod shows why etcd does not.
   if (pod !== undefined && service.isActive)
-    Object.assign(own, { state: pod.state, exitCode: pod.exitCode, restarts: pod.restarts });
-  return { ...found, managers: [own, ...found.managers.filter((each) => each !== pod)] };
+    Object.assign(rke2Service, { state: pod.state, exitCode: pod.exitCode, restarts: pod.restarts });
+  return { ...discovery, managers: [rke2Service, ...discovery.managers.filter((each) => each !== pod)] };
 }

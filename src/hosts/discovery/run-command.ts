@@ -27,57 +27,64 @@ export function parseContainerCommand(
   variables: LaunchConfig['environment'],
 ): LaunchConfig | undefined {
   const command = unwrapShell(wrapped);
-  const first = command.findIndex(({ value }) => CONTAINER_TOOL.test(value));
-  const tool = CONTAINER_TOOL.exec(command[first]?.value ?? '')?.[1];
-  if (tool === undefined || first > 2) return undefined;
-  const nothing = (name: string): LaunchConfig => ({
+  const toolIndex = command.findIndex(({ value }) => CONTAINER_TOOL.test(value));
+  const tool = CONTAINER_TOOL.exec(command[toolIndex]?.value ?? '')?.[1];
+  if (tool === undefined || toolIndex > 2) return undefined;
+  const withoutCommand = (name: string): LaunchConfig => ({
     command: [],
     environment: [],
     logFiles: [],
     container: { tool, name },
   });
-  const verb = command.findIndex(({ value }, index) => index > first && /^(?:run|create|start|restart)$/.test(value));
-  if (verb < 0) return nothing('');
-  const rest = command.slice(verb + 1);
-  if (/start$/.test(command[verb]?.value ?? '')) {
-    return nothing(rest.findLast(({ value }) => !value.startsWith('-'))?.value ?? '');
+  const verbIndex = command.findIndex(
+    ({ value }, index) => index > toolIndex && /^(?:run|create|start|restart)$/.test(value),
+  );
+  if (verbIndex < 0) return withoutCommand('');
+  const rest = command.slice(verbIndex + 1);
+  if (/start$/.test(command[verbIndex]?.value ?? '')) {
+    return withoutCommand(rest.findLast(({ value }) => !value.startsWith('-'))?.value ?? '');
   }
   const flags: (SourcedValue & { name: string })[] = [];
   let at = 0;
   for (; rest[at]?.value.startsWith('-'); at++) {
     const { value: word = '', from = '' } = rest[at] ?? {};
-    // --name=VALUE, -vVALUE
+    // The value may be part of the word, as in --name=VALUE or -vVALUE. Otherwise it is the next word.
     const [, name = word, inline] = /^(--[^=]+(?==)|-[veupwhlm](?=.))=?([\s\S]*)$/.exec(word) ?? [];
     const value = inline ?? (BOOLEAN_FLAGS.test(word) ? '' : (rest[++at]?.value ?? ''));
     flags.push({ name, value, from });
   }
-  const all = (...names: string[]) => flags.filter(({ name }) => names.includes(name));
-  const last = (...names: string[]) => all(...names).at(-1)?.value ?? '';
+  const listFlags = (...names: string[]) => flags.filter(({ name }) => names.includes(name));
+  const getLastValue = (...names: string[]) => listFlags(...names).at(-1)?.value ?? '';
   const image = rest[at];
-  const given = rest.slice(at + 1);
-  const entry = all('--entrypoint').at(-1);
-  const words = [...(entry ? [entry] : []), ...given];
-  const etcd =
-    image !== undefined && runsEtcd([entry?.value ?? 'entrypoint', ...given.map(({ value }) => value)], image.value);
+  const imageArguments = rest.slice(at + 1);
+  const entrypoint = listFlags('--entrypoint').at(-1);
+  const words = [...(entrypoint ? [entrypoint] : []), ...imageArguments];
+  const isEtcd =
+    image !== undefined &&
+    runsEtcd([entrypoint?.value ?? 'entrypoint', ...imageArguments.map(({ value }) => value)], image.value);
   return {
-    container: { tool, name: last('--name') },
-    command: !etcd ? [] : getEtcdArguments(words) ? words : [{ ...image, value: 'etcd' }, ...words],
-    environment: all('-e', '--env').flatMap(({ value, from }) => {
+    container: { tool, name: getLastValue('--name') },
+    command: isEtcd ? withEtcdProgram(words, image) : [],
+    environment: listFlags('-e', '--env').flatMap(({ value, from }) => {
       const [name = '', ...parts] = value.split('=');
-      const known = variables.findLast((each) => each.name === name);
+      const inherited = variables.findLast((each) => each.name === name);
       if (parts.length > 0) return [{ name, value: parts.join('='), from }];
-      return known === undefined ? [] : [{ ...known }];
+      return inherited === undefined ? [] : [{ ...inherited }];
     }),
-    user: last('-u', '--user') || 'root',
-    workingDirectory: last('-w', '--workdir') || '/',
+    user: getLastValue('-u', '--user') || 'root',
+    workingDirectory: getLastValue('-w', '--workdir') || '/',
     logFiles: [],
     image: image?.value,
     mounts: normalizeMounts([
-      ...all('-v', '--volume').map(({ value }) => parseVolume(value)),
-      ...all('--mount').map(({ value }) => parseMount(value)),
+      ...listFlags('-v', '--volume').map(({ value }) => parseVolume(value)),
+      ...listFlags('--mount').map(({ value }) => parseMount(value)),
     ]),
   };
 }
+
+/** If the words do not name etcd, it is the image's entry point. */
+const withEtcdProgram = (words: SourcedValue[], image: SourcedValue): SourcedValue[] =>
+  getEtcdArguments(words) ? words : [{ ...image, value: 'etcd' }, ...words];
 
 /** `/on/host:/inside:ro`; a source without a leading slash is a named volume. */
 function parseVolume(text: string): Mount {

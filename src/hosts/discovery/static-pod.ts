@@ -12,7 +12,7 @@ import {
 import type { FactRecord } from '../facts-lines.ts';
 import type { Discovery, EtcdService } from './types.ts';
 
-/** @param states of its containers from crictl, newest first */
+/** The last parameter has the states of the pod's containers from crictl, newest first. */
 export function parseStaticPod(
   path: string,
   text: Discovery['findText'],
@@ -67,7 +67,7 @@ export function parseManifest(path: string, text: string): (LaunchConfig & { pod
       | undefined;
     return `${path}:${lines.linePos(node?.range?.[0] ?? 0).line}`;
   };
-  const given = (['command', 'args'] as const).flatMap((key) =>
+  const rawCommand = (['command', 'args'] as const).flatMap((key) =>
     toTexts(getField(container, key)).map((value, position) => ({ value, from: from(key, position) })),
   );
   const volumes = new Map(
@@ -87,11 +87,11 @@ export function parseManifest(path: string, text: string): (LaunchConfig & { pod
       from: from('env', position),
     }))
     .filter(({ name }) => name !== '');
-  const known = new Map(environment.map(({ name, value }) => [name, value]));
+  const valuesByName = new Map(environment.map(({ name, value }) => [name, value]));
   // The kubelet replaces $(NAME) from the container's environment.
-  const filled = (word: string) =>
-    word.replace(/\$\(([A-Za-z_]\w*)\)/g, (whole, name: string) => known.get(name) ?? whole);
-  const command = given.map((each) => ({ ...each, value: filled(each.value) }));
+  const expandVariables = (word: string) =>
+    word.replace(/\$\(([A-Za-z_]\w*)\)/g, (whole, name: string) => valuesByName.get(name) ?? whole);
+  const command = rawCommand.map((each) => ({ ...each, value: expandVariables(each.value) }));
   const image = toText(getField(container, 'image'));
   return {
     podName: toText(getField(getField(pod, 'metadata'), 'name')) || 'etcd',
@@ -110,16 +110,16 @@ export function parseManifest(path: string, text: string): (LaunchConfig & { pod
 }
 
 function readAccount(pod: unknown, container: unknown): Pick<LaunchConfig, 'user' | 'groups'> {
-  const ofPod = getField(getField(pod, 'spec'), 'securityContext');
-  const read = (key: string) => getField(getField(container, 'securityContext'), key) ?? getField(ofPod, key);
+  const podContext = getField(getField(pod, 'spec'), 'securityContext');
+  const read = (key: string) => getField(getField(container, 'securityContext'), key) ?? getField(podContext, key);
   const [user, group] = [read('runAsUser'), read('runAsGroup')];
   if (typeof user !== 'number') return { user: 'root' };
-  const others = [getField(ofPod, 'fsGroup'), ...toArray(getField(ofPod, 'supplementalGroups'))].filter(
+  const extraGroups = [getField(podContext, 'fsGroup'), ...toArray(getField(podContext, 'supplementalGroups'))].filter(
     Number.isInteger,
   );
   return {
     user: typeof group === 'number' ? `${user}:${group}` : String(user),
-    ...(others.length > 0 && { groups: others.join(',') }),
+    ...(extraGroups.length > 0 && { groups: extraGroups.join(',') }),
   };
 }
 

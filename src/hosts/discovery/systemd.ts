@@ -24,70 +24,72 @@ export interface UnitTexts {
 /** @returns undefined without an ExecStart */
 export function parseUnit(unit: UnitTexts): LaunchConfig | undefined {
   const { name, hostname, texts, file, isMissing, managerEnvironment = [] } = unit;
-  const bare = name.replace(/\.[a-z]+$/, '');
-  const [prefix = ''] = bare.split('@');
-  const instance = bare.slice(prefix.length + 1);
+  const nameWithoutSuffix = name.replace(/\.[a-z]+$/, '');
+  const [prefix = ''] = nameWithoutSuffix.split('@');
+  const instance = nameWithoutSuffix.slice(prefix.length + 1);
   const specifiers: Record<string, string> = {
     n: name,
-    N: bare,
+    N: nameWithoutSuffix,
     p: prefix,
     i: instance,
     I: instance,
     H: hostname,
     '%': '%',
   };
-  const all = listServiceSettings(texts).map((each) => ({
+  const settings = listServiceSettings(texts).map((each) => ({
     ...each,
     value: each.value.replace(/%([a-zA-Z%])/g, (whole, letter: string) => specifiers[letter] ?? whole),
   }));
-  const last = (key: string) => all.findLast((each) => each.key === key)?.value;
+  const getLastValue = (key: string) => settings.findLast((each) => each.key === key)?.value;
   // An empty value resets the earlier ones.
-  const list = (key: string) => {
-    const own = all.filter((each) => each.key === key);
-    return own.slice(own.findLastIndex(({ value }) => value === '') + 1);
+  const listValues = (key: string) => {
+    const entries = settings.filter((each) => each.key === key);
+    return entries.slice(entries.findLastIndex(({ value }) => value === '') + 1);
   };
-  const command = list('ExecStart').at(-1);
+  const command = listValues('ExecStart').at(-1);
   if (command === undefined) return undefined;
   // EnvironmentFile overrides Environment, whatever their order, and both override systemd's own variables.
   const environment = [
     ...managerEnvironment.flatMap(parseManagerVariable),
-    ...list('Environment').flatMap(({ value, from }) =>
+    ...listValues('Environment').flatMap(({ value, from }) =>
       splitWords(value).flatMap((word) => {
         const at = word.indexOf('=');
         return at < 1 ? [] : [{ name: word.slice(0, at), value: word.slice(at + 1), from }];
       }),
     ),
-    ...list('EnvironmentFile')
+    ...listValues('EnvironmentFile')
       .map(({ value }) => value.replace(/^-/, ''))
       .flatMap((path) => parseVariables(file(path) ?? '', path)),
   ];
   const variable = (wanted: string) => environment.findLast((each) => each.name === wanted)?.value;
-  const literal = /^[@+!|-]*:/.test(command.value);
+  // ExecStart may begin with prefix characters. Among them, ":" turns off the expansion of variables.
+  const isLiteral = /^[@+!|-]*:/.test(command.value);
   const args = splitWords(command.value.replace(/^[@:+!|-]+/, '')).flatMap((word) =>
-    literal ? [word] : expandVariables(word, variable),
+    isLiteral ? [word] : expandVariables(word, variable),
   );
-  const placed = args.map((value) => ({ value, from: command.from }));
-  const environmentFiles = list('EnvironmentFile');
+  const sourcedArguments = args.map((value) => ({ value, from: command.from }));
+  const environmentFiles = listValues('EnvironmentFile');
   const unreadFiles = environmentFiles
     .map(({ value, from }) => ({ value: value.replace(/^-/, ''), from }))
     .filter(({ value: path }) => file(path) === undefined && !isMissing?.(path));
   const missing = environmentFiles.find(({ value }) => value.startsWith('/') && isMissing?.(value));
+  // The reason why systemd would refuse to start the unit, if there is one.
   let refusal = missing && { value: t`${missing.value} does not exist`, from: missing.from };
-  if (list('ExecStart').length > 1 && last('Type') !== 'oneshot')
+  if (listValues('ExecStart').length > 1 && getLastValue('Type') !== 'oneshot')
     refusal = { value: t`a second ExecStart= needs an empty one before it`, from: command.from };
   return (
-    parseContainerCommand(placed, environment) ?? {
-      command: placed,
+    parseContainerCommand(sourcedArguments, environment) ?? {
+      command: sourcedArguments,
       environment,
       ...(refusal && { refusal }),
       ...(unreadFiles.length > 0 && { unreadFiles }),
-      user: last('User'),
-      userFrom: all.findLast(({ key }) => key === 'User')?.from,
-      dynamicUser: /^(1|yes|true|on)$/i.test(last('DynamicUser') ?? ''),
-      capabilities: last('AmbientCapabilities'),
-      workingDirectory: last('WorkingDirectory')?.replace(/^-/, ''),
+      user: getLastValue('User'),
+      userFrom: settings.findLast(({ key }) => key === 'User')?.from,
+      dynamicUser: /^(1|yes|true|on)$/i.test(getLastValue('DynamicUser') ?? ''),
+      capabilities: getLastValue('AmbientCapabilities'),
+      workingDirectory: getLastValue('WorkingDirectory')?.replace(/^-/, ''),
       logFiles: ['StandardOutput', 'StandardError'].flatMap(
-        (key) => /^(?:file|append|truncate):(\/.+)$/.exec(last(key) ?? '')?.[1] ?? [],
+        (key) => /^(?:file|append|truncate):(\/.+)$/.exec(getLastValue(key) ?? '')?.[1] ?? [],
       ),
     }
   );
@@ -106,30 +108,35 @@ function parseManagerVariable(line: string): LaunchConfig['environment'] {
  * @param texts unit file first, then drop-ins in systemd's order
  */
 export function listServiceSettings(texts: UnitTexts['texts']): Directive[] {
-  const found: Directive[] = [];
+  const directives: Directive[] = [];
   for (const { path, text } of texts) {
     let section = '';
-    let open: { text: string; line: number } | undefined;
+    let continuedLine: { text: string; line: number } | undefined;
     for (const [index, raw] of text.split(/\r?\n/).entries()) {
       const line = raw.trim();
-      if (/^[#;]/.test(line) || (open === undefined && line === '')) continue;
-      const whole: string = open === undefined ? line : `${open.text} ${line}`;
-      const begin: number = open?.line ?? index + 1;
-      open = whole.endsWith('\\') ? { text: whole.slice(0, -1).trimEnd(), line: begin } : undefined;
-      if (open) continue;
+      if (/^[#;]/.test(line) || (continuedLine === undefined && line === '')) continue;
+      const whole: string = continuedLine === undefined ? line : `${continuedLine.text} ${line}`;
+      const firstLine: number = continuedLine?.line ?? index + 1;
+      continuedLine = whole.endsWith('\\') ? { text: whole.slice(0, -1).trimEnd(), line: firstLine } : undefined;
+      if (continuedLine) continue;
       const at = whole.indexOf('=');
       section = /^\[(.*)\]$/.exec(whole)?.[1] ?? section;
       if (section === 'Service' && at > 0)
-        found.push({ key: whole.slice(0, at).trim(), value: whole.slice(at + 1).trim(), from: `${path}:${begin}` });
+        directives.push({
+          key: whole.slice(0, at).trim(),
+          value: whole.slice(at + 1).trim(),
+          from: `${path}:${firstLine}`,
+        });
     }
   }
-  return found;
+  return directives;
 }
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', s: ' ', '\\': '\\', '"': '"', "'": "'" };
 
 /** Splits words like systemd: both kinds of quotes, C escapes. */
 const splitWords = (text: string): string[] =>
+  // First the words are found, then their quotes are removed, and last their escapes are resolved.
   (text.match(/(?:\\.?|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[^\s"'\\])+/gs) ?? []).map((word) =>
     word
       .replace(/\\.|"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'/gs, (whole, double, single) => double ?? single ?? whole)
@@ -143,8 +150,8 @@ const splitWords = (text: string): string[] =>
  * sign.
  */
 function expandVariables(word: string, variable: (name: string) => string | undefined): string[] {
-  const alone = /^\$([A-Za-z_]\w*)$/.exec(word)?.[1];
-  if (alone !== undefined) return splitWords(variable(alone) ?? '');
+  const soleVariable = /^\$([A-Za-z_]\w*)$/.exec(word)?.[1];
+  if (soleVariable !== undefined) return splitWords(variable(soleVariable) ?? '');
   return [
     word.replace(/\$\$|\$\{([A-Za-z_]\w*)\}/g, (whole, name: string | undefined) =>
       whole === '$$' ? '$' : (variable(name ?? '') ?? ''),

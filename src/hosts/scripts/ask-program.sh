@@ -1,6 +1,8 @@
-## Root never starts a program as root that another account may have put on the host.
-## `ask_program FILE WORD`: runs it with that word, as nobody if this is root. It is started by what was opened, since another file may have
-## its path by then. Sets `answer` to the first lines of both of its outputs. Uses `uid` and `within`.
+## Asks a program such as etcd for its version. Root never runs it as root, because another account may have put it on
+## the host.
+## `ask_program FILE WORD`: runs FILE with the argument WORD, and sets `answer` to the first 20 lines of both outputs.
+## Root runs it as nobody, through an open file descriptor, since the path may lead to another file by then.
+## The caller sets `uid`, and `within`, the command that limits the time.
 
 read_answer() {
   room=20

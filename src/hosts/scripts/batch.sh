@@ -1,6 +1,10 @@
-## Runs the scripts that are filled in below, each at most once, and ends with its input. A request is a line `INDEX COUNT SIZE`, then
-## COUNT arguments, a line each, then SIZE bytes of input. After a script, both output streams get the mark and its exit status. The next
-## request comes only after that, so `head` cannot read too far.
+## The root shell of a batch (see batch.ts). It runs the scripts that are filled in below on request, each at most once,
+## until its input ends.
+## A request is a line `INDEX COUNT SIZE`, then COUNT arguments on a line each, then SIZE bytes of input for the script.
+## After the script, both output streams get the mark and the exit status. The next request is sent only after that, so
+## `head` cannot read into it.
+##
+## `run SCRIPT FRAME`: FRAME is the script that boot.sh loads, or empty.
 
 ## run SCRIPT FRAME: FRAME is what boot.sh loads, or empty.
 run() {

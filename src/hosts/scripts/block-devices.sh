@@ -12,6 +12,7 @@ block_names() (
 )
 block_devices() (
   number=$(stat -L -c %d "$1") || exit 0
+  ## The arithmetic splits the device number into its major and minor parts.
   block_names "/sys/dev/block/$((number >> 8 & 4095)):$((number & 255 | number >> 12 & 1048320))" && exit
   case $2 in /dev/*) real=$(readlink -f "$2"); block_names "/sys/class/block/${real##*/}" ;; esac
 )

@@ -1,7 +1,9 @@
-## sudo logs every command line on the host. So only this short loader runs under sudo, and the script comes on standard input, after
-## its length: dd takes exactly that many bytes and leaves the input after the script to the script itself. Where dd cannot
-## (`fullblock` is missing in small BusyBox builds), `read` takes them one by one, which costs 3 ms for every 1000.
-## A script that lacks its beginning or its end does not run at all.
+## A loader that reads a script from standard input and runs it. sudo logs every command line, so only this short text
+## is passed as a command.
+## The input, built by boot.ts, is a line with the script's length, then the script between `#begin` and `#end`, then
+## the script's own input. dd takes exactly the script's bytes. Small BusyBox builds lack `fullblock`; there `read`
+## takes the bytes one by one, at 3 ms for every 1000.
+## A script that lacks either marker does not run at all, and the exit status is 71.
 read -r n; s=$(dd bs="$n" count=1 iflag=fullblock 2>/dev/null)
 [ -n "$s" ] || while IFS= read -r l; do s="${s:+$s
 }$l"; [ "$l" != '#end' ] || break; done

@@ -1,3 +1,5 @@
+/** Builds the standard input for boot.sh, the loader through which long scripts reach a host. */
+
 /** A script as boot.sh takes it, without the last line break. */
 export function frameScript(script: string): string {
   const framed = `#begin\n${script}\n#end`;

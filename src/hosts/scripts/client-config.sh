@@ -1,3 +1,5 @@
+## Reports a client's configuration file ($1, optional) without its private keys, and the working directory and clock of
+## its host.
 . ./shell-helpers.sh
 . ./send-config.sh
 printf '@etcd-wizard-facts\n'

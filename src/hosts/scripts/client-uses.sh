@@ -1,11 +1,13 @@
-## Finds out which paths lead to a client's file, also through links and includes. Arguments: that file, and a script for `sed -nE` that
-## prints what a configuration includes. Input, a line each: the folder that a process has as its root, a colon, and a path with wildcards.
-## Prints the number of each line that does, from 0.
+## Finds out which services use a client's file: directly, through a link, or through an include in their configuration.
+## Arguments: the client's file, and a script for `sed -nE` that prints the paths which a configuration includes.
+## Input: lines of `ROOT:PATH`, where ROOT is the root folder of a process, and PATH may have wildcards.
+## Output: the number of each line that leads to the file, counted from 0.
 . ./shell-helpers.sh
 
 file=$1 includes=$2 number=0
 
-## Includes are relative to the folder of the main configuration, wherever they stand.
+## `leads_to_file PATH`: follows includes up to six levels deep. A relative include starts from the folder of the main
+## configuration.
 leads_to_file() {
   patterns=$1 seen=
   for _depth in 1 2 3 4 5 6; do

@@ -1,4 +1,5 @@
-## A k0s controller with its own etcd, running or not. Uses the functions of discovery-rancher.sh.
+## Part of discovery.sh: reports a k0s controller that has its own etcd, running or not. Uses the functions of
+## discovery-rancher.sh.
 
 launch= k0s_init=
 if [ -d /run/systemd/system ] && [ -e /etc/systemd/system/k0scontroller.service ]; then

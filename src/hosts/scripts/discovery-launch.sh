@@ -1,4 +1,5 @@
-## What the next start of a service would use. Starts no program: every plan runs this on every host.
+## Part of discovery-services.sh: functions that find the unit files, settings files and etcd programs which a service's
+## next start would use. They use only shell built-ins where they can, because every plan runs this on every host.
 
 launch_files= launch_programs=
 # In the order of precedence (systemd.unit).

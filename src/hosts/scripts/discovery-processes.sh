@@ -1,4 +1,5 @@
-## `etcd_process`: reports the process of the folder $dir.
+## Part of the facts script: functions that report a running etcd, and collect the paths of settings files in `texts`.
+## discovery-texts.sh prints those files later.
 
 texts= running_programs=
 # text PATH [INSIDE [PLACE]]: adds a file to read, by its path in that process or container.
@@ -39,6 +40,8 @@ report_environment() {
   say "$1" ''
   printf '%.*s\n' @TEXT@ "$kept"
 }
+## `etcd_process`: reports the process whose /proc folder is $dir: its service or container, owner, program, arguments
+## and variables.
 etcd_process() {
   pid=${dir#/proc/} service= container=
   while IFS=: read -r number controllers group; do
@@ -87,6 +90,7 @@ etcd_process() {
   # The next start runs the file that has this path now.
   [ -z "$asked_discover" ] || [ -n "$container" ] || running_programs=$running_programs$NL$exe
   { environment=$(tr '\000' '\n' <"$dir/environ"); } 2>/dev/null
+  ## The records are collected first, and printed only if the process still exists afterwards.
   told=$(
     output=
     [ -n "$container" ] || [ ! -f "$dir/fd/2" ] || output=$(readlink "$dir/fd/2")
@@ -114,6 +118,7 @@ etcd_process() {
   { while IFS= read -r line; do words=$words$line$NL; done <"$dir/cmdline"; } 2>/dev/null
   [ -n "$words$line" ] || return 0
   printf '%s\n' "$told"
+  ## The rest adds the process's configuration file, if it has one and may read it.
   case $words$line$environment in *-config-file* | *ETCD_CONFIG_FILE=*) ;; *) return 0 ;; esac
   words=$(tr '\000' '\n' 2>/dev/null <"$dir/cmdline")$NL$environment
   IFS=$NL

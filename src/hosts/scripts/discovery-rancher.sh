@@ -1,5 +1,7 @@
-## K3s and RKE2 servers with their embedded etcd, running or not. Sets `rke2_data`.
+## Part of discovery.sh: reports K3s and RKE2 servers that have an embedded etcd, running or not. Sets `rke2_data`,
+## RKE2's data directory.
 ## Their units and settings hold the cluster's token, so only the program and the data directory are taken from them.
+## The functions read `launch`, the text of a service's start command.
 
 rke2_data=
 # split_launch: sets words to those of $launch, one on each line.

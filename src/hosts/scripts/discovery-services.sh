@@ -1,4 +1,7 @@
-## Those asked for first and in their order, then units and scripts that start etcd.
+## Part of the facts script: reports the state of systemd units or OpenRC services, and the files that their next start
+## would use.
+## The services in `asked_services` come first and in that order, because facts-parse.ts matches them by position. With
+## the question `discover`, every other service that starts etcd follows.
 
 . ./discovery-launch.sh
 # read_unit PROPERTIES: collects what a unit starts.

@@ -1,4 +1,5 @@
-## The settings files.
+## Part of the facts script: prints the settings files that the other parts collected in `texts`, as base64. Lines that
+## may hold a secret are emptied, and a file with a private key is skipped.
 
 # Other settings than folders may hold a secret.
 without_secrets() {

@@ -1,4 +1,5 @@
-## Static pods, K3s, RKE2, k0s and containers.
+## Part of the facts script, only for the question `discover`: finds an etcd that K3s, RKE2, k0s, a static pod, Docker
+## or Podman runs.
 
 IFS=" $TAB$NL"
 set +f

@@ -1,6 +1,7 @@
 /**
- * Values for the discovery scripts, the parts of the facts script about etcd: its processes, services, static pods and containers, and their settings files. Only with the
- * question `discover` they search for what starts etcd on a host without a profile.
+ * The values for the placeholders in discovery*.sh. Those parts of the facts script report etcd's processes, services,
+ * static pods, containers and settings files. With the question `discover`, they also search for whatever starts etcd
+ * on a host without a profile.
  *
  * They run no program of a container, and as root they read no file that the process itself cannot read.
  */
@@ -9,7 +10,10 @@
 const TEXT = 65536;
 const TEXTS_LIMIT = 60;
 
-/** Names under which etcd is started, as a word of a command. Quoted for the shell. */
+/**
+ * A pattern for grep -E that finds etcd as a word of a command: etcd, etcd3, etcd-v3.5.9, etcd-server and the like,
+ * with or without a path. It is inserted between single quotes, hence each `'\''`.
+ */
 const WORD = `(.*[/ "'\\''=])?etcd(-?v?[0-9][^ "'\\'']*|-server|-member|-wrapper)?([ "'\\'';:@]|$)`;
 
 /**
@@ -17,23 +21,37 @@ const WORD = `(.*[/ "'\\''=])?etcd(-?v?[0-9][^ "'\\'']*|-server|-member|-wrapper
  * may have secrets. The output is one JSON object, then a line for each variable and each mount, and one for Compose.
  */
 const INSPECTED = (() => {
-  const json = (fields: readonly string[]) =>
+  const toJsonFields = (fields: readonly string[]) =>
     fields.map((field) => `"${field.replace(/^.*\./, '')}":{{json .${field}}}`).join(',');
-  const state = ['State.Status', 'State.ExitCode', 'State.OOMKilled', 'State.Error', 'State.Pid'];
-  const host = ['HostConfig.NetworkMode', 'HostConfig.UsernsMode', 'HostConfig.PortBindings', 'HostConfig.ExtraHosts'];
-  const whole = ['Name', 'Path', 'Args', 'RestartCount', 'Config.Image', 'Config.User', 'Config.WorkingDir', 'Mounts'];
-  const line = '{{"\\n"}}';
+  const stateFields = ['State.Status', 'State.ExitCode', 'State.OOMKilled', 'State.Error', 'State.Pid'];
+  const hostFields = [
+    'HostConfig.NetworkMode',
+    'HostConfig.UsernsMode',
+    'HostConfig.PortBindings',
+    'HostConfig.ExtraHosts',
+  ];
+  const generalFields = [
+    'Name',
+    'Path',
+    'Args',
+    'RestartCount',
+    'Config.Image',
+    'Config.User',
+    'Config.WorkingDir',
+    'Mounts',
+  ];
+  const newline = '{{"\\n"}}';
   const tab = '{{"\\t"}}';
   const label = (name: string) => `(index .Config.Labels "com.docker.compose.${name}")`;
-  const labels = ['project', 'service', 'project.working_dir', 'project.config_files'].map(
+  const composeFields = ['project', 'service', 'project.working_dir', 'project.config_files'].map(
     (name) => `"${name.replace(/^.*\./, '')}":{{json ${label(name)}}}`,
   );
-  const compose = ['version', 'project.working_dir', 'project.config_files'].map((name) => `{{${label(name)}}}`);
+  const composeColumns = ['version', 'project.working_dir', 'project.config_files'].map((name) => `{{${label(name)}}}`);
   return [
-    `{${json([...whole, ...state, ...host, 'NetworkSettings.Networks', 'GraphDriver'])},${labels.join(',')}}${line}`,
-    `{{range .Config.Env}}{{json .}}${line}{{end}}`,
-    `{{range .Mounts}}mount${tab}{{.Destination}}${tab}{{.Source}}${line}{{end}}`,
-    `compose${tab}v${compose.join(tab)}${line}`,
+    `{${toJsonFields([...generalFields, ...stateFields, ...hostFields, 'NetworkSettings.Networks', 'GraphDriver'])},${composeFields.join(',')}}${newline}`,
+    `{{range .Config.Env}}{{json .}}${newline}{{end}}`,
+    `{{range .Mounts}}mount${tab}{{.Destination}}${tab}{{.Source}}${newline}{{end}}`,
+    `compose${tab}v${composeColumns.join(tab)}${newline}`,
   ].join('');
 })();
 

@@ -1,7 +1,9 @@
-## Small flushed writes into a preallocated file, like etcd's write-ahead log. $1 is the folder. dd reports the time of each write including
-## the flush, which excludes its own start; all but the first report comes on standard error. Where dd has no times, lines
-## `CONV HUNDREDTHS WRITES` are printed instead. At most 92 kB and about 2 s: every write costs a process, and forty are enough to find slow
-## ones.
+## Measures small flushed writes into a preallocated file, like those of etcd's write-ahead log. $1 is the folder;
+## hosts/disk.ts parses the output.
+## dd itself reports the time of each write and flush, so its own start-up is not counted. The first report is on
+## standard output, the others on standard error. If dd reports no times, two lines `CONV HUNDREDTHS WRITES` are printed
+## instead.
+## It writes at most 92 kB, for about 2 s: each write costs a process, and forty are enough to find slow ones.
 
 set -u
 umask 077

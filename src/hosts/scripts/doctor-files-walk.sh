@@ -1,5 +1,10 @@
-## Runs as the service's user. Input: `KIND<tab>SHOWN<tab>PATH<tab>REAL` a line; prints `denied<tab>SHOWN<tab>WHICH` for paths without
-## access. Paths that begin with a dot are relative to the current folder, which the user may not be able to reach by its full path.
+## Part of doctor-files.sh, which runs it as etcd's user: tests whether that user can read each file, and write to each
+## folder.
+## Input: lines of `KIND<tab>SHOWN<tab>PATH<tab>REAL`. SHOWN is the name to report, and REAL is PATH with its links
+## resolved.
+## Output: `denied<tab>SHOWN<tab>WHICH`, where WHICH is the file or parent folder that denies access.
+## A path that begins with a dot is relative to the current folder, which the user may be unable to reach by its full
+## path.
 
 TAB=$(printf "\t.")
 TAB=${TAB%.}

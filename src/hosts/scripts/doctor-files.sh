@@ -1,3 +1,10 @@
+## The doctor's read-only inspection of a member's certificates, keys, data directory and logs. doctor-files.ts
+## describes the input.
+## The loop near the end calls one function for each question. The functions take the question from these variables:
+## - `path`: the file, as it is reported.
+## - `inside`: its path in the container, if there is one. `from`: the host's folder that is mounted there.
+## - `place`: where this script can read it; set by `look`.
+## Afterwards, the last part tests whether etcd's user can access the files.
 . ./shell-helpers.sh
 . ./accounts.sh
 . ./doctor-files-batch.sh
@@ -62,6 +69,8 @@ is_signed_der() {
   der_element 0 48 && whole=$next && der_element "$body" 48 && der_element "$next" 48 && der_element "$next" 3 &&
     [ "$next" = "$whole" ] && [ "$whole" = "$(stat -L -c %s "$place")" ]
 }
+## `public_file`: sends a certificate, CA or CRL file without any private key in it. For other content it reports only
+## the kind.
 public_file() {
   look file || return 0
   if has_line "$with_pem" "$place" && has_line "$without_key" "$place"; then send; return; fi
@@ -90,6 +99,7 @@ AAAA
     *) if [ -n "$(head -c 4096 "$place" | tr '\000' '\001' | tr -cd '\001-\006\016-\032')" ]; then say kind "$path" binary; else say kind "$path" none; fi ;;
   esac
 }
+## `key_file`: reports a key file's PEM labels and its public key. The private key never leaves the host.
 key_file() {
   look file || return 0
   # Go requires markers on lines of their own.
@@ -112,6 +122,8 @@ key_file() {
 . ./block-devices.sh
 . ./open-database.sh
 . ./find-folder.sh
+## `data_folder`: reports a data directory's file system, free space, log and database, and the first file that another
+## user owns.
 data_folder() {
   look folder
   there=$?
@@ -195,6 +207,8 @@ container_log() {
   as_owner "$3" "$1" logs --tail @LOG_LINES@ "$2" 2>&1 | packed
   [ -z "$needs_entries" ] || as_owner "$3" "$1" logs "$2" 2>&1 | briefly cat | member_entries "$2"
 }
+## `kernel_log`: reports the kernel's messages about a killed or denied etcd, and about errors of the disks that hold
+## its data.
 kernel_log() {
   say log kernel kernel
   # Usually there is no such line, and nothing more to do.
@@ -214,6 +228,7 @@ kernel_log() {
       }' | tail -n 40 | packed
 }
 
+## All questions are read first, so that `examine_all` can handle their files together.
 questions= existing= public=
 while IFS=$TAB read -r kind path inside from && [ "$kind" != end ]; do
   questions=$questions$NL$kind$TAB$path$TAB$inside$TAB$from

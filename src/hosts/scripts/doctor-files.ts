@@ -1,11 +1,14 @@
 /**
- * Reads the files that etcd's settings name, its data directory and its logs. Input: `KIND<tab>VALUE<tab>MORE` a line, ended by `end`.
- * First come `mount` and `root` lines, which map the paths of a container (see resolve-mount.sh), then the numbers (`ids`) and the
- * name (`user`) of the user whose access is tested. Paths of containers have their outer name first, then the inner one and the folder that
- * is mounted there.
+ * The script with which the doctor reads a member's certificate and key files, its data directory and its logs.
  *
- * Of keys only the public key leaves the host, derived there by openssl. A private key in a certificate file is cut out, and a file that
- * might hide one is not sent.
+ * Its input has one question on each line, `KIND<tab>VALUE<tab>MORE`, and ends with `end`. The order is:
+ * 1. `mount` and `root`, which map a container's paths to the host's (see resolve-mount.sh).
+ * 2. `ids` and `user`: the numbers and the name of the account whose access is tested.
+ * 3. The files and logs. A container's file has three fields: its path on the host, its path inside, and the mounted
+ * folder.
+ *
+ * Of a key, only the public key leaves the host. A private key in a certificate file is cut out, and a file that might
+ * hide one is not sent.
  */
 
 import { fillScript } from '../../base/fill-script.ts';
@@ -13,22 +16,22 @@ import doctorFilesTemplate from './doctor-files.sh';
 import WALK from './doctor-files-walk.sh';
 
 /** Limits in bytes of one certificate file and of one log. */
-const FILE = 1_048_577;
-const LOG = 1_000_000;
+const MAX_FILE_BYTES = 1_048_577;
+const MAX_LOG_BYTES = 1_000_000;
 const LOG_LINES = 4000;
-/** For each log that is searched as a whole. */
+/** Time limit for each search through a whole log. */
 const SEARCH_SECONDS = 5;
-/** Files in one folder. */
-const NEARBY = 64;
-/** Files in all folders. Each key costs a start of openssl. */
-const SEARCHED = 150;
+/** A folder with more certificates than this is a system's store, and is skipped. */
+const MAX_FILES_PER_FOLDER = 64;
+/** Limit for all searched folders together, since each key costs a start of openssl. */
+const MAX_SEARCHED_FILES = 150;
 
 export const DOCTOR_FILES_SCRIPT = fillScript(doctorFilesTemplate, {
-  FILE,
-  NEARBY,
-  SEARCHED,
+  FILE: MAX_FILE_BYTES,
+  NEARBY: MAX_FILES_PER_FOLDER,
+  SEARCHED: MAX_SEARCHED_FILES,
   LOG_LINES,
   SEARCH_SECONDS,
-  LOG,
+  LOG: MAX_LOG_BYTES,
   WALK: WALK.replaceAll("'", "'\\''"),
 });

@@ -1,5 +1,7 @@
-## `mount_image` sets `tools` to the programs in the image of the member's static pod. The container runtime resolves its name: its folders
-## also hold the files of every other container. A host without a manifest uses `$profile_image`, else the newest official image that it has.
+## Part of find-tools.sh, for a static pod that is not running: takes etcd's programs from its container image.
+## `mount_image` mounts the image, and sets `tools` to the folder with the programs. It asks the container runtime for
+## the image by name, because the runtime's folders also hold the files of every other container. The name comes from
+## the manifest, else from `$profile_image`; without either, the newest official image on the host is used.
 
 mount_image() {
   image=$(sed -n 's/^[ -]*image: *"\{0,1\}\([a-z0-9][A-Za-z0-9._:/@-]*\).*/\1/p' /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd-wizard/etcd.yaml 2>/dev/null | head -n 1)

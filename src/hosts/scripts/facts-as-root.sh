@@ -1,6 +1,9 @@
-## Takes the input of boot.sh: facts.sh, then its questions. $2 is boot.sh, $3 the same for sudo and doas, which replace the PATH.
-## $1 is `plain` to keep the current privileges, `auto` to become root if that needs no password, and `ask` if the caller would then ask
-## for it. The clock comes first, since its arrival is timed.
+## Runs the facts script, as root if that needs no password, and reports which way to root the account has.
+## Standard input is that of boot.sh: facts.sh, then its questions.
+## $1 is the mode. `plain` keeps the current privileges, and `auto` tries sudo and doas. `ask` does so too, but skips
+## the report if sudo needs a password, because the caller will ask for it and run the script again.
+## $2 is boot.sh, and $3 is boot.sh with a fixed PATH, for sudo and doas.
+## The clock is printed first, because the caller times its arrival.
 
 printf '\n@etcd-wizard-clock %s\n' "$(date +%s%N)"
 printf '@etcd-wizard-client %s\n' "${SSH_CONNECTION%% *}"

@@ -1,6 +1,7 @@
-## Part of the facts script, whose functions and variables it uses.
-## The contents of public files. base64 takes one file, but od takes all: facts-contents.ts cuts its output by the sizes of the files, and
-## asks for them `separately` if a checksum does not fit. Files in /proc have no size.
+## Part of the facts script: prints the contents of the public files that were asked for.
+## base64 would need a process for each file, so one `od` prints them all. facts-contents.ts cuts its output apart by
+## the files' sizes, and asks again with `separately` if a checksum does not match. Files without a size, as in /proc,
+## are always printed one by one.
 
 set --
 for path in $asked_files; do

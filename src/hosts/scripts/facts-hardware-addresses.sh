@@ -1,6 +1,7 @@
-## Part of the facts script, whose functions and variables it uses.
-## Addresses, and the leases of DHCP clients that do not mark them in the kernel.
-## The same `ip` finds the IPv4 routes for facts-hardware-sources.sh, and leaves them in `found`. BusyBox has no -batch.
+## Part of the facts script: reports the host's IP addresses, and the DHCP leases of clients that do not mark an address
+## as dynamic.
+## To save a process, the same call of `ip` also looks up the IPv4 routes, and leaves them in `found` for
+## facts-hardware-sources.sh. BusyBox's `ip` has no -batch, so there a second call lists the addresses.
 
 # --- addresses and leases
 IFS=$NL batch=addr found= own=

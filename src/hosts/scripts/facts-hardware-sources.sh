@@ -1,7 +1,9 @@
-## Part of the facts script, whose functions and variables it uses.
-## The source address for each destination in $asked_routes. `found` has the routes to all IPv4 addresses: with fifty members every host is
-## asked for fifty. BusyBox has no such `ip`, and IPv6 addresses may come back in another form, so these are asked one at a time. Without a
-## source address a route may block the destination.
+## Part of the facts script: reports the source address from which this host would dial each destination in
+## $asked_routes.
+## 1. `found` already has the IPv4 routes, from one call of `ip` in facts-hardware-addresses.sh.
+## 2. The others are looked up one by one: all of them on BusyBox, and IPv6 addresses, which `ip` may print in another
+## form.
+## 3. For a destination that still has no source address, a route that blocks it is reported.
 
 IFS=$NL reached=' '
 # [local] ADDRESS ... src SOURCE ...

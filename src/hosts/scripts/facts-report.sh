@@ -1,4 +1,7 @@
-## Finds the values of each field of FactQuestions in `asked_FIELD`, one a line.
+## The body of the facts script: prints the records that facts-parse.ts reads, section by section. It changes nothing.
+## facts.sh has put each question (a field of FactQuestions) into the variable `asked_FIELD`, with one value on each
+## line.
+## `set --` builds lists of paths, so that one process can handle them all.
 exec </dev/null
 read_uids /proc/self
 uid=$real_uid

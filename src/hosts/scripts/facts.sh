@@ -1,4 +1,6 @@
 # shellcheck disable=SC2154 # The generated cases set the variables asked_*.
+## The start of the facts script (see facts.ts): loads its functions, reads the questions into the variables
+## `asked_FIELD`, and runs facts-report.sh.
 . ./shell-helpers.sh
 . ./accounts.sh
 . ./locate.sh

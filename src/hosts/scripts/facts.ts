@@ -12,6 +12,7 @@ import { DISCOVERY_VALUES } from './discovery.ts';
 import factsTemplate from './facts.sh';
 import { LOCK_PATH } from './lock.ts';
 
+/** The questions that the script knows: each variable `asked_KIND` in its text. */
 const KINDS = [...new Set(factsTemplate.match(/(?<=\basked_)\w+/g))];
 
 /** Exits with 42. */

@@ -1,9 +1,12 @@
+## Prints the configuration files that may belong to clients of etcd, without their private keys.
+## $1 is a pattern for the names of the clients' processes. The other arguments are globs of their usual files.
 . ./shell-helpers.sh
 . ./may-read.sh
 . ./send-config.sh
 printf '@etcd-wizard-facts\n'
 programs=$1 seen= count=0
 shift
+## `offer PATH`: prints the file once, if it mentions etcd or its port.
 offer() {
   [ $count -lt @MAX_FILES@ ] && [ -f "$1" ] || return 0
   real=$(readlink -f "$1")

@@ -1,5 +1,7 @@
-## etcd's programs on a host, for work with snapshots. Root starts only programs that root alone can replace. All others run as an account
-## that owns nothing else: those of the member's container, and programs with another owner.
+## Finds etcd, etcdctl and etcdutl on a host, for work with snapshots. A script calls `find_tools`, and then runs them
+## with `plain`.
+## Root runs a program as root only if no other account can replace it. All others, including those from a container,
+## run under a temporary user id that owns nothing else. The variable `as` is set in that case.
 . ./root-only.sh
 . ./locate.sh
 . ./etcd-tools-image.sh

@@ -1,4 +1,4 @@
-## `has_cron`: something starts the timers' scripts.
+## `has_cron`: true if the host can run scheduled jobs, because it has systemd or a running cron daemon.
 has_cron() {
   [ ! -d /run/systemd/system ] || return 0
   for process in /proc/[0-9]*; do

@@ -1,7 +1,7 @@
-## Part of the facts script, whose functions and variables it uses.
-## If /etc/hosts is asked for and cloud-init rewrites it at every boot, sets `hosts_template` and adds it to the files to report.
-## Its link status.json shows that it ran at this boot. It records its merged settings from version 23.2 on; before that only the header
-## of /etc/hosts shows them.
+## Part of the facts script: detects that cloud-init rewrites /etc/hosts at every boot, if that file was asked for. It
+## then sets `hosts_template` to cloud-init's template, and adds that to the files to report.
+## The link status.json shows that cloud-init ran at this boot. From version 23.2 on it records its merged settings; for
+## older versions, the header of /etc/hosts is the only sign.
 
 hosts_template=
 is_rewritten() {

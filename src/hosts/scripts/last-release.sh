@@ -1,5 +1,7 @@
-## `last_release LOCK`: prints when a lock was last released there. Locks leave nothing behind, but a release sets the time of the folder
-## `lock` beside them, which hosts have in /run. Prints nothing without that folder, or where `stat` has whole seconds only.
+## `last_release LOCK`: prints when this lock was last released, from which a run learns whether another one has run
+## since its plan.
+## A release leaves no file behind. Instead it touches the folder `lock` beside the lock file, that is, /run/lock.
+## Prints nothing if that folder is missing, or if `stat` has only whole seconds.
 
 last_release() {
   moment=$(stat -c %y "${1%/*}/lock" 2>/dev/null)

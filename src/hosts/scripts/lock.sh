@@ -1,8 +1,11 @@
-## The lock of a host. Arguments: action, path of the lock, for `take` also the id of an ended run. Standard input: cluster, owner, run id
-## and the seconds after which a lock is stale, a line each. The lock is a file of one line, `RUN TIME CLUSTER OWNER` separated by tabs, by
-## the host's clock. It is written to a temporary file and linked into place: link(2) is atomic, fails if the lock exists, and never leaves
-## an empty one. Only its own run may refresh or release it. A refresh only touches the file, so that a late one cannot recreate a
-## released lock.
+## Takes, refreshes or releases a host's lock (see hosts/lock.ts).
+## Arguments: the action, the lock's path, and for `take` optionally the id of an ended run, whose lock may be replaced.
+## Input, on a line each: the cluster, the owner, the run's id, and the seconds after which a lock is stale.
+## Exits with 2 if another run holds the lock, and with 3 if it cannot be written.
+##
+## The lock is a file with one line: `RUN TIME CLUSTER OWNER`, separated by tabs. It is written to a temporary file and
+## linked into place, because link(2) is atomic, fails if the lock exists, and never leaves an empty one. Only its own
+## run may refresh or release it. A refresh only touches the file, so that a late one cannot recreate a released lock.
 . ./last-release.sh
 
 set -u

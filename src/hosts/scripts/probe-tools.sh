@@ -1,5 +1,7 @@
-## $1 kilobytes that are needed, $2 the member's data directory, then folders. Prints `version X.Y.Z`, and `folder PATH` for the first one with enough free space.
-## Exits: 71 some of etcd's tools are missing; prints `missing` and what to do.
+## Checks that a host has etcd's tools, and space to work with a snapshot.
+## Arguments: the kilobytes needed, the member's data directory, then candidate folders.
+## Prints `version X.Y.Z`, and `folder PATH` for the first writable folder with enough space.
+## If a tool is missing, it prints `missing` with advice, and exits with 71.
 LC_ALL=C; export LC_ALL
 . ./find-tools.sh
 needed=$1 data=$2; shift 2

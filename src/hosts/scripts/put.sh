@@ -1,3 +1,12 @@
+## Installs a bundle of files. put.ts explains the order and the safety rules, and bundle-stream.ts builds the input.
+## Most steps below are one pass over the manifest, whose tab-separated lines are:
+## - `copy ENTRY FROM`: take this file from the host instead of the stream.
+## - `backup FOLDER`, and `folder MODE OWNER GROUP PATH`.
+## - `set STAGING files|version FOLDER`: starts the files for one folder. `version NAME MODE OWNER GROUP` may follow.
+## - `own MODE OWNER GROUP`: applies to the following `file NAME` lines.
+## - `end`, and then `remove PATH`.
+## Temporary folders are named after this run: `$me.s` has the new files, `$me.o` the old files of a folder that gets
+## its first version, and `$me.l` the links that will be renamed into place.
 
 set -uf
 umask 077

@@ -59,6 +59,7 @@ log_out() {
 
 . ./to-seconds.sh
 end_of() { seconds "$(openssl x509 -in "$1" -noout -enddate | cut -d= -f2)"; }
+## `is_due FILE`: true once two thirds of the certificate's lifetime have passed.
 is_due() {
   from=$(seconds "$(openssl x509 -in "$1" -noout -startdate | cut -d= -f2)")
   until=$(end_of "$1")

@@ -1,6 +1,9 @@
-## `resolve_mount INNER`: sets `place` to the host's path of a container's path. `mounts` has `INSIDE<tab>OUTSIDE` a line, the longest first;
-## `roots` the layers of its root folder, the uppermost first. Links are resolved within the container, so that they cannot lead to files of
-## the host that are not mounted into it.
+## `resolve_mount INNER`: sets `place` to the host's path for a path inside a container. Links are resolved within the
+## container, so that they cannot lead to files of the host that are not mounted into it.
+## The caller sets `mounts`, with lines of `INSIDE<tab>OUTSIDE`, longest first, and `roots`, the layers of the
+## container's root folder, uppermost first.
+##
+## `outside INNER` does the mapping alone, without following links.
 
 outside() {
   OLD=$IFS; IFS=$NL

@@ -7,5 +7,6 @@ root_only() {
   set -- /
   while [ -n "$up" ]; do set -- "$@" "$up"; up=${up%/*}; done
   # In a folder with the sticky bit, such as /tmp, root's files are safe.
+  ## The file and each folder above it must belong to root, and be either sticky or not writable by group and others.
   modes=$(stat -c '%u %a' -- "$@") && [ ! -k "$real" ] && ! printf '%s\n' "$modes" | grep -q -v -E '^0 ([1357]...|[0-7]*[0145][0145])$'
 }

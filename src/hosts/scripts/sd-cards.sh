@@ -1,6 +1,6 @@
-## Part of the facts script, whose functions and variables it uses.
-## Finds the folders in "$@" that are on an SD card. By the device number, since the name may be /dev/root. In /sys a partition's folder
-## is in that of its disk, which has the type: SD, or MMC for soldered memory. Without any such device there is no bus of theirs.
+## Part of the facts script: reports which folders in "$@" are on an SD card.
+## The device is found by its number, since its name may be /dev/root. In /sys, the disk has the type (SD, or MMC for
+## soldered memory), and a partition's folder lies in the disk's. A host without such devices has no /sys/bus/mmc.
 
   [ ! -e /sys/bus/mmc ] || stat -c '%d %n' -- "$@" 2>/dev/null | while IFS=' ' read -r device path; do
     case $device in '' | *[!0-9]*) continue ;; esac

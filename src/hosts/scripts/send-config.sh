@@ -18,6 +18,8 @@ send_config() {
       marks = marks "|(^|/)(M[A-I].CAQ[A-HM-P]|MI[E-H].AgE[ABD]|MI[I-L]..[AQgw]IBA[A-Zw-z])"
       marks = marks "|KoZIhvcNAQ[U-X]|qGSIb3DQEF|qhkiG9w0BB[Q-Za-f]|UFJJVkFURSBLRVkt|BSSVZBVEUgS0VZL|QUklWQVRFIEtFWS"
     }
+    ## strip(text): replaces each base64 word that matches `marks`, with its continuation on the same line. Sets
+    ## `encoded` if it did.
     function strip(text,   out, word) {
       encoded = 0
       while (match(text, /[A-Za-z0-9+\/]+/)) {
@@ -32,6 +34,8 @@ send_config() {
       return out text
     }
     {
+      ## `secret` is true between a key's BEGIN and END markers. `encoded` is true while base64 lines continue a removed
+      ## word.
       rest = $0; kept = ""
       if (secret) { match(rest, /^[ \t]*/); kept = substr(rest, 1, RLENGTH) }
       while (match(rest, secret ? "END [A-Z0-9 ]*PRIVATE KEY" : "BEGIN [A-Z0-9 ]*PRIVATE KEY")) {

@@ -1,6 +1,7 @@
-## Part of the facts script, whose functions and variables it uses.
-## The time service, whether it has reached its servers, and its unit; if none runs, the unit of an installed one. Debian's ntpsec and
-## openntpd both run as ntpd.
+## Part of the facts script: reports the running time service, whether it is synchronized, and its unit. If none runs,
+## it reports the unit of an installed one. facts-report.sh has set `timekeeper` and `timepid` from the list of
+## processes.
+## The unit is looked up separately, because Debian's ntpsec and openntpd both run as ntpd.
 
 synchronised=
 case $timekeeper in

@@ -1,4 +1,5 @@
-## `seconds DATE`: also in busybox, whose date cannot read what openssl prints.
+## Converts a date from openssl to epoch seconds, rounded down to the minute. It calculates by hand, because BusyBox's
+## date cannot parse that format.
 # seconds DATE: openssl's "Dec  5 08:09:10 2026 GMT" since 1970. Years begin in March here, so that leap days come last.
 seconds() {
   set -- $1
