@@ -11,8 +11,11 @@ export interface TlsAlert {
   reason?: string;
 }
 
-/** Number, Go's text, reason, and other libraries' names, letters only. */
-const ROWS: readonly (readonly [number, string, string?, ...string[]])[] = [
+/**
+ * Each row has the alert's number, Go's text, the reason, and then the names in other libraries, reduced to lowercase
+ * letters.
+ */
+const ALERT_ROWS: readonly (readonly [number, string, string?, ...string[]])[] = [
   [0, 'close notify'],
   [10, 'unexpected message'],
   [20, 'bad record MAC'],
@@ -47,14 +50,14 @@ const ROWS: readonly (readonly [number, string, string?, ...string[]])[] = [
   [116, 'certificate required', 'certificate'],
   [120, 'no application protocol'],
 ];
-export const TLS_ALERTS: readonly TlsAlert[] = ROWS.map(([number, text, reason]) => ({
+export const TLS_ALERTS: readonly TlsAlert[] = ALERT_ROWS.map(([number, text, reason]) => ({
   number,
   text,
   ...(reason !== undefined && { reason }),
 }));
 const toLetters = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '');
-const BY_NAME = new Map(
-  ROWS.flatMap(([, text, , ...names], index) =>
+const ALERTS_BY_NAME = new Map(
+  ALERT_ROWS.flatMap(([, text, , ...names], index) =>
     [toLetters(text), ...names].map((name) => [name, TLS_ALERTS[index]] as const),
   ),
 );
@@ -66,11 +69,11 @@ export const formatAlert = (alert: TlsAlert | undefined): string =>
 export const getAlert = (number: number): TlsAlert | undefined => TLS_ALERTS.find((each) => each.number === number);
 
 /** Alert numbers in OpenSSL's "SSL alert number 42" and GnuTLS's "Received alert [42]". */
-const NUMBERED = /\balert number (?<openssl>\d{1,3})\b|\bReceived alert \[(?<gnutls>\d{1,3})\]/;
+const ALERT_NUMBER = /\balert number (?<openssl>\d{1,3})\b|\bReceived alert \[(?<gnutls>\d{1,3})\]/;
 /** Packed error code of OpenSSL and BoringSSL. The reason of a received alert is 1000 plus its number (ssl.h). */
-const PACKED = /\berror:([0-9a-f]{8})\b/i;
+const PACKED_ERROR_CODE = /\berror:([0-9a-f]{8})\b/i;
 /** Alert names. Only received alerts: a sent one says nothing about the other end. */
-const NAMED: readonly RegExp[] = [
+const ALERT_NAME_PATTERNS: readonly RegExp[] = [
   // OpenSSL 3.2 renamed "sslv3" to "ssl/tls".
   /(?:SSLV3|SSL\/TLS|TLSV1|TLSV13)_ALERT_([A-Z_]{3,40})/,
   /\b(?:sslv3|ssl\/tls|tlsv1|tlsv13) alert ([a-z ]{3,40})/,
@@ -84,16 +87,16 @@ const NAMED: readonly RegExp[] = [
 
 /** Finds the alert that a message of any TLS library reports as received. */
 export function findAlert(text: string): TlsAlert | undefined {
-  const { openssl, gnutls } = NUMBERED.exec(text)?.groups ?? {};
-  const packed = Number.parseInt(PACKED.exec(text)?.[1] ?? '0', 16) % 0x1000;
+  const { openssl, gnutls } = ALERT_NUMBER.exec(text)?.groups ?? {};
+  const packedReason = Number.parseInt(PACKED_ERROR_CODE.exec(text)?.[1] ?? '0', 16) % 0x1000;
   return (
-    getAlert(Number(openssl ?? gnutls ?? packed - 1000)) ??
-    NAMED.map((each) => findAlertByName(each.exec(text)?.[1])).find((found) => found !== undefined)
+    getAlert(Number(openssl ?? gnutls ?? packedReason - 1000)) ??
+    ALERT_NAME_PATTERNS.map((each) => findAlertByName(each.exec(text)?.[1])).find((found) => found !== undefined)
   );
 }
 
 /** Tries shorter names too, since other text may follow: "bad certificate (_ssl.c:1129)", "unknown ca while …". */
 function findAlertByName(name = ''): TlsAlert | undefined {
   const words = name.toLowerCase().split(/[^a-z]+/);
-  return words.map((_, index) => BY_NAME.get(words.slice(0, words.length - index).join(''))).find(Boolean);
+  return words.map((_, index) => ALERTS_BY_NAME.get(words.slice(0, words.length - index).join(''))).find(Boolean);
 }

@@ -1,7 +1,9 @@
 /**
- * BER, in which Apple's and some Java programs write PKCS#12 and streaming programs PKCS#7: indefinite lengths, octet strings in
- * pieces. forge's reader limits the nesting (`asn1.maxDepth`, 256).
+ * Converts BER to DER, so that der-reader.ts can read it. Apple's and some Java programs write PKCS#12 in BER, and
+ * streaming programs PKCS#7: with indefinite lengths, and with octet strings in pieces. node-forge limits the nesting
+ * to 256 levels (`asn1.maxDepth`).
  */
+
 import forge from 'node-forge/lib/asn1.js';
 import { type Asn1, toDer } from './der-writer.ts';
 

@@ -39,8 +39,8 @@ export interface NewCaOptions {
 }
 
 /**
- * CAs sign leaves only (path length 0), so that no signing request can become a CA by mistake, and revocation lists. They never speak
- * TLS themselves.
+ * The wizard's CAs sign only leaves and revocation lists. Path length 0 keeps a CSR from becoming a usable CA by
+ * mistake. They have no key usage for TLS itself.
  */
 const CA_EXTENSIONS = [basicConstraints(true, 0), keyUsage('keyCertSign', 'cRLSign')];
 
@@ -125,7 +125,7 @@ export function assertValid({ certificate }: OpenCa, now: number): void {
     });
 }
 
-interface BelowOptions {
+interface SigningOptions {
   /** DER. */
   subject: Buffer;
   publicKey: KeyObject;
@@ -137,7 +137,7 @@ interface BelowOptions {
 /** Signs a certificate that neither begins before its issuer nor outlives it. */
 export async function signCertificate(
   { certificate, key }: OpenCa,
-  { subject, publicKey, validityDays, now, extensions }: BelowOptions,
+  { subject, publicKey, validityDays, now, extensions }: SigningOptions,
 ): Promise<string> {
   const { info, rawSubject } = certificate;
   // The CA's own identifier; computed where its certificate has none, so that this one still names its issuer's key.

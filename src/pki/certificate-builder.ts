@@ -58,10 +58,10 @@ export interface CertificateParts {
 
 /**
  * Builds a version 3 certificate as DER, signed with the CA's key off the main thread.
- * @param weak a signature that Go refuses since 1.18, for practice clusters and tests; the signer needs an RSA key
+ * @param weakHash a signature that Go refuses since 1.18, for practice clusters and tests; the signer needs an RSA key
  */
-export function buildCertificate(parts: CertificateParts, signer: KeyObject, weak?: 'sha1'): Promise<Buffer> {
-  return signDer(signer, weak, (algorithm) =>
+export function buildCertificate(parts: CertificateParts, signer: KeyObject, weakHash?: 'sha1'): Promise<Buffer> {
+  return signDer(signer, weakHash, (algorithm) =>
     sequence(
       tagged(0, integer(2)),
       bigInteger(parts.serial ?? createSerial()),
@@ -96,8 +96,12 @@ function createSerial(): Buffer {
   return serial;
 }
 
-async function signDer(key: KeyObject, weak: 'sha1' | undefined, build: (algorithm: Asn1) => Asn1): Promise<Buffer> {
-  const { id, hash } = weak === 'sha1' ? { id: OID.sha1WithRsa, hash: 'sha1' } : getSignatureAlgorithm(key);
+async function signDer(
+  key: KeyObject,
+  weakHash: 'sha1' | undefined,
+  build: (algorithm: Asn1) => Asn1,
+): Promise<Buffer> {
+  const { id, hash } = weakHash === 'sha1' ? { id: OID.sha1WithRsa, hash: 'sha1' } : getSignatureAlgorithm(key);
   // RSA needs NULL parameters, ECDSA and Ed25519 none (RFC 4055, 5758, 8410); Go refuses anything else.
   const algorithm = sequence(objectId(id), ...(key.asymmetricKeyType === 'rsa' ? [nullValue()] : []));
   const body = build(algorithm);

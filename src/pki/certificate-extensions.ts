@@ -13,7 +13,7 @@ import { formatIp } from './ip.ts';
 import { KEY_USAGES, OID, USAGE_NAMES } from './oids.ts';
 import type { CertificateInfo } from './types.ts';
 
-/** Limits of a CA on names below it; an IP range is address and mask in one. */
+/** The permitted or the excluded names of a CA's name constraints. An IP range is its address followed by its mask. */
 export interface Subtrees {
   dns: string[];
   ip: Buffer[];
@@ -35,11 +35,11 @@ type ExtensionInfo = Pick<CertificateInfo, 'dnsNames' | 'ipAddresses' | 'isCa' |
   Partial<Pick<CertificateInfo, 'pathLength' | 'extendedKeyUsage' | 'subjectKeyId' | 'authorityKeyId'>>;
 
 /** Types of GeneralName that Go reads (RFC 5280, 4.2.1.6). */
-const NAME = { email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 } as const;
-const isKnownName = (name: Der | undefined): boolean => Object.values<number | undefined>(NAME).includes(name?.tag);
+const NAME_TAG = { email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 } as const;
+const isKnownName = (name: Der | undefined): boolean => Object.values<number | undefined>(NAME_TAG).includes(name?.tag);
 
 /** Extensions that Go handles whatever they hold. */
-const HANDLED = new Set<string>([
+const HANDLED_EXTENSIONS = new Set<string>([
   OID.basicConstraints,
   OID.keyUsage,
   OID.extendedKeyUsage,
@@ -67,43 +67,45 @@ export function readExtensions(elements: readonly Der[]): Extensions & { info: E
     return { id: readOid(parts[0]), isCritical: isTrue(parts[1]), value: readOctets(parts.at(-1)) };
   });
   const findValue = (id: string): Buffer | undefined => extensions.find((extension) => extension.id === id)?.value;
-  const partsOf = (id: string): Der[] | undefined => {
+  const readParts = (id: string): Der[] | undefined => {
     const value = findValue(id);
     return value && readSequence(value);
   };
 
-  const basicConstraints = partsOf(OID.basicConstraints);
+  const basicConstraints = readParts(OID.basicConstraints);
   const pathLength = basicConstraints?.find(({ tag }) => tag === TAG.integer);
   const keyUsage = findValue(OID.keyUsage);
-  const extendedKeyUsage = partsOf(OID.extendedKeyUsage)?.map(readOid);
+  const extendedKeyUsage = readParts(OID.extendedKeyUsage)?.map(readOid);
   const subjectKeyId = findValue(OID.subjectKeyIdentifier);
-  const authorityKeyId = partsOf(OID.authorityKeyIdentifier)?.find(({ tag }) => tag === 0x80);
+  // The tags below are RFC 5280's numbered fields: 0x80 is keyIdentifier, 0xa0 permittedSubtrees, and 0xa1
+  // excludedSubtrees.
+  const authorityKeyId = readParts(OID.authorityKeyIdentifier)?.find(({ tag }) => tag === 0x80);
   const rawSan = findValue(OID.subjectAltName);
-  const names = partsOf(OID.subjectAltName) ?? [];
-  const constraints = partsOf(OID.nameConstraints);
+  const names = readParts(OID.subjectAltName) ?? [];
+  const constraints = readParts(OID.nameConstraints);
   const permitted = readBases(constraints?.find(({ tag }) => tag === 0xa0));
   const excluded = readBases(constraints?.find(({ tag }) => tag === 0xa1));
 
   const isHandled = (id: string): boolean => {
     if (id === OID.subjectAltName) return names.some(isKnownName);
-    return HANDLED.has(id) || (id === OID.nameConstraints && [...permitted, ...excluded].every(isKnownName));
+    return HANDLED_EXTENSIONS.has(id) || (id === OID.nameConstraints && [...permitted, ...excluded].every(isKnownName));
   };
-  const critical = extensions.filter(({ isCritical }) => isCritical).map(({ id }) => id);
+  const criticalIds = extensions.filter(({ isCritical }) => isCritical).map(({ id }) => id);
   const [malformed] = [
     ...names.map(findNameError),
     ...[...permitted, ...excluded].map(findRangeError),
-    ...critical.map((id) => NEVER_CRITICAL[id] && `x509: ${NEVER_CRITICAL[id]} incorrectly marked critical`),
+    ...criticalIds.map((id) => NEVER_CRITICAL[id] && `x509: ${NEVER_CRITICAL[id]} incorrectly marked critical`),
   ].filter((error) => error !== undefined);
   return {
     extensionIds: extensions.map(({ id }) => id),
     rawSan,
     hasBasicConstraints: basicConstraints !== undefined,
     nameConstraints: constraints && { permitted: toSubtrees(permitted), excluded: toSubtrees(excluded) },
-    unhandledCritical: critical.filter((id) => !isHandled(id)),
+    unhandledCritical: criticalIds.filter((id) => !isHandled(id)),
     malformed,
     info: {
-      dnsNames: listContents(names, NAME.dns).map((content) => content.toString('latin1')),
-      ipAddresses: listContents(names, NAME.ip).flatMap((content) => formatIp(content) ?? []),
+      dnsNames: listContents(names, NAME_TAG.dns).map((content) => content.toString('latin1')),
+      ipAddresses: listContents(names, NAME_TAG.ip).flatMap((content) => formatIp(content) ?? []),
       isCa: isTrue(basicConstraints?.[0]),
       pathLength: pathLength && readSmallInteger(pathLength),
       keyUsage: keyUsage ? readKeyUsage(keyUsage) : [],
@@ -127,19 +129,19 @@ const listContents = (names: readonly (Der | undefined)[], tag: number): Buffer[
   names.flatMap((name) => (name?.tag === tag ? [name.content] : []));
 
 const toSubtrees = (bases: readonly (Der | undefined)[]): Subtrees => ({
-  dns: listContents(bases, NAME.dns).map((content) => content.toString('latin1')),
-  ip: listContents(bases, NAME.ip),
+  dns: listContents(bases, NAME_TAG.dns).map((content) => content.toString('latin1')),
+  ip: listContents(bases, NAME_TAG.ip),
 });
 
 function findNameError({ tag, content }: Der): string | undefined {
-  if (tag === NAME.dns && content.some((byte) => byte >= 0x80)) return 'x509: SAN dNSName is malformed';
-  const isAddress = tag !== NAME.ip || content.length === 4 || content.length === 16;
+  if (tag === NAME_TAG.dns && content.some((byte) => byte >= 0x80)) return 'x509: SAN dNSName is malformed';
+  const isAddress = tag !== NAME_TAG.ip || content.length === 4 || content.length === 16;
   return isAddress ? undefined : `x509: cannot parse IP address of length ${content.length}`;
 }
 
 /** The mask, which is the second half of a range, must be ones followed by zeros. */
 function findRangeError(base: Der | undefined): string | undefined {
-  if (base?.tag !== NAME.ip) return undefined;
+  if (base?.tag !== NAME_TAG.ip) return undefined;
   const { content } = base;
   if (content.length !== 8 && content.length !== 32)
     return `x509: IP constraint contained value of length ${content.length}`;

@@ -45,7 +45,10 @@ export const parseChain = (pem = ''): Certificate[] => (pem.trim() === '' ? [] :
 /** @throws WizardError `bad-input` when the bytes are not a certificate */
 export const parseCertificate = (der: Buffer): Certificate => parseLatin1(der.toString('latin1'));
 
-/** A cluster shows the same few certificates on every connection and in its files; parsing one takes milliseconds on a Pi. */
+/**
+ * Parses DER given as a Latin-1 string, which serves as the cache key. A cluster presents the same few certificates
+ * again and again, and parsing one takes milliseconds on a Pi.
+ */
 const parseLatin1 = memoizeRecent(200, (text: string): Certificate => {
   const der = Buffer.from(text, 'latin1');
   try {
@@ -70,6 +73,7 @@ function readFields(der: Buffer, x509: X509Certificate, publicKey: KeyObject): C
   const rawIssuer = expectTag(issuer, TAG.sequence).raw;
   const rawSubject = expectTag(subject, TAG.sequence).raw;
   const signatureId = readOid(readSequence(innerAlgorithm)[0]);
+  // `[3]` holds the extensions.
   const extensionField = optional.find(({ tag }) => tag === 0xa3);
   const { info, ...extensions } = readExtensions(extensionField ? readSequence(extensionField.content) : []);
   const selfSigned = rawIssuer.equals(rawSubject) && isSignedBy(x509, publicKey);
@@ -121,7 +125,7 @@ export const toCertificatePem = (...certificates: Certificate[]): string =>
 /** False also for a key of another type than the signature's. */
 export const isSignedBy = (x509: X509Certificate, publicKey: KeyObject): boolean => getVerifier(x509)(publicKey);
 
-/** Plans and diagnoses check the same few signatures many times. */
+/** Caches each signature check by certificate and key, because plans and diagnoses repeat the same few many times. */
 const getVerifier = memoizeWeakly((x509: X509Certificate) =>
   memoizeWeakly((publicKey: KeyObject) => {
     try {

@@ -36,41 +36,51 @@ export function buildChains({ leaf, now, ...input }: ChainInput): {
   // A certificate that is itself in the pool is trusted without a CA.
   if (pools.root.some(({ info }) => info.fingerprint === leaf.info.fingerprint))
     return { chains: [[leaf]], problems: [] };
-  const problems: VerifyProblem[] = [];
-  let checks = 0;
+  const search: ChainSearch = { pools, now, problems: [], signatureChecks: 0 };
+  const { chains, error } = extendChain(search, [leaf], leaf);
+  return { chains, problems: error ? [error, ...search.problems] : [] };
+}
 
-  const extend = (chain: readonly Certificate[]): Chains => {
-    const child = chain.at(-1) ?? leaf;
-    const chains: Certificate[][] = [];
-    let error: VerifyProblem | undefined;
-    let hint: { problem: VerifyProblem; candidate: Certificate } | undefined;
-    for (const place of ['root', 'intermediate'] as const) {
-      for (const candidate of listCandidates(child, pools[place])) {
-        checks += 1;
-        if (checks > MAX_SIGNATURE_CHECKS)
-          return chains.length > 0 ? { chains } : { chains, error: tooManyChecks(child) };
-        if (!isGoKey(candidate) || isIn(candidate, chain)) continue;
-        const signature = findSignatureProblem(child, candidate);
-        // As in Go, an unfit issuer is the error itself, a wrong signature only a hint in "unknown authority".
-        if (signature === undefined) error = findValidityProblem(candidate, place, chain, now);
-        const problem = signature ?? error;
-        if (problem) {
-          problems.push(problem);
-          hint ??= { problem, candidate };
-        } else if (place === 'root') {
-          chains.push([...chain, candidate]);
-        } else {
-          const above = extend([...chain, candidate]);
-          error = above.error;
-          chains.push(...above.chains);
-        }
-      }
+/** The state that all levels of one search share. */
+interface ChainSearch {
+  pools: Record<'root' | 'intermediate', Certificate[]>;
+  now: number;
+  /** Why each rejected issuer was rejected. */
+  problems: VerifyProblem[];
+  signatureChecks: number;
+}
+
+/** Tries every possible issuer of `child`, the last certificate of the chain so far, roots first. */
+function extendChain(search: ChainSearch, chain: readonly Certificate[], child: Certificate): Chains {
+  const candidates = (['root', 'intermediate'] as const).flatMap((place) =>
+    listCandidates(child, search.pools[place]).map((candidate) => ({ place, candidate })),
+  );
+  const chains: Certificate[][] = [];
+  let error: VerifyProblem | undefined;
+  let hint: { problem: VerifyProblem; candidate: Certificate } | undefined;
+  for (const { place, candidate } of candidates) {
+    search.signatureChecks += 1;
+    if (search.signatureChecks > MAX_SIGNATURE_CHECKS) {
+      error = createTooManyChecksProblem(child);
+      break;
     }
-    return chains.length > 0 ? { chains } : { chains, error: error ?? createUnknownAuthority(child, hint) };
-  };
-
-  const { chains, error } = extend([leaf]);
-  return { chains, problems: error ? [error, ...problems] : [] };
+    if (!isGoKey(candidate) || isInChain(candidate, chain)) continue;
+    const signatureProblem = findSignatureProblem(child, candidate);
+    // As in Go, an unfit issuer is the error itself, a wrong signature only a hint in "unknown authority".
+    if (signatureProblem === undefined) error = findValidityProblem(candidate, place, chain, search.now);
+    const problem = signatureProblem ?? error;
+    if (problem) {
+      search.problems.push(problem);
+      hint ??= { problem, candidate };
+    } else if (place === 'root') {
+      chains.push([...chain, candidate]);
+    } else {
+      const longer = extendChain(search, [...chain, candidate], candidate);
+      error = longer.error;
+      chains.push(...longer.chains);
+    }
+  }
+  return chains.length > 0 ? { chains } : { chains, error: error ?? createUnknownAuthority(child, hint) };
 }
 
 /** Go's order: matching key identifiers, then CAs where one side has none, then the rest. */
@@ -82,8 +92,11 @@ function listCandidates(child: Certificate, pool: readonly Certificate[]): Certi
   return pool.filter(({ rawSubject }) => rawSubject.equals(child.rawIssuer)).sort((a, b) => rank(a) - rank(b));
 }
 
-/** Compares subject, key and names, which ends the search among CAs that signed each other. */
-function isIn(candidate: Certificate, chain: readonly Certificate[]): boolean {
+/**
+ * Whether the chain already has a certificate with this subject, key and SANs. That ends the search among CAs that
+ * signed each other.
+ */
+function isInChain(candidate: Certificate, chain: readonly Certificate[]): boolean {
   return chain.some(
     ({ rawSubject, info, rawSan }) =>
       rawSubject.equals(candidate.rawSubject) &&
@@ -98,13 +111,13 @@ function createUnknownAuthority(
   hint: { problem: VerifyProblem; candidate: Certificate } | undefined,
 ): VerifyProblem {
   const { info, rawIssuer } = child;
-  const go = 'x509: certificate signed by unknown authority';
+  const goMessage = 'x509: certificate signed by unknown authority';
   if (hint === undefined) {
     const issuer = cleanLine(getAttribute(rawIssuer, OID.commonName) ?? info.issuer);
     const text = info.selfSigned
       ? t`is self-signed and is not a trusted certificate.`
       : t`was signed by "${issuer}", which is not a trusted certificate.`;
-    return createProblem(child, 'unknown-authority', text, go);
+    return createProblem(child, 'unknown-authority', text, goMessage);
   }
   const { problem, candidate } = hint;
   const { commonName, organization, serial } = candidate.info;
@@ -113,11 +126,11 @@ function createUnknownAuthority(
     child,
     'unknown-authority',
     t`was not signed by any trusted certificate; one has the right name, but: ${problem.message}`,
-    `${go} (possibly because of ${JSON.stringify(problem.go)} while trying to verify candidate authority certificate ${name})`,
+    `${goMessage} (possibly because of ${JSON.stringify(problem.go)} while trying to verify candidate authority certificate ${name})`,
   );
 }
 
-const tooManyChecks = (certificate: Certificate): VerifyProblem =>
+const createTooManyChecksProblem = (certificate: Certificate): VerifyProblem =>
   createProblem(
     certificate,
     'too-many-checks',

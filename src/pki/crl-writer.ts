@@ -23,7 +23,7 @@ export function writeCrl(issuer: string, revoked: readonly { serial: string; at:
   return toDer(sequence(list, algorithm(), bitString(Buffer.of())));
 }
 
-/** Serial numbers are positive: a first byte from 80 on needs a zero before it. */
+/** DER integers are signed, so a serial number that starts with 0x80 or more needs a leading zero byte. */
 function toInteger(serial: string): Buffer {
   const bytes = Buffer.from(serial.length % 2 === 0 ? serial : `0${serial}`, 'hex');
   return (bytes[0] ?? 0) < 0x80 ? bytes : Buffer.concat([Buffer.of(0), bytes]);

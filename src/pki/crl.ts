@@ -15,14 +15,14 @@ import { formatName } from './distinguished-name.ts';
 /** etcd reads the CRL on every handshake, so real lists are smaller. */
 const MAX_SERIALS = 10_000;
 
-/** Of a revocation list; times in epoch milliseconds. */
+/** The content of a revocation list. Times are epoch milliseconds. */
 export interface Crl {
   version?: number;
   issuer: string;
   thisUpdate: number;
   nextUpdate?: number;
   serials: string[];
-  /** It has more than these. */
+  /** The list has more serial numbers than were read. */
   isCut?: true;
 }
 
@@ -54,6 +54,7 @@ function readSerial(entry: Der): string {
   readTime(revokedAt);
   const { content } = expectTag(serial, TAG.integer);
   const [first, second = 0x80] = content;
+  // DER forbids an empty integer, and a leading zero that the next byte does not need.
   if (first === undefined || (first === 0 && second < 0x80)) throw new DerError('a bad integer');
   return formatSerial(content);
 }

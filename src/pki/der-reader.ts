@@ -30,18 +30,18 @@ export class DerError extends Error {}
 
 /** Splits bytes into consecutive elements. @throws DerError */
 export function readElements(bytes: Buffer): Der[] {
-  const found: Der[] = [];
+  const elements: Der[] = [];
   for (let offset = 0; offset < bytes.length; ) {
-    const element = elementAt(bytes, offset);
-    found.push(element);
+    const element = readElementAt(bytes, offset);
+    elements.push(element);
     offset += element.raw.length;
   }
-  return found;
+  return elements;
 }
 
 /** Reads bytes that are exactly one element. @throws DerError when it is cut off, followed by more, or has another tag */
 export function readElement(bytes: Buffer, tag?: number): Der {
-  const element = elementAt(bytes, 0);
+  const element = readElementAt(bytes, 0);
   if (element.raw.length !== bytes.length) throw new DerError('trailing bytes');
   return tag === undefined ? element : expectTag(element, tag);
 }
@@ -60,18 +60,24 @@ export const readSequence = (source: Der | Buffer | undefined): Der[] =>
 /** Reads an OCTET STRING. @throws DerError */
 export const readOctets = (element: Der | undefined): Buffer => expectTag(element, TAG.octetString).content;
 
-function elementAt(bytes: Buffer, offset: number): Der {
+/** DER requires the shortest encoding: this is the smallest length that needs so many extra bytes. */
+function getSmallestLength(extraLengthBytes: number): number {
+  if (extraLengthBytes === 0) return 0;
+  return extraLengthBytes === 1 ? 0x80 : 2 ** (8 * (extraLengthBytes - 1));
+}
+
+function readElementAt(bytes: Buffer, offset: number): Der {
   const tag = bytes[offset];
-  const first = bytes[offset + 1];
-  if (tag === undefined || first === undefined) throw new DerError('cut off');
+  const firstLengthByte = bytes[offset + 1];
+  if (tag === undefined || firstLengthByte === undefined) throw new DerError('cut off');
   if ((tag & 0x1f) === 0x1f) throw new DerError('a multi-byte tag');
-  const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
+  const extraLengthBytes = firstLengthByte < 0x80 ? 0 : firstLengthByte & 0x7f;
   // 0x80 is BER's indefinite length. Four length bytes cover 4 GiB, more than any file read here.
-  if (first === 0x80 || lengthBytes > 4 || offset + 2 + lengthBytes > bytes.length) throw new DerError('a bad length');
-  const length = lengthBytes === 0 ? first : bytes.readUIntBE(offset + 2, lengthBytes);
-  if (length < (lengthBytes <= 1 ? (lengthBytes === 0 ? 0 : 0x80) : 2 ** (8 * (lengthBytes - 1))))
-    throw new DerError('a non-minimal length');
-  const start = offset + 2 + lengthBytes;
+  if (firstLengthByte === 0x80 || extraLengthBytes > 4 || offset + 2 + extraLengthBytes > bytes.length)
+    throw new DerError('a bad length');
+  const length = extraLengthBytes === 0 ? firstLengthByte : bytes.readUIntBE(offset + 2, extraLengthBytes);
+  if (length < getSmallestLength(extraLengthBytes)) throw new DerError('a non-minimal length');
+  const start = offset + 2 + extraLengthBytes;
   if (start + length > bytes.length) throw new DerError('cut off');
   return { tag, content: bytes.subarray(start, start + length), raw: bytes.subarray(offset, start + length) };
 }
@@ -89,9 +95,10 @@ export function readOid(element: Der | undefined): string {
     arcs.push(arc);
     arc = 0n;
   }
-  const [head = 0n, ...rest] = arcs;
-  const top = head < 80n ? head / 40n : 2n;
-  return [top, head - top * 40n, ...rest].join('.');
+  // The first two arcs are stored as one number: 40 times the first, plus the second.
+  const [combinedArcs = 0n, ...rest] = arcs;
+  const firstArc = combinedArcs < 80n ? combinedArcs / 40n : 2n;
+  return [firstArc, combinedArcs - firstArc * 40n, ...rest].join('.');
 }
 
 /** Reads a non-negative INTEGER of at most five bytes. @throws DerError */

@@ -15,10 +15,12 @@ export function countDaysLeft(notAfter: number, now: number): number {
 type Dates = Readonly<Record<'notBefore' | 'notAfter', number>>;
 
 /** By Go's rule (crypto/x509, Certificate.isValid): both limits are inside. @param now epoch milliseconds, by the verifier's clock */
-export const getValidity = ({ notBefore, notAfter }: Dates, now: number): 'not-yet-valid' | 'valid' | 'expired' =>
-  now < notBefore ? 'not-yet-valid' : now > notAfter ? 'expired' : 'valid';
+export function getValidity({ notBefore, notAfter }: Dates, now: number): 'not-yet-valid' | 'valid' | 'expired' {
+  if (now < notBefore) return 'not-yet-valid';
+  return now > notAfter ? 'expired' : 'valid';
+}
 
-/** Used share of a certificate's life. */
+/** The share of a certificate's lifetime that has passed: 0 at its start, 1 at its end. */
 export const getLifeShare = ({ notBefore, notAfter }: Dates, now: number): number =>
   (now - notBefore) / Math.max(1, notAfter - notBefore);
 
@@ -26,31 +28,31 @@ export const getLifeShare = ({ notBefore, notAfter }: Dates, now: number): numbe
  * Fraction of its lifetime after which a certificate is due for renewal. A CA is due later; certificates below it
  * cannot outlive it.
  */
-const DUE = { leaf: 2 / 3, ca: 0.9 } as const;
+const DUE_AT_SHARE = { leaf: 2 / 3, ca: 0.9 } as const;
 
 export const isRenewalDue = (info: Dates & { isCa: boolean }, now: number): boolean =>
-  getLifeShare(info, now) >= (info.isCa ? DUE.ca : DUE.leaf);
+  getLifeShare(info, now) >= (info.isCa ? DUE_AT_SHARE.ca : DUE_AT_SHARE.leaf);
 
 /** When {@link isRenewalDue} becomes true. Epoch milliseconds. */
 export const getDueTime = ({ notBefore, notAfter, isCa }: Dates & { isCa: boolean }): number =>
-  notBefore + (notAfter - notBefore) * (isCa ? DUE.ca : DUE.leaf);
+  notBefore + (notAfter - notBefore) * (isCa ? DUE_AT_SHARE.ca : DUE_AT_SHARE.leaf);
 
 /** Certificates with a shorter life need a timer: manual renewal is forgotten too easily. */
 export const SHORT_LIFE_DAYS = 45;
 
 /** Warn about an expiry from this many days on. */
-const EXPIRY_DAYS = 30;
+const EXPIRY_WARNING_DAYS = 30;
 
 /**
  * Whether to warn about the remaining days. Short-lived certificates (Vault issues them for hours or days) get a
  * warning only once they are due for renewal.
  */
 export const isExpiryNear = (daysLeft: number, isShortLived = false): boolean =>
-  daysLeft <= EXPIRY_DAYS && !isShortLived;
+  daysLeft <= EXPIRY_WARNING_DAYS && !isShortLived;
 
 /** True if few days are left of a certificate that is not yet due for renewal. */
 export const isShortLived = (info: Dates & { isCa: boolean }, now: number): boolean =>
-  countDaysLeft(info.notAfter, now) <= EXPIRY_DAYS && !isRenewalDue(info, now);
+  countDaysLeft(info.notAfter, now) <= EXPIRY_WARNING_DAYS && !isRenewalDue(info, now);
 
 /**
  * True if automatic renewal on the host has replaced this certificate. A host renews all its certificates together, so

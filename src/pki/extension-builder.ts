@@ -51,6 +51,7 @@ export function subjectAltName(dnsNames: readonly string[], ipAddresses: readonl
       throw new WizardError('pki', t`A certificate cannot include the DNS name ${JSON.stringify(name)}.`, {
         why: t`DNS names in certificates must be ASCII. Use the "xn--" form for internationalized names.`,
       });
+    // In a GeneralName, `[2]` is a DNS name and `[7]` an IP address.
     return taggedBytes(2, Buffer.from(name, 'latin1'));
   });
   const ips = ipAddresses.map((address) => {

@@ -14,13 +14,13 @@ const MAX_ATTEMPTS = 1000;
 /** @param text decoded as latin1 */
 export function decodePemBlocks(text: string): PemBlock[] {
   const blocks: PemBlock[] = [];
-  let rest = 0;
+  let offset = 0;
   for (let tries = 0; tries < MAX_ATTEMPTS; tries++) {
-    const label = text.startsWith(BEGIN, rest) ? rest + BEGIN.length : findNextLabel(text, rest);
+    const label = text.startsWith(BEGIN, offset) ? offset + BEGIN.length : findNextLabel(text, offset);
     if (label === undefined) break;
-    const tried = readBlockAt(text, label);
-    if (tried.block) blocks.push(tried.block);
-    rest = tried.rest;
+    const result = readBlockAt(text, label);
+    if (result.block) blocks.push(result.block);
+    offset = result.rest;
   }
   return blocks;
 }
@@ -35,9 +35,9 @@ function findNextLabel(text: string, from: number): number | undefined {
 function readLineAt(text: string, from: number): { line: string; next: number } {
   const end = text.indexOf('\n', from);
   const stop = end < 0 ? text.length : end;
-  let bare = end > from && text[stop - 1] === '\r' ? stop - 1 : stop;
-  while (bare > from && (text[bare - 1] === ' ' || text[bare - 1] === '\t')) bare--;
-  return { line: text.slice(from, bare), next: end < 0 ? stop : stop + 1 };
+  let contentEnd = end > from && text[stop - 1] === '\r' ? stop - 1 : stop;
+  while (contentEnd > from && (text[contentEnd - 1] === ' ' || text[contentEnd - 1] === '\t')) contentEnd--;
+  return { line: text.slice(from, contentEnd), next: end < 0 ? stop : stop + 1 };
 }
 
 /** @param from offset after "-----BEGIN " */
@@ -55,18 +55,21 @@ function readBlockAt(text: string, from: number): { block?: PemBlock; rest: numb
     body = next;
   }
   // A block without headers may be empty, with END on the next line.
-  const empty = headers.length === 0 && text.startsWith(END, body);
-  const found = empty ? body : text.indexOf(`\n${END}`, body);
+  const isEmpty = headers.length === 0 && text.startsWith(END, body);
+  const found = isEmpty ? body : text.indexOf(`\n${END}`, body);
   // Later blocks have no END either.
   if (found < 0) return { rest: text.length };
-  const end = empty ? found : found + 1;
+  const end = isEmpty ? found : found + 1;
   const trailer = readLineAt(text, end + END.length);
-  const whole = trailer.line === `${label}${DASHES}` && !hasBetween(text, '-', body, found);
-  const der = whole ? decodeBase64(text.slice(body, found)) : undefined;
+  const isWellFormed = trailer.line === `${label}${DASHES}` && !hasBetween(text, '-', body, found);
+  const der = isWellFormed ? decodeBase64(text.slice(body, found)) : undefined;
   return der === undefined ? { rest: body } : { block: { label, der, headers }, rest: trailer.next };
 }
 
-/** Stops at the first hit: avoids scanning up to a far END for each BEGIN. */
+/**
+ * Whether the range contains the text. The search stops at the first hit, so that it does not scan up to a distant END
+ * for each BEGIN.
+ */
 function hasBetween(text: string, sought: string, from: number, to: number): boolean {
   const found = text.indexOf(sought, from);
   return found >= 0 && found < to;
@@ -74,8 +77,8 @@ function hasBetween(text: string, sought: string, from: number, to: number): boo
 
 /** Go's decoder ignores line breaks; encoding/pem also removes spaces. */
 function decodeBase64(text: string): Buffer | undefined {
-  const bare = text.replace(/[ \t\r\n]+/g, '');
-  return isBase64(bare) ? Buffer.from(bare, 'base64') : undefined;
+  const compact = text.replace(/[ \t\r\n]+/g, '');
+  return isBase64(compact) ? Buffer.from(compact, 'base64') : undefined;
 }
 
 /** Complete groups of four, with nothing after the padding. */

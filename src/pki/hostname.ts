@@ -14,32 +14,34 @@ export interface Names {
 export function isValidForHost({ dnsNames, ipAddresses }: Names, name: string): boolean {
   const address = stripBrackets(name);
   if (parseIp(address)) return ipAddresses.some((candidate) => normalizeIp(candidate) === normalizeIp(address));
-  const host = lower(name);
-  const labels = hostLabels(host);
+  const host = toLowerAscii(name);
+  const labels = splitLabels(host);
   return dnsNames.some((pattern) =>
     // Only valid host names may match by wildcard or without their trailing dot; any other text must match exactly.
-    isHostname(host, false) && isHostname(pattern, true) ? labelsMatch(pattern, labels) : matchesExactly(pattern, host),
+    isHostname(host, false) && isHostname(pattern, true)
+      ? matchesLabels(pattern, labels)
+      : matchesExactly(pattern, host),
   );
 }
 
 /** True when the legacy common name would match: Go then reports that instead of the certificate's names. */
 export const isCommonNameMatch = (commonName: string, name: string): boolean =>
-  labelsMatch(commonName, hostLabels(lower(name)));
+  matchesLabels(commonName, splitLabels(toLowerAscii(name)));
 
 export const stripBrackets = (name: string): string => (/^\[.+\]$/.exec(name) ? name.slice(1, -1) : name);
 
 /** A wildcard replaces exactly the first label. */
-function labelsMatch(pattern: string, labels: readonly string[]): boolean {
-  const wanted = lower(pattern).split('.');
+function matchesLabels(pattern: string, labels: readonly string[]): boolean {
+  const patternLabels = toLowerAscii(pattern).split('.');
   return (
     pattern !== '' &&
-    wanted.length === labels.length &&
-    wanted.every((label, index) => (index === 0 && label === '*') || label === labels[index])
+    patternLabels.length === labels.length &&
+    patternLabels.every((label, index) => (index === 0 && label === '*') || label === labels[index])
   );
 }
 
 function matchesExactly(a: string, b: string): boolean {
-  return ![a, b].some((name) => name === '' || name === '.') && lower(a) === lower(b);
+  return ![a, b].some((name) => name === '' || name === '.') && toLowerAscii(a) === toLowerAscii(b);
 }
 
 function isHostname(text: string, isPattern: boolean): boolean {
@@ -51,5 +53,5 @@ function isHostname(text: string, isPattern: boolean): boolean {
 }
 
 /** ASCII only: Unicode's rules would make different names equal. */
-const lower = (text: string): string => text.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
-const hostLabels = (host: string): string[] => host.replace(/\.$/, '').split('.');
+const toLowerAscii = (text: string): string => text.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+const splitLabels = (host: string): string[] => host.replace(/\.$/, '').split('.');

@@ -11,20 +11,20 @@ export function parseIp(text: string): Buffer | undefined {
   if (family === 0) return undefined;
   if (family === 4) return Buffer.from(text.split('.').map(Number));
   // The last 32 bits may be written as IPv4.
-  const plain = text.replace(/(\d+)\.(\d+)\.(\d+)\.(\d+)$/, (_, ...octets: string[]) => {
+  const hexOnly = text.replace(/(\d+)\.(\d+)\.(\d+)\.(\d+)$/, (_, ...octets: string[]) => {
     const [a = 0, b = 0, c = 0, d = 0] = octets.slice(0, 4).map(Number);
     return `${(a * 256 + b).toString(16)}:${(c * 256 + d).toString(16)}`;
   });
-  const [head = '', tail] = plain.split('::');
-  const groups = (part: string) => (part === '' ? [] : part.split(':'));
-  const left = groups(head);
-  const right = tail === undefined ? [] : groups(tail);
+  const [head = '', tail] = hexOnly.split('::');
+  const splitGroups = (part: string) => (part === '' ? [] : part.split(':'));
+  const left = splitGroups(head);
+  const right = tail === undefined ? [] : splitGroups(tail);
   const zeros = new Array<string>(8 - left.length - right.length).fill('0');
   const bytes = Buffer.from([...left, ...zeros, ...right].map((group) => group.padStart(4, '0')).join(''), 'hex');
-  return bytes.subarray(0, 12).equals(MAPPED) ? bytes.subarray(12) : bytes;
+  return bytes.subarray(0, 12).equals(IPV4_MAPPED_PREFIX) ? bytes.subarray(12) : bytes;
 }
 
-const MAPPED = Buffer.from('00000000000000000000ffff', 'hex');
+const IPV4_MAPPED_PREFIX = Buffer.from('00000000000000000000ffff', 'hex');
 
 /** Formats 4 or 16 bytes, IPv6 in its shortest form; undefined for any other length. */
 export function formatIp(bytes: Uint8Array): string | undefined {
@@ -35,8 +35,8 @@ export function formatIp(bytes: Uint8Array): string | undefined {
 }
 
 /**
- * Gives every spelling of an address the same form, so that strings can be compared. Returns any other text unchanged. Plans compare the
- * addresses of all pairs of hosts.
+ * Gives every spelling of an address the same form, so that strings can be compared. Any other text is returned
+ * unchanged. The results are cached, because a plan compares the addresses of all pairs of hosts.
  */
 export const normalizeIp = memoizeRecent(1000, (text: string): string => {
   const bytes = parseIp(text);

@@ -23,17 +23,17 @@ export function findConstraintViolation(chain: readonly NamedCertificate[]): str
     for (const { nameConstraints } of chain.slice(index + 1)) {
       if (nameConstraints === undefined) continue;
       const { permitted, excluded } = nameConstraints;
-      const rules = [permitted, excluded].reduce((sum, { dns, ip }) => sum + dns.length + ip.length, 0);
-      if (rules * (info.dnsNames.length + info.ipAddresses.length) > MAX_COMPARISONS)
+      const ruleCount = [permitted, excluded].reduce((sum, { dns, ip }) => sum + dns.length + ip.length, 0);
+      if (ruleCount * (info.dnsNames.length + info.ipAddresses.length) > MAX_COMPARISONS)
         return `more than ${MAX_COMPARISONS} comparisons of names with constraints`;
       const [violation] = [
         ...info.ipAddresses.map((address) =>
-          checkName('IP address', address, permitted.ip, excluded.ip, inRange, formatRange),
+          checkName('IP address', address, permitted.ip, excluded.ip, isInRange, formatRange),
         ),
         ...info.dnsNames.map((name) =>
           isDomain(name)
             ? checkName('DNS name', name, permitted.dns, excluded.dns, coversName, String)
-            : `x509: cannot parse dnsName ${quoted(name)}`,
+            : `x509: cannot parse dnsName ${quoteName(name)}`,
         ),
       ].filter((each) => each !== undefined);
       if (violation !== undefined) return violation;
@@ -47,28 +47,30 @@ function checkName<Rule>(
   name: string,
   permitted: readonly Rule[],
   excluded: readonly Rule[],
-  covers: (rule: Rule, name: string, permits: boolean) => boolean,
-  text: (rule: Rule) => string,
+  covers: (rule: Rule, name: string, isPermitRule: boolean) => boolean,
+  formatRule: (rule: Rule) => string,
 ): string | undefined {
   if (permitted.length > 0 && !permitted.some((rule) => covers(rule, name, true)))
-    return `${kind} ${quoted(name)} is not permitted by any constraint`;
-  const hit = excluded.find((rule) => covers(rule, name, false));
-  return hit === undefined ? undefined : `${kind} ${quoted(name)} is excluded by constraint ${quoted(text(hit))}`;
+    return `${kind} ${quoteName(name)} is not permitted by any constraint`;
+  const excludingRule = excluded.find((rule) => covers(rule, name, false));
+  return excludingRule === undefined
+    ? undefined
+    : `${kind} ${quoteName(name)} is excluded by constraint ${quoteName(formatRule(excludingRule))}`;
 }
 
 /** `home` covers home and pi1.home; `.home` covers pi1.home only; an empty rule covers everything. */
-function coversName(rule: string, name: string, permits: boolean): boolean {
-  const [wanted, host] = [rule.toLowerCase(), name.toLowerCase()];
-  if (wanted === '') return true;
-  if (host === wanted || (host.endsWith(wanted) && (wanted.startsWith('.') || host.at(-wanted.length - 1) === '.')))
-    return true;
+function coversName(rule: string, name: string, isPermitRule: boolean): boolean {
+  const [constraint, host] = [rule.toLowerCase(), name.toLowerCase()];
+  if (constraint === '') return true;
+  if (host === constraint) return true;
+  const isAtLabelBoundary = constraint.startsWith('.') || host.at(-constraint.length - 1) === '.';
+  if (host.endsWith(constraint) && isAtLabelBoundary) return true;
+  if (isPermitRule || !host.startsWith('*.') || !constraint.includes('.')) return false;
   // A wildcard that covers the excluded name is excluded too.
-  return (
-    !permits && host.startsWith('*.') && wanted.includes('.') && host.slice(1) === wanted.slice(wanted.indexOf('.'))
-  );
+  return host.slice(1) === constraint.slice(constraint.indexOf('.'));
 }
 
-function inRange(range: Buffer, address: string): boolean {
+function isInRange(range: Buffer, address: string): boolean {
   const bytes = parseIp(address);
   const size = range.length / 2;
   return (
@@ -88,4 +90,4 @@ function formatRange(range: Buffer): string {
 const isDomain = (name: string): boolean =>
   name === '' || name.split('.').every((label) => /^[\x21-\x7e]+$/.test(label));
 
-const quoted = (text: string): string => JSON.stringify(text);
+const quoteName = (name: string): string => JSON.stringify(name);

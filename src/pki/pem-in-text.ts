@@ -1,9 +1,12 @@
 /** Restores PEM and base64 that other programs or mails have reformatted. */
 
-const MARK = /(-----(?:BEGIN|END) [A-Z0-9 ]{1,64}-----)/;
-const JOINED = /-----END [A-Z0-9 ]{1,64}----------BEGIN /;
+const MARKER = /(-----(?:BEGIN|END) [A-Z0-9 ]{1,64}-----)/;
+const JOINED_MARKERS = /-----END [A-Z0-9 ]{1,64}----------BEGIN /;
 const HEADER = /^[A-Za-z-]+: /;
-/** A SEQUENCE of 128 bytes or more, as every certificate and key, or "-----BEGIN", in base64. */
+/**
+ * Base64 that starts like a certificate or key: "MI" is a DER SEQUENCE of 128 bytes or more, and "LS0t…" is
+ * "-----BEGIN".
+ */
 const BASE64 = /^(?:MI|LS0tLS1CRUdJTi)[A-Za-z0-9+/]{100,}={0,2}$/;
 
 /**
@@ -11,14 +14,14 @@ const BASE64 = /^(?:MI|LS0tLS1CRUdJTi)[A-Za-z0-9+/]{100,}={0,2}$/;
  * breaks. Intact PEM is unchanged.
  */
 export function restoreMarks(text: string): string {
-  const isWhole = text.split(/\r\n|\n|\r/).every((line) => {
-    const parts = line.trim().split(MARK);
+  const hasMarkersOnOwnLines = text.split(/\r\n|\n|\r/).every((line) => {
+    const parts = line.trim().split(MARKER);
     return parts.length === 1 || (parts.length === 3 && parts[0] === '' && parts[2] === '');
   });
-  // A line break is missing between two files: the reader names that line.
-  if ((isWhole && !text.includes('=3D')) || JOINED.test(text)) return text;
+  // "=3D" is an "=" in a mail's source. Joined markers are left for readPem, whose error names their line.
+  if ((hasMarkersOnOwnLines && !text.includes('=3D')) || JOINED_MARKERS.test(text)) return text;
   return unescapeBreaks(text)
-    .split(MARK)
+    .split(MARKER)
     .map((part, index, parts) => (parts[index - 1]?.startsWith('-----BEGIN ') ? cleanBody(part) : part))
     .join('\n');
 }
@@ -26,7 +29,7 @@ export function restoreMarks(text: string): string {
 const cleanBody = (body: string): string =>
   body
     .split('\n')
-    // Quote marks, tags of a web page, and "=" as the source of a mail has it.
+    // Removes a mail's ">" quote marks and HTML tags, and decodes the "=3D" of a mail's source.
     .map((line) => line.replace(/^[>\s]+|<\/?[a-z][^<>]{0,80}>/gi, '').replace(/=3D/g, '='))
     .map((line) => (HEADER.test(line) ? line : line.replace(/\s/g, '')))
     .join('\n');

@@ -28,48 +28,67 @@ export function readPem(text: string, what = 'certificate'): PemBlock[] {
     );
   if (text.trim() === '') throw createPemError(t`The ${what} file is empty.`);
   const blocks: PemBlock[] = [];
-  let open: { label: string; line: number; headers: string[]; body: string[] } | undefined;
-  for (const [index, raw] of text
-    .replace(/^\ufeff/, '')
-    .split(/\r\n|\n|\r/)
-    .entries()) {
-    const line = raw.trim();
+  let open: OpenBlock | undefined;
+  const lines = text.replace(/^\ufeff/, '').split(/\r\n|\n|\r/);
+  for (const [index, rawLine] of lines.entries()) {
+    const line = rawLine.trim();
+    const lineNumber = index + 1;
+    assertMarkersApart(line, lineNumber);
     const [, side, label = ''] = MARKER.exec(line) ?? [];
-    if (/-----END [A-Z0-9 ]{1,64}----------BEGIN /.test(line))
-      throw createPemError(
-        t`Line ${index + 1} ends one block and begins the next.`,
-        t`The line break between them is missing. This happens when files without a trailing newline are concatenated.`,
-      );
-    if (side === undefined) {
-      if (open && line !== '') (/^[A-Za-z-]+: /.test(line) ? open.headers : open.body).push(line);
-      continue;
-    }
     if (side === 'BEGIN') {
       if (open)
-        throw createPemError(
-          t`The ${open.label} that starts on line ${open.line} has no END line.`,
-          t`Another block starts on line ${index + 1}: the file is truncated or was concatenated incorrectly.`,
+        throw createUnclosedError(
+          open,
+          t`Another block starts on line ${lineNumber}: the file is truncated or was concatenated incorrectly.`,
         );
-      open = { label, line: index + 1, headers: [], body: [] };
-    } else {
-      if (open?.label !== label)
-        throw createPemError(
-          t`Line ${index + 1} has END ${label} without a matching BEGIN line.`,
-          t`The file is corrupt or was concatenated incorrectly.`,
-        );
-      blocks.push({ label, der: decode(open.body.join(''), label, open.line), headers: open.headers });
+      open = { label, line: lineNumber, headers: [], body: [] };
+    } else if (side === 'END') {
+      blocks.push(closeBlock(open, label, lineNumber));
       open = undefined;
       if (blocks.length > MAX_BLOCKS) throw createPemError(t`The file contains more than ${MAX_BLOCKS} PEM blocks.`);
+    } else if (open && line !== '') {
+      addLine(open, line);
     }
   }
-  if (open)
-    throw createPemError(
-      t`The ${open.label} that starts on line ${open.line} has no END line.`,
-      t`The file is truncated.`,
-    );
+  if (open) throw createUnclosedError(open, t`The file is truncated.`);
   if (blocks.length === 0) throw createNoBlocksError(text, what);
   return blocks;
 }
+
+/** A block whose END line has not been read yet. */
+interface OpenBlock {
+  label: string;
+  /** The number of its BEGIN line. */
+  line: number;
+  headers: string[];
+  body: string[];
+}
+
+function addLine(open: OpenBlock, line: string): void {
+  if (/^[A-Za-z-]+: /.test(line)) open.headers.push(line);
+  else open.body.push(line);
+}
+
+/** @param label of the END line */
+function closeBlock(open: OpenBlock | undefined, label: string, lineNumber: number): PemBlock {
+  if (open?.label !== label)
+    throw createPemError(
+      t`Line ${lineNumber} has END ${label} without a matching BEGIN line.`,
+      t`The file is corrupt or was concatenated incorrectly.`,
+    );
+  return { label, der: decode(open.body.join(''), label, open.line), headers: open.headers };
+}
+
+function assertMarkersApart(line: string, lineNumber: number): void {
+  if (/-----END [A-Z0-9 ]{1,64}----------BEGIN /.test(line))
+    throw createPemError(
+      t`Line ${lineNumber} ends one block and begins the next.`,
+      t`The line break between them is missing. This happens when files without a trailing newline are concatenated.`,
+    );
+}
+
+const createUnclosedError = (open: OpenBlock, why: string): WizardError =>
+  createPemError(t`The ${open.label} that starts on line ${open.line} has no END line.`, why);
 
 /** Reads every certificate as DER and skips other blocks. @throws WizardError `bad-input` when there is no certificate */
 export function readPemCertificates(text: string): [Buffer, ...Buffer[]] {

@@ -11,7 +11,10 @@ import { deriveKey } from './pkcs12-kdf.ts';
 
 /** More than any program writes. Limits the work on malicious files. */
 const MAX_ITERATIONS = 1_000_000;
-/** Bytes of the longest digest and key; each further block would cost all iterations again. */
+/**
+ * Limit for a derived key or a MAC, in bytes: that of the longest digest. Each further block would cost all iterations
+ * again.
+ */
 export const MAX_LENGTH = 64;
 
 export const HMACS: Readonly<Record<string, string>> = {
@@ -64,24 +67,26 @@ export function decryptContent(
   password: Buffer,
 ): Buffer {
   const [id, parameters] = readSequence(algorithm);
+  // In PBES2 the two parameters are the key derivation and the cipher. In the old schemes they are the salt and the
+  // iteration count.
   const [first, second] = readSequence(parameters);
   const scheme = readOid(id);
   if (scheme === OID.pbes2) {
     const [cipherId, iv] = readSequence(second);
-    const known = CIPHERS[readOid(cipherId)];
-    if (known === undefined)
+    const cipherInfo = CIPHERS[readOid(cipherId)];
+    if (cipherInfo === undefined)
       throw createUnreadableError(t`It is encrypted with an unknown cipher (${readOid(cipherId)}).`);
-    return decipher(known.cipher, derivePbkdf2(first, passphrase, known.length), readOctets(iv), encrypted);
+    return decipher(cipherInfo.cipher, derivePbkdf2(first, passphrase, cipherInfo.length), readOctets(iv), encrypted);
   }
-  const old = OLD_CIPHERS[scheme];
-  if (old === undefined) throw createUnreadableError(t`It uses an unknown encryption scheme (${scheme}).`);
+  const oldScheme = OLD_CIPHERS[scheme];
+  if (oldScheme === undefined) throw createUnreadableError(t`It uses an unknown encryption scheme (${scheme}).`);
   const options = { algorithm: 'sha1', password, salt: readOctets(first), iterations: readIterations(second) };
-  const key = deriveKey({ ...options, use: 'key', length: old.length });
+  const key = deriveKey({ ...options, use: 'key', length: oldScheme.length });
   const iv = deriveKey({ ...options, use: 'iv', length: 8 });
-  if (old.cipher === 'rc2') return decipherRc2(key, iv, encrypted);
+  if (oldScheme.cipher === 'rc2') return decipherRc2(key, iv, encrypted);
   // Two-key triple DES is three-key triple DES with the first key again.
-  const full = old.cipher === 'des-ede-cbc' ? Buffer.concat([key, key.subarray(0, 8)]) : key;
-  return decipher('des-ede3-cbc', full, iv, encrypted);
+  const tripleDesKey = oldScheme.cipher === 'des-ede-cbc' ? Buffer.concat([key, key.subarray(0, 8)]) : key;
+  return decipher('des-ede3-cbc', tripleDesKey, iv, encrypted);
 }
 
 function decipher(cipher: string, key: Buffer, iv: Buffer, encrypted: Buffer): Buffer {

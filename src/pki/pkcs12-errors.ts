@@ -7,7 +7,7 @@ export const createWrongPasswordError = (): WizardError =>
     next: [t`Try again; it is case-sensitive.`],
   });
 
-/** @param option of openssl, without which it cannot read the file either */
+/** @param option an option that the recommended openssl command needs for this file, followed by a space */
 export const createUnreadableError = (why: string, cause?: unknown, option = ''): WizardError =>
   new WizardError('bad-input', t`This PKCS#12 file cannot be read.`, {
     why,

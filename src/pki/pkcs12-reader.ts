@@ -39,10 +39,10 @@ export function openPkcs12(der: Buffer, passphrase: string): Pkcs12Content {
   try {
     const [version, authSafe, mac] = readSequence(berToDer(der));
     if (readSmallInteger(version) !== 3) throw createUnreadableError(t`It is not version 3.`);
-    const safe = readData(authSafe);
-    const password = mac === undefined ? encodePassword(passphrase) : checkPassword(mac, safe, passphrase);
+    const safeContents = readData(authSafe);
+    const password = mac === undefined ? encodePassword(passphrase) : checkPassword(mac, safeContents, passphrase);
     const content: Pkcs12Content = { certificates: [], keys: [] };
-    for (const info of readSequence(berToDer(safe))) {
+    for (const info of readSequence(berToDer(safeContents))) {
       const [type, wrapper] = readSequence(info);
       const contentType = readOid(type);
       if (contentType === OID.data) readBags(readData(info), passphrase, content);
@@ -75,7 +75,8 @@ function readData(info: Der | undefined): Buffer {
 function decryptData(wrapper: Der | undefined, passphrase: string, password: Buffer): Buffer {
   const [, encryptedContent] = readSequence(expectTag(wrapper, 0xa0).content);
   const [, algorithm, bytes] = readSequence(encryptedContent);
-  // An octet string by another tag. Programs that do not know its length beforehand write it in pieces.
+  // The encrypted content is an octet string tagged `[0]`: in one piece (0x80), or in several (0xa0) if the writer did
+  // not know its length.
   const encrypted =
     bytes?.tag === 0xa0 ? Buffer.concat(readElements(bytes.content).map(readOctets)) : expectTag(bytes, 0x80).content;
   return decryptContent(algorithm, encrypted, passphrase, password);
@@ -85,7 +86,7 @@ function decryptData(wrapper: Der | undefined, passphrase: string, password: Buf
  * Checks the MAC, which distinguishes a wrong password from damage.
  * @returns the encoded password: programs encode an empty one as two zero bytes or as none
  */
-function checkPassword(mac: Der, safe: Buffer, passphrase: string): Buffer {
+function checkPassword(mac: Der, safeContents: Buffer, passphrase: string): Buffer {
   const [digestInfo, salt, count] = readSequence(mac);
   const [algorithm, digest] = readSequence(digestInfo);
   const [id, parameters] = readSequence(algorithm);
@@ -109,12 +110,12 @@ function checkPassword(mac: Der, safe: Buffer, passphrase: string): Buffer {
           length: expected.length,
         });
   const candidates = [encodePassword(passphrase), ...(passphrase === '' ? [Buffer.alloc(0)] : [])];
-  const right = candidates.find((password) => {
-    const actual = createHmac(hash, deriveMacKey(password)).update(safe).digest();
+  const matchingPassword = candidates.find((password) => {
+    const actual = createHmac(hash, deriveMacKey(password)).update(safeContents).digest();
     return actual.length === expected.length && timingSafeEqual(actual, expected);
   });
-  if (right === undefined) throw createWrongPasswordError();
-  return right;
+  if (matchingPassword === undefined) throw createWrongPasswordError();
+  return matchingPassword;
 }
 
 /** @param depth how many more levels of bags in bags are read */

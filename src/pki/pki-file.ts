@@ -23,7 +23,7 @@ export interface PkiFile {
   hasRequest?: boolean;
 }
 
-const OTHERS: Readonly<Record<string, string>> = {
+const OTHER_CONTENT: Readonly<Record<string, string>> = {
   'CERTIFICATE REQUEST': t`a certificate signing request`,
   'NEW CERTIFICATE REQUEST': t`a certificate signing request`,
   'PUBLIC KEY': t`a public key`,
@@ -34,24 +34,24 @@ const OTHERS: Readonly<Record<string, string>> = {
 
 /** @throws WizardError `bad-input` that names what the file holds instead, or where it is damaged */
 export function readPkiFile(bytes: Buffer): PkiFile {
-  const found: PkiFile = { certificates: [], keys: [], pkcs12Files: [], others: [] };
+  const content: PkiFile = { certificates: [], keys: [], pkcs12Files: [], others: [] };
   for (const block of readBlocks(bytes)) {
     const { label, der } = block;
-    if (label === 'CERTIFICATE' || label === 'X509 CERTIFICATE') found.certificates.push(der);
+    if (label === 'CERTIFICATE' || label === 'X509 CERTIFICATE') content.certificates.push(der);
     // openssl's own form: the certificate, then its trust settings.
-    else if (label === 'TRUSTED CERTIFICATE') found.certificates.push(readElements(der)[0]?.raw ?? der);
-    else if (label === 'PKCS7' || label === 'CMS') found.certificates.push(...readPkcs7(der));
-    else if (label === 'PKCS12') found.pkcs12Files.push(der);
-    else if (label.endsWith('PRIVATE KEY')) found.keys.push(parseKeyBlock(block));
+    else if (label === 'TRUSTED CERTIFICATE') content.certificates.push(readElements(der)[0]?.raw ?? der);
+    else if (label === 'PKCS7' || label === 'CMS') content.certificates.push(...readPkcs7(der));
+    else if (label === 'PKCS12') content.pkcs12Files.push(der);
+    else if (label.endsWith('PRIVATE KEY')) content.keys.push(parseKeyBlock(block));
     else if (label !== 'EC PARAMETERS' && label !== 'DH PARAMETERS')
-      found.others.push(OTHERS[label] ?? t`a "${label}" block`);
-    if (label.endsWith('CERTIFICATE REQUEST')) found.hasRequest = true;
+      content.others.push(OTHER_CONTENT[label] ?? t`a "${label}" block`);
+    if (label.endsWith('CERTIFICATE REQUEST')) content.hasRequest = true;
   }
-  return found;
+  return content;
 }
 
 /** First bytes of Java's own keystores, JKS and JCEKS. Newer ones are PKCS#12 under the same name. */
-const KEYSTORES = ['feedfeed', 'cececece'];
+const KEYSTORE_MAGICS = ['feedfeed', 'cececece'];
 
 /** Other files that CA operators send, by their first bytes. */
 const ARCHIVES: readonly [start: string, what: string, command: string][] = [
@@ -65,6 +65,7 @@ const DOCUMENTS: readonly [start: string, what: string][] = [
   ['%PDF-', t`This is a PDF document.`],
 ];
 
+/** @throws WizardError `bad-input` for an archive or a document, from which the user has to extract the files first */
 function refuseContainer(bytes: Buffer): void {
   const start = bytes.toString('latin1', 0, 8);
   const isTar = bytes.toString('latin1', 257, 262) === 'ustar';
@@ -85,7 +86,7 @@ function refuseContainer(bytes: Buffer): void {
 
 function readBlocks(bytes: Buffer): PemBlock[] {
   refuseContainer(bytes);
-  if (KEYSTORES.includes(bytes.subarray(0, 4).toString('hex')))
+  if (KEYSTORE_MAGICS.includes(bytes.subarray(0, 4).toString('hex')))
     throw new WizardError('bad-input', t`This is a Java keystore (JKS).`, {
       why: t`Only Java can read it.`,
       next: [
@@ -96,8 +97,10 @@ function readBlocks(bytes: Buffer): PemBlock[] {
   const label = bytes.includes('-----BEGIN ') ? undefined : detectPemLabel(bytes);
   if (label !== undefined) return [{ label, der: bytes, headers: [] }];
   const text = decodeText(bytes);
-  const inside = text.includes('-----BEGIN ') ? [] : findBase64(text);
-  return inside.length > 0 ? inside.flatMap(readBlocks) : readPem(restoreMarks(text), t`certificate or key`);
+  const embeddedFiles = text.includes('-----BEGIN ') ? [] : findBase64(text);
+  return embeddedFiles.length > 0
+    ? embeddedFiles.flatMap(readBlocks)
+    : readPem(restoreMarks(text), t`certificate or key`);
 }
 
 const CONTENT_LABELS: Readonly<Record<string, string>> = {

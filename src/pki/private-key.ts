@@ -28,11 +28,13 @@ export function parseKeyBlock({ label, der, headers }: PemBlock): KeyFile {
     return createUnusableKey(t`It is in OpenSSH format.`, 'cp FILE FILE.pem && ssh-keygen -p -m PEM -f FILE.pem');
   const cipher = /^DEK-Info: ([A-Z0-9-]+)/m.exec(headers.join('\n'))?.[1];
   const encrypted = label === 'ENCRYPTED PRIVATE KEY' || cipher !== undefined;
-  const rewrite = 'openssl pkcs8 -topk8 -provider legacy -provider default -in FILE -out FILE.new';
+  const convertCommand = 'openssl pkcs8 -topk8 -provider legacy -provider default -in FILE -out FILE.new';
   if (cipher !== undefined && LEGACY_CIPHERS.test(cipher))
-    return createUnusableKey(t`It is encrypted with ${cipher}, which is obsolete.`, rewrite);
+    return createUnusableKey(t`It is encrypted with ${cipher}, which is obsolete.`, convertCommand);
   if (label === 'ENCRYPTED PRIVATE KEY' && LEGACY_SCHEMES.test(readScheme(der)))
-    return createUnusableKey(t`It uses obsolete encryption (DES or RC2).`, rewrite);
+    return createUnusableKey(t`It uses obsolete encryption (DES or RC2).`, convertCommand);
+  // Rebuilds the block for node:crypto. The headers of an old encrypted key go after the BEGIN line, followed by an
+  // empty line.
   const pem = toPem(label, der).replace('\n', `\n${headers.length > 0 ? `${headers.join('\n')}\n\n` : ''}`);
   return {
     encrypted,

@@ -12,7 +12,9 @@ const INSECURE: Readonly<Record<string, string>> = {
 
 export function findSignatureProblem(child: Certificate, parent: Certificate): VerifyProblem | undefined {
   const mayNotSign = 'x509: invalid signature: parent certificate cannot sign this kind of certificate';
-  if (parent.hasBasicConstraints ? !parent.info.isCa : parent.version === 3)
+  // Certificates before version 3 cannot have basic constraints, so Go lets them sign.
+  const lacksCaFlag = parent.hasBasicConstraints ? !parent.info.isCa : parent.version === 3;
+  if (lacksCaFlag)
     return createProblem(
       parent,
       'issuer-not-ca',
@@ -68,8 +70,14 @@ const GO_KEYS: Readonly<Record<string, { name: string; type: string; error: stri
 /** Whether Go can verify with keys of this type at all. */
 export const isGoKey = ({ publicKey }: Certificate): boolean => (publicKey.asymmetricKeyType ?? '') in GO_KEYS;
 
+/** Go's name for the type of key that makes such signatures. */
+function getGoKeyName(signatureAlgorithm: string): string {
+  if (signatureAlgorithm.startsWith('ecdsa')) return 'ECDSA';
+  return signatureAlgorithm === 'ED25519' ? 'Ed25519' : 'RSA';
+}
+
 function formatGoError(algorithm: string, { publicKey }: Certificate): string {
-  const needed = algorithm.startsWith('ecdsa') ? 'ECDSA' : algorithm === 'ED25519' ? 'Ed25519' : 'RSA';
+  const needed = getGoKeyName(algorithm);
   const key = GO_KEYS[publicKey.asymmetricKeyType ?? ''];
   return key?.name === needed
     ? key.error

@@ -1,7 +1,10 @@
-/** Certificates to issue, which plan decides on, and certificates that exist. */
+/** Types for the certificates that a plan wants issued, and for certificates that have been read. */
+
 import type { KeyAlgorithm } from '../profile/schema.ts';
 
-/** server: client port; peer: peer port, both ways; client: dials only. */
+/**
+ * `server` is presented on the client port, `peer` on the peer port in both directions, and `client` only when dialing.
+ */
 export type LeafRole = 'server' | 'peer' | 'client';
 /** The trust anchor that signs: for clients and servers, or for peers. With `ca.peers: same` both are one CA. */
 export type Anchor = 'client' | 'peer';
@@ -16,7 +19,7 @@ export interface LeafSpec {
   anchor: Anchor;
   commonName: string;
   organization?: string;
-  /** The subject has the common name as its organization instead. */
+  /** The subject has no common name: `commonName` is written as its organization instead. */
   anonymous?: boolean;
   dnsNames: string[];
   ipAddresses: string[];

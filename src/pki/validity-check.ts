@@ -32,21 +32,21 @@ export function findValidityProblem(
       t`has a critical extension that Go does not recognize: ${unhandledCritical.join(', ')}.`,
       'x509: unhandled critical extension',
     );
-  const dates = `x509: certificate has expired or is not yet valid: current time ${formatTime(now)}`;
+  const goPrefix = `x509: certificate has expired or is not yet valid: current time ${formatTime(now)}`;
   const validity = getValidity(info, now);
   if (validity === 'not-yet-valid')
     return createProblem(
       certificate,
       place === 'leaf' ? 'not-yet-valid' : 'ca-not-yet-valid',
       t`is not valid before ${formatTime(notBefore)}; the current time is ${formatTime(now)}.`,
-      `${dates} is before ${formatTime(notBefore)}`,
+      `${goPrefix} is before ${formatTime(notBefore)}`,
     );
   if (validity === 'expired')
     return createProblem(
       certificate,
       place === 'leaf' ? 'expired' : 'ca-expired',
       t`expired at ${formatTime(notAfter)}; the current time is ${formatTime(now)}.`,
-      `${dates} is after ${formatTime(notAfter)}`,
+      `${goPrefix} is after ${formatTime(notAfter)}`,
     );
   if (place === 'intermediate' && !(hasBasicConstraints && info.isCa))
     return createProblem(
@@ -55,12 +55,12 @@ export function findValidityProblem(
       t`cannot sign certificates: its basic constraints lack CA:TRUE.`,
       'x509: certificate is not authorized to sign other certificates',
     );
-  const between = below.length - 1;
-  if (pathLength !== undefined && between > pathLength)
+  const casBelow = below.length - 1;
+  if (pathLength !== undefined && casBelow > pathLength)
     return createProblem(
       certificate,
       'path-length',
-      t`allows ${pathLength === 0 ? t`no CAs` : t`at most ${formatCount(pathLength, 'CA')}`} between itself and a leaf certificate, but there ${between === 1 ? t`is 1` : t`are ${between}`}.`,
+      t`allows ${pathLength === 0 ? t`no CAs` : t`at most ${formatCount(pathLength, 'CA')}`} between itself and a leaf certificate, but there ${casBelow === 1 ? t`is 1` : t`are ${casBelow}`}.`,
       'x509: too many intermediates for path length constraint',
     );
   return undefined;

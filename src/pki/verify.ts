@@ -43,38 +43,42 @@ export function verifyLikeGo({
   name,
   now,
 }: VerifyInput): VerifyResult {
-  const [leaf, ...sent] = parseCertificates(leafPem);
+  const [leaf, ...sentIntermediates] = parseCertificates(leafPem);
   const roots = parseCertificates(rootsPem);
-  const others = [...sent, ...parseChain(intermediates)];
+  const others = [...sentIntermediates, ...parseChain(intermediates)];
 
   const problems = [leaf, ...roots, ...others].flatMap(findMalformedProblem);
-  const invalid = findValidityProblem(leaf, 'leaf', [], now);
-  if (invalid) problems.push(invalid);
+  const leafProblem = findValidityProblem(leaf, 'leaf', [], now);
+  if (leafProblem) problems.push(leafProblem);
   if (name !== undefined && name !== '') problems.push(...findNameProblem(leaf, name));
 
-  const built = buildChains({ leaf, roots, intermediates: others, now });
-  const checked = built.chains.map((chain) => ({
+  const search = buildChains({ leaf, roots, intermediates: others, now });
+  const checkedChains = search.chains.map((chain) => ({
     chain,
     problem: findUsageProblem(chain, purpose) ?? findConstraintProblem(chain),
   }));
-  const good = checked.find(({ problem }) => problem === undefined);
-  if (good && problems.length === 0) return { ok: true, chain: good.chain };
-  if (good === undefined) {
+  const validChain = checkedChains.find(({ problem }) => problem === undefined);
+  if (validChain && problems.length === 0) return { ok: true, chain: validChain.chain };
+  if (validChain === undefined) {
     // Without a chain the leaf's own usage is still worth reporting.
     const chainProblems =
-      checked.length > 0 ? checked.map(({ problem }) => problem) : [findUsageProblem([leaf], purpose)];
-    const found = chainProblems.filter((problem) => problem !== undefined);
+      checkedChains.length > 0 ? checkedChains.map(({ problem }) => problem) : [findUsageProblem([leaf], purpose)];
+    const foundProblems = chainProblems.filter((problem) => problem !== undefined);
     // Go reports a violated constraint before an unfit usage, whichever chain has it.
     const isConstraint = ({ code }: VerifyProblem) => code === 'name-constraint';
-    problems.push(...built.problems, ...found.filter(isConstraint), ...found.filter((each) => !isConstraint(each)));
+    problems.push(
+      ...search.problems,
+      ...foundProblems.filter(isConstraint),
+      ...foundProblems.filter((each) => !isConstraint(each)),
+    );
   }
   return { ok: false, problems: uniqueBy(problems, ({ code, message }) => `${code} ${message}`) };
 }
 
 /** Verifies a certificate for every side that its role takes in a handshake: etcd's servers are clients too. */
 export function verifyForRole(role: LeafRole, input: Omit<VerifyInput, 'purpose'>): VerifyResult {
-  const served = role === 'client' ? undefined : verifyLikeGo({ ...input, purpose: 'server' });
-  return served?.ok === false ? served : verifyLikeGo({ ...input, purpose: 'client' });
+  const asServer = role === 'client' ? undefined : verifyLikeGo({ ...input, purpose: 'server' });
+  return asServer?.ok === false ? asServer : verifyLikeGo({ ...input, purpose: 'client' });
 }
 
 const findMalformedProblem = (certificate: Certificate): VerifyProblem[] =>
@@ -95,7 +99,8 @@ function findNameProblem(leaf: Certificate, dialled: string): VerifyProblem[] {
       createProblem(leaf, 'no-san', text, 'x509: certificate relies on legacy Common Name field, use SANs instead'),
     ];
   }
-  // An address that was entered as a name looks like the wanted one.
+  // An IP address among the DNS names would look like the address that was dialed, so it is shown with the prefix
+  // "DNS:".
   const dnsNames = info.dnsNames.map((each) => (parseIp(each) === undefined ? each : `DNS:${each}`));
   const names = [...dnsNames, ...info.ipAddresses].join(', ');
   const text = t`is not valid for ${bare}: ${names === '' ? t`it does not include any hosts` : t`it is valid for ${names}`}.`;
@@ -117,17 +122,17 @@ function formatNameError(isAddress: boolean, { dnsNames, ipAddresses }: Certific
 /** Every certificate that lists usages, from leaf to trust anchor, must list this one or any. */
 function findUsageProblem(chain: readonly Certificate[], purpose: Purpose): VerifyProblem | undefined {
   const usage = purpose === 'server' ? 'serverAuth' : 'clientAuth';
-  const unfit = chain.find(
+  const unfitCertificate = chain.find(
     ({ info: { extendedKeyUsage: usages = [] } }) =>
       usages.length > 0 && !usages.includes('anyExtendedKeyUsage') && !usages.includes(usage),
   );
-  if (unfit === undefined) return undefined;
-  const usages = unfit.info.extendedKeyUsage?.join(', ') ?? '';
-  const reach = unfit === chain[0] ? '' : t`, which applies to every certificate below it`;
+  if (unfitCertificate === undefined) return undefined;
+  const usages = unfitCertificate.info.extendedKeyUsage?.join(', ') ?? '';
+  const scopeText = unfitCertificate === chain[0] ? '' : t`, which applies to every certificate below it`;
   return createProblem(
-    unfit,
+    unfitCertificate,
     'incompatible-usage',
-    t`cannot be used by a ${purpose}: its extended key usage has ${usages}, not ${usage}${reach}.`,
+    t`cannot be used by a ${purpose}: its extended key usage has ${usages}, not ${usage}${scopeText}.`,
     'x509: certificate specifies an incompatible key usage',
   );
 }
