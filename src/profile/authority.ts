@@ -1,4 +1,8 @@
-/** What a profile's CA can do. Features ask here instead of testing its source. Planning loads this without zod. */
+/**
+ * Predicates for what a profile's CA can do. Features use these instead of testing `ca.source`. This file does not load
+ * zod, so planning stays fast.
+ */
+
 import type { Parsed, Profile, ProfileFile } from './schema.ts';
 
 /**
@@ -21,7 +25,7 @@ export const dependsOnOutsideCa = ({ ca }: WithCa): boolean => (ca?.source ?? 's
 /** The cluster's own CAs are signed by another CA. */
 export const hasParentCa = ({ ca }: WithCa): boolean => ca?.existing?.intermediate === true;
 
-/** A server signs after a login. It keeps its key, and a record of each certificate. */
+/** A server (Vault) signs after a login. The CA's key stays there, and so does a record of each certificate. */
 export const signsAfterLogin = ({ ca }: WithCa): boolean => ca?.source === 'vault';
 
 /** This computer signs, with a key that it can read. */

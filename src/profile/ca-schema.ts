@@ -1,8 +1,13 @@
+/** Schema of the profile's `ca` section. */
+
 import * as z from 'zod';
 import { t } from '../base/language.ts';
 import { dnsName, httpUrl, line, memberName, oneOf, withoutLeadingDash } from './fields.ts';
 
-/** Part of a URL's path: `..` would reach another API endpoint of Vault. */
+/**
+ * A name that becomes part of a URL's path. "." and ".." are refused, because they would reach another API endpoint of
+ * Vault.
+ */
 const vaultName = (expected: string) =>
   withoutLeadingDash(expected)
     .regex(/^[A-Za-z0-9._{}/-]+$/, expected)
@@ -36,7 +41,7 @@ export const ca = z.strictObject({
       chainFile: line(t`a path`).optional(),
       /** The member that has these files; absent: this machine. */
       host: memberName.optional(),
-      /** Sign a CA of etcd's own with it, which then is all that members trust. */
+      /** This CA signs only an intermediate CA for etcd, and members trust only that intermediate. */
       intermediate: z.boolean().default(false),
     })
     .optional(),

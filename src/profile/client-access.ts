@@ -16,10 +16,13 @@ export const listClientsByRights = ({ certificates: { clients } }: Clients): Cli
   return [...clients].sort((a, b) => isLimited(a) - isLimited(b));
 };
 
-/** The wizard asks only for the names of clients. This gives each of them the other fields that it has in `known`. */
-export function restoreClientFields(file: ProfileFile, known: readonly Client[] = []): ProfileFile {
+/**
+ * The wizard asks only for the names of clients. This restores their other fields, such as `access`, from the earlier
+ * profile's clients.
+ */
+export function restoreClientFields(file: ProfileFile, earlierClients: readonly Client[] = []): ProfileFile {
   const clients = file.certificates?.clients?.map(
-    (client) => known.find(({ commonName }) => commonName === client.commonName) ?? client,
+    (client) => earlierClients.find(({ commonName }) => commonName === client.commonName) ?? client,
   );
   return clients === undefined ? file : { ...file, certificates: { ...file.certificates, clients } };
 }

@@ -1,11 +1,15 @@
-/** The programs that use a cluster, and the hosts they run on. */
+/**
+ * Reads and updates a profile's `consumers`: the programs that use the cluster, such as kubeadm or Patroni, and the
+ * hosts they run on. An entry is either just a kind, or an object with settings.
+ */
+
 import { uniqueBy } from '../base/unique.ts';
 import { OWN_CLIENT } from './handoffs.ts';
 import type { Profile, ProfileFile, ProfileHost } from './schema.ts';
 
 type Consumer = Exclude<Profile['consumers'][number], string>;
 export type ClientKind = Consumer['kind'];
-/** A host that is not a member is named by its address. */
+/** A host on which a consumer runs. If it is not a member, its name is its address. */
 export type ClientHost = Pick<ProfileHost, 'name' | 'address' | 'ssh'>;
 
 export const CLIENT_TITLES: Record<ClientKind, string> = {
@@ -30,8 +34,8 @@ const listEntries = ({ consumers }: Pick<Profile, 'consumers'>): Consumer[] =>
 export function listConsumerHosts(profile: Profile, kind: ClientKind): ClientHost[] {
   const entries = listEntries(profile).filter((each) => each.kind === kind);
   const members = profile.hosts.filter(({ name }) => entries.some((each) => each.members?.includes(name)));
-  const others = entries.flatMap(({ hosts }) => hosts.map((host) => ({ name: host.address, ...host })));
-  return uniqueBy([...members, ...others], ({ address }) => address);
+  const otherHosts = entries.flatMap(({ hosts }) => hosts.map((host) => ({ name: host.address, ...host })));
+  return uniqueBy([...members, ...otherHosts], ({ address }) => address);
 }
 
 export const findControlPlaneEndpoint = (profile: Pick<Profile, 'consumers'>): string | undefined =>
@@ -43,10 +47,15 @@ export const findPodSubnet = (profile: Pick<Profile, 'consumers'>): string | und
 export const toApiAddress = (address: string): string =>
   address.includes(':') ? `[${address}]:6443` : `${address}:6443`;
 
-/** Without a load balancer, the first host's own address still lets others join. @param first a member's name or a login */
+/**
+ * The profile's control plane endpoint, or else the first host's own address, at which other nodes can join without a
+ * load balancer.
+ * @param first a member's name, or a login as `[user@]host[:port]`
+ */
 export function proposeControlPlaneEndpoint(profile: Profile, first: string): string {
-  const typed = first.replace(/^.*@/, '').replace(/^\[(.*)\].*|^([^:]*):\d+$/, '$1$2');
-  const address = profile.hosts.find(({ name }) => name === typed)?.address ?? typed;
+  // Removes the user, the port, and the brackets of an IPv6 address.
+  const hostName = first.replace(/^.*@/, '').replace(/^\[(.*)\].*|^([^:]*):\d+$/, '$1$2');
+  const address = profile.hosts.find(({ name }) => name === hostName)?.address ?? hostName;
   return findControlPlaneEndpoint(profile) ?? toApiAddress(address);
 }
 
@@ -61,7 +70,9 @@ export const listConnected = (profile: Pick<Profile, 'consumers'>): { kind: Clie
 export const isConnected = (profile: Pick<Profile, 'consumers'>, kind: ClientKind): boolean =>
   listConnected(profile).some((each) => each.kind === kind);
 
-/** Its certificate is for a connected program alone, so nobody has to export it. */
+/**
+ * Whether this client's certificate belongs to a connected program. Runs install it, so the user need not export it.
+ */
 export const isInstalledAutomatically = (profile: Pick<Profile, 'consumers'>, commonName: string): boolean =>
   listConnected(profile).some(({ kind, client }) => client === commonName && client === getOwnClient(kind));
 
@@ -72,17 +83,21 @@ export const isInstalledAutomatically = (profile: Pick<Profile, 'consumers'>, co
  */
 export function followMembers(before: ProfileFile, after: ProfileFile, renamed?: [string, string]): ProfileFile {
   if (after.consumers === undefined) return after;
-  const findNow = (name: string | undefined) => after.hosts.find((host) => host.name === name);
+  const findCurrentHost = (name: string | undefined) => after.hosts.find((host) => host.name === name);
   const consumers = after.consumers.map((consumer) => {
     if (typeof consumer === 'string') return consumer;
     const names = consumer.members?.map((name) => (name === renamed?.[0] ? renamed[1] : name));
-    const left = before.hosts.filter(({ name }) => names?.includes(name) && !findNow(name));
-    const moved = (consumer.hosts ?? []).map((host) => {
+    const formerMembers = before.hosts.filter(({ name }) => names?.includes(name) && !findCurrentHost(name));
+    const updatedHosts = (consumer.hosts ?? []).map((host) => {
       const member = before.hosts.find(({ address }) => address === host.address);
-      return { ...host, address: findNow(member?.name)?.address ?? host.address };
+      return { ...host, address: findCurrentHost(member?.name)?.address ?? host.address };
     });
-    const hosts = [...moved, ...left.map(({ address, ssh }) => ({ address, ...(ssh && { ssh }) }))];
-    return { ...consumer, ...(names && { members: names.filter(findNow) }), ...(hosts.length > 0 && { hosts }) };
+    const hosts = [...updatedHosts, ...formerMembers.map(({ address, ssh }) => ({ address, ...(ssh && { ssh }) }))];
+    return {
+      ...consumer,
+      ...(names && { members: names.filter(findCurrentHost) }),
+      ...(hosts.length > 0 && { hosts }),
+    };
   });
   return { ...after, consumers };
 }

@@ -9,7 +9,7 @@ import { parseImageVersion } from './names.ts';
 import { formatField, type Parsed, type ProfileProblem, type ReportProblem } from './schema.ts';
 
 export function checkAcrossFields(parsed: Parsed): ProfileProblem[] {
-  /** By field. */
+  /** Only the first problem of each field is kept. */
   const problems = new Map<string, ProfileProblem>();
   const report: ReportProblem = (path, value, expected) => {
     const field = formatField(path);
@@ -52,8 +52,8 @@ function checkHosts(parsed: Parsed, report: ReportProblem): void {
 
   reportRepeated(report, ['hosts'], hosts, 'name', t`a unique name; % has the same one`);
   // Names that a file system or a user could confuse.
-  const different = t`a name that differs from %’s by more than case`;
-  reportRepeated(report, ['hosts'], hosts, 'name', different, ({ name }) => name.toLowerCase());
+  const expectedName = t`a name that differs from %’s by more than case`;
+  reportRepeated(report, ['hosts'], hosts, 'name', expectedName, ({ name }) => name.toLowerCase());
   // Members may share an address only with ports of their own (one machine, as `try` has it).
   for (const [port, what] of [
     [peerPort, t`peer`],
@@ -101,27 +101,30 @@ function checkCa(parsed: Parsed, report: ReportProblem): void {
     report(['ca', 'existing', 'host'], ca.existing.host, t`the name of one of the hosts`);
   if (ca.vault?.address.toLowerCase().startsWith('http://') && !ca.vault.plainHttp)
     report(['ca', 'vault', 'address'], ca.vault.address, t`an https:// address, or plainHttp: true below it`);
-  if (ca.vault?.renewOnHosts) {
-    const { auth, roleId, username, address } = ca.vault;
-    const login = auth === 'approle' ? roleId : auth === 'userpass' ? username : undefined;
-    const expected =
-      auth === 'token' || login?.includes('{host}') === false
-        ? t`no renewal on the hosts: each host needs its own login ({host} in roleId or username)`
-        : !address.toLowerCase().startsWith('https://')
-          ? t`no renewal on the hosts: their logins need an https:// address`
-          : usesKubeadmLayout(parsed)
-            ? t`no renewal on the hosts: with the kubeadm layout, renewal restarts the members`
-            : undefined;
-    if (expected !== undefined) report(['ca', 'vault', 'renewOnHosts'], true, expected);
-  }
+  const obstacle = findHostRenewalObstacle(parsed);
+  if (obstacle !== undefined) report(['ca', 'vault', 'renewOnHosts'], true, obstacle);
+}
+
+/** Why `renewOnHosts` cannot work with this profile; undefined if it can, or if it is off. */
+function findHostRenewalObstacle(parsed: Parsed): string | undefined {
+  const { vault } = parsed.ca;
+  if (!vault?.renewOnHosts) return undefined;
+  const loginName = vault.auth === 'approle' ? vault.roleId : vault.username;
+  const isLoginShared = vault.auth === 'token' || loginName?.includes('{host}') === false;
+  if (isLoginShared) return t`no renewal on the hosts: each host needs its own login ({host} in roleId or username)`;
+  if (!vault.address.toLowerCase().startsWith('https://'))
+    return t`no renewal on the hosts: their logins need an https:// address`;
+  if (usesKubeadmLayout(parsed))
+    return t`no renewal on the hosts: with the kubeadm layout, renewal restarts the members`;
+  return undefined;
 }
 
 function checkInstallation(parsed: Parsed, report: ReportProblem): void {
   const { image, version } = parsed.etcd;
   if (parsed.topology === 'stacked' && parsed.runtime !== 'static-pod' && parsed.runtime !== 'auto')
     report(['runtime'], parsed.runtime, t`static-pod, because topology is stacked: the kubelet runs stacked members`);
-  const pods = usesStaticPods(parsed);
-  if (image !== undefined && !pods)
+  const hasStaticPods = usesStaticPods(parsed);
+  if (image !== undefined && !hasStaticPods)
     report(['etcd', 'image'], image, t`no image: only static pods (runtime: static-pod) use one`);
   else if (image !== undefined && version !== undefined && ![undefined, version].includes(parseImageVersion(image)))
     report(['etcd', 'image'], image, t`an etcd ${version} image, to match etcd.version`);
@@ -131,9 +134,9 @@ function checkInstallation(parsed: Parsed, report: ReportProblem): void {
       undefined,
       t`one entry per architecture, or just etcd.version for the official etcd release, because install is archive`,
     );
-  if (parsed.etcd.install === 'archive' && pods)
+  if (parsed.etcd.install === 'archive' && hasStaticPods)
     report(['etcd', 'install'], 'archive', t`no archive: static pods run a container image (etcd.image)`);
-  if (parsed.etcd.program !== undefined && (parsed.etcd.install !== 'present' || pods))
+  if (parsed.etcd.program !== undefined && (parsed.etcd.install !== 'present' || hasStaticPods))
     report(
       ['etcd', 'program'],
       parsed.etcd.program,
@@ -142,8 +145,10 @@ function checkInstallation(parsed: Parsed, report: ReportProblem): void {
 }
 
 function checkSnapshotFolder(parsed: Parsed, report: ReportProblem): void {
-  const named = [parsed.etcd, ...parsed.hosts].flatMap(({ dataDir, walDir }) => [dataDir ?? [], walDir ?? []].flat());
-  const dataFolders = ['/var/lib/etcd', ...named];
+  const configuredFolders = [parsed.etcd, ...parsed.hosts].flatMap(({ dataDir, walDir }) =>
+    [dataDir ?? [], walDir ?? []].flat(),
+  );
+  const dataFolders = ['/var/lib/etcd', ...configuredFolders];
   const { directory = '' } = parsed.snapshots ?? {};
   if (dataFolders.some((path) => `${directory}/`.startsWith(`${path}/`)))
     report(
@@ -153,7 +158,10 @@ function checkSnapshotFolder(parsed: Parsed, report: ReportProblem): void {
     );
 }
 
-/** Reports each item that is the same as an earlier one, which `%` stands for. */
+/**
+ * Reports each item whose key equals that of an earlier item. A `%` in `expected` is replaced with that earlier item,
+ * such as `hosts[0]`.
+ */
 function reportRepeated<T>(
   report: ReportProblem,
   path: string[],

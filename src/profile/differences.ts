@@ -4,7 +4,10 @@ import { groupBy } from '../base/group.ts';
 import { isObject } from '../base/objects.ts';
 import type { ProfileFile } from './schema.ts';
 
-/** Hosts, clients and consumers are addressed by name, so that their order does not matter. */
+/**
+ * The path of a field, such as `['hosts', 'pi1', 'address']`. Hosts, clients and consumers are addressed by name, so
+ * that their order does not matter.
+ */
 export type FieldPath = readonly string[];
 
 export interface Difference {
@@ -16,20 +19,26 @@ export interface Difference {
 
 type Tree = Record<string, unknown>;
 
-/** How this computer reaches the hosts and the CA, and what a run records by itself. */
+/**
+ * Fields that are never compared: those that describe how this computer reaches the hosts and the CA, and those that a
+ * run records by itself.
+ */
 const LOCAL_FIELDS = new Set([
   ...['ssh', 'certFile', 'keyFile', 'chainFile', 'caFile', 'auth', 'authMount', 'roleId', 'username'],
   ...['fingerprint', 'sha256', 'path'],
 ]);
-/** Their keys are the user's names, not fields. */
+/**
+ * Below these paths, the keys are names that the user chose. A host named "path" must not be taken for a local field.
+ */
 const NAMED_LISTS = ['hosts', 'certificates.clients', 'etcd.extraArgs'];
 
+/** A copy of the profile in which the lists of hosts, clients and consumers are objects, keyed by name. */
 function toTree(profile: ProfileFile): Tree {
   const { hosts, certificates, consumers } = profile;
   const clients = certificates?.clients?.map(({ commonName, ...client }) => [commonName, client]);
   const entries = (consumers ?? []).map((each) => (typeof each === 'string' ? { kind: each } : each));
-  const programs = [...groupBy(entries, ({ kind }) => kind)].map(([kind, same]) => {
-    const settings = same.map(({ kind: _, ...rest }) => rest);
+  const programs = [...groupBy(entries, ({ kind }) => kind)].map(([kind, sameKind]) => {
+    const settings = sameKind.map(({ kind: _, ...rest }) => rest);
     return [kind, settings.length === 1 ? settings[0] : settings];
   });
   return structuredClone({
@@ -40,6 +49,7 @@ function toTree(profile: ProfileFile): Tree {
   });
 }
 
+/** The inverse of {@link toTree}. */
 function fromTree(tree: Tree): ProfileFile {
   const toList = (named: unknown, key: string): Tree[] =>
     Object.entries(named as Tree).flatMap(([name, value]) =>
@@ -54,15 +64,18 @@ function fromTree(tree: Tree): ProfileFile {
   return file as ProfileFile;
 }
 
-/** Without local fields. An empty list and `false` mean the same as an absent field, except in `access` and etcd's flags. */
+/**
+ * Prepares a tree for comparison by removing its local fields. An empty list and `false` are removed too, because they
+ * mean the same as an absent field, except in `access` and in etcd's flags.
+ */
 function normalize(value: unknown, path: FieldPath): unknown {
-  const isMeaningful = path.at(-1) === 'access' || path[1] === 'extraArgs';
-  if (!isMeaningful && (value === false || isDeepStrictEqual(value, []))) return undefined;
+  const isEmptyMeaningful = path.at(-1) === 'access' || path[1] === 'extraArgs';
+  if (!isEmptyMeaningful && (value === false || isDeepStrictEqual(value, []))) return undefined;
   if (Array.isArray(value)) return value.map((each) => normalize(each, [...path, '']));
   if (!isObject(value)) return path[1] === 'extraArgs' ? String(value) : value;
   const hasNames = NAMED_LISTS.includes(path.join('.'));
-  const shared = Object.entries(value).filter(([key]) => hasNames || !LOCAL_FIELDS.has(key));
-  const entries = shared.map(([key, each]) => [key, normalize(each, [...path, key])]);
+  const sharedFields = Object.entries(value).filter(([key]) => hasNames || !LOCAL_FIELDS.has(key));
+  const entries = sharedFields.map(([key, each]) => [key, normalize(each, [...path, key])]);
   return Object.fromEntries(entries.filter(([, each]) => each !== undefined));
 }
 
@@ -77,7 +90,10 @@ function compare(from: unknown, to: unknown, path: FieldPath): Difference[] {
   return Object.keys({ ...from, ...to }).flatMap((key) => compare(getOwn(from, key), getOwn(to, key), [...path, key]));
 }
 
-/** Both profiles must have their defaults filled in. A profile without a token accepts the cluster's. */
+/**
+ * Lists the fields that differ. Both profiles must have their defaults filled in. A missing `etcd.token` is no
+ * difference, because such a profile accepts the cluster's token.
+ */
 export const listDifferences = (from: ProfileFile, to: ProfileFile): Difference[] =>
   compare(normalize(toTree(from), []), normalize(toTree(to), []), []).filter(
     (each) => each.path.join('.') !== 'etcd.token' || (each.from !== undefined && each.to !== undefined),
@@ -109,21 +125,25 @@ export function copyFields<Target extends ProfileFile>(
 }
 
 /** Gives another computer's profile the SSH settings of this one. A new host is reached like the last known member. */
-export function withOwnSsh(theirs: ProfileFile, own: ProfileFile): ProfileFile {
-  const { host: _host, port: _port, ...shared } = own.hosts.at(-1)?.ssh ?? {};
-  const known = [
-    ...own.hosts,
-    ...(own.consumers ?? []).flatMap((each) => (typeof each === 'string' ? [] : (each.hosts ?? []))),
+export function withOwnSsh(theirProfile: ProfileFile, ownProfile: ProfileFile): ProfileFile {
+  const { host: _host, port: _port, ...sharedFields } = ownProfile.hosts.at(-1)?.ssh ?? {};
+  const knownHosts = [
+    ...ownProfile.hosts,
+    ...(ownProfile.consumers ?? []).flatMap((each) => (typeof each === 'string' ? [] : (each.hosts ?? []))),
   ];
-  const adapt = <Host extends (typeof known)[number]>({ ssh: given, ...host }: Host) => {
-    const same = known.find(({ address }) => address === host.address);
-    const ssh = same
-      ? same.ssh
-      : { ...(given?.user && { user: given.user }), ...shared, ...(given?.port && { port: given.port }) };
+  const adaptHost = <Host extends (typeof knownHosts)[number]>({ ssh: theirSsh, ...host }: Host) => {
+    const knownHost = knownHosts.find(({ address }) => address === host.address);
+    // A new host keeps its own port. It keeps its user only if this computer's settings name none.
+    const newHostSsh = {
+      ...(theirSsh?.user && { user: theirSsh.user }),
+      ...sharedFields,
+      ...(theirSsh?.port && { port: theirSsh.port }),
+    };
+    const ssh = knownHost ? knownHost.ssh : newHostSsh;
     return { ...host, ...(ssh && { ssh }) };
   };
-  const consumers = theirs.consumers?.map((each) =>
-    typeof each === 'string' || !each.hosts ? each : { ...each, hosts: each.hosts.map(adapt) },
+  const consumers = theirProfile.consumers?.map((each) =>
+    typeof each === 'string' || !each.hosts ? each : { ...each, hosts: each.hosts.map(adaptHost) },
   );
-  return { ...theirs, hosts: theirs.hosts.map(adapt), ...(consumers && { consumers }) };
+  return { ...theirProfile, hosts: theirProfile.hosts.map(adaptHost), ...(consumers && { consumers }) };
 }

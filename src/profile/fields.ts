@@ -13,6 +13,7 @@ const SYSTEM_FOLDERS = new Set(
   ),
 );
 
+/** A single line of text. `expected` completes "expected …" in the error, here and in the other field types. */
 export const line = (expected: string) =>
   z
     .string({ error: expected })
@@ -20,7 +21,7 @@ export const line = (expected: string) =>
     .max(1024, expected)
     .refine((text) => !isHostile(text), t`${expected}, without control or invisible characters`);
 
-/** What could be read as an option by ssh must not begin with a dash. */
+/** A line that is passed to a program such as ssh, which would read a leading dash as an option. */
 export const withoutLeadingDash = (expected: string) =>
   line(expected).refine((text) => !text.startsWith('-'), t`${expected}, not starting with "-"`);
 

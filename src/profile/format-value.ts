@@ -1,4 +1,7 @@
-/** Quotes values and lines of a profile in errors, without secrets: people put passwords into profiles, under names of their own. */
+/**
+ * Quotes a profile's values and lines in error messages, and hides those that may be secrets. Users do put passwords
+ * into profiles, often under field names that they made up, so text with an unknown field name is hidden too.
+ */
 
 import * as z from 'zod';
 import { cleanLine } from '../base/clean.ts';
@@ -16,7 +19,7 @@ export function formatValue(field: string, value: unknown): string {
   return hasSecret(text) || !hasKnownNames(text) ? HIDDEN_VALUE : shorten(cleanLine(text), 60);
 }
 
-/** A line of the file that is no YAML. */
+/** Quotes a line that has a YAML syntax error. */
 export const formatLine = (line: string): string => (hasKnownNames(line) ? formatText(line) : HIDDEN_VALUE);
 
 const formatText = (text: string): string =>
@@ -24,16 +27,21 @@ const formatText = (text: string): string =>
 
 export const HIDDEN_VALUE = t`(hidden; profiles must not contain secrets)`;
 
-/** Names of fields, as in `ssh: {`, `"ssh":{` and `- ssh:`. Their values are harmless if the profile has such fields. */
+/**
+ * Whether every field name in the text (`ssh: {`, `"ssh":{`, `- ssh:`) is one of the schema's, or a typo of one. Their
+ * values are not secret.
+ */
 function hasKnownNames(text: string): boolean {
   const names = [...text.slice(0, 2000).matchAll(/(?:^|[\s{[,"'])([\p{L}_][\p{L}\d_-]{1,60})["']?:(?!\/\/)/gu)];
-  return names.every(([, name = '']) => listNames().has(name) || findNearestName(name, [...listNames()]) !== undefined);
+  return names.every(
+    ([, name = '']) => getFieldNames().has(name) || findNearestName(name, [...getFieldNames()]) !== undefined,
+  );
 }
 
-let known: ReadonlySet<string> | undefined;
-const listNames = (): ReadonlySet<string> => {
-  known ??= new Set(collectNames(z.toJSONSchema(profileSchema, { io: 'input', unrepresentable: 'any' })));
-  return known;
+let cachedFieldNames: ReadonlySet<string> | undefined;
+const getFieldNames = (): ReadonlySet<string> => {
+  cachedFieldNames ??= new Set(collectNames(z.toJSONSchema(profileSchema, { io: 'input', unrepresentable: 'any' })));
+  return cachedFieldNames;
 };
 
 function collectNames(schema: unknown): string[] {

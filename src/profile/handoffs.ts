@@ -1,3 +1,8 @@
+/**
+ * Types and constants of hand-offs: the settings and certificates that the wizard produces for a client of the cluster,
+ * such as kubeadm or Patroni. features/handoff/ renders them.
+ */
+
 import type { Profile } from './schema.ts';
 
 export const HANDOFFS = ['etcdctl', 'kubeadm', 'k3s', 'prometheus', 'dns', 'patroni'] as const;
@@ -24,7 +29,7 @@ export const FORMATS = {
   dns: ['hosts', 'routeros', 'dnsmasq', 'unbound', 'bind'],
 } as const satisfies Record<HandoffKind, readonly string[]>;
 
-/** The three files of a client, as their reader finds them. */
+/** The paths of a client's three files, on the machine that reads them. */
 export interface ClientFiles {
   ca: string;
   cert: string;
@@ -44,13 +49,16 @@ export interface HandoffInput<Kind extends HandoffKind = HandoffKind> {
   version?: string;
   /** Hosts on which no official etcd release runs. */
   packageOnlyHosts?: readonly string[] | undefined;
-  /** By which a client without a common name logs in once etcd's own users are on; `path`: the file on this machine that has it. */
+  /**
+   * The password of a client whose certificate has no common name, which it needs once etcd's authentication is on.
+   * `path` is its file on this computer.
+   */
   password?: { text: string; path: string };
   /** The client's files are on the consumer's hosts. */
   isInstalled?: boolean;
   /** Absent if etcd was not asked, or did not answer. */
   hasKubernetesData?: boolean | undefined;
-  /** Also DNS records from address to name. */
+  /** The DNS hand-off also includes PTR records. */
   ptr?: boolean;
 }
 

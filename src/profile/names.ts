@@ -13,7 +13,7 @@ export const CLIENT_NAME = /^[A-Za-z0-9]([A-Za-z0-9._:@-]{0,62}[A-Za-z0-9])?$/;
 
 /** Default URL of the members' metrics; kubeadm's choice. */
 export const METRICS_URL = 'http://127.0.0.1:2381';
-/** The same port for everyone who reaches the host. */
+/** The metrics URL that other machines can reach too. */
 export const OPEN_METRICS_URL = 'http://0.0.0.0:2381';
 
 /** RFC 1123, with the underscore that some home networks use. */

@@ -1,4 +1,7 @@
-/** Reads choices, numbers and yes-or-no fields as people type them. What is ambiguous stays, for the schema to refuse. */
+/**
+ * Corrects values that a user typed loosely in a profile: "Static Pod" for static-pod, "2379" for a number, "yes" for
+ * true. Ambiguous values are left for the schema to refuse.
+ */
 
 import type * as z from 'zod';
 import { parseYesNo } from '../base/yes-no.ts';
@@ -10,34 +13,34 @@ type Path = readonly PropertyKey[];
 /** Only values that the schema refuses change, so a valid profile stays as it is. @returns a copy */
 export function normalizeValues(file: unknown): unknown {
   const copy: unknown = structuredClone(file);
-  for (const issue of profileSchema.safeParse(file).error?.issues ?? []) correct(copy, issue, []);
+  for (const issue of profileSchema.safeParse(file).error?.issues ?? []) correctIssue(copy, issue, []);
   return copy;
 }
 
-function correct(file: unknown, issue: Issue, above: Path): void {
-  const path = [...above, ...issue.path];
+function correctIssue(file: unknown, issue: Issue, parentPath: Path): void {
+  const path = [...parentPath, ...issue.path];
   if (issue.code === 'invalid_union') {
-    for (const inner of issue.errors.flat()) correct(file, inner, path);
+    for (const inner of issue.errors.flat()) correctIssue(file, inner, path);
     return;
   }
   const parent = path.slice(0, -1).reduce<unknown>((inner, key) => Reflect.get(Object(inner), key), file);
   const key = path.at(-1);
   if (key === undefined || typeof parent !== 'object' || parent === null) return;
-  const typed: unknown = Reflect.get(parent, key);
-  const value = typeof typed === 'string' ? interpret(typed.trim(), issue) : undefined;
+  const typedValue: unknown = Reflect.get(parent, key);
+  const value = typeof typedValue === 'string' ? interpret(typedValue.trim(), issue) : undefined;
   if (value !== undefined) Reflect.set(parent, key, value);
 }
 
 function interpret(text: string, issue: Issue): unknown {
   if (issue.code === 'invalid_value') return issue.values.find((each) => toSlug(String(each)) === toSlug(text));
   if (issue.code !== 'invalid_type') return undefined;
-  if (issue.expected === 'boolean') return SWITCH.get(text.toLowerCase()) ?? parseYesNo(text);
+  if (issue.expected === 'boolean') return ON_OFF.get(text.toLowerCase()) ?? parseYesNo(text);
   // A leading zero may mean octal, and a comma or a point may mean thousands or decimals.
   const isNumber = ['int', 'number'].includes(issue.expected) && /^(?:0|[1-9]\d{0,14})$/.test(text);
   return isNumber ? Number(text) : undefined;
 }
 
-const SWITCH = new Map([
+const ON_OFF = new Map([
   ['on', true],
   ['off', false],
 ]);

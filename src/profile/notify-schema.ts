@@ -5,18 +5,18 @@ import { LANGUAGES, type Language, t } from '../base/language.ts';
 import { line, oneOf } from './fields.ts';
 import { findService, isMailServer } from './notify-services.ts';
 
-const FORMS = t`ntfy:https://SERVER/TOPIC, matrix:https://SERVER/!ROOM, mail:ADDRESS, webhook or command:/PATH`;
-const MAIL_SERVER = t`smtps://SERVER or smtp://SERVER, with a port if it is not the default`;
-const LOGIN = t`the username that the hosts use to log in to the mail server`;
+const EXPECTED_DESTINATION = t`ntfy:https://SERVER/TOPIC, matrix:https://SERVER/!ROOM, mail:ADDRESS, webhook or command:/PATH`;
+const EXPECTED_MAIL_SERVER = t`smtps://SERVER or smtp://SERVER, with a port if it is not the default`;
+const EXPECTED_LOGIN = t`the username that the hosts use to log in to the mail server`;
 
 export const notify = z
   .strictObject(
     {
-      to: line(FORMS).refine((text) => findService(text) !== undefined, FORMS),
+      to: line(EXPECTED_DESTINATION).refine((text) => findService(text) !== undefined, EXPECTED_DESTINATION),
       /** Mail server. */
-      server: line(MAIL_SERVER).refine(isMailServer, MAIL_SERVER).optional(),
-      login: line(LOGIN)
-        .regex(/^[^\s:"\\]+$/, LOGIN)
+      server: line(EXPECTED_MAIL_SERVER).refine(isMailServer, EXPECTED_MAIL_SERVER).optional(),
+      login: line(EXPECTED_LOGIN)
+        .regex(/^[^\s:"\\]+$/, EXPECTED_LOGIN)
         .optional(),
       /** Language of the alerts: the user's language at setup. */
       language: oneOf(Object.keys(LANGUAGES) as [Language, ...Language[]]).default('en'),

@@ -3,7 +3,7 @@
 const SERVER = String.raw`https?:\/\/[A-Za-z0-9.-]+(?::\d+)?|https?:\/\/\[[0-9a-f:]+\](?::\d+)?`;
 const ADDRESS = `[A-Za-z0-9._%+=-]+@[A-Za-z0-9.-]+`;
 
-/** What follows the name of a service, in groups. */
+/** The syntax of `notify.to` for each service. The groups capture its parts, such as the server and the topic. */
 const SERVICES = {
   ntfy: new RegExp(`^ntfy:(${SERVER})/([A-Za-z0-9_-]{1,64})$`),
   matrix: new RegExp(`^matrix:(${SERVER})/(![A-Za-z0-9._~:=/+-]+)$`),
@@ -36,7 +36,7 @@ export function findService(to: string): { service: NotifyService; parts: string
 export function toNotifyVariables({ to, server = '', login = '' }: NotifyDestination): Record<string, string> {
   const { service, parts } = findService(to) ?? { service: 'webhook', parts: [] };
   const [first = '', second = ''] = parts;
-  const own = {
+  const serviceVariables = {
     ntfy: { url: first, topic: second },
     matrix: { url: `${first}/_matrix/client/v3/rooms/${encodeURIComponent(second)}/send/m.room.message` },
     mail: {
@@ -51,7 +51,7 @@ export function toNotifyVariables({ to, server = '', login = '' }: NotifyDestina
     webhook: {},
     command: { program: first },
   }[service];
-  return { service, url: '', topic: '', to: '', from: '', login: '', encryption: '', program: '', ...own };
+  return { service, url: '', topic: '', to: '', from: '', login: '', encryption: '', program: '', ...serviceVariables };
 }
 
 /** The inverse of {@link toNotifyVariables}. @returns undefined if the variables are invalid */
@@ -59,15 +59,15 @@ export function parseNotifyVariables({
   service,
   url = '',
   login,
-  ...own
+  ...serviceVariables
 }: Record<string, string | undefined>): NotifyDestination | undefined {
   const [, server, room = ''] = /^(.*)\/_matrix\/client\/v3\/rooms\/([^/]+)\//.exec(url) ?? [];
   const to = {
-    ntfy: `ntfy:${url}/${own.topic}`,
+    ntfy: `ntfy:${url}/${serviceVariables.topic}`,
     matrix: `matrix:${server}/${decodeURIComponent(room)}`,
-    mail: `mail:${own.to}`,
+    mail: `mail:${serviceVariables.to}`,
     webhook: 'webhook',
-    command: `command:${own.program}`,
+    command: `command:${serviceVariables.program}`,
   }[service ?? ''];
   if (to === undefined || findService(to) === undefined) return undefined;
   return service === 'mail' ? { to, server: url, ...(login && { login }) } : { to };
@@ -82,7 +82,10 @@ export function isSameServer(one: NotifyDestination | undefined, other: NotifyDe
   return one !== undefined && identify(one) === identify(other);
 }
 
-/** Hosts put it into curl's configuration, where a line break begins another option. A webhook's secret is its URL. */
+/**
+ * Whether a secret is safe in curl's configuration file on the hosts, where a line break would begin another option. A
+ * webhook's secret is its URL.
+ */
 export const isValidSecret = ({ to }: Pick<NotifyDestination, 'to'>, secret: string): boolean =>
   to === 'webhook' ? /^https?:\/\/[^\s"\\]+$/.test(secret) && URL.canParse(secret) : !/\p{Cc}/u.test(secret);
 
@@ -90,7 +93,10 @@ export const isValidSecret = ({ to }: Pick<NotifyDestination, 'to'>, secret: str
 export const isUnencrypted = (url: string): boolean =>
   /^http:\/\/(?!(?:localhost|127(?:\.\d+){3}|\[::1\])(?:[:/]|$))/.test(url);
 
-/** maybe: only the user knows whether the topic is protected. */
+/**
+ * Whether the service needs a password or token. For ntfy the answer is `maybe`, since only the user knows whether the
+ * topic is protected.
+ */
 export function needsSecret(settings: Pick<NotifyDestination, 'to' | 'login'>): 'yes' | 'maybe' | 'no' {
   const service = findService(settings.to)?.service;
   if (service === 'ntfy') return 'maybe';

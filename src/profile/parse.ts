@@ -57,28 +57,29 @@ function toProblems(issue: z.core.$ZodIssue, value: unknown): ProfileProblem[] {
   const problem = (where: (string | number)[], expected: string) => ({
     path: where,
     field: formatField(where),
-    value: at(value, where),
+    value: getValueAt(value, where),
     expected,
   });
   if (issue.code === 'unrecognized_keys') {
     const known = listFields(path);
     return issue.keys.map((key) => {
-      const near = findNearestName(key, known);
-      const meant = near === undefined ? t`see docs/profile.md` : t`did you mean ${near}?`;
+      const similarName = findNearestName(key, known);
+      const hint = similarName === undefined ? t`see docs/profile.md` : t`did you mean ${similarName}?`;
       return {
-        ...problem([...path, key], t`a known field name; ${meant}`),
-        ...(near === undefined && { isUnknown: true as const }),
+        ...problem([...path, key], t`a known field name; ${hint}`),
+        ...(similarName === undefined && { isUnknown: true as const }),
       };
     });
   }
-  // zod's default message for a wrong type does not name the expected field.
-  const expected =
-    issue.code === 'invalid_type' && issue.message.startsWith('Invalid')
-      ? describeType(issue.expected, path)
-      : issue.code === 'too_big' && issue.origin === 'array' && issue.message.startsWith('Too big')
-        ? t`at most ${Number(issue.maximum)} items`
-        : issue.message;
-  return [problem(path, `${expected}${explainQuotes(issue, at(value, path))}`)];
+  return [problem(path, `${describeExpected(issue, path)}${explainQuotes(issue, getValueAt(value, path))}`)];
+}
+
+/** The schema's own message, or a better one in place of zod's defaults, which do not say what belongs in the field. */
+function describeExpected(issue: z.core.$ZodIssue, path: readonly (string | number)[]): string {
+  if (issue.code === 'invalid_type' && issue.message.startsWith('Invalid')) return describeType(issue.expected, path);
+  if (issue.code === 'too_big' && issue.origin === 'array' && issue.message.startsWith('Too big'))
+    return t`at most ${Number(issue.maximum)} items`;
+  return issue.message;
 }
 
 /** YAML distinguishes a number from a string by quotes, which an error message does not show. */
@@ -96,26 +97,26 @@ const listRequiredFields = (path: readonly (string | number)[]): string[] =>
   Object.entries(getShape(path)).flatMap(([name, field]) => (field.safeParse(undefined).success ? [] : [name]));
 
 function getShape(path: readonly (string | number)[]): Readonly<Record<string, z.ZodType>> {
-  const bare = (schema: unknown): unknown =>
+  const unwrapOptional = (schema: unknown): unknown =>
     schema instanceof z.ZodOptional || schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault
-      ? bare(schema.unwrap())
+      ? unwrapOptional(schema.unwrap())
       : schema;
-  const there = path.reduce<unknown>((schema, key) => {
-    if (schema instanceof z.ZodArray) return bare(schema.element);
-    return schema instanceof z.ZodObject ? bare(schema.shape[key]) : undefined;
+  const schemaAtPath = path.reduce<unknown>((schema, key) => {
+    if (schema instanceof z.ZodArray) return unwrapOptional(schema.element);
+    return schema instanceof z.ZodObject ? unwrapOptional(schema.shape[key]) : undefined;
   }, profileSchema);
-  return there instanceof z.ZodObject ? there.shape : {};
+  return schemaAtPath instanceof z.ZodObject ? schemaAtPath.shape : {};
+}
+
+function describeObject(path: readonly (string | number)[]): string {
+  const required = formatList(listRequiredFields(path));
+  if (path.length === 0) return t`the fields ${required}`;
+  return required === '' ? t`fields, indented below it` : t`${required}, indented below it`;
 }
 
 function describeType(type: string, path: readonly (string | number)[]): string {
-  const required = formatList(listRequiredFields(path));
   const words: Record<string, string> = {
-    object:
-      path.length === 0
-        ? t`the fields ${required}`
-        : required === ''
-          ? t`fields, indented below it`
-          : t`${required}, indented below it`,
+    object: describeObject(path),
     array: t`a list`,
     record: t`fields, indented below it`,
     boolean: t`true or false`,
@@ -125,7 +126,7 @@ function describeType(type: string, path: readonly (string | number)[]): string 
   return words[type] ?? type;
 }
 
-const at = (value: unknown, path: readonly (string | number)[]): unknown =>
+const getValueAt = (value: unknown, path: readonly (string | number)[]): unknown =>
   path.reduce<unknown>(
     (inner, key) =>
       typeof inner === 'object' && inner !== null ? (inner as Record<string | number, unknown>)[key] : undefined,
@@ -136,18 +137,19 @@ const at = (value: unknown, path: readonly (string | number)[]): unknown =>
 function removeInvalid(value: unknown, problems: readonly ProfileProblem[]): unknown {
   const copy: unknown = structuredClone(value);
   for (const { path, field } of problems) {
-    const parent = at(copy, path.slice(0, -1));
+    const parent = getValueAt(copy, path.slice(0, -1));
     const key = path.at(-1);
     if (typeof parent !== 'object' || parent === null || key === undefined) continue;
-    const standIn =
-      { schemaVersion: SCHEMA_VERSION, name: 'name' }[field] ??
-      (/^hosts\[\d+\]\.name$/.test(field)
-        ? `host-${path[1]}`
-        : /^hosts\[\d+\]\.address$/.test(field)
-          ? `192.0.2.${path[1]}`
-          : undefined);
-    if (standIn === undefined) Reflect.deleteProperty(parent, key);
-    else Reflect.set(parent, key, standIn);
+    const placeholder = findPlaceholder(field, path);
+    if (placeholder === undefined) Reflect.deleteProperty(parent, key);
+    else Reflect.set(parent, key, placeholder);
   }
   return copy;
+}
+
+/** A valid value for a required field; undefined for a field that can be removed instead. */
+function findPlaceholder(field: string, [, hostIndex]: readonly (string | number)[]): string | number | undefined {
+  if (/^hosts\[\d+\]\.name$/.test(field)) return `host-${hostIndex}`;
+  if (/^hosts\[\d+\]\.address$/.test(field)) return `192.0.2.${hostIndex}`;
+  return { schemaVersion: SCHEMA_VERSION, name: 'name' }[field];
 }

@@ -21,7 +21,7 @@ const MAX_ALIASES = 100;
 const MAX_DEPTH = 32;
 /** 99 hosts with everything set have 3,000 names and values. */
 const MAX_VALUES = 20_000;
-/** Reported at once. */
+/** At most this many problems are reported in one error. */
 const MAX_PROBLEMS = 100;
 
 export interface ReadProfile {
@@ -42,8 +42,8 @@ export type CheckedProfile = { ok: true; read: ReadProfile } | { ok: false; prob
  * @param source the file's display name, for errors
  * @throws WizardError `bad-profile` for invalid YAML, or a profile of a newer version
  */
-export function checkProfile(given: string, source: string): CheckedProfile {
-  const text = restoreBlanks(given);
+export function checkProfile(rawText: string, source: string): CheckedProfile {
+  const text = repairCopiedText(rawText);
   const { document, lines } = parseYaml(text, source);
   let file = toValue(document, source);
   assertKnownVersion(file);
@@ -60,14 +60,17 @@ export function checkProfile(given: string, source: string): CheckedProfile {
   return { ok: false, problems: problems.sort((a, b) => (a.line ?? 0) - (b.line ?? 0)) };
 }
 
-/** Old editors end lines with a carriage return alone; wikis indent with no-break spaces; word processors bend quotes. */
-const restoreBlanks = (text: string): string =>
+/**
+ * Repairs the damage of copying: line ends of old editors, no-break spaces from wikis, and curly quotes from word
+ * processors.
+ */
+const repairCopiedText = (text: string): string =>
   (text.includes('\n') ? text : text.replace(/[\r\u0085\u2028\u2029]/g, '\n'))
     .replace(/^[ \u00a0\u2000-\u200a\u202f\u3000]+/gm, (indent) => ' '.repeat(indent.length))
     .replace(/^( *-)[\u00a0\u202f]/gm, '$1 ')
     .replace(/(: )[\u201c-\u201f]([^"\u201c-\u201f\n]*)[\u201c-\u201f]$/gm, '$1"$2"');
 
-/** The proposal to put 1.10 in quotes must not turn it into "1.1". */
+/** Shows a number as it was written, so that the advice to quote 1.10 does not propose "1.1". */
 function restoreNumber(document: Document.Parsed<ParsedNode>, problem: ProfileProblem): ProfileProblem {
   const text = findNumberText(document.getIn(problem.path, true));
   if (text === undefined) return problem;
@@ -97,14 +100,14 @@ export function readProfile(text: string, source: string): ReadProfile {
  * @throws WizardError `bad-profile` for what is not YAML at all
  */
 export function readUntrustedYaml(text: string, source: string, kind: string): unknown {
-  const { document } = parseYaml(restoreBlanks(text), source, t`It contains no ${kind}.`);
+  const { document } = parseYaml(repairCopiedText(text), source, t`It contains no ${kind}.`);
   keepNumberTexts(document);
   return toValue(document, source);
 }
 
 function createProblemsError(problems: readonly LocatedProblem[], source: string): WizardError {
   const count = problems.length === 1 ? t`a problem` : t`${problems.length} problems`;
-  // Otherwise the source describes a change to a saved profile.
+  // A source that is not a path describes a change to a saved profile, for which there is no file to validate.
   const isFile = /[/\\]|\.ya?ml$/i.test(source);
   return new WizardError('bad-profile', t`${cleanLine(source)} has ${count}.`, {
     why: problems.map(formatProblem).join('\n'),
@@ -135,13 +138,13 @@ function parseYaml(
   if (Buffer.byteLength(text) > MAX_PROFILE_BYTES)
     fail(t`is too large to be a profile`, t`It is larger than ${MAX_PROFILE_BYTES / 1000} kB.`);
   const lines = new LineCounter();
-  const at = (offset: number) => {
+  const formatPosition = (offset: number) => {
     const { line, col } = lines.linePos(offset);
     return t`line ${line}, column ${col}`;
   };
-  const binary = text.search(/[\0\ufffd]/);
-  if (binary >= 0) {
-    const before = text.slice(0, binary).split('\n');
+  const binaryOffset = text.search(/[\0\ufffd]/);
+  if (binaryOffset >= 0) {
+    const before = text.slice(0, binaryOffset).split('\n');
     fail(
       t`is not a text file`,
       t`Line ${before.length}, column ${(before.at(-1)?.length ?? 0) + 1} contains bytes that are not valid UTF-8. Save the file as UTF-8.`,
@@ -151,21 +154,24 @@ function parseYaml(
   const errors = [...document.errors, ...document.warnings];
   if (errors.length > 0) fail(t`is not valid YAML`, explainSyntaxErrors(text, errors, lines, formatLine).join('\n'));
   if (document.contents === null) fail(t`is empty`, whenEmpty);
-  const endless = findEndlessAlias(document);
-  if (endless !== undefined)
+  const endlessAlias = findEndlessAlias(document);
+  if (endlessAlias !== undefined)
     fail(
       t`cannot be read`,
-      t`The alias *${cleanLine(endless)} refers to a block that contains it, which creates an infinite loop.`,
+      t`The alias *${cleanLine(endlessAlias)} refers to a block that contains it, which creates an infinite loop.`,
     );
   const anchors = new Set<string>();
   visit(document, (_key, node, path) => {
     if (isAlias(node) && !anchors.has(node.source) && node.range)
-      fail(t`is not valid YAML`, t`${at(node.range[0])}: "*${cleanLine(node.source)}" starts with *; put it in quotes`);
+      fail(
+        t`is not valid YAML`,
+        t`${formatPosition(node.range[0])}: "*${cleanLine(node.source)}" starts with *; put it in quotes`,
+      );
     if (isNode(node) && !isAlias(node) && node.anchor !== undefined) anchors.add(node.anchor);
     if (path.length <= MAX_DEPTH * 2) return undefined;
     return fail(
       t`is nested too deeply`,
-      isNode(node) && node.range ? at(node.range[0]) : t`No supported file needs this much nesting.`,
+      isNode(node) && node.range ? formatPosition(node.range[0]) : t`No supported file needs this much nesting.`,
     );
   });
   return { document, lines };
@@ -185,7 +191,7 @@ function parseStrictly(
   } as const;
   if (hasMoreValues(text, MAX_VALUES)) return fail(t`It has more than ${MAX_VALUES} keys and values.`);
   if (isNestedTooDeeply(text)) return fail(t`It is nested too deeply.`);
-  // The parser would compare each name with all others.
+  // The parser's own check for duplicate keys takes quadratic time, so findRepeatedFields replaces it.
   const document = parseDocument(text, { ...options, lineCounter, uniqueKeys: false });
   document.errors.push(...findRepeatedFields(document));
   document.errors.sort((a, b) => a.pos[0] - b.pos[0]);

@@ -1,4 +1,4 @@
-/** Where etcd's own releases are: the archives of a profile that names only their version. */
+/** The URLs of etcd's official release archives, for a profile that names only a version. */
 
 /** GOARCH values of etcd's release archives: no 32-bit ones. */
 export const RELEASED_ARCHES = ['amd64', 'arm64', 'ppc64le', 's390x'] as const;

@@ -61,19 +61,19 @@ function merge(document: Document, path: Path, before: unknown, after: unknown):
 
 /** Matches items by name where they have one, so that members keep their comments when another one is removed. */
 function mergeList(document: Document, path: Path, before: unknown[], after: unknown[]): void {
-  const nameOf = (item: unknown) => (isObject(item) ? (item.name ?? item.commonName) : undefined);
-  const kept = [...before];
-  const names = new Set(after.map(nameOf));
-  for (let index = kept.length - 1; index >= 0; index -= 1) {
-    const name = nameOf(kept[index]);
+  const getItemName = (item: unknown) => (isObject(item) ? (item.name ?? item.commonName) : undefined);
+  const remainingItems = [...before];
+  const names = new Set(after.map(getItemName));
+  for (let index = remainingItems.length - 1; index >= 0; index -= 1) {
+    const name = getItemName(remainingItems[index]);
     if (name !== undefined && !names.has(name)) {
       document.deleteIn([...path, index]);
-      kept.splice(index, 1);
+      remainingItems.splice(index, 1);
     }
   }
-  for (let index = kept.length - 1; index >= after.length; index -= 1) document.deleteIn([...path, index]);
+  for (let index = remainingItems.length - 1; index >= after.length; index -= 1) document.deleteIn([...path, index]);
   after.forEach((item, index) => {
-    if (index < kept.length) merge(document, [...path, index], kept[index], item);
+    if (index < remainingItems.length) merge(document, [...path, index], remainingItems[index], item);
     else document.addIn(path, document.createNode(item));
   });
 }

@@ -1,3 +1,5 @@
+/** The zod schema of a profile, and the types derived from it. docs/profile.md describes the fields for users. */
+
 import * as z from 'zod';
 import { t } from '../base/language.ts';
 import { ca } from './ca-schema.ts';
@@ -64,12 +66,12 @@ const etcd = z.strictObject({
     .string({ error: t`a version in quotes, such as "3.5.16"` })
     .regex(/^\d+\.\d+\.\d+$/, t`a version in quotes, such as "3.5.16"`)
     .optional(),
-  /** Of static pods; absent: Kubernetes' own build of that version. */
+  /** The image for static pods. By default it is Kubernetes' own build of `version`. */
   image: withoutLeadingDash(t`a container image such as registry.k8s.io/etcd:3.6.8-0`)
     .regex(/^[a-z0-9][A-Za-z0-9._:/@-]*$/, t`a container image such as registry.k8s.io/etcd:3.6.8-0`)
     .optional(),
   archives: z.array(archive).default([]),
-  /** With `present`: the program that runs the members, where it is not the first etcd on the hosts' path. */
+  /** With `install: present`: the path of etcd, if it is not the first one on the hosts' PATH. */
   program: program.optional(),
   dataDir: folder.optional(),
   /** The write-ahead log apart from the rest of the data, on a disk of its own. */
@@ -93,7 +95,10 @@ const client = z.strictObject({
     .regex(CLIENT_NAME, t`a client name of letters, digits, ".", "_", "-", ":", "@"`),
   /** Its certificate has no common name, so that etcd's JSON gateway accepts it while etcd's users are on. */
   anonymous: z.boolean().optional(),
-  /** The only keys that it may use, by etcd's own users. Absent: everything. */
+  /**
+   * The key prefixes that this client may use, enforced by etcd's authentication. Without this field it may use all
+   * keys.
+   */
   access: z
     .array(
       z.strictObject({
@@ -197,11 +202,14 @@ export interface ProfileProblem {
 export type ParseResult = { ok: true; profile: Profile } | { ok: false; problems: ProfileProblem[] };
 
 /** A path as people write it. */
-export const formatField = (path: readonly (string | number)[]): string =>
-  path.reduce<string>(
-    (field, key) => (typeof key === 'number' ? `${field}[${key}]` : field === '' ? key : `${field}.${key}`),
-    '',
-  ) || t`(the whole file)`;
+export function formatField(path: readonly (string | number)[]): string {
+  let field = '';
+  for (const key of path) {
+    if (typeof key === 'number') field += `[${key}]`;
+    else field += field === '' ? key : `.${key}`;
+  }
+  return field || t`(the whole file)`;
+}
 
 /** Reports that a field does not have the expected value. */
 export type ReportProblem = (path: (string | number)[], value: unknown, expected: string) => void;

@@ -1,4 +1,5 @@
-/** Passwords and tokens in a profile, such as in the address of an archive. Pure. */
+/** Refuses to save a profile that contains a password or token, for example in the URL of an archive. Pure. */
+
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { looksSecret } from '../base/secrets/hide.ts';
@@ -8,13 +9,16 @@ import type { ProfileFile } from './schema.ts';
 function listSecretFields(value: unknown, name = ''): string[] {
   if (typeof value === 'string') return looksSecret(value) ? [name] : [];
   if (typeof value !== 'object' || value === null) return [];
-  return Object.entries(value).flatMap(([key, inner]) =>
-    listSecretFields(inner, Array.isArray(value) ? `${name}[${key}]` : name === '' ? key : `${name}.${key}`),
-  );
+  const nameChild = (key: string) => {
+    if (Array.isArray(value)) return `${name}[${key}]`;
+    return name === '' ? key : `${name}.${key}`;
+  };
+  return Object.entries(value).flatMap(([key, inner]) => listSecretFields(inner, nameChild(key)));
 }
 
 /**
- * Only for profiles that are about to be saved for the first time: profiles of earlier releases may have such addresses, and work.
+ * Call this only when a profile is saved for the first time. Earlier releases saved such URLs, and those profiles must
+ * keep working.
  * @throws WizardError `bad-profile`
  */
 export function refuseSecrets(file: ProfileFile): void {

@@ -5,19 +5,19 @@ import { t } from '../base/language.ts';
 import { copies } from './copies-schema.ts';
 import { folder } from './fields.ts';
 
-const INTERVAL = t`a number of hours or days, such as 6h or 1d`;
-const COUNT = t`the number of snapshots each host keeps, from 1 to 1000`;
+const EXPECTED_INTERVAL = t`a number of hours or days, such as 6h or 1d`;
+const EXPECTED_COUNT = t`the number of snapshots each host keeps, from 1 to 1000`;
 
 export const snapshots = z.strictObject(
   {
     every: z
-      .string({ error: INTERVAL })
-      .regex(/^[1-9]\d{0,2}[hd]$/, INTERVAL)
+      .string({ error: EXPECTED_INTERVAL })
+      .regex(/^[1-9]\d{0,2}[hd]$/, EXPECTED_INTERVAL)
       .default('1d'),
-    keep: z.int({ error: COUNT }).min(1, COUNT).max(1000, COUNT).default(7),
-    /** Has a folder for each cluster. */
+    keep: z.int({ error: EXPECTED_COUNT }).min(1, EXPECTED_COUNT).max(1000, EXPECTED_COUNT).default(7),
+    /** The folder on each host, with a subfolder for each cluster. */
     directory: folder.default('/var/backups/etcd-snapshots'),
-    /** Outside of the cluster. */
+    /** Off-site copies of the snapshots. */
     copies: copies.optional(),
   },
   { error: t`settings such as { every: 1d, keep: 7 }; {} uses these defaults` },
@@ -25,10 +25,10 @@ export const snapshots = z.strictObject(
 
 export type SnapshotSettings = z.output<typeof snapshots>;
 
-/** On each host. */
+/** The folder in which each host keeps this cluster's snapshots. */
 export const getSnapshotFolder = (cluster: string, { directory }: Pick<SnapshotSettings, 'directory'>): string =>
   `${directory}/${cluster}`;
 
-/** Seconds. */
+/** The time between two snapshots, in seconds. */
 export const getSnapshotInterval = ({ every }: Pick<SnapshotSettings, 'every'>): number =>
   Number.parseInt(every, 10) * (every.endsWith('d') ? 24 : 1) * 3600;

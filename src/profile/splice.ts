@@ -1,6 +1,6 @@
 /**
- * Values changed inside a YAML text, with every other byte left as it is: alignment, blank lines and comments stay.
- * Pure. Does the changes that a run makes (a value replaced, a field added); anything else is left to a rewrite.
+ * Edits values inside a YAML text and leaves every other byte as it is, so alignment, blank lines and comments stay. It
+ * can replace a value and add a field, which is all that a run records. rewrite.ts handles other changes. Pure.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -19,26 +19,31 @@ const ONE_LINE = { lineWidth: 0 } as const;
 export function spliceYaml(text: string, wanted: unknown): string | undefined {
   const document = parseDocument(text, { schema: 'core', logLevel: 'silent' });
   const edits: Edit[] = [];
-  if (document.errors.length > 0 || !collect(text, document.contents, document.toJS(), wanted, edits)) return undefined;
-  // From the end, so that positions hold; of two at one place the earlier one comes first in the text.
+  if (document.errors.length > 0 || !collectEdits(text, document.contents, document.toJS(), wanted, edits))
+    return undefined;
+  // Edits are applied from the end, so that earlier offsets stay valid. Two insertions at one offset end up in the
+  // order of their collection.
   const ordered = edits.map((edit, index) => ({ ...edit, index })).sort((a, b) => b.from - a.from || b.index - a.index);
-  return ordered.reduce((all, { from, to, text: put }) => all.slice(0, from) + put + all.slice(to), text);
+  return ordered.reduce(
+    (result, { from, to, text: replacement }) => result.slice(0, from) + replacement + result.slice(to),
+    text,
+  );
 }
 
 /** Notes what has to be edited below a node. @returns false when it cannot be done in place */
-function collect(text: string, node: unknown, before: unknown, after: unknown, edits: Edit[]): boolean {
+function collectEdits(text: string, node: unknown, before: unknown, after: unknown, edits: Edit[]): boolean {
   if (isDeepStrictEqual(before, after)) return true;
   if (isAlias(node)) return false;
   if (isScalar(node) && node.range && !node.type?.startsWith('BLOCK') && !isObject(after) && !Array.isArray(after)) {
-    edits.push({ from: node.range[0], to: node.range[1], text: inFlow(after) });
+    edits.push({ from: node.range[0], to: node.range[1], text: formatInline(after) });
     return node.range[1] > node.range[0];
   }
   if (isSeq(node) && Array.isArray(before) && Array.isArray(after) && before.length === after.length)
-    return node.items.every((item, index) => collect(text, item, before[index], after[index], edits));
-  return isMap(node) && isObject(before) && isObject(after) && collectMap(text, node, before, after, edits);
+    return node.items.every((item, index) => collectEdits(text, item, before[index], after[index], edits));
+  return isMap(node) && isObject(before) && isObject(after) && collectMapEdits(text, node, before, after, edits);
 }
 
-function collectMap(
+function collectMapEdits(
   text: string,
   map: YAMLMap,
   before: Record<string, unknown>,
@@ -46,20 +51,22 @@ function collectMap(
   edits: Edit[],
 ): boolean {
   if (Object.keys(before).some((key) => !(key in after))) return false;
-  const kept = Object.keys(before).every((key) => collect(text, map.get(key, true), before[key], after[key], edits));
-  const added = Object.entries(after).filter(([key]) => !(key in before));
-  if (!kept || added.length === 0) return kept;
+  const canEditExisting = Object.keys(before).every((key) =>
+    collectEdits(text, map.get(key, true), before[key], after[key], edits),
+  );
+  const addedFields = Object.entries(after).filter(([key]) => !(key in before));
+  if (!canEditExisting || addedFields.length === 0) return canEditExisting;
   const last = map.items.at(-1);
   const first = map.items[0]?.key;
-  const end = last === undefined ? undefined : endOf((last.value ?? last.key) as Node);
+  const end = last === undefined ? undefined : findValueEnd((last.value ?? last.key) as Node);
   if (end === undefined || !isScalar(first) || !first.range) return false;
   if (map.flow) {
-    const fields = added.map(([key, value]) => `, ${inFlow(key)}: ${inFlow(value)}`);
+    const fields = addedFields.map(([key, value]) => `, ${formatInline(key)}: ${formatInline(value)}`);
     edits.push({ from: end, to: end, text: fields.join('') });
     return true;
   }
   const indent = ' '.repeat(first.range[0] - (text.lastIndexOf('\n', first.range[0] - 1) + 1));
-  const block = new Document(Object.fromEntries(added)).toString(ONE_LINE).replace(/^(?=.)/gm, indent);
+  const block = new Document(Object.fromEntries(addedFields)).toString(ONE_LINE).replace(/^(?=.)/gm, indent);
   const newline = text[end - 1] === '\n' ? end - 1 : text.indexOf('\n', end);
   edits.push(
     newline < 0
@@ -70,18 +77,19 @@ function collectMap(
 }
 
 /** Where a value ends, without the comment behind it. */
-function endOf(node: Node | null | undefined): number | undefined {
-  const last =
-    isMap(node) && !node.flow
-      ? (node.items.at(-1)?.value ?? node.items.at(-1)?.key)
-      : isSeq(node) && !node.flow
-        ? node.items.at(-1)
-        : undefined;
-  return last === undefined ? (node?.range?.[1] ?? undefined) : endOf(last as Node);
+function findValueEnd(node: Node | null | undefined): number | undefined {
+  const lastChild = findLastBlockChild(node);
+  return lastChild === undefined ? node?.range?.[1] : findValueEnd(lastChild as Node);
+}
+
+/** The last node in an indented mapping or list; undefined for a scalar, and for a collection in brackets. */
+function findLastBlockChild(node: Node | null | undefined): unknown {
+  if (isMap(node) && !node.flow) return node.items.at(-1)?.value ?? node.items.at(-1)?.key;
+  return isSeq(node) && !node.flow ? node.items.at(-1) : undefined;
 }
 
 /** A value on one line, quoted where a comma, a bracket or its type requires it. */
-const inFlow = (value: unknown): string => {
+const formatInline = (value: unknown): string => {
   const document = new Document([value]);
   if (isSeq(document.contents)) document.contents.flow = true;
   return document

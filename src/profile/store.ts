@@ -1,10 +1,12 @@
 /**
- * Saved profiles: `$XDG_CONFIG_HOME/etcd-wizard/profiles/NAME.yaml`, file 0600, folder 0700. The only file that imports conf.
- * conf replaces the file (atomically); which text is written is decided here, so that comments survive.
+ * Loads and saves profiles: `$XDG_CONFIG_HOME/etcd-wizard/profiles/NAME.yaml`, with mode 0600 in a folder with 0700.
+ * The package `conf` is used only here, and only to replace a file atomically. The text comes from rewrite.ts, which
+ * keeps the user's comments.
  */
-// First of all, so that it is evaluated before conf: see there.
+
 import { getErrorCode } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+// signals.ts must be loaded before conf, to record which signal handlers exist without it.
 import './signals.ts';
 import { chmod, mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { basename, join, resolve, sep } from 'node:path';
@@ -23,10 +25,14 @@ import type { ProfileFile } from './schema.ts';
 import { refuseSecrets } from './secret-fields.ts';
 import { dropNewListeners } from './signals.ts';
 
-// Modules are evaluated without interruption: no other listener can be added in between.
+// Removes the signal handlers that conf has just installed. Imports are evaluated synchronously, so no other handler
+// was added meanwhile.
 dropNewListeners();
 
-/** A larger file is not even read; what is too big for a profile is reported with its text. */
+/**
+ * A file above this size is not read at all. A smaller one that exceeds MAX_PROFILE_BYTES is read, and then refused by
+ * the parser.
+ */
 const MAX_FILE_BYTES = 64 * MAX_PROFILE_BYTES;
 
 export interface LoadedProfile extends ReadProfile {
@@ -124,7 +130,7 @@ export class ProfileStore {
   async load(reference: string): Promise<LoadedProfile> {
     const { path, stored } = this.resolve(reference);
     const text = await this.text(reference);
-    if (stored) await this.#tighten(path);
+    if (stored) await this.#restrictModes(path);
     const read = readProfile(text, path);
     if (stored && read.profile.name !== reference)
       throw new WizardError('bad-profile', t`${path} contains a profile with a different name.`, {
@@ -141,36 +147,37 @@ export class ProfileStore {
       return decodeText((await readRegularFile(path, MAX_FILE_BYTES)).bytes);
     } catch (cause) {
       if (!(cause instanceof UnreadableFileError)) throw cause;
-      if (cause.hindrance === 'missing') throw createMissingError(reference, path);
-      const isForbidden = cause.hindrance === 'forbidden' || cause.hindrance === 'failed';
+      if (cause.failure === 'missing') throw createMissingError(reference, path);
+      const isForbidden = cause.failure === 'forbidden' || cause.failure === 'failed';
       throw createReadError(path, cause, isForbidden ? 'state' : 'bad-profile');
     }
   }
 
   /**
    * Checks and saves; keeps the comments of the present file.
-   * @param options.replace a profile of that name may be there; default: it stops
+   * @param options.replace overwrites a saved profile of that name, which is otherwise an error
    * @returns the path
    * @throws WizardError `bad-profile` with every problem, `bad-input` when the name is taken
    */
   async save(file: ProfileFile, options: { replace?: boolean } = {}): Promise<string> {
-    const fresh = writeProfile(file);
-    const { profile } = readProfile(fresh, t`The profile "${cleanLine(String(file.name)).slice(0, 63)}"`);
-    const present = await this.#present(profile.name, options.replace === true);
-    if (present === undefined) refuseSecrets(file);
-    return this.#write(profile.name, present === undefined ? fresh : rewriteProfile(present, file));
+    const newText = writeProfile(file);
+    const { profile } = readProfile(newText, t`The profile "${cleanLine(String(file.name)).slice(0, 63)}"`);
+    const existingText = await this.#readExisting(profile.name, options.replace === true);
+    if (existingText === undefined) refuseSecrets(file);
+    return this.#write(profile.name, existingText === undefined ? newText : rewriteProfile(existingText, file));
   }
 
   /** Saves a profile's own text with its comments, under `name` where that is another. @throws like {@link save} */
   async saveText(text: string, source: string, name?: string): Promise<string> {
     const { file, profile } = readProfile(text, source);
     const target = name ?? profile.name;
-    await this.#present(target, false);
+    await this.#readExisting(target, false);
     return this.#write(target, target === profile.name ? text : rewriteProfile(text, { ...file, name: target }));
   }
 
   /**
-   * Records what was decided once (token, versions, sums) in a stored profile; one given by path is left alone.
+   * Writes values that a run decided, such as the cluster token, the version and checksums, into a saved profile. A
+   * profile given by path is never changed.
    * @returns whether anything was written
    */
   async record(loaded: LoadedProfile, change: (file: ProfileFile) => ProfileFile): Promise<boolean> {
@@ -190,7 +197,11 @@ export class ProfileStore {
     return path;
   }
 
-  async #present(name: string, replace: boolean): Promise<string | undefined> {
+  /**
+   * The text of the saved profile with this name, if there is one. @throws WizardError `bad-input` if it may not be
+   * replaced
+   */
+  async #readExisting(name: string, replace: boolean): Promise<string | undefined> {
     if (!(await this.has(name))) return undefined;
     if (replace) return this.text(name);
     throw new WizardError('bad-input', t`A saved profile named ${name} already exists.`, {
@@ -229,7 +240,8 @@ export class ProfileStore {
     return path;
   }
 
-  async #tighten(path: string): Promise<void> {
+  /** Closes the folder and the file to other users, if this user owns them. */
+  async #restrictModes(path: string): Promise<void> {
     for (const [target, mode] of [
       [this.folder, 0o700],
       [path, 0o600],

@@ -4,9 +4,9 @@ import { type Document, type ErrorCode, isScalar, type LineCounter, visit, type 
 import { t } from '../base/language.ts';
 
 /** Further errors are usually consequences of one mistake. */
-const MOST = 9;
+const MAX_MESSAGES = 9;
 
-const WORDS: Partial<Record<ErrorCode, string>> = {
+const EXPLANATIONS: Partial<Record<ErrorCode, string>> = {
   TAB_AS_INDENT: t`the line starts with a tab; use spaces`,
   DUPLICATE_KEY: t`duplicate field; remove one of them`,
   MULTIPLE_DOCS: t`a second document starts here; only one per file is allowed`,
@@ -16,17 +16,27 @@ const WORDS: Partial<Record<ErrorCode, string>> = {
   TAG_RESOLVE_FAILED: t`a value that starts with ! needs quotes`,
   MULTILINE_IMPLICIT_KEY: t`a field name must be followed by a colon and a space`,
 };
-const QUOTE = t`a closing quotation mark is missing`;
-const SHAPE = t`this line or the next is indented inconsistently, or a bracket is not closed`;
+const MISSING_QUOTE = t`a closing quotation mark is missing`;
+const BAD_STRUCTURE = t`this line or the next is indented inconsistently, or a bracket is not closed`;
 
 /** Typos that the parser only notices further down. */
 const TYPOS: readonly [RegExp, string][] = [
+  // "-name" without a space, or a typographic dash.
   [/^\s*(?:-(?=[\p{L}"'{])|[–—]\s*[\p{L}"'{])/u, t`a list item must start with "-" and a space`],
-  [/^\s*(?:- +)?[A-Za-z]\w*(?::[\w"'[{](?!\S*:)|：| = )/, WORDS.MULTILINE_IMPLICIT_KEY ?? ''],
+  // "name:value" without a space, a full-width colon, or "name = value".
+  [/^\s*(?:- +)?[A-Za-z]\w*(?::[\w"'[{](?!\S*:)|：| = )/, EXPLANATIONS.MULTILINE_IMPLICIT_KEY ?? ''],
 ];
 
-/** After these the parser loses its place, so later errors are only consequences. */
-const ALONE: readonly ErrorCode[] = ['DUPLICATE_KEY', 'BAD_DQ_ESCAPE', 'BAD_SCALAR_START', 'MULTILINE_IMPLICIT_KEY'];
+/**
+ * The parser recovers from these errors, so the next one is reported too. After any other, it loses its place, and
+ * later errors are only consequences.
+ */
+const SELF_CONTAINED_ERRORS: readonly ErrorCode[] = [
+  'DUPLICATE_KEY',
+  'BAD_DQ_ESCAPE',
+  'BAD_SCALAR_START',
+  'MULTILINE_IMPLICIT_KEY',
+];
 
 /** Fields that a mapping has twice. Takes linear time, unlike the parser's own check. */
 export function findRepeatedFields(document: Document): YAMLParseError[] {
@@ -50,15 +60,15 @@ export function explainSyntaxErrors(
   text: string,
   errors: readonly YAMLError[],
   lines: LineCounter,
-  shown: (line: string) => string,
+  formatLine: (line: string) => string,
 ): string[] {
-  const found: string[] = [];
+  const messages: string[] = [];
   const rows = text.split(/\r?\n/);
-  for (const [pattern, words] of TYPOS) {
+  for (const [pattern, explanation] of TYPOS) {
     const typos = rows.flatMap((row, index) =>
-      pattern.test(row) ? [t`line ${index + 1}, ${shown(row.trim())}: ${words}`] : [],
+      pattern.test(row) ? [t`line ${index + 1}, ${formatLine(row.trim())}: ${explanation}`] : [],
     );
-    if (typos.length > 0) return typos.slice(0, MOST);
+    if (typos.length > 0) return typos.slice(0, MAX_MESSAGES);
   }
   const reported = new Set<number>();
   for (const { code, message, pos } of errors) {
@@ -66,10 +76,10 @@ export function explainSyntaxErrors(
     const row = (rows[line - 1] ?? '').replace(/(^|\s)#.*/, '').trim();
     if (reported.has(line)) continue;
     reported.add(line);
-    found.push(t`line ${line}${row === '' ? '' : `, ${shown(row)}`}: ${explainCode(code, message, row)}`);
-    if (found.length === MOST || !(ALONE.includes(code) || isMissingSpace(message))) break;
+    messages.push(t`line ${line}${row === '' ? '' : `, ${formatLine(row)}`}: ${explainCode(code, message, row)}`);
+    if (messages.length === MAX_MESSAGES || !(SELF_CONTAINED_ERRORS.includes(code) || isMissingSpace(message))) break;
   }
-  return found;
+  return messages;
 }
 
 const isMissingSpace = (message: string): boolean => message.startsWith('Implicit map keys need');
@@ -80,6 +90,6 @@ function explainCode(code: ErrorCode, message: string, row: string): string {
     return t`the line contains a nonstandard space character; retype it`;
   if (row.startsWith('```')) return t`this is markup from the page you copied from; remove it`;
   if (code === 'MISSING_CHAR')
-    return message.startsWith('Missing closing') ? QUOTE : (WORDS.MULTILINE_IMPLICIT_KEY ?? '');
-  return WORDS[code] ?? SHAPE;
+    return message.startsWith('Missing closing') ? MISSING_QUOTE : (EXPLANATIONS.MULTILINE_IMPLICIT_KEY ?? '');
+  return EXPLANATIONS[code] ?? BAD_STRUCTURE;
 }
