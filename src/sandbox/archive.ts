@@ -62,14 +62,14 @@ export async function fetchArchive(
   const fileName = `${name}.${system === 'linux' ? 'tar.gz' : 'zip'}`;
   const base = toMirror(`${release.baseUrl}/v${release.version}`, process.env);
   emit({ type: 'note', text: t`Downloading the official release ${fileName}.` });
-  const wanted = findChecksum(await fetchText(`${base}/SHA256SUMS`, { signal }), fileName);
-  if (wanted === undefined)
+  const expectedSum = findChecksum(await fetchText(`${base}/SHA256SUMS`, { signal }), fileName);
+  if (expectedSum === undefined)
     throw new WizardError('install', t`SHA256SUMS for etcd ${release.version} does not list ${fileName}.`);
   const archive = await download(`${base}/${fileName}`, { signal });
-  const sum = sha256(archive);
-  if (sum !== wanted)
+  const actualSum = sha256(archive);
+  if (actualSum !== expectedSum)
     throw new WizardError('install', t`${fileName} does not match its checksum in SHA256SUMS.`, {
-      why: t`The checksum is ${sum}, expected ${wanted}: the download is corrupt or the file has been modified.`,
+      why: t`The checksum is ${actualSum}, expected ${expectedSum}: the download is corrupt or the file has been modified.`,
     });
   const file = join(folder, fileName);
   await writeFile(file, archive);
@@ -86,11 +86,11 @@ export async function unpackClusterEtcdctl(
   { cacheDir, archives = {}, version }: { cacheDir: string; archives: Resolved['archives']; version: string },
 ): Promise<string | undefined> {
   const goArch = GO_ARCH[arch()] as ReleasedArch;
-  const used = archives[goArch];
-  if (process.platform !== 'linux' || used?.version !== version) return undefined;
-  for (const path of [join(cacheDir, 'archives', `${used.sha256}.tar.gz`), expandHome(used.source)]) {
+  const usedArchive = archives[goArch];
+  if (process.platform !== 'linux' || usedArchive?.version !== version) return undefined;
+  for (const path of [join(cacheDir, 'archives', `${usedArchive.sha256}.tar.gz`), expandHome(usedArchive.source)]) {
     const read = await readRegularFile(path, MAX_ARCHIVE_BYTES).catch(() => undefined);
-    if (read === undefined || sha256(read.bytes) !== used.sha256) continue;
+    if (read === undefined || sha256(read.bytes) !== usedArchive.sha256) continue;
     const { top } = await readArchive(read.bytes, goArch);
     const file = join(folder, 'etcd.tar.gz');
     await writeFile(file, read.bytes);
@@ -103,9 +103,9 @@ export async function unpackClusterEtcdctl(
 const getTar = (): string =>
   isWindows() ? win32.join(process.env.SystemRoot ?? 'C:\\Windows', 'System32', 'tar.exe') : 'tar';
 
-async function unpack(file: string, unpacked: string, folder: string): Promise<string> {
+async function unpack(file: string, pathInArchive: string, folder: string): Promise<string> {
   // The tar of macOS and Windows unpacks zip files, too.
-  const options = [file.endsWith('.gz') ? '-xzf' : '-xf', file, '-C', folder, '--no-same-owner', unpacked];
+  const options = [file.endsWith('.gz') ? '-xzf' : '-xf', file, '-C', folder, '--no-same-owner', pathInArchive];
   await promisify(execFile)(getTar(), options, { env: buildChildEnvironment() }).catch((cause: { stderr?: string }) => {
     throw new WizardError('install', t`Could not unpack the release archive.`, {
       // gzip begins with an empty line.
@@ -113,5 +113,5 @@ async function unpack(file: string, unpacked: string, folder: string): Promise<s
       cause,
     });
   });
-  return join(folder, unpacked);
+  return join(folder, pathInArchive);
 }

@@ -12,7 +12,7 @@ import { buildChildEnvironment } from '../hosts/local.ts';
 import type { Emit } from '../plan/events.ts';
 
 const PACKAGE = 'etcd-server';
-const MINUTES = 60_000;
+const MINUTE_MS = 60_000;
 
 /**
  * Uses the existing package lists. A fresh machine has none, so apt then fetches lists into a folder of this run, from the
@@ -28,14 +28,14 @@ export async function unpackDebian(
   await mkdir(runner.folder);
   emit({ type: 'note', text: t`Downloading ${PACKAGE} from your distribution without installing it.` });
   // As root apt would switch to its own user, which cannot enter a private folder.
-  const sandbox = process.getuid?.() === 0 ? ['-o', 'APT::Sandbox::User=root'] : [];
-  const first = await run('apt-get', [...sandbox, '-qq', 'download', PACKAGE], runner, 5 * MINUTES);
-  if (first.code !== 0) await downloadWithOwnLists(folder, sandbox, runner);
+  const rootOptions = process.getuid?.() === 0 ? ['-o', 'APT::Sandbox::User=root'] : [];
+  const firstAttempt = await run('apt-get', [...rootOptions, '-qq', 'download', PACKAGE], runner, 5 * MINUTE_MS);
+  if (firstAttempt.code !== 0) await downloadWithOwnLists(folder, rootOptions, runner);
 
   const deb = (await readdir(runner.folder)).find((name) => name.endsWith('.deb'));
-  if (deb === undefined) throw failed(t`apt-get did not download anything.`, first.output);
-  const unpacked = await run('dpkg', ['-x', join(runner.folder, deb), join(folder, 'root')], runner, MINUTES);
-  if (unpacked.code !== 0) throw failed(t`Could not unpack the package.`, unpacked.output);
+  if (deb === undefined) throw createInstallError(t`apt-get did not download anything.`, firstAttempt.output);
+  const unpacked = await run('dpkg', ['-x', join(runner.folder, deb), join(folder, 'root')], runner, MINUTE_MS);
+  if (unpacked.code !== 0) throw createInstallError(t`Could not unpack the package.`, unpacked.output);
   return join(folder, 'root/usr/bin/etcd');
 }
 
@@ -45,10 +45,10 @@ interface Runner {
   folder: string;
 }
 
-async function downloadWithOwnLists(folder: string, sandbox: readonly string[], runner: Runner): Promise<void> {
+async function downloadWithOwnLists(folder: string, rootOptions: readonly string[], runner: Runner): Promise<void> {
   const state = join(folder, 'apt');
   for (const each of ['lists/partial', 'cache/archives/partial']) await mkdir(join(state, each), { recursive: true });
-  const own = [
+  const privateListOptions = [
     `Dir::State::Lists=${state}/lists`,
     `Dir::Cache=${state}/cache`,
     // Only the index of packages is needed.
@@ -57,13 +57,26 @@ async function downloadWithOwnLists(folder: string, sandbox: readonly string[], 
     'Acquire::IndexTargets::deb::DEP-11::DefaultEnabled=false',
   ].flatMap((option) => ['-o', option]);
   runner.emit({ type: 'note', text: t`This computer has no package lists; downloading them to a temporary folder.` });
-  const updated = await run('apt-get', [...sandbox, ...own, '-qq', 'update'], runner, 10 * MINUTES);
-  const second = await run('apt-get', [...sandbox, ...own, '-qq', 'download', PACKAGE], runner, 5 * MINUTES);
-  if (second.code !== 0)
-    throw failed(t`Could not download the distribution’s package.`, `${updated.output}${second.output}`);
+  const updated = await run(
+    'apt-get',
+    [...rootOptions, ...privateListOptions, '-qq', 'update'],
+    runner,
+    10 * MINUTE_MS,
+  );
+  const secondAttempt = await run(
+    'apt-get',
+    [...rootOptions, ...privateListOptions, '-qq', 'download', PACKAGE],
+    runner,
+    5 * MINUTE_MS,
+  );
+  if (secondAttempt.code !== 0)
+    throw createInstallError(
+      t`Could not download the distribution’s package.`,
+      `${updated.output}${secondAttempt.output}`,
+    );
 }
 
-const failed = (what: string, output: string) =>
+const createInstallError = (what: string, output: string) =>
   new WizardError('install', what, {
     why: output
       .split('\n')
@@ -73,7 +86,7 @@ const failed = (what: string, output: string) =>
     evidence: output.split('\n').filter(Boolean).slice(-10),
   });
 
-/** English messages, because their prefixes are parsed. */
+/** Runs a command in the download folder. Its messages are forced to English, because their prefixes are parsed. */
 function run(
   command: string,
   args: readonly string[],
@@ -102,10 +115,8 @@ function run(
           );
         for (const line of stderr.split('\n').filter(Boolean))
           emit({ type: 'log', host: 'controller', stream: 'stderr', line });
-        resolve({
-          code: error === null ? 0 : typeof error.code === 'number' ? error.code : 1,
-          output: `${stdout}${stderr}`,
-        });
+        const failureCode = typeof error?.code === 'number' ? error.code : 1;
+        resolve({ code: error === null ? 0 : failureCode, output: `${stdout}${stderr}` });
       },
     );
   });

@@ -28,59 +28,65 @@ export interface FindEtcdctlOptions {
 /** @returns the folder that holds it; undefined if it is on the PATH. @throws WizardError `install`, `state` */
 export async function findEtcdctl(options: FindEtcdctlOptions): Promise<string | undefined> {
   const { cacheDir, path, release, emit, signal } = options;
-  if ((await findFolder(path.split(delimiter).filter(isAbsolute))) !== undefined) return undefined;
-  const store = join(cacheDir, 'etcdctl');
-  const kept = (await readdir(store).catch(() => [])).filter((name) => !name.startsWith('.'));
-  const findKept = (prefix: string) =>
-    findFolder(kept.filter((name) => name.startsWith(prefix)).map((name) => join(store, name)));
-  const known = await findKept(release ? `${getMinorVersion(release.version)}.` : '');
-  if (known !== undefined) return known;
+  if ((await findFolderWithEtcdctl(path.split(delimiter).filter(isAbsolute))) !== undefined) return undefined;
+  const cacheFolder = join(cacheDir, 'etcdctl');
+  const cachedNames = (await readdir(cacheFolder).catch(() => [])).filter((name) => !name.startsWith('.'));
+  const findCached = (prefix: string) =>
+    findFolderWithEtcdctl(cachedNames.filter((name) => name.startsWith(prefix)).map((name) => join(cacheFolder, name)));
+  const sameMinorFolder = await findCached(release ? `${getMinorVersion(release.version)}.` : '');
+  if (sameMinorFolder !== undefined) return sameMinorFolder;
   try {
-    return await installEtcdctl(store, options);
+    return await installEtcdctl(cacheFolder, options);
   } catch (thrown) {
     // Most commands work across versions, which is better than no shell while offline.
-    const other = await findKept('');
-    if (other === undefined || signal.aborted || !(thrown instanceof WizardError)) throw thrown;
-    emit({ type: 'note', text: t`Could not get the cluster’s version of etcdctl; using ${basename(other)} instead.` });
-    return other;
+    const anyVersionFolder = await findCached('');
+    if (anyVersionFolder === undefined || signal.aborted || !(thrown instanceof WizardError)) throw thrown;
+    emit({
+      type: 'note',
+      text: t`Could not get the cluster’s version of etcdctl; using ${basename(anyVersionFolder)} instead.`,
+    });
+    return anyVersionFolder;
   }
 }
 
-async function installEtcdctl(store: string, options: FindEtcdctlOptions): Promise<string> {
-  const part = join(store, `.${process.pid}.part`);
-  await prepareFolder(part);
+async function installEtcdctl(cacheFolder: string, options: FindEtcdctlOptions): Promise<string> {
+  const downloadFolder = join(cacheFolder, `.${process.pid}.part`);
+  await prepareFolder(downloadFolder);
   try {
-    const { program, version } = await fetchEtcdctl(part, options);
-    const folder = join(store, `${version}-${arch()}`);
-    await keepProgram(program, part, folder);
+    const { program, version } = await fetchEtcdctl(downloadFolder, options);
+    const folder = join(cacheFolder, `${version}-${arch()}`);
+    await keepProgram(program, downloadFolder, folder);
     return folder;
   } finally {
-    await rm(part, { recursive: true, force: true });
+    await rm(downloadFolder, { recursive: true, force: true });
   }
 }
 
-async function fetchEtcdctl(part: string, options: FindEtcdctlOptions): Promise<{ program: string; version: string }> {
+async function fetchEtcdctl(
+  downloadFolder: string,
+  options: FindEtcdctlOptions,
+): Promise<{ program: string; version: string }> {
   const { cacheDir, archives, emit, signal } = options;
   if (options.release !== undefined) {
     const { version } = options.release;
-    const program = await unpackClusterEtcdctl(part, { cacheDir, archives, version });
+    const program = await unpackClusterEtcdctl(downloadFolder, { cacheDir, archives, version });
     if (program !== undefined) return { program, version };
   }
   const release = await chooseRelease(signal, options.release);
-  return { program: await fetchArchive(part, { release, emit, signal, program: 'etcdctl' }), version: release.version };
+  return {
+    program: await fetchArchive(downloadFolder, { release, emit, signal, program: 'etcdctl' }),
+    version: release.version,
+  };
 }
 
-async function findFolder(folders: readonly string[]): Promise<string | undefined> {
+async function findFolderWithEtcdctl(folders: readonly string[]): Promise<string | undefined> {
+  const name = process.platform === 'win32' ? 'etcdctl.exe' : 'etcdctl';
   for (const folder of unique(folders)) {
-    const names = process.platform === 'win32' ? ['etcdctl.exe'] : ['etcdctl'];
-    for (const name of names)
-      if (
-        await access(join(folder, name), constants.X_OK).then(
-          () => true,
-          () => false,
-        )
-      )
-        return folder;
+    const isExecutable = await access(join(folder, name), constants.X_OK).then(
+      () => true,
+      () => false,
+    );
+    if (isExecutable) return folder;
   }
   return undefined;
 }

@@ -38,7 +38,7 @@ export interface FindOptions {
   release?: ReleaseSource;
 }
 
-const FOLDERS = [
+const USUAL_FOLDERS = [
   '/opt/homebrew/bin',
   '/usr/local/bin',
   '/usr/local/sbin',
@@ -48,27 +48,27 @@ const FOLDERS = [
   '/opt/etcd',
 ];
 /** The first version whose JSON gateway has the path /v3/. */
-const OLDEST = '3.4.0';
+const MIN_VERSION = '3.4.0';
 
 /** @throws WizardError `install` with the failed attempts and what to install; `interrupted` */
 export async function findEtcd(options: FindOptions): Promise<FoundEtcd> {
   const { cacheDir, emit, signal } = options;
   const path = (options.environment ?? process.env).PATH ?? '';
-  const folders = [...path.split(delimiter).filter(isAbsolute), ...(options.folders ?? FOLDERS)];
-  const installed = await firstThatRuns([...new Set(folders)].map((folder) => join(folder, 'etcd')));
+  const folders = [...path.split(delimiter).filter(isAbsolute), ...(options.folders ?? USUAL_FOLDERS)];
+  const installed = await findFirstUsable([...new Set(folders)].map((folder) => join(folder, 'etcd')));
   if (installed) return { ...installed, source: 'installed' };
 
-  const store = join(cacheDir, 'etcd');
-  const kept = await readdir(store).catch(() => []);
-  const cached = await firstThatRuns(
-    kept.filter((name) => !name.startsWith('.')).map((name) => join(store, name, 'etcd')),
+  const cacheFolder = join(cacheDir, 'etcd');
+  const cachedNames = await readdir(cacheFolder).catch(() => []);
+  const cached = await findFirstUsable(
+    cachedNames.filter((name) => !name.startsWith('.')).map((name) => join(cacheFolder, name, 'etcd')),
   );
   if (cached) return { ...cached, source: 'cache' };
 
-  const tried: string[] = [];
+  const failures: string[] = [];
   for (const source of options.sources ?? (process.platform === 'linux' ? ['distribution', 'archive'] : ['archive'])) {
     try {
-      return { ...(await fetchInto(store, source, options)), source };
+      return { ...(await downloadToCache(cacheFolder, source, options)), source };
     } catch (thrown) {
       if (signal.aborted)
         throw new WizardError('interrupted', t`Interrupted while downloading etcd.`, {
@@ -76,61 +76,65 @@ export async function findEtcd(options: FindOptions): Promise<FoundEtcd> {
           cause: thrown,
         });
       if (!(thrown instanceof WizardError)) throw thrown;
-      tried.push(`${thrown.message} ${thrown.why ?? ''}`.trim());
+      failures.push(`${thrown.message} ${thrown.why ?? ''}`.trim());
       emit({ type: 'note', text: thrown.message });
     }
   }
   throw new WizardError('install', t`etcd was not found on this computer and could not be downloaded.`, {
     step: 'find etcd',
-    why: tried.join(' '),
+    why: failures.join(' '),
     next: adviseOnInstalling('etcd'),
   });
 }
 
-/** Downloads into a hidden folder. */
-async function fetchInto(
-  store: string,
+/** Downloads etcd into a hidden folder, and moves it into the cache only if it runs on this computer. */
+async function downloadToCache(
+  cacheFolder: string,
   source: 'distribution' | 'archive',
   options: FindOptions,
 ): Promise<{ path: string; version: string }> {
-  const part = join(store, `.${source}-${process.pid}.part`);
-  // What keeps a leftover from being removed also keeps the download from being written, and is reported then.
-  await rm(part, { recursive: true, force: true }).catch(() => undefined);
-  await prepareFolder(part);
+  const downloadFolder = join(cacheFolder, `.${source}-${process.pid}.part`);
+  // A failure to remove an old download is ignored here, because the same cause makes the next step fail with a better
+  // message.
+  await rm(downloadFolder, { recursive: true, force: true }).catch(() => undefined);
+  await prepareFolder(downloadFolder);
   try {
     const binary =
       source === 'distribution'
-        ? await unpackDebian(part, options)
-        : await fetchArchive(part, { ...options, release: await chooseRelease(options.signal, options.release) });
-    const version = await versionOf(binary);
+        ? await unpackDebian(downloadFolder, options)
+        : await fetchArchive(downloadFolder, {
+            ...options,
+            release: await chooseRelease(options.signal, options.release),
+          });
+    const version = await readVersion(binary);
     if (version === undefined)
       throw new WizardError('install', t`The downloaded etcd does not run on this computer.`, {
         why: t`It may not be built for this architecture (${arch()}).`,
       });
-    const folder = join(store, `${source}-${version}-${arch()}`);
-    await keepProgram(binary, part, folder);
+    const folder = join(cacheFolder, `${source}-${version}-${arch()}`);
+    await keepProgram(binary, downloadFolder, folder);
     return { path: join(folder, 'etcd'), version };
   } finally {
-    await rm(part, { recursive: true, force: true });
+    await rm(downloadFolder, { recursive: true, force: true });
   }
 }
 
-async function firstThatRuns(candidates: readonly string[]): Promise<{ path: string; version: string } | undefined> {
+async function findFirstUsable(candidates: readonly string[]): Promise<{ path: string; version: string } | undefined> {
   for (const path of candidates) {
-    const version = await versionOf(path);
+    const version = await readVersion(path);
     if (version !== undefined) return { path, version };
   }
   return undefined;
 }
 
 /** The version that a binary reports; undefined if it does not run here, is not etcd or is too old. */
-function versionOf(path: string): Promise<string | undefined> {
+function readVersion(path: string): Promise<string | undefined> {
   // Without this, etcd does not even print its version on unsupported processors.
   const env = { ...buildChildEnvironment(), ETCD_UNSUPPORTED_ARCH: process.arch };
   return new Promise((resolve) => {
     execFile(path, ['--version'], { env, timeout: 10_000, maxBuffer: 1 << 16 }, (error, stdout) => {
       const version = /^etcd Version: (\d+\.\d+\.\d+)/m.exec(stdout)?.[1];
-      const isUsable = error === null && version !== undefined && compareVersions(version, OLDEST) >= 0;
+      const isUsable = error === null && version !== undefined && compareVersions(version, MIN_VERSION) >= 0;
       resolve(isUsable ? version : undefined);
     });
   });

@@ -21,7 +21,7 @@ export interface RunFolder {
  */
 export async function createRunFolder(cacheDir: string): Promise<RunFolder> {
   const path = join(cacheDir, 'try', `${PREFIX}${randomBytes(4).toString('hex')}`);
-  await writeAtomic(join(path, OWNER_FILE), `${process.pid} ${(await startOf(process.pid)) ?? '-'}\n`, 0o600);
+  await writeAtomic(join(path, OWNER_FILE), `${process.pid} ${(await readStartTime(process.pid)) ?? '-'}\n`, 0o600);
   return { path, remove: () => rm(path, { recursive: true, force: true, maxRetries: 3 }) };
 }
 
@@ -47,13 +47,13 @@ async function isStale(path: string): Promise<boolean> {
   const stat = await lstat(path);
   if (!stat.isDirectory() || stat.uid !== process.getuid?.()) return false;
   const owner = await readFile(join(path, OWNER_FILE), 'utf8').catch(() => undefined);
-  const [, pid, started] = /^(\d+) (\S+)\n$/.exec(owner ?? '') ?? [];
+  const [, pid, recordedStart] = /^(\d+) (\S+)\n$/.exec(owner ?? '') ?? [];
   if (pid === undefined) return false;
-  return !isAlive(Number(pid)) || (started !== '-' && (await startOf(Number(pid))) !== started);
+  return !isAlive(Number(pid)) || (recordedStart !== '-' && (await readStartTime(Number(pid))) !== recordedStart);
 }
 
 /** Field 22 of /proc/PID/stat (proc(5)): start time in clock ticks after boot; undefined where there is no /proc. */
-async function startOf(pid: number): Promise<string | undefined> {
+async function readStartTime(pid: number): Promise<string | undefined> {
   const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => undefined);
   // The second field is the command's name in parentheses and may contain spaces.
   return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[19];

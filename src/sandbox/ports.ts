@@ -1,4 +1,7 @@
-/** Free ports on loopback. */
+/**
+ * Finds free loopback ports for the members of `try`. Each process reserves its own blocks of ports, so that parallel
+ * runs do not collide.
+ */
 
 import { createServer, type Server } from 'node:net';
 import { t } from '../base/language.ts';
@@ -7,11 +10,11 @@ import { createQueue } from '../base/parallel.ts';
 /** Below 32768, where Linux starts to assign ports to outgoing connections, which could take the port before etcd starts. */
 const RANGE = { from: 20_000, to: 32_700 } as const;
 const BLOCK_SIZE = 50;
-const BLOCKS = (RANGE.to - RANGE.from) / BLOCK_SIZE;
+const BLOCK_COUNT = (RANGE.to - RANGE.from) / BLOCK_SIZE;
 
-let block = process.pid % BLOCKS;
+let currentBlock = process.pid % BLOCK_COUNT;
 /** The ports of this process's latest block that it has not tried yet. */
-let untried: number[] = [];
+let untriedPorts: number[] = [];
 const enqueue = createQueue();
 
 /** Free TCP ports on 127.0.0.1 that no other call gets while this process runs. @throws Error if hardly any port is free */
@@ -19,8 +22,8 @@ export const findFreePorts = (count: number): Promise<number[]> =>
   enqueue(async () => {
     const ports: number[] = [];
     while (ports.length < count) {
-      if (untried.length === 0) untried = await reserveBlock();
-      const port = untried.shift();
+      if (untriedPorts.length === 0) untriedPorts = await reserveBlock();
+      const port = untriedPorts.shift();
       if (port === undefined) throw new Error(t`could not find ${count} free ports on 127.0.0.1`);
       const server = await listen(port);
       if (server === undefined) continue;
@@ -36,9 +39,9 @@ export const findFreePorts = (count: number): Promise<number[]> =>
  * @returns the block's other ports; none if all blocks are taken
  */
 async function reserveBlock(): Promise<number[]> {
-  for (let attempt = 0; attempt < BLOCKS; attempt++) {
-    block = (block + 1) % BLOCKS;
-    const first = RANGE.from + block * BLOCK_SIZE;
+  for (let attempt = 0; attempt < BLOCK_COUNT; attempt++) {
+    currentBlock = (currentBlock + 1) % BLOCK_COUNT;
+    const first = RANGE.from + currentBlock * BLOCK_SIZE;
     const server = await listen(first);
     if (server === undefined) continue;
     server.unref();

@@ -18,39 +18,41 @@ export interface RunningMember {
  * @returns all members of that run; empty if no run has such an endpoint
  */
 export async function findRunningMembers(cacheDir: string, endpoints: readonly string[]): Promise<RunningMember[]> {
-  const ports = new Set(endpoints.flatMap((endpoint) => loopbackPort(endpoint) ?? []));
+  const ports = new Set(endpoints.flatMap((endpoint) => getLoopbackPort(endpoint) ?? []));
   if (ports.size === 0) return [];
   const parent = join(cacheDir, 'try');
-  for (const run of await inside(parent)) {
-    const found: RunningMember[] = [];
-    for (const name of await inside(join(parent, run))) {
+  for (const run of await listFolder(parent)) {
+    const members: RunningMember[] = [];
+    for (const name of await listFolder(join(parent, run))) {
       const folder = join(parent, run, name);
       const text = await readFile(join(folder, 'etcd.conf'), 'utf8').catch(() => undefined);
       if (text === undefined) continue;
       const settings = parseEnvironmentFile(text);
       const { ETCD_ADVERTISE_CLIENT_URLS: client, ETCD_LISTEN_CLIENT_URLS: listen } = settings;
-      found.push({
+      members.push({
         name,
         folder,
         clientUrl: (client ?? listen ?? '').split(',')[0] ?? '',
         peerUrl: settings.ETCD_INITIAL_ADVERTISE_PEER_URLS?.split(',')[0] ?? '',
       });
     }
-    const own = found.flatMap(({ clientUrl, peerUrl }) => [clientUrl, peerUrl]).flatMap((url) => portOf(url) ?? []);
-    if (own.some((port) => ports.has(port))) return found;
+    const runPorts = members
+      .flatMap(({ clientUrl, peerUrl }) => [clientUrl, peerUrl])
+      .flatMap((url) => getPort(url) ?? []);
+    if (runPorts.some((port) => ports.has(port))) return members;
   }
   return [];
 }
 
 /** Folders of other users cannot be read, and are skipped. */
-const inside = (folder: string): Promise<string[]> => readdir(folder).catch(() => []);
+const listFolder = (folder: string): Promise<string[]> => readdir(folder).catch(() => []);
 
-const portOf = (url: string): string | undefined => (URL.canParse(url) ? new URL(url).port || undefined : undefined);
+const getPort = (url: string): string | undefined => (URL.canParse(url) ? new URL(url).port || undefined : undefined);
 
-function loopbackPort(endpoint: string): string | undefined {
+function getLoopbackPort(endpoint: string): string | undefined {
   const url = endpoint.includes('://') ? endpoint : `https://${endpoint}`;
   if (!URL.canParse(url)) return undefined;
   const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
-  const loopback = isIP(host) === 0 ? host === 'localhost' : host === '::1' || host.startsWith('127.');
-  return loopback ? portOf(url) : undefined;
+  const isLoopback = isIP(host) === 0 ? host === 'localhost' : host === '::1' || host.startsWith('127.');
+  return isLoopback ? getPort(url) : undefined;
 }

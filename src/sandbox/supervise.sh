@@ -1,5 +1,6 @@
-## Runs a command ($@) and stops it when standard input closes. This program holds the other end of that pipe and never writes:
-## however it ends, kill -9 included, the pipe closes. The reader is a shell built-in, so no process is left behind.
+## Runs a member of the sandbox ($@), and stops it when standard input closes. etcd-wizard holds the other end of that
+## pipe and never writes to it. So however the wizard ends, even by kill -9, the pipe closes and etcd stops. The watcher
+## waits in a shell built-in, so that no process is left behind.
 exec 3<&0
 "$@" </dev/null 3<&- &
 child=$!

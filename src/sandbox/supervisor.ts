@@ -1,4 +1,7 @@
-/** Runs members as plain processes of this user, configured by their environment files. They stop with this program. */
+/**
+ * The service manager of `try`: runs the members as plain processes of this user, configured by their environment
+ * files. They stop when this program ends (see supervise.sh).
+ */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -18,13 +21,13 @@ import { readIfExists } from '../state/files.ts';
 import WATCHED from './supervise.sh';
 
 /** etcd logs this when it has joined a quorum, which Type=notify reports to systemd. 3.4 with zap has only the second text. */
-const READY = /ready to serve client requests|serving client traffic/;
+const READY_LINE = /ready to serve client requests|serving client traffic/;
 const MAX_LINES = 500;
-const MAX_LINE = 4000;
+const MAX_LINE_LENGTH = 4000;
 /** Bytes per start: a member that is refused twenty times a second must not fill the disk. */
 const MAX_LOG_FILE = 32 * 1024 * 1024;
 
-interface Process {
+interface MemberProcess {
   child: ChildProcess;
   ready: boolean;
   /** Why it ended; absent while it runs. */
@@ -34,7 +37,7 @@ interface Process {
 
 export class EmbeddedService implements ServiceControl {
   readonly #embedded: Embedded;
-  readonly #processes = new Map<string, Process>();
+  readonly #processes = new Map<string, MemberProcess>();
   /** The last lines of each member, kept after its process has ended. */
   readonly #logs = new Map<string, string[]>();
 
@@ -50,18 +53,18 @@ export class EmbeddedService implements ServiceControl {
     const running = this.#processes.get(host);
     if (running !== undefined && running.ended === undefined) {
       if (!restart && running.ready) return;
-      await this.#end(host, 10_000);
+      await this.#stopMember(host, 10_000);
     }
     const folder = posix.join(this.#embedded.root, host);
     const settings = await readIfExists(posix.join(folder, 'etcd.conf'));
-    if (settings === undefined) throw this.#failure('start', host, t`its configuration is missing.`);
+    if (settings === undefined) throw this.#createError('start', host, t`its configuration is missing.`);
     const flags = (await readIfExists(posix.join(folder, ARGUMENTS_FILE))) ?? '';
-    const process = this.#spawn(host, folder, parseEnvironmentFile(settings), flags.split('\n').filter(Boolean));
-    const until = performance.now() + timeoutMs;
-    while (!process.ready) {
-      if (process.ended !== undefined) throw this.#failure('start', host, t`etcd did not start: ${process.ended}.`);
-      if (performance.now() > until)
-        throw this.#failure('timeout', host, t`etcd was not ready within ${Math.round(timeoutMs / 1000)} s.`);
+    const member = this.#spawn(host, folder, parseEnvironmentFile(settings), flags.split('\n').filter(Boolean));
+    const deadline = performance.now() + timeoutMs;
+    while (!member.ready) {
+      if (member.ended !== undefined) throw this.#createError('start', host, t`etcd did not start: ${member.ended}.`);
+      if (performance.now() > deadline)
+        throw this.#createError('timeout', host, t`etcd was not ready within ${Math.round(timeoutMs / 1000)} s.`);
       await pause(20, signal);
     }
   }
@@ -70,20 +73,20 @@ export class EmbeddedService implements ServiceControl {
     { host }: Pick<Transport, 'host'>,
     { timeoutMs }: { timeoutMs: number; signal?: AbortSignal },
   ): Promise<void> {
-    await this.#end(host, timeoutMs);
+    await this.#stopMember(host, timeoutMs);
   }
 
   /** Stops every member; kills those that do not stop. */
   async stopAll(timeoutMs = 10_000): Promise<void> {
-    await Promise.all([...this.#processes.keys()].map((host) => this.#end(host, timeoutMs)));
+    await Promise.all([...this.#processes.keys()].map((host) => this.#stopMember(host, timeoutMs)));
   }
 
   state({ host }: Pick<Transport, 'host'>): Promise<string> {
-    const process = this.#processes.get(host);
-    if (process === undefined) return Promise.resolve(t`not started`);
+    const member = this.#processes.get(host);
+    if (member === undefined) return Promise.resolve(t`not started`);
     return Promise.resolve(
-      process.ended ??
-        (process.ready ? t`running (pid ${process.child.pid})` : t`starting: waiting for the other members`),
+      member.ended ??
+        (member.ready ? t`running (pid ${member.child.pid})` : t`starting: waiting for the other members`),
     );
   }
 
@@ -91,7 +94,7 @@ export class EmbeddedService implements ServiceControl {
     return Promise.resolve((this.#logs.get(host) ?? []).slice(-lines));
   }
 
-  #spawn(host: string, folder: string, settings: Record<string, string>, args: readonly string[]): Process {
+  #spawn(host: string, folder: string, settings: Record<string, string>, args: readonly string[]): MemberProcess {
     // A session of its own: Ctrl-C reaches only this program, which then stops its members in order.
     const child = spawn('sh', ['-c', WATCHED, 'sh', this.#embedded.etcdPath, ...args], {
       env: { ...buildChildEnvironment(), ...settings },
@@ -99,41 +102,41 @@ export class EmbeddedService implements ServiceControl {
       stdio: ['pipe', 'pipe', 'pipe'],
       detached: true,
     });
-    const process: Process = { child, ready: false, stopping: false };
+    const member: MemberProcess = { child, ready: false, stopping: false };
     const lines = this.#logs.get(host) ?? [];
     this.#logs.set(host, lines);
     const path = posix.join(folder, LOG_FILE);
     if (existsSync(path)) renameSync(path, `${path}.1`);
     const file = createWriteStream(path, { flags: 'a', mode: 0o600 });
-    // The lines in memory count; this one tells readers of the log why the file is missing.
+    // The log in memory is the one that counts, so a failure to write the file is only noted there.
     file.on('error', ({ message }) => lines.push(t`cannot write ${LOG_FILE}: ${message}`));
     for (const stream of [child.stdout, child.stderr]) {
       if (stream === null) continue;
       createInterface({ input: stream }).on('line', (line) => {
-        if (READY.test(line)) process.ready = true;
-        lines.push(line.slice(0, MAX_LINE));
-        if (file.writable && file.bytesWritten < MAX_LOG_FILE) file.write(`${line.slice(0, MAX_LINE)}\n`);
+        if (READY_LINE.test(line)) member.ready = true;
+        lines.push(line.slice(0, MAX_LINE_LENGTH));
+        if (file.writable && file.bytesWritten < MAX_LOG_FILE) file.write(`${line.slice(0, MAX_LINE_LENGTH)}\n`);
         if (lines.length > MAX_LINES) lines.splice(0, lines.length - MAX_LINES);
       });
     }
     child.once('error', (error) => {
-      process.ended = t`failed: ${error.message}`;
+      member.ended = t`failed: ${error.message}`;
     });
     child.once('close', (code, signal) => {
       file.end();
-      process.ended ??= process.stopping
+      member.ended ??= member.stopping
         ? t`stopped`
         : t`failed: ${code === null ? t`killed by ${signal}` : t`exit code ${code}`}`;
     });
-    this.#processes.set(host, process);
-    return process;
+    this.#processes.set(host, member);
+    return member;
   }
 
-  async #end(host: string, timeoutMs: number): Promise<void> {
-    const process = this.#processes.get(host);
-    if (process === undefined || process.ended !== undefined) return;
-    process.stopping = true;
-    const { child } = process;
+  async #stopMember(host: string, timeoutMs: number): Promise<void> {
+    const member = this.#processes.get(host);
+    if (member === undefined || member.ended !== undefined) return;
+    member.stopping = true;
+    const { child } = member;
     const closed = once(child, 'close');
     child.stdin?.end();
     const timer = setTimeout(() => killGroup(child), timeoutMs);
@@ -141,7 +144,7 @@ export class EmbeddedService implements ServiceControl {
     clearTimeout(timer);
   }
 
-  #failure(code: 'start' | 'timeout', host: string, what: string): WizardError {
+  #createError(code: 'start' | 'timeout', host: string, what: string): WizardError {
     return new WizardError(code, `${host}: ${what}`, {
       host,
       step: 'start',
@@ -150,7 +153,7 @@ export class EmbeddedService implements ServiceControl {
   }
 }
 
-/** The shell and etcd together: the shell leads a process group. */
+/** Kills the shell and etcd together, since the shell leads their process group. */
 function killGroup({ pid }: ChildProcess): void {
   if (pid === undefined) return;
   try {

@@ -1,4 +1,8 @@
-/** Faults of access: etcd's users, allowed names, revocation lists. */
+/**
+ * Faults for `try --fault` that deny access: etcd's users, allowed names and revocation lists. fault.ts explains the
+ * fields.
+ */
+
 import { t } from '../../base/language.ts';
 import { issueCrl } from './certificates.ts';
 import type { FaultTable } from './fault.ts';
@@ -12,7 +16,7 @@ async function enableAuthentication(cluster: FaultInjector): Promise<void> {
   await cluster.callGateway('/v3/auth/enable', {});
 }
 
-const SERIAL = Buffer.from('4142434445464748', 'hex');
+const REVOKED_SERIAL = Buffer.from('4142434445464748', 'hex');
 
 export const ACCESS_FAULTS: FaultTable = {
   'auth-no-user': {
@@ -36,14 +40,14 @@ export const ACCESS_FAULTS: FaultTable = {
   'certificate-revoked:peer': {
     description: t`m3’s peer certificate is on m1’s revocation list.`,
     settleSeconds: 6,
-    peer: { serial: SERIAL },
-    files: ({ first, ca }) => ({ [`${first.folder}/revoked.crl`]: issueCrl(ca.peer, [SERIAL]) }),
+    peer: { serial: REVOKED_SERIAL },
+    files: ({ first, ca }) => ({ [`${first.folder}/revoked.crl`]: issueCrl(ca.peer, [REVOKED_SERIAL]) }),
     change: (cluster) => cluster.reconfigureFirst({ 'peer-crl-file': `${cluster.first.folder}/revoked.crl` }),
   },
   'certificate-revoked': {
     description: t`The client certificate is on the revocation list.`,
-    client: { serial: SERIAL },
-    files: ({ target, ca }) => ({ [`${target.folder}/revoked.crl`]: issueCrl(ca.client, [SERIAL]) }),
+    client: { serial: REVOKED_SERIAL },
+    files: ({ target, ca }) => ({ [`${target.folder}/revoked.crl`]: issueCrl(ca.client, [REVOKED_SERIAL]) }),
     settings: ({ target }) => ({ 'client-crl-file': `${target.folder}/revoked.crl` }),
   },
 };

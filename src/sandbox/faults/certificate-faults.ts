@@ -1,4 +1,4 @@
-/** Faults of certificates: names, CAs, dates and usages. */
+/** Faults for `try --fault` in certificates: their names, CAs, dates and usages. fault.ts explains the fields. */
 
 import { readFile } from 'node:fs/promises';
 import { t } from '../../base/language.ts';
@@ -15,30 +15,30 @@ import { dialTargetAt, type FaultTable, requireLinux } from './fault.ts';
 import { type CertificatePair, type FaultInjector, replaceFile } from './fault-injector.ts';
 
 /** An address that is never in use here (RFC 5737). */
-const ELSEWHERE = '192.0.2.9';
+const UNUSED_ADDRESS = '192.0.2.9';
 const EXPIRED = { from: -400, until: -3 };
 const FUTURE = { from: 30, until: 400 };
 
-/** Another CA signs it. @param isNamesake that CA has the name of the cluster's */
+/** Issues a certificate from a CA that nothing trusts. @param hasSameName that CA has the same name as the cluster's */
 const byOtherCa =
-  (anchor: Anchor, isNamesake: boolean, shape: CertificateShape = {}) =>
+  (anchor: Anchor, hasSameName: boolean, shape: CertificateShape = {}) =>
   async ({ ca }: FaultInjector): Promise<CertificatePair> => {
-    const subject = isNamesake ? ca[anchor].subject : undefined;
+    const subject = hasSameName ? ca[anchor].subject : undefined;
     return issueCertificate({ ...shape, issuer: await issueCa({ commonName: 'Some other CA', subject }) });
   };
 
-/** A second CA, which the client also trusts, signs it. */
+/** Issues a certificate from a second CA, which is added to the client's CA file. @param shape of that CA */
 const byTrustedCa =
   (shape: CertificateShape, leafShape: CertificateShape = {}) =>
   async ({ ca, clientFiles }: FaultInjector): Promise<CertificatePair> => {
-    const second = await issueCa({ commonName: 'Second CA', ...shape });
-    await replaceFile(clientFiles.ca, `${ca.client.pem}${second.pem}`);
-    return issueCertificate({ issuer: second, ...leafShape });
+    const secondCa = await issueCa({ commonName: 'Second CA', ...shape });
+    await replaceFile(clientFiles.ca, `${ca.client.pem}${secondCa.pem}`);
+    return issueCertificate({ issuer: secondCa, ...leafShape });
   };
 
-/** The pair with this certificate appended, as it is sent. */
-const withChain = ({ pem, keyPem }: IssuedCertificate, sent: Signer): CertificatePair => ({
-  pem: `${pem}${sent.pem}`,
+/** Appends an intermediate CA to the certificate, as a server sends it. */
+const withChain = ({ pem, keyPem }: IssuedCertificate, intermediate: Signer): CertificatePair => ({
+  pem: `${pem}${intermediate.pem}`,
   keyPem,
 });
 
@@ -62,23 +62,23 @@ async function replaceAllCertificates(
   await cluster.restart(...members);
 }
 
-/** Certificates for clients and servers come from an intermediate CA. @param isAlone whether the intermediate is not sent along */
+/** Certificates for clients and servers come from an intermediate CA. @param omitsIntermediate selects those that lack it in their chain */
 export async function addIntermediate(
   cluster: FaultInjector,
-  isAlone: (commonName: string, role: LeafRole) => boolean,
+  omitsIntermediate: (commonName: string, role: LeafRole) => boolean,
 ): Promise<void> {
   const root = await issueCa({ commonName: 'Offline root' });
   const issuer = await issueCa({ commonName: 'Intermediate', issuer: root });
   await replaceAllCertificates(cluster, ['server'], root, async (commonName, role) => {
-    const own = await issueCertificate({ issuer, commonName, ...(role === 'client' && { dns: [], ips: [] }) });
-    return isAlone(commonName, role) ? own : withChain(own, issuer);
+    const leaf = await issueCertificate({ issuer, commonName, ...(role === 'client' && { dns: [], ips: [] }) });
+    return omitsIntermediate(commonName, role) ? leaf : withChain(leaf, issuer);
   });
 }
 
 export const CERTIFICATE_FAULTS: FaultTable = {
   'server-san-missing': {
     description: t`m3’s server certificate is for an address that m3 does not have.`,
-    server: { ips: [ELSEWHERE] },
+    server: { ips: [UNUSED_ADDRESS] },
   },
   'server-san-missing:dns-only': {
     description: t`m3’s server certificate has only a DNS name, but clients connect by IP address.`,
@@ -86,7 +86,7 @@ export const CERTIFICATE_FAULTS: FaultTable = {
   },
   'peer-san-missing': {
     description: t`m3’s peer certificate is for an address that m3 does not have.`,
-    peer: { ips: [ELSEWHERE] },
+    peer: { ips: [UNUSED_ADDRESS] },
     settleSeconds: 6,
   },
   'server-san-missing:as-name': {

@@ -69,18 +69,18 @@ export function openSigner(materials: CaMaterials): IssuedCertificate {
 }
 
 /** Issues a certificate with exactly this shape; by default a valid one for loopback. */
-export async function issueCertificate(odd: CertificateShape = {}): Promise<IssuedCertificate> {
-  const { dns = ['localhost'], ips = ['127.0.0.1'], usages = ['serverAuth', 'clientAuth'], issuer, ca = false } = odd;
-  const key = odd.key ?? generateKey(odd);
+export async function issueCertificate(shape: CertificateShape = {}): Promise<IssuedCertificate> {
+  const { dns = ['localhost'], ips = ['127.0.0.1'], usages = ['serverAuth', 'clientAuth'], issuer, ca = false } = shape;
+  const key = shape.key ?? generateKey(shape);
   const publicKey = exportPublicKey(createPublicKey(key));
-  const subject = odd.subject ?? buildName({ commonName: odd.commonName ?? 'm3' });
+  const subject = shape.subject ?? buildName({ commonName: shape.commonName ?? 'm3' });
   const now = Date.now();
   const der = await buildCertificate(
     {
       issuer: issuer?.subject ?? subject,
       subject,
-      notBefore: now + (odd.from ?? -1) * DAY,
-      notAfter: now + (odd.until ?? 365) * DAY,
+      notBefore: now + (shape.from ?? -1) * DAY,
+      notAfter: now + (shape.until ?? 365) * DAY,
       publicKey,
       extensions: [
         basicConstraints(ca),
@@ -91,14 +91,14 @@ export async function issueCertificate(odd: CertificateShape = {}): Promise<Issu
               ...(usages.length === 0 ? [] : [extendedKeyUsage(...usages.map((usage) => OID[usage]))]),
               ...(dns.length + ips.length === 0 ? [] : [subjectAltName(dns, ips)]),
             ]),
-        ...(odd.extensions ?? []),
+        ...(shape.extensions ?? []),
         subjectKeyId(computeKeyIdentifier(publicKey)),
         authorityKeyId(computeKeyIdentifier(issuer ? exportPublicKey(createPublicKey(issuer.key)) : publicKey)),
       ],
-      serial: odd.serial,
+      serial: shape.serial,
     },
     issuer?.key ?? key,
-    odd.sha1 ? 'sha1' : undefined,
+    shape.sha1 ? 'sha1' : undefined,
   );
   return { pem: toPem('CERTIFICATE', der), key, keyPem: exportPrivateKey(key), subject };
 }
@@ -130,5 +130,5 @@ export const buildNameConstraint = (domain: string): Extension => ({
   value: toDer(sequence(tagged(0, sequence(taggedBytes(2, Buffer.from(domain, 'latin1')))))),
 });
 
-export const issueCa = (odd: CertificateShape & { commonName: string }): Promise<IssuedCertificate> =>
-  issueCertificate({ ca: true, ...odd });
+export const issueCa = (shape: CertificateShape & { commonName: string }): Promise<IssuedCertificate> =>
+  issueCertificate({ ca: true, ...shape });

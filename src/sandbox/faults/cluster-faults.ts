@@ -1,4 +1,4 @@
-/** Faults of membership and data. */
+/** Faults for `try --fault` in the cluster's membership and data. fault.ts explains the fields. */
 
 import { mkdir, open, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { findFreePorts } from '../ports.ts';
 import type { FaultTable } from './fault.ts';
 import { emptyFolder, type FaultInjector } from './fault-injector.ts';
 
-const nextPort = (url: string): string => url.replace(/\d+$/, (port) => String(Number(port) + 1));
+const withNextPort = (url: string): string => url.replace(/\d+$/, (port) => String(Number(port) + 1));
 
 async function getTargetId(cluster: FaultInjector): Promise<string | undefined> {
   const { members } = (await cluster.callGateway('/v3/cluster/member/list', {})) as {
@@ -21,9 +21,12 @@ export const CLUSTER_FAULTS: FaultTable = {
     description: t`m3 has the data directory of another cluster.`,
     async change(cluster) {
       const { target, initialCluster } = cluster;
-      const alone = { 'initial-cluster': `${target.name}=${target.peerUrl}`, 'initial-cluster-token': 'another' };
+      const singleMemberSettings = {
+        'initial-cluster': `${target.name}=${target.peerUrl}`,
+        'initial-cluster-token': 'another',
+      };
       await emptyFolder(target.dataDir);
-      await cluster.changeSettings(target, alone);
+      await cluster.changeSettings(target, singleMemberSettings);
       await cluster.restart(target);
       await cluster.stop(target);
       await cluster.changeSettings(target, { 'initial-cluster': initialCluster });
@@ -73,7 +76,7 @@ export const CLUSTER_FAULTS: FaultTable = {
   'initial-cluster-mismatch': {
     description: t`m3 bootstrapped with a peer URL that does not match its entry in the member list.`,
     isNewCluster: true,
-    settings: ({ target }) => ({ 'initial-advertise-peer-urls': nextPort(target.peerUrl) }),
+    settings: ({ target }) => ({ 'initial-advertise-peer-urls': withNextPort(target.peerUrl) }),
   },
   'initial-cluster-duplicate': {
     description: t`m3 bootstrapped with a member list in which two members share an address.`,
@@ -102,7 +105,7 @@ export const CLUSTER_FAULTS: FaultTable = {
   },
   'member-data-lost': {
     description: t`m3 lost its data and starts as a member of the existing cluster.`,
-    // In a cluster without writes, etcd's panic is the same as for a log that lost only its end.
+    // Some writes come first. Without any, etcd's panic would be the same as for a log that lost only its end.
     async inject(cluster) {
       for (let index = 0; index < 10; index++)
         await cluster.callGateway('/v3/kv/put', { key: btoa('fill/0'), value: btoa(`${index}`) });
@@ -121,10 +124,10 @@ export const CLUSTER_FAULTS: FaultTable = {
     isDataLost: true,
     settings: ({ initialCluster, target }) => ({
       'initial-cluster-state': 'existing',
-      'listen-peer-urls': nextPort(target.peerUrl),
-      'initial-advertise-peer-urls': nextPort(target.peerUrl),
-      // m3 is the last one.
-      'initial-cluster': nextPort(initialCluster),
+      'listen-peer-urls': withNextPort(target.peerUrl),
+      'initial-advertise-peer-urls': withNextPort(target.peerUrl),
+      // m3 is last in the list, so only its port changes.
+      'initial-cluster': withNextPort(initialCluster),
     }),
   },
 

@@ -1,22 +1,27 @@
-/** Faults of clients and of the network: protocols, ports, names, silence. */
+/**
+ * Faults for `try --fault` in how clients and peers connect: protocols, ports, names, and ports that never answer.
+ * fault.ts explains the fields.
+ */
+
 import { t } from '../../base/language.ts';
 import { findFreePorts } from '../ports.ts';
 import { dialTargetAt, type FaultTable, requireLinux } from './fault.ts';
 import type { FaultInjector } from './fault-injector.ts';
 
-const since35 = (version: string) => (version.startsWith('3.4.') ? t`etcd 3.4 has no TLS version setting` : undefined);
+const requireEtcd35 = (version: string) =>
+  version.startsWith('3.4.') ? t`etcd 3.4 has no TLS version setting` : undefined;
 
 const withoutTls = (url: string): string => url.replace('https', 'http');
 
 /** Moves the target to another port and lets another program accept its connections. */
 async function replaceListener(cluster: FaultInjector, kind: 'client' | 'peer', how: 'silent' | 'closing') {
   const { target } = cluster;
-  const [free] = await findFreePorts(1);
-  await cluster.changeSettings(target, { [`listen-${kind}-urls`]: `https://127.0.0.1:${free}` });
+  const [freePort] = await findFreePorts(1);
+  await cluster.changeSettings(target, { [`listen-${kind}-urls`]: `https://127.0.0.1:${freePort}` });
   await cluster.startListener(target[`${kind}Port`], how);
 }
 
-const NO_FILES = {
+const WITHOUT_TLS_FILES = {
   'cert-file': undefined,
   'key-file': undefined,
   'trusted-ca-file': undefined,
@@ -54,12 +59,12 @@ export const DIALLING_FAULTS: FaultTable = {
     settings: ({ target }) => ({
       'listen-client-urls': withoutTls(target.clientUrl),
       'advertise-client-urls': withoutTls(target.clientUrl),
-      ...NO_FILES,
+      ...WITHOUT_TLS_FILES,
     }),
   },
   'https-without-files': {
     description: t`m3 listens with https but has no certificate.`,
-    settings: NO_FILES,
+    settings: WITHOUT_TLS_FILES,
   },
   'client-dials-peer-port': {
     description: t`The client connects to the cluster’s peer ports.`,
@@ -77,14 +82,14 @@ export const DIALLING_FAULTS: FaultTable = {
   },
   'no-common-version': {
     description: t`m3 requires TLS 1.3, but m1 supports only up to TLS 1.2.`,
-    findObstacle: since35,
+    findObstacle: requireEtcd35,
     settleSeconds: 6,
     settings: { 'tls-min-version': 'TLS1.3' },
     change: (cluster) => cluster.reconfigureFirst({ 'tls-max-version': 'TLS1.2' }),
   },
   'no-common-cipher': {
     description: t`m3 uses TLS 1.2 with RSA-only ciphers, but its key is not an RSA key.`,
-    findObstacle: since35,
+    findObstacle: requireEtcd35,
     settleSeconds: 6,
     settings: { 'tls-max-version': 'TLS1.2', 'cipher-suites': 'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256' },
   },

@@ -1,4 +1,7 @@
-/** What faults change: files, settings and processes of one embedded cluster. */
+/**
+ * The tools with which a fault breaks the sandbox cluster of `try`: it can replace files, change settings, and stop or
+ * pause members.
+ */
 
 import { once } from 'node:events';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -22,7 +25,7 @@ import type { EmbeddedService } from '../supervisor.ts';
 import { type CertificateShape, type IssuedCertificate, issueCertificate, openSigner } from './certificates.ts';
 
 /** Milliseconds to wait for a member that may not start. Meanwhile the others notice the fault. */
-const PATIENCE = 1500;
+const START_TIMEOUT_MS = 1500;
 
 /** A member with the address and ports that it had when it was healthy. */
 export interface SandboxMember extends Member, Pick<Layout, 'certificates' | 'trust' | 'dataDir' | 'confFile'> {
@@ -70,21 +73,28 @@ export class FaultInjector {
   readonly members: readonly SandboxMember[];
   /** The cluster's own CAs: for clients and servers, and for peers. */
   readonly ca: Readonly<Record<Anchor, IssuedCertificate>>;
-  /** Copies of the client's files. Runs by the profile use those of the state folder. */
+  /**
+   * Copies of the client's files, for a doctor that gets them as flags. A run with the profile uses those in the state
+   * folder instead.
+   */
   readonly clientFiles: PairPaths & { ca: string };
-  /** A fault on the client's side changes it. */
+  /** How the client connects. A fault on the client's side changes this. */
   dialOptions: DialOptions;
   readonly #cluster: SandboxCluster;
   readonly #credentials: Required<TlsCredentials>;
-  readonly #releases: (() => unknown)[] = [];
+  readonly #cleanups: (() => unknown)[] = [];
 
   constructor(cluster: SandboxCluster, ca: FaultInjector['ca'], credentials: Required<TlsCredentials>) {
     const { profile, embedded } = cluster;
     this.#cluster = cluster;
     this.#credentials = credentials;
     this.ca = ca;
-    const at = (name: string) => join(embedded.root, 'client', name);
-    this.clientFiles = { ca: at('ca.pem'), cert: at('cert.pem'), key: at('key.pem') };
+    const inClientFolder = (name: string) => join(embedded.root, 'client', name);
+    this.clientFiles = {
+      ca: inClientFolder('ca.pem'),
+      cert: inClientFolder('cert.pem'),
+      key: inClientFolder('key.pem'),
+    };
     this.members = listMembers(profile).map((member) => ({
       ...getLayout(profile, member, embedded),
       ...member,
@@ -170,7 +180,7 @@ export class FaultInjector {
     await Promise.all(
       members.map(async ({ name }) => {
         try {
-          await this.#cluster.service.start({ host: name }, { restart: true, timeoutMs: PATIENCE });
+          await this.#cluster.service.start({ host: name }, { restart: true, timeoutMs: START_TIMEOUT_MS });
         } catch (thrown) {
           // A failed start is the fault itself: the log has its reason.
           if (!(thrown instanceof WizardError) || !['start', 'timeout'].includes(thrown.code)) throw thrown;
@@ -195,7 +205,7 @@ export class FaultInjector {
         socket.once('data', () => socket.end('HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n400 Bad Request'));
     });
     await once(server.listen(port, '127.0.0.1'), 'listening');
-    this.#releases.push(() => {
+    this.#cleanups.push(() => {
       for (const socket of sockets) socket.destroy();
       return once(server.close(), 'close');
     });
@@ -205,8 +215,8 @@ export class FaultInjector {
   async pauseProcess({ folder }: SandboxMember): Promise<void> {
     const pid = Number(await readFile(join(folder, PID_FILE), 'utf8'));
     process.kill(pid, 'SIGSTOP');
-    // A paused process cannot stop.
-    this.#releases.push(() => {
+    // The process must be resumed before the cluster is stopped, or it would not react.
+    this.#cleanups.push(() => {
       try {
         process.kill(pid, 'SIGCONT');
       } catch (error) {
@@ -230,7 +240,7 @@ export class FaultInjector {
 
   /** Closes the listeners and continues paused processes. */
   async releaseResources(): Promise<void> {
-    await Promise.all(this.#releases.splice(0).map((release) => release()));
+    await Promise.all(this.#cleanups.splice(0).map((cleanup) => cleanup()));
   }
 }
 

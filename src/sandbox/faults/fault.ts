@@ -1,4 +1,8 @@
-/** What a fault is, and how it gets into a healthy cluster. Faults change only files, settings and processes of one run's folder. */
+/**
+ * Defines a fault of `try --fault`, and injects it into the healthy sandbox cluster. A fault is a declaration of
+ * changes, most of them to the "target", which is the last member (m3). It touches only the files, settings and
+ * processes of that run's folder.
+ */
 
 import { readFile } from 'node:fs/promises';
 import { t } from '../../base/language.ts';
@@ -15,13 +19,16 @@ import {
 
 type Awaitable<T> = T | Promise<T>;
 
-/** The shape of a certificate of the cluster's CA, or what replaces certificate or key. */
+/**
+ * Either the shape of a new certificate from the cluster's CA, or a function that returns a new certificate, key or
+ * both.
+ */
 type PairChange =
   | CertificateShape
   | ((cluster: FaultInjector, before: { pem: string; keyPem: string }) => Awaitable<Partial<CertificatePair>>);
 
 export interface Change {
-  /** Of the client. */
+  /** Replaces the client's certificate or key. */
   client?: PairChange;
   /** Options with which the client dials. */
   dial?(cluster: FaultInjector): Partial<DialOptions>;
@@ -32,12 +39,13 @@ export interface Change {
   server?: PairChange;
   peer?: PairChange;
   settings?: Settings | ((cluster: FaultInjector) => Awaitable<Settings>);
-  /** On its command line, in addition to its settings. */
+  /** Flags for the target's command line, in addition to its settings. */
   flags?(cluster: FaultInjector): readonly string[];
   /** Contents by path; undefined removes a file. */
   files?(cluster: FaultInjector): Awaitable<Record<string, string | Buffer | undefined>>;
+  /** Any other change. It runs last, just before the restart. */
   change?(cluster: FaultInjector): Promise<void>;
-  /** It starts with an empty data directory. */
+  /** The target starts with an empty data directory. */
   isDataLost?: true;
   /** All members are stopped for the change, and start a new cluster. */
   isNewCluster?: true;
@@ -72,9 +80,9 @@ export async function injectFault(cluster: FaultInjector, fault: Change): Promis
 
   const isNewCluster = fault.isNewCluster || peerUrl !== undefined;
   const isTargetChanged = [server, peer, settings, flags, files, change, isDataLost].some((each) => each !== undefined);
-  const stopped = isNewCluster ? members : isTargetChanged ? [target] : [];
-  await cluster.stop(...stopped);
-  for (const member of isNewCluster ? members : isDataLost ? [target] : []) await emptyFolder(member.dataDir);
+  const stoppedMembers = selectMembers(cluster, isNewCluster, isTargetChanged);
+  await cluster.stop(...stoppedMembers);
+  for (const member of selectMembers(cluster, isNewCluster, isDataLost === true)) await emptyFolder(member.dataDir);
   const { certificates } = target;
   if (server)
     await cluster.writePair(certificates.server, await changePair(cluster, 'client', certificates.server, server));
@@ -90,7 +98,13 @@ export async function injectFault(cluster: FaultInjector, fault: Change): Promis
     await cluster.changeSettings(target, typeof settings === 'function' ? await settings(cluster) : settings);
   if (flags) await cluster.setArguments(target, flags(cluster));
   await change?.(cluster);
-  await cluster.restart(...stopped);
+  await cluster.restart(...stoppedMembers);
+}
+
+/** The members that a change concerns: all of them, only the target, or none. */
+function selectMembers({ members, target }: FaultInjector, isForAll: boolean, isForTarget: boolean) {
+  if (isForAll) return members;
+  return isForTarget ? [target] : [];
 }
 
 async function changePair(
@@ -112,6 +126,6 @@ export const dialTargetAt = ({ dialOptions }: FaultInjector, host: string, port:
 export const requireLinux = (): string | undefined =>
   process.platform === 'linux' ? undefined : t`only Linux has all of 127.0.0.0/8 on its loopback interface`;
 
-/** @param may what root may do, which makes the fault none */
-export const refuseRoot = (may: string) => (): string | undefined =>
-  process.getuid?.() === 0 ? t`root can ${may}: run this as another user` : undefined;
+/** For a fault that cannot happen to root. @param ability what root can do anyway, such as "read any file" */
+export const refuseRoot = (ability: string) => (): string | undefined =>
+  process.getuid?.() === 0 ? t`root can ${ability}: run this as another user` : undefined;

@@ -1,4 +1,7 @@
-/** Faults of files: etcd cannot use the file at a path. */
+/**
+ * Faults for `try --fault` in which a certificate, key or CA file is missing, unreadable or has the wrong content.
+ * fault.ts explains the fields.
+ */
 
 import { chmod, mkdir, readFile, rm } from 'node:fs/promises';
 import { t } from '../../base/language.ts';
@@ -91,7 +94,7 @@ export const FILE_FAULTS: FaultTable = {
     description: t`No user can read m3’s server key (mode 000).`,
     findObstacle: refuseRoot(t`read any file`),
     change: async ({ target: { certificates } }) => {
-      // Not a link, so that only this path has the mode.
+      // The link is replaced with a plain copy first, so that chmod affects only this path.
       await replaceFile(certificates.server.key, await readFile(certificates.server.key));
       await chmod(certificates.server.key, 0);
     },

@@ -1,4 +1,4 @@
-/** All faults for this machine, in the order of the list. */
+/** Collects the faults that `try --fault` can inject, and maps each to the cause that the doctor should find. */
 
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -19,8 +19,11 @@ export const FAULTS: readonly Fault[] = Object.entries({
   ...ACCESS_FAULTS,
 }).map(([id, fault]) => ({ id, ...fault }));
 
-/** Faults whose cause the catalogue describes together with others. */
-const CAUSES: Readonly<Record<string, string>> = {
+/**
+ * A fault's id is usually that of its cause in the doctor's catalog. These are the exceptions, where one cause covers
+ * several faults.
+ */
+const CAUSE_BY_FAULT: Readonly<Record<string, string>> = {
   'listen-url-with-name': 'url-invalid',
   'ipv6-without-brackets': 'url-invalid',
   'election-timeout': 'flag-value',
@@ -53,15 +56,18 @@ const CAUSES: Readonly<Record<string, string>> = {
 /** The id of the cause that the fault is an example of. */
 export function getCauseId({ id }: Pick<Fault, 'id'>): string {
   const name = id.replace(/:.*/, '');
-  return CAUSES[name] ?? name;
+  return CAUSE_BY_FAULT[name] ?? name;
 }
 
 /** @throws WizardError `usage` for an unknown id, with similar ones */
 export function findFault(id: string): Fault {
   const fault = FAULTS.find((each) => each.id === id);
   if (fault !== undefined) return fault;
-  const near = FAULTS.filter((each) => each.id.includes(id) || id.includes(getCauseId(each)));
+  const similarFaults = FAULTS.filter((each) => each.id.includes(id) || id.includes(getCauseId(each)));
   throw new WizardError('usage', t`Unknown fault "${id}".`, {
-    next: [...near.slice(0, 5).map((each) => `etcd-wizard try --fault ${each.id}`), 'etcd-wizard try --fault list'],
+    next: [
+      ...similarFaults.slice(0, 5).map((each) => `etcd-wizard try --fault ${each.id}`),
+      'etcd-wizard try --fault list',
+    ],
   });
 }

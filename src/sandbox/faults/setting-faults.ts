@@ -1,4 +1,8 @@
-/** Faults of settings: etcd does not start, or starts with other settings than intended. */
+/**
+ * Faults for `try --fault` in etcd's settings: it does not start, or starts with other settings than intended. fault.ts
+ * explains the fields.
+ */
+
 import { t } from '../../base/language.ts';
 import { type FaultTable, refuseRoot } from './fault.ts';
 
