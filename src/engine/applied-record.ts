@@ -1,4 +1,6 @@
-/** Reads and writes the members' record of what was applied. */
+/**
+ * Reads and writes the members' record of the applied settings, and keeps this computer's seen record in step with it.
+ */
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { uniqueBy } from '../base/unique.ts';
@@ -35,7 +37,7 @@ const withToken = (profile: Profile, token: string | undefined): Profile => ({
   etcd: { ...profile.etcd, token },
 });
 
-/** For commands that do not plan. Hosts that fail are left out. */
+/** Reads the record for a command that does not plan. Hosts that fail are left out. */
 export async function readRecord(members: Members, signal: AbortSignal): Promise<FoundRecord | undefined> {
   const { gatherFacts } = await import('../hosts/facts.ts');
   const questions = { files: [RECORD_FILE, ...CONFIGURATIONS] };
@@ -46,7 +48,7 @@ export async function readRecord(members: Members, signal: AbortSignal): Promise
   return findRecord(facts.flat());
 }
 
-/** A member without it only knows less, so no failure ends the run. */
+/** Writes the record to every member. A member can do without it, so a failure causes only a note. */
 async function putRecord(
   members: Members,
   record: AppliedRecord,
@@ -61,35 +63,42 @@ async function putRecord(
     timeoutMs: 30_000,
     label: t`record the settings`,
   };
-  const writing = [...members].map(async ([name, transport]) => {
+  const writes = [...members].map(async ([name, transport]) => {
     transport.announce?.([{ script: WRITE_RECORD }]);
     const result = await transport.exec(WRITE_RECORD, options).catch(() => undefined);
     return result?.code === 0 ? [] : [name];
   });
-  const failed = (await Promise.all(writing)).flat();
-  if (failed.length > 0 && !signal.aborted)
-    emit({ type: 'note', text: t`Could not write ${RECORD_FILE} on ${formatList(failed)}.` });
+  const failedHosts = (await Promise.all(writes)).flat();
+  if (failedHosts.length > 0 && !signal.aborted)
+    emit({ type: 'note', text: t`Could not write ${RECORD_FILE} on ${formatList(failedHosts)}.` });
 }
 
+/** Writes the plan's next record, after its actions were applied. */
 export async function recordApplied(
   options: ConvergeOptions,
   members: Members,
-  { applied, resolved }: Plan,
+  { nextRecord, resolved }: Plan,
 ): Promise<void> {
   const { state, history, now } = options;
-  if (applied === undefined || history === undefined) return;
+  if (nextRecord === undefined || history === undefined) return;
   // A higher serial that no member knows of would hide another computer's change.
   if (members.size === 0) return;
-  const { before, profile, isBehind } = applied;
+  const { previousRecord, profile, isProfileOutdated } = nextRecord;
   const { inspectCertificates: inspect } = await import('../pki/certificate.ts');
-  const [known, seen, log] = await Promise.all([state.read(), readLastApplied(state), state.clientLog.read()]);
-  const issued = log.flatMap(({ client, serial, fingerprint, notAfter }) =>
+  const [known, seenRecord, clientLog] = await Promise.all([
+    state.read(),
+    readLastApplied(state),
+    state.clientLog.read(),
+  ]);
+  const clientsIssuedHere = clientLog.flatMap(({ client, serial, fingerprint, notAfter }) =>
     serial && CLIENT_NAME.test(client) ? { client, serial, fingerprint, notAfter } : [],
   );
-  const clients = uniqueBy([...(before?.isAgreed ? before.clients : []), ...issued], ({ serial }) => serial);
+  const recordedClients = previousRecord?.isAgreed ? previousRecord.clients : [];
+  const clients = uniqueBy([...recordedClients, ...clientsIssuedHere], ({ serial }) => serial);
+  const lastSerial = Math.max(previousRecord?.serial ?? 0, seenRecord?.serial ?? 0);
   const record: AppliedRecord = {
     format: 1,
-    serial: Math.min(MAX_SERIAL, Math.max(before?.serial ?? 0, seen?.serial ?? 0) + 1),
+    serial: Math.min(MAX_SERIAL, lastSerial + 1),
     date: new Date(now()).toISOString(),
     version: history.version,
     profile: withToken(profile, resolved.token),
@@ -98,62 +107,76 @@ export async function recordApplied(
     clients: clients.filter(({ notAfter }) => notAfter > now()).slice(-MAX_CLIENTS),
     disks: resolved.disks,
   };
-  // First, so that after an interruption this computer does not take its own record for another's.
-  if (!isBehind) await markSeen(options, record);
+  // The seen record is saved first, so that after an interruption this computer does not take its own record for
+  // another's.
+  if (!isProfileOutdated) await markSeen(options, record);
   await putRecord(members, record, options);
 }
 
-/** A run by path does not count as seen by the saved profile, except in the fields in which the two agree. */
+/**
+ * Saves the seen record. If the profile was given by its path, the saved profile has not seen the fields in which the two differ, so
+ * their earlier values are stored, too.
+ */
 function markSeen({ state, history }: ConvergeOptions, { serial, profile }: SeenRecord): Promise<void> {
-  const { bypassed, seen } = history ?? {};
-  const missed = bypassed ? listDifferences(profile, bypassed).map(({ path }) => path) : [];
-  if (bypassed === undefined || missed.length === 0) return saveLastApplied(state, { serial, profile });
-  const base = seen?.saved ?? seen?.profile ?? bypassed;
-  const mixed = parseProfile(copyFields(profile, base, missed));
-  return saveLastApplied(state, { serial, profile, saved: mixed.ok ? mixed.profile : base });
+  const { bypassedProfile, seenRecord } = history ?? {};
+  const missedFields = bypassedProfile ? listDifferences(profile, bypassedProfile).map(({ path }) => path) : [];
+  if (bypassedProfile === undefined || missedFields.length === 0) return saveLastApplied(state, { serial, profile });
+  const earlierSettings = seenRecord?.saved ?? seenRecord?.profile ?? bypassedProfile;
+  const merged = parseProfile(copyFields(profile, earlierSettings, missedFields));
+  return saveLastApplied(state, { serial, profile, saved: merged.ok ? merged.profile : earlierSettings });
 }
 
-/** For a change outside of a run. Without it, another computer's replay would undo that change. */
+/**
+ * Records one field that a command has changed outside of a run. Otherwise another computer's replay would undo that
+ * change.
+ */
 export async function recordField(
   members: Members,
   { state, profile, path, version }: Pick<ConvergeOptions, 'state' | 'profile'> & { path: FieldPath; version: string },
   run: Pick<RunContext, 'emit' | 'signal'>,
 ): Promise<void> {
-  const [before, seen] = await Promise.all([readRecord(members, run.signal), readLastApplied(state)]);
-  if (!before?.isAgreed) return;
-  const serial = Math.min(MAX_SERIAL, before.serial + 1);
-  if (seen) {
-    const saved = seen.saved && copyFields(seen.saved, profile, [path]);
-    await saveLastApplied(state, { serial, profile: copyFields(seen.profile, profile, [path]), saved });
+  const [previousRecord, seenRecord] = await Promise.all([readRecord(members, run.signal), readLastApplied(state)]);
+  if (!previousRecord?.isAgreed) return;
+  const serial = Math.min(MAX_SERIAL, previousRecord.serial + 1);
+  if (seenRecord) {
+    const saved = seenRecord.saved && copyFields(seenRecord.saved, profile, [path]);
+    await saveLastApplied(state, { serial, profile: copyFields(seenRecord.profile, profile, [path]), saved });
   }
   const date = new Date().toISOString();
   await putRecord(
     members,
-    { ...before, serial, date, version, profile: copyFields(before.profile, profile, [path]) },
+    { ...previousRecord, serial, date, version, profile: copyFields(previousRecord.profile, profile, [path]) },
     run,
   );
 }
 
-/** After a run without actions, which writes to the members only if it has edited the profile or finishes another run. */
+/**
+ * Updates the records after a run without actions. The members get a new record only if the run has edited the profile or finishes
+ * another run. Otherwise at most this computer's seen record changes.
+ */
 export async function recordUnchanged(options: ConvergeOptions, members: Members, plan: Plan): Promise<void> {
-  if (plan.applied === undefined || plan.applied.isBehind || members.size === 0) return;
-  const { before, profile, isChanged } = plan.applied;
-  if (isChanged && options.isUnsaved) return recordApplied(options, members, plan);
+  if (plan.nextRecord === undefined || plan.nextRecord.isProfileOutdated || members.size === 0) return;
+  const { previousRecord, profile, changesSettings } = plan.nextRecord;
+  if (changesSettings && options.isUnsaved) return recordApplied(options, members, plan);
   // A run that was killed after its last action has left the old record, which would count once the members are down.
-  const isStale = !isChanged && before !== undefined && listDifferences(before.profile, profile).length > 0;
-  if (isStale && (await finishesEarlierRun(options))) return recordApplied(options, members, plan);
-  const { seen } = options.history ?? {};
-  if (seen && (before === undefined || before.serial < seen.serial)) {
-    // Without the members' record, an edit that changes no file would count as pending forever.
-    const hasEdits = listPendingEdits(seen.profile, profile).length > 0;
-    return hasEdits ? markSeen(options, { ...seen, profile: withToken(profile, plan.resolved.token) }) : undefined;
+  const isRecordStale =
+    !changesSettings && previousRecord !== undefined && listDifferences(previousRecord.profile, profile).length > 0;
+  if (isRecordStale && (await finishesEarlierRun(options))) return recordApplied(options, members, plan);
+
+  const { seenRecord } = options.history ?? {};
+  if (seenRecord && (previousRecord === undefined || previousRecord.serial < seenRecord.serial)) {
+    // The members have no record, or an older one. An edit that changes no file would count as pending forever.
+    if (listPendingEdits(seenRecord.profile, profile).length === 0) return;
+    return markSeen(options, { ...seenRecord, profile: withToken(profile, plan.resolved.token) });
   }
-  if (before === undefined) return;
-  const isCurrent = seen?.serial === before.serial && seen.saved === undefined;
-  if (isCurrent && (isChanged || listPendingEdits(seen.profile, profile).length === 0)) return;
+  if (previousRecord === undefined) return;
+  const hasSeenRecord = seenRecord?.serial === previousRecord.serial && seenRecord.saved === undefined;
+  if (hasSeenRecord && (changesSettings || listPendingEdits(seenRecord.profile, profile).length === 0)) return;
   // A renewal with nothing due has not put its settings into effect.
-  const inEffect = isChanged ? before.profile : withToken(profile, before.profile.etcd.token);
-  await markSeen(options, { serial: before.serial, profile: inEffect });
+  const effectiveSettings = changesSettings
+    ? previousRecord.profile
+    : withToken(profile, previousRecord.profile.etcd.token);
+  await markSeen(options, { serial: previousRecord.serial, profile: effectiveSettings });
 }
 
 async function finishesEarlierRun(options: ConvergeOptions): Promise<boolean> {

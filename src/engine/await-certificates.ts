@@ -5,6 +5,7 @@ import { formatSome, formatStamp } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { pause } from '../base/parallel.ts';
 import { quote } from '../base/quote.ts';
+import { isRenewal } from '../plan/allowed.ts';
 import { formatMissing } from '../plan/plan-requests.ts';
 import type { Waiting } from '../plan/types.ts';
 import { getCommandAfterSigning } from './journal.ts';
@@ -76,7 +77,7 @@ async function recordResume(options: WaitOptions, missing: readonly string[]): P
   const command = getCommandAfterSigning(options);
   if (command === undefined) return;
   const records = await state.requests.read();
-  const ids = operation.allowed.renews ? missing.filter((id) => records[id]?.resume === undefined) : missing;
+  const ids = isRenewal(operation) ? missing.filter((id) => records[id]?.resume === undefined) : missing;
   await state.requests.saveResume(ids, command, { stamp: formatStamp(options.now()), profileArg: quote(profileName) });
 }
 

@@ -1,4 +1,7 @@
-/** Brings hosts to the state of a profile: connects, opens the CA, and runs the phases. */
+/**
+ * The engine's entry point, which brings the hosts to the state of a profile: it connects, sets waiting edits aside,
+ * opens the CA and runs the phases.
+ */
 
 import { asWizardError, WizardError } from '../base/errors.ts';
 import type { HostFacts } from '../base/facts.ts';
@@ -14,7 +17,7 @@ import type { ConvergeOptions } from './options.ts';
 import { type ConvergeResult, type RoundResult, runPhases } from './phases.ts';
 import { createPlanner, type PlanNow } from './planner.ts';
 import { recordHealthy } from './record-healthy.ts';
-import { findWaitingEdits, withoutWaiting } from './scope.ts';
+import { findWaitingEdits, withoutWaitingEdits } from './scope.ts';
 
 export type { ConvergeResult };
 
@@ -32,75 +35,81 @@ export async function converge(options: ConvergeOptions): Promise<ConvergeResult
   }
 }
 
-type Opened = Map<string, Transport | WizardError>;
+/** By host: its open connection, or why it could not be opened. */
+type Connections = Map<string, Transport | WizardError>;
 
-async function connectAndRun(given: ConvergeOptions): Promise<RoundResult> {
-  const opened: Opened = new Map();
+async function connectAndRun(givenOptions: ConvergeOptions): Promise<RoundResult> {
+  const connections: Connections = new Map();
   const connect = async (options: ConvergeOptions) => {
-    for (const [host, result] of await options.connect([...opened.keys()])) opened.set(host, result);
-    return sortResults(opened).transports;
+    for (const [host, result] of await options.connect([...connections.keys()])) connections.set(host, result);
+    return splitConnections(connections).transports;
   };
   try {
-    let edits = await findWaitingEdits(given, connect);
+    let edits = await findWaitingEdits(givenOptions, connect);
     for (;;) {
-      const options = await withoutWaiting(given, edits);
+      const options = await withoutWaitingEdits(givenOptions, edits);
       await connect(options);
-      const result = await planAndRun(options, opened);
+      const result = await planAndRun(options, connections);
       if (result.outcome !== 'needs-edits') return result;
-      edits = { waiting: withoutOverlapping(edits.waiting, result.edits), taken: [...edits.taken, ...result.edits] };
+      // The plan is blocked without some of the waiting edits, so the run plans again with them.
+      edits = {
+        waitingEdits: withoutOverlapping(edits.waitingEdits, result.edits),
+        neededEdits: [...edits.neededEdits, ...result.edits],
+      };
     }
   } catch (thrown) {
     const error = asWizardError(thrown);
     // Interrupted before any change. Later errors already report the progress.
-    if (error.code === 'interrupted' && error.next.length === 0) throw addProgress(error, new Set(), given);
-    throw markRetry(error, given);
+    if (error.code === 'interrupted' && error.next.length === 0) throw addProgress(error, new Set(), givenOptions);
+    throw markRetry(error, givenOptions);
   } finally {
-    const { transports } = sortResults(opened);
+    const { transports } = splitConnections(connections);
     await Promise.all([...transports.values()].map((transport) => transport.close().catch(() => undefined)));
   }
 }
 
-function sortResults(opened: Opened) {
+function splitConnections(connections: Connections) {
   const transports = new Map<string, Transport>();
   const errors = new Map<string, WizardError>();
-  for (const [host, result] of opened) {
+  for (const [host, result] of connections) {
     if (result instanceof WizardError) errors.set(host, result);
     else transports.set(host, result);
   }
   return { transports, errors };
 }
 
-/** The plan stops without these waiting edits. Nothing has been shown or changed. */
+/** The result of a plan that is blocked without these waiting edits. Nothing has been shown or changed yet. */
 interface NeededEdits {
   outcome: 'needs-edits';
   edits: Difference[];
 }
 
-async function planAndRun(given: ConvergeOptions, opened: Opened): Promise<RoundResult | NeededEdits> {
-  const { transports, errors } = sortResults(opened);
-  const options = (await given.operation.settle?.(given, transports)) ?? given;
-  const refused = toUnreachableHosts(pickMembers(options.profile, errors));
+async function planAndRun(givenOptions: ConvergeOptions, connections: Connections): Promise<RoundResult | NeededEdits> {
+  const { transports, errors } = splitConnections(connections);
+  const options = (await givenOptions.operation.settle?.(givenOptions, transports)) ?? givenOptions;
+  const unreachableHosts = toUnreachableHosts(pickMembers(options.profile, errors));
   const stamp = formatStamp(options.now());
-  const source = await options.authority(transports);
+  const caSource = await options.authority(transports);
   try {
     let facts: readonly HostFacts[] = [];
     const onPlanned = (input: PlanInput) => {
       facts = input.facts;
       options.onPlanned?.(input);
     };
-    const planner = await createPlanner({ ...options, onPlanned }, transports, refused, source, stamp);
-    const first = await planner();
-    const edits = listNeededEdits(first, options.history?.waiting ?? []);
+    const planner = await createPlanner({ ...options, onPlanned }, transports, unreachableHosts, caSource, stamp);
+    const firstPlan = await planner();
+    const edits = listNeededEdits(firstPlan, options.history?.waitingEdits ?? []);
     if (edits.length > 0) return { outcome: 'needs-edits', edits };
-    const unused = [first];
-    const planNow: PlanNow = async (locks) => unused.pop() ?? planner(locks);
+    // The phases start with the plan that was just made, instead of reading the hosts again.
+    const unusedPlans = [firstPlan];
+    const planNow: PlanNow = async (locks) => unusedPlans.pop() ?? planner(locks);
     const members = pickMembers(options.profile, transports);
-    const result = await runPhases({ options, transports, members, source, planNow, stamp });
+    const result = await runPhases({ options, transports, members, source: caSource, planNow, stamp });
     if (result.outcome === 'waiting' || result.outcome === 'declined') return result;
     if (result.plan.skipped) return { ...result, skipped: result.plan.skipped.hosts };
     if (result.outcome === 'nothing-to-do' && !result.plan.removal) await recordHealthy(options, facts);
     return result;
   } finally {
-    await source.close().finally(() => options.clients?.close());
+    await caSource.close().finally(() => options.clients?.close());
   }
 }

@@ -7,6 +7,7 @@ import type { ClusterTarget } from '../health/wait.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { TlsCredentials } from '../pki/types.ts';
 import type { Allowed } from '../plan/allowed.ts';
+import { isMove, isPackageUpgrade } from '../plan/allowed.ts';
 import { RECORD_FILE } from '../plan/applied/record.ts';
 import { findFormerPorts, withClientPorts } from '../plan/client-ports.ts';
 import type { ControllerState } from '../plan/controller-state.ts';
@@ -50,7 +51,7 @@ export async function gather({
 }: GatherOptions): Promise<Gathered> {
   const { gatherFacts } = await import('../hosts/facts.ts');
   const questions = listFactQuestions(profile, embedded, known, jobs);
-  const upgrades = allowed.packages === 'upgrade' && { upgrades: true as const };
+  const upgrades = isPackageUpgrade({ allowed }) && { upgrades: true as const };
   const members = listMembers(profile);
   const facts = new Map<string, HostFacts>();
   const errors = new Map<string, WizardError>();
@@ -88,9 +89,7 @@ export async function gather({
   );
   const observe = async (running: Profile) => {
     await Promise.all(busy);
-    return (
-      credentials && observeMembers(running, { credentials, transports, plain, signal }, allowed.peerUrls === 'profile')
-    );
+    return credentials && observeMembers(running, { credentials, transports, plain, signal }, isMove({ allowed }));
   };
   let [observed] = await Promise.all([observe(profile), ...inspections]);
   const list = () => profile.hosts.flatMap(({ name }) => facts.get(name) ?? []);

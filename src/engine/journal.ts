@@ -1,6 +1,7 @@
 /** Keeps an operation in the journal from before its first change on a host until it is verified. */
 
 import { formatOwnCommand, formatRetry } from '../base/retry.ts';
+import { isMove, isRenewal, isRestore, postponesOtherWork } from '../plan/allowed.ts';
 import type { UnfinishedOperation } from '../plan/controller-state.ts';
 import { getJournalKind } from '../plan/journal-kinds.ts';
 import { hasSameSubject } from '../state/operations.ts';
@@ -49,30 +50,35 @@ export function isFinishedBy(
   { operation, journalKinds }: Pick<ConvergeOptions, 'operation' | 'journalKinds'>,
   entry: UnfinishedOperation,
 ): boolean {
-  const { newToken, postpones, renews, off } = operation.allowed;
-  const isReplay = !postpones && renews === undefined && off === undefined;
-  return (
-    newToken !== undefined ||
-    (isReplay && getJournalKind(entry, journalKinds).isFinishedByReplay) ||
-    (operation.journal !== undefined && hasSameSubject(entry, getEntry(operation)))
-  );
+  // A restore replaces the cluster's data, so nothing is left of an earlier operation.
+  if (isRestore(operation)) return true;
+  const doesWholeReplay =
+    !postponesOtherWork(operation) && !isRenewal(operation) && operation.allowed.off === undefined;
+  if (doesWholeReplay && getJournalKind(entry, journalKinds).isFinishedByReplay) return true;
+  return operation.journal !== undefined && hasSameSubject(entry, getEntry(operation));
 }
 
 export const endOperations = (run: Pick<ConvergeOptions, 'operation' | 'journalKinds' | 'state'>): Promise<void> =>
   run.state.operations.end((entry) => isFinishedBy(run, entry));
 
-/** Certificates for a change that postpones everything else are requested for it alone, and wait for it. */
-export const getOwnCommand = ({ allowed, command }: Operation): string | undefined =>
-  allowed.postpones ? command : undefined;
+/**
+ * The command to store with the operation's certificate signing requests. An operation that postpones other work requests certificates
+ * for itself alone, so no replay can continue it.
+ */
+export const getOwnCommand = (operation: Operation): string | undefined =>
+  postponesOtherWork(operation) ? operation.command : undefined;
 
-/** @param requests by leaf id @returns ids of those that the operation was waiting for */
-export const listOwnRequests = (
-  { allowed, journal }: Operation,
+/**
+ * @param requests by leaf id
+ * @returns the ids of the requests that the operation was waiting for
+ */
+export function listOwnRequests(
+  operation: Operation,
   requests: Readonly<Record<string, { command?: string }>>,
-): string[] =>
-  Object.entries(requests).flatMap(([id, { command }]) => {
-    const isOwn = allowed.postpones
-      ? allowed.peerUrls === 'profile' || journal?.members?.some((name) => id.startsWith(`${name}/`))
-      : command === undefined;
-    return isOwn ? id : [];
-  });
+): string[] {
+  const ids = Object.keys(requests);
+  if (!postponesOtherWork(operation)) return ids.filter((id) => requests[id]?.command === undefined);
+  if (isMove(operation)) return ids;
+  const members = operation.journal?.members ?? [];
+  return ids.filter((id) => members.some((name) => id.startsWith(`${name}/`)));
+}

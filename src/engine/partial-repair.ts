@@ -2,6 +2,7 @@
 
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
+import { isRepair } from '../plan/allowed.ts';
 import { HOST_SKIPPED } from '../plan/skipped-hosts.ts';
 import type { Plan } from '../plan/types.ts';
 import type { ConvergeOptions, Operation } from './options.ts';
@@ -9,7 +10,7 @@ import { toSummary } from './summary.ts';
 
 export function toPartialRepair({ operation, profileName }: ConvergeOptions, off: readonly string[]): Operation {
   const partial = { ...operation, allowed: { ...operation.allowed, off } };
-  if (!operation.allowed.repairs) return partial;
+  if (!isRepair(operation)) return partial;
   // A fix usually continues as a replay, which needs all hosts. The doctor finds what is left without a journal entry.
   return { ...partial, hasOwnRecord: true, resume: `etcd-wizard doctor ${quote(profileName)} --fix` };
 }

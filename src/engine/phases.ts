@@ -10,9 +10,9 @@ import type { Transport } from '../hosts/transport.ts';
 import type { CertificateAuthority } from '../pki/types.ts';
 import { canServeWithoutTls, listAdoptedUrls } from '../plan/adopted.ts';
 import { planRecord } from '../plan/applied/index.ts';
-import { hasWaitingSettings } from '../plan/applied/keep-settings.ts';
+import { hasUnappliedFields } from '../plan/applied/keep-settings.ts';
 import { isSamePlan } from '../plan/compare-plans.ts';
-import { listUnmet } from '../plan/finding.ts';
+import { isBlocked, listUnmet } from '../plan/finding.ts';
 import type { PlanChange } from '../plan/interaction.ts';
 import type { Plan, Waiting } from '../plan/types.ts';
 import { recordApplied, recordUnchanged } from './applied-record.ts';
@@ -91,14 +91,12 @@ function withoutSkipped(run: Run, { skipped }: Plan): Run {
 async function makePlan({ options, planNow, members }: Run, locks?: readonly HeldLock[]): Promise<Plan> {
   const compared = await withEarlierRestart(options, members, await planNow(locks));
   const own = await options.state.acceptedWarnings.mark(compared);
-  if (own.waiting || own.unfinished || isStopped(own)) return own;
+  if (own.waiting || own.unfinished || isBlocked(own)) return own;
   const plan = (await options.clients?.extendPlan(options, own, members)) ?? own;
-  if (plan.actions.length > 0 || isStopped(plan)) return plan;
-  if (plan.applied?.isChanged && options.operation === REPLAY) return { ...plan, actions: planRecord() };
+  if (plan.actions.length > 0 || isBlocked(plan)) return plan;
+  if (plan.nextRecord?.changesSettings && options.operation === REPLAY) return { ...plan, actions: planRecord() };
   return { ...plan, changes: undefined };
 }
-
-const isStopped = ({ findings }: Plan): boolean => findings.some(({ severity }) => severity === 'stop');
 
 /** @throws WizardError `preflight` if a finding stops the plan */
 function showPlan(options: ConvergeOptions, plan: Plan): void {
@@ -160,7 +158,7 @@ async function apply(run: Run, first: Plan, touched: Set<string>): Promise<Appli
     plan = await makePlan(run);
     if (plan.unfinished) throw createUnfinishedError(plan);
     // An empty second plan needs no confirmation, but a blocked one, which is also empty, must be shown.
-    if ((isStopped(plan) || plan.actions.length > 0) && !(await confirmAgain(options, plan, 'continued')))
+    if ((isBlocked(plan) || plan.actions.length > 0) && !(await confirmAgain(options, plan, 'continued')))
       return { outcome: 'declined', plan, summary: [t`The first plan was applied; nothing else was changed.`] };
     await begin(run, plan);
   }
@@ -231,7 +229,7 @@ async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Pr
   const differences = plan.findings.filter(({ id }) => id === DATA_DIFFERS);
   const unmet = [...describeSkipped(plan, options), ...describeUnmet(plan), ...toSummary(differences)];
   const usual =
-    listUnmet(plan).length > 0 || hasWaitingSettings(plan) || plan.skipped
+    listUnmet(plan).length > 0 || hasUnappliedFields(plan) || plan.skipped
       ? t`Nothing was changed.`
       : t`Nothing to do: the hosts match the profile.`;
   const { unchangedHeadline = usual } = options.operation;

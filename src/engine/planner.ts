@@ -123,7 +123,7 @@ async function withBackupCounts(
   { changes = [] }: Plan,
 ): Promise<ConvergeOptions['history']> {
   if (!history || !snapshots || !changes.some(({ field, loss }) => field === 'snapshots.keep' && loss)) return history;
-  return { ...history, backups: await countBackups(members, getSnapshotFolder(name, snapshots), signal) };
+  return { ...history, backupCounts: await countBackups(members, getSnapshotFolder(name, snapshots), signal) };
 }
 
 /** Plans again with what the first plan turned out to need: archives, the state of etcd's authentication, the CA. */

@@ -1,7 +1,8 @@
 /** What this computer records at the beginning and at the end of a run. */
 
 import { quote } from '../base/quote.ts';
-import { hasWaitingSettings } from '../plan/applied/keep-settings.ts';
+import { isRestore, postponesOtherWork } from '../plan/allowed.ts';
+import { hasUnappliedFields } from '../plan/applied/keep-settings.ts';
 import type { RevokedCertificate } from '../plan/controller-state.ts';
 import type { Plan } from '../plan/types.ts';
 import { tryInspect } from '../plan/view.ts';
@@ -21,12 +22,12 @@ export async function recordDecisions(options: ConvergeOptions, plan: Plan): Pro
   const { state, record, operation } = options;
   await state.cas.writeTrusted();
   for (const job of options.jobs ?? []) await job.record?.(options);
-  if (operation.allowed.newToken !== undefined) return;
+  if (isRestore(operation)) return;
   // A revocation takes effect in the second plan, which the user may still decline.
   const isDecided = (each: RevokedCertificate) => !(unfinished && state.revocation?.certificates.includes(each));
   await state.saveResolved({ ...resolved, revoked: resolved.revoked?.filter(isDecided) });
-  if (plan.state === 'new' && plan.applied && options.history?.seen === undefined) {
-    const { profile } = plan.applied;
+  if (plan.state === 'new' && plan.nextRecord && options.history?.seenRecord === undefined) {
+    const { profile } = plan.nextRecord;
     await saveFirstSettings(state, { ...profile, etcd: { ...profile.etcd, token: resolved.token } });
   }
   // The order matters if the run is killed. A journal entry implies that the revocations are saved, and it must exist
@@ -44,13 +45,13 @@ export async function conclude(options: ConvergeOptions, plan: Plan, stamp: stri
   // Adopted members keep their own configuration during a membership change and in phase 1 of a CA rotation.
   const isFirstPhase = (await state.cas.rotation())?.phase === 'trust';
   await state.markBootstrapped(now(), {
-    keepsAdopted: operation.allowed.postpones || isFirstPhase || operation.allowed.off !== undefined,
+    keepsAdopted: postponesOtherWork(operation) || isFirstPhase || operation.allowed.off !== undefined,
     caPlace: hasOwnAuthority(profile) ? undefined : formatCaPlace(profile),
     isWhole: operation.allowed.off === undefined,
   });
   const { requests = {}, ca, issued, clients } = await state.read();
   let finished = listOwnRequests(operation, requests);
-  if (hasWaitingSettings(plan)) {
+  if (hasUnappliedFields(plan)) {
     // Any unused request may belong to a waiting edit, and the CA may be signing it now.
     const pems = [...Object.values(issued).map(({ certificatePem }) => certificatePem), ...Object.values(clients)];
     const keys = pems.map((each) => tryInspect({ inspect: inspectCertificates }, each)?.publicKey);

@@ -1,9 +1,18 @@
-/** Narrows a run to the settings in effect, plus its operation's own change. Every later step sees only that profile. */
+/**
+ * The first of two layers that keep an operation from applying more than its own fields. Every run passes both.
+ *
+ * This layer handles the edits that the user has made on this computer. Their old values are in this computer's own record, so it puts
+ * them back before planning, and every later step sees a profile without the waiting edits. An operation without `owns` takes no field.
+ *
+ * The second layer, `plan/applied/keep-settings.ts`, handles the differences whose old values only the hosts know. The glossary in
+ * docs/architecture.md defines the terms of both.
+ */
 import { formatStamp } from '../base/format.ts';
 import type { Transport } from '../hosts/transport.ts';
-import { type CheckedEdits, checkEdits } from '../plan/applied/check-edits.ts';
+import { type SortedEdits, sortEdits } from '../plan/applied/check-edits.ts';
 import { applyOwnEdit } from '../plan/applied/history.ts';
 import { canWait, listPendingEdits, takeFields, withoutBypassed } from '../plan/applied/pending-edits.ts';
+import type { SeenRecord } from '../plan/applied/record.ts';
 import { buildClusterView, type ClusterView } from '../plan/view.ts';
 import type { Difference } from '../profile/differences.ts';
 import { readMemberAccess } from '../state/cluster.ts';
@@ -12,44 +21,59 @@ import type { ConvergeOptions } from './options.ts';
 
 type Transports = ReadonlyMap<string, Transport>;
 
-/** It stays in the run's profile, so that a new host gets backups. The plan keeps it from the other hosts. */
-const isFirstSchedule = ({ path, from }: Difference): boolean => path.join() === 'snapshots' && from === undefined;
-
-const getLastSettings = ({ history }: ConvergeOptions) => history?.seen ?? history?.first;
-
-/** The edits since this computer's last run that the operation does not own. */
-function listOtherEdits(options: ConvergeOptions): Difference[] {
-  const { history } = options;
-  const seen = getLastSettings(options);
-  if (history === undefined || seen === undefined) return [];
-  const { wanted, saved, owns } = history;
-  const edits = listPendingEdits(applyOwnEdit(seen.profile, history), wanted);
-  const own = saved ? withoutBypassed(edits, seen) : edits;
-  return own.filter((edit) => canWait(edit) && !isFirstSchedule(edit) && !owns?.(edit));
-}
-
-export async function withoutWaiting(options: ConvergeOptions, edits: CheckedEdits): Promise<ConvergeOptions> {
-  const { history, prepare } = options;
-  const seen = getLastSettings(options);
-  if (history === undefined || seen === undefined || prepare === undefined) return options;
-  if (edits.waiting.length === 0) return { ...options, history: { ...history, ...edits } };
-  const wanted = takeFields(history.wanted, applyOwnEdit(seen.profile, history), edits.waiting);
-  return { ...options, ...(await prepare(wanted)), history: { ...history, ...edits, wanted } };
-}
-
-/** Reads the hosts only if the profile has edits that are not the operation's own. */
+/**
+ * Decides which of the pending edits that the operation does not own wait for a replay, and which ones the run needs anyway. It connects
+ * to the hosts only if there are such edits.
+ */
 export async function findWaitingEdits(
   options: ConvergeOptions,
   connect: (options: ConvergeOptions) => Promise<Transports>,
-): Promise<CheckedEdits> {
-  const edits = listOtherEdits(options);
+): Promise<SortedEdits> {
+  const edits = listEditsThatMayWait(options);
   const { history } = options;
-  const seen = getLastSettings(options);
-  if (history === undefined || seen === undefined || edits.length === 0) return { waiting: [], taken: [] };
-  const assumed = await withoutWaiting(options, { waiting: edits, taken: [] });
-  const cluster = await inspectCluster(assumed, await connect(assumed));
-  return checkEdits(cluster, { wanted: history.wanted, seen, edits });
+  const seenRecord = getSeenRecord(options);
+  if (history === undefined || seenRecord === undefined || edits.length === 0)
+    return { waitingEdits: [], neededEdits: [] };
+  // The hosts are read as if all these edits waited, so that an edit such as a new host causes no login.
+  const optionsWithoutEdits = await withoutWaitingEdits(options, { waitingEdits: edits, neededEdits: [] });
+  const transports = await connect(optionsWithoutEdits);
+  const cluster = await inspectCluster(optionsWithoutEdits, transports);
+  return sortEdits(cluster, { wantedProfile: history.wantedProfile, seenRecord, edits });
 }
+
+/** @returns the options of the run, with a profile in which the fields of the waiting edits have their old values */
+export async function withoutWaitingEdits(options: ConvergeOptions, edits: SortedEdits): Promise<ConvergeOptions> {
+  const { history, prepare } = options;
+  const seenRecord = getSeenRecord(options);
+  if (history === undefined || seenRecord === undefined || prepare === undefined) return options;
+  if (edits.waitingEdits.length === 0) return { ...options, history: { ...history, ...edits } };
+  const oldSettings = applyOwnEdit(seenRecord.profile, history);
+  const wantedProfile = takeFields(history.wantedProfile, oldSettings, edits.waitingEdits);
+  const profileOptions = await prepare(wantedProfile);
+  return { ...options, ...profileOptions, history: { ...history, ...edits, wantedProfile } };
+}
+
+/** Until the first setup has finished, the settings with which it started its members stand in for the record. */
+const getSeenRecord = ({ history }: ConvergeOptions): SeenRecord | undefined =>
+  history?.seenRecord ?? history?.firstSetup;
+
+/** The pending edits that the operation does not own, except for the kinds that never wait. */
+function listEditsThatMayWait(options: ConvergeOptions): Difference[] {
+  const { history } = options;
+  const seenRecord = getSeenRecord(options);
+  if (history === undefined || seenRecord === undefined) return [];
+  const { wantedProfile, savedProfile, owns } = history;
+  const oldSettings = applyOwnEdit(seenRecord.profile, history);
+  const differences = listPendingEdits(oldSettings, wantedProfile);
+  const pendingEdits = savedProfile ? withoutBypassed(differences, seenRecord) : differences;
+  return pendingEdits.filter((edit) => canWait(edit) && !isFirstSchedule(edit) && !owns?.(edit));
+}
+
+/**
+ * A first backup schedule does not wait in this layer, because a new host would get no backups. The second layer keeps it from the
+ * existing hosts.
+ */
+const isFirstSchedule = ({ path, from }: Difference): boolean => path.join() === 'snapshots' && from === undefined;
 
 /** Reads the hosts as a plan does, without planning. */
 export async function inspectCluster(

@@ -10,6 +10,7 @@ import { ALLOWED_NAME_FLAGS, toVariableName } from '../etcd/setting.ts';
 import { listConsumerKinds } from '../profile/consumers.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { AllowedNames } from '../runtimes/settings.ts';
+import { isRenewal, isRepair, isRestore, postponesOtherWork } from './allowed.ts';
 import { type Findings, stop, warn } from './finding.ts';
 import { type ClusterView, type HostView, inspectFile, tryInspect } from './view.ts';
 
@@ -84,8 +85,7 @@ export const describePatroniLockout = (profileArg: string) => ({
 /** Only a run that would cause the lockout stops. A cluster that has it must still get its renewals, repairs and backups. */
 export function checkPatroniLockout({ input, hosts, profileArg }: ClusterView): Findings {
   if (input.profile.ca.allowedNames.client === undefined || !usesPatroni(input.profile)) return [];
-  const { renews, repairs, postpones, newToken } = input.allowed;
-  const isMaintenance = Boolean(renews || repairs || postpones || newToken);
+  const isMaintenance = isRenewal(input) || isRepair(input) || postponesOtherWork(input) || isRestore(input);
   const isInEffect = hosts.some((view) => getEffectiveName(view, 'client') !== undefined);
   const report = isMaintenance || isInEffect ? warn : stop;
   return report('patroni-locked-out', [], describePatroniLockout(profileArg));

@@ -1,34 +1,28 @@
 /**
- * How an operation differs from a replay, which sets none of these switches. Checks and steps read them, and never ask which
- * operation is running. Each comment names the operations that set the switch, and why they need it.
+ * How an operation may differ from a replay, and the kinds of operations that follow from that.
+ *
+ * An operation declares switches in `Operation.allowed`; a replay declares none. It declares only what no other switch implies: the
+ * functions below derive the rest. Which fields of the profile an operation applies is a separate question: see `Operation.owns`.
  */
-export interface Allowed extends Scope, Absences, MemberChanges, Restore, Upgrade {}
+export interface Allowed extends Workload, Absences, MemberChanges, Restore, Upgrade {}
 
 /** How much of a replay's work the operation does. */
-interface Scope {
-  /** `certs renew` replaces certificates and nothing else. `due`: only those past two thirds of their life. */
+interface Workload {
+  /** Set by `certs renew`. `due`: only the certificates that are past two thirds of their life. */
   renews?: 'due' | 'all';
-  /**
-   * Member changes, a restart, the drill and a client's hand-off do only their own work. They leave it to a later run to convert
-   * adopted members, advance a CA rotation or finish an interrupted replay.
-   */
-  postpones?: true;
-  /**
-   * `doctor --fix` starts from a faulty cluster, so a flag that all hosts share, or one host's file of trusted CAs, may be the fault
-   * and not a setting to keep. It leaves backups and alerts alone.
-   */
+  /** Set by `doctor --fix`. */
   repairs?: true;
-  /** Member changes, a restore and a package upgrade may begin while another operation is unfinished, so their plans do not warn of it. */
-  interrupts?: true;
-  /** A member change or a restore has to be repeated itself, not a replay, when a check recommends `--take-over`. */
+  /** Set by a restart, the drill and a client's hand-off. Read it with {@link postponesOtherWork}. */
+  postpones?: true;
+  /** The command to repeat when a check recommends `--take-over`. Default: a replay. */
   takeOverCommand?: string;
 }
 
-/** Members that the operation leaves as they are. A replay needs all of them. */
+/** Members that the operation leaves as they are. A replay needs all members. */
 interface Absences {
-  /** `certs renew`, `doctor --fix` and a CA rotation at once cannot wait, so they skip hosts that are unreachable or have lost their data. */
+  /** Set by a CA rotation that replaces the CA at once. Read it with {@link canSkipHosts}. */
   skipsAbsent?: true;
-  /** The members that are down during a member change, or that `skipsAbsent` has skipped. */
+  /** The members that are down during a member change, or whose hosts the plan has skipped. */
   off?: readonly string[];
   /** The members that have not finished joining or leaving. `member update` accepts that the cluster lists them. */
   outsiders?: readonly string[];
@@ -36,34 +30,38 @@ interface Absences {
 
 /** Changes to the cluster's member list, which a replay refuses. */
 interface MemberChanges {
-  /** `member remove` and `replace`: the ID of the member that leaves. The plan is made for the cluster without it. */
+  /** Set by `member add`, `remove` and `replace`, even if a resumed run has no member left that joins or leaves. */
+  changesMembers?: true;
+  /** The ID of the member that leaves. The plan is made for the cluster without that member. */
   leaving?: string;
-  /** `member add` and `replace`: the hosts that become members, in that order. Never empty. */
+  /** The hosts that become members, in that order. Never empty. */
   joining?: readonly string[];
   /** The cluster gets new peer URLs. `https`: `doctor --fix` turns on TLS. `profile`: `member update` applies new addresses. */
   peerUrls?: 'https' | 'profile';
   /**
-   * A member change runs while `member update` is unfinished. So as not to finish that too, members keep the URLs that the cluster
-   * lists, and only a joining host is set up.
+   * A member change runs while `member update` is unfinished. The change must not finish that move, so members keep the URLs that the
+   * cluster lists, and only a joining host is set up.
    */
   isMidMove?: true;
 }
 
-/** A restore or a rescue replaces the data of all members. */
 interface Restore {
-  /** The cluster token of the new data. Checks that protect the present data or quorum do not apply while it is set. */
+  /** The cluster token of the restored data. Set by a restore and a rescue. */
   newToken?: string;
-  /** The snapshot has etcd users that limit clients. They are removed if the profile has no such limits. */
+  /** The snapshot has etcd users that limit clients. The restore removes those users if the profile has no such limits. */
   undoesLimits?: true;
 }
 
 /** `upgrade`, and its rollback after a failure. */
 interface Upgrade {
-  /** `upgrade`: etcd's packages are upgraded. The rollback from a first release archive names the etcd that each host returns to. */
+  /**
+   * `upgrade`: etcd's packages are upgraded. A map: the rollback from a first release archive names, by host, the etcd that the host
+   * returns to.
+   */
   packages?: 'upgrade' | Readonly<Record<string, PreviousEtcd>>;
-  /** The upgrade saves a snapshot before its first change, so the plan need not recommend one. */
-  savesSnapshot?: true;
-  /** The rollback after a member did not start with the new etcd. The cluster's version has not risen, so this is no downgrade. */
+  /** Set by an upgrade to a release archive or an image. */
+  upgradesRelease?: true;
+  /** Set by the rollback after a member did not start with the new etcd. The cluster's version has not risen, so this is no downgrade. */
   undoesUpgrade?: true;
 }
 
@@ -71,6 +69,46 @@ interface Upgrade {
 export interface PreviousEtcd {
   path: string;
   version?: string | undefined;
-  /** Has the copies of the programs that the archive replaced. */
+  /** The folder with the copies of the programs that the archive replaced. */
   backupFolder: string;
 }
+
+/** An operation, or the input of its plan. */
+interface Run {
+  allowed: Allowed;
+}
+
+/** A restore or a rescue replaces the data of all members, so the checks that protect the present data or quorum do not apply. */
+export const isRestore = ({ allowed }: Run): boolean => allowed.newToken !== undefined;
+
+/** A renewal replaces certificates and nothing else. */
+export const isRenewal = ({ allowed }: Run): boolean => allowed.renews !== undefined;
+
+/**
+ * A repair (`doctor --fix`) starts from a faulty cluster. A flag that all hosts share, or one host's file of trusted CAs, may therefore
+ * be the fault and not a setting to keep. A repair leaves backups and alerts alone.
+ */
+export const isRepair = ({ allowed }: Run): boolean => allowed.repairs === true;
+
+/** A move (`member update`) gives the members the addresses in the profile. */
+export const isMove = ({ allowed }: Run): boolean => allowed.peerUrls === 'profile';
+
+export const isPackageUpgrade = ({ allowed }: Run): boolean => allowed.packages === 'upgrade';
+
+/** `upgrade`, from any source. It saves a snapshot before its first change, so its plan need not recommend one. */
+export const isUpgrade = (run: Run): boolean => run.allowed.upgradesRelease === true || isPackageUpgrade(run);
+
+const changesMemberList = (run: Run): boolean => run.allowed.changesMembers === true || isMove(run);
+
+/**
+ * True if the operation does only its own work. It leaves it to a later run to convert adopted members, advance a CA rotation or finish
+ * an interrupted replay.
+ */
+export const postponesOtherWork = (run: Run): boolean => run.allowed.postpones === true || changesMemberList(run);
+
+/** True if the operation is too urgent to wait for hosts that are unreachable or have lost their data. */
+export const canSkipHosts = (run: Run): boolean => run.allowed.skipsAbsent === true || isRenewal(run) || isRepair(run);
+
+/** True if the operation may begin while another one is unfinished, so that its plan does not warn of that. */
+export const canInterruptOthers = (run: Run): boolean =>
+  changesMemberList(run) || isRestore(run) || isPackageUpgrade(run);

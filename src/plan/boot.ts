@@ -7,6 +7,7 @@ import type { Profile } from '../profile/schema.ts';
 import { getRuntime } from '../runtimes/index.ts';
 import { getInit } from '../runtimes/init.ts';
 import type { Layout } from '../runtimes/layout.ts';
+import { isRenewal } from './allowed.ts';
 import { warn } from './finding.ts';
 import { type JobPlan, listEnabledJobs } from './host-jobs.ts';
 import type { Check } from './preflight/check.ts';
@@ -30,8 +31,9 @@ const isExpected = ({ files }: Pick<HostFacts, 'files'>, service: string, jobs: 
 };
 
 /** A replay corrects it; a renewal changes nothing but certificates. An adopted member gets its service by this plan. */
-export const checkBoot: Check = ({ input: { profile, allowed, jobs = [] }, hosts }) =>
+export const checkBoot: Check = ({ input, hosts }) =>
   hosts.map(({ name, hasStarted, former, layout, facts, isControlPlane }) => {
+    const { profile, jobs = [] } = input;
     const missing = listBootServices(profile, layout, jobs).filter(
       (each) => facts.services[each]?.enabled === false && !isExpected(facts, each, jobs),
     );
@@ -42,6 +44,6 @@ export const checkBoot: Check = ({ input: { profile, allowed, jobs = [] }, hosts
       why: missing.includes(layout.serviceName ?? '')
         ? t`After a power outage or reboot, this host’s member would stay down.`
         : t`After a power outage or reboot, this host’s timers would stay off.`,
-      remedy: allowed.renews || isControlPlane ? toRootCommands(facts, missing.map(enable)) : [],
+      remedy: isRenewal(input) || isControlPlane ? toRootCommands(facts, missing.map(enable)) : [],
     });
   });

@@ -8,6 +8,7 @@ import { countDaysLeft, isRenewalDue } from '../pki/expiry.ts';
 import type { CertificateInfo, LeafSpec } from '../pki/types.ts';
 import { hasOwnAuthority } from '../profile/authority.ts';
 import { getPairPaths } from '../runtimes/layout.ts';
+import { isRenewal } from './allowed.ts';
 import { listEffectiveNames } from './allowed-names.ts';
 import { findRecord } from './applied/record.ts';
 import type { RequestRecord } from './controller-state.ts';
@@ -145,7 +146,7 @@ function findReasons(
     input.state.adopted?.[leaf.host ?? '']?.isControlPlane ||
     (input.profile.ca.source === 'vault' && 'usages');
   const reasons = findLeafProblems(leaf, found, input.now, issuer, sent, tolerated);
-  if (reasons.length > 0 || input.allowed.renews === undefined) return reasons;
+  if (reasons.length > 0 || !isRenewal(input)) return reasons;
   const left = t`${formatCount(countDaysLeft(found.notAfter, input.now), 'day')} left`;
   if (isRenewalDue(found, input.now)) return [t`${left}, past two-thirds of its lifetime`];
   return input.allowed.renews === 'all' ? [t`renewed early, ${left}`] : [];

@@ -3,6 +3,7 @@ import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import type { Setting } from '../etcd/setting.ts';
 import { getDefaultCompaction } from '../runtimes/settings.ts';
+import { postponesOtherWork } from './allowed.ts';
 import { type Findings, note } from './finding.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
@@ -12,12 +13,12 @@ const keepsHistory = ({ hasStarted, current }: HostView): boolean =>
 
 /** A membership change may run with a member down, so it restarts no other member for this. The next replay does. */
 export const isCompactionLeftOut = ({ input }: ClusterView, view: HostView, [flag]: Setting): boolean =>
-  input.allowed.postpones === true &&
+  postponesOtherWork(input) &&
   keepsHistory(view) &&
   getDefaultCompaction(input.profile).some(([each]) => each === flag);
 
 export function noteCompaction({ input, hosts }: ClusterView, actions: readonly Action[]): Findings {
-  if (input.allowed.postpones || getDefaultCompaction(input.profile).length === 0) return [];
+  if (postponesOtherWork(input) || getDefaultCompaction(input.profile).length === 0) return [];
   const views = hosts.filter(
     (view) => keepsHistory(view) && actions.some(({ kind, host }) => kind === 'files' && host === view.name),
   );

@@ -5,6 +5,7 @@ import { t } from '../base/language.ts';
 import { hasKnownMember } from '../etcd/member-id.ts';
 import { formatMemberId, getQuorum } from '../etcd/members.ts';
 import type { SnapshotContent } from '../etcd/snapshot-file.ts';
+import { isRestore } from './allowed.ts';
 import { listGuardedDisks, listMissingFormerDisks } from './disks/missing.ts';
 import { type Findings, flattenFindings, note, warn } from './finding.ts';
 import { isPackageDefault } from './foreign-etcd.ts';
@@ -114,9 +115,9 @@ const hasMember = ({ members }: SnapshotContent, ids: readonly string[]): boolea
   hasKnownMember(members, { ids, token: undefined });
 
 /** True for a copy of the data that the cluster goes on with. */
-function isKept({ allowed: { newToken }, observed }: PlanInput, { host, content }: ReadData): boolean {
+function isKept({ allowed, observed }: PlanInput, { host, content }: ReadData): boolean {
   // An interrupted run has restored it, and no member has started on it.
-  if (newToken !== undefined) return hasKnownMember(content.members, { ids: [], token: newToken });
+  if (allowed.newToken !== undefined) return hasKnownMember(content.members, { ids: [], token: allowed.newToken });
   // With --force-new-cluster a member keeps its own ID, and drops the others.
   const others = observed?.members.filter(({ name }) => name !== host) ?? [];
   const ids = others.map(({ id }) => formatMemberId(id));
@@ -169,7 +170,7 @@ function describeUnread(cluster: ClusterView, { findings }: Plan, unread: readon
   // A rescue reports the survivors that it could not read.
   const reported = findings.some(({ id }) => id === 'data-unread') ? hosts.map(({ name }) => name) : [];
   // A quorum has every write that one of its members has acknowledged.
-  const replicas = serves && input.allowed.newToken === undefined ? listPresentVoters(cluster) : [];
+  const replicas = serves && !isRestore(input) ? listPresentVoters(cluster) : [];
   return unread.map(({ host, problem: why }) => {
     if (reported.includes(host)) return [];
     if (replicas.includes(host) || host === input.retired?.host.name)

@@ -1,6 +1,7 @@
 /** Decides whether a member that does not return from its restart can be started with its previous settings. Pure. */
 
 import { getMinorVersion } from '../etcd/versions.ts';
+import { isRestore } from './allowed.ts';
 import { findVersionChange } from './archive-actions.ts';
 import { planRecordedSettings } from './recorded-settings.ts';
 import { getRound, isStart, type StartAction } from './rounds.ts';
@@ -61,11 +62,10 @@ interface PlannedStart {
 }
 
 function chooseFallback(cluster: ClusterView, view: HostView, { start, earlier, hasServed }: PlannedStart): Fallback {
-  const { allowed, state } = cluster.input;
+  const { input } = cluster;
   const upgrade = findVersionChange(view);
   if (upgrade && getMinorVersion(upgrade.from) !== getMinorVersion(upgrade.to)) return 'new-version';
-  if (allowed.newToken !== undefined || view.former || earlier.some(({ kind }) => CHANGES_IDENTITY.has(kind)))
-    return 'new-identity';
+  if (isRestore(input) || view.former || earlier.some(({ kind }) => CHANGES_IDENTITY.has(kind))) return 'new-identity';
 
   const turn = earlier.filter((action) => getRound(action) === getRound(start));
   const settings = listChangedSettings(turn);
@@ -76,7 +76,7 @@ function chooseFallback(cluster: ClusterView, view: HostView, { start, earlier, 
     if (settings.length > 0) return 'was-down';
     return listWrites(turn).length > 0 || upgrade ? 'same-settings' : 'nothing-written';
   }
-  if (state.rotation !== undefined || listWrites(writes).some((file) => endsRevocations(view, file)))
+  if (input.state.rotation !== undefined || listWrites(writes).some((file) => endsRevocations(view, file)))
     return 'new-trust';
   if (hasOwnFiles && settings.some(({ before }) => before === undefined)) return 'unsafe-settings';
   return hasOwnProblem(cluster, view, earlier, writes) ? 'unsafe-settings' : writes;

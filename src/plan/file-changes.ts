@@ -8,6 +8,7 @@ import { t } from '../base/language.ts';
 import type { LeafSpec } from '../pki/types.ts';
 import { type FolderSpec, getPairPaths, type Ownership } from '../runtimes/layout.ts';
 import type { RenderedFile } from '../runtimes/types.ts';
+import { isRenewal } from './allowed.ts';
 import { listProgramChanges } from './archive-actions.ts';
 import { listCertificateChanges } from './certificate-changes.ts';
 import { checkHostCertificates, type DueLeaf, isDue } from './certificates.ts';
@@ -41,7 +42,7 @@ export interface HostFiles {
 export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
   const { layout, facts } = view;
   // A renewal changes nothing but certificates, whatever else differs.
-  const renews = cluster.input.allowed.renews !== undefined || view.isControlPlane;
+  const renews = isRenewal(cluster.input) || view.isControlPlane;
   const certificates = planCertificates(cluster, view);
   if (renews && certificates.leaves.length === 0) return { files: [], reasons: [] };
   const wanted = renderMemberFiles(cluster, view);

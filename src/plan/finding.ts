@@ -1,3 +1,4 @@
+/** A finding is one result of a plan's checks. A `stop` blocks the plan; a warning or a note is only shown. */
 import { nameProgram } from '../base/program-name.ts';
 import type { Recovery } from './recovery.ts';
 
@@ -12,7 +13,10 @@ export interface PreflightFinding {
   remedy: string[];
   /** A warning or note of an earlier plan, which the user has accepted. Only JSON and `--diff` repeat it. */
   isAccepted?: true;
-  /** A loss in this run. It stands beside the confirmation, even if it was accepted before. `losses.ts` ranks its id. */
+  /**
+   * The finding names something that this run takes away. It is shown beside the confirmation, even if it was accepted
+   * before. `losses.ts` ranks its id.
+   */
   isLoss?: true;
   /** Part of the profile is not in effect, even after this run. */
   isUnmet?: true;
@@ -47,8 +51,13 @@ export const note = build('note');
 /** One finding, several or none. */
 export type Findings = PreflightFinding | false | undefined | Findings[];
 
-export const flattenFindings = (found: Findings): PreflightFinding[] =>
-  Array.isArray(found) ? found.flatMap(flattenFindings) : found ? [found] : [];
+export function flattenFindings(findings: Findings): PreflightFinding[] {
+  if (Array.isArray(findings)) return findings.flatMap(flattenFindings);
+  return findings ? [findings] : [];
+}
+
+export const isBlocked = ({ findings }: { findings: readonly PreflightFinding[] }): boolean =>
+  findings.some(({ severity }) => severity === 'stop');
 
 export const listUnmet = ({ findings }: { findings: readonly PreflightFinding[] }): PreflightFinding[] =>
   findings.filter(({ isUnmet }) => isUnmet);

@@ -7,6 +7,7 @@ import { getInit, toInitField } from '../runtimes/init.ts';
 import { listDataFolders } from '../runtimes/layout.ts';
 import { planAction } from './action.ts';
 import { planConversion } from './adopted.ts';
+import { isRenewal } from './allowed.ts';
 import { findVersionChange, planArchiveTransfer, planProgramSwitch, planReturnToPrevious } from './archive-actions.ts';
 import { type HostFiles, planHostFiles } from './file-changes.ts';
 import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign-etcd.ts';
@@ -22,12 +23,11 @@ import { type ClusterView, type HostView, isRunning } from './view.ts';
 
 export function planHostActions(cluster: ClusterView, view: HostView, prepare: OperationPlan['prepareHost']): Action[] {
   const files = planHostFiles(cluster, view);
-  const { renews } = cluster.input.allowed;
-  if (renews !== undefined || view.isControlPlane)
+  if (isRenewal(cluster.input) || view.isControlPlane)
     return [
       ...buildFilesAction(view, files),
       ...(isRunning(view) ? planStart(cluster, view, files) : []),
-      ...(renews === undefined ? planJobs(cluster, view) : []),
+      ...(isRenewal(cluster.input) ? [] : planJobs(cluster, view)),
     ];
   const own = prepare?.(cluster, view) ?? { actions: [], restart: [] };
   const owners = planOwners(view);

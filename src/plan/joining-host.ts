@@ -1,4 +1,5 @@
 import { findListed, type Member } from '../etcd/members.ts';
+import { isRestore } from './allowed.ts';
 import type { PlanInput } from './input.ts';
 
 /** True for a host that becomes a member by this change, until the cluster lists it. */
@@ -14,7 +15,7 @@ export const isReplaced = ({ allowed: { newToken } }: PlanInput, text: string | 
 
 /** Drops the observed state of a cluster that is about to be replaced. */
 export function withoutFormerCluster(input: PlanInput, hosts: readonly { newcomer: boolean }[]): PlanInput {
-  if (input.allowed.newToken === undefined || !hosts.some(({ newcomer }) => newcomer)) return input;
+  if (!isRestore(input) || !hosts.some(({ newcomer }) => newcomer)) return input;
   const { observed, state, ...rest } = input;
   const { bootstrappedAt: _, ...known } = state;
   return { ...rest, state: known };

@@ -2,6 +2,7 @@
 import { listMembers, type Member, withListedPeerUrls } from '../etcd/members.ts';
 import { buildEnvironment, buildMemberSettings } from '../runtimes/settings.ts';
 import type { RenderedFile } from '../runtimes/types.ts';
+import { isRestore } from './allowed.ts';
 import { getAllowedNames } from './allowed-names.ts';
 import { isCompactionLeftOut } from './compaction.ts';
 import { getRevocations } from './revocation.ts';
@@ -49,5 +50,5 @@ function listPeers({ input }: ClusterView, { name, hasStarted }: HostView): Memb
 const hasJoined = ({ input }: ClusterView, { hasStarted, current, member, newcomer }: HostView): boolean =>
   hasStarted
     ? current?.ETCD_INITIAL_CLUSTER_STATE === 'existing'
-    : (newcomer && !input.allowed.newToken) ||
+    : (newcomer && !isRestore(input)) ||
       input.observed?.members.some(({ name, peerUrls }) => name === '' && peerUrls.includes(member.peerUrl)) === true;

@@ -5,6 +5,7 @@ import { unique } from '../base/unique.ts';
 import { type EtcdMember, findListed, normalizeUrl } from '../etcd/members.ts';
 import { stripBrackets } from '../pki/hostname.ts';
 import { isLoopback, normalizeIp } from '../pki/ip.ts';
+import { isMove } from './allowed.ts';
 import { OLD_ADDRESSES_FILE } from './questions.ts';
 import { type ClusterView, type HostView, inspectFile } from './view.ts';
 
@@ -51,7 +52,7 @@ export function listKeptAddresses(cluster: ClusterView, view: HostView): string[
   const { input, hosts } = cluster;
   // A member that joins during a move dials peers on both networks.
   if (input.allowed.isMidMove) return unique(Object.values(view.facts.sources ?? {}).map(normalizeIp));
-  if (input.allowed.peerUrls !== 'profile' || !hosts.some((each) => isMoving(cluster, each))) return [];
+  if (!isMove(input) || !hosts.some((each) => isMoving(cluster, each))) return [];
   const certified = inspectFile(input, view.facts.files[view.layout.certificates.peer.cert])?.ipAddresses ?? [];
   return unique([...listOldHosts(cluster, view), ...certified.map(normalizeIp)])
     .filter((each) => isIP(each) !== 0 && !isLoopback(each) && each !== normalizeIp(view.host.address))

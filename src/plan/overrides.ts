@@ -2,6 +2,7 @@
 import { formatList, formatSome } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { unique } from '../base/unique.ts';
+import { isRenewal, isRepair } from './allowed.ts';
 import { type Findings, warn } from './finding.ts';
 import { renderMemberFiles } from './member-files.ts';
 import type { ClusterView, HostView } from './view.ts';
@@ -30,8 +31,7 @@ export function findOverrides(view: HostView, wanted: Readonly<Record<string, st
 }
 
 export function warnOfOverrides(cluster: ClusterView): Findings {
-  const { repairs, renews } = cluster.input.allowed;
-  if (repairs || renews) return [];
+  if (isRepair(cluster.input) || isRenewal(cluster.input)) return [];
   return cluster.hosts.map((view) => {
     if (view.runtime.listOverrides(view).length === 0) return [];
     const found = findOverrides(view, renderMemberFiles(cluster, view).variables);

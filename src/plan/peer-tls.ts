@@ -13,6 +13,7 @@ import { type EtcdMember, formatMemberId } from '../etcd/members.ts';
 import { isHttp, toHttps } from '../etcd/peer-tls.ts';
 import { planAction } from './action.ts';
 import { canServeWithoutTls } from './adopted.ts';
+import { isRenewal, postponesOtherWork } from './allowed.ts';
 import type { Findings } from './finding.ts';
 import { note } from './finding.ts';
 import { buildFilesAction } from './host-actions.ts';
@@ -22,15 +23,15 @@ import type { Action, FileChange } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
 /** A replay changes the peer URLs of adopted clusters only. */
-export const canChangePeerUrls = ({ allowed, state }: PlanInput): boolean =>
-  allowed.peerUrls === 'https' || (canServeWithoutTls(state) && !allowed.postpones);
+export const canChangePeerUrls = (input: PlanInput): boolean =>
+  input.allowed.peerUrls === 'https' || (canServeWithoutTls(input.state) && !postponesOtherWork(input));
 
 /**
  * The member as the cluster lists it, if other members dial it without TLS. None for a replay, which leaves peer URLs alone. Without a
  * quorum any member that answers still knows the list.
  */
 const findOpenMember = ({ input }: ClusterView, { name }: HostView): EtcdMember | undefined =>
-  canChangePeerUrls(input) && input.allowed.renews === undefined
+  canChangePeerUrls(input) && !isRenewal(input)
     ? input.observed?.members.find((each) => each.name === name && each.peerUrls.some(isHttp))
     : undefined;
 

@@ -3,6 +3,7 @@
 import { formatList, pluralize } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { planAction } from './action.ts';
+import { isMove, postponesOtherWork } from './allowed.ts';
 import { checkClientCertificates, checkHostCertificates, type DueLeaf, isDue } from './certificates.ts';
 import type { Findings, PreflightFinding } from './finding.ts';
 import { note, warn } from './finding.ts';
@@ -27,9 +28,9 @@ export function planRequests(cluster: ClusterView): RequestPlan | undefined {
   const { input, state, hosts } = cluster;
   if (!hasExternalCa(input)) return undefined;
   const byHost = new Map(hosts.map((view) => [view.name, checkHostCertificates(cluster, view).filter(isDue)]));
-  const { postpones, peerUrls, joining } = input.allowed;
+  const { joining } = input.allowed;
   // A renewal may wait for weeks. Meanwhile members can leave and join: only the newcomer's certificates are needed.
-  const isNeeded = (host: string) => !postpones || peerUrls === 'profile' || joining?.includes(host) === true;
+  const isNeeded = (host: string) => !postponesOtherWork(input) || isMove(input) || joining?.includes(host) === true;
   const clients = isNeeded('controller') ? checkClientCertificates(cluster).filter(isDue) : [];
   const all = [...[...byHost].flatMap(([host, leaves]) => (isNeeded(host) ? leaves : [])), ...clients];
   const missing = all.filter(isMissing).map(({ leaf }) => leaf.id);

@@ -9,6 +9,7 @@ import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
 import { planAction } from './action.ts';
 import { isTrustUpdateOnly } from './adopted.ts';
 import { planAdoptedTrust } from './adopted-trust.ts';
+import { isRenewal, postponesOtherWork } from './allowed.ts';
 import { mergeResolvedArchives } from './archive-actions.ts';
 import { checkHostCertificates, isDue } from './certificates.ts';
 import { planClients } from './client-actions.ts';
@@ -53,7 +54,7 @@ export function planCluster(input: PlanInput, operation: OperationPlan = {}): Pl
     ...summarizeSkipped(cluster, plan.actions),
     findings: [...plan.findings, ...(input.skipped ?? [])],
   });
-  const followsProfile = !operation.replace && input.allowed.renews === undefined;
+  const followsProfile = !operation.replace && !isRenewal(input);
   const checked = withFallbacks(cluster, checkNextStarts(cluster, safe, { followsProfile }));
   return withOutages(cluster, checkQuota(cluster, checked));
 }
@@ -95,7 +96,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
   const requests = planRequests(cluster);
   // The configuration depends on the version, which apt knows only once it has its lists.
   const unlisted =
-    input.allowed.renews !== undefined || requestsComeFirst(cluster, requests)
+    isRenewal(input) || requestsComeFirst(cluster, requests)
       ? []
       : hosts.filter((view) => view.needsPackage && view.version === undefined);
   if (unlisted.length > 0)
@@ -123,7 +124,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
       ),
     // No member listens with TLS before all can dial with it.
     ...(waiting ? [] : planSecondRound(cluster, order)),
-    ...(waiting || input.allowed.renews !== undefined ? [] : planUsers(cluster)),
+    ...(waiting || isRenewal(input) ? [] : planUsers(cluster)),
   ];
   const arranged = operation.arrange?.(cluster, steps);
   // A member leaves only when the certificates of its successor are there.
@@ -159,7 +160,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
     ]),
     actions: actions.toSorted((a, b) => (a.round ?? 1) - (b.round ?? 1)),
     ...(waiting && { waiting }),
-    ...(input.allowed.renews !== undefined && { renewal: true as const }),
+    ...(isRenewal(input) && { renewal: true as const }),
   };
 }
 
@@ -200,7 +201,7 @@ function planController(cluster: ClusterView, requests: RequestPlan | undefined)
   const own = hasOwnAuthority(input.profile);
   const missing = anchors.filter((anchor) => input.state.ca[anchor] === undefined);
   // An adopted cluster without TLS gets its CA by its first replay.
-  if (missing.length > 0 && input.allowed.postpones && cluster.hosts.some(({ former }) => former)) return [];
+  if (missing.length > 0 && postponesOtherWork(input) && cluster.hosts.some(({ former }) => former)) return [];
   const rest = requests?.controllerActions ?? planClients(cluster);
   if (missing.length === 0) return rest;
   if (!own) {
@@ -236,8 +237,9 @@ function describeNewCas(anchors: readonly string[], parent: string | undefined):
 }
 
 /** While adopted members still run as they were built, or a move is unfinished, a change of members leaves all others as they are. */
-const isParticipant = ({ input: { allowed }, hosts }: ClusterView) => {
-  const isMixed = allowed.postpones && hosts.some(({ former }) => former !== undefined);
+const isParticipant = ({ input, hosts }: ClusterView) => {
+  const { allowed } = input;
+  const isMixed = postponesOtherWork(input) && hosts.some(({ former }) => former !== undefined);
   return ({ name }: HostView): boolean => !(isMixed || allowed.isMidMove) || allowed.joining?.includes(name) === true;
 };
 

@@ -5,6 +5,7 @@ import { parseUpstreamVersion } from '../etcd/versions.ts';
 import { parseImageVersion } from '../profile/names.ts';
 import type { Runtime, RuntimeHost } from '../runtimes/types.ts';
 import type { PreviousEtcd } from './allowed.ts';
+import { isPackageUpgrade } from './allowed.ts';
 import { type HostArchive, inspectHostArchive } from './archive.ts';
 import type { PlanInput } from './input.ts';
 
@@ -32,7 +33,7 @@ export function selectProgram(
     embedded || runtime.runsImage ? undefined : (profile.etcd.install ?? (facts.etcd ? 'present' : 'package'));
   const needsPackage = source === 'package' && (installed === undefined || isPackageDamaged(profile, facts));
   const upgradesPackage =
-    allowed.packages === 'upgrade' &&
+    isPackageUpgrade(input) &&
     !runtime.runsImage &&
     installed !== undefined &&
     candidate !== undefined &&

@@ -5,6 +5,7 @@ import { t } from '../base/language.ts';
 import { describeRunning, readNextSetting } from '../etcd/next-start/describe.ts';
 import { getQuota, QUOTA_FLAG } from '../etcd/quota.ts';
 import type { Layout } from '../runtimes/layout.ts';
+import { isRestore } from './allowed.ts';
 import { warn } from './finding.ts';
 import { isStart } from './rounds.ts';
 import { readHostTexts } from './safety/host-files.ts';
@@ -15,7 +16,7 @@ export const getDatabasePath = ({ dataDir }: Layout): string => `${dataDir}/memb
 
 export function checkQuota(cluster: ClusterView, plan: Plan): Plan {
   // These start with another database than the present one.
-  if (plan.state === 'new' || cluster.input.allowed.newToken !== undefined) return plan;
+  if (plan.state === 'new' || isRestore(cluster.input)) return plan;
   const full = cluster.hosts.flatMap((view) => {
     const quota = findNewQuota(view, plan.actions);
     const size = getDatabaseSize(cluster, view);

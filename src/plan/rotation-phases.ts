@@ -7,6 +7,7 @@ import { isValidForHost } from '../pki/hostname.ts';
 import type { Profile } from '../profile/schema.ts';
 import { planAction } from './action.ts';
 import { isTrustUpdateOnly } from './adopted.ts';
+import { isRenewal } from './allowed.ts';
 import { checkHostCertificates, type DueLeaf, isDue } from './certificates.ts';
 import { type ClusterClients, listClientUpdates, listPlaceUpdates } from './client-places.ts';
 import { type ControllerState, ROTATION_PHASES, type Rotation } from './controller-state.ts';
@@ -136,7 +137,7 @@ export const checkRotation: Check = (cluster) => {
               isDue(each) ||
               (verified && lacksEndpoint(each, view, input.profile)) ||
               input.allowed.renews === 'all' ||
-              (input.allowed.renews && each.found && isRenewalDue(each.found, input.now)),
+              (isRenewal(input) && each.found && isRenewalDue(each.found, input.now)),
           ),
       );
   if (unsigned.length > 0)

@@ -3,6 +3,7 @@
 import { t } from '../base/language.ts';
 import { adviseNewAddresses, listNewAddresses } from '../base/moved-hosts.ts';
 import { getQuorum } from '../etcd/members.ts';
+import { canSkipHosts, isRenewal } from './allowed.ts';
 import { checkDataDisks } from './disks/guard.ts';
 import { flattenFindings, type PreflightFinding, warn } from './finding.ts';
 import type { PlanInput } from './input.ts';
@@ -19,7 +20,7 @@ export const HOST_SKIPPED = 'host-skipped';
 
 /** @returns the same input if the run needs all hosts, has them, or can do nothing useful without them */
 export function withoutAbsentHosts(input: PlanInput): PlanInput {
-  if (!input.allowed.skipsAbsent || input.embedded) return input;
+  if (!canSkipHosts(input) || input.embedded) return input;
   const cluster = buildClusterView(input);
   const skipped = input.profile.hosts.flatMap(({ name }) => describeAbsence(cluster, name) ?? []);
   const names = skipped.flatMap(({ hosts }) => hosts);
@@ -42,7 +43,7 @@ function canSkip(cluster: ClusterView, skipped: readonly string[]): boolean {
   if (converts || input.allowed.peerUrls !== undefined) return false;
   if (hasQuorum(input, others.length, skipped)) return true;
   // Without a majority no member can start. Renewal needs no start, except in kubeadm's layout.
-  return input.allowed.renews !== undefined && others.every(({ layout }) => layout.versionedFolder !== undefined);
+  return isRenewal(input) && others.every(({ layout }) => layout.versionedFolder !== undefined);
 }
 
 /** A member whose host refuses the login may still vote. */
@@ -91,9 +92,9 @@ function describeUnreachable(cluster: ClusterView, name: string): Absence | unde
 }
 
 /** Brings a skipped host up to date. Repeating a CA rotation would replace the CA once more. */
-function formatCatchUp({ input: { allowed }, profileArg }: ClusterView): string {
-  if (allowed.renews === undefined) return formatCommand('doctor', profileArg, '--fix');
-  return formatCommand('certs', 'renew', profileArg, ...(allowed.renews === 'all' ? ['--all'] : []));
+function formatCatchUp({ input, profileArg }: ClusterView): string {
+  if (!isRenewal(input)) return formatCommand('doctor', profileArg, '--fix');
+  return formatCommand('certs', 'renew', profileArg, ...(input.allowed.renews === 'all' ? ['--all'] : []));
 }
 
 /** Replacing a member requires quorum. */
@@ -108,10 +109,10 @@ function describeWayOn(cluster: ClusterView, name: string): string[] {
   ];
 }
 
-function describeConsequence({ input: { state, allowed } }: ClusterView): string {
-  if (state.rotation?.atOnce)
+function describeConsequence({ input }: ClusterView): string {
+  if (input.state.rotation?.atOnce)
     return t`It keeps the old CA: the other members reject it, and it still accepts the old certificates.`;
-  return allowed.renews === undefined ? '' : t`It keeps its old certificates.`;
+  return isRenewal(input) ? t`It keeps its old certificates.` : '';
 }
 
 /** A host that answers, but whose member cannot be repaired. */

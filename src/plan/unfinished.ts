@@ -4,6 +4,7 @@ import { t } from '../base/language.ts';
 import { nameProgram } from '../base/program-name.ts';
 import { findListed } from '../etcd/members.ts';
 import { formatMoment } from '../etcd/snapshot-file.ts';
+import { canInterruptOthers, isRestore } from './allowed.ts';
 import type { ControllerState, RequestRecord } from './controller-state.ts';
 import { type PreflightFinding, stop, warn } from './finding.ts';
 import { getJournalKind, type JournalKinds } from './journal-kinds.ts';
@@ -114,14 +115,15 @@ const MEMBERS_UNFINISHED = 'members-unfinished';
 const formatStart = (begunAt: number): string => t`It was started at ${formatMoment(new Date(begunAt))}.`;
 
 /** Some members would start with the new data, and others with the old or none. */
-export const checkUnfinishedRestore: Check = ({ input: { state, allowed } }) =>
-  allowed.newToken !== undefined || !state.restore?.exchanges
-    ? []
-    : stop('restore-unfinished', [], {
-        what: t`A snapshot is being restored: not all members have its data yet.`,
-        why: formatStart(state.restore.begunAt),
-        remedy: [t`To continue:`, state.restore.command],
-      });
+export const checkUnfinishedRestore: Check = ({ input }) => {
+  const { restore } = input.state;
+  if (isRestore(input) || !restore?.exchanges) return [];
+  return stop('restore-unfinished', [], {
+    what: t`A snapshot is being restored: not all members have its data yet.`,
+    why: formatStart(restore.begunAt),
+    remedy: [t`To continue:`, restore.command],
+  });
+};
 
 /** A new cluster must not begin while a member of the old one may still come back. */
 export const checkUnfinishedRemoval: Check = ({ input: { state } }) =>
@@ -136,8 +138,9 @@ export const checkUnfinishedRemoval: Check = ({ input: { state } }) =>
         ],
       });
 
-export const checkUnfinishedOperations: Check = ({ input: { state, allowed, journalKinds }, profileArg }) => {
-  if (allowed.interrupts) return [];
+export const checkUnfinishedOperations: Check = ({ input, profileArg }) => {
+  const { state, journalKinds } = input;
+  if (canInterruptOthers(input)) return [];
   const { operations = [], restore, running } = state;
   const warnOf = (id: string, members: string[], begunAt: number, { what, command }: Unfinished) =>
     running === undefined
@@ -154,8 +157,9 @@ export const checkUnfinishedOperations: Check = ({ input: { state, allowed, jour
 };
 
 /** Only the cluster knows of a member whose joining was interrupted on another computer, or by a version that kept no record of it. */
-export const checkLearners: Check = ({ input: { state, allowed, observed }, hosts, profileArg }) => {
-  if (allowed.interrupts) return [];
+export const checkLearners: Check = ({ input, hosts, profileArg }) => {
+  const { state, observed } = input;
+  if (canInterruptOthers(input)) return [];
   const recorded = state.operations?.flatMap(({ members }) => members) ?? [];
   const learners = observed?.members.filter(({ isLearner }) => isLearner) ?? [];
   return hosts

@@ -17,6 +17,7 @@ import { hasLimitedClients } from '../profile/client-access.ts';
 import { listConsumerKinds } from '../profile/consumers.ts';
 import type { Profile } from '../profile/schema.ts';
 import { planAction } from './action.ts';
+import { isRenewal, isRestore } from './allowed.ts';
 import { findVersionChange } from './archive-actions.ts';
 import { checkClientCertificates } from './certificates.ts';
 import type { UnfinishedOperation } from './controller-state.ts';
@@ -41,27 +42,33 @@ export function listWantedUsers(profile: Profile): WantedUser[] | undefined {
 /**
  * Users that a replay made are off while members go from 3.4 to 3.5. upgrade_3_5.md: "3.5 changes a format of WAL entries related to auth".
  */
-export function pausesUsers({ hosts, input: { observed, allowed } }: ClusterView): boolean {
-  if (allowed.renews !== undefined || !observed?.users || !isManaged(observed.users)) return false;
+export function pausesUsers({ hosts, input }: ClusterView): boolean {
+  const { observed } = input;
+  if (isRenewal(input) || !observed?.users || !isManaged(observed.users)) return false;
   return hosts.some((view) => {
     const { from, to } = findVersionChange(view) ?? {};
     return from !== undefined && to !== undefined && getMinorVersion(from) === '3.4' && getMinorVersion(to) !== '3.4';
   });
 }
 
-const isPackageUpgrade = ({ kind }: UnfinishedOperation): boolean => kind === 'packages';
+const isUnfinishedPackageUpgrade = ({ kind }: UnfinishedOperation): boolean => kind === 'packages';
 
 function findChange(cluster: ClusterView): { steps: UserStep[]; switches?: 'on' | 'off' } | undefined {
   const { input, state } = cluster;
   const { profile, observed, allowed } = input;
   // Members that are down have their users still; the next replay compares them.
-  if (state === 'stopped' && !allowed.newToken) return undefined;
+  if (state === 'stopped' && !isRestore(input)) return undefined;
   // An unfinished upgrade of the packages may have left members on 3.4 and 3.5. It switches the users on itself.
-  if (!allowed.packages && !allowed.newToken && !observed?.users && input.state.operations?.some(isPackageUpgrade))
+  if (
+    !allowed.packages &&
+    !isRestore(input) &&
+    !observed?.users &&
+    input.state.operations?.some(isUnfinishedPackageUpgrade)
+  )
     return undefined;
   const wanted = listWantedUsers(profile);
   // A snapshot brings its own, which are compared once it is restored.
-  const present = allowed.newToken ? undefined : observed?.users;
+  const present = isRestore(input) ? undefined : observed?.users;
   if (wanted === undefined)
     return allowed.undoesLimits || (present && isManaged(present))
       ? { steps: listStepsBack(present ?? { users: {}, roles: {} }), switches: 'off' }
@@ -113,7 +120,7 @@ export function planUsers(cluster: ClusterView): Action[] {
 export const checkClientAccess: Check = (cluster) => {
   const { input, hosts, profileArg } = cluster;
   const { profile } = input;
-  const change = input.allowed.renews === undefined ? findChange(cluster) : undefined;
+  const change = !isRenewal(input) ? findChange(cluster) : undefined;
   if (change === undefined || change.switches === 'off') return [];
   const { clients } = profile.certificates;
   const patroni = clients.find(({ commonName }) => commonName === 'patroni');
@@ -143,7 +150,7 @@ export const checkClientAccess: Check = (cluster) => {
             ],
     });
   // A new cluster has no clients yet, and the users in a snapshot are not known before it is restored.
-  const isLoss = cluster.state !== 'new' && !input.allowed.newToken;
+  const isLoss = cluster.state !== 'new' && !isRestore(input);
   const kubernetes = warnOfKubernetes(profile, isLoss);
   if (change.switches === undefined) return kubernetes;
   const versions = unique(hosts.flatMap(({ version }) => version ?? []));

@@ -16,6 +16,7 @@ import { getLayout, getRuntime } from '../runtimes/index.ts';
 import { type Layout, listDataFolders } from '../runtimes/layout.ts';
 import type { PeerScheme } from '../runtimes/settings.ts';
 import type { Runtime, RuntimeHost } from '../runtimes/types.ts';
+import { isRestore } from './allowed.ts';
 import type { AdoptedMember, ControllerState } from './controller-state.ts';
 import { isServing, type ObservedCluster, type PlanInput } from './input.ts';
 import { isNewcomer, isReplaced, withoutFormerCluster } from './joining-host.ts';
@@ -254,9 +255,10 @@ export const isRunning = (view: HostView): boolean =>
   (view.isOurs && view.foreign.length === 0 && view.runtime.isActiveOnlyWithEtcd && view.service?.active === 'active');
 
 /** Decided by the members' answers, else by the data on the hosts. */
-function getClusterState({ observed, state, allowed }: PlanInput, hosts: readonly HostView[]): Plan['state'] {
+function getClusterState(input: PlanInput, hosts: readonly HostView[]): Plan['state'] {
+  const { observed, state } = input;
   if (isServing({ observed })) return 'running';
-  if (allowed.newToken) return 'stopped';
+  if (isRestore(input)) return 'stopped';
   return observed === undefined && state.bootstrappedAt === undefined && hosts.every(({ hasStarted }) => !hasStarted)
     ? 'new'
     : 'stopped';

@@ -10,6 +10,7 @@ import { getResumeCommand } from '../engine/journal.ts';
 import type { JobSecrets, ProfileOptions } from '../engine/options.ts';
 import { type ConvergeOptions, REPLAY } from '../engine/options.ts';
 import type { CommandIo, Secrets } from '../frontends/io.ts';
+import { isMove } from '../plan/allowed.ts';
 import { getArchiveSource } from '../plan/archive.ts';
 import type { Interaction, RunContext } from '../plan/interaction.ts';
 import { withSigningCa } from '../plan/rotation.ts';
@@ -54,8 +55,8 @@ export async function convergeOverSsh(
   run: RunContext,
 ): Promise<ConvergeResult> {
   const { interaction, signal } = run;
-  const wanted = request.profile.profile;
-  const state = new ClusterState(io.paths.state, wanted.name);
+  const wantedProfile = request.profile.profile;
+  const state = new ClusterState(io.paths.state, wantedProfile.name);
   const operation = (await request.operation?.open?.(state)) ?? request.operation ?? REPLAY;
   const jobs = (await io.features?.loadJobs()) ?? [];
   const connect = buildConnectOptions(io, interaction, signal, access, request);
@@ -68,17 +69,17 @@ export async function convergeOverSsh(
   const options: Omit<ConvergeOptions, 'interaction'> = {
     ...request,
     ...run,
-    ...(await prepare(wanted)),
+    ...(await prepare(wantedProfile)),
     prepare,
     operation,
     history: {
-      wanted,
-      saved: request.profile.stored && !request.undoNewer ? await readSaved(io, request) : undefined,
-      edit: request.edit?.apply,
+      wantedProfile,
+      savedProfile: request.profile.stored && !request.undoNewer ? await readSaved(io, request) : undefined,
+      ownEdit: request.edit?.apply,
       owns: operation.owns,
-      bypassed: request.profile.stored ? undefined : await findSaved(io, wanted.name),
-      seen: await readLastApplied(state),
-      first: await readFirstSettings(state),
+      bypassedProfile: request.profile.stored ? undefined : await findSaved(io, wantedProfile.name),
+      seenRecord: await readLastApplied(state),
+      firstSetup: await readFirstSettings(state),
       version: io.version,
     },
     dryRun: request.dryRun ?? false,
@@ -94,7 +95,9 @@ export async function convergeOverSsh(
     now: Date.now,
   };
   const mark = { folder: state.folder, command: getResumeCommand(options) };
-  return markRunning(mark, { ...interaction, acceptPlan }, (marking) => converge({ ...options, interaction: marking }));
+  return markRunning(mark, { ...interaction, acceptPlan }, (markingInteraction) =>
+    converge({ ...options, interaction: markingInteraction }),
+  );
 }
 
 interface Context extends Required<Pick<ConvergeOptions, 'state' | 'operation' | 'jobs'>> {
@@ -151,8 +154,8 @@ async function prepareProfile(wanted: Profile, context: Context): Promise<Profil
 async function connectHosts(profile: Profile, tried: readonly string[], context: Context) {
   const { request, state, operation, connect, run } = context;
   const { openTransports } = await import('../hosts/connect.ts');
-  const { joining, peerUrls } = operation.allowed;
-  const beforeMove = peerUrls === 'profile' ? request.profile.file.hosts : undefined;
+  const { joining } = operation.allowed;
+  const beforeMove = isMove(operation) ? request.profile.file.hosts : undefined;
   let members = withLastSeen(profile.hosts, await state.read(), beforeMove);
   // The successor of a withheld host is another machine, so it must not be recognized by that host's address or key.
   if (joining !== undefined) {

@@ -164,7 +164,7 @@ it('a plan says whether members can go to another version', () =>
       'from 3.5 to 3.6 with a snapshot': [
         ...archived('3.5.36'),
         edited(archive('3.6.17')),
-        allowing({ savesSnapshot: true }),
+        allowing({ upgradesRelease: true }),
       ],
       'from 3.4 to 3.5, users unknown': [...archived('3.4.45'), edited(archive('3.5.36'))],
       'from 3.4 to 3.5, users off': [...archived('3.4.45'), edited(archive('3.5.36')), given({ usesAuth: false })],

@@ -77,7 +77,7 @@ describe('a member without a vote', () => {
 
   it('is named once where its joining was recorded, and not by the run that goes on with it', () => {
     const input = withLearner('pi3');
-    expect(planCluster({ ...input, allowed: { interrupts: true, joining: ['pi3'] } }).findings).toEqual([]);
+    expect(planCluster({ ...input, allowed: { changesMembers: true, joining: ['pi3'] } }).findings).toEqual([]);
     input.state.operations = [replacement];
     expect(brief(planCluster(input).findings)).toBe('warn members-unfinished pi3');
   });

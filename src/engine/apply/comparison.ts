@@ -13,6 +13,7 @@ import {
 import type { Link } from '../../health/link.ts';
 import { readMemberState, readMemberStates } from '../../health/member-state.ts';
 import type { ClusterTarget } from '../../health/wait.ts';
+import { isRestore } from '../../plan/allowed.ts';
 import { forgetBeforeRestart, saveBeforeRestart } from '../../state/before-restart.ts';
 import type { ApplyContext } from '../options.ts';
 import { createDifferenceError } from '../verify/same-data.ts';
@@ -31,7 +32,7 @@ export async function readBaselines(
   getTarget: () => Promise<ClusterTarget>,
 ): Promise<Baselines> {
   if (hosts.length === 0) return new Map();
-  if (plan.state === 'new' || operation.allowed.newToken !== undefined) {
+  if (plan.state === 'new' || isRestore(operation)) {
     await forgetBeforeRestart(state);
     return new Map();
   }

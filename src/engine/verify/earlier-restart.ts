@@ -9,6 +9,7 @@ import { quote } from '../../base/quote.ts';
 import { listDifferences, type MemberState } from '../../etcd/member-state.ts';
 import { listMembers } from '../../etcd/members.ts';
 import type { Transport } from '../../hosts/transport.ts';
+import { isRestore } from '../../plan/allowed.ts';
 import { withClientPorts } from '../../plan/client-ports.ts';
 import { type PreflightFinding, warn } from '../../plan/finding.ts';
 import { isStart } from '../../plan/rounds.ts';
@@ -30,7 +31,7 @@ type Members = ReadonlyMap<string, Transport>;
 export const DATA_DIFFERS = 'data-differs';
 
 export async function withEarlierRestart(options: ConvergeOptions, members: Members, plan: Plan): Promise<Plan> {
-  const replacesData = plan.state === 'new' || plan.removal || options.operation.allowed.newToken !== undefined;
+  const replacesData = plan.state === 'new' || plan.removal || isRestore(options.operation);
   const earlier = replacesData ? undefined : await readBeforeRestart(options.state);
   if (earlier === undefined) return plan;
   const states = await readStates(options, members, plan.formerPorts);

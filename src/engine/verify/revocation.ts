@@ -8,6 +8,7 @@ import { listMembers } from '../../etcd/members.ts';
 import type { ClusterTarget } from '../../health/wait.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { inspectCertificate } from '../../pki/certificate.ts';
+import { isRenewal, postponesOtherWork } from '../../plan/allowed.ts';
 import type { RevokedCertificate } from '../../plan/controller-state.ts';
 import { REVOKED_KEY } from '../../plan/revocation.ts';
 import { readClientCredentials, readMemberAccess } from '../../state/cluster.ts';
@@ -22,7 +23,7 @@ export async function verifyRevocation(
 ): Promise<string[]> {
   const credentials = await state.clients.readRevoked();
   // Only a replay brings the list to all members.
-  if (credentials === undefined || operation.allowed.postpones || operation.allowed.renews) return [];
+  if (credentials === undefined || postponesOtherWork(operation) || isRenewal(operation)) return [];
   // It stays in use until an external CA has signed another one.
   if ((await readClientCredentials(profile, state))?.certPem === credentials.certPem) return [];
   const { serial, notAfter } = inspectCertificate(credentials.certPem);

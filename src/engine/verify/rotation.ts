@@ -6,12 +6,14 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { listMembers } from '../../etcd/members.ts';
 import type { Transport } from '../../hosts/transport.ts';
+import { isRenewal, postponesOtherWork } from '../../plan/allowed.ts';
 import type { Rotation } from '../../plan/controller-state.ts';
 import { chainsTo } from '../../plan/leaves.ts';
 import type { ConvergeOptions, Operation } from '../options.ts';
 
 /** A renewal restarts no member, and a change of members may leave the others as they are: neither completes a phase. */
-export const canCompletePhase = ({ allowed }: Operation): boolean => allowed.renews === undefined && !allowed.postpones;
+export const canCompletePhase = (operation: Operation): boolean =>
+  !isRenewal(operation) && !postponesOtherWork(operation);
 
 /** How members must treat the probe certificate in each phase: it is from the new CA at first, then from the old one. */
 const EXPECTED: Record<Rotation['phase'], { ca: 'new' | 'old'; isAccepted: boolean }> = {

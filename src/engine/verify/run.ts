@@ -9,6 +9,7 @@ import { formatMemberId, listMembers } from '../../etcd/members.ts';
 import { describeClusterState } from '../../health/status.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
+import { isRenewal } from '../../plan/allowed.ts';
 import { dialsFromOwnAddress } from '../../plan/peer-sources.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -31,7 +32,7 @@ export async function verifyRun(
   factsAfterRun?: Promise<readonly HostFacts[]>,
 ): Promise<string[]> {
   const { profile, state, emit, signal } = options;
-  const { renews, isMidMove, off = [], outsiders = [] } = options.operation.allowed;
+  const { isMidMove, off = [], outsiders = [] } = options.operation.allowed;
   const { verifyCluster } = await import('../../health/verify-cluster.ts');
   const access = await requireMemberAccess(profile, state);
   const { credentials } = access;
@@ -98,7 +99,7 @@ export async function verifyRun(
   );
   await storeRevocations(options, { members, credentials, transports }, readOnly);
   // An empty plan has just checked this, and a renewal changes only certificates.
-  if (!readOnly && renews === undefined && options.embedded === undefined) {
+  if (!readOnly && !isRenewal(options.operation) && options.embedded === undefined) {
     const { verifyBoot } = await import('./boot.ts');
     await verifyBoot(options, transports, await factsAfterRun);
   }
@@ -119,7 +120,7 @@ export async function verifyRun(
 }
 
 async function chooseLength({ operation, state }: ConvergeOptions): Promise<SummaryLength> {
-  if (operation.allowed.renews !== undefined) return 'renewal';
+  if (isRenewal(operation)) return 'renewal';
   // Details of the verification would bury the result of an operation that is not about certificates.
   if (operation.headline !== undefined) return 'brief';
   // The checks are listed once, after the setup.

@@ -5,6 +5,7 @@ import { quote, quoteAll } from '../../base/quote.ts';
 import { findListed, formatUrlHost } from '../../etcd/members.ts';
 import { findNewestPatch } from '../../etcd/release-table.ts';
 import { canJoin, compareVersions, getMinorVersion } from '../../etcd/versions.ts';
+import { MEMBER_TOO_OLD } from '../../plan/applied/needed-edits.ts';
 import { getPresentVersion } from '../../plan/archive-actions.ts';
 import { type Findings, stop } from '../../plan/finding.ts';
 import { formatUpgradeCommand, toUpgradeTarget } from '../../plan/upgrade-command.ts';
@@ -24,7 +25,7 @@ function checkVersion(cluster: ClusterView, joining: HostView, command: string):
   if (canJoin(version, versions, input.observed?.storageVersion)) return [];
   const [oldest = ''] = versions.filter((each) => each !== undefined).sort(compareVersions);
   const needed = getMinorVersion(oldest);
-  return stop('member-too-old', [name], {
+  return stop(MEMBER_TOO_OLD, [name], {
     what: t`${name} cannot join with etcd ${version}: the other members run ${needed}.`,
     why: t`etcd does not join a cluster that has a newer minor version.`,
     remedy: [

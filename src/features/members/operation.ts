@@ -30,8 +30,7 @@ export function createMemberChange(request: MemberChange): Operation {
     command,
     owns: (edit) => isMembership(edit) || (joins ?? []).some((name) => isOfMember(edit, name)),
     allowed: {
-      postpones: true,
-      interrupts: true,
+      changesMembers: true,
       leaving: leavingId,
       joining: joins,
       off: skipped,
@@ -91,8 +90,6 @@ export const createMemberUpdate = (request: Pick<MemberChange, 'command' | 'form
   command: request.command,
   owns: isAddress,
   allowed: {
-    postpones: true,
-    interrupts: true,
     peerUrls: 'profile',
     outsiders: request.skipped,
     takeOverCommand: request.command,

@@ -9,7 +9,7 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { DECLINED, type RunEnd } from '../../frontends/run-types.ts';
 import { planAction } from '../../plan/action.ts';
 import { describeChanges } from '../../plan/applied/changes.ts';
-import { describeOrigin, listUnseen, readSettings } from '../../plan/applied/outdated.ts';
+import { describeOrigin, listUnseenChanges, readSettings } from '../../plan/applied/outdated.ts';
 import type { FoundRecord } from '../../plan/applied/record.ts';
 import { type Findings, flattenFindings, warn } from '../../plan/finding.ts';
 import type { RunContext } from '../../plan/interaction.ts';
@@ -46,14 +46,16 @@ export async function pullProfile(
     inspectCluster({ profile: loaded.profile, state, jobs, signal: run.signal }, members),
   );
   const settings = readSettings(cluster, loaded.profile);
-  const { record, recorded, baseline } = settings;
+  const { record, recordedSettings, effectiveSettings } = settings;
   if (record === undefined)
     return { outcome: 'nothing-to-do', summary: [t`The members have no record of their settings yet.`] };
-  const paths = listUnseen(cluster, settings, loaded.profile, await readLastApplied(state)).map(({ path }) => path);
+  const paths = listUnseenChanges(cluster, settings, loaded.profile, await readLastApplied(state)).map(
+    ({ path }) => path,
+  );
   if (paths.length === 0)
     return { outcome: 'nothing-to-do', summary: [t`The saved profile has all changes from other computers.`] };
 
-  const file = copyFields(withDefaultLists(loaded), withOwnSsh(baseline, loaded.file), paths);
+  const file = copyFields(withDefaultLists(loaded), withOwnSsh(effectiveSettings, loaded.file), paths);
   const { profile } = readProfile(writeProfile(file), t`${name} with this change`);
   const backup = `${loaded.path}.${formatStamp(Date.now())}`;
   const plan = {
@@ -73,7 +75,7 @@ export async function pullProfile(
       await store.record(loaded, () => file);
       await saveLastApplied(state, {
         serial: record.serial,
-        profile: copyFields(recorded ?? baseline, baseline, paths),
+        profile: copyFields(recordedSettings ?? effectiveSettings, effectiveSettings, paths),
       });
       return undefined;
     });

@@ -54,7 +54,6 @@ const formatFix = (profileName: string): string => formatOwnCommand(['doctor', p
 const createRepair = (profileName: string, remediation: Remediation): Operation => ({
   allowed: {
     repairs: true,
-    skipsAbsent: true,
     ...(remediation.peerTls && { peerUrls: 'https' }),
   },
   plan: planRepair(remediation),

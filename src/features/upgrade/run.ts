@@ -70,7 +70,7 @@ function toRelease(
       operation: {
         command,
         owns: RELEASE,
-        allowed: { packages: 'upgrade', savesSnapshot: true, interrupts: true },
+        allowed: { packages: 'upgrade' },
         journal: { kind: 'packages' },
         unchangedHeadline: t`No newer etcd package is available on the hosts.`,
       },
@@ -107,7 +107,7 @@ function toRelease(
   return {
     profile: { ...loaded, profile },
     profileName: reference,
-    operation: { command, owns: RELEASE, allowed: { savesSnapshot: true }, journal: { kind: 'release' } },
+    operation: { command, owns: RELEASE, allowed: { upgradesRelease: true }, journal: { kind: 'release' } },
     edit: { apply: edit, when: 'planned' },
   };
 }

@@ -1,4 +1,4 @@
-/** Describes the differences between two profiles, and what each takes away. */
+/** Describes changed settings for a plan: the old and the new value, and what the user loses by the change. */
 import { formatCount, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { isObject } from '../../base/objects.ts';
@@ -11,15 +11,16 @@ import type { Profile } from '../../profile/schema.ts';
 import type { SettingChange } from '../types.ts';
 
 export interface LossContext {
-  /** After the change. */
+  /** The profile after the change. */
   profile: Profile;
   profileArg: string;
   /** How many backups each host has, if they were counted. */
   backups?: readonly number[] | undefined;
-  /** Clients whose certificates this computer or the members know to be valid. */
+  /** Whether the client may still have a certificate that is not revoked. */
   isValid(client: string): boolean;
 }
 
+/** @returns false if the change takes nothing away */
 type DescribeLoss = (change: Difference, context: LossContext, all: readonly Difference[]) => string | false;
 
 const listRemoved = ({ from, to }: Difference): string[] => {
@@ -27,16 +28,16 @@ const listRemoved = ({ from, to }: Difference): string[] => {
   return toNames(from).filter((name) => !toNames(to).includes(name));
 };
 
-const describeKeep: DescribeLoss = ({ from, to }, { backups }) => {
-  const counts = (backups ?? [Number(from)]).map((count) => count - Number(to));
-  const most = Math.max(...counts);
-  if (Number(to) >= Number(from) || most <= 0) return false;
-  if (backups && counts.every((count) => count === most))
-    return t`deletes ${formatCount(most, 'backup')} on each host, and replaces one more`;
-  return t`deletes up to ${formatCount(most, 'backup')} on each host`;
+const describeFewerBackups: DescribeLoss = ({ from, to }, { backups }) => {
+  const surplusByHost = (backups ?? [Number(from)]).map((count) => count - Number(to));
+  const largestSurplus = Math.max(...surplusByHost);
+  if (Number(to) >= Number(from) || largestSurplus <= 0) return false;
+  if (backups && surplusByHost.every((count) => count === largestSurplus))
+    return t`deletes ${formatCount(largestSurplus, 'backup')} on each host, and replaces one more`;
+  return t`deletes up to ${formatCount(largestSurplus, 'backup')} on each host`;
 };
 
-const describeClient: DescribeLoss = ({ path: [, , client = ''], to }, { profile, profileArg, isValid }) => {
+const describeRemovedClient: DescribeLoss = ({ path: [, , client = ''], to }, { profile, profileArg, isValid }) => {
   if (to !== undefined || !isValid(client)) return false;
   const revoke = nameProgram(`etcd-wizard certs revoke ${profileArg} ${quote(client)}`);
   if (hasLimitedClients(profile))
@@ -44,33 +45,36 @@ const describeClient: DescribeLoss = ({ path: [, , client = ''], to }, { profile
   return t`${client} leaves the profile but can read and write everything; revoke it with: ${revoke}`;
 };
 
-const describeNames: DescribeLoss = (change) =>
+const describeRemovedNames: DescribeLoss = (change) =>
   listRemoved(change).length > 0 && t`clients can no longer connect to ${formatList(listRemoved(change))}`;
 
-/** A member that leaves stays a client under its address. */
+/** Whether a member that leaves the cluster remains a host of this client program, now listed by its address. */
 function staysConnected(
   member: string,
   kind: string | undefined,
   profile: Profile,
   all: readonly Difference[],
 ): boolean {
-  const former = all.find(({ path }) => path.length === 2 && path[0] === 'hosts' && path[1] === member)?.from;
+  const removedHost = all.find(({ path }) => path.length === 2 && path[0] === 'hosts' && path[1] === member)?.from;
   const hosts = listConsumerKinds(profile).flatMap((each) => (each === kind ? listConsumerHosts(profile, each) : []));
-  return isObject(former) && hosts.some(({ address }) => address === former.address);
+  return isObject(removedHost) && hosts.some(({ address }) => address === removedHost.address);
 }
 
-const describeConsumer: DescribeLoss = (change, { profile }, all) => {
+const describeDisconnectedProgram: DescribeLoss = (change, { profile }, all) => {
   const dropped = listRemoved(change).filter((name) => !staysConnected(name, change.path[1], profile, all));
   const isTurnedOff = change.to === undefined && JSON.stringify(change.from).includes('true');
   return (dropped.length > 0 || isTurnedOff) && t`the installed files stay valid, but are no longer renewed`;
 };
 
-/** Only what is lost needs words. Any other field is shown by its old and new value. A star stands for a name. */
+/**
+ * The fields whose change can take something away. Any other field is shown only by its old and new value. A star
+ * stands for any name.
+ */
 const LOSSES: Readonly<Record<string, DescribeLoss>> = {
   snapshots: ({ from, to }) =>
     to === undefined &&
     ((from as Profile['snapshots'])?.copies ? t`stops backups and off-site copies` : t`stops backups`),
-  'snapshots.keep': describeKeep,
+  'snapshots.keep': describeFewerBackups,
   'snapshots.directory': () => t`existing backups stay in the old directory, and are no longer listed`,
   'snapshots.copies': ({ to }) => to === undefined && t`stops off-site copies`,
   'snapshots.copies.keep': ({ from, to }) =>
@@ -79,17 +83,17 @@ const LOSSES: Readonly<Record<string, DescribeLoss>> = {
   'ca.vault.renewOnHosts': ({ to }) => !to && t`the hosts stop renewing their certificates`,
   'ca.allowedNames.*': ({ to }) =>
     to ? t`certificates without this name are rejected` : t`any certificate from the CA is accepted`,
-  'certificates.clients.*': describeClient,
+  'certificates.clients.*': describeRemovedClient,
   'certificates.clients.*.access': ({ path, to }) =>
     to ? t`${path[2]} can use no other keys` : t`${path[2]} can read and write everything`,
-  'certificates.extraSans': describeNames,
-  'hosts.*.dnsNames': describeNames,
+  'certificates.extraSans': describeRemovedNames,
+  'hosts.*.dnsNames': describeRemovedNames,
   'etcd.clientPort': () => t`clients fail until they have the new port`,
   'hosts.*.clientPort': () => t`clients fail until they have the new port`,
   'etcd.plainHttp': ({ to }) =>
     to ? t`anyone on the network can read and write everything` : t`clients without TLS are locked out`,
-  'consumers.*': describeConsumer,
-  'consumers.*.*': describeConsumer,
+  'consumers.*': describeDisconnectedProgram,
+  'consumers.*.*': describeDisconnectedProgram,
 };
 
 export const matchesField = (pattern: string, { path }: Pick<Difference, 'path'>): boolean => {
@@ -97,7 +101,10 @@ export const matchesField = (pattern: string, { path }: Pick<Difference, 'path'>
   return keys.length === path.length && keys.every((key, index) => key === '*' || key === path[index]);
 };
 
-/** Losses come first. @param context absent: only the values are described */
+/**
+ * Changes with a loss come first.
+ * @param context without it, only the values are described
+ */
 export function describeChanges(differences: readonly Difference[], context?: LossContext): SettingChange[] {
   const changes = differences.map((each): SettingChange => {
     const [, describe] = Object.entries(LOSSES).find(([pattern]) => matchesField(pattern, each)) ?? [];

@@ -1,4 +1,7 @@
-/** Asks the hosts whether an edit is still pending. This computer's record alone does not prove it. */
+/**
+ * Sorts the pending edits that an operation does not own, by what the hosts show. This computer's record alone does not
+ * prove that an edit can wait: an interrupted run may have begun to apply it.
+ */
 
 import { findListed } from '../../etcd/members.ts';
 import { getProgramLink } from '../../etcd/release.ts';
@@ -8,45 +11,57 @@ import { isAddress, ownFields, RELEASE_FIELDS } from '../../profile/owned-fields
 import type { Profile } from '../../profile/schema.ts';
 import { renderMemberFiles } from '../member-files.ts';
 import { buildClusterView, type ClusterView, type HostView } from '../view.ts';
-import { buildBaseline } from './baseline.ts';
+import { readEffectiveSettings } from './effective-settings.ts';
 import { listArchiveVersions, takeFields } from './pending-edits.ts';
 import { BEFORE_FIRST, findRecord, RECORD_FILE, type SeenRecord } from './record.ts';
 
-export interface CheckedEdits {
-  waiting: Difference[];
-  /** Taking these back would change the hosts, too. */
-  taken: Difference[];
+export interface SortedEdits {
+  /** The edits that wait for a replay. */
+  waitingEdits: Difference[];
+  /** The edits that the run applies anyway, because taking them back would change the hosts, too. */
+  neededEdits: Difference[];
 }
 
-/** @param cluster as read with the profile that lacks the edits */
-export function checkEdits(
-  cluster: ClusterView,
-  { wanted, seen, edits }: { wanted: Profile; seen: SeenRecord; edits: readonly Difference[] },
-): CheckedEdits {
-  // A host that cannot be read may well have the cluster.
-  if (cluster.hosts.length > 0 && !cluster.hosts.some((view) => hasSettings(view, seen)))
-    return { waiting: [], taken: [] };
-  // The plan itself deals with fields that another computer has changed since.
+interface PendingEdits {
+  wantedProfile: Profile;
+  seenRecord: SeenRecord;
+  edits: readonly Difference[];
+}
+
+/**
+ * An edit that is in neither list stays in the run's profile, and is left to `index.ts`.
+ * @param cluster as read with the profile that lacks the edits
+ */
+export function sortEdits(cluster: ClusterView, { wantedProfile, seenRecord, edits }: PendingEdits): SortedEdits {
+  const blankHosts = cluster.hosts.filter((view) => !hasSettings(view, seenRecord));
+  // On blank hosts no settings are in effect, so nothing waits. If no host could be read, they may well have the cluster.
+  if (cluster.hosts.length > 0 && blankHosts.length === cluster.hosts.length)
+    return { waitingEdits: [], neededEdits: [] };
+
+  // If another computer has changed a field since, the old value in this computer's record is out of date.
   const record = findRecord(cluster.input.facts);
-  const newer = record && record.serial >= seen.serial ? listDifferences(seen.profile, record.profile) : [];
-  const own = withoutOverlapping(edits, newer);
-  const unmet = keepOverlapping(own, listDifferences(buildBaseline(cluster, wanted, seen.profile), wanted));
-  const isBegun = (edit: Difference): boolean => {
+  const newerChanges =
+    record && record.serial >= seenRecord.serial ? listDifferences(seenRecord.profile, record.profile) : [];
+  const editsToSort = withoutOverlapping(edits, newerChanges);
+
+  const effectiveSettings = readEffectiveSettings(cluster, wantedProfile, seenRecord.profile);
+  const editsNotInEffect = keepOverlapping(editsToSort, listDifferences(effectiveSettings, wantedProfile));
+  const isPartlyApplied = (edit: Difference): boolean => {
     if (isInJournal(cluster, edit)) return true;
-    if (isRelease(edit)) return hasNewRelease(cluster, wanted);
-    if (isInBaseline(edit)) return !unmet.includes(edit);
-    return isServedWith(cluster, wanted, edit);
+    if (isRelease(edit)) return hasNewRelease(cluster, wantedProfile);
+    if (isReadableFromHosts(edit)) return !editsNotInEffect.includes(edit);
+    return isServedWith(cluster, wantedProfile, edit);
   };
-  const blank = cluster.hosts.filter((view) => !hasSettings(view, seen));
-  const isOfBlankHost = ownFields(...blank.map(({ name }) => ['hosts', name]));
-  const taken = own.filter((edit) => isOfBlankHost(edit) || isBegun(edit));
-  return { waiting: own.filter((edit) => !taken.includes(edit)), taken };
+  const isOfBlankHost = ownFields(...blankHosts.map(({ name }) => ['hosts', name]));
+  const neededEdits = editsToSort.filter((edit) => isOfBlankHost(edit) || isPartlyApplied(edit));
+  return { waitingEdits: editsToSort.filter((edit) => !neededEdits.includes(edit)), neededEdits };
 }
 
 const isRelease = ownFields(...RELEASE_FIELDS);
-const isInBaseline = ownFields('snapshots', 'notify', 'certificates.extraSans', 'certificates.clients');
+/** The fields, apart from etcd's flags, that `readEffectiveSettings` reads from the hosts. */
+const isReadableFromHosts = ownFields('snapshots', 'notify', 'certificates.extraSans', 'certificates.clients');
 
-/** An interrupted restore has replaced the token. It has left the old record in place, unless the host was blank. */
+/** Whether this cluster's settings are in effect on the host. */
 function hasSettings(
   { configuredCluster, current, facts, hasStarted }: HostView,
   { serial, profile }: SeenRecord,
@@ -56,10 +71,14 @@ function hasSettings(
   if (configuredCluster !== profile.name) return false;
   // etcd may have refused the first settings, and the edit may be their correction.
   if (serial === BEFORE_FIRST && !hasStarted) return false;
+  // An interrupted restore has replaced the token. It has left the old record in place, unless the host was blank.
   return current?.ETCD_INITIAL_CLUSTER_TOKEN === profile.etcd.token || facts.files[RECORD_FILE] !== undefined;
 }
 
-/** An unfinished operation has written its own change into the profile. */
+/**
+ * Whether the edit is one that an unfinished operation has written into the profile: a move, a revocation or a member
+ * change.
+ */
 function isInJournal({ input }: ClusterView, edit: Difference): boolean {
   return (input.state.operations ?? []).some(({ kind, members, decided: { client } }) => {
     if (kind === 'addresses') return isAddress(edit);
@@ -73,33 +92,40 @@ function findVersion(profile: Profile): string | undefined {
   return version ?? listArchiveVersions(profile)[0] ?? parseImageVersion(image);
 }
 
-/** A stopped member counts, too: the old release may be unable to read its data. */
-function hasNewRelease({ input: { profile }, hosts }: ClusterView, wanted: Profile): boolean {
-  const version = findVersion(wanted);
+/**
+ * Whether a host already has the wanted etcd. A stopped member counts, too: the old release may be unable to read its
+ * data.
+ */
+function hasNewRelease({ input: { profile }, hosts }: ClusterView, wantedProfile: Profile): boolean {
+  const version = findVersion(wantedProfile);
   if (version === undefined || version === findVersion(profile)) return false;
   return hosts.some(({ configuredCluster, facts: { etcd }, podVersion }) => {
     if (configuredCluster !== profile.name) return false;
-    if (wanted.etcd.install === 'archive' && etcd?.path !== getProgramLink('etcd')) return false;
+    if (wantedProfile.etcd.install === 'archive' && etcd?.path !== getProgramLink('etcd')) return false;
     return (podVersion ?? etcd?.version) === version;
   });
 }
 
-/** A value in the file of a member that does not serve may be the one that etcd has refused. */
-function isServedWith(cluster: ClusterView, wanted: Profile, edit: Difference): boolean {
+/**
+ * Whether a serving member already runs with the edit. Other members do not count: the value in their file may be the
+ * one that etcd has refused.
+ */
+function isServedWith(cluster: ClusterView, wantedProfile: Profile, edit: Difference): boolean {
   const { input } = cluster;
   const { members = [], serving = [] } = input.observed ?? {};
   const [section, name = '', field] = edit.path;
+  // The edit adds a whole host. It is in effect once the cluster lists that member.
   if (section === 'hosts' && field === undefined) return findListed(members, { name }) !== undefined;
-  const edited = buildClusterView({ ...input, profile: takeFields(input.profile, wanted, [edit]) });
+  const editedCluster = buildClusterView({ ...input, profile: takeFields(input.profile, wantedProfile, [edit]) });
   return cluster.hosts.some((view) => {
-    const editedView = edited.hosts.find((each) => each.name === view.name);
+    const editedView = editedCluster.hosts.find((each) => each.name === view.name);
     if (editedView === undefined || view.process === undefined || !serving.includes(view.name)) return false;
     const before = renderMemberFiles(cluster, view).variables;
-    const after = renderMemberFiles(edited, editedView).variables;
-    const changed = Object.keys({ ...before, ...after }).filter((each) => before[each] !== after[each]);
-    const running = view.runtime.readProcessSettings(view.process, after);
-    const isKnown = Object.keys(running).some((each) => each.startsWith('ETCD_'));
-    const settings = isKnown ? running : view.current;
-    return changed.length > 0 && changed.every((each) => settings?.[each] === after[each]);
+    const after = renderMemberFiles(editedCluster, editedView).variables;
+    const changedVariables = Object.keys({ ...before, ...after }).filter((each) => before[each] !== after[each]);
+    const processSettings = view.runtime.readProcessSettings(view.process, after);
+    const showsSettings = Object.keys(processSettings).some((each) => each.startsWith('ETCD_'));
+    const settings = showsSettings ? processSettings : view.current;
+    return changedVariables.length > 0 && changedVariables.every((each) => settings?.[each] === after[each]);
   });
 }

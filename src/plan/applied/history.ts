@@ -1,4 +1,4 @@
-/** What a run knows of earlier ones, and which part of the profile is its own. */
+/** What a run knows of earlier runs, and which part of the profile its operation may apply. Both scoping layers read this. */
 import type { Difference } from '../../profile/differences.ts';
 import type { Owns } from '../../profile/owned-fields.ts';
 import { parseProfile } from '../../profile/parse.ts';
@@ -6,34 +6,39 @@ import type { Profile, ProfileFile } from '../../profile/schema.ts';
 import type { SeenRecord } from './record.ts';
 
 export interface History {
-  /** With all hosts, also those that this run leaves out. */
-  wanted: Profile;
-  /** Before the operation's own edit. Absent if the user chose this version of the profile: by its path, or with a flag. */
-  saved: Profile | undefined;
-  /** The operation's own edit. */
-  edit?: ((file: ProfileFile) => ProfileFile) | undefined;
+  /** The profile that the run is asked to apply, with the operation's own edit. It also has the hosts that this run leaves out. */
+  wantedProfile: Profile;
+  /**
+   * The profile as this computer stores it, before the operation's own edit. Absent if the user chose the wanted profile on purpose: by
+   * its path, or with `--undo-newer`. Then the run does not stop for unseen changes.
+   */
+  savedProfile: Profile | undefined;
+  /** Set if the user gave the profile by its path: the saved profile of the same cluster, which this run does not update. */
+  bypassedProfile?: Profile | undefined;
+  /** The change that the operation itself makes to the profile, such as adding a host. */
+  ownEdit?: ((file: ProfileFile) => ProfileFile) | undefined;
   /** The fields that the operation takes from the profile. Default: none. */
   owns?: Owns | undefined;
-  /** Other edits that this run applies, because it needs them or an earlier run has begun to apply them. */
-  taken?: readonly Difference[];
-  /** Edits that wait for a replay. `wanted` has their old values. */
-  waiting?: readonly Difference[];
-  /** In a run by path: the saved profile of the same cluster, which does not learn of this run. */
-  bypassed?: Profile | undefined;
-  seen: SeenRecord | undefined;
-  /** Until the first record: the settings with which the first setup has started its members. */
-  first?: SeenRecord | undefined;
-  backups?: readonly number[] | undefined;
+  /** Pending edits that the operation does not own, but applies anyway. Set by `engine/scope.ts`. */
+  neededEdits?: readonly Difference[];
+  /** Pending edits that wait for a replay. `engine/scope.ts` sets them, and puts their old values into `wantedProfile`. */
+  waitingEdits?: readonly Difference[];
+  /** The members' record as this computer last wrote or saw it. */
+  seenRecord: SeenRecord | undefined;
+  /** Until the first record is written: the settings with which the first setup has started its members. */
+  firstSetup?: SeenRecord | undefined;
+  /** How many backups each host has. Counted only for a plan that keeps fewer. */
+  backupCounts?: readonly number[] | undefined;
 }
 
-/** What the command alone would make of these settings. */
-export function applyOwnEdit(settings: Profile, { edit }: History): Profile {
-  if (edit === undefined) return settings;
+/** @returns the settings with the operation's own edit and no other, or unchanged if that edit does not fit them */
+export function applyOwnEdit(settings: Profile, { ownEdit }: History): Profile {
+  if (ownEdit === undefined) return settings;
   try {
-    const parsed = parseProfile(edit(settings));
+    const parsed = parseProfile(ownEdit(settings));
     return parsed.ok ? parsed.profile : settings;
   } catch {
-    // The edit does not fit what runs, as when it removes a member that has already left.
+    // An edit throws if it does not fit, as when it removes a member that has already left.
     return settings;
   }
 }

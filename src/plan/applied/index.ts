@@ -1,4 +1,13 @@
-/** Plans with the knowledge of what was applied before: shows old and new settings, and keeps an outdated computer from undoing them. */
+/**
+ * Decides which settings a run applies, and plans it. The glossary in docs/architecture.md defines the terms.
+ *
+ * `engine/scope.ts` has already taken the waiting edits out of the wanted profile. What still differs from the effective settings
+ * is handled here:
+ * 1. The operation's own edit is applied.
+ * 2. If the saved profile would undo unseen changes, a run that takes fields from it stops. Any other run keeps all other settings.
+ * 3. Otherwise the run also applies what `mustApply` selects: mainly its owned fields and the needed edits.
+ * 4. The rest are kept settings, which `keep-settings.ts` leaves as the hosts have them.
+ */
 import { t } from '../../base/language.ts';
 import {
   copyFields,
@@ -10,6 +19,8 @@ import {
 import { ownFields } from '../../profile/owned-fields.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { planAction } from '../action.ts';
+import { isRenewal, isRepair, isRestore, isUpgrade } from '../allowed.ts';
+import { isBlocked } from '../finding.ts';
 import type { PlanInput } from '../input.ts';
 import type { OperationPlan } from '../operation.ts';
 import { planCluster } from '../plan.ts';
@@ -19,9 +30,9 @@ import type { Action, Plan } from '../types.ts';
 import { buildClusterView, type ClusterView, tryInspect } from '../view.ts';
 import { describeChanges, type LossContext } from './changes.ts';
 import { applyOwnEdit, type History } from './history.ts';
-import { canKeep, isFirstSetup, planKeepingSettings, withNote } from './keep-settings.ts';
-import { checkAuthorities, listUnseen, readSettings, type Settings, stopForProfile } from './outdated.ts';
-import { dropsClientHost, isAccess } from './pending-edits.ts';
+import { canKeep, isFirstSetup, noteUnappliedFields, planKeepingSettings } from './keep-settings.ts';
+import { checkAuthorities, listUnseenChanges, readSettings, type Settings, stopForProfile } from './outdated.ts';
+import { changesOnlyAccess, dropsClientHost } from './pending-edits.ts';
 import type { FoundRecord } from './record.ts';
 
 declare module '../types.ts' {
@@ -29,127 +40,189 @@ declare module '../types.ts' {
     'record-settings': Record<never, never>;
   }
   interface Plan {
-    /** What the members' next record is made of. Absent if the run changes no settings or certificates. */
-    applied?: Applied;
+    /** The content of the members' next record. Absent if the run must not write one. */
+    nextRecord?: NextRecord;
   }
 }
 
-export interface Applied {
-  before: FoundRecord | undefined;
-  /** In effect after the run. */
+export interface NextRecord {
+  /** The record that the members have now. */
+  previousRecord: FoundRecord | undefined;
+  /** The settings that are in effect after the run. */
   profile: Profile;
-  /** The record needs an update, even if nothing else does. */
-  isChanged: boolean;
-  /** This computer has not pulled everything in it. */
-  isBehind: boolean;
+  /** The run changes a recorded setting, so the record needs an update even if no other file does. */
+  changesSettings: boolean;
+  /** The saved profile lacks unseen changes, so this computer must not mark the record as seen. */
+  isProfileOutdated: boolean;
 }
 
-const isStopped = ({ findings }: Plan): boolean => findings.some(({ severity }) => severity === 'stop');
-
 export function planWithHistory(
-  whole: PlanInput,
+  inputOfAllHosts: PlanInput,
   operation: OperationPlan | undefined,
   history: History | undefined,
 ): Plan {
-  const input = withoutAbsentHosts(whole);
-  const plan = planHosts(input, operation, history);
-  // If lost data is the only fault, the fix stops with the ways to recover.
-  const isOnlyLoss = whole.allowed.repairs && whole.unreachable.length === 0 && plan.actions.length === 0;
-  return plan.skipped && isOnlyLoss && !isStopped(plan) ? planHosts(whole, operation, history) : plan;
+  const plan = planInScope(withoutAbsentHosts(inputOfAllHosts), operation, history);
+  if (!plan.skipped || !isRepair(inputOfAllHosts)) return plan;
+  // If the skipped hosts answer and the others need nothing, lost data is the only fault. A plan for all hosts stops with the ways
+  // to recover.
+  const isLostDataTheOnlyFault =
+    inputOfAllHosts.unreachable.length === 0 && plan.actions.length === 0 && !isBlocked(plan);
+  return isLostDataTheOnlyFault ? planInScope(inputOfAllHosts, operation, history) : plan;
 }
 
-function planHosts(input: PlanInput, operation: OperationPlan | undefined, history: History | undefined): Plan {
+function planInScope(input: PlanInput, operation: OperationPlan | undefined, history: History | undefined): Plan {
   if (history === undefined) return planCluster(input, operation);
-  const { wanted, saved, seen, waiting = [] } = history;
+  const { wantedProfile, seenRecord, waitingEdits = [] } = history;
   const cluster = buildClusterView(input);
-  const replay = `etcd-wizard replay ${cluster.profileArg}`;
-  if (operation?.replace && history.edit === undefined) return withNote(planCluster(input, operation), waiting, replay);
-  const settings = readSettings(cluster, wanted);
-  const { record, recorded, baseline } = settings;
-  const unasked = listDifferences(applyOwnEdit(baseline, history), wanted);
-  const unseen = saved ? keepOverlapping(unasked, listUnseen(cluster, settings, saved, seen)) : [];
-  const isBehind = unseen.length > 0;
-  const kept = isBehind || operation?.replace ? unasked : withoutOwn(unasked, input, settings, history);
-  const next = isBehind ? `etcd-wizard profile pull ${cluster.profileArg}` : replay;
-  const plan = planKeepingSettings(input, operation, { baseline, differences: kept, next });
-  const context = createLossContext(cluster, history, record);
+  const replayCommand = `etcd-wizard replay ${cluster.profileArg}`;
+  // An operation with a plan of its own and without an edit, such as a restart, applies no setting.
+  if (operation?.replace && history.ownEdit === undefined)
+    return noteUnappliedFields(planCluster(input, operation), waitingEdits, replayCommand);
 
-  // Other findings would only be consequences, with advice that undoes more.
-  const newerCa = record && checkAuthorities(cluster, record);
-  if (newerCa) return { ...plan, actions: [], findings: [newerCa] };
+  const settings = readSettings(cluster, wantedProfile);
+  const { record, effectiveSettings } = settings;
+  const { unseenChanges, keptSettings } = decideScope(input, { cluster, operation, settings, history });
+  const isProfileOutdated = unseenChanges.length > 0;
+  const nextCommand = isProfileOutdated ? `etcd-wizard profile pull ${cluster.profileArg}` : replayCommand;
+  const plan = planKeepingSettings(input, operation, { effectiveSettings, keptSettings, nextCommand });
+  const lossContext = createLossContext(cluster, history, record);
+
+  // An outdated CA or profile is reported alone. Other findings would only be its consequences, with advice that undoes more.
+  const outdatedCa = record && checkAuthorities(cluster, record);
+  if (outdatedCa) return { ...plan, actions: [], findings: [outdatedCa] };
   // An operation that takes no field from an outdated profile undoes nothing. A renewal can do without its fields.
-  const needsProfile = history.owns !== undefined && input.allowed.renews === undefined;
-  if (record && isBehind && (needsProfile || isStopped(plan)))
-    return {
-      ...plan,
-      actions: [],
-      findings: [stopForProfile(cluster, record, seen)],
-      changes: describeChanges(unseen, context),
-    };
+  const takesFields = history.owns !== undefined && !isRenewal(input);
+  if (record && isProfileOutdated && (takesFields || isBlocked(plan))) {
+    const findings = [stopForProfile(cluster, record, seenRecord)];
+    return { ...plan, actions: [], findings, changes: describeChanges(unseenChanges, lossContext) };
+  }
 
-  // One member's word must not reach the others through a run that does not show it.
-  const isTrusted = kept.length === 0 || record === undefined || record.isAgreed || record.serial === seen?.serial;
-  const keptInRecord = keepOverlapping(listDifferences(recorded ?? baseline, wanted), kept).map(({ path }) => path);
-  const profile = kept.length > 0 ? copyFields(wanted, recorded ?? baseline, keptInRecord) : wanted;
-  const shown = withoutOverlapping(listDifferences(baseline, wanted), kept);
-  const isChanged = record !== undefined && keepOverlapping(shown, listDifferences(record.profile, profile)).length > 0;
+  const appliedChanges = withoutOverlapping(listDifferences(effectiveSettings, wantedProfile), keptSettings);
+  const showsChanges = appliedChanges.length > 0 && !isBlocked(plan);
+  const nextRecord = buildNextRecord(settings, history, { keptSettings, appliedChanges, isProfileOutdated });
   return {
-    ...withNote(plan, [...waiting, ...kept], next),
-    ...(shown.length > 0 && !isStopped(plan) && { changes: describeChanges(shown, context) }),
-    ...(isTrusted && { applied: { before: record, profile, isChanged, isBehind } }),
+    ...noteUnappliedFields(plan, [...waitingEdits, ...keptSettings], nextCommand),
+    ...(showsChanges && { changes: describeChanges(appliedChanges, lossContext) }),
+    ...(nextRecord && { nextRecord }),
   };
 }
 
-function withoutOwn(
-  differences: readonly Difference[],
-  input: PlanInput,
-  { baseline, recorded }: Settings,
-  { wanted, owns, taken = [] }: History,
-): Difference[] {
-  if (isFirstSetup(input)) return [];
-  // A renewal writes only certificates, so it cannot finish what another run has begun.
-  const others = input.allowed.renews ? differences : withoutOverlapping(differences, taken);
-  return others.filter((each) => {
-    if (isPausedLimit(each, input, recorded, wanted)) return false;
-    if (owns?.(each) || isAccess(each, baseline, wanted) || dropsClientHost(each)) return false;
-    // Any other operation stops for a setting that it cannot keep, but a restore cannot wait for a replay.
-    return input.allowed.newToken === undefined || canKeep(each);
-  });
+interface ScopeInput {
+  cluster: ClusterView;
+  operation: OperationPlan | undefined;
+  settings: Settings;
+  history: History;
 }
 
-/** An upgrade from 3.4 turns the clients' limits off for a while. Its rollback or its next run has to turn them on again. */
+interface Scope {
+  /** Changes from another computer or file that the wanted profile would undo. */
+  unseenChanges: Difference[];
+  /** The differences from the wanted profile that this run does not apply. */
+  keptSettings: Difference[];
+}
+
+function decideScope(input: PlanInput, { cluster, operation, settings, history }: ScopeInput): Scope {
+  const { wantedProfile, savedProfile, seenRecord } = history;
+  // These are the differences beyond the operation's own edit.
+  const differences = listDifferences(applyOwnEdit(settings.effectiveSettings, history), wantedProfile);
+  const allUnseenChanges = savedProfile ? listUnseenChanges(cluster, settings, savedProfile, seenRecord) : [];
+  const unseenChanges = keepOverlapping(differences, allUnseenChanges);
+  if (unseenChanges.length > 0 || operation?.replace) return { unseenChanges, keptSettings: differences };
+  if (isFirstSetup(input)) return { unseenChanges, keptSettings: [] };
+  return { unseenChanges, keptSettings: differences.filter((each) => !mustApply(each, input, settings, history)) };
+}
+
+/** Whether the run applies this difference between the effective settings and the wanted profile. */
+function mustApply(difference: Difference, input: PlanInput, settings: Settings, history: History): boolean {
+  const { wantedProfile, owns, neededEdits = [] } = history;
+  if (owns?.(difference)) return true;
+  // A renewal writes only certificates, so it cannot finish what another run has begun.
+  const isNeeded = keepOverlapping([difference], neededEdits).length > 0;
+  if (isNeeded && !isRenewal(input)) return true;
+  if (isPausedLimit(difference, input, settings.recordedSettings, wantedProfile)) return true;
+  if (changesOnlyAccess(difference, settings.effectiveSettings, wantedProfile)) return true;
+  if (dropsClientHost(difference)) return true;
+  // Any other operation stops for a setting that it cannot keep, but a restore cannot wait for a replay.
+  return isRestore(input) && !canKeep(difference);
+}
+
+const isClientLimit = ownFields('certificates.clients.*.access');
+
+/**
+ * An upgrade from 3.4 turns the clients' limits off for a while. That looks like a difference from the profile, but is no setting to
+ * keep: the rollback or the next run has to turn the limits on again.
+ */
 function isPausedLimit(
   difference: Difference,
   input: PlanInput,
-  recorded: Profile | undefined,
-  wanted: Profile,
+  recordedSettings: Profile | undefined,
+  wantedProfile: Profile,
 ): boolean {
   const { allowed, observed } = input;
-  if (observed?.users || !ownFields('certificates.clients.*.access')(difference)) return false;
-  if (recorded === undefined) return Boolean(allowed.savesSnapshot || allowed.undoesUpgrade || allowed.packages);
-  if (allowed.repairs || allowed.renews) return false;
-  return keepOverlapping(listDifferences(recorded, wanted), [difference]).length === 0;
+  const hasAuthentication = observed?.users !== undefined;
+  if (hasAuthentication || !isClientLimit(difference)) return false;
+  if (recordedSettings === undefined) {
+    // Without a record, only an upgrade or its rollback can assume that the limits were on before.
+    const isRollback = allowed.undoesUpgrade === true || allowed.packages !== undefined;
+    return isUpgrade(input) || isRollback;
+  }
+  if (isRepair(input) || isRenewal(input)) return false;
+  // The limit was on before if the record has it as the profile does.
+  return keepOverlapping(listDifferences(recordedSettings, wantedProfile), [difference]).length === 0;
+}
+
+interface Outcome {
+  keptSettings: readonly Difference[];
+  appliedChanges: readonly Difference[];
+  isProfileOutdated: boolean;
+}
+
+/**
+ * The next record has the wanted profile, except that kept settings keep their old values.
+ * @returns undefined if those values would come from a record that only a minority has and this computer has not seen. One member must
+ *   not get its values to the others through a run that does not show them.
+ */
+function buildNextRecord(
+  { record, recordedSettings, effectiveSettings }: Settings,
+  { wantedProfile, seenRecord }: History,
+  { keptSettings, appliedChanges, isProfileOutdated }: Outcome,
+): NextRecord | undefined {
+  let profile = wantedProfile;
+  if (keptSettings.length > 0) {
+    const isRecordTrusted = record === undefined || record.isAgreed || record.serial === seenRecord?.serial;
+    if (!isRecordTrusted) return undefined;
+    const oldSettings = recordedSettings ?? effectiveSettings;
+    const keptFields = keepOverlapping(listDifferences(oldSettings, wantedProfile), keptSettings);
+    profile = copyFields(
+      wantedProfile,
+      oldSettings,
+      keptFields.map(({ path }) => path),
+    );
+  }
+  const changesToRecord = record ? listDifferences(record.profile, profile) : [];
+  const changesSettings = keepOverlapping(appliedChanges, changesToRecord).length > 0;
+  return { previousRecord: record, profile, changesSettings, isProfileOutdated };
 }
 
 function createLossContext(
   cluster: ClusterView,
-  { wanted, backups }: History,
+  { wantedProfile, backupCounts }: History,
   record: FoundRecord | undefined,
 ): LossContext {
   const { input, profileArg } = cluster;
   const isValid = (name: string) => {
-    const revoked = listRevoked(cluster);
-    const known = [
+    const revocations = listRevoked(cluster);
+    const knownCertificates = [
       tryInspect(input, input.state.clients[name] ?? '') ?? [],
       record?.clients.filter(({ client }) => client === name) ?? [],
     ].flat();
-    if (known.length === 0) return revoked.every(({ client }) => client !== name);
-    return known.some(({ serial }) => revoked.every((each) => each.serial !== serial));
+    if (knownCertificates.length === 0) return revocations.every(({ client }) => client !== name);
+    return knownCertificates.some(({ serial }) => revocations.every((each) => each.serial !== serial));
   };
-  return { profile: wanted, profileArg, backups, isValid };
+  return { profile: wantedProfile, profileArg, backups: backupCounts, isValid };
 }
 
-/** For settings that change no file by themselves, such as a removed client or the validity of future certificates. */
+/** The only action of a replay whose changes touch no other file, such as a removed client or the validity of future certificates. */
 export const planRecord = (): Action[] =>
   planAction('record-settings', 'controller', {
     title: t`record the new settings on the members`,

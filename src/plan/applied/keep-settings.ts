@@ -1,6 +1,9 @@
 /**
- * Plans without applying differences whose old values only the hosts know: another computer's changes, and edits on a
- * computer without a record. Hosts are untrusted, so most of these settings are left alone instead of being read.
+ * The second of two layers that keep an operation from applying more than its own fields. Every run passes both.
+ *
+ * The first layer, `engine/scope.ts`, puts back the old values that this computer has recorded. This layer handles the differences whose
+ * old values only the hosts know: another computer's changes, and edits on a computer without a record. Hosts are untrusted, so it takes
+ * only a few values from them. For the other kept settings it drops the actions that would apply them, or else stops the plan.
  */
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -8,6 +11,7 @@ import { unique } from '../../base/unique.ts';
 import type { Difference } from '../../profile/differences.ts';
 import { keepOverlapping, listDifferences } from '../../profile/differences.ts';
 import type { Profile } from '../../profile/schema.ts';
+import { isRenewal, isRepair, isRestore } from '../allowed.ts';
 import { USER_WARNINGS } from '../cut-off-clients.ts';
 import { note, stop } from '../finding.ts';
 import type { JobPlan } from '../host-jobs.ts';
@@ -17,118 +21,149 @@ import { planCluster } from '../plan.ts';
 import { checkNextStarts } from '../safety/next-start.ts';
 import type { Action, ActionOf, Plan } from '../types.ts';
 import { buildClusterView, type ClusterView, type HostView } from '../view.ts';
-import { listSignedNames } from './baseline.ts';
+import { listSignedNames } from './effective-settings.ts';
 import { takeFields } from './pending-edits.ts';
 import { RECORD_FILE } from './record.ts';
 
-/** Settings that are in no member's files, or that `withPresentSettings` keeps. */
-const SEPARABLE =
-  /^(?:snapshots|notify|consumers|certificates\.(?!directory)|ca\.(?:dedicated|vault|existing)|etcd\.(?:extraArgs|token)|hosts\..+\.(?:zone|dnsNames)$)/;
-
-export const canKeep = ({ path }: Difference): boolean => SEPARABLE.test(path.join('.'));
-
-/** Takes only values that the members' own files and certificates confirm, because nobody is asked. */
-function withPresentSettings(cluster: ClusterView, { baseline, differences }: Pending): Profile {
-  const { profile } = cluster.input;
-  const { extraArgs, token } = baseline.etcd;
-  const { extraSans, keyAlgorithm } = baseline.certificates;
-  const hosts = profile.hosts.map((host) => {
-    const view = cluster.hosts.find(({ name }) => name === host.name);
-    const allowed = [...host.dnsNames, ...((view && listSignedNames(cluster, view)) ?? [])];
-    const { dnsNames } = baseline.hosts.find(({ name }) => name === host.name) ?? host;
-    return dnsNames.every((name) => allowed.includes(name)) ? { ...host, dnsNames } : host;
-  });
-  const hasToken = cluster.hosts.every(({ current }) => current?.ETCD_INITIAL_CLUSTER_TOKEN === token);
-  const present = {
-    ...profile,
-    hosts,
-    etcd: { ...profile.etcd, extraArgs, ...(hasToken && { token }) },
-    certificates: { ...profile.certificates, extraSans, keyAlgorithm },
-  };
-  return takeFields(profile, present, keepOverlapping(listDifferences(profile, present), differences));
+/** The settings that a run must leave as the hosts have them. */
+interface KeptSettings {
+  effectiveSettings: Profile;
+  /** The differences between the effective settings and the wanted profile that the run does not apply. */
+  keptSettings: readonly Difference[];
+  /** The command that resolves the differences: a replay, or `profile pull`. */
+  nextCommand: string;
 }
 
-const isStart = (action: Action): action is ActionOf<'start' | 'restart'> =>
-  action.kind === 'start' || (action.kind === 'restart' && !action.wasRunning);
-
-interface Pending {
-  baseline: Profile;
-  differences: readonly Difference[];
-  /** The command that deals with the differences. */
-  next: string;
-}
+/** Whether a kept setting is this field, or lies below it. */
+type IsKept = (field: string) => boolean;
 
 const SETTINGS_DIFFER = 'settings-differ';
+
+export function planKeepingSettings(input: PlanInput, operation: OperationPlan | undefined, scope: KeptSettings): Plan {
+  if (operation?.replace) return planCluster(input, operation);
+  const keptFields = listFields(scope.keptSettings);
+  const isKept: IsKept = (parent) => keptFields.some((field) => `${field}.`.startsWith(`${parent}.`));
+  const jobs = selectJobs(input, isKept);
+  if (keptFields.length === 0) return planCluster({ ...input, jobs }, operation);
+  const narrowedInput = { ...input, jobs, profile: withConfirmedValues(buildClusterView(input), scope) };
+  const plan = planCluster(narrowedInput, operation);
+
+  // A restore cannot keep etcd's users, because the snapshot replaces them.
+  const keepsUsers = isKept('certificates.clients') && !isRestore(input);
+  let actions = plan.actions.filter((action) => {
+    if (action.kind === 'users') return !keepsUsers;
+    if (action.kind !== 'issue-client') return true;
+    const clientField = `certificates.clients.${action.leaf.commonName}`;
+    return !keptFields.includes(clientField) && !isKept(`${clientField}.anonymous`);
+  });
+  let findings = plan.findings.filter(({ id }) => !(keepsUsers && USER_WARNINGS.includes(id)));
+
+  // With authentication on, a new member needs a user of its own.
+  const needsNewUser = keepsUsers && input.allowed.joining !== undefined && input.observed?.users !== undefined;
+  const canKeepAll = !needsNewUser && scope.keptSettings.every(canKeep);
+  // A renewal writes only certificates, and an unfinished plan has only preliminary steps.
+  const mayWriteSettings = !isRenewal(input) && actions.length > 0 && !plan.unfinished;
+  if (mayWriteSettings && !canKeepAll) {
+    // A member's files cannot be written without those settings, but a repair can start the member with the files that it has.
+    actions = isRepair(input) ? listPlainStarts(actions) : [];
+    if (actions.length === 0) return { ...plan, actions, findings: [stopForKeptFields(keptFields, scope.nextCommand)] };
+    findings = input.skipped ?? [];
+  }
+  const keepsClientFiles = isKept('consumers') || isKept('hosts') || !canKeepAll;
+  const reducedPlan = { ...plan, actions, findings, ...(keepsClientFiles && { keepsSettings: true as const }) };
+  // The starts are checked again, because the members may now start from files that this run does not write.
+  return checkNextStarts(buildClusterView(narrowedInput), reducedPlan, { followsProfile: !isRenewal(input) });
+}
+
+/** The fields that are in no member's files, or whose values `withConfirmedValues` takes from the hosts. */
+const KEEPABLE_FIELDS = [
+  /^(?:snapshots|notify|consumers)/,
+  /^certificates\.(?!directory)/,
+  /^ca\.(?:dedicated|vault|existing)/,
+  /^etcd\.(?:extraArgs|token)/,
+  /^hosts\..+\.(?:zone|dnsNames)$/,
+];
+
+/** Whether a run can write a member's files without applying this difference. */
+export const canKeep = ({ path }: Difference): boolean => KEEPABLE_FIELDS.some((field) => field.test(path.join('.')));
+
+/**
+ * Gives kept settings their effective values in the run's profile. The user does not review these values, so a host's names and the
+ * token are taken only if the members' certificates and files confirm them.
+ */
+function withConfirmedValues(cluster: ClusterView, { effectiveSettings, keptSettings }: KeptSettings): Profile {
+  const { profile } = cluster.input;
+  const { extraArgs, token } = effectiveSettings.etcd;
+  const { extraSans, keyAlgorithm } = effectiveSettings.certificates;
+  const hosts = profile.hosts.map((host) => {
+    const view = cluster.hosts.find(({ name }) => name === host.name);
+    const signedNames = (view && listSignedNames(cluster, view)) ?? [];
+    const confirmedNames = [...host.dnsNames, ...signedNames];
+    const { dnsNames } = effectiveSettings.hosts.find(({ name }) => name === host.name) ?? host;
+    return dnsNames.every((name) => confirmedNames.includes(name)) ? { ...host, dnsNames } : host;
+  });
+  const isTokenConfirmed = cluster.hosts.every(({ current }) => current?.ETCD_INITIAL_CLUSTER_TOKEN === token);
+  const confirmedSettings = {
+    ...profile,
+    hosts,
+    etcd: { ...profile.etcd, extraArgs, ...(isTokenConfirmed && { token }) },
+    certificates: { ...profile.certificates, extraSans, keyAlgorithm },
+  };
+  const fieldsToTake = keepOverlapping(listDifferences(profile, confirmedSettings), keptSettings);
+  return takeFields(profile, confirmedSettings, fieldsToTake);
+}
+
+/** The jobs, such as backups and alerts, that the run may set up or remove. A job with a kept setting stays as the hosts have it. */
+function selectJobs(input: PlanInput, isKept: IsKept): JobPlan[] | undefined {
+  const { joining } = input.allowed;
+  return input.jobs?.flatMap((job) => {
+    // Backups and alerts are never what the doctor repairs.
+    if (isRepair(input) && !job.changesMember && !isFirstSetup(input)) return [];
+    if (!job.fields.some(isKept)) return job;
+    if (joining === undefined && !isRestore(input)) return [];
+    // A new host has no job to lose, and should not go without backups. A host gets its record only when its first run ends.
+    const isNewHost = ({ name, facts: { files } }: HostView) => {
+      if (joining?.includes(name)) return true;
+      return isRestore(input) && !files[RECORD_FILE] && !files[job.timer.settings];
+    };
+    return { ...job, plan: (cluster, view) => (isNewHost(view) ? job.plan(cluster, view) : []) };
+  });
+}
+
+const startsStoppedMember = (action: Action): action is ActionOf<'start' | 'restart'> =>
+  action.kind === 'start' || (action.kind === 'restart' && !action.wasRunning);
+
+/** The starts of stopped members. They expect no new version, since nothing is installed before them. */
+const listPlainStarts = (actions: readonly Action[]): Action[] =>
+  actions.filter(startsStoppedMember).map((action) => ({ ...action, version: undefined }));
 
 const listFields = (differences: readonly Difference[]): string[] =>
   unique(differences.map(({ path }) => path.join('.')));
 
-/** @param next the command that deals with the differences */
-export function withNote(plan: Plan, differences: readonly Difference[], next: string): Plan {
-  if (differences.length === 0 || plan.removal || hasWaitingSettings(plan)) return plan;
+const stopForKeptFields = (fields: string[], nextCommand: string) =>
+  stop(SETTINGS_DIFFER, [], {
+    what: t`The profile also differs in ${formatSome(fields)}.`,
+    why: t`This run would have to apply that, too.`,
+    remedy: [nextCommand],
+  });
+
+/** Adds a note that names the waiting edits and kept settings, and the command that resolves them. */
+export function noteUnappliedFields(plan: Plan, differences: readonly Difference[], nextCommand: string): Plan {
+  if (differences.length === 0 || plan.removal || hasUnappliedFields(plan)) return plan;
   const what = t`The profile also differs in ${formatSome(listFields(differences))}.`;
-  const left = note(SETTINGS_DIFFER, [], { what, why: t`This run leaves that as it is.`, remedy: [next] });
-  return { ...plan, findings: [...plan.findings, left] };
+  const finding = note(SETTINGS_DIFFER, [], { what, why: t`This run leaves that as it is.`, remedy: [nextCommand] });
+  return { ...plan, findings: [...plan.findings, finding] };
 }
 
-export const hasWaitingSettings = ({ findings }: Plan): boolean => findings.some(({ id }) => id === SETTINGS_DIFFER);
+export const hasUnappliedFields = ({ findings }: Plan): boolean => findings.some(({ id }) => id === SETTINGS_DIFFER);
 
-/** No settings are in effect until the first run on blank hosts has ended, so a run that continues it follows the profile. */
-export function isFirstSetup({ state, allowed, facts }: PlanInput): boolean {
-  if (allowed.newToken !== undefined && state.restore !== undefined)
-    return facts.every(({ files }) => files[RECORD_FILE] === undefined);
+/**
+ * True while the first run on blank hosts, a setup or a restore, has begun but not ended. No settings are in effect yet, so a run that
+ * continues it applies the whole profile.
+ */
+export function isFirstSetup(input: PlanInput): boolean {
+  const { state, facts } = input;
+  const continuesRestore = isRestore(input) && state.restore !== undefined;
+  if (continuesRestore) return facts.every(({ files }) => files[RECORD_FILE] === undefined);
   return state.bootstrappedAt === undefined && state.resolved?.token !== undefined;
-}
-
-type Differs = (field: string) => boolean;
-
-function selectJobs(input: PlanInput, differs: Differs): JobPlan[] | undefined {
-  const { repairs, joining, newToken } = input.allowed;
-  return input.jobs?.flatMap((job) => {
-    // Backups and alerts are never what the doctor repairs.
-    if (repairs && !job.changesMember && !isFirstSetup(input)) return [];
-    if (!job.fields.some(differs)) return job;
-    if (joining === undefined && newToken === undefined) return [];
-    // A new host has no job to lose, and should not go without backups. It gets its record when its first run ends.
-    const isNew = ({ name, facts: { files } }: HostView) =>
-      joining?.includes(name) || (newToken !== undefined && !files[RECORD_FILE] && !files[job.timer.settings]);
-    return { ...job, plan: (cluster, view) => (isNew(view) ? job.plan(cluster, view) : []) };
-  });
-}
-
-export function planKeepingSettings(input: PlanInput, operation: OperationPlan | undefined, pending: Pending): Plan {
-  const { renews, repairs, newToken, joining } = input.allowed;
-  if (operation?.replace) return planCluster(input, operation);
-  const fields = listFields(pending.differences);
-  const differs: Differs = (start) => fields.some((field) => `${field}.`.startsWith(`${start}.`));
-  const jobs = selectJobs(input, differs);
-  if (fields.length === 0) return planCluster({ ...input, jobs }, operation);
-  const kept = { ...input, jobs, profile: withPresentSettings(buildClusterView(input), pending) };
-  const plan = planCluster(kept, operation);
-
-  // A snapshot replaces the users in effect.
-  const keepsUsers = differs('certificates.clients') && newToken === undefined;
-  let actions = plan.actions.filter((action) => {
-    if (action.kind === 'users') return !keepsUsers;
-    if (action.kind !== 'issue-client') return true;
-    const field = `certificates.clients.${action.leaf.commonName}`;
-    return !fields.includes(field) && !differs(`${field}.anonymous`);
-  });
-  let findings = plan.findings.filter(({ id }) => !(keepsUsers && USER_WARNINGS.includes(id)));
-  // With authentication on, a new member needs a user of its own.
-  const lacksUser = keepsUsers && joining !== undefined && input.observed?.users !== undefined;
-  const isSeparable = !lacksUser && pending.differences.every(canKeep);
-  if (renews === undefined && actions.length > 0 && !plan.unfinished && !isSeparable) {
-    // A member's files cannot be written without those settings, but a fix can start it with the ones that it has.
-    actions = repairs ? actions.filter(isStart).map((action) => ({ ...action, version: undefined })) : [];
-    findings = input.skipped ?? [];
-    const what = t`The profile also differs in ${formatSome(fields)}.`;
-    const why = t`This run would have to apply that, too.`;
-    if (actions.length === 0)
-      return { ...plan, actions, findings: [stop(SETTINGS_DIFFER, [], { what, why, remedy: [pending.next] })] };
-  }
-  const keepsClients = differs('consumers') || differs('hosts') || !isSeparable;
-  const reduced = { ...plan, actions, findings, ...(keepsClients && { keepsSettings: true as const }) };
-  // The members may now start from files that this run does not write.
-  return checkNextStarts(buildClusterView(kept), reduced, { followsProfile: !renews });
 }

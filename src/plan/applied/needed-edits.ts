@@ -1,30 +1,62 @@
-/** Edits that an operation cannot work without: its plan stops, and the advice is to edit that field. */
+/**
+ * Finds the waiting edits that an operation cannot work without. If a plan is blocked, and the user has already edited
+ * a field that can resolve the finding, the engine plans again with that edit.
+ */
 import type { Difference } from '../../profile/differences.ts';
 import { isDataFolder, type Owns, ownFields, RELEASE_FIELDS } from '../../profile/owned-fields.ts';
+import { DISK_MISSING } from '../disks/advice.ts';
+import { PLAIN_HTTP_VERSION } from '../preflight/adopted.ts';
+import { ARCHIVE_ARCHITECTURE } from '../preflight/archive.ts';
+import { DATA_DIR_CHANGED } from '../preflight/data.ts';
+import { ETCDUTL_MISSING } from '../preflight/etcdutl.ts';
+import { TIMING_REFUSED } from '../preflight/hardware.ts';
+import { WRONG_INIT } from '../preflight/host.ts';
+import { DISK_FULL, DISK_SPACE, READ_ONLY } from '../preflight/machine.ts';
+import { PORT_IN_USE } from '../preflight/network.ts';
+import {
+  ETCD_MISSING,
+  ETCD_VERSION,
+  FLAG_TWICE,
+  FLAG_VALUE,
+  NO_PACKAGE,
+  UNKNOWN_FLAG,
+  VERSION_MIX,
+} from '../preflight/software.ts';
+import { DOWNGRADE } from '../preflight/upgrades.ts';
 import type { Plan } from '../types.ts';
 
+// The checks for these two findings are in features, which this module must not import.
+export const SNAPSHOT_TOO_NEW = 'snapshot-too-new';
+export const MEMBER_TOO_OLD = 'member-too-old';
+
+/** A flag that the edit adds cannot be the one that blocks the plan. */
 const correctsFlag: Owns = (edit) => ownFields('etcd.extraArgs')(edit) && edit.from !== undefined;
 
+/** The ids of blocking findings, with the fields whose edit can resolve them. Each id is the constant that its check reports. */
 const REMEDIES: readonly { stops: readonly string[]; fields: Owns }[] = [
   {
     stops: [
-      ...['snapshot-too-new', 'member-too-old', 'etcdutl-missing', 'downgrade', 'version-mix'],
-      ...['etcd-missing', 'etcd-version', 'no-package', 'archive-architecture'],
+      SNAPSHOT_TOO_NEW,
+      MEMBER_TOO_OLD,
+      ETCDUTL_MISSING,
+      DOWNGRADE,
+      VERSION_MIX,
+      ETCD_MISSING,
+      ETCD_VERSION,
+      NO_PACKAGE,
+      ARCHIVE_ARCHITECTURE,
     ],
     fields: ownFields(...RELEASE_FIELDS),
   },
-  { stops: ['unknown-flag', 'flag-value', 'flag-twice', 'timing-refused'], fields: correctsFlag },
-  { stops: ['plain-http-version'], fields: ownFields('etcd.plainHttp') },
-  {
-    stops: ['disk-missing', 'data-dir-changed', 'read-only', 'disk-full', 'disk-space'],
-    fields: isDataFolder,
-  },
-  { stops: ['port-in-use'], fields: ownFields('hosts.*.clientPort', 'hosts.*.metricsUrl') },
-  { stops: ['init'], fields: ownFields('runtime') },
+  { stops: [UNKNOWN_FLAG, FLAG_VALUE, FLAG_TWICE, TIMING_REFUSED], fields: correctsFlag },
+  { stops: [PLAIN_HTTP_VERSION], fields: ownFields('etcd.plainHttp') },
+  { stops: [DISK_MISSING, DATA_DIR_CHANGED, READ_ONLY, DISK_FULL, DISK_SPACE], fields: isDataFolder },
+  { stops: [PORT_IN_USE], fields: ownFields('hosts.*.clientPort', 'hosts.*.metricsUrl') },
+  { stops: [WRONG_INIT], fields: ownFields('runtime') },
 ];
 
-export function listNeededEdits({ findings }: Plan, waiting: readonly Difference[]): Difference[] {
-  const ids = findings.filter(({ severity }) => severity === 'stop').map(({ id }) => id);
-  const remedies = REMEDIES.filter(({ stops }) => stops.some((id) => ids.includes(id)));
-  return waiting.filter((edit) => remedies.some(({ fields }) => fields(edit)));
+export function listNeededEdits({ findings }: Plan, waitingEdits: readonly Difference[]): Difference[] {
+  const stopIds = findings.filter(({ severity }) => severity === 'stop').map(({ id }) => id);
+  const remedies = REMEDIES.filter(({ stops }) => stops.some((id) => stopIds.includes(id)));
+  return waitingEdits.filter((edit) => remedies.some(({ fields }) => fields(edit)));
 }

@@ -1,4 +1,7 @@
-/** Notices that another computer has changed the cluster since this one last saw it. */
+/**
+ * Notices that another computer has changed the settings or the CA since this computer last saw the cluster. A run must
+ * not undo such unseen changes by accident.
+ */
 import { t } from '../../base/language.ts';
 import { formatRetry } from '../../base/retry.ts';
 import { formatMoment } from '../../base/time.ts';
@@ -10,56 +13,70 @@ import { type PreflightFinding, stop } from '../finding.ts';
 import { planCluster } from '../plan.ts';
 import { identifyAuthority } from '../revocation.ts';
 import { type ClusterView, getReplayCommand, getTrustedCas, inspectChain } from '../view.ts';
-import { buildBaseline } from './baseline.ts';
+import { readEffectiveSettings } from './effective-settings.ts';
 import { type FoundRecord, findRecord, type SeenRecord } from './record.ts';
 
 export interface Settings {
+  /** The members' newest record of this cluster. */
   record: FoundRecord | undefined;
-  /** The record, unless a release that writes none has changed the members since. */
-  recorded: Profile | undefined;
-  /** What is in effect. */
-  baseline: Profile;
+  /** The settings in that record. Absent if a release that writes no record has changed the member list since. */
+  recordedSettings: Profile | undefined;
+  effectiveSettings: Profile;
 }
 
-export function readSettings(cluster: ClusterView, wanted: Profile): Settings {
-  const found = findRecord(cluster.input.facts);
-  const record = found?.profile.name === wanted.name ? found : undefined;
-  const recorded = record && hasSameMembers(cluster, record.profile) ? record.profile : undefined;
-  return { record, recorded, baseline: buildBaseline(cluster, wanted, recorded) };
-}
-
-/** A member that has not finished joining is in no record yet. */
-function hasSameMembers({ input: { observed }, leaving }: ClusterView, profile: Profile): boolean {
-  if (observed === undefined || observed.members.length === 0) return true;
-  const members = [...observed.members, ...(leaving ? [leaving] : [])];
-  const listed = listMembers(profile).map((member) => findListed(members, member));
-  const voters = members.filter(({ name, isLearner }) => name !== '' && !isLearner);
-  return !listed.includes(undefined) && voters.every((voter) => listed.includes(voter));
+export function readSettings(cluster: ClusterView, wantedProfile: Profile): Settings {
+  const newestRecord = findRecord(cluster.input.facts);
+  const record = newestRecord?.profile.name === wantedProfile.name ? newestRecord : undefined;
+  const recordedSettings = record && hasSameMembers(cluster, record.profile) ? record.profile : undefined;
+  return {
+    record,
+    recordedSettings,
+    effectiveSettings: readEffectiveSettings(cluster, wantedProfile, recordedSettings),
+  };
 }
 
 /**
- * The settings in effect that the saved profile would change back. The hosts say what differs, and the record only says who changed it.
- * A field that was edited on this computer is the user's own wish.
+ * Whether the cluster has the members of this profile. A member that has not finished joining is in no record yet, and
+ * does not count.
  */
-export function listUnseen(
+function hasSameMembers({ input: { observed }, leaving }: ClusterView, profile: Profile): boolean {
+  if (observed === undefined || observed.members.length === 0) return true;
+  const members = [...observed.members, ...(leaving ? [leaving] : [])];
+  const entries = listMembers(profile).map((member) => findListed(members, member));
+  const voters = members.filter(({ name, isLearner }) => name !== '' && !isLearner);
+  return !entries.includes(undefined) && voters.every((voter) => entries.includes(voter));
+}
+
+/**
+ * The unseen changes: effective settings that the saved profile would change back. The hosts say what differs, and the record only says
+ * which computer changed it. A field that was edited on this computer is left out, because the user wants that value.
+ */
+export function listUnseenChanges(
   cluster: ClusterView,
-  { record, baseline }: Settings,
-  saved: Profile,
-  seen: SeenRecord | undefined,
+  { record, effectiveSettings }: Settings,
+  savedProfile: Profile,
+  seenRecord: SeenRecord | undefined,
 ): Difference[] {
   if (record === undefined) return [];
-  const differences = keepOverlapping(listDifferences(baseline, saved), listDifferences(record.profile, saved));
-  if (seen === undefined) return withoutRunning(cluster, differences, saved);
-  if (record.serial < seen.serial && record.profile.etcd.token === seen.profile.etcd.token) return [];
-  const base = seen.saved ?? seen.profile;
-  const edits = listDifferences(base, saved);
-  return keepOverlapping(differences, listDifferences(base, record.profile)).filter((difference) => {
-    const [edit] = keepOverlapping(edits, [difference]);
-    return edit === undefined || revertsEntry(difference, edit);
+  const differences = keepOverlapping(
+    listDifferences(effectiveSettings, savedProfile),
+    listDifferences(record.profile, savedProfile),
+  );
+  if (seenRecord === undefined) return withoutAlreadyApplied(cluster, differences, savedProfile);
+  const isOlderRecord =
+    record.serial < seenRecord.serial && record.profile.etcd.token === seenRecord.profile.etcd.token;
+  if (isOlderRecord) return [];
+  // As in a three-way merge, both sides are compared with the settings that they last had in common.
+  const commonSettings = seenRecord.saved ?? seenRecord.profile;
+  const localEdits = listDifferences(commonSettings, savedProfile);
+  const changesElsewhere = listDifferences(commonSettings, record.profile);
+  return keepOverlapping(differences, changesElsewhere).filter((difference) => {
+    const [localEdit] = keepOverlapping(localEdits, [difference]);
+    return localEdit === undefined || revertsEntry(difference, localEdit);
   });
 }
 
-/** An edit of a list does not speak for the entries that it has left alone. */
+/** Whether the difference changes an entry of a list that the user's own edit of that list has left alone. */
 function revertsEntry({ from, to }: Difference, edit: Difference): boolean {
   const toEntries = (list: unknown) => (Array.isArray(list) ? list.map((each) => JSON.stringify(each)) : []);
   const listChanged = (one: string[], other: string[]) =>
@@ -68,10 +85,13 @@ function revertsEntry({ from, to }: Difference, edit: Difference): boolean {
   return listChanged(toEntries(from), toEntries(to)).some((entry) => !edited.includes(entry));
 }
 
-/** A computer that has seen no record may have applied its profile with a release that writes none. */
-function withoutRunning({ input }: ClusterView, differences: Difference[], saved: Profile): Difference[] {
+/**
+ * A computer that has seen no record may have applied its profile with a release that writes none. It has, if a replay
+ * of that profile finds nothing to do.
+ */
+function withoutAlreadyApplied({ input }: ClusterView, differences: Difference[], savedProfile: Profile): Difference[] {
   if (differences.length === 0) return [];
-  const { actions, findings } = planCluster({ ...input, profile: saved, allowed: {}, jobs: [] });
+  const { actions, findings } = planCluster({ ...input, profile: savedProfile, allowed: {}, jobs: [] });
   if (actions.length > 0 || findings.some(({ severity }) => severity === 'stop')) return differences;
   // That plan says nothing about jobs, programs on other hosts, and clients that the profile lacks.
   return differences.filter(
@@ -86,11 +106,11 @@ export const describeOrigin = ({ date, hosts }: FoundRecord): string =>
 export const stopForProfile = (
   cluster: ClusterView,
   record: FoundRecord,
-  seen: SeenRecord | undefined,
+  seenRecord: SeenRecord | undefined,
 ): PreflightFinding =>
   stop('profile-outdated', [], {
     what:
-      seen?.saved && seen.serial === record.serial
+      seenRecord?.saved && seenRecord.serial === record.serial
         ? t`The saved profile would undo changes that were applied from another file.`
         : t`The saved profile would undo changes that were made from another computer.`,
     why: describeOrigin(record),
@@ -102,33 +122,36 @@ export const stopForProfile = (
     ],
   });
 
-/** No flag overrides this: removing a CA locks out whoever uses it, and the keys of a new one are only on the other computer. */
+/**
+ * Stops the run if another computer has begun or advanced a CA rotation. No flag overrides this: removing a CA locks
+ * out the clients that use it, and the keys of a new CA are only on the other computer.
+ */
 export function checkAuthorities(cluster: ClusterView, record: FoundRecord): PreflightFinding | undefined {
   const { input, hosts, cas, formerCas } = cluster;
   const { rotation, beginsPhase, ca } = input.state;
   // Without any CA here, other checks explain the import. A stolen or lost CA is replaced whatever the members trust.
   if (!record.isAgreed || ca.client === undefined || (beginsPhase && rotation?.atOnce)) return undefined;
   const identify = (pem = '') => inspectChain(input, pem).map(identifyAuthority);
-  const known = [...getTrustedCas(cluster, 'client'), ...(cas.client ?? []), ...formerCas].map(identifyAuthority);
-  const onHosts = hosts.flatMap(({ facts, layout }) => identify(facts.files[layout.trust.client]?.content));
-  const hasNewCa = record.authorities.some((id) => !known.includes(id) && onHosts.includes(id));
-  const [next = ''] = identify(rotation?.cas.client?.to.certificatePem);
-  const isAhead =
+  const knownCas = [...getTrustedCas(cluster, 'client'), ...(cas.client ?? []), ...formerCas].map(identifyAuthority);
+  const casOnHosts = hosts.flatMap(({ facts, layout }) => identify(facts.files[layout.trust.client]?.content));
+  const hasNewCa = record.authorities.some((id) => !knownCas.includes(id) && casOnHosts.includes(id));
+  const [nextCa = ''] = identify(rotation?.cas.client?.to.certificatePem);
+  const isInLaterPhase =
     rotation !== undefined &&
-    record.authorities.includes(next) &&
-    !identify(rotation.cas.client?.from.certificatePem).includes(next) &&
+    record.authorities.includes(nextCa) &&
+    !identify(rotation.cas.client?.from.certificatePem).includes(nextCa) &&
     ROTATION_PHASES.indexOf(record.rotation ?? 'removal') > ROTATION_PHASES.indexOf(rotation.phase);
-  if (!hasNewCa && !isAhead) return undefined;
+  if (!hasNewCa && !isInLaterPhase) return undefined;
   const { what, commands } = describeNewerCa(input.profile.name);
-  const [exporting, importing] = commands;
+  const [exportCommand, importCommand] = commands;
   return stop('ca-outdated', [], {
     what,
     why: describeOrigin(record),
     remedy: [
       t`On that computer, export the cluster with its state:`,
-      exporting,
+      exportCommand,
       t`Copy the file to this computer and import it:`,
-      importing,
+      importCommand,
     ],
   });
 }

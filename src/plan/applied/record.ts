@@ -1,4 +1,7 @@
-/** The file in which each member remembers what was last applied. It is as untrusted as an imported profile. */
+/**
+ * The record: a file on each member's host with the settings that the last run applied. It comes from the hosts, so it
+ * is as untrusted as an imported profile.
+ */
 import * as z from 'zod';
 import type { HostFacts } from '../../base/facts.ts';
 import { groupBy } from '../../base/group.ts';
@@ -11,10 +14,13 @@ import type { Profile } from '../../profile/schema.ts';
 import { ROTATION_PHASES } from '../controller-state.ts';
 
 export const RECORD_FILE = '/var/lib/etcd-wizard/applied.json';
-/** The serial of settings that no member has recorded yet. No release takes them for a record. */
+/**
+ * Each new record has a higher serial number. This one marks the settings of a first setup that no member has recorded
+ * yet. The schemas below reject it, so no release mistakes those settings for a record.
+ */
 export const BEFORE_FIRST = 0;
 export const MAX_SERIAL = 1_000_000_000;
-/** Keeps the file below what is read with the facts. */
+/** This limit keeps the file small enough to be read with a host's facts. */
 export const MAX_CLIENTS = 500;
 
 const profileField = z.unknown().transform((file, context): Profile => {
@@ -52,38 +58,45 @@ const recordSchema = z.object({
 
 export type AppliedRecord = z.output<typeof recordSchema>;
 
-/** The last record that a computer has written or agreed with. */
+/** The seen record: the last one that this computer has written or agreed with. */
 export const seenSchema = z.object({
   serial,
   profile: profileField,
-  /** After a run by path: the settings that the saved profile last agreed with. */
+  /** Set after a run with a profile given by its path: the settings that the saved profile last agreed with. */
   saved: profileField.optional(),
 });
 export type SeenRecord = z.output<typeof seenSchema>;
 
 export interface FoundRecord extends AppliedRecord {
+  /** The hosts that have this record. */
   hosts: string[];
-  /** Most of the inspected members have it. Only then is anything in it used without asking. */
+  /** Most of the inspected members have this record. Only then is anything in it used without asking the user. */
   isAgreed: boolean;
 }
 
 /**
- * The newest record. Members that were down have an older one. Releases up to 1.1 leave it behind when they uninstall or restore, so it
- * counts only beside a configuration with its token.
+ * Finds the newest record; members that were down have an older one. Releases up to 1.1 leave the file behind when they
+ * uninstall or restore, so a record counts only on a host whose configuration has the same token.
  */
-export function findRecord(all: readonly Pick<HostFacts, 'host' | 'files'>[]): FoundRecord | undefined {
-  const found = [...groupBy(all, ({ files }) => files[RECORD_FILE]?.content)].flatMap(([text, same]) => {
+export function findRecord(factsOfHosts: readonly Pick<HostFacts, 'host' | 'files'>[]): FoundRecord | undefined {
+  const records = [...groupBy(factsOfHosts, ({ files }) => files[RECORD_FILE]?.content)].flatMap(([text, holders]) => {
     const record = text === undefined ? undefined : recordSchema.safeParse(parseJson(text)).data;
     const token = record?.profile.etcd.token;
     if (record === undefined || token === undefined) return [];
-    const current = same.filter(({ files }) => CONFIGURATIONS.some((path) => files[path]?.content?.includes(token)));
-    if (current.length === 0) return [];
-    return { ...record, hosts: current.map(({ host }) => host), isAgreed: same.length > all.length / 2 };
+    const currentHolders = holders.filter(({ files }) =>
+      CONFIGURATIONS.some((path) => files[path]?.content?.includes(token)),
+    );
+    if (currentHolders.length === 0) return [];
+    return {
+      ...record,
+      hosts: currentHolders.map(({ host }) => host),
+      isAgreed: holders.length > factsOfHosts.length / 2,
+    };
   });
-  return found.sort((one, other) => other.serial - one.serial || other.hosts.length - one.hosts.length)[0];
+  return records.sort((one, other) => other.serial - one.serial || other.hosts.length - one.hosts.length)[0];
 }
 
-/** Without the paths and jump hosts by which this computer logs in. */
+/** The text of the file. It leaves out the paths and jump hosts by which this computer logs in. */
 export function formatRecord({
   format,
   serial,

@@ -1,11 +1,14 @@
-/** Decides which changed settings a plan states in its own words, so that their fields need not be shown. */
+/**
+ * Some changed settings are obvious from the plan's steps, such as a new host from "add the member". The plan does not
+ * also list their old and new values.
+ */
 import type { ActionKind, Plan, SettingChange } from '../types.ts';
 import { matchesField } from './changes.ts';
 
 interface Statement {
-  /** A star stands for a name. */
+  /** Fields of the profile. A star stands for any name. */
   fields: string[];
-  /** Only if the field is new. */
+  /** The statement applies only if the field is new. */
   isAdded?: true;
   /** One of these steps or findings states the change. */
   actions: ActionKind[];

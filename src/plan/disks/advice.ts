@@ -10,7 +10,7 @@ import { type PreflightFinding, stop, warn } from '../finding.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import { isDataDisk, listGuardedDisks, type MissingDisk } from './missing.ts';
 
-const DISK_MISSING = 'disk-missing';
+export const DISK_MISSING = 'disk-missing';
 
 /** Hosts that lack a disk in the same way. */
 export interface DiskProblem {

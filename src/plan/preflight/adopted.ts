@@ -6,6 +6,7 @@ import { isHttp } from '../../etcd/peer-tls.ts';
 import { toFlagOfVariable } from '../../etcd/setting.ts';
 import { canServeBoth } from '../../etcd/versions.ts';
 import { isTrustUpdateOnly, listNoticeableChanges } from '../adopted.ts';
+import { isRenewal, postponesOtherWork } from '../allowed.ts';
 import { type Findings, note, stop, warn } from '../finding.ts';
 import { renderMemberFiles } from '../member-files.ts';
 import { canChangePeerUrls } from '../peer-tls.ts';
@@ -13,6 +14,8 @@ import { toUpgradeTarget } from '../upgrade-command.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
 import { cannotMoveLearner } from './release.ts';
+
+export const PLAIN_HTTP_VERSION = 'plain-http-version';
 
 /** Members that still run as they were built: what changes for them. They are never all restarted at once. */
 export const checkAdopted: Check = (cluster) => {
@@ -30,7 +33,7 @@ export const checkAdopted: Check = (cluster) => {
       ],
     });
   // The operation reports what happens to them.
-  if (input.allowed.postpones || input.allowed.renews) return [];
+  if (postponesOtherWork(input) || isRenewal(input)) return [];
   if (former.some((view) => isTrustUpdateOnly(cluster, view))) {
     const renamed = former.filter(({ layout, former: before }) => before?.service !== layout.serviceName);
     return renamed.length > 0
@@ -90,11 +93,11 @@ export function stopForAdopted(cluster: ClusterView, why: string, before = [t`Do
 /** Checks the transition period in which clients move from http to https. */
 export const checkPlainClients: Check = (cluster) => {
   const { input, hosts, profileArg } = cluster;
-  if (!input.profile.etcd.plainHttp || (input.allowed.postpones && hosts.some(({ former }) => former))) return [];
+  if (!input.profile.etcd.plainHttp || (postponesOtherWork(input) && hosts.some(({ former }) => former))) return [];
   const old = hosts.filter(({ version }) => version !== undefined && !canServeBoth(version));
   const remove = t`remove plainHttp: true from the profile (under etcd)`;
   if (old.length > 0)
-    return stop('plain-http-version', old, {
+    return stop(PLAIN_HTTP_VERSION, old, {
       what: t`etcd ${old[0]?.version} on ${formatList(old)} cannot serve TLS and non-TLS clients on the same port.`,
       why: t`This is supported since 3.4.25 and 3.5.8; earlier versions reject non-TLS clients once TLS is enabled.`,
       remedy: [

@@ -9,6 +9,7 @@ import { findEtcdSource } from '../../etcd/packages.ts';
 import { LINK_FOLDER, PROGRAM_FOLDER, parseReleaseName } from '../../etcd/release.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
 import { getBackupRoot } from '../../runtimes/layout.ts';
+import { isRenewal } from '../allowed.ts';
 import { getArchiveSource } from '../archive.ts';
 import type { Findings, PreflightFinding } from '../finding.ts';
 import { stop, warn } from '../finding.ts';
@@ -16,12 +17,14 @@ import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
 import { adviseOnFreeSpace } from './machine.ts';
 
+export const ARCHIVE_ARCHITECTURE = 'archive-architecture';
+
 /** Bytes for links, checksums and file system overhead. */
 const MARGIN = 8 * 2 ** 20;
 
 export const checkArchives: Check = (cluster) => {
   const { input, hosts } = cluster;
-  if (input.allowed.renews !== undefined || hosts.every(({ archive }) => archive === undefined)) return [];
+  if (isRenewal(input) || hosts.every(({ archive }) => archive === undefined)) return [];
   const switching = hosts.filter(({ archive }) => archive?.needsSwitch);
   return [
     checkArchitecture(cluster),
@@ -52,7 +55,7 @@ function checkArchitecture({ input: { profile }, hosts }: ClusterView): Findings
       });
     const narrowed = views.find(({ facts }) => facts.userlandBits === 32 && /64/.test(facts.kernelArch));
     const only = t`etcd is released for 64-bit systems only: amd64, arm64, ppc64le and s390x.`;
-    return stop('archive-architecture', views, {
+    return stop(ARCHIVE_ARCHITECTURE, views, {
       what: t`There is no etcd release archive for ${formatList(views)} (${goArch}).`,
       why: narrowed
         ? t`${only} The host’s kernel is 64-bit (${narrowed.facts.kernelArch}), but its operating system is not.`

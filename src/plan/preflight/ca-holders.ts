@@ -1,5 +1,6 @@
 import { t } from '../../base/language.ts';
 import type { Anchor } from '../../pki/types.ts';
+import { isRepair } from '../allowed.ts';
 import { stop } from '../finding.ts';
 import { chainsTo } from '../leaves.ts';
 import { type ClusterView, type HostView, hasFormerCa, inspectChain, inspectFile } from '../view.ts';
@@ -37,7 +38,7 @@ export const findHostsWithUnknownCa = (cluster: ClusterView, anchor: Anchor) =>
 function isCaFileReplaced(cluster: ClusterView, view: HostView, anchor: Anchor): boolean {
   const { input, hosts, ca } = cluster;
   const known = ca[anchor];
-  if (!input.allowed.repairs || known === undefined) return false;
+  if (!isRepair(input) || known === undefined) return false;
   const has = ({ facts, layout }: HostView) =>
     inspectFile(input, facts.files[layout.trust[anchor]])?.fingerprint === known.fingerprint;
   const isSigned = Object.values(view.layout.certificates).some(({ cert }) => {

@@ -6,6 +6,7 @@ import { t } from '../../base/language.ts';
 import { getQuorum } from '../../etcd/members.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
 import { getInit } from '../../runtimes/init.ts';
+import { canSkipHosts } from '../allowed.ts';
 import { adviseUnmount } from '../disks/advice.ts';
 import { type PreflightFinding, stop } from '../finding.ts';
 import { hasLeftoverData } from '../foreign-etcd.ts';
@@ -16,6 +17,8 @@ import { isKnownCluster, tryInspect } from '../view.ts';
 import type { Check } from './check.ts';
 import { formatCommand } from './identity.ts';
 import { adviseDataMove } from './move-data.ts';
+
+export const DATA_DIR_CHANGED = 'data-dir-changed';
 
 interface FormerFolder {
   field: 'dataDir' | 'walDir';
@@ -62,9 +65,9 @@ export const checkDataDirs: Check = ({ input, profileArg, hosts }) => {
       const undo = isUnset
         ? t`To cancel the change, remove ${setting} from the profile${place}.`
         : t`To cancel the change, restore ${setting}: ${before} in the profile${place}.`;
-      return stop('data-dir-changed', members, { ...text, remedy: [...adviseDataMove(only, profileArg), undo] });
+      return stop(DATA_DIR_CHANGED, members, { ...text, remedy: [...adviseDataMove(only, profileArg), undo] });
     }
-    return stop('data-dir-changed', members, {
+    return stop(DATA_DIR_CHANGED, members, {
       ...text,
       remedy: [
         isUnset
@@ -146,7 +149,7 @@ export const checkLogs: Check = (cluster) => {
         remedy: [
           // Only a single member has no other copy of the data.
           ...(total === 1 ? adviseUnmount(cluster, lost) : []),
-          ...(serves || input.allowed.skipsAbsent
+          ...(serves || canSkipHosts(input)
             ? []
             : [
                 t`Replacing it requires quorum. Repair the other members first:`,

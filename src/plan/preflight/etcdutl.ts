@@ -2,9 +2,12 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
+import { isRestore } from '../allowed.ts';
 import { stop, warn } from '../finding.ts';
 import type { HostView } from '../view.ts';
 import type { Check } from './check.ts';
+
+export const ETCDUTL_MISSING = 'etcdutl-missing';
 
 /** Since this version etcdctl restores no snapshots: only etcdutl does. */
 const NEEDS_ETCDUTL = '3.6.0';
@@ -24,12 +27,12 @@ function lacksEtcdutl({ runtime, archive, version, needsPackage, facts }: HostVi
 }
 
 /** Without it each host would fail to save its data, or to restore it, after much else was done. */
-export const checkRestoreTools: Check = ({ input: { profile, allowed }, state, hosts }) => {
-  const restores = allowed.newToken !== undefined;
-  const lacking = profile.snapshots || restores ? hosts.filter(lacksEtcdutl) : [];
+export const checkRestoreTools: Check = ({ input, state, hosts }) => {
+  const restores = isRestore(input);
+  const lacking = input.profile.snapshots || restores ? hosts.filter(lacksEtcdutl) : [];
   const [first] = lacking;
   if (first === undefined) return [];
-  return (state === 'new' || restores ? stop : warn)('etcdutl-missing', lacking, {
+  return (state === 'new' || restores ? stop : warn)(ETCDUTL_MISSING, lacking, {
     what: restores
       ? t`Snapshots cannot be restored on ${formatList(lacking)}: etcdutl is missing.`
       : t`${formatList(lacking)} would be unable to take snapshots: etcdutl is missing.`,

@@ -21,6 +21,7 @@ import { formatVaultVariables } from '../vault-environment.ts';
 import { tryInspect } from '../view.ts';
 import type { Check } from './check.ts';
 import { checkOwnCaEnd, checkReturnedLifetime } from './lifetime.ts';
+import { UNKNOWN_FLAG } from './software.ts';
 
 function adviseOnDedicatedCa({ ca: { source, existing } }: Profile, called: string): string[] {
   if (source === 'vault')
@@ -146,7 +147,7 @@ export const checkAllowedNames: Check = (cluster) => {
       ({ version }) => version !== undefined && findFlagProblem(flag, version) !== undefined,
     );
     if (without.length === 0) return [];
-    return stop('unknown-flag', without, {
+    return stop(UNKNOWN_FLAG, without, {
       what: t`etcd ${without[0]?.version} cannot check for a name in certificates (ca.allowedNames.${port}).`,
       why: t`--${flag} was added in etcd 3.4. Without it, etcd would accept any certificate from the CA.`,
       remedy: [t`Remove the setting from the profile, or use a newer etcd.`],

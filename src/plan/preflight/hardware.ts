@@ -13,6 +13,8 @@ import { findSlowestRoute } from '../round-trip.ts';
 import type { ClusterView } from '../view.ts';
 import type { Check } from './check.ts';
 
+export const TIMING_REFUSED = 'timing-refused';
+
 /** etcd recommends 2 cores and 8 GB for a small cluster. A home lab runs well with far less, down to these. */
 const LITTLE = { cores: 2, memory: 700 * 2 ** 20 };
 /** kubeadm's own preflight fails below these (ControlPlaneNumCPU, ControlPlaneMem). */
@@ -73,7 +75,7 @@ export const checkTiming: Check = ({ input, hosts, state }) => {
   const present = parseTiming(extraArgs['heartbeat-interval'], extraArgs['election-timeout']);
   const refused = present && findTimingProblem(present);
   if (refused !== undefined)
-    return stop('timing-refused', [], {
+    return stop(TIMING_REFUSED, [], {
       what: refused,
       why: t`Otherwise etcd does not start; ten times is typical. The defaults are 100 and 1000.`,
       remedy: [t`Change both under etcd.extraArgs in the profile.`],

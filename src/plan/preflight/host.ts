@@ -7,20 +7,23 @@ import { adviseNewAddresses, listNewAddresses } from '../../base/moved-hosts.ts'
 import { getQuorum } from '../../etcd/members.ts';
 import { getRootAccessCommand, toRootCommands } from '../../hosts/service-commands.ts';
 import { getInit } from '../../runtimes/init.ts';
+import { canSkipHosts, isRestore, postponesOtherWork } from '../allowed.ts';
 import { note, stop, warn } from '../finding.ts';
 import type { Recovery } from '../recovery.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
 import { formatCorrectedMove, listSilentHosts } from './moved.ts';
 
+export const WRONG_INIT = 'init';
+
 /** Repairs need a majority of the hosts, not all. */
 function adviseOnRepairs(cluster: ClusterView): string[] {
   const { input, hosts, profileArg } = cluster;
-  const { profile, allowed } = input;
+  const { profile } = input;
   const left = profile.hosts.length - listSilentHosts(cluster).length;
-  if (left > 0 && left < getQuorum(profile.hosts.length) && allowed.newToken === undefined)
+  if (left > 0 && left < getQuorum(profile.hosts.length) && !isRestore(input))
     return [t`If most hosts are gone for good, rebuild the cluster on the others:`, `etcd-wizard rescue ${profileArg}`];
-  if (allowed.skipsAbsent || allowed.postpones || hosts.length < getQuorum(profile.hosts.length)) return [];
+  if (canSkipHosts(input) || postponesOtherWork(input) || hosts.length < getQuorum(profile.hosts.length)) return [];
   return [
     t`You can still repair the other members, or renew their certificates:`,
     `etcd-wizard doctor ${profileArg} --fix`,
@@ -110,13 +113,13 @@ export const checkInitSystem: Check = ({ input, hosts }) => {
   const formatSystem = ({ facts: { os } }: HostView) => os.name || os.id || 'Linux';
   return [
     others.length > 0 &&
-      stop('init', others, {
+      stop(WRONG_INIT, others, {
         what: t`${formatList(others, t`runs`, t`run`)} neither systemd nor OpenRC.`,
         why: t`${formatList(others.map((view) => t`${view.name} runs ${formatSystem(view)} with another init system`))}; nothing would keep etcd running.`,
         remedy: [t`Use hosts with systemd, such as Debian, Ubuntu or Raspberry Pi OS, or with OpenRC, such as Alpine.`],
       }),
     first &&
-      stop('init', unlike, {
+      stop(WRONG_INIT, unlike, {
         what: t`${formatList(unlike, t`does`, t`do`)} not run ${first.runtime.init.title}, which ${topology === 'stacked' ? 'topology: stacked' : `runtime: ${runtime}`} requires.`,
         why: `${formatList(unlike.map((view) => t`${view.name} runs ${formatSystem(view)} with ${getInit(view.facts.init).title}`))}.`,
         remedy: [first.runtime.wrongInitRemedy],

@@ -11,6 +11,7 @@ import { compareMemberList, formatMemberId, listMembers } from '../../etcd/membe
 import { toHttps } from '../../etcd/peer-tls.ts';
 import { readProcessSettings } from '../../etcd/setting.ts';
 import { canServeWithoutTls } from '../adopted.ts';
+import { isMove, postponesOtherWork } from '../allowed.ts';
 import { stop } from '../finding.ts';
 import { getServiceName } from '../foreign-etcd.ts';
 import type { ObservedCluster } from '../input.ts';
@@ -25,11 +26,11 @@ const becomesHttps = (known: readonly string[], peerUrl: string): boolean => kno
 
 /** Peers with http where the profile has https. The doctor changes them, by the cluster's member list. */
 export const checkPeerTls: Check = ({ input, profileArg, hosts }) => {
-  const { observed, state, allowed } = input;
+  const { observed, state } = input;
   const open = hosts.flatMap((view) => {
     const { name, hasStarted, member, former } = view;
     // A change of members leaves adopted ones as they are, or says itself what has to come first.
-    if (allowed.postpones && former) return [];
+    if (postponesOtherWork(input) && former) return [];
     const known = hasStarted ? getKnownUrls(observed, view) : [];
     return !known.includes(member.peerUrl) && becomesHttps(known, member.peerUrl) ? [{ name, known }] : [];
   });
@@ -77,12 +78,12 @@ export const checkRuntime: Check = ({ hosts, token }) => {
   );
 };
 
-export const checkIdentity: Check = ({ input: { observed, allowed }, profileArg, hosts }) =>
+export const checkIdentity: Check = ({ input, profileArg, hosts }) =>
   hosts.map((view) => {
     const { name, current, hasStarted, member, host } = view;
     // A manually created member may have all its settings as flags. Then only the other members know its name.
     const before = current?.ETCD_NAME ?? name;
-    const known = getKnownUrls(observed, view);
+    const known = getKnownUrls(input.observed, view);
     const owner = hosts.find((each) => each !== view && each.name === before)?.host;
     return (
       hasStarted && [
@@ -107,8 +108,8 @@ export const checkIdentity: Check = ({ input: { observed, allowed }, profileArg,
           }),
         !known.includes(member.peerUrl) &&
           !becomesHttps(known, member.peerUrl) &&
-          allowed.peerUrls !== 'profile' &&
-          !allowed.isMidMove &&
+          !isMove(input) &&
+          !input.allowed.isMidMove &&
           stop('peer-address-changed', [name], {
             what: t`${name} is registered in the cluster as ${formatList(known)}, but the profile specifies ${member.peerUrl}.`,
             why: t`Peer addresses are stored in the cluster itself; changing only a configuration file has no effect.`,
@@ -173,7 +174,8 @@ function parseInitialMembers(text: string): { name: string; peerUrls: string[] }
  * Compares the profile with the cluster's member list, else with the configuration of a started member. That one may be from before
  * later changes: a host with this cluster's data is a member, and only the cluster itself knows of members beyond the profile.
  */
-export const checkMembership: Check = ({ input: { profile, observed, allowed, skipped = [] }, profileArg, hosts }) => {
+export const checkMembership: Check = ({ input, profileArg, hosts }) => {
+  const { profile, observed, allowed, skipped = [] } = input;
   const carried = hosts.find(({ hasStarted, current }) => hasStarted && current?.ETCD_INITIAL_CLUSTER)?.current;
   const listed =
     observed?.members ?? (carried?.ETCD_INITIAL_CLUSTER && parseInitialMembers(carried.ETCD_INITIAL_CLUSTER));
@@ -213,7 +215,7 @@ export const checkMembership: Check = ({ input: { profile, observed, allowed, sk
         what: t`${formatList(surplus, t`is`, t`are`)} in the cluster but not in the profile.`,
         why,
         remedy: [
-          ...(allowed.postpones ? [t`If another run just added it, run the same command again.`] : []),
+          ...(postponesOtherWork(input) ? [t`If another run just added it, run the same command again.`] : []),
           t`Add it back to the profile, or remove it from the cluster:`,
           // A member that was never started has no name yet.
           ...unknown.map(({ name, id }) =>

@@ -8,6 +8,7 @@ import { quote } from '../../base/quote.ts';
 import { parseFlagVariables } from '../../etcd/setting.ts';
 import { compareVersions, KUBEADM_MINIMUM } from '../../etcd/versions.ts';
 import { listConsumerKinds } from '../../profile/consumers.ts';
+import { isRenewal } from '../allowed.ts';
 import type { PreflightFinding } from '../finding.ts';
 import { note, stop, warn } from '../finding.ts';
 import { getServiceName } from '../foreign-etcd.ts';
@@ -64,12 +65,10 @@ export const checkKubeadmLayout: Check = ({ input: { profile }, hosts }) => {
 };
 
 /** kubeadm refuses an external etcd below its minimum version. A warning only, since the version of Kubernetes is unknown here. */
-export const checkKubeadmMinimum: Check = ({ input: { profile, allowed }, hosts }) => {
-  if (
-    allowed.renews !== undefined ||
-    (profile.topology !== 'stacked' && !listConsumerKinds(profile).includes('kubeadm'))
-  )
-    return [];
+export const checkKubeadmMinimum: Check = ({ input, hosts }) => {
+  const { profile } = input;
+  const usesKubeadm = profile.topology === 'stacked' || listConsumerKinds(profile).includes('kubeadm');
+  if (isRenewal(input) || !usesKubeadm) return [];
   const { first, latest } = KUBEADM_MINIMUM;
   const old = hosts.filter(
     ({ version, isControlPlane }) => !isControlPlane && version !== undefined && compareVersions(version, latest) < 0,

@@ -21,6 +21,10 @@ import {
   groupCommands,
 } from './time-service.ts';
 
+export const READ_ONLY = 'read-only';
+export const DISK_FULL = 'disk-full';
+export const DISK_SPACE = 'disk-space';
+
 /** A new member preallocates two log segments of 64 MB; the database may grow to 2 GiB by default. */
 const DISK_STOP = 512 * 2 ** 20;
 const DISK_WARN = 3 * 2 ** 30;
@@ -142,7 +146,7 @@ export const checkWriteAccess: Check = ({ hosts }) =>
     if (paths.length === 0) return [];
     // A running member without changes only needs to write its data.
     const report = hasStarted && !data.some((path) => paths.includes(path)) ? warn : stop;
-    return report('read-only', [name], {
+    return report(READ_ONLY, [name], {
       what: t`Cannot write to ${formatList(paths)} on ${name}: ${pluralize(paths.length, t`its file system is`, t`their file systems are`)} read-only.`,
       why: t`This may be intentional. Otherwise, the kernel remounted a failing disk or SD card read-only and logged the reason.`,
       remedy: [
@@ -155,7 +159,7 @@ export const checkWriteAccess: Check = ({ hosts }) =>
 /** Findings of hosts that get files although nothing can be written there. A member without file changes keeps working. */
 export const listUnwritable = (findings: readonly PreflightFinding[], actions: readonly Action[]): PreflightFinding[] =>
   findings.filter(
-    ({ id, hosts }) => id === 'read-only' && actions.some(({ kind, host }) => kind === 'files' && hosts.includes(host)),
+    ({ id, hosts }) => id === READ_ONLY && actions.some(({ kind, host }) => kind === 'files' && hosts.includes(host)),
   );
 
 /** What filled a file system can be anywhere on it. */
@@ -177,7 +181,7 @@ export const checkDiskSpace: Check = ({ hosts }) =>
     const findMount = (path: string) => facts.mounts.find((mount) => mount.path === path);
     const system = findMount(posix.dirname(layout.confFile)) ?? findMount('/');
     if (system && system.availableBytes < SYSTEM_DISK_STOP)
-      return stop('disk-full', [name], {
+      return stop(DISK_FULL, [name], {
         what: t`${name} has ${formatBytes(system.availableBytes)} free on the file system of ${system.path}.`,
         why: t`Configuration, certificates and backups would not fit.`,
         remedy: adviseOnFreeSpace(facts, system.path),
@@ -186,7 +190,7 @@ export const checkDiskSpace: Check = ({ hosts }) =>
     if (data === undefined || data.availableBytes >= DISK_WARN) return [];
     // Stopping would not help a member that already runs.
     const report = data.availableBytes < DISK_STOP && !hasStarted ? stop : warn;
-    return report('disk-space', [name], {
+    return report(DISK_SPACE, [name], {
       what: t`${name} has ${formatBytes(data.availableBytes)} free for ${layout.dataDir}.`,
       why: t`etcd’s database can grow to 2 GiB unless quota-backend-bytes sets another limit; when space runs out, etcd stops accepting writes.`,
       remedy: [t`Free up space, or choose another etcd.dataDir before creating the cluster.`],

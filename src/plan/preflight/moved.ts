@@ -2,6 +2,7 @@
 
 import { t } from '../../base/language.ts';
 import { formatMoveCommand, listNewAddresses } from '../../base/moved-hosts.ts';
+import { isMove } from '../allowed.ts';
 import { stop } from '../finding.ts';
 import type { ClusterView } from '../view.ts';
 import type { Check } from './check.ts';
@@ -21,7 +22,7 @@ function findOccupant({ input, hosts }: ClusterView, host: string): string | und
 
 /** A move that stops has not saved its addresses yet, so the corrected command repeats them. */
 export function formatCorrectedMove({ input, profileArg }: ClusterView, addresses: Record<string, string>): string {
-  const given = input.allowed.peerUrls === 'profile' ? input.profile.hosts : [];
+  const given = isMove(input) ? input.profile.hosts : [];
   const kept = Object.fromEntries(given.map(({ name, address }) => [name, address]));
   return formatMoveCommand(profileArg, { ...kept, ...addresses });
 }

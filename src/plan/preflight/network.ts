@@ -11,6 +11,8 @@ import { note, stop, warn } from '../finding.ts';
 import type { HostView } from '../view.ts';
 import type { Check } from './check.ts';
 
+export const PORT_IN_USE = 'port-in-use';
+
 export const checkOwnAddress: Check = ({ hosts }) =>
   hosts.flatMap(({ name, host, facts }) => {
     const entry = facts.addresses.find(({ address }) => normalizeIp(address) === normalizeIp(host.address));
@@ -86,7 +88,7 @@ export const checkPorts: Check = ({ input, hosts }) =>
       const taken = facts.listeners.find((each) => each.port === port && clash(each.address, also) && !expected(each));
       if (taken === undefined) return [];
       const { process = t`another program`, pid } = taken;
-      return stop('port-in-use', [name], {
+      return stop(PORT_IN_USE, [name], {
         what: t`Port ${port} on ${name} is in use by ${process}${pid === undefined ? '' : t` (process ${pid})`}.`,
         why: t`etcd needs this port and would fail to start.`,
         remedy: [

@@ -4,6 +4,7 @@ import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import type { ReleaseRating } from '../../etcd/known-faults.ts';
 import { describeFallback, NEW_CLUSTER_RELEASE, rateForNewCluster } from '../../etcd/new-cluster-release.ts';
+import { isRenewal } from '../allowed.ts';
 import { note, warn } from '../finding.ts';
 import { formatUpgradeCommand, toUpgradeTarget } from '../upgrade-command.ts';
 import type { ClusterView, HostView } from '../view.ts';
@@ -15,7 +16,7 @@ const hasInstalled = ({ needsPackage, archive, runtime }: HostView): boolean =>
 
 export const checkPackageRelease: Check = (cluster) => {
   const { input, hosts, state } = cluster;
-  if (input.allowed.renews !== undefined) return [];
+  if (isRenewal(input)) return [];
   const affected = hosts.filter(
     (view) => view.version !== undefined && (view.needsPackage || (state === 'new' && hasInstalled(view))),
   );

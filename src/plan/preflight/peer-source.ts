@@ -5,6 +5,7 @@ import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { formatMoveCommand } from '../../base/moved-hosts.ts';
 import { formatReverseName } from '../../pki/ip.ts';
+import { isMove } from '../allowed.ts';
 import { stop, warn } from '../finding.ts';
 import { listLeafSpecs } from '../leaves.ts';
 import { hasAddress, isBorrowed, listOldHosts } from '../moves.ts';
@@ -52,7 +53,7 @@ function needsNewConnections(cluster: ClusterView, name: string): boolean {
   const { input, hosts, state } = cluster;
   if (state === 'new' || input.allowed.joining?.includes(name)) return true;
   const view = hosts.find((each) => each.name === name);
-  if (view === undefined || input.allowed.peerUrls !== 'profile') return false;
+  if (view === undefined || !isMove(input)) return false;
   return listOldHosts(cluster, view).some((old) => hasAddress(view, old));
 }
 

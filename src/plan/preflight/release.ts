@@ -6,13 +6,14 @@ import { describeRating, findKnownFaults, rateRelease } from '../../etcd/known-f
 import { isReleaseTableOutdated, RELEASE_TABLE } from '../../etcd/release-table.ts';
 import { findUpgradeProblem } from '../../etcd/versions.ts';
 import { hasLimitedClients } from '../../profile/client-access.ts';
+import { isRenewal, postponesOtherWork } from '../allowed.ts';
 import { getPresentVersion } from '../archive-actions.ts';
 import { note, warn } from '../finding.ts';
 import type { Check } from './check.ts';
 
 /** Only for archives: the user cannot choose the release of a package or an image here. */
 export const checkRelease: Check = ({ input, hosts }) => {
-  if (input.allowed.renews !== undefined || input.allowed.postpones || input.allowed.undoesUpgrade) return [];
+  if (isRenewal(input) || postponesOtherWork(input) || input.allowed.undoesUpgrade) return [];
   const getting = hosts.filter((view) => {
     const { needsSwitch, version } = view.archive ?? {};
     // Where the upgrade itself is refused, another release is named already.

@@ -15,6 +15,14 @@ import { stop, warn } from '../finding.ts';
 import type { HostView } from '../view.ts';
 import type { Check } from './check.ts';
 
+export const ETCD_MISSING = 'etcd-missing';
+export const ETCD_VERSION = 'etcd-version';
+export const NO_PACKAGE = 'no-package';
+export const VERSION_MIX = 'version-mix';
+export const UNKNOWN_FLAG = 'unknown-flag';
+export const FLAG_VALUE = 'flag-value';
+export const FLAG_TWICE = 'flag-twice';
+
 export const checkInstallation: Check = ({ input: { profile }, hosts }) => {
   const { install, version: wanted } = profile.etcd;
   const onHost = hosts.filter(({ runtime }) => !runtime.runsImage);
@@ -40,7 +48,7 @@ export const checkInstallation: Check = ({ input: { profile }, hosts }) => {
       }),
     ),
     missing.length > 0 &&
-      stop('etcd-missing', missing, {
+      stop(ETCD_MISSING, missing, {
         what: t`etcd is not installed on ${formatList(missing)}.`,
         why: t`The profile says it is already installed (etcd.install: present).`,
         remedy: [t`Install etcd yourself, or set etcd.install to package to install the package.`],
@@ -52,7 +60,7 @@ export const checkInstallation: Check = ({ input: { profile }, hosts }) => {
       .map(reportNoPackage),
     [...groupBy(others, ({ version, needsPackage }) => `${version} ${needsPackage}`).values()].map((views) => {
       const fromPackage = views[0]?.needsPackage;
-      return stop('etcd-version', views, {
+      return stop(ETCD_VERSION, views, {
         what: t`${fromPackage ? formatList(views, t`would get`, t`would get`) : formatList(views, t`has`, t`have`)} etcd ${views[0]?.version}, but the profile specifies ${wanted}.`,
         why: fromPackage
           ? t`The distribution offers no other version of the package.`
@@ -78,14 +86,14 @@ function reportNoPackage({ name, facts }: HostView): PreflightFinding {
   const what = t`There is no etcd package for ${name}, which runs ${system}.`;
   const archive = ARCHIVE_STEPS.insteadOfPackage;
   if (refresh === undefined) {
-    return stop('no-package', [name], {
+    return stop(NO_PACKAGE, [name], {
       what: t`etcd cannot be installed as a package on ${name}.`,
       why: t`Only apt, apk and dnf are supported for packages; ${name} runs ${system}.`,
       remedy: [archive, t`Or install etcd on the host yourself; the next run detects it.`],
     });
   }
   return none
-    ? stop('no-package', [name], {
+    ? stop(NO_PACKAGE, [name], {
         what,
         why: t`It is not in the host’s ${manager} repositories. ${WHERE[manager] ?? ''}`.trim(),
         remedy: [
@@ -94,7 +102,7 @@ function reportNoPackage({ name, facts }: HostView): PreflightFinding {
           ...toRootCommands(facts, [refresh]),
         ],
       })
-    : stop('no-package', [name], {
+    : stop(NO_PACKAGE, [name], {
         what: t`Cannot determine whether there is an etcd package for ${name}, which runs ${system}.`,
         why: t`dnf on the host has not fetched its repository metadata yet. Fedora has the package; Red Hat Enterprise Linux and its derivatives do not ship one.`,
         remedy: [
@@ -110,7 +118,7 @@ export const checkVersions: Check = ({ hosts }) => {
   const distance = compareMembers(known.map(({ version }) => version));
   if (distance === 'equal') return [];
   const report = distance === 'too-far' ? stop : warn;
-  return report('version-mix', known, {
+  return report(VERSION_MIX, known, {
     what: t`The hosts have different etcd versions: ${formatList(known.map(({ name, version }) => `${name} ${getMinorVersion(version)}`))}.`,
     why: t`etcd allows members to be one minor version apart, and only during an upgrade.`,
     remedy: [
@@ -132,7 +140,7 @@ export const checkFlags: Check = ({ input: { profile }, hosts }) =>
     const [first] = wrong;
     if (first === undefined) return [checkFlagValue(flag, String(value)), checkFlagAlias(flag, profile.etcd.extraArgs)];
     const isRefused = hosts.some(({ name, runtime }) => runtime.refusesUnknownSettings && name === first.name);
-    return stop('unknown-flag', wrong, {
+    return stop(UNKNOWN_FLAG, wrong, {
       what: t`etcd ${first.version} does not recognize etcd.extraArgs.${flag}.`,
       why: `${first.problem[0]?.toUpperCase()}${first.problem.slice(1)}. ${isRefused ? REFUSED : IGNORED}`,
       remedy: [t`Fix it in the profile.`],
@@ -143,7 +151,7 @@ function checkFlagValue(flag: string, value: string) {
   const problem = findValueProblem(flag, value);
   return problem === undefined
     ? []
-    : stop('flag-value', [], {
+    : stop(FLAG_VALUE, [], {
         what: t`etcd does not accept etcd.extraArgs.${flag} as set in the profile.`,
         why: `${problem}. ${REFUSED}`,
         remedy: [t`Fix it in the profile.`],
@@ -154,7 +162,7 @@ function checkFlagAlias(flag: string, extraArgs: Readonly<Record<string, unknown
   const other = findOtherName(flag, extraArgs);
   return other === undefined
     ? []
-    : stop('flag-twice', [], {
+    : stop(FLAG_TWICE, [], {
         what: t`etcd.extraArgs has both ${flag} and ${other}, which set the same option.`,
         why: t`etcd does not start with both.`,
         remedy: [t`Remove ${flag} from the profile: ${other} is its newer name.`],

@@ -14,6 +14,7 @@ import {
 } from '../../etcd/versions.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
 import { hasLimitedClients } from '../../profile/client-access.ts';
+import { isPackageUpgrade, isRenewal, isRestore, isUpgrade } from '../allowed.ts';
 import { findVersionChange, getPresentVersion } from '../archive-actions.ts';
 import type { Findings } from '../finding.ts';
 import { note, stop } from '../finding.ts';
@@ -21,6 +22,8 @@ import { formatUpgradeCommand, toUpgradeTarget } from '../upgrade-command.ts';
 import { pausesUsers } from '../users.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
+
+export const DOWNGRADE = 'downgrade';
 
 function noteNewest(hosts: readonly HostView[]): Findings {
   const [first] = hosts;
@@ -37,7 +40,7 @@ function noteNewest(hosts: readonly HostView[]): Findings {
 export const checkUpgrades: Check = (cluster) => {
   const { input, hosts } = cluster;
   const { allowed } = input;
-  if (allowed.renews !== undefined) return [];
+  if (isRenewal(input)) return [];
   const { serving: able = [], storageVersion = [] } = input.observed ?? {};
   const serving = hosts
     .flatMap((view) => (able.includes(view.name) ? (getPresentVersion(view) ?? []) : []))
@@ -45,7 +48,7 @@ export const checkUpgrades: Check = (cluster) => {
   // The leader raises the cluster's version only once it has heard that of every member (etcdserver, decideClusterVersion).
   const isUndone = allowed.undoesUpgrade === true && able.length < hosts.length;
   // Members that could not start with a snapshot's data start together with a newer etcd, which is no rolling upgrade.
-  const isRestoring = allowed.newToken !== undefined && input.state.restore?.exchanges === true && !cluster.serves;
+  const isRestoring = isRestore(input) && input.state.restore?.exchanges === true && !cluster.serves;
   const moving = hosts.flatMap((view): VersionChange[] => {
     const change = findVersionChange(view);
     // All releases of a minor version fit the data.
@@ -56,7 +59,7 @@ export const checkUpgrades: Check = (cluster) => {
     const source = view.podVersion !== undefined ? 'image' : view.archive ? 'archive' : 'package';
     return [{ name: view.name, ...change, source, problem }];
   });
-  if (allowed.packages === 'upgrade' && moving.length === 0 && hosts.every(({ upgradesPackage }) => !upgradesPackage))
+  if (isPackageUpgrade(input) && moving.length === 0 && hosts.every(({ upgradesPackage }) => !upgradesPackage))
     return noteNewest(hosts);
   return [...groupBy(moving, ({ from, to }) => `${from} ${to}`).values()].map((members) => {
     const [change] = members as [VersionChange];
@@ -84,7 +87,7 @@ const describeChange = (members: Members, { from, to, source }: VersionChange): 
 
 function refuseDowngrade({ profileArg }: ClusterView, members: Members, change: VersionChange): Findings {
   const { from, to, source } = change;
-  return stop('downgrade', members, {
+  return stop(DOWNGRADE, members, {
     what: t`${describeChange(members, change)}, which is older.`,
     why:
       getMinorVersion(from) === getMinorVersion(to)
@@ -120,11 +123,11 @@ function adviseStepFromPackage(cluster: ClusterView, first: string): string[] {
 }
 
 function refuseSkippedVersion(cluster: ClusterView, members: Members, change: VersionChange): Findings {
-  const { allowed } = cluster.input;
+  const { input } = cluster;
   const { from, to, source, problem: { first } = {} } = change;
   const steps = listIntermediateReleases(from, to);
   // Each step rewrites the profile's version, so a repeated replay would stop short. A repeated upgrade names its target.
-  if (!allowed.savesSnapshot) steps.push(to);
+  if (!isUpgrade(input)) steps.push(to);
   return stop('upgrade-step', members, {
     what: t`${describeChange(members, change)}: too far for a single upgrade.`,
     why:
@@ -136,9 +139,7 @@ function refuseSkippedVersion(cluster: ClusterView, members: Members, change: Ve
         ? [t`Follow the official etcd guide for this upgrade.`]
         : source === 'package'
           ? [
-              ...(allowed.packages === 'upgrade'
-                ? []
-                : [t`Until then, do not restart these hosts: etcd ${to} would start.`]),
+              ...(isPackageUpgrade(input) ? [] : [t`Until then, do not restart these hosts: etcd ${to} would start.`]),
               ...adviseStepFromPackage(cluster, first),
             ]
           : [
@@ -150,7 +151,6 @@ function refuseSkippedVersion(cluster: ClusterView, members: Members, change: Ve
 
 function checkAllowedChange(cluster: ClusterView, members: Members, { from, to }: VersionChange): Findings {
   const { input, profileArg } = cluster;
-  const { allowed } = input;
   if (getMinorVersion(from) === getMinorVersion(to)) return [];
   if (compareVersions(to, from) < 0)
     return note('upgrade-undone', members, {
@@ -171,9 +171,9 @@ function checkAllowedChange(cluster: ClusterView, members: Members, { from, to }
     });
   return note('upgrade', members, {
     what: t`${formatList(members, t`goes`, t`go`)} from etcd ${from} to ${to}, one member at a time.`,
-    why: t`Once all members run the new minor version, the only way back is ${canDowngrade(to) ? t`etcd’s downgrade procedure or ` : ''}a snapshot.${allowed.savesSnapshot ? t` A snapshot is taken before the first member changes.` : ''}`,
+    why: t`Once all members run the new minor version, the only way back is ${canDowngrade(to) ? t`etcd’s downgrade procedure or ` : ''}a snapshot.${isUpgrade(input) ? t` A snapshot is taken before the first member changes.` : ''}`,
     remedy: [
-      ...(allowed.savesSnapshot
+      ...(isUpgrade(input)
         ? []
         : [t`To take a snapshot before you confirm:`, `etcd-wizard snapshot save ${profileArg}`]),
       ...(getMinorVersion(from) === '3.4' && input.usesAuth === undefined

@@ -3,6 +3,7 @@
 import { getQuorum } from '../../etcd/members.ts';
 import { canJoin } from '../../etcd/versions.ts';
 import { isValidForHost } from '../../pki/hostname.ts';
+import { isRestore } from '../allowed.ts';
 import type { UnexpectedSource } from '../peer-sources.ts';
 import { listRefusedSources } from '../preflight/peer-source.ts';
 import { listRounds, listTurns, type Turn } from '../rounds.ts';
@@ -25,7 +26,7 @@ type Planned = Pick<Plan, 'actions' | 'removal'>;
 
 /** A cluster without a quorum has none to lose. An uninstall and a restore stop the cluster on purpose. */
 export function findHazard(cluster: ClusterView, { actions, removal }: Planned): Hazard | undefined {
-  if (actions.length === 0 || !cluster.serves || removal || cluster.input.allowed.newToken) return undefined;
+  if (actions.length === 0 || !cluster.serves || removal || isRestore(cluster.input)) return undefined;
   const refused = listRefusedSources(cluster);
   let members = buildModel(cluster);
   const staysSmall = listVoters(actions.reduce(applyAction, members)).length <= 2;

@@ -68,7 +68,7 @@ const addsNames: Owns = (edit) => {
 /** @param renews certificates past two thirds of their life, or all */
 export const createRenewal = (profileName: string, renews: 'due' | 'all'): Operation => ({
   owns: (edit) => isCertificateSetting(edit) || addsNames(edit),
-  allowed: { renews, skipsAbsent: true },
+  allowed: { renews },
   plan: { check },
   resume: formatOwnCommand(['certs', 'renew', profileName], { '--all': renews === 'all' }),
   // With --all, members that already have their signed certificates would get new requests.

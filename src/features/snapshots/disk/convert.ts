@@ -133,7 +133,7 @@ async function installEtcd(
     const installs = actions.filter(({ kind }) => INSTALLS.includes(kind));
     return installs.length > 0 ? { actions: installs, unfinished: true as const } : { actions };
   };
-  const allowed = { newToken: `${loaded.profile.name}-restore`, interrupts: true as const, takeOverCommand: command };
+  const allowed = { newToken: `${loaded.profile.name}-restore`, takeOverCommand: command };
   const isShown = ({ unfinished, findings }: Plan) =>
     unfinished || findings.some(({ severity }) => severity === 'stop');
   let isAccepted = true;

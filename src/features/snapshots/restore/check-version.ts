@@ -5,6 +5,7 @@ import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import { findNewestPatch } from '../../../etcd/release-table.ts';
 import { compareVersions } from '../../../etcd/versions.ts';
+import { SNAPSHOT_TOO_NEW } from '../../../plan/applied/needed-edits.ts';
 import { type Findings, stop, warn } from '../../../plan/finding.ts';
 import { adviseSystemUpgrade, toUpgradeTarget } from '../../../plan/upgrade-command.ts';
 import type { ClusterView } from '../../../plan/view.ts';
@@ -28,7 +29,7 @@ export function checkStorageVersion(cluster: ClusterView, needed: string | undef
     command,
   ];
   if (versions.some((version) => compareVersions(version, FIRST_TO_CHECK) >= 0))
-    return stop('snapshot-too-new', older, {
+    return stop(SNAPSHOT_TOO_NEW, older, {
       what,
       why: t`etcd refuses to start with data from a newer minor version.`,
       remedy,

@@ -53,7 +53,6 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
   allowed: {
     newToken: restore.token,
     undoesLimits: restore.limitsClients,
-    interrupts: true,
     takeOverCommand: restore.command,
   },
   hasOwnRecord: true,
