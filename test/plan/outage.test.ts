@@ -1,9 +1,10 @@
 /** Outages follow from a plan's actions and the running processes. The hosts are fakes. */
 import { describe, expect, it } from 'vitest';
-import { planStart } from '../../src/plan/host-actions.ts';
+import { buildFilesAction, planStart } from '../../src/plan/host-actions.ts';
 import { splitPlan } from '../../src/plan/losses.ts';
 import type { OperationPlan } from '../../src/plan/operation.ts';
 import { planCluster } from '../../src/plan/plan.ts';
+import { toRound } from '../../src/plan/rounds.ts';
 import { healthyWorld, stopMember, type World } from './fixtures.ts';
 
 /** An operation that declares nothing. */
@@ -50,6 +51,23 @@ describe('a plan', () => {
     const world = createSilentWorld();
     world.input.allowed = { newToken: 'new-token' };
     expect(listLosses(world)).toEqual(['restart-outage pi1,pi2,pi3']);
+  });
+
+  it.each([
+    ['has an outage if it stops', true, ['restart-outage pi1,pi2']],
+    ['has no outage if it does not stop', false, []],
+  ])('%s a majority for new files, and restarts the members only later', (_name, whileStopped, losses) => {
+    const operation: OperationPlan = {
+      replace(cluster) {
+        const majority = cluster.hosts.slice(0, 2);
+        const files = majority.flatMap((view) =>
+          buildFilesAction(view, { files: [], reasons: ['a test'], whileStopped }),
+        );
+        const restarts = majority.flatMap((view) => planStart(cluster, view, { restart: ['a test'] }));
+        return { findings: [], actions: [...files, ...toRound(2, restarts)] };
+      },
+    };
+    expect(listLosses(createSilentWorld(), operation)).toEqual(losses);
   });
 
   it('tells a cluster that does not answer from one that is stopped', () => {
