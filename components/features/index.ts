@@ -1,3 +1,5 @@
+/** The pages of all features, by their id. */
+
 import type { Pages } from '../feature.ts';
 import { alerts } from './alerts/index.tsx';
 import { certs } from './certs/index.tsx';

@@ -1,3 +1,5 @@
+/** Registers the page and the operation of alerts with the app. */
+
 import type { NotifyDestination } from '../../../src/profile/notify-services.ts';
 import type { Pages } from '../../feature.ts';
 import { NotifyPage } from './page.tsx';

@@ -13,7 +13,7 @@ import { MenuScreen } from '../../screens/menu-screen.tsx';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import { useLoaded } from '../../use-loaded.ts';
 import { useForm } from '../../widgets/form.ts';
-import { describeAlerts, describeBlank, FINISH_SETUP, findWrongField, listWays, type Way } from './services.ts';
+import { type Channel, describeAlerts, describeBlank, FINISH_SETUP, findWrongField, listChannels } from './services.ts';
 
 export function NotifyPage(props: OperationPageProps): ReactNode {
   const { name, services, last, onBack } = props;
@@ -24,37 +24,39 @@ export function NotifyPage(props: OperationPageProps): ReactNode {
   if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
   const [{ profile }, isUnfinished] = saved;
   const typed = last?.kind === 'notify' && last.to !== undefined ? { ...last, to: last.to } : undefined;
-  return <Ways {...props} present={profile.notify} isUnfinished={isUnfinished} typed={typed} />;
+  return <ChannelMenu {...props} present={profile.notify} isUnfinished={isUnfinished} typed={typed} />;
 }
 
-interface WaysProps extends OperationPageProps {
-  /** As the profile has it. */
+interface ChannelMenuProps extends OperationPageProps {
+  /** The destination in the profile. */
   present: NotifyDestination | undefined;
   /** The last setup failed or was interrupted. */
   isUnfinished: boolean;
-  /** Asked for before. */
+  /** What the user typed before a run that was declined or failed. */
   typed: NotifyDestination | undefined;
 }
 
-function Ways({ name, present, isUnfinished, typed, message, onOperate, onBack }: WaysProps): ReactNode {
+function ChannelMenu({ name, present, isUnfinished, typed, message, onOperate, onBack }: ChannelMenuProps): ReactNode {
   const { columns } = useWindowSize();
   const isBroken = isUnfinished && present !== undefined;
-  const [ways] = useState(() => listWays(name, typed ?? present));
-  const [chosen, setChosen] = useState<Way>();
+  const [channels] = useState(() => listChannels(name, typed ?? present));
+  const [chosenChannel, setChosenChannel] = useState<Channel>();
   const state = describeAlerts(present, isUnfinished);
-  const start = (way: NotifyDestination) => onOperate({ kind: 'notify', ...way });
-  if (chosen !== undefined)
-    return <WayForm name={name} way={chosen} onDone={start} onBack={() => setChosen(undefined)} />;
+  const start = (destination: NotifyDestination) => onOperate({ kind: 'notify', ...destination });
+  if (chosenChannel !== undefined)
+    return (
+      <ChannelForm name={name} channel={chosenChannel} onDone={start} onBack={() => setChosenChannel(undefined)} />
+    );
   return (
     <MenuScreen
       title={line(bold(name), dim(t`   alerts`))}
       head={[isBroken ? notice('warn', state, columns - 2) : paragraph(state, columns - 2, { indent: 1 }), BLANK]}
       entries={[
         ...(isBroken ? [{ ...FINISH_SETUP, run: () => onOperate({ kind: 'replay' }) }] : []),
-        ...ways.map((way) => ({
-          title: way.title,
-          detail: way.detail,
-          run: () => (way.fields.length === 0 ? start(way.build([])) : setChosen(way)),
+        ...channels.map((channel) => ({
+          title: channel.title,
+          detail: channel.detail,
+          run: () => (channel.fields.length === 0 ? start(channel.build([])) : setChosenChannel(channel)),
         })),
         ...(present === undefined
           ? []
@@ -73,36 +75,36 @@ function Ways({ name, present, isUnfinished, typed, message, onOperate, onBack }
   );
 }
 
-interface WayFormProps {
+interface ChannelFormProps {
   name: string;
-  way: Way;
-  onDone(way: NotifyDestination): void;
+  channel: Channel;
+  onDone(destination: NotifyDestination): void;
   onBack(): void;
 }
 
-function WayForm({ name, way, onDone, onBack }: WayFormProps): ReactNode {
+function ChannelForm({ name, channel, onDone, onBack }: ChannelFormProps): ReactNode {
   const { columns } = useWindowSize();
-  const [values, setValues] = useState(() => way.fields.map(({ value }) => value));
-  const [wrong, setWrong] = useState<string>();
+  const [values, setValues] = useState(() => channel.fields.map(({ value }) => value));
+  const [invalidLabel, setInvalidLabel] = useState<string>();
   const submit = () => {
     const typed = values.map((value) => value.trim());
-    const field = findWrongField(way, typed);
-    if (field === undefined) return onDone(way.build(typed));
-    setWrong(field.label);
-    form.setIndex(way.fields.indexOf(field));
+    const field = findWrongField(channel, typed);
+    if (field === undefined) return onDone(channel.build(typed));
+    setInvalidLabel(field.label);
+    form.setIndex(channel.fields.indexOf(field));
   };
   const form = useForm(
-    way.fields.map((field, index) => ({
+    channel.fields.map((field, index) => ({
       label: field.label,
       placeholder: describeBlank(field),
       value: values[index] ?? '',
-      ...(wrong === field.label && { warning: t`Expected format: ${field.example}` }),
+      ...(invalidLabel === field.label && { warning: t`Expected format: ${field.example}` }),
     })),
     {
       cells: columns,
       verb: t`show plan`,
       onChange: (index, text) => {
-        setWrong(undefined);
+        setInvalidLabel(undefined);
         setValues(values.with(index, text));
       },
       onEnd: submit,
@@ -111,8 +113,8 @@ function WayForm({ name, way, onDone, onBack }: WayFormProps): ReactNode {
   useBindings([{ keys: [KEYS.back], hint: t`back`, run: onBack }]);
   return (
     <Frame
-      title={line(bold(name), dim(`   ${way.title}`))}
-      body={[form.lines, BLANK, paragraph(way.about, columns - 2, { indent: 1, role: 'dim' })]}
+      title={line(bold(name), dim(`   ${channel.title}`))}
+      body={[form.lines, BLANK, paragraph(channel.about, columns - 2, { indent: 1, role: 'dim' })]}
       about={t`You will be asked for the password or token next. It is readable only by root on the hosts and by you on this computer.`}
     />
   );

@@ -1,4 +1,8 @@
-/** The services by which hosts write to their owner, and what has to be asked for each. Its secret is asked for when the run begins. */
+/**
+ * The channels through which the hosts can send alerts, each with the fields of its form. A password or token is asked
+ * for later, when the run begins.
+ */
+
 import { t } from '../../../src/base/language.ts';
 import {
   findService,
@@ -7,31 +11,31 @@ import {
   type NotifyService,
 } from '../../../src/profile/notify-services.ts';
 
-export interface WayField {
+export interface ChannelField {
   label: string;
   value: string;
   /** Absent for the login, which may stay blank. */
   example?: string;
 }
 
-export interface Way {
+export interface Channel {
   service: NotifyService;
   title: string;
   detail: string;
   /** What the user should know while the fields are filled in. */
   about: string;
-  fields: WayField[];
+  fields: ChannelField[];
   build(values: readonly string[]): NotifyDestination;
 }
 
-/** @param present shown in the fields of its service */
-export function listWays(cluster: string, present?: NotifyDestination): Way[] {
-  const known = present && findService(present.to);
-  const before = (service: NotifyService) => (known?.service === service ? known.parts : []);
-  const [ntfy, topic] = before('ntfy');
-  const [matrix, room] = before('matrix');
-  const [address] = before('mail');
-  const [program] = before('command');
+/** @param currentDestination shown in the fields of its service */
+export function listChannels(cluster: string, currentDestination?: NotifyDestination): Channel[] {
+  const savedService = currentDestination && findService(currentDestination.to);
+  const getSavedParts = (service: NotifyService) => (savedService?.service === service ? savedService.parts : []);
+  const [ntfy, topic] = getSavedParts('ntfy');
+  const [matrix, room] = getSavedParts('matrix');
+  const [address] = getSavedParts('mail');
+  const [program] = getSavedParts('command');
   return [
     {
       service: 'ntfy',
@@ -51,8 +55,8 @@ export function listWays(cluster: string, present?: NotifyDestination): Way[] {
       about: t`Without a login, the server must accept unauthenticated mail from the hosts. Many providers require an app password.`,
       fields: [
         { label: t`To`, value: address ?? '', example: 'you@example.org' },
-        { label: t`Mail server`, value: present?.server ?? '', example: 'smtps://smtp.example.org' },
-        { label: t`Login`, value: present?.login ?? '' },
+        { label: t`Mail server`, value: currentDestination?.server ?? '', example: 'smtps://smtp.example.org' },
+        { label: t`Login`, value: currentDestination?.login ?? '' },
       ],
       build: ([to = '', server = '', login = '']) => ({
         to: `mail:${to}`,
@@ -90,31 +94,32 @@ export function listWays(cluster: string, present?: NotifyDestination): Way[] {
   ];
 }
 
-export const describeBlank = ({ example }: WayField): string =>
+export const describeBlank = ({ example }: ChannelField): string =>
   example === undefined ? t`leave blank if not required` : t`e.g. ${example}`;
 
 const trimEnd = (url: string): string => url.replace(/\/+$/, '');
 
-/** Of a topic that everybody could read who knows its name. */
+/** A random suffix for an ntfy topic, because anyone who knows a topic's name can read it. */
 const createSuffix = (): string => crypto.randomUUID().replaceAll('-', '').slice(0, 12);
 
-/** @returns the first field that cannot be right, and an example for it */
-export function findWrongField({ fields, build }: Way, values: readonly string[]): WayField | undefined {
+/** @returns the first field with an invalid value; undefined if all are valid */
+export function findWrongField({ fields, build }: Channel, values: readonly string[]): ChannelField | undefined {
   const { to, server } = build(values);
   if (server !== undefined && !isMailServer(server)) return fields[1];
   if (findService(to) !== undefined) return undefined;
-  // Each value with the examples of the others.
-  const isRight = (index: number) =>
+  // To find the invalid field, each value is tested together with the example values of the other fields.
+  const isValidField = (index: number) =>
     findService(build(fields.map(({ example = '' }, at) => (at === index ? (values[at] ?? '') : example))).to);
-  return fields.find((_, index) => !isRight(index)) ?? fields[0];
+  return fields.find((_, index) => !isValidField(index)) ?? fields[0];
 }
 
 /** The profile names the service from the moment the plan is accepted, even if the setup then fails. */
-export function describeAlerts(present: NotifyDestination | undefined, isUnfinished: boolean): string {
-  if (present === undefined) return t`The hosts monitor each other and alert you when the cluster needs attention.`;
+export function describeAlerts(currentDestination: NotifyDestination | undefined, isUnfinished: boolean): string {
+  if (currentDestination === undefined)
+    return t`The hosts monitor each other and alert you when the cluster needs attention.`;
   return isUnfinished
-    ? t`Alerts to ${present.to} are not working yet: their setup did not finish.`
-    : t`Alerts are sent to ${present.to}.`;
+    ? t`Alerts to ${currentDestination.to} are not working yet: their setup did not finish.`
+    : t`Alerts are sent to ${currentDestination.to}.`;
 }
 
 export const FINISH_SETUP = { title: t`Finish setup`, detail: t`try again with the same service` };

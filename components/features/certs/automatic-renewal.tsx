@@ -1,4 +1,5 @@
-/** Who renews the certificates of a cluster while its owner does something else. */
+/** The page that turns automatic renewal on or off: a timer on this computer, or, with Vault, on the hosts. */
+
 import { type ReactNode, useState } from 'react';
 import { asWizardError } from '../../../src/base/errors.ts';
 import { t } from '../../../src/base/language.ts';
@@ -28,9 +29,11 @@ export function AutomaticRenewal({ name, services, onChange, onRemind, onBack }:
   };
   const { keys, bindings } = useCommandKeys(result);
   useBindings(bindings);
-  const isOn = vault?.renewOnHosts === true;
-  const setOnHosts = ({ ca, ...file }: ProfileFile): ProfileFile =>
-    ca?.vault === undefined ? { ...file, ca } : { ...file, ca: { ...ca, vault: { ...ca.vault, renewOnHosts: !isOn } } };
+  const renewsOnHosts = vault?.renewOnHosts === true;
+  const toggleOnHosts = ({ ca, ...file }: ProfileFile): ProfileFile =>
+    ca?.vault === undefined
+      ? { ...file, ca }
+      : { ...file, ca: { ...ca, vault: { ...ca.vault, renewOnHosts: !renewsOnHosts } } };
   return (
     <MenuScreen
       title={line(bold(name), dim(t`   automatic renewal`))}
@@ -49,9 +52,9 @@ export function AutomaticRenewal({ name, services, onChange, onRemind, onBack }:
           ? []
           : [
               {
-                title: isOn ? t`Disable on the hosts` : t`Enable on the hosts`,
+                title: renewsOnHosts ? t`Disable on the hosts` : t`Enable on the hosts`,
                 detail: t`each uses its own Vault login; shows the plan first`,
-                run: () => onChange(setOnHosts),
+                run: () => onChange(toggleOnHosts),
               },
             ]),
         { title: t`Remind me instead`, detail: t`create a calendar reminder`, run: onRemind },

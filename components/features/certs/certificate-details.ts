@@ -1,3 +1,5 @@
+/** Renders one certificate as labeled rows: subject, names, issuer, key, fingerprint and dates. */
+
 import { formatDaysLeft, formatList } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
 import { countDaysLeft, getValidity, isExpiryNear, isShortLived } from '../../../src/pki/expiry.ts';
@@ -53,13 +55,13 @@ function renderDaysLeft(info: CertificateInfo, now: number) {
 
 /** Formatted like openssl if that fits, otherwise without colons, so that it can be copied from one line. */
 function renderFingerprint(fingerprint: string, cells: number): Line[] {
-  const colons = fingerprint.replace(/^SHA256:/, '');
+  const withColons = fingerprint.replace(/^SHA256:/, '');
   const room = cells - INDENT - LABEL;
-  const bare = colons.replaceAll(':', '');
-  const shown = [colons, bare].find((each) => each.length <= room);
-  if (shown !== undefined) return [line(' '.repeat(INDENT), fitWidth(dim('SHA-256'), LABEL), shown)];
-  const half = Math.ceil(bare.length / 2);
-  return [bare.slice(0, half), bare.slice(half)].map((part, row) =>
+  const withoutColons = withColons.replaceAll(':', '');
+  const fittingForm = [withColons, withoutColons].find((each) => each.length <= room);
+  if (fittingForm !== undefined) return [line(' '.repeat(INDENT), fitWidth(dim('SHA-256'), LABEL), fittingForm)];
+  const half = Math.ceil(withoutColons.length / 2);
+  return [withoutColons.slice(0, half), withoutColons.slice(half)].map((part, row) =>
     line(' '.repeat(INDENT), fitWidth(dim(row === 0 ? 'SHA-256' : ''), LABEL), part),
   );
 }

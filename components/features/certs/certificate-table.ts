@@ -1,3 +1,5 @@
+/** Renders the certificates page: the table, where its data comes from, its warnings, and the details of one row. */
+
 import { formatCertificate, getClientName } from '../../../src/base/certificate-name.ts';
 import { formatDays, formatDaysLeft, formatRelativeTime } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
@@ -23,14 +25,14 @@ import type { CertificateFacts } from '../../services.ts';
 import { type Cell, type Column, renderTable } from '../../widgets/table.ts';
 import { renderCertificate } from './certificate-details.ts';
 
-const WORST: readonly ExpiryRow['state'][] = ['expired', 'unreadable', 'missing', 'due', 'fine'];
+const STATES_WORST_FIRST: readonly ExpiryRow['state'][] = ['expired', 'unreadable', 'missing', 'due', 'fine'];
 
 /** This machine has no record, and the host was not checked, so its state is unknown. */
 const isUnknown = ({ state, recorded }: ExpiryRow): boolean => state === 'missing' && recorded === true;
 
 /** Problems first, then by expiry date. */
 export function sortWorstFirst(rows: readonly ExpiryRow[]): ExpiryRow[] {
-  const rank = (row: ExpiryRow) => (isUnknown(row) ? WORST.length : WORST.indexOf(row.state));
+  const rank = (row: ExpiryRow) => (isUnknown(row) ? STATES_WORST_FIRST.length : STATES_WORST_FIRST.indexOf(row.state));
   return rows.toSorted(
     (a, b) =>
       rank(a) - rank(b) || (a.daysLeft ?? Number.POSITIVE_INFINITY) - (b.daysLeft ?? Number.POSITIVE_INFINITY) || 0,
@@ -105,19 +107,14 @@ export function renderCertificateTable(
 }
 
 /** Describes whether the table shows records or the state on the hosts. */
-export function renderSource({ inspectedAt, rows, failed }: CertificateFacts): Line {
+export const renderSource = (facts: CertificateFacts): Line => line(' ', dim(describeSource(facts)));
+
+function describeSource({ inspectedAt, rows, failed }: CertificateFacts): string {
   const hosts = new Set(rows.flatMap(({ host }) => (host === 'controller' ? [] : host)));
-  const put = t`as installed from this computer`;
-  return line(
-    ' ',
-    dim(
-      inspectedAt === undefined
-        ? t`${put}; press r to check the hosts`
-        : failed.length === hosts.size
-          ? t`${put}; no host could be checked`
-          : t`as found on the hosts ${formatRelativeTime(inspectedAt, Date.now())}`,
-    ),
-  );
+  const fromRecords = t`as installed from this computer`;
+  if (inspectedAt === undefined) return t`${fromRecords}; press r to check the hosts`;
+  if (failed.length === hosts.size) return t`${fromRecords}; no host could be checked`;
+  return t`as found on the hosts ${formatRelativeTime(inspectedAt, Date.now())}`;
 }
 
 /** The most important warning comes first. */
@@ -130,47 +127,57 @@ export function renderWarnings(
   const leaves = rows.filter((row) => !isCa(row) && !isUnknown(row));
   const count = (...states: ExpiryRow['state'][]) => leaves.filter(({ state }) => states.includes(state)).length;
   const [expired, due] = [count('expired'), count('due')];
-  const old = [expired > 0 && t`${expired} expired`, due > 0 && t`${due} due`].filter(Boolean).join(', ');
+  const renewalCounts = [expired > 0 && t`${expired} expired`, due > 0 && t`${due} due`].filter(Boolean).join(', ');
   const isNew = rows.every(({ state }) => state === 'missing');
-  const say = (severity: 'bad' | 'warn', text: string) => notice(severity, text, cells - 2);
+  const caWarning = rotation === undefined ? describeCaExpiry(rows.filter(isCa)) : t`${rotation} Press n to continue.`;
+  const renderNotice = (severity: 'bad' | 'warn', text: string) => notice(severity, text, cells - 2);
   return [
     failed[0] !== undefined &&
-      say(
+      renderNotice(
         'warn',
         t`${failed.map(({ host }) => host).join(', ')} could not be checked, so the table shows what was last installed. ${failed[0].what}`,
       ),
-    old !== '' &&
-      say(expired > 0 ? 'bad' : 'warn', t`${old}: press w to renew, one member at a time. The cluster stays up.`),
+    renewalCounts !== '' &&
+      renderNotice(
+        expired > 0 ? 'bad' : 'warn',
+        t`${renewalCounts}: press w to renew, one member at a time. The cluster stays up.`,
+      ),
     isNew &&
-      say(
+      renderNotice(
         'warn',
         t`Nothing has been installed from this computer yet. Choose Apply settings in the cluster’s menu to set it up.`,
       ),
     !isNew &&
       count('missing', 'unreadable') > 0 &&
-      say('bad', t`To replace missing or unreadable certificates, choose Apply settings in the cluster’s menu.`),
-    rotation !== undefined
-      ? say('warn', t`${rotation} Press n to continue.`)
-      : rows.some((row) => isCa(row) && (row.state === 'due' || row.state === 'expired')) &&
-        say(
-          'warn',
-          rows.some((row) => isCa(row) && row.state === 'expired')
-            ? t`A CA has expired, and so has everything it signed. Press n to replace it.`
-            : t`A CA expires soon, along with everything it signed. Press n to replace it.`,
-        ),
+      renderNotice(
+        'bad',
+        t`To replace missing or unreadable certificates, choose Apply settings in the cluster’s menu.`,
+      ),
+    caWarning !== undefined && renderNotice('warn', caWarning),
     pendingRequests !== undefined && [
-      say('warn', t`${pendingRequests}. Press g to import the signed certificates. To list the requests:`),
+      renderNotice('warn', t`${pendingRequests}. Press g to import the signed certificates. To list the requests:`),
       renderStep(`etcd-wizard certs requests ${name}`, cells, 3),
     ],
   ];
 }
 
+function describeCaExpiry(cas: readonly ExpiryRow[]): string | undefined {
+  if (cas.some(({ state }) => state === 'expired'))
+    return t`A CA has expired, and so has everything it signed. Press n to replace it.`;
+  if (cas.some(({ state }) => state === 'due'))
+    return t`A CA expires soon, along with everything it signed. Press n to replace it.`;
+  return undefined;
+}
+
+function explainMissingDetails(row: ExpiryRow): string {
+  if (isUnknown(row))
+    return t`This computer has no record of it: it was installed from another computer or not at all. Press r to check the hosts.`;
+  if (row.state === 'missing')
+    return t`The file does not exist. To create it, choose Apply settings in the cluster’s menu.`;
+  return t`The file is not a readable certificate. To replace it, choose Apply settings in the cluster’s menu.`;
+}
+
 export function renderCertificateDetail(row: ExpiryRow, cells: number, now: number): Rows {
-  const why = isUnknown(row)
-    ? t`This computer has no record of it: it was installed from another computer or not at all. Press r to check the hosts.`
-    : row.state === 'missing'
-      ? t`The file does not exist. To create it, choose Apply settings in the cluster’s menu.`
-      : t`The file is not a readable certificate. To replace it, choose Apply settings in the cluster’s menu.`;
   return [
     line(
       '   ',
@@ -179,6 +186,8 @@ export function renderCertificateDetail(row: ExpiryRow, cells: number, now: numb
     ),
     line('   ', dim(t`for `), getPurpose(row)),
     BLANK,
-    row.info === undefined ? paragraph(why, cells - 2, { indent: 3 }) : renderCertificate(row.info, cells, now),
+    row.info === undefined
+      ? paragraph(explainMissingDetails(row), cells - 2, { indent: 3 })
+      : renderCertificate(row.info, cells, now),
   ];
 }

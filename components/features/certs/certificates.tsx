@@ -95,8 +95,8 @@ export function Certificates(props: CertificatesProps): ReactNode {
 
 /** Shows the records of this machine at once. Hosts are checked on request; leaving the screen cancels that. */
 function useCertificates(name: string, services: AppServices, prompts: PromptQueue) {
-  /** Checks of the hosts so far. */
-  const [checks, setChecks] = useState(0);
+  /** How often the user has asked to check the hosts. Each increase loads them again. */
+  const [checkCount, setCheckCount] = useState(0);
   const [stop] = useState(() => new AbortController());
   useEffect(
     () => () => {
@@ -105,22 +105,23 @@ function useCertificates(name: string, services: AppServices, prompts: PromptQue
     },
     [stop, prompts],
   );
-  const [imports, setImports] = useState(0);
-  const recorded = useLoaded(() => services.listCertificates(name), String(imports));
-  const found = useLoaded(async () => {
-    if (checks === 0) return undefined;
+  const [importCount, setImportCount] = useState(0);
+  const fromRecords = useLoaded(() => services.listCertificates(name), String(importCount));
+  const fromHosts = useLoaded(async () => {
+    if (checkCount === 0) return undefined;
     return services.listCertificates(name, { interaction: prompts.interaction, signal: stop.signal });
-  }, String(checks));
+  }, String(checkCount));
   return {
-    facts: found.value ?? recorded.value,
-    error: found.error ?? recorded.error,
-    isInspecting: checks > 0 && found.value === undefined && found.error === undefined,
-    inspect: () => setChecks(checks + 1),
-    reload: () => (checks > 0 ? setChecks(checks + 1) : setImports(imports + 1)),
+    facts: fromHosts.value ?? fromRecords.value,
+    error: fromHosts.error ?? fromRecords.error,
+    isInspecting: checkCount > 0 && fromHosts.value === undefined && fromHosts.error === undefined,
+    inspect: () => setCheckCount(checkCount + 1),
+    reload: () => (checkCount > 0 ? setCheckCount(checkCount + 1) : setImportCount(importCount + 1)),
   };
 }
 
 interface ListProps extends CertificatesProps, ReturnType<typeof useCertificates> {
+  /** The row that is selected at first. */
   first?: ExpiryRow;
   onView(view: View): void;
 }
@@ -144,10 +145,10 @@ function List({
   useTicker(60_000);
   const errorRows = useInlineError(error, columns);
   const rows = facts === undefined ? [] : sortWorstFirst(facts.rows);
-  const before = rows.findIndex((row) => row.host === first?.host && row.certificate === first.certificate);
+  const initialIndex = rows.findIndex((row) => row.host === first?.host && row.certificate === first.certificate);
   const [index] = useSelect({
     count: rows.length,
-    initial: Math.max(0, before),
+    initial: Math.max(0, initialIndex),
     verb: t`details`,
     onChoose: (at) => onView({ at: 'detail', row: rows[at] }),
   });
@@ -208,16 +209,12 @@ function List({
     },
     { keys: [KEYS.back, 'q'], hint: t`back`, run: onBack },
   ]);
-  const head = isInspecting
-    ? line(' ', dim(t`${spinner} checking the hosts over SSH…`))
-    : facts === undefined
-      ? line(' ', dim(error === undefined ? t`${spinner} reading local records` : ''))
-      : renderSource(facts);
+
   const warnings = facts === undefined ? [] : flatten(renderWarnings(name, facts, columns));
   return (
     <Frame
       title={line(bold(name), dim(t`   certificates`))}
-      head={head}
+      head={renderStatus({ facts, error, isInspecting })}
       body={[
         facts !== undefined && renderCertificateTable(name, rows, index, columns),
         error !== undefined && [BLANK, errorRows],
@@ -227,6 +224,12 @@ function List({
       about={t`All of the cluster’s certificates, most urgent first. Each host has one for serving clients, one for its peers and one for its own client tools, all signed by the CAs. Members are renewed one at a time, so the cluster stays up. A certificate is due for renewal two-thirds of the way through its lifetime.`}
     />
   );
+}
+
+function renderStatus({ facts, error, isInspecting }: Pick<ListProps, 'facts' | 'error' | 'isInspecting'>) {
+  if (isInspecting) return line(' ', dim(t`${spinner} checking the hosts over SSH…`));
+  if (facts !== undefined) return renderSource(facts);
+  return line(' ', dim(error === undefined ? t`${spinner} reading local records` : ''));
 }
 
 interface DetailProps {

@@ -1,3 +1,8 @@
+/**
+ * Saves a client's certificate, key and CA to a folder. If the profile has several clients, it asks which; `first` is
+ * preselected.
+ */
+
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { bold, line } from '../../lines.ts';

@@ -1,3 +1,5 @@
+/** Registers the certificates page and its operations with the app. */
+
 import type { Pages } from '../../feature.ts';
 import { Certificates } from './certificates.tsx';
 
@@ -5,7 +7,7 @@ declare module '../../operations.ts' {
   interface Operations {
     /** Shows the plan of each phase, until one is declined. The options are `--lost` and `--to self-signed`. */
     'rotate-ca': { isLost?: boolean; toSelfSigned?: boolean };
-    /** All certificates that the client has had. */
+    /** Revokes all certificates that the client has had. */
     revoke: { client: string };
   }
 }

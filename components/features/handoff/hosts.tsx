@@ -46,23 +46,24 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
   const { name, services, profile, program, initial, message, onOperate, onShowSettings, onBack } = props;
   const { columns } = useWindowSize();
   const members = profile.hosts.map((host) => host.name);
-  const saved = listConsumerHosts(profile, program).map(
+  const savedHosts = listConsumerHosts(profile, program).map(
     (host) => profile.hosts.find(({ address }) => address === host.address)?.name ?? host.name,
   );
-  const [selected, select] = useState(() => {
+  const [selected, setSelected] = useState(() => {
     if (initial !== undefined) return splitHosts(initial);
     // PostgreSQL and Prometheus rarely run on every member.
-    return saved.length > 0 || program === 'patroni' || program === 'prometheus' ? saved : members;
+    return savedHosts.length > 0 || program === 'patroni' || program === 'prometheus' ? savedHosts : members;
   });
-  const [hosts, setHosts] = useState(unique([...members, ...saved, ...selected]));
+  const [hosts, setHosts] = useState(unique([...members, ...savedHosts, ...selected]));
   const [field, setField] = useState<'host' | 'endpoint'>();
   const isConnected = listConnected(profile).some(({ kind }) => kind === program);
-  const dropped = saved.filter((host) => !selected.includes(host));
+  const deselectedHosts = savedHosts.filter((host) => !selected.includes(host));
   const connect = { kind: 'connect', program, hosts: selected.join(',') } as const;
-  // With new hosts as well, connecting comes first. Its result says how to disconnect the others.
-  const disconnects = dropped.length > 0 && selected.every((host) => saved.includes(host));
-  const canContinue = selected.length > 0 || saved.length > 0;
-  const toggle = (host = '') => select(hosts.filter((each) => selected.includes(each) !== (each === host)));
+  // Enter disconnects only if hosts were deselected and none added. Otherwise it connects, and the result says how to
+  // disconnect the others.
+  const disconnects = deselectedHosts.length > 0 && selected.every((host) => savedHosts.includes(host));
+  const canContinue = selected.length > 0 || savedHosts.length > 0;
+  const toggle = (host = '') => setSelected(hosts.filter((each) => selected.includes(each) !== (each === host)));
   const [index, setIndex] = useSelect({
     count: hosts.length,
     active: field === undefined,
@@ -71,7 +72,7 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
       return canContinue ? t`show plan` : undefined;
     },
     onChoose() {
-      if (disconnects) onOperate({ kind: 'disconnect', program, hosts: dropped.join(',') });
+      if (disconnects) onOperate({ kind: 'disconnect', program, hosts: deselectedHosts.join(',') });
       else if (program === 'kubeadm') setField('endpoint');
       else onOperate(connect);
     },
@@ -80,7 +81,7 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
     [
       { keys: [' '], hint: t`select`, run: () => toggle(hosts[index]) },
       { keys: ['a'], hint: t`add host`, help: t`add a host that is not a member`, run: () => setField('host') },
-      saved.length > 0 && {
+      savedHosts.length > 0 && {
         keys: ['x'],
         hint: t`disconnect all`,
         help: t`move a client’s files aside on its hosts`,
@@ -101,22 +102,22 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
   const add = async (typed: string) => {
     await services.checkOperation(name, { kind: 'connect', program, hosts: typed });
     setHosts(unique([...hosts, ...splitHosts(typed)]));
-    select(unique([...selected, ...splitHosts(typed)]));
+    setSelected(unique([...selected, ...splitHosts(typed)]));
     setIndex(hosts.length);
     setField(undefined);
   };
-  const common = { title, onCancel: () => setField(undefined) };
+  const fieldProps = { title, onCancel: () => setField(undefined) };
   if (field === 'host')
     return (
       <AddressField
-        {...common}
+        {...fieldProps}
         label={t`Host: `}
         verb={t`add host`}
         placeholder={t`e.g. ${'pi@10.0.11.4'}`}
         onAccept={add}
       />
     );
-  if (field === 'endpoint') return <EndpointField {...props} {...common} operation={connect} />;
+  if (field === 'endpoint') return <EndpointField {...props} {...fieldProps} operation={connect} />;
   const nameCells = Math.max(...hosts.map(width)) + 3;
   const about = t`Installs a client’s certificate and settings on its hosts, and keeps them up to date. Nothing changes until you review the plan.`;
   return (
@@ -130,7 +131,7 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
           selected.includes(host) ? ok('[x] ') : '[ ] ',
           fitWidth(host, nameCells),
           dim(profile.hosts[row] ? `${profile.hosts[row].address}   ` : ''),
-          isConnected && saved.includes(host) && ok(t`● connected`),
+          isConnected && savedHosts.includes(host) && ok(t`● connected`),
         ),
       )}
       tail={[BLANK, paragraph(about, columns - 2, { indent: 1, role: 'dim' })]}

@@ -1,3 +1,5 @@
+/** Registers the page and the operations that connect clients with the app. */
+
 import type { ClientKind } from '../../../src/profile/consumers.ts';
 import type { Pages } from '../../feature.ts';
 import { Handoffs } from './page.tsx';

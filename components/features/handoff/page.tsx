@@ -25,23 +25,23 @@ import { FILE_EXTENSIONS, FORMAT_DESCRIPTIONS, HANDOFF_TARGETS, type HandoffTarg
 
 export function Handoffs(props: PageProps): ReactNode {
   const { name, services, last, message, onOperate, onAction, onBack } = props;
-  const before = last?.kind === 'connect' ? last : undefined;
-  const [chosen, setChosen] = useState(
+  const lastConnect = last?.kind === 'connect' ? last : undefined;
+  const [chosenIndex, setChosenIndex] = useState(
     Math.max(
       0,
-      HANDOFF_TARGETS.findIndex(({ kind }) => kind === before?.program),
+      HANDOFF_TARGETS.findIndex(({ kind }) => kind === lastConnect?.program),
     ),
   );
-  const [view, setView] = useState<'list' | 'hosts' | 'text' | 'other' | 'limited'>(before ? 'hosts' : 'list');
+  const [view, setView] = useState<'list' | 'hosts' | 'text' | 'other' | 'limited'>(lastConnect ? 'hosts' : 'list');
   const profile = useLoaded(() => services.loadProfile(name)).value?.profile;
-  const consumer = HANDOFF_TARGETS[chosen];
+  const consumer = HANDOFF_TARGETS[chosenIndex];
   const clients = HANDOFF_TARGETS.filter(({ kind }) => kind !== 'dns');
   const open = (index: number) => {
-    setChosen(index);
+    setChosenIndex(index);
     setView('hosts');
   };
   const openOther = (form: 'other' | 'limited') => {
-    setChosen(clients.length);
+    setChosenIndex(clients.length);
     setView(form);
   };
   useBindings(
@@ -57,7 +57,7 @@ export function Handoffs(props: PageProps): ReactNode {
       <ClientHosts
         {...{ name, services, message, onOperate }}
         program={consumer.kind}
-        initial={before?.program === consumer.kind ? before.hosts : undefined}
+        initial={lastConnect?.program === consumer.kind ? lastConnect.hosts : undefined}
         onShowSettings={() => setView('text')}
         onBack={() => setView('list')}
       />
@@ -85,7 +85,7 @@ export function Handoffs(props: PageProps): ReactNode {
           run: () => openOther('other'),
         },
       ]}
-      initial={chosen}
+      initial={chosenIndex}
       about={t`Installs a client’s certificate and settings on its hosts, and keeps them up to date. Nothing changes until you review the plan.`}
       onBack={onBack}
     />
@@ -102,16 +102,16 @@ type HandoffTextProps = ClusterPageProps & Pick<PageProps, 'onAction'> & { consu
 function HandoffText({ name, services, consumer, onAction, onBack }: HandoffTextProps): ReactNode {
   const { columns } = useWindowSize();
   const { kind, formats, title, installs } = consumer;
-  const [at, setAt] = useState(0);
+  const [formatIndex, setFormatIndex] = useState(0);
   const [saving, setSaving] = useState(false);
-  const format = formats[at % formats.length] ?? '';
+  const format = formats[formatIndex % formats.length] ?? '';
   // Shows the text at once, and again after testing its files on the members.
   const render = (check: boolean) => () => services.renderHandoff(name, kind, format, check);
-  const plain = useLoaded(render(false), format);
-  const checked = useLoaded(render(kind !== 'dns'), format);
-  const text = checked.value ?? plain.value;
-  const error = plain.error ?? checked.error;
-  const isLoading = checked.value === undefined && error === undefined;
+  const untestedText = useLoaded(render(false), format);
+  const testedText = useLoaded(render(kind !== 'dns'), format);
+  const text = testedText.value ?? untestedText.value;
+  const error = untestedText.error ?? testedText.error;
+  const isLoading = testedText.value === undefined && error === undefined;
   const errorRows = useInlineError(error, columns);
   if (saving && text !== undefined)
     return (
@@ -126,18 +126,18 @@ function HandoffText({ name, services, consumer, onAction, onBack }: HandoffText
       />
     );
   const command = nameProgram(`etcd-wizard handoff ${kind} ${name} --format ${format}`);
-  // Most users need this line alone.
-  const use = text?.notes.find((note) => note.includes('eval "$('))?.trim();
-  const others = formats.length > 1;
+  // The line that sets up etcdctl in a shell is shown at the top, because most users need nothing else.
+  const evalCommand = text?.notes.find((note) => note.includes('eval "$('))?.trim();
+  const hasOtherFormats = formats.length > 1;
   return (
     <TextPage
       title={line(bold(name), dim(t`   settings for `), bold(title))}
       head={[
         text?.warning && notice('warn', text.warning.text, columns - 2),
-        others && renderFormats(kind, formats, format, columns),
-        use === undefined
+        hasOtherFormats && renderFormats(kind, formats, format, columns),
+        evalCommand === undefined
           ? line(' ', width(command) + 12 <= columns && dim(t`command: `), command)
-          : [line(' ', t`Run this in a shell to set up etcdctl:`), line('  ', use)],
+          : [line(' ', t`Run this in a shell to set up etcdctl:`), line('  ', evalCommand)],
         BLANK,
       ]}
       body={[
@@ -166,14 +166,14 @@ function HandoffText({ name, services, consumer, onAction, onBack }: HandoffText
       ]}
       keys={[
         text?.warning?.isUpgradable && { keys: [UPGRADE_KEY], hint: t`upgrade`, run: () => onAction('upgrade') },
-        others && [
+        hasOtherFormats && [
           {
             keys: ['tab'],
             hint: t`next format`,
             help: t`switch to the format for another version or location`,
-            run: () => setAt((at + 1) % formats.length),
+            run: () => setFormatIndex((formatIndex + 1) % formats.length),
           },
-          { keys: ['shift-tab'], run: () => setAt((at + formats.length - 1) % formats.length) },
+          { keys: ['shift-tab'], run: () => setFormatIndex((formatIndex + formats.length - 1) % formats.length) },
         ],
         text !== undefined &&
           text.content !== '' && {

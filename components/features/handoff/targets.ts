@@ -95,7 +95,7 @@ export const FILE_EXTENSIONS: Record<string, string> = {
   bind: 'zone',
 };
 
-/** For a program that has no hand-off of its own. */
+/** The request for a certificate for any other program than those in `HANDOFF_TARGETS`. */
 export interface ProgramRequest {
   client: string;
   /** Limits it to these keys. */
@@ -114,10 +114,10 @@ export function hasOtherRights(clients: Clients, { client, prefix }: ProgramRequ
   return known !== undefined && Boolean(prefix) && !known.access?.some((each) => each.prefix === prefix);
 }
 
-/** What Enter takes when a program's key prefix is asked for. */
+/** The default key prefix of a program. */
 export const proposePrefix = (client: string): string => `/${client}/`;
 
-/** What Enter takes as a program's name: one that works with the proposed prefix. */
+/** The default name of a program: the first that does not clash with an existing client's rights. */
 export function proposeClient(clients: Clients, isLimited: boolean): string {
   let client = 'my-app';
   for (let next = 2; isLimited && hasOtherRights(clients, { client, prefix: proposePrefix(client) }); next++)

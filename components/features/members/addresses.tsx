@@ -14,9 +14,9 @@ import type { MemberEdit } from './form.tsx';
 
 interface AddressFormProps {
   profile: Profile;
-  /** The one that has moved; absent: Enter goes through all hosts. */
+  /** The member whose host has moved. If absent, Enter goes through all hosts. */
   member?: string | undefined;
-  /** Filled in, by member name. */
+  /** The addresses that are filled in at first, by member name. */
   known?: Record<string, string> | undefined;
   onDone(edit: MemberEdit): void;
   onCancel(): void;
@@ -39,14 +39,14 @@ export const listChanged = ({ hosts }: Profile, typed: Record<string, string>): 
 
 function findProblem(profile: Profile, typed: Record<string, string>): { at?: number; text: string } | undefined {
   const { hosts } = profile;
-  const changed = new Map(listChanged(profile, typed));
-  if (changed.size === 0) return { text: t`Type at least one new address.` };
-  const addresses = hosts.map(({ name, address }) => parseAddress(changed.get(name) ?? address));
+  const changedAddresses = new Map(listChanged(profile, typed));
+  if (changedAddresses.size === 0) return { text: t`Type at least one new address.` };
+  const addresses = hosts.map(({ name, address }) => parseAddress(changedAddresses.get(name) ?? address));
   if (addresses.includes(undefined))
     return { at: addresses.indexOf(undefined), text: t`Type an IP address, such as 10.0.11.4.` };
   for (const [index, { name }] of hosts.entries()) {
     const at = addresses.findIndex((each, other) => other !== index && each === addresses[index]);
-    if (changed.has(name) && at >= 0)
+    if (changedAddresses.has(name) && at >= 0)
       return { at, text: t`${name} and ${hosts[at]?.name} have the same address ${addresses[index]}.` };
   }
   return undefined;
@@ -96,8 +96,8 @@ export function AddressForm({ profile, member, known = {}, onDone, onCancel }: A
     if (at === index) return line(' ❯ ', bold(label), field(columns - width - 7));
     return line('   ', label, typed[name] || dim(t`unchanged`));
   });
-  const room = Math.max(3, rows - OTHER_ROWS);
-  const first = Math.max(0, index + 1 - room);
+  const visibleRows = Math.max(3, rows - OTHER_ROWS);
+  const firstRow = Math.max(0, index + 1 - visibleRows);
   return (
     <Frame
       title={line(bold(profile.name), dim(t`   new addresses`))}
@@ -108,7 +108,7 @@ export function AddressForm({ profile, member, known = {}, onDone, onCancel }: A
           { indent: 1 },
         ),
         BLANK,
-        lines.slice(first, first + room),
+        lines.slice(firstRow, firstRow + visibleRows),
         problem !== undefined && [BLANK, notice('warn', problem, columns - 2)],
       ]}
       about={t`Each host is recognized by its SSH host key, so mixed-up addresses do no harm. Nothing changes until you review the plan.`}

@@ -1,4 +1,4 @@
-/** Asks where a member’s host is: of a new one, or of a replacement. */
+/** The form that asks for the host of a new member, or of a member's replacement. */
 
 import { type ReactNode, useEffect, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
@@ -41,7 +41,7 @@ export interface MemberEdit {
 
 export interface MemberFormProps extends Pick<HostnameLookupProps, 'services' | 'prompts'> {
   profile: Profile;
-  /** The member that is replaced; absent: one more joins. */
+  /** The member that is replaced. If absent, members are added. */
   member?: string;
   onDone(edit: MemberEdit): void;
   onCancel(): void;
@@ -49,16 +49,16 @@ export interface MemberFormProps extends Pick<HostnameLookupProps, 'services' | 
 
 export function MemberForm({ profile, member, services, prompts, onDone, onCancel }: MemberFormProps): ReactNode {
   const { columns } = useWindowSize();
-  const former = profile.hosts.find(({ name }) => name === member);
-  const others = profile.hosts.filter((host) => host !== former);
+  const replacedHost = profile.hosts.find(({ name }) => name === member);
+  const others = profile.hosts.filter((host) => host !== replacedHost);
   const [text, setText] = useState(() => {
-    if (former === undefined) return '';
-    return formatHost({ ...former, zone: undefined });
+    if (replacedHost === undefined) return '';
+    return formatHost({ ...replacedHost, zone: undefined });
   });
   const [problem, setProblem] = useState<string>();
-  /** While their names are read from the hosts. */
-  const [typed, setTyped] = useState<HostAnswer[]>([]);
-  const unnamed = typed.find(({ isUnnamed }) => isUnnamed);
+  /** The typed hosts, kept while the names of unnamed ones are read over SSH. */
+  const [pendingHosts, setPendingHosts] = useState<HostAnswer[]>([]);
+  const unnamedHost = pendingHosts.find(({ isUnnamed }) => isUnnamed);
   const [isReading, setReading] = useState(false);
   const change = (next: string) => {
     setReading(false);
@@ -81,27 +81,27 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
     };
   }, [isReading]);
   const findProblem = (hosts: HostAnswer[]) => {
-    if (former === undefined) return describeMissingName(profile, hosts);
+    if (replacedHost === undefined) return describeMissingName(profile, hosts);
     return hosts.length > 1 ? t`Type one host, such as pi@10.0.11.4.` : undefined;
   };
   const proceed = (hosts: HostAnswer[]) => {
     const [first, ...more] = hosts;
-    if (hosts.some(({ isUnnamed }) => isUnnamed)) setTyped(hosts);
-    else if (first !== undefined) onDone(toEdit(first, more, former));
+    if (hosts.some(({ isUnnamed }) => isUnnamed)) setPendingHosts(hosts);
+    else if (first !== undefined) onDone(toEdit(first, more, replacedHost));
   };
   const applyName = (hostname: string | undefined) => {
-    if (unnamed === undefined) return;
-    const rest = [...others, ...typed.filter((host) => host !== unnamed)];
-    const named = applyHostnames([...rest, { ...unnamed, hostname }]).at(-1) ?? unnamed;
+    if (unnamedHost === undefined) return;
+    const rest = [...others, ...pendingHosts.filter((host) => host !== unnamedHost)];
+    const named = applyHostnames([...rest, { ...unnamedHost, hostname }]).at(-1) ?? unnamedHost;
     const { isUnnamed: _, ...host } = named;
-    proceed(typed.map((each) => (each === unnamed ? host : each)));
+    proceed(pendingHosts.map((each) => (each === unnamedHost ? host : each)));
   };
-  const title = former === undefined ? t`   add a member` : t`   replace ${former.name}`;
+  const title = replacedHost === undefined ? t`   add a member` : t`   replace ${replacedHost.name}`;
   const { field, warning } = useTextInput({
     value: text,
     placeholder: t`e.g. ${getHostExample(profile)}`,
     onChange: change,
-    active: !unnamed,
+    active: !unnamedHost,
   });
   useBindings(
     [
@@ -109,17 +109,17 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
       { keys: [KEYS.clear], hint: t`clear`, run: () => change('') },
       { keys: [KEYS.back], hint: t`cancel`, run: onCancel },
     ],
-    { level: LEVEL.widget, active: !unnamed },
+    { level: LEVEL.widget, active: !unnamedHost },
   );
-  if (unnamed !== undefined) {
+  if (unnamedHost !== undefined) {
     return (
       <HostnameLookup
         {...{ services, prompts }}
-        key={unnamed.address}
-        host={toProbedHost(unnamed, former ?? others.at(-1))}
+        key={unnamedHost.address}
+        host={toProbedHost(unnamedHost, replacedHost ?? others.at(-1))}
         onFound={applyName}
         onBack={(reason) => {
-          setTyped([]);
+          setPendingHosts([]);
           setProblem(reason);
         }}
       />
@@ -130,7 +130,7 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
       title={line(bold(profile.name), dim(title))}
       body={[
         paragraph(
-          former === undefined
+          replacedHost === undefined
             ? t`Which hosts will join? Separate addresses or DNS names with commas. They join one after another, while the other members keep running.`
             : t`Which host will replace it? Leave this unchanged to reuse the same host with a new disk or a fresh install.`,
           columns - 2,
@@ -149,13 +149,13 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
 function toEdit(
   host: HostAnswer,
   others: readonly HostAnswer[],
-  former: Profile['hosts'][number] | undefined,
+  replacedHost: Profile['hosts'][number] | undefined,
 ): MemberEdit {
   const { member: _, ...given } = toJoiningHost(host);
-  // Names that stay are not given: the command that resumes the change could name only one.
-  const keepsNames = host.name === former?.name && host.dnsNames.join() === former.dnsNames.join();
+  // Unchanged DNS names are left out, because the command that resumes the change could list only one.
+  const keepsNames = host.name === replacedHost?.name && host.dnsNames.join() === replacedHost.dnsNames.join();
   const place = keepsNames ? { address: given.address } : given;
-  if (former !== undefined) return { verb: 'replace', name: former.name, newName: host.name, ...place };
+  if (replacedHost !== undefined) return { verb: 'replace', name: replacedHost.name, newName: host.name, ...place };
   const more = others.map(toJoiningHost);
   return { verb: 'add', name: host.name, ...place, ...(more.length > 0 && { more }) };
 }

@@ -1,3 +1,5 @@
+/** Registers the members page, its forms and its operations with the app. */
+
 import type { Pages } from '../../feature.ts';
 import type { AppOperation, NoOptions } from '../../operations.ts';
 import type { MemberEdit } from './form.tsx';

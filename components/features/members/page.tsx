@@ -1,3 +1,5 @@
+/** The members page: lists a cluster's members with their roles, and adds, replaces, moves or removes one. */
+
 import { type ReactNode, useState } from 'react';
 import { asWizardError } from '../../../src/base/errors.ts';
 import { t } from '../../../src/base/language.ts';
@@ -19,7 +21,7 @@ import { renderMemberTable, sampleHealth } from './table.ts';
 
 export interface MembersPageProps extends ClusterPageProps {
   prompts: PromptQueue;
-  /** Selected first; absent: the first one. */
+  /** The member that is selected at first. Default: the first one. */
   member?: string;
   /** Starts with the form that replaces `member`. */
   isReplacing?: boolean;
@@ -56,8 +58,8 @@ function Members({
 }: MembersPageProps & { profile: Profile }): ReactNode {
   const { columns } = useWindowSize();
   const check = useLoaded(() => sampleHealth(name, services));
-  const why = check.error === undefined ? undefined : asWizardError(check.error).message;
-  const said = check.value?.quorum ?? why;
+  const errorMessage = check.error === undefined ? undefined : asWizardError(check.error).message;
+  const statusText = check.value?.quorum ?? errorMessage;
   const { hosts } = profile;
   const [form, setForm] = useState<{ member?: string; hasMoved?: boolean } | undefined>(
     isReplacing ? { member } : undefined,
@@ -69,28 +71,28 @@ function Members({
     active: form === undefined,
     onChoose: onHealth,
   });
-  const chosen = hosts[index]?.name;
+  const selectedName = hosts[index]?.name;
   useBindings(
     [
       { keys: ['a'], hint: t`add`, help: t`add a host; shows the plan first`, run: () => setForm({}) },
-      chosen !== undefined && {
+      selectedName !== undefined && {
         keys: ['n'],
         hint: t`replace`,
         help: t`replace the selected member’s host or disk; shows the plan first`,
-        run: () => setForm({ member: chosen }),
+        run: () => setForm({ member: selectedName }),
       },
-      chosen !== undefined && {
+      selectedName !== undefined && {
         keys: [KEYS.edit],
         hint: t`edit`,
         help: t`update the address of its host; shows the plan first`,
-        run: () => setForm({ member: chosen, hasMoved: true }),
+        run: () => setForm({ member: selectedName, hasMoved: true }),
       },
-      chosen !== undefined &&
+      selectedName !== undefined &&
         hosts.length > 1 && {
           keys: ['x'],
           hint: t`remove`,
           help: t`remove the selected member from the cluster; shows the plan first`,
-          run: () => onEdit({ verb: 'remove', name: chosen }),
+          run: () => onEdit({ verb: 'remove', name: selectedName }),
         },
       { keys: [KEYS.back, 'q'], hint: t`back`, run: onBack },
     ],
@@ -113,9 +115,9 @@ function Members({
       body={renderMemberTable(profile, check, columns, index)}
       tail={[
         BLANK,
-        said === undefined
+        statusText === undefined
           ? line(' ', dim(t`${spinner} checking member roles`))
-          : paragraph(said, columns - 2, { indent: 1, role: why === undefined ? undefined : 'warn' }),
+          : paragraph(statusText, columns - 2, { indent: 1, role: errorMessage === undefined ? undefined : 'warn' }),
         check.value?.members.map(
           ({ name: each, up, remarks: [remark] }) =>
             remark !== undefined && notice(up ? 'warn' : 'bad', `${each}: ${remark}`, columns - 2),

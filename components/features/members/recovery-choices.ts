@@ -54,7 +54,7 @@ export function offerRecovery(cluster: string, recovery: Recovery): { text: stri
   const { problem, hosts, others, reasons = [], addresses = {} } = recovery;
   if (problem === 'returned') return offerRejoin(recovery);
   const member = hosts[0] ?? '';
-  const works = t`${cluster} still has quorum, so it keeps working and its data is safe.`;
+  const quorumNote = t`${cluster} still has quorum, so it keeps working and its data is safe.`;
   // A member can only join while all others are serving.
   const remove: RecoveryChoice | false = hosts.length > 1 && {
     id: 'remove',
@@ -90,7 +90,7 @@ export function offerRecovery(cluster: string, recovery: Recovery): { text: stri
         choices: [...choices, { ...RESCUE, detail: t`if those hosts are gone for good` }],
       };
     const move = remove || { ...replace, id: 'move' as const, detail: t`if its host is gone for good` };
-    return { text: [...text, works], choices: [...choices, move] };
+    return { text: [...text, quorumNote], choices: [...choices, move] };
   }
   if (others === 'none')
     return {
@@ -106,11 +106,11 @@ export function offerRecovery(cluster: string, recovery: Recovery): { text: stri
     };
   if (remove)
     return {
-      text: [works, t`Remove all but one of these members and replace the last one. Then add the others again.`],
+      text: [quorumNote, t`Remove all but one of these members and replace the last one. Then add the others again.`],
       choices: [remove, RETRY],
     };
   return {
-    text: [works, t`Replace the member to set up ${member} again. It copies the data from the other members.`],
+    text: [quorumNote, t`Replace the member to set up ${member} again. It copies the data from the other members.`],
     choices: [{ ...replace, id: 'replace', detail: t`shows the plan first` }, RETRY],
   };
 }

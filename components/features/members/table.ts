@@ -1,3 +1,5 @@
+/** Renders the table of a cluster's members, with the roles from one health check. */
+
 import { t } from '../../../src/base/language.ts';
 import { listMembers } from '../../../src/etcd/members.ts';
 import { MEMBER_ROLES } from '../../../src/health/status.ts';
@@ -32,7 +34,7 @@ export function renderMemberTable(
   cells: number,
   selected?: number,
 ): Line[] {
-  const zoned = profile.hosts.some(({ zone }) => zone !== undefined);
+  const hasZones = profile.hosts.some(({ zone }) => zone !== undefined);
   const urls = listMembers(profile).map(({ clientUrl }) => clientUrl);
   return renderTable({
     cells,
@@ -41,7 +43,7 @@ export function renderMemberTable(
     columns: [
       { title: t`member`, drop: 0, max: 24 },
       { title: t`address`, drop: 0 },
-      ...(zoned ? [{ title: t`zone`, drop: 1, max: 16 }] : []),
+      ...(hasZones ? [{ title: t`zone`, drop: 1, max: 16 }] : []),
       { title: t`role`, drop: 0, min: ROLE_CELLS + 2 },
       { title: t`DNS names`, drop: 2, max: 48 },
       // Dropped rather than cut, because a part of a URL is of no use.
@@ -50,7 +52,7 @@ export function renderMemberTable(
     rows: profile.hosts.map(({ name, address, zone, dnsNames }, index): Cell[] => [
       bold(name),
       address,
-      ...(zoned ? [zone ?? dim(t`none`)] : []),
+      ...(hasZones ? [zone ?? dim(t`none`)] : []),
       renderRole(name, check),
       dnsNames.length === 0 ? dim(t`none`) : dnsNames.join(' '),
       dim(urls[index] ?? ''),

@@ -1,3 +1,5 @@
+/** Registers the profile's pages and operations with the app. */
+
 import type { Pages } from '../../feature.ts';
 import { MissingState } from './missing-state.tsx';
 import { ProfilePage } from './page.tsx';

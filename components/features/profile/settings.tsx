@@ -1,4 +1,5 @@
-/** The settings of a saved cluster: the same page as before its first run. */
+/** Edits the settings of a saved cluster. It reuses the wizard, with services that save nothing and contact no host. */
+
 import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
@@ -20,7 +21,7 @@ export function Settings({ name, services, prompts, onChange, onBack }: Settings
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
   const draft = openSettings(saved.file);
-  const isolated: AppServices = {
+  const isolatedServices: AppServices = {
     ...services,
     loadDraft: async () => draft,
     // The draft of a new cluster stays as it is, and nothing is written before the plan is accepted.
@@ -33,7 +34,7 @@ export function Settings({ name, services, prompts, onChange, onBack }: Settings
   };
   return (
     <Wizard
-      services={isolated}
+      services={isolatedServices}
       prompts={prompts}
       settingsOf={name}
       onCancel={() => onBack()}

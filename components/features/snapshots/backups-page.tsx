@@ -1,3 +1,5 @@
+/** The Backups page: the state of scheduled backups, and the menu to back up and restore. */
+
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
@@ -12,7 +14,7 @@ import { KitPage } from './kit-page.tsx';
 export function BackupsPage({ name, services, message, onAction, onOperate, onBack }: PageProps): ReactNode {
   const { columns } = useWindowSize();
   const { value: saved, error } = useLoaded(() => services.loadProfile(name));
-  const last = useLoaded(() => services.readLastBackup(name));
+  const lastBackup = useLoaded(() => services.readLastBackup(name));
   const [isKitOpen, setKitOpen] = useState(false);
   if (isKitOpen) return <KitPage {...{ name, services, onOperate }} onBack={() => setKitOpen(false)} />;
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
@@ -20,8 +22,8 @@ export function BackupsPage({ name, services, message, onAction, onOperate, onBa
   const settings = saved.profile.snapshots;
   const choose = (id: BackupAction) =>
     id === 'save-daily' || id === 'stop-daily' ? onOperate({ kind: id }) : onAction(id);
-  const isChecking = settings !== undefined && last.value === undefined && last.error === undefined;
-  const facts = [describeSchedule(settings), ...(last.value ?? [])];
+  const isChecking = settings !== undefined && lastBackup.value === undefined && lastBackup.error === undefined;
+  const facts = [describeSchedule(settings), ...(lastBackup.value ?? [])];
   const entries: MenuEntry[] = listBackupActions(settings).map((action) => ({
     ...action,
     run: () => choose(action.id),
@@ -39,7 +41,7 @@ export function BackupsPage({ name, services, message, onAction, onOperate, onBa
       head={[
         facts.map(([severity, text]) => notice(severity, text, columns - 2)),
         isChecking && line(' ', dim(t`${spinner} checking the hosts over SSH…`)),
-        last.error !== undefined && renderError(last.error, columns),
+        lastBackup.error !== undefined && renderError(lastBackup.error, columns),
         BLANK,
       ]}
       entries={entries}

@@ -1,3 +1,5 @@
+/** Registers the pages and operations of backups and restores with the app. */
+
 import type { Pages } from '../../feature.ts';
 import type { NoOptions } from '../../operations.ts';
 import { BackupsPage } from './backups-page.tsx';
@@ -7,7 +9,7 @@ import { RestorePage } from './restore-page.tsx';
 
 declare module '../../operations.ts' {
   interface Operations {
-    /** Into the current folder. */
+    /** Saves a snapshot into the current folder. */
     'save-snapshot': NoOptions;
     'recovery-kit': { to: string; passphrase: string };
     'save-daily': NoOptions;

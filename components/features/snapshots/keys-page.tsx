@@ -1,4 +1,5 @@
-/** The keys in a snapshot, like folders: some are marked, and only these come back. */
+/** Browses the keys in a snapshot like folders, so that the user can select some and restore only those. */
+
 import { type ReactNode, useContext, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { formatKey } from '../../../src/etcd/key-text.ts';
@@ -28,7 +29,8 @@ export function KeysPage({ name, file, services, prompts, onOperate, onBack }: K
   const { value: snapshot, error, question } = loaded;
   if (question !== undefined) return question;
   if (error !== undefined) {
-    // Another backup is chosen on the page that led here, which may restore only keys.
+    // If the error suggests another backup, that leads back to the previous page. The usual restore page would restore
+    // all keys.
     const open = (step: ClusterStep) => (step.action === 'restore' ? onBack() : menu?.open(step));
     return (
       <ClusterMenu.Provider value={menu && { ...menu, open }}>
@@ -52,8 +54,8 @@ function KeysList({
   /** Folders that are open, with the row that was selected in each. */
   const [path, setPath] = useState<readonly { prefix: string; row: number }[]>([{ prefix: '', row: 0 }]);
   const [marked, setMarked] = useState<Selection>(new Map());
-  const { prefix: wanted = '', row = 0 } = path.at(-1) ?? {};
-  const { prefix, rows, others } = listRows(snapshot, wanted);
+  const { prefix: openedPrefix = '', row = 0 } = path.at(-1) ?? {};
+  const { prefix, rows, others } = listRows(snapshot, openedPrefix);
   const restore = (selection: Selection) => onOperate({ kind: 'restore-keys', file, ...toChoice(selection) });
   const open = (chosen: KeysRow) => {
     if (chosen.entry?.isFolder) setPath([...path, { prefix: chosen.entry.name, row: 0 }]);
@@ -62,7 +64,7 @@ function KeysList({
   const [index] = useSelect({
     count: rows.length,
     index: row,
-    onMove: (next) => setPath([...path.slice(0, -1), { prefix: wanted, row: next }]),
+    onMove: (next) => setPath([...path.slice(0, -1), { prefix: openedPrefix, row: next }]),
     verb: (at) => (rows[at]?.entry?.isFolder ? t`open` : t`show plan`),
     onChoose: (at) => rows[at] && open(rows[at]),
   });

@@ -1,4 +1,5 @@
-/** A folder of a snapshot's keys, as screen and plain menu list it. */
+/** Lists one folder of a snapshot's keys as rows, for the screen and the plain menu. */
+
 import { formatCount } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
 import { type FolderEntry, listFolder } from '../../../src/etcd/key-folder.ts';
@@ -14,16 +15,16 @@ export interface KeysRow {
 }
 
 /** More rows would be slow to draw; `snapshot show` has all. */
-const MOST_ROWS = 1000;
+const MAX_ROWS = 1000;
 
 /** @returns `prefix`: where the entries begin to differ; `others`: how many entries were left out */
 export function listRows(
   { table, changes }: OpenedSnapshot,
-  wanted: string,
+  openedPrefix: string,
 ): { prefix: string; rows: KeysRow[]; others: number } {
-  const { prefix, entries } = listFolder(table, wanted, changes);
+  const { prefix, entries } = listFolder(table, openedPrefix, changes);
   const deleted = entries.reduce((sum, each) => sum + each.deleted, 0);
-  const shown = entries.slice(0, MOST_ROWS).map((entry) => ({
+  const shown = entries.slice(0, MAX_ROWS).map((entry) => ({
     title: formatKey(entry.name.slice(prefix.length)) || formatKey(entry.name),
     detail: describeEntry(entry),
     entry,

@@ -1,3 +1,5 @@
+/** Asks for the folder and the passphrase of a recovery kit. */
+
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import type { OperationPageProps } from '../../feature.ts';

@@ -1,3 +1,5 @@
+/** Registers the upgrade page and its operation with the app. */
+
 import type { Pages } from '../../feature.ts';
 import { UpgradePage } from './page.tsx';
 

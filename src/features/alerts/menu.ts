@@ -1,4 +1,9 @@
-import { describeAlerts, describeBlank, FINISH_SETUP, listWays } from '../../../components/features/alerts/services.ts';
+import {
+  describeAlerts,
+  describeBlank,
+  FINISH_SETUP,
+  listChannels,
+} from '../../../components/features/alerts/services.ts';
 import { t } from '../../base/language.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { alertsOperation } from './operations.ts';
@@ -8,22 +13,22 @@ export async function notifyWithPrompts({ io, services, prompter }: MenuTools, n
   const { notify } = (await services.loadProfile(name)).profile;
   const isUnfinished = await services.isUnfinished(name, 'alerts');
   if (notify) prompter.printText(describeAlerts(notify, isUnfinished));
-  const ways = listWays(name, notify);
-  const choices = ways.map(({ service, title, detail }) => ({ value: service as string, label: title, detail }));
+  const channels = listChannels(name, notify);
+  const choices = channels.map(({ service, title, detail }) => ({ value: service as string, label: title, detail }));
   const end = { value: 'off', label: t`Turn off`, detail: t`stop sending alerts` };
   const finish = { value: 'finish', label: FINISH_SETUP.title, detail: FINISH_SETUP.detail };
   const all = notify ? [...choices, end, ...(isUnfinished ? [finish] : [])] : choices;
   const chosen = await prompter.choose(t`Which service should deliver the alerts? < to go back`, all, 'ntfy');
   if (chosen === '<') return;
   if (chosen === finish.value) return void (await alertsOperation.run(io, name, {}));
-  const way = ways.find(({ service }) => service === chosen);
-  if (way?.about) prompter.printText(way.about);
+  const channel = channels.find(({ service }) => service === chosen);
+  if (channel?.about) prompter.printText(channel.about);
   const values: string[] = [];
-  for (const field of way?.fields ?? []) {
+  for (const field of channel?.fields ?? []) {
     const hint = field.value ? `[${field.value}]` : `(${describeBlank(field)})`;
     values.push((await prompter.text(`${field.label} ${hint}: `)) || field.value);
   }
   // Anything else is read as the command reads it.
-  const options = way?.build(values) ?? (chosen === end.value ? { off: true } : { to: chosen });
+  const options = channel?.build(values) ?? (chosen === end.value ? { off: true } : { to: chosen });
   await alertsOperation.run(io, name, options);
 }

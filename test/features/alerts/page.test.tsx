@@ -1,7 +1,7 @@
 /** The app's page for alerts, and how its fields become the profile's entry. */
 
 import { describe, expect, test } from 'vitest';
-import { findWrongField, listWays } from '../../../components/features/alerts/services.ts';
+import { findWrongField, listChannels } from '../../../components/features/alerts/services.ts';
 import type { AppServices } from '../../../components/services.ts';
 import type { NotifyDestination, NotifyService } from '../../../src/profile/notify-services.ts';
 import { expectLoadError, openCluster, toEntry } from '../../components/cluster-page.ts';
@@ -79,7 +79,7 @@ test('the alerts page lists its services, and says why the profile cannot be rea
 
 describe('the fields of a service', () => {
   const getWay = (service: NotifyService, present?: NotifyDestination) =>
-    listWays('lab', present).find((each) => each.service === service) ?? expect.unreachable();
+    listChannels('lab', present).find((each) => each.service === service) ?? expect.unreachable();
   const listValues = (service: NotifyService, present?: NotifyDestination) =>
     getWay(service, present).fields.map(({ value }) => value);
 
