@@ -1,7 +1,9 @@
 /**
- * The command: argv, environment, signals, exit codes. The only file that touches `process.argv` and `process.exit`.
- * Loads next to nothing before it knows what is wanted, so that the app's first frame is there at once.
+ * The process around a command: arguments, environment, signals and exit codes. Only this file touches `process.argv`
+ * and `process.exit`. It imports almost nothing until it knows the command, so that the app's first frame appears at
+ * once.
  */
+
 import { userInfo } from 'node:os';
 import { isSea } from 'node:sea';
 import { loadUserLanguage } from './base/choose-language.ts';
@@ -31,35 +33,35 @@ const SECRET_VARIABLES: Record<string, 'sudoPassword' | 'sshPassword' | 'caPassp
 
 /** Runs this process's command line and ends the process with its exit code. */
 export async function main(): Promise<void> {
-  // Counts if nothing is left to wait for before the command has ended.
+  // This code applies if Node runs out of work before the command has ended, as with a promise that never settles.
   process.exitCode = EXIT.failed;
   const { stdin, stdout, stderr, env: environment } = process;
   const interruption = new AbortController();
   handleSignals(interruption);
   process.on('uncaughtException', reportCrash);
-  let unwritten: NodeJS.ErrnoException | undefined;
+  let writeError: NodeJS.ErrnoException | undefined;
   for (const stream of [stdout, stderr])
     stream.on('error', (error: NodeJS.ErrnoException) => {
       // A closed pipe (`… | head`) or terminal ends the run like a signal, without an error message. Exiting at once would
       // leave a host half configured or a lock behind.
-      if (error.code !== 'EPIPE' && error.code !== 'EIO') unwritten = error;
+      if (error.code !== 'EPIPE' && error.code !== 'EIO') writeError = error;
       interruption.abort();
     });
   const { hasUnicode } = detectCapabilities(environment, stdin, stdout);
   if (!hasUnicode) for (const stream of [stdout, stderr]) if (stream.isTTY) writeAsAscii(stream);
-  // On Windows no shell does it.
+  // On Windows, no shell expands "~".
   const argv = process.argv.slice(2).map((word) => (isWindows() ? expandHome(word) : word));
   if (isSea()) setExecutable(process.argv0);
   await loadUserLanguage({ argv, environment, isUnicodeTerminal: stdout.isTTY && hasUnicode });
   const code = await runCommandLine({ argv, environment, stdin, stdout, stderr, signal: interruption.signal });
   await waitForDrain(stdout);
   // Output that could not be written (a full disk behind `>`) is a failure.
-  process.exit(unwritten === undefined ? code : EXIT.failed);
+  process.exit(writeError === undefined ? code : EXIT.failed);
 }
 
 interface Invocation extends Pick<CommandIo, 'stdin' | 'stdout' | 'stderr' | 'signal'> {
   argv: readonly string[];
-  /** Emptied of secrets. */
+  /** `runCommandLine` removes the secrets from it. */
   environment: NodeJS.ProcessEnv;
 }
 
@@ -67,7 +69,7 @@ interface Invocation extends Pick<CommandIo, 'stdin' | 'stdout' | 'stderr' | 'si
 export async function runCommandLine({ argv, environment, ...streams }: Invocation): Promise<number> {
   const { stdin, stdout, stderr } = streams;
   const secrets = takeSecrets(environment);
-  registerMistyped(argv);
+  registerSecretsInArguments(argv);
   // This variable turns off certificate verification in Node. Servers that get passwords or send archives are always verified.
   delete environment.NODE_TLS_REJECT_UNAUTHORIZED;
   setCommandNames((await import('./commands/names.ts')).COMMAND_NAMES);
@@ -97,12 +99,15 @@ export async function runCommandLine({ argv, environment, ...streams }: Invocati
   }
 }
 
-/** All plain output passes here. It has no colours, so no control character is its own. */
+/**
+ * Creates the function that prints all plain output. That has no colors, so any control character in it is foreign and
+ * is cleaned.
+ */
 const print =
   (stream: NodeJS.WriteStream, { json }: GlobalFlags): CommandIo['out'] =>
   (text, wrapping) => {
     const cells = json || wrapping === 'as-is' ? Number.POSITIVE_INFINITY : getLineWidth(stream);
-    // JSON was checked string by string.
+    // A JSON line is left alone, because `formatJsonLine` has already cleaned each of its strings.
     const safe = json && text.startsWith('{') ? text : clean(hideSecrets(text));
     writeBetweenPrompts(stream, `${wrapLines(safe.split('\n'), cells).join('\n')}\n`);
   };
@@ -129,16 +134,23 @@ async function reportError(thrown: unknown, io: CommandIo): Promise<number> {
   return error.exitCode;
 }
 
-/** Node would print a line of the bundle and a stack trace. Loads no module, since memory may have run out. */
+/**
+ * Reports an uncaught exception, for which Node would print a line of the bundle. It loads no module, since memory may
+ * have run out.
+ */
 function reportCrash(thrown: unknown): never {
   const { message, why, next, cause } = asWizardError(thrown);
   const stack = process.argv.includes('--verbose') && cause instanceof Error ? cause.stack : undefined;
   const text = clean(hideSecrets([message, why, ...next, stack].filter(Boolean).join('\n')));
-  // As the last listener, so that the app has left the alternate screen.
+  // The text is written by the last exit listener, when the app has left the alternate screen.
   process.once('exit', () => process.stderr.write(`${text}\n`));
   process.exit(EXIT.failed);
 }
 
+/**
+ * Registers the environment's secrets so that output hides them, and moves this program's own out of reach of child
+ * processes.
+ */
 function takeSecrets(environment: NodeJS.ProcessEnv): Secrets {
   for (const [name, value = ''] of Object.entries(environment)) {
     if (isSecretName(name)) registerSecret(value);
@@ -151,7 +163,7 @@ function takeSecrets(environment: NodeJS.ProcessEnv): Secrets {
     delete environment[variable];
     if (value !== undefined && value !== '') secrets[field] = value;
   }
-  // OpenBao's command reads these before those of Vault's names.
+  // OpenBao's variables take precedence over Vault's, as they do for its own command.
   for (const name of ['ADDR', 'CACERT', 'TOKEN']) {
     const value = environment[`BAO_${name}`];
     delete environment[`BAO_${name}`];
@@ -169,17 +181,20 @@ function takeSecrets(environment: NodeJS.ProcessEnv): Secrets {
   return secrets;
 }
 
-/** Flags never take secrets, but people try. What refuses such a word may quote a part of it. */
-function registerMistyped(argv: readonly string[]): void {
+/** No flag takes a secret, but users try. Such a value is registered so that the error about it does not show it. */
+function registerSecretsInArguments(argv: readonly string[]): void {
   for (const [index, word] of argv.entries()) {
     const [, name, value = argv[index + 1]] = /^--?([\w-]+)(?:=(.*))?$/s.exec(word) ?? [];
     if (name !== undefined && isSecretName(name)) registerSecret(value);
-    // The name of a client may have both signs, too.
+    // A client's name may contain ":" and "@" too, without being a login.
     if (!/\s/.test(word) && argv[index - 1] !== '--client') registerLogins(word.replace(/^--?[\w-]+=/, ''));
   }
 }
 
-/** The passwords of `pi:password@host` and of URLs, which a text may have without the name. */
+/**
+ * Registers the passwords in a list of `pi:password@host` or URLs, so that they are also hidden where they appear
+ * alone.
+ */
 function registerLogins(list: string): void {
   for (const each of list.split(',')) {
     registerSecret(/^(?:[a-z][a-z0-9+.-]*:\/\/)?[^\s:/@]*:(?!\/\/)(.+)@(?!sha\d)[^@]*$/is.exec(each)?.[1]);
@@ -195,8 +210,8 @@ function writeAsAscii(stream: NodeJS.WriteStream): void {
 }
 
 /**
- * The first signal ends the run cleanly, the second exits at once. A closed terminal is announced twice, by the kernel and by the
- * shell.
+ * The first signal ends the run cleanly, and the second exits at once. SIGHUP never counts as the second: both the
+ * kernel and the shell send it when a terminal closes.
  */
 function handleSignals(interruption: AbortController): void {
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
@@ -222,8 +237,8 @@ function getLockOwner(): { user: string; pid: number } {
 function waitForDrain(stream: NodeJS.WriteStream): Promise<void> {
   return new Promise((resolve) => {
     // A failed write to a file is reported one event loop turn later.
-    const told = () => setImmediate(resolve);
-    if (stream.writableLength === 0) told();
-    else stream.write('', told);
+    const finish = () => setImmediate(resolve);
+    if (stream.writableLength === 0) finish();
+    else stream.write('', finish);
   });
 }

@@ -35,15 +35,15 @@ const renderOption = ({ flags, description }: Command['options'][number]): strin
   toRoff(description),
 ];
 
-function renderCommand(command: Command, before: string): string[] {
-  const name = `${before}${command.name()}`;
-  const values = command.registeredArguments.map((each) => {
+function renderCommand(command: Command, parentPrefix: string): string[] {
+  const name = `${parentPrefix}${command.name()}`;
+  const argumentNames = command.registeredArguments.map((each) => {
     const word = `${each.name().toUpperCase()}${each.variadic ? ' ...' : ''}`;
     return each.required ? word : `[${word}]`;
   });
   if (command.commands.length > 0) return command.commands.flatMap((each) => renderCommand(each, `${name} `));
   return [
-    `.SS ${toRoff([name, ...values].join(' '))}`,
+    `.SS ${toRoff([name, ...argumentNames].join(' '))}`,
     toRoff(command.description()),
     ...command.options.flatMap(renderOption),
   ];

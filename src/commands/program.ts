@@ -1,4 +1,6 @@
-/** Parses the command line. Each command's code is loaded on use. Help starts with examples. */
+/**
+ * Defines and parses the command line. Each command's code is loaded on use, and each help page starts with examples.
+ */
 
 import { Command, CommanderError, Help, Option } from 'commander';
 import { EXIT, WizardError } from '../base/errors.ts';
@@ -65,7 +67,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
 };
 const OTHER_GROUP = 'Other:';
 
-/** Lists of commands leave the exit codes to each command's own help. */
+/** Groups the commands in the help. Their summaries omit the exit codes, which each command's own help has. */
 function groupCommands(program: CliCommand): void {
   for (const command of program.commands) {
     const [group = OTHER_GROUP] = Object.entries(GROUPS).find(([, names]) => names.includes(command.name())) ?? [];

@@ -1,4 +1,4 @@
-/** The settings of a member that Compose starts, and the edits that change them. */
+/** Works out the edits to a Compose file that change the settings of a member which Compose starts. */
 
 import { posix } from 'node:path';
 import { groupBy } from '../base/group.ts';
@@ -10,12 +10,17 @@ import type { MemberEvidence } from './evidence.ts';
 import { findSetting } from './queries.ts';
 import type { Edit } from './types.ts';
 
-/** They stand for a setting in an `EditTemplate`, and need no quotes in YAML or a shell. */
+/**
+ * Placeholders for a setting's flag, variable and value in an `EditTemplate`. They need no quotes in YAML or a shell.
+ */
 export const MARKERS = { flag: 'wizard-flag', variable: 'WIZARD_VARIABLE', value: 'wizard_value' };
 
-/** The doctor checks the project with the same words that it prints. */
+/**
+ * The Compose command for this project. The doctor uses it both for its own check and in the commands that it prints.
+ */
 export function listComposeWords({ command, project, folder, files }: ComposeService): string[] {
-  // podman-compose lacks this flag, and the first file's folder is the default.
+  // --project-directory is left out if possible, because podman-compose lacks it. Its default is the first file's
+  // folder.
   const isDefault = posix.dirname(files[0] ?? '') === folder;
   return [
     ...command.split(' '),
@@ -26,7 +31,7 @@ export function listComposeWords({ command, project, folder, files }: ComposeSer
   ];
 }
 
-/** The file lists the variable, but the container did not get a value for it. */
+/** Finds a variable that the file lists, although the container got no value for it. */
 export function findUnsetVariable(member: MemberEvidence, flag: string): ComposePlace | undefined {
   const place = member.container?.compose?.places[flag];
   const isUnset = (findSetting(member, flag)?.kind ?? 'default') === 'default' && member.configFile === undefined;
@@ -56,14 +61,15 @@ function getAppended({ old, text }: Edit): string | undefined {
 }
 
 /**
- * @returns the edits from the last line up, so that a new line does not move the next one; undefined if services share a line through
- * an anchor, and need different values in it
+ * Merges the edits of several members. Flags that are appended to one line become one edit.
+ * @returns the edits from the last line up, so that a new line does not move the next one; undefined if services share
+ * a line through an anchor, and need different values in it
  */
 export function combineEdits(all: readonly Edit[]): Edit[] | undefined {
-  const distinct = uniqueBy(all, (edit) => JSON.stringify(edit));
-  const locate = ({ file, line, old, text }: Edit) => `${file}:${line}:${old ?? text.replace(/(?:=|: ).*/, '')}`;
+  const distinctEdits = uniqueBy(all, (edit) => JSON.stringify(edit));
+  const getPlaceKey = ({ file, line, old, text }: Edit) => `${file}:${line}:${old ?? text.replace(/(?:=|: ).*/, '')}`;
   const edits: Edit[] = [];
-  for (const [first, ...others] of groupBy(distinct, locate).values()) {
+  for (const [first, ...others] of groupBy(distinctEdits, getPlaceKey).values()) {
     if (first === undefined) continue;
     if (others.length > 0 && [first, ...others].some((each) => getAppended(each) === undefined)) return undefined;
     const text = first.text + others.map(getAppended).join('');

@@ -1,4 +1,4 @@
-/** What is known of a member's container. Plain data, as all evidence. */
+/** The evidence about a member that runs in a container. It is plain data, like all evidence. */
 
 import type { Mount } from '../etcd/launch-config.ts';
 import type { ComposeService, ContainerNetwork } from '../hosts/discovery/types.ts';
@@ -28,8 +28,9 @@ export interface ContainerEvidence {
   compose?: ComposeEvidence | undefined;
 }
 
+/** Where a name or address from inside the container leads, when it is dialed from the host. */
 export interface ContainerRoute {
-  /** As a URL has it. */
+  /** The name or address, as a URL in the container has it. */
   host: string;
   /** Absent: every port. */
   port?: number;
@@ -41,9 +42,9 @@ export interface ContainerRoute {
 export interface ComposeEvidence extends ComposeService {
   /** The names of all services in its files. */
   services: string[];
-  /** By flag. */
+  /** Where each setting is written, by its flag. */
   places: Record<string, ComposePlace>;
-  /** How a setting is added that has no place. */
+  /** The edit that adds a setting which the files do not have yet. */
   addition?: EditTemplate | undefined;
   /** Its files take values from the shell or from another file. */
   hasVariables: boolean;
@@ -64,7 +65,7 @@ export interface Recreation {
 }
 
 export interface StartState {
-  /** The guarded ones, by flag. Paths are those of the host. */
+  /** The settings that are compared before a start, by flag. Paths are those of the host. */
   settings: Record<string, string>;
   user: string;
   version?: string | undefined;

@@ -1,4 +1,4 @@
-/** Finds where a container's name or address leads. */
+/** Looks up where a name or address that a member uses inside its container leads on the host. */
 
 import type { ContainerRoute } from './container-evidence.ts';
 import type { MemberEvidence } from './evidence.ts';

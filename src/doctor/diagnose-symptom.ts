@@ -17,9 +17,10 @@ export const EMPTY_EVIDENCE: Evidence = {
 
 /** @returns its candidates as possible findings; none for an unknown id */
 export function diagnoseSymptom(id: string, { causes, symptoms }: Catalogue): Diagnosis {
-  const seen = symptoms.filter((symptom) => symptom.id === id);
+  // The usual diagnosis runs with a catalog in which this symptom always matches, and no cause has a check.
+  const chosenSymptoms = symptoms.filter((symptom) => symptom.id === id);
   return diagnose(EMPTY_EVIDENCE, {
     causes: causes.map((cause) => ({ ...cause, checks: [] })),
-    symptoms: seen.map((symptom) => ({ ...symptom, checks: [() => ({ text: symptom.meaning })] })),
+    symptoms: chosenSymptoms.map((symptom) => ({ ...symptom, checks: [() => ({ text: symptom.meaning })] })),
   });
 }

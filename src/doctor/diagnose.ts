@@ -1,4 +1,7 @@
-/** Turns evidence into findings. The stages are in engine/. */
+/**
+ * Turns evidence into findings: matches causes and symptoms, proposes possible causes for the symptoms, and ranks the
+ * result. Each stage is in engine/.
+ */
 
 import { cleanLine } from '../base/clean.ts';
 import { groupBy } from '../base/group.ts';
@@ -25,45 +28,53 @@ import { withholdStarts } from './fix/withhold-starts.ts';
 import { rejectsClient } from './queries.ts';
 import type { Diagnosis, Finding } from './types.ts';
 
-/** Not proposed if all members answer on all connections. */
+/** These causes are not proposed if all members answer on all connections. */
 const REFUTED_IF_WELL: readonly CauseId[] = ['member-down', 'peer-unreachable'];
 
 /** @returns findings, root causes first. Invalid evidence never throws. */
 export function diagnose(given: Evidence, catalogue: Catalogue): Diagnosis {
   const { causes } = catalogue;
   const evidence = dropOutdatedLines(given);
-  const ofCauses = matchCauses(evidence, causes);
-  const ofSymptoms = matchSymptoms(evidence, catalogue, ofCauses);
-  const symptoms = dropFormerElections(ofSymptoms.current, evidence);
+  const causeMatches = matchCauses(evidence, causes);
+  const symptomMatches = matchSymptoms(evidence, catalogue, causeMatches);
+  const symptoms = dropFormerElections(symptomMatches.current, evidence);
 
-  const build = createFindingBuilder(evidence, symptoms);
-  const fatal = listFatalCauses(ofCauses.current, evidence, causes);
-  const ranked = sortCauses(causes, ofCauses.current, fatal, evidence.lines);
-  const found = buildFindings(ofCauses.current, ranked, evidence, build);
+  const buildFinding = createFindingBuilder(evidence, symptoms);
+  const fatalCauses = listFatalCauses(causeMatches.current, evidence, causes);
+  const rankedCauses = sortCauses(causes, causeMatches.current, fatalCauses, evidence.lines);
+  const matchedFindings = buildFindings(causeMatches.current, rankedCauses, evidence, buildFinding);
   const candidates = listCandidates(
     evidence,
     symptoms,
     dropRefuted(catalogue, evidence),
-    putCheckedFirst(found, ofCauses),
-    build,
+    putCheckedFirst(matchedFindings, causeMatches),
+    buildFinding,
   );
-  const faults = [...found.filter((finding) => !isHarmless(causes, finding)), ...candidates];
-  const detected = preferMeasuredCauses(faults, { checked: ofCauses.checked, fatal }, evidence, causes);
-  const findings = detected.length > 0 ? detected : guessWithoutErrors(evidence, causes, build);
+  const faults = [...matchedFindings.filter((finding) => !isHarmless(causes, finding)), ...candidates];
+  const detectedFindings = preferMeasuredCauses(
+    faults,
+    { checked: causeMatches.checked, fatal: fatalCauses },
+    evidence,
+    causes,
+  );
+  const findings = detectedFindings.length > 0 ? detectedFindings : guessWithoutErrors(evidence, causes, buildFinding);
 
-  const matches = [ofCauses, ofSymptoms].flatMap(({ current, ruledOut }) => [...current, ...ruledOut]);
-  const search = searchGenericFindings(detected, ofCauses.current, causes, evidence);
-  const past = unique(ofCauses.past.length > 0 ? ofCauses.past : ofSymptoms.past);
+  const matches = [causeMatches, symptomMatches].flatMap(({ current, ruledOut }) => [...current, ...ruledOut]);
+  const searchLinks = searchGenericFindings(detectedFindings, causeMatches.current, causes, evidence);
+  const pastFaults = unique(causeMatches.past.length > 0 ? causeMatches.past : symptomMatches.past);
   return {
     findings: rankFindings(findings, causes).map((each) => ({ ...each, hosts: nameMembers(each.hosts, evidence) })),
-    harmless: found.filter((finding) => isHarmless(causes, finding)),
-    unknown: { ...collectUnexplained(evidence, matches, findings), ...(search.length > 0 && { search }) },
+    harmless: matchedFindings.filter((finding) => isHarmless(causes, finding)),
+    unknown: {
+      ...collectUnexplained(evidence, matches, findings),
+      ...(searchLinks.length > 0 && { search: searchLinks }),
+    },
     gaps: evidence.gaps.map(({ host, what }) => cleanLine(host === undefined ? what : `${host}: ${what}`)),
-    ...(past.length > 0 && { past }),
+    ...(pastFaults.length > 0 && { past: pastFaults }),
   };
 }
 
-/** Logs keep every election, also when the cluster has a quorum again. */
+/** Drops the symptom of a lost quorum once the cluster has one again, because logs keep every election. */
 const dropFormerElections = (symptoms: readonly RuleMatch[], evidence: Evidence): readonly RuleMatch[] =>
   evaluateQuorum(evidence).hasQuorum ? symptoms.filter(({ id }) => id !== 'no-quorum') : symptoms;
 
@@ -93,9 +104,9 @@ function buildFindings(
 ): Finding[] {
   const byId = groupBy(matches, ({ id }) => id);
   return causes.flatMap((cause) => {
-    const own = byId.get(cause.id);
-    if (own === undefined) return [];
-    const finding = build(cause, own);
+    const ownMatches = byId.get(cause.id);
+    if (ownMatches === undefined) return [];
+    const finding = build(cause, ownMatches);
     if (finding.certainty === 'likely') addEvidence(finding, { evidence: listSupport(cause, evidence) });
     return finding;
   });
@@ -112,10 +123,10 @@ function putCheckedFirst(findings: readonly Finding[], { checked }: CauseMatches
   return findings.toSorted((a, b) => Number(isChecked(b)) - Number(isChecked(a)));
 }
 
-/** What a client's configuration or the user's own description suggests. */
+/** Without any error, guesses causes from a client's configuration or from the user's own description. */
 function guessWithoutErrors(evidence: Evidence, causes: readonly Cause[], build: FindingBuilder): Finding[] {
-  const ofSettings = weighSettings(evidence, causes);
-  return (ofSettings.length > 0 ? ofSettings : matchComplaints(evidence, causes)).flatMap((match) => {
+  const settingMatches = weighSettings(evidence, causes);
+  return (settingMatches.length > 0 ? settingMatches : matchComplaints(evidence, causes)).flatMap((match) => {
     const cause = findCause(causes, match.id);
     return cause === undefined ? [] : build(cause, [match]);
   });
@@ -128,9 +139,10 @@ function searchGenericFindings(
   causes: readonly Cause[],
   evidence: Evidence,
 ): string[] {
-  const generic = matches.filter(({ id, remedy }) => remedy === undefined && findCause(causes, id)?.isGeneric);
-  const areAllGeneric = findings.length > 0 && findings.every(({ id }) => generic.some((match) => match.id === id));
-  return areAllGeneric ? listSearchLinks(listLines(generic), evidence) : [];
+  const genericMatches = matches.filter(({ id, remedy }) => remedy === undefined && findCause(causes, id)?.isGeneric);
+  const areAllGeneric =
+    findings.length > 0 && findings.every(({ id }) => genericMatches.some((match) => match.id === id));
+  return areAllGeneric ? listSearchLinks(listLines(genericMatches), evidence) : [];
 }
 
 function collectUnexplained(
@@ -141,6 +153,6 @@ function collectUnexplained(
   // Once a cause is found in a pasted text, only etcd's own lines are reported as unexplained.
   const hasCause = evidence.source === 'lines' && findings.some(({ certainty }) => certainty !== 'possible');
   const lines = hasCause ? evidence.lines.filter(({ isOwn }) => isOwn) : evidence.lines;
-  const unreached = findings.length === 0 ? listUnreachedEndpoints(evidence).map(cleanLine) : [];
-  return collectUnknownLines({ ...evidence, lines }, matches, unreached);
+  const unreachedEndpoints = findings.length === 0 ? listUnreachedEndpoints(evidence).map(cleanLine) : [];
+  return collectUnknownLines({ ...evidence, lines }, matches, unreachedEndpoints);
 }

@@ -1,3 +1,5 @@
+/** What a member answered on its HTTP endpoints, and to a client on its own host. */
+
 /** Answers of etcd's HTTP endpoints. Status 0: timeout. */
 export interface DialAnswers {
   /** /version */
@@ -18,7 +20,7 @@ export interface DialAnswers {
 export interface HostAnswers extends DialAnswers {
   url: string;
   servesGrpc: boolean;
-  /** Why it does not. */
+  /** Why it does not serve gRPC. */
   complaint?: string | undefined;
   /** etcd's users and roles denied the read. */
   isDenied?: true;

@@ -23,7 +23,7 @@ const FAMILIES: Record<Family, string> = {
 };
 
 /** Message prefixes by the column "logged by": the same error on another port has another cause. */
-const LOGGED: Readonly<Record<string, string>> = {
+const PREFIXES: Readonly<Record<string, string>> = {
   prober: 'prober detected unhealthy status …',
   server: 'rejected connection …',
   'client port': 'rejected connection on client endpoint …',
@@ -74,8 +74,11 @@ const GENERAL_ADVICE: Readonly<Partial<Record<CauseId, string>>> = {
     'Raise --heartbeat-interval and --election-timeout to the same values on all members. The doctor calculates them from the round trip.',
 };
 
-/** Further lines of a cause are variants. */
+/** The number of log lines that are shown for a cause. Further ones are only variants. */
 const MAX_LINES = 3;
+
+/** A row of log-lines.txt. The groups are the ids of its causes, a mark, the program that logged it, and the text. */
+const TESTED_ROW = /^\(?([a-z0-9, -]+)\)?([?!+]?) \| ([^|]+) \| (.+)$/gm;
 
 /**
  * Returns a Markdown table with a heading row for each family.
@@ -83,18 +86,18 @@ const MAX_LINES = 3;
  */
 export function renderTroubleshootingTable(tested: string): string {
   const lines = new Map<string, Set<string>>();
-  const rows = [...tested.matchAll(/^\(?([a-z0-9, -]+)\)?([?!+]?) \| ([^|]+) \| (.+)$/gm)];
-  // The lines that decide come first.
-  for (const [, ids = '', , by = '', text = ''] of rows.toSorted(
-    ([, , a], [, , b]) => Number(a === '?') - Number(b === '?'),
-  ))
-    for (const id of ids.split(', '))
-      lines.set(
-        id,
-        (lines.get(id) ?? new Set()).add(
-          `${LOGGED[by] ?? ''} ${text.split(' ⏎ ').map(simplifyLine).join(' … ')}`.trim(),
-        ),
-      );
+  const rows = [...tested.matchAll(TESTED_ROW)].map(([, ids = '', mark, loggedBy = '', text = '']) => ({
+    ids,
+    isAmbiguous: mark === '?',
+    loggedBy,
+    text,
+  }));
+  // Lines that identify their cause come first.
+  for (const { ids, loggedBy, text } of rows.toSorted((a, b) => Number(a.isAmbiguous) - Number(b.isAmbiguous))) {
+    const message = text.split(' ⏎ ').map(simplifyLine).join(' … ');
+    const shownLine = `${PREFIXES[loggedBy] ?? ''} ${message}`.trim();
+    for (const id of ids.split(', ')) lines.set(id, (lines.get(id) ?? new Set()).add(shownLine));
+  }
   const families = Object.entries(FAMILIES) as [Family, string][];
   const sections = families.flatMap(([family, words]) => {
     const causes = CATALOGUE.causes.filter((cause) => cause.family === family);

@@ -72,7 +72,7 @@ export interface Evidence extends PastedClient, MembershipEvidence {
   printed?: readonly Printed[];
   /** What a user writes around a pasted log, in its order. */
   userContext?: readonly UserStatement[];
-  /** What `health` warns of for the same samples and records. */
+  /** The warnings that `health` would show for the same samples and records. */
   warnings?: string[];
   /** What could not be inspected: "pi3: no SSH connection (timed out)". */
   gaps: { host?: string; what: string; isOfClientAccess?: true }[];
@@ -123,7 +123,7 @@ export interface MemberEvidence extends WithoutService {
   hasNewHostKey?: true;
   /** The other member that answers at this one's address. */
   answersAs?: string;
-  /** It was recognized at another member's address. */
+  /** The address at which this member was recognized, if that is another member's. */
   newAddress?: string;
   /** The member of a saved cluster has run before, and its host has nothing left of it. */
   isReinstalled?: true;
@@ -322,6 +322,6 @@ export interface LogLine {
   isSetting?: true;
   /** First occurrence as logged, with control characters escaped. */
   raw: string;
-  /** The text was pasted in a single letter case; `raw` has the usual one. */
+  /** Set if the text was pasted all in lower or upper case. `raw` then has the usual spelling. */
   letters?: 'small' | 'capital';
 }

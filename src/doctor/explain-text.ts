@@ -32,9 +32,9 @@ import type { Diagnosis } from './types.ts';
  */
 export async function explainStream(
   chunks: AsyncIterable<string | Buffer> | Iterable<string | Buffer>,
-  known: LogOrigin = {},
+  origin: LogOrigin = {},
 ): Promise<{ evidence: Evidence; diagnosis: Diagnosis }> {
-  const collector = new LogCollector(known);
+  const collector = new LogCollector(origin);
   let decoder: TextDecoder | undefined;
   for await (const chunk of decompress(chunks)) {
     if (typeof chunk === 'string') collector.push(chunk);
@@ -44,7 +44,7 @@ export async function explainStream(
     }
   }
   if (decoder !== undefined) collector.push(decoder.decode());
-  return diagnoseLines(collector, known);
+  return diagnoseLines(collector, origin);
 }
 
 /** Decompresses rotated logs (gzip). A truncated archive yields the part before the cut. */
@@ -67,10 +67,10 @@ async function* decompress(
   }
 }
 
-export function explainText(text: string, known: LogOrigin = {}): { evidence: Evidence; diagnosis: Diagnosis } {
-  const collector = new LogCollector(known);
+export function explainText(text: string, origin: LogOrigin = {}): { evidence: Evidence; diagnosis: Diagnosis } {
+  const collector = new LogCollector(origin);
   collector.push(text);
-  return diagnoseLines(collector, known);
+  return diagnoseLines(collector, origin);
 }
 
 function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evidence: Evidence; diagnosis: Diagnosis } {
@@ -80,24 +80,9 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
   const paste = collector.getPaste();
   const outputs = splitOutputs(paste);
   const printed = readPrinted(outputs);
-  const isExpected = findExpected(paste);
-  const prose = findProse(paste);
-  const isProse = prose.map((isWritten, index) => isWritten && isExpected[index] !== true);
-  const isSetting = findSettings(paste);
-  const userContext = readUserContext(paste, isProse);
-  const expected = new Set<LogLine>();
-  for (const line of paste.length === 0 ? [] : lines) {
-    const row = collector.getRows(line).at(-1);
-    if (row === undefined) continue;
-    if (isExpected[row - 1] === true && prose[row - 1] === true) expected.add(line);
-    line.row = row;
-    if (isProse[row - 1] === true) markAsProse(line);
-    if (isSetting[row - 1] === true) Object.assign(line, { isSetting: true, error: '' });
-    Object.assign(line, { ...findPlace(line, row, outputs), ...(line.host !== undefined && { host: line.host }) });
-  }
-  const happened = lines.filter((line) => !expected.has(line));
+  const { happened: actualLines, userContext } = classifyLines(lines, collector, { paste, outputs });
   const members = addListedMembers(addAddresses(readPastedMembers(paste, manager), printed), printed);
-  const program = recognizeClient(happened);
+  const program = recognizeClient(actualLines);
   const config = readPastedConfig(paste);
   const evidence: Evidence = {
     source: 'lines',
@@ -110,15 +95,42 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
     ...(userContext.length > 0 && { userContext }),
     dials: listFailedEndpoints({ members, printed }),
     lookups: [],
-    lines: happened,
+    lines: actualLines,
     gaps: skipped === 0 ? [] : [{ what: t`${skipped} more distinct lines were not checked` }],
   };
-  const current = { ...evidence, lines: [...dropRecovered(happened, collector.getRows)] };
-  const found = diagnose(current, CATALOGUE);
-  const harmless = found.harmless.filter(({ id }) => id !== 'settings-fit' || found.findings.length === 0);
-  const findings = found.findings.map((finding) => (config ? fitToConfig(finding, config) : finding));
-  const withFiles = { ...current, ...readClient(lines, manager) };
-  return { evidence, diagnosis: fillCommands({ ...found, findings, harmless }, withFiles) };
+  const currentEvidence = { ...evidence, lines: [...dropRecovered(actualLines, collector.getRows)] };
+  const diagnosis = diagnose(currentEvidence, CATALOGUE);
+  const harmless = diagnosis.harmless.filter(({ id }) => id !== 'settings-fit' || diagnosis.findings.length === 0);
+  const findings = diagnosis.findings.map((finding) => (config ? fitToConfig(finding, config) : finding));
+  const evidenceWithFiles = { ...currentEvidence, ...readClient(lines, manager) };
+  return { evidence, diagnosis: fillCommands({ ...diagnosis, findings, harmless }, evidenceWithFiles) };
+}
+
+/**
+ * Marks each line with what its row in the paste is: the user's prose, a setting, or the output of a command.
+ * @returns in `happened`, the lines without those in which the user only describes what they expected
+ */
+function classifyLines(
+  lines: readonly LogLine[],
+  collector: LogCollector,
+  { paste, outputs }: { paste: ReturnType<LogCollector['getPaste']>; outputs: ReturnType<typeof splitOutputs> },
+) {
+  const isExpected = findExpected(paste);
+  const isWrittenByUser = findProse(paste);
+  const isProse = isWrittenByUser.map((isWritten, index) => isWritten && isExpected[index] !== true);
+  const isSetting = findSettings(paste);
+  const userContext = readUserContext(paste, isProse);
+  const expectedLines = new Set<LogLine>();
+  for (const line of paste.length === 0 ? [] : lines) {
+    const row = collector.getRows(line).at(-1);
+    if (row === undefined) continue;
+    if (isExpected[row - 1] === true && isWrittenByUser[row - 1] === true) expectedLines.add(line);
+    line.row = row;
+    if (isProse[row - 1] === true) markAsProse(line);
+    if (isSetting[row - 1] === true) Object.assign(line, { isSetting: true, error: '' });
+    Object.assign(line, { ...findPlace(line, row, outputs), ...(line.host !== undefined && { host: line.host }) });
+  }
+  return { happened: lines.filter((line) => !expectedLines.has(line)), userContext };
 }
 
 /** The user's prose is not a statement of etcd, even if it quotes one. */
@@ -140,13 +152,13 @@ const CLIENT_FILES: Partial<Record<ManagerKind, readonly [string, string, string
 };
 
 function getUsualFiles({ kind, name = '' }: Manager): ReturnType<typeof readClientFiles> {
-  const [usual, ca, client] = CLIENT_FILES[kind] ?? [];
-  const folder = name.startsWith('rke2') ? usual?.replace('k3s', 'rke2') : usual;
+  const [k3sOrKubeadmFolder, ca, client] = CLIENT_FILES[kind] ?? [];
+  const folder = name.startsWith('rke2') ? k3sOrKubeadmFolder?.replace('k3s', 'rke2') : k3sOrKubeadmFolder;
   if (folder === undefined) return undefined;
   return { ca: `${folder}/${ca}.crt`, certificate: `${folder}/${client}.crt`, key: `${folder}/${client}.key` };
 }
 
-/** The client's files by their names alone, for commands. */
+/** The paths of the client's files, to fill into suggested commands. The files themselves are not read. */
 function readClient(lines: readonly LogLine[], manager?: Manager): { client?: ClientEvidence } {
   // OpenShift and other distributions also have static pods, but not kubeadm's files.
   const isUsual = manager !== undefined && listPlatforms({ source: 'lines', lines: [...lines] }).length === 0;

@@ -1,9 +1,12 @@
-/** Why the JSON gateway of a cluster with a key prefix refuses a client, and what to do. */
+/** Explains why etcd's JSON gateway refuses every client once the profile limits a client to a key prefix. */
 
 import { formatSome } from '../base/format.ts';
 import { t } from '../base/language.ts';
 
-/** Such a cluster knows its users by their certificates, so the usual advice, one without a common name, would not help. */
+/**
+ * The usual advice, a certificate without a Common Name, would not help: such a cluster identifies its users by that
+ * name.
+ */
 export function explainLimitedGateway(cluster: string, limitedClients: readonly string[]) {
   return {
     reason: t`${cluster} limits ${formatSome(limitedClients)} to a key prefix. That turns on authentication, and the gateway then accepts no certificate as a login.`,

@@ -1,10 +1,13 @@
-/** Evidence about members that the doctor has no login to. It comes from the hosts, so it is untrusted. */
+/**
+ * Evidence about the cluster's membership, including members that the doctor has no login to. It comes from the hosts,
+ * so it is untrusted.
+ */
 
 import type { Sample } from '../health/types.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 
 export interface ListedMember {
-  /** Hexadecimal. Settings have none. */
+  /** The member ID in hexadecimal. Absent if the list comes from settings. */
   id?: string;
   /** Empty before its first start. */
   name: string;
@@ -20,7 +23,7 @@ export interface OtherMember {
    * certificate. `failing`: it accepts connections, but does not serve.
    */
   state: 'serving' | 'down' | 'unreachable' | 'expired' | 'failing' | 'unseen';
-  /** Of its peer URL. */
+  /** The host of its peer URL. */
   host?: string;
   peerPort?: string;
   /** Its peer port accepts connections. */
@@ -35,7 +38,7 @@ export interface OtherMember {
 }
 
 export interface MembershipEvidence {
-  /** The list in the members' data. Read only if none gave its list. */
+  /** The member list from a member's database. It is read only if no member answered with its list. */
   storedMembers?: ListedMember[] | undefined;
   /** Listed members that are not in `members`, or whose login failed. */
   otherMembers?: OtherMember[] | undefined;

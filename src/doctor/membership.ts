@@ -1,4 +1,8 @@
-/** Who the cluster's members are. Settings are only a hint: etcd ignores initial-cluster once it has data. */
+/**
+ * Finds out which members a cluster has: from a member's answer, else from its database, else from the settings.
+ * Settings are only a hint, because etcd ignores initial-cluster once it has data.
+ * Guard: a repair without a profile needs every member of this list; `repair/plan/repair.ts` enforces that.
+ */
 
 import { formatMemberId } from '../etcd/members.ts';
 import type { Evidence, MemberEvidence } from './evidence.ts';
@@ -12,15 +16,18 @@ export interface Membership {
 }
 
 export function findMembership(evidence: Evidence): Membership {
-  const ofClientPort = getMemberList(evidence).map((each) => ({ ...each, id: formatMemberId(each.id) }));
-  if (ofClientPort.length > 0) return { source: 'answer', listed: ofClientPort };
-  const ofPeerPort = evidence.dials.find(({ etcd }) => etcd?.members?.length)?.etcd?.members;
-  if (ofPeerPort !== undefined) return { source: 'answer', listed: ofPeerPort };
+  const clientPortList = getMemberList(evidence).map((each) => ({ ...each, id: formatMemberId(each.id) }));
+  if (clientPortList.length > 0) return { source: 'answer', listed: clientPortList };
+  const peerPortList = evidence.dials.find(({ etcd }) => etcd?.members?.length)?.etcd?.members;
+  if (peerPortList !== undefined) return { source: 'answer', listed: peerPortList };
   if (evidence.storedMembers && !isOverruled(evidence)) return { source: 'data', listed: evidence.storedMembers };
   return { source: 'settings', listed: listConfigured(evidence.members) };
 }
 
-/** A restore by etcd 3.4 leaves former members in the database. One that accepts connections is no such leftover. */
+/**
+ * Whether the user's `--all-members` overrules the database, in which a restore by etcd 3.4 leaves former members. It
+ * does not if one of them accepts connections.
+ */
 const isOverruled = ({ hasAllMembers, otherMembers = [] }: Evidence): boolean =>
   hasAllMembers === true && !otherMembers.some(({ isListening }) => isListening);
 

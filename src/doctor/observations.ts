@@ -1,4 +1,7 @@
-/** What was observed of each member of the cluster, also of those that the user has not named. */
+/**
+ * Sorts the cluster's members by whether they were seen to serve requests, including members that the user has not
+ * named. The verdict rests on this.
+ */
 
 import { cleanLine } from '../base/clean.ts';
 import { t } from '../base/language.ts';
@@ -16,29 +19,40 @@ export interface Observations {
   failing: string[];
   /** They have a quorum, but denied every read. */
   denying: string[];
+  /** No request could be made. */
   unseen: string[];
   /** There may be more members than these. */
   isSizeUnknown: boolean;
 }
 
 export function summarizeObservations(evidence: Evidence): Observations {
-  const results = new Map<string, boolean | undefined>();
+  const servesByName = new Map<string, boolean | undefined>();
   const leftOut = listLeftOut(evidence);
   for (const { name } of leftOut) {
     const state = evidence.otherMembers?.find((each) => each.name === name)?.state ?? 'unseen';
-    results.set(name, state === 'unseen' ? undefined : state === 'serving');
+    servesByName.set(name, state === 'unseen' ? undefined : state === 'serving');
   }
   for (const member of evidence.members.filter((each) => !hasNoEtcd(each))) {
     // An endpoint or a failed login may be known only by its address.
     const { name } = leftOut.find(({ given }) => given === member) ?? member;
-    results.set(name, serves(member) ?? results.get(name));
+    servesByName.set(name, serves(member) ?? servesByName.get(name));
   }
-  const list = (result: boolean | undefined) => [...results.keys()].filter((name) => results.get(name) === result);
-  const [serving, denying] = isAlwaysDenied(evidence) ? [[], list(true)] : [list(true), []];
-  return { serving, denying, failing: list(false), unseen: list(undefined), isSizeUnknown: isSizeUnknown(evidence) };
+  const listNames = (result: boolean | undefined) =>
+    [...servesByName.keys()].filter((name) => servesByName.get(name) === result);
+  const [serving, denying] = isAlwaysDenied(evidence) ? [[], listNames(true)] : [listNames(true), []];
+  return {
+    serving,
+    denying,
+    failing: listNames(false),
+    unseen: listNames(undefined),
+    isSizeUnknown: isSizeUnknown(evidence),
+  };
 }
 
-/** All members have the same users, so one successful read speaks for those that deny another certificate. */
+/**
+ * Whether every read was denied. All members have the same users, so one successful read shows that denials only
+ * concern a certificate.
+ */
 function isAlwaysDenied({ members, otherMembers = [] }: Evidence): boolean {
   const samples = [...members, ...otherMembers].flatMap(({ sample }) => (sample?.healthy ? sample : []));
   const answers = members.flatMap(({ hostAnswers }) => (hostAnswers?.servesGrpc ? hostAnswers : []));

@@ -24,11 +24,13 @@ export const isFatalLine = ({ level, message }: LogLine): boolean =>
 
 /** The member with that name or address. An address that several members share identifies none. */
 export function findMemberAt(evidence: Evidence, host: string): MemberEvidence | undefined {
-  const having = evidence.members.filter(
+  const matchingMembers = evidence.members.filter(
     ({ addresses, clientUrl = '', peerUrl = '' }) =>
       addresses.includes(host) || [clientUrl, peerUrl].some((url) => parseUrl(url)?.host === host),
   );
-  return findMember(evidence, host) ?? (having.length > 1 || isLoopback(host) ? undefined : having[0]);
+  return (
+    findMember(evidence, host) ?? (matchingMembers.length > 1 || isLoopback(host) ? undefined : matchingMembers[0])
+  );
 }
 
 /** If the configuration file cannot be read, all settings would look like defaults. */
@@ -41,7 +43,7 @@ export const findSetting = (member: MemberEvidence, flag: string): EffectiveSett
 export const getSettingValue = (member: MemberEvidence, flag: string): string =>
   findSetting(member, flag)?.value.trim() ?? '';
 
-/** Also where a pasted text has only a variable for its value. */
+/** Whether the setting has a value, even one that a pasted text shows only as a variable. */
 export const isSettingGiven = (member: MemberEvidence, flag: string): boolean =>
   getSettingValue(member, flag) !== '' || member.hiddenSettings?.includes(flag) === true;
 
@@ -53,7 +55,10 @@ export const isFlagOn = (member: MemberEvidence, flag: string): boolean =>
 export const hasKnownSettings = ({ settings, configFile }: MemberEvidence): boolean =>
   settings.length > 0 && configFile?.broken === undefined;
 
-/** A host that was only logged in to, such as a client's. No endpoint says that a member should be there. */
+/**
+ * Whether this is only a host that was logged in to, such as a client's: it has no etcd, and no endpoint says that it
+ * should.
+ */
 export const hasNoEtcd = ({ isAbsent, clientUrl }: MemberEvidence): boolean =>
   isAbsent === true && clientUrl === undefined;
 
@@ -107,7 +112,7 @@ export function parseInitialCluster(member: MemberEvidence): { name: string; url
   });
 }
 
-/** After the first start etcd ignores the initial-… settings. Undefined: not known. */
+/** Whether the member has data, after which etcd ignores the initial-… settings. Undefined if that is not known. */
 export const isInitialised = ({ dataDir }: MemberEvidence): boolean | undefined =>
   dataDir === undefined ? undefined : dataDir.exists && dataDir.hasWal;
 
@@ -119,10 +124,10 @@ export function getClientUrls(evidence: Evidence, member: MemberEvidence): UrlPa
     ...(member.clientUrl === undefined ? [] : [member.clientUrl]),
   ];
   // If a name does not resolve, the name itself is wrong, whatever the certificate has.
-  const nowhere = evidence.dials.flatMap(({ stage, url }) => (stage === 'dns' ? parseUrl(url)?.host : []));
+  const unresolvedHosts = evidence.dials.flatMap(({ stage, url }) => (stage === 'dns' ? parseUrl(url)?.host : []));
   return unique(urls)
     .flatMap((url) => parseUrl(url) ?? [])
-    .filter(({ host }) => !nowhere.includes(host));
+    .filter(({ host }) => !unresolvedHosts.includes(host));
 }
 
 /** The cluster's own member list: of a healthy member, else of any other one. */
@@ -131,8 +136,8 @@ export function getMemberList({
 }: {
   members: readonly MemberEvidence[];
 }): NonNullable<MemberEvidence['memberList']> {
-  const listing = members.filter(({ memberList = [] }) => memberList.length > 0);
-  return (listing.find(({ sample }) => sample?.healthy === true) ?? listing[0])?.memberList ?? [];
+  const membersWithList = members.filter(({ memberList = [] }) => memberList.length > 0);
+  return (membersWithList.find(({ sample }) => sample?.healthy === true) ?? membersWithList[0])?.memberList ?? [];
 }
 
 /** Whether the first member has the other one in its list; true if its list is not known. */
@@ -146,14 +151,16 @@ export const isSameCluster = (one: MemberEvidence, other: MemberEvidence): boole
 /** The peer URLs at which `from` dials `to`: from its member list, else from its settings, else from the evidence. */
 export function getPeerUrls(from: MemberEvidence | undefined, to: MemberEvidence): UrlParts[] {
   if (from !== undefined && !isSameCluster(from, to)) return [];
-  const listed = findListed(from?.memberList ?? [], to)?.peerUrls ?? [];
+  const listedUrls = findListed(from?.memberList ?? [], to)?.peerUrls ?? [];
   const pairs = from === undefined || isInitialised(from) === true ? [] : parseInitialCluster(from);
   // A URL that is listed twice, or that is the member's own, is wrong for one of them: its certificate is not the problem.
-  const own = from === undefined ? [] : splitList(getSettingValue(from, 'initial-advertise-peer-urls'));
-  const initial = pairs.flatMap(({ name, url }) =>
-    name === to.name && !own.includes(url) && pairs.filter((each) => each.url === url).length === 1 ? url : [],
+  const ownUrls = from === undefined ? [] : splitList(getSettingValue(from, 'initial-advertise-peer-urls'));
+  const initialUrls = pairs.flatMap(({ name, url }) =>
+    name === to.name && !ownUrls.includes(url) && pairs.filter((each) => each.url === url).length === 1 ? url : [],
   );
-  const urls = listed.length > 0 ? listed : pairs.length > 0 ? initial : to.peerUrl === undefined ? [] : [to.peerUrl];
+  const fromEvidence = to.peerUrl === undefined ? [] : [to.peerUrl];
+  const fallback = pairs.length > 0 ? initialUrls : fromEvidence;
+  const urls = listedUrls.length > 0 ? listedUrls : fallback;
   return unique(urls).flatMap((url) => parseUrl(url) ?? []);
 }
 
@@ -179,7 +186,7 @@ export const formatFile = ({ path, inside }: Pick<FileEvidence, 'path' | 'inside
 export const formatTime = (at: number): string =>
   Math.abs(at) <= 8.64e15 ? new Date(at).toISOString().replace(/\.\d+Z$/, 'Z') : String(at);
 
-/** Programs leave these words out of most messages. */
+/** Common words of prose, which programs leave out of most messages. */
 const SMALL_WORDS =
   /\b(?:the|an?|my|our|is|was|were|has|have|had|only|this|that|and|but|of|from|with|without|i|we|it|now|after)\b/gi;
 const MIN_SMALL_WORDS = 2;
@@ -197,7 +204,7 @@ export const listSentences = memoize(({ lines, userContext = [] }: Evidence): st
   unique([...userContext.map(({ quote }) => quote), ...lines.filter(isSentence).map(({ raw }) => raw)]),
 );
 
-/** The first command of a text that begins so, with the rows that it goes on in after a backslash. */
+/** Finds the first command that matches `begin`, with the rows on which it continues after a backslash. */
 export function findCommand(lines: readonly LogLine[], begin: RegExp): { rows: readonly LogLine[]; text: string } {
   const start = lines.findIndex(({ raw }) => begin.test(raw));
   const end = lines.findIndex(({ raw }, index) => index >= start && !/\\\s*$/.test(raw));

@@ -1,6 +1,7 @@
 /**
- * Decides whether a finding that is absent from a later check may be called fixed. Every front end asks here, so this file loads with
- * the first screen and must not import the doctor's queries.
+ * Decides whether a finding that is absent from a later check may be called fixed.
+ * Guard: success needs a served request. Every report on a repair asks `confirmsRepair`. This file therefore loads with
+ * the first screen, and must not import the doctor's queries.
  */
 
 import type { Evidence, MemberEvidence } from './evidence.ts';
@@ -25,8 +26,8 @@ export function confirmsRepair(finding: Finding, before: CheckResult, now: Check
   if (verdict.result === 'fails' && findings.length === 0) return false;
   if (listNewFindings(before.findings, findings).some((added) => sharesPlace(finding, added))) return false;
 
-  const open = [...verdict.failing, ...listUnseen(verdict, 'member')];
-  if (finding.hosts.some((host) => open.includes(host))) return false;
+  const unconfirmedMembers = [...verdict.failing, ...listUnseen(verdict, 'member')];
+  if (finding.hosts.some((host) => unconfirmedMembers.includes(host))) return false;
   const [earlier, latest] = [before.inspection, now.inspection];
   if (earlier === undefined || latest === undefined || latest.diagnosis.client !== undefined) return true;
   return finding.hosts.every((host) => isHostSettled(host, verdict.serving, earlier.evidence, latest.evidence));
@@ -39,8 +40,8 @@ const sharesPlace = (one: Finding, other: Finding): boolean =>
 function isHostSettled(host: string, serving: readonly string[], before: Evidence, now: Evidence): boolean {
   const isClient = host === '';
   if (isClient || serving.includes(host)) return true;
-  const was = before.members.find(({ name }) => name === host);
-  const member = was && findSuccessor(was, before, now);
+  const earlierMember = before.members.find(({ name }) => name === host);
+  const member = earlierMember && findSuccessor(earlierMember, before, now);
   const name = member?.name ?? findMemberName(host, now);
   if (name !== undefined) return serving.includes(name);
   if (findMemberName(host, before) !== undefined) return listAnsweredMembers(now).length > 0;
@@ -66,10 +67,13 @@ const listAnsweredMembers = ({ members, dials }: Evidence) => [
 const hasHost = (url: string, host: string): boolean =>
   URL.canParse(url) && [host, `[${host}]`].includes(new URL(url).hostname);
 
-/** Without a profile, a member's name depends on whether its settings could be read, but its position does not. */
-const findSuccessor = (was: MemberEvidence, before: Evidence, now: Evidence): MemberEvidence | undefined =>
-  now.members.find(({ name }) => name === was.name) ??
-  (now.source === 'profile' ? undefined : now.members[before.members.indexOf(was)]);
+/**
+ * Finds the same member in the later evidence. Without a profile its name may change once its settings are read, so its
+ * position is tried too.
+ */
+const findSuccessor = (earlierMember: MemberEvidence, before: Evidence, now: Evidence): MemberEvidence | undefined =>
+  now.members.find(({ name }) => name === earlierMember.name) ??
+  (now.source === 'profile' ? undefined : now.members[before.members.indexOf(earlierMember)]);
 
 /** Whether the checks behind the finding have run again. */
 export function isRechecked(
@@ -80,32 +84,41 @@ export function isRechecked(
   if (before === undefined || now === undefined) return true;
   const { client } = now.diagnosis;
   if (client !== undefined) {
-    // Its files work, but the program does not.
+    // The client's files work, but the running program has not loaded them.
     if (client.process === 'stale') return false;
     // A client's checks stop at the first failure, so a new fault can hide the old one.
-    const failed = before.diagnosis.client?.checks.find(({ state }) => state === 'failed');
-    return client.verdict === 'works' || client.checks.some(({ id, state }) => id === failed?.id && state === 'passed');
+    const failedCheck = before.diagnosis.client?.checks.find(({ state }) => state === 'failed');
+    return (
+      client.verdict === 'works' || client.checks.some(({ id, state }) => id === failedCheck?.id && state === 'passed')
+    );
   }
   if (finding.isOnlyLogged) return false;
   if (before.evidence.client !== undefined && now.evidence.client === undefined) return false;
   const { members } = before.evidence;
-  const named = members.filter(({ name }) => finding.hosts.includes(name));
-  // The gaps of a saved cluster's clients are not part of the evidence.
-  const isAboutOthers = named.length < finding.hosts.length || finding.source !== undefined;
+  const blamedMembers = members.filter(({ name }) => finding.hosts.includes(name));
+  // A finding about a client may have vanished because its host could not be checked. Only the diagnosis lists such
+  // gaps.
+  const isAboutOthers = blamedMembers.length < finding.hosts.length || finding.source !== undefined;
   if (isAboutOthers && now.diagnosis.gaps.length > before.diagnosis.gaps.length) return false;
   // A finding that is not proved may come from any member's log.
-  const sources = named.length > 0 && finding.certainty === 'proved' ? named : members;
+  const sources = blamedMembers.length > 0 && finding.certainty === 'proved' ? blamedMembers : members;
   return sources.every((member) => isStillVisible(member, before.evidence, now.evidence, verdict?.serving ?? []));
 }
 
-function isStillVisible(was: MemberEvidence, before: Evidence, now: Evidence, serving: readonly string[]): boolean {
-  const member = findSuccessor(was, before, now);
+/** Whether the later inspection has seen at least as much of the member as the earlier one. */
+function isStillVisible(
+  earlierMember: MemberEvidence,
+  before: Evidence,
+  now: Evidence,
+  serving: readonly string[],
+): boolean {
+  const member = findSuccessor(earlierMember, before, now);
   if (member === undefined) return now.source === 'profile';
-  const visible = listVisible(member, now);
+  const visibleParts = listVisible(member, now);
   // Once a repair has turned on TLS, a member may answer only on its own host, which has a client certificate.
-  if (serving.includes(member.name)) visible.push('status');
-  if (listVisible(was, before).some((part) => !visible.includes(part))) return false;
-  return was.facts === undefined || countGaps(member, now) <= countGaps(was, before);
+  if (serving.includes(member.name)) visibleParts.push('status');
+  if (listVisible(earlierMember, before).some((part) => !visibleParts.includes(part))) return false;
+  return earlierMember.facts === undefined || countGaps(member, now) <= countGaps(earlierMember, before);
 }
 
 const countGaps = ({ name }: MemberEvidence, { gaps }: Evidence): number =>
@@ -113,8 +126,8 @@ const countGaps = ({ name }: MemberEvidence, { gaps }: Evidence): number =>
 
 /** The parts of a member that an inspection has reached. */
 function listVisible({ name, facts, process, sample }: MemberEvidence, { dials }: Evidence): string[] {
-  const reached = dials.filter(({ to, stage }) => to === name && stage !== 'dns' && stage !== 'tcp');
-  const parts: string[] = reached.map(({ port }) => port);
+  const reachedDials = dials.filter(({ to, stage }) => to === name && stage !== 'dns' && stage !== 'tcp');
+  const parts: string[] = reachedDials.map(({ port }) => port);
   if (facts !== undefined) parts.push('host');
   if (process !== undefined) parts.push('process');
   if (sample?.memberId !== undefined) parts.push('status');

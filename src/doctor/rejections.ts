@@ -1,4 +1,4 @@
-/** Explains the connections that members reject while the user runs a client. */
+/** For `doctor --watch`: turns the connections that members log as rejected into one explanation for each client. */
 
 import { cleanLine } from '../base/clean.ts';
 import { formatList } from '../base/format.ts';
@@ -23,7 +23,7 @@ interface Reason {
   isVague?: true;
 }
 
-/** By the error that Go's TLS server gives. The first match counts. */
+/** The reasons, by the error of Go's TLS server. The first match counts. */
 const REASONS: readonly Reason[] = [
   {
     match: /didn't provide a certificate/,
@@ -143,7 +143,7 @@ export interface WatchedCluster {
 /** Members that fail to reach each other log it every few seconds; older lines may be about a fault that is fixed. */
 const RECENT_MS = 40_000;
 const HANDSHAKE = /tls: |x509: |EOF|reset by peer|broken pipe|HTTPS? /;
-/** Against a flood from many addresses. */
+/** Limits the memory that a flood from many addresses can take. */
 const MAX_REJECTIONS = 50;
 
 export class RejectionLog {
@@ -162,13 +162,13 @@ export class RejectionLog {
     if (isLockedOutGateway(evidence, line)) return undefined;
     const { host = '', remote: address = '?' } = line;
     const error = cleanLine(line.error || line.message).slice(0, 200);
-    const known = REASONS.find(({ match }) => match.test(error)) ?? OTHER;
+    const errorReason = REASONS.find(({ match }) => match.test(error)) ?? OTHER;
     const from = findMemberAt(evidence, isLoopback(address) ? host : address);
-    if (from !== undefined && isOwn(line, from, evidence)) {
-      this.membersRejectEachOther ||= known.isVague === undefined;
+    if (from !== undefined && isFromMember(line, from, evidence)) {
+      this.membersRejectEachOther ||= errorReason.isVague === undefined;
       return undefined;
     }
-    const reason = line.port === 'peer' && !known.isVague ? PEER_PORT : known;
+    const reason = line.port === 'peer' && !errorReason.isVague ? PEER_PORT : errorReason;
     const key = `${address} ${reason.title('')}`;
     const name = from?.name ?? names.get(address);
     const rejection = this.#rejections.get(key) ?? { address, name, members: [], error, count: 0, reason };
@@ -178,11 +178,11 @@ export class RejectionLog {
     return rejection;
   }
 
-  /** A hang-up counts only if nothing else happened. */
+  /** Lists the rejections. Mere hang-ups are listed only if there is nothing else. */
   list(): Rejection[] {
     const all = [...this.#rejections.values()];
-    const clear = all.filter(({ reason }) => !reason.isVague);
-    return (clear.length > 0 ? clear : all).slice(0, MAX_REJECTIONS);
+    const clearRejections = all.filter(({ reason }) => !reason.isVague);
+    return (clearRejections.length > 0 ? clearRejections : all).slice(0, MAX_REJECTIONS);
   }
 }
 
@@ -190,7 +190,7 @@ export class RejectionLog {
  * Clients often run on a member's host, and older releases do not log the port. So a connection from there is the member's own only if
  * that member is known to fail its handshakes.
  */
-function isOwn(line: LogLine, from: MemberEvidence, { lines, at }: Evidence): boolean {
+function isFromMember(line: LogLine, from: MemberEvidence, { lines, at }: Evidence): boolean {
   // Only the peer port checks the names in a certificate.
   if (line.port === 'peer' || (line.port === undefined && line.names !== undefined)) return true;
   const now = at + (from.clock?.skewMs ?? 0);
@@ -202,9 +202,10 @@ function isOwn(line: LogLine, from: MemberEvidence, { lines, at }: Evidence): bo
 
 /** The JSON gateway dials its own member, with that member's certificate. */
 function isFromGateway({ error }: LogLine, { files }: MemberEvidence, now: number): boolean {
-  const [own, ca] = [files['client-cert-of-server'] ?? files['server-cert'], files['client-ca']];
-  if (!own?.text || !ca?.text || own.certificates.length === 0 || ca.certificates.length === 0) return false;
-  const verdict = verifyLikeGo({ leaf: own.text, roots: ca.text, purpose: 'client', now });
+  const [ownCertificate, ca] = [files['client-cert-of-server'] ?? files['server-cert'], files['client-ca']];
+  if (!ownCertificate?.text || !ca?.text || ownCertificate.certificates.length === 0 || ca.certificates.length === 0)
+    return false;
+  const verdict = verifyLikeGo({ leaf: ownCertificate.text, roots: ca.text, purpose: 'client', now });
   return (
     !verdict.ok && verdict.problems.some(({ code }) => (code === 'incompatible-usage') === /key usage/.test(error))
   );

@@ -23,6 +23,7 @@ export type AutomaticFix =
   | 'replace';
 
 interface Instructions {
+  /** What to do, as sentences. */
   words: string[];
   commands: string[];
 }
@@ -73,7 +74,7 @@ export interface SelectedFix extends Instructions {
   trial?: FixTrial;
   /** What else the edits affect, or what they lack. `--fix` does not make them then. `words` has these sentences too. */
   warnings?: string[];
-  /** The whole fix in order. `words` sums it up, and `commands` lists its commands. */
+  /** The whole fix in order. `words` then sums it up, and `commands` lists its commands. */
   steps?: FixStep[];
   /** Files that `--fix` could repair, but only if the user agrees: they may not be this cluster's alone. */
   replaces?: string[];
@@ -168,7 +169,7 @@ export interface OwnCluster {
   name: string;
   /** This computer has its profile. */
   isSaved: boolean;
-  /** From which the profile can be recovered. */
+  /** The SSH login from which the profile can be recovered. */
   login?: string;
   /** The next step. */
   command: string;

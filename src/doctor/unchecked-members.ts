@@ -22,9 +22,12 @@ const SPECIAL_ADDRESS = /^(?:0|169\.254|22[4-9]|2[3-5]\d)\.|^f(?:e[89ab]|f[\da-f
 const SPECIAL_NAME = /(?:^|\.)(?:localhost|\d+|0x[\da-f]*)$/;
 
 const getHost = (url = ''): string => parseUrl(url)?.host.toLowerCase() ?? '';
-const isRead = ({ host }: MemberEvidence): boolean => host !== undefined;
+const wasReadOverSsh = ({ host }: MemberEvidence): boolean => host !== undefined;
 
-/** @param hasFindings otherwise a member that was seen to serve needs no login */
+/**
+ * Lists the members to report as unchecked.
+ * @param hasFindings without findings, a member that was seen to serve is not listed
+ */
 export function listUncheckedMembers(evidence: Evidence, hasFindings = true): UncheckedMember[] {
   const serves = (name: string) =>
     evidence.otherMembers?.some((each) => each.name === name && each.state === 'serving' && !each.cannotReach);
@@ -33,29 +36,35 @@ export function listUncheckedMembers(evidence: Evidence, hasFindings = true): Un
     .map(({ name, host }) => ({ name, ...(host !== undefined && { host }) }));
 }
 
+/** Compares the cluster's member list with the members that were inspected. */
 export function listLeftOut(evidence: Evidence): LeftOut[] {
   if (evidence.source !== 'endpoints') return [];
   const { members } = evidence;
   const hasLogins = members.some(({ login, sshError }) => login !== undefined || sshError !== undefined);
   // Without any login, the user asked only for the connections to be tested.
-  const checked = hasLogins ? members.filter(isRead) : members;
+  const checkedMembers = hasLogins ? members.filter(wasReadOverSsh) : members;
   const membership = findMembership(evidence);
   // etcd allows several members of one name, which only their addresses tell apart.
-  const named = membership.listed.map((each) => (hasNamesake(each, membership.listed) ? { ...each, name: '' } : each));
-  const all = hasLogins ? named.map((each) => withOwnClientUrls(each, named)) : named;
-  const missing = all.filter((listed) => !checked.some((member) => isSameMember(listed, member)));
-  const unread = members.filter((member) => !checked.includes(member));
-  const found = missing.map((listed) => {
-    const given = unread.find((member) => isSameMember(listed, member));
+  const uniquelyNamed = membership.listed.map((each) =>
+    hasNamesake(each, membership.listed) ? { ...each, name: '' } : each,
+  );
+  const listedMembers = hasLogins ? uniquelyNamed.map((each) => withOwnClientUrls(each, uniquelyNamed)) : uniquelyNamed;
+  const missingMembers = listedMembers.filter(
+    (listed) => !checkedMembers.some((member) => isSameMember(listed, member)),
+  );
+  const unreadMembers = members.filter((member) => !checkedMembers.includes(member));
+  const leftOut = missingMembers.map((listed) => {
+    const given = unreadMembers.find((member) => isSameMember(listed, member));
     return { listed, given };
   });
-  // Otherwise an endpoint is another name of a listed member, or a load balancer.
-  if (found.length === 0 && membership.source === 'settings')
-    found.push(...unread.map((given) => ({ listed: { name: given.name, peerUrls: [] }, given })));
-  return found.map(({ listed, given }) => {
+  // If only settings list the members, an unread endpoint may be one that they lack. With a real list, it is an alias
+  // or a load balancer.
+  if (leftOut.length === 0 && membership.source === 'settings')
+    leftOut.push(...unreadMembers.map((given) => ({ listed: { name: given.name, peerUrls: [] }, given })));
+  return leftOut.map(({ listed, given }) => {
     const host = getHost(given?.clientUrl ?? listed.peerUrls[0]);
     const name = cleanLine((listed.name || host).slice(0, MAX_NAME));
-    return { name, listed, given, ...(isOtherHost(host, checked) && { host }) };
+    return { name, listed, given, ...(isOtherHost(host, checkedMembers) && { host }) };
   });
 }
 
@@ -72,7 +81,7 @@ function isSameMember(listed: ListedMember, member: MemberEvidence): boolean {
   if (findListed([listed], member) !== undefined) return true;
   const host = getHost(listed.peerUrls[0]);
   // Several members may share a host, but one whose settings were not read is known only by its address.
-  if (isRead(member) && member.peerUrl !== undefined) return false;
+  if (wasReadOverSsh(member) && member.peerUrl !== undefined) return false;
   return host !== '' && (host === getHost(member.clientUrl) || host === member.name || member.addresses.includes(host));
 }
 
@@ -82,7 +91,7 @@ function isOtherHost(host: string, checked: readonly MemberEvidence[]): boolean 
   return isOrdinaryHost(host);
 }
 
-/** Whether it can be the name or address of another machine. */
+/** Whether the text can be the name or address of another machine. */
 export function isOrdinaryHost(host: string): boolean {
   if (isIpAddress(host)) return !isLoopback(host) && !isWildcardAddress(host) && !SPECIAL_ADDRESS.test(host);
   return isDnsName(host) && !SPECIAL_NAME.test(host);

@@ -1,10 +1,18 @@
-/** A verdict, and what front ends ask of it. Apart from its computation, which screens must not load. */
+/**
+ * The type of the doctor's verdict, and queries on it. They are separate from `verdict.ts`, so that screens do not load
+ * its computation.
+ */
 
 export interface NotSeen {
   /**
-   * etcd: none was found. request: none was served. member: it could not be asked. login: its host was not read.
-   * size: there may be more members. client: part of a client's settings. cluster: another one on that host.
-   * read: the member has a quorum, but denied it.
+   * - `etcd`: no etcd was found.
+   * - `request`: no request was served.
+   * - `member`: this member could not be asked.
+   * - `login`: this member's host was not read.
+   * - `size`: the cluster may have more members.
+   * - `client`: a part of a client's settings could not be checked.
+   * - `cluster`: another cluster on the same host was not checked.
+   * - `read`: the member has a quorum, but denied the read.
    */
   what: 'etcd' | 'request' | 'member' | 'login' | 'size' | 'client' | 'cluster' | 'read';
   name?: string;

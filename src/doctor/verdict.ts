@@ -1,4 +1,7 @@
-/** The doctor's verdict. Every front end, exit code and claim of success takes it from here. */
+/**
+ * Decides whether a cluster or a client works, fails, or could not be fully checked.
+ * Guard: success needs a served request. Every report, exit code and result of a repair takes its verdict from here.
+ */
 
 import { listUnreachedEndpoints } from './checks/dials.ts';
 import type { Evidence } from './evidence.ts';
@@ -14,28 +17,29 @@ export interface VerdictInput {
   hasOtherFault?: boolean;
 }
 
-type Seen = Omit<Verdict, 'result'>;
+type Observation = Omit<Verdict, 'result'>;
 
 export function decideVerdict(input: VerdictInput): Verdict {
   const { evidence, diagnosis, hasOtherFault } = input;
-  const seen = diagnosis.client === undefined ? observeCluster(evidence) : observeClient(diagnosis.client);
+  const observation = diagnosis.client === undefined ? observeCluster(evidence) : observeClient(diagnosis.client);
   const faults = [
     ...diagnosis.findings,
-    ...seen.failing,
+    ...observation.failing,
     ...listUnreachedEndpoints(evidence),
     ...describeCutLinks(evidence),
   ];
-  if (faults.length > 0 || hasOtherFault) return { result: 'fails', ...seen };
-  if (!seen.isServed) return { result: 'unchecked', ...seen, notSeen: [...seen.notSeen, { what: 'request' }] };
-  return { result: seen.notSeen.length === 0 ? 'works' : 'unchecked', ...seen };
+  if (faults.length > 0 || hasOtherFault) return { result: 'fails', ...observation };
+  if (!observation.isServed)
+    return { result: 'unchecked', ...observation, notSeen: [...observation.notSeen, { what: 'request' }] };
+  return { result: observation.notSeen.length === 0 ? 'works' : 'unchecked', ...observation };
 }
 
-function observeClient({ verdict, checks }: ClientSummary): Seen {
+function observeClient({ verdict, checks }: ClientSummary): Observation {
   const isServed = checks.some(({ id, state }) => id === 'request' && state === 'passed');
   return { isServed, serving: [], failing: [], notSeen: verdict === 'unchecked' ? [{ what: 'client' }] : [] };
 }
 
-function observeCluster(evidence: Evidence): Seen {
+function observeCluster(evidence: Evidence): Observation {
   const nothing = { isServed: false, serving: [], failing: [] };
   if (evidence.source === 'lines') return { ...nothing, notSeen: [] };
   if (isWithoutEtcd(evidence)) return { ...nothing, notSeen: [{ what: 'etcd' }] };

@@ -1,7 +1,7 @@
 /** The verdict, its headline and its exit code, on evidence that the test writes. */
 
 import { describe, expect, it } from 'vitest';
-import { judgeMembers } from '../../src/commands/app/doctor-report.ts';
+import { evaluateMembers } from '../../src/commands/app/doctor-report.ts';
 import { diagnoseEvidence } from '../../src/commands/doctor/diagnosis.ts';
 import { compareFindings } from '../../src/commands/doctor/fix.ts';
 import { getExitCode, toDiagnosisJson } from '../../src/commands/doctor/report.ts';
@@ -40,7 +40,7 @@ describe('a cluster without a finding', () => {
     const inspection = await inspect(change);
     expect(toDiagnosisJson(inspection)).toMatchObject({ findings: [], verdict: { result } });
     expect(getExitCode(inspection.evidence, inspection.diagnosis)).toBe(code);
-    expect(judgeMembers(inspection) === 'sound').toBe(result === 'works');
+    expect(evaluateMembers(inspection) === 'sound').toBe(result === 'works');
     for (const full of [false, true]) {
       const [headline] = buildReportSections({ ...inspection, catalogue: CATALOGUE, environment: {}, full });
       expect(headline).toMatchObject({ mark, text: expect.stringContaining(words) });

@@ -1,4 +1,4 @@
-/** A report's commands for copying, and its steps as one script. */
+/** The screen that lists a report's commands for copying, and can save its repair steps as one script. */
 
 import { type ReactNode, useState } from 'react';
 import { asWizardError } from '../../../src/base/errors.ts';

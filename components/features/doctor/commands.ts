@@ -1,4 +1,4 @@
-/** The commands and settings of a report, for copying. */
+/** Renders a report's commands and configuration lines so that they can be copied from the terminal. */
 
 import { t } from '../../../src/base/language.ts';
 import type { CommandGroup } from '../../../src/doctor/report/command-groups.ts';
@@ -7,7 +7,10 @@ import { foldCommand } from '../../fold-command.ts';
 import { BLANK, type Line, line, paragraph, renderCommand, span, toText, width } from '../../lines.ts';
 import type { Role } from '../../theme.ts';
 
-/** A line to put into a file or a command, too wide for the window. Only flags can continue with a backslash. */
+/**
+ * Splits a line of a file or a command that is too wide for the window. Only a line of flags can continue with a
+ * backslash.
+ */
 export function foldCode(text: string, cells: number): string[] {
   if (width(text) <= cells) return [text];
   if (/\S --\w/.test(text) && !/^\s*- /.test(text)) return foldCommand(text, cells);

@@ -1,4 +1,9 @@
-/** The guide's test of a client, and what can follow it: a repair, its undo, or another test. */
+/**
+ * The guide's steps for testing a client, and for what can follow: a check of the members, a repair, its undo, or
+ * another test.
+ * Here the user starts each of these from a report. The command line runs them at once: see
+ * src/commands/doctor/follow-client.ts.
+ */
 
 import { formatList } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
@@ -38,6 +43,7 @@ interface Pending {
   report: DoctorReport;
 }
 
+/** What earlier tests of this client have shown. `before` is the report to compare with. */
 interface History {
   pending?: Pending | undefined;
   before?: DoctorReport | undefined;
@@ -48,12 +54,12 @@ export function runClientTest(test: ClientTest, { pending, before }: History = {
   const request = {
     ...test.source,
     profile,
-    // After a change, the test is meant to end differently.
+    // Only the first test is compared with the pasted error. After a change, it is meant to end differently.
     pasted: before === undefined ? pasted?.text : undefined,
     members: checked?.report.inspection?.evidence.members,
   };
   const ask = (mismatch: Mismatch | undefined) => {
-    // Piped answers expect no such question.
+    // Scripts that pipe their answers have no `memory`, and do not expect this question.
     if (mismatch === undefined || test.isContextAnswered || test.context.memory === undefined) return undefined;
     const retest = (shell: ClientShell | undefined) =>
       runClientTest({ ...test, source: { ...test.source, shell }, isContextAnswered: true });
@@ -66,7 +72,8 @@ export function runClientTest(test: ClientTest, { pending, before }: History = {
     const question = ask(tested.mismatch);
     if (question !== undefined) return question;
     const fault = tested.report.findings[0]?.title;
-    // The report's own fix would name other files than the installed ones.
+    // While the same fault is pending, the installation's instructions stay: the new report's fix would name other
+    // files.
     if (pending === undefined || fault !== pending.fault) return showResult(test, tested, before);
     const summary = [head('bad', t`Not fixed yet: ${fault}`), ...pending.report.summary.slice(1)];
     const report = { ...pending.report, summary, details: summary };
@@ -111,7 +118,10 @@ function followSettings(test: ClientTest, { settings, result }: MemberSettings):
   return check(result.login);
 }
 
-/** Choosing this step is the consent to the logins that it names. */
+/**
+ * Offers to check the members if the fault may be theirs. Choosing this action is the consent to the logins that it
+ * names.
+ */
 function offerMembers(test: ClientTest, tested: TestedClient, before: DoctorReport | undefined): GuideAction | false {
   const { report, result } = tested;
   const { memory } = test.context;
@@ -121,21 +131,21 @@ function offerMembers(test: ClientTest, tested: TestedClient, before: DoctorRepo
   if (step.kind === 'stay') return false;
   const name =
     step.kind === 'check-profile' ? step.profile : formatList(step.logins.map((each) => each || t`this computer`));
-  const isFirstLook = result.isHiddenInContainer && !result.isHostChecked;
-  const follow = (checked: Checked): GuideStep => {
+  const checksContainerHost = result.isHiddenInContainer && !result.isHostChecked;
+  const afterCheck = (checked: Checked): GuideStep => {
     if (checked.report.members === undefined) {
       memory.handedOver = { title: report.title, source: test.source };
       return checked;
     }
     const note = t`The check of ${name} found nothing to repair.`;
-    const left = isFirstLook ? { ...result, isHostChecked: true } : undefined;
-    return showResult(test, { ...tested, report: withNote(report, note), result: left }, before);
+    const remainingResult = checksContainerHost ? { ...result, isHostChecked: true } : undefined;
+    return showResult(test, { ...tested, report: withNote(report, note), result: remainingResult }, before);
   };
   return {
     key: 'enter',
     label: t`Check ${name}`,
-    detail: isFirstLook ? t`the container may be a member’s` : t`the fault is on a member; leads to its repair`,
-    next: () => checkMembers(test, step, follow, tested.endpoints?.join(' ')),
+    detail: checksContainerHost ? t`the container may be a member’s` : t`the fault is on a member; leads to its repair`,
+    next: () => checkMembers(test, step, afterCheck, tested.endpoints?.join(' ')),
   };
 }
 
@@ -143,12 +153,12 @@ function showResult(test: ClientTest, tested: TestedClient, before: DoctorReport
   const { report, profile } = tested;
   const latest = keepUnchecked(before, report);
   const fault = report.findings[0]?.title;
-  const members = offerMembers(test, tested, before);
+  const checkMembersAction = offerMembers(test, tested, before);
   const actions: (GuideAction | false)[] = [
-    members,
+    checkMembersAction,
     ...offerRepairs(test, { report, profile }, latest, () => result),
     fault === undefined &&
-      !members && {
+      !checkMembersAction && {
         key: 'enter',
         label: t`Still failing`,
         detail: t`run it now while etcd’s logs are watched`,
@@ -156,7 +166,7 @@ function showResult(test: ClientTest, tested: TestedClient, before: DoctorReport
       },
     offerCheck(test, { before: latest }),
   ];
-  // Without the list of its checks, only a working client shows that a fault is gone.
+  // A report without an inspection does not list its checks, so it shows that a fault is gone only if the client works.
   const canCompare = report.inspection || report.verdict?.result === 'works';
   const result: GuideStep = {
     kind: 'report',
@@ -213,10 +223,10 @@ const offerCheck = (test: ClientTest, history: History): GuideAction => ({
   detail: t`after making the change`,
   replaces: true,
   next() {
-    const same = runClientTest(test, history);
-    const { text: typed } = test.source;
-    if (typed === undefined || findScript(typed) !== undefined) return same;
-    // Pasted settings do not follow the user's change.
+    const sameTest = runClientTest(test, history);
+    const { text: pastedSettings } = test.source;
+    if (pastedSettings === undefined || findScript(pastedSettings) !== undefined) return sameTest;
+    // Pasted settings are a copy that misses the user's change, so they are asked for again.
     return {
       kind: 'text',
       question: t`Have its settings changed?`,
@@ -224,7 +234,9 @@ const offerCheck = (test: ClientTest, history: History): GuideAction => ({
       initial: '',
       mayBeEmpty: true,
       next: (text) =>
-        text === '' ? same : runClientTest({ ...test, source: { ...test.source, text } }, { before: history.before }),
+        text === ''
+          ? sameTest
+          : runClientTest({ ...test, source: { ...test.source, text } }, { before: history.before }),
     };
   },
 });

@@ -1,12 +1,14 @@
-/** The guide's check of a cluster's members. */
+/** The guide's step that checks a cluster's members, and helpers for its target and result. */
 
 import { t } from '../../../src/base/language.ts';
 import { BLANK, text } from '../../../src/doctor/report/sections.ts';
 import type { MembersResult } from '../../../src/doctor/route/choose-step.ts';
-import { keepChoice, listLoginHosts, switchUser } from './memory.ts';
+import { getSavedProfile } from '../../../src/doctor/route/saved-cluster.ts';
+import { keepChosenInstance, listLoginHosts, switchUser } from './memory.ts';
 import type { ClusterTarget, DiagnoseTarget, DoctorReport, DoctorServices, TypedTarget } from './services.ts';
 import type { GuideContext, GuideStep } from './steps.ts';
 
+/** A finished check: its target and its report. */
 export type Checked = Extract<GuideStep, { kind: 'exit' }>;
 type Work = Extract<GuideStep, { kind: 'work' }>;
 
@@ -18,21 +20,22 @@ export function checkCluster(
   next: (checked: Checked) => GuideStep,
 ): Work {
   const { pasted, memory } = context;
-  const typed = 'ssh' in target ? target : undefined;
+  const typedTarget = 'ssh' in target ? target : undefined;
   return {
     kind: 'work',
     title: `${t`Checking`} ${nameTarget(target)}`,
     task: { check: target },
     withUser:
-      typed &&
+      typedTarget &&
       ((user, connected) =>
-        checkCluster(services, context, { ...typed, ssh: switchUser(typed.ssh, user, connected) }, next)),
+        checkCluster(services, context, { ...typedTarget, ssh: switchUser(typedTarget.ssh, user, connected) }, next)),
     async run({ interaction, emit, signal, choose }) {
       const report = await services.diagnose(target, interaction, emit, signal, undefined, choose);
-      if (typed !== undefined && report.members !== 'absent') memory?.rememberCluster(typed, pasted, report);
+      if (typedTarget !== undefined && report.members !== 'absent')
+        memory?.rememberCluster(typedTarget, pasted, report);
       return next({
         kind: 'exit',
-        target: keepChoice(target, report),
+        target: keepChosenInstance(target, report),
         report: { ...report, title: nameTarget(target), pasted },
       });
     },
@@ -40,8 +43,7 @@ export function checkCluster(
 }
 
 export function toMembersResult({ pasted }: GuideContext, { report }: Checked, hadPlan = false): MembersResult {
-  const own = report.inspection?.diagnosis.ownCluster;
-  const ownProfile = own?.isSaved ? own.name : undefined;
+  const ownProfile = getSavedProfile(report.inspection?.diagnosis);
   return { kind: 'members', members: report.members, ownProfile, hadPlan, hasError: pasted !== undefined };
 }
 
@@ -65,6 +67,9 @@ export function nameTarget(target: DiagnoseTarget): string {
 }
 
 export function withNote(report: DoctorReport, note: string): DoctorReport {
-  const lead = [text(note), BLANK];
-  return { ...report, summary: [...lead, ...report.summary], details: [...lead, ...report.details] };
+  const noteSections = [text(note), BLANK];
+  return { ...report, summary: [...noteSections, ...report.summary], details: [...noteSections, ...report.details] };
 }
+
+export const getProfile = (target?: DiagnoseTarget): string | undefined =>
+  target && 'profile' in target ? target.profile : undefined;

@@ -1,4 +1,7 @@
-/** Asks how a client is run. Until then, a test that failed differently from the pasted error is no diagnosis. */
+/**
+ * Asks how a client is run (account, folder, host) after its test failed differently from the error that the user
+ * pasted. Until that is answered, the test may be about something else.
+ */
 
 import { t } from '../../../src/base/language.ts';
 import type { ClientShell } from '../../../src/doctor/client/evidence.ts';
@@ -30,15 +33,17 @@ export function askContext(mismatch: Mismatch, { retest, askHost }: NextSteps): 
 /** @param suggested the parts to ask for, with the values that Enter confirms */
 function askShell({ program, shell }: Mismatch, suggested: ClientShell, retest: NextSteps['retest']): GuideStep {
   const reason = t`This test fails differently from the pasted error.`;
-  const askFolder = (known: ClientShell): GuideStep => {
-    if (suggested.folder === undefined) return retest(known);
+  const askFolder = (answeredShell: ClientShell): GuideStep => {
+    if (suggested.folder === undefined) return retest(answeredShell);
     const step: GuideStep = {
       kind: 'text',
       question: t`In which folder does ${program} run?`,
       why: `${reason} ${t`Relative paths start from the folder that pwd prints.`}`,
       initial: suggested.folder,
       next: (folder) =>
-        /^[/~]/.test(folder) ? retest({ ...known, folder }) : { ...step, problem: t`Type the folder’s full path.` },
+        /^[/~]/.test(folder)
+          ? retest({ ...answeredShell, folder })
+          : { ...step, problem: t`Type the folder’s full path.` },
     };
     return step;
   };

@@ -1,4 +1,7 @@
-/** The guide's answer to a bare etcdctl on a member of a saved cluster. */
+/**
+ * Handles an error of etcdctl without any TLS settings, on a member of a saved cluster: the guide offers to set etcdctl
+ * up there.
+ */
 
 import { t } from '../../../src/base/language.ts';
 import { command, head, type ReportSection, text } from '../../../src/doctor/report/sections.ts';
@@ -21,10 +24,10 @@ export function offerEtcdctl(
   { member, clients }: FoundClients,
 ): GuideStep | undefined {
   const hasSettings = /--(?:cacert|cert|key)\b|ETCDCTL_C/.test(`${pasted?.settings} ${pasted?.command}`);
-  const isBare = program?.id === 'etcdctl' && !hasSettings && clients.every(({ id }) => id !== 'etcdctl');
-  if (member === undefined || !isBare) return undefined;
+  const isUnconfigured = program?.id === 'etcdctl' && !hasSettings && clients.every(({ id }) => id !== 'etcdctl');
+  if (member === undefined || !isUnconfigured) return undefined;
   const title = t`${'etcdctl'} on ${member.name}`;
-  // Its run ends with the client check on each host.
+  // The success needs no further test, because the setup ends with a client check on each host.
   const reportDone = (account = t`your SSH user`) =>
     toReport(title, [
       head('ok', t`etcdctl is set up on ${member.name}.`),

@@ -1,4 +1,7 @@
-/** Shows the steps of the doctor's guide. */
+/**
+ * Shows each kind of step of the doctor's guide (`steps.ts`) as a screen, and connects it to the next step and the way
+ * back.
+ */
 
 import type { ReactNode } from 'react';
 import { asWizardError } from '../../../src/base/errors.ts';
@@ -12,9 +15,10 @@ import { DoctorReportScreen } from './report.tsx';
 import { DoctorRun } from './run.tsx';
 import type { GuideStep } from './steps.ts';
 
+/** What the steps need from the page that shows them. */
 export interface GuideHost {
   prompts: PromptQueue;
-  /** Replaces the screen, and the state of the one before. */
+  /** Replaces the current screen, and discards its state. */
   show(screen: ReactNode): void;
   onChanging?: ((isChanging: boolean) => void) | undefined;
   onExit(step: Extract<GuideStep, { kind: 'exit' }>, back: () => void): void;

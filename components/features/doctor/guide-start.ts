@@ -1,4 +1,7 @@
-/** What follows a pasted error or a symptom: a check of the cluster, then the client if the members are sound. */
+/**
+ * The guide's first steps after a pasted error or a chosen symptom: it checks the cluster, and then a client if the
+ * members are sound.
+ */
 
 import { t } from '../../../src/base/language.ts';
 import type { ClusterChoice } from '../../../src/doctor/route/choose-cluster.ts';
@@ -9,10 +12,13 @@ import { type DoctorMemory, splitLogins } from './memory.ts';
 import type { ClusterTarget, DoctorReport, DoctorServices } from './services.ts';
 import type { GuideAction, GuideContext, GuideStep } from './steps.ts';
 
-/** A pasted error of a saved cluster starts its read-only check. Otherwise no host is contacted before the user goes on. */
+/**
+ * Shows the explanation of a pasted text. An error of a saved cluster starts a read-only check at once; otherwise no
+ * host is contacted before the user goes on.
+ */
 export function showAnswer(services: DoctorServices, pasted: DoctorReport, memory: DoctorMemory): GuideStep {
   const context = { pasted, memory };
-  const { cluster = UNKNOWN } = pasted;
+  const { cluster = UNKNOWN_CLUSTER } = pasted;
   if (cluster.kind === 'out-of-reach') return { kind: 'report', report: pasted, actions: [] };
   const ask = () => askCluster(services, context, cluster.others);
   const enter = { key: 'enter', detail: t`finds the cause; changes nothing yet` } as const;
@@ -20,38 +26,38 @@ export function showAnswer(services: DoctorServices, pasted: DoctorReport, memor
     return { kind: 'report', report: pasted, actions: [{ ...enter, label: t`Check the cluster`, next: ask }] };
 
   const profile = cluster.name;
-  const other: GuideAction = {
+  const otherClusterAction: GuideAction = {
     key: 'o',
     label: t`Another cluster`,
     detail: t`if this is not about ${profile}`,
     next: ask,
   };
-  const check: GuideAction = { ...enter, label: t`Check ${profile}`, next: () => startCheck(services, context) };
-  const answer: GuideStep = { kind: 'report', report: pasted, actions: [check, other] };
+  const checkAction: GuideAction = { ...enter, label: t`Check ${profile}`, next: () => startCheck(services, context) };
+  const answer: GuideStep = { kind: 'report', report: pasted, actions: [checkAction, otherClusterAction] };
   if (!pasted.showsFault) return answer;
-  const work = checkCluster(services, context, { profile }, (checked) => {
+  const checkStep = checkCluster(services, context, { profile }, (checked) => {
     const next = () => followCheck(services, context, checked);
     if (!isUnreachable(checked)) return next();
     const note = t`No host of ${profile} could be reached, so this is only what the text shows.`;
-    const show: GuideAction = {
+    const showCheckAction: GuideAction = {
       key: 'enter',
       label: t`Show the check`,
       detail: t`why the hosts were not reached`,
       next,
     };
-    return { kind: 'report', report: withNote(pasted, note), actions: [show, other] };
+    return { kind: 'report', report: withNote(pasted, note), actions: [showCheckAction, otherClusterAction] };
   });
-  return { ...work, skipped: answer };
+  return { ...checkStep, skipped: answer };
 }
 
-const UNKNOWN: ClusterChoice = { kind: 'ask', others: [] };
+const UNKNOWN_CLUSTER: ClusterChoice = { kind: 'ask', others: [] };
 
 const isUnreachable = ({ report }: Checked): boolean =>
   report.inspection?.evidence.members.every(({ facts }) => facts === undefined) ?? false;
 
 /** The check of the cluster that the pasted text is about, or the question for it. */
 export function startCheck(services: DoctorServices, context: GuideContext): GuideStep {
-  const cluster = context.pasted?.cluster ?? UNKNOWN;
+  const cluster = context.pasted?.cluster ?? UNKNOWN_CLUSTER;
   if (cluster.kind === 'saved') return findFault(services, context, { profile: cluster.name });
   return askCluster(services, context, cluster.kind === 'ask' ? cluster.others : []);
 }

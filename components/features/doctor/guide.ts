@@ -1,4 +1,8 @@
-/** The doctor's guide to a failing client, one question at a time. The screens and the plain menus both show these steps. */
+/**
+ * The doctor's guide to a failing client: which program, on which host, with which settings. Each function returns a
+ * `GuideStep` (see `steps.ts`), which the screens and the plain menus both show.
+ * Scripts that pipe their answers into the plain menu have no `memory`, and keep a fixed set of questions.
+ */
 
 import { asWizardError } from '../../../src/base/errors.ts';
 import { t } from '../../../src/base/language.ts';
@@ -20,13 +24,14 @@ export function startGuide(services: DoctorServices, context: GuideContext = {})
     withUser: ssh ? (user) => startGuide(services, { ...context, ssh: switchUser(ssh, user, []) }) : undefined,
     async run(job) {
       const saved = await services.listClusters();
-      // A pasted error that names no saved cluster is probably about another one.
-      const isOnly = saved.length === 1 && (context.pasted ?? context.checked ?? ssh) === undefined;
-      const known = { ...context, profile: context.profile ?? (isOnly ? saved[0] : undefined) };
-      const found = await services.findClients(known, job);
+      // The only saved cluster is assumed, unless an error, a check or a host is given: those are probably about
+      // another one.
+      const assumesOnlyCluster = saved.length === 1 && (context.pasted ?? context.checked ?? ssh) === undefined;
+      const withProfile = { ...context, profile: context.profile ?? (assumesOnlyCluster ? saved[0] : undefined) };
+      const found = await services.findClients(withProfile, job);
       if (memory !== undefined && ssh !== undefined) memory.clientHost = ssh;
-      const onHost = { ...known, host: found.host };
-      return followOnHost(services, onHost, found) ?? askProgram(services, onHost, found, saved);
+      const withHost = { ...withProfile, host: found.host };
+      return followOnHost(services, withHost, found) ?? askProgram(services, withHost, found, saved);
     },
   };
 }
@@ -87,19 +92,19 @@ function askProgram(services: DoctorServices, context: GuideContext, found: Foun
         next: () => ({ kind: 'report', report: { ...pasted, details: pasted.summary }, actions: [] }),
       },
   ];
-  const shown = choices.filter((each) => each !== false && each !== undefined);
-  const nothing = ssh !== undefined && found.clients.length === 0 && found.gaps.length === 0;
+  const offeredChoices = choices.filter((each) => each !== false && each !== undefined);
+  const foundNothing = ssh !== undefined && found.clients.length === 0 && found.gaps.length === 0;
   return {
     kind: 'choice',
     intro: [
       ...(intro === undefined ? [] : [intro]),
       ...found.gaps,
-      ...(nothing ? [t`No known client was found on ${ssh}.`] : []),
+      ...(foundNothing ? [t`No known client was found on ${ssh}.`] : []),
     ],
     question: ssh === undefined ? t`Which client reports the error?` : t`Which client on ${ssh} reports the error?`,
-    choices: shown,
+    choices: offeredChoices,
     // A user who has brought no error has only asked for the check.
-    initial: checked !== undefined && pasted === undefined ? shown.length - 1 : 0,
+    initial: checked !== undefined && pasted === undefined ? offeredChoices.length - 1 : 0,
   };
 }
 
@@ -111,11 +116,11 @@ function listClients(services: DoctorServices, context: GuideContext, found: Fou
     detail,
     next: () => testClient(services, context, source),
   });
-  const elsewhere = (checked?.report.inspection?.clients ?? [])
+  const clientsOnOtherHosts = (checked?.report.inspection?.clients ?? [])
     .filter(({ login }) => ssh === undefined || !isSameHost(login, ssh))
     .map(({ login, file, ...program }) => ({ ...program, detail: file, source: { file, ssh: login } }));
-  const list = (isNamed: boolean) =>
-    [...found.clients, ...elsewhere]
+  const listFoundClients = (isNamed: boolean) =>
+    [...found.clients, ...clientsOnOtherHosts]
       .filter(({ id }) => (id === pasted?.program?.id) === isNamed)
       .map(({ name, detail, source }) => {
         const place = typeof source.ssh === 'object' ? source.ssh.name : source.ssh;
@@ -126,26 +131,28 @@ function listClients(services: DoctorServices, context: GuideContext, found: Fou
     return followOnHost(services, { ...context, program }, found) ?? askFile(services, context, program);
   };
   const { program, settings } = pasted ?? {};
-  const named = list(true);
-  const inError =
-    program && named.length === 0
+  const matchingClients = listFoundClients(true);
+  const programInError =
+    program && matchingClients.length === 0
       ? [{ label: program.name, detail: t`named in the error`, next: follow(program) }]
       : [];
-  const again = memory?.handedOver;
-  const first = again ? [toChoice(again.title, t`test it again`, again.source)] : [];
-  if (settings === undefined) return [...first, ...named, ...inError, ...list(false)];
+  const earlierClient = memory?.handedOver;
+  const retestChoices = earlierClient ? [toChoice(earlierClient.title, t`test it again`, earlierClient.source)] : [];
+  if (settings === undefined)
+    return [...retestChoices, ...matchingClients, ...programInError, ...listFoundClients(false)];
 
   const label = findScript(settings)?.file ?? t`Pasted settings`;
   const detail = ssh === undefined ? t`test them from this computer` : t`test them from ${ssh}`;
   const asPasted = toChoice(label, detail, { text: settings, ssh: host });
   // Piped answers expect this order, and no question for the host.
-  if (memory === undefined) return [...named, asPasted, ...(ssh === undefined ? inError : []), ...list(false)];
+  if (memory === undefined)
+    return [...matchingClients, asPasted, ...(ssh === undefined ? programInError : []), ...listFoundClients(false)];
   const onItsHost = {
     label,
     detail: t`test them from their host`,
     next: follow(program ?? { id: '', name: t`the client` }),
   };
-  return [...first, ssh === undefined ? onItsHost : asPasted, ...named, ...list(false)];
+  return [...retestChoices, ssh === undefined ? onItsHost : asPasted, ...matchingClients, ...listFoundClients(false)];
 }
 
 const isSameHost = (one: string, other: string): boolean => listLoginHosts(one)[0] === listLoginHosts(other)[0];
@@ -219,6 +226,7 @@ const testClient = (services: DoctorServices, context: GuideContext, source: Cli
       chooseWatch(services, { ...context, profile, tested }, await services.listClusters()),
   });
 
+/** Starts watching etcd's logs, or first asks which cluster the client connects to. */
 function chooseWatch(services: DoctorServices, context: GuideContext, saved: readonly string[]): GuideStep {
   const { profile, memory, pasted } = context;
   if (profile !== undefined) return watch(services, context, { profile });
@@ -266,8 +274,9 @@ function watch(
   const ssh = 'ssh' in cluster ? cluster.ssh : '';
   const run = async (job: DoctorJob): Promise<GuideStep> => {
     const { report, login } = await services.watch(cluster, job);
-    const known = askOther && memory?.recallCluster();
-    if (ssh && ssh !== known?.ssh) memory?.rememberCluster({ ...(known ?? services.readEndpoints()), ssh }, pasted);
+    const rememberedCluster = askOther && memory?.recallCluster();
+    if (ssh && ssh !== rememberedCluster?.ssh)
+      memory?.rememberCluster({ ...(rememberedCluster ?? services.readEndpoints()), ssh }, pasted);
     const test = () => testRejected(services, context, login);
     const actions: GuideAction[] = [
       { key: 'enter', label: t`Test its settings`, detail: t`finds the exact cause`, next: test },
@@ -292,7 +301,9 @@ function watch(
         return askOther(asWizardError(thrown).message);
       }),
   };
-  if (ssh) step.withUser = (user, kept) => watch(services, context, { ssh: switchUser(ssh, user, kept) }, askOther);
+  if (ssh)
+    step.withUser = (user, connectedHosts) =>
+      watch(services, context, { ssh: switchUser(ssh, user, connectedHosts) }, askOther);
   return step;
 }
 

@@ -38,7 +38,7 @@ import { listMissingLogins, listUnchecked } from './recheck.ts';
 import type { DoctorReport } from './services.ts';
 
 /** Width of the label column, such as "evidence" or "fix". */
-const LABEL = 10;
+const LABEL_CELLS = 10;
 const INDENT = 3;
 
 type Heading = Extract<ReportSection, { kind: 'head' }>;
@@ -56,25 +56,25 @@ const getRole = (section: ReportSection): Role | undefined =>
   'emphasis' in section && section.emphasis !== undefined ? EMPHASES[section.emphasis] : undefined;
 
 /** @param commandCells width for commands, which continue on the next line with a backslash */
-export function renderSections(passages: readonly ReportSection[], cells: number, commandCells = cells): Line[] {
-  let before: string | undefined;
-  return passages.flatMap((given): Line[] => {
+export function renderSections(sections: readonly ReportSection[], cells: number, commandCells = cells): Line[] {
+  let previousLabel: string | undefined;
+  return sections.flatMap((given): Line[] => {
     const passage = given.kind === 'repair' ? fixText(given.text) : given;
     if (passage.kind === 'blank') return [BLANK];
     if (passage.kind === 'head') {
-      before = undefined;
+      previousLabel = undefined;
       return renderHeading(passage, cells);
     }
     if (passage.kind === 'more')
       return paragraph(t`${passage.text}: press ${EVIDENCE_KEY}`, cells - 2, { indent: INDENT, role: 'dim' });
     const { label } = passage;
-    const indent = INDENT + (label === undefined ? 0 : LABEL);
-    const named = label !== undefined && label !== before;
-    before = label;
+    const indent = INDENT + (label === undefined ? 0 : LABEL_CELLS);
+    const startsNewLabel = label !== undefined && label !== previousLabel;
+    previousLabel = label;
     const lines = renderBody(passage, { indent, cells, commandCells });
-    return named
-      ? lines.map((each, row) => (row === 0 ? addLabel(span(label, getRole(passage) ?? 'dim'), each) : each))
-      : lines;
+    if (!startsNewLabel) return lines;
+    const labelSpan = span(label, getRole(passage) ?? 'dim');
+    return lines.map((each, row) => (row === 0 ? addLabel(labelSpan, each) : each));
   });
 }
 
@@ -101,10 +101,11 @@ function renderBody(
       ? [copied(passage.url)]
       : paragraph(passage.text, cells - 2, { indent: indent + 2 });
   if (passage.isOneLine && width(passage.text) + indent < commandCells) return [line(' '.repeat(indent), passage.text)];
+  // With a label, only the label has the color.
+  const color = passage.label === undefined ? getRole(passage) : undefined;
   return paragraph(passage.text, cells - 2, {
     indent,
-    // With a label, only the label has the color.
-    role: passage.quiet ? 'dim' : passage.label === undefined ? getRole(passage) : undefined,
+    role: passage.quiet ? 'dim' : color,
     ...(passage.item !== undefined && { mark: passage.item }),
   });
 }
@@ -112,8 +113,8 @@ function renderBody(
 /** Writes the label into the line's indent. */
 function addLabel(label: Span, of: Line): Line {
   const [first, ...rest] = of.spans;
-  const after = (first?.text ?? '').slice(INDENT + LABEL);
-  return line(' '.repeat(INDENT), fitWidth(label, LABEL), { spans: [{ ...first, text: after }, ...rest] });
+  const after = (first?.text ?? '').slice(INDENT + LABEL_CELLS);
+  return line(' '.repeat(INDENT), fitWidth(label, LABEL_CELLS), { spans: [{ ...first, text: after }, ...rest] });
 }
 
 function renderHeading({ mark, text, word }: Heading, cells: number): Line[] {
@@ -134,14 +135,14 @@ export const renderMatrices = (matrices: readonly Matrix[], cells: number): Line
 function renderMatrix({ port, from, to, cells: grid }: Matrix, cells: number): Line[] {
   const title = t`handshakes on the ${formatCertificate(port)} port`;
   const rows = from.map((name, row): Cell[] => [name, ...(grid[row] ?? []).map((cell) => renderCell(cell))]);
-  const needed =
+  const neededCells =
     INDENT +
     Math.max(...from.map(width)) +
     to.reduce(
       (sum, name, column) => sum + 2 + Math.max(width(name) + 2, ...rows.map((row) => width(line(row[column + 1])))),
       0,
     );
-  if (needed > cells) return [line(' '.repeat(INDENT), dim(title)), ...renderFailedPairs(from, to, grid, cells)];
+  if (neededCells > cells) return [line(' '.repeat(INDENT), dim(title)), ...renderFailedPairs(from, to, grid, cells)];
   const columns = [{ title: '', drop: 0 }, ...to.map((name) => ({ title: `→ ${name}`, drop: 0 }))];
   return [line(' '.repeat(INDENT), dim(title)), ...renderTable({ columns, rows, cells, indent: INDENT })];
 }
@@ -159,9 +160,9 @@ function renderFailedPairs(
       return cell?.state === 'failed' ? [`${dialler} → ${acceptor}: ${cell.word}`] : [];
     }),
   );
-  const well = grid.flat().filter(({ state }) => state === 'ok').length;
+  const successCount = grid.flat().filter(({ state }) => state === 'ok').length;
   return [
-    line(' '.repeat(INDENT), ok(t`✓ ${well} succeeded`)),
+    line(' '.repeat(INDENT), ok(t`✓ ${successCount} succeeded`)),
     ...failed.flatMap((each) => notice('bad', each, cells - 2, INDENT)),
   ];
 }
@@ -226,39 +227,47 @@ export function renderContext(report: DoctorReport, before: DoctorReport | undef
   return lines.length > 0 && [lines, BLANK];
 }
 
-/** Compares the findings of two checks. Consequences are left to the report. */
+/**
+ * Compares the findings of two checks: each is resolved, still present, new, or could not be checked. Consequences are
+ * left to the report.
+ */
 export function renderChange(before: DoctorReport, now: DoctorReport, cells: number): Rows {
-  const present = new Map(now.findings.map((finding) => [finding.id, finding]));
+  const currentFindings = new Map(now.findings.map((finding) => [finding.id, finding]));
   const unchecked = listUnchecked(before, now);
-  const missing = listMissingLogins(now);
-  const entered = listMissingLogins(before).filter((host) => !missing.includes(host));
+  const missingLogins = listMissingLogins(now);
+  const newLogins = listMissingLogins(before).filter((host) => !missingLogins.includes(host));
   // The client's new settings were tested, and the report itself asks for the restart.
   const awaitsRestart = now.inspection?.diagnosis.client?.process === 'stale';
   // Causes that were only possible may never have existed, so do not report them as fixed.
-  const sure = before.findings.filter(({ certainty }) => certainty !== 'possible');
-  const say = (severity: 'ok' | 'warn' | 'bad', word: string, { hosts, title }: DoctorReport['findings'][number]) =>
-    notice(severity, [word, hosts.filter(Boolean).join(', '), title].filter(Boolean).join(': '), cells - 2);
+  const sureFindings = before.findings.filter(({ certainty }) => certainty !== 'possible');
+  const renderFinding = (
+    severity: 'ok' | 'warn' | 'bad',
+    word: string,
+    { hosts, title }: DoctorReport['findings'][number],
+  ) => notice(severity, [word, hosts.filter(Boolean).join(', '), title].filter(Boolean).join(': '), cells - 2);
   return [
-    (sure.length > 0 ? sure : before.findings).map((finding) => {
+    (sureFindings.length > 0 ? sureFindings : before.findings).map((finding) => {
       // Some of its hosts may be fixed.
-      const left = present.get(finding.id);
-      if (left !== undefined) return left.under === undefined && say('bad', t`still present`, left);
-      const isImplied = finding.under !== undefined && !present.has(finding.under);
-      if (unchecked.includes(finding)) return !isImplied && !awaitsRestart && say('warn', t`could not check`, finding);
+      const remainingFinding = currentFindings.get(finding.id);
+      if (remainingFinding !== undefined)
+        return remainingFinding.under === undefined && renderFinding('bad', t`still present`, remainingFinding);
+      const isImplied = finding.under !== undefined && !currentFindings.has(finding.under);
+      if (unchecked.includes(finding))
+        return !isImplied && !awaitsRestart && renderFinding('warn', t`could not check`, finding);
       // A login can replace a guess about its host without any repair.
-      const wasGuess = finding.hosts.some((host) => entered.includes(host));
+      const wasGuess = finding.hosts.some((host) => newLogins.includes(host));
       if (isImplied || wasGuess) return false;
       return confirmsRepair(finding, before, now)
-        ? say('ok', t`resolved`, finding)
-        : say('warn', t`not confirmed`, finding);
+        ? renderFinding('ok', t`resolved`, finding)
+        : renderFinding('warn', t`not confirmed`, finding);
     }),
     listNewFindings(before.findings, now.findings)
       .filter(({ under }) => under === undefined)
-      .map((finding) => say('warn', t`new`, finding)),
+      .map((finding) => renderFinding('warn', t`new`, finding)),
   ];
 }
 
-/** For a screen that describes the remaining problem itself. */
+/** Shows only what was resolved, for a screen that describes the remaining problem itself. */
 export function renderResolved(report: DoctorReport, before: DoctorReport | undefined, cells: number): Rows {
   const findings = before?.findings.filter(({ id }) => report.findings.every((each) => each.id !== id)) ?? [];
   return renderContext({ ...report, findings: [] }, before && { ...before, findings }, cells);

@@ -1,4 +1,8 @@
-/** What the user has told the doctor, so that no later screen asks for it again. Never written to disk. */
+/**
+ * Remembers the hosts and files that the user has typed in the doctor, so that no later screen asks for them again.
+ * Nothing is written to disk. Also has the helpers for lists of typed logins.
+ */
+
 import { cleanLine } from '../../../src/base/clean.ts';
 import { hideSecrets } from '../../../src/base/secrets/hide.ts';
 import { findEtcdctlCommand } from '../../../src/doctor/client/pasted-command.ts';
@@ -8,6 +12,7 @@ import type { ClientSource, DoctorReport } from './services.ts';
 export const splitLogins = (text = ''): string[] => text.split(/[\s,]+/).filter((each) => each !== '');
 const dropUser = (login: string): string => login.slice(login.lastIndexOf('@') + 1);
 
+/** The hosts of typed logins, without user, port and brackets. */
 export const listLoginHosts = (logins: string): string[] =>
   splitLogins(logins).map((login) => dropUser(login).replace(/^\[(.*)\](?::\d+)?$|^([^:]*):\d+$/, '$1$2'));
 
@@ -25,7 +30,7 @@ export const addLogins = <Target extends EndpointsTarget>(target: Target, logins
 });
 
 /** The next check of the same target stays with the cluster that was chosen on a host with several. */
-export function keepChoice<Target extends object>(target: Target, { inspection }: DoctorReport): Target {
+export function keepChosenInstance<Target extends object>(target: Target, { inspection }: DoctorReport): Target {
   const instance = inspection?.evidence.clusters?.[0];
   return instance === undefined ? target : { ...target, instance };
 }
@@ -38,9 +43,9 @@ export class DoctorMemory {
   /** The client that led to the last check of members, so that it can be tested again after their repair. */
   handedOver: { title: string; source: ClientSource } | undefined;
   #cluster: EndpointsTarget | undefined;
-  /** The suggestion that the user has answered with that cluster. */
+  /** The target that a pasted error suggested when the user entered `#cluster`. */
   #suggested: DoctorReport['inspectable'];
-  /** Logs name members by address, while the user may have typed host names. */
+  /** The members' addresses. Logs use those, while the user may have typed host names. */
   #addresses: string[] = [];
 
   rememberCluster(cluster: EndpointsTarget, pasted?: DoctorReport, report?: DoctorReport): void {
@@ -54,9 +59,11 @@ export class DoctorMemory {
   recallCluster(suggested?: DoctorReport['inspectable']): EndpointsTarget | undefined {
     if (this.#cluster === undefined || suggested === undefined || suggested === this.#suggested) return this.#cluster;
     if ('profile' in suggested) return undefined;
-    const known = [...listLoginHosts(this.#cluster.ssh), ...this.#addresses];
-    const named = listLoginHosts(suggested.ssh);
-    return named.length === 0 || named.some((host) => known.includes(host)) ? this.#cluster : undefined;
+    const rememberedHosts = [...listLoginHosts(this.#cluster.ssh), ...this.#addresses];
+    const suggestedHosts = listLoginHosts(suggested.ssh);
+    return suggestedHosts.length === 0 || suggestedHosts.some((host) => rememberedHosts.includes(host))
+      ? this.#cluster
+      : undefined;
   }
 
   fillForm(suggested: EndpointsTarget): EndpointsTarget {
@@ -74,7 +81,7 @@ export class DoctorMemory {
 
 /** Characters at the end of a paste that are searched. */
 const MAX_SEARCHED = 100_000;
-/** "Error" inside a name, as in a stack trace, reports nothing. */
+/** Words that mark a line as an error. "Error" inside a name, as in a stack trace, does not count. */
 const ERROR_WORDS = /\berror\b|error:|fail|x509|tls:|refused/i;
 
 /** Adds what later screens need from the text itself: its error, and the command that failed. */
@@ -83,7 +90,7 @@ export function notePaste(report: DoctorReport, text: string): DoctorReport {
     .trim()
     .split('\n');
   const line = lines.findLast((each) => ERROR_WORDS.test(each)) ?? lines.at(-1) ?? '';
-  // etcd's lines begin with a time and a source file, which would fill the row.
+  // Only the "error" field of a structured line is kept, because its time and source file would fill the row.
   const error = /error"?[:= ] ?"((?:[^"\\]|\\.)+)"/.exec(line)?.[1]?.replaceAll('\\"', '"') ?? line;
   const command = findEtcdctlCommand(text);
   return { ...report, text, excerpt: cleanLine(error.trim().slice(0, 200)), command };

@@ -3,6 +3,7 @@
 import { Fragment, type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import type { EndpointsTarget } from '../../../src/doctor/report/suggest-commands.ts';
+import { getSavedProfile } from '../../../src/doctor/route/saved-cluster.ts';
 import { Frame } from '../../frame.tsx';
 import { bold, dim, line } from '../../lines.ts';
 import { type Destination, UNCHANGED } from '../../navigate.ts';
@@ -12,11 +13,11 @@ import type { SavedProfile } from '../../services.ts';
 import { RecoveryScreen } from '../members/recovery.tsx';
 import { DoctorEndpoints } from './endpoints.tsx';
 import { startGuide } from './guide.ts';
-import { nameTarget } from './guide-cluster.ts';
+import { getProfile, nameTarget } from './guide-cluster.ts';
 import { type GuideHost, showStep } from './guide-screen.tsx';
 import { findFault, locateClient, showAnswer } from './guide-start.ts';
 import { renderResolved } from './lines.ts';
-import { addLogins, DoctorMemory, keepChoice, notePaste, switchUser } from './memory.ts';
+import { addLogins, DoctorMemory, keepChosenInstance, notePaste, switchUser } from './memory.ts';
 import { DoctorMenu } from './menu.tsx';
 import { DoctorPaste } from './paste.tsx';
 import { keepUnchecked } from './recheck.ts';
@@ -38,10 +39,10 @@ import { DoctorSymptoms } from './symptoms.tsx';
 export interface DoctorProps {
   services: DoctorServices;
   prompts: PromptQueue;
-  /** From earlier visits. */
+  /** What the user has typed on earlier visits. */
   memory?: DoctorMemory;
   listProfiles(): Promise<readonly SavedProfile[]>;
-  /** A start with a target: going back leaves the doctor. */
+  /** The first screen. Unless it is the menu, going back from it leaves the doctor. */
   start: DoctorStart;
   /** Starts a run that fixes the cluster and returns with the same report. */
   onFix(fix: NonNullable<DoctorReport['fix']>, report: DoctorReport): void;
@@ -200,8 +201,8 @@ class DoctorScreens {
   #askEndpoints(suggested?: EndpointsTarget): void {
     const origin = this.#choose;
     const known = this.#props.services.readEndpoints();
-    const diagnose = (typed: EndpointsTarget) =>
-      this.#diagnose({ ...typed, isGuided: true, instance: undefined }, { origin });
+    const diagnose = (typedTarget: EndpointsTarget) =>
+      this.#diagnose({ ...typedTarget, isGuided: true, instance: undefined }, { origin });
     this.#show(
       <DoctorEndpoints
         initial={this.#memory.fillForm(suggested ?? known)}
@@ -220,17 +221,17 @@ class DoctorScreens {
   #diagnose(target: DiagnoseTarget, options: CheckOptions = {}): void {
     const { services, prompts } = this.#props;
     const { before, pasted, origin, isAfterFix } = options;
-    const typed = 'endpoints' in target ? target : undefined;
+    const typedTarget = 'endpoints' in target ? target : undefined;
     let back = this.#close;
-    if (typed !== undefined) {
-      this.#memory.rememberCluster(typed, pasted);
-      if (origin !== undefined) back = () => this.#askEndpoints(typed);
+    if (typedTarget !== undefined) {
+      this.#memory.rememberCluster(typedTarget, pasted);
+      if (origin !== undefined) back = () => this.#askEndpoints(typedTarget);
     }
     const finish = (report: DoctorReport) => {
-      if (typed !== undefined) this.#memory.rememberCluster(typed, pasted, report);
-      const title = typed?.ssh.trim() ? nameTarget(typed) : report.title;
-      const shown = typed || pasted ? { ...report, title, pasted } : report;
-      this.#showReport(shown, back, { target: keepChoice(target, report), before, pasted, origin });
+      if (typedTarget !== undefined) this.#memory.rememberCluster(typedTarget, pasted, report);
+      const title = typedTarget?.ssh.trim() ? nameTarget(typedTarget) : report.title;
+      const shown = typedTarget || pasted ? { ...report, title, pasted } : report;
+      this.#showReport(shown, back, { target: keepChosenInstance(target, report), before, pasted, origin });
     };
     this.#show(
       <DoctorRun
@@ -240,8 +241,9 @@ class DoctorScreens {
         }
         prompts={prompts}
         onUser={
-          typed &&
-          ((user, connected) => this.#diagnose({ ...typed, ssh: switchUser(typed.ssh, user, connected) }, options))
+          typedTarget &&
+          ((user, connected) =>
+            this.#diagnose({ ...typedTarget, ssh: switchUser(typedTarget.ssh, user, connected) }, options))
         }
         onDone={finish}
         onFailed={(error) => this.#show(<ErrorScreen error={error} onBack={back} />)}
@@ -302,41 +304,39 @@ class DoctorScreens {
     const { services, onFix, onPage, onRecover } = this.#props;
     const { target, pasted, before, message, origin } = shown;
     const { fix, repair, undo, otherLogins, adoption } = report;
-    const again = () => this.#showReport(report, back, shown);
+    const returnHere = () => this.#showReport(report, back, shown);
     const context = { pasted, memory: this.#memory };
     const check = (next: ClusterTarget) => {
       if (pasted === undefined) this.#diagnose(next, { origin });
-      else this.#guide(findFault(services, context, next), again);
+      else this.#guide(findFault(services, context, next), returnHere);
     };
     const profile = getProfile(target);
-    const open = (page: 'members' | 'restore') => {
+    const openPage = (page: 'members' | 'restore') => {
       const found = report.opens?.find((each) => each.page === page);
       return profile !== undefined && found ? () => onPage(profile, page, found.member) : undefined;
     };
-    const resume =
-      profile === undefined
-        ? undefined
-        : () => onRecover?.({ to: 'run', name: profile, options: { operation: { kind: 'resume' } } });
-    const { ownCluster: own, unfinished, running } = report.inspection?.diagnosis ?? {};
+    const resume = (name: string) => onRecover?.({ to: 'run', name, options: { operation: { kind: 'resume' } } });
+    const { ownCluster, unfinished, running } = report.inspection?.diagnosis ?? {};
     const openOwn = () => {
-      if (own?.isSaved) check({ profile: own.name });
-      else onRecover?.({ to: 'adopt', login: own?.login });
+      const savedProfile = getSavedProfile(report.inspection?.diagnosis);
+      if (savedProfile !== undefined) check({ profile: savedProfile });
+      else onRecover?.({ to: 'adopt', login: ownCluster?.login });
     };
-    const typed = target && 'endpoints' in target ? target : undefined;
+    const typedTarget = target && 'endpoints' in target ? target : undefined;
     const logIn = (to: EndpointsTarget) => check(addLogins(to, otherLogins?.logins ?? []));
-    const testClient = () =>
-      this.#guide(startGuide(services, { ...context, profile, ...(typed && pasted && locateClient(typed)) }), again);
+    const clientPlace = typedTarget && pasted && locateClient(typedTarget);
+    const testClient = () => this.#guide(startGuide(services, { ...context, profile, ...clientPlace }), returnHere);
     this.#show(
       <DoctorReportScreen
         {...{ report, before, message }}
         onFix={fix ? () => onFix(fix, report) : repair && (() => this.#repair(report, { repair }, back, shown))}
         onUndo={undo && (() => this.#repair(report, { repair: undo.run, isUndo: true }, back, shown))}
         onAdopt={adoption && onRecover && (() => onRecover({ to: 'adopt', ...adoption }))}
-        onResume={running ? undefined : unfinished && resume}
-        onOwnCluster={own && onRecover && openOwn}
-        onLogIn={typed && otherLogins && (() => logIn(typed))}
-        onMembers={open('members')}
-        onRestore={open('restore')}
+        onResume={profile !== undefined && unfinished && !running ? () => resume(profile) : undefined}
+        onOwnCluster={ownCluster && onRecover && openOwn}
+        onLogIn={typedTarget && otherLogins && (() => logIn(typedTarget))}
+        onMembers={openPage('members')}
+        onRestore={openPage('restore')}
         onRetry={target && (() => this.#checkAgain(target, report, shown))}
         onTestClient={target && 'embedded' in target ? undefined : testClient}
         onPaste={this.#startOver}
@@ -345,6 +345,3 @@ class DoctorScreens {
     );
   }
 }
-
-const getProfile = (target?: DiagnoseTarget): string | undefined =>
-  target && 'profile' in target ? target.profile : undefined;

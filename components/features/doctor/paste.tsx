@@ -1,3 +1,8 @@
+/**
+ * A screen with one text field that also takes pastes of many lines, such as a log. `pasted` holds the finished lines,
+ * and `typed` the line that is being edited.
+ */
+
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { cleanLine } from '../../../src/base/clean.ts';
 import { formatCount } from '../../../src/base/format.ts';
@@ -40,8 +45,10 @@ const SHOWN_LINES = 6;
 /** Limit of the input in characters. Longer logs can be read from a file or a pipe. */
 const MAX_CHARACTERS = 8_000_000;
 
-/** A pasted path or command line, as opposed to a typed character or a completion. */
-const OWN_ANSWER = /^[/~].|\S\s/;
+/**
+ * Matches a pasted path or command line, which replaces the suggestion. A typed character or a completion continues it.
+ */
+const WHOLE_ANSWER = /^[/~].|\S\s/;
 
 export function DoctorPaste({
   title,
@@ -57,43 +64,44 @@ export function DoctorPaste({
 }: DoctorPasteProps): ReactNode {
   const { columns } = useWindowSize();
   const isEditable = !initial.includes('\n') && initial.length <= MAX_EDITED;
-  const now = useRef(isEditable ? { pasted: '', typed: initial } : { pasted: initial, typed: '' });
-  const [pasted, setPasted] = useState(now.current.pasted);
-  const [typed, setTyped] = useState(now.current.typed);
-  const waiting = useRef<NodeJS.Timeout>(undefined);
-  const keep = (next: { pasted: string; typed: string }) => {
-    now.current = { ...next, pasted: next.pasted.slice(0, MAX_CHARACTERS) };
-    setPasted(now.current.pasted);
-    setTyped(now.current.typed);
+  // The handlers read the text from this ref, because several input events can arrive before the next render.
+  const latestText = useRef(isEditable ? { pasted: '', typed: initial } : { pasted: initial, typed: '' });
+  const [pasted, setPasted] = useState(latestText.current.pasted);
+  const [typed, setTyped] = useState(latestText.current.typed);
+  const submitTimer = useRef<NodeJS.Timeout>(undefined);
+  const setText = (next: { pasted: string; typed: string }) => {
+    latestText.current = { ...next, pasted: next.pasted.slice(0, MAX_CHARACTERS) };
+    setPasted(latestText.current.pasted);
+    setTyped(latestText.current.typed);
   };
-  const whole = () => joinText(now.current.pasted, now.current.typed);
-  const isUntouched = () => isSuggestion === true && now.current.typed === initial;
+  const getWholeText = () => joinText(latestText.current.pasted, latestText.current.typed);
+  const isUntouched = () => isSuggestion === true && latestText.current.typed === initial;
   const field = useTextInput({
     value: typed,
     isPath: isPath && pasted === '',
     onChange: (text) => {
-      const { current } = now;
-      if (waiting.current !== undefined) {
+      const { current } = latestText;
+      if (submitTimer.current !== undefined) {
         // More text right after Enter: it ended a pasted line.
-        clearTimeout(waiting.current);
-        waiting.current = undefined;
+        clearTimeout(submitTimer.current);
+        submitTimer.current = undefined;
         const added = text.startsWith(current.typed) ? text.slice(current.typed.length) : text;
-        return keep({ pasted: joinText(current.pasted, current.typed), typed: added });
+        return setText({ pasted: joinText(current.pasted, current.typed), typed: added });
       }
       const added = text.startsWith(initial) ? text.slice(initial.length) : '';
-      keep({ ...current, typed: isUntouched() && OWN_ANSWER.test(added) ? added : text });
+      setText({ ...current, typed: isUntouched() && WHOLE_ANSWER.test(added) ? added : text });
     },
     onPasteLines: (text) => {
-      const { current } = now;
-      clearTimeout(waiting.current);
-      waiting.current = undefined;
-      keep({ pasted: joinText(current.pasted, `${isUntouched() ? '' : current.typed}${text}`), typed: '' });
+      const { current } = latestText;
+      clearTimeout(submitTimer.current);
+      submitTimer.current = undefined;
+      setText({ pasted: joinText(current.pasted, `${isUntouched() ? '' : current.typed}${text}`), typed: '' });
     },
     placeholder: pasted === '' ? t`paste or type here` : '',
   });
-  useEffect(() => () => clearTimeout(waiting.current), []);
+  useEffect(() => () => clearTimeout(submitTimer.current), []);
   const isEmpty = joinText(pasted, typed).trim() === '';
-  // Takes precedence over the field, which would clear only its own line.
+  // These keys take precedence over those of the field, which would clear only its own line.
   useBindings(
     [
       {
@@ -101,20 +109,20 @@ export function DoctorPaste({
         hint: isEmpty && !mayBeEmpty ? undefined : verb,
         help: verb,
         run: () => {
-          clearTimeout(waiting.current);
-          waiting.current = setTimeout(() => {
-            waiting.current = undefined;
-            if (mayBeEmpty || whole().trim() !== '') onSubmit(whole());
+          clearTimeout(submitTimer.current);
+          submitTimer.current = setTimeout(() => {
+            submitTimer.current = undefined;
+            if (mayBeEmpty || getWholeText().trim() !== '') onSubmit(getWholeText());
           }, PASTE_PAUSE_MS);
         },
       },
-      !isEmpty && { keys: [KEYS.clear], hint: t`clear`, run: () => keep({ pasted: '', typed: '' }) },
+      !isEmpty && { keys: [KEYS.clear], hint: t`clear`, run: () => setText({ pasted: '', typed: '' }) },
       { keys: [KEYS.back], hint: t`back`, run: onBack },
     ],
     { level: LEVEL.widget },
   );
   const lines = pasted === '' ? [] : pasted.replace(/\n+$/, '').split('\n');
-  const shown = lines.slice(-SHOWN_LINES);
+  const shownLines = lines.slice(-SHOWN_LINES);
   const length = joinText(pasted, typed).length.toLocaleString('en').replaceAll(',', ' ');
   return (
     <Frame
@@ -123,9 +131,10 @@ export function DoctorPaste({
         paragraph(why, columns - 2, { indent: 1, role: 'dim' }),
         BLANK,
         problem !== undefined && [notice('bad', cleanLine(problem), columns - 2), BLANK],
-        lines.length > shown.length && line('   ', dim(t`… ${formatCount(lines.length - shown.length, 'line')} above`)),
+        lines.length > shownLines.length &&
+          line('   ', dim(t`… ${formatCount(lines.length - shownLines.length, 'line')} above`)),
         // Log lines are long; their beginning identifies them.
-        shown.map((each) => line('   ', dim(take(cleanLine(each.slice(0, 400)), columns - 4)))),
+        shownLines.map((each) => line('   ', dim(take(cleanLine(each.slice(0, 400)), columns - 4)))),
         line(' ', accent(`❯ `), field.field(columns - 4)),
         field.warning !== undefined && paragraph(field.warning, columns - 2, { indent: 3, role: 'dim' }),
       ]}

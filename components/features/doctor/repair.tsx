@@ -1,4 +1,4 @@
-/** Repairs a cluster without a profile, or undoes that: the questions, the plan, and the progress of its steps. */
+/** The screen of a repair without a profile, or of its undo: the questions, the plan, and the progress of the steps. */
 
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { cleanLine } from '../../../src/base/clean.ts';
@@ -48,8 +48,8 @@ export function DoctorRepair(props: DoctorRepairProps): ReactNode {
   const prompt = usePrompt(prompts);
   const { checks, confirmation, choice, pathQuestion, steps, isStopping, stop } = useRepair(props);
   const typedPath = useRef('');
-  const last = steps.at(-1);
-  const hasBegun = last !== undefined;
+  const lastStep = steps.at(-1);
+  const hasBegun = lastStep !== undefined;
   useEffect(() => {
     onChanging?.(hasBegun);
     return () => onChanging?.(false);
@@ -86,19 +86,19 @@ export function DoctorRepair(props: DoctorRepairProps): ReactNode {
         onBack={() => pathQuestion.answer(undefined)}
       />
     );
-  const isChecking = last !== undefined && last.state !== 'running';
-  const waiting = isStopping ? t`stopping…` : isChecking && t`checking…`;
-  const before = checks.size === 0 ? line('   ', dim(t`${spinner} connecting…`)) : renderChecks(checks, columns);
-  const repairing = last ? t`Repairing ${title}` : t`Preparing the repair of ${title}`;
+  const isChecking = lastStep !== undefined && lastStep.state !== 'running';
+  const statusText = isStopping ? t`stopping…` : isChecking && t`checking…`;
+  const checkProgress = checks.size === 0 ? line('   ', dim(t`${spinner} connecting…`)) : renderChecks(checks, columns);
+  const repairTitle = lastStep ? t`Repairing ${title}` : t`Preparing the repair of ${title}`;
   return (
     <Frame
       title={line(
-        bold(isUndo ? t`Undoing the repair of ${title}` : repairing),
-        dim(last ? `   ${t`step ${last.index + 1} of ${last.count}`}` : t`   read-only`),
+        bold(isUndo ? t`Undoing the repair of ${title}` : repairTitle),
+        dim(lastStep ? `   ${t`step ${lastStep.index + 1} of ${lastStep.count}`}` : t`   read-only`),
       )}
       body={[
-        last ? steps.map((step) => renderStep(step, columns)) : before,
-        waiting !== false && [BLANK, line('   ', dim(`${spinner} ${waiting}`))],
+        lastStep ? steps.map((step) => renderStep(step, columns)) : checkProgress,
+        statusText !== false && [BLANK, line('   ', dim(`${spinner} ${statusText}`))],
       ]}
       followsEnd
       about={t`Each step first checks that it is still needed, and saves the files that it replaces. It is safe to stop: the next repair finishes the job.`}
@@ -152,7 +152,8 @@ function useRepair({ repair, prompts, onDone, onStopped, onFailed }: DoctorRepai
   });
   const stop = () => {
     if (!hasBegun.current) return onStopped(false);
-    // Waits for the running step, so that the next repair cannot overlap with it.
+    // This aborts the job but stays on the screen until the running step has ended, so that the next repair cannot
+    // overlap with it.
     setStopping(true);
     finish();
   };

@@ -53,17 +53,18 @@ const ADOPT_STEP = { label: t`Adopt this cluster`, detail: t`saves a profile for
 const UNDO_STEP = { label: t`Undo the repair`, detail: t`puts back the previous files; shows the plan first` };
 const TEST_STEP = { label: t`Test a client`, detail: t`finds out why a client cannot connect` };
 
+/** Whether Enter tests a client: the members are sound, and Enter has no more urgent action. */
+const isClientTestNext = ({ report, onOwnCluster, onLogIn }: DoctorReportProps): boolean =>
+  (onOwnCluster ?? onLogIn) === undefined && areMembersSound(report);
+
+const areMembersSound = ({ members, findings }: DoctorReport): boolean =>
+  members !== undefined || findings.length === 0;
+
 export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
-  const { report, before, onFix, onRetry, onTestClient, actions, onBack, message } = props;
+  const { report, before, onRetry, onTestClient, actions, onBack, message } = props;
   const { columns } = useWindowSize();
-  const [all, setAll] = useState(false);
-  const [commands, setCommands] = useState(false);
-  const isOpen = report.findings.every(({ certainty }) => certainty === 'possible');
-  const isSound = report.members !== undefined || report.findings.length === 0;
-  const isNext = (props.onOwnCluster ?? props.onLogIn) === undefined && isSound;
-  // A member's finding, such as a slow disk, may have nothing to do with the pasted error.
-  const detail = report.pasted && !isSound ? t`if this does not explain your error` : TEST_STEP.detail;
-  const test = { ...TEST_STEP, key: isNext ? 'enter' : 't', detail };
+  const [showsAll, setShowsAll] = useState(false);
+  const [showsCommands, setShowsCommands] = useState(false);
   useBindings(
     [
       actions?.map(({ key, label, detail, run }) => ({ keys: [key], hint: toHint(label), help: detail, run })),
@@ -71,67 +72,85 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
       props.onAdopt && { keys: ['a'], hint: t`adopt`, help: ADOPT_STEP.detail, run: props.onAdopt },
       props.onUndo && { keys: ['z'], hint: t`undo`, help: UNDO_STEP.detail, run: props.onUndo },
       onTestClient && {
-        keys: isNext ? ['enter', 't'] : ['t'],
+        keys: isClientTestNext(props) ? ['enter', 't'] : ['t'],
         hint: toHint(TEST_STEP.label),
         help: t`connects to etcd from a client’s host, using its settings`,
         run: onTestClient,
       },
       report.details !== report.summary && {
         keys: [EVIDENCE_KEY],
-        hint: all ? t`less` : t`all evidence`,
+        hint: showsAll ? t`less` : t`all evidence`,
         help: t`all evidence and every explanation`,
-        run: () => setAll(!all),
+        run: () => setShowsAll(!showsAll),
       },
       report.commands.length > 0 && {
         keys: [KEYS.listCommands],
         hint: t`commands`,
         help: t`only the commands, for easy copying`,
-        run: () => setCommands(true),
+        run: () => setShowsCommands(true),
       },
       onRetry && { keys: [KEYS.checkAgain], hint: t`check again`, run: onRetry },
       { keys: [KEYS.back, 'q'], hint: t`back`, run: onBack },
     ],
-    { active: !commands },
+    { active: !showsCommands },
   );
   usePastedError(props.onPaste);
-  if (commands) return <DoctorCommands report={report} onBack={() => setCommands(false)} />;
-  const matrices = all && before === undefined ? renderMatrices(report.matrices, columns) : [];
-  const sections = offerKeys(all ? report.details : report.summary, props);
-  const repair = sections.findIndex(({ kind }) => kind === 'repair');
-  // The key for the fix is part of a short answer, but would be out of sight below the full report.
-  const fixAt = all ? 0 : repair === -1 ? sections.length : repair;
-  const fix: Rows = onFix && [
-    fixAt > 0 && sections[fixAt - 1]?.kind !== 'blank' && BLANK,
-    renderFixKey(report, columns),
-    BLANK,
-  ];
-  const steps = [
-    ...(actions ?? []),
-    ...(props.onAdopt ? [{ key: 'a', ...ADOPT_STEP }] : []),
-    ...(props.onUndo ? [{ key: 'z', ...UNDO_STEP, detail: t`or later, with "etcd-wizard doctor --undo"` }] : []),
-    ...(onTestClient && (isOpen || isNext || report.pasted) ? [test] : []),
-  ]
-    .filter(({ key }) => key !== KEYS.checkAgain || actions?.length === 1)
-    .map(({ key, label, detail }) =>
-      paragraph(`${label}: ${detail}`, columns - 2, { indent: 3, mark: key === 'enter' ? '⏎' : key, role: 'accent' }),
-    );
+  if (showsCommands) return <DoctorCommands report={report} onBack={() => setShowsCommands(false)} />;
+  const matrices = showsAll && before === undefined ? renderMatrices(report.matrices, columns) : [];
+  const steps = renderNextSteps(props, columns);
   return (
     <Frame
-      key={all ? t`all` : t`few`}
-      title={line(bold(report.title), actions === undefined && dim(`   ${describeCount(report, all)}`))}
+      key={showsAll ? t`all` : t`few`}
+      title={line(bold(report.title), actions === undefined && dim(`   ${describeCount(report, showsAll)}`))}
       head={message !== undefined && [line(' ', accent(message)), BLANK]}
       body={[
         renderContext(report, before, columns),
-        renderSections(sections.slice(0, fixAt), columns),
-        fix,
-        renderSections(sections.slice(repair === -1 ? fixAt : fixAt + 1), columns),
+        renderFindings(props, showsAll, columns),
         steps.length > 0 && [BLANK, steps],
         matrices.length > 0 && [BLANK, matrices],
-        all && before !== undefined && renderComparison(before, report, columns),
+        showsAll && before !== undefined && renderComparison(before, report, columns),
       ]}
       about={t`Proved: there is no other explanation. Likely: the usual cause of this evidence. Possible: one of several causes, with steps to confirm it. Consequences are listed below their cause.`}
     />
   );
+}
+
+/** The report's sections, with the key for the fix among them. */
+function renderFindings(props: DoctorReportProps, isFull: boolean, cells: number): Rows {
+  const { report, onFix } = props;
+  const sections = offerKeys(isFull ? report.details : report.summary, props);
+  const repairIndex = sections.findIndex(({ kind }) => kind === 'repair');
+  const hasRepairSection = repairIndex >= 0;
+  // In a short answer, the key replaces the repair section or comes last. Below the full report it would be out of sight.
+  const indexInSummary = hasRepairSection ? repairIndex : sections.length;
+  const keyIndex = isFull ? 0 : indexInSummary;
+  const needsBlank = keyIndex > 0 && sections[keyIndex - 1]?.kind !== 'blank';
+  return [
+    renderSections(sections.slice(0, keyIndex), cells),
+    onFix && [needsBlank && BLANK, renderFixKey(report, cells), BLANK],
+    renderSections(sections.slice(hasRepairSection ? keyIndex + 1 : keyIndex), cells),
+  ];
+}
+
+/** The actions that are listed below the report, each with its key. */
+function renderNextSteps(props: DoctorReportProps, cells: number): Rows[] {
+  const { report, actions, onAdopt, onUndo, onTestClient } = props;
+  const steps: { key: string; label: string; detail: string }[] = [...(actions ?? [])];
+  if (onAdopt) steps.push({ key: 'a', ...ADOPT_STEP });
+  if (onUndo) steps.push({ key: 'z', ...UNDO_STEP, detail: t`or later, with "etcd-wizard doctor --undo"` });
+  const hasOnlyGuesses = report.findings.every(({ certainty }) => certainty === 'possible');
+  const isTestNext = isClientTestNext(props);
+  if (onTestClient && (hasOnlyGuesses || isTestNext || report.pasted)) {
+    // A member's finding, such as a slow disk, may have nothing to do with the pasted error.
+    const detail =
+      report.pasted && !areMembersSound(report) ? t`if this does not explain your error` : TEST_STEP.detail;
+    steps.push({ ...TEST_STEP, key: isTestNext ? 'enter' : 't', detail });
+  }
+  return steps
+    .filter(({ key }) => key !== KEYS.checkAgain || actions?.length === 1)
+    .map(({ key, label, detail }) =>
+      paragraph(`${label}: ${detail}`, cells - 2, { indent: 3, mark: key === 'enter' ? '⏎' : key, role: 'accent' }),
+    );
 }
 
 const listRepairBindings = ({ onLogIn, onOwnCluster, onResume, onFix, onMembers, onRestore }: DoctorReportProps) => [
@@ -166,7 +185,7 @@ const listRepairBindings = ({ onLogIn, onOwnCluster, onResume, onFix, onMembers,
 const offerKeys = (sections: ReportSection[], props: DoctorReportProps): ReportSection[] =>
   offerLogins(offerOwnCluster(offerResume(sections, props), props), props);
 
-/** The first heading names the members that were not checked. */
+/** Adds the offer to log in below the first heading, which names the members that were not checked. */
 function offerLogins(sections: ReportSection[], { report, onLogIn }: DoctorReportProps): ReportSection[] {
   if (onLogIn === undefined || report.otherLogins === undefined) return sections;
   const text = t`Press Enter to log in to ${report.otherLogins.label} too.`;
@@ -196,8 +215,8 @@ function renderFixKey({ summary, fix, needsConsent }: DoctorReport, cells: numbe
       indent: 3,
       role: 'dim',
     });
-  const usual = fix?.text ?? t`Run the prepared steps.`;
-  const repair = summary.find((section) => section.kind === 'repair')?.text ?? usual;
+  const defaultText = fix?.text ?? t`Run the prepared steps.`;
+  const repair = summary.find((section) => section.kind === 'repair')?.text ?? defaultText;
   const action = paragraph(t`Press f to fix it: ${repair}`, cells - 2, { indent: 3, role: 'accent' });
   return [
     action.map(({ spans }) => ({ spans: spans.map((each) => ({ ...each, bold: true })) })),
@@ -213,9 +232,9 @@ function describeCount(report: DoctorReport, isFull: boolean): string {
   const { findings, inspection, verdict } = report;
   if (inspection !== undefined && verdict?.result === 'unchecked') return t`incomplete check`;
   if (findings.length === 0 && verdict?.result === 'fails') return t`cause not found`;
-  const sure = findings.filter(({ certainty, under }) => certainty !== 'possible' && (isFull || !under)).length;
+  const sureCount = findings.filter(({ certainty, under }) => certainty !== 'possible' && (isFull || !under)).length;
   const warnings = report.inspection?.diagnosis.warnings?.length ?? 0;
   if (findings.length === 0) return warnings === 0 ? t`nothing found` : countWarnings(warnings);
-  if (sure === 0) return findings.length === 1 ? t`one possible cause` : t`${findings.length} possible causes`;
-  return sure === 1 ? t`one cause` : t`${sure} findings, root cause first`;
+  if (sureCount === 0) return findings.length === 1 ? t`one possible cause` : t`${findings.length} possible causes`;
+  return sureCount === 1 ? t`one cause` : t`${sureCount} findings, root cause first`;
 }

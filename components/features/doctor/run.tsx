@@ -1,4 +1,4 @@
-/** Progress of the doctor's work: one row for each host with its checks. */
+/** Runs a job of the doctor and shows its progress, one row of checks for each host, and any question that comes up. */
 
 import { type ReactNode, useEffect, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
@@ -22,7 +22,7 @@ export interface DoctorRunProps<Result> {
   title: string;
   /** Enter ends the work early, with the result so far. */
   canFinish?: boolean;
-  /** It changes something, after its plan is confirmed. */
+  /** The job changes something after its plan is confirmed, so it is not labeled read-only. */
   changes?: boolean;
   run(job: DoctorJob): Promise<Result>;
   prompts: PromptQueue;
@@ -124,41 +124,41 @@ export function useJob<Result>({ run, prompts, onDone, onFailed }: JobProps<Resu
   const [notes, setNotes] = useState<string[]>([]);
   const [confirmation, setConfirmation] = useState<Confirmation>();
   const [choice, setChoice] = useState<Choice>();
-  const [stop] = useState(() => new AbortController());
-  const end = useLatest({ onDone, onFailed });
+  const [abortController] = useState(() => new AbortController());
+  const endHandlers = useLatest({ onDone, onFailed });
   // biome-ignore lint/correctness/useExhaustiveDependencies: the work is begun once
   useEffect(() => {
-    let isShown = true;
+    let isMounted = true;
     const job: DoctorJob = {
       interaction: asReadOnly(prompts.interaction),
-      signal: stop.signal,
-      emit: (event) => isShown && setChecks((known) => recordCheck(known, event)),
-      say: (text) => isShown && setNotes((known) => [...known, text]),
+      signal: abortController.signal,
+      emit: (event) => isMounted && setChecks((known) => recordCheck(known, event)),
+      say: (text) => isMounted && setNotes((known) => [...known, text]),
       confirm: (plan, question, title) =>
         new Promise<boolean>((answer) => {
-          stop.signal.addEventListener('abort', () => answer(false));
-          if (isShown) setConfirmation({ plan, question, title, answer });
+          abortController.signal.addEventListener('abort', () => answer(false));
+          if (isMounted) setConfirmation({ plan, question, title, answer });
           else answer(false);
-        }).finally(() => isShown && setConfirmation(undefined)),
-      confirmPlan: async (plan, changed) => isShown && prompts.interaction.acceptPlan(plan, changed),
+        }).finally(() => isMounted && setConfirmation(undefined)),
+      confirmPlan: async (plan, changed) => isMounted && prompts.interaction.acceptPlan(plan, changed),
       choose: (question) =>
         new Promise<string | undefined>((answer) => {
-          stop.signal.addEventListener('abort', () => answer(undefined));
-          if (isShown) setChoice({ ...question, answer });
+          abortController.signal.addEventListener('abort', () => answer(undefined));
+          if (isMounted) setChoice({ ...question, answer });
           else answer(undefined);
-        }).finally(() => isShown && setChoice(undefined)),
+        }).finally(() => isMounted && setChoice(undefined)),
     };
     run(job).then(
-      (result) => isShown && end.current.onDone(result),
-      (error: unknown) => isShown && end.current.onFailed(error),
+      (result) => isMounted && endHandlers.current.onDone(result),
+      (error: unknown) => isMounted && endHandlers.current.onFailed(error),
     );
     return () => {
-      isShown = false;
-      stop.abort();
+      isMounted = false;
+      abortController.abort();
       prompts.declineAll();
       // The next job may reach other hosts, which the consent to try a password did not cover.
       prompts.consent = undefined;
     };
   }, []);
-  return { checks, notes, confirmation, choice, finish: () => stop.abort() };
+  return { checks, notes, confirmation, choice, finish: () => abortController.abort() };
 }

@@ -1,4 +1,7 @@
-/** Services of the doctor's screens. Commands provide them, so that components access neither hosts nor files. */
+/**
+ * The services that the doctor's screens call, and the types that they exchange. src/commands/app/ implements them, so
+ * that components access neither hosts nor files.
+ */
 
 import { t } from '../../../src/base/language.ts';
 import type { ClientShell } from '../../../src/doctor/client/evidence.ts';
@@ -20,7 +23,7 @@ import type { Recovery } from '../../../src/plan/recovery.ts';
 import type { Plan } from '../../../src/plan/types.ts';
 import type { AppOperation } from '../../operations.ts';
 
-/** What is asked to diagnose a cluster without a profile. */
+/** The fields of the form for a cluster without a profile. */
 export const ENDPOINT_FIELDS: readonly {
   id: keyof EndpointsTarget;
   title: string;
@@ -59,7 +62,10 @@ export const ENDPOINT_FIELDS: readonly {
   },
 ];
 
-/** Logins come first, since they are enough. Piped answers keep the order above. */
+/**
+ * The same fields for a terminal: logins come first, since they are enough. Scripts that pipe their answers keep the
+ * order above.
+ */
 export const GUIDED_FIELDS = [
   ...ENDPOINT_FIELDS.filter(({ id }) => id === 'ssh').map((field) => ({ ...field, title: t`SSH logins` })),
   ...ENDPOINT_FIELDS.filter(({ id }) => id !== 'ssh'),
@@ -98,9 +104,9 @@ export interface DoctorReport {
   repair?: ((job: DoctorJob & RepairHooks) => Promise<RepairEnd>) | undefined;
   /** There are no steps until the user lets the repair replace files that may belong to something else. */
   needsConsent?: true;
-  /** After a repair. It also shows its plan first. */
+  /** Undoes the repair that led to this report. It also shows its plan first. */
   undo?: { id: string; run(job: DoctorJob & RepairHooks): Promise<RepairEnd> } | undefined;
-  /** Writes those steps to a new file. @returns its path @throws WizardError */
+  /** Writes the steps of `repair` to a new file. @returns its path @throws WizardError */
   saveScript?: ((path: string) => Promise<string>) | undefined;
   /** After a repair: the logins with which the cluster can be adopted, and the CA keys on this computer that it used. */
   adoption?: { login: string; caKeys: string[] } | undefined;
@@ -110,7 +116,7 @@ export interface DoctorReport {
   recovery?: Recovery | undefined;
   /** Of a pasted text or a symptom: the cluster that it is about. */
   cluster?: ClusterChoice;
-  /** A pasted text is no harmless one. */
+  /** The pasted text shows a fault, and not only harmless messages. */
   showsFault?: boolean;
   /** The saved cluster or the endpoints that the text names. Piped answers can check only this. */
   inspectable?: { profile: string } | EndpointsTarget;
@@ -150,7 +156,7 @@ export interface DoctorJob {
 }
 
 export interface JobQuestion {
-  /** Of a question that does not precede a plan. */
+  /** The title of a question that does not precede a plan. */
   title?: string;
   intro: string[];
   question: string;
@@ -200,7 +206,7 @@ export interface Mismatch {
   program: string;
   /** A sentence about how the test ran. */
   context: string;
-  /** What the paste shows. */
+  /** The account and folder that the pasted prompt shows. */
   shell: ClientShell | undefined;
   tested: ClientShell;
   /** The parts of `tested` that nothing shows, and that can explain the difference. */
@@ -230,7 +236,7 @@ export interface TestedClient {
   profile?: string | undefined;
   /** What decides the next step. Absent after a repair. */
   result?: ClientResult | undefined;
-  /** Comes before the report. */
+  /** Set if the test failed differently from the pasted error. Its question comes before the report. */
   mismatch?: Mismatch | undefined;
   /** The URLs that it dials. */
   endpoints?: readonly string[];
@@ -248,7 +254,7 @@ export interface ClientRequest extends ClientSource {
   profile?: string | undefined;
   /** The error to compare with. */
   pasted?: string | undefined;
-  /** Those of a cluster without a profile that were just checked. */
+  /** The members that were just inspected, if their cluster has no profile. */
   members?: readonly MemberEvidence[] | undefined;
 }
 

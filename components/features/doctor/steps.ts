@@ -1,4 +1,7 @@
-/** The kinds of steps in the doctor's guide, and what one step passes to the next. */
+/**
+ * The doctor's guide is a chain of steps: each one is a question, a job or a report, and returns the next. This file
+ * has their types. The screens, the plain menus and the command line each show them in their own way.
+ */
 
 import type { KEYS } from '../../common-keys.ts';
 import type { DoctorMemory } from './memory.ts';
@@ -25,7 +28,10 @@ export interface GuideAction extends GuideChoice {
   replaces?: true;
 }
 
-/** The command line carries these out in its own way, since it prints each result and repairs at once. */
+/**
+ * What a `work` step does, as data. The command line runs this instead of `run`, because it prints each result and
+ * repairs at once.
+ */
 export type GuideTask =
   | { check: ClusterTarget }
   /** `ask` gives the question that a mismatch leads to; undefined if the user has answered it, or cannot. */
@@ -39,7 +45,7 @@ export type GuideStep =
       canFinish?: true;
       changes?: true;
       task?: GuideTask;
-      /** Where going back leads, although the user has not seen it. */
+      /** The step that going back leads to. The user has not seen it, because this work started at once. */
       skipped?: GuideStep;
       run(job: DoctorJob): Promise<GuideStep>;
       /** The same work as another user, on the hosts that are not connected yet. */
@@ -87,7 +93,7 @@ export interface GuideContext {
   program?: DoctorReport['program'];
   /** The settings that were just tested. */
   tested?: ClientSource;
-  /** Absent for piped answers, which expect every question. */
+  /** What the user has typed before. Absent for scripts that pipe their answers, which expect every question. */
   memory?: DoctorMemory | undefined;
   /** Why the guide asks. */
   intro?: string | undefined;

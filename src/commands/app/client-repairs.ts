@@ -17,7 +17,7 @@ import { chooseClientRepair, type FixableTest } from '../doctor/client-command.t
 import type { InspectOptions } from '../doctor/inspect.ts';
 import { describeLeftEdits, type LeftEdits } from '../doctor/left-edits.ts';
 import type { ClientRepairResult } from '../doctor/repair-client.ts';
-import { buildReport, toReport, withLead } from './doctor-report.ts';
+import { buildReport, prependNotes, toReport } from './doctor-report.ts';
 
 type ToOptions = (job: DoctorJob) => InspectOptions;
 
@@ -38,13 +38,14 @@ export function offerClientRepairs(
   return { report: new ClientRepairs(io, title, members, toOptions).describe(inspection) };
 }
 
-/** The check's own advice names other files than the key installs. */
+/** Replaces the first finding's advice, which names other files than those that the offered repair installs. */
 function adviseInstalling(inspection: ClientInspection, cluster: string): ClientInspection {
   const fix = { words: [t`Install the client’s files from ${cluster}.`], commands: [] };
   const findings = inspection.diagnosis.findings.map((each, index) => (index === 0 ? { ...each, fix } : each));
   return { ...inspection, diagnosis: { ...inspection.diagnosis, findings } };
 }
 
+/** Builds the report on a client's test. Its repair and undo each end with a new report, built the same way. */
 class ClientRepairs {
   readonly #io: CommandIo;
   readonly #title: string;
@@ -59,15 +60,15 @@ class ClientRepairs {
   }
 
   describe(inspection: ClientInspection): DoctorReport {
-    const left = describeLeftEdits(inspection);
-    if (left !== undefined) return this.#describeEdits(inspection, left);
-    const chosen = chooseClientRepair(inspection);
-    if (chosen.kind === 'install') {
-      const shown = adviseInstalling(inspection, chosen.test.cluster.name);
-      const repair: DoctorReport['repair'] = (job) => this.#install(inspection, chosen.test, job);
-      return { ...buildReport(this.#io, this.#title, shown, []), inspection, repair };
+    const leftEdits = describeLeftEdits(inspection);
+    if (leftEdits !== undefined) return this.#describeEdits(inspection, leftEdits);
+    const clientRepair = chooseClientRepair(inspection);
+    if (clientRepair.kind === 'install') {
+      const advisedInspection = adviseInstalling(inspection, clientRepair.test.cluster.name);
+      const repair: DoctorReport['repair'] = (job) => this.#install(inspection, clientRepair.test, job);
+      return { ...buildReport(this.#io, this.#title, advisedInspection, []), inspection, repair };
     }
-    const repair = chosen.kind === 'repair' ? this.#offer(inspection.target) : undefined;
+    const repair = clientRepair.kind === 'repair' ? this.#offer(inspection.target) : undefined;
     return { ...buildReport(this.#io, this.#title, inspection, []), inspection, repair };
   }
 
@@ -83,7 +84,8 @@ class ClientRepairs {
 
     const { now, installation } = end;
     if (now.diagnosis.findings[0]?.id !== before.diagnosis.findings[0]?.id)
-      return { outcome: 'repaired', report: withLead(this.describe(now), installation.sections) };
+      return { outcome: 'repaired', report: prependNotes(this.describe(now), installation.sections) };
+    // The fault remains until the user edits the settings. For a pasted command, the report shows the corrected one.
     const isCorrected = isPastedCommand(test) && chooseClientRepair(now).kind === 'edit';
     const report = isCorrected ? this.describe(now) : toReport(this.#title, installation.sections);
     return { outcome: 'repaired', report, isPending: true };
@@ -97,7 +99,10 @@ class ClientRepairs {
     return { ...report, summary, details: joinSections([sections, report.details]), inspection };
   }
 
-  /** Piped dialogs offer only a saved cluster's files. */
+  /**
+   * Offers the repair only in a terminal. Scripts that pipe their answers get only the installation of a saved
+   * cluster's files.
+   */
   #offer(target: ClientTarget): DoctorReport['repair'] {
     const io = this.#io;
     if (!io.interactive) return undefined;
@@ -109,7 +114,7 @@ class ClientRepairs {
   }
 
   #describeEnd(target: ClientTarget, { outcome, after, notes, undoId }: ClientRepairResult): RepairEnd {
-    const report = withLead(this.describe(after), notes);
+    const report = prependNotes(this.describe(after), notes);
     return { outcome, report: { ...report, undo: undoId === undefined ? undefined : this.#offerUndo(target, undoId) } };
   }
 
@@ -120,7 +125,7 @@ class ClientRepairs {
       const { openRecord } = await import('../doctor/repair-log.ts');
       const options = this.#toOptions(job);
       const { outcome, notes } = await undoRepair(io, await openRecord(io, id), options, job);
-      const report = withLead(this.describe(await inspectClient(io, target, options)), notes);
+      const report = prependNotes(this.describe(await inspectClient(io, target, options)), notes);
       const isOver = outcome === 'undone' || outcome === 'nothing';
       return { outcome, report: { ...report, undo: isOver ? undefined : { id, run } } };
     };

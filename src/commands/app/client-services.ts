@@ -1,4 +1,8 @@
-/** What the doctor's guide does to test a client, by the code of `doctor --client` and `doctor --watch`. */
+/**
+ * The services with which the doctor's guide tests a client. They share their code with `doctor --client` and `doctor
+ * --watch`.
+ */
+
 import type { ClientRequest, DoctorJob, DoctorServices } from '../../../components/features/doctor/services.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -29,7 +33,7 @@ export async function testClient(
   const target = await toClientTarget(io, request);
   const { found, result, mismatch } = await runClientTest(io, target, toOptions(job), request);
   if (found instanceof MemberSettingsError) {
-    // Piped answers expect no check of the members.
+    // Scripts that pipe their answers get the error, because they do not expect a check of the members.
     if (!io.interactive) throw found;
     return { settings: found.settings, result };
   }
@@ -41,17 +45,18 @@ export async function testClient(
 export const listHosts = async (io: CommandIo, profile: string): ReturnType<DoctorServices['listHosts']> =>
   listClientHosts((await openProfile(io, profile)).profile);
 
-/** Keeps the hosts that etcdctl is connected on. The first time, it goes on every member. */
+/** Sets up etcdctl on this member, in addition to the hosts that have it. If none has, it is set up on every member. */
 export async function setUpEtcdctl(
   io: CommandIo,
   { profile: name, name: member }: Parameters<DoctorServices['setUpEtcdctl']>[0],
   job: DoctorJob,
 ): ReturnType<DoctorServices['setUpEtcdctl']> {
   const { profile } = await openProfile(io, name);
-  const connected = listConsumerHosts(profile, 'etcdctl').map(
+  const connectedHosts = listConsumerHosts(profile, 'etcdctl').map(
     (host) => profile.hosts.find(({ address }) => address === host.address)?.name ?? host.name,
   );
-  const hosts = connected.length > 0 ? unique([...connected, member]) : profile.hosts.map((host) => host.name);
+  const hosts =
+    connectedHosts.length > 0 ? unique([...connectedHosts, member]) : profile.hosts.map((host) => host.name);
   const request = await connectOperation.build(io, name, { program: 'etcdctl', hosts: hosts.join(',') });
   if (!(await runInJob(io, request, t`Set up etcdctl?`, { access: {}, job }))) return undefined;
   return { account: profile.hosts.find((host) => host.name === member)?.ssh.user };

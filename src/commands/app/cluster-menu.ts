@@ -2,7 +2,7 @@
 import { t } from '../../base/language.ts';
 import { FEATURES } from '../../features/index.ts';
 
-/** These lead to the app's own parts: the health pane, the doctor and the wizard. */
+/** The entries that belong to no feature: they open the health pane, the doctor and the wizard. */
 const APP_ITEMS = [
   { id: 'health', position: 1, key: 'h', title: t`Health`, detail: t`live member status`, isOnPage: true },
   {

@@ -18,14 +18,17 @@ import { type InspectOptions, inspectProfile } from '../doctor/inspect.ts';
 import { describePlannedFix, dropProfileCommands, fillProfileName } from '../doctor/report.ts';
 import { dismissGuesses, inspectAfterFix } from '../doctor/settle.ts';
 import type { AppCluster } from '../try/start.ts';
-import { buildReport, judgeMembers, pickSure } from './doctor-report.ts';
+import { buildReport, evaluateMembers, listFindingsToActOn } from './doctor-report.ts';
 
 interface ClusterCheck {
   target: { profile: string } | { embedded: string };
   sandbox: AppCluster | undefined;
   /** The report that a fix was for. */
   before: DoctorReport | undefined;
-  /** By cluster: the runs that have left their findings. Each check updates it. */
+  /**
+   * By cluster name: the fixes that ran, and whose findings remain. They are not offered again. Each check updates the
+   * map.
+   */
   failedFixes: Map<string, FixChoice[]>;
 }
 
@@ -34,35 +37,41 @@ export async function checkCluster(io: CommandIo, check: ClusterCheck, options: 
   const { target, before, failedFixes } = check;
   const isSaved = 'profile' in target;
   const name = isSaved ? target.profile : target.embedded;
-  const now = await inspect(io, check, options);
-  const diagnosis = isSaved ? fillProfileName(now.diagnosis, name) : dropProfileCommands(now.diagnosis);
-  const shown = { ...now, diagnosis };
+  const inspection = await inspect(io, check, options);
+  const diagnosis = isSaved ? fillProfileName(inspection.diagnosis, name) : dropProfileCommands(inspection.diagnosis);
+  const namedInspection = { ...inspection, diagnosis };
   const { unfinished, running } = diagnosis;
   if (unfinished && (running || unfinished.isBlocking))
-    return { ...buildReport(io, name, shown, []), commands: [], inspection: now };
+    return { ...buildReport(io, name, namedInspection, []), commands: [], inspection: inspection };
 
-  const last = before?.fix?.choice;
-  const earlier = [...(failedFixes.get(name) ?? []), ...(last ? [last] : [])];
-  const tried = earlier.filter((each) => hasLeftFinding(each, diagnosis));
+  const lastFix = before?.fix?.choice;
+  const earlierFixes = [...(failedFixes.get(name) ?? []), ...(lastFix ? [lastFix] : [])];
+  const tried = earlierFixes.filter((each) => hasLeftFinding(each, diagnosis));
   failedFixes.set(name, tried);
-  const choice = chooseFix(now, { tried, isSaved, isAttended: canAsk(io) });
+  const choice = chooseFix(inspection, { tried, isSaved, isAttended: canAsk(io) });
   const command = isSaved ? `etcd-wizard doctor ${quote(name)} --fix` : undefined;
   const report: DoctorReport = {
-    ...buildReport(io, name, shown, [], choice && { command, planned: describePlannedFix(now, choice) }),
+    ...buildReport(
+      io,
+      name,
+      namedInspection,
+      [],
+      choice && { command, planned: describePlannedFix(inspection, choice) },
+    ),
     fix: choice && {
       profile: name,
       operation: toOperation(choice),
-      text: describeChoice(choice, now.evidence, CATALOGUE.causes),
+      text: describeChoice(choice, inspection.evidence, CATALOGUE.causes),
       choice,
     },
-    opens: isSaved ? listPages(pickSure(now)) : [],
-    inspection: now,
+    opens: isSaved ? listPages(listFindingsToActOn(inspection)) : [],
+    inspection: inspection,
   };
   if (!isSaved) return report;
-  // The choices for a missing host follow once the other members are repaired, or the repair has not helped.
-  const isUntried = choice !== undefined && before?.findings[0]?.id !== report.findings[0]?.id;
-  const lost = isUntried ? undefined : findLostHosts(now.evidence);
-  return { ...report, members: judgeMembers(now), recovery: lost ?? findReturned(now.evidence) };
+  // The choices for a missing host are shown only once the other members are repaired, or their repair has not helped.
+  const hasUntriedFix = choice !== undefined && before?.findings[0]?.id !== report.findings[0]?.id;
+  const lostHosts = hasUntriedFix ? undefined : findLostHosts(inspection.evidence);
+  return { ...report, members: evaluateMembers(inspection), recovery: lostHosts ?? findReturned(inspection.evidence) };
 }
 
 async function inspect(io: CommandIo, { target, sandbox, before }: ClusterCheck, options: InspectOptions) {
@@ -77,8 +86,12 @@ async function inspect(io: CommandIo, { target, sandbox, before }: ClusterCheck,
   return dismissGuesses(last.diagnosis, await inspectAfterFix(last.diagnosis, last, run, options.signal));
 }
 
-const isSame = (one: Finding, other: Finding): boolean => one.id === other.id && `${one.hosts}` === `${other.hosts}`;
+const isSameFinding = (one: Finding, other: Finding): boolean =>
+  one.id === other.id && `${one.hosts}` === `${other.hosts}`;
 
-/** A fault that was gone and has returned gets the same run again. */
+/**
+ * Whether a finding of that fix remains. Otherwise the fix is forgotten, so that it is offered again if its fault
+ * returns.
+ */
 const hasLeftFinding = ({ findings }: FixChoice, now: Diagnosis): boolean =>
-  findings.some((one) => now.findings.some((other) => isSame(one, other)));
+  findings.some((one) => now.findings.some((other) => isSameFinding(one, other)));

@@ -15,8 +15,8 @@ export async function listSymptoms(): ReturnType<DoctorServices['listSymptoms']>
   };
 }
 
-/** @param known the endpoints to offer, unless there is exactly one saved cluster */
-export async function explainSymptom(io: CommandIo, id: string, known: EndpointsTarget): Promise<DoctorReport> {
+/** @param defaultTarget the endpoints to offer, unless there is exactly one saved cluster */
+export async function explainSymptom(io: CommandIo, id: string, defaultTarget: EndpointsTarget): Promise<DoctorReport> {
   const [{ CATALOGUE }, { EMPTY_EVIDENCE: evidence, diagnoseSymptom }, { listSavedClusters }, route, { buildAnswer }] =
     await Promise.all([
       import('../../doctor/catalogue.ts'),
@@ -30,9 +30,9 @@ export async function explainSymptom(io: CommandIo, id: string, known: Endpoints
   const next = [profile === undefined ? 'etcd-wizard doctor' : `etcd-wizard doctor ${quote(profile)}`];
   const explained = { evidence, diagnosis: diagnoseSymptom(id, CATALOGUE) };
   const report = buildAnswer(io, t`Possible causes`, explained, { next, profile });
-  return { ...report, cluster, inspectable: profile === undefined ? known : { profile } };
+  return { ...report, cluster, inspectable: profile === undefined ? defaultTarget : { profile } };
 }
 
-/** @param known the saved cluster on whose dashboard it was pasted, or the endpoints to offer if it names none */
-export const explainPaste = async (io: CommandIo, text: string, known: ClusterTarget): Promise<DoctorReport> =>
-  (await import('./paste-report.ts')).buildPasteReport(io, text, known);
+/** @param defaultTarget the saved cluster on whose dashboard it was pasted, or the endpoints to offer if it names none */
+export const explainPaste = async (io: CommandIo, text: string, defaultTarget: ClusterTarget): Promise<DoctorReport> =>
+  (await import('./paste-report.ts')).buildPasteReport(io, text, defaultTarget);

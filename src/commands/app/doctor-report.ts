@@ -1,4 +1,4 @@
-/** Formats a diagnosis for the app. */
+/** Turns a diagnosis into the `DoctorReport` that the app's screens and plain menus show. */
 
 import type { DoctorReport } from '../../../components/features/doctor/services.ts';
 import { CATALOGUE } from '../../doctor/catalogue.ts';
@@ -16,9 +16,9 @@ import type { Inspection } from '../doctor/diagnosis.ts';
 import { areMembersSound, dropProfileCommands, fillProfileName } from '../doctor/report.ts';
 
 /** The findings to act on. Possible causes count if there is nothing better. */
-export function pickSure({ evidence, diagnosis: { findings } }: Inspection): readonly Finding[] {
-  const sure = findings.filter(({ certainty }) => certainty !== 'possible');
-  return sure.length > 0 ? listActionable(sure, evidence, CATALOGUE.causes) : findings;
+export function listFindingsToActOn({ evidence, diagnosis: { findings } }: Inspection): readonly Finding[] {
+  const sureFindings = findings.filter(({ certainty }) => certainty !== 'possible');
+  return sureFindings.length > 0 ? listActionable(sureFindings, evidence, CATALOGUE.causes) : findings;
 }
 
 /** Drops the commands that the app has a key for, each with the sentence that introduces it. */
@@ -44,7 +44,7 @@ export function buildReport(
     verdict: decideVerdict(input),
     summary: dropCommands(buildReportSections({ ...input, full: false }), [CHECK_CLIENT]),
     details: dropCommands(buildReportSections({ ...input, full: true }), [CHECK_CLIENT]),
-    commands: groupCommands(pickSure({ evidence, diagnosis }), { ...input, fixCommand: fix?.command }),
+    commands: groupCommands(listFindingsToActOn({ evidence, diagnosis }), { ...input, fixCommand: fix?.command }),
     matrices: buildMatrices(evidence, diagnosis.findings, CATALOGUE),
   };
 }
@@ -59,20 +59,23 @@ export function buildAnswer(
   { evidence, diagnosis }: Inspection,
   { next, profile }: { next: readonly string[]; profile: string | undefined },
 ): DoctorReport {
-  const named = profile === undefined ? dropProfileCommands(diagnosis) : fillProfileName(diagnosis, profile);
-  const report = buildReport(io, title, { evidence, diagnosis: named }, next);
+  const namedDiagnosis = profile === undefined ? dropProfileCommands(diagnosis) : fillProfileName(diagnosis, profile);
+  const report = buildReport(io, title, { evidence, diagnosis: namedDiagnosis }, next);
   // In a terminal, a key or a menu entry takes the place of the command.
   return io.interactive ? { ...report, summary: dropCommands(report.summary, next) } : report;
 }
 
-/** @returns undefined if a member has a fault, or the check could not show that none has */
-export function judgeMembers({ evidence, diagnosis }: Inspection): DoctorReport['members'] {
+/**
+ * Sums up whether the members work.
+ * @returns undefined if a member has a fault, or the check could not show that none has
+ */
+export function evaluateMembers({ evidence, diagnosis }: Inspection): DoctorReport['members'] {
   const { members, dials, source } = evidence;
   if (source === 'endpoints' && members.length > 0 && members.every(hasNoEtcd)) return 'absent';
   const isComplete = (diagnosis.uncheckedMembers ?? diagnosis.unfinished) === undefined;
   if (!isComplete || dials.every(({ stage }) => stage !== 'ok')) return undefined;
   if (!areMembersSound({ diagnosis })) return undefined;
-  // What is left are guesses, and log lines about clients.
+  // Any remaining findings are guesses or log lines about clients, so the verdict is taken without them.
   const { result, failing } = decideVerdict({ evidence, diagnosis: { ...diagnosis, findings: [] } });
   if (failing.length > 0) return undefined;
   return result === 'works' ? 'sound' : 'unconfirmed';
@@ -81,6 +84,7 @@ export function judgeMembers({ evidence, diagnosis }: Inspection): DoctorReport[
 const hasNoEtcd = ({ facts, process, manager, notRunning, proxy, others }: MemberEvidence): boolean =>
   facts !== undefined && (process ?? manager ?? notRunning ?? proxy ?? others?.[0]) === undefined;
 
+/** A report that is only text, without a diagnosis. */
 export const toReport = (title: string, summary: ReportSection[], details = summary): DoctorReport => ({
   title,
   findings: [],
@@ -90,7 +94,8 @@ export const toReport = (title: string, summary: ReportSection[], details = summ
   matrices: [],
 });
 
-export function withLead(report: DoctorReport, notes: readonly ReportSection[]): DoctorReport {
+/** Puts notes above the report. */
+export function prependNotes(report: DoctorReport, notes: readonly ReportSection[]): DoctorReport {
   const lead = notes.length === 0 ? [] : [...notes, BLANK];
   return { ...report, summary: [...lead, ...report.summary], details: [...lead, ...report.details] };
 }

@@ -12,11 +12,11 @@ import { explainPaste, explainSymptom, listSymptoms } from './doctor-answers.ts'
 /** For one inspection from the app. */
 const TIMEOUT_SECONDS = 60;
 
-/** @param tried returns the running embedded cluster, if any */
+/** @param getSandbox returns the running embedded cluster, if any */
 export function createDoctorServices(
   io: CommandIo,
-  remembered: RememberedSecrets,
-  tried: () => AppCluster | undefined,
+  rememberedSecrets: RememberedSecrets,
+  getSandbox: () => AppCluster | undefined,
 ): DoctorServices {
   const readEndpoints = (): EndpointsTarget => ({
     endpoints: io.environment.ETCDCTL_ENDPOINTS ?? '',
@@ -27,23 +27,26 @@ export function createDoctorServices(
   });
   const toOptions = ({ interaction, emit, signal }: Pick<DoctorJob, 'interaction' | 'emit' | 'signal'>) => ({
     access: {},
-    interaction: remembered.wrap(interaction),
+    interaction: rememberedSecrets.wrap(interaction),
     emit,
     signal,
     timeout: TIMEOUT_SECONDS,
   });
   const failedFixes = new Map<string, FixChoice[]>();
-  const clients = () => import('./client-services.ts');
+  const loadClientServices = () => import('./client-services.ts');
   return {
     listClusters: async () =>
       (await (await import('../doctor/explain.ts')).listSavedClusters(io)).map(({ name }) => name),
-    listHosts: async (profile) => (await clients()).listHosts(io, profile),
+    listHosts: async (profile) => (await loadClientServices()).listHosts(io, profile),
     findClients: async (where, job) =>
       (await import('../doctor/find-clients.ts')).findClients(io, where, toOptions(job)),
-    testClient: async (source, job) => (await clients()).testClient(io, source, job, toOptions),
+    testClient: async (source, job) => (await loadClientServices()).testClient(io, source, job, toOptions),
     setUpEtcdctl: async (member, job) =>
-      (await clients()).setUpEtcdctl(io, member, { ...job, interaction: remembered.wrap(job.interaction) }),
-    watch: async (cluster, job) => (await clients()).watch(io, cluster, job, toOptions(job)),
+      (await loadClientServices()).setUpEtcdctl(io, member, {
+        ...job,
+        interaction: rememberedSecrets.wrap(job.interaction),
+      }),
+    watch: async (cluster, job) => (await loadClientServices()).watch(io, cluster, job, toOptions(job)),
     explain: (text, profile) => explainPaste(io, text, profile ? { profile } : readEndpoints()),
     listSymptoms,
     explainSymptom: (id) => explainSymptom(io, id, readEndpoints()),
@@ -52,7 +55,7 @@ export function createDoctorServices(
       const options = { ...toOptions({ interaction, emit, signal }), before: before?.inspection, choose };
       if ('embedded' in target || 'profile' in target) {
         const { checkCluster } = await import('./cluster-report.ts');
-        return checkCluster(io, { target, sandbox: tried(), before, failedFixes }, options);
+        return checkCluster(io, { target, sandbox: getSandbox(), before, failedFixes }, options);
       }
       const { inspectEndpoints } = await import('../doctor/inspect.ts');
       const given = { ...target, ssh: splitSshHosts(target.ssh) };

@@ -14,7 +14,7 @@ import { canAdopt, suggestNext } from '../doctor/next.ts';
 import type { EndpointOptions } from '../doctor/options.ts';
 import { findOtherLogins } from '../doctor/other-members.ts';
 import { dropProfileCommands } from '../doctor/report.ts';
-import { buildReport, judgeMembers, toReport, withLead } from './doctor-report.ts';
+import { buildReport, evaluateMembers, prependNotes, toReport } from './doctor-report.ts';
 
 type ToOptions = (job: DoctorJob) => InspectOptions;
 
@@ -29,19 +29,24 @@ export function buildEndpointsReport(
   const next = suggestNext(inspection, given).filter(
     (each) => !(otherLogins && io.interactive && isLoginCommand(each)),
   );
-  const shown = { ...inspection, diagnosis: dropProfileCommands(inspection.diagnosis) };
-  // Piped dialogs offer no repair.
-  const isOffered = io.interactive && canRepair(inspection.diagnosis);
+  const shownInspection = { ...inspection, diagnosis: dropProfileCommands(inspection.diagnosis) };
+  // Scripts that pipe their answers are offered no repair.
+  const offersRepair = io.interactive && canRepair(inspection.diagnosis);
   const hasSteps = inspection.diagnosis.findings.some(({ fix }) => fix.steps !== undefined);
-  const fix = isOffered && hasSteps ? { command: undefined } : undefined;
-  const members = judgeMembers(inspection);
-  const report = { ...buildReport(io, formatTitle(given), shown, next, fix), inspection, otherLogins, members };
-  if (!isOffered) return report;
-  const repairable: DoctorReport = { ...report, repair: (job) => repair(io, given, job, toOptions) };
+  const fix = offersRepair && hasSteps ? { command: undefined } : undefined;
+  const members = evaluateMembers(inspection);
+  const report = {
+    ...buildReport(io, formatTitle(given), shownInspection, next, fix),
+    inspection,
+    otherLogins,
+    members,
+  };
+  if (!offersRepair) return report;
+  const reportWithRepair: DoctorReport = { ...report, repair: (job) => repair(io, given, job, toOptions) };
   const needsConsent = inspection.diagnosis.findings.some(({ fix }) => fix.replaces !== undefined);
-  if (!hasSteps) return needsConsent ? { ...repairable, needsConsent } : repairable;
+  if (!hasSteps) return needsConsent ? { ...reportWithRepair, needsConsent } : reportWithRepair;
   return {
-    ...repairable,
+    ...reportWithRepair,
     async saveScript(typed) {
       const path = expandPath(io, typed);
       await (await import('../doctor/script.ts')).saveScript(io, inspection, path);
@@ -50,7 +55,7 @@ export function buildEndpointsReport(
   };
 }
 
-/** A port that does not answer here is no fault unless this computer has an etcd. */
+/** Checks the etcd on this computer. It looks for one first, because a closed port is no fault if there is none. */
 export async function checkThisComputer(
   io: CommandIo,
   given: EndpointOptions,
@@ -75,7 +80,7 @@ async function repair(
     askCaKey: (question) => job.askCaKey(question).then((place) => place && expandPath(io, place)),
   });
   const { outcome, after, notes, undoId } = result;
-  const report = withLead(buildEndpointsReport(io, result.given, after, toOptions), notes);
+  const report = prependNotes(buildEndpointsReport(io, result.given, after, toOptions), notes);
   const { caKey = [], newCa } = result.given;
   const keys = newCa === undefined ? caKey : [...caKey, (await import('../doctor/ca-keys.ts')).locateNewKey(newCa)];
   const isAdoptable = outcome === 'repaired' && report.repair === undefined && canAdopt(after.evidence);
@@ -99,7 +104,7 @@ const createUndo = (io: CommandIo, id: string, toOptions: ToOptions): NonNullabl
       import('../doctor/repair-log.ts'),
     ]);
     const { outcome, after, notes, given } = await undoRepair(io, await openRecord(io, id), toOptions(job), job);
-    const report = withLead(buildEndpointsReport(io, given, after, toOptions), notes);
+    const report = prependNotes(buildEndpointsReport(io, given, after, toOptions), notes);
     const isOver = outcome === 'undone' || outcome === 'nothing';
     return { outcome, report: { ...report, undo: isOver ? undefined : createUndo(io, id, toOptions) } };
   },

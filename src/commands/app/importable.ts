@@ -1,4 +1,7 @@
-/** Lists hosts that this computer knows, which the wizard offers for selection. */
+/**
+ * Lists the hosts that this computer knows from ~/.ssh/config, known_hosts and its network. The wizard offers them for
+ * selection.
+ */
 
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
@@ -18,7 +21,7 @@ import { pickReachableAddress } from '../../wizard/host-lines.ts';
 import type { ImportableHost, ImportableHosts } from '../../wizard/import.ts';
 import { listNearbyHosts } from './nearby-hosts.ts';
 
-/** Keeps the list usable. Each alias runs ssh once. */
+/** The limit keeps the list usable and fast: reading an alias runs ssh once. */
 const MAX_ALIASES = 200;
 const PARALLEL_ALIASES = 8;
 /** Code hosting services, which are in most known_hosts files. */
@@ -36,16 +39,17 @@ export async function listImportableHosts(
     listNearby(environment),
   ]);
   const hosts = [...config.hosts, ...known.hosts, ...nearby];
-  const remarks = [...config.warnings, ...known.warnings];
+  const fileWarnings = [...config.warnings, ...known.warnings];
   return {
     hosts,
-    warnings: hosts.length === 0 && remarks.length === 0 ? [t`No other known hosts on this computer.`] : remarks,
+    warnings:
+      hosts.length === 0 && fileWarnings.length === 0 ? [t`No other known hosts on this computer.`] : fileWarnings,
   };
 }
 
 async function readSshConfig(home: string, environment: NodeJS.ProcessEnv): Promise<ImportableHosts> {
   const slots = new Slots(PARALLEL_ALIASES);
-  const looks = listHostAliases(home)
+  const pendingAliases = listHostAliases(home)
     .slice(0, MAX_ALIASES)
     .map(async (alias): Promise<ImportableHost | string | undefined> => {
       await slots.enter();
@@ -57,14 +61,18 @@ async function readSshConfig(home: string, environment: NodeJS.ProcessEnv): Prom
         slots.leave();
       }
     });
-  const found = await Promise.all(looks);
+  const results = await Promise.all(pendingAliases);
   return {
-    hosts: found.filter((each) => typeof each === 'object'),
-    warnings: [...new Set(found.filter((each) => typeof each === 'string').map(cleanLine))],
+    hosts: results.filter((each) => typeof each === 'object'),
+    warnings: [...new Set(results.filter((each) => typeof each === 'string').map(cleanLine))],
   };
 }
 
-/** The profile stores the alias, so that user, port, keys and bastion of ~/.ssh/config apply on every connection. */
+/**
+ * Resolves an alias. The profile stores the alias itself, so that its user, port, keys and bastion apply on every
+ * connection.
+ * @returns the host, a warning if it cannot be used, or undefined for a Git server
+ */
 async function readAlias(alias: string, environment: NodeJS.ProcessEnv): Promise<ImportableHost | string | undefined> {
   if (isIP(alias) === 0 && !isDnsName(alias)) return t`"${alias}" in ~/.ssh/config cannot be used as a host name.`;
   const { hostname, port, user, jump } = await resolveTarget(alias, alias, { host: alias }, { environment });
@@ -73,7 +81,7 @@ async function readAlias(alias: string, environment: NodeJS.ProcessEnv): Promise
   const address = isName ? pickReachableAddress(await resolveAddresses(hostname)) : hostname;
   if (address === undefined)
     return t`${alias}: ${hostname} does not resolve to an address that other hosts can reach; add it as ${alias}=10.0.11.1.`;
-  const own = environment.USER ?? userInfo().username;
+  const localUser = environment.USER ?? userInfo().username;
   return {
     from: '~/.ssh/config',
     ...(jump.length > 0 && { through: jump.join(', ') }),
@@ -81,36 +89,46 @@ async function readAlias(alias: string, environment: NodeJS.ProcessEnv): Promise
       name: toMemberName(alias),
       address,
       dnsNames: isName && hostname.includes('.') && isDnsName(hostname) ? [hostname] : [],
-      ssh: { host: alias, ...(user !== own && { user }), ...(port !== 22 && { port }) },
+      ssh: { host: alias, ...(user !== localUser && { user }), ...(port !== 22 && { port }) },
     },
   };
 }
 
+interface KnownHosts {
+  byAddress: Map<string, { port: number; names: Set<string> }>;
+  /** Names whose entry has no IP address. */
+  withoutAddress: Set<string>;
+  /** The number of entries whose names are hashed. */
+  hashed: number;
+}
+
+function addEntry(knownHosts: KnownHosts, entry: ReturnType<typeof parseKnownHosts>[number]): void {
+  // A marker stands for a CA or a revoked key, not for a host.
+  if (entry.marker !== undefined) return;
+  if (entry.names.startsWith('|')) knownHosts.hashed++;
+  const plainNames = listPlainNames(entry);
+  if (plainNames.some(({ name }) => CODE_HOSTS.test(name))) return;
+  const addresses = plainNames.filter(({ name }) => isIP(name) !== 0);
+  const names = plainNames.map(({ name }) => name).filter((name) => isDnsName(name));
+  if (addresses.length === 0) for (const name of names) knownHosts.withoutAddress.add(name);
+  for (const { name: address, port } of addresses) {
+    const host = knownHosts.byAddress.get(address) ?? { port, names: new Set() };
+    for (const name of names) host.names.add(name);
+    knownHosts.byAddress.set(address, host);
+  }
+}
+
 async function readKnownHosts(files: readonly string[]): Promise<ImportableHosts> {
-  const byAddress = new Map<string, { port: number; names: Set<string> }>();
-  const withoutAddress = new Set<string>();
+  const knownHosts: KnownHosts = { byAddress: new Map(), withoutAddress: new Set(), hashed: 0 };
   const warnings: string[] = [];
-  let hashed = 0;
   for (const file of files) {
     const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT' && error.code !== 'ENOTDIR') warnings.push(cleanLine(error.message));
       return '';
     });
-    for (const entry of parseKnownHosts(text, file)) {
-      if (entry.marker !== undefined) continue;
-      if (entry.names.startsWith('|')) hashed++;
-      const all = listPlainNames(entry);
-      if (all.some(({ name }) => CODE_HOSTS.test(name))) continue;
-      const addresses = all.filter(({ name }) => isIP(name) !== 0);
-      const names = all.map(({ name }) => name).filter((name) => isDnsName(name));
-      if (addresses.length === 0) for (const name of names) withoutAddress.add(name);
-      for (const { name: address, port } of addresses) {
-        const known = byAddress.get(address) ?? { port, names: new Set() };
-        for (const name of names) known.names.add(name);
-        byAddress.set(address, known);
-      }
-    }
+    for (const entry of parseKnownHosts(text, file)) addEntry(knownHosts, entry);
   }
+  const { byAddress, withoutAddress, hashed } = knownHosts;
   if (hashed > 0)
     warnings.push(
       hashed === 1

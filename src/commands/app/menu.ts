@@ -1,4 +1,6 @@
-/** The app as numbered menus. They offer what its screens do, and run the same functions as the commands. */
+/**
+ * The app as numbered menus in plain text. They offer what its screens do, and run the same functions as the commands.
+ */
 
 import { HOME_ACTIONS, type HomeAction } from '../../../components/actions.ts';
 import {
@@ -40,26 +42,19 @@ async function listHomeEntries(tools: AppTools): Promise<PlainMenuEntry[]> {
   const { io, services, prompter } = tools;
   const clusters = await checkClusters(tools);
   const draft = await services.loadDraft();
-  const works: Record<HomeAction, MenuWork> = {
+  const workByAction: Record<HomeAction, MenuWork> = {
     new: { run: async () => (await import('../new/plain.ts')).runPlainWizard(io, {}) },
     try: { run: () => runEmbeddedCluster(tools) },
     troubleshoot: { menu: { title: t`Troubleshoot`, entries: () => listDoctorEntries(tools) } },
     adopt: { run: async () => (await import('../../features/adopt/run.ts')).adoptWithPrompts(io, prompter) },
     import: buildImportWork(tools),
   };
+  const details: Partial<Record<HomeAction, string>> = { troubleshoot: t`find the cause of a problem, with evidence` };
+  if (draft !== undefined) details.new = t`resume the unfinished setup${formatDraftName(draft)} or start over`;
   const [create, ...others] = HOME_ACTIONS.map(
-    ({ id, title, detail }): PlainMenuEntry => ({
-      label: title,
-      detail:
-        id === 'new' && draft !== undefined
-          ? t`resume the unfinished setup${formatDraftName(draft)} or start over`
-          : id === 'troubleshoot'
-            ? t`find the cause of a problem, with evidence`
-            : detail,
-      ...works[id],
-    }),
+    ({ id, title, detail }): PlainMenuEntry => ({ label: title, detail: details[id] ?? detail, ...workByAction[id] }),
   );
-  // Answers that come through a pipe choose by these numbers, so that the order stays.
+  // The order must stay, because scripts that pipe their answers choose by number.
   return [
     ...(create === undefined ? [] : [create]),
     ...clusters.map((cluster) => buildClusterEntry(tools, cluster)),
@@ -67,8 +62,8 @@ async function listHomeEntries(tools: AppTools): Promise<PlainMenuEntry[]> {
   ];
 }
 
-async function checkClusters({ io, services, prompter }: MenuTools, only?: string): Promise<SavedCluster[]> {
-  const saved = (await services.listProfiles()).filter(({ name }) => name === (only ?? name));
+async function checkClusters({ io, services, prompter }: MenuTools, onlyName?: string): Promise<SavedCluster[]> {
+  const saved = (await services.listProfiles()).filter(({ name }) => name === (onlyName ?? name));
   if (saved.length > 0) prompter.print('', t`Checking saved clusters…`);
   else if (services.sudoHint !== undefined) prompter.printText(`▲ ${services.sudoHint}`);
   return Promise.all(

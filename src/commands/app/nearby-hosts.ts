@@ -1,4 +1,8 @@
-/** Hosts that this computer knows without asking any of them: /etc/hosts, and neighbours in its network that it has talked to. */
+/**
+ * Lists the hosts that this computer knows without contacting any: those in /etc/hosts, and the neighbors in its ARP
+ * table.
+ */
+
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { isIPv4 } from 'node:net';
@@ -12,18 +16,20 @@ import { pickReachableAddress } from '../../wizard/host-lines.ts';
 import { RASPBERRY_PI } from '../../wizard/host-lists/evidence.ts';
 import type { ImportableHost } from '../../wizard/import.ts';
 
-/** Files that block advertisements have 100,000 lines, all with the same few addresses. */
+/** A limit is needed because hosts files that block advertisements have 100,000 lines. */
 const MAX_NAMED = 100;
 
-/** No other host can reach them, or all hosts are meant. */
-const NO_HOST = /^(?:0|127|169\.254|22[4-9]|2[3-5]\d)\./;
+/** Addresses that cannot be a member's: unspecified, loopback, link-local, multicast and reserved ones. */
+const UNUSABLE_ADDRESS = /^(?:0|127|169\.254|22[4-9]|2[3-5]\d)\./;
 
 /** @returns the hosts of /etc/hosts, then Raspberry Pis nearby, then all other neighbors, then this computer */
 export async function listNearbyHosts(environment: NodeJS.ProcessEnv): Promise<ImportableHost[]> {
-  const [named, neighbours] = await Promise.all([readHostsFile(environment), readNeighbours()]);
-  const own = new Set(Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map(({ address }) => address)));
-  const others = [...parseHostsFile(named), ...parseNeighbours(neighbours)].filter(
-    ({ host }) => !own.has(host.address),
+  const [hostsFile, neighbours] = await Promise.all([readHostsFile(environment), readNeighbours()]);
+  const ownAddresses = new Set(
+    Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map(({ address }) => address)),
+  );
+  const others = [...parseHostsFile(hostsFile), ...parseNeighbours(neighbours)].filter(
+    ({ host }) => !ownAddresses.has(host.address),
   );
   const address = pickReachableAddress(listOwnAddresses());
   if (address === undefined) return others;
@@ -34,10 +40,11 @@ export function parseHostsFile(text: string): ImportableHost[] {
   const byAddress = new Map<string, string[]>();
   for (const line of splitLines(text)) {
     const [address = '', ...names] = line.replace(/#.*/, '').trim().split(/\s+/);
-    if (!isIPv4(address) || NO_HOST.test(address) || (byAddress.size >= MAX_NAMED && !byAddress.has(address))) continue;
+    if (!isIPv4(address) || UNUSABLE_ADDRESS.test(address) || (byAddress.size >= MAX_NAMED && !byAddress.has(address)))
+      continue;
     // Docker Desktop writes names of its own.
-    const valid = names.filter((name) => isDnsName(name) && !name.endsWith('.docker.internal'));
-    if (valid.length > 0) byAddress.set(address, [...(byAddress.get(address) ?? []), ...valid]);
+    const validNames = names.filter((name) => isDnsName(name) && !name.endsWith('.docker.internal'));
+    if (validNames.length > 0) byAddress.set(address, [...(byAddress.get(address) ?? []), ...validNames]);
   }
   return [...byAddress].map(([address, names]) => {
     const [short = ''] = names[0]?.split('.') ?? [];
@@ -53,15 +60,15 @@ export function parseHostsFile(text: string): ImportableHost[] {
 export function parseNeighbours(text: string): ImportableHost[] {
   const found = splitLines(text).flatMap((line) => {
     const address = /(?<![\d.])\d+\.\d+\.\d+\.\d+(?![\d.])/.exec(line)?.[0] ?? '';
-    const hardware = /(?<![\w:-])[\da-f]{1,2}(?:[:-][\da-f]{1,2}){5}(?![\w:-])/i.exec(line)?.[0] ?? '';
-    const digits = hardware
+    const printedMac = /(?<![\w:-])[\da-f]{1,2}(?:[:-][\da-f]{1,2}){5}(?![\w:-])/i.exec(line)?.[0] ?? '';
+    const mac = printedMac
       .toLowerCase()
       .split(/[:-]/)
       .map((part) => part.padStart(2, '0'))
       .join(':');
-    // Unanswered requests are entries, too.
-    const isHost = isIPv4(address) && !NO_HOST.test(address) && /[1-9a-e]/.test(digits);
-    return isHost ? [{ address, isPi: RASPBERRY_PI.test(digits) }] : [];
+    // The table also has unanswered requests and broadcasts, whose MAC address is all zeros or all "f".
+    const isHost = isIPv4(address) && !UNUSABLE_ADDRESS.test(address) && /[1-9a-e]/.test(mac);
+    return isHost ? [{ address, isPi: RASPBERRY_PI.test(mac) }] : [];
   });
   return found
     .sort((one, other) => Number(other.isPi) - Number(one.isPi))
@@ -78,7 +85,7 @@ const readHostsFile = ({ SystemRoot = 'C:\\Windows' }: NodeJS.ProcessEnv): Promi
     'utf8',
   ).catch(() => '');
 
-/** The system's own table. Nothing is sent to the network. */
+/** Reads the system's ARP table. Nothing is sent to the network. */
 const readNeighbours = (): Promise<string> =>
   process.platform === 'linux'
     ? readFile('/proc/net/arp', 'utf8').catch(() => '')

@@ -1,3 +1,8 @@
+/**
+ * Opens the full-screen app. For a shell or an editor, which need the terminal, the app closes with an `aside` and
+ * opens again afterward.
+ */
+
 import { ExitMessages } from '../../../components/exit-messages.ts';
 import type { ExitReport, StartAt } from '../../../components/services.ts';
 import { asWizardError, EXIT } from '../../base/errors.ts';
@@ -14,26 +19,26 @@ import { createAppServices } from './services.ts';
 export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> {
   const services = withDownloadCleanup(createAppServices(io));
   const messages = new ExitMessages();
-  let left = await openApp(services, io, start, messages);
-  while (left.aside !== undefined && !io.signal.aborted) {
+  let exitReport = await openApp(services, io, start, messages);
+  while (exitReport.aside !== undefined && !io.signal.aborted) {
     // The app unreferenced stdin on exit.
     if (io.stdin.isTTY) io.stdin.ref();
-    left = await openApp(services, io, await runAside(io, left.aside, messages), messages);
+    exitReport = await openApp(services, io, await runAside(io, exitReport.aside, messages), messages);
   }
-  if (left.aside?.run === 'sandbox') left.aside.pane.source.close();
-  const { failed } = left;
-  const stopping = services.isStopping();
-  if (stopping) io.err(t`Stopping the members on this computer…`);
+  if (exitReport.aside?.run === 'sandbox') exitReport.aside.pane.source.close();
+  const { failed } = exitReport;
+  const isStoppingSandbox = services.isStopping();
+  if (isStoppingSandbox) io.err(t`Stopping the members on this computer…`);
   await services.waitForCleanup();
-  if (stopping) io.err(t`Stopped and cleaned up.`);
-  for (const each of left.messages) {
+  if (isStoppingSandbox) io.err(t`Stopped and cleaned up.`);
+  for (const each of exitReport.messages) {
     if (typeof each === 'string') io.out(each);
     else
       for (const line of (await import('../../frontends/text.ts')).formatError(asWizardError(each.error))) io.out(line);
   }
   if (failed !== undefined) throw failed.error;
   if (io.signal.aborted) return EXIT.interrupted;
-  // `new` has one task, whereas the app is a session of many.
+  // Only `new` exits with the code of its run. Otherwise the app is a session of many tasks.
   return start.start === 'new' ? messages.getExitCode() : EXIT.ok;
 }
 
@@ -43,13 +48,13 @@ async function runAside(
   aside: NonNullable<ExitReport['aside']>,
   messages: ExitMessages,
 ): Promise<StartAt> {
-  const said: string[] = [];
+  const printedLines: string[] = [];
   const err = (text: string) => {
-    said.push(text.trim());
+    printedLines.push(text.trim());
     io.err(text);
   };
   const fail = (error: unknown) => {
-    said.push(asWizardError(error).message);
+    printedLines.push(asWizardError(error).message);
     messages.setError(error);
   };
   if (aside.run === 'sandbox') {
@@ -70,5 +75,5 @@ async function runAside(
     }
   }
   await (await import('../../features/profile/edit.ts')).editProfile({ ...io, err }, name).catch(fail);
-  return { start: 'home', name, message: said.slice(-2).join(' ') };
+  return { start: 'home', name, message: printedLines.slice(-2).join(' ') };
 }

@@ -1,4 +1,5 @@
-/** Passes what a screen starts to the feature that handles it. */
+/** Passes an operation that a screen starts to the feature that handles it. */
+
 import type { AppOperation } from '../../../components/operations.ts';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';

@@ -15,17 +15,17 @@ import type { AccessOptions } from '../../runner/connect-options.ts';
  */
 export async function prepareThenReplay(io: CommandIo, name: string, access: AccessOptions = {}): Promise<number> {
   const prompter = createPrompter(io);
-  const later = () =>
+  const printCommandsForLater = () =>
     prompter.print('', t`When you are ready:`, `  etcd-wizard vault prepare ${name}`, `  etcd-wizard replay ${name}`);
   try {
     if (!(await prompter.confirm(t`Set up Vault now? You will see every command before anything runs.`, true))) {
-      later();
+      printCommandsForLater();
       return EXIT.ok;
     }
     const { prepareVault } = await import('../../features/vault/prepare.ts');
     await prepareVault(io, name, { newCredentials: [] });
   } catch (thrown) {
-    later();
+    printCommandsForLater();
     throw thrown;
   }
   // Default output of "vault prepare".

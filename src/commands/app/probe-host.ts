@@ -1,3 +1,5 @@
+/** The wizard's test of a host: logs in, sums up its system in one line, and warns of what would stop the setup. */
+
 import type { HostProbe, HostWarning } from '../../../components/services.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { CONTROLLER_CLOCK, findTrueClock, getClockError } from '../../base/clocks.ts';
@@ -25,7 +27,7 @@ import type { HostAddress } from '../../wizard/types.ts';
 /** Beyond this, new certificates may be "not yet valid". The plan uses the same limit. */
 const MAX_SKEW_MS = 30_000;
 
-/** While a host is watched. Three missed keepalives end the connection. */
+/** The interval of keepalives while a host is watched. Three missed ones end the connection. */
 const KEEPALIVE_MS = 2_000;
 
 /**
@@ -44,16 +46,16 @@ export async function probeHost(
 ): Promise<HostProbe> {
   const { openTransport } = await import('../../hosts/connect.ts');
   const { gatherFacts } = await import('../../hosts/facts.ts');
-  let ended = false;
-  let watching = false;
+  let hasEnded = false;
+  let isWatching = false;
   const onQueued = (isQueued: boolean) => onWait?.(isQueued ? t`waiting for a password` : t`checking the system`);
   const transport = await openTransport(hostSchema.parse(host), {
     ...buildConnectOptions(io, { ...questions, onQueued }, signal),
     keepaliveMs: KEEPALIVE_MS,
     onWait: (_host, reason) => onWait?.(reason),
     onEnd: () => {
-      ended = true;
-      if (watching && !signal.aborted) onLost?.();
+      hasEnded = true;
+      if (isWatching && !signal.aborted) onLost?.();
     },
   });
   onWait?.(t`checking the system`);
@@ -72,8 +74,8 @@ export async function probeHost(
     if (facts.etcdProcesses.length > 0)
       await (await import('../../engine/gather.ts')).countForeignKeys(transport, facts);
     const ca = await findCaInFacts(facts.files);
-    watching = onLost !== undefined && !ended && !signal.aborted;
-    if (watching) signal.addEventListener('abort', () => void transport.close(), { once: true });
+    isWatching = onLost !== undefined && !hasEnded && !signal.aborted;
+    if (isWatching) signal.addEventListener('abort', () => void transport.close(), { once: true });
     return {
       state: 'ok',
       summary: listOwnAddresses().includes(host.address)
@@ -89,7 +91,7 @@ export async function probeHost(
       ...(ca !== undefined && { ca }),
     };
   } finally {
-    if (!watching) await transport.close();
+    if (!isWatching) await transport.close();
   }
 }
 
@@ -116,36 +118,36 @@ const shortenOsName = (name: string): string =>
 
 /** Addresses that other hosts can reach. Temporary IPv6 addresses are left out unless etcd listens on them. */
 function listReachableAddresses(facts: HostFacts): HostAddress[] {
-  const held = (address: string) =>
+  const isUsedByEtcd = (address: string) =>
     facts.listeners.some((each) => ETCD_PORTS.includes(each.port) && each.address === address);
   return facts.addresses
     .filter(({ address, interface: device, dynamic }) => {
       if (INTERNAL_INTERFACE.test(device) || validateAddress(address) !== undefined) return false;
-      return !(dynamic && address.includes(':')) || held(address);
+      return !(dynamic && address.includes(':')) || isUsedByEtcd(address);
     })
     .map(({ address, interface: device }) => ({
       address,
       interface: cleanLine(device),
-      ...(held(address) && { listens: true }),
+      ...(isUsedByEtcd(address) && { listens: true }),
     }));
 }
 
 const ETCD_PORTS = [2379, 2380];
 
 function listWarnings(facts: HostFacts, address: string): HostWarning[] {
-  const right = findTrueClock([facts.clock]);
-  const off = getClockError(facts.clock, right, MAX_SKEW_MS);
-  const own = getClockError(CONTROLLER_CLOCK, right, MAX_SKEW_MS);
-  const here = facts.addresses.map((each) => each.address);
-  const others = here.filter((each) => validateAddress(each) === undefined).map(cleanLine);
+  const trueClock = findTrueClock([facts.clock]);
+  const hostClockError = getClockError(facts.clock, trueClock, MAX_SKEW_MS);
+  const localClockError = getClockError(CONTROLLER_CLOCK, trueClock, MAX_SKEW_MS);
+  const hostAddresses = facts.addresses.map((each) => each.address);
+  const reachableAddresses = hostAddresses.filter((each) => validateAddress(each) === undefined).map(cleanLine);
   const user = cleanLine(facts.user);
   return flatten([
-    off !== 0 && {
-      text: t`its clock is ${formatDuration(off)} ${off < 0 ? t`behind: certificates would look "not yet valid"` : t`ahead: certificates would seem to expire early`}. Set the clock, then test again:`,
-      remedy: [...getShiftCommands(facts, off), ...getClockCommands(facts)],
+    hostClockError !== 0 && {
+      text: t`its clock is ${formatDuration(hostClockError)} ${hostClockError < 0 ? t`behind: certificates would look "not yet valid"` : t`ahead: certificates would seem to expire early`}. Set the clock, then test again:`,
+      remedy: [...getShiftCommands(facts, hostClockError), ...getClockCommands(facts)],
     },
-    own !== 0 && {
-      text: t`its clock is synced to a time server, but this computer is ${formatDuration(own)} ${own < 0 ? t`behind` : t`ahead`}. Set this computer’s clock, then test again:`,
+    localClockError !== 0 && {
+      text: t`its clock is synced to a time server, but this computer is ${formatDuration(localClockError)} ${localClockError < 0 ? t`behind` : t`ahead`}. Set this computer’s clock, then test again:`,
       remedy: ['sudo timedatectl set-ntp true'],
     },
     facts.privilege === 'none' && {
@@ -156,9 +158,9 @@ function listWarnings(facts: HostFacts, address: string): HostWarning[] {
       text: t`systemd or OpenRC is required, but neither is running`,
       remedy: [],
     },
-    here.length > 0 &&
-      !here.includes(address) && {
-        text: t`etcd cannot listen on ${address}: the host does not have that address (it has ${others.length > 0 ? others.join(', ') : t`none that other hosts can reach`}). Edit the address or assign it to the host.`,
+    hostAddresses.length > 0 &&
+      !hostAddresses.includes(address) && {
+        text: t`etcd cannot listen on ${address}: the host does not have that address (it has ${reachableAddresses.length > 0 ? reachableAddresses.join(', ') : t`none that other hosts can reach`}). Edit the address or assign it to the host.`,
         remedy: [],
       },
     // The plan replaces the empty member that the package starts, so there is nothing to decide.

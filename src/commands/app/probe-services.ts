@@ -1,4 +1,5 @@
-/** The wizard's connection tests. They report failures as results. */
+/** The wizard's connection tests for a host and for a CA. They never reject: a failure is a result. */
+
 import type { AppServices, AuthorityProbe, HostProbe } from '../../../components/services.ts';
 import { asWizardError, type WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -23,10 +24,10 @@ export const createProbeServices = (
         import('../../runner/probe-authority.ts'),
         import('./typed-address.ts'),
       ]);
-      const person = acceptTypedAddress(remembered.wrap(interaction), profile);
-      const found = await probeAuthority(io, profile, person, signal);
-      if (found.lines.some(({ state }) => state === 'failed')) remembered.forget();
-      return found;
+      const userInteraction = acceptTypedAddress(remembered.wrap(interaction), profile);
+      const probe = await probeAuthority(io, profile, userInteraction, signal);
+      if (probe.lines.some(({ state }) => state === 'failed')) remembered.forget();
+      return probe;
     } catch (thrown) {
       remembered.forget();
       const { message, why, next } = asWizardError(thrown);

@@ -1,3 +1,5 @@
+/** Computes the status of a saved cluster that the home screen shows beside its name. */
+
 import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { unlessAborted } from '../../base/parallel.ts';
@@ -29,22 +31,25 @@ export async function readProfileStatus(
   signal: AbortSignal,
 ): Promise<ProfileStatus> {
   try {
-    const kept = new ClusterState(io.paths.state, profile.name);
+    const clusterState = new ClusterState(io.paths.state, profile.name);
     const profileArg = quote(profile.name);
-    const { known, unfinished, running, waitingRotation } = await readProgress(
-      kept,
-      profileArg,
-      io.features?.journalKinds,
-    );
-    const status = await checkCluster({ io, profile, kept, state: known }, signal);
+    const {
+      known: savedState,
+      unfinished,
+      running,
+      waitingRotation,
+    } = await readProgress(clusterState, profileArg, io.features?.journalKinds);
+    const status = await checkCluster({ io, profile, kept: clusterState, state: savedState }, signal);
     if (running) return { ...status, remark: running.what, running: running.what };
-    // Such a cluster opens with its next step.
+    // A cluster that is new, or was set up from another computer, needs no remark: opening it shows its next step.
     if (status.state === 'new' || status.state === 'elsewhere') return status;
-    const waiting = listWaiting(known, profileArg);
-    // A signature may never come, so until a file has arrived, other warnings matter more.
-    const isOffered = waiting.length > 0 && (!status.remark || (await kept.requests.readResponses()).length > 0);
-    const offered = unfinished[0] ?? (isOffered ? waiting[0] : undefined);
-    if (offered) return { ...status, remark: formatUnfinished(offered), unfinished: offered.what };
+    const waitingRequests = listWaiting(savedState, profileArg);
+    // The external CA may never answer, so a waiting request replaces another warning only once a signed file has
+    // arrived.
+    const showsWaiting =
+      waitingRequests.length > 0 && (!status.remark || (await clusterState.requests.readResponses()).length > 0);
+    const shownOperation = unfinished[0] ?? (showsWaiting ? waitingRequests[0] : undefined);
+    if (shownOperation) return { ...status, remark: formatUnfinished(shownOperation), unfinished: shownOperation.what };
     return waitingRotation ? { ...status, waitingRotation } : status;
   } catch (thrown) {
     const { message } = asWizardError(thrown);
@@ -63,36 +68,39 @@ interface SavedCluster {
   state: ControllerState;
 }
 
-async function checkCluster({ io, profile, kept, state }: SavedCluster, signal: AbortSignal): Promise<ProfileStatus> {
+async function checkCluster(
+  { io, profile, kept: clusterState, state }: SavedCluster,
+  signal: AbortSignal,
+): Promise<ProfileStatus> {
   const [access, { inspectCertificates: inspect }] = await Promise.all([
-    readMemberAccess(profile, kept),
+    readMemberAccess(profile, clusterState),
     import('../../pki/certificate.ts'),
   ]);
   const rows = buildExpiryTable({ profile, facts: [], state, now: Date.now(), inspect });
   const expiry = findFirstExpiry(rows);
-  const known = expiry === undefined ? {} : { expiry };
-  const everUp = state.bootstrappedAt !== undefined;
+  const expiryField = expiry === undefined ? {} : { expiry };
+  const wasSetUp = state.bootstrappedAt !== undefined;
   const { resolved } = state;
-  // The token goes with the cluster; the rest is kept for the next one.
-  const isTakenDown = !everUp && resolved !== undefined && resolved.token === undefined;
+  // An uninstall removes the token, and keeps the other resolved values for the next cluster.
+  const isTakenDown = !wasSetUp && resolved !== undefined && resolved.token === undefined;
   if (access === undefined) {
-    if (everUp) return { state: 'unknown', text: t`no local client certificate`, ...known };
+    if (wasSetUp) return { state: 'unknown', text: t`no local client certificate`, ...expiryField };
     if (isSetUpElsewhere(profile, state)) return { state: 'elsewhere', text: t`needs its certificates` };
     const isWaiting = Object.keys(state.requests ?? {}).length > 0;
-    return { state: 'new', text: isWaiting ? t`awaiting signatures` : t`not set up yet`, ...known };
+    return { state: 'new', text: isWaiting ? t`awaiting signatures` : t`not set up yet`, ...expiryField };
   }
   const [health, renewal] = await Promise.all([
     unlessAborted(sampleCluster({ members: listMembers(profile), ...access, timeouts: TIMEOUTS }), signal),
-    checkRenewal(io, profile, kept),
+    checkRenewal(io, profile, clusterState),
   ]);
   const samples = health.members.map(({ sample }) => sample);
   if (health.state === 'healthy')
     health.remarks.push(...(renewal.listWarnings?.(samples) ?? []), ...(renewal.warnings ?? []));
-  const status = summarizeStatus(health, findFirstExpiry(rows, health, profile.ca.vault?.renewOnHosts), everUp);
+  const status = summarizeStatus(health, findFirstExpiry(rows, health, profile.ca.vault?.renewOnHosts), wasSetUp);
   return status.state === 'new' && isTakenDown ? { ...status, text: t`taken down` } : status;
 }
 
-/** A forgotten cluster is seen on the home screen first. */
+/** Checks automatic renewal. The home screen is where a user first sees that it has stopped. */
 async function checkRenewal(io: HealthAccess['io'], profile: Profile, state: ClusterState): Promise<FeatureHealth> {
   const { createRenewalCheck } = await import('../../features/certs/auto-renewal/health.ts');
   return createRenewalCheck({ io, profile, profileArg: quote(profile.name), state, throttle: (read) => read })();

@@ -1,3 +1,5 @@
+/** Starts etcd-wizard without a command. */
+
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { type CommandIo, nameCommands } from '../../frontends/io.ts';

@@ -1,4 +1,7 @@
-/** {@link AppServices}, using the same code as the commands. Large modules are loaded on first use. */
+/**
+ * Implements {@link AppServices}, through which the screens reach files and hosts, with the same code as the commands.
+ * Large modules are loaded on first use.
+ */
 
 import { resolve } from 'node:path';
 import type { AppServices, RunResult } from '../../../components/services.ts';
@@ -29,14 +32,14 @@ export interface DisposableServices extends AppServices {
 
 /** Call `waitForCleanup` after the app has closed. */
 export function createAppServices(io: CommandIo): DisposableServices {
-  const windingDown: Promise<void>[] = [];
-  let stopping = 0;
+  const pendingStops: Promise<void>[] = [];
+  let stoppingCount = 0;
   const remembered = io.remembered ?? new RememberedSecrets();
-  const drafts = async () => new (await import('../../wizard/drafts.ts')).DraftStore(io.paths.state);
-  const keepDraft = createLatestWriter(async (draft: WizardDraft | undefined) => (await drafts()).save(draft));
-  let kept = Promise.resolve();
-  let tried: AppCluster | undefined;
-  const store = async () => new (await import('../../profile/store.ts')).ProfileStore(io.paths.config);
+  const openDrafts = async () => new (await import('../../wizard/drafts.ts')).DraftStore(io.paths.state);
+  const writeDraft = createLatestWriter(async (draft: WizardDraft | undefined) => (await openDrafts()).save(draft));
+  let draftWritten = Promise.resolve();
+  let sandbox: AppCluster | undefined;
+  const openStore = async () => new (await import('../../profile/store.ts')).ProfileStore(io.paths.config);
   return {
     ...createWizardLookups(io),
     ...createProbeServices(io, remembered),
@@ -44,30 +47,30 @@ export function createAppServices(io: CommandIo): DisposableServices {
     ...createTransferServices(io),
     ...createPageServices(io),
     clusterActions: CLUSTER_MENU,
-    isStopping: () => stopping > 0,
-    waitForCleanup: async () => void (await Promise.all([...windingDown, kept])),
+    isStopping: () => stoppingCount > 0,
+    waitForCleanup: async () => void (await Promise.all([...pendingStops, draftWritten])),
     version: io.version.replace(/\+.*/, ''),
     sudoHint: describeSudo(io.environment),
-    listProfiles: async () => (await store()).list(),
-    loadProfile: async (name) => (await store()).load(name),
+    listProfiles: async () => (await openStore()).list(),
+    loadProfile: async (name) => (await openStore()).load(name),
     async saveProfile(profile, options) {
-      const path = await (await store()).save(profile, options);
+      const path = await (await openStore()).save(profile, options);
       const { confirmTyped } = await import('./typed-address.ts');
       await confirmTyped(io, profile);
       return path;
     },
-    doctor: createDoctorServices(io, remembered, () => tried),
-    loadDraft: async () => (await drafts()).load(),
+    doctor: createDoctorServices(io, remembered, () => sandbox),
+    loadDraft: async () => (await openDrafts()).load(),
     saveDraft: (draft) => {
-      kept = keepDraft(draft);
-      return kept;
+      draftWritten = writeDraft(draft);
+      return draftWritten;
     },
     async saveText(file, text, replace) {
       const target = resolve(expandHome(file));
-      const whole = text.endsWith('\n') ? text : `${text}\n`;
-      const present = await readIfExists(target);
-      if (present !== undefined && present !== whole && !replace) return { existing: target };
-      if (present !== whole) await writeAtomic(target, whole, 0o600);
+      const content = text.endsWith('\n') ? text : `${text}\n`;
+      const existingContent = await readIfExists(target);
+      if (existingContent !== undefined && existingContent !== content && !replace) return { existing: target };
+      if (existingContent !== content) await writeAtomic(target, content, 0o600);
       return { files: [target] };
     },
     openHealth: async (name) => {
@@ -77,7 +80,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
     async checkStatus(name, signal) {
       try {
         const { readProfileStatus } = await import('./profile-status.ts');
-        return await readProfileStatus(io, (await (await store()).load(name)).profile, signal);
+        return await readProfileStatus(io, (await (await openStore()).load(name)).profile, signal);
       } catch (thrown) {
         return { state: 'unknown', text: t`not checked`, remark: asWizardError(thrown).message };
       }
@@ -87,7 +90,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
       return (await new ClusterState(io.paths.state, name).operations.read()).some((each) => each.kind === kind);
     },
     async deleteProfile(name) {
-      const path = await (await store()).delete(name);
+      const path = await (await openStore()).delete(name);
       await (await import('../../features/certs/timer.ts')).removeTimer(io, name);
       return path;
     },
@@ -102,22 +105,22 @@ export function createAppServices(io: CommandIo): DisposableServices {
     checkOperation: (name, operation) => checkOperation(io, name, operation),
     fixEmbedded: (operation, run) =>
       runToOutcome(run.emit, async () => {
-        if (tried === undefined) throw new Error(t`the sandbox is no longer running`);
-        const end = await tried.converge(run, operation);
-        await tried.reopen();
+        if (sandbox === undefined) throw new Error(t`the sandbox is no longer running`);
+        const end = await sandbox.converge(run, operation);
+        await sandbox.reopen();
         return end;
       }),
     async startEmbedded(members, emit, signal, fault) {
       const { startAppCluster } = await import('../try/start.ts');
-      tried = await startAppCluster(io, { members, fault }, emit, signal, (ended) => {
-        tried = undefined;
-        stopping++;
-        const over = ended.finally(() => stopping--);
+      sandbox = await startAppCluster(io, { members, fault }, emit, signal, (ended) => {
+        sandbox = undefined;
+        stoppingCount++;
+        const stopped = ended.finally(() => stoppingCount--);
         // waitForCleanup() reports it; without this, Node would end on an unhandled rejection.
-        over.catch(() => undefined);
-        windingDown.push(over);
+        stopped.catch(() => undefined);
+        pendingStops.push(stopped);
       });
-      return tried.source;
+      return sandbox.source;
     },
   };
 }
@@ -162,9 +165,9 @@ const createPageServices = (
 
 /** Emits the outcome of a run as an event. Never rejects: an error becomes an outcome. */
 async function runToOutcome(emit: Emit, run: () => Promise<RunResult>): Promise<RunResult> {
-  const began = performance.now();
+  const startedAt = performance.now();
   const finish = ({ outcome, summary }: RunResult): RunResult => {
-    emit({ type: 'finished', outcome, elapsedMs: Math.round(performance.now() - began), summary });
+    emit({ type: 'finished', outcome, elapsedMs: Math.round(performance.now() - startedAt), summary });
     return { outcome, summary };
   };
   try {

@@ -1,4 +1,7 @@
-/** Accepts sending credentials to a Vault address that the user has just typed. */
+/**
+ * Credentials are sent to a Vault address only after the user has confirmed it. An address that the user has just typed
+ * into the wizard counts as confirmed.
+ */
 
 import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
@@ -6,7 +9,7 @@ import type { Interaction } from '../../plan/interaction.ts';
 import type { ProfileFile } from '../../profile/schema.ts';
 import { ClusterState } from '../../state/cluster.ts';
 
-/** undefined where the profile names no Vault. */
+/** @returns undefined if the profile names no Vault */
 const getTypedOrigin = ({ ca }: ProfileFile): string | undefined =>
   ca?.source === 'vault' && ca.vault !== undefined && URL.canParse(ca.vault.address)
     ? new URL(ca.vault.address).origin

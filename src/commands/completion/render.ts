@@ -1,9 +1,13 @@
-/** Completion scripts, made from the command line's own definitions. They start nothing: Node takes too long for a press of Tab. */
+/**
+ * Generates shell completion scripts from the command definitions. The scripts never start this program, because Node
+ * is too slow for a press of Tab.
+ */
+
 import type { Command } from 'commander';
 import { quote } from '../../base/quote.ts';
 
 interface Entry {
-  /** Words before it, such as ` certs list`; empty for the program itself. */
+  /** The command's words, such as ` certs list`; empty for the program itself. */
   path: string;
   subcommands: { name: string; description: string }[];
   options: { name: string; description: string; takesValue: boolean }[];
@@ -33,10 +37,13 @@ function listEntries(command: Command, path: string): Entry[] {
   ];
 }
 
-/** Prints the names of saved profiles; in bash, zsh and fish alike. Bash would run a command in any other file's name. */
+/**
+ * Prints the names of saved profiles, in bash, zsh and fish alike. Other file names are filtered out, because bash
+ * would run a command in them.
+ */
 const LIST_PROFILES = `sh -c 'cd "\${XDG_CONFIG_HOME:-$HOME/.config}/etcd-wizard/profiles" 2>/dev/null && ls' | sed -nE 's/^([a-z0-9-]+)\\.yaml$/\\1/p'`;
 
-/** zsh runs bash's functions. */
+/** The script for bash, which zsh also runs through bashcompinit. */
 const renderBash = (entries: readonly Entry[], isZsh: boolean): string =>
   `${isZsh ? 'autoload -Uz bashcompinit && bashcompinit\n' : ''}_etcd_wizard() {
   local word index at= words= options= position=0 current=\${COMP_WORDS[COMP_CWORD]}

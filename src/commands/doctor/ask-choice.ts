@@ -1,4 +1,6 @@
-/** Asks a question of the doctor's work as a numbered list. */
+/**
+ * Asks a question that comes up while the doctor works, such as which etcd is meant, as a numbered list in plain text.
+ */
 
 import type { JobQuestion } from '../../../components/features/doctor/services.ts';
 import { cleanLine } from '../../base/clean.ts';
@@ -6,20 +8,20 @@ import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createPrompter, type Prompter } from '../../frontends/plain/prompter.ts';
 
-const NONE = '<';
+const NO_CHOICE = '<';
 
 /** @returns the label; undefined if the user chose none, which is the default */
 export async function askChoice(prompter: Prompter, { intro, question, choices }: JobQuestion) {
   prompter.print('');
   for (const each of [...intro, question]) prompter.printText(cleanLine(each));
-  const listed = [
+  const listedChoices = [
     ...choices.map(({ label, detail }) => ({ value: label, label, detail })),
-    { value: NONE, label: t`None of these`, detail: t`change nothing` },
+    { value: NO_CHOICE, label: t`None of these`, detail: t`change nothing` },
   ];
-  for (let isListed = false; ; isListed = true) {
-    const picked = await prompter.choose(t`Number`, listed, NONE, isListed);
-    if (picked === NONE) return undefined;
-    if (choices.some(({ label }) => label === picked)) return picked;
+  for (let isRepeat = false; ; isRepeat = true) {
+    const answer = await prompter.choose(t`Number`, listedChoices, NO_CHOICE, isRepeat);
+    if (answer === NO_CHOICE) return undefined;
+    if (choices.some(({ label }) => label === answer)) return answer;
     prompter.printText(t`Type one of the numbers or names above.`);
   }
 }

@@ -1,4 +1,7 @@
-/** Asks for what a repair could not find: the folder of the members' files, and a CA's key. */
+/**
+ * Asks the user for what a repair needs but could not find: the folder with the members' missing certificate files, and
+ * the private key of a CA.
+ */
 
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -11,7 +14,9 @@ import { listLostFiles } from '../../doctor/repair/plan/misplaced.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { EndpointOptions } from './options.ts';
 
-/** Both are absent if there is no user to ask. `problem`: why the last answer did not work. */
+/**
+ * The front end's prompts. Both are absent if there is no user to ask. `problem` says why the last answer did not work.
+ */
 export interface PathQuestions {
   /** @returns [HOST:]FILE, '' if the key is lost, or undefined to stop */
   askCaKey?(question: { ca: string; problem?: string | undefined }): Promise<string | undefined>;
@@ -19,9 +24,13 @@ export interface PathQuestions {
   askFolder?(question: { facts: string; problem?: string | undefined }): Promise<string | undefined>;
 }
 
-const countLost = ({ members }: Evidence): number => members.flatMap(listLostFiles).length;
+const countLostFiles = ({ members }: Evidence): number => members.flatMap(listLostFiles).length;
 
-/** @returns the same object if no file has turned up; undefined if the user stops */
+/**
+ * Asks for a folder until a search of it finds missing files, or the user says that they are lost.
+ * @returns the evidence with the found files; the given object if they are lost or there is no user; undefined if the
+ * user stops
+ */
 export async function askForFolder(
   job: PathQuestions,
   { evidence, facts }: { evidence: Evidence; facts: string },
@@ -32,18 +41,22 @@ export async function askForFolder(
     const folder = (await job.askFolder({ facts: cleanLine(facts), problem }))?.trim();
     if (folder === undefined) return undefined;
     if (folder === '') break;
-    const completed = await search(folder);
-    if (countLost(completed) < countLost(evidence)) return completed;
+    const evidenceWithFiles = await search(folder);
+    if (countLostFiles(evidenceWithFiles) < countLostFiles(evidence)) return evidenceWithFiles;
     problem = cleanLine(t`${folder} has no certificate, key and CA of these names that belong together.`);
   }
   return evidence;
 }
 
-/** @param test throws if the key cannot be used @returns the options with the answer; undefined if the user stops */
+/**
+ * Asks for the key of the CA `missing` until one works. A blank answer means that it is lost, and selects a new CA.
+ * @param testKey throws if the key cannot be used
+ * @returns the options with the answer; undefined if the user stops
+ */
 export async function askForKey(
   job: PathQuestions,
   { io, given, missing }: { io: CommandIo; given: EndpointOptions; missing: StoredCertificate },
-  test: (answer: string) => Promise<unknown>,
+  testKey: (answer: string) => Promise<unknown>,
 ): Promise<EndpointOptions | undefined> {
   const ca = cleanLine(nameCertificate(missing));
   let problem = given.caKey?.length ? t`None of the keys so far belongs to this CA.` : undefined;
@@ -51,12 +64,12 @@ export async function askForKey(
     const answer = (await job.askCaKey?.({ ca, problem }))?.trim();
     if (answer === undefined) return undefined;
     if (answer === '') {
-      // Named after the lost CA, so that two clusters never get the same new one.
+      // The new CA's folder is named after the lost CA, so that two clusters never share a folder.
       const id = missing.info.fingerprint.replaceAll(':', '').slice(-8).toLowerCase();
       return { ...given, newCa: join(io.environment.HOME || homedir(), `etcd-ca-${id}`) };
     }
     try {
-      await test(answer);
+      await testKey(answer);
       return { ...given, caKey: [...(given.caKey ?? []), answer] };
     } catch (thrown) {
       const { code, message, why } = asWizardError(thrown);

@@ -9,20 +9,23 @@ import type { Evidence } from '../../doctor/evidence.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 
-/** Call before an inspection, which may take long. @throws WizardError `bad-input` */
+/**
+ * Refuses to overwrite an output file. Call it before the inspection, which may take long.
+ * @throws WizardError `bad-input`
+ */
 export async function assertPathFree(path: string): Promise<void> {
-  const found = await lstat(path).catch(() => undefined); // missing, or writing will report the error
-  if (found === undefined) return;
+  const existingFile = await lstat(path).catch(() => undefined); // missing, or writing will report the error
+  if (existingFile === undefined) return;
   throw new WizardError('bad-input', t`${cleanLine(path)} already exists and was not overwritten.`, {
     next: [t`Specify another file, or delete this one:`, `rm ${quote(path)}`],
   });
 }
 
-/** Readable only by its owner. @throws WizardError `state` if it cannot be written */
+/** Writes the bundle as a .tgz that only its owner can read. @throws WizardError `state` if it cannot be written */
 export async function writeBundle(
   io: Pick<CommandIo, 'version' | 'err'>,
   path: string,
-  found: { evidence: Evidence; diagnosis: Diagnosis; report: readonly string[]; profile?: unknown },
+  contents: { evidence: Evidence; diagnosis: Diagnosis; report: readonly string[]; profile?: unknown },
 ): Promise<void> {
   const [{ buildBundle }, { buildTarGz }, { writeAtomic }] = await Promise.all([
     import('../../doctor/report/bundle.ts'),
@@ -30,7 +33,7 @@ export async function writeBundle(
     import('../../state/files.ts'),
   ]);
   const versions = [`etcd-wizard ${io.version}`, `Node ${process.version}, ${process.platform} ${process.arch}`];
-  const archive = await buildTarGz(buildBundle({ ...found, versions }), found.evidence.at);
+  const archive = await buildTarGz(buildBundle({ ...contents, versions }), contents.evidence.at);
   await writeAtomic(path, archive, 0o600);
   io.err(
     t`Saved to ${cleanLine(path)}, readable only by you. Recognized keys, passwords and tokens are removed, but review it before sharing: tar -xzOf ${quote(path)} | less`,

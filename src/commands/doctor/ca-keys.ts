@@ -1,4 +1,7 @@
-/** `--ca-key [HOST:]FILE` and `--new-ca FOLDER`: the keys that a repair signs with. A key never leaves its host. */
+/**
+ * Finds the CA keys that a repair signs with: those named by `--ca-key [HOST:]FILE`, or a new one for `--new-ca
+ * FOLDER`. A key on another host is only inspected there, and never copied.
+ */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,23 +23,23 @@ import { createCa } from '../../pki/ca.ts';
 import { writeAtomic } from '../../state/files.ts';
 import { expandHome } from '../../state/paths.ts';
 
-type Opened = ReadonlyMap<string, Transport | WizardError>;
+type OpenedHosts = ReadonlyMap<string, Transport | WizardError>;
 type Work<T> = (evidence: Evidence, transports: ReadonlyMap<string, Transport>) => Promise<T>;
 
 interface KeyRequest {
   io: CommandIo;
-  /** As [HOST:]FILE. */
+  /** The keys that are still to be read, as [HOST:]FILE. */
   names: readonly string[];
   evidence: RepairEvidence;
-  opened: Opened;
-  /** To the host of the failing client. */
+  opened: OpenedHosts;
+  /** The connection to the host of the failing client. */
   clientTransport?: Transport | undefined;
   /** Logs in to a host that is no member. */
-  connect<T>(login: string, work: (opened: Opened) => Promise<T>): Promise<T>;
+  connect<T>(login: string, work: (opened: OpenedHosts) => Promise<T>): Promise<T>;
   signal: AbortSignal;
 }
 
-/** A single letter is a drive of Windows. */
+/** Splits [USER@]HOST[:PORT]:FILE into login and path. A host needs two characters, because "C:" is a Windows drive. */
 const REMOTE_FILE = /^((?:[^@/:]+@)?(?:\[[^\]]+\]|[^/\\:]{2,})(?::\d+)?):(.+)$/;
 /** Twenty years, as the wizard's own certificates have. */
 const NEW_CA_DAYS = 7300;
@@ -54,35 +57,39 @@ export function withCaKeys<T>(request: KeyRequest, work: Work<T>): Promise<T> {
 }
 
 /** The open connections by member name. */
-export function mapTransports(evidence: Evidence, opened: Opened): Map<string, Transport> {
-  const all = [...opened.values()].filter((each): each is Transport => !(each instanceof WizardError));
+export function mapTransports(evidence: Evidence, opened: OpenedHosts): Map<string, Transport> {
+  const connectedTransports = [...opened.values()].filter((each): each is Transport => !(each instanceof WizardError));
   const transports = evidence.members.flatMap((member) =>
-    all
+    connectedTransports
       .filter(({ label }) => label === member.host)
       .map((each) => [member.name, routeThroughHost(each, member)] as const),
   );
   return new Map(transports);
 }
 
+/** Reads the first key and recurses for the rest, so that every key's connection is still open when `work` runs. */
 async function addKeys<T>(request: KeyRequest, transports: ReadonlyMap<string, Transport>, work: Work<T>): Promise<T> {
   const { io, evidence, signal } = request;
-  const [name, ...names] = request.names;
+  const [name, ...remainingNames] = request.names;
   if (name === undefined) return work(evidence, transports);
-  const add = (key: GivenCaKey, all: ReadonlyMap<string, Transport>): Promise<T> => {
-    const completed = { ...evidence, caKeys: [...(evidence.caKeys ?? []), key] };
-    assertCaKey(name, key, completed);
-    return addKeys({ ...request, names, evidence: completed }, all, work);
+  const continueWithKey = (key: GivenCaKey, allTransports: ReadonlyMap<string, Transport>): Promise<T> => {
+    const evidenceWithKey = { ...evidence, caKeys: [...(evidence.caKeys ?? []), key] };
+    assertCaKey(name, key, evidenceWithKey);
+    return addKeys({ ...request, names: remainingNames, evidence: evidenceWithKey }, allTransports, work);
   };
 
   const [, login, path] = existsSync(name) ? [] : (REMOTE_FILE.exec(name) ?? []);
   if (login === undefined || path === undefined) {
     const files = await readLocalCaKey(expandHome(name, io.environment.HOME || undefined));
-    return add({ host: { name: CLIENT }, ...files }, transports);
+    return continueWithKey({ host: { name: CLIENT }, ...files }, transports);
   }
   const member = findMemberName(evidence, login);
-  const known = transports.get(member ?? login);
-  if (member !== undefined && known !== undefined)
-    return add({ host: { name: member }, ...(await readHostCaKey(known, path, signal)) }, transports);
+  const memberTransport = transports.get(member ?? login);
+  if (member !== undefined && memberTransport !== undefined)
+    return continueWithKey(
+      { host: { name: member }, ...(await readHostCaKey(memberTransport, path, signal)) },
+      transports,
+    );
 
   return request.connect(login, async (opened) => {
     const [transport] = opened.values();
@@ -90,11 +97,11 @@ async function addKeys<T>(request: KeyRequest, transports: ReadonlyMap<string, T
     // A CA's owner usually needs no root, and should not be asked for a sudo password.
     transport.privilege = 'none';
     const host: RepairHost = { name: login, ...(transport.login && { login: transport.login }) };
-    const own = await readHostCaKey(transport, path, signal);
-    const asRoot = own.key.unreadable === undefined ? undefined : await readKeyAsRoot(transport, path, signal);
+    const filesAsUser = await readHostCaKey(transport, path, signal);
+    const asRoot = filesAsUser.key.unreadable === undefined ? undefined : await readKeyAsRoot(transport, path, signal);
     if (asRoot !== undefined) host.facts = { privilege: asRoot.privilege };
-    const files = asRoot?.files ?? own;
-    return add({ host, ...files }, new Map([...transports, [login, transport]]));
+    const files = asRoot?.files ?? filesAsUser;
+    return continueWithKey({ host, ...files }, new Map([...transports, [login, transport]]));
   });
 }
 
@@ -116,6 +123,7 @@ function findMemberName({ members, failing }: RepairEvidence, login: string): st
   return members.find(({ name, login, addresses }) => [name, login?.address, ...addresses].includes(host))?.name;
 }
 
+/** Refuses a file that is no private key of a known CA. An encrypted key cannot be compared yet, so it passes. */
 function assertCaKey(name: string, { key: file }: GivenCaKey, evidence: Evidence): void {
   const refuse = (why: string): never => {
     throw new WizardError('bad-input', t`${cleanLine(name)} cannot be used as a CA key.`, { why: cleanLine(why) });
@@ -131,8 +139,13 @@ function assertCaKey(name: string, { key: file }: GivenCaKey, evidence: Evidence
 
 export const locateNewKey = (folder: string): string => join(folder, 'ca-key.pem');
 
+export interface NewCa {
+  key: GivenCaKey;
+  save(): Promise<void>;
+}
+
 /** Creates the CA in memory, so that a declined plan leaves nothing behind. */
-export async function createNewCa(folder: string, now: number): Promise<{ key: GivenCaKey; save(): Promise<void> }> {
+export async function createNewCa(folder: string, now: number): Promise<NewCa> {
   const [certificatePath, keyPath] = [join(folder, 'ca.pem'), locateNewKey(folder)];
   if (existsSync(certificatePath))
     throw new WizardError('bad-input', t`${cleanLine(certificatePath)} already exists and was not overwritten.`);

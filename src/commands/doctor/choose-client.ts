@@ -1,4 +1,8 @@
-/** Chooses whose certificate `doctor --client --fix` installs. A fix never widens a client's rights unasked. */
+/**
+ * Chooses which client of a saved cluster a failing program becomes when `doctor --client --fix` installs a
+ * certificate. If the program has not proved that it already has those rights, the result has a `doubt`, and the user
+ * must agree.
+ */
 
 import type { DoctorJob, JobQuestion } from '../../../components/features/doctor/services.ts';
 import { WizardError } from '../../base/errors.ts';
@@ -16,40 +20,42 @@ import type { ClusterState } from '../../state/cluster.ts';
 
 export interface ChosenClient {
   name: string;
-  /** The profile has yet to get it. */
+  /** The profile does not list this client yet. */
   isNew: boolean;
   identity: Identity;
 }
 
 /**
- * @param own the name for the program's own client, which the profile may not have yet; undefined for a command of the user
+ * @param ownName the name for the program's own client, which the profile may not have yet; undefined for a command of the user
  * @param ask lets the user choose if clients have different rights, and nothing shows which one this is
  * @returns undefined if the user chose none
  * @throws WizardError `bad-input` if that question cannot be asked
  */
 export async function chooseClient(
   test: ClientTest,
-  own: string | undefined,
+  ownName: string | undefined,
   loaded: LoadedProfile,
   { state, ask }: { state: ClusterState; ask: DoctorJob['choose'] },
 ): Promise<ChosenClient | undefined> {
   const { profile } = loaded;
   const { certificate: file } = test.files;
-  const clients = listClientsByRights(profile).map(({ commonName }) => commonName);
-  const [first = 'root'] = clients;
+  const clientNames = listClientsByRights(profile).map(({ commonName }) => commonName);
+  const [wizardClient = 'root'] = clientNames;
   const [leaf] = file?.certificates ?? [];
-  // Anyone can put a name into a certificate, so it counts only if it was issued here.
-  const issued = (await state.clientLog.read()).find(({ fingerprint }) => fingerprint === leaf?.fingerprint);
+  // Anyone can put a name into a certificate, so the name counts only if this computer's log shows that it was issued.
+  const issueRecord = (await state.clientLog.read()).find(({ fingerprint }) => fingerprint === leaf?.fingerprint);
   const isRevoked = (await state.read()).resolved?.revoked?.some(({ serial }) => serial === leaf?.serial) ?? false;
-  const present = isRevoked ? undefined : clients.find((name) => name === issued?.client);
-  const doubt = leaf && findDoubt(test, { isOfCluster: issued !== undefined, isRevoked });
-  const isProved = present !== undefined && doubt === undefined;
+  const currentClient = isRevoked ? undefined : clientNames.find((name) => name === issueRecord?.client);
+  const doubt = leaf && findDoubt(test, { isOfCluster: issueRecord !== undefined, isRevoked });
+  const isProved = currentClient !== undefined && doubt === undefined;
 
-  const choose = (name: string): ChosenClient => {
-    const isNew = !clients.includes(name);
+  const describeChoice = (name: string): ChosenClient => {
+    const isNew = !clientNames.includes(name);
     // The user who runs the doctor has all keys of the cluster anyway.
-    const isUser = own === undefined && !hasLimitedClients(profile);
-    const isEntitled = isProved ? [name, first].includes(present) : isUser || (leaf === undefined && isNew);
+    const isUserCommand = ownName === undefined && !hasLimitedClients(profile);
+    const isEntitled = isProved
+      ? [name, wizardClient].includes(currentClient)
+      : isUserCommand || (leaf === undefined && isNew);
     const identity: Identity = {
       name,
       rights: describeRights(profile, name),
@@ -60,25 +66,28 @@ export async function chooseClient(
 
   if (!hasLimitedClients(profile)) {
     // A program is better off with its own certificate than with the wizard's.
-    if (present !== undefined && present !== first) return choose(present);
+    if (currentClient !== undefined && currentClient !== wizardClient) return describeChoice(currentClient);
     // A new login needs an admin token, which a script may not have.
     const getsLogin = ask !== undefined && (await canAddLogins(profile, state));
-    return choose(own !== undefined && (clients.includes(own) || canIssue(loaded, getsLogin)) ? own : first);
+    return describeChoice(
+      ownName !== undefined && (clientNames.includes(ownName) || canIssue(loaded, getsLogin)) ? ownName : wizardClient,
+    );
   }
-  if (present !== undefined && (present !== 'root' || isProved)) return choose(present);
-  const claimed = clients.find((name) => name === (leaf?.commonName ?? leaf?.organization)) ?? own;
-  if (own !== undefined && claimed === own && clients.includes(own) && !isRevoked) return choose(own);
+  if (currentClient !== undefined && (currentClient !== 'root' || isProved)) return describeChoice(currentClient);
+  const claimedName = clientNames.find((name) => name === (leaf?.commonName ?? leaf?.organization)) ?? ownName;
+  if (ownName !== undefined && claimedName === ownName && clientNames.includes(ownName) && !isRevoked)
+    return describeChoice(ownName);
   const question = buildQuestion(profile);
   if (ask !== undefined) {
     // A choice proves nothing, so the user still has to agree to that client's rights.
     const name = await ask(question);
-    return name === undefined ? undefined : choose(name);
+    return name === undefined ? undefined : describeChoice(name);
   }
   throw new WizardError('bad-input', question.question, {
     why: t`The clients have different permissions, and the program’s current files do not prove which one it is. Nothing was changed.`,
     next: [
       t`Export the right client’s files, copy them to the program’s host, and point its settings to them:`,
-      ...clients
+      ...clientNames
         .toReversed()
         .map((name) =>
           quoteAll(['etcd-wizard', 'certs', 'export', profile.name, '--client', name, '--out', `./${name}`]),

@@ -1,4 +1,7 @@
-/** Finds the saved cluster that a client connects to. */
+/**
+ * Finds the saved cluster that a tested client connects to: by the addresses of its endpoints, or else by the
+ * certificates that they present.
+ */
 
 import type { ClientTest, SavedTarget } from '../../doctor/client/evidence.ts';
 import { isTrusted } from '../../doctor/client/find-files.ts';
@@ -9,50 +12,58 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { inspectCertificate } from '../../pki/certificate.ts';
 import { isValidForHost } from '../../pki/hostname.ts';
 import { ClusterState } from '../../state/cluster.ts';
+import { getUrlHost } from './addresses.ts';
 import { listSavedClusters } from './explain.ts';
-import { getUrlHost } from './inspect.ts';
 
+/** @param profileName the cluster that the user has named, which takes precedence */
 export async function findSavedCluster(
   io: CommandIo,
   configs: readonly ClientConfig[],
-  given: string | undefined,
+  profileName: string | undefined,
 ): Promise<SavedTarget | undefined> {
-  if (given !== undefined) return openCluster(io, given);
+  if (profileName !== undefined) return openCluster(io, profileName);
   const urls = configs.flatMap(({ endpoints }) => endpoints.map(({ url }) => url));
   for (const { name, addresses } of await listSavedClusters(io)) {
-    const onHosts = urls.filter((url) => isAt(addresses, url));
-    if (onHosts.length === 0) continue;
+    const urlsOnMembers = urls.filter((url) => hasHostAmong(addresses, url));
+    if (urlsOnMembers.length === 0) continue;
     const cluster = await openCluster(io, name);
-    if (onHosts.some((url) => hasPort(cluster, url))) return cluster;
+    if (urlsOnMembers.some((url) => hasMemberPort(cluster, url))) return cluster;
   }
   return undefined;
 }
 
-const isAt = (addresses: readonly string[], url: string): boolean =>
+const hasHostAmong = (addresses: readonly string[], url: string): boolean =>
   addresses.some((each) => each.toLowerCase() === getUrlHost(url));
 
-/** Another port of a member's host may be another etcd's. A missing one is the client's mistake. */
-function hasPort({ members }: SavedTarget, url: string): boolean {
+/**
+ * Whether the URL has a member's port, or none. Another port may be a second etcd's; a missing port is only the
+ * client's mistake.
+ */
+function hasMemberPort({ members }: SavedTarget, url: string): boolean {
   const port = parseUrl(url)?.port;
   return (
     !port || members.some(({ clientUrl, peerUrl }) => [clientUrl, peerUrl].some((own) => parseUrl(own)?.port === port))
   );
 }
 
-/** For endpoints that no profile lists, such as 127.0.0.1 on a member or a load balancer. */
+/**
+ * Finds the cluster by the server certificate, for endpoints that no profile lists, such as 127.0.0.1 or a load
+ * balancer.
+ */
 export async function findClusterByCa(io: CommandIo, test: ClientTest): Promise<SavedTarget | undefined> {
   for (const { name, addresses } of await listSavedClusters(io)) {
     // Several clusters can share a CA, so the certificate must also name one of this cluster's hosts.
-    const named = test.probes.filter(({ port }) => {
+    const matchingProbes = test.probes.filter(({ port }) => {
       const [leaf] = port.chain;
       return leaf !== undefined && addresses.some((address) => isValidForHost(leaf, address));
     });
-    if (named.length === 0) continue;
+    if (matchingProbes.length === 0) continue;
     const cluster = await openCluster(io, name);
-    for (const { endpoint, port } of named.filter((probe) => isTrusted(test, probe, cluster.caPem))) {
-      const isOnMember = isAt(addresses, endpoint.url) || isLoopback(getUrlHost(endpoint.url));
-      if (!isOnMember || hasPort(cluster, endpoint.url)) return cluster;
-      // A proxy or a tunnel presents a member's certificate, and a second etcd its own.
+    for (const { endpoint, port } of matchingProbes.filter((probe) => isTrusted(test, probe, cluster.caPem))) {
+      const isOnMember = hasHostAmong(addresses, endpoint.url) || isLoopback(getUrlHost(endpoint.url));
+      if (!isOnMember || hasMemberPort(cluster, endpoint.url)) return cluster;
+      // This is another port on a member's host. A proxy or tunnel there presents a member's certificate; a second etcd
+      // does not.
       if ((await listMemberSubjects(io, name)).includes(port.chain[0]?.subject ?? '')) return cluster;
     }
   }

@@ -1,4 +1,4 @@
-/** What can be done for a failing client, and the command that does it. */
+/** Decides which repair a failing client is offered, and builds the `doctor --client … --fix` command that runs it. */
 
 import { quoteAll } from '../../base/quote.ts';
 import type { ClientTest } from '../../doctor/client/evidence.ts';
@@ -26,26 +26,37 @@ const listSureFailures = ({ tests }: ClientInspection) =>
 export type FixableTest = ClientTest & { cluster: NonNullable<ClientTest['cluster']> };
 
 /**
- * `install`: a saved cluster provides the files. `repair`: there is a plan.
- * `edit`: all that is left is for the user to change the settings.
+ * - `install`: a saved cluster provides the certificate files.
+ * - `repair`: the doctor has steps to run, such as edits or a restart.
+ * - `edit`: all that is left is for the user to change the settings.
+ * - `none`: the doctor can do nothing on the client's side.
  */
 export type ClientRepair =
   | { kind: 'install'; test: FixableTest }
   | { kind: 'edit'; fixes: ClientFixes }
   | { kind: 'repair' | 'none' };
 
-/** The smallest repair that addresses the findings. Every front end offers this one. */
+/**
+ * Chooses the smallest repair that addresses the findings.
+ * Guard: a repair is offered only if its plan has work. Every front end asks here after every test of a client.
+ */
 export function chooseClientRepair(inspection: ClientInspection): ClientRepair {
   const { diagnosis, tests, preview } = inspection;
-  if (preview === undefined)
-    return { kind: diagnosis.client?.process === 'stale' && tests[0]?.service !== undefined ? 'repair' : 'none' };
-  const test = hasWorkingFiles(preview) ? undefined : findFixable(inspection);
+  if (preview === undefined) {
+    // No check has failed, but the running program may be older than its files.
+    const needsRestart = diagnosis.client?.process === 'stale' && tests[0]?.service !== undefined;
+    return { kind: needsRestart ? 'repair' : 'none' };
+  }
+  const test = hasWorkingFiles(preview) ? undefined : findFixableTest(inspection);
   if (test !== undefined) return { kind: 'install', test };
   if (hasWork(preview)) return { kind: 'repair' };
   return preview.fixes.length > 0 ? { kind: 'edit', fixes: preview } : { kind: 'none' };
 }
 
-/** The doctor does not write another client's pair into settings if it can install the client's own. */
+/**
+ * Whether the client can do with files that are already on its host. Another client's certificate does not count if the
+ * doctor would write it into the settings itself, because it can install the client's own instead.
+ */
 function hasWorkingFiles({ fixes, trial, isEditable }: ClientFixes): boolean {
   if (fixes.some((fix) => fix.isInstalled)) return true;
   if (fixes.some(changesFiles) || (isEditable && fixes.some(findBorrowedIdentity))) return false;
@@ -56,11 +67,12 @@ function hasWorkingFiles({ fixes, trial, isEditable }: ClientFixes): boolean {
 const FILE_CHECKS = ['files', 'roles', 'key', 'protocol', 'chain', 'dates', 'client-certificate'];
 
 /** @returns the connection whose first fault is in the client's own files, if a saved cluster has the right ones */
-function findFixable({ diagnosis: { findings, client }, tests }: ClientInspection): FixableTest | undefined {
-  const isOfFiles = client?.checks.some(({ id, state }) => state === 'failed' && FILE_CHECKS.includes(id));
+function findFixableTest({ diagnosis: { findings, client }, tests }: ClientInspection): FixableTest | undefined {
+  const hasFileFault = client?.checks.some(({ id, state }) => state === 'failed' && FILE_CHECKS.includes(id));
   const test = tests.find((each) => listFailures(each).some(({ id }) => id === findings[0]?.id));
-  const movesWithFiles = test && listFailures(test).some(({ probe, needsFiles }) => probe.localMember && needsFiles);
-  if (test?.cluster === undefined || !(isOfFiles || movesWithFiles) || !findings[0]?.hosts.includes(''))
+  const needsFilesForLocalMember =
+    test && listFailures(test).some(({ probe, needsFiles }) => probe.localMember && needsFiles);
+  if (test?.cluster === undefined || !(hasFileFault || needsFilesForLocalMember) || !findings[0]?.hosts.includes(''))
     return undefined;
   const { config, host, account, cluster, probes } = test;
   const speaksTls = probes.some(({ port }) => port.plain !== 'http');
@@ -71,19 +83,21 @@ function findFixable({ diagnosis: { findings, client }, tests }: ClientInspectio
   return speaksTls && !isOutOfReach ? { ...test, cluster } : undefined;
 }
 
-/** The client fails through a member, in a way that only the members' own check can explain or repair. */
-export const isMembersTurn = (inspection: ClientInspection): boolean =>
+/** Whether the client fails because of a member, so that only a check of the members can explain or repair it. */
+export const isFaultOnMember = (inspection: ClientInspection): boolean =>
   chooseClientRepair(inspection).kind === 'none' && listSureFailures(inspection).some(({ isOnServer }) => isOnServer);
 
-/** Such a command often runs in a member's container, whose address has no login of its own. */
+/**
+ * Whether the client's command runs in a container, and shows no fault of its own. That container is often a member's.
+ */
 export const isHiddenInContainer = (inspection: ClientInspection): boolean =>
   inspection.tests.some(({ isInContainer }) => isInContainer) &&
   listSureFailures(inspection).every(({ isOnServer }) => isOnServer);
 
-/** The same check with `--fix`, if the user would otherwise have to get or issue files by hand. */
+/** Returns this check's command with `--fix`, if the user would otherwise have to get or issue files by hand. */
 export function suggestClientFix(inspection: ClientInspection, target: ClientTarget): string | undefined {
   const [first] = listSureFailures(inspection);
-  const isByHand = first?.fix.needsFiles || (first?.isOnServer && isRepairable(first.id));
+  const needsManualWork = first?.fix.needsFiles || (first?.isOnServer && isRepairable(first.id));
   const { kind } = chooseClientRepair(inspection);
-  return isByHand && (kind === 'install' || kind === 'repair') ? formatClientFix(target) : undefined;
+  return needsManualWork && (kind === 'install' || kind === 'repair') ? formatClientFix(target) : undefined;
 }

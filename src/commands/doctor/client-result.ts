@@ -1,4 +1,4 @@
-/** Tests a client, and collects what decides the next step. */
+/** Tests a client, and sums up the outcome as the `ClientResult` from which `chooseNextStep` picks what follows. */
 
 import type { Mismatch } from '../../../components/features/doctor/services.ts';
 import type { MemberEvidence } from '../../doctor/evidence.ts';
@@ -7,14 +7,15 @@ import type { ClientResult } from '../../doctor/route/choose-step.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { formatLogin } from '../../hosts/service-commands.ts';
 import { type ClientInspection, type ClientTarget, inspectClient, MemberSettingsError } from './client.ts';
-import { formatClientLogin, isHiddenInContainer, isMembersTurn } from './client-command.ts';
+import { formatClientLogin, isFaultOnMember, isHiddenInContainer } from './client-command.ts';
 import type { InspectOptions } from './inspect.ts';
 import { listKnownLogins, listMemberLogins } from './locate-members.ts';
 
-export interface Known {
+/** What is known before the test. */
+export interface TestContext {
   /** The error that the user came with. */
   pasted?: string | undefined;
-  /** Those that were just checked. */
+  /** The members that were just inspected. */
   members?: readonly MemberEvidence[] | undefined;
   /** Logins to members from the command line. */
   logins?: readonly string[];
@@ -23,7 +24,10 @@ export interface Known {
 export interface ClientEnd {
   found: ClientInspection | MemberSettingsError;
   result: ClientResult;
-  /** Set if the test is no diagnosis until the user has said how the client runs. */
+  /**
+   * Set if the test failed differently from the pasted error. The user is then asked how the client runs, before any
+   * report.
+   */
   mismatch?: Mismatch | undefined;
 }
 
@@ -31,14 +35,15 @@ export async function testClient(
   io: CommandIo,
   target: ClientTarget,
   options: InspectOptions,
-  { pasted, members = [], logins = [] }: Known,
+  { pasted, members = [], logins = [] }: TestContext,
 ): Promise<ClientEnd> {
   const found = await inspectClient(io, target, options, pasted).catch((thrown: unknown) => {
     if (thrown instanceof MemberSettingsError) return thrown;
     throw thrown;
   });
   const login = formatClientLogin(target) ?? '';
-  const ofSettings: ClientResult = {
+  // This is the result if the settings turned out to be etcd's own. A real test overrides parts of it.
+  const baseResult: ClientResult = {
     kind: 'client',
     fault: 'own-settings',
     isHiddenInContainer: false,
@@ -48,16 +53,16 @@ export async function testClient(
     allowedLogins: [],
     isHostChecked: members.some((each) => each.login !== undefined && formatLogin(each.login) === login),
   };
-  if (found instanceof MemberSettingsError) return { found, result: ofSettings };
+  if (found instanceof MemberSettingsError) return { found, result: baseResult };
   const profile = found.tests.find(({ cluster }) => cluster !== undefined)?.cluster?.name;
-  const known = profile === undefined ? listKnownLogins(found, members) : [];
+  const knownLogins = profile === undefined ? listKnownLogins(found, members) : [];
   const result: ClientResult = {
-    ...ofSettings,
-    fault: isMembersTurn(found) ? 'member' : 'other',
+    ...baseResult,
+    fault: isFaultOnMember(found) ? 'member' : 'other',
     isHiddenInContainer: isHiddenInContainer(found),
     profile,
     memberLogins: listMemberLogins(found, target),
-    allowedLogins: logins.length > 0 ? logins : known,
+    allowedLogins: logins.length > 0 ? logins : knownLogins,
   };
   return { found, result, mismatch: await findMismatch(found) };
 }

@@ -42,10 +42,11 @@ import { buildConnectOptions, withTransports } from '../../runner/connect-option
 import { isMemberServing } from '../../runner/saved-target.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { expandHome } from '../../state/paths.ts';
+import { getUrlHost } from './addresses.ts';
 import { findClusterByCa, findSavedCluster } from './client-cluster.ts';
 import type { Inspection } from './diagnosis.ts';
 import { openStandardInput } from './explain.ts';
-import { getUrlHost, type InspectOptions, toConnectHost } from './inspect.ts';
+import { type InspectOptions, toConnectHost } from './inspect.ts';
 
 export interface ClientTarget {
   /** The client's configuration, on its host. */
@@ -66,7 +67,7 @@ export interface ClientInspection extends Inspection {
   next: string[];
   /** What a repair has to test, which may differ from what the user gave. */
   target: ClientTarget;
-  /** Enough of `listFixes` to tell what a repair would do. Absent if no check fails. */
+  /** A quick form of `listFixes`, enough to tell what a repair would do. Absent if no check fails. */
   preview?: ClientFixes | undefined;
   /** One for each etcd connection in the configuration. */
   tests: ClientTest[];
@@ -76,7 +77,7 @@ export interface ClientInspection extends Inspection {
 
 type TestRequest = ClientTarget & { pasted?: string | undefined };
 
-/** The settings are etcd's own, so the caller goes on with the members. */
+/** Thrown if the user gave etcd's own settings instead of a client's. The caller then checks the members. */
 export class MemberSettingsError extends WizardError {
   readonly #settings: string;
 
@@ -85,13 +86,13 @@ export class MemberSettingsError extends WizardError {
     this.#settings = settings;
   }
 
-  /** Not a plain field, because they may hold secrets and errors get logged. */
+  /** The settings are no plain field, because they may hold secrets and errors get logged. */
   get settings(): string {
     return this.#settings;
   }
 }
 
-/** Of all connections together. Far more than a cluster has members. */
+/** The limit for all connections together. It is far more than a cluster has members. */
 const MAX_ENDPOINTS = 64;
 
 const hasTooManyEndpoints = (configs: readonly ClientConfig[]): boolean =>
@@ -126,6 +127,7 @@ function toScriptTarget(given: ClientTarget, { file, hasSudo }: { file: string; 
   return { ...given, text: undefined, file: isInFolder ? posix.join(folder, file) : file, shell };
 }
 
+/** Runs `work` with a connection to the client's host, which is this computer if there is no `ssh`. */
 export function withClientHost<T>(
   io: CommandIo,
   { ssh }: ClientTarget,
@@ -143,6 +145,7 @@ export function withClientHost<T>(
   });
 }
 
+/** As {@link inspectClient}, over an open connection. */
 export async function inspectOver(
   io: CommandIo,
   transport: Transport,
@@ -155,18 +158,21 @@ export async function inspectOver(
     const scripts = new HostScripts(transport, signal);
     const file = target.file === undefined ? undefined : resolve(expandHome(target.file));
     const source = { file, text: text ?? (await readLocalConfig(file ?? '')) };
-    const inspection = await inspectOn(io, createLocalHost(io.environment, scripts), target, source, options);
-    return addRunningProgram(io, inspection, { scripts, names: listOwnAddresses(), signal });
+    const inspection = await testSettings(io, createLocalHost(io.environment, scripts), target, source, options);
+    return checkRunningProgram(io, inspection, { scripts, names: listOwnAddresses(), signal });
   }
   const remote = typeof ssh === 'string' ? toConnectHost(ssh) : ssh;
   const read = await openRemoteHost(transport, signal, text === undefined ? target.file : undefined);
   if (text === undefined && read.text === undefined) throw refuseFile(`${remote.name}:${read.path}`, read.refusal);
-  const inspection = await inspectOn(io, read.host, target, { file: read.path, text: text ?? read.text }, options);
-  return addRunningProgram(io, inspection, { scripts: read.scripts, names: [remote.name, remote.address], signal });
+  const inspection = await testSettings(io, read.host, target, { file: read.path, text: text ?? read.text }, options);
+  return checkRunningProgram(io, inspection, { scripts: read.scripts, names: [remote.name, remote.address], signal });
 }
 
-/** Its files may be right while the running program still has those from before a change or a CA rotation. */
-async function addRunningProgram(
+/**
+ * Checks the running program: it may still use the files from before a change or a CA rotation, although its settings
+ * work.
+ */
+async function checkRunningProgram(
   io: CommandIo,
   inspection: ClientInspection,
   { scripts, names, signal }: { scripts: HostScripts; names: readonly string[]; signal: AbortSignal },
@@ -175,13 +181,13 @@ async function addRunningProgram(
   const [test] = inspection.tests;
   if (test === undefined || diagnosis.client === undefined || diagnosis.findings.length > 0) return inspection;
   const { transport } = scripts;
-  const running =
+  const processState =
     test.host !== undefined || process.platform === 'linux' ? await inspectProcess(scripts, test) : undefined;
-  if (running !== undefined) diagnosis.client.process = running;
-  const ofRotation =
+  if (processState !== undefined) diagnosis.client.process = processState;
+  const rotationDiagnosis =
     test.cluster && (await diagnoseRotation(io, test.cluster.name, { test, transport, names, signal }));
-  const { findings = [], gaps = [] } = ofRotation ?? {};
-  if (findings.length === 0 && running === 'stale') findings.push(describeStale(test));
+  const { findings = [], gaps = [] } = rotationDiagnosis ?? {};
+  if (findings.length === 0 && processState === 'stale') findings.push(describeStale(test));
   const unitReload = await findUnitReload(transport, test, signal);
   if (unitReload !== undefined) {
     diagnosis.client.unitReload = unitReload;
@@ -208,7 +214,8 @@ async function diagnoseRotation(
   return diagnoseProgram(cluster, transport, { names, caFile: test.files.ca?.path });
 }
 
-async function inspectOn(
+/** Parses the settings, tests each etcd connection in them, and tries the possible fixes in memory. */
+async function testSettings(
   io: CommandIo,
   host: ClientHost,
   { pasted, ...given }: TestRequest,
@@ -231,12 +238,12 @@ async function inspectOn(
     });
   const cluster = await findSavedCluster(io, configs, profile);
   const check = { host: host.name ?? THIS_COMPUTER, check: t`client files and connections` };
-  const limit = createHostTimeout(options.timeout * 1000);
-  const signal = AbortSignal.any([options.signal, limit]);
+  const timeoutSignal = createHostTimeout(options.timeout * 1000);
+  const signal = AbortSignal.any([options.signal, timeoutSignal]);
   if (configs.length > 0) options.emit({ ...check, state: 'running' });
   const explainFailure = (thrown: unknown): never => {
     if (options.signal.aborted) throw new WizardError('interrupted', 'Interrupted.', { cause: thrown });
-    if (!limit.aborted) throw asWizardError(thrown);
+    if (!timeoutSignal.aborted) throw asWizardError(thrown);
     throw new WizardError('timeout', t`The client check did not finish within ${options.timeout} s.`, {
       cause: thrown,
     });
@@ -246,8 +253,8 @@ async function inspectOn(
     signal,
     cluster && (async (url) => isMemberServing(io, (await openProfile(io, cluster.name)).profile, url)),
   );
-  const testing = configs.map((config) => testClient({ host, config, file, shell, cluster, signal, prober }));
-  const tests = await Promise.all(testing).catch(explainFailure);
+  const pendingTests = configs.map((config) => testClient({ host, config, file, shell, cluster, signal, prober }));
+  const tests = await Promise.all(pendingTests).catch(explainFailure);
   const [first, ...others] = tests;
   if (first === undefined)
     throw new WizardError('bad-input', t`No etcd endpoint was found in ${place}.`, {
@@ -276,8 +283,9 @@ async function inspectOn(
   options.emit({ ...check, state: 'done' });
   const diagnosis = diagnoseClient([first, ...others], CATALOGUE.causes, trials);
   const hosts = unique(first.config.endpoints.map(({ url }) => findMemberLogin(url, ssh, first)));
-  const watched = first.cluster ? quote(first.cluster.name) : hosts.map((each) => `--ssh ${quote(each)}`).join(' ');
-  const next = diagnosis.findings.length === 0 && watched !== '' ? [`etcd-wizard doctor ${watched} --watch`] : [];
+  const watchTarget = first.cluster ? quote(first.cluster.name) : hosts.map((each) => `--ssh ${quote(each)}`).join(' ');
+  const next =
+    diagnosis.findings.length === 0 && watchTarget !== '' ? [`etcd-wizard doctor ${watchTarget} --watch`] : [];
   return {
     evidence: { ...EMPTY_EVIDENCE, source: 'endpoints', at: Date.now() },
     diagnosis: { ...diagnosis, pastedError },

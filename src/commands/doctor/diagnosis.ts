@@ -1,4 +1,7 @@
-/** Diagnoses with all causes. Separate from the inspection, so that these tables load while the hosts answer. */
+/**
+ * Turns gathered evidence into a diagnosis. This module loads the whole catalog of causes, so `inspect.ts` imports it
+ * while it waits for the hosts. The re-exports below share that one import.
+ */
 
 import { CATALOGUE } from '../../doctor/catalogue.ts';
 import { explainByChanges } from '../../doctor/changes/explain.ts';
@@ -26,15 +29,20 @@ export interface Inspection {
 
 /** Diagnoses evidence and fills this cluster's values into the commands. */
 export function diagnoseEvidence(evidence: Evidence): Inspection {
-  const general = fillCommands(diagnose(evidence, CATALOGUE), evidence);
-  const diagnosis = explainByChanges(addFixSteps(general, evidence), evidence);
-  const ofClients = warnOfExpiredClients(evidence);
-  const uncheckedMembers = listUncheckedMembers(evidence, diagnosis.findings.length + ofClients.length > 0);
+  const catalogDiagnosis = fillCommands(diagnose(evidence, CATALOGUE), evidence);
+  const diagnosis = explainByChanges(addFixSteps(catalogDiagnosis, evidence), evidence);
+
+  const clientWarnings = warnOfExpiredClients(evidence);
+  const hasProblems = diagnosis.findings.length + clientWarnings.length > 0;
+  const uncheckedMembers = listUncheckedMembers(evidence, hasProblems);
   if (uncheckedMembers.length > 0) diagnosis.uncheckedMembers = uncheckedMembers;
-  const ofStarts = warnOfNextStarts(evidence);
-  const others = [...warnOfFailedRequests(evidence), ...ofClients, ...warnOfIdlePeerPorts(evidence)];
-  const hasMore = ofStarts.length + others.length > 0;
-  const warnings = hasMore ? [...ofStarts, ...(evidence.warnings ?? []), ...others] : evidence.warnings;
+
+  const startWarnings = warnOfNextStarts(evidence);
+  const otherWarnings = [...warnOfFailedRequests(evidence), ...clientWarnings, ...warnOfIdlePeerPorts(evidence)];
+  const hasNewWarnings = startWarnings.length + otherWarnings.length > 0;
+  const warnings = hasNewWarnings
+    ? [...startWarnings, ...(evidence.warnings ?? []), ...otherWarnings]
+    : evidence.warnings;
   return { evidence, diagnosis: { ...diagnosis, ...(warnings && { warnings }) } };
 }
 

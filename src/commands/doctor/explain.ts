@@ -15,7 +15,9 @@ import type { Diagnosis } from '../../doctor/types.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { createPrompter } from '../../frontends/plain/prompter.ts';
 
-/** Enough for etcd's settings and the error, which is all that an inspection uses. */
+/**
+ * How much of the input is kept as text. It is enough for etcd's settings and the error, which a later inspection uses.
+ */
 const MAX_KEPT_BYTES = 256 * 1024;
 
 export interface Explanation {
@@ -48,20 +50,23 @@ export async function explainInput(io: InputIo, line: string, file?: string): Pr
 }
 
 async function explainChunks(chunks: AsyncIterable<Buffer>): Promise<Explanation> {
-  const kept: Buffer[] = [];
+  const keptChunks: Buffer[] = [];
   let size = 0;
   async function* keepStart() {
     for await (const chunk of chunks) {
-      if (size < MAX_KEPT_BYTES) kept.push(Buffer.from(chunk));
+      if (size < MAX_KEPT_BYTES) keptChunks.push(Buffer.from(chunk));
       size += chunk.length;
       yield chunk;
     }
   }
   const explained = await explainStream(keepStart(), { now: Date.now() });
-  return { ...explained, text: decodeText(Buffer.concat(kept)) };
+  return { ...explained, text: decodeText(Buffer.concat(keptChunks)) };
 }
 
-/** A terminal is read through the prompter: once it has been read to its end, it answers no question. */
+/**
+ * Opens standard input. A terminal is read through the prompter, because after an end of file it could answer no
+ * further question.
+ */
 export async function openStandardInput(io: InputIo, request: string): Promise<AsyncIterable<Buffer>> {
   if (!io.stdin.isTTY) return readInput(io.stdin, io.signal);
   const prompter = (await import('../../frontends/plain/prompter.ts')).createPrompter(io);
@@ -90,7 +95,7 @@ async function* readInput(stream: Readable, signal: AbortSignal, path?: string):
   }
 }
 
-const WHY: Record<string, string> = {
+const REASONS_BY_CODE: Record<string, string> = {
   ENOENT: t`The file does not exist.`,
   EACCES: t`You do not have permission to read it.`,
   EISDIR: t`It is a directory.`,
@@ -99,7 +104,7 @@ const WHY: Record<string, string> = {
 function toUnreadableError(path: string, thrown: unknown): WizardError {
   const code = thrown instanceof Error && 'code' in thrown ? String(thrown.code) : '';
   return new WizardError('bad-input', t`Cannot read ${cleanLine(path)}.`, {
-    why: WHY[code] ?? t`System error: ${code === '' ? asWizardError(thrown).message : code}.`,
+    why: REASONS_BY_CODE[code] ?? t`System error: ${code === '' ? asWizardError(thrown).message : code}.`,
     next: code === 'EACCES' ? [`sudo cat ${quote(path)} | etcd-wizard doctor --explain -`] : [`ls -l ${quote(path)}`],
     cause: thrown,
   });
@@ -109,9 +114,9 @@ function toUnreadableError(path: string, thrown: unknown): WizardError {
 export async function listSavedClusters(io: Pick<CommandIo, 'paths'>): Promise<SavedCluster[]> {
   const { ProfileStore } = await import('../../profile/store.ts');
   const store = new ProfileStore(io.paths.config);
-  const usable = (await store.list()).filter(({ problem }) => problem === undefined);
+  const validProfiles = (await store.list()).filter(({ problem }) => problem === undefined);
   return Promise.all(
-    usable.map(async ({ name }) => {
+    validProfiles.map(async ({ name }) => {
       const { hosts, certificates, etcd } = (await store.load(name)).profile;
       return {
         name,

@@ -1,4 +1,7 @@
-/** If every login fails, there is nothing to diagnose, and its error is the answer. */
+/**
+ * Guard: if every SSH login fails, or lacks its sudo password, there is nothing to diagnose, so the login error is the
+ * answer. Every check, repair and watch without a profile passes here.
+ */
 
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -25,7 +28,7 @@ export function assertAnyLogin(opened: Logins): void {
   if (first !== undefined && errors.length === opened.size) throw new NoLoginError(first, others);
 }
 
-/** Endpoints can be diagnosed without a login. @throws NoLoginError */
+/** Requires one usable login, unless there are endpoints, which can be diagnosed without any. @throws NoLoginError */
 export function assertInspectable(io: CommandIo, given: EndpointOptions, opened: Logins, { members }: Evidence): void {
   if (given.endpoints || (!given.isGuided && io.environment.ETCDCTL_ENDPOINTS)) return;
   // Only the inspection shows that sudo needs a password.

@@ -27,13 +27,13 @@ export async function findClients(
   { profile, ssh }: { profile?: string | undefined; ssh?: string | undefined },
   options: InspectOptions,
 ): Promise<FoundClients> {
-  const known = await listKnownHosts(io, profile);
-  const searched = ssh === undefined ? undefined : await findHost(io, ssh, known);
-  const hosts = searched === undefined ? known : [searched];
-  const isHere = ssh === undefined && !isWindows();
-  const here = new Map(isHere ? [[THIS_COMPUTER, createLocalTransport(THIS_COMPUTER)]] : []);
+  const clusterHosts = await listKnownHosts(io, profile);
+  const requestedHost = ssh === undefined ? undefined : await findHost(io, ssh, clusterHosts);
+  const hosts = requestedHost === undefined ? clusterHosts : [requestedHost];
+  const searchesThisComputer = ssh === undefined && !isWindows();
+  const localTransports = new Map(searchesThisComputer ? [[THIS_COMPUTER, createLocalTransport(THIS_COMPUTER)]] : []);
   const gaps: string[] = [];
-  const found = await withHosts(io, { hosts, here }, options, (opened) =>
+  const clientsByHost = await withHosts(io, { hosts, here: localTransports }, options, (opened) =>
     Promise.all(
       [...opened].map(async ([name, transport]): Promise<FoundClient[]> => {
         const check = { host: name, check: t`clients` };
@@ -52,24 +52,30 @@ export async function findClients(
       }),
     ),
   );
-  const shell = {
+  const etcdctlOfShell = {
     id: 'etcdctl',
     name: 'etcdctl',
     detail: 'ETCDCTL_ENDPOINTS',
     source: { text: 'etcdctl member list' },
   };
   return {
-    clients: [...found.flat(), ...(ssh === undefined && io.environment.ETCDCTL_ENDPOINTS ? [shell] : [])],
+    clients: [
+      ...clientsByHost.flat(),
+      ...(ssh === undefined && io.environment.ETCDCTL_ENDPOINTS ? [etcdctlOfShell] : []),
+    ],
     gaps,
-    host: searched,
-    member: searched && (await findSavedMember(io, searched)),
+    host: requestedHost,
+    member: requestedHost && (await findSavedMember(io, requestedHost)),
   };
 }
 
 const listKnownHosts = async (io: CommandIo, profile: string | undefined): Promise<ConnectHost[]> =>
   profile === undefined ? [] : listClientHosts((await openProfile(io, profile)).profile);
 
-/** The profile only helps to reach the host: the client may well use another cluster. */
+/**
+ * Resolves the client's host. The profile only helps to reach that host, and is not passed on: the client may use
+ * another cluster.
+ */
 export async function toClientTarget(
   io: CommandIo,
   { file, text, ssh, shell, profile }: ClientRequest,
@@ -78,7 +84,10 @@ export async function toClientTarget(
   return { file, text, ssh: host, shell };
 }
 
-/** @param known the hosts of the cluster in question, which come before those of other saved clusters */
+/**
+ * Completes a typed login with the SSH settings of a saved host.
+ * @param known the current cluster's hosts, which take precedence over those of other saved clusters
+ */
 export async function findHost(io: CommandIo, login: string, known: readonly ConnectHost[]): Promise<ConnectHost> {
   const host = resolveLogin(login, known);
   if (known.includes(host)) return host;

@@ -1,4 +1,7 @@
-/** `doctor --client … --fix` on the command line. */
+/**
+ * `doctor --client … --fix` on the command line: runs the repair that `chooseClientRepair` selects, and prints the
+ * result.
+ */
 
 import { resolve } from 'node:path';
 import { EXIT } from '../../base/errors.ts';
@@ -28,50 +31,62 @@ export async function fixClient(
 ): Promise<number> {
   const target = { ...source, ...before.target };
   const repair = chooseClientRepair(before);
-  const unchanged = { outcome: 'nothing', before, after: before, undoId: undefined, isResolved: false } as const;
-  if (repair.kind === 'edit') return printResult(io, { ...unchanged, notes: [] });
+  const unchangedResult = { outcome: 'nothing', before, after: before, undoId: undefined, isResolved: false } as const;
+  if (repair.kind === 'edit') return printResult(io, { ...unchangedResult, notes: [] });
   if (repair.kind === 'none') {
     if (io.flags.json && before.preview !== undefined)
-      return printResult(io, { ...unchanged, notes: [text(t`No automatic fix is available.`)] });
+      return printResult(io, { ...unchangedResult, notes: [text(t`No automatic fix is available.`)] });
     const code = await printReport(io, before);
     if (code !== EXIT.ok) io.err(t`No automatic fix is available.`);
     return code;
   }
   printSections(io, reportPastedError(before.diagnosis));
   io.err(`✗ ${before.diagnosis.findings[0]?.title}`);
-  const members = { ...given, ssh: [...given.ssh.slice(1), ...(given.member ?? [])] };
-  // The diagnosis stays the only JSON document on standard output, as released.
-  const steps = io.flags.json ? { ...io, out: io.err } : io;
-  const job = createJob(steps, t`Repair the client?`);
-  let refused: IdentityQuestion | undefined;
+  const memberOptions = { ...given, ssh: [...given.ssh.slice(1), ...(given.member ?? [])] };
+  // With --json, the steps go to standard error: scripts expect the diagnosis as the only document on standard output.
+  const stepIo = io.flags.json ? { ...io, out: io.err } : io;
+  const job = createJob(stepIo, t`Repair the client?`);
+  let declinedQuestion: IdentityQuestion | undefined;
   const confirmIdentity = async (asked: IdentityQuestion) => {
-    const isAgreed = isNamed(asked.path, given, target) || (await job.confirm?.(asked.facts, asked.question)) === true;
-    if (!isAgreed) refused = asked;
+    const isAgreed =
+      isNamedByReplace(asked.path, given, target) || (await job.confirm?.(asked.facts, asked.question)) === true;
+    if (!isAgreed) declinedQuestion = asked;
     return isAgreed;
   };
-  if (repair.kind !== 'install') return printResult(io, await repairClient(io, target, members, options, job));
+  if (repair.kind !== 'install') return printResult(io, await repairClient(io, target, memberOptions, options, job));
 
   const { repairSavedClient } = await import('./repair-saved-client.ts');
-  const end = await repairSavedClient(io, { test: repair.test, target, given: members, options, job, confirmIdentity });
+  const end = await repairSavedClient(io, {
+    test: repair.test,
+    target,
+    given: memberOptions,
+    options,
+    job,
+    confirmIdentity,
+  });
   if (end.kind === 'edited') return printResult(io, end.result);
-  if (end.kind === 'installed') return leaveEdits(io, end.installation, before, end.now);
-  if (refused !== undefined) {
-    const notes = explainIdentity(refused, { ...members, clientArguments: formatClientArguments(target) });
-    return printResult(io, { ...unchanged, notes });
+  if (end.kind === 'installed') return printLeftEdits(io, end.installation, before, end.now);
+  if (declinedQuestion !== undefined) {
+    const notes = explainIdentity(declinedQuestion, {
+      ...memberOptions,
+      clientArguments: formatClientArguments(target),
+    });
+    return printResult(io, { ...unchangedResult, notes });
   }
   io.err(t`Nothing was changed.`);
   return printReport(io, before);
 }
 
-const isNamed = (path: string, { replace = [] }: DoctorOptions, { ssh }: ClientTarget): boolean =>
+/** Whether the user has agreed in advance, by naming this file with `--replace`. */
+const isNamedByReplace = (path: string, { replace = [] }: DoctorOptions, { ssh }: ClientTarget): boolean =>
   replace.some((each) => each === path || (ssh === undefined && resolve(each) === path));
 
 async function printResult(io: CommandIo, result: ClientRepairResult): Promise<number> {
   const { outcome, after, undoId, isResolved } = result;
-  const left = describeLeftEdits(after);
-  const notes = [...result.notes, ...(left?.sections ?? [])];
-  const ofRepair = outcome === 'failed' ? EXIT.failed : EXIT.ok;
-  const code = isResolved ? ofRepair : EXIT.findings;
+  const leftEdits = describeLeftEdits(after);
+  const notes = [...result.notes, ...(leftEdits?.sections ?? [])];
+  const repairCode = outcome === 'failed' ? EXIT.failed : EXIT.ok;
+  const code = isResolved ? repairCode : EXIT.findings;
   if (outcome === 'declined') io.err(t`Nothing was changed.`);
   if (io.flags.json) {
     const repair = { outcome, notes: toTexts([...notes, ...offerUndo(result)]), undoId };
@@ -79,16 +94,17 @@ async function printResult(io: CommandIo, result: ClientRepairResult): Promise<n
     return code;
   }
   io.out('');
-  const diagnosis = left === undefined ? after.diagnosis : left.diagnosis;
+  const diagnosis = leftEdits === undefined ? after.diagnosis : leftEdits.diagnosis;
   if (diagnosis === undefined) printSections(io, reportPastedError(after.diagnosis));
   else await printReport(io, { ...after, diagnosis, next: [] });
   printSections(io, [...(diagnosis && notes.length > 0 ? [BLANK] : []), ...notes, ...offerUndo(result)]);
   return code;
 }
 
-async function leaveEdits(io: CommandIo, installed: Installation, before: ClientInspection, now: ClientInspection) {
-  const left = describeLeftEdits(now);
-  const { sections } = left !== undefined && left.diagnosis === undefined ? left : installed;
+/** Reports installed files whose settings the user still has to edit. @returns the exit code */
+async function printLeftEdits(io: CommandIo, installed: Installation, before: ClientInspection, now: ClientInspection) {
+  const leftEdits = describeLeftEdits(now);
+  const { sections } = leftEdits !== undefined && leftEdits.diagnosis === undefined ? leftEdits : installed;
   printSections(io.flags.json ? { ...io, out: io.err } : io, sections);
   // The fault remains until the user has changed the settings; another fix for it would only confuse.
   const isPending = now.diagnosis.findings[0]?.id === before.diagnosis.findings[0]?.id;

@@ -20,7 +20,8 @@ import { createInspectOptions } from './inspect-options.ts';
 import { canAdopt, suggestCheck, suggestNext } from './next.ts';
 import { type DoctorOptions, keepInstance } from './options.ts';
 import { completeLogins, findOtherLogins } from './other-members.ts';
-import { type RepairJob, type RepairResult, repairEndpoints } from './repair.ts';
+import { repairEndpoints } from './repair.ts';
+import type { RepairJob, RepairResult } from './repair-job.ts';
 import { formatUndoCommand, openRecord } from './repair-log.ts';
 import { explainNoRepair } from './repair-notes.ts';
 import type { StepEvent } from './repair-run.ts';
@@ -36,7 +37,7 @@ export async function fixEndpoints(
   isQuestionNext = false,
 ): Promise<MembersEnd<EndpointsInspection>> {
   const options = await createInspectOptions(io, given);
-  const show = (inspection: EndpointsInspection, logins: DoctorOptions) =>
+  const printInspection = (inspection: EndpointsInspection, logins: DoctorOptions) =>
     printReport(io, {
       evidence: inspection.evidence,
       diagnosis: dropProfileCommands(inspection.diagnosis),
@@ -47,17 +48,17 @@ export async function fixEndpoints(
     repairEndpoints(io, logins, options, {
       ...createJob(io, t`Repair the cluster?`),
       async onDiagnosis(inspection) {
-        // The question about the other members comes first.
-        const isPartial = mayAddLogins && canAsk(io) && findOtherLogins(inspection, logins) !== undefined;
-        if (!io.flags.json && !isPartial) await show(inspection, logins);
+        // The diagnosis is held back while the user may still add logins for the other members.
+        const willAskForLogins = mayAddLogins && canAsk(io) && findOtherLogins(inspection, logins) !== undefined;
+        if (!io.flags.json && !willAskForLogins) await printInspection(inspection, logins);
       },
     });
 
   let result = await repair(given, true);
   if (canAsk(io) && findOtherLogins(result.before, given) !== undefined) {
-    const completed = await completeLogins(io, keepInstance(given, result.before.evidence), result.before);
-    if (completed === undefined) await show(result.before, given);
-    else result = await repair(completed, false);
+    const withAllLogins = await completeLogins(io, keepInstance(given, result.before.evidence), result.before);
+    if (withAllLogins === undefined) await printInspection(result.before, given);
+    else result = await repair(withAllLogins, false);
   }
   const code = io.flags.json ? printJson(io, result) : await printResult(io, result, isQuestionNext);
   const hasFailed = code === EXIT.ok && result.outcome === 'failed';
@@ -81,6 +82,7 @@ export async function undoOnCommandLine(io: CommandIo, given: DoctorOptions): Pr
   return outcome === 'partly' ? EXIT.partly : EXIT.ok;
 }
 
+/** The command line's prompts and progress output for a repair or an undo. @param question confirms the plan */
 export function createJob(io: CommandIo, question: string): RepairJob {
   const confirm = (facts: readonly string[], asked: string) => {
     printSections(io, [{ kind: 'blank' }, ...facts.map((each) => text(each))]);
@@ -154,8 +156,8 @@ async function printResult(io: CommandIo, result: RepairResult, isQuestionNext: 
   if (outcome === 'declined') io.err(t`Nothing was changed.`);
   if (outcome === 'declined' || outcome === 'nothing') {
     const isUnexplained = outcome === 'nothing' && notes.length === 0 && diagnosis.ownCluster === undefined;
-    const isOpen = isQuestionNext && areMembersSound(after);
-    if (isUnexplained && !isOpen && diagnosis.findings.length > 0) io.out(explainNoRepair(diagnosis));
+    const goesOnToClient = isQuestionNext && areMembersSound(after);
+    if (isUnexplained && !goesOnToClient && diagnosis.findings.length > 0) io.out(explainNoRepair(diagnosis));
     printSections(io, notes);
     return getExitCode(evidence, diagnosis);
   }
@@ -166,11 +168,11 @@ async function printResult(io: CommandIo, result: RepairResult, isQuestionNext: 
     io.out('');
   }
   // The answers to this repair's questions must not carry over to the next one.
-  const fresh = { ...given, caKey: [], replace: [], newCa: undefined, allMembers: undefined };
-  const checkCommand = suggestCheck(after, fresh);
-  const next = suggestNext(after, fresh).filter(isLoginCommand);
+  const optionsWithoutAnswers = { ...given, caKey: [], replace: [], newCa: undefined, allMembers: undefined };
+  const checkCommand = suggestCheck(after, optionsWithoutAnswers);
+  const next = suggestNext(after, optionsWithoutAnswers).filter(isLoginCommand);
   const code = await printReport(io, { evidence, diagnosis: dropProfileCommands(diagnosis), next, checkCommand });
-  const adopt = given.ssh.slice(0, 1).map((login) => ({
+  const adoptOffer = given.ssh.slice(0, 1).map((login) => ({
     ...command(`etcd-wizard adopt ${quote(login)}`),
     item: t`To manage this cluster and renew its certificates from now on:`,
   }));
@@ -178,7 +180,7 @@ async function printResult(io: CommandIo, result: RepairResult, isQuestionNext: 
     { kind: 'blank' },
     ...notes,
     ...offerUndo(result),
-    ...(code === EXIT.ok && outcome === 'repaired' && canAdopt(evidence) ? adopt : []),
+    ...(code === EXIT.ok && outcome === 'repaired' && canAdopt(evidence) ? adoptOffer : []),
   ]);
   return code;
 }

@@ -1,4 +1,7 @@
-/** The existing operation that carries out a fix, for the command line, the app and the plain menu. */
+/**
+ * Maps a fix that `chooseFix` has selected to the operation that applies it: a replay, a defragmentation or a member
+ * replacement.
+ */
 
 import type { OperationOf } from '../../../components/operations.ts';
 import type { FixChoice } from '../../doctor/fix/choose.ts';

@@ -74,15 +74,15 @@ export async function fixProfile(
   isQuestionNext = false,
 ): Promise<MembersEnd> {
   await offerReadmission(io, loaded.profile, name);
-  const look = await createInspectOptions(io, options);
-  const patient: FixTarget = {
+  const inspectOptions = await createInspectOptions(io, options);
+  const cluster: FixTarget = {
     isSaved: true,
     isAttended: canAsk(io),
-    inspect: (before) => inspectProfile(io, loaded, { ...look, before }),
+    inspect: (before) => inspectProfile(io, loaded, { ...inspectOptions, before }),
     run: (operation) => perform(io, name, operation, options),
   };
   const checkCommand = `etcd-wizard doctor ${quote(name)} --fix`;
-  return fixMembers(io, patient, (diagnosis) => fillProfileName(diagnosis, name), { isQuestionNext, checkCommand });
+  return fixMembers(io, cluster, (diagnosis) => fillProfileName(diagnosis, name), { isQuestionNext, checkCommand });
 }
 
 async function perform(io: CommandIo, name: string, operation: FixOperation, options: DoctorOptions): Promise<RunEnd> {
@@ -101,35 +101,35 @@ async function perform(io: CommandIo, name: string, operation: FixOperation, opt
  */
 export async function fixAndReport(
   io: CommandIo,
-  patient: FixTarget,
+  cluster: FixTarget,
   named: (diagnosis: Diagnosis) => Diagnosis,
 ): Promise<number> {
-  return (await fixMembers(io, patient, named)).code;
+  return (await fixMembers(io, cluster, named)).code;
 }
 
 async function fixMembers(
   io: CommandIo,
-  patient: FixTarget,
-  named: (diagnosis: Diagnosis) => Diagnosis,
+  cluster: FixTarget,
+  fillNames: (diagnosis: Diagnosis) => Diagnosis,
   { isQuestionNext, checkCommand }: Pick<ReportInput, 'isQuestionNext' | 'checkCommand'> = {},
 ): Promise<MembersEnd> {
-  const first = await patient.inspect();
-  const before = named(first.diagnosis);
-  const nextFix = patient.isSaved ? chooseFix(first, patient) : undefined;
+  const first = await cluster.inspect();
+  const before = fillNames(first.diagnosis);
+  const nextFix = cluster.isSaved ? chooseFix(first, cluster) : undefined;
   const report = { evidence: first.evidence, diagnosis: before, next: [], nextFix };
   if (!io.flags.json) await printReport(io, { ...report, isQuestionNext });
-  const { now, runs, failure } = await applyFixes(patient, first, {
+  const { now, runs, failure } = await applyFixes(cluster, first, {
     signal: io.signal,
     onRun: () => (io.flags.json ? undefined : io.out('')),
-    // Inspects again anyway: the new findings say more than the failed step.
+    // After a failure the cluster is still inspected again, because the new findings say more than the failed step.
     onFailure: (error) => io.err(cleanLine([error.message, error.why].filter(Boolean).join(' '))),
   });
   const end = { after: now, hadPlan: runs > 0 };
   if (isQuestionNext && runs === 0 && areMembersSound(now))
     return { ...end, code: getExitCode(now.evidence, now.diagnosis) };
-  const after = { evidence: now.evidence, diagnosis: named(now.diagnosis), next: [], checkCommand };
+  const after = { evidence: now.evidence, diagnosis: fillNames(now.diagnosis), next: [], checkCommand };
   const code = await reportFixes(io, report, after, runs > 0);
-  if (!io.flags.json) explainOpenFix(io, after, patient, runs > 0);
+  if (!io.flags.json) explainOpenFix(io, after, cluster, runs > 0);
   if (failure === undefined || code !== EXIT.ok) return { ...end, code };
   // The report above has no finding, so it would pass for a success.
   if (!io.flags.json) for (const line of formatError(failure, getLineWidth(io.stdout))) io.err(line);
@@ -142,7 +142,7 @@ async function fixMembers(
  * @throws WizardError of a run that stopped before it changed anything
  */
 export async function applyFixes(
-  patient: FixTarget,
+  cluster: FixTarget,
   first: Inspection,
   {
     onRun,
@@ -152,24 +152,25 @@ export async function applyFixes(
 ): Promise<{ now: Inspection; runs: number; failure: WizardError | undefined }> {
   let now = first;
   let failure: WizardError | undefined;
+  // No fix is tried twice, so the loop ends. The app, whose user starts each fix, forgets those that helped.
   const tried: FixChoice[] = [];
   for (;;) {
-    const choice = chooseFix(now, { ...patient, tried });
+    const choice = chooseFix(now, { ...cluster, tried });
     if (choice === undefined) break;
     tried.push(choice);
     onRun?.(choice);
-    const end = await runFix(patient, choice);
+    const end = await runFix(cluster, choice);
     if (end === 'declined') break;
     failure = end === 'done' ? undefined : end;
     if (failure) onFailure(failure);
-    now = await inspectAfterFix(first.diagnosis, now, (before) => patient.inspect(before), signal);
+    now = await inspectAfterFix(first.diagnosis, now, (before) => cluster.inspect(before), signal);
   }
   return { now: dismissGuesses(first.diagnosis, now), runs: tried.length, failure };
 }
 
-async function runFix(patient: FixTarget, choice: FixChoice): Promise<'done' | 'declined' | WizardError> {
+async function runFix(cluster: FixTarget, choice: FixChoice): Promise<'done' | 'declined' | WizardError> {
   try {
-    const { outcome } = await patient.run(toOperation(choice));
+    const { outcome } = await cluster.run(toOperation(choice));
     return outcome === 'declined' ? outcome : 'done';
   } catch (thrown) {
     const error = asWizardError(thrown);
@@ -197,15 +198,18 @@ async function reportFixes(io: CommandIo, before: Inspection, report: ReportInpu
   return printReport(io, report);
 }
 
-const OWN_COMMAND = /^etcd-wizard (?:defrag|member replace) /;
+const ATTENDED_COMMAND = /^etcd-wizard (?:defrag|member replace) /;
 
-/** A script gets the command of an operation that only a user may confirm. */
-function explainOpenFix(io: CommandIo, now: Inspection, { isSaved, isAttended }: FixTarget, mended: boolean): void {
-  const open = isAttended ? undefined : chooseFix(now, { isSaved, isAttended: true });
-  const command = open?.findings[0]?.fix.commands.find((each) => OWN_COMMAND.test(each));
-  if (command && (open?.run === 'defrag' || open?.run === 'replace'))
+/**
+ * Says why no fix ran. A defragmentation or a replacement needs a user's confirmation, so a script gets its command
+ * instead.
+ */
+function explainOpenFix(io: CommandIo, now: Inspection, { isSaved, isAttended }: FixTarget, hasRunFix: boolean): void {
+  const attendedFix = isAttended ? undefined : chooseFix(now, { isSaved, isAttended: true });
+  const command = attendedFix?.findings[0]?.fix.commands.find((each) => ATTENDED_COMMAND.test(each));
+  if (command && (attendedFix?.run === 'defrag' || attendedFix?.run === 'replace'))
     for (const line of [t`This fix has its own command, which shows its plan first:`, `  ${command}`]) io.out(line);
-  else if (!mended && now.diagnosis.findings.length > 0) io.out(t`No automatic fix is available.`);
+  else if (!hasRunFix && now.diagnosis.findings.length > 0) io.out(t`No automatic fix is available.`);
 }
 
 const toCheckResult = (inspection: Inspection) => ({
@@ -218,21 +222,21 @@ const toCheckResult = (inspection: Inspection) => ({
 export function compareFindings(first: Inspection, now: Inspection): string[] {
   const [before, after] = [toCheckResult(first), toCheckResult(now)];
   const isFixed = (finding: Finding) => confirmsRepair(finding, before, after);
-  const still = new Set(after.findings.map(({ id }) => id));
+  const remainingIds = new Set(after.findings.map(({ id }) => id));
   const [remains, fixed, added, unchecked] = [t`not fixed`, t`fixed`, t`new`, t`not confirmed`];
-  const hasUnchecked = before.findings.some((each) => !isFixed(each) && !still.has(each.id));
+  const hasUnchecked = before.findings.some((each) => !isFixed(each) && !remainingIds.has(each.id));
   const width = Math.max(...[remains, fixed, added, hasUnchecked ? unchecked : ''].map(displayWidth));
-  const line = (mark: string, word: string, { title, hosts }: Finding) => {
+  const formatLine = (mark: string, word: string, { title, hosts }: Finding) => {
     const where = hosts.filter((host) => host !== '' && !title.includes(host)).join(', ');
     return cleanLine(`${mark} ${pad(word, width)}  ${where === '' ? '' : `${where}: `}${title}`);
   };
   // A possible cause that is gone was not necessarily fixed, so it is listed only without better findings.
-  const sure = before.findings.filter(({ certainty }) => certainty !== 'possible');
+  const sureFindings = before.findings.filter(({ certainty }) => certainty !== 'possible');
   return [
-    ...(sure.length > 0 ? sure : before.findings).map((each) => {
-      if (still.has(each.id)) return line('✗', remains, each);
-      return isFixed(each) ? line('✓', fixed, each) : line('?', unchecked, each);
+    ...(sureFindings.length > 0 ? sureFindings : before.findings).map((each) => {
+      if (remainingIds.has(each.id)) return formatLine('✗', remains, each);
+      return isFixed(each) ? formatLine('✓', fixed, each) : formatLine('?', unchecked, each);
     }),
-    ...listNewFindings(before.findings, after.findings).map((each) => line('✗', added, each)),
+    ...listNewFindings(before.findings, after.findings).map((each) => formatLine('✗', added, each)),
   ];
 }

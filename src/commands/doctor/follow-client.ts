@@ -1,4 +1,9 @@
-/** `doctor --client … --fix`: repairs the client, or first the members that the router leads to. */
+/**
+ * `doctor --client … --fix`: repairs the client. If `chooseNextStep` finds the fault on the members, it repairs them
+ * first.
+ * Guard: `--yes` for a client is no consent to repair a saved cluster, or to log in to other hosts. Every such command
+ * that leads to the members passes here.
+ */
 
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
@@ -6,6 +11,7 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { BLANK, command, text } from '../../doctor/report/sections.ts';
 import { chooseNextStep, type MembersStep } from '../../doctor/route/choose-step.ts';
+import { getSavedProfile } from '../../doctor/route/saved-cluster.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { openProfile } from '../../profile/store.ts';
 import { canAsk, confirmAction } from '../../runner/confirm.ts';
@@ -27,6 +33,7 @@ export async function troubleshootClient(io: CommandIo, target: ClientTarget, op
   return followClient(io, target, options, end);
 }
 
+/** Goes on after the client's test. @returns the exit code, as {@link troubleshootClient} */
 export async function followClient(
   io: CommandIo,
   target: ClientTarget,
@@ -39,13 +46,13 @@ export async function followClient(
     if (step.kind === 'stay') throw found;
     // A script that names a client has not agreed to a replay of the whole cluster.
     if (step.kind === 'check-profile' && !canAsk(io))
-      throw new WizardError('bad-input', found.message, { next: [formatFix(step.profile)] });
+      throw new WizardError('bad-input', found.message, { next: [formatFixCommand(step.profile)] });
     io.err(t`These are etcd’s own settings, so the doctor checks the members.`);
     return (await fixMembers(io, step, { ...options, pasted: found.settings }))?.code ?? EXIT.findings;
   }
-  const look = await createInspectOptions(io, options);
+  const inspectOptions = await createInspectOptions(io, options);
   // With --json, the client's diagnosis is the only document on standard output.
-  if (io.flags.json || step.kind === 'stay') return fixClient(io, target, options, look, found);
+  if (io.flags.json || step.kind === 'stay') return fixClient(io, target, options, inspectOptions, found);
 
   await printReport(io, { ...found, next: [], isQuestionNext: true });
   if (result.isHiddenInContainer && !result.isHostChecked) {
@@ -54,34 +61,37 @@ export async function followClient(
     if (end !== undefined && (end.hadPlan || found.diagnosis.findings.length === 0)) return end.code;
     // The faulty member is on another host.
     step = chooseNextStep({ ...result, isHostChecked: true });
-    if (step.kind === 'stay') return fixClient(io, target, options, look, found);
+    if (step.kind === 'stay') return fixClient(io, target, options, inspectOptions, found);
   }
   printSections(io, [BLANK, text(t`The fault is on a member.`)]);
   const clientUrls = found.tests.flatMap(({ config }) => config.endpoints.map(({ url }) => url));
   const end = await fixMembers(io, step, { ...options, clientUrls });
   if (end === undefined || !end.hadPlan) return EXIT.findings;
   io.out('');
-  const code = await fixClient(io, target, options, look, await inspectClient(io, target, look));
+  const code = await fixClient(io, target, options, inspectOptions, await inspectClient(io, target, inspectOptions));
   return code === EXIT.ok && end.code === EXIT.failed ? end.code : code;
 }
 
-const formatFix = (profile: string): string => `etcd-wizard doctor ${quote(profile)} --fix`;
+const formatFixCommand = (profile: string): string => `etcd-wizard doctor ${quote(profile)} --fix`;
 
 /** @returns undefined if the members were not checked, for lack of consent */
 async function fixMembers(io: CommandIo, step: MembersStep, options: DoctorOptions): Promise<MembersEnd | undefined> {
   if (step.kind === 'check-profile') {
     // A script that repairs one client has not agreed to restarts of the whole cluster.
     if (canAsk(io)) return fixProfile(io, step.profile, await openProfile(io, step.profile), options);
-    printSections(io, [command(formatFix(step.profile))]);
+    printSections(io, [command(formatFixCommand(step.profile))]);
     return undefined;
   }
   const { logins, needsConsent } = step;
-  const members = logins[0] === '' ? await locateMembers(io, undefined, options) : withLogins(options, logins);
-  if (needsConsent && !(canAsk(io) && (await confirmAction(io, t`Log in to ${formatList(logins)}?`)))) {
-    printSections(io, [text(t`The repair needs logins to the members:`), command(repeatCommand(members))]);
+  // An empty login stands for this computer.
+  const memberOptions = logins[0] === '' ? await locateMembers(io, undefined, options) : withLogins(options, logins);
+  const mayLogIn = !needsConsent || (canAsk(io) && (await confirmAction(io, t`Log in to ${formatList(logins)}?`)));
+  if (!mayLogIn) {
+    printSections(io, [text(t`The repair needs logins to the members:`), command(repeatCommand(memberOptions))]);
     return undefined;
   }
-  const end = await fixEndpoints(io, members);
-  const own = end.after.diagnosis.ownCluster;
-  return own?.isSaved && canAsk(io) ? fixMembers(io, { kind: 'check-profile', profile: own.name }, options) : end;
+  const end = await fixEndpoints(io, memberOptions);
+  const profile = getSavedProfile(end.after.diagnosis);
+  if (profile === undefined || !canAsk(io)) return end;
+  return fixMembers(io, { kind: 'check-profile', profile }, options);
 }

@@ -1,4 +1,4 @@
-/** The steps of the doctor's guide as plain-text menus. */
+/** Shows the steps of the doctor's guide (components/features/doctor/steps.ts) as plain-text menus. */
 
 import type { Checked } from '../../../components/features/doctor/guide-cluster.ts';
 import { renderContext } from '../../../components/features/doctor/lines.ts';
@@ -22,7 +22,10 @@ import { askChoice } from './ask-choice.ts';
 import { createInspectOptions } from './inspect-options.ts';
 import { splitSshHosts } from './options.ts';
 
-/** Steps that wait for a choice, or the menu of a cluster's report. */
+/**
+ * A point where the guide waits for the user to pick a menu entry: a choice, a report, or the menu after a cluster's
+ * report.
+ */
 type Stop = Extract<GuideStep, { kind: 'choice' | 'report' }> | { kind: 'menu'; menu: Menu };
 
 export interface GuideTools extends MenuTools {
@@ -41,7 +44,7 @@ export async function createJob({ io, prompter }: MenuTools): Promise<DoctorJob>
       prompter.print(...plan);
       return prompter.confirm(question, false);
     },
-    // Piped answers expect no such question.
+    // Scripts that pipe their answers rely on a fixed order of questions, so they do not get this one.
     choose: io.interactive ? (question) => askChoice(prompter, question) : undefined,
   };
 }
@@ -82,7 +85,7 @@ export function printAdoption({ prompter }: MenuTools, { login, caKeys }: NonNul
   prompter.print(`  ${command}`);
 }
 
-/** The pasted error, missing logins and what was resolved. Piped dialogs get only the report. */
+/** Prints what precedes a report in a terminal: the pasted error, missing logins, and what was resolved. */
 export function printContext(
   { io, prompter: { cells } }: MenuTools,
   report: DoctorReport,
@@ -127,28 +130,29 @@ async function advance(tools: GuideTools, step: GuideStep): Promise<Stop | undef
   return step;
 }
 
+/** Builds a menu entry that runs the guide from `start` to its next stop, and then shows that stop as a submenu. */
 export function buildGuideEntry(
   tools: GuideTools,
   start: () => GuideStep | Promise<GuideStep | undefined>,
 ): Required<Pick<PlainMenuEntry, 'run' | 'menu'>> {
-  const at: { stop?: Stop | undefined } = {};
+  const position: { stop?: Stop | undefined } = {};
   return {
     run: async () => {
       const step = await start();
-      at.stop = step && (await advance(tools, step));
+      position.stop = step && (await advance(tools, step));
     },
-    menu: buildGuideMenu(tools, at),
+    menu: buildGuideMenu(tools, position),
   };
 }
 
-/** @param at where the guide stands; the menu follows it */
-function buildGuideMenu(tools: GuideTools, at: { stop?: Stop | undefined }): Menu {
+/** @param position where the guide currently waits; the menu's entries change with it */
+function buildGuideMenu(tools: GuideTools, position: { stop?: Stop | undefined }): Menu {
   return {
     get title() {
-      return at.stop?.kind === 'choice' ? cleanLine(at.stop.question) : t`Next step`;
+      return position.stop?.kind === 'choice' ? cleanLine(position.stop.question) : t`Next step`;
     },
     entries() {
-      const { stop } = at;
+      const { stop } = position;
       if (stop === undefined) return [];
       if (stop.kind === 'menu') return stop.menu.entries();
       if (stop.kind === 'choice')
@@ -161,7 +165,7 @@ function buildGuideMenu(tools: GuideTools, at: { stop?: Stop | undefined }): Men
         }));
       const actions = stop.actions.map(({ label, detail, next, replaces }): PlainMenuEntry => {
         const replace = async () => {
-          at.stop = (await advance(tools, next())) ?? stop;
+          position.stop = (await advance(tools, next())) ?? stop;
         };
         return { label, detail, ...(replaces ? { run: replace } : buildGuideEntry(tools, next)) };
       });

@@ -28,13 +28,16 @@ function describeState(cluster: HostCluster): string {
 
 function describeCluster(cluster: HostCluster): string {
   const { instances } = cluster;
-  const ofFirst = instances.slice(0, 1).flatMap((etcd) => [getSetting(etcd, 'advertise-client-urls'), etcd.label]);
-  return cleanLine([describeState(cluster), ...ofFirst].filter(Boolean).join(', '));
+  const instanceDetails = instances
+    .slice(0, 1)
+    .flatMap((etcd) => [getSetting(etcd, 'advertise-client-urls'), etcd.label]);
+  return cleanLine([describeState(cluster), ...instanceDetails].filter(Boolean).join(', '));
 }
 
 /**
- * Without a user to ask it takes the first cluster, as scripts expect: a running one before a stopped one.
- * @param leftOut gets each cluster that is then left out
+ * Creates the function that picks one of a host's clusters by its index. Without a user to ask, it takes the first, as
+ * scripts expect; running clusters are listed before stopped ones.
+ * @param leftOut collects the clusters that are skipped in that case
  */
 export const createTieBreaker =
   (given: EndpointOptions, choose: DoctorJob['choose'], leftOut: UncheckedCluster[]): GatherRequest['breakTie'] =>

@@ -1,4 +1,7 @@
-/** The connections to the members' hosts for a repair or its undo. */
+/**
+ * Connects to the members' hosts for a repair or its undo, and waits until no step of an interrupted run is still
+ * active there.
+ */
 
 import { WizardError } from '../../base/errors.ts';
 import { EMPTY_EVIDENCE } from '../../doctor/diagnose-symptom.ts';
@@ -15,7 +18,6 @@ import {
 } from './inspect.ts';
 import type { EndpointOptions } from './options.ts';
 
-/** Connects, and waits for the step that an interrupted run has left running. */
 export async function withIdleHosts<T>(
   io: CommandIo,
   given: EndpointOptions,
@@ -26,14 +28,14 @@ export async function withIdleHosts<T>(
   const located = await locateEndpoints(io, given);
   return withHosts(io, located, options, async (opened) => {
     const hosts = [...opened.values()].filter((each): each is Transport => !(each instanceof WizardError));
-    // The inspection reports a host that does not answer.
+    // Errors are ignored here, because the inspection reports a host that does not answer.
     await Promise.allSettled(hosts.map((each) => waitForEarlierTask(each, options.signal)));
     const gather = (present: EndpointOptions) => gatherEndpoints(io, present, { located, opened }, options);
     return work({ opened, gather });
   });
 }
 
-/** The repair of a client may need none. */
+/** The repair of a client may need no member at all. */
 const hasNoMembers = ({ ssh, endpoints, clientArguments }: EndpointOptions): boolean =>
   clientArguments !== undefined && ssh.length === 0 && !endpoints;
 

@@ -1,4 +1,7 @@
-/** Diagnoses the programs that are connected to a saved cluster. */
+/**
+ * Diagnoses the client programs that a saved cluster's profile connects, such as kubeadm or Patroni. The code for that
+ * loads only if there are any.
+ */
 
 import type { WizardError } from '../../base/errors.ts';
 import type { Diagnosis } from '../../doctor/types.ts';

@@ -1,6 +1,5 @@
 /** Inspects the cluster of a profile, or endpoints and SSH hosts: connects, gathers evidence and diagnoses it. */
 
-import { networkInterfaces } from 'node:os';
 import type { DoctorJob } from '../../../components/features/doctor/services.ts';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -15,10 +14,8 @@ import { parseEndpoints } from '../../health/target.ts';
 import type { ConnectHost, ConnectOptions } from '../../hosts/connect.ts';
 import { createLocalTransport } from '../../hosts/local.ts';
 import { whileHostsAnswer } from '../../hosts/prepare.ts';
-import { resolveAddresses } from '../../hosts/resolve.ts';
 import { parseHop } from '../../hosts/ssh-target.ts';
 import type { Transport } from '../../hosts/transport.ts';
-import { stripBrackets } from '../../pki/hostname.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import { isSetUpElsewhere } from '../../plan/other-computer.ts';
 import { formatRescueCommand } from '../../plan/recovery.ts';
@@ -29,6 +26,7 @@ import { findRunningMembers } from '../../sandbox/running.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { withLastSeen } from '../../state/last-seen.ts';
 import { readProgress } from '../../state/progress.ts';
+import { isLocalEndpoint, matchSshHosts } from './addresses.ts';
 import type { Inspection } from './diagnosis.ts';
 import { matchEmbeddedMembers } from './embedded-members.ts';
 import { assertInspectable } from './failed-logins.ts';
@@ -70,11 +68,11 @@ export interface MemberHosts extends Pick<GatherRequest, 'members' | 'folders' |
   hosts: readonly ConnectHost[];
   /** Transports to members on this machine. */
   here: ReadonlyMap<string, Transport>;
-  /** The clusters that were left out without evidence. */
+  /** Other clusters on these hosts that were skipped, because nothing showed which one the user means. */
   leftOut?: UncheckedCluster[];
 }
 
-/** @param folders of embedded members */
+/** @param folders by member name; given for an embedded cluster, whose members need no SSH */
 export const locateProfile = (profile: LoadedProfile['profile'], folders?: LocalCluster['folders']): MemberHosts => ({
   members: listMembers(profile).map(({ name, clientUrl, peerUrl }) => ({ name, clientUrl, peerUrl })),
   folders,
@@ -84,30 +82,31 @@ export const locateProfile = (profile: LoadedProfile['profile'], folders?: Local
 
 /**
  * Inspects a profile's cluster. Unreachable hosts become gaps in the evidence.
- * @param here given for an embedded cluster
+ * @param embedded given for an embedded cluster
  * @throws WizardError `interrupted`, `state`
  */
 export async function inspectProfile(
   io: CommandIo,
   loaded: Pick<LoadedProfile, 'profile'>,
   options: InspectOptions,
-  here?: LocalCluster,
+  embedded?: LocalCluster,
 ): Promise<Inspection> {
   const { profile } = loaded;
-  const state = here?.state ?? new ClusterState(io.paths.state, profile.name);
+  const state = embedded?.state ?? new ClusterState(io.paths.state, profile.name);
   const kinds = io.features?.journalKinds;
-  const { known, unfinished, running } = await readProgress(state, quote(profile.name), kinds);
-  const what = await buildProfileScope(io, profile, state, known);
-  const located = locateProfile(profile, here?.folders);
-  located.hosts = withLastSeen(located.hosts, known);
-  const [gathered, programs, isBehind] = await withHosts(io, located, options, async (opened) => {
-    const sources = here ? SANDBOX : readWarningSources(io, loaded, state, opened);
-    const returned = findReturnedHosts({ profile, state }, opened, options.signal);
-    const warnings = returned.then((hosts) => [...warnOfWithheld(opened), ...hosts.warnings]);
-    const found = await addWarnings(gather(io, what, located, opened, options), sources, warnings);
-    found.returnedHosts = (await returned).running;
-    const isBehind = !here && (await (await loadDiagnosis()).hasNewerCa(found, known, opened, options.signal));
-    return [found, await inspectPrograms(io, { profile, state }, opened, options), isBehind] as const;
+  const { known: savedState, unfinished, running } = await readProgress(state, quote(profile.name), kinds);
+  const scope = await buildProfileScope(io, profile, state, savedState);
+  const located = locateProfile(profile, embedded?.folders);
+  located.hosts = withLastSeen(located.hosts, savedState);
+  const [gathered, programs, hasOutdatedCa] = await withHosts(io, located, options, async (opened) => {
+    const sources = embedded ? SANDBOX : readWarningSources(io, loaded, state, opened);
+    const returnedHosts = findReturnedHosts({ profile, state }, opened, options.signal);
+    const warnings = returnedHosts.then((hosts) => [...warnOfWithheld(opened), ...hosts.warnings]);
+    const found = await addWarnings(gather(io, scope, located, opened, options), sources, warnings);
+    found.returnedHosts = (await returnedHosts).running;
+    const hasOutdatedCa =
+      !embedded && (await (await loadDiagnosis()).hasNewerCa(found, savedState, opened, options.signal));
+    return [found, await inspectPrograms(io, { profile, state }, opened, options), hasOutdatedCa] as const;
   });
   const {
     diagnoseEvidence,
@@ -123,27 +122,34 @@ export async function inspectProfile(
   } = await loadDiagnosis();
   const evidence = dropEarlierLines(gathered, options.before?.fixedAt);
   const changedAt = await state.lastDoneAt();
-  // An embedded cluster is broken on purpose: what was changed is the riddle.
-  if (here !== undefined) return diagnoseEvidence({ ...evidence, changedAt });
-  const before = await state.lastHealthy.read();
-  const sinceHealthy = before && listChanges(before, evidence, what.questions);
-  const wasBuilt = known.bootstrappedAt !== undefined;
-  const marked = markBlankHosts(markMovedHosts({ ...evidence, changedAt, sinceHealthy }, profile), profile, wasBuilt);
-  const isNotSetUp = !wasBuilt && !isSetUpElsewhere(profile, known) && !hasAnyMember(marked);
-  const inspection = diagnoseEvidence({ ...marked, ...(isNotSetUp && { isNotSetUp }) });
-  const healthy = inspection.diagnosis.findings.length === 0 ? recordHealthy(evidence, before) : undefined;
-  if (healthy) await state.lastHealthy.save(healthy);
+  // An embedded cluster is broken on purpose, so a list of its recent changes would give the exercise away.
+  if (embedded !== undefined) return diagnoseEvidence({ ...evidence, changedAt });
+  const lastHealthy = await state.lastHealthy.read();
+  const sinceHealthy = lastHealthy && listChanges(lastHealthy, evidence, scope.questions);
+  const wasBuilt = savedState.bootstrappedAt !== undefined;
+  const markedEvidence = markBlankHosts(
+    markMovedHosts({ ...evidence, changedAt, sinceHealthy }, profile),
+    profile,
+    wasBuilt,
+  );
+  const isNotSetUp = !wasBuilt && !isSetUpElsewhere(profile, savedState) && !hasAnyMember(markedEvidence);
+  const inspection = diagnoseEvidence({ ...markedEvidence, ...(isNotSetUp && { isNotSetUp }) });
+  const healthyRecord = inspection.diagnosis.findings.length === 0 ? recordHealthy(evidence, lastHealthy) : undefined;
+  if (healthyRecord) await state.lastHealthy.save(healthyRecord);
   const diagnosis = addNetworkRemedies(inspection.diagnosis, inspection.evidence, profile);
-  // A measured client explains the members' complaints about it better than a guess from their logs.
+  // A connected program's findings come first, since they explain the members' log lines about it, unless a member's
+  // fault is proved.
   const hasProof = diagnosis.findings[0]?.certainty === 'proved';
-  const advised = adviseOnWithheld(diagnosis.findings, known.withheld ?? [], profile.name);
-  const ofCluster = isBehind ? adviseOnNewerCa(advised, profile.name) : advised;
-  const findings = hasProof ? [...ofCluster, ...programs.findings] : [...programs.findings, ...ofCluster];
+  const advisedFindings = adviseOnWithheld(diagnosis.findings, savedState.withheld ?? [], profile.name);
+  const clusterFindings = hasOutdatedCa ? adviseOnNewerCa(advisedFindings, profile.name) : advisedFindings;
+  const findings = hasProof ? [...clusterFindings, ...programs.findings] : [...programs.findings, ...clusterFindings];
   if (running) diagnosis.running = running;
-  const [first] = unfinished;
-  if (first !== undefined) diagnosis.unfinished = { ...first, isBlocking: isBlockingReplay(known, kinds) };
-  const gone = first === undefined ? listHostsToGiveUp(inspection.evidence) : [];
-  if (gone.length > 0) diagnosis.rescue = { hosts: gone, command: formatRescueCommand(profile.name, gone) };
+  const [firstUnfinished] = unfinished;
+  if (firstUnfinished !== undefined)
+    diagnosis.unfinished = { ...firstUnfinished, isBlocking: isBlockingReplay(savedState, kinds) };
+  const lostHosts = firstUnfinished === undefined ? listHostsToGiveUp(inspection.evidence) : [];
+  if (lostHosts.length > 0)
+    diagnosis.rescue = { hosts: lostHosts, command: formatRescueCommand(profile.name, lostHosts) };
   return { ...inspection, diagnosis: { ...diagnosis, findings, gaps: [...diagnosis.gaps, ...programs.gaps] } };
 }
 
@@ -186,7 +192,7 @@ export async function gatherEndpoints(
   const evidence = await gatherWithFiles(io, given, async (files, withoutClient) => {
     const scope = { source: 'endpoints', files, withoutClient, pasted, clientUrls, breakTie } as const;
     const gathered = await gather(io, scope, located, opened, options);
-    // A repair changes the evidence that has chosen.
+    // Later inspections stay with this cluster, because a repair changes the evidence by which it was chosen.
     located.instance ??= gathered.clusters?.[0];
     return gathered;
   });
@@ -212,25 +218,25 @@ export interface EndpointsInspection extends Inspection {
 
 /** @throws WizardError `usage` */
 export async function locateEndpoints(io: CommandIo, given: EndpointOptions): Promise<MemberHosts> {
-  const secure = Object.values(getFiles(io, given)).some((path) => path !== undefined && path !== '');
+  const hasTlsFiles = Object.values(getFiles(io, given)).some((path) => path !== undefined && path !== '');
   const text = given.isGuided ? given.endpoints : given.endpoints || io.environment.ETCDCTL_ENDPOINTS;
-  const endpoints = text || given.ssh.length === 0 ? parseEndpoints(text || '127.0.0.1:2379', secure) : [];
-  const tried = await findRunningMembers(
+  const endpoints = text || given.ssh.length === 0 ? parseEndpoints(text || '127.0.0.1:2379', hasTlsFiles) : [];
+  const embeddedMembers = await findRunningMembers(
     io.paths.cache,
     endpoints.map(({ url }) => url),
   );
-  const folders = new Map(tried.map(({ name, folder }) => [name, folder]));
-  const members: GatherTarget[] = matchEmbeddedMembers(endpoints, tried);
-  const typed = given.ssh.map(toConnectHost);
-  const logins = given.isGuided ? await (await import('./saved-hosts.ts')).completeHosts(io, typed) : typed;
+  const folders = new Map(embeddedMembers.map(({ name, folder }) => [name, folder]));
+  const members: GatherTarget[] = matchEmbeddedMembers(endpoints, embeddedMembers);
+  const typedHosts = given.ssh.map(toConnectHost);
+  const logins = given.isGuided ? await (await import('./saved-hosts.ts')).completeHosts(io, typedHosts) : typedHosts;
   const hosts = await matchSshHosts(logins, members, given.isGuided);
   // A host without an endpoint stays in the report even if its login fails.
   for (const { name } of given.isGuided ? hosts : [])
     if (!members.some((each) => each.name === name)) members.push({ name });
-  const named = new Set(hosts.map(({ name }) => name));
+  const sshHostNames = new Set(hosts.map(({ name }) => name));
   const here = new Map(
     members
-      .filter(({ name, clientUrl }) => !named.has(name) && (isLocalEndpoint(clientUrl) || folders.has(name)))
+      .filter(({ name, clientUrl }) => !sshHostNames.has(name) && (isLocalEndpoint(clientUrl) || folders.has(name)))
       .map(({ name }) => [name, createLocalTransport(name)] as const),
   );
   return { members, folders, hosts, here, instance: given.instance };
@@ -240,7 +246,10 @@ const loadDiagnosis = () => import('./diagnosis.ts');
 
 export type OpenedHosts = ReadonlyMap<string, Transport | WizardError>;
 
-/** Connects to the hosts for the time of the work, and reports the progress. A host that cannot be reached is its error. */
+/**
+ * Keeps connections to the hosts open while `work` runs, and reports their progress. An unreachable host maps to its
+ * error.
+ */
 export function withHosts<T>(
   io: CommandIo,
   { hosts, here }: Pick<MemberHosts, 'hosts' | 'here'>,
@@ -262,13 +271,13 @@ export function withHosts<T>(
 
 function gather(
   io: CommandIo,
-  what: InspectionScope,
+  scope: InspectionScope,
   located: MemberHosts,
   hosts: OpenedHosts,
   { emit, signal, timeout, before }: InspectOptions,
 ): Promise<Evidence> {
   const gathered = gatherEvidence({
-    ...what,
+    ...scope,
     members: located.members,
     folders: located.folders,
     instance: located.instance,
@@ -280,43 +289,17 @@ function gather(
     now: Date.now,
     before: before && { evidence: before.evidence, hosts: listFaultyHosts(before) },
   });
-  whileHostsAnswer(() => void loadDiagnosis().catch(() => undefined)); // its user reports that
+  whileHostsAnswer(() => void loadDiagnosis().catch(() => undefined)); // the later await reports a failure
   return gathered;
 }
 
-/** Every member reports an alarm, although its finding names only the one that raised it. */
+/**
+ * The hosts to inspect again after a fix. All members report an alarm, although its finding names only the one that
+ * raised it.
+ */
 function listFaultyHosts({ diagnosis, evidence }: Inspection): string[] {
   const alarmed = evidence.members.flatMap(({ name, sample }) => (sample?.alarms.length ? name : []));
   return [...new Set([...diagnosis.findings.flatMap(({ hosts }) => hosts), ...alarmed])];
-}
-
-/**
- * Names each SSH host after the endpoint that it serves: one with the same host name, else one that resolves to the same address.
- * @param keepsNames renames the member instead, so that prompts and progress show the host as it was typed
- */
-async function matchSshHosts(
-  given: readonly ConnectHost[],
-  members: GatherTarget[],
-  keepsNames = false,
-): Promise<ConnectHost[]> {
-  const taken = new Set<string>();
-  const hosts: ConnectHost[] = [];
-  for (const host of given) {
-    const free = members.filter(({ name }) => !taken.has(name));
-    const exact = free.find(({ clientUrl }) => getUrlHost(clientUrl) === host.address.toLowerCase());
-    const own = exact === undefined ? await resolveAddresses(host.address) : [];
-    let found = exact;
-    for (const member of exact === undefined ? free : [])
-      found ??= (await resolveAddresses(getUrlHost(member.clientUrl))).some((address) => own.includes(address))
-        ? member
-        : undefined;
-    if (found !== undefined && keepsNames && !taken.has(host.name)) found.name = host.name;
-    const name = found?.name ?? host.name;
-    if (taken.has(name)) continue;
-    taken.add(name);
-    hosts.push({ ...host, name });
-  }
-  return hosts;
 }
 
 export function parseSshHost(text: string): ReturnType<typeof parseHop> {
@@ -336,15 +319,3 @@ export function toConnectHost(login: string): ConnectHost {
   const hop = parseSshHost(login);
   return { name: hop.host, address: hop.host, ssh: { ...hop } };
 }
-
-export const getUrlHost = (url = ''): string =>
-  URL.canParse(url) ? stripBrackets(new URL(url).hostname).toLowerCase() : '';
-
-/** Endpoints on this machine need no SSH. */
-function isLocalEndpoint(clientUrl: string | undefined): boolean {
-  const host = getUrlHost(clientUrl);
-  return host === 'localhost' || host === '::1' || host.startsWith('127.') || listOwnAddresses().includes(host);
-}
-
-export const listOwnAddresses = (): string[] =>
-  Object.values(networkInterfaces()).flatMap((each) => each?.map(({ address }) => address) ?? []);

@@ -1,4 +1,9 @@
-/** Installs the CA, certificate and key of a saved cluster for a client. The repair then edits its settings. */
+/**
+ * Installs a saved cluster's CA, certificate and key for a failing client. `repair-saved-client.ts` then edits the
+ * client's settings.
+ * Guard: a client gets a certificate only if it has proved who it is, or the user agrees. Every installation passes
+ * `prepareInstallation`, which asks.
+ */
 
 import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
@@ -47,7 +52,7 @@ import type { InspectOptions } from './inspect.ts';
 import { reportUnwritten } from './left-edits.ts';
 import type { StepEvent } from './repair-run.ts';
 
-/** A client keeps a certificate that works: the cluster's own may have more rights. */
+/** Whether the client's certificate and key work. It then keeps them, because a new one might have more rights. */
 function hasValidCertificate({ files: { certificate, key = certificate }, cluster, now }: FixableTest): boolean {
   const [leaf] = certificate?.certificates ?? [];
   if (!certificate?.text || !leaf || !cluster.caPem || certificate.denied || key?.denied) return false;
@@ -63,32 +68,36 @@ function nameOwnClient({ config: { program }, host }: ClientTest): string | unde
   return `client-${(host ?? 'local').replace(/[^\w.-]/g, '-')}`.slice(0, 64);
 }
 
-/** @param client undefined if it gets only the CA */
+/**
+ * Chooses the folder and owner of the files on the client's host.
+ * @param client undefined if it gets only the CA
+ */
 function choosePlace(test: ClientTest, cluster: string, client: string | undefined): InstallPlace {
   const { config, service, files, place } = test;
   const { id, limits, handoff } = config.program;
   if (handoff !== undefined) {
-    const own = getInstallPlace(handoff, cluster);
+    const handoffPlace = getInstallPlace(handoff, cluster);
     // Another instance of the program may use the files there, and must stay who it is.
-    const isFree = client === undefined || client === OWN_CLIENT[handoff] || files.certificate?.path === own.files.cert;
-    if (isFree && (service?.user === undefined || service.group === own.group)) return own;
+    const isFree =
+      client === undefined || client === OWN_CLIENT[handoff] || files.certificate?.path === handoffPlace.files.cert;
+    if (isFree && (service?.user === undefined || service.group === handoffPlace.group)) return handoffPlace;
   }
   const access = service === undefined ? { owner: place.owner } : { group: service.group };
   const isCombined = limits.readsKeyFromCertificate === true && config.edit({ key: '/key.pem' }).length === 0;
   // The settings may name the folder of `handoff program`, or the one that all clients of a kind shared up to 1.4.0.
-  const known = [client ?? id, id].map((name) => getOtherPlace(`${cluster}-${name}`, access, isCombined));
-  const used = known.find((each) => files.key?.path === each.files.key && files.key.owner === each.owner);
-  if (used !== undefined) return used;
+  const earlierPlaces = [client ?? id, id].map((name) => getOtherPlace(`${cluster}-${name}`, access, isCombined));
+  const placeInUse = earlierPlaces.find((each) => files.key?.path === each.files.key && files.key.owner === each.owner);
+  if (placeInUse !== undefined) return placeInUse;
   return getOtherPlace(`${cluster}-${basename(place.folder)}`, access, isCombined);
 }
 
-/** Of the client's recorded folders, the one that its settings use, else the latest. */
+/** Returns the recorded folder of this client that its settings use, or else the latest one. */
 async function findFolder(state: ClusterState, client: string, { files }: ClientTest): Promise<string | undefined> {
   const folders = listFolders(await state.readClientPlaces())
     .filter((each) => each.client === client)
     .map(({ folder }) => folder);
-  const used = [files.certificate, files.ca].flatMap((file) => (file ? dirname(file.path) : []));
-  return used.find((folder) => folders.includes(folder)) ?? folders[0];
+  const foldersInUse = [files.certificate, files.ca].flatMap((file) => (file ? dirname(file.path) : []));
+  return foldersInUse.find((folder) => folders.includes(folder)) ?? folders[0];
 }
 
 export interface InstallRequest {
@@ -104,12 +113,15 @@ export interface InstallRequest {
 interface Installed {
   /** What has to change in the client's settings. */
   change: ClientChange;
-  /** The same for a user. */
+  /** That change as instructions for the user. */
   sections: ReportSection[];
 }
 
 export interface Installation extends Installed {
-  /** Only for the files. If the profile gets a new client, `install` passes that plan to `confirmPlan`. */
+  /**
+   * The plan for the files alone. If the profile gets a new client, `install` passes the plan for that to
+   * `confirmPlan`.
+   */
   plan: Plan;
   step: Pick<StepEvent, 'host' | 'text'>;
   addsClient: boolean;
@@ -125,7 +137,7 @@ interface Destination {
   write(confirm: (plan: readonly string[], question: string) => Promise<boolean>): Promise<boolean>;
 }
 
-/** Settles whose files the client gets, and where. Changes nothing. @returns undefined if the user stops */
+/** Decides which client's files are installed, and where. Changes nothing. @returns undefined if the user stops */
 export async function prepareInstallation(io: CommandIo, request: InstallRequest): Promise<Installation | undefined> {
   const { test, host, options } = request;
   const isCaOnly = host !== undefined && hasValidCertificate(test);
@@ -134,28 +146,32 @@ export async function prepareInstallation(io: CommandIo, request: InstallRequest
   const { name } = loaded.profile;
   const state = new ClusterState(io.paths.state, name);
   const ask = request.choose ?? (canAsk(io) ? (question: JobQuestion) => askOnTerminal(io, question) : undefined);
-  const chosen = isCaOnly ? undefined : await chooseClient(test, nameOwnClient(test), loaded, { state, ask });
-  if (!isCaOnly && chosen === undefined) return undefined;
-  const question = chosen && buildIdentityQuestion(test, [chosen.identity]);
+  const chosenClient = isCaOnly ? undefined : await chooseClient(test, nameOwnClient(test), loaded, { state, ask });
+  if (!isCaOnly && chosenClient === undefined) return undefined;
+  const question = chosenClient && buildIdentityQuestion(test, [chosenClient.identity]);
   if (question && !(await request.confirmIdentity(question))) return undefined;
 
   const destination =
     host === undefined
-      ? await locateHere(io, test, loaded.profile, chosen?.name ?? '')
-      : await locateOnHost(io, { ...request, host }, loaded.profile, chosen?.name);
-  const rights = chosen
-    ? [t`With these files, it can connect to ${name} as client "${chosen.name}".`, describeRights(chosen.identity)]
+      ? await locateHere(io, test, loaded.profile, chosenClient?.name ?? '')
+      : await locateOnHost(io, { ...request, host }, loaded.profile, chosenClient?.name);
+  const rights = chosenClient
+    ? [
+        t`With these files, it can connect to ${name} as client "${chosenClient.name}".`,
+        describeRights(chosenClient.identity),
+      ]
     : [];
-  const words = isCaOnly ? t`Install the CA file of ${name}.` : t`Install the client’s files from ${name}.`;
-  const step = { host: host?.name ?? '', text: words };
+  const stepText = isCaOnly ? t`Install the CA file of ${name}.` : t`Install the client’s files from ${name}.`;
+  const step = { host: host?.name ?? '', text: stepText };
   return {
     ...describeChange(test, destination.files, isCaOnly),
-    plan: planFiles(test, step, destination, chosen?.identity),
+    plan: planFiles(test, step, destination, chosenClient?.identity),
     step,
-    addsClient: chosen?.isNew === true,
+    addsClient: chosenClient?.isNew === true,
     async install(consent) {
       const context = { access: options.access, job: { ...options, ...consent } };
-      if (chosen?.isNew && !(await issueClient(io, loaded, { commonName: chosen.name }, context))) return false;
+      if (chosenClient?.isNew && !(await issueClient(io, loaded, { commonName: chosenClient.name }, context)))
+        return false;
       return destination.write((plan, asked) => consent.confirm([...plan, ...rights], asked));
     },
   };
@@ -226,12 +242,13 @@ function planFiles(
   return { ...plan, cluster: title, actions: plan.actions.map((action) => ({ ...action, id: 'client-files' })) };
 }
 
+/** Works out which settings must change so that the client uses the installed files. */
 function describeChange(test: ClientTest, { ca, cert, key }: ClientFiles, isCaOnly: boolean): Installed {
   const { config, host, file } = test;
-  const wanted = { ca, ...(!isCaOnly && { certificate: cert, ...(key !== cert && { key }) }) };
+  const wantedPaths = { ca, ...(!isCaOnly && { certificate: cert, ...(key !== cert && { key }) }) };
   const change: ClientChange = {
     ...Object.fromEntries(
-      Object.entries(wanted).filter(([role, path]) => config[role as keyof typeof wanted]?.path !== path),
+      Object.entries(wantedPaths).filter(([role, path]) => config[role as keyof typeof wantedPaths]?.path !== path),
     ),
     ...(config.endpoints.some(({ url }) => url.startsWith('http:')) && { scheme: 'https' }),
     ...(test.probes[0] && moveToLocalMember(test.probes[0])),
@@ -241,10 +258,10 @@ function describeChange(test: ClientTest, { ca, cert, key }: ClientFiles, isCaOn
   const { reload } = config.program;
   const place = cleanLine([host, file].filter((each) => each !== undefined).join(':'));
   const restart = reload === 'restart' ? formatRestart(test) : undefined;
-  const step = file === undefined ? t`Now update the client’s settings:` : t`Now update ${place}:`;
+  const instruction = file === undefined ? t`Now update the client’s settings:` : t`Now update ${place}:`;
   const sections = [
     head('ok', t`The files are installed.`),
-    text(isDone ? t`The client’s settings already point to them.` : step),
+    text(isDone ? t`The client’s settings already point to them.` : instruction),
     ...(isDone || edits.length > 0 ? [] : reportUnwritten(test, change)),
     ...[...listWarnings([config], edits), ...describeMounts([config], change)].map((warning) => text(warning)),
     ...reportFileChange({ words: [], commands: [], edits, ...(restart && { restart }) }),

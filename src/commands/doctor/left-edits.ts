@@ -1,4 +1,7 @@
-/** The changes to a client's settings that a repair leaves to the user. */
+/**
+ * Describes the edits to a client's settings that the doctor cannot make itself, such as those in a pasted command or
+ * in source code.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -19,7 +22,10 @@ import { chooseClientRepair } from './client-command.ts';
 
 export interface LeftEdits {
   sections: ReportSection[];
-  /** Without the advice that `sections` replace. Absent for a corrected command that works: that is the whole result. */
+  /**
+   * The diagnosis without the advice that `sections` replace. Absent for a corrected command that works: `sections`
+   * then say it all.
+   */
   diagnosis: Diagnosis | undefined;
 }
 
@@ -27,15 +33,16 @@ export interface LeftEdits {
 export function describeLeftEdits(inspection: ClientInspection): LeftEdits | undefined {
   const repair = chooseClientRepair(inspection);
   if (repair.kind !== 'edit') return undefined;
-  const { test, fixes, trial, command: line } = repair.fixes;
+  const { test, fixes, trial, command: correctedCommand } = repair.fixes;
   const faults = fixes.map(({ title, words, test: { config } }) => ({
     ...text(`${toSentence(title, config.program)}. ${cleanLine(words)}`.trim()),
     item: '-',
   }));
-  const edits = line === undefined ? reportLeftFixes(fixes) : [{ ...command(line), item: t`Run:` }];
+  const edits =
+    correctedCommand === undefined ? reportLeftFixes(fixes) : [{ ...command(correctedCommand), item: t`Run:` }];
   if (isPastedCommand(test) && trial !== undefined && trial.connected === trial.endpoints) {
     const { client } = inspection.diagnosis;
-    // The doctor's own fix may have put sudo before the command.
+    // The account of the test is not named if the fix itself may have put sudo before the command.
     const context =
       client === undefined || fixes.some(({ id }) => id === 'file-unreadable') ? [] : [text(describeContext(client))];
     const sections = [head('ok', t`The corrected command connects to etcd.`), ...context, ...faults, ...edits];
@@ -60,11 +67,17 @@ function explainLeftEdits({ test, fixes, isEditable }: ClientFixes): ReportSecti
   );
 }
 
-/** While a plan still has steps, the edits would name files that do not exist. */
+/**
+ * The fixes that a plan leaves to the user. None are shown while it has steps, because the edits would name files that
+ * do not exist yet.
+ */
 export const listLeftFixes = ({ program, steps }: Repair): ClientFix[] =>
   steps.length === 0 ? (program?.left ?? []) : [];
 
-/** The notes have all edits, whereas a finding has only those for the first fault. */
+/**
+ * Removes these fixes from the findings. The notes show all edits together, whereas a finding has only those for the
+ * first fault.
+ */
 export function dropLeftFixes(diagnosis: Diagnosis, left: readonly ClientFix[]): Diagnosis {
   const findings = diagnosis.findings.map((finding) =>
     left.some(({ id }) => id === finding.id) ? { ...finding, fix: { words: [], commands: [] } } : finding,
@@ -105,14 +118,14 @@ export function reportLeftFixes(fixes: readonly ClientFix[]): ReportSection[] {
   ];
 }
 
-/** The name of an unknown program is a common noun. */
+/** Calls an unknown program "the client" in sentences. */
 function nameClient(test: ClientTest): ClientTest {
   const { config } = test;
   if (config.program.id !== 'other') return test;
   return { ...test, config: { ...config, program: { ...config.program, name: t`the client` } } };
 }
 
-/** For a change that has no place in the settings. */
+/** Lists the values to set, for a change whose line in the settings is not known. */
 export function reportUnwritten({ config }: ClientTest, change: ClientChange): ReportSection[] {
   const values = [...(change.scheme ? [t`scheme ${change.scheme}`] : []), ...listValues(change)];
   if (values.length === 0) return [];
@@ -122,7 +135,7 @@ export function reportUnwritten({ config }: ClientTest, change: ClientChange): R
   return [text(request), ...values.map((value) => ({ ...verbatim(cleanLine(value)), item: '-' }))];
 }
 
-/** Nothing shows which account runs such a program. */
+/** Says who owns the key if nothing shows which account runs the program. */
 export function describeKeyOwner({ config, account, place }: ClientTest): ReportSection[] {
   if (!config.program.isGuessed || account.basis === 'named' || place.home !== undefined) return [];
   return [

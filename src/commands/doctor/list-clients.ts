@@ -1,4 +1,4 @@
-/** The configuration files of clients on the inspected hosts. */
+/** Searches the inspected hosts for configuration files of etcd clients, so that a report can suggest testing them. */
 
 import { WizardError } from '../../base/errors.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
@@ -14,7 +14,8 @@ export async function listClients(
     const transport = opened.get(host.name);
     if (transport === undefined || transport instanceof WizardError) return [];
     const { findClientFiles } = await import('../../doctor/gather/find-clients.ts');
-    // They are only a suggestion, and the report already says what is wrong with a host.
+    // A failed search is ignored: the files are only a suggestion, and the report already says what is wrong with a
+    // host.
     const files = await findClientFiles(transport, signal).catch(() => []);
     return files.map((file) => ({ ...file, login: formatLogin(host) }));
   });

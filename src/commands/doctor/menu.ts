@@ -1,4 +1,8 @@
-/** The doctor's plain-text menu, with the choices and services of its screens. */
+/**
+ * The doctor's plain-text menu. It offers the same choices as the doctor's screens, through the same services.
+ * Scripts may pipe their answers into it, and choose by number. For these "piped answers", entries and questions keep
+ * their order.
+ */
 
 import { showAnswer } from '../../../components/features/doctor/guide-start.ts';
 import { notePaste } from '../../../components/features/doctor/memory.ts';
@@ -30,7 +34,7 @@ export async function openDoctorMenu(io: CommandIo): Promise<boolean> {
   }
 }
 
-/** Log lines, symptoms, endpoints and saved clusters. */
+/** Lists the ways to start: a pasted error, a symptom, endpoints, a saved cluster, or the test of a client. */
 export async function listDoctorEntries(tools: MenuTools): Promise<PlainMenuEntry[]> {
   const { services } = tools;
   const { doctor } = services;

@@ -1,27 +1,30 @@
-/** What to run after an inspection of endpoints. */
+/** Suggests the commands to run after an inspection of a cluster without a profile. */
 
 import { isInitName } from '../../base/facts.ts';
 import { quote } from '../../base/quote.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import type { Finding } from '../../doctor/types.ts';
+import { getUrlHost } from './addresses.ts';
 import type { Inspection } from './diagnosis.ts';
 import { formatDoctorCommand } from './format-command.ts';
-import { type EndpointsInspection, getUrlHost, parseSshHost } from './inspect.ts';
+import { type EndpointsInspection, parseSshHost } from './inspect.ts';
 import type { DoctorOptions, EndpointOptions } from './options.ts';
 import { findOtherLogins } from './other-members.ts';
 
 /** Seconds, as in the command's definition. */
 const DEFAULT_TIMEOUT = 60;
 
-/** The same command with --ssh for hosts that were only dialled. Undefined if there are none, or if SSH to them was tried. */
+/**
+ * Returns the user's command with --ssh added for each host that was only dialed, unless its login was already tried.
+ */
 export function buildSshCommand({ members }: Evidence, given: EndpointOptions): string | undefined {
-  const tried = given.ssh.map((each) => parseSshHost(each).host.toLowerCase());
-  const open = members
+  const triedHosts = given.ssh.map((each) => parseSshHost(each).host.toLowerCase());
+  const hostsWithoutLogin = members
     .filter(({ host }) => host === undefined)
     .map(({ clientUrl }) => getUrlHost(clientUrl))
-    .filter((host) => host !== '' && !tried.includes(host));
-  if (open.length === 0) return undefined;
-  return formatDoctorCommand({ ...given, ssh: [...given.ssh, ...open] });
+    .filter((host) => host !== '' && !triedHosts.includes(host));
+  if (hostsWithoutLogin.length === 0) return undefined;
+  return formatDoctorCommand({ ...given, ssh: [...given.ssh, ...hostsWithoutLogin] });
 }
 
 /** After an inspection of endpoints: the next step for the cluster, then a test for each client on its hosts. */
@@ -32,22 +35,25 @@ export const suggestNext = (inspection: EndpointsInspection, given: EndpointOpti
   ),
 ];
 
-/** What would decide; for a running cluster with findings, how it gets a profile. */
+/** Suggests more logins if they could settle the cause, and `adopt` for a running cluster with findings. */
 function suggestForCluster({ evidence, diagnosis }: Inspection, given: EndpointOptions): string[] {
   const { findings, ownCluster } = diagnosis;
   if (ownCluster !== undefined) return [];
-  const others = findOtherLogins({ evidence, diagnosis }, given);
-  const more = others || findings.every(isProved) ? undefined : buildSshCommand(evidence, given);
-  if (more !== undefined) return [more];
+  const otherLogins = findOtherLogins({ evidence, diagnosis }, given);
+  const sshCommand = otherLogins || findings.every(isProved) ? undefined : buildSshCommand(evidence, given);
+  if (sshCommand !== undefined) return [sshCommand];
   const isAdoptable =
     !findings.every(isPossible) &&
     evidence.members.some(({ sample }) => sample?.healthy === true) &&
     canAdopt(evidence);
   const adopt = isAdoptable ? given.ssh.slice(0, 1).map((login) => `etcd-wizard adopt ${quote(login)}`) : [];
-  return others ? [repeatCommand({ ...given, ssh: [...given.ssh, ...others.logins] }), ...adopt] : adopt;
+  return otherLogins ? [repeatCommand({ ...given, ssh: [...given.ssh, ...otherLogins.logins] }), ...adopt] : adopt;
 }
 
-/** `adopt` cannot be told which of a host's clusters is meant, and refuses an etcd that has no service of its own. */
+/**
+ * Whether `adopt` would work. It cannot choose among a host's clusters, and refuses an etcd that has no service of its
+ * own.
+ */
 export const canAdopt = ({ members, clusters }: Evidence): boolean =>
   clusters === undefined &&
   members.every(({ manager, process }) => (manager ? isInitName(manager.kind) : process === undefined));
@@ -61,7 +67,10 @@ export function suggestFix({ diagnosis }: Inspection, given: EndpointOptions): s
   return hasSteps ? repeatCommand({ ...given, fix: true }) : undefined;
 }
 
-/** The same command with --fix, which asks for the failing program. Missing logins and a profile come first. */
+/**
+ * Returns the user's command with --fix, which goes on to ask for the failing program. It is not suggested while logins
+ * are missing, or if the cluster has a profile.
+ */
 export function suggestCheck({ evidence, diagnosis }: Inspection, given: EndpointOptions): string | undefined {
   const isComplete = given.ssh.length > 0 && buildSshCommand(evidence, given) === undefined;
   const isReached = evidence.members.some(({ host }) => host !== undefined);
@@ -69,7 +78,7 @@ export function suggestCheck({ evidence, diagnosis }: Inspection, given: Endpoin
   return repeatCommand({ ...given, fix: true });
 }
 
-/** With the user's other flags. A bundle is left out, since its file exists by then. */
+/** Rebuilds the user's command with its flags. --bundle is left out, since its file exists by then. */
 export function repeatCommand(given: EndpointOptions & Partial<DoctorOptions>): string {
   const values = {
     'new-ca': given.newCa,

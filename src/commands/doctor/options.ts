@@ -11,7 +11,7 @@ export interface EndpointOptions extends TargetFlags {
   ssh: readonly string[];
   /** An etcd of the cluster that is meant, on a host that runs several clusters. */
   instance?: string | undefined;
-  /** What the failing client dials. They only select among the clusters of a host. */
+  /** The URLs that the failing client dials. They only select among several clusters on one host. */
   clientUrls?: readonly string[] | undefined;
   /** Keys of CAs, as [HOST:]FILE. */
   caKey?: readonly string[];
@@ -60,8 +60,8 @@ export function keepInstance<Options extends EndpointOptions>(given: Options, { 
   return clusters === undefined || given.ssh.length === 0 ? given : { ...given, instance: clusters[0] };
 }
 
-/** A user who sends the answer to a file or a pager expects no question after it. */
-export const canGoOn = (io: CommandIo): boolean => canAsk(io) && io.stdout.isTTY === true;
+/** Whether a further question may follow the report. A user who sends the output to a file or a pager expects none. */
+export const canAskFollowUp = (io: CommandIo): boolean => canAsk(io) && io.stdout.isTTY === true;
 
 /** Splits SSH hosts, as typed in a menu or a form, at spaces and commas. */
 export const splitSshHosts = (text: string): string[] => text.split(/[\s,]+/).filter((each) => each !== '');

@@ -9,7 +9,7 @@ import type { Inspection } from './diagnosis.ts';
 import { parseSshHost } from './inspect.ts';
 import type { EndpointOptions } from './options.ts';
 
-/** More than any etcd cluster should have, and few enough to read before agreeing. */
+/** The limit is more than any etcd cluster should have, and few enough to read before agreeing. */
 const MAX_LOGINS = 8;
 
 export interface OtherLogins {
@@ -20,19 +20,19 @@ export interface OtherLogins {
 
 /** @returns logins with the user and port of one that worked; undefined if there is none to add */
 export function findOtherLogins({ evidence, diagnosis }: Inspection, given: EndpointOptions): OtherLogins | undefined {
-  const known = evidence.members.find(({ login }) => login !== undefined);
-  if (known?.login === undefined || diagnosis.ownCluster !== undefined) return undefined;
+  const reachedMember = evidence.members.find(({ login }) => login !== undefined);
+  if (reachedMember?.login === undefined || diagnosis.ownCluster !== undefined) return undefined;
   // The user may come from an alias in ~/.ssh/config, which does not apply to the other addresses.
-  const { user = /^(.+)@/.exec(known.host ?? '')?.[1], port } = known.login.ssh;
-  const tried = given.ssh.map((login) => parseSshHost(login).host.toLowerCase());
-  const names = new Map<string, string>();
+  const { user = /^(.+)@/.exec(reachedMember.host ?? '')?.[1], port } = reachedMember.login.ssh;
+  const triedHosts = given.ssh.map((login) => parseSshHost(login).host.toLowerCase());
+  const namesByHost = new Map<string, string>();
   for (const { name, host } of diagnosis.uncheckedMembers ?? [])
-    if (host !== undefined && !tried.includes(host) && !names.has(host) && names.size < MAX_LOGINS)
-      names.set(host, name);
-  if (names.size === 0) return undefined;
+    if (host !== undefined && !triedHosts.includes(host) && !namesByHost.has(host) && namesByHost.size < MAX_LOGINS)
+      namesByHost.set(host, name);
+  if (namesByHost.size === 0) return undefined;
   return {
-    label: formatList([...names].map(([host, name]) => (name === host ? host : `${name} (${host})`))),
-    logins: [...names.keys()].map((address) => formatLogin({ address, ssh: { user, port } })),
+    label: formatList([...namesByHost].map(([host, name]) => (name === host ? host : `${name} (${host})`))),
+    logins: [...namesByHost.keys()].map((address) => formatLogin({ address, ssh: { user, port } })),
   };
 }
 

@@ -1,4 +1,7 @@
-/** After a CA rotation from another computer, every fix from this one would stop, so the doctor gives that stop's advice instead. */
+/**
+ * Handles a CA that was rotated from another computer. Every fix from this computer would stop at its outdated CA, so
+ * the doctor shows the advice of that error in place of the fixes.
+ */
 
 import { WizardError } from '../../base/errors.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
@@ -9,7 +12,10 @@ import { describeNewerCa } from '../../plan/applied/outdated.ts';
 import type { ControllerState } from '../../plan/controller-state.ts';
 import { identifyAuthority } from '../../plan/revocation.ts';
 
-/** Reads the members' record only if a handshake has failed. @throws the signal's reason */
+/**
+ * Whether the record on the hosts names none of this computer's CAs. It is read only after a failed handshake.
+ * @throws the signal's reason
+ */
 export async function hasNewerCa(
   { members }: Evidence,
   { ca, rotation }: ControllerState,
@@ -22,15 +28,15 @@ export async function hasNewerCa(
   const hosts = [...opened].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError));
   const record = await readRecord(new Map(hosts), signal);
   if (!record?.isAgreed || record.authorities.length === 0) return false;
-  const own = inspectCertificates(ca.client.certificatePem).map(identifyAuthority);
-  return own.every((id) => !record.authorities.includes(id));
+  const localCaIds = inspectCertificates(ca.client.certificatePem).map(identifyAuthority);
+  return localCaIds.every((id) => !record.authorities.includes(id));
 }
 
 export function adviseOnNewerCa(findings: readonly Finding[], name: string): Finding[] {
   const { what, advice, commands } = describeNewerCa(name);
   return findings.map((finding) => {
     const { by } = finding.fix;
-    // A new CA replaces whichever the members have.
+    // Manual fixes still apply, and so does a new CA, which replaces whichever one the members have.
     if (by === undefined || by === 'new-ca') return finding;
     return { ...finding, fix: { words: [`${what} ${advice}`], commands } };
   });

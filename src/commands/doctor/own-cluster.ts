@@ -1,4 +1,7 @@
-/** Recognizes a cluster that etcd-wizard built among hosts that were inspected without a profile. */
+/**
+ * Recognizes a cluster that etcd-wizard built, when its hosts were inspected without a profile. The report then leads
+ * to the saved profile, or to recovering it.
+ */
 
 import { quote } from '../../base/quote.ts';
 import type { OwnCluster } from '../../doctor/types.ts';
@@ -16,8 +19,8 @@ async function findOwnCluster(io: CommandIo, { evidence, diagnosis }: Inspection
   if (member?.builtAs === undefined || member.login === undefined) return undefined;
   const { builtAs: name, addresses = [] } = member;
   const { listSavedClusters } = await import('./explain.ts');
-  const saved = (await listSavedClusters(io)).find((each) => each.name === name);
-  if (saved?.addresses.some((address) => addresses.includes(address))) {
+  const savedCluster = (await listSavedClusters(io)).find((each) => each.name === name);
+  if (savedCluster?.addresses.some((address) => addresses.includes(address))) {
     if (diagnosis.findings.length === 0) return undefined;
     return { name, isSaved: true, command: `etcd-wizard doctor ${name}` };
   }

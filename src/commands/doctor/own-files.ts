@@ -10,7 +10,10 @@ import type { EndpointOptions } from './options.ts';
 
 const NO_FILES = { cacert: '', cert: '', key: '' };
 
-/** An empty text of the form means none, whatever the shell has. */
+/**
+ * Takes the paths from the options, or else from ETCDCTL_*. A field that was left blank means "none", whatever the
+ * shell has.
+ */
 export function getFiles({ environment }: CommandIo, given: EndpointOptions) {
   // etcdctl does not expand "~" in its flags or variables, so there it is the fault to report.
   const expand = (path?: string) => (path && given.isGuided ? expandHome(path, environment.HOME || undefined) : path);
@@ -21,7 +24,10 @@ export function getFiles({ environment }: CommandIo, given: EndpointOptions) {
   };
 }
 
-/** Flags are a client's settings, so a missing file is a finding. In the guide, it only limits what can be checked. */
+/**
+ * Gathers evidence with the user's certificate files. Files from flags are under test, so a missing one is a finding.
+ * Files that were typed in the guide are optional: if they are missing or not enough, the doctor gathers without them.
+ */
 export async function gatherWithFiles(
   io: CommandIo,
   given: EndpointOptions,
@@ -34,31 +40,36 @@ export async function gatherWithFiles(
     const hasClient = given.ssh.length === 0 || paths.length > 0 || given.endpoints || io.environment.ETCDCTL_ENDPOINTS;
     return gather(files, hasClient ? undefined : t`health and client access (add --cacert, --cert and --key)`);
   }
-  const missing = paths.find((path) => !existsSync(path));
-  if (missing !== undefined) return gather(NO_FILES, t`health and client access (${missing} is not on this computer)`);
+  const missingPath = paths.find((path) => !existsSync(path));
+  if (missingPath !== undefined)
+    return gather(NO_FILES, t`health and client access (${missingPath} is not on this computer)`);
   if (paths.length > 0 && Boolean(files.cert) === Boolean(files.key)) {
     // Only the members can show whether the blank fields are needed.
     const evidence = await gather(files);
-    const failed = evidence.dials.filter(
+    const failedDials = evidence.dials.filter(
       ({ from, port, stage }) => from === 'controller' && port === 'client' && stage !== 'ok',
     );
-    const needsCa = !files.cacert && failed.some(({ stage }) => stage === 'tls');
-    const needsCertificate = !files.cert && failed.some(({ asksCertificate }) => asksCertificate);
+    const needsCa = !files.cacert && failedDials.some(({ stage }) => stage === 'tls');
+    const needsCertificate = !files.cert && failedDials.some(({ asksCertificate }) => asksCertificate);
     const hasEndpoint = evidence.members.some(({ clientUrl }) => clientUrl !== undefined);
     if (hasEndpoint && !needsCa && !needsCertificate) return evidence;
   }
   return gather(NO_FILES, t`health and client access (needs a CA file, certificate and key)`);
 }
 
-/** Adds the user's consents. A file of this computer may be named by another path than the one in its flag. */
-export function withReplaceable(known: RepairEvidence, { replace = [], allMembers }: EndpointOptions): Evidence {
-  const evidence: RepairEvidence = allMembers ? { ...known, hasAllMembers: true } : known;
+/**
+ * Adds the consents `--replace` and `--all-members` to the evidence. Paths on this computer are compared after
+ * resolving them.
+ */
+export function withReplaceable(gathered: RepairEvidence, { replace = [], allMembers }: EndpointOptions): Evidence {
+  const evidence: RepairEvidence = allMembers ? { ...gathered, hasAllMembers: true } : gathered;
   if (replace.length === 0) return evidence;
   const test = evidence.failing?.test;
-  const ofProgram = test?.host === undefined ? [test?.file, test?.files.ca?.path, test?.files.certificate?.path] : [];
-  const own = [evidence.client?.ca?.path, evidence.client?.certificate?.path, ...ofProgram].flatMap(
+  const programPaths =
+    test?.host === undefined ? [test?.file, test?.files.ca?.path, test?.files.certificate?.path] : [];
+  const localPaths = [evidence.client?.ca?.path, evidence.client?.certificate?.path, ...programPaths].flatMap(
     (path) => path ?? [],
   );
-  const named = own.filter((path) => replace.some((each) => resolve(each) === resolve(path)));
-  return { ...evidence, replaceable: [...replace, ...named] };
+  const agreedPaths = localPaths.filter((path) => replace.some((each) => resolve(each) === resolve(path)));
+  return { ...evidence, replaceable: [...replace, ...agreedPaths] };
 }

@@ -1,4 +1,7 @@
-/** Plans the edits and the restart of a client that has yet to get its files from a saved cluster. */
+/**
+ * Plans the edits and the restart of a client before a saved cluster has installed its files, so that one plan can show
+ * everything. It starts the real repair, keeps the plan, and declines it.
+ */
 
 import { FILE_ROLES } from '../../doctor/client/evidence.ts';
 import { type ClientFix, type ClientFixes, changesFiles } from '../../doctor/client/fixes.ts';
@@ -9,7 +12,7 @@ import { type ClientTarget, withClientHost } from './client.ts';
 import type { InspectOptions } from './inspect.ts';
 import type { EndpointOptions } from './options.ts';
 import { repairEndpoints } from './repair.ts';
-import { type ClientRepairJob, describeStart, requireRestart, TestedClient } from './repair-client.ts';
+import { type ClientRepairJob, requireRestart, TestedClient, toRepairOptions } from './repair-client.ts';
 
 interface RepairPreview {
   /** Absent if the doctor can make no edit. */
@@ -36,8 +39,8 @@ export function previewClientRepair(
       Object.assign(preview, { plan, stepCount: client.stepCount });
       return false;
     };
-    const start = describeStart(target, { ...given, ssh: [] }, fixes);
-    const result = await repairEndpoints(io, start, options, { ...job, acceptPlan }, client);
+    const repairOptions = toRepairOptions(target, { ...given, ssh: [] }, fixes);
+    const result = await repairEndpoints(io, repairOptions, options, { ...job, acceptPlan }, client);
     return { ...preview, restart: result.given.restart };
   });
 }
@@ -46,13 +49,13 @@ class PreviewedClient extends TestedClient {
   stepCount = 0;
 
   override async findFixes(): Promise<ClientFixes | undefined> {
-    const all = await super.findFixes();
-    if (all === undefined) return undefined;
-    if (Object.keys(this.installed ?? {}).length === 0) return requireRestart(all.test);
-    if (!all.fixes[0]?.isInstalled) return undefined;
-    // Any further fault in its files is in one that the installation replaces.
-    const end = all.fixes.findIndex((fix) => !fix.isInstalled && concernsFiles(fix));
-    return end === -1 ? all : { ...all, fixes: all.fixes.slice(0, end) };
+    const allFixes = await super.findFixes();
+    if (allFixes === undefined) return undefined;
+    if (Object.keys(this.installed ?? {}).length === 0) return requireRestart(allFixes.test);
+    if (!allFixes.fixes[0]?.isInstalled) return undefined;
+    // The list ends before the next fault in the client's files, because the installation replaces those files.
+    const end = allFixes.fixes.findIndex((fix) => !fix.isInstalled && concernsFiles(fix));
+    return end === -1 ? allFixes : { ...allFixes, fixes: allFixes.fixes.slice(0, end) };
   }
 
   override onPlan({ steps }: Repair): void {

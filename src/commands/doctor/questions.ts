@@ -1,4 +1,7 @@
-/** Draws the guide's questions on the command line. The command carries out the checks that they lead to. */
+/**
+ * Asks the questions of the doctor's guide on the command line, for `--explain` and `--fix`. The caller runs the checks
+ * that the answers lead to.
+ */
 
 import type { DoctorJob } from '../../../components/features/doctor/services.ts';
 import type { GuideStep, GuideTask } from '../../../components/features/doctor/steps.ts';
@@ -13,10 +16,13 @@ import { findHost } from './find-clients.ts';
 import { askText, printReport } from './guide-menu.ts';
 
 type Question = Extract<GuideStep, { kind: 'choice' | 'text' | 'report' }>;
-/** @returns the exit code, a further question, or undefined to ask the last question again */
+/** Runs a check. @returns the exit code, a further question, or undefined to ask the last question again */
 export type CarryOut = (task: GuideTask) => Promise<number | GuideStep | undefined>;
 
-/** The command's own work is done by now, so the end of the input declines and keeps the exit code. */
+/**
+ * Creates an error handler that treats the end of the input as "no". The command's own work is done by then, and keeps
+ * its exit code.
+ */
 const declineAtEnd =
   <T>(declined: T) =>
   (thrown: unknown): T => {
@@ -27,7 +33,10 @@ const declineAtEnd =
 export const offer = (io: CommandIo, question: string, byDefault = false): Promise<boolean> =>
   withPrompter(io, (prompter) => prompter.confirm(question, byDefault)).catch(declineAtEnd(false));
 
-/** A mistyped path or host should not cost the user the whole check. */
+/**
+ * Creates an error handler that prints the error and goes on, so that a mistyped path or host does not end the whole
+ * check.
+ */
 export const reportMistake =
   (io: CommandIo) =>
   (thrown: unknown): undefined => {
@@ -43,7 +52,7 @@ export async function askQuestions(
   job: DoctorJob,
   carryOut: CarryOut,
 ): Promise<number | undefined> {
-  const asked: Question[] = [];
+  const answeredQuestions: Question[] = [];
   let step: GuideStep | undefined = first;
   while (step !== undefined && step.kind !== 'exit' && step.kind !== 'repair') {
     let next: GuideStep | undefined;
@@ -51,7 +60,7 @@ export async function askQuestions(
       const question: Question = step;
       const answer = await withPrompter(io, (prompter) => ask(io, prompter, question)).catch(declineAtEnd('quit'));
       if (typeof answer === 'string') return getExitCode(question);
-      if (answer !== undefined) asked.push(question);
+      if (answer !== undefined) answeredQuestions.push(question);
       next = answer;
     } else if (step.task === undefined) next = await step.run(job).catch(reportMistake(io));
     else {
@@ -59,7 +68,8 @@ export async function askQuestions(
       if (typeof outcome === 'number') return outcome;
       next = outcome;
     }
-    step = next ?? asked.pop();
+    // Without a next step, the previous question is asked again.
+    step = next ?? answeredQuestions.pop();
   }
   return undefined;
 }
@@ -89,14 +99,14 @@ async function ask(io: CommandIo, prompter: Prompter, step: Question): Promise<G
 
 /** @returns undefined to go back */
 async function choose(prompter: Prompter, choices: readonly { label: string; detail: string }[], initial: number) {
-  const listed = choices.map(({ label, detail }, index) => ({
+  const listedChoices = choices.map(({ label, detail }, index) => ({
     value: `#${index}`,
     label: cleanLine(label),
     ...(detail !== '' && { detail: cleanLine(detail) }),
   }));
-  for (let isListed = false; ; isListed = true) {
-    const picked = await prompter.choose(t`Number`, listed, `#${initial}`, isListed);
-    const index = listed.findIndex(({ value }) => value === picked);
+  for (let isRepeat = false; ; isRepeat = true) {
+    const picked = await prompter.choose(t`Number`, listedChoices, `#${initial}`, isRepeat);
+    const index = listedChoices.findIndex(({ value }) => value === picked);
     if (index >= 0) return index;
     if (picked === '<') return undefined;
     prompter.print(t`Type a number from 1 to ${choices.length}.`);

@@ -1,4 +1,7 @@
-/** Lets members back in that were withheld after a theft. Only a person can say that a host is not in a thief's hands. */
+/**
+ * Lets a "withheld" member back in: one that gets no login because it was reported stolen, or was missing after a
+ * theft. Only the user can say that a thief does not have it.
+ */
 
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
@@ -14,8 +17,10 @@ export async function offerReadmission(io: CommandIo, profile: Profile, referenc
   if (!canAsk(io)) return;
   const records = await readWithheld(io.paths, profile.name, profile.hosts);
   for (const { name, address } of profile.hosts) {
-    const own = records.filter(({ host, isMember }) => host.name === name && (isMember || host.address === address));
-    if (own.length === 0) continue;
+    const hostRecords = records.filter(
+      ({ host, isMember }) => host.name === name && (isMember || host.address === address),
+    );
+    if (hostRecords.length === 0) continue;
     io.err(t`${name} (${address}) was reported stolen, or was missing after a theft.`);
     io.err(t`If you let it back in, whoever has it gets your SSH and sudo passwords, and can read and write all data.`);
     if (!(await confirmAction(io, t`Let ${name} back in?`))) {
@@ -23,14 +28,14 @@ export async function offerReadmission(io: CommandIo, profile: Profile, referenc
       io.err(`  etcd-wizard member remove ${quote(reference)} ${name}`);
       continue;
     }
-    await deleteFiles(own);
+    await deleteFiles(hostRecords);
     const state = new ClusterState(io.paths.state, profile.name);
     await state.saveWithheld((names) => names.filter((each) => each !== name));
     io.err(t`${name} gets logins and keys again.`);
   }
 }
 
-/** The usual fix would be to give the host new certificates, or to trust its old ones. */
+/** Replaces the automatic fix for a withheld host, which would give it new certificates or trust its old ones. */
 export function adviseOnWithheld(
   findings: readonly Finding[],
   withheld: readonly string[],

@@ -1,4 +1,7 @@
-/** Repairs a failing client with the planner of hand-built clusters. It logs in to members only if it needs them. */
+/**
+ * Repairs a failing client: its files, its settings and its restart. It runs the same rounds as the repair of a cluster
+ * without a profile (`repair.ts`), and logs in to members only if it needs them.
+ */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -25,14 +28,16 @@ import { decideVerdict } from '../../doctor/verdict.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { formatLogin } from '../../hosts/service-commands.ts';
 import type { Transport } from '../../hosts/transport.ts';
+import { getUrlHost } from './addresses.ts';
 import { type ClientInspection, type ClientTarget, inspectOver, withClientHost } from './client.ts';
 import { formatClientArguments, formatClientLogin } from './client-command.ts';
-import { getUrlHost, type InspectOptions } from './inspect.ts';
+import type { InspectOptions } from './inspect.ts';
 import { describeKeyOwner, describeLeftEdits, dropLeftFixes, listLeftFixes } from './left-edits.ts';
 import { repeatCommand } from './next.ts';
 import type { EndpointOptions } from './options.ts';
 import { findOtherLogins } from './other-members.ts';
-import { type ClientUnderRepair, type RepairJob, type RepairResult, repairEndpoints } from './repair.ts';
+import { repairEndpoints } from './repair.ts';
+import type { ClientUnderRepair, RepairJob, RepairResult } from './repair-job.ts';
 import { explainNoRepair } from './repair-notes.ts';
 
 export interface ClientRepairResult extends Pick<RepairResult, 'outcome' | 'notes' | 'undoId'> {
@@ -65,27 +70,29 @@ export function repairClient(
     const before = await client.inspect();
     await job.onDiagnosis?.(before);
     const fixes = await client.findFixes();
-    if (fixes === undefined) return { outcome: 'nothing', notes: [], undoId: undefined, ...judge(before, before) };
+    if (fixes === undefined)
+      return { outcome: 'nothing', notes: [], undoId: undefined, ...evaluateOutcome(before, before) };
 
-    const start = describeStart(target, given, fixes);
+    const start = toRepairOptions(target, given, fixes);
     const { onDiagnosis: _, ...hooks } = job;
     const members = await findMembers(fixes, start, { transport, target, job });
     let result = await repairEndpoints(io, members.given, options, hooks, client);
-    const others = fixes.memberFaults.length > 0 ? findOtherLogins(result.before, result.given) : undefined;
-    if (others !== undefined && result.outcome === 'nothing') {
-      const all = { ...result.given, ssh: [...result.given.ssh, ...others.logins] };
-      if (await job.confirm?.([t`The fault is on a member.`], t`Log in to ${others.label} too?`))
-        result = await repairEndpoints(io, all, options, hooks, client);
-      else members.hint = offerLogins(all);
+    const otherLogins = fixes.memberFaults.length > 0 ? findOtherLogins(result.before, result.given) : undefined;
+    if (otherLogins !== undefined && result.outcome === 'nothing') {
+      const withOtherLogins = { ...result.given, ssh: [...result.given.ssh, ...otherLogins.logins] };
+      if (await job.confirm?.([t`The fault is on a member.`], t`Log in to ${otherLogins.label} too?`))
+        result = await repairEndpoints(io, withOtherLogins, options, hooks, client);
+      else members.hint = offerLogins(withOtherLogins);
     }
     const { outcome, undoId } = result;
     const hasRun = outcome === 'repaired' || outcome === 'failed';
     const wasRestarted =
       outcome === 'repaired' && result.given.restart === true && chooseLoading(fixes.test) !== undefined;
     const after = hasRun ? await client.waitForProgram(wasRestarted) : before;
-    const end = judge(before, after);
+    const end = evaluateOutcome(before, after);
     const hint = end.isResolved || outcome === 'declined' ? [] : members.hint;
-    // With the members' logins, the question that the other notes end with may not come up.
+    // If nothing has run, the hint comes first: with the members' logins, the question in the other notes may not come
+    // up.
     const notes = [
       ...(hasRun ? [...result.notes, ...hint] : [...hint, ...result.notes]),
       ...(hasRun ? describeEnd(before, after) : []),
@@ -98,16 +105,17 @@ export function repairClient(
   });
 }
 
-export function describeStart(target: ClientTarget, given: EndpointOptions, { test }: ClientFixes): EndpointOptions {
+/** Builds the options with which `repairEndpoints` starts from this client. */
+export function toRepairOptions(target: ClientTarget, given: EndpointOptions, { test }: ClientFixes): EndpointOptions {
   const clientUrls = test.config.endpoints.map(({ url }) => url);
   return { ...given, endpoints: '', isGuided: true, clientArguments: formatClientArguments(target), clientUrls };
 }
 
-function judge(before: ClientInspection, after: ClientInspection) {
+function evaluateOutcome(before: ClientInspection, after: ClientInspection) {
   const { state = 'unused' } = after.tests[0]?.service ?? {};
   const isMissing = before !== after && isDisconnected(after) && state !== 'unused';
-  const isUnloaded = before !== after && after.diagnosis.client?.unitReload !== undefined;
-  return { before, after, isResolved: decideVerdict(after).result !== 'fails' && !isMissing && !isUnloaded };
+  const needsUnitReload = before !== after && after.diagnosis.client?.unitReload !== undefined;
+  return { before, after, isResolved: decideVerdict(after).result !== 'fails' && !isMissing && !needsUnitReload };
 }
 
 function isDisconnected({ tests: [test], diagnosis: { client } }: ClientInspection): boolean {
@@ -117,17 +125,17 @@ function isDisconnected({ tests: [test], diagnosis: { client } }: ClientInspecti
 
 const isStaticPod = (file = ''): boolean => file.includes('/manifests/');
 
-/** The program loads new files without a restart, and it either runs or something starts it again. */
+/** Whether the program loads new files without a restart, and either runs or is started again by something. */
 function connectsByItself({ tests: [test], diagnosis: { client } }: ClientInspection): boolean {
   if (test?.config.program.reload !== 'automatic') return false;
   return client?.process !== 'stopped' || test.service !== undefined || isStaticPod(test.file);
 }
 
-/** A repaired member's JSON gateway waits before it connects again, and answers with errors meanwhile. */
-const isUndecided = ({ diagnosis: { findings } }: ClientInspection): boolean =>
+/** Whether only guesses are left. A repaired member's JSON gateway causes those while it waits to reconnect. */
+const hasOnlyGuesses = ({ diagnosis: { findings } }: ClientInspection): boolean =>
   findings.length > 0 && findings.every(({ certainty }) => certainty === 'possible');
 
-/** Says how far the result was seen. */
+/** Tells the user what the doctor saw of the program after the repair, and what is left to do. */
 function describeEnd(before: ClientInspection, after: ClientInspection): ReportSection[] {
   const [test] = after.tests;
   const { findings, client } = after.diagnosis;
@@ -176,6 +184,7 @@ function describeStopped(test: ClientTest): ReportSection[] {
   ];
 }
 
+/** The failing client during a repair. It keeps the latest test, and repeats it after steps have run. */
 export class TestedClient implements ClientUnderRepair {
   readonly transport: Transport;
   readonly login: string;
@@ -187,6 +196,7 @@ export class TestedClient implements ClientUnderRepair {
   readonly #signal: AbortSignal;
   #latest: ClientInspection | undefined;
   #fixes: Promise<ClientFixes | undefined> | undefined;
+  /** Steps of the repair have run. */
   #isUsed = false;
 
   constructor(io: CommandIo, transport: Transport, target: ClientTarget, options: InspectOptions) {
@@ -237,11 +247,12 @@ export class TestedClient implements ClientUnderRepair {
     return { name, host: label, facts: { privilege, isThisComputer: true } };
   }
 
+  /** Repeats the test until the program has connected and no guesses are left, or the time is up. */
   async waitForProgram(wasRestarted: boolean): Promise<ClientInspection> {
     const end = Date.now() + CONNECT_WAIT_MS;
     let latest = this.#latest ?? (await this.inspect());
-    const isComing = wasRestarted || connectsByItself(latest);
-    while (((isComing && isDisconnected(latest)) || isUndecided(latest)) && Date.now() < end) {
+    const expectsConnection = wasRestarted || connectsByItself(latest);
+    while (((expectsConnection && isDisconnected(latest)) || hasOnlyGuesses(latest)) && Date.now() < end) {
       await pause(POLL_MS, this.#signal);
       latest = await this.inspect();
     }
@@ -249,6 +260,7 @@ export class TestedClient implements ClientUnderRepair {
   }
 }
 
+/** The fixes for a client whose settings work, and that only has to be restarted. */
 export const requireRestart = (test: ClientTest): ClientFixes => ({
   test,
   fixes: [],
@@ -257,7 +269,10 @@ export const requireRestart = (test: ClientTest): ClientFixes => ({
   isStale: true,
 });
 
-/** With that list, the client may prove who it is, and the user need not be asked. */
+/**
+ * Whether the members' list of revoked certificates could prove the client's identity, which saves a question to the
+ * user.
+ */
 const needsRevocations = ({ fixes }: ClientFixes): boolean =>
   fixes.some(({ test, probe, needs }) => {
     const { certificate } = test.files;
@@ -265,7 +280,10 @@ const needsRevocations = ({ fixes }: ClientFixes): boolean =>
     return isAcceptable(certificate, probe) && holdsKey(test);
   });
 
-/** The members have the CA's certificate, often its key, and the list of revoked certificates. */
+/**
+ * Whether the repair needs logins to the members. They have the CA's certificate, often its key, and the revocation
+ * list.
+ */
 function needsMembers(all: ClientFixes, { caKey = [] }: EndpointOptions): boolean {
   const { test, fixes, memberFaults } = all;
   if (test.cluster !== undefined) return false;
@@ -286,28 +304,33 @@ interface MemberSearch {
   job: Pick<RepairJob, 'confirm'>;
 }
 
-/** No host is contacted without the user's consent, except the client's own. @returns `hint`: how to add the others later */
+/**
+ * Adds the members that the repair needs to the options. Any host but the client's own needs the user's consent.
+ * @returns in `hint`, how to add the logins later if the user has not agreed
+ */
 async function findMembers(fixes: ClientFixes, given: EndpointOptions, { transport, target, job }: MemberSearch) {
-  const none: ReportSection[] = [];
+  const noHint: ReportSection[] = [];
   const urls = fixes.test.probes.filter(({ port }) => port.stage !== 'dns').map(({ endpoint }) => endpoint.url);
   const hosts = unique(urls.map(getUrlHost)).slice(0, MAX_LOGINS);
   const login = formatClientLogin(target);
-  const isOwn = (host: string) =>
+  const isClientHost = (host: string) =>
     LOOPBACK.test(host) || host === transport.login?.address || fixes.test.config.containerAddresses?.has(host);
   const isNeeded = needsMembers(fixes, given);
-  if (given.ssh.length > 0) return { given, hint: none };
-  if (hosts.some(isOwn)) {
+  if (given.ssh.length > 0) return { given, hint: noHint };
+  if (hosts.some(isClientHost)) {
     // This computer's members need no login.
-    const own =
-      login === undefined ? { endpoints: urls.filter((url) => isOwn(getUrlHost(url))).join(',') } : { ssh: [login] };
-    const issues = login !== undefined && fixes.fixes.some(({ needs }) => needs.certificate);
-    return { given: isNeeded || issues ? { ...given, ...own } : given, hint: none };
+    const clientHostOptions =
+      login === undefined
+        ? { endpoints: urls.filter((url) => isClientHost(getUrlHost(url))).join(',') }
+        : { ssh: [login] };
+    const issuesCertificate = login !== undefined && fixes.fixes.some(({ needs }) => needs.certificate);
+    return { given: isNeeded || issuesCertificate ? { ...given, ...clientHostOptions } : given, hint: noHint };
   }
-  if (!isNeeded || hosts.length === 0) return { given, hint: none };
+  if (!isNeeded || hosts.length === 0) return { given, hint: noHint };
   const { user = /^(.+)@/.exec(login ? transport.label : '')?.[1], port } = transport.login?.ssh ?? {};
-  const all = { ...given, ssh: hosts.map((address) => formatLogin({ address, ssh: { user, port } })) };
-  const isAgreed = await job.confirm?.([explainLogins(fixes)], t`Log in to ${formatList(all.ssh)}?`);
-  return isAgreed ? { given: all, hint: none } : { given, hint: offerLogins(all) };
+  const withMemberLogins = { ...given, ssh: hosts.map((address) => formatLogin({ address, ssh: { user, port } })) };
+  const isAgreed = await job.confirm?.([explainLogins(fixes)], t`Log in to ${formatList(withMemberLogins.ssh)}?`);
+  return isAgreed ? { given: withMemberLogins, hint: noHint } : { given, hint: offerLogins(withMemberLogins) };
 }
 
 function explainLogins(fixes: ClientFixes): string {

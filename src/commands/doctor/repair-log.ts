@@ -1,4 +1,7 @@
-/** The records of repairs in the state folder. Each is saved before the step that it describes. */
+/**
+ * Records each repair in the state folder, so that `doctor --undo` can take it back. The record is saved before each
+ * step, which keeps an interrupted repair undoable.
+ */
 
 import { join, resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
@@ -75,11 +78,15 @@ export class RepairLog {
     return this.#record?.id;
   }
 
-  /** Each round needs its own backup folder, whose name has the time in seconds. A round can be shorter. */
+  /**
+   * Sets the time that names this round's backup folder. The name has whole seconds, so it advances even after a
+   * shorter round.
+   */
   withNewStamp(evidence: RepairEvidence, plannedAt = evidence.at): RepairEvidence {
     return { ...evidence, stampedAt: Math.max(plannedAt, this.#stampedAt + 1000) };
   }
 
+  /** Records how to undo the step that is about to run. */
   async beforeStep(
     { undo = [], files = [], isOfProgram }: Step,
     repair: Repair,
@@ -91,21 +98,7 @@ export class RepairLog {
     this.#stampedAt = evidence.stampedAt ?? evidence.at;
     this.#record ??= startRecord(repair, this.#describeTarget(repair, given));
     const record = this.#record;
-    if (repair.program !== undefined) {
-      const { title, restart } = repair.program;
-      const scripts = [
-        ...(isOfProgram ? undo.flatMap((each) => each.scripts) : []),
-        ...(record.program?.scripts ?? []),
-      ];
-      const { name, test } = evidence.failing?.test.service ?? {};
-      const service = name === undefined ? undefined : { name, test };
-      record.program = { ...record.program, title, ssh: this.#clientLogin, scripts, restart, service };
-    }
-    if (isOfProgram && record.program !== undefined) {
-      const { issued, installed } = listGrants(repair);
-      record.program.issued = [...(record.program.issued ?? []), ...issued];
-      record.program.installed ??= installed;
-    }
+    this.#recordProgram(record, { undo, isOfProgram }, repair);
     record.newKeys = unique([...(record.newKeys ?? []), ...listNewKeys(repair)]);
     for (const each of isOfProgram ? [] : undo) {
       const stage = { ...each, id: `${stamp} ${each.id}`, login: findMember(evidence, each.host)?.host ?? '' };
@@ -115,7 +108,7 @@ export class RepairLog {
     await saveRecord(this.#io, record);
   }
 
-  /** Call it only if the step has succeeded. */
+  /** Records that the step has succeeded, with the hashes of the local files that it wrote. */
   async afterStep({ undo = [], files = [], isOfProgram }: Step): Promise<void> {
     const record = this.#record;
     if (record === undefined || undo.length + files.length === 0) return;
@@ -125,6 +118,28 @@ export class RepairLog {
       record.finished = { ...record.finished, [login]: unique([...scripts, ...(record.finished?.[login] ?? [])]) };
     }
     await saveRecord(this.#io, record);
+  }
+
+  /** Records the client program of this repair. Only its own steps add undo scripts and certificates. */
+  #recordProgram(
+    record: RepairRecord,
+    { undo = [], isOfProgram }: Pick<Step, 'undo' | 'isOfProgram'>,
+    repair: Repair,
+  ): void {
+    const evidence: RepairEvidence = repair.cluster.evidence;
+    if (repair.program !== undefined) {
+      const { title, restart } = repair.program;
+      const newScripts = isOfProgram ? undo.flatMap((each) => each.scripts) : [];
+      const scripts = [...newScripts, ...(record.program?.scripts ?? [])];
+      const { name, test } = evidence.failing?.test.service ?? {};
+      const service = name === undefined ? undefined : { name, test };
+      record.program = { ...record.program, title, ssh: this.#clientLogin, scripts, restart, service };
+    }
+    if (isOfProgram && record.program !== undefined) {
+      const { issued, installed } = listGrants(repair);
+      record.program.issued = [...(record.program.issued ?? []), ...issued];
+      record.program.installed ??= installed;
+    }
   }
 
   #describeTarget({ cluster }: Repair, { endpoints, ssh, isGuided = false }: EndpointOptions): RepairRecord['target'] {

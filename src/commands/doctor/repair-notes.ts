@@ -1,4 +1,7 @@
-/** What the user is told after a repair. */
+/**
+ * The notes that follow a repair of a cluster without a profile: why it could not run, and what the user still has to
+ * do.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { formatList, formatSome } from '../../base/format.ts';
@@ -29,7 +32,7 @@ export function explainNoRepair({ findings }: Diagnosis): string {
   return [t`No automatic fix is available.`, reason ?? []].flat().join(' ');
 }
 
-/** For files of this computer that only the user can say may be replaced. */
+/** Offers `--replace` for files on this computer that may belong to another cluster. */
 export function explainOtherCluster({ findings }: Diagnosis, given: EndpointOptions): ReportSection[] {
   const paths = unique(findings.flatMap(({ fix }) => fix.replaces ?? []));
   if (paths.length === 0 || given.isGuided) return [];
@@ -54,7 +57,7 @@ export function explainMissingKey({ missingKeys }: Repair, given: EndpointOption
   ];
 }
 
-/** For a question that was declined, or that there was no user to answer. */
+/** Explains how to agree to a client's new identity, after the question was declined or there was no user to ask. */
 export const explainIdentity = ({ facts, path }: IdentityQuestion, given: EndpointOptions): ReportSection[] => [
   head('warn', t`The client was not repaired, because that needs your consent.`),
   ...facts.map((each) => text(each)),
@@ -62,7 +65,7 @@ export const explainIdentity = ({ facts, path }: IdentityQuestion, given: Endpoi
   command(repeatCommand({ ...given, replace: [...(given.replace ?? []), path], fix: true })),
 ];
 
-/** Why the failing client needs more than this repair. */
+/** Says what the failing client needs beyond this repair. */
 export function describeLeftOver(repair: Repair, given: EndpointOptions): ReportSection[] {
   const { program, cluster } = repair;
   const { failing }: RepairEvidence = cluster.evidence;
@@ -105,31 +108,32 @@ const toItem = (note: string): ReportSection => ({ ...quoted(cleanLine(note)), i
 const CONTROL_PLANE = 'pkill -x "kube-apiserver|kube-controller|kube-scheduler"';
 const COPY_KUBECONFIG = 'install -o "$(id -u)" -m 600 -b /etc/kubernetes/admin.conf ~/.kube/config';
 
+/** What kubeadm needs after its certificates were renewed or its manifests were edited. */
 function describeKubeadm({ changes, program }: Repair): ReportSection[] {
   const notes = changes.flatMap(({ member, renewed }) => {
     const { name, login, facts } = member;
     if (!renewed.includes('/etc/kubernetes/admin.conf') || facts === undefined) return [];
-    const run = (words: string) => {
+    const formatAsRoot = (words: string) => {
       const commands = toRootCommands(facts, [words]);
       return command(login ? formatOnHost(login, commands, facts) : commands.join(''));
     };
     return [
       toItem(t`On ${name}, restart kube-apiserver, kube-controller-manager and kube-scheduler.`),
-      run(CONTROL_PLANE),
+      formatAsRoot(CONTROL_PLANE),
       toItem(t`~/.kube/config has expired too, if it is a copy of admin.conf. To copy it again:`),
-      run(COPY_KUBECONFIG),
+      formatAsRoot(COPY_KUBECONFIG),
       toItem(t`kubeadm does not renew the kubelet’s certificate. If the node stays NotReady, check that one.`),
     ];
   });
-  const edited = [
+  const editedHosts = [
     ...changes.filter(editsManifest).map(({ member }) => member.name),
     ...(program?.edits.some(({ path }) => path.startsWith(MANIFESTS)) ? [program.member.name] : []),
   ];
-  if (edited.length === 0) return notes;
+  if (editedHosts.length === 0) return notes;
   return [
     ...notes,
     toItem(
-      t`"kubeadm upgrade" overwrites the manifest that was edited on ${formatList(unique(edited))}. Make the same change here:`,
+      t`"kubeadm upgrade" overwrites the manifest that was edited on ${formatList(unique(editedHosts))}. Make the same change here:`,
     ),
     command('kubectl -n kube-system edit configmap kubeadm-config'),
   ];
@@ -149,12 +153,14 @@ const describeSparedFiles = ({ member: { name }, installations }: MemberChange):
       : t`On ${name}, ${spares} was left as it is. Clients of etcd that use it need ${path} instead.`,
   );
 
-/** A copy on this computer is the easiest to pass on. */
+/** Names the place of the new CA file. A copy on this computer is preferred, because it is the easiest to pass on. */
 function locateCaFile(changes: readonly MemberChange[]): string {
-  const own = changes.find(({ member }) => member.name === CLIENT)?.installations.find(({ issuance }) => !issuance);
+  const localCopy = changes
+    .find(({ member }) => member.name === CLIENT)
+    ?.installations.find(({ issuance }) => !issuance);
   const [first] = changes;
   const file = first?.files['client-ca'] ?? first?.files['peer-ca'];
-  return own?.target.path ?? `${first?.member.name}:${file?.path}`;
+  return localCopy?.target.path ?? `${first?.member.name}:${file?.path}`;
 }
 
 function describeRestart({ member }: MemberChange, installations: readonly Installation[]): string[] {
@@ -170,13 +176,13 @@ function describeRestart({ member }: MemberChange, installations: readonly Insta
     unique(users.filter((each) => each.kind === kind).map((each) => each.name));
   const [processes, configs] = [listNames('process'), listNames('file')];
   const hasClientFile = installations.some(({ isOfClient }) => isOfClient);
-  const others = configs.filter((path) => !/etcd[^/]*$/.test(path));
+  const otherConfigs = configs.filter((path) => !/etcd[^/]*$/.test(path));
   return [
     ...(processes.length > 0 ? [t`On ${name}, restart ${formatSome(processes, MAX_NAMED)}, to load ${files}.`] : []),
-    ...(others.length > 0
-      ? [t`On ${name}, restart the programs that are configured in ${formatSome(others, MAX_NAMED)}.`]
+    ...(otherConfigs.length > 0
+      ? [t`On ${name}, restart the programs that are configured in ${formatSome(otherConfigs, MAX_NAMED)}.`]
       : []),
-    ...(processes.length + others.length === 0 && hasClientFile
+    ...(processes.length + otherConfigs.length === 0 && hasClientFile
       ? [t`On ${name}, no program was found that uses ${files}. Copies elsewhere need replacing, too.`]
       : []),
   ];

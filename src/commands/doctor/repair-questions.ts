@@ -1,4 +1,7 @@
-/** The questions before a repair replaces files that may not be this cluster's alone, or gives a client an identity. `--replace` answers them. */
+/**
+ * The questions that a repair asks before its plan: whether it may replace files that may not be this cluster's alone,
+ * or give a client an identity. `--replace` answers them in advance.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { formatList } from '../../base/format.ts';
@@ -14,12 +17,14 @@ interface Question {
   paths: string[];
 }
 
-/** Each unused certificate may be another person's, so it gets a question of its own. */
+/**
+ * Builds one question for each kind of consent. An unused certificate may be another person's, so each gets its own.
+ */
 export const listQuestions = (consents: readonly HostConsent[]): Question[] =>
   [...groupBy(consents, ({ kind, path }) => (kind === 'unused' ? path : kind)).values()].map((group) => {
     const paths = unique(group.map(({ path }) => path));
-    const asked = group[0]?.asked;
-    if (asked !== undefined) return { ...asked, paths };
+    const identityQuestion = group[0]?.asked;
+    if (identityQuestion !== undefined) return { ...identityQuestion, paths };
     const files = cleanLine(formatList(paths));
     const question = group[0]?.kind === 'unused' ? t`Reissue ${files}?` : t`Replace ${files}?`;
     return { facts: listFacts(group, files).map(cleanLine), question, paths };
@@ -43,7 +48,7 @@ function listFacts(group: readonly HostConsent[], files: string): string[] {
   ];
 }
 
-/** Before a new CA, if the cluster's size is not known. `--all-members` answers it. */
+/** The question before a move to a new CA, if the cluster's size is not known. `--all-members` answers it. */
 export const describeSizeQuestion = ({ members }: Evidence): Omit<Question, 'paths'> => ({
   facts: [
     t`The member list could not be read, and a new CA would cut off any member that is left out.`,

@@ -51,8 +51,8 @@ export async function runRepair(repair: Repair, context: RunContext): Promise<Ru
   const runner = new RepairRunner(repair, { transports, askPassphrase, signal });
   await runner.unlockKeys();
 
-  const remarks: ReportSection[] = [];
-  // The last diagnosis takes the place of a check that the user would have to make.
+  const stepNotes: ReportSection[] = [];
+  // Steps without tasks are the user's: a manual start, or a check that the diagnosis after the repair replaces.
   const steps = repair.steps.filter(({ tasks }) => tasks.length > 0);
   for (const [index, step] of steps.entries()) {
     await log.beforeStep(step, repair, given);
@@ -67,13 +67,13 @@ export async function runRepair(repair: Repair, context: RunContext): Promise<Ru
     if (step.snapshot !== undefined) {
       onStep({ ...event, state: status === 0 ? 'done' : 'skipped' });
       const saved = t`A snapshot from before the repair is in ${event.host}:${step.snapshot}.`;
-      remarks.push(
+      stepNotes.push(
         ...(status === 0 ? [text(saved)] : [text(t`No snapshot was saved.`), ...output.slice(-1).map(quoted)]),
       );
       continue;
     }
     const isUnconfirmed = step.isOfProgram === true && status === UNCONFIRMED;
-    if (isUnconfirmed) remarks.push(...output.slice(-1).map((line) => text(line)));
+    if (isUnconfirmed) stepNotes.push(...output.slice(-1).map((line) => text(line)));
     const isDone = status === 0 || isUnconfirmed;
     onStep({ ...event, state: isDone ? 'done' : 'failed' });
     if (status === OUTDATED)
@@ -85,14 +85,14 @@ export async function runRepair(repair: Repair, context: RunContext): Promise<Ru
       const failure = head('bad', t`Step ${index + 1} failed, and the repair stopped there.`);
       return {
         outcome: 'failed',
-        notes: [failure, ...output.map(quoted), ...remarks],
+        notes: [failure, ...output.map(quoted), ...stepNotes],
         wouldFailAgain: !isDisconnected,
       };
     }
     await log.afterStep(step);
   }
-  const unknown = describeUncompared(runner.listUncompared());
-  return { outcome: 'repaired', notes: [...describeClients(repair, inspection), ...unknown, ...remarks] };
+  const uncomparedNotes = describeUncompared(runner.listUncompared());
+  return { outcome: 'repaired', notes: [...describeClients(repair, inspection), ...uncomparedNotes, ...stepNotes] };
 }
 
 export const describeManualStarts = ({ steps }: Repair): ReportSection[] =>
@@ -101,7 +101,7 @@ export const describeManualStarts = ({ steps }: Repair): ReportSection[] =>
     return manualStart.command === undefined ? [text(words)] : [text(words), command(manualStart.command)];
   });
 
-/** A client that has its new files gets a finding for the missing login, but a short report has no room for the commands. */
+/** Lists the commands that create the etcd user which the client still lacks. The short report has no room for them. */
 export function describeLeftLogin({ cluster, program }: Repair): ReportSection[] {
   const login = findLoginSteps(cluster.evidence);
   if (login === undefined) return [];

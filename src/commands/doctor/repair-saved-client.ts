@@ -16,7 +16,7 @@ export interface SavedRepairRequest extends Pick<InstallRequest, 'test' | 'confi
   given: EndpointOptions;
   options: InspectOptions;
   job: ClientRepairJob & Pick<DoctorJob, 'choose'>;
-  /** For piped answers, which expect a question for each part and no edit of the settings. */
+  /** Set for scripts that pipe their answers. They expect a question for each part, and no edit of the settings. */
   confirmEach?: DoctorJob['confirm'] | undefined;
 }
 
@@ -66,28 +66,29 @@ async function installWithConsent(
   job: ClientRepairJob,
 ): Promise<boolean> {
   const step = { ...installation.step, index: 0, count: 1 + laterSteps };
-  const show = (shown: Plan) =>
+  const askToAccept = (shown: Plan) =>
     job.acceptPlan(
       shown,
       shown.actions.map(({ title }) => title),
     );
   let isAccepted = false;
-  const accept = async (whole: Plan) => {
-    isAccepted = await show(whole);
+  const accept = async (wholePlan: Plan) => {
+    isAccepted = await askToAccept(wholePlan);
     if (isAccepted) job.onStep({ ...step, state: 'running' });
     return isAccepted;
   };
-  // The run that adds a client to the profile has the first part of the plan.
+  // For a new client, the plan is shown later: the run that adds it to the profile contributes the first part.
   if (!installation.addsClient && !(await accept(plan))) return false;
   const isInstalled = await installation.install({
-    confirmPlan: (adding) => (isAccepted ? show(adding) : accept(joinPlans(adding, dropRestartNote(plan)))),
+    confirmPlan: (planForNewClient) =>
+      isAccepted ? askToAccept(planForNewClient) : accept(joinPlans(planForNewClient, dropRestartNote(plan))),
     confirm: async () => isAccepted || accept(plan),
   });
   if (isInstalled) job.onStep({ ...step, state: 'done' });
   return isInstalled;
 }
 
-/** Only the plan that adds a client knows whether a member is restarted. */
+/** Drops the note that no member restarts, because only the plan that adds the client knows that. */
 const dropRestartNote = (plan: Plan): Plan => ({
   ...plan,
   findings: plan.findings.filter(({ id }) => id !== 'no-restart'),
@@ -109,7 +110,8 @@ const listChanges = ({ actions, losses = [] }: Plan): string[] => [
   ...losses.map(({ what }) => what),
 ];
 
+/** Whether the user has already seen every action and loss of the `next` plan. */
 function includesPlan(accepted: Plan, next: Plan): boolean {
-  const known = listChanges(accepted);
-  return listChanges(next).every((change) => known.includes(change));
+  const acceptedChanges = listChanges(accepted);
+  return listChanges(next).every((change) => acceptedChanges.includes(change));
 }

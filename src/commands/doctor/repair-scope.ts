@@ -1,4 +1,4 @@
-/** What a repair works on, and when it must not run. */
+/** Decides what each round of `repair.ts` works on, and when it must not run. */
 
 import { t } from '../../base/language.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
@@ -9,7 +9,10 @@ import type { Repair } from '../../doctor/repair/plan/repair.ts';
 import type { EndpointsInspection } from './inspect.ts';
 import type { EndpointOptions } from './options.ts';
 
-/** A host has one name in the steps, also if the client runs on a member's. */
+/**
+ * Adds the failing client to the evidence. On a member's host it takes that member's name, so that steps use one name
+ * for each host.
+ */
 export function addFailingClient(evidence: Evidence, failing: FailingClient | undefined): RepairEvidence {
   if (failing === undefined) return evidence;
   const member = evidence.members.find(({ host }) => host !== undefined && host === failing.host.host);
@@ -20,21 +23,27 @@ export function addFailingClient(evidence: Evidence, failing: FailingClient | un
 export function chooseWork(inspection: EndpointsInspection, given: EndpointOptions): RepairEvidence | undefined {
   const { diagnosis } = inspection;
   const evidence: RepairEvidence = inspection.evidence;
-  const isOwn = diagnosis.ownCluster !== undefined;
-  if (given.clientArguments === undefined)
-    return !isOwn && (canRepair(diagnosis) || warnOfExpiredClients(evidence).length > 0) ? evidence : undefined;
+  const isBuiltByWizard = diagnosis.ownCluster !== undefined;
+  if (given.clientArguments === undefined) {
+    if (isBuiltByWizard) return undefined;
+    const hasWork = canRepair(diagnosis) || warnOfExpiredClients(evidence).length > 0;
+    return hasWork ? evidence : undefined;
+  }
   if (evidence.failing === undefined) return undefined;
   // A replay would undo changes to the members of a cluster that etcd-wizard built.
-  const memberFaults = isOwn ? [] : evidence.failing.memberFaults;
+  const memberFaults = isBuiltByWizard ? [] : evidence.failing.memberFaults;
   return { ...evidence, failing: { ...evidence.failing, memberFaults, mayRestart: given.restart } };
 }
 
-/** Names each fault without its plan, whose new files have other names in every round. */
+/**
+ * Lists a key for each fault that a plan would repair, to detect a round that did not help. The keys leave out the
+ * plan, whose new files have other names in every round.
+ */
 export function listFaults({ diagnosis, evidence }: EndpointsInspection): string[] {
   const { fixes = [], memberFaults = [] } = (evidence as RepairEvidence).failing ?? {};
-  const planned = diagnosis.findings.filter(({ fix }) => (fix.steps ?? fix.partOf) !== undefined);
+  const plannedFindings = diagnosis.findings.filter(({ fix }) => (fix.steps ?? fix.partOf) !== undefined);
   return [
-    ...planned.flatMap(({ id, hosts }) => (hosts.length > 0 ? hosts.map((host) => `${id} ${host}`) : id)),
+    ...plannedFindings.flatMap(({ id, hosts }) => (hosts.length > 0 ? hosts.map((host) => `${id} ${host}`) : id)),
     ...fixes.map(({ id, test, change, opened, probe }) =>
       [id, test.account.name, Object.keys(change), opened, probe?.endpoint.url].join(' '),
     ),
@@ -42,7 +51,10 @@ export function listFaults({ diagnosis, evidence }: EndpointsInspection): string
   ];
 }
 
-/** @param tried the plans, by their words, that would end the same way again */
+/**
+ * Replaces the steps of the findings with a note if their plan was just tried.
+ * @param tried the plans that would end the same way again, each as its joined `words`
+ */
 export function dropTriedSteps(inspection: EndpointsInspection, tried: ReadonlySet<string>): EndpointsInspection {
   const { diagnosis } = inspection;
   const isTried = diagnosis.findings.some(({ fix }) => fix.steps !== undefined && tried.has(fix.words.join()));
@@ -58,9 +70,12 @@ export function dropTriedSteps(inspection: EndpointsInspection, tried: ReadonlyS
 
 /** @throws NoStepsError if a member would be restarted before the previous one is known to be back */
 export function assertVerifiable({ steps }: Repair): void {
-  const unchecked = steps.findIndex(({ tasks }) => tasks.length === 0);
-  if (unchecked >= 0 && steps.slice(unchecked).some(({ restarts }) => restarts))
+  const firstManualCheck = steps.findIndex(({ tasks }) => tasks.length === 0);
+  if (firstManualCheck >= 0 && steps.slice(firstManualCheck).some(({ restarts }) => restarts))
     throw new NoStepsError(
       t`The members’ health cannot be checked between restarts. Install curl or etcdctl on their hosts, or pass --cacert, --cert and --key.`,
     );
 }
+
+export const hasOnlyManualSteps = ({ steps }: Repair): boolean =>
+  steps.every(({ manualStart }) => manualStart !== undefined);

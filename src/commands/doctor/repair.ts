@@ -1,4 +1,9 @@
-/** Repairs a cluster without a profile: inspects, settles the CA, asks, runs the steps, and inspects again over the same connections. */
+/**
+ * Repairs a cluster without a profile, or a client, in rounds. Each round plans, asks for what is missing, runs the
+ * steps, and inspects again over the same connections.
+ * Guard: a round that leaves all its faults in place is the last one. Every repair of members or of a client passes
+ * here.
+ */
 
 import { existsSync } from 'node:fs';
 import { cleanLine } from '../../base/clean.ts';
@@ -6,7 +11,6 @@ import { t } from '../../base/language.ts';
 import { searchFolder } from '../../doctor/gather/namesakes.ts';
 import { UnknownSizeError } from '../../doctor/repair/plan/ca-move.ts';
 import { NoStepsError } from '../../doctor/repair/plan/change.ts';
-import type { FailingClient } from '../../doctor/repair/plan/failing.ts';
 import { describeLostFiles, MissingFilesError } from '../../doctor/repair/plan/misplaced.ts';
 import { describeRestartQuestion } from '../../doctor/repair/plan/program-restart.ts';
 import { type HostConsent, listOpenConsents, planRepair, type Repair } from '../../doctor/repair/plan/repair.ts';
@@ -14,10 +18,9 @@ import { toPlan } from '../../doctor/repair/plan/to-plan.ts';
 import { type ReportSection, text } from '../../doctor/report/sections.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Transport } from '../../hosts/transport.ts';
-import type { Plan } from '../../plan/types.ts';
 import { expandHome } from '../../state/paths.ts';
-import { askForFolder, askForKey, type PathQuestions } from './ask-paths.ts';
-import { createNewCa, locateNewKey, mapTransports, withCaKeys } from './ca-keys.ts';
+import { askForFolder, askForKey } from './ask-paths.ts';
+import { createNewCa, locateNewKey, mapTransports, type NewCa, withCaKeys } from './ca-keys.ts';
 import { assertInspectable } from './failed-logins.ts';
 import { type IdleHosts, withIdleHosts } from './idle-hosts.ts';
 import {
@@ -29,47 +32,20 @@ import {
 } from './inspect.ts';
 import { type EndpointOptions, keepInstance } from './options.ts';
 import { withReplaceable } from './own-files.ts';
+import type { ClientUnderRepair, RepairJob, RepairResult } from './repair-job.ts';
 import { RepairLog } from './repair-log.ts';
 import { describeLeftOver, explainMissingKey, explainOtherCluster } from './repair-notes.ts';
 import { describeSizeQuestion, listQuestions } from './repair-questions.ts';
-import { describeLeftLogin, describeManualStarts, runRepair, type StepEvent } from './repair-run.ts';
-import { addFailingClient, assertVerifiable, chooseWork, dropTriedSteps, listFaults } from './repair-scope.ts';
+import { describeLeftLogin, describeManualStarts, runRepair } from './repair-run.ts';
+import {
+  addFailingClient,
+  assertVerifiable,
+  chooseWork,
+  dropTriedSteps,
+  hasOnlyManualSteps,
+  listFaults,
+} from './repair-scope.ts';
 import { dismissGuesses, waitUntilSettled } from './settle.ts';
-
-export interface RepairJob extends PathQuestions {
-  /** @param words the changes, a sentence for each */
-  acceptPlan(plan: Plan, words?: readonly string[]): Promise<boolean>;
-  /** Asks before a file is replaced that may not be this cluster's alone. Absent if there is no user to ask. */
-  confirm?(facts: readonly string[], question: string): Promise<boolean>;
-  onStep(event: StepEvent): void;
-  /** The time in the names of backups, if an earlier plan has shown them. Default: that of the inspection. */
-  plannedAt?: number;
-  /** Gets the first diagnosis, before any question. */
-  onDiagnosis?(inspection: EndpointsInspection): Promise<void>;
-}
-
-export interface RepairResult {
-  outcome: 'repaired' | 'declined' | 'nothing' | 'failed';
-  before: EndpointsInspection;
-  after: EndpointsInspection;
-  /** Why it failed or could not begin, and the programs to restart. */
-  notes: ReportSection[];
-  /** Absent if there is nothing to undo. */
-  undoId: string | undefined;
-  /** With the CA key and the files that the user has named meanwhile. */
-  given: EndpointOptions;
-}
-
-/** The client that a repair starts from. */
-export interface ClientUnderRepair {
-  transport: Transport;
-  /** '' is this computer. */
-  login: string;
-  /** @param isChanged steps have run since the last test @returns undefined if it works */
-  test(isChanged: boolean): Promise<FailingClient | undefined>;
-  /** Gets each plan whose notes the result may show. */
-  onPlan(repair: Repair): void;
-}
 
 /** One fault can hide another from the evidence: stopped members do not show which URLs they dial. */
 const MAX_ROUNDS = 3;
@@ -103,17 +79,24 @@ interface RepairHosts extends IdleHosts {
 /** `outdated`: the hosts changed after the diagnosis. */
 type RoundOutcome = RepairResult['outcome'] | 'outdated';
 
+interface Round {
+  inspection: EndpointsInspection;
+  transports: ReadonlyMap<string, Transport>;
+  faults: string[];
+  newCa: NewCa | undefined;
+}
+
 class RepairSession {
   readonly #io: CommandIo;
   readonly #hosts: RepairHosts;
   readonly #options: InspectOptions;
   readonly #job: RepairJob;
   readonly #notes: ReportSection[] = [];
-  /** A plan that comes again has not helped. */
+  /** The plans that have run, each as its joined `words`. A plan that comes up again has not helped. */
   readonly #tried = new Set<string>();
-  /** What each finished round has set out to repair. */
+  /** For each finished round, the faults that it set out to repair. */
   readonly #rounds: string[][] = [];
-  /** These have run to their end, or to a step that would fail again. */
+  /** The plans not to offer again: they ran to their end, or to a step that would fail again. */
   readonly #useless = new Set<string>();
   /** The files that the user was asked about, by their path or the question's text. */
   readonly #asked = new Set<string>();
@@ -157,8 +140,8 @@ class RepairSession {
     const review = async (now: EndpointsInspection) =>
       dismissGuesses(before.diagnosis, dropTriedSteps(now, this.#useless));
     const after = hasRun ? await this.#withKeys(gathered, review) : before;
-    const ofOtherCluster = explainOtherCluster(after.diagnosis, this.#given);
-    const notes = [...this.#notes, ...this.#starts, ...this.#leftOver, ...this.#login, ...ofOtherCluster];
+    const replaceNotes = explainOtherCluster(after.diagnosis, this.#given);
+    const notes = [...this.#notes, ...this.#starts, ...this.#leftOver, ...this.#login, ...replaceNotes];
     return { outcome, before, after, notes, undoId: this.#log.id, given: this.#given };
   }
 
@@ -178,16 +161,17 @@ class RepairSession {
     return newCa && expandHome(newCa, this.#io.environment.HOME || undefined);
   }
 
+  /** Runs `work` with a diagnosis that includes the CA keys which the user has named so far. */
   #withKeys<T>(
     gathered: GatheredEndpoints,
     work: (inspection: EndpointsInspection, transports: ReadonlyMap<string, Transport>) => Promise<T>,
-    more: readonly string[] = [],
+    extraKeys: readonly string[] = [],
   ): Promise<T> {
     const io = this.#io;
     const folder = this.#locateNewCa();
     // An interrupted run has already created it.
-    const created = folder && existsSync(locateNewKey(folder)) ? [locateNewKey(folder)] : [];
-    const names = [...(this.#given.caKey ?? []), ...more, ...created];
+    const createdKey = folder && existsSync(locateNewKey(folder)) ? [locateNewKey(folder)] : [];
+    const names = [...(this.#given.caKey ?? []), ...extraKeys, ...createdKey];
     const { signal } = this.#options;
     const request = {
       io,
@@ -208,7 +192,7 @@ class RepairSession {
       const result = await this.#withKeys(gathered, (inspection, transports) => this.#apply(inspection, transports));
       if (result === 'asked') continue;
       if (typeof result === 'string') return result;
-      // Files that turn up need no signature.
+      // A key or files are missing. The folder is asked for first, because files that turn up need no CA key.
       const completed = await this.#askForFolder(gathered);
       if (completed === undefined) return 'declined';
       if (completed !== gathered) {
@@ -248,52 +232,33 @@ class RepairSession {
     return given !== undefined;
   }
 
-  /** @returns the repair if it lacks a CA's key, or the error if it lacks files; `asked` if it has to be planned again with the user's answers */
+  /**
+   * Plans one round, and runs it if nothing is missing.
+   * @returns the plan if it lacks a CA's key, or the error if it lacks files; `asked` if it has to be planned again
+   * with the user's answers
+   */
   async #apply(
     inspection: EndpointsInspection,
     transports: ReadonlyMap<string, Transport>,
   ): Promise<RoundOutcome | Repair | MissingFilesError | 'asked'> {
     const { diagnosis } = inspection;
-    let evidence = chooseWork(inspection, this.#given);
-    if (evidence === undefined) return 'nothing';
-    evidence = this.#log.withNewStamp(evidence, this.#job.plannedAt);
+    const work = chooseWork(inspection, this.#given);
+    if (work === undefined) return 'nothing';
+    const evidence = this.#log.withNewStamp(work, this.#job.plannedAt);
     const faults = listFaults(inspection);
     const isStalled = this.#rounds.some((earlier) => earlier.every((fault) => faults.includes(fault)));
     if (!isStalled && (await this.#askForConsents(listOpenConsents(evidence, diagnosis.findings)))) return 'asked';
     try {
-      let repair = planRepair(evidence, diagnosis.findings);
-      // A plan without steps still says what is left to the user.
-      if (isStalled && repair.steps.some(({ manualStart }) => manualStart === undefined)) return this.#giveUp(repair);
-      const folder = this.#locateNewCa();
-      const needsNewCa = repair.missingKeys.length > 0 && folder && !existsSync(locateNewKey(folder));
-      const newCa = needsNewCa ? await createNewCa(folder, repair.cluster.now) : undefined;
-      if (newCa !== undefined) {
-        evidence = { ...evidence, caKeys: [...(evidence.caKeys ?? []), newCa.key] };
-        repair = planRepair(evidence, diagnosis.findings);
-      }
+      const firstPlan = planRepair(evidence, diagnosis.findings);
+      // A plan with only manual steps goes on, because it still says what is left to the user.
+      if (isStalled && !hasOnlyManualSteps(firstPlan)) return this.#giveUp(firstPlan);
+      const newCa = await this.#createCaIfLost(firstPlan);
+      const repair = newCa
+        ? planRepair({ ...evidence, caKeys: [...(evidence.caKeys ?? []), newCa.key] }, diagnosis.findings)
+        : firstPlan;
       if (repair.missingKeys.length > 0) return repair;
       if (await this.#askForRestart(repair)) return 'asked';
-      this.#leftOver = describeLeftOver(repair, this.#given);
-      this.#hosts.client?.onPlan(repair);
-      const isOnlyManual = repair.steps.every(({ manualStart }) => manualStart !== undefined);
-      if (isOnlyManual) this.#leaveToUser(repair);
-      if (isOnlyManual || this.#tried.has(repair.words.join())) return 'nothing';
-      const { words } = repair;
-      assertVerifiable(repair);
-      if (!(await this.#job.acceptPlan(toPlan(repair, newCa && folder), words))) return 'declined';
-      await newCa?.save();
-      const context = { options: this.#options, transports, onStep: this.#job.onStep, inspection };
-      const { outcome, notes, wouldFailAgain } = await runRepair(repair, {
-        ...context,
-        log: this.#log,
-        given: this.#given,
-      });
-      this.#notes.push(...notes);
-      if (outcome !== 'outdated') this.#tried.add(words.join());
-      if (outcome === 'repaired') this.#rounds.push(faults);
-      if (outcome === 'repaired') this.#leaveToUser(repair);
-      if ((outcome === 'repaired' && this.#starts.length === 0) || wouldFailAgain) this.#useless.add(words.join());
-      return outcome;
+      return await this.#confirmAndRun(repair, { inspection, transports, faults, newCa });
     } catch (error) {
       if (!(error instanceof NoStepsError)) throw error;
       if (error instanceof MissingFilesError) return error;
@@ -303,6 +268,40 @@ class RepairSession {
     }
   }
 
+  /** Creates a CA in memory if the plan lacks a key, and the user has chosen a folder for a new one. */
+  async #createCaIfLost({ missingKeys, cluster }: Repair): Promise<NewCa | undefined> {
+    const folder = this.#locateNewCa();
+    if (missingKeys.length === 0 || !folder || existsSync(locateNewKey(folder))) return undefined;
+    return createNewCa(folder, cluster.now);
+  }
+
+  async #confirmAndRun(repair: Repair, { inspection, transports, faults, newCa }: Round): Promise<RoundOutcome> {
+    this.#leftOver = describeLeftOver(repair, this.#given);
+    this.#hosts.client?.onPlan(repair);
+    if (hasOnlyManualSteps(repair)) {
+      this.#leaveToUser(repair);
+      return 'nothing';
+    }
+    const planKey = repair.words.join();
+    if (this.#tried.has(planKey)) return 'nothing';
+    assertVerifiable(repair);
+    const plan = toPlan(repair, newCa && this.#locateNewCa());
+    if (!(await this.#job.acceptPlan(plan, repair.words))) return 'declined';
+
+    await newCa?.save();
+    const context = { options: this.#options, onStep: this.#job.onStep, log: this.#log, given: this.#given };
+    const { outcome, notes, wouldFailAgain } = await runRepair(repair, { ...context, transports, inspection });
+    this.#notes.push(...notes);
+    if (outcome !== 'outdated') this.#tried.add(planKey);
+    if (outcome === 'repaired') {
+      this.#rounds.push(faults);
+      this.#leaveToUser(repair);
+    }
+    const isComplete = outcome === 'repaired' && this.#starts.length === 0;
+    if (isComplete || wouldFailAgain) this.#useless.add(planKey);
+    return outcome;
+  }
+
   /** Another plan for the same faults would only add more files and keys. */
   #giveUp({ words, program }: Repair): RoundOutcome {
     this.#useless.add(words.join());
@@ -310,7 +309,7 @@ class RepairSession {
     return 'nothing';
   }
 
-  /** A pasted command is outdated from now on, so the last inspection checks the corrected one. */
+  /** Keeps the manual steps for the notes. Their start command replaces a pasted one in the last inspection. */
   #leaveToUser(repair: Repair): void {
     const login = describeLeftLogin(repair);
     if (login.length > 0) this.#login = login;

@@ -1,11 +1,14 @@
-/** The plain-text menus that follow the check of a cluster. */
+/**
+ * The plain-text menus that follow the check of a cluster. Scripts that pipe their answers get fewer entries, because
+ * they choose by number.
+ */
 
 import { noteFixResult } from '../../../components/features/doctor/fix-result.ts';
 import { startGuide } from '../../../components/features/doctor/guide.ts';
 import type { Checked } from '../../../components/features/doctor/guide-cluster.ts';
 import { findFault, locateClient } from '../../../components/features/doctor/guide-start.ts';
 import { renderChange } from '../../../components/features/doctor/lines.ts';
-import { addLogins, DoctorMemory, keepChoice } from '../../../components/features/doctor/memory.ts';
+import { addLogins, DoctorMemory, keepChosenInstance } from '../../../components/features/doctor/memory.ts';
 import { keepUnchecked } from '../../../components/features/doctor/recheck.ts';
 import {
   type ClusterTarget,
@@ -18,6 +21,7 @@ import type { GuideContext } from '../../../components/features/doctor/steps.ts'
 import { toTexts } from '../../../components/lines.ts';
 import { t } from '../../base/language.ts';
 import type { EndpointsTarget } from '../../doctor/report/suggest-commands.ts';
+import { getSavedProfile } from '../../doctor/route/saved-cluster.ts';
 import { createEventPrinter } from '../../frontends/event-printer.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Menu, PlainMenuEntry } from '../../frontends/plain/menu.ts';
@@ -51,6 +55,30 @@ export const buildTestEntry = (tools: MenuTools, context: GuideContext): PlainMe
   ...buildStepEntry(tools, () => startGuide(tools.services.doctor, { ...context, memory: getMemory(tools) })),
 });
 
+/** What can follow a report. An absent action gets no entry. */
+interface ReportActions {
+  openSaved?: PlainMenuEntry | undefined;
+  logIn?: PlainMenuEntry | undefined;
+  fix: PlainMenuEntry['run'];
+  checkAgain(): Promise<void>;
+  testClient: PlainMenuEntry;
+  undo?: PlainMenuEntry['run'];
+}
+
+/** The menu below the report on any cluster, with or without a profile. */
+function listReportEntries(tools: MenuTools, report: DoctorReport, actions: ReportActions): PlainMenuEntry[] {
+  const { openSaved, logIn, fix, checkAgain, testClient, undo } = actions;
+  return [
+    openSaved,
+    buildEvidenceEntry(tools, report),
+    logIn,
+    fix && { label: t`Fix`, detail: t`shows the plan first, then reruns the failed checks`, run: fix },
+    { label: t`Check again`, name: 'again', run: checkAgain },
+    testClient,
+    undo && { label: t`Undo the repair`, detail: t`puts back the previous files; shows the plan first`, run: undo },
+  ].filter((entry) => entry !== undefined);
+}
+
 async function openReport(tools: MenuTools, { target, report }: Checked): Promise<Menu> {
   if ('profile' in target) {
     const { run, menu } = buildDiagnosisEntry(tools, target.profile, report);
@@ -69,56 +97,52 @@ export function buildEndpointsEntry(tools: MenuTools, known: EndpointsTarget): P
   return { run: async () => check(await askEndpoints(tools, memory.fillForm(known))), menu };
 }
 
+/**
+ * The menu for a cluster without a profile. `check` inspects it, and `show` prints a report and rebuilds the entries.
+ */
 function createEndpointsMenu(tools: MenuTools, pasted?: DoctorReport) {
   const memory = getMemory(tools);
-  const goOn = (target: ClusterTarget) =>
+  const buildGuidedCheck = (target: ClusterTarget) =>
     buildStepEntry(tools, () => findFault(tools.services.doctor, { pasted, memory }, target));
   let entries: PlainMenuEntry[] = [];
   const check = async (target: EndpointsTarget, before?: DoctorReport) =>
     show(target, await diagnose(tools, { ...target, isGuided: true }), before);
   const show = (typed: EndpointsTarget, found: DoctorReport, before?: DoctorReport): void => {
-    const target = keepChoice(typed, found);
+    const target = keepChosenInstance(typed, found);
     const report = { ...found, pasted };
     const { otherLogins, repair, undo, adoption } = report;
     memory?.rememberCluster(target, pasted, report);
     printContext(tools, report, before);
     printReport(tools, report);
     if (adoption !== undefined) printAdoption(tools, adoption);
-    const all = addLogins(target, otherLogins?.logins ?? []);
+    const targetWithAllLogins = addLogins(target, otherLogins?.logins ?? []);
     const logIn = otherLogins && {
       label: t`Check all members`,
       detail: t`logs in to ${otherLogins.label}`,
-      ...(pasted ? goOn(all) : { run: () => check(all) }),
+      ...(pasted ? buildGuidedCheck(targetWithAllLogins) : { run: () => check(targetWithAllLogins) }),
     };
-    const own = report.inspection?.diagnosis.ownCluster;
-    const openOwn = own?.isSaved && {
-      label: t`Check ${own.name}`,
-      detail: t`continues with the cluster’s profile`,
-      ...(pasted ? goOn({ profile: own.name }) : buildDiagnosisEntry(tools, own.name)),
-    };
+    const profile = getSavedProfile(report.inspection?.diagnosis);
+    const openSaved =
+      profile === undefined
+        ? undefined
+        : {
+            label: t`Check ${profile}`,
+            detail: t`continues with the cluster’s profile`,
+            ...(pasted ? buildGuidedCheck({ profile }) : buildDiagnosisEntry(tools, profile)),
+          };
     const perform = (work: NonNullable<DoctorReport['repair']>, earlier?: DoctorReport) => async () => {
       const end = await work({ ...(await createJob(tools)), ...createRepairHooks(tools) });
       if (end.outcome === 'declined') tools.prompter.print(t`Nothing was changed.`);
       else show(target, end.report, earlier);
     };
-    const fix = repair && {
-      label: t`Fix`,
-      detail: t`shows the plan first, then reruns the failed checks`,
-      run: perform(repair, keepUnchecked(before, report)),
-    };
-    const takeBack = undo && {
-      label: t`Undo the repair`,
-      detail: t`puts back the previous files; shows the plan first`,
-      run: perform(undo.run),
-    };
-    entries = [
-      ...(openOwn ? [openOwn] : []),
-      buildEvidenceEntry(tools, report),
-      ...[logIn, fix].filter((each) => each !== undefined),
-      { label: t`Check again`, name: 'again', run: () => check(target, keepUnchecked(before, report)) },
-      buildTestEntry(tools, { pasted, ...(pasted && locateClient(target)) }),
-      ...(takeBack ? [takeBack] : []),
-    ];
+    entries = listReportEntries(tools, report, {
+      openSaved,
+      logIn,
+      fix: repair && perform(repair, keepUnchecked(before, report)),
+      checkAgain: () => check(target, keepUnchecked(before, report)),
+      testClient: buildTestEntry(tools, { pasted, ...(pasted && locateClient(target)) }),
+      undo: undo && perform(undo.run),
+    });
   };
   return { check, show, menu: { title: t`Next step`, entries: () => entries } };
 }
@@ -153,14 +177,14 @@ export function buildDiagnosisEntry(
   const name = isSaved ? cluster : cluster.embedded;
   const pasted = checked?.pasted;
   let report: DoctorReport | undefined;
-  let compared: DoctorReport | undefined;
+  let comparedReport: DoctorReport | undefined;
   /** @param before the report that a fix was for @param previous the report that is checked again */
   const inspect = async (before?: DoctorReport, previous?: DoctorReport) =>
     show(await diagnose(tools, isSaved ? { profile: name } : cluster, before), before, previous);
   const show = async (found: DoctorReport, before?: DoctorReport, previous?: DoctorReport) => {
     report = found;
-    compared = before ?? (previous && keepUnchecked(compared, previous));
-    printContext(tools, { ...report, pasted }, previous && compared);
+    comparedReport = before ?? (previous && keepUnchecked(comparedReport, previous));
+    printContext(tools, { ...report, pasted }, previous && comparedReport);
     if (before !== undefined)
       for (const line of toTexts(renderChange(before, report, tools.prompter.cells))) io.out(line);
     // Piped answers expect the usual menu.
@@ -196,20 +220,11 @@ export function buildDiagnosisEntry(
             }),
             buildEvidenceEntry(tools, shown),
           ];
-        return [
-          buildEvidenceEntry(tools, shown),
-          ...(shown.fix === undefined
-            ? []
-            : [
-                {
-                  label: t`Fix`,
-                  detail: t`shows the plan first, then reruns the failed checks`,
-                  run: () => fix(shown),
-                },
-              ]),
-          { label: t`Check again`, name: 'again', run: () => inspect(undefined, shown) },
-          test,
-        ];
+        return listReportEntries(tools, shown, {
+          fix: shown.fix && (() => fix(shown)),
+          checkAgain: () => inspect(undefined, shown),
+          testClient: test,
+        });
       },
     },
   };

@@ -1,3 +1,5 @@
+/** Prints a diagnosis on the command line, as text or JSON, and derives the exit code from it. */
+
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
@@ -24,16 +26,19 @@ const mapFindings = (diagnosis: Diagnosis, change: (finding: Finding) => Finding
   harmless: diagnosis.harmless.map(change),
 });
 
-/** Steps and commands for the cluster of a profile. */
+/** Switches the fixes to this program's commands for the given profile. */
 export const fillProfileName = (diagnosis: Diagnosis, profile: string): Diagnosis =>
   mapFindings(diagnosis, (finding) => fixWithProfile(finding, quote(profile)));
 
 export const dropProfileCommands = (diagnosis: Diagnosis): Diagnosis => mapFindings(diagnosis, fixWithoutProfile);
 
-/** Commands for the saved cluster that a log is about. @param next as `suggestNextSteps` */
+/**
+ * Fills in the profile's name if a pasted log is about a saved cluster.
+ * @param next the result of `suggestNextSteps`, which names it
+ */
 export function nameCluster(diagnosis: Diagnosis, next: readonly string[]): Diagnosis {
-  const [known] = next.flatMap((each) => /^etcd-wizard doctor ([a-z0-9-]+)$/.exec(each)?.[1] ?? []);
-  return known === undefined ? dropProfileCommands(diagnosis) : fillProfileName(diagnosis, known);
+  const [savedName] = next.flatMap((each) => /^etcd-wizard doctor ([a-z0-9-]+)$/.exec(each)?.[1] ?? []);
+  return savedName === undefined ? dropProfileCommands(diagnosis) : fillProfileName(diagnosis, savedName);
 }
 
 export interface ReportInput {
@@ -44,7 +49,7 @@ export interface ReportInput {
   /** Path of the support bundle. */
   bundle?: string | undefined;
   profile?: unknown;
-  /** Of a saved cluster, whose findings `--fix` may repair. */
+  /** The name of a saved cluster, whose findings `--fix` may repair. */
   name?: string;
   /** Applies the first finding's fix. Default: `--fix` of the saved cluster, if that can. */
   fixCommand?: string | undefined;
@@ -57,7 +62,7 @@ export interface ReportInput {
   nextFix?: FixChoice | undefined;
 }
 
-/** What the members have logged about rejected clients is no fault of theirs, and neither is a guess. */
+/** Whether no member has a fault of its own. Guesses, and log lines about rejected clients, do not count. */
 export const areMembersSound = ({ diagnosis }: { diagnosis: Diagnosis }): boolean =>
   diagnosis.findings.every(({ certainty, isOnlyLogged }) => certainty === 'possible' || isOnlyLogged === true);
 
@@ -73,10 +78,13 @@ export function describePlannedFix(
 const hasAutomaticFix = ({ evidence, diagnosis: { findings } }: ReportInput): boolean =>
   chooseFix({ evidence, diagnosis: { findings: findings.slice(0, 1) } }, { isSaved: true }) !== undefined;
 
-/** An operation that needs a user's consent has its own command in the finding. */
-function findFixCommand(shown: ReportInput): string | undefined {
-  if (shown.name === undefined || !hasAutomaticFix(shown)) return undefined;
-  return `etcd-wizard doctor ${quote(shown.name)} --fix`;
+/**
+ * Returns the `--fix` command if it could fix the first finding unattended. Other operations have their own command in
+ * the finding.
+ */
+function findFixCommand(input: ReportInput): string | undefined {
+  if (input.name === undefined || !hasAutomaticFix(input)) return undefined;
+  return `etcd-wizard doctor ${quote(input.name)} --fix`;
 }
 
 /** A script must not take a client check without a single connection for a success. */
@@ -87,11 +95,11 @@ function findUntestedError({ client, gaps }: Diagnosis): WizardError | undefined
 }
 
 /** Prints a diagnosis. @returns 0 nothing found, 5 a fault, 6 nothing seen, 65 a client without an endpoint to test */
-export async function printReport(io: CommandIo, shown: ReportInput): Promise<number> {
-  const { evidence, diagnosis, next, bundle, repairCommand } = shown;
+export async function printReport(io: CommandIo, input: ReportInput): Promise<number> {
+  const { evidence, diagnosis, next, bundle, repairCommand } = input;
   const matrices = buildMatrices(evidence, diagnosis.findings, CATALOGUE);
-  const fixCommand = shown.fixCommand ?? findFixCommand(shown);
-  const report = (full: boolean, cells?: number) =>
+  const fixCommand = input.fixCommand ?? findFixCommand(input);
+  const formatReport = (full: boolean, cells?: number) =>
     formatDiagnosis(
       buildReportSections({
         evidence,
@@ -100,9 +108,9 @@ export async function printReport(io: CommandIo, shown: ReportInput): Promise<nu
         full,
         next,
         fixCommand,
-        repairCommand: repairCommand ?? (areMembersSound(shown) ? shown.checkCommand : undefined),
-        plannedFix: describePlannedFix(shown, shown.nextFix),
-        isQuestionNext: shown.isQuestionNext,
+        repairCommand: repairCommand ?? (areMembersSound(input) ? input.checkCommand : undefined),
+        plannedFix: describePlannedFix(input, input.nextFix),
+        isQuestionNext: input.isQuestionNext,
         environment: io.environment,
       }),
       full ? matrices : [],
@@ -110,13 +118,13 @@ export async function printReport(io: CommandIo, shown: ReportInput): Promise<nu
     );
   const error = findUntestedError(diagnosis);
   if (io.flags.json)
-    io.out(formatJsonLine({ ...toDiagnosisJson(shown), matrices, next, repairCommand, ...error?.toJSON() }));
+    io.out(formatJsonLine({ ...toDiagnosisJson(input), matrices, next, repairCommand, ...error?.toJSON() }));
   else {
     // Not wrapped in a pipe, so that grep finds whole sentences.
     const cells = io.stdout.isTTY ? Math.min(io.stdout.columns ?? 80, 110) - 1 : undefined;
-    for (const line of report(io.flags.verbose, cells)) io.out(line, 'as-is');
+    for (const line of formatReport(io.flags.verbose, cells)) io.out(line, 'as-is');
   }
-  if (bundle !== undefined) await writeBundle(io, bundle, { ...shown, report: report(true, 100) });
+  if (bundle !== undefined) await writeBundle(io, bundle, { ...input, report: formatReport(true, 100) });
   return error?.exitCode ?? getExitCode(evidence, diagnosis);
 }
 
@@ -133,7 +141,7 @@ export function getExitCode(evidence: Evidence, diagnosis: Diagnosis): number {
   return isUnknown ? EXIT.unknown : EXIT.ok;
 }
 
-/** The hosts could not be read, and no port of etcd was tried. */
+/** Whether no host could be read, and no port of etcd was tried. */
 function hasSeenNothing({ source, members, dials }: Evidence): boolean {
   if (source === 'lines' || members.length === 0 || dials.length > 0) return false;
   return members.every(({ process, sample }) => process === undefined && sample === undefined);

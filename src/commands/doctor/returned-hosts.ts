@@ -1,4 +1,7 @@
-/** Looks for hosts that a restore or rescue went on without. */
+/**
+ * Looks for former members that are back: hosts that a restore or rescue went on without. Their old etcd could serve
+ * outdated data to clients.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
@@ -15,14 +18,14 @@ import type { Profile } from '../../profile/schema.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { type LostHost, readLostHosts } from '../../state/lost-hosts.ts';
 
-/** After that, another device is more likely to have the address. */
+/** How long a lost host's address is checked. After that, another device is more likely to have it. */
 const WATCHED_MS = 90 * DAY_MS;
 const DIAL_MS = 1500;
 
 export interface ReturnedHosts {
-  /** The hosts whose etcd runs with a certificate of this cluster, as the evidence has them. */
+  /** The logins of the hosts whose etcd runs with a certificate of this cluster, by member name. */
   running?: Record<string, string>;
-  /** For the others at whose address something answers. */
+  /** A warning for each other host at whose address something answers. */
   warnings: string[];
 }
 
@@ -32,14 +35,14 @@ export async function findReturnedHosts(
   opened: ReadonlyMap<string, Transport | WizardError>,
   signal: AbortSignal,
 ): Promise<ReturnedHosts> {
-  const lost = (await readLostHosts(state)).filter(
+  const lostHosts = (await readLostHosts(state)).filter(
     ({ name, address, since = 0 }) =>
       Date.now() - since < WATCHED_MS && profile.hosts.every((host) => host.name !== name && host.address !== address),
   );
-  const found: ReturnedHosts = { warnings: [] };
-  if (lost.length === 0) return found;
+  const returnedHosts: ReturnedHosts = { warnings: [] };
+  if (lostHosts.length === 0) return returnedHosts;
   // A member without a quorum completes a handshake only on its peer port.
-  const hosts = lost.map(({ name, address, entry }) => ({
+  const hosts = lostHosts.map(({ name, address, entry }) => ({
     name,
     address,
     peerPort: entry?.peerPort,
@@ -48,27 +51,28 @@ export async function findReturnedHosts(
   }));
   const members = listMembers({ ...profile, addressing: 'ip', hosts }).map(({ name, peerUrl }) => ({ name, peerUrl }));
   const via = new Map([...opened].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError)));
-  const [dials, areOn, isOurs] = await Promise.all([
+  const [dials, sshAnswers, isClusterCertificate] = await Promise.all([
     gatherDials({ members, credentials: {}, via, timeouts: { connect: DIAL_MS }, signal }).catch(() => []),
-    Promise.all(lost.map((host) => hasSshServer(host, signal))),
+    Promise.all(lostHosts.map((host) => hasSshServer(host, signal))),
     createCertificateTest(await state.read()),
   ]);
-  for (const [index, host] of lost.entries()) {
+  for (const [index, host] of lostHosts.entries()) {
     const { name, address } = host;
     // `member add` takes the login from the recorded entry.
     const login = host.entry ? address : (host.login ?? address);
-    const own = dials.filter(({ to }) => to === name);
-    const hasEtcd = own.some(({ stage }) => stage !== 'tcp');
-    if (own.some(({ chain }) => isOurs(chain))) found.running = { ...found.running, [name]: login };
-    else if (hasEtcd || areOn[index]) {
-      const add = quoteAll(['etcd-wizard', 'member', 'add', profile.name, name, '--address', login]);
+    const hostDials = dials.filter(({ to }) => to === name);
+    const hasEtcd = hostDials.some(({ stage }) => stage !== 'tcp');
+    if (hostDials.some(({ chain }) => isClusterCertificate(chain)))
+      returnedHosts.running = { ...returnedHosts.running, [name]: login };
+    else if (hasEtcd || sshAnswers[index]) {
+      const addCommand = quoteAll(['etcd-wizard', 'member', 'add', profile.name, name, '--address', login]);
       const what = hasEtcd
         ? t`The host of ${name} is no longer a member, but etcd answers at its address, ${address}. If that is the old member, clients that use it get old data.`
         : t`The host of ${name} is no longer a member, but answers at its address, ${address}.`;
-      found.warnings.push(cleanLine(`${what} ${t`To add it again: ${add}`}`));
+      returnedHosts.warnings.push(cleanLine(`${what} ${t`To add it again: ${addCommand}`}`));
     }
   }
-  return found;
+  return returnedHosts;
 }
 
 function hasSshServer({ address, login = address }: LostHost, signal: AbortSignal): Promise<boolean> {
@@ -81,7 +85,10 @@ function hasSshServer({ address, login = address }: LostHost, signal: AbortSigna
     );
 }
 
-/** The host may have been reinstalled for another cluster. An old member has a certificate from this one's present or former CA. */
+/**
+ * Creates a test for certificates from this cluster's present or former CAs. A host without one may have been
+ * reinstalled for another cluster.
+ */
 async function createCertificateTest({ ca, formerCas = [] }: ControllerState) {
   const [{ inspectCertificates }, { chainsTo }, { inspectChain }] = await Promise.all([
     import('../../pki/certificate.ts'),

@@ -1,4 +1,5 @@
-/** Finds a host that was typed in the guide among the hosts of saved clusters. */
+/** Looks up a typed host among the hosts of saved clusters, so that it gets their address and SSH settings. */
+
 import { listClientHosts } from '../../features/handoff/render/places.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
@@ -7,8 +8,8 @@ import { ProfileStore } from '../../profile/store.ts';
 
 async function listSavedProfiles(io: CommandIo): Promise<Profile[]> {
   const store = new ProfileStore(io.paths.config);
-  const usable = (await store.list()).filter(({ problem }) => problem === undefined);
-  const loaded = await Promise.all(usable.map(({ name }) => store.load(name)));
+  const validProfiles = (await store.list()).filter(({ problem }) => problem === undefined);
+  const loaded = await Promise.all(validProfiles.map(({ name }) => store.load(name)));
   return loaded.map(({ profile }) => profile);
 }
 
@@ -31,7 +32,10 @@ export function findSavedHost(typed: ConnectHost, saved: readonly ConnectHost[])
   return { name: typed.name, address: host.address, ssh: { ...host.ssh, user, port } };
 }
 
-/** The last login for a host counts, since the user may type it after the suggested address. */
+/**
+ * Completes typed hosts with saved settings. Of two logins for one host the last counts, since the user may type it
+ * after a suggested address.
+ */
 export async function completeHosts(io: CommandIo, typed: readonly ConnectHost[]): Promise<ConnectHost[]> {
   const saved = await listSavedHosts(io);
   const hosts = typed.map((host) => findSavedHost(host, saved) ?? host);

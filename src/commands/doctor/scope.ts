@@ -1,4 +1,4 @@
-/** What an inspection asks of the hosts, and the credentials that it dials with. */
+/** The scope of an inspection: which facts it asks the hosts for, and which credentials it dials with. */
 
 import { existsSync } from 'node:fs';
 import { t } from '../../base/language.ts';
@@ -28,17 +28,19 @@ export async function buildProfileScope(
   state: ClusterState,
   { ca, adopted }: ControllerState,
 ): Promise<InspectionScope & Required<Pick<GatherRequest, 'questions'>>> {
-  // Paths only: damaged files are part of the evidence.
-  const bundles = profile.certificates.clients.map(({ commonName }) => state.clients.paths(commonName));
-  const own = bundles.find(({ cert }) => existsSync(cert));
-  const ofPlan = listFactQuestions(profile, undefined, { adopted, issued: {} }, await io.features?.loadJobs());
-  // The inspection of etcd's files derives the public keys itself, and each one costs a start of openssl.
-  const questions = new Map([...ofPlan].map(([name, asked]) => [name, { ...asked, publicKeys: false }]));
-  const lack = t`health and client access (no client certificate for ${profile.name} on this computer)`;
+  // Only the paths are taken, because a damaged file must become evidence instead of an error here.
+  const clientBundles = profile.certificates.clients.map(({ commonName }) => state.clients.paths(commonName));
+  const usableBundle = clientBundles.find(({ cert }) => existsSync(cert));
+  const planQuestions = listFactQuestions(profile, undefined, { adopted, issued: {} }, await io.features?.loadJobs());
+  // Public keys are not requested: the inspection of etcd's files derives them anyway, and each costs a start of
+  // openssl.
+  const questions = new Map([...planQuestions].map(([name, asked]) => [name, { ...asked, publicKeys: false }]));
+  const uncheckedPart = t`health and client access (no client certificate for ${profile.name} on this computer)`;
   return {
     source: 'profile',
-    files: own === undefined ? {} : { cacert: own.ca, cert: own.cert, key: own.key },
-    withoutClient: own === undefined ? lack : undefined,
+    files:
+      usableBundle === undefined ? {} : { cacert: usableBundle.ca, cert: usableBundle.cert, key: usableBundle.key },
+    withoutClient: usableBundle === undefined ? uncheckedPart : undefined,
     peerCaPem: ca.peer?.certificatePem,
     questions,
     checksAuth: hasLimitedClients(profile),

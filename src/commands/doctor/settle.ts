@@ -3,14 +3,14 @@
 import { t } from '../../base/language.ts';
 import { letHostsSettle } from '../../base/parallel.ts';
 import { hasFailingGateway } from '../../doctor/dial-answers.ts';
-import { hasUnprovedNews, listNewFindings } from '../../doctor/new-findings.ts';
+import { hasNewUnprovedFindings, listNewFindings } from '../../doctor/new-findings.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
 import { decideVerdict } from '../../doctor/verdict.ts';
 import { isUnseen } from '../../doctor/verdict-queries.ts';
 import type { Inspection } from './diagnosis.ts';
 import type { InspectOptions } from './inspect.ts';
 
-/** Together they cover an election, and the first attempts of a gateway to reconnect. */
+/** The pauses between inspections. Together they cover an election, and a gateway's first attempts to reconnect. */
 const PAUSES_MS = [2000, 4000, 6000];
 
 /**
@@ -47,7 +47,7 @@ export function inspectAfterFix(
 
 function isSettling(before: Diagnosis, now: Inspection): boolean {
   const { findings } = now.diagnosis;
-  if (findings.length > 0) return hasUnprovedNews(before.findings, findings);
+  if (findings.length > 0) return hasNewUnprovedFindings(before.findings, findings);
   if (decideVerdict(now).failing.length > 0) return true;
   return now.evidence.members.some(({ hostAnswers }) => hostAnswers !== undefined && hasFailingGateway(hostAnswers));
 }
@@ -55,9 +55,9 @@ function isSettling(before: Diagnosis, now: Inspection): boolean {
 /** If every member serves, new guesses become one warning, which does not affect the exit code. */
 export function dismissGuesses<T extends Inspection>(before: Diagnosis, now: T): T {
   const { diagnosis } = now;
-  const added = listNewFindings(before.findings, diagnosis.findings);
+  const newFindings = listNewFindings(before.findings, diagnosis.findings);
   const findings = diagnosis.findings.filter(
-    (each) => added.includes(each) || before.findings.some(({ id }) => id === each.id),
+    (each) => newFindings.includes(each) || before.findings.some(({ id }) => id === each.id),
   );
   if (findings.length === diagnosis.findings.length) return now;
   if (!isServing(now)) return now;

@@ -1,4 +1,7 @@
-/** `doctor --fix` on the command line: carries out the checks and repairs that the router and the guide lead to. */
+/**
+ * Drives `doctor --fix` on the command line: checks and repairs the members, then asks which client fails and repairs
+ * that. `doctor/route/` and the guide decide each next step; this file carries it out.
+ */
 
 import { type Checked, toMembersResult, toTarget } from '../../../components/features/doctor/guide-cluster.ts';
 import { askClient, startCheck } from '../../../components/features/doctor/guide-start.ts';
@@ -15,7 +18,7 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { formatError } from '../../frontends/text.ts';
 import { openProfile } from '../../profile/store.ts';
 import { confirmAction } from '../../runner/confirm.ts';
-import { judgeMembers, toReport } from '../app/doctor-report.ts';
+import { evaluateMembers, toReport } from '../app/doctor-report.ts';
 import { createDoctorServices } from '../app/doctor-services.ts';
 import { testClient } from './client-result.ts';
 import { NoLoginError } from './failed-logins.ts';
@@ -26,11 +29,14 @@ import { followClient } from './follow-client.ts';
 import { toConnectHost } from './inspect.ts';
 import { createInspectOptions } from './inspect-options.ts';
 import { findLocalMember, withLogins } from './locate-members.ts';
-import { canGoOn, type DoctorOptions, splitSshHosts } from './options.ts';
+import { canAskFollowUp, type DoctorOptions, splitSshHosts } from './options.ts';
 import { askQuestions, offer, reportMistake } from './questions.ts';
 import { areMembersSound } from './report.ts';
 
-/** After an answer to a pasted text. @returns undefined if declined */
+/**
+ * Offers to check the cluster after a pasted text was explained.
+ * @returns the exit code; undefined if the user declined
+ */
 export async function offerCheck(
   io: CommandIo,
   cluster: ClusterChoice,
@@ -60,7 +66,7 @@ class Troubleshooter {
     this.#options = options;
     this.#services = {
       ...createDoctorServices(io, new RememberedSecrets(), () => undefined),
-      // With the flags for access, which the app does not have.
+      // This replaces the app's search, which would ignore the command line's flags for SSH access.
       findClients: async (where) => findClients(io, where, await createInspectOptions(io, options)),
     };
   }
@@ -73,20 +79,21 @@ class Troubleshooter {
   /** @param ssh the host where the error appeared, if the user has named one */
   async checkProfile(profile: string, ssh?: string): Promise<number> {
     const io = this.#io;
-    const end = await fixProfile(io, profile, await openProfile(io, profile), this.#options, canGoOn(io));
+    const end = await fixProfile(io, profile, await openProfile(io, profile), this.#options, canAskFollowUp(io));
     return this.#goOn({ profile }, end, ssh);
   }
 
   async checkHosts(options: DoctorOptions): Promise<number> {
-    const end = await fixEndpoints(this.#io, options, canGoOn(this.#io));
+    const end = await fixEndpoints(this.#io, options, canAskFollowUp(this.#io));
     return this.#goOn(toTarget(options.ssh.join(' '), undefined), end, options.ssh[0]);
   }
 
+  /** Takes the step that follows the check of the members. @returns the exit code */
   async #goOn(target: ClusterTarget, end: MembersEnd, ssh: string | undefined): Promise<number> {
     const io = this.#io;
     // The exit code of a client's test would hide a failed repair.
-    if (!canGoOn(io) || end.code === EXIT.failed) return end.code;
-    const report = { ...toReport('', []), inspection: end.after, members: judgeMembers(end.after) };
+    if (!canAskFollowUp(io) || end.code === EXIT.failed) return end.code;
+    const report = { ...toReport('', []), inspection: end.after, members: evaluateMembers(end.after) };
     const checked: Checked = { kind: 'exit', target, report };
     const context = { ...this.#context, ssh };
     const step = chooseNextStep(toMembersResult(context, checked, end.hadPlan));
@@ -97,7 +104,11 @@ class Troubleshooter {
     return (await this.#ask(askClient(this.#services, context, checked), end)) ?? end.code;
   }
 
-  /** @param members how their check ended, if there was one */
+  /**
+   * Asks the guide's questions from `step` on.
+   * @param members how the check of the members ended, if there was one
+   * @returns undefined if the caller's exit code stands
+   */
   async #ask(step: GuideStep, members?: MembersEnd): Promise<number | undefined> {
     const io = this.#io;
     const job = {
@@ -113,7 +124,8 @@ class Troubleshooter {
       isOtherCluster = 'check' in task;
       return 'check' in task ? this.#check(task.check) : this.#test(task);
     });
-    // A repaired client also settles what the members have logged about it.
+    // A member's own fault keeps its exit code. Log lines about a rejected client do not, because the client's result
+    // replaces them.
     return members === undefined || isOtherCluster || isSound(members) ? code : undefined;
   }
 

@@ -1,4 +1,7 @@
-/** What an undo does not take back. It moves files, and etcd goes on accepting their keys. */
+/**
+ * Tells the user what an undo does not take back. An undo only moves files, so etcd goes on accepting the keys that the
+ * repair created.
+ */
 
 import { posix } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
@@ -20,26 +23,27 @@ import { ClusterState } from '../../state/cluster.ts';
 interface Context {
   io: CommandIo;
   record: RepairRecord;
-  /** To the host of the client that was repaired. */
+  /** The connection to the host of the client that was repaired. */
   client: Transport | undefined;
   signal: AbortSignal;
 }
 
 export async function describeLeftovers(context: Context): Promise<ReportSection[]> {
   const { newKeys = [] } = context.record;
-  const ofMembers = t`The keys that the repair created were not removed: ${formatList(newKeys)}.`;
+  const newKeysNote = t`The keys that the repair created were not removed: ${formatList(newKeys)}.`;
   return [
-    ...(newKeys.length > 0 ? [text(cleanLine(ofMembers))] : []),
+    ...(newKeys.length > 0 ? [text(cleanLine(newKeysNote))] : []),
     ...describeIssued(context.record),
     ...(await describeInstalled(context)),
   ];
 }
 
+/** Warns of the client certificates that the repair issued. */
 function describeIssued({ program, files }: RepairRecord): ReportSection[] {
   if (!program?.issued?.length) return [];
   const folders = program.scripts.map((path) => posix.dirname(path));
-  const here = files.map(({ backup, isNew }) => (isNew ? backup : `${backup}.undone`));
-  const places = formatList(unique(folders.length > 0 ? folders : here));
+  const localBackups = files.map(({ backup, isNew }) => (isNew ? backup : `${backup}.undone`));
+  const places = formatList(unique(folders.length > 0 ? folders : localBackups));
   return [
     ...program.issued.map(({ subject, expires }) =>
       head('warn', cleanLine(t`etcd still accepts the repair’s certificate "${subject}" until ${expires}.`)),
@@ -52,16 +56,19 @@ function describeIssued({ program, files }: RepairRecord): ReportSection[] {
   ];
 }
 
-/** A saved cluster installs its files before the repair, which only edits the settings. */
+/**
+ * Warns of the key that a saved cluster installed. That happened before the recorded repair, which only edited the
+ * settings.
+ */
 async function describeInstalled(context: Context): Promise<ReportSection[]> {
   const { installed } = context.record.program ?? {};
   if (installed === undefined) return [];
   const { cluster, certificate, key } = installed;
-  const stays = head('warn', cleanLine(t`${key} stays in place, and ${cluster} still accepts it.`));
+  const warning = head('warn', cleanLine(t`${key} stays in place, and ${cluster} still accepts it.`));
   // The undo has succeeded, even if the profile or the host is gone by now.
-  const words = await findRevocation(cluster, certificate, context).catch(() => undefined);
-  if (words === undefined) return [stays];
-  return [stays, { ...command(quoteAll(words)), item: t`To revoke it, and every other key of that client:` }];
+  const revokeCommand = await findRevocation(cluster, certificate, context).catch(() => undefined);
+  if (revokeCommand === undefined) return [warning];
+  return [warning, { ...command(quoteAll(revokeCommand)), item: t`To revoke it, and every other key of that client:` }];
 }
 
 async function findRevocation(cluster: string, path: string, { io, client, signal }: Context) {
@@ -71,7 +78,7 @@ async function findRevocation(cluster: string, path: string, { io, client, signa
   const log = await new ClusterState(io.paths.state, cluster).clientLog.read();
   const name = log.find(({ fingerprint }) => fingerprint === file.certificates[0]?.fingerprint)?.client;
   if (name === undefined) return undefined;
-  const [own] = listClientsByRights((await openProfile(io, cluster)).profile);
-  // Without --remove, the client gets a new key. The wizard needs that for its own.
-  return ['etcd-wizard', 'certs', 'revoke', cluster, name, ...(name === own?.commonName ? [] : ['--remove'])];
+  const [wizardClient] = listClientsByRights((await openProfile(io, cluster)).profile);
+  // Without --remove, the client gets a new key. The wizard's own client needs one, so it is never removed.
+  return ['etcd-wizard', 'certs', 'revoke', cluster, name, ...(name === wizardClient?.commonName ? [] : ['--remove'])];
 }

@@ -1,4 +1,7 @@
-/** Undoes a repair: inspects, compares its files, asks, runs the steps, and inspects again over the same connections. */
+/**
+ * Undoes a recorded repair: inspects the hosts, compares their files with the record, asks, runs the steps, and
+ * inspects again.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, WizardError } from '../../base/errors.ts';
@@ -23,7 +26,7 @@ import { withClientHost } from './client.ts';
 import { type IdleHosts, withIdleHosts } from './idle-hosts.ts';
 import { diagnoseGathered, type EndpointsInspection, type InspectOptions } from './inspect.ts';
 import type { EndpointOptions } from './options.ts';
-import type { RepairJob } from './repair.ts';
+import type { RepairJob } from './repair-job.ts';
 import { formatUndoCommand, saveRecord } from './repair-log.ts';
 import { describeLeftovers } from './undo-leftovers.ts';
 
@@ -41,7 +44,7 @@ interface UndoContext {
   io: CommandIo;
   record: RepairRecord;
   transports: ReadonlyMap<string, Transport>;
-  /** To the host of the client that was repaired. */
+  /** The connection to the host of the client that was repaired. */
   client: Transport | undefined;
   job: UndoJob;
   signal: AbortSignal;
@@ -102,8 +105,11 @@ async function planAndRun({ evidence, diagnosis }: EndpointsInspection, context:
     return refuse(error.message);
   }
   if (undo.steps.length > 0)
-    return (await job.acceptPlan(undo.plan)) ? run(undo, context) : { outcome: 'declined', notes: [] };
-  const notes = [...describeRest(undo.unreached, [text(NO_ACCESS)], record), ...describeMissing(undo, record)];
+    return (await job.acceptPlan(undo.plan)) ? runUndo(undo, context) : { outcome: 'declined', notes: [] };
+  const notes = [
+    ...describeUnfinishedHosts(undo.unreached, [text(NO_ACCESS)], record),
+    ...describeMissingBackups(undo, record),
+  ];
   if (notes.length > 0) return { outcome: 'partly', notes };
   await saveRecord(io, { ...record, isUndone: true });
   return {
@@ -114,8 +120,8 @@ async function planAndRun({ evidence, diagnosis }: EndpointsInspection, context:
 
 async function readStates({ record, transports, client, signal }: UndoContext): Promise<Map<string, UndoState>> {
   const states = new Map([[CLIENT, await readOwnState(record.files)]]);
-  const ofProgram = client && (await readHostState(client, record.program?.scripts ?? [], signal));
-  if (ofProgram) states.set(PROGRAM, ofProgram);
+  const programState = client && (await readHostState(client, record.program?.scripts ?? [], signal));
+  if (programState) states.set(PROGRAM, programState);
   await Promise.all(
     [...transports.values()].map(async (transport) => {
       const scripts = record.stages.filter(({ login }) => login === transport.label).flatMap((each) => each.scripts);
@@ -127,19 +133,19 @@ async function readStates({ record, transports, client, signal }: UndoContext): 
 }
 
 /** A failed step does not keep the other hosts from getting their files back, but no member is restarted after it. */
-async function run(undo: Undo, { io, record, transports, client, job, signal }: UndoContext): Promise<UndoEnd> {
+async function runUndo(undo: Undo, { io, record, transports, client, job, signal }: UndoContext): Promise<UndoEnd> {
   const { steps, stale, unreached } = undo;
-  const all = new Map(transports);
-  if (client && record.program) all.set(nameProgramHost(record.program), client);
-  const runner = new RepairRunner(undo, { transports: all, askPassphrase: async () => undefined, signal });
+  const allTransports = new Map(transports);
+  if (client && record.program) allTransports.set(nameProgramHost(record.program), client);
+  const runner = new RepairRunner(undo, { transports: allTransports, askPassphrase: async () => undefined, signal });
   const progress = { ...record, stale: unique([...record.stale, ...stale.map(toStaleKey)]) };
   await saveRecord(io, progress);
-  const failed = new Set<string>();
+  const failedHosts = new Set<string>();
   const failures: ReportSection[] = [];
   for (const [index, step] of steps.entries()) {
     const event = { index, count: steps.length, host: cleanLine(step.host), text: step.text };
-    if (failed.has(step.host) || (step.restarts && failed.size > 0)) {
-      failed.add(step.host);
+    if (failedHosts.has(step.host) || (step.restarts && failedHosts.size > 0)) {
+      failedHosts.add(step.host);
       job.onStep({ ...event, state: 'skipped' });
       continue;
     }
@@ -151,15 +157,19 @@ async function run(undo: Undo, { io, record, transports, client, job, signal }: 
     });
     job.onStep({ ...event, state: status === 0 ? 'done' : 'failed' });
     if (status !== 0) {
-      failed.add(step.host);
+      failedHosts.add(step.host);
       failures.push(text(t`Step ${index + 1} failed:`), ...output.map(quoted));
     } else if (step.restarts && !steps.slice(index + 1).some(({ host, restarts }) => restarts && host === step.host)) {
+      // This was the host's last restart, so its etcd no longer runs with the repair's settings.
       const restarted = stale.filter(({ name }) => name === step.host).map(toStaleKey);
       progress.stale = progress.stale.filter((key) => !restarted.includes(key));
       await saveRecord(io, progress);
     }
   }
-  const notes = [...describeRest([...unreached, ...failed], failures, record), ...describeMissing(undo, record)];
+  const notes = [
+    ...describeUnfinishedHosts([...unreached, ...failedHosts], failures, record),
+    ...describeMissingBackups(undo, record),
+  ];
   if (notes.length > 0) return { outcome: 'partly', notes };
   await saveRecord(io, { ...progress, isUndone: true });
   return {
@@ -178,7 +188,7 @@ function adviseRestart({ program }: RepairRecord): ReportSection[] {
   ];
 }
 
-function describeRest(
+function describeUnfinishedHosts(
   hosts: readonly string[],
   failures: readonly ReportSection[],
   { id }: RepairRecord,
@@ -192,7 +202,7 @@ function describeRest(
   ];
 }
 
-function describeMissing(undo: Undo, { id }: RepairRecord): ReportSection[] {
+function describeMissingBackups(undo: Undo, { id }: RepairRecord): ReportSection[] {
   if (undo.missing.length === 0) return [];
   return [
     ...undo.missing.map(describeMissingBackup).flatMap(({ what, why }) => [head('bad', what), text(why)]),

@@ -1,4 +1,7 @@
-/** The warnings of `health` for the doctor, from the samples and the SSH connections that it has anyway. */
+/**
+ * Adds the warnings that `health` would show to the doctor's evidence, using the samples and SSH connections that the
+ * doctor already has.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
@@ -25,7 +28,7 @@ export const ONLY_SAMPLES: WarningSources = { options: {}, extras: { features: [
 /** For the embedded cluster, whose release does not matter. */
 export const SANDBOX: WarningSources = { ...ONLY_SAMPLES, options: { isThrowaway: true } };
 
-/** Runs while the evidence is gathered. */
+/** Reads what the warnings of a saved cluster need. It runs in parallel with the gathering of evidence. */
 export async function readWarningSources(
   io: CommandIo,
   { profile, path, stored }: Pick<LoadedProfile, 'profile'> & Partial<LoadedProfile>,
@@ -49,7 +52,10 @@ export async function readWarningSources(
   }
 }
 
-/** The short report shows only one of its gaps, and none of their next steps. */
+/**
+ * Warns of hosts that get no login after a theft. As gaps they would be missed: the short report shows one gap, without
+ * its next steps.
+ */
 export function warnOfWithheld(opened: ReadonlyMap<string, Transport | WizardError>): string[] {
   return [...opened.values()].flatMap((each) => {
     if (!(each instanceof WizardError) || each.code !== 'host-withheld') return [];
@@ -61,23 +67,26 @@ export function warnOfWithheld(opened: ReadonlyMap<string, Transport | WizardErr
 export async function addWarnings(
   gathering: Evidence | Promise<Evidence>,
   sources: WarningSources | Promise<WarningSources>,
-  first: Promise<string[]> | string[] = [],
+  leadingWarnings: Promise<string[]> | string[] = [],
 ): Promise<Evidence> {
   const [evidence, { options, extras, profileArg }] = await Promise.all([gathering, sources]);
   const { members, otherMembers = [] } = evidence;
-  // A list that was read on a host would make every member look unchecked.
-  const listed = members.find(({ memberList, sample }) => memberList && sample && !sample.failedAt)?.memberList;
-  const samples = [...members, ...(listed ? otherMembers : [])].flatMap(({ name, sample }) =>
+  // Only a member list that this computer got itself is used. One that was read on a host would make every member look
+  // unchecked.
+  const memberListFromHere = members.find(
+    ({ memberList, sample }) => memberList && sample && !sample.failedAt,
+  )?.memberList;
+  const samples = [...members, ...(memberListFromHere ? otherMembers : [])].flatMap(({ name, sample }) =>
     sample ? { ...sample, endpoint: { ...sample.endpoint, name } } : [],
   );
   const observation = {
     samples,
-    members: listed,
+    members: memberListFromHere,
     usesAuth: members.find(({ usesAuth }) => usesAuth !== undefined)?.usesAuth,
   };
   // Without a client certificate no member was asked, which the report lists as a gap.
   const scope = samples.length === 0 ? { ...options, expected: undefined, recorded: undefined } : options;
-  const ofHealth = listAllWarnings(await buildHealthReport(scope, observation, extras)).map(cleanLine);
-  const ofDisks = warnOfMisplacedData(evidence, profileArg);
-  return { ...evidence, warnings: [...(await first), ...ofDisks, ...ofHealth] };
+  const healthWarnings = listAllWarnings(await buildHealthReport(scope, observation, extras)).map(cleanLine);
+  const diskWarnings = warnOfMisplacedData(evidence, profileArg);
+  return { ...evidence, warnings: [...(await leadingWarnings), ...diskWarnings, ...healthWarnings] };
 }

@@ -26,10 +26,10 @@ import { resolveAddresses } from '../../hosts/resolve.ts';
 import { formatLogin } from '../../hosts/service-commands.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { Profile } from '../../profile/schema.ts';
+import { listOwnAddresses } from './addresses.ts';
 import { assertAnyLogin } from './failed-logins.ts';
 import {
   type InspectOptions,
-  listOwnAddresses,
   locateEndpoints,
   locateProfile,
   type MemberHosts,
@@ -38,9 +38,12 @@ import {
 } from './inspect.ts';
 import type { EndpointOptions } from './options.ts';
 
-/** After the first rejection, so that the client's tries on the other members count as one. Hosts report every second. */
+/**
+ * How long the watch goes on after the first rejection, so that the client's tries on other members are included. Hosts
+ * report every second.
+ */
 const SETTLE_MS = 1500;
-/** Clients in the short answer. */
+/** How many rejected clients the short answer shows. */
 const MAX_SHOWN = 2;
 
 /** @param name the profile as the user typed it */
@@ -51,7 +54,7 @@ export interface WatchOptions extends InspectOptions {
   hasFlags?: true;
   /** The logs of these members are being followed: the user can run the client. */
   onReady(members: readonly string[]): void;
-  /** A connection that does not end the watch. */
+  /** Reports a connection that does not end the watch, such as a hang-up. */
   onNote(text: string): void;
 }
 
@@ -76,15 +79,15 @@ export async function watchClients(io: CommandIo, target: WatchTarget, options: 
     'profile' in target
       ? locateProfile(target.profile)
       : await locateEndpoints(io, { ...target, isGuided: !options.hasFlags });
-  const known = 'profile' in target ? listClientHosts(target.profile) : located.hosts;
+  const knownHosts = 'profile' in target ? listClientHosts(target.profile) : located.hosts;
   const addresses = await Promise.all(
-    known.map(async ({ address, name }) => (await resolveAddresses(address)).map((each) => [each, name] as const)),
+    knownHosts.map(async ({ address, name }) => (await resolveAddresses(address)).map((each) => [each, name] as const)),
   );
-  const seen = await withHosts(io, located, options, async (opened) => {
+  const observation = await withHosts(io, located, options, async (opened) => {
     if (!('profile' in target)) assertAnyLogin(opened);
     const { sources, evidence } = await findLogs(located, opened, options);
-    const own = listOwnAddresses().map((address) => [address, THIS_COMPUTER] as const);
-    const log = new RejectionLog({ evidence, names: new Map([...own, ...addresses.flat()]) });
+    const ownAddresses = listOwnAddresses().map((address) => [address, THIS_COMPUTER] as const);
+    const log = new RejectionLog({ evidence, names: new Map([...ownAddresses, ...addresses.flat()]) });
     const watched = await follow(sources, log, evidence.gaps, options);
     const gaps = evidence.gaps.map(({ host, what }) => cleanLine(`${host}: ${what}`));
     if (watched.members.length > 0 && log.list().length === 0 && evidence.members.some(hidesHangUps))
@@ -97,21 +100,28 @@ export async function watchClients(io: CommandIo, target: WatchTarget, options: 
       next: [formatCheck(target)],
     });
   });
-  const { gaps, ...result } = seen;
-  const [first] = seen.rejections;
-  const host = known.find(({ name }) => name === first?.name);
-  const isHere = first?.name === THIS_COMPUTER || located.here.has(first?.name ?? '');
-  const login = first === undefined || isHere ? undefined : host ? formatLogin(host) : first.address;
-  const test = login === undefined ? 'etcd-wizard doctor --client FILE' : `etcd-wizard doctor --ssh ${quote(login)}`;
+  const { gaps, ...result } = observation;
+  const [firstRejection] = observation.rejections;
+  const host = knownHosts.find(({ name }) => name === firstRejection?.name);
+  const isHere = firstRejection?.name === THIS_COMPUTER || located.here.has(firstRejection?.name ?? '');
+  let login: string | undefined;
+  if (firstRejection !== undefined && !isHere) login = host ? formatLogin(host) : firstRejection.address;
+  const testCommand =
+    login === undefined ? 'etcd-wizard doctor --client FILE' : `etcd-wizard doctor --ssh ${quote(login)}`;
   return {
     ...result,
     login,
-    diagnosis: { findings: seen.rejections.map(toFinding), harmless: [], unknown: { lines: [], gather: [] }, gaps },
-    next: [seen.membersRejectEachOther && first === undefined ? formatCheck(target) : test],
+    diagnosis: {
+      findings: observation.rejections.map(toFinding),
+      harmless: [],
+      unknown: { lines: [], gather: [] },
+      gaps,
+    },
+    next: [observation.membersRejectEachOther && firstRejection === undefined ? formatCheck(target) : testCommand],
   };
 }
 
-/** server/embed/config_logging.go */
+/** From 3.5.20 on, etcd logs a hang-up during the handshake only at debug level (server/embed/config_logging.go). */
 const hidesHangUps = (member: MemberEvidence): boolean =>
   compareVersions(getEtcdVersion(member) ?? '0.0.0', '3.5.20') >= 0 && getSettingValue(member, 'log-level') !== 'debug';
 
@@ -126,26 +136,28 @@ const formatCheck = (target: WatchTarget): string =>
 
 type LogSource = HostEvidence & { transport: Transport };
 
-/** Dials no member: they would log these connections as rejected. */
+/** Finds each member's log. It dials no member, because they would log those connections as rejected. */
 async function findLogs(
   { members }: MemberHosts,
   opened: OpenedHosts,
   { signal }: InspectOptions,
 ): Promise<{ sources: LogSource[]; evidence: Evidence }> {
   const gaps: Evidence['gaps'] = [];
-  const looks = await Promise.all(
+  const inspectedHosts = await Promise.all(
     [...opened].map(async ([name, transport]) => {
       if (transport instanceof WizardError) {
         gaps.push({ host: name, what: t`no SSH connection: ${transport.message}` });
         return [];
       }
-      const look = await gatherHost(transport, members.find((each) => each.name === name) ?? { name }, { signal });
-      if (look.member.facts === undefined) gaps.push(...look.gaps);
-      else if (look.member.process === undefined) gaps.push({ host: name, what: t`etcd is not running` });
-      return { ...look, transport };
+      const inspectedHost = await gatherHost(transport, members.find((each) => each.name === name) ?? { name }, {
+        signal,
+      });
+      if (inspectedHost.member.facts === undefined) gaps.push(...inspectedHost.gaps);
+      else if (inspectedHost.member.process === undefined) gaps.push({ host: name, what: t`etcd is not running` });
+      return { ...inspectedHost, transport };
     }),
   );
-  const all = looks.flat();
+  const all = inspectedHosts.flat();
   const found = { members: all.map(({ member }) => member), lines: all.flatMap(({ lines }) => lines) };
   return {
     sources: all.filter(({ member }) => member.process !== undefined),
@@ -165,11 +177,12 @@ async function follow(
   const timers: NodeJS.Timeout[] = [];
   const endIn = (ms: number) => timers.push(setTimeout(() => end.abort(), Math.min(ms, 2 ** 31 - 1)));
   const members: string[] = [];
-  const starting = new Set(sources);
-  let began = Date.now();
-  const settle = (source: LogSource) => {
-    if (!starting.delete(source) || starting.size > 0 || members.length === 0 || signal.aborted) return;
-    began = Date.now();
+  const pendingSources = new Set(sources);
+  let startedAt = Date.now();
+  // The time limit starts once every log is being followed, or has failed.
+  const markStarted = (source: LogSource) => {
+    if (!pendingSources.delete(source) || pendingSources.size > 0 || members.length === 0 || signal.aborted) return;
+    startedAt = Date.now();
     endIn(timeout * 1000);
     onReady(members.sort());
   };
@@ -183,7 +196,7 @@ async function follow(
         signal,
         onReady() {
           members.push(name);
-          settle(source);
+          markStarted(source);
         },
         onLine(line) {
           const rejection = log.add(line);
@@ -196,11 +209,11 @@ async function follow(
     } catch (thrown) {
       if (!signal.aborted) gaps.push({ host: name, what: asWizardError(thrown).message });
     }
-    settle(source);
+    markStarted(source);
   };
   await Promise.all(sources.map(followOne));
   for (const timer of timers) clearTimeout(timer);
-  return { members, seconds: Math.round((Date.now() - began) / 1000) };
+  return { members, seconds: Math.round((Date.now() - startedAt) / 1000) };
 }
 
 /** The answer without the next step, which the app offers by a key. */
@@ -233,6 +246,12 @@ export function describeWatch(
   ];
 }
 
+function describeNextStep({ login, membersRejectEachOther, rejections }: WatchResult): string {
+  if (login !== undefined) return t`Next, find its config file and test it:`;
+  if (membersRejectEachOther && rejections.length === 0) return t`Next, check the cluster:`;
+  return t`Next, test its config file (add --ssh HOST if it is remote):`;
+}
+
 /** @returns 0 no client was rejected, 5 one was */
 export async function runWatch(io: CommandIo, target: WatchTarget, options: InspectOptions): Promise<number> {
   const result = await watchClients(io, target, {
@@ -244,7 +263,7 @@ export async function runWatch(io: CommandIo, target: WatchTarget, options: Insp
   });
   // The terminal has echoed "^C".
   if (options.signal.aborted && io.stderr.isTTY) io.err('');
-  const { diagnosis, next, members, seconds, rejections, login } = result;
+  const { diagnosis, next, members, seconds, rejections } = result;
   const verdict = decideVerdict({ evidence: EMPTY_EVIDENCE, diagnosis, hasOtherFault: result.membersRejectEachOther });
   if (io.flags.json) {
     const rejected = rejections.map(({ reason, ...rest }) => ({ id: reason.id, ...rest }));
@@ -252,16 +271,7 @@ export async function runWatch(io: CommandIo, target: WatchTarget, options: Insp
       formatJsonLine({ ...diagnosis, verdict, matrices: [], next, watch: { members, seconds, rejections: rejected } }),
     );
   } else {
-    const step = [
-      text(
-        login !== undefined
-          ? t`Next, find its config file and test it:`
-          : result.membersRejectEachOther && rejections.length === 0
-            ? t`Next, check the cluster:`
-            : t`Next, test its config file (add --ssh HOST if it is remote):`,
-      ),
-      ...next.map((each) => command(nameProgram(each, io.environment))),
-    ];
+    const step = [text(describeNextStep(result)), ...next.map((each) => command(nameProgram(each, io.environment)))];
     const cells = io.stdout.isTTY ? Math.min(io.stdout.columns ?? 80, 110) - 1 : undefined;
     for (const line of formatDiagnosis([...describeWatch(result, io.flags.verbose), ...step], [], cells))
       io.out(line, 'as-is');

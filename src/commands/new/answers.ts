@@ -47,37 +47,37 @@ export async function readPresetAnswers(
   mayAsk: boolean,
 ): Promise<FilledWizard> {
   const { selectHosts, ...file } = options.answers === undefined ? {} : await readAnswersFile(io, options.answers);
-  const inFile = parsePresetAnswers(Object.entries(file));
-  const byFlag = parsePresetAnswers(Object.entries(options.given), (id) => `--${toFlagName(id as QuestionId)}`);
-  const given: PresetAnswers = new Map([...inFile.given, ...byFlag.given]);
-  const words = splitWords([options.selectHosts ?? selectHosts ?? []].flat().join(' '));
-  if (words.length > 0 && !given.has('hosts'))
+  const fileAnswers = parsePresetAnswers(Object.entries(file));
+  const flagAnswers = parsePresetAnswers(Object.entries(options.given), (id) => `--${toFlagName(id as QuestionId)}`);
+  const given: PresetAnswers = new Map([...fileAnswers.given, ...flagAnswers.given]);
+  const selectedHosts = splitWords([options.selectHosts ?? selectHosts ?? []].flat().join(' '));
+  if (selectedHosts.length > 0 && !given.has('hosts'))
     throw new WizardError('usage', t`--select-hosts needs a list to select from.`, {
       next: [t`For example:`, 'etcd-wizard new --hosts inventory.ini --select-hosts pi1,pi2,pi3'],
     });
-  // DNS names are given by host, so they need the hosts to be settled.
+  // The user cannot review the hosts if DNS names are given, because those refer to the final list of hosts.
   const canReview = mayAsk && !given.has('names');
-  const hostSelection = { canReview, ...(words.length > 0 && { selection: words }) };
+  const hostSelection = { canReview, ...(selectedHosts.length > 0 && { selection: selectedHosts }) };
   const filled = await fillWizard(await services.loadWizardContext(), given, { ...services, hostSelection });
   if (filled.state.proposal !== undefined && !canReview) throw createSelectionError(filled.state.proposal);
-  const problems = [...inFile.problems, ...byFlag.problems, ...filled.problems];
-  const open = filled.open.map(({ id, why }) => t`${id}: not answered. ${why}`);
+  const problems = [...fileAnswers.problems, ...flagAnswers.problems, ...filled.problems];
+  const openQuestions = filled.open.map(({ id, why }) => t`${id}: not answered. ${why}`);
   const source = options.answers === undefined ? t`Answers from flags` : formatSource(options.answers);
   if (problems.length > 0)
     throw new WizardError(
       'bad-input',
       t`${source}: ${problems.length === 1 ? t`an answer is` : t`${problems.length} answers are`} not valid.`,
       {
-        why: [...problems.map(formatAnswerProblem), ...open].join('\n'),
+        why: [...problems.map(formatAnswerProblem), ...openQuestions].join('\n'),
         next: [t`Fix the answers listed above. To see the questions and valid answers:`, 'etcd-wizard new --help'],
       },
     );
-  if (open.length > 0 && !mayAsk)
+  if (openQuestions.length > 0 && !mayAsk)
     throw new WizardError(
       'no-terminal',
-      t`${open.length === 1 ? t`A question is` : t`${open.length} questions are`} unanswered.`,
+      t`${openQuestions.length === 1 ? t`A question is` : t`${openQuestions.length} questions are`} unanswered.`,
       {
-        why: open.join('\n'),
+        why: openQuestions.join('\n'),
         next: [
           t`Answer them in the file, with flags, or in a terminal without --yes and --save-only:`,
           'etcd-wizard new --help',

@@ -1,4 +1,4 @@
-/** The command line of `new`: a flag for each question of the table. */
+/** Defines the `new` command, with a flag for each of the wizard's questions. */
 
 import { addAnswerOption } from '../../runner/answer-options.ts';
 import type { CliCommand } from '../../runner/cli-command.ts';

@@ -1,4 +1,4 @@
-/** `new` with preset answers: saved, and applied with `--yes`. */
+/** `new` with answers from a file or from flags. */
 
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';

@@ -1,4 +1,4 @@
-/** `new` in plain text: the questions, the profile saved, and the replay if the user agrees. */
+/** `new` in plain text: asks the wizard's questions, saves the profile, and applies it if the user agrees. */
 
 import { toTexts } from '../../../components/lines.ts';
 import { renderCheck } from '../../../components/screens/wizard/common.ts';
@@ -28,14 +28,14 @@ import { createAppServices } from '../app/services.ts';
 
 /**
  * @param preset answers given beforehand; absent: a wizard that was left unfinished is offered
- * @param before name of the profile that these answers were saved as; saving replaces it
+ * @param savedName name of the profile that these answers were saved as; saving replaces it
  * @returns 0, also if the user quit, or the exit code of a failed replay in a terminal. @throws its failures otherwise
  */
 export async function runPlainWizard(
   given: CommandIo,
   access: AccessOptions,
   preset?: WizardDraft,
-  before?: string,
+  savedName?: string,
 ): Promise<number> {
   const io: CommandIo = { ...given, remembered: given.remembered ?? new RememberedSecrets() };
   const services = createAppServices(io);
@@ -45,7 +45,7 @@ export async function runPlainWizard(
   const probes = new Map<string, HostProbe>();
   const options: PlainWizardOptions = {
     ...services,
-    context: { ...context, takenNames: context.takenNames.filter((name) => name !== before) },
+    context: { ...context, takenNames: context.takenNames.filter((name) => name !== savedName) },
     ...(preset === undefined ? { draft: await services.loadDraft() } : { preset }),
     listFailed: (hosts) => listFailedHosts(hosts, (host) => probes.get(getProbeKey(host))),
     probeHost: async (host) => {
@@ -56,19 +56,19 @@ export async function runPlainWizard(
       const { state: _state, summary: _summary, warnings: _warnings, ...facts } = probe;
       return { lines, ...facts };
     },
-    checkCa: async (present) => {
+    checkCa: async (currentAnswers) => {
       prompter.print(`  ${t`checking…`}`);
-      const { lines } = await services.probeAuthority(buildProfile(present), interaction, io.signal);
+      const { lines } = await services.probeAuthority(buildProfile(currentAnswers), interaction, io.signal);
       return toTexts(renderCheck(lines, prompter.cells, Number.POSITIVE_INFINITY));
     },
   };
-  const guided: PlainWizardOptions = { ...options, context: { ...options.context, isGuided: true } };
-  const answers = await askWizardQuestions(prompter, io.interactive ? guided : adaptToPipe(options));
+  const guidedOptions: PlainWizardOptions = { ...options, context: { ...options.context, isGuided: true } };
+  const answers = await askWizardQuestions(prompter, io.interactive ? guidedOptions : adaptToPipe(options));
   if (answers === undefined) return EXIT.ok;
   const profile = buildProfile(answers);
   prompter.print(
     '',
-    t`Saved as ${cleanLine(await services.saveProfile(profile, { replace: profile.name === before }))}`,
+    t`Saved as ${cleanLine(await services.saveProfile(profile, { replace: profile.name === savedName }))}`,
   );
   await services.saveDraft(undefined);
   if (needsVaultSetup(answers)) return prepareThenReplay(io, profile.name, access);
@@ -79,7 +79,7 @@ export async function runPlainWizard(
   return runPlainWizard(io, access, draft, profile.name);
 }
 
-/** Certificates are renewed by this computer from now on. */
+/** Installs the timer with which this computer renews the certificates. */
 export async function setUpTimer(io: CommandIo, name: string, access: AccessOptions): Promise<void> {
   const { setUpChosenTimer } = await import('../../features/certs/timer.ts');
   for (const line of (await setUpChosenTimer(io, name, access)).lines) io.err(line);

@@ -13,9 +13,9 @@ export async function createCluster(plainIo: CommandIo, options: NewOptions = { 
     Object.keys(access).length === 0
       ? plainIo
       : await (await import('../../runner/converge.ts')).loadSecretFiles(plainIo, access);
-  const beforehand = saveOnly === true || (answers ?? selectHosts) !== undefined || Object.keys(given).length > 0;
-  if (!beforehand && (await canUseInk(io))) return openAppAt(io, { start: 'new' });
-  return beforehand
+  const hasPresetAnswers = saveOnly === true || (answers ?? selectHosts) !== undefined || Object.keys(given).length > 0;
+  if (!hasPresetAnswers && (await canUseInk(io))) return openAppAt(io, { start: 'new' });
+  return hasPresetAnswers
     ? (await import('./from-answers.ts')).createFromAnswers(io, options)
     : (await import('./plain.ts')).runPlainWizard(io, options);
 }

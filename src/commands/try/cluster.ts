@@ -1,4 +1,7 @@
-/** The embedded cluster of `try`: started by plan and apply, and removed without leftovers. */
+/**
+ * Starts the embedded cluster of `try` on this computer, with the same engine as a real one, and removes it without
+ * leftovers.
+ */
 
 import { join } from 'node:path';
 import type { AppOperation } from '../../../components/operations.ts';
@@ -30,7 +33,7 @@ import { type InspectOptions, inspectProfile } from '../doctor/inspect.ts';
 export type EmbeddedCluster = Awaited<ReturnType<typeof startCluster>>;
 
 /**
- * @param found the etcd to use; default: searches for one, or downloads it
+ * @param givenEtcd the etcd to use; default: searches for one, or downloads it
  * @throws WizardError if etcd is unavailable or the cluster does not start; no process is left running
  */
 export async function startCluster(
@@ -38,7 +41,7 @@ export async function startCluster(
   members: number,
   emit: Emit,
   signal: AbortSignal,
-  found?: FoundEtcd,
+  givenEtcd?: FoundEtcd,
 ) {
   if (isWindows())
     throw new WizardError('unsupported', t`The sandbox cluster does not run on Windows.`, {
@@ -46,7 +49,7 @@ export async function startCluster(
       next: [t`Run it in WSL (Windows Subsystem for Linux):`, 'wsl --install'],
     });
   await removeStaleFolders(io.paths.cache);
-  const etcd = found ?? (await findEtcd({ cacheDir: io.paths.cache, emit, signal }));
+  const etcd = givenEtcd ?? (await findEtcd({ cacheDir: io.paths.cache, emit, signal }));
   emit({ type: 'note', text: t`etcd ${etcd.version} from ${etcd.path}` });
   const parsed = parseProfile(await createTryProfile(members));
   if (!parsed.ok) throw new Error(t`the sandbox profile is invalid: ${JSON.stringify(parsed.problems)}`);
@@ -70,9 +73,9 @@ export async function startCluster(
       return injector;
     },
     /** Inspects the cluster as `doctor PROFILE` does. */
-    inspect: (own: CommandIo, options: InspectOptions) => {
+    inspect: (commandIo: CommandIo, options: InspectOptions) => {
       const folders = new Map(profile.hosts.map(({ name }) => [name, join(folder.path, name)]));
-      return inspectProfile(own, { profile }, options, { state, folders });
+      return inspectProfile(commandIo, { profile }, options, { state, folders });
     },
     /** Applies the cluster's profile, as a replay does. @throws WizardError of the run */
     converge: (run: RunContext, fix?: AppOperation) =>
@@ -97,7 +100,7 @@ export async function startCluster(
         now: Date.now,
       }),
     async stop() {
-      // One that could not be opened holds nothing.
+      // An injector that could not be opened has nothing to release.
       await injector?.then(
         (opened) => opened.releaseResources(),
         () => undefined,

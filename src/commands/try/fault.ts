@@ -50,32 +50,32 @@ export async function tryFault(io: CommandIo, options: TryFaultOptions): Promise
     const practice = { id: fault.id, isRevealed: options.tell === true };
     return openAppAt(io, { start: 'try', members: MEMBERS, fault: practice });
   }
-  const talk = io.flags.json ? () => undefined : (line: string) => io.err(line);
-  talk(t`Starting ${MEMBERS} etcd members on this computer…`);
+  const printProgress = io.flags.json ? () => undefined : (line: string) => io.err(line);
+  printProgress(t`Starting ${MEMBERS} etcd members on this computer…`);
   const emit = io.flags.verbose && !io.flags.json ? createEventPrinter(io) : () => undefined;
   const cluster = await startCluster(io, MEMBERS, emit, io.signal);
   try {
-    const { endpoints, ...files } = await injectAndSettle(cluster, fault, talk, io.signal);
+    const { endpoints, ...files } = await injectAndSettle(cluster, fault, printProgress, io.signal);
     const doctorOptions = { ...DOCTOR_OPTIONS, ...files, endpoints: endpoints.join(',') };
-    if (options.tell) talk(fault.description);
+    if (options.tell) printProgress(fault.description);
     if (options.fix) return await fixCluster(io, cluster);
     if (options.once) return await runDoctor(io, undefined, doctorOptions);
-    if (!options.tell) talk(t`Practice: one fault was injected. Find its cause.`);
+    if (!options.tell) printProgress(t`Practice: one fault was injected. Find its cause.`);
     for (const line of [
       t`In another terminal:`,
       formatDoctorCommand(doctorOptions),
       t`Press Ctrl-C to stop and clean up.`,
     ])
-      talk(line);
+      printProgress(line);
     const isFixWanted = io.interactive && !io.flags.json && (await waitForEnter(io));
     const code = isFixWanted ? await fixCluster(io, cluster) : EXIT.ok;
     // A listener alone does not keep the program alive; the members' pipes do.
     if (!isFixWanted && !io.signal.aborted) await once(io.signal, 'abort');
-    if (!options.tell) talk(t`The injected fault was: ${fault.description}`);
+    if (!options.tell) printProgress(t`The injected fault was: ${fault.description}`);
     return code;
   } finally {
     await cluster.stop();
-    talk(t`Stopped and cleaned up.`);
+    printProgress(t`Stopped and cleaned up.`);
   }
 }
 

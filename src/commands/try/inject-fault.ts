@@ -1,3 +1,5 @@
+/** Injects a practice fault into the embedded cluster of `try`. */
+
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { pause } from '../../base/parallel.ts';

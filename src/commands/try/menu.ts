@@ -12,7 +12,7 @@ import { buildDiagnosisEntry } from '../doctor/report-menu.ts';
 export async function runSandboxMenu(tools: MenuTools, source: HealthSource): Promise<void> {
   const { io, prompter } = tools;
   const sandbox = source.tried;
-  // Piped answers were written for the health prompt.
+  // Scripts that pipe their answers expect the health prompt instead of this menu.
   if (!io.interactive || sandbox === undefined) return runHealthPrompt(prompter, source, (line) => io.out(line));
   try {
     for (const line of [...formatHealth(await source.sample()), ...describeAccess(sandbox)]) io.out(line);

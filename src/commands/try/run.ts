@@ -1,3 +1,5 @@
+/** `try` without a fault: starts the embedded cluster, and shows its health until the user stops it. */
+
 import { EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
@@ -38,11 +40,11 @@ async function reportHealth(io: CommandIo, cluster: EmbeddedCluster): Promise<vo
   for (const line of [...cluster.proof, ...formatEtcdctlSetup(cluster.access)]) io.err(line);
   const source = await cluster.health();
   try {
-    let shown = '';
+    let shownState = '';
     await watchHealth(source, INTERVAL_MS, io.signal, (health) => {
-      if (health.state !== shown)
+      if (health.state !== shownState)
         for (const line of [...formatHealth(health), t`Press Ctrl-C to stop and clean up.`]) io.err(line);
-      shown = health.state;
+      shownState = health.state;
     });
   } finally {
     source.close();

@@ -26,49 +26,53 @@ export async function startAppCluster(
 ): Promise<AppCluster> {
   const cluster = await startCluster(io, members, emit, signal);
   try {
-    // Opened before the fault, which may damage the client's files.
-    let current = await cluster.health();
+    // The health source is opened before the fault is injected, which may damage the client's files.
+    let healthSource = await cluster.health();
     const reopen = async () => {
       try {
         const next = await cluster.health();
-        current.close();
-        current = next;
+        healthSource.close();
+        healthSource = next;
       } catch (thrown) {
         // Damaged files are reported by the doctor. Health checks continue with the previous ones.
         if (!(thrown instanceof WizardError)) throw thrown;
       }
     };
-    const inject = async ({ id, isRevealed }: PracticeFault, report: (text: string) => void, until: AbortSignal) => {
+    const inject = async (
+      { id, isRevealed }: PracticeFault,
+      report: (text: string) => void,
+      stopSignal: AbortSignal,
+    ) => {
       const [{ injectAndSettle }, { findFault }] = await Promise.all([
         import('./inject-fault.ts'),
         import('../../sandbox/faults/index.ts'),
       ]);
-      const injected = findFault(id);
-      await injectAndSettle(cluster, injected, report, until);
-      Object.assign(tried, { fault: injected.description, announced: isRevealed });
+      const injectedFault = findFault(id);
+      await injectAndSettle(cluster, injectedFault, report, stopSignal);
+      Object.assign(sandbox, { fault: injectedFault.description, announced: isRevealed });
       await reopen();
     };
-    const tried: Sandbox = {
+    const sandbox: Sandbox = {
       ...cluster.access,
       faults: members === PRACTICE_MEMBERS ? PRACTICE_FAULTS : [],
-      async inject(chosen, until) {
-        if ((await current.sample()).state !== 'healthy')
+      async inject(chosenId, stopSignal) {
+        if ((await healthSource.sample()).state !== 'healthy')
           throw new WizardError('state', t`The cluster already has a problem. Diagnose and fix that one first.`);
-        const id = chosen ?? PRACTICE_FAULTS[randomInt(PRACTICE_FAULTS.length)]?.id ?? '';
-        await inject({ id, isRevealed: chosen !== undefined }, () => undefined, until);
+        const id = chosenId ?? PRACTICE_FAULTS[randomInt(PRACTICE_FAULTS.length)]?.id ?? '';
+        await inject({ id, isRevealed: chosenId !== undefined }, () => undefined, stopSignal);
       },
       async openShell() {
         const { openEtcdctlShell } = await import('../../features/shell/run.ts');
-        const versions = (await current.sample()).members.flatMap(({ sample }) => sample.version ?? []);
-        await openEtcdctlShell(io, { name: current.title, versions, ...cluster.access });
+        const versions = (await healthSource.sample()).members.flatMap(({ sample }) => sample.version ?? []);
+        await openEtcdctlShell(io, { name: healthSource.title, versions, ...cluster.access });
       },
     };
     if (fault !== undefined) await inject(fault, (text) => emit({ type: 'note', text }), signal);
     const close = () => {
-      current.close();
+      healthSource.close();
       onStop(cluster.stop());
     };
-    const source = { title: current.title, tried, sample: () => current.sample(), close };
+    const source = { title: healthSource.title, tried: sandbox, sample: () => healthSource.sample(), close };
     return { source, reopen, inspect: cluster.inspect, converge: cluster.converge };
   } catch (thrown) {
     await cluster.stop();

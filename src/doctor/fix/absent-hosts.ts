@@ -9,8 +9,8 @@ import { adaptFixes } from './choose.ts';
 export function putFirst(findings: readonly Finding[], start: number): Finding[] {
   if (start <= 0) return [...findings];
   const end = findings.findIndex(({ under }, index) => index > start && !under);
-  const first = findings.slice(start, end < 0 ? undefined : end);
-  return [...first, ...findings.filter((each) => !first.includes(each))];
+  const movedFindings = findings.slice(start, end < 0 ? undefined : end);
+  return [...movedFindings, ...findings.filter((each) => !movedFindings.includes(each))];
 }
 
 /** What can be repaired now comes before the hosts that the user has to find or replace. */
@@ -24,27 +24,40 @@ export function putRepairsFirst(given: Finding[], evidence: Evidence): Finding[]
   return putFirst(findings, start);
 }
 
-/** A home router forgets the name of a host that is off. Restoring the name would not bring the host back. */
+/**
+ * Whether only the names of absent hosts fail to resolve. A home router forgets a host that is off, and fixing its name
+ * would not help.
+ */
 function isNameOfAbsent({ id }: Finding, { dials }: Evidence, absent: readonly string[]): boolean {
   const unresolved = dials.filter(({ stage }) => stage === 'dns');
   return id === 'name-unknown' && unresolved.length > 0 && unresolved.every(({ to }) => absent.includes(to));
 }
 
-/** A missing host does not stop the service on another one. */
+/**
+ * Makes a stopped member a finding of its own if it was blamed on an absent host, which cannot stop the service on
+ * another one.
+ */
 function separateStopped(findings: Finding[], { members }: Evidence, absent: readonly string[]): Finding[] {
-  const stopped = members.flatMap(({ name, notRunning }) => (notRunning && !absent.includes(name) ? name : []));
-  const down = findings.find(({ id, hosts }) => id === 'member-down' && hosts.some((host) => stopped.includes(host)));
-  if (down === undefined) return findings;
-  let root = down;
+  const stoppedMembers = members.flatMap(({ name, notRunning }) => (notRunning && !absent.includes(name) ? name : []));
+  const downFinding = findings.find(
+    ({ id, hosts }) => id === 'member-down' && hosts.some((host) => stoppedMembers.includes(host)),
+  );
+  if (downFinding === undefined) return findings;
+  let root = downFinding;
   while (root.under !== undefined) {
-    const above = findings.find(({ id }) => id === root.under);
-    if (above === undefined) break;
-    root = above;
+    const parent = findings.find(({ id }) => id === root.under);
+    if (parent === undefined) break;
+    root = parent;
   }
-  const isBlamedOnAbsent = root !== down && root.hosts.length > 0 && root.hosts.every((host) => absent.includes(host));
+  const isBlamedOnAbsent =
+    root !== downFinding && root.hosts.length > 0 && root.hosts.every((host) => absent.includes(host));
   if (!isBlamedOnAbsent) return findings;
-  const { under: _, ...own } = down;
-  const consequences = findings.filter(({ under }) => under === down.id);
-  const others = findings.filter((each) => each !== down && !consequences.includes(each));
-  return [...others, { ...own, hosts: down.hosts.filter((host) => !absent.includes(host)) }, ...consequences];
+  const { under: _, ...standalone } = downFinding;
+  const consequences = findings.filter(({ under }) => under === downFinding.id);
+  const others = findings.filter((each) => each !== downFinding && !consequences.includes(each));
+  return [
+    ...others,
+    { ...standalone, hosts: downFinding.hosts.filter((host) => !absent.includes(host)) },
+    ...consequences,
+  ];
 }

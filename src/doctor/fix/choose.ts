@@ -1,4 +1,8 @@
-/** Chooses the smallest run of this program that fixes the findings; the others need manual steps. */
+/**
+ * Chooses the smallest automatic fix for the findings of a saved or embedded cluster. Other findings need manual steps.
+ * Guard: a fix is offered only if its operation addresses a measured finding, as each cause's `isFixable` confirms.
+ * Every such fix passes `chooseFix`.
+ */
 
 import { CATALOGUE } from '../catalogue.ts';
 import type { CauseId } from '../causes/ids.ts';
@@ -16,7 +20,7 @@ export interface FixChoice {
   run: FixRun;
   /** The findings that the run fixes, in the order of the report. */
   findings: Finding[];
-  /** Of a replay. */
+  /** What a replay has to fix beyond the cluster's own files. */
   remediation?: Remediation | undefined;
   /** The member to replace. */
   member?: string | undefined;
@@ -32,7 +36,7 @@ export interface FixLimits {
 }
 
 /** Fixed by renewing the certificates that are due. Revoked or weak ones are not due, so they need `renew-all`. */
-const DUE: ReadonlySet<string> = new Set<CauseId>([
+const CAUSES_OF_DUE_RENEWAL: ReadonlySet<string> = new Set<CauseId>([
   'certificate-expired',
   'certificate-not-yet-valid',
   'host-renewal-failed',
@@ -44,49 +48,52 @@ export function chooseFix(
   { tried = [], isSaved, isAttended }: FixLimits = {},
 ): FixChoice | undefined {
   const findings = adaptFixes(diagnosis, evidence);
-  const allowed: Way[] = ['replay', 'renew', 'clock', 'restart', 'peer-tls'];
-  if (isSaved) allowed.push('new-ca', 'names');
-  // What follows from a full database or a lost member waits for that operation.
-  const endsWithRun = ({ fix }: Finding) => allowed.includes(fix.by);
-  const fixable = findings.filter((each) => isRoot(each, findings, endsWithRun));
-  const by = (way: Way): Finding[] => fixable.filter(({ fix }) => fix.by === way);
-  const renewals = by('renew');
-  const due = renewals.filter(({ id }) => DUE.has(id));
+  const runFixKinds: FixKind[] = ['replay', 'renew', 'clock', 'restart', 'peer-tls'];
+  if (isSaved) runFixKinds.push('new-ca', 'names');
+  // Whether a replay or a renewal ends the finding. The consequences of any other finding, such as a full database,
+  // wait for its own fix.
+  const isFixedByRun = ({ fix }: Finding) => runFixKinds.includes(fix.by);
+  const rootFindings = findings.filter((each) => isRoot(each, findings, isFixedByRun));
+  const listFixedBy = (kind: FixKind): Finding[] => rootFindings.filter(({ fix }) => fix.by === kind);
+  const renewals = listFixedBy('renew');
+  const dueRenewals = renewals.filter(({ id }) => CAUSES_OF_DUE_RENEWAL.has(id));
   // Without the member list it is not known whether the peer URLs need https, or only a configuration is outdated.
-  const isListed = evidence.members.some(({ memberList = [] }) => memberList.length > 0);
-  const replays = fixable.filter(
-    (each) => endsWithRun(each) && !renewals.includes(each) && (isListed || each.fix.by !== 'peer-tls'),
+  const hasMemberList = evidence.members.some(({ memberList = [] }) => memberList.length > 0);
+  const replays = rootFindings.filter(
+    (each) => isFixedByRun(each) && !renewals.includes(each) && (hasMemberList || each.fix.by !== 'peer-tls'),
   );
-  const replay = (found: Finding[]): FixChoice => ({
+  const buildReplay = (found: Finding[]): FixChoice => ({
     run: 'replay',
-    findings: fixable.filter((each) => found.includes(each)),
+    findings: rootFindings.filter((each) => found.includes(each)),
     remediation: found.length === 0 ? undefined : buildRemediation(evidence, diagnosis),
   });
   const choices: FixChoice[] = [
     // A replay also renews expired certificates: one run for both.
-    replay(replays.length > 0 ? [...replays, ...due] : []),
-    { run: 'renew-due', findings: replays.length > 0 ? [] : due },
-    { run: 'renew-all', findings: renewals.filter((each) => !due.includes(each)) },
-    // Findings that remain after the first run.
-    { run: 'renew-due', findings: due },
-    replay(renewals),
+    buildReplay(replays.length > 0 ? [...replays, ...dueRenewals] : []),
+    { run: 'renew-due', findings: replays.length > 0 ? [] : dueRenewals },
+    { run: 'renew-all', findings: renewals.filter((each) => !dueRenewals.includes(each)) },
+    // These two are for findings that remain after one of the above was tried.
+    { run: 'renew-due', findings: dueRenewals },
+    buildReplay(renewals),
   ];
-  const isOpen = (choice: FixChoice) => choice.findings.length > 0 && !isTried(choice, tried);
-  const usual = choices.find(isOpen);
-  if (!isSaved || !isAttended) return usual;
-  const member = evidence.members.find(({ name }) => by('replace')[0]?.hosts.includes(name))?.name;
-  const operations: FixChoice[] = [
-    { run: 'replace', findings: by('replace'), member },
-    { run: 'defrag', findings: by('defrag') },
+  const isUntried = (choice: FixChoice) => choice.findings.length > 0 && !isTried(choice, tried);
+  const usualChoice = choices.find(isUntried);
+  if (!isSaved || !isAttended) return usualChoice;
+  const member = evidence.members.find(({ name }) => listFixedBy('replace')[0]?.hosts.includes(name))?.name;
+  const attendedChoices: FixChoice[] = [
+    { run: 'replace', findings: listFixedBy('replace'), member },
+    { run: 'defrag', findings: listFixedBy('defrag') },
   ];
   // The finding that the report shows first gets the first run.
-  const rank = (choice: FixChoice) => fixable.findIndex((each) => choice.findings.includes(each));
-  return [...(usual ? [usual] : []), ...operations.filter(isOpen)].sort((one, other) => rank(one) - rank(other))[0];
+  const rank = (choice: FixChoice) => rootFindings.findIndex((each) => choice.findings.includes(each));
+  return [...(usualChoice ? [usualChoice] : []), ...attendedChoices.filter(isUntried)].sort(
+    (one, other) => rank(one) - rank(other),
+  )[0];
 }
 
-type Way = Finding['fix']['by'];
+type FixKind = Finding['fix']['by'];
 
-/** Once no known cause is left, further drop-ins come under suspicion, which makes a replay a new one. */
+/** Whether this fix has run before. A replay counts as a new one if it moves drop-ins aside that no earlier one did. */
 function isTried(choice: FixChoice, tried: readonly FixChoice[]): boolean {
   const same = tried.filter(({ run, member }) => run === choice.run && member === choice.member);
   const movedAside = same.flatMap(listDropIns);
@@ -97,32 +104,35 @@ const listDropIns = ({ remediation }: FixChoice): string[] =>
   (remediation?.dropIns ?? []).map(({ host, path }) => `${host} ${path}`);
 
 /** Whether no finding above it needs other steps: a replay does not fix the consequences of a full disk. */
-function isRoot(finding: Finding, findings: readonly Finding[], endsWithRun: (finding: Finding) => boolean): boolean {
+function isRoot(finding: Finding, findings: readonly Finding[], isFixedByRun: (finding: Finding) => boolean): boolean {
   const above = findings.find(({ id }) => id === finding.under);
   if (above === undefined || above.certainty === 'possible') return true;
-  return endsWithRun(above) && isRoot(above, findings, endsWithRun);
+  return isFixedByRun(above) && isRoot(above, findings, isFixedByRun);
 }
 
-/** Keeps only the fixes that can help in this cluster. A run changes nothing on a host that it skips, and no names on this computer. */
+/**
+ * Clears `fix.by` where the automatic fix cannot help in this cluster. For example, a run changes nothing on a host
+ * that it skips, and no names on this computer.
+ */
 export function adaptFixes({ findings }: Pick<Diagnosis, 'findings'>, evidence: Evidence): Finding[] {
   const { members } = evidence;
-  const isPossible = canRepair(evidence);
-  const absent = members.filter(isSkipped).map(({ name }) => name);
+  const isRepairPossible = canRepair(evidence);
+  const absentHosts = members.filter(isSkipped).map(({ name }) => name);
   const isReached = (host: string) => members.some(({ name, facts }) => name === host && facts !== undefined);
   const isManual = (finding: Finding): boolean => {
     const { id, fix, hosts, certainty } = finding;
     // Only a measured fault justifies a run.
     if (fix.by === undefined || certainty === 'possible') return true;
     if (findCause(CATALOGUE.causes, id)?.isFixable?.(finding, evidence) === false) return true;
-    if (!isPossible && (fix.by !== 'renew' || members.some(({ answersAs }) => answersAs))) return true;
+    if (!isRepairPossible && (fix.by !== 'renew' || members.some(({ answersAs }) => answersAs))) return true;
     if (hosts.length === 0) return false;
-    if (hosts.every((host) => absent.includes(host))) return true;
+    if (hosts.every((host) => absentHosts.includes(host))) return true;
     return fix.by === 'names' && !hosts.some(isReached);
   };
-  const chooseWay = (finding: Finding): Way => {
+  const chooseFixKind = (finding: Finding): FixKind => {
     if (isManual(finding)) return undefined;
     if (finding.fix.by !== 'replay' || !isAboutLostMembers(finding, evidence)) return finding.fix.by;
     return canReplace(finding, evidence) ? 'replace' : undefined;
   };
-  return findings.map((each) => ({ ...each, fix: { ...each.fix, by: chooseWay(each) } }));
+  return findings.map((each) => ({ ...each, fix: { ...each.fix, by: chooseFixKind(each) } }));
 }

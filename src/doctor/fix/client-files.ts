@@ -1,5 +1,9 @@
-/** Where the programs that set up etcd keep the files that a client of it needs. */
+/**
+ * The usual paths of a client's certificate files in the clusters of kubeadm, K3s and other installers. They fill the
+ * commands that are suggested for a pasted text.
+ */
 
+import { anyOf } from '../any-of.ts';
 import type { Evidence } from '../evidence.ts';
 import { memoizeByLog } from '../log/whole-text.ts';
 import { listPlatforms } from './platform.ts';
@@ -44,14 +48,18 @@ const getRancherFiles = (name: 'k3s' | 'rke2'): ClientFiles => {
   };
 };
 
-/** A static pod of the control plane: kubeadm’s etcd is named after its node. */
-const isOfKubeadm = memoizeByLog((lines) =>
-  lines.some(({ raw }) =>
-    /\bkubeadm\b|\/etc\/kubernetes\/(?:manifests|pki\/etcd)|\bkube-system\b.{0,80}\betcd-|\betcd-\S+(?:[^\S\n].{0,79})?\bkube-system\b|\bk8s_etcd_/.test(
-      raw,
-    ),
-  ),
-);
+/** Text that shows an etcd which kubeadm has set up. */
+const KUBEADM_SIGNS = anyOf([
+  /\bkubeadm\b/,
+  /\/etc\/kubernetes\/(?:manifests|pki\/etcd)/,
+  // A pod "etcd-NODE" in the namespace kube-system, in either order.
+  /\bkube-system\b.{0,80}\betcd-/,
+  /\betcd-\S+(?:[^\S\n].{0,79})?\bkube-system\b/,
+  // Docker's name for that pod's container.
+  /\bk8s_etcd_/,
+]);
+
+const isOfKubeadm = memoizeByLog((lines) => lines.some(({ raw }) => KUBEADM_SIGNS.test(raw)));
 
 /** Only for pasted text. Undefined if unknown, or if etcdctl is preconfigured there (OpenShift, RKE). */
 export function findClientFiles(evidence: Pick<Evidence, 'source' | 'lines' | 'manager'>): ClientFiles | undefined {

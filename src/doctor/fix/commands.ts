@@ -9,6 +9,7 @@ import { quote } from '../../base/quote.ts';
 import { unique } from '../../base/unique.ts';
 import { findListed, formatMemberId } from '../../etcd/members.ts';
 import { formatOnHost, listRouteOptions, toRootCommands } from '../../hosts/service-commands.ts';
+import { anyCaseOf } from '../any-of.ts';
 import { listConfiguredPeerUrls } from '../checks/moved-peers.ts';
 import {
   type Evidence,
@@ -26,8 +27,15 @@ import type { Diagnosis, Finding } from '../types.ts';
 import { findClientFiles } from './client-files.ts';
 import { type Slot, withClient } from './etcdctl-client.ts';
 
-const DOCKER =
-  /\bdockerd?\[\d+\]: |\bdocker (?:ps|logs|version|info|inspect|exec)\b|\bdocker:\/\/|\bdocker_(?:service|sandbox|container)\.go|\b(?:on|using) Docker(?: version)?:? \d|\[preflight\].{0,80}\bdocker\b/i;
+/** Signs of Docker in a pasted text. */
+const DOCKER = anyCaseOf([
+  /\bdockerd?\[\d+\]: /,
+  /\bdocker (?:ps|logs|version|info|inspect|exec)\b/,
+  /\bdocker:\/\//,
+  /\bdocker_(?:service|sandbox|container)\.go/,
+  /\b(?:on|using) Docker(?: version)?:? \d/,
+  /\[preflight\].{0,80}\bdocker\b/,
+]);
 const CRICTL = /\bcrictl\b|\bcontainerd:\/\/|\bcri-o\b/;
 const KUBERNETES = /\b(?:kube\w*|kubernetes|GitVersion)\b.{0,80}?\bv?1\.(?<minor>\d{1,2})\.\d/i;
 const LAST_WITH_DOCKER = 23;
@@ -49,21 +57,23 @@ const runsWithPodman = memoizeByLog(
   (lines) => lines.some(({ raw }) => /\bpodman\b/.test(raw)) && !lines.some(({ raw }) => DOCKER.test(raw)),
 );
 
-type Filled = Pick<Diagnosis, 'findings' | 'harmless'>;
+type Findings = Pick<Diagnosis, 'findings' | 'harmless'>;
 
-/** Placeholders in capitals stay if their value is not known. */
-export function fillCommands<D extends Filled>(diagnosis: D, given: Evidence): D {
+/** Fills the commands of all findings. A placeholder, such as CA-FILE, stays if its value is not known. */
+export function fillCommands<D extends Findings>(diagnosis: D, given: Evidence): D {
   const evidence = withUsualFiles(given);
   const fill = (finding: Finding): Finding => {
     const text = finding.evidence.join('\n');
-    const says = (url: string | undefined): boolean => url !== undefined && text.includes(url);
+    const mentionsUrl = (url: string | undefined): boolean => url !== undefined && text.includes(url);
     const member =
       evidence.members.find(({ name }) => finding.hosts.includes(name)) ??
-      evidence.members.find(({ clientUrl, peerUrl }) => says(clientUrl) || says(peerUrl));
-    const files = namedFiles(finding, evidence, member);
+      evidence.members.find(({ clientUrl, peerUrl }) => mentionsUrl(clientUrl) || mentionsUrl(peerUrl));
+    const files = findNamedFiles(finding, evidence, member);
     const fillAll = (commands: readonly string[]) =>
       unique(
-        commands.map((each) => onItsHost(fillCommand(each, { said: text, evidence, member, files }), finding, member)),
+        commands.map((each) =>
+          runOnMemberHost(fillCommand(each, { said: text, evidence, member, files }), finding, member),
+        ),
       ).filter((command) => command !== '' && listFileHosts(command, evidence)?.length !== 0);
     const { fix, withProfile } = finding;
     return {
@@ -84,8 +94,8 @@ function withUsualFiles(evidence: Evidence): Evidence {
   return { ...evidence, client: { ...client, environment: {} } };
 }
 
-interface Known {
-  /** Evidence of the finding. */
+interface FillContext {
+  /** The finding's evidence as one text. */
   said: string;
   evidence: Evidence;
   member: MemberEvidence | undefined;
@@ -107,15 +117,19 @@ const KINDS: Record<FileRole, 'ca' | 'certificate' | 'key' | undefined> = {
 /**
  * For each kind the first file that the evidence names. If it names one file of a port, the others are those of the same port.
  */
-function namedFiles(
+function findNamedFiles(
   { evidence: sentences }: Finding,
   { client, members }: Evidence,
   member?: MemberEvidence,
-): Known['files'] {
-  const own = [...(member === undefined ? [] : [member]), ...members.filter((each) => each !== member)];
-  const all = [
-    ...own.flatMap(({ files }) =>
-      Object.entries(files).map(([role, { path }]) => ({ path, role, kind: KINDS[role as FileRole] })),
+): FillContext['files'] {
+  const orderedMembers = [...(member === undefined ? [] : [member]), ...members.filter((each) => each !== member)];
+  const knownFiles = [
+    ...orderedMembers.flatMap(({ files }) =>
+      Object.entries(files).map(([role, { path: findPath }]) => ({
+        path: findPath,
+        role,
+        kind: KINDS[role as FileRole],
+      })),
     ),
     ...(client === undefined
       ? []
@@ -126,18 +140,19 @@ function namedFiles(
         ]),
   ];
   const text = sentences.join('\n');
-  const named = all
-    .flatMap(({ path, ...each }) => {
-      const at = path === undefined ? -1 : text.indexOf(path);
-      return path === undefined || at < 0 ? [] : [{ ...each, path, at }];
+  const mentionedFiles = knownFiles
+    .flatMap(({ path: findPath, ...each }) => {
+      const at = findPath === undefined ? -1 : text.indexOf(findPath);
+      return findPath === undefined || at < 0 ? [] : [{ ...each, path: findPath, at }];
     })
     .toSorted((a, b) => a.at - b.at);
-  const [first] = named;
-  const portOf = (role: string): string => (role === 'client-ca' ? 'server' : (role.split('-')[0] ?? ''));
-  const beside = first === undefined ? [] : all.filter(({ role }) => portOf(role) === portOf(first.role));
-  const path = (kind: 'ca' | 'certificate' | 'key'): string | undefined =>
-    [...named, ...beside].find((each) => each.kind === kind)?.path;
-  const [ca, certificate, key] = [path('ca'), path('certificate'), path('key')];
+  const [first] = mentionedFiles;
+  const getPort = (role: string): string => (role === 'client-ca' ? 'server' : (role.split('-')[0] ?? ''));
+  const filesOfSamePort =
+    first === undefined ? [] : knownFiles.filter(({ role }) => getPort(role) === getPort(first.role));
+  const findPath = (kind: 'ca' | 'certificate' | 'key'): string | undefined =>
+    [...mentionedFiles, ...filesOfSamePort].find((each) => each.kind === kind)?.path;
+  const [ca, certificate, key] = [findPath('ca'), findPath('certificate'), findPath('key')];
   return {
     ...(first && { any: first.path }),
     ...(ca !== undefined && { ca }),
@@ -146,9 +161,10 @@ function namedFiles(
   };
 }
 
+/** A filled-in value is first written as NUL, its index, NUL, so that later replacements cannot match inside it. */
 const SLOT = /\0(\d+)\0/g;
 
-function fillCommand(command: string, { evidence, member, files, said }: Known): string {
+function fillCommand(command: string, { evidence, member, files, said }: FillContext): string {
   const values: string[] = [];
   const slot: Slot = (value) => `\0${values.push(quote(cleanLine(value))) - 1}\0`;
   const put = (text: string, word: RegExp, value: string | undefined): string =>
@@ -168,7 +184,7 @@ function fillCommand(command: string, { evidence, member, files, said }: Known):
   if (member === undefined) text = put(text, /\/var\/lib\/etcd(?![\w-])/g, findLoggedDataDir(evidence.lines));
   text = put(text, /(?<=\s)FILE(?=\s|$)/g, files.any);
   if (/^etcdctl (?!--user|--help)/.test(text)) text = withClient(text, evidence, slot);
-  if (evidence.source === 'lines') text = inItsContainer(text, evidence);
+  if (evidence.source === 'lines') text = runInContainer(text, evidence);
   if (evidence.source === 'lines' && runsWithPodman(evidence.lines))
     text = text.replace(/\bdocker (?=[a-z])/g, 'podman ');
   if (evidence.source === 'lines' && runsWithDocker(evidence.lines)) text = toDocker(text);
@@ -209,7 +225,7 @@ function fillMemberValues(command: string, member: MemberEvidence, evidence: Evi
 }
 
 /** Paths and accounts of a host, which a container may have elsewhere. */
-const OF_HOST = /\/var\/lib\/etcd\b|\/etc\/etcd\b|\bchown etcd:/;
+const HOST_PATHS = /\/var\/lib\/etcd\b|\/etc\/etcd\b|\bchown etcd:/;
 
 /** The talosctl equivalents of etcdctl commands. */
 const TALOS: readonly (readonly [RegExp, string])[] = [
@@ -228,7 +244,7 @@ function toTalos(command: string): string {
   return /^(?:talosctl|kubectl|etcd-wizard) /.test(command) ? command : '';
 }
 
-/** Only the container has the program. */
+/** With these managers, the etcd binary exists only inside the container or the distribution's own program. */
 const IN_CONTAINER: readonly ManagerKind[] = ['static-pod', 'etcd-manager', 'container', 'rke', 'k0s', 'k3s'];
 
 /** Windows equivalents. A command that has none and does not run there is left out. */
@@ -249,7 +265,7 @@ function toWindows(command: string): string {
 }
 
 /** Adapts a command to the service manager. Returns '' if it does not apply. */
-function adaptToManager(command: string, manager: Manager | undefined, said: string): string {
+function adaptToManager(command: string, manager: Manager | undefined, evidenceText: string): string {
   const { kind, name = '' } = manager ?? {};
   if (isInitName(kind)) return command;
   if (kind === 'pod') return /^(?:kubectl|helm|etcdctl) /.test(command) ? command : '';
@@ -263,7 +279,7 @@ function adaptToManager(command: string, manager: Manager | undefined, said: str
   if (manager?.rancher !== undefined) {
     const folder = quote(cleanLine(`${manager.rancher.dataDir}/server/db/etcd`));
     const own = command.replace(/\/var\/lib\/etcd(?![\w/-])/g, () => folder);
-    return OF_HOST.test(own) ? '' : own;
+    return HOST_PATHS.test(own) ? '' : own;
   }
   const text =
     kind === 'k3s'
@@ -272,27 +288,31 @@ function adaptToManager(command: string, manager: Manager | undefined, said: str
           .replace(/(?<=\/rancher\/)k3s/g, name.startsWith('rke2') ? 'rke2' : 'k3s')
       : command;
   // A path that the error names exists, wherever etcd runs.
-  const own = kind === undefined ? text.replace(/(?<=\s)\/\S+/g, (path) => (said.includes(path) ? '' : path)) : text;
-  return OF_HOST.test(own) ? '' : text;
+  const own =
+    kind === undefined ? text.replace(/(?<=\s)\/\S+/g, (path) => (evidenceText.includes(path) ? '' : path)) : text;
+  return HOST_PATHS.test(own) ? '' : text;
 }
 
 /** Runs etcdctl in etcd's container, which has the client files. Not for snapshots, which would be saved inside it. */
-function inItsContainer(command: string, { manager, lines }: Evidence): string {
+function runInContainer(command: string, { manager, lines }: Evidence): string {
   const { kind, name } = manager ?? {};
   if (!command.startsWith('etcdctl ') || /\bsnapshot\b/.test(command)) return command;
   if (kind === 'pod') return `kubectl exec POD -- ${command}`;
-  if (hasOwnTool(lines)) return command;
+  if (hasEtcdctlOnHost(lines)) return command;
   if (kind === 'rke') return `sudo docker exec etcd ${command}`;
   if (kind === 'container') return `sudo docker exec ${name === undefined ? 'CONTAINER' : quote(name)} ${command}`;
   return kind === 'static-pod' ? `sudo crictl exec $(sudo crictl ps --name etcd -q) ${command}` : command;
 }
 
-const hasOwnTool = memoizeByLog((lines) =>
+const hasEtcdctlOnHost = memoizeByLog((lines) =>
   lines.some(({ raw }) => /(?:^|[$#] ?|\bsudo |\bETCDCTL_API=\d )(?:\S*\/)?etcdctl /.test(raw)),
 );
 
-/** A member's data is moved away, and its disk is mounted, only on its own host. '' if that is not certain. */
-function onItsHost(command: string, { certainty, hosts }: Finding, member: MemberEvidence | undefined): string {
+/**
+ * Wraps a command that moves a member's data or mounts its disk in an SSH login to its host.
+ * @returns '' if that host is not certain
+ */
+function runOnMemberHost(command: string, { certainty, hosts }: Finding, member: MemberEvidence | undefined): string {
   if (!/\bmv |^sudo mount \//.test(command)) return command;
   const host = member?.host;
   if (certainty !== 'proved' || hosts.length !== 1 || host === undefined) return '';

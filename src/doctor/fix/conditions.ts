@@ -1,4 +1,7 @@
-/** When the automatic fix of a cause can help. Each mirrors what would stop its plan, or leave it empty. */
+/**
+ * The conditions under which a cause's automatic fix can help; causes use them as `isFixable`. Each mirrors what would
+ * stop the fix's plan, or leave it empty.
+ */
 
 import { findListed } from '../../etcd/members.ts';
 import { isHung } from '../checks/answers.ts';
@@ -19,7 +22,10 @@ export function hasLostData({ facts }: MemberEvidence): boolean {
   return folders.length > 0 && folders.every(({ hasWal, unreadable }) => !hasWal && !unreadable);
 }
 
-/** A replay starts no new cluster in the place of one that had data. Only a host's facts show data outside of the directory in use. */
+/**
+ * Whether a host was seen that may still have data: a replay starts no new cluster in the place of one that had some.
+ * Only a host's facts show data outside the directory in use.
+ */
 export const hasSeenData: FixCondition = (_finding, { members }) =>
   members.some((member) => member.facts !== undefined && !hasLostData(member));
 
@@ -34,7 +40,10 @@ const hasAlarm = ({ members }: Evidence, alarm: string): boolean =>
 export const canDefragment: FixCondition = (_finding, evidence) =>
   evidence.members.every(serves) && hasAlarm(evidence, 'NOSPACE') && !hasAlarm(evidence, 'CORRUPT');
 
-/** etcd also logs a clock difference when packets were merely delayed. */
+/**
+ * Whether a wrong clock was measured. etcd's log is not enough: it also reports a difference when packets were merely
+ * delayed.
+ */
 export const hasWrongClock: FixCondition = (_finding, evidence) =>
   evidence.members.some(({ name }) => getHostClockError(evidence, name) !== 0);
 
@@ -49,7 +58,7 @@ export const canReplace: FixCondition = (finding, evidence) => {
   return isAdvised && evidence.members.every((each) => each === member || serves(each));
 };
 
-/** A replay never starts a member without the data that it once had. */
+/** Whether all blamed members have run before and lost their data. A replay never starts such a member. */
 export const isAboutLostMembers: FixCondition = (finding, evidence) => {
   const blamed = listBlamed(finding, evidence);
   const wasStarted = (member: MemberEvidence) =>
@@ -57,7 +66,7 @@ export const isAboutLostMembers: FixCondition = (finding, evidence) => {
   return blamed.length > 0 && blamed.every((member) => hasLostData(member) && wasStarted(member));
 };
 
-/** A replay never changes the address under which the cluster knows a member. */
+/** Whether the cluster lists each member at the profile's address. A replay never changes those addresses. */
 export const hasListedAddresses: FixCondition = (_finding, evidence) =>
   evidence.members.every((member) => {
     const { peerUrls = [] } = getMemberList(evidence).find(({ name }) => name === member.name) ?? {};

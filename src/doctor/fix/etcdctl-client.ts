@@ -10,33 +10,38 @@ const CONNECTION_FLAG = / --(endpoints|cacert|cert|key)[= ](\S+)/g;
 
 /** etcdctl refuses to take a snapshot from several endpoints. */
 function chooseSnapshotSource(members: Evidence['members']): Evidence['members'] {
-  const up = members.filter(({ sample, raised }) => sample && !sample.failedAt && !raised?.includes('CORRUPT'));
-  return (up.length > 0 ? up : members).slice(0, 1);
+  const healthyMembers = members.filter(
+    ({ sample, raised }) => sample && !sample.failedAt && !raised?.includes('CORRUPT'),
+  );
+  return (healthyMembers.length > 0 ? healthyMembers : members).slice(0, 1);
 }
 
-/** Endpoints that the command already has stay. */
+/** Adds --endpoints and the client's files, unless the command already has them. */
 function addFlags(command: string, { client, members }: Evidence, slot: Slot): string {
   const rest = command.slice('etcdctl '.length);
-  const asked = rest.startsWith('snapshot save') ? chooseSnapshotSource(members) : members;
-  const endpoints = asked.flatMap(({ clientUrl }) => clientUrl ?? []);
+  const targetMembers = rest.startsWith('snapshot save') ? chooseSnapshotSource(members) : members;
+  const endpoints = targetMembers.flatMap(({ clientUrl }) => clientUrl ?? []);
   const flag = (name: string, file: { path: string } | undefined): string[] =>
     file === undefined || rest.includes(`${name} `) ? [] : [`${name}=${slot(file.path)}`];
-  const given = [
+  const addedFlags = [
     ...(endpoints.length > 0 && !rest.includes('--endpoints') ? [`--endpoints=${slot(endpoints.join(','))}`] : []),
     ...flag('--cacert', client?.ca),
     ...flag('--cert', client?.certificate),
     ...flag('--key', client?.key),
   ];
-  const named = rest
+  const filledArguments = rest
     .replace(/--cacert CA\b/, () => (client?.ca ? `--cacert ${slot(client.ca.path)}` : '--cacert CA'))
     .replace(/--cert CERTIFICATE\b/, () =>
       client?.certificate ? `--cert ${slot(client.certificate.path)}` : '--cert CERTIFICATE',
     )
     .replace(/--key KEY\b/, () => (client?.key ? `--key ${slot(client.key.path)}` : '--key KEY'));
-  return ['etcdctl', ...given, named].join(' ');
+  return ['etcdctl', ...addedFlags, filledArguments].join(' ');
 }
 
-/** etcdctl refuses a flag whose variable is set, as it is in the wizard's shell. A variable can be overridden. */
+/**
+ * Turns the flags into variables. etcdctl refuses a flag whose variable is set, as in the wizard's shell, but a
+ * variable can be overridden.
+ */
 function moveFlagsToVariables(command: string): string {
   const flags = [...command.matchAll(CONNECTION_FLAG)];
   if (flags.length === 0) return command;

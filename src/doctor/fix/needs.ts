@@ -1,4 +1,7 @@
-/** Shows a step only if its preconditions are known to hold, and otherwise how to check them. */
+/**
+ * A step of a fix in the catalog may have preconditions, its "needs", such as that the other members are healthy. This
+ * file evaluates them. A step is dropped if one fails, and replaced by a check if one is unknown.
+ */
 
 import { isInitName } from '../../base/facts.ts';
 import { formatList } from '../../base/format.ts';
@@ -12,9 +15,9 @@ import type { Evidence } from '../evidence.ts';
 import { findMemberAt } from '../queries.ts';
 import { listPlatforms, type Platform } from './platform.ts';
 
-/** What a fix is chosen by. */
+/** The state of the cluster that decides which remedy and which steps are shown. */
 export interface Situation {
-  /** False also if only log lines say so. */
+  /** False also if only log lines report a lost quorum. */
   hasQuorum?: boolean;
   isMajorityGone?: boolean;
   isNotSetUp?: boolean;
@@ -72,14 +75,19 @@ const checkRelease = ({ suspectReleases }: NeedContext): Check => ({
 function canSpareMember({ evidence, blamed }: NeedContext): true | undefined {
   const { health, hasQuorum } = evaluateQuorum(evidence);
   if (health === undefined || hasQuorum !== true) return undefined;
-  const up = health.members.filter((member) => member.up && member.role !== 'learner');
-  const others = unique(up.flatMap(({ name, sample }) => (blamed.includes(name) ? [] : (sample.memberId ?? name))));
-  // Without a name it may be any of them.
-  const left = others.length - (blamed.length === 0 ? 1 : 0);
-  return left >= getQuorum(health.total - 1) || undefined;
+  const runningVoters = health.members.filter((member) => member.up && member.role !== 'learner');
+  const others = unique(
+    runningVoters.flatMap(({ name, sample }) => (blamed.includes(name) ? [] : (sample.memberId ?? name))),
+  );
+  // If no member is blamed by name, any of them may be the one that is removed.
+  const remainingVoters = others.length - (blamed.length === 0 ? 1 : 0);
+  return remainingVoters >= getQuorum(health.total - 1) || undefined;
 }
 
-/** Its data may be that of another cluster, of which there is no other copy. */
+/**
+ * Whether a healthy member lists the one blamed member. Otherwise its data may be another cluster's, of which there is
+ * no copy.
+ */
 function hasCopy({ evidence: { members }, blamed: [name, ...rest] }: NeedContext): boolean {
   const member = members.find((each) => each.name === name);
   return (
@@ -93,11 +101,11 @@ function hasCopy({ evidence: { members }, blamed: [name, ...rest] }: NeedContext
 }
 
 /** K3s and RKE2 print the members that their own data has. */
-const OWN_LIST = /not a member of the etcd cluster\. Found \[([^\]]{1,2000})\]/;
+const PRINTED_MEMBER_LIST = /not a member of the etcd cluster\. Found \[([^\]]{1,2000})\]/;
 
 function isAlone({ evidence }: NeedContext): boolean | undefined {
-  const [printed] = evidence.lines.flatMap(({ raw }) => OWN_LIST.exec(raw)?.[1] ?? []);
-  if (printed !== undefined) return !/[\s,]/.test(printed);
+  const [printedList] = evidence.lines.flatMap(({ raw }) => PRINTED_MEMBER_LIST.exec(raw)?.[1] ?? []);
+  if (printedList !== undefined) return !/[\s,]/.test(printedList);
   const { health } = evaluateQuorum(evidence);
   if (health === undefined) return undefined;
   const isComplete =
@@ -168,11 +176,12 @@ export function selectSteps(steps: readonly RemedyStep[], { holds, getCheck }: S
       if (step.needs.some((need) => holds(need) === false)) return [];
       const isHarmful = step.needs.some((need) => getCheck(need) !== undefined);
       const needs: readonly Need[] = isHarmful ? ['no-release-fault', ...step.needs] : step.needs;
-      // The outlook is wrong if a fault of the release is to blame.
-      const isOpen = needs.includes('no-release-fault') && holds('no-release-fault') === undefined;
+      // While a faulty release may be to blame, only the first sentence of each check is shown: the procedure after it
+      // would be wrong.
+      const isReleaseSuspect = needs.includes('no-release-fault') && holds('no-release-fault') === undefined;
       const checks = needs.flatMap((need) => {
         const check = holds(need) === undefined ? [getCheck(need)?.[kind] ?? []].flat() : [];
-        return isOpen ? check.slice(0, 1) : check;
+        return isReleaseSuspect ? check.slice(0, 1) : check;
       });
       return checks.length === 0 ? [step.text] : checks;
     }),

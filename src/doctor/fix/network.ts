@@ -14,7 +14,7 @@ import { isIpAddress } from '../queries.ts';
 import type { Diagnosis, Finding } from '../types.ts';
 import { putFirst, putRepairsFirst } from './absent-hosts.ts';
 
-/** A replay does not fix these faults. */
+/** Replaces the finding's fix with manual steps, because a replay does not fix network faults. */
 const withRemedy = ({ withProfile: _, ...finding }: Finding, words: string[], commands: string[]): Finding => ({
   ...finding,
   fix: { words, commands },
@@ -34,7 +34,7 @@ function askForAddresses(finding: Finding, hosts: readonly string[]): Finding {
   };
 }
 
-function openFirewalls(finding: Finding, { members, dials }: Evidence, profile: Profile): Finding {
+function adviseOnFirewalls(finding: Finding, { members, dials }: Evidence, profile: Profile): Finding {
   const advice = members.flatMap(({ name, facts }) => {
     const isBlocked = dials.some((dial) => dial.to === name && isUnanswered(dial));
     return (isBlocked && facts && adviseOnFirewall(profile, facts)) || [];
@@ -48,24 +48,27 @@ function openFirewalls(finding: Finding, { members, dials }: Evidence, profile: 
   );
 }
 
-/** A replay issues certificates only for the profile's addresses. */
-function followSources(finding: Finding, { members }: Evidence, profile: Profile): Finding {
-  const all = members.flatMap(({ facts }) => facts ?? []);
-  const sources = findUnexpectedSources(profile, all).filter(({ from }) => finding.hosts.includes(from));
+/**
+ * Advises on members that connect from another address than the profile's. A replay would not help: it issues
+ * certificates only for the profile's addresses.
+ */
+function adviseOnSourceAddresses(finding: Finding, { members }: Evidence, profile: Profile): Finding {
+  const allFacts = members.flatMap(({ facts }) => facts ?? []);
+  const sources = findUnexpectedSources(profile, allFacts).filter(({ from }) => finding.hosts.includes(from));
   if (sources.length === 0) return finding;
-  const temporary = sources.flatMap(({ from, address }) => {
+  const temporarySources = sources.flatMap(({ from, address }) => {
     const host = profile.hosts.find(({ name }) => name === from);
-    const facts = all.find((each) => each.host === from);
+    const facts = allFacts.find((each) => each.host === from);
     const advice = host && facts && adviseOnTemporary(host, facts, address);
     return advice ? [{ from, command: advice[1] }] : [];
   });
-  if (temporary.length > 0) {
+  if (temporarySources.length > 0) {
     // The short report may have room only for the first sentence, so it must stand without the commands.
     const words = [
-      t`Turn off temporary IPv6 addresses (privacy extensions) on ${formatList(unique(temporary.map(({ from }) => from)))}.`,
+      t`Turn off temporary IPv6 addresses (privacy extensions) on ${formatList(unique(temporarySources.map(({ from }) => from)))}.`,
       t`If NetworkManager or netplan enables them, turn them off there, too.`,
     ];
-    return withRemedy(finding, words, unique(temporary.map(({ command }) => command)));
+    return withRemedy(finding, words, unique(temporarySources.map(({ command }) => command)));
   }
   if (!hasOneSourceEach(profile, sources)) return { ...finding, fix: { ...finding.fix, by: undefined } };
   const addresses = Object.fromEntries(sources.map(({ from, address }) => [from, address]));
@@ -73,13 +76,19 @@ function followSources(finding: Finding, { members }: Evidence, profile: Profile
   return withRemedy(finding, words, [formatMoveCommand('PROFILE', addresses)]);
 }
 
-const OF_NEW_SOURCES: readonly string[] = ['peer-source-not-in-san', 'certificate-of-other-member'] satisfies CauseId[];
+const NEW_SOURCE_CAUSES: readonly string[] = [
+  'peer-source-not-in-san',
+  'certificate-of-other-member',
+] satisfies CauseId[];
 
-/** The others reject a member that dials from its new address. That says where it is, not that its certificate is wrong. */
+/**
+ * Merges rejected connections from unknown addresses into the finding about an absent host. They show where that host
+ * has moved, not that its certificate is wrong.
+ */
 function mergeNewSources(findings: readonly Finding[], absent: readonly string[]): Finding[] {
   const lost = findings.find((finding) => isAboutAbsent(finding, absent));
   const rejections = findings.filter(
-    ({ id, hosts }) => OF_NEW_SOURCES.includes(id) && hosts.length > 0 && hosts.every(isIpAddress),
+    ({ id, hosts }) => NEW_SOURCE_CAUSES.includes(id) && hosts.length > 0 && hosts.every(isIpAddress),
   );
   if (lost === undefined || rejections.length === 0) return [...findings];
   const sources = formatList(unique(rejections.flatMap(({ hosts }) => hosts)));
@@ -93,12 +102,12 @@ function mergeNewSources(findings: readonly Finding[], absent: readonly string[]
     .map((finding) => (rejections.some(({ id }) => id === finding.under) ? { ...finding, under: undefined } : finding));
 }
 
-const OF_ABSENT_HOSTS: readonly string[] = ['peer-unreachable', 'member-down'] satisfies CauseId[];
+const ABSENT_HOST_CAUSES: readonly string[] = ['peer-unreachable', 'member-down'] satisfies CauseId[];
 
 const isAboutAbsent = ({ id, hosts }: Finding, absent: readonly string[]): boolean =>
-  OF_ABSENT_HOSTS.includes(id) && hosts.some((host) => absent.includes(host));
+  ABSENT_HOST_CAUSES.includes(id) && hosts.some((host) => absent.includes(host));
 
-/** Other findings may end when the host is back. */
+/** Moves the finding about an unreachable host to the front, because the others may end when it is back. */
 function putAbsentFirst(findings: Finding[], evidence: Evidence): Finding[] {
   const lost = findLostHosts(evidence);
   if (lost?.problem !== 'unreachable') return findings;
@@ -110,17 +119,17 @@ function putAbsentFirst(findings: Finding[], evidence: Evidence): Finding[] {
 
 export function addNetworkRemedies(diagnosis: Diagnosis, evidence: Evidence, profile: Profile): Diagnosis {
   const absent = evidence.isNotSetUp ? [] : listAbsentHosts(evidence);
-  const remedied = putAbsentFirst(mergeNewSources(diagnosis.findings, absent), evidence).map((finding) => {
+  const remediedFindings = putAbsentFirst(mergeNewSources(diagnosis.findings, absent), evidence).map((finding) => {
     const { id } = finding;
     if (isAboutAbsent(finding, absent)) return askForAddresses(finding, absent);
-    if (id === 'peer-unreachable') return openFirewalls(finding, evidence, profile);
-    return id === 'peer-source-not-in-san' ? followSources(finding, evidence, profile) : finding;
+    if (id === 'peer-unreachable') return adviseOnFirewalls(finding, evidence, profile);
+    return id === 'peer-source-not-in-san' ? adviseOnSourceAddresses(finding, evidence, profile) : finding;
   });
-  const findings = putRepairsFirst(remedied, evidence);
+  const findings = putRepairsFirst(remediedFindings, evidence);
   // Keeping this computer out may be intended, so it is not a finding.
-  const closed = evidence.members.filter(({ facts, sample }) => facts?.firewall && sample?.viaSsh);
-  if (closed.length === 0) return { ...diagnosis, findings };
+  const firewalledMembers = evidence.members.filter(({ facts, sample }) => facts?.firewall && sample?.viaSsh);
+  if (firewalledMembers.length === 0) return { ...diagnosis, findings };
   const command = `etcd-wizard plan ${profile.name}`;
-  const gap = t`the firewall on ${formatList(closed)} may block this computer; "${command}" shows the rules to add`;
+  const gap = t`the firewall on ${formatList(firewalledMembers)} may block this computer; "${command}" shows the rules to add`;
   return { ...diagnosis, findings, gaps: [gap, ...diagnosis.gaps] };
 }

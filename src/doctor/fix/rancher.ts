@@ -8,10 +8,18 @@ import type { CauseId } from '../causes/ids.ts';
 import type { Remedy } from '../causes/types.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
 
-/** A rotation replaces every certificate and its key, but no CA. */
-const ROTATED: readonly CauseId[] = ['certificate-expired', 'key-mismatch', 'key-not-parsable', 'certificate-not-pem'];
+/** The causes that "certificate rotate" fixes. It replaces every certificate and its key, but no CA. */
+const FIXED_BY_ROTATION: readonly CauseId[] = [
+  'certificate-expired',
+  'key-mismatch',
+  'key-not-parsable',
+  'certificate-not-pem',
+];
 
-/** On Red Hat and its relatives, sudo does not search /usr/local/bin. */
+/**
+ * The program by its full path if that is known, because sudo on Red Hat and its relatives does not search
+ * /usr/local/bin.
+ */
 const formatProgram = ({ program, path = program }: Rancher): string => quote(cleanLine(path));
 
 function formatRotation(rancher: Rancher): string {
@@ -31,7 +39,7 @@ export function findRancherRemedy(
   if (rancher === undefined) return undefined;
   const hasCas = [files['client-ca'], files['peer-ca']].every((file) => file?.certificates.length !== 0);
   const title = RANCHER_TITLES[rancher.program];
-  if (hasCas && ROTATED.some((each) => each === id))
+  if (hasCas && FIXED_BY_ROTATION.some((each) => each === id))
     return {
       instructions: t`On one server at a time: stop ${title}, run "sudo ${formatRotation(rancher)}", and start it again.`,
       commands: [({ stop }) => stop, `sudo ${formatRotation(rancher)}`, ({ start }) => start],
@@ -49,7 +57,10 @@ export function findRancherRemedy(
   return undefined;
 }
 
-/** The other members of such a cluster are servers of the same kind. */
+/**
+ * For a member that was not inspected, returns the manager of an inspected K3s or RKE2 server: all members are of the
+ * same kind.
+ */
 export function findFellowServer({ members, otherMembers = [] }: Evidence, hosts: readonly string[]) {
   if (!otherMembers.some(({ name }) => hosts.includes(name))) return undefined;
   const manager = members.find((member) => member.manager?.rancher)?.manager;

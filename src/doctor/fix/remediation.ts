@@ -1,4 +1,7 @@
-/** What a replay has to fix beyond the files of its cluster, derived from evidence and findings. */
+/**
+ * Lists what a replay has to fix beyond the cluster's own files, such as clocks, drop-ins and hung members. It is
+ * derived from the evidence and the findings.
+ */
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
@@ -14,12 +17,15 @@ import type { Diagnosis } from '../types.ts';
 
 /** Fixes that the doctor requests beyond the cluster's own files. Hosts are member names. */
 export interface Remediation {
+  /** Hosts whose clock is wrong. */
   clocks: string[];
   /** Effective settings of members with a finding. Where they differ from this cluster's files, drop-ins are searched. */
   effective: Record<string, { flag: string; value: string; from: string }[]>;
+  /** Folders and files that the member's user cannot access. */
   closed: { host: string; path: string }[];
   /** Members that are hung, or still run with older settings than their files have. */
   restarts: { host: string; reason: string }[];
+  /** The member list still has peer URLs with http. */
   peerTls?: true;
   /** Drop-ins that break a member's unit: limits, its sandbox, another program or user. */
   dropIns?: { host: string; path: string }[];
@@ -29,8 +35,8 @@ export interface Remediation {
 
 /** Only for members with a finding: drop-ins, modes and clocks of healthy members stay unchanged. */
 export function buildRemediation(evidence: Evidence, { findings }: Pick<Diagnosis, 'findings'>): Remediation {
-  const sick = new Set(findings.flatMap(({ hosts }) => hosts));
-  const members = evidence.members.filter(({ name }) => sick.has(name));
+  const blamedHosts = new Set(findings.flatMap(({ hosts }) => hosts));
+  const members = evidence.members.filter(({ name }) => blamedHosts.has(name));
   const restarts = [
     ...findings
       .filter(({ id, fix }) => id === 'settings-not-in-force' && fix.by !== undefined)
@@ -44,10 +50,12 @@ export function buildRemediation(evidence: Evidence, { findings }: Pick<Diagnosi
   ];
   return {
     clocks: members.filter(({ name }) => getHostClockError(evidence, name) !== 0).map(({ name }) => name),
-    effective: Object.fromEntries(members.map(({ name, settings }) => [name, settings.filter(isGiven).map(plain)])),
-    closed: members.flatMap((member) => closedFolders(member).map((path) => ({ host: member.name, path }))),
+    effective: Object.fromEntries(
+      members.map(({ name, settings }) => [name, settings.filter(isGiven).map(toPlainSetting)]),
+    ),
+    closed: members.flatMap((member) => listClosedPaths(member).map((path) => ({ host: member.name, path }))),
     dropIns: members.flatMap((member) => [
-      ...faultyDropIns(member, findings),
+      ...listFaultyDropIns(member, findings),
       ...listNewDropIns(member, findings, evidence.sinceHealthy),
     ]),
     names: unique(findings.filter(({ fix }) => fix.by === 'names').flatMap(({ hosts }) => hosts)),
@@ -57,10 +65,10 @@ export function buildRemediation(evidence: Evidence, { findings }: Pick<Diagnosi
 }
 
 const isGiven = ({ kind }: MemberEvidence['settings'][number]): boolean => kind !== 'default';
-const plain = ({ flag, value, from }: MemberEvidence['settings'][number]) => ({ flag, value, from });
+const toPlainSetting = ({ flag, value, from }: MemberEvidence['settings'][number]) => ({ flag, value, from });
 
-/** "/var/lib (mode 0700, root:root)": the first folder or file that the member's user cannot pass. */
-const closedFolders = ({ files, dataDir }: MemberEvidence): string[] => [
+/** The paths that the member's user cannot access, from texts such as "/var/lib (mode 0700, root:root)". */
+const listClosedPaths = ({ files, dataDir }: MemberEvidence): string[] => [
   ...new Set(
     [...Object.values(files).map((file) => file.denied), dataDir?.denied].flatMap(
       (denied) => /^(\/[^()\n]{0,4096}) \(/.exec(denied ?? '')?.[1] ?? [],
@@ -68,21 +76,26 @@ const closedFolders = ({ files, dataDir }: MemberEvidence): string[] => [
   ),
 ];
 
-/** No known cause explains why the member is down, and it ran without these: any line of a unit can keep a service from starting. */
+/**
+ * Suspects the drop-ins that changed since the member last worked, if no known cause explains why it is down. Any line
+ * of a unit can prevent a start.
+ */
 function listNewDropIns(
   { name, process }: MemberEvidence,
   findings: Diagnosis['findings'],
   since: Evidence['sinceHealthy'],
 ): { host: string; path: string }[] {
-  const own = findings.filter(({ hosts, under }) => hosts.includes(name) && (under === undefined || under === CHANGED));
-  if (process !== undefined || !own.some(({ id }) => id === CHANGED || UNEXPLAINED.has(id))) return [];
+  const memberFindings = findings.filter(
+    ({ hosts, under }) => hosts.includes(name) && (under === undefined || under === CHANGED),
+  );
+  if (process !== undefined || !memberFindings.some(({ id }) => id === CHANGED || UNEXPLAINED.has(id))) return [];
   return (since?.changes ?? []).flatMap(({ host, path }) =>
     host === name && path !== undefined && path.endsWith('.conf') ? { host, path } : [],
   );
 }
 
 /** A replay rewrites the unit itself, so only drop-ins are listed. */
-function faultyDropIns(
+function listFaultyDropIns(
   { name, directives = [] }: MemberEvidence,
   findings: Diagnosis['findings'],
 ): { host: string; path: string }[] {
@@ -90,7 +103,7 @@ function faultyDropIns(
     hosts.includes(name) ? (findCause(CATALOGUE.causes, id)?.unitDirectives ?? []) : [],
   );
   const paths = directives
-    // The unit itself has this user.
+    // "etcd" is the user of the wizard's own unit, so that value is no fault.
     .filter(({ key, value }) => value !== 'etcd' && keys.some((each) => each.test(key)))
     .map(({ from }) => from.replace(/:\d+$/, ''))
     .filter((path) => path.endsWith('.conf'));

@@ -1,4 +1,7 @@
-/** Faults in a member's own certificates or settings, which the automatic fix of a saved cluster repairs completely. */
+/**
+ * Describes in one sentence what the automatic fix of a saved cluster will do, and drops the manual steps that it makes
+ * unnecessary.
+ */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -42,23 +45,26 @@ export function describeChoice(
   if (run === 'defrag') return t`Delete old revisions, defragment the database and clear the alarm.`;
   if (run === 'replace') return t`Replace ${member}. It copies the data from the other members.`;
   if (run !== 'replay') return t`Renew the certificates.`;
-  const usual = t`Correct whatever differs from the profile, and start stopped members.`;
-  if (first === undefined) return usual;
+  const replayDescription = t`Correct whatever differs from the profile, and start stopped members.`;
+  if (first === undefined) return replayDescription;
   if (first.fix.by === 'restart') return t`Restart ${formatList(remediation?.restarts.map(({ host }) => host) ?? [])}.`;
   if (first.fix.by === 'clock') return t`Set the clock.`;
   if (first.fix.by === 'names') return t`Write the members’ names to /etc/hosts.`;
-  return describeRepair(first, cluster, causes) ?? usual;
+  return describeRepair(first, cluster, causes) ?? replayDescription;
 }
 
-/** Leaves out the consequences of such faults: their steps, such as replacing the member, would only do harm. */
+/**
+ * Leaves out the consequences of a fault that is repaired completely. Their steps, such as replacing the member, would
+ * only do harm.
+ */
 export function listActionable(findings: readonly Finding[], cluster: Cluster, causes: readonly Cause[]): Finding[] {
-  const endsWithRoot = ({ under }: Finding): boolean => {
-    const above = findings.find(({ id }) => id === under);
-    if (above === undefined) return false;
+  const isFixedWithParent = ({ under }: Finding): boolean => {
+    const parent = findings.find(({ id }) => id === under);
+    if (parent === undefined) return false;
     return (
-      (above.fix.steps ?? above.fix.partOf ?? describeRepair(above, cluster, causes)) !== undefined ||
-      endsWithRoot(above)
+      (parent.fix.steps ?? parent.fix.partOf ?? describeRepair(parent, cluster, causes)) !== undefined ||
+      isFixedWithParent(parent)
     );
   };
-  return findings.filter((finding) => finding.fix.steps !== undefined || !endsWithRoot(finding));
+  return findings.filter((finding) => finding.fix.steps !== undefined || !isFixedWithParent(finding));
 }

@@ -1,4 +1,7 @@
-/** Selects the remedy of a cause that fits the cluster. */
+/**
+ * Selects the remedy of a cause that fits the cluster: its platform, its service manager, and whether it has a quorum
+ * or a profile.
+ */
 
 import { formatList } from '../../base/format.ts';
 import { unique } from '../../base/unique.ts';
@@ -22,7 +25,7 @@ const resolveCommands = ({ commands = [] }: Remedy, service: Service): RemedySte
     return text === '' ? [] : [withText(step, text)];
   });
 
-/** Replaces "…" by the instructions that were overridden. */
+/** Expands the step "…", by which a special remedy includes the usual steps. */
 const expand = <T extends RemedyStep>(steps: readonly T[], usual: readonly T[]): T[] =>
   steps.flatMap((step) => (step === '…' ? usual : [step]));
 
@@ -35,12 +38,12 @@ const PAGES = [
   ['rescue', 'restore'],
 ] as const;
 
-/** @param observed the remedy of the rule that matched, which outranks all others */
+/** @param ruleRemedy the remedy of the rule that matched, which outranks all others */
 export function selectFix(
   cause: Cause,
   member: Pick<MemberEvidence, 'manager' | 'container' | 'notRunning'> & Partial<Pick<MemberEvidence, 'files'>>,
   situation: Situation,
-  observed?: Remedy,
+  ruleRemedy?: Remedy,
 ): Pick<Finding, 'fix' | 'withProfile'> {
   const { hasQuorum, isMajorityGone, isNotSetUp, platforms } = situation;
   const withoutQuorum = hasQuorum === false;
@@ -48,11 +51,13 @@ export function selectFix(
   const withoutMajority = withoutQuorum && isMajorityGone !== false;
   const findRemedy = (...contexts: (RemedyContext | false | undefined)[]): Remedy | undefined =>
     contexts.flatMap((context) => (context && cause.remedies?.[context]) || [])[0];
-  const local =
+  const specialRemedy =
     findRancherRemedy(cause.id, member) ??
     findRemedy(...platforms, member.manager?.kind, withoutQuorum && 'no-quorum', withoutMajority && 'no-majority');
-  const usual = local ? { ...local, instructions: expand(listInstructions(local), listInstructions(cause)) } : cause;
-  const remedy = observed ? mergeRemedies(observed, usual) : usual;
+  const causeRemedy = specialRemedy
+    ? { ...specialRemedy, instructions: expand(listInstructions(specialRemedy), listInstructions(cause)) }
+    : cause;
+  const remedy = ruleRemedy ? mergeRemedies(ruleRemedy, causeRemedy) : causeRemedy;
 
   const service = describeService(member, platforms);
   const instructions = listInstructions(remedy).flatMap((step) => nameRemotes(step, situation));
@@ -68,18 +73,20 @@ export function selectFix(
     ...(withoutQuorum && { withoutQuorum }),
   };
 
-  const setup = findRemedy(isNotSetUp && 'profile-not-set-up');
-  const ofProfile = setup ?? findRemedy(withoutMajority && 'profile-without-majority', 'profile');
-  if (ofProfile === undefined) return { fix };
+  const remedyBeforeSetup = findRemedy(isNotSetUp && 'profile-not-set-up');
+  const profileRemedy = remedyBeforeSetup ?? findRemedy(withoutMajority && 'profile-without-majority', 'profile');
+  if (profileRemedy === undefined) return { fix };
   // Before the setup, there is no service or log to check.
-  const steps = replaceMemberSteps(setup ? [] : commands, resolveCommands(ofProfile, service));
-  const own = selectSteps(steps, situation, 'withProfile');
-  const page = PAGES.find(([command]) => own.some((each) => each.startsWith(`etcd-wizard ${command} `)))?.[1];
+  const steps = replaceMemberSteps(remedyBeforeSetup ? [] : commands, resolveCommands(profileRemedy, service));
+  const profileCommands = selectSteps(steps, situation, 'withProfile');
+  const page = PAGES.find(([command]) =>
+    profileCommands.some((each) => each.startsWith(`etcd-wizard ${command} `)),
+  )?.[1];
   return {
     fix,
     withProfile: {
-      words: unique(expand(selectSteps(listInstructions(ofProfile), situation, 'words'), words)),
-      commands: own,
+      words: unique(expand(selectSteps(listInstructions(profileRemedy), situation, 'words'), words)),
+      commands: profileCommands,
       ...(page && { page }),
     },
   };
@@ -105,24 +112,24 @@ function mergeRemedies(observed: Remedy, usual: Remedy): Remedy {
 function nameRemotes(step: RemedyStep, { remotes }: Situation): RemedyStep[] {
   const text = getStepText(step);
   if (typeof text !== 'string' || !text.includes('{remotes}')) return [step];
-  const named = remotes.filter((remote) => !isLoopback(remote)).map((remote) => remote.replace(/[{}]/g, ''));
-  if (named.length === 0) return [];
+  const remoteHosts = remotes.filter((remote) => !isLoopback(remote)).map((remote) => remote.replace(/[{}]/g, ''));
+  if (remoteHosts.length === 0) return [];
   return [
     withText(
       step,
-      text.replaceAll('{remotes}', () => formatList(named)),
+      text.replaceAll('{remotes}', () => formatList(remoteHosts)),
     ),
   ];
 }
 
-/** This program's commands replace the manual steps that have preconditions. */
+/** Puts this program's commands in the place of the manual steps that have preconditions, such as removing a member. */
 function replaceMemberSteps(usual: readonly RemedyStep[], own: readonly RemedyStep[]): RemedyStep[] {
   const first = usual.findIndex((step) => typeof step !== 'string');
   const others: RemedyStep[] = usual.filter((step) => typeof step === 'string');
   return others.toSpliced(first < 0 ? others.length : first, 0, ...own);
 }
 
-/** An address or several hosts do not say which member it is. */
+/** The name of the one member that a finding is about. Undefined for an address or for several hosts. */
 const getMember = ({ hosts: [name = '', ...others] }: Pick<Finding, 'hosts'>): string | undefined =>
   others.length === 0 && /^[a-z][\w-]*$/i.test(name) ? name : undefined;
 

@@ -153,7 +153,10 @@ const ETCD_MANAGER: Service = {
 
 const PLATFORM_SERVICES: Partial<Record<Platform, Service>> = { microk8s: createUnit('snap.microk8s.daemon-etcd') };
 
-/** Names come from hosts and pasted text. Real ones have no other characters, which could be taken for a placeholder. */
+/**
+ * Quotes a name from a host or a pasted text. One with unusual characters is dropped, because they could be taken for a
+ * placeholder.
+ */
 const toWord = (name: string | undefined): string | undefined =>
   name !== undefined && /^[\w@.:/\\-]{1,255}$/.test(name) ? quote(cleanLine(name)) : undefined;
 
@@ -184,8 +187,8 @@ export function describeService(
   { manager, container }: Pick<MemberEvidence, 'manager' | 'container'>,
   platforms: readonly Platform[] = [],
 ): Service {
-  const special = platforms.flatMap((each) => PLATFORM_SERVICES[each] ?? [])[0];
-  if (special !== undefined) return special;
+  const platformService = platforms.flatMap((each) => PLATFORM_SERVICES[each] ?? [])[0];
+  if (platformService !== undefined) return platformService;
   const name = toWord(manager?.name);
   const { tool, owner } = container ?? (manager?.kind === 'container' ? { tool: 'docker' } : {});
   const create = manager && SERVICES[manager.kind];

@@ -1,4 +1,8 @@
-/** Takes the start out of the catalog's advice for a member that would not come back as itself. */
+/**
+ * Removes the start and restart commands from the catalog's advice if a member might not come back as itself.
+ * Guard: a printed start keeps the data directory, account and version. Every finding's advice passes here;
+ * `findStartDoubt` decides.
+ */
 
 import { findStartDoubt } from '../checks/printed-start.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
@@ -18,9 +22,9 @@ export function withholdStarts(fixes: Fixes, members: readonly MemberEvidence[],
     const doubts = members.flatMap((member) => findStartDoubt(evidence, member, 'service') ?? []);
     if (doubts.length === 0) return advice;
     // A stop would leave the member down, and the commands after it rely on it.
-    const kept = commands.includes(stop) ? commands.slice(0, commands.indexOf(stop)) : commands;
-    // The short report shows only the first instruction.
-    return { ...advice, words: [...doubts, ...words], commands: kept.filter((each) => !isStart(each)) };
+    const commandsBeforeStop = commands.includes(stop) ? commands.slice(0, commands.indexOf(stop)) : commands;
+    // The doubts come first, because the short report shows only the first instruction.
+    return { ...advice, words: [...doubts, ...words], commands: commandsBeforeStop.filter((each) => !isStart(each)) };
   };
   const { fix, withProfile } = fixes;
   return { fix: withhold(fix), ...(withProfile && { withProfile: withhold(withProfile) }) };

@@ -29,22 +29,22 @@ function redactValue(value: unknown, name: string): unknown {
     );
   const { flag } = value as { flag?: unknown };
   return Object.fromEntries(
-    Object.entries(value).map(([key, inner]) => [
-      key,
-      // The flag name tells whether a value and the values it overrides are secret.
-      redactValue(
-        inner,
-        typeof flag === 'string' && (key === 'value' || key === 'hidden')
-          ? flag
-          : key === 'value' && isSecretName(name)
-            ? name
-            : // The profile's token only tells clusters apart.
-              name === 'etcd' && key === 'token'
-              ? 'initial-cluster-token'
-              : key,
-      ),
-    ]),
+    Object.entries(value).map(([key, inner]) => [key, redactValue(inner, chooseName(key, name, flag))]),
   );
+}
+
+/**
+ * Chooses the name that decides whether a field's value is secret.
+ * @param parentName that of the object which has the field
+ * @param flag the object's field `flag`, if it is a setting of etcd
+ */
+function chooseName(key: string, parentName: string, flag: unknown): string {
+  // A setting's value, and the values that it overrides, are secret if its flag is.
+  if (typeof flag === 'string' && (key === 'value' || key === 'hidden')) return flag;
+  if (key === 'value' && isSecretName(parentName)) return parentName;
+  // The profile's token is no secret: it only tells clusters apart.
+  if (parentName === 'etcd' && key === 'token') return 'initial-cluster-token';
+  return key;
 }
 
 /** In an argument list, a flag without "=" is followed by its value. */
@@ -85,8 +85,8 @@ export function buildBundle({ evidence, diagnosis, report, profile, versions }: 
   add('versions.txt', `${hideInLines([...versions, ...listVersions(evidence)]).join('\n')}\n`);
   if (profile !== undefined) add('profile.json', json(redact(profile)));
   for (const host of hosts) {
-    const own = lines.filter((line) => (line.host ?? '') === host);
-    const text = own.map(({ raw, count }) => (count > 1 ? `${raw}  (${count} times)` : raw)).join('\n');
+    const hostLines = lines.filter((line) => (line.host ?? '') === host);
+    const text = hostLines.map(({ raw, count }) => (count > 1 ? `${raw}  (${count} times)` : raw)).join('\n');
     add(`logs/${toFileName(host)}.log`, `${hideSecrets(text)}\n`);
   }
   return files;

@@ -1,4 +1,4 @@
-/** The commands of a report, for copying. */
+/** Groups the commands of a report for the screen from which the user copies them. */
 
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
@@ -36,11 +36,13 @@ export function groupCommands(
   findings: readonly Finding[],
   { evidence, catalogue, next = [], fixCommand, environment }: Omit<ReportInput, 'diagnosis' | 'full'>,
 ): CommandGroup[] {
-  const known = new Set<string>();
+  const listedCommands = new Set<string>();
   const group = (title: string, commands: readonly (string | undefined)[], of: Pick<Finding, 'hosts' | 'source'>) => {
-    const fresh = commands.filter((each) => each !== undefined).filter((each) => !known.has(each) && isComplete(each));
-    for (const each of fresh) known.add(each);
-    return groupByEffect(fresh, (each) => locateCommand(each, of, evidence)).map((run) => ({
+    const newCommands = commands
+      .filter((each) => each !== undefined)
+      .filter((each) => !listedCommands.has(each) && isComplete(each));
+    for (const each of newCommands) listedCommands.add(each);
+    return groupByEffect(newCommands, (each) => locateCommand(each, of, evidence)).map((run) => ({
       ...run,
       title,
       commands: run.commands.map((each) => nameProgram(each, environment)),

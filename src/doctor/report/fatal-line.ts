@@ -1,4 +1,7 @@
-/** The line with which a stopped member exited. The short answer quotes it, whether or not a rule recognizes it. */
+/**
+ * Finds the log line with which a stopped member exited. The short answer quotes it, whether or not a rule recognizes
+ * it.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -14,24 +17,26 @@ const getTime = ({ at = 0, lastAt = at }: LogLine): number => lastAt;
 /** @param preferred members whose line is taken if several have stopped */
 export function findFatalLine({ source, members, lines }: ReportInput['evidence'], preferred: readonly string[] = []) {
   if (source === 'lines') return undefined;
-  const found = members.flatMap(({ name, notRunning }) => {
+  const fatalLines = members.flatMap(({ name, notRunning }) => {
     if (notRunning === undefined) return [];
-    const own = lines.filter(({ host, program }) => host === name && program === 'etcd');
-    const last = own.toSorted((a, b) => getTime(a) - getTime(b)).findLast(isFatalLine);
-    if (last === undefined) return [];
-    // The log also covers the start before the last one.
+    const memberLines = lines.filter(({ host, program }) => host === name && program === 'etcd');
+    const lastFatalLine = memberLines.toSorted((a, b) => getTime(a) - getTime(b)).findLast(isFatalLine);
+    if (lastFatalLine === undefined) return [];
+    // The log also covers the start before the last one, so a fatal line may be outdated.
     const hasRunSince =
-      !notRunning.exitCode && own.some((line) => line.level === 'info' && getTime(line) > getTime(last));
-    return hasRunSince ? [] : last;
+      !notRunning.exitCode &&
+      memberLines.some((line) => line.level === 'info' && getTime(line) > getTime(lastFatalLine));
+    return hasRunSince ? [] : lastFatalLine;
   });
-  return found.find(({ host = '' }) => preferred.includes(host)) ?? found[0];
+  return fatalLines.find(({ host = '' }) => preferred.includes(host)) ?? fatalLines[0];
 }
 
 export function reportFatalLine(line: LogLine | undefined): ReportSection[] {
   if (line === undefined) return [];
   const { host = '', message, error } = line;
-  const whole = cleanLine(message.includes(error) ? message : `${message}: ${error}`);
+  const fullReason = cleanLine(message.includes(error) ? message : `${message}: ${error}`);
   // Go puts the innermost error last.
-  const reason = whole.length > MAX_LENGTH ? `${whole.slice(0, 40)}…${whole.slice(41 - MAX_LENGTH)}` : whole;
+  const reason =
+    fullReason.length > MAX_LENGTH ? `${fullReason.slice(0, 40)}…${fullReason.slice(41 - MAX_LENGTH)}` : fullReason;
   return [quoted(t`${cleanLine(host)} exited with: ${reason}`)];
 }

@@ -1,10 +1,14 @@
-/** Fits an answer into a few lines by choosing among whole forms of its parts. Nothing is ever cut. */
+/**
+ * Fits the short answer into a few lines. It starts from the shortest form of each part, and swaps in longer forms
+ * while the answer still fits. No text is ever cut.
+ */
 
 import { displayWidth, wrap } from '../../terminal/width.ts';
 import type { ReportInput, ReportSection } from './sections.ts';
 
 const MAX_LINES = 8;
 const MAX_WORDS = 70;
+/** The higher limit for the forms in `needs`. */
 const MAX_NEEDED_WORDS = 78;
 /** 80 columns minus the margins. */
 const TEXT_CELLS = 75;
@@ -25,45 +29,48 @@ function toText(section: ReportSection): string {
 function countLines(section: ReportSection): number {
   const isWrapped =
     section.kind === 'head' || section.kind === 'more' || (section.kind === 'text' && !section.isOneLine);
-  const hang = section.kind === 'text' && section.item !== undefined ? displayWidth(section.item) + 1 : 0;
+  const hangingIndent = section.kind === 'text' && section.item !== undefined ? displayWidth(section.item) + 1 : 0;
   const rows = toText(section).split('\n');
-  return isWrapped ? rows.flatMap((row) => wrap(row, TEXT_CELLS - hang)).length : rows.length;
+  return isWrapped ? rows.flatMap((row) => wrap(row, TEXT_CELLS - hangingIndent)).length : rows.length;
 }
 
 const countWords = (section: ReportSection): number => toText(section).match(/\S+/g)?.length ?? 0;
 
-const add = (sections: readonly ReportSection[], count: (section: ReportSection) => number): number =>
+const sumOver = (sections: readonly ReportSection[], count: (section: ReportSection) => number): number =>
   sections.reduce((sum, section) => sum + count(section), 0);
 
-export const countSectionLines = (sections: readonly ReportSection[]): number => add(sections, countLines);
+export const countSectionLines = (sections: readonly ReportSection[]): number => sumOver(sections, countLines);
 
 type Change<Name extends string> = Partial<Parts<Name>> | false | undefined;
 
 /**
  * @param above is shown before the result, and takes room from it
- * @param least always shown
+ * @param shortestParts always shown
  * @param wishes longer forms of some parts, most important first; each is used if the answer still fits
  * @param needs like wishes, but tried first and allowed a few more words
  */
 export function fitSections<Name extends string>(
   { above = [] }: Pick<ReportInput, 'above'>,
-  least: Parts<Name>,
+  shortestParts: Parts<Name>,
   wishes: readonly Change<Name>[],
   needs: readonly Change<Name>[] = [],
 ): ReportSection[] {
   const join = (parts: Parts<Name>): ReportSection[] => Object.values<ReportSection[]>(parts).flat();
-  let chosen = least;
-  const grant = (change: Change<Name>, maxWords: number): void => {
-    const changed = { ...chosen, ...change };
-    const all = [...above, ...join(changed)];
-    if (add(all, countLines) <= MAX_LINES && add(all, countWords) <= maxWords) chosen = changed;
+  let chosenParts = shortestParts;
+  const applyIfFits = (change: Change<Name>, maxWords: number): void => {
+    const changedParts = { ...chosenParts, ...change };
+    const all = [...above, ...join(changedParts)];
+    if (sumOver(all, countLines) <= MAX_LINES && sumOver(all, countWords) <= maxWords) chosenParts = changedParts;
   };
-  for (const need of needs) grant(need, MAX_NEEDED_WORDS);
-  for (const wish of wishes) grant(wish, MAX_WORDS);
-  return join(chosen);
+  for (const need of needs) applyIfFits(need, MAX_NEEDED_WORDS);
+  for (const wish of wishes) applyIfFits(wish, MAX_WORDS);
+  return join(chosenParts);
 }
 
-/** Quotations and parentheses are skipped as a whole; "e.g." and its translations end no sentence. */
+/**
+ * Captures the end of a sentence. Quotations and parentheses are matched without a capture, which skips them. The dot
+ * of "e.g." and its translations ends no sentence.
+ */
 const SENTENCE_END = /"[^"]*"|«[^«»]*»|“[^“”]*”|\([^()]*\)|(?<!(?:^|[ .])(?:\p{Ll}|ex|см|напр))([.?!](?= )|[。？！])/gu;
 
 /** The first sentence, the first two, and so on up to the whole text. */

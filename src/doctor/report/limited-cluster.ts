@@ -1,4 +1,7 @@
-/** Corrects the answer to the JSON gateway's refusal if the saved cluster limits a client to a key prefix. */
+/**
+ * Corrects the answer to a pasted error of etcd's JSON gateway, if the saved cluster limits a client to a key prefix.
+ * That limit is then the real cause.
+ */
 
 import { t } from '../../base/language.ts';
 import { COMMON_NAME_AT_GATEWAY } from '../causes/access/auth-permission-denied/logins.ts';
@@ -7,14 +10,14 @@ import { explainLimitedGateway } from '../limited-gateway.ts';
 import { chooseCluster, type SavedCluster } from '../route/choose-cluster.ts';
 import type { Diagnosis, Finding } from '../types.ts';
 
-export function blameLimits<Explained extends { evidence: Evidence; diagnosis: Diagnosis }>(
+export function explainKeyPrefixLimit<Explained extends { evidence: Evidence; diagnosis: Diagnosis }>(
   explained: Explained,
   saved: readonly SavedCluster[],
   choice = chooseCluster(explained, saved),
 ): Explained {
   const { evidence, diagnosis } = explained;
   const cluster = saved.find(({ name }) => choice.kind === 'saved' && name === choice.name);
-  // Patroni has no other API, so it does need such a certificate.
+  // Patroni can only use the gateway, so the usual advice, a certificate without a Common Name, stays.
   if (!cluster?.limitedClients?.length || evidence.program?.id === 'patroni') return explained;
   if (!evidence.lines.some(({ raw }) => COMMON_NAME_AT_GATEWAY.test(raw))) return explained;
   const { reason, advice } = explainLimitedGateway(cluster.name, cluster.limitedClients);

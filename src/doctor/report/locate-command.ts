@@ -22,10 +22,10 @@ type Hosts = Pick<Evidence, 'source' | 'members' | 'client'>;
  */
 export function listFileHosts(command: string, { source, members, client }: Hosts): string[] | undefined {
   if (source === 'lines' || /^(?:etcd-wizard|ssh|scp) /.test(command)) return undefined;
-  const ofClient = [client?.ca, client?.certificate, client?.key];
-  const ofLocal = members.flatMap(({ host, files }) => (host === THIS_COMPUTER ? Object.values(files) : []));
+  const clientFiles = [client?.ca, client?.certificate, client?.key];
+  const localMemberFiles = members.flatMap(({ host, files }) => (host === THIS_COMPUTER ? Object.values(files) : []));
   const hosts = [
-    { name: CLIENT, files: [...ofClient, ...ofLocal] },
+    { name: CLIENT, files: [...clientFiles, ...localMemberFiles] },
     ...members.map(({ name, files }) => ({ name, files: Object.values(files) })),
   ].map(({ name, files }) => ({
     name,
@@ -33,9 +33,9 @@ export function listFileHosts(command: string, { source, members, client }: Host
       file && `${command} `.includes(` ${quote(cleanLine(file.path))} `) ? file.path : [],
     ),
   }));
-  const named = hosts.flatMap(({ paths }) => paths);
-  if (named.length === 0) return undefined;
-  return hosts.filter(({ paths }) => named.every((path) => paths.includes(path))).map(({ name }) => name);
+  const namedPaths = hosts.flatMap(({ paths }) => paths);
+  if (namedPaths.length === 0) return undefined;
+  return hosts.filter(({ paths }) => namedPaths.every((path) => paths.includes(path))).map(({ name }) => name);
 }
 
 /** @returns undefined if it is not known */
@@ -54,8 +54,8 @@ export function locateCommand(
   const blamed = command.startsWith('sudo ') && members.length > 0 ? members : hosts;
   // A refused handshake has files on both sides, whichever is at fault.
   const owners = listFileHosts(command, evidence) ?? blamed;
-  const both = blamed.filter((host) => owners.includes(host));
-  const places = (both.length > 0 ? both : owners).map((host) => {
+  const blamedOwners = blamed.filter((host) => owners.includes(host));
+  const places = (blamedOwners.length > 0 ? blamedOwners : owners).map((host) => {
     if (host === '') return client ?? t`the client’s host`;
     return evidence.members.find(({ name }) => name === host)?.host === THIS_COMPUTER ? THIS_COMPUTER : host;
   });

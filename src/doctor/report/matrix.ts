@@ -53,14 +53,14 @@ export function buildMatrices(evidence: Evidence, findings: readonly Finding[], 
   const order = evidence.members.map(({ name }) => name);
   return (['peer', 'client'] as const).flatMap((port) => {
     const links = listLinks(evidence, port);
-    const [dialling, dialled] = [links.map(({ from }) => from), links.map(({ to }) => to)];
+    const [sources, targets] = [links.map(({ from }) => from), links.map(({ to }) => to)];
     // Members first. This computer's peer-port dials are shown only if no member could dial.
-    const members = unique([...order.filter((name) => dialling.includes(name)), ...dialling]).filter(
+    const members = unique([...order.filter((name) => sources.includes(name)), ...sources]).filter(
       (name) => name !== HERE,
     );
-    const isShown = dialling.includes(HERE) && (port === 'client' || members.length === 0);
-    const from = isShown ? [...members, HERE] : members;
-    const to = unique([...order.filter((name) => dialled.includes(name)), ...dialled]);
+    const showsThisComputer = sources.includes(HERE) && (port === 'client' || members.length === 0);
+    const from = showsThisComputer ? [...members, HERE] : members;
+    const to = unique([...order.filter((name) => targets.includes(name)), ...targets]);
     const cells = from.map((row) => to.map((column) => buildCell(row, column, { port, links, blamed })));
     return from.length === 0 || to.length === 0 ? [] : [{ port, from, to, cells }];
   });
@@ -87,26 +87,28 @@ function buildCell(
   { port, links, blamed }: { port: Matrix['port']; links: readonly Link[]; blamed: readonly BlamedCause[] },
 ): MatrixCell {
   if (from === to && port === 'peer') return { state: 'self', word: '' };
-  const own = links.filter((link) => link.from === from && link.to === to);
-  const tries = own.flatMap(({ dial }) => dial ?? []);
-  const dial = tries.find(({ certificate }) => certificate === 'client') ?? tries[0];
-  const [problem] = own.flatMap(({ problems = [] }) => problems);
+  const pairLinks = links.filter((link) => link.from === from && link.to === to);
+  const pairDials = pairLinks.flatMap(({ dial }) => dial ?? []);
+  const dial = pairDials.find(({ certificate }) => certificate === 'client') ?? pairDials[0];
+  const [problem] = pairLinks.flatMap(({ problems = [] }) => problems);
   const failure = dial && describeFailure(dial, port);
-  const seen = failure?.word;
-  if (dial !== undefined && seen !== undefined && !hasReachedTls(dial)) return { state: 'failed', word: seen };
+  const dialReason = failure?.word;
+  if (dial !== undefined && dialReason !== undefined && !hasReachedTls(dial))
+    return { state: 'failed', word: dialReason };
   // Evaluated certificates give a better reason than an alert; findings from logs and files come next.
-  const found = blamed.find(
+  const blamedCause = blamed.find(
     (blame) =>
       // A silent port has another problem: certificate faults show in a handshake.
       (blame.port === undefined ? failure !== undefined && !failure.isSilent : blame.port === port) &&
       blame.hosts.includes(to),
   );
-  const word = problem === undefined ? (found?.word ?? seen) : VERIFY_REASONS[problem.code];
+  const word = problem === undefined ? (blamedCause?.word ?? dialReason) : VERIFY_REASONS[problem.code];
   if (word !== undefined) return { state: 'failed', word };
   if (dial !== undefined) return { state: 'ok', word: '' };
   // Not dialed, but both certificates are valid and every connection to that port succeeded.
-  const others = links.flatMap((link) => (link.to === to && link.dial ? link.dial : []));
-  if (others.length > 0 && others.every(hasReachedTls) && own.length > 1) return { state: 'ok', word: '' };
+  const dialsToTarget = links.flatMap((link) => (link.to === to && link.dial ? link.dial : []));
+  if (dialsToTarget.length > 0 && dialsToTarget.every(hasReachedTls) && pairLinks.length > 1)
+    return { state: 'ok', word: '' };
   // Hosts are not asked to dial themselves.
   return from === to ? { state: 'self', word: '' } : { state: 'unchecked', word: t`not checked` };
 }
@@ -133,14 +135,12 @@ function describeFailure(
   return plain === 'silent' || code === 'ETIMEDOUT' ? { word: t`silent`, isSilent: true } : { word: t`no TLS` };
 }
 
-const describeTcpFailure = (code: string): string =>
-  /ECONNREFUSED|refused/i.test(code)
-    ? t`refused`
-    : /UNREACH|unreachable/i.test(code)
-      ? t`no route`
-      : /prohibited/i.test(code)
-        ? t`not allowed`
-        : t`no response`;
+function describeTcpFailure(code: string): string {
+  if (/ECONNREFUSED|refused/i.test(code)) return t`refused`;
+  if (/UNREACH|unreachable/i.test(code)) return t`no route`;
+  if (/prohibited/i.test(code)) return t`not allowed`;
+  return t`no response`;
+}
 
 const VERIFY_REASONS: Record<VerifyCode, string> = {
   malformed: t`file`,
@@ -179,8 +179,10 @@ function describeCause(id: string, family: Family): string | undefined {
 }
 
 /** The id of a cause that affects only one port names that port. */
-const getPort = (id: string): Matrix['port'] | undefined =>
-  /\bpeer/.test(id) ? 'peer' : /\b(?:server|client)/.test(id) ? 'client' : undefined;
+function getPort(id: string): Matrix['port'] | undefined {
+  if (/\bpeer/.test(id)) return 'peer';
+  return /\b(?:server|client)/.test(id) ? 'client' : undefined;
+}
 
 export const countFailures = (matrices: readonly Matrix[]): number =>
   matrices.reduce((sum, { cells }) => sum + cells.flat().filter(({ state }) => state === 'failed').length, 0);

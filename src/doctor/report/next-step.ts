@@ -1,4 +1,4 @@
-/** The command that an answer ends with. */
+/** Chooses the command that a report suggests next, and the sentence that introduces it. */
 
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
@@ -19,11 +19,14 @@ export const PASTE_MORE = 'etcd-wizard doctor --explain -';
 
 /** Read-only commands that gather more evidence about a pasted text, best first. */
 export function suggestNextSteps(pasted: Pasted, saved: readonly SavedCluster[]): string[] {
-  const watched = pasted.evidence.lines.some(rejectsClient) ? listNamedClusters(pasted, saved) : [];
-  return [...watched.map((name) => `etcd-wizard doctor ${quote(name)} --watch`), ...suggestCommands(pasted, saved)];
+  const clustersToWatch = pasted.evidence.lines.some(rejectsClient) ? listNamedClusters(pasted, saved) : [];
+  return [
+    ...clustersToWatch.map((name) => `etcd-wizard doctor ${quote(name)} --watch`),
+    ...suggestCommands(pasted, saved),
+  ];
 }
 
-const REASONS: Partial<Record<ManagerKind, string>> = {
+const OUT_OF_REACH_REASONS: Partial<Record<ManagerKind, string>> = {
   pod: t`The doctor cannot log in to a pod. It can explain the whole log:`,
   talos: t`The doctor cannot log in to Talos. It can explain the whole log:`,
   windows: t`The doctor cannot log in to Windows. It can explain the whole log:`,
@@ -31,7 +34,7 @@ const REASONS: Partial<Record<ManagerKind, string>> = {
 
 /** @returns undefined unless the pasted text comes from a place without a login */
 export const explainOutOfReach = ({ manager }: Pick<Evidence, 'manager'>): string | undefined =>
-  manager && REASONS[manager.kind];
+  manager && OUT_OF_REACH_REASONS[manager.kind];
 
 /**
  * The one command that finds where a pasted fault is, and repairs it. A text cannot show whether that is a member

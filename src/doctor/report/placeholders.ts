@@ -1,4 +1,7 @@
-/** Values that the evidence lacks. The catalog's commands have a word in capitals there. */
+/**
+ * The catalog's commands have placeholders in capitals, such as CA-FILE, for values that the evidence may lack. This
+ * file finds those that are left, and words them for the user.
+ */
 
 import { t } from '../../base/language.ts';
 
@@ -35,19 +38,29 @@ const NAMES: Readonly<Record<string, string>> = {
   TARGET: 'host:port',
 };
 
+/** Any of the placeholders, longest first, and not as the start of a longer word. */
 const NAME = `(?:${Object.keys(NAMES)
   .toSorted((a, b) => b.length - a.length)
   .map((name) => name.replace('.', String.raw`\.`))
   .join('|')})(?![\\w.'-])`;
-/** A folder of a known path may have such a name, too: /etc/pki/CA. */
 const PLACEHOLDER = new RegExp(
-  String.raw`(?<=://)${NAME}|(?<![\w.$'/-]|grep -v )${NAME}(?!/)|(?<=\betcd-|_tcp\.)(?:NODE|DOMAIN)\b`,
+  [
+    // The host of a URL.
+    `(?<=://)${NAME}`,
+    // A word of its own: not a variable, a pattern for grep, or a folder such as /etc/pki/CA.
+    String.raw`(?<![\w.$'/-]|grep -v )${NAME}(?!/)`,
+    // The end of a pod's name or of an SRV record.
+    String.raw`(?<=\betcd-|_tcp\.)(?:NODE|DOMAIN)\b`,
+  ].join('|'),
   'g',
 );
 
 /** Whether a command can be run as it stands. */
 export const isComplete = (command: string): boolean => command.search(PLACEHOLDER) < 0;
 
-/** "openssl x509 -in <certificate file>": a shell refuses it, so that no half-filled command runs. */
+/**
+ * Writes placeholders as in "openssl x509 -in <certificate file>". A shell refuses that, so no half-filled command
+ * runs.
+ */
 export const describePlaceholders = (command: string): string =>
   command.replace(PLACEHOLDER, (name) => `<${NAMES[name] ?? name}>`);

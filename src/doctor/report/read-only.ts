@@ -1,18 +1,27 @@
 /** Tells read-only commands from others. An unknown command counts as a change. */
 
-/** At the beginning of a command, after sudo and variables. With other arguments some of these programs change something. */
-const LOOKS = [
+/**
+ * Read-only commands, matched after sudo and variables are removed. Lookaheads exclude the arguments with which a
+ * program changes something.
+ */
+const READ_ONLY_COMMANDS = [
+  // Logs and service managers.
   /^(?:journalctl(?! .*--(?:vacuum|rotate|flush))|dmesg(?! .*(?:-[a-zA-Z]*[cC]|--(?:read-)?clear)))\b/,
   /^systemctl (?:status|show|cat|list-[a-z-]+|is-[a-z]+|--failed)\b/,
   /^(?:rc-service \S+ status|rc-status|supervisorctl (?:status|tail)|snap (?:logs|services)|k0s (?:status|etcd member-list))\b/,
+  // Containers and Kubernetes.
   /^(?:crictl|docker|podman|nerdctl|docker compose|(?:kubectl|oc|talosctl)(?: -n \S+| --kubeconfig=\S+)*) (?:ps|logs|inspect|images|get|describe|version|events|port|time|services?|(?:network|volume) (?:ls|inspect)|etcd (?:members|status|alarm list))(?: |$)/,
+  // Programs that are read-only in exactly these forms.
   /^(?:date(?: -u)?|mount|env|timedatectl(?: timesync-status| status)?|ip (?:link|route|-brief address)|ipconfig|sort(?: -[nru]+)?|uniq(?: -c)?|base64)$/,
+  // Certificates, etcd and other cluster tools.
   /^openssl (?:x509|verify|s_client|crl|crl2pkcs7|pkcs7|pkey|sha256)\b(?!.* -out )/,
   /^etcdctl (?:--(?:user(?:name)?|endpoints|cacert|cert|key) \S+ |--\S+ )*(?:endpoint|get|watch|cluster-health|(?:member|alarm|user|role) list|(?:user|role) get|auth status|version)\b/,
   /^(?:etcdutl (?:snapshot status|version)|go version|helm list|juju status|apt-cache|kubeadm (?:certs check-expiration|config images list))\b/,
   /^etcd-wizard (?:doctor(?!.* --(?:fix|bundle))|health|plan)\b/,
   /^[\w-]+ --(?:version|help)$/,
+  // Firewalls, clouds and Windows.
   /^(?:firewall-cmd --list|ufw status|nft list|iptables (?:-t \w+ )?-S|aws ec2 describe-|ansible-inventory|pd-ctl -u \S+ (?:health|member)$|w32tm \/query|Get-|Resolve-)/,
+  // General tools.
   /^curl(?!.* (?:-[a-zA-Z]*[XdoOTF]|--(?:data|request|output|upload))) /,
   /^find(?!.* -(?:delete|exec (?!openssl x509 ))) /,
   /^(?:ls|namei|stat|df|du|free|uname|getent|getconf|dig|ss|netstat|lsof|lsblk|findmnt|findstr|fuser -v|nc -[vz]+|ping|ps|pgrep|pidof|grep|head|tail|cat|cut|wc|awk|echo|printf|file|type|command -v|brew --prefix|sha256sum|ausearch|top|iotop|iostat|vmstat|systemd-analyze verify|Select-Object)(?: |$)/,
@@ -24,17 +33,21 @@ const WRAPPER =
 
 const SUBSTITUTION = /\$\(([^()]*)\)/g;
 
-/** Also in its parts: behind a pipe, and within $(…). */
-export function looksOnly(command: string): boolean {
-  const remote = /^ssh (?:-t )?(?:-[iJp] \S+ )*\S+ (["'])(.*)\1$/.exec(command)?.[2];
-  const plain = (remote ?? command).replace(/ ?\d?(?:<|>) ?\/dev\/null|2>&1|'[^']*'|\\;/g, '');
-  const inner = [...plain.matchAll(SUBSTITUTION)].map(([, each = '']) => each);
-  const all = [plain.replace(SUBSTITUTION, '_'), ...inner].join(';').replace(/"(?:[^"$`]|\$(?!\())*"/g, '_');
+/** Whether all parts of a command are read-only, including those behind a pipe and within $(…). */
+export function isReadOnlyCommand(command: string): boolean {
+  const remoteCommand = /^ssh (?:-t )?(?:-[iJp] \S+ )*\S+ (["'])(.*)\1$/.exec(command)?.[2];
+  const simplified = (remoteCommand ?? command).replace(/ ?\d?(?:<|>) ?\/dev\/null|2>&1|'[^']*'|\\;/g, '');
+  const substitutedCommands = [...simplified.matchAll(SUBSTITUTION)].map(([, each = '']) => each);
+  // Substitutions become commands of their own, and quoted texts a plain word. Any redirection or substitution that is
+  // left counts as a change.
+  const allCommands = [simplified.replace(SUBSTITUTION, '_'), ...substitutedCommands]
+    .join(';')
+    .replace(/"(?:[^"$`]|\$(?!\())*"/g, '_');
   return (
-    !/[<>`(]/.test(all) &&
-    all.split(/[|;&\n]/).every((part) => {
+    !/[<>`(]/.test(allCommands) &&
+    allCommands.split(/[|;&\n]/).every((part) => {
       const bare = part.trim().replace(WRAPPER, '');
-      return bare === '' || LOOKS.some((look) => look.test(bare));
+      return bare === '' || READ_ONLY_COMMANDS.some((pattern) => pattern.test(bare));
     })
   );
 }
@@ -53,9 +66,9 @@ export function groupByEffect(
 ): CommandRun[] {
   const runs: CommandRun[] = [];
   for (const [index, command] of commands.entries()) {
-    const meant = commands.slice(index).find((each) => !each.startsWith('#'));
-    const isReadOnly = meant !== undefined && looksOnly(meant);
-    const place = locate?.(meant ?? command);
+    const actualCommand = commands.slice(index).find((each) => !each.startsWith('#'));
+    const isReadOnly = actualCommand !== undefined && isReadOnlyCommand(actualCommand);
+    const place = locate?.(actualCommand ?? command);
     const last = runs.at(-1);
     if (last?.isReadOnly === isReadOnly && last.place === place) last.commands.push(command);
     else runs.push({ isReadOnly, place, commands: [command] });

@@ -10,7 +10,10 @@ type PrintedFinding = Finding & {
   aliasOf?: string;
 };
 
-/** Possible causes are guesses that quote only a general symptom: no release answered with them. */
+/**
+ * Lists the ids whose pattern matches the finding's evidence. A possible cause has none: it quotes only a general
+ * symptom, to which no release gave these ids.
+ */
 const listMatching = ({ evidence, certainty }: Finding, ids: IdsByEvidence = {}): string[] =>
   Object.entries(certainty === 'possible' ? {} : ids)
     .filter(([, pattern]) => evidence.some((each) => pattern.test(each)))
@@ -18,23 +21,28 @@ const listMatching = ({ evidence, certainty }: Finding, ids: IdsByEvidence = {})
 
 function nameFindings(findings: readonly Finding[]): PrintedFinding[] {
   const isFound = (id: string) => findings.some((each) => each.id === id);
-  const named = findings.map((finding) => {
-    const broader = listMatching(finding, SPLIT[finding.id]).filter((id) => !isFound(id));
-    const id = GROUPED[finding.id] ?? broader[0] ?? finding.id;
-    const others = [
-      ...(broader.length === 0 ? [] : [finding.id, ...broader.slice(1)]),
+  const namedFindings = findings.map((finding) => {
+    const broaderIds = listMatching(finding, SPLIT[finding.id]).filter((id) => !isFound(id));
+    const id = GROUPED[finding.id] ?? broaderIds[0] ?? finding.id;
+    const otherIds = [
+      ...(broaderIds.length === 0 ? [] : [finding.id, ...broaderIds.slice(1)]),
       ...listMatching(finding, ALIASES[id]),
     ];
-    return { finding, id, aliases: others.filter((alias) => alias === finding.id || !isFound(alias)) };
+    return { finding, id, aliases: otherIds.filter((alias) => alias === finding.id || !isFound(alias)) };
   });
-  const print = (finding: Finding, id: string): Finding => {
-    const under = named.find((each) => each.finding.id === finding.under)?.id;
+  const withId = (finding: Finding, id: string): Finding => {
+    const under = namedFindings.find((each) => each.finding.id === finding.under)?.id;
     return { ...finding, id, ...(under !== undefined && { under }) };
   };
   return [
-    ...named.map(({ finding, id }) => ({ ...print(finding, id), ...(id !== finding.id && { variant: finding.id }) })),
-    // Last, so that the position of every finding stays the same.
-    ...named.flatMap(({ finding, id, aliases }) => aliases.map((alias) => ({ ...print(finding, alias), aliasOf: id }))),
+    ...namedFindings.map(({ finding, id }) => ({
+      ...withId(finding, id),
+      ...(id !== finding.id && { variant: finding.id }),
+    })),
+    // The copies under other ids come last, so that every finding keeps its position.
+    ...namedFindings.flatMap(({ finding, id, aliases }) =>
+      aliases.map((alias) => ({ ...withId(finding, alias), aliasOf: id })),
+    ),
   ];
 }
 

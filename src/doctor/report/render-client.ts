@@ -20,7 +20,7 @@ export function reportSource(source: NonNullable<Finding['source']>, label?: str
 const listChecks = ({ checks }: ClientSummary, state: ClientSummary['checks'][number]['state']): string[] =>
   checks.filter((check) => check.state === state).map(({ title }) => title);
 
-/** In one line, which leaves room for the fix. */
+/** Reports the assumptions in one line, which leaves room for the fix. */
 export const reportAssumptions = ({ assumptions }: ClientSummary): ReportSection[] =>
   assumptions.length > 1
     ? [text(t`Based on ${assumptions.length} assumptions about these settings.`)]
@@ -48,7 +48,7 @@ export function reportWorkingClient(client: ClientSummary, verdict: Verdict): Re
   ];
 }
 
-/** Comes before any advice or plan. */
+/** Warns that the test did not end like the pasted error. This comes before any advice or plan. */
 export function reportPastedError({ pastedError, client }: Diagnosis): ReportSection[] {
   if (pastedError === undefined || client === undefined) return [];
   const title =
@@ -68,7 +68,7 @@ export function describeContext(client: ClientSummary): string {
   return t`Tested on ${host} as ${account}.`;
 }
 
-/** The checks that could not run: counted, and then named. */
+/** Two forms of the line about skipped checks, the shorter first: their number, and their names. */
 export function listCheckForms(client: ClientSummary): ReportSection[][] {
   const skipped = listChecks(client, 'skipped');
   if (skipped.length === 0) return [];

@@ -1,4 +1,7 @@
-/** The end of every answer to a pasted text. */
+/**
+ * The last lines of the answer to a pasted text: the command that checks and repairs it, or why the doctor cannot log
+ * in.
+ */
 
 import { explainOutOfReach, explainRepair, PASTE_MORE, showsFault } from './next-step.ts';
 import { command, type ReportInput, type ReportSection, text } from './sections.ts';

@@ -1,4 +1,4 @@
-/** Report sections for a fix. */
+/** Renders a finding's fix as report sections: its instructions, commands, file edits and prepared steps. */
 
 import { cleanLine } from '../../base/clean.ts';
 import { formatList } from '../../base/format.ts';
@@ -19,28 +19,29 @@ interface Layout {
 
 const reportEdits = (edits: readonly Edit[], layout: Layout): ReportSection[] =>
   edits.flatMap((edit, index) => {
-    const before = edits[index - 1];
-    if (edit.file === undefined || edit.file === (before ?? layout).file) return reportEdit(edit, before, layout);
+    const previousEdit = edits[index - 1];
+    if (edit.file === undefined || edit.file === (previousEdit ?? layout).file)
+      return reportEdit(edit, previousEdit, layout);
     return [verbatim(t`In ${cleanLine(edit.file)}:`, layout.label), ...reportEdit(edit, undefined, layout)];
   });
 
 /** New lines at the same place share one instruction, as do the changes to one command. */
-function reportEdit(edit: Edit, before: Edit | undefined, { label, isCompact }: Layout): ReportSection[] {
-  const { line, old, text: added, result } = edit;
+function reportEdit(edit: Edit, previousEdit: Edit | undefined, { label, isCompact }: Layout): ReportSection[] {
+  const { line, old, text: newText, result } = edit;
   if (old === undefined) {
-    const continues = before !== undefined && before.old === undefined && before.line === line;
-    return [...(continues ? [] : [text(t`Add after line ${line}:`, label)]), code(added, label)];
+    const continues = previousEdit !== undefined && previousEdit.old === undefined && previousEdit.line === line;
+    return [...(continues ? [] : [text(t`Add after line ${line}:`, label)]), code(newText, label)];
   }
   const isCommand = /\b(?:etcdctl|curl) /.test(result ?? '');
-  if (result !== undefined && (isCommand || (!isCompact && added !== ''))) {
-    const isShown = before?.line === line && before.result === result;
+  if (result !== undefined && (isCommand || (!isCompact && newText !== ''))) {
+    const isShown = previousEdit?.line === line && previousEdit.result === result;
     return isShown ? [] : [text(t`Change line ${line} to:`, label), code(result, label)];
   }
-  // The two would look the same.
-  if (old !== added && old.replace(/\s/g, ' ') === added)
-    return [verbatim(t`On line ${line}, replace ${old.replace(/[^\S ]/g, nameCharacter)} with "${added}"`, label)];
-  if (added === '') return [verbatim(t`On line ${line}, remove ${old.trim()}`, label)];
-  return [verbatim(t`On line ${line}, replace ${old} with ${added}`, label)];
+  // The old and new text differ only in a kind of space, so that character is named by its code point.
+  if (old !== newText && old.replace(/\s/g, ' ') === newText)
+    return [verbatim(t`On line ${line}, replace ${old.replace(/[^\S ]/g, nameCharacter)} with "${newText}"`, label)];
+  if (newText === '') return [verbatim(t`On line ${line}, remove ${old.trim()}`, label)];
+  return [verbatim(t`On line ${line}, replace ${old} with ${newText}`, label)];
 }
 
 const nameCharacter = (character: string): string =>
@@ -76,7 +77,10 @@ export const STEP_RULES = t`Paste the steps into a shell on this computer, one a
 export const describeStep = ({ host, text: words }: FixStep, index: number): string =>
   `${index + 1}. ${host === '' ? words : `${cleanLine(host)}: ${words}`}`;
 
-/** The short answer's two forms of a list of steps. A part of the summary would read like the whole fix. */
+/**
+ * The short answer's shortest and full form of a fix with prepared steps. Nothing lies between: a part of the summary
+ * would read like the whole fix.
+ */
 export function summarizeSteps(
   { words, steps = [] }: SelectedFix,
   { fixCommand, offersFix }: Pick<ReportInput, 'fixCommand' | 'offersFix'>,
@@ -92,7 +96,7 @@ export function summarizeSteps(
   return { least: describe(brief), whole: describe(words.join(' ')) };
 }
 
-/** A member's edits are the only way to its repair, so both forms of the short answer have them. */
+/** For a member that only the user's own edits can repair. Both forms of the short answer then have those edits. */
 export function showEdits({ fix, source }: Finding) {
   if (fix.edits === undefined || fix.noSteps === undefined || source !== undefined) return undefined;
   const form = { sections: [fixText(fix.words.join(' ')), ...reportFileChange(fix)], rest: t`Details` };

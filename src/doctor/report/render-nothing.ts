@@ -16,36 +16,32 @@ export function reportNothingFound(input: ReportInput): ReportSection[] {
   const { evidence, diagnosis } = input;
   const verdict = decideVerdict(input);
   if (diagnosis.client !== undefined) return reportWorkingClient(diagnosis.client, verdict);
-  if (evidence.source === 'lines') {
-    const count = evidence.lines.reduce((sum, each) => sum + each.count, 0);
-    const rest = diagnosis.harmless.length > 0 ? t`, apart from harmless messages` : '';
-    if (count === 0) return [head('unknown', t`The log is empty.`)];
-    const read = count === 1 ? t`this line` : t`these ${count} lines`;
-    const isWell =
-      evidence.userContext === undefined &&
-      (showsHealth(evidence) || diagnosis.harmless.length > 0 || diagnosis.past !== undefined);
-    return [
-      isWell
-        ? head('ok', t`No problems found in ${read}${rest}.`)
-        : head(
-            'unknown',
-            showsHealth(evidence)
-              ? t`No known problems in ${read}${rest}. The log shows only that etcd appears to work.`
-              : t`No known problems in ${read}${rest}. Nothing shows that etcd works, either.`,
-          ),
-    ];
-  }
+  if (evidence.source === 'lines') return [reportHarmlessLog(input)];
   if (isUnseen(verdict, 'etcd')) return reportNoEtcd(input);
   return [reportCluster(input, verdict), ...reportWarnings(input)];
 }
 
+function reportHarmlessLog({ evidence, diagnosis }: ReportInput): ReportSection {
+  const count = evidence.lines.reduce((sum, each) => sum + each.count, 0);
+  if (count === 0) return head('unknown', t`The log is empty.`);
+  const lines = count === 1 ? t`this line` : t`these ${count} lines`;
+  const exception = diagnosis.harmless.length > 0 ? t`, apart from harmless messages` : '';
+  const isReassuring = showsHealth(evidence) || diagnosis.harmless.length > 0 || diagnosis.past !== undefined;
+  // A user who describes a problem beside the log is not told that there is none.
+  if (isReassuring && evidence.userContext === undefined)
+    return head('ok', t`No problems found in ${lines}${exception}.`);
+  if (showsHealth(evidence))
+    return head('unknown', t`No known problems in ${lines}${exception}. The log shows only that etcd appears to work.`);
+  return head('unknown', t`No known problems in ${lines}${exception}. Nothing shows that etcd works, either.`);
+}
+
 function reportCluster({ evidence, diagnosis: { warnings = [] } }: ReportInput, verdict: Verdict): ReportSection {
-  const well = evidence.dials.filter(({ stage }) => stage === 'ok').length;
+  const successCount = evidence.dials.filter(({ stage }) => stage === 'ok').length;
   if (verdict.result !== 'works') {
-    const sentences = [...describeCutLinks(evidence), describeOpenVerdict(verdict, well > 0)];
+    const sentences = [...describeCutLinks(evidence), describeOpenVerdict(verdict, successCount > 0)];
     return head(verdict.result === 'fails' ? 'bad' : 'unknown', sentences.join(' '));
   }
-  const connections = well === 1 ? t`1 connection succeeded` : t`${well} connections succeeded`;
+  const connections = successCount === 1 ? t`1 connection succeeded` : t`${successCount} connections succeeded`;
   if (warnings.length > 0)
     return head('warn', t`${connections}, but the cluster has ${countWarnings(warnings.length)}.`);
   return head('ok', t`No problems found: ${connections}, and certificates and names match.`);

@@ -1,4 +1,7 @@
-/** A cluster that etcd-wizard built is repaired through its profile. A replay would undo manual steps. */
+/**
+ * Points to the profile of a cluster that etcd-wizard built. Such a cluster is repaired through its profile, because a
+ * replay would undo manual steps.
+ */
 
 import { t } from '../../base/language.ts';
 import type { Diagnosis, OwnCluster } from '../types.ts';

@@ -1,4 +1,7 @@
-/** The doctor cannot know whether missing hosts will return, so the way on without them follows its findings. */
+/**
+ * Adds the `rescue` command to a report. It comes after the findings, because the doctor cannot know whether the
+ * missing hosts will return.
+ */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';

@@ -1,30 +1,32 @@
-/** The default answer: what is wrong, where, the deciding fact, and one fix or one next step. */
+/**
+ * Builds the doctor's default answer: what is wrong, where, the deciding fact, and one fix or one next step. Each
+ * `answer…` function gives `fitSections` the parts that are always shown, and then longer forms in the order of their
+ * importance.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { NOT_SHOWN } from '../context/all-clear.ts';
-import { describeProcedure } from '../fix/procedures.ts';
-import { describeRepair } from '../fix/repair.ts';
 import type { Finding } from '../types.ts';
 import { isWithoutEtcd } from '../verdict.ts';
 import { findFatalLine, reportFatalLine } from './fatal-line.ts';
 import { countSectionLines, fitSections, listBeginnings } from './fit-sections.ts';
+import { type FixForms, listFixForms } from './fix-forms.ts';
 import { CHECK_CLIENT, explainNextStep, isFoundClient } from './next-step.ts';
-import { isComplete } from './placeholders.ts';
-import { looksOnly } from './read-only.ts';
 import { describeContext, listCheckForms, reportAssumptions, reportSource } from './render-client.ts';
 import { reportEnding } from './render-ending.ts';
-import { reportCommand, reportFileChange, reportTrial, showEdits, summarizeSteps } from './render-fix.ts';
+import { reportTrial } from './render-fix.ts';
 import { reportNothingFound, reportWorkingCommand } from './render-nothing.ts';
 import { reportOwnCluster } from './render-own-cluster.ts';
 import { countGaps, reportGaps } from './render-unchecked.ts';
-import { BLANK, command, fixText, head, more, quoted, type ReportInput, type ReportSection, text } from './sections.ts';
+import { BLANK, command, head, more, quoted, type ReportInput, type ReportSection, text } from './sections.ts';
 import { ASK_FOR_TARGET } from './suggest-commands.ts';
 
 const MAX_CANDIDATES = 3;
-/** A longer fact gives way to the fix. */
+/** The most lines that a fact may take ahead of the fix. */
 const FACT_LINES = 4;
+/** A paste of up to this many lines counts as short. */
 const SHORT_PASTE = 3;
 
 export function buildShortAnswer(input: ReportInput): ReportSection[] {
@@ -38,7 +40,7 @@ export function buildShortAnswer(input: ReportInput): ReportSection[] {
   return findings.length + unknown.lines.length > 0 ? answerUnknown(input) : answerNothingFound(input);
 }
 
-/** Its profile is the next step, whatever was found. */
+/** The answer for a cluster that etcd-wizard built. Its profile is the next step, whatever was found. */
 function answerOwnCluster(input: ReportInput): ReportSection[] {
   const { diagnosis, evidence } = input;
   const { ownCluster: _, ...rest } = diagnosis;
@@ -51,84 +53,140 @@ function answerOwnCluster(input: ReportInput): ReportSection[] {
   }
   if (first === undefined && diagnosis.unknown.lines.length === 0)
     return [...reportNothingFound(input), ...countGaps(input), ...lead, more(t`Details`)];
-  const usual = buildShortAnswer({ ...input, diagnosis: rest });
-  return [...usual.filter(({ kind }) => kind !== 'more'), ...lead, ...usual.filter(({ kind }) => kind === 'more')];
+  const usualAnswer = buildShortAnswer({ ...input, diagnosis: rest });
+  return [
+    ...usualAnswer.filter(({ kind }) => kind !== 'more'),
+    ...lead,
+    ...usualAnswer.filter(({ kind }) => kind === 'more'),
+  ];
+}
+
+/** The optional parts of the answer about one cause. Each list has its shortest form first. */
+interface CauseParts {
+  fixForms: FixForms;
+  facts: { fact: ReportSection[] }[];
+  /** The facts that are short enough to take room ahead of the fix. */
+  briefFacts: { fact: ReportSection[] }[];
+  trial: ReportSection[];
+  next: ReportSection[];
+  /** The cause is only possible, so the step that confirms it matters more than its fix. */
+  needsConfirmation: boolean;
+  /** The member's fatal line is shown, which already is a fact about this finding. */
+  hasFatalFact: boolean;
+  otherFindings: Finding[];
 }
 
 function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
-  const { certainty, source, evidence } = finding;
-  const { findings, client } = input.diagnosis;
-  const others = findings.filter((each) => each !== finding && each.certainty !== 'possible' && !each.under);
-  const fatal = findFatalLine(input.evidence, finding.hosts);
-  const isQuoted = fatal !== undefined && evidence[0]?.includes(fatal.error || fatal.message);
-  const facts = listFactForms(isQuoted ? undefined : evidence[0]).map((each) => [quoted(each)]);
-  const hasWorkingCommand = finding.fix.commands.some((each) => each === input.diagnosis.workingCommand?.command);
-  const advised = hasWorkingCommand ? { ...finding, fix: { ...finding.fix, commands: [] } } : finding;
-  const { least, exact, partial, whole, look } = listFixForms(advised, input);
+  const { certainty, source } = finding;
+  const { findings, workingCommand } = input.diagnosis;
+  const fatalLine = findFatalLine(input.evidence, finding.hosts);
+  // The working command has a part of its own, so the fix does not repeat it.
+  const hasWorkingCommand = finding.fix.commands.some((each) => each === workingCommand?.command);
+  const fixForms = listFixForms(
+    hasWorkingCommand ? { ...finding, fix: { ...finding.fix, commands: [] } } : finding,
+    input,
+  );
   // Running the doctor without a target does not check this finding.
   const isConfirmable = certainty === 'possible' || (certainty === 'likely' && input.next?.[0] !== ASK_FOR_TARGET);
   const hasEnding = reportEnding(input).length > 0;
   const next = isConfirmable || hasEnding ? reportNextStep(input, finding) : [];
-  // An inspection has just read the certificates itself.
-  const looks = look.filter((each) => input.evidence.source === 'lines' || !each.startsWith('openssl '));
+  const needsConfirmation = certainty === 'possible' && next.length > 0;
+  const parts: CauseParts = {
+    fixForms,
+    ...listFacts(finding, input, fatalLine),
+    trial: fixForms.exact === undefined ? [] : reportTrial(finding.fix),
+    next,
+    needsConfirmation,
+    hasFatalFact: !needsConfirmation && fatalLine?.host !== undefined && finding.hosts.includes(fatalLine.host),
+    otherFindings: findings.filter((each) => each !== finding && each.certainty !== 'possible' && !each.under),
+  };
+  const shortestParts = {
+    title: [reportTitle(finding)],
+    source: source === undefined ? [] : reportSource(source),
+    fact: [],
+    fatal: reportFatalLine(fatalLine),
+    change: [],
+    context: [],
+    assumptions: [],
+    gap: [],
+    blank: [],
+    fix: needsConfirmation ? [] : fixForms.least.sections,
+    trial: [],
+    working: [],
+    next: needsConfirmation || hasEnding ? next : [],
+    others: [],
+    more: reportFooter(fixForms.least.rest, parts),
+  };
+  const needs = [hasWorkingCommand && { working: reportWorkingCommand(input) }, ...listCauseNeeds(input, parts)];
+  return fitSections<keyof typeof shortestParts>(input, shortestParts, listCauseWishes(finding, input, parts), needs);
+}
+
+function listFacts(
+  { evidence: [fact] }: Finding,
+  { evidence }: ReportInput,
+  fatalLine: ReturnType<typeof findFatalLine>,
+) {
+  const repeatsFatalLine = fatalLine !== undefined && fact?.includes(fatalLine.error || fatalLine.message);
+  const facts = listFactForms(repeatsFatalLine ? undefined : fact).map((each) => ({ fact: [quoted(each)] }));
   // The user has just read a short paste, so the fix matters more than a quote from it.
-  const factLines = input.evidence.source === 'lines' && input.evidence.lines.length <= SHORT_PASTE ? 1 : FACT_LINES;
-  const briefFacts = facts.filter((fact) => countSectionLines(fact) <= factLines).map((fact) => ({ fact }));
-  const isOpen = certainty === 'possible' && next.length > 0;
-  const count = others.length === 1 ? t`1 more finding` : t`${others.length} more findings`;
-  const footer = (rest: string) => [more(others.length === 0 ? rest : t`${count}. ${rest}`)];
-  const trial = exact === undefined ? [] : reportTrial(finding.fix);
-  const wholeFix = { fix: whole.sections, trial, more: footer(whole.rest) };
+  const maxLines = evidence.source === 'lines' && evidence.lines.length <= SHORT_PASTE ? 1 : FACT_LINES;
+  return { facts, briefFacts: facts.filter((each) => countSectionLines(each.fact) <= maxLines) };
+}
+
+/** @param rest what the full report adds */
+function reportFooter(rest: string, { otherFindings }: CauseParts): ReportSection[] {
+  if (otherFindings.length === 0) return [more(rest)];
+  const count = otherFindings.length === 1 ? t`1 more finding` : t`${otherFindings.length} more findings`;
+  return [more(t`${count}. ${rest}`)];
+}
+
+/** A client's exact fix and its reason come first, even at the cost of the footer. */
+function listCauseNeeds({ diagnosis: { client } }: ReportInput, parts: CauseParts) {
+  const {
+    fixForms: { exact },
+    briefFacts,
+    trial,
+  } = parts;
+  return [
+    exact && client && { fix: exact.slice(0, 1) },
+    exact && { fix: exact, more: [] },
+    briefFacts[0],
+    exact && { fix: exact, trial, more: [] },
+    client && { assumptions: reportAssumptions(client) },
+    exact && { fix: exact, more: reportFooter(t`Details`, parts) },
+  ];
+}
+
+/** The longer forms that are used while there is room, the most important first. */
+function listCauseWishes(finding: Finding, input: ReportInput, parts: CauseParts) {
+  const { fixForms, facts, briefFacts, trial, next, needsConfirmation, hasFatalFact, otherFindings } = parts;
+  const { least, exact, partial, whole } = fixForms;
+  const { client, pastedError } = input.diagnosis;
+  const wholeFix = { fix: whole.sections, trial, more: reportFooter(whole.rest, parts) };
   const partialFixes = partial.map((fix) => ({ fix }));
-  // The member's last line already is a fact about this finding, so the fix comes before another one.
-  const hasFact = fatal?.host !== undefined && !isOpen && finding.hosts.includes(fatal.host);
-  return fitSections(
-    input,
-    {
-      title: [reportTitle(finding)],
-      source: source === undefined ? [] : reportSource(source),
-      fact: [],
-      fatal: reportFatalLine(fatal),
-      change: [],
-      context: [],
-      assumptions: [],
-      gap: [],
-      blank: [],
-      fix: isOpen ? [] : least.sections,
-      trial: [],
-      working: [],
-      next: isOpen || hasEnding ? next : [],
-      others: [],
-      more: footer(least.rest),
-    },
-    [
-      ...(hasFact || finding.fix.steps ? [...partialFixes, wholeFix] : []),
-      ...briefFacts,
-      isOpen && exact === undefined && { fix: least.sections },
-      ...(hasFact ? [] : partialFixes),
-      ...facts.map((fact) => ({ fact })),
-      { change: reportChangedSetting(finding, input) },
-      others[0] && { others: [text(t`Also: ${formatTitle(others[0])}`)] },
-      wholeFix,
-      !isOpen &&
-        !hasEnding &&
-        !input.isQuestionNext && { next: looks.slice(0, 1).map((each) => ({ ...command(each), item: t`Inspect:` })) },
-      next.length > 0 && { next },
-      { gap: reportGaps(input) },
-      client && !input.diagnosis.pastedError && { context: [text(describeContext(client))] },
-      { blank: [BLANK] },
-    ],
-    // A client's exact fix and its reason matter more than the last line.
-    [
-      hasWorkingCommand && { working: reportWorkingCommand(input) },
-      exact && client && { fix: exact.slice(0, 1) },
-      exact && { fix: exact, more: [] },
-      briefFacts[0],
-      exact && { fix: exact, trial, more: [] },
-      client && { assumptions: reportAssumptions(client) },
-      exact && { fix: exact, more: footer(t`Details`) },
-    ],
-  );
+  const isFixBeforeFacts = hasFatalFact || finding.fix.steps !== undefined;
+  const hasNextStep = needsConfirmation || reportEnding(input).length > 0 || input.isQuestionNext;
+  return [
+    ...(isFixBeforeFacts ? [...partialFixes, wholeFix] : []),
+    ...briefFacts,
+    needsConfirmation && exact === undefined && { fix: least.sections },
+    ...(hasFatalFact ? [] : partialFixes),
+    ...facts,
+    { change: reportChangedSetting(finding, input) },
+    otherFindings[0] && { others: [text(t`Also: ${formatTitle(otherFindings[0])}`)] },
+    wholeFix,
+    !hasNextStep && { next: reportInspection(fixForms, input) },
+    next.length > 0 && { next },
+    { gap: reportGaps(input) },
+    client && !pastedError && { context: [text(describeContext(client))] },
+    { blank: [BLANK] },
+  ];
+}
+
+/** Suggests one read-only command. After an inspection that is never openssl, because the doctor has just read the certificates. */
+function reportInspection({ inspections }: FixForms, { evidence }: ReportInput): ReportSection[] {
+  const inspection = inspections.find((each) => evidence.source === 'lines' || !each.startsWith('openssl '));
+  return inspection === undefined ? [] : [{ ...command(inspection), item: t`Inspect:` }];
 }
 
 /** A setting that differs from the last healthy state tells the user more than a modified file. */
@@ -140,7 +198,10 @@ function reportChangedSetting({ hosts, evidence: facts }: Finding, { evidence }:
   return [quoted(t`Since it last worked: ${cleanLine(changed.what)}`)];
 }
 
-/** Remarks in parentheses, such as fingerprints, go first. One that names a file says where the fault is. */
+/**
+ * The forms of a fact, shortest first. The shorter ones lack remarks in parentheses, such as fingerprints, except those
+ * that name a file.
+ */
 const listFactForms = (fact: string | undefined): string[] =>
   fact === undefined ? [] : [...listBeginnings(fact.replace(/ \([^()/]*\)|（[^（）/]*）/g, '')), fact];
 
@@ -156,83 +217,7 @@ const reportTitle = (finding: Finding): ReportSection =>
     finding.certainty === 'proved' ? undefined : finding.certainty,
   );
 
-interface FixForm {
-  sections: ReportSection[];
-  /** What the full report adds to it. */
-  rest: string;
-}
-
-interface FixForms {
-  least: FixForm;
-  /** A client's commands and edits in their most compact form. They are useless if incomplete. */
-  exact?: ReportSection[];
-  /** The first step beside the wizard's own command. */
-  partial: ReportSection[][];
-  whole: FixForm;
-  /** Read-only commands of a fix that has no others. */
-  look: string[];
-}
-
-function hasOneMember({ source, members: [member, ...others] }: ReportInput['evidence']): boolean {
-  return source === 'profile' && member !== undefined && others.length === 0;
-}
-
-/** Commands that change something are shown only all together, and with all instructions. */
-function listFixForms(finding: Finding, input: ReportInput): FixForms {
-  const { fixCommand, offersFix, plannedFix, evidence, catalogue } = input;
-  const { words, commands } = finding.fix;
-  const prepared = finding.fix.steps ? summarizeSteps(finding.fix, { fixCommand, offersFix }) : showEdits(finding);
-  if (prepared !== undefined) return { ...prepared, partial: [], look: [] };
-  const say = (...steps: string[]): ReportSection[] => {
-    if (steps.length === 0) return [];
-    // The automatic fix comes first, although it may not be enough.
-    if (plannedFix !== undefined)
-      return [{ kind: 'repair', text: plannedFix }, text(t`Or manually: ${steps.join(' ')}`)];
-    return [fixText(steps.join(' '))];
-  };
-  const approach = describeProcedure(finding, catalogue.causes, hasOneMember(evidence));
-  // The first step is never cut: its action, or half of it, may follow an explanation.
-  const first = approach === undefined ? say(...words.slice(0, 1)) : say(approach);
-  const rest = approach === undefined ? t`All steps` : t`Read all steps before you start`;
-  const repair = describeRepair(finding, evidence, catalogue.causes);
-  const isEnough = repair !== undefined || finding.fix.by === 'defrag' || finding.fix.by === 'restart';
-  const summary = plannedFix ?? (fixCommand && repair);
-  if (isEnough && summary) {
-    const sections: ReportSection[] = [{ kind: 'repair', text: summary }, ...(fixCommand ? [command(fixCommand)] : [])];
-    const form = { sections, rest: t`Evidence and manual steps` };
-    return { least: form, partial: [], whole: form, look: [] };
-  }
-  if (fixCommand !== undefined) {
-    const run = { ...command(fixCommand), item: t`Or let the wizard fix it:` };
-    const sections = [{ ...run, item: t`Fix:` }];
-    const partial = first.length === 0 ? [] : [[...first, run]];
-    return { least: { sections, rest }, partial, whole: { sections: partial.at(-1) ?? sections, rest }, look: [] };
-  }
-  const changes = commands.filter((each) => !looksOnly(each));
-  // In a procedure the checks between the changes are steps, too; only the full report tells them apart.
-  const isSeparable = approach === undefined || changes.length === 0 || changes.length === commands.length;
-  const isNeeded = approach !== undefined || words.length === 0 || finding.source !== undefined;
-  const shown = isNeeded || changes.every(isComplete) ? changes : [];
-  const all = [...say(...words), ...shown.map((each) => reportCommand(each))];
-  const looks = changes.length === 0 && approach === undefined ? commands.filter(isComplete) : [];
-  if (finding.source !== undefined || words.length === 0) {
-    const exact = (isCompact: boolean) => [
-      ...all,
-      ...reportFileChange(finding.fix, { isCompact, file: finding.source?.file }),
-    ];
-    const whole = { sections: exact(false), rest: t`Details` };
-    return { least: { sections: first, rest }, exact: exact(true), partial: [], whole, look: looks };
-  }
-  const least = { sections: first, rest };
-  return {
-    least,
-    partial: [],
-    whole: isSeparable ? { sections: all, rest: shown === changes ? t`Details` : rest } : least,
-    look: looks,
-  };
-}
-
-/** Without a command of this program, the check that the catalog has for the finding. */
+/** The next command of this program; without one, the check that the catalog has for the finding. */
 function reportNextStep(input: ReportInput, finding?: Finding): ReportSection[] {
   const ending = reportEnding(input);
   if (ending.length > 0 || input.isQuestionNext) return ending;
@@ -268,15 +253,15 @@ function answerCandidates(input: ReportInput): ReportSection[] {
 function answerUnknown(input: ReportInput): ReportSection[] {
   const { findings, unknown } = input.diagnosis;
   const [line] = unknown.lines;
-  const known =
+  const heading =
     unknown.advice === undefined
       ? t`The doctor does not recognize this error.`
       : t`Unrecognized error, but the message itself suggests a fix:`;
-  const collect = unknown.gather[0] ?? findings[0]?.fix.words[0];
+  const whatToCollect = unknown.gather[0] ?? findings[0]?.fix.words[0];
   return fitSections(
     input,
     {
-      title: [head('unknown', line === undefined ? (findings[0]?.title ?? known) : known)],
+      title: [head('unknown', line === undefined ? (findings[0]?.title ?? heading) : heading)],
       line: [],
       fatal: reportFatalLine(findFatalLine(input.evidence)),
       gap: countGaps(input),
@@ -288,7 +273,9 @@ function answerUnknown(input: ReportInput): ReportSection[] {
     [
       line !== undefined && { line: [quoted(line)] },
       { gap: reportGaps(input) },
-      collect !== undefined && { collect: [text(line === undefined ? collect : t`Collect: ${collect}`)] },
+      whatToCollect !== undefined && {
+        collect: [text(line === undefined ? whatToCollect : t`Collect: ${whatToCollect}`)],
+      },
       { blank: [BLANK] },
     ],
   );
@@ -296,14 +283,16 @@ function answerUnknown(input: ReportInput): ReportSection[] {
 
 function answerNothingFound(input: ReportInput): ReportSection[] {
   const { harmless, past = [], client } = input.diagnosis;
-  const [calm] = input.evidence.source === 'lines' ? harmless : [];
+  const [harmlessFinding] = input.evidence.source === 'lines' ? harmless : [];
   const ending = reportEnding(input);
-  const steps = input.next?.length ? input.next : client === undefined ? [CHECK_CLIENT] : [];
+  const defaultSteps = client === undefined ? [CHECK_CLIENT] : [];
+  const steps = input.next?.length ? input.next : defaultSteps;
   const [step, ...others] = ending.length > 0 || input.isQuestionNext ? [] : steps;
   const clients = others.filter(isFoundClient).map((each) => command(each));
   const title = reportNothingFound(input);
-  // The title already says what the one gap would.
+  // If no etcd was found, the title already says what each host's one gap would.
   const hasGaps = !isWithoutEtcd(input.evidence) || input.diagnosis.gaps.length > input.evidence.members.length;
+  const shortestGaps = client === undefined ? countGaps(input) : reportGaps(input);
   const rest = fitSections(
     input,
     {
@@ -311,7 +300,7 @@ function answerNothingFound(input: ReportInput): ReportSection[] {
       checks: [],
       assumptions: client === undefined ? [] : reportAssumptions(client),
       note: [],
-      gap: hasGaps ? (client === undefined ? countGaps : reportGaps)(input) : [],
+      gap: hasGaps ? shortestGaps : [],
       blank: [],
       next: step === undefined ? ending : [text(explainNextStep(step, 'clear')), command(step)],
       clients: [],
@@ -324,7 +313,7 @@ function answerNothingFound(input: ReportInput): ReportSection[] {
       { working: reportWorkingCommand(input) },
       ...(client === undefined ? [] : listCheckForms(client).map((checks) => ({ checks }))),
       past[0] !== undefined && { note: [text(t`No longer applies: ${past[0]}`)] },
-      calm && { note: [text(t`Usually harmless: ${calm.title}.`)] },
+      harmlessFinding && { note: [text(t`Usually harmless: ${harmlessFinding.title}.`)] },
       { blank: [BLANK] },
     ],
   );

@@ -1,4 +1,7 @@
-/** What was not seen comes before the findings, whose cause it may hide. */
+/**
+ * Reports what the doctor could not check. Unchecked members come before the findings, because the real cause may be
+ * there.
+ */
 
 import { formatList, formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -8,7 +11,7 @@ import { BLANK, command, head, type ReportInput, type ReportSection, text } from
 
 const MAX_NAMED = 6;
 
-/** The same diagnosis with more logins. */
+/** Whether the command repeats the diagnosis with more logins. */
 export const isLoginCommand = (step: string): boolean => /^etcd-wizard doctor (?!--client ).*--ssh /.test(step);
 
 const formatNames = (names: readonly string[]): string =>
@@ -45,18 +48,18 @@ export function describeOpenVerdict(verdict: Verdict, hasConnected: boolean): st
 
 function listCaveats(input: ReportInput): string[] {
   const { findings, unknown, uncheckedMembers = [] } = input.diagnosis;
-  // Such a report has them in its own heading.
+  // A report without findings names them in its own heading.
   if (findings.length + unknown.lines.length === 0) return [];
   const verdict = decideVerdict(input);
-  const unread = input.evidence.members.filter(({ sshError }) => sshError !== undefined).map(({ name }) => name);
+  const failedLogins = input.evidence.members.filter(({ sshError }) => sshError !== undefined).map(({ name }) => name);
   // A member that a finding names is in the headline already.
   const unseen = listUnseen(verdict, 'member').filter(
-    (name) => unread.includes(name) && !findings.some(({ hosts }) => hosts.includes(name)),
+    (name) => failedLogins.includes(name) && !findings.some(({ hosts }) => hosts.includes(name)),
   );
   const names = uncheckedMembers.length > 0 ? uncheckedMembers.map(({ name }) => name) : unseen;
   const isObserved = (name: string) => [...verdict.serving, ...verdict.failing].includes(name);
-  const hasProbes = input.evidence.otherMembers !== undefined && names.length > 0 && names.every(isObserved);
-  const [fact] = hasProbes
+  const wereAllProbed = input.evidence.otherMembers !== undefined && names.length > 0 && names.every(isObserved);
+  const [fact] = wereAllProbed
     ? [t`The settings and logs of ${formatNames(names)} were not read.`]
     : describeUnchecked(names);
   if (fact !== undefined) return [findings.length === 0 ? fact : t`${fact} The real cause may be there.`];
@@ -64,15 +67,17 @@ function listCaveats(input: ReportInput): string[] {
   return input.evidence.members.some(({ login }) => login !== undefined) ? describeSize(verdict) : [];
 }
 
+/** Builds the report, with a warning above it about unchecked members and the command that checks them. */
 export function withUnchecked(input: ReportInput, build: (input: ReportInput) => ReportSection[]): ReportSection[] {
   const { diagnosis, next = [] } = input;
   const login = diagnosis.uncheckedMembers && next.find(isLoginCommand);
-  const offer = login === undefined ? [] : [{ ...command(login), item: t`To check all members:` }];
+  const loginOffer = login === undefined ? [] : [{ ...command(login), item: t`To check all members:` }];
   const rest = { ...input, next: next.filter((each) => each !== login) };
   const [caveat] = listCaveats(input);
-  if (caveat === undefined) return build({ ...rest, above: offer }).toSpliced(1, 0, ...offer);
-  const above = [head('warn', caveat), ...offer, BLANK];
-  // One line on the size must not displace the fix.
+  if (caveat === undefined) return build({ ...rest, above: loginOffer }).toSpliced(1, 0, ...loginOffer);
+  const above = [head('warn', caveat), ...loginOffer, BLANK];
+  // A warning counts toward the short answer's length only if members were left out. A line on the cluster's size must
+  // not displace the fix.
   return [...above, ...build(diagnosis.uncheckedMembers ? { ...rest, above } : rest)];
 }
 

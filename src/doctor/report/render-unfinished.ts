@@ -1,4 +1,4 @@
-/** A running or unfinished operation comes before the findings, which it may have caused. */
+/** Puts a running or unfinished operation at the top of a report, because it may have caused the findings. */
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -9,7 +9,8 @@ export function withUnfinished(report: ReportSection[], { diagnosis, full }: Rep
   const [first] = findings;
   if (running !== undefined) {
     const lead = [head('warn', running.what), BLANK];
-    // A run that only waits for an external CA has changed nothing, and may wait for days.
+    // The findings stay if no operation is unfinished: such a run only waits for an external CA, perhaps for days, and
+    // has changed nothing.
     if (full || unfinished === undefined || first === undefined) return [...lead, ...report];
     return [...lead, text(t`Until it ends, expect findings such as: ${first.title}`), more(t`All findings`)];
   }

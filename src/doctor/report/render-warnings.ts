@@ -1,4 +1,4 @@
-/** The warnings that `health` shows for the same cluster. */
+/** Renders the warnings that `health` shows for the same cluster, as a part of the doctor's report. */
 
 import { capitalize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -7,29 +7,29 @@ import { formatUnfinished } from '../../plan/unfinished.ts';
 import type { Diagnosis } from '../types.ts';
 import { command, head, quoted, type ReportInput, type ReportSection } from './sections.ts';
 
-/** A running or unfinished operation is already at the top of the report. */
-function listOthers({ warnings = [], unfinished, running }: Diagnosis): string[] {
-  const shown = [running?.what, unfinished && formatUnfinished(unfinished)];
-  return warnings.filter((each) => !shown.includes(each));
+/** The warnings without the one about a running or unfinished operation, which is already at the top of the report. */
+function listRemainingWarnings({ warnings = [], unfinished, running }: Diagnosis): string[] {
+  const shownAbove = [running?.what, unfinished && formatUnfinished(unfinished)];
+  return warnings.filter((each) => !shownAbove.includes(each));
 }
 
 /** A warning ends with its command, if it has one. That gets a line of its own, so that it can be copied. */
 export function reportWarnings({ diagnosis, evidence, environment }: ReportInput): ReportSection[] {
   const program = nameProgram('etcd-wizard --', environment).slice(0, -'--'.length);
   const names = [...evidence.members, ...(evidence.otherMembers ?? [])].map(({ name }) => name);
-  return listOthers(diagnosis).flatMap((warning) => {
-    const start = warning.lastIndexOf(program);
-    const before = warning.slice(0, Math.max(start, 0)).trimEnd();
-    const hasCommand = /[:：]$/.test(before);
-    const words = hasCommand ? before : warning;
+  return listRemainingWarnings(diagnosis).flatMap((warning) => {
+    const commandStart = warning.lastIndexOf(program);
+    const textBeforeCommand = warning.slice(0, Math.max(commandStart, 0)).trimEnd();
+    const hasCommand = /[:：]$/.test(textBeforeCommand);
+    const words = hasCommand ? textBeforeCommand : warning;
     const startsWithName = ['etcd', ...names].some((name) => words.startsWith(name));
     const sentence = { ...quoted(startsWithName ? words : capitalize(words)), item: '-' };
-    return hasCommand ? [sentence, command(warning.slice(start))] : [sentence];
+    return hasCommand ? [sentence, command(warning.slice(commandStart))] : [sentence];
   });
 }
 
 /** For a report that has findings, too. */
 export const reportOtherWarnings = (input: ReportInput): ReportSection[] =>
-  listOthers(input.diagnosis).length === 0 ? [] : [head('warn', t`Warnings`), ...reportWarnings(input)];
+  listRemainingWarnings(input.diagnosis).length === 0 ? [] : [head('warn', t`Warnings`), ...reportWarnings(input)];
 
 export const countWarnings = (count: number): string => (count === 1 ? t`1 warning` : t`${count} warnings`);

@@ -64,33 +64,34 @@ function buildFullReport(given: ReportInput): ReportSection[] {
   // Other commands would bring back the choice between them.
   const input = lead === undefined ? given : { ...given, next: [] };
   const { diagnosis, next = [] } = input;
-  const sure = diagnosis.findings.filter(({ certainty }) => certainty !== 'possible');
-  const actionable = listActionable(sure, input.evidence, input.catalogue.causes);
-  // Possible causes begin with the next step.
-  const more = sure.length === 0 && diagnosis.findings.length > 0 ? [] : reportNextCommands(diagnosis, next);
-  const unknown = reportUnknownLines(diagnosis);
+  const sureFindings = diagnosis.findings.filter(({ certainty }) => certainty !== 'possible');
+  const actionable = listActionable(sureFindings, input.evidence, input.catalogue.causes);
+  // If there are only possible causes, their own section begins with the next commands.
+  const nextCommands =
+    sureFindings.length === 0 && diagnosis.findings.length > 0 ? [] : reportNextCommands(diagnosis, next);
+  const unknownLines = reportUnknownLines(diagnosis);
   // Guesses come after a program's own advice and after unexplained lines.
-  const isOpen = diagnosis.findings.every(({ id }) => id === NOT_SHOWN);
-  const isFirst = sure.length === 0 && (isOpen || diagnosis.unknown.advice !== undefined);
+  const isUnexplained = diagnosis.findings.every(({ id }) => id === NOT_SHOWN);
+  const showsUnknownFirst = sureFindings.length === 0 && (isUnexplained || diagnosis.unknown.advice !== undefined);
   return joinSections([
     ...(isEmpty(diagnosis) ? [reportNothingFound(input)] : []),
     reportOwnCluster(diagnosis).slice(1),
-    ...(isFirst ? [unknown] : []),
-    ...sure.map((finding) => reportFinding(finding, input, actionable.includes(finding))),
-    reportPossibleCauses(input, sure.length > 0),
-    more,
+    ...(showsUnknownFirst ? [unknownLines] : []),
+    ...sureFindings.map((finding) => reportFinding(finding, input, actionable.includes(finding))),
+    reportPossibleCauses(input, sureFindings.length > 0),
+    nextCommands,
     ...(diagnosis.client === undefined ? [] : reportClientDetails(diagnosis.client)),
-    ...(isFirst ? [] : [unknown]),
+    ...(showsUnknownFirst ? [] : [unknownLines]),
     isEmpty(diagnosis) ? [] : reportOtherWarnings(input),
     reportPast(diagnosis),
     reportChanges(diagnosis),
     diagnosis.gaps.length === 0 ? [] : [head('note', t`Not checked`), ...diagnosis.gaps.map((gap) => text(gap))],
-    diagnosis.harmless.flatMap((finding, index) => reportHarmless(finding, index, input, isOpen)),
+    diagnosis.harmless.flatMap((finding, index) => reportHarmless(finding, index, input, isUnexplained)),
     lead?.kind === 'text' ? [head('note', lead.text), ...ending] : [],
   ]);
 }
 
-/** Labels and certainties, which are compared in English. */
+/** The shown form of labels and certainties. The code compares their English keys, so they are translated last. */
 const WORDS: Readonly<Record<string, string>> = {
   certain: t`known`,
   change: t`change`,
@@ -121,14 +122,14 @@ function reportFinding(
   { catalogue, evidence, fixCommand }: ReportInput,
   hasSteps: boolean,
 ): ReportSection[] {
-  const follows = finding.under !== undefined;
+  const isConsequence = finding.under !== undefined;
   const { source } = finding;
   // The hosts that a pasted text names may not be the ones to act on.
   const isLocated = evidence.source !== 'lines' && source === undefined;
   const locate = isLocated ? (each: string) => locateCommand(each, finding, evidence) : undefined;
   const where = formatHosts(finding.hosts.filter((host) => source === undefined || host !== ''));
   return [
-    head(follows ? 'warn' : 'bad', finding.title, follows ? 'consequence' : finding.certainty),
+    head(isConsequence ? 'warn' : 'bad', finding.title, isConsequence ? 'consequence' : finding.certainty),
     ...(where === '' ? [] : [text(where, 'where')]),
     ...(source === undefined ? [] : reportSource(source, 'where')),
     ...(finding.fix.steps && fixCommand ? [{ ...command(fixCommand, 'fix'), item: t`Run:` }] : []),
@@ -143,8 +144,8 @@ const formatHosts = (hosts: readonly string[]): string =>
   hosts.map((host) => (host === '' ? t`the client` : host)).join(', ');
 
 function reportLookalikes({ id }: Finding, { causes }: Catalogue): TextSection[] {
-  const known = Object.entries(causes.find((cause) => cause.id === id)?.confusedWith ?? {});
-  return known.map(([other, difference]) => {
+  const lookalikes = Object.entries(causes.find((cause) => cause.id === id)?.confusedWith ?? {});
+  return lookalikes.map(([other, difference]) => {
     const title = causes.find((cause) => cause.id === other)?.title ?? other;
     return text(t`${title}: ${difference.charAt(0).toLowerCase()}${difference.slice(1)}`, t`rule out`, true);
   });
@@ -152,45 +153,47 @@ function reportLookalikes({ id }: Finding, { causes }: Catalogue): TextSection[]
 
 /**
  * Several causes share an error: reports the next step, the candidates, and what is certain.
- * @param isBeside something more certain was found, and the next step stands below it
+ * @param hasSureFindings something more certain was found, and the next step stands below it
  */
 function reportPossibleCauses(
   { diagnosis, evidence, catalogue, next = [] }: ReportInput,
-  isBeside: boolean,
+  hasSureFindings: boolean,
 ): ReportSection[] {
-  const possible = diagnosis.findings.filter(({ certainty }) => certainty === 'possible');
-  if (possible.length === 0) return [];
-  const ids = new Set(possible.map(({ id }) => id));
-  const cited = unique(possible.flatMap((finding) => finding.evidence));
+  const possibleFindings = diagnosis.findings.filter(({ certainty }) => certainty === 'possible');
+  if (possibleFindings.length === 0) return [];
+  const ids = new Set(possibleFindings.map(({ id }) => id));
+  const citedEvidence = unique(possibleFindings.flatMap((finding) => finding.evidence));
   // Lines that were ruled out are not evidence.
-  const observed = matchPatterns(catalogue.symptoms, evidence.lines).filter((each) =>
-    each.evidence.some((line) => cited.includes(clean(line))),
+  const symptomMatches = matchPatterns(catalogue.symptoms, evidence.lines).filter((each) =>
+    each.evidence.some((line) => citedEvidence.includes(clean(line))),
   );
-  const seen = new Set(observed.map(({ id }) => id));
-  const shown = catalogue.symptoms.filter(
-    ({ id, candidates }) => seen.has(id) && candidates.some((each) => ids.has(each)),
+  const matchedIds = new Set(symptomMatches.map(({ id }) => id));
+  const matchedSymptoms = catalogue.symptoms.filter(
+    ({ id, candidates }) => matchedIds.has(id) && candidates.some((each) => ids.has(each)),
   );
-  const telling = shown.filter(({ isVague }) => isVague !== true);
-  const means = (telling.length > 0 ? telling : shown).map((symptom) => symptom.meaning);
-  const decide = unique(possible.flatMap((finding) => finding.decide ?? []));
-  const [only] = possible.length === 1 ? possible : [];
+  const specificSymptoms = matchedSymptoms.filter(({ isVague }) => isVague !== true);
+  const meanings = (specificSymptoms.length > 0 ? specificSymptoms : matchedSymptoms).map((symptom) => symptom.meaning);
+  const confirmingSteps = unique(possibleFindings.flatMap((finding) => finding.decide ?? []));
+  const [onlyFinding] = possibleFindings.length === 1 ? possibleFindings : [];
   return [
-    only === undefined
-      ? head('unknown', isBeside ? t`Also possible` : t`Several causes are possible`)
-      : head('unknown', only.title, only.id === NOT_SHOWN ? undefined : 'possible'),
+    onlyFinding === undefined
+      ? head('unknown', hasSureFindings ? t`Also possible` : t`Several causes are possible`)
+      : head('unknown', onlyFinding.title, onlyFinding.id === NOT_SHOWN ? undefined : 'possible'),
     // Deciding evidence is quicker than trying each cause.
-    ...(isBeside ? [] : next.flatMap((each) => [text(explainNextStep(each), 'find out'), command(each, 'find out')])),
-    ...decide.map((each) => text(each.replaceAll('HOST', '<host>'), 'find out')),
-    ...(only === undefined
-      ? possible.flatMap((finding, index) => [
+    ...(hasSureFindings
+      ? []
+      : next.flatMap((each) => [text(explainNextStep(each), 'find out'), command(each, 'find out')])),
+    ...confirmingSteps.map((each) => text(each.replaceAll('HOST', '<host>'), 'find out')),
+    ...(onlyFinding === undefined
+      ? possibleFindings.flatMap((finding, index) => [
           { ...text(`${finding.title}.`, 'could be'), item: `${index + 1}.` },
           ...reportFix(finding.fix),
           text(finding.explanation, 'why', true),
         ])
-      : reportFix(only.fix)),
-    ...cited.map((each) => text(each, 'evidence')),
-    ...means.map((each) => text(each, 'certain')),
-    ...(only === undefined ? [] : [text(only.explanation, 'why', true)]),
+      : reportFix(onlyFinding.fix)),
+    ...citedEvidence.map((each) => text(each, 'evidence')),
+    ...meanings.map((each) => text(each, 'certain')),
+    ...(onlyFinding === undefined ? [] : [text(onlyFinding.explanation, 'why', true)]),
   ];
 }
 
@@ -211,16 +214,23 @@ const reportNextCommands = (diagnosis: Diagnosis, next: readonly string[]): Repo
     command(each),
   ]);
 
-/** Reported above in the text, and contradicted by what it shows further down. */
+/** Faults that the pasted text reports, but further down shows to be over. */
 const reportPast = ({ past = [] }: Diagnosis): ReportSection[] =>
   past.length === 0 ? [] : [head('ok', t`No longer applies`), ...past.map((each) => text(each))];
 
-/** @param isOpen the user reports a problem that nothing explains */
-function reportHarmless(finding: Finding, index: number, { evidence }: ReportInput, isOpen: boolean): ReportSection[] {
+/** @param isUnexplained the user reports a problem that nothing explains */
+function reportHarmless(
+  finding: Finding,
+  index: number,
+  { evidence }: ReportInput,
+  isUnexplained: boolean,
+): ReportSection[] {
   const [first] = finding.evidence;
-  const isAsked = isOpen && evidence.userContext !== undefined;
+  const hasUserComplaint = isUnexplained && evidence.userContext !== undefined;
   return [
-    ...(index === 0 ? [isAsked ? head('note', t`Usually harmless`) : head('ok', t`Harmless: nothing to fix`)] : []),
+    ...(index === 0
+      ? [hasUserComplaint ? head('note', t`Usually harmless`) : head('ok', t`Harmless: nothing to fix`)]
+      : []),
     text(`${finding.title}.`, undefined),
     ...finding.fix.words.filter((each) => each !== NO_STEPS).map((each) => text(each)),
     ...(first === undefined ? [] : [text(first)]),
@@ -229,19 +239,14 @@ function reportHarmless(finding: Finding, index: number, { evidence }: ReportInp
 }
 
 function reportUnknownLines({ unknown: { lines, gather, advice, search = [] } }: Diagnosis): ReportSection[] {
-  const others = t`Search GitHub issues for this text: other users often post what fixed it.`;
-  if (lines.length === 0) return search.length === 0 ? [] : [head('note', others), ...search.map((each) => link(each))];
+  const searchHint = t`Search GitHub issues for this text: other users often post what fixed it.`;
+  if (lines.length === 0)
+    return search.length === 0 ? [] : [head('note', searchHint), ...search.map((each) => link(each))];
+  const plainHeading = lines.length === 1 ? t`Unrecognized line` : t`Unrecognized lines`;
   return [
-    head(
-      'unknown',
-      advice !== undefined
-        ? t`Unrecognized error, but the message itself suggests a fix`
-        : lines.length === 1
-          ? t`Unrecognized line`
-          : t`Unrecognized lines`,
-    ),
+    head('unknown', advice === undefined ? plainHeading : t`Unrecognized error, but the message itself suggests a fix`),
     ...lines.map((each) => text(each, 'line')),
-    ...(search.length > 0 ? [text(others, 'search'), ...search.map((each) => link(each, 'search'))] : []),
+    ...(search.length > 0 ? [text(searchHint, 'search'), ...search.map((each) => link(each, 'search'))] : []),
     ...gather.map((each) => text(each, 'gather')),
   ];
 }

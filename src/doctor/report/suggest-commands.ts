@@ -19,12 +19,15 @@ export interface EndpointsTarget {
 const MAX_MEMBERS = 5;
 export const ASK_FOR_TARGET = 'etcd-wizard doctor';
 
-/** SSH takes the user from its own configuration. */
+/**
+ * Derives a target from the members' addresses in a log. Its logins have no user, so SSH takes that from its own
+ * configuration.
+ */
 export function suggestEndpoints({ lines }: Pick<Evidence, 'lines'>): EndpointsTarget {
   const hosts = [...new Set(lines.flatMap(listMemberAddresses))].filter(isIdentifying).slice(0, MAX_MEMBERS);
   const endpoints = hosts.map((host) => {
     const address = `${host.includes(':') ? `[${host}]` : host}:2379`;
-    // A wrong scheme shows only if it is dialed again.
+    // A client's http:// is kept, because a wrong scheme shows only if it is dialed again.
     const isPlain = lines.some(({ raw, program }) => program !== 'etcd' && raw.includes(`http://${address}`));
     return `${isPlain ? 'http' : 'https'}://${address}`;
   });
@@ -34,8 +37,8 @@ export function suggestEndpoints({ lines }: Pick<Evidence, 'lines'>): EndpointsT
 
 /** Returns commands that run as they stand, best first. Without a known host the doctor asks for the endpoints. */
 export function suggestCommands(pasted: Pasted, saved: readonly SavedCluster[]): string[] {
-  const known = listNamedClusters(pasted, saved);
-  if (known.length > 0) return known.map((name) => `etcd-wizard doctor ${quote(name)}`);
+  const namedClusters = listNamedClusters(pasted, saved);
+  if (namedClusters.length > 0) return namedClusters.map((name) => `etcd-wizard doctor ${quote(name)}`);
   const { endpoints, cacert, cert, key, ssh } = suggestEndpoints(pasted.evidence);
   if (endpoints === '') return [ASK_FOR_TARGET];
   return [

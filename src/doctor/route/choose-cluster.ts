@@ -1,4 +1,7 @@
-/** Chooses the cluster that a pasted text is about, for every front end. */
+/**
+ * Chooses the saved cluster that a pasted text is about, by the hosts that the text names.
+ * Guard: the cluster does not depend on the front end. The app, the plain menu and the command line all ask here.
+ */
 
 import type { ManagerKind } from '../evidence.ts';
 import {
@@ -25,45 +28,54 @@ export type ClusterChoice =
   | { kind: 'saved'; name: string; others: string[] }
   /** The user chooses one of these, or names a host. */
   | { kind: 'ask'; others: string[] }
-  /** The text comes from a place without a login. */
+  /** The text comes from a place that the doctor cannot log in to: a pod, Talos or Windows. */
   | { kind: 'out-of-reach' };
 
 export const OUT_OF_REACH = ['pod', 'talos', 'windows'] as const satisfies ManagerKind[];
 
-/** @param opened the saved cluster on whose dashboard the text was pasted */
-export function chooseCluster(pasted: Pasted, saved: readonly SavedCluster[], opened?: string): ClusterChoice {
+/** @param openedCluster the saved cluster on whose dashboard the text was pasted */
+export function chooseCluster(pasted: Pasted, saved: readonly SavedCluster[], openedCluster?: string): ClusterChoice {
   const names = saved.map(({ name }) => name);
-  const take = (name: string): ClusterChoice => ({
+  const selectCluster = (name: string): ClusterChoice => ({
     kind: 'saved',
     name,
     others: names.filter((each) => each !== name),
   });
-  const named = listNamedClusters(pasted, saved);
-  if (opened !== undefined && (named.length === 0 || named.includes(opened))) return take(opened);
-  const [first, second] = named;
-  if (first !== undefined && second === undefined) return take(first);
-  if (first !== undefined) return { kind: 'ask', others: [...new Set([...named, ...names])] };
+  const namedClusters = listNamedClusters(pasted, saved);
+  if (openedCluster !== undefined && (namedClusters.length === 0 || namedClusters.includes(openedCluster)))
+    return selectCluster(openedCluster);
+  const [first, second] = namedClusters;
+  if (first !== undefined && second === undefined) return selectCluster(first);
+  if (first !== undefined) return { kind: 'ask', others: [...new Set([...namedClusters, ...names])] };
   if (OUT_OF_REACH.some((kind) => kind === pasted.evidence.manager?.kind)) return { kind: 'out-of-reach' };
   const [only, other] = names;
-  if (only !== undefined && other === undefined && !namesAnyHost(pasted)) return take(only);
+  if (only !== undefined && other === undefined && !namesAnyHost(pasted)) return selectCluster(only);
   return { kind: 'ask', others: names };
 }
 
 const namesAnyHost = (pasted: Pasted): boolean => listDialedHosts(pasted).some(isIdentifying);
 
+/**
+ * Lists the saved clusters whose hosts the text names. A host that was dialed counts for more than one that is only
+ * mentioned.
+ */
 export function listNamedClusters(pasted: Pasted, saved: readonly SavedCluster[]): string[] {
-  const dialed = listDialedHosts(pasted);
+  const dialedHosts = listDialedHosts(pasted);
   const words = new Set(getSearchedText(pasted).split(/[^\w.-]+/));
   const includesAny = (hosts: ReadonlySet<string>, names: readonly string[] = []) =>
     names.some((each) => hosts.has(each.toLowerCase()));
-  const called = new Set([...dialed, ...listServerNames(pasted)]);
-  const direct = saved.filter(
-    ({ addresses, aliases }) => includesAny(called, addresses) || includesAny(called, aliases),
+  const contactedHosts = new Set([...dialedHosts, ...listServerNames(pasted)]);
+  const contactedClusters = saved.filter(
+    ({ addresses, aliases }) => includesAny(contactedHosts, addresses) || includesAny(contactedHosts, aliases),
   );
-  // Beside another cluster's member, an address may be that of a client.
-  const hints = dialed.some(isIdentifying) ? new Set(listCertificateNames(pasted)) : words;
-  const named = direct.length > 0 ? direct : saved.filter(({ addresses }) => includesAny(hints, addresses));
+  // If the text dials a real host that is not saved, other addresses in it may be those of clients. Only names in a
+  // certificate count then.
+  const mentionedHosts = dialedHosts.some(isIdentifying) ? new Set(listCertificateNames(pasted)) : words;
+  const candidates =
+    contactedClusters.length > 0
+      ? contactedClusters
+      : saved.filter(({ addresses }) => includesAny(mentionedHosts, addresses));
   // Clusters that share hosts have different ports.
-  const byPort = named.filter(({ ports = [] }) => ports.some((port) => words.has(`${port}`)));
-  return (byPort.length > 0 ? byPort : named).map(({ name }) => name);
+  const candidatesByPort = candidates.filter(({ ports = [] }) => ports.some((port) => words.has(`${port}`)));
+  return (candidatesByPort.length > 0 ? candidatesByPort : candidates).map(({ name }) => name);
 }

@@ -1,9 +1,16 @@
-/** Chooses what follows a check, for every front end. They only carry the step out, or offer it. */
+/**
+ * Chooses what follows the check of a cluster's members or the test of a client.
+ * Guard: the next step does not depend on the front end. The app, the plain menu and the command line only carry it
+ * out, or offer it.
+ */
 
 /** How the check of a cluster's members ended. */
 export interface MembersResult {
   kind: 'members';
-  /** They work, were not all seen to work, or are absent. Undefined if one has a fault, or the check is incomplete. */
+  /**
+   * `sound`: the members work. `unconfirmed`: not all were seen to work. `absent`: there is no etcd. Undefined if a
+   * member has a fault, or the check is incomplete.
+   */
   members: 'sound' | 'unconfirmed' | 'absent' | undefined;
   /** The hosts belong to this saved cluster, but were checked without its profile. */
   ownProfile: string | undefined;
@@ -41,10 +48,10 @@ export type MembersStep =
   /** `needsConsent`: the user has not named these hosts. */
   | { kind: 'check-hosts'; logins: readonly string[]; needsConsent: boolean };
 
-/** The result stands, with its repair if it has one. */
+/** Nothing follows: the result is shown, with its repair if it has one. */
 type Stay = { kind: 'stay' };
 
-/** `offer-client`: the user decides whether to go on with a client. */
+/** `ask-client`: ask which client fails. `offer-client`: first ask whether to check a client at all. */
 type AfterMembers = Extract<MembersStep, { profile: string }> | { kind: 'ask-client' | 'offer-client' } | Stay;
 type AfterClient = MembersStep | Stay;
 
@@ -63,14 +70,14 @@ function followMembers({ members, ownProfile, hadPlan, hasError }: MembersResult
 
 function followClient(result: ClientResult): AfterClient {
   const { fault, profile, login, memberLogins, allowedLogins } = result;
-  const ownHost: MembersStep = { kind: 'check-hosts', logins: [login], needsConsent: false };
+  const checkClientHost: MembersStep = { kind: 'check-hosts', logins: [login], needsConsent: false };
   // The container is often a member's, whose address has no login of its own.
-  if (result.isHiddenInContainer && !result.isHostChecked) return ownHost;
+  if (result.isHiddenInContainer && !result.isHostChecked) return checkClientHost;
   if (fault === 'other') return { kind: 'stay' };
   if (profile !== undefined) return { kind: 'check-profile', profile };
-  if (fault === 'own-settings') return ownHost;
+  if (fault === 'own-settings') return checkClientHost;
   if (allowedLogins.length > 0) return { kind: 'check-hosts', logins: allowedLogins, needsConsent: false };
-  if (memberLogins.includes(login)) return ownHost;
+  if (memberLogins.includes(login)) return checkClientHost;
   if (memberLogins.length === 0) return { kind: 'stay' };
   return { kind: 'check-hosts', logins: memberLogins, needsConsent: true };
 }

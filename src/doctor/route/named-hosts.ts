@@ -1,4 +1,4 @@
-/** The etcd hosts that a pasted text names. */
+/** Extracts the etcd hosts that a pasted text names, so that the doctor can tell which cluster the text is about. */
 
 import { unique } from '../../base/unique.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
@@ -14,9 +14,10 @@ const MAX_SEARCHED = 100_000;
 
 export const getSearchedText = ({ text = '' }: Pasted): string => text.slice(0, MAX_SEARCHED).toLowerCase();
 
+/** An IPv6 address in brackets, an IPv4 address or a DNS name. */
 const HOST = String.raw`(\[[0-9a-f:]{2,45}\]|[a-z0-9][\w.-]{0,252})`;
 /** How clients name the host that they dialed, where the log parser sees no address. */
-const DIALED = [
+const DIALED_HOST_PATTERNS = [
   String.raw`(?<![\w.-])${HOST}(?::| port |', port=)23(?:79|80)\b`,
   // Go
   `, not ${HOST}`,
@@ -25,26 +26,29 @@ const DIALED = [
   `(?:target (?:host ?name|ipv[46] address)|not valid for|hostname) '${HOST}'`,
   `peer name ${HOST} is not`,
 ].map((pattern) => new RegExp(pattern, 'g'));
-/** A line number can look like a port. */
+/** Source files are no hosts, although "client.go:2379" looks like a host and a port. */
 const SOURCE_FILE = /\.(?:go|py|[cm]?js|java|rb|rs|cc?)$/;
 
-/** In lower case. They include loopback and masked addresses. */
+/** Lists the hosts that were dialed, in lower case. Loopback and masked addresses are included. */
 export function listDialedHosts(pasted: Pasted): string[] {
   const text = getSearchedText(pasted);
-  const hasNames = text.includes('certificate is valid for');
-  const inText = DIALED.flatMap((pattern) => [...text.matchAll(pattern)])
+  const listsCertificateNames = text.includes('certificate is valid for');
+  const hostsInText = DIALED_HOST_PATTERNS.flatMap((pattern) => [...text.matchAll(pattern)])
     // A bare word after "not" is prose, unless a certificate is the subject.
-    .filter(([match]) => hasNames || !match.startsWith(', not'))
+    .filter(([match]) => listsCertificateNames || !match.startsWith(', not'))
     .map(([, host = '']) => host.replace(/^\[|[\].]$/g, ''));
-  const inLines = pasted.evidence.lines.flatMap(listMemberAddresses);
-  return unique([...inLines, ...inText]).filter((host) => !SOURCE_FILE.test(host));
+  const hostsInLogLines = pasted.evidence.lines.flatMap(listMemberAddresses);
+  return unique([...hostsInLogLines, ...hostsInText]).filter((host) => !SOURCE_FILE.test(host));
 }
 
 /** A member that rejects a client logs the name by which it was dialed. */
 export const listServerNames = ({ evidence }: Pasted): string[] =>
   evidence.lines.flatMap(({ fields }) => fields['server-name']?.toLowerCase() ?? []);
 
-/** Those of a certificate that a client refused. It may be a copy from another cluster. */
+/**
+ * Lists the names in a certificate that a client refused. They are weak evidence: it may be a copy from another
+ * cluster.
+ */
 export function listCertificateNames(pasted: Pasted): string[] {
   const lists = [...getSearchedText(pasted).matchAll(/certificate is valid for (.{1,2000}?), not /g)];
   return lists.flatMap(([, names = '']) => names.split(', '));
@@ -57,7 +61,9 @@ export function listMemberAddresses({ target, remote, side, port }: LogLine): st
   return host === undefined ? [] : [host];
 }
 
-/** URLs of etcd have a port, and these belong to DNS, web servers, registries and Kubernetes. */
+/**
+ * Targets that are not etcd: URLs without a port, and the ports of SSH, DNS, web servers, registries and Kubernetes.
+ */
 const OTHER_SERVICE = /^https?:\/\/[^:/]+(?:\/|$)|:(?:22|53|80|443|5000|6443|8080|8443)(?:\/|$)/;
 
 function parseHost(target: string): string | undefined {
@@ -71,6 +77,6 @@ const isBareIpv6 = (text: string): boolean => !text.startsWith('[') && (text.mat
 /** Users hide addresses: xxx.xx.x.xx, 10.x.x.5, a.b.c.d. */
 export const isMasked = (host: string): boolean => /(?:^|\.)x{1,3}(?=\.|$|:)|^(?:[a-z]\.){3}[a-z]$/i.test(host);
 
-/** Loopback and masked addresses could be those of any cluster. */
+/** Whether a host can tell clusters apart. Loopback and masked addresses could be those of any cluster. */
 export const isIdentifying = (host: string): boolean =>
   !/^(?:127\.|0\.0\.0\.0$|::1?$|localhost$)/.test(host) && !isMasked(host);

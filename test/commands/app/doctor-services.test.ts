@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { notePaste } from '../../../components/features/doctor/memory.ts';
 import type { DoctorReport } from '../../../components/features/doctor/services.ts';
 import { RememberedSecrets } from '../../../src/ca/remembered-secrets.ts';
-import { judgeMembers } from '../../../src/commands/app/doctor-report.ts';
+import { evaluateMembers } from '../../../src/commands/app/doctor-report.ts';
 import { createDoctorServices } from '../../../src/commands/app/doctor-services.ts';
 import { createAppServices } from '../../../src/commands/app/services.ts';
 import type { Inspection } from '../../../src/commands/doctor/diagnosis.ts';
@@ -176,7 +176,7 @@ it('calls the members sound only if the check reached them all and found no faul
     diagnosis: { findings: [] },
   };
   const judge = (evidence: object, diagnosis: object = {}) =>
-    judgeMembers({
+    evaluateMembers({
       evidence: { ...fine.evidence, ...evidence },
       diagnosis: { ...fine.diagnosis, ...diagnosis },
     } as unknown as Inspection);

@@ -1,7 +1,7 @@
 /** A command that a report labels as read-only has to be harmless. */
 
 import { expect, it } from 'vitest';
-import { groupByEffect, looksOnly } from '../../../src/doctor/report/read-only.ts';
+import { groupByEffect, isReadOnlyCommand } from '../../../src/doctor/report/read-only.ts';
 
 it.each([
   'journalctl -u etcd -n 50 --no-pager',
@@ -17,7 +17,7 @@ it.each([
   'sudo crictl exec $(sudo crictl ps --name etcd -q) etcdctl member list',
   'ssh db2 systemctl cat etcd',
   `env ETCDCTL_ENDPOINTS=https://pi1:2379 ETCDCTL_KEY='/my files/key.pem' etcdctl member list`,
-])('%s only looks', (command) => expect(looksOnly(command)).toBe(true));
+])('%s only looks', (command) => expect(isReadOnlyCommand(command)).toBe(true));
 
 it.each([
   'sudo systemctl restart etcd',
@@ -38,7 +38,7 @@ it.each([
   'curl -sS -X PUT http://pi1:2379/v2/keys/a',
   'sudo ip route del blackhole 10.0.11.1',
   'eval "$(etcd-wizard handoff etcdctl homelab)"',
-])('%s does more', (command) => expect(looksOnly(command)).toBe(false));
+])('%s does more', (command) => expect(isReadOnlyCommand(command)).toBe(false));
 
 it('groups commands by their effect, in their order, with each comment above its command', () => {
   const [stop, start, health] = ['sudo systemctl stop etcd', 'sudo systemctl start etcd', 'etcdctl endpoint health'];
