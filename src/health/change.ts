@@ -29,25 +29,28 @@ const RETRY_MS = 60_000;
 const PAUSE_MS = 500;
 
 const CONNECTION_FAILURES: readonly FailureKind[] = ['silent', 'closed', 'timeout', 'refused', 'unreachable'];
-/** etcd stopped waiting for its own proposal (api/v3rpc/rpctypes/error.go). Older releases pass Go's context errors through. */
-const ABANDONED = /timed out|deadline exceeded|canceled|leader changed|server stopped/;
+/**
+ * etcd stopped waiting for its own proposal (api/v3rpc/rpctypes/error.go). Older releases pass Go's context errors
+ * through.
+ */
+const PROPOSAL_ABANDONED = /timed out|deadline exceeded|canceled|leader changed|server stopped/;
 /**
  * Transient refusals. Members count as connected only after 5 s (etcd's HealthInterval), and a learner can be promoted
  * once it has 90% of the leader's log (server/etcdserver/server.go).
  */
-const TEMPORARY = [
+const TEMPORARY_REFUSALS = [
   /no leader|not leader|proposal dropped|too many requests|auth store is old/,
   /unhealthy cluster|not enough started members|in sync with leader|too many learner/,
 ];
 
 const isUnanswered = ({ kind, message }: EndpointError): boolean =>
-  CONNECTION_FAILURES.includes(kind) || (kind === 'etcd' && ABANDONED.test(message));
+  CONNECTION_FAILURES.includes(kind) || (kind === 'etcd' && PROPOSAL_ABANDONED.test(message));
 
 /** No member could be asked, so nothing was sent. */
 class NoQuorumError extends EndpointError {}
 
 const isTemporary = (error: EndpointError): boolean =>
-  error instanceof NoQuorumError || TEMPORARY.some((pattern) => pattern.test(error.message));
+  error instanceof NoQuorumError || TEMPORARY_REFUSALS.some((pattern) => pattern.test(error.message));
 
 /** Whether etcd rejected the request, and would do so again. */
 export const isRefusal = (error: EndpointError): boolean => !isUnanswered(error) && !isTemporary(error);
@@ -61,29 +64,35 @@ export async function retryChange<T>(
   { signal, retryMs = RETRY_MS, onRetry }: ChangeOptions,
 ): Promise<T> {
   let deadline: number | undefined;
-  let unanswered: EndpointError | undefined;
-  let reported = '';
+  /** The failure of the latest request that got no answer, and so may have been applied. */
+  let unansweredError: EndpointError | undefined;
+  let reportedReason = '';
+  const reportRetry = (error: EndpointError): void => {
+    const reason = isUnanswered(error) ? t`${error.message}; checking whether the change was applied` : error.message;
+    if (reason !== reportedReason) onRetry?.(reason);
+    reportedReason = reason;
+  };
   for (;;) {
     signal?.throwIfAborted();
+    let error: EndpointError;
     try {
       return await unlessAborted(attempt(), signal);
     } catch (thrown) {
       if (!(thrown instanceof EndpointError)) throw thrown;
-      if (isRefusal(thrown)) {
-        if (unanswered === undefined) throw thrown;
-        // The unanswered request may have been applied after this attempt read the state, as in "member not found".
-        unanswered = undefined;
-        continue;
-      }
-      if (isUnanswered(thrown)) unanswered = thrown;
-      if (deadline !== undefined && performance.now() > deadline)
-        throw unanswered ? new UnknownOutcomeError(unanswered) : thrown;
-      deadline ??= performance.now() + retryMs;
-      const reason =
-        unanswered === thrown ? t`${thrown.message}; checking whether the change was applied` : thrown.message;
-      if (reason !== reported) onRetry?.(reason);
-      reported = reason;
+      error = thrown;
     }
+    if (isRefusal(error)) {
+      if (unansweredError === undefined) throw error;
+      // The unanswered request may have been applied after this attempt read the state, which then fails with an
+      // error such as "member not found". One more attempt reads the state again.
+      unansweredError = undefined;
+      continue;
+    }
+    if (isUnanswered(error)) unansweredError = error;
+    const isTimeUp = deadline !== undefined && performance.now() > deadline;
+    if (isTimeUp) throw unansweredError ? new UnknownOutcomeError(unansweredError) : error;
+    deadline ??= performance.now() + retryMs;
+    reportRetry(error);
     await pause(PAUSE_MS, signal);
   }
 }
@@ -112,8 +121,8 @@ export const changeCluster = <T>(
 const TRANSFER_MS = 5000;
 
 /**
- * Moves leadership away from a member, if it still leads. This only avoids an election, so a failure is ignored.
- * @param ids decimal
+ * Moves leadership away from a member, if it still leads. This only avoids an election, so a failure is ignored. `from`
+ * and `to` are decimal member IDs.
  * @throws the signal's reason
  */
 export async function transferLeadership(

@@ -1,4 +1,7 @@
-/** Reads the members' metrics, and again if a link between two of them is in doubt. */
+/**
+ * Finds broken connections between members. Reads each member's metrics, and if they suggest a broken link, reads them
+ * again a few heartbeats later to confirm it (./peer-links.ts).
+ */
 
 import { pause } from '../base/parallel.ts';
 import {
@@ -27,10 +30,10 @@ export async function checkLinks(
 ): Promise<{ reports: PeerReport[]; brokenLinks: BrokenLink[] }> {
   const began = performance.now();
   const reports = sources.length < 2 ? [] : await readReports(sources);
-  // In an election, every link is in doubt.
+  // During an election every link looks broken, so links are only evaluated while there is a quorum.
   const hasQuorum = sources.some(({ sample }) => sample.quorumRead);
   if (!hasQuorum || !hasSuspectLink(reports)) return { reports, brokenLinks: [] };
-  const restMs = Math.max(0, began + HEARTBEAT_WINDOW_MS - performance.now());
-  await pause(restMs, signal).catch(() => undefined);
+  const remainingMs = Math.max(0, began + HEARTBEAT_WINDOW_MS - performance.now());
+  await pause(remainingMs, signal).catch(() => undefined);
   return { reports, brokenLinks: signal.aborted ? [] : listBrokenLinks(reports, await readReports(sources)) };
 }

@@ -16,14 +16,13 @@ import DIAL_SCRIPT from './dial.sh';
 
 /** Channels at once on one SSH connection: below OpenSSH's MaxSessions of 10. */
 const CHANNELS = 8;
-/**
- * Maximum number of repeated measurements, and the round trip in milliseconds below which none is needed. The shortest
- * counts, since a busy host delays some.
- */
+/** A round trip is measured again up to this many times. The shortest counts, since a busy host delays some. */
 const ROUNDS = 3;
+/** A round trip below this is not measured again. */
 const NEAR_MS = 10;
 
 type Target = Pick<Member, 'name' | 'address' | 'clientPort' | 'peerPort'>;
+/** One dial to make. `port` says which of the member's ports, and `number` is its number. */
 type Job = Pick<DialFact, 'from' | 'to' | 'port'> & { address: string; number: number };
 type Outcome = Pick<DialFact, 'outcome' | 'detail'>;
 
@@ -44,44 +43,48 @@ export async function dialMatrix(
     facts.push({ from, to, port, ...outcome });
   const fromHosts = [...transports].map(async ([from, transport]) => {
     const jobs = members.flatMap((member) => [createJob(from, member, 'peer'), createJob(from, member, 'client')]);
+    /** Dials that the SSH server refused to forward. A script on the host makes them instead. */
+    const prohibitedJobs: Job[] = [];
+    const outcomesByJob = new Map<Job, Outcome>();
+    /** The shortest dial to each host, in milliseconds. */
+    const shortestMs = new Map<string, number>();
     const dial = async (job: Job) => {
       const began = performance.now();
       const outcome = await dialOne(job, () => transport.dial(job.address, job.number, options));
       if (outcome !== 'prohibited' && isAnswer(outcome))
-        shortest.set(job.to, Math.min(performance.now() - began, shortest.get(job.to) ?? Infinity));
+        shortestMs.set(job.to, Math.min(performance.now() - began, shortestMs.get(job.to) ?? Infinity));
       return outcome;
     };
-    const forbidden: Job[] = [];
-    const dialled = new Map<Job, Outcome>();
-    /** The shortest round trip to each host, milliseconds. */
-    const shortest = new Map<string, number>();
     await forEachHost(
       members.length === 1 ? [] : jobs,
       async (job) => {
-        const outcome = forbidden.length > 0 ? 'prohibited' : await dial(job);
-        if (outcome !== 'prohibited') dialled.set(job, outcome);
-        else if (job.to !== from) forbidden.push(job);
+        const outcome = prohibitedJobs.length > 0 ? 'prohibited' : await dial(job);
+        if (outcome !== 'prohibited') outcomesByJob.set(job, outcome);
+        else if (job.to !== from) prohibitedJobs.push(job);
       },
       CHANNELS,
     );
-    // Parallel dials delay each other, which looks like high latency. Such pairs are measured again one at a time, from
-    // one end. Every dial includes the round trip from here to the host, which the host's dial to itself measures.
-    const isNear = (to: string) => (shortest.get(to) ?? 0) < NEAR_MS;
-    const again = new Map(
-      [...dialled].flatMap(([job, outcome]) => (job.to >= from && isAnswer(outcome) ? [[job.to, job] as const] : [])),
-    );
-    for (let round = 0; round < ROUNDS && ![...again.keys()].every(isNear); round += 1)
-      for (const [to, job] of again) if (to === from || !isNear(to)) await dial(job);
-    const here = shortest.get(from);
-    const roundTrip = (to: string): number | undefined => {
-      const there = isNear(to) || again.has(to) ? shortest.get(to) : undefined;
-      return here === undefined || there === undefined ? undefined : Math.max(0, Math.round((there - here) * 10) / 10);
+    // Parallel dials delay each other, which looks like high latency. Slow pairs are measured again one at a time, and
+    // only by the host whose name sorts first.
+    const isNear = (to: string) => (shortestMs.get(to) ?? 0) < NEAR_MS;
+    const repeatableJobs = new Map<string, Job>();
+    for (const [job, outcome] of outcomesByJob)
+      if (job.to >= from && isAnswer(outcome)) repeatableJobs.set(job.to, job);
+    for (let round = 0; round < ROUNDS && ![...repeatableJobs.keys()].every(isNear); round += 1)
+      for (const [to, job] of repeatableJobs) if (to === from || !isNear(to)) await dial(job);
+    // Every dial includes the SSH round trip from the controller to the host. The host's dial to itself measures that.
+    const overheadMs = shortestMs.get(from);
+    const getRoundTripMs = (to: string): number | undefined => {
+      const isReliable = isNear(to) || repeatableJobs.has(to);
+      const dialMs = shortestMs.get(to);
+      if (!isReliable || overheadMs === undefined || dialMs === undefined) return undefined;
+      return Math.max(0, Math.round((dialMs - overheadMs) * 10) / 10);
     };
-    for (const [job, outcome] of dialled)
-      if (job.to !== from) record(job, { ...outcome, roundTripMs: roundTrip(job.to) });
-    if (forbidden.length === 0) return;
-    const outcomes = await dialByScript(transport, forbidden, options);
-    for (const [index, job] of forbidden.entries()) record(job, outcomes[index] ?? UNCHECKED);
+    for (const [job, outcome] of outcomesByJob)
+      if (job.to !== from) record(job, { ...outcome, roundTripMs: getRoundTripMs(job.to) });
+    if (prohibitedJobs.length === 0) return;
+    const outcomes = await dialByScript(transport, prohibitedJobs, options);
+    for (const [index, job] of prohibitedJobs.entries()) record(job, outcomes[index] ?? UNCHECKED);
   });
   const fromController = options.controller
     ? members.map(async (member) => {

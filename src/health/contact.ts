@@ -1,10 +1,10 @@
-/** Tells a member that has failed from one that this computer does not hear from. Pure. */
+/** Distinguishes a member that has failed from one that only this computer cannot reach. Pure. */
 
 import type { ClusterHealth, MemberHealth, Sample } from './types.ts';
 
 const NO_ANSWER: readonly Sample['failure'][] = ['timeout', 'unreachable', 'unresolved'];
 
-/** While no member answers, silence may as well be a fault of this computer's network. */
+/** Whether the member's state is unknown. While no member answers, this computer's own network may be at fault. */
 export const isOutOfContact = ({ sample }: MemberHealth, { members }: Pick<ClusterHealth, 'members'>): boolean =>
   NO_ANSWER.includes(sample.failure) && members.every(({ up }) => !up);
 

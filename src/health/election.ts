@@ -6,7 +6,7 @@ import type { ClusterHealth } from './types.ts';
 const POLLS = 6;
 const PAUSE_MS = 600;
 
-/** Enough members run, but they see no leader. */
+/** Whether enough members run for a quorum, but they have no leader. */
 export const isLeaderless = ({ state, mayFail }: ClusterHealth): boolean => state === 'no-quorum' && mayFail >= 0;
 
 /** Polls until an election must have ended. */

@@ -27,10 +27,10 @@ import { listClusterWarnings, listMemberWarnings } from './warnings.ts';
 /**
  * Failures that prove that the member is down or not serving; any other may be caused by this client or the network.
  */
-const DOWN: ReadonlySet<Sample['failure']> = new Set(['refused', 'silent', 'etcd']);
+const DOWN_FAILURES: ReadonlySet<Sample['failure']> = new Set(['refused', 'silent', 'etcd']);
 
 /** Failures before anything answered at the member's address. */
-const ABSENT: ReadonlySet<Sample['failure']> = new Set([
+const NO_ANSWER_FAILURES: ReadonlySet<Sample['failure']> = new Set([
   'unresolved',
   'refused',
   'timeout',
@@ -41,9 +41,11 @@ const ABSENT: ReadonlySet<Sample['failure']> = new Set([
 
 export function evaluateHealth(samples: readonly Sample[], options: HealthContext): ClusterHealth {
   const clusterId = findMostCommon(samples.map((sample) => sample.clusterId));
-  const own = samples.filter((sample) => sample.clusterId === clusterId);
-  const leaderId = findMostCommon(own.map((sample) => (sample.leaderId === '0' ? undefined : sample.leaderId)));
-  const leaderSample = own.find(({ memberId }) => memberId !== undefined && memberId === leaderId);
+  const clusterSamples = samples.filter((sample) => sample.clusterId === clusterId);
+  const leaderId = findMostCommon(
+    clusterSamples.map((sample) => (sample.leaderId === '0' ? undefined : sample.leaderId)),
+  );
+  const leaderSample = clusterSamples.find(({ memberId }) => memberId !== undefined && memberId === leaderId);
   const members = samples.map((sample) => evaluateMember(sample, { clusterId, leaderId, leaderSample, options }));
   const votes = countVotes(members, options);
   const isUp = (name: string) => members.some((member) => member.name === name && member.up);
@@ -57,6 +59,9 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
   const clientExpiry = options.features?.find((feature) => feature.clientExpiry)?.clientExpiry;
   const renewal = options.features?.find((feature) => feature.renewal)?.renewal;
   const successes = options.features?.flatMap((feature) => feature.successes ?? []) ?? [];
+  const isUnfinished = (options.unfinished?.length ?? 0) > 0;
+  // Upgrade advice would compete with the command that resumes the unfinished operation.
+  const releaseOptions = isUnfinished ? { ...options, upgradeTo: undefined } : options;
   return {
     state,
     quorum: formatQuorum(state, votes, mayFail),
@@ -76,13 +81,8 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
     members,
     ...(options.running && { running: options.running }),
     ...(options.waitingRotation && { waitingRotation: options.waitingRotation }),
-    // Upgrade advice would compete with the command that resumes the unfinished operation.
-    ...(options.unfinished?.length
-      ? {
-          unfinished: options.unfinished,
-          release: rateOldest(members, votes.total, { ...options, upgradeTo: undefined }),
-        }
-      : { release: rateOldest(members, votes.total, options) }),
+    ...(isUnfinished && { unfinished: options.unfinished }),
+    release: rateOldestRelease(members, votes.total, releaseOptions),
     ...(successes.some(({ isDetail }) => !isDetail) && {
       lastWorked: Object.fromEntries(successes.map(({ field, at }) => [field, at])),
       lastWorkedLines: successes.map(({ text }) => text),
@@ -92,7 +92,7 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
 }
 
 /** The oldest running release determines the cluster's known faults. */
-function rateOldest(
+function rateOldestRelease(
   members: readonly MemberHealth[],
   total: number,
   { isThrowaway, upgradeTo, insteadOfUpgrade }: HealthContext,
@@ -104,15 +104,14 @@ function rateOldest(
   const rating = rateRelease(version, { 'single-member': total === 1 });
   const text = describeRating(rating);
   const { better } = rating;
-  return text === undefined
-    ? undefined
-    : {
-        version,
-        text,
-        ...(better !== undefined && { better }),
-        command: better === undefined ? undefined : upgradeTo?.(better),
-        ...(insteadOfUpgrade !== undefined && { instead: insteadOfUpgrade }),
-      };
+  if (text === undefined) return undefined;
+  return {
+    version,
+    text,
+    ...(better !== undefined && { better }),
+    command: better === undefined ? undefined : upgradeTo?.(better),
+    ...(insteadOfUpgrade !== undefined && { instead: insteadOfUpgrade }),
+  };
 }
 
 /**
@@ -127,10 +126,11 @@ export function isMajorityGone(samples: readonly Sample[], options: HealthContex
   if (known === undefined && expected === undefined) return undefined;
   const { total, needed, gone, running } = countVotes(members, options);
   if (running >= needed) return false;
-  return gone > total - needed || undefined;
+  return gone > total - needed ? true : undefined;
 }
 
-interface View {
+/** What is known about the whole cluster while one member is evaluated. */
+interface ClusterView {
   clusterId: string | undefined;
   leaderId: string | undefined;
   leaderSample: Sample | undefined;
@@ -144,41 +144,47 @@ function evaluateMember(
     leaderId,
     leaderSample,
     options: { now, known, extraCertificates = [], renewsOnHosts, features = [], quotaBytes, plainPeers },
-  }: View,
+  }: ClusterView,
 ): MemberHealth {
   const { name, url } = sample.endpoint;
-  const foreign = sample.clusterId !== undefined && sample.clusterId !== clusterId;
-  const up = sample.failedAt === undefined && !foreign;
+  const isInOtherCluster = sample.clusterId !== undefined && sample.clusterId !== clusterId;
+  const up = sample.failedAt === undefined && !isInOtherCluster;
   const isLearner = sample.isLearner ?? known?.find((each) => each.name === name)?.isLearner ?? false;
-  const ahead = up && sample.raftIndex !== undefined ? leaderSample?.raftIndex : undefined;
-  const [shown] = renewsOnHosts ? sample.chain : [];
+  const leaderIndex = up && sample.raftIndex !== undefined ? leaderSample?.raftIndex : undefined;
+  // A host that renews its own certificates may have replaced those that this computer recorded.
+  const [presentedLeaf] = renewsOnHosts ? sample.chain : [];
   const recorded = extraCertificates
     .filter((each) => each.name === name)
     .map(({ certificate }) => certificate)
-    .filter((each) => !isReplacedByHost(each, shown));
+    .filter((each) => !isReplacedByHost(each, presentedLeaf));
   const certificates = [...sample.chain, ...recorded].map((each) => ({
     each,
     daysLeft: countDaysLeft(each.notAfter, now),
   }));
-  const near = certificates.filter(({ daysLeft }) => isExpiryNear(daysLeft));
+  const expiringSoon = certificates.filter(({ daysLeft }) => isExpiryNear(daysLeft));
   const failures = features.flatMap((feature) => feature.failures ?? []).filter((failure) => failure.member === name);
+  const votingRole = up ? getRole(sample, leaderId) : 'unknown';
   const member = {
     name,
     url,
-    role: isLearner ? ('learner' as const) : up ? getRole(sample, leaderId) : ('unknown' as const),
+    role: isLearner ? ('learner' as const) : votingRole,
     up,
     sample,
-    lag: ahead === undefined ? undefined : Math.max(0, ahead - (sample.raftIndex ?? 0)),
+    lag: leaderIndex === undefined ? undefined : Math.max(0, leaderIndex - (sample.raftIndex ?? 0)),
     daysLeft: certificates.length > 0 ? Math.min(...certificates.map(({ daysLeft }) => daysLeft)) : undefined,
-    isShortLived: (near.length > 0 && near.every(({ each }) => isShortLived(each, now))) || undefined,
-    renewalFailure: shown && findRenewalFailure([shown], now),
+    isShortLived: (expiringSoon.length > 0 && expiringSoon.every(({ each }) => isShortLived(each, now))) || undefined,
+    renewalFailure: presentedLeaf && findRenewalFailure([presentedLeaf], now),
     ...Object.fromEntries(failures.map(({ field, why }) => [field, why])),
     quotaBytes: sample.dbQuotaBytes ?? quotaBytes,
     ...(up && plainPeers?.has(name) && { plainPeer: plainPeers.get(name) }),
   };
   return {
     ...member,
-    remarks: listMemberWarnings(member, { foreign, leaderId, jobWarnings: failures.map(({ text }) => text) }),
+    remarks: listMemberWarnings(member, {
+      foreign: isInOtherCluster,
+      leaderId,
+      jobWarnings: failures.map(({ text }) => text),
+    }),
   };
 }
 
@@ -194,7 +200,7 @@ interface Votes {
   needed: number;
   /** Voting members that answered. */
   up: number;
-  /** Names of those whose linearizable read succeeded. */
+  /** Names of the voting members whose linearizable read succeeded. */
   serving: string[];
   /** Voting members that are known not to serve. */
   down: number;
@@ -220,8 +226,8 @@ function countVotes(members: readonly MemberHealth[], { expected = [], known }: 
     needed: getQuorum(total),
     up: voting.filter((member) => member.up).length,
     serving: voting.filter(({ up, sample }) => up && sample.quorumRead).map(({ name }) => name),
-    down: voting.filter((member) => DOWN.has(member.sample.failure)).length,
-    running: voting.filter((member) => member.up || !ABSENT.has(member.sample.failure)).length,
+    down: voting.filter((member) => DOWN_FAILURES.has(member.sample.failure)).length,
+    running: voting.filter((member) => member.up || !NO_ANSWER_FAILURES.has(member.sample.failure)).length,
     gone: Math.max(
       voting.filter((member) => member.sample.failure === 'refused').length,
       // An unstarted member may be one of the endpoints that refuse connections.
@@ -238,10 +244,10 @@ function listUnsampled(known: readonly EtcdMember[], members: readonly MemberHea
     (each) =>
       !each.isLearner && !members.some((member) => member.sample.memberId === each.id || member.name === each.name),
   );
-  const anonymous = members.filter(
+  const unidentifiedEndpoints = members.filter(
     (member) => member.sample.memberId === undefined && !known.some((each) => each.name === member.name),
   );
-  return unseen.slice(anonymous.length).map((each) => each.name || t`(not started yet)`);
+  return unseen.slice(unidentifiedEndpoints.length).map((each) => each.name || t`(not started yet)`);
 }
 
 /** Two endpoints of one member (localhost and its address) are one vote. */
@@ -251,7 +257,7 @@ const listDistinct = (members: readonly MemberHealth[]): MemberHealth[] =>
     return members.findIndex(({ sample }) => sample.memberId === memberId) === index;
   });
 
-/** A member that answers this computer is no reserve if it is cut off from the others. */
+/** Counts the failures that the cluster still tolerates. Broken links between members can lower that number. */
 function countMayFail({ up, needed, serving, proven }: Votes, brokenLinks: readonly BrokenLink[]): number {
   return proven && up > needed ? countTolerated(serving, needed, brokenLinks) : up - needed;
 }
@@ -263,16 +269,18 @@ function getState(
 ): ClusterHealth['state'] {
   if (votes.up === 0 && !votes.proven) return votes.down > votes.total - votes.needed ? 'no-quorum' : 'unknown';
   const up = members.filter((member) => member.up);
-  const leaderless = up.every(({ role, sample }) => role === 'learner' || sample.leaderId === '0');
+  const isLeaderless = up.every(({ role, sample }) => role === 'learner' || sample.leaderId === '0');
   // Every member that answered reports that a linearizable read fails.
   const reads = up.flatMap(({ sample }) => sample.quorumRead ?? []);
   const readFails = reads.length > 0 && !reads.includes(true);
-  if (!votes.proven && (votes.up < votes.needed || leaderless || readFails)) return 'no-quorum';
-  const well = members.every((member) => member.up && member.sample.healthy && member.sample.complaint === undefined);
-  const expired = members.some((member) => (member.daysLeft ?? 0) < 0);
+  if (!votes.proven && (votes.up < votes.needed || isLeaderless || readFails)) return 'no-quorum';
+  const areAllHealthy = members.every(
+    (member) => member.up && member.sample.healthy && member.sample.complaint === undefined,
+  );
+  const hasExpiredCertificate = members.some((member) => (member.daysLeft ?? 0) < 0);
   const leaders = new Set(up.flatMap(({ sample }) => sample.leaderId ?? []));
   const isCutOff = members.some(({ plainPeer }) => plainPeer === 'mismatched') || brokenLinks.length > 0;
-  return well && !expired && !isCutOff && leaders.size <= 1 ? 'healthy' : 'degraded';
+  return areAllHealthy && !hasExpiredCertificate && !isCutOff && leaders.size <= 1 ? 'healthy' : 'degraded';
 }
 
 function formatQuorum(state: ClusterHealth['state'], { up, total, needed, unseen }: Votes, mayFail: number): string {

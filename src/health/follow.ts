@@ -1,4 +1,7 @@
-/** Keeps a health source as current as a newly opened one, by opening it again when its files change. */
+/**
+ * Wraps a health source, and opens it again whenever the files that it was opened from change. An open health pane so
+ * follows a run in another window.
+ */
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,7 +9,9 @@ import { asWizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import type { ClusterHealth, HealthSource } from './types.ts';
 
-/** A run in another window changes the files many times a second, and each opening connects to every member. Milliseconds. */
+/**
+ * Files are checked only this often: a run changes them many times a second, and each opening connects to every member.
+ */
 const CHECK_INTERVAL_MS = 2000;
 
 export interface FollowOptions {
@@ -18,9 +23,9 @@ export interface FollowOptions {
 
 /** @throws what the first `open` throws; later failures become a warning */
 export async function followFiles({ open, listFiles, onClose }: FollowOptions): Promise<HealthSource> {
-  const readVersion = async () => (await Promise.all((await listFiles()).map(describeFile))).join('\n');
-  // Read first, so that a change during the opening is not missed.
-  let version = await readVersion();
+  const readFingerprint = async () => (await Promise.all((await listFiles()).map(describeFile))).join('\n');
+  // The files are checked before the source is opened, so that a change during the opening is not missed.
+  let fingerprint = await readFingerprint();
   let source = await open();
   let checkedAt = performance.now();
   let problem: string | undefined;
@@ -30,9 +35,9 @@ export async function followFiles({ open, listFiles, onClose }: FollowOptions): 
   const reopenIfChanged = async (): Promise<void> => {
     if (performance.now() - checkedAt < CHECK_INTERVAL_MS) return;
     checkedAt = performance.now();
-    const latest = await readVersion();
-    if (latest === version) return;
-    version = latest;
+    const latest = await readFingerprint();
+    if (latest === fingerprint) return;
+    fingerprint = latest;
     try {
       const opened = await open();
       if (isClosed) return opened.close();
@@ -71,8 +76,9 @@ export async function followFiles({ open, listFiles, onClose }: FollowOptions): 
     retry() {
       if (source.retry === undefined) return;
       source.retry();
-      // As if every file had changed: the hosts' jobs are otherwise read only every few minutes.
-      version = '';
+      // A refresh opens the source again, because the state of the hosts' jobs is otherwise read only every few
+      // minutes.
+      fingerprint = '';
       checkedAt = Number.NEGATIVE_INFINITY;
     },
     close() {
@@ -84,9 +90,9 @@ export async function followFiles({ open, listFiles, onClose }: FollowOptions): 
 }
 
 async function describeFile(path: string): Promise<string> {
-  const found = await stat(path).catch(() => undefined);
-  // A pipe can be read only once.
-  return found?.isFile() ? `${path} ${found.ino} ${found.size} ${found.mtimeMs}` : path;
+  const stats = await stat(path).catch(() => undefined);
+  // Only regular files are tracked. A pipe can be read only once, so it must never cause another opening.
+  return stats?.isFile() ? `${path} ${stats.ino} ${stats.size} ${stats.mtimeMs}` : path;
 }
 
 /** Empty if the folder is missing. */

@@ -10,42 +10,43 @@ import { EndpointError, ignoreEndpointError } from '../etcd-client/failure.ts';
 import { getMetric } from './metrics.ts';
 import type { Sample } from './types.ts';
 
-const AFFECTED = ['3.4', '3.5'];
+const AFFECTED_VERSIONS = ['3.4', '3.5'];
 const CHECK_INTERVAL_MS = 30_000;
 /** One answer may be missed because a slow disk finishes just after the timeout. */
 const PROBES = 2;
 
 type Verdict = 'applies' | 'ignores' | 'unknown';
 
-interface Access {
+interface MemberAccess {
   client: EndpointClient;
   readMetrics(): Promise<string>;
 }
 
 /** @returns a function that adds the finding to the samples of one member */
-export function watchIgnoredWrites(): (sample: Sample, access: Access) => Promise<Sample> {
-  let last: { verdict: Verdict; at: number; term: number | undefined } | undefined;
+export function watchIgnoredWrites(): (sample: Sample, access: MemberAccess) => Promise<Sample> {
+  let lastCheck: { verdict: Verdict; at: number; term: number | undefined } | undefined;
   return async (sample, access) => {
     const { quorumRead, memberId, leaderId, term, version = '' } = sample;
-    // A follower gets lost entries back from its leader.
-    if (!quorumRead || memberId !== leaderId || !AFFECTED.includes(getMinorVersion(version) ?? '')) {
-      last = undefined;
+    // Only a leader is checked: a follower gets lost entries back from its leader.
+    if (!quorumRead || memberId !== leaderId || !AFFECTED_VERSIONS.includes(getMinorVersion(version) ?? '')) {
+      lastCheck = undefined;
       return sample;
     }
     // Entries are only lost at a start, so a good verdict lasts.
-    const isStale = last?.verdict !== 'applies' && performance.now() - (last?.at ?? 0) > CHECK_INTERVAL_MS;
-    if (last === undefined || last.term !== term || isStale)
-      last = { verdict: await checkWrites(access), at: performance.now(), term };
-    if (last.verdict !== 'ignores') return sample;
+    const isStale = lastCheck?.verdict !== 'applies' && performance.now() - (lastCheck?.at ?? 0) > CHECK_INTERVAL_MS;
+    if (lastCheck === undefined || lastCheck.term !== term || isStale)
+      lastCheck = { verdict: await checkWrites(access), at: performance.now(), term };
+    if (lastCheck.verdict !== 'ignores') return sample;
     const complaint = t`ignores writes: part of its log is lost; run the doctor`;
     return { ...sample, healthy: false, ignoresWrites: true, complaint };
   };
 }
 
-async function checkWrites({ client, readMetrics }: Access): Promise<Verdict> {
+async function checkWrites({ client, readMetrics }: MemberAccess): Promise<Verdict> {
   const metrics = await readMetrics().catch(() => '');
   if (getMetric(metrics, 'etcd_mvcc_put_total') > 0) return 'applies';
-  // Neither is proof: a restored member has more revisions than log entries too, and proposals fail in any outage.
+  // These two signs only justify a probe. A restored member also has more revisions than log entries, and proposals
+  // fail in any outage.
   const entries = getMetric(metrics, 'etcd_server_proposals_committed_total');
   const isAhead = getMetric(metrics, 'etcd_debugging_mvcc_current_revision') > entries;
   const hasFailed = getMetric(metrics, 'etcd_server_proposals_failed_total') > 0;

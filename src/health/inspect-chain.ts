@@ -1,7 +1,9 @@
+/** Parses the certificates that an endpoint presented in its handshake. */
+
 import { memoizeRecent } from '../base/memoize.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 
-/** An open pane sees the same certificates in every poll. */
+/** Results are cached, because the health pane sees the same certificates in every poll. */
 const inspect = memoizeRecent(64, async (pem: string): Promise<CertificateInfo[]> => {
   const { inspectCertificates } = await import('../pki/certificate.ts');
   try {

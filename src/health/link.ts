@@ -24,7 +24,7 @@ export interface LinkOptions {
 }
 
 /** The fallback may have to open its SSH connection first. Milliseconds. */
-const DETOUR_MS = 10_000;
+const SSH_CONNECT_MS = 10_000;
 
 /** Connects to a URL's host and port from the transport's host. */
 export function dialFrom(transport: Transport, url: string, timeoutMs = TIMEOUTS.connect): Dial {
@@ -34,7 +34,7 @@ export function dialFrom(transport: Transport, url: string, timeoutMs = TIMEOUTS
   };
 }
 
-/** The same where there is no other way to the member, so it also has to work if sshd forbids forwarding. */
+/** Like {@link dialFrom}, for a member that only its own host can reach. It also works if sshd forbids forwarding. */
 export function dialOnHost(transport: Transport, url: string, timeoutMs = TIMEOUTS.connect): Dial {
   return async () => {
     const { dialFromHost } = await import('../hosts/pipe.ts');
@@ -43,6 +43,7 @@ export function dialOnHost(transport: Transport, url: string, timeoutMs = TIMEOU
   };
 }
 
+/** One way to reach the member: direct or over SSH, with https or http. */
 interface Route {
   client: EndpointClient;
   readMetrics(): Promise<string>;
@@ -52,13 +53,14 @@ interface Route {
 export class Link {
   readonly endpoint: Endpoint;
   readonly #routes: readonly Route[];
-  /** The routes have both schemes. */
-  readonly #isMixed: boolean;
+  /** Whether there are both https and http routes. */
+  readonly #hasBothSchemes: boolean;
   readonly #checkWrites: ReturnType<typeof watchIgnoredWrites> | undefined;
   readonly #returnsToDirect: boolean;
   #isTryingDirect = false;
   #active: Route;
   #pending: Promise<Sample> | undefined;
+  /** The latest sample. */
   last: Sample | undefined;
 
   /** @throws EndpointError for an invalid URL */
@@ -67,27 +69,23 @@ export class Link {
     this.#checkWrites = options.checksWrites ? watchIgnoredWrites() : undefined;
     this.#returnsToDirect = options.returnsToDirect === true;
     const { dial, fallback, plain, timeouts } = options;
-    const createRoutes = (url: string): Route[] => [
-      {
+    const createRoutes = (url: string): Route[] => {
+      const directRoute: Route = {
         client: new EndpointClient(url, credentials, { dial, timeouts }),
         readMetrics: () => readMetrics(url, credentials, dial),
-      },
-      ...(fallback === undefined
-        ? []
-        : [
-            {
-              client: new EndpointClient(url, credentials, {
-                dial: fallback,
-                timeouts: { ...timeouts, connect: Math.max(DETOUR_MS, timeouts?.connect ?? 0) },
-              }),
-              readMetrics: () => readMetrics(url, credentials, fallback),
-              viaSsh: true as const,
-            },
-          ]),
-    ];
+      };
+      if (fallback === undefined) return [directRoute];
+      const sshTimeouts = { ...timeouts, connect: Math.max(SSH_CONNECT_MS, timeouts?.connect ?? 0) };
+      const sshRoute: Route = {
+        client: new EndpointClient(url, credentials, { dial: fallback, timeouts: sshTimeouts }),
+        readMetrics: () => readMetrics(url, credentials, fallback),
+        viaSsh: true,
+      };
+      return [directRoute, sshRoute];
+    };
     // Without a CA there is nothing to check a certificate with.
     const isPlainOnly = plain === true && credentials.caPem === '';
-    this.#isMixed = plain === true && !isPlainOnly;
+    this.#hasBothSchemes = plain === true && !isPlainOnly;
     this.#routes = [
       ...(isPlainOnly ? [] : createRoutes(endpoint.url)),
       ...(plain ? createRoutes(endpoint.url.replace(/^https:/, 'http:')) : []),
@@ -112,7 +110,9 @@ export class Link {
     return this.#active.readMetrics();
   }
 
-  /** Joins the running sample, or takes one. Never rejects. Which member an endpoint leads to is remembered while it is down. */
+  /**
+   * Takes a sample, or shares the one in progress. Never rejects. The member ID is remembered while the member is down.
+   */
   sample(): Promise<Sample> {
     this.#pending ??= this.#sampleRoutes().then((sample) => {
       this.#pending = undefined;
@@ -122,7 +122,10 @@ export class Link {
     return this.#pending;
   }
 
-  /** If no route leads to the member, the failure of the first one counts. */
+  /**
+   * Tries the route that worked last, then the others. If none reaches the member, the first route's failure is
+   * reported.
+   */
   async #sampleRoutes(): Promise<Sample> {
     const active = this.#active;
     if (active.viaSsh && this.#returnsToDirect) void this.#tryDirect(active);
@@ -143,19 +146,19 @@ export class Link {
     return failure;
   }
 
-  /** A route that drops packets takes seconds to fail. */
-  async #tryDirect(detour: Route): Promise<void> {
-    const direct = this.#routes[this.#routes.indexOf(detour) - 1];
+  /** Switches back from SSH to the direct route if that works again. This can take seconds if packets are dropped. */
+  async #tryDirect(sshRouteInUse: Route): Promise<void> {
+    const direct = this.#routes[this.#routes.indexOf(sshRouteInUse) - 1];
     if (direct === undefined || this.#isTryingDirect) return;
     this.#isTryingDirect = true;
     const { error } = await sampleEndpoint(direct.client, this.endpoint);
     this.#isTryingDirect = false;
-    if (error === undefined && this.#active === detour) this.#active = direct;
+    if (error === undefined && this.#active === sshRouteInUse) this.#active = direct;
   }
 
   /** While there is another scheme to try, a protocol mismatch does not count as reaching the member. */
   #leadsToMember({ reachable, failure }: Sample): boolean {
-    return reachable && !(this.#isMixed && (failure === 'plain-http' || failure === 'tls-on-http'));
+    return reachable && !(this.#hasBothSchemes && (failure === 'plain-http' || failure === 'tls-on-http'));
   }
 
   async #sample(route: Route): Promise<Sample> {

@@ -6,7 +6,10 @@ import { ignoreEndpointError } from '../etcd-client/failure.ts';
 import type { Link } from './link.ts';
 import { type ClusterTarget, sampleLinks, withLinks } from './wait.ts';
 
-/** Call it after a sample, whose quorum read has brought the member up to date. @returns undefined if it does not answer */
+/**
+ * Call it after a sample, whose quorum read has brought the member up to date.
+ * @returns undefined if it does not answer
+ */
 export async function readMemberState({ client, endpoint, last }: Link): Promise<MemberState | undefined> {
   if (last === undefined || last.failedAt !== undefined) return undefined;
   const [header, list] = await Promise.all([

@@ -1,8 +1,9 @@
 /**
- * Finds broken links between members in their metrics, and counts what they cost. Pure.
+ * Finds broken links between members in their metrics, and counts how many failures the cluster tolerates despite them.
+ * Pure.
  *
  * etcd's gauge of active peers is only a hint: a request that fails late leaves it at 0 although the link works again
- * (rafthttp/pipeline.go). Every working link also carries heartbeats, so a member without one receives fewer.
+ * (rafthttp/pipeline.go). Every working link also carries heartbeats, so a member with a broken link receives fewer.
  */
 
 import { formatMemberId } from '../etcd/members.ts';
@@ -11,6 +12,7 @@ import type { BrokenLink, Sample } from './types.ts';
 /** Three of etcd's link heartbeats (rafthttp/stream.go), milliseconds. */
 export const HEARTBEAT_WINDOW_MS = 5000;
 
+/** What one member's metrics say about its peers. */
 export interface PeerReport {
   sample: Sample;
   /** By hexadecimal member ID. A peer that was never reached is missing. */
@@ -20,7 +22,7 @@ export interface PeerReport {
 }
 
 const ACTIVE_PEER = /^etcd_network_active_peers\{Local="\w+",Remote="(\w+)"\} (\d+)$/gm;
-/** Link heartbeats have no sender. */
+/** etcd counts link heartbeats under the sender ID 0. */
 const HEARTBEAT_BYTES = /^etcd_network_peer_received_bytes_total\{From="0"\} (\S+)$/m;
 
 export const getHexId = ({ memberId = '0' }: Sample): string => formatMemberId(memberId);
@@ -39,6 +41,7 @@ export function parsePeerReport(sample: Sample, metrics: string): PeerReport | u
 const readsThrough = (follower: Sample, leader: Sample): boolean =>
   follower.quorumRead === true && follower.leaderId === leader.memberId;
 
+/** Whether the first member reports no active link to the second, and no quorum read shows that the link works. */
 function isSuspect({ sample: from, isActive }: PeerReport, { sample: to }: PeerReport): boolean {
   if (from.memberId === to.memberId || from.clusterId !== to.clusterId) return false;
   return !isActive.get(getHexId(to)) && !readsThrough(from, to) && !readsThrough(to, from);
@@ -55,15 +58,17 @@ export function listBrokenLinks(before: readonly PeerReport[], after: readonly P
     if (first === undefined || last.heartbeatBytes < first.heartbeatBytes) return [];
     return { name: last.sample.endpoint.name, first, last, received: last.heartbeatBytes - first.heartbeatBytes };
   });
-  const most = Math.max(...members.map(({ received }) => received));
-  const peers = Math.max(1, ...after.map(({ isActive }) => isActive.size));
-  const halfLink = most / peers / 2;
-  const lacking = members.filter(({ received }) => received === 0 || received < most - halfLink);
+  const mostBytes = Math.max(...members.map(({ received }) => received));
+  const peerCount = Math.max(1, ...after.map(({ isActive }) => isActive.size));
+  const halfLinkBytes = mostBytes / peerCount / 2;
+  // A member misses heartbeats if it received none, or over half a link's share less than the best-connected member.
+  const missingHeartbeats = members.filter(({ received }) => received === 0 || received < mostBytes - halfLinkBytes);
   type Member = (typeof members)[number];
   const isDown = (from: Member, to: Member) => isSuspect(from.first, to.first) && isSuspect(from.last, to.last);
   // Without a member that has all its links, there is no count to compare with. Then both sides have to agree.
   const canCompare = members.some((from) => !members.some((to) => isDown(from, to)));
-  const isConfirmed = (from: Member, to: Member) => lacking.includes(from) || (!canCompare && isDown(to, from));
+  const isConfirmed = (from: Member, to: Member) =>
+    missingHeartbeats.includes(from) || (!canCompare && isDown(to, from));
   return members.flatMap((from) =>
     members.filter((to) => isDown(from, to) && isConfirmed(from, to)).map((to) => ({ from: from.name, to: to.name })),
   );
@@ -74,15 +79,17 @@ export function listBrokenLinks(before: readonly PeerReport[], after: readonly P
  * broken direction cuts a link, because the other member goes on sending into the dead connection.
  */
 export function countTolerated(names: readonly string[], needed: number, broken: readonly BrokenLink[]): number {
-  const spare = Math.max(0, names.length - needed);
-  if (broken.length === 0) return spare;
+  const spareVotes = Math.max(0, names.length - needed);
+  if (broken.length === 0) return spareVotes;
   const isCut = (one: string, other: string) =>
     broken.some(({ from, to }) => (from === one && to === other) || (from === other && to === one));
-  const survives = (left: readonly string[], failures: number, start = 0): boolean => {
-    if (failures === 0) return left.some((leader) => left.filter((each) => !isCut(leader, each)).length >= needed);
-    return left.every((_, index) => index < start || survives(left.toSpliced(index, 1), failures - 1, index));
+  // Tries every combination of that many failed members. `start` keeps a combination from being tried twice.
+  const survives = (survivors: readonly string[], failures: number, start = 0): boolean => {
+    if (failures === 0)
+      return survivors.some((leader) => survivors.filter((each) => !isCut(leader, each)).length >= needed);
+    return survivors.every((_, index) => index < start || survives(survivors.toSpliced(index, 1), failures - 1, index));
   };
   let tolerated = 0;
-  while (tolerated < spare && survives(names, tolerated + 1)) tolerated++;
+  while (tolerated < spareVotes && survives(names, tolerated + 1)) tolerated++;
   return tolerated;
 }

@@ -23,10 +23,13 @@ export interface ReportOptions
     HealthContext,
     'expected' | 'renewsOnHosts' | 'isThrowaway' | 'upgradeTo' | 'insteadOfUpgrade' | 'quotaBytes'
   > {
-  /** What was put on the members' hosts: peer and client certificates are not seen on the client port. */
+  /**
+   * Certificates that were installed on the members' hosts. Peer and client certificates are not seen on the client
+   * port.
+   */
   recorded?: readonly RecordedCertificate[];
   featureChecks?: readonly FeatureCheck[] | undefined;
-  /** Keeps the size that the largest database has in use. @returns all that is known, the latest last */
+  /** Records how many bytes the largest database has in use. @returns all recorded sizes, the latest last */
   recordSize?: (bytes: number) => Promise<readonly SizeRecord[]>;
   /** What this computer's records add to a report. Called with each sample. */
   readRecords?: () => Promise<Records>;
@@ -49,7 +52,10 @@ export interface Extras extends Records {
   features: FeatureHealth[];
 }
 
-/** Needs no sample, so it can run while the members answer. */
+/**
+ * Reads what features and this computer's records add to a report. It needs no sample, so it can run while the members
+ * answer.
+ */
 export async function readExtras({ featureChecks = [], readRecords }: ReportOptions): Promise<Extras> {
   const [features, records] = await Promise.all([Promise.all(featureChecks.map((check) => check())), readRecords?.()]);
   return { features, ...records };
@@ -61,11 +67,11 @@ export async function buildHealthReport(
   { features, unfinished = [], running, waitingRotation, warnings = [], outdatedPack, unappliedEdits }: Extras,
 ): Promise<ClusterHealth> {
   const { expected, enableLimits } = options;
-  const limitsOff = [
+  const limitsWarning = [
     t`Client access limits are disabled: every client can read and write all keys.`,
     ...(unfinished.length === 0 ? [t`To enable them: ${enableLimits}`] : []),
   ].join(' ');
-  const used = Math.max(...samples.flatMap(({ dbInUseBytes }) => dbInUseBytes ?? []));
+  const bytesInUse = Math.max(...samples.flatMap(({ dbInUseBytes }) => dbInUseBytes ?? []));
   const health = evaluateHealth(samples, {
     now: Date.now(),
     expected,
@@ -80,11 +86,11 @@ export async function buildHealthReport(
     upgradeTo: options.upgradeTo,
     insteadOfUpgrade: options.insteadOfUpgrade,
     quotaBytes: options.quotaBytes,
-    sizes: used > 0 ? await options.recordSize?.(used) : undefined,
+    sizes: bytesInUse > 0 ? await options.recordSize?.(bytesInUse) : undefined,
     unfinished,
     running,
     waitingRotation,
-    warnings: enableLimits !== undefined && usesAuth === false ? [limitsOff, ...warnings] : warnings,
+    warnings: enableLimits !== undefined && usesAuth === false ? [limitsWarning, ...warnings] : warnings,
   });
   return { ...health, ...(outdatedPack && { outdatedPack }), ...(unappliedEdits && { unappliedEdits }) };
 }

@@ -1,4 +1,4 @@
-/** Writes, reads and deletes a key through each member, or only reads. */
+/** The last step of verifying a cluster: writes, reads and deletes a test key through each member, or only reads. */
 
 import { randomBytes } from 'node:crypto';
 import { formatCount } from '../base/format.ts';
@@ -13,15 +13,20 @@ export const PROOF_PREFIX = 'etcd-wizard/proof/';
 /** etcd removes the keys itself after this time if the program dies. Seconds. */
 const LEASE_SECONDS = 60;
 
-const subject = <What extends 'read' | 'write'>(to: string, what: What) => ({ from: 'controller', to, what });
+const describeCheck = <What extends 'read' | 'write'>(to: string, what: What) => ({ from: 'controller', to, what });
 
-/** One election may swallow a request; a member that loses two fails the check. Not abortable, so that the keys are always removed. */
+/**
+ * One election may swallow a request; a member that loses two fails the check. Not abortable, so that the keys are
+ * always removed.
+ */
 const retryOnce = <T>(attempt: () => Promise<T>): Promise<T> => retryChange(attempt, { retryMs: 0 });
 
 export async function readThroughEach(run: VerificationRun): Promise<void> {
-  const absent = `${PROOF_PREFIX}${randomBytes(12).toString('hex')}`;
+  const absentKey = `${PROOF_PREFIX}${randomBytes(12).toString('hex')}`;
   await Promise.all(
-    run.links.map(({ endpoint, client }) => check(run, subject(endpoint.name, 'read'), () => client.get(absent))),
+    run.links.map(({ endpoint, client }) =>
+      check(run, describeCheck(endpoint.name, 'read'), () => client.get(absentKey)),
+    ),
   );
 }
 
@@ -46,8 +51,8 @@ export async function writeThroughEach(run: VerificationRun): Promise<void> {
           if ((await client.delete(key)) !== 1)
             throw new EndpointError('etcd', 'etcd', t`the test key could not be deleted`);
         };
-        const isWritten = await check(run, subject(name, 'write'), () => retryOnce(write));
-        if (isWritten) recordResult(run, { ...subject(name, 'read'), outcome: 'ok' });
+        const isWritten = await check(run, describeCheck(name, 'write'), () => retryOnce(write));
+        if (isWritten) recordResult(run, { ...describeCheck(name, 'read'), outcome: 'ok' });
       }),
     );
   } finally {
@@ -58,13 +63,13 @@ export async function writeThroughEach(run: VerificationRun): Promise<void> {
 /** Revoking the lease deletes all its keys, including those whose deletion was interrupted. */
 async function removeKeys(run: VerificationRun, prefix: string, lease: string): Promise<void> {
   try {
-    const left = await retryOnce(() =>
+    const remainingKeys = await retryOnce(() =>
       askFirst(run.links, async ({ client }) => {
         await client.revokeLease(lease);
         return client.count(prefix);
       }),
     );
-    if (left > 0) run.problems.push(t`The test left ${formatCount(left, 'key')} under ${prefix}.`);
+    if (remainingKeys > 0) run.problems.push(t`The test left ${formatCount(remainingKeys, 'key')} under ${prefix}.`);
   } catch (thrown) {
     run.problems.push(
       t`Could not remove the test keys (${formatEndpointError(thrown)}); etcd deletes them automatically within ${LEASE_SECONDS} s.`,

@@ -1,4 +1,9 @@
-/** Samples one endpoint. Never throws: a failure is part of the sample. */
+/**
+ * Samples one endpoint. Never throws: a failure is part of the sample.
+ *
+ * Guard, passed by every sample: silence on a reused connection is not taken for a lost quorum, because the network
+ * between this computer and the member may have failed instead. See `askStatus` and `readThroughQuorum`.
+ */
 
 import { t } from '../base/language.ts';
 import type { EndpointClient } from '../etcd-client/endpoint.ts';
@@ -15,10 +20,10 @@ const HEALTH_KEY = 'health';
  */
 export async function sampleEndpoint(client: EndpointClient, endpoint: Endpoint): Promise<Sample> {
   const at = Date.now();
-  const seen: Partial<Sample> = {};
+  const fields: Partial<Sample> = {};
   let failure: EndpointError | undefined;
   try {
-    await readStatus(client, seen);
+    await readStatus(client, fields);
   } catch (thrown) {
     failure =
       thrown instanceof EndpointError
@@ -32,34 +37,37 @@ export async function sampleEndpoint(client: EndpointClient, endpoint: Endpoint)
     tls: failure === undefined || client.tls !== 'none' ? client.tls : failure.tls,
     healthy: false,
     alarms: [],
-    ...seen,
+    ...fields,
     ...(failure && { error: failure.message, failedAt: failure.stage, failure: failure.kind, healthy: false }),
     chain: await inspectChain(client.chain),
   };
 }
 
-async function readStatus(client: EndpointClient, seen: Partial<Sample>): Promise<void> {
+async function readStatus(client: EndpointClient, fields: Partial<Sample>): Promise<void> {
   const began = performance.now();
   try {
     const { errors, ...status } = await askStatus(client);
-    Object.assign(seen, status);
-    if (errors.length > 0) seen.complaint = errors.join('; ');
+    Object.assign(fields, status);
+    if (errors.length > 0) fields.complaint = errors.join('; ');
   } catch (thrown) {
     // With authentication enabled, newer etcd releases require a permission for the status too.
     if (!(thrown instanceof EndpointError) || thrown.kind !== 'denied') throw thrown;
-    seen.denied = thrown.message;
+    fields.denied = thrown.message;
   }
-  seen.latencyMs = performance.now() - began;
-  if (seen.leaderId === '0') {
-    seen.complaint ??= t`no leader`;
+  fields.latencyMs = performance.now() - began;
+  if (fields.leaderId === '0') {
+    fields.complaint ??= t`no leader`;
     return;
   }
   // A learner cannot serve linearizable reads; it is healthy if it follows a leader.
-  seen.healthy = (seen.alarms ?? []).length === 0;
-  if (!seen.isLearner) await readThroughQuorum(client, seen);
+  fields.healthy = (fields.alarms ?? []).length === 0;
+  if (!fields.isLearner) await readThroughQuorum(client, fields);
 }
 
-/** Silence on a kept connection does not show that the member still accepts connections. */
+/**
+ * Asks for the status. Silence on a reused connection is reported as a timeout, not as a silent member: it does not
+ * show that the member still accepts connections.
+ */
 async function askStatus(client: EndpointClient): ReturnType<EndpointClient['status']> {
   const { isConnected } = client;
   try {
@@ -71,23 +79,23 @@ async function askStatus(client: EndpointClient): ReturnType<EndpointClient['sta
   }
 }
 
-async function readThroughQuorum(client: EndpointClient, seen: Partial<Sample>): Promise<void> {
+async function readThroughQuorum(client: EndpointClient, fields: Partial<Sample>): Promise<void> {
   const began = performance.now();
   try {
     await client.get(HEALTH_KEY);
   } catch (thrown) {
     // etcd checks the permission after the quorum has confirmed the read; etcdctl counts it as healthy too.
     if (!(thrown instanceof EndpointError) || (thrown.stage !== 'etcd' && thrown.kind !== 'silent')) throw thrown;
-    // Silence speaks of the quorum only if the member itself still answers.
-    if (thrown.kind === 'silent' && seen.denied === undefined) await client.status();
+    // An unanswered read shows a lost quorum only if the member itself still answers. Otherwise this call throws.
+    if (thrown.kind === 'silent' && fields.denied === undefined) await client.status();
     if (thrown.kind !== 'denied') {
-      seen.healthy = false;
-      seen.quorumRead = false;
-      seen.complaint = thrown.kind === 'silent' ? t`a quorum read got no response` : thrown.message;
+      fields.healthy = false;
+      fields.quorumRead = false;
+      fields.complaint = thrown.kind === 'silent' ? t`a quorum read got no response` : thrown.message;
       return;
     }
-    seen.denied = thrown.message;
+    fields.denied = thrown.message;
   }
-  seen.latencyMs = performance.now() - began;
-  seen.quorumRead = true;
+  fields.latencyMs = performance.now() - began;
+  fields.quorumRead = true;
 }

@@ -1,13 +1,19 @@
-/** Samples all members of an open pane, and confirms what a single round cannot show. */
+/**
+ * Samples all members repeatedly for the health pane. It takes extra samples where one would mislead: after a member
+ * went down or came back, and for a slow response.
+ */
 
 import { pause } from '../base/parallel.ts';
 import type { Link } from './link.ts';
 import type { Sample } from './types.ts';
 import { LATENCY } from './warnings.ts';
 
-/** Extra time for endpoints that failed last time. Milliseconds. */
+/** How long a round waits for endpoints that failed last time, after the others have answered. */
 const GRACE_MS = 200;
-/** An open connection outlasts an unreadable key, an expired certificate and a new firewall rule. */
+/**
+ * Connections are reopened this often, because an open one hides an unreadable key, an expired certificate or a new
+ * firewall rule.
+ */
 const RECONNECT_MS = 20_000;
 /** A member is slow if this many samples in a row are. */
 const SLOW_SAMPLES = 3;
@@ -16,7 +22,7 @@ const isFailing = ({ last }: Link): boolean => last?.failedAt !== undefined;
 
 export class Sampler {
   readonly #links: readonly Link[];
-  /** The latest last. */
+  /** Recent latencies of each link, the latest last. */
   readonly #latencies = new Map<Link, number[]>();
   #connectedAt = performance.now();
 
@@ -28,13 +34,13 @@ export class Sampler {
   async sample(): Promise<Sample[]> {
     const links = this.#links;
     const isFirst = links.every(({ last }) => last === undefined);
-    const failed = links.filter(isFailing);
+    const failedBefore = links.filter(isFailing);
     await this.#reconnectIfDue();
     await this.#takeRound();
-    const hasChanged = links.some((link) => isFailing(link) !== failed.includes(link));
+    const hasChanged = links.some((link) => isFailing(link) !== failedBefore.includes(link));
     // If this computer's network went or came during the round, the other members' samples are outdated.
     if (hasChanged && !isFirst) {
-      if (failed.length === links.length) await Promise.all(links.map(sampleAfterPending));
+      if (failedBefore.length === links.length) await Promise.all(links.map(sampleAfterPending));
       await this.#takeRound();
     }
     return Promise.all(links.map((link) => this.#withFastestLatency(link)));
@@ -52,15 +58,16 @@ export class Sampler {
   /** A dead endpoint delays no other: its last sample stands until its next attempt ends. */
   async #takeRound(): Promise<void> {
     const failing = this.#links.filter(isFailing);
-    const slow = Promise.all(failing.map((link) => link.sample()));
+    const failingSamples = Promise.all(failing.map((link) => link.sample()));
     await Promise.all(this.#links.filter((link) => !failing.includes(link)).map((link) => link.sample()));
-    if (failing.length > 0) await Promise.race([slow, pause(GRACE_MS)]);
+    if (failing.length > 0) await Promise.race([failingSamples, pause(GRACE_MS)]);
   }
 
+  /** Adds the fastest recent latency to a slow sample, so that a single slow response causes no warning. */
   async #withFastestLatency(link: Link): Promise<Sample> {
     const sample = link.last ?? (await link.sample());
     const latencies = [...(this.#latencies.get(link) ?? []), sample.latencyMs ?? 0].slice(-SLOW_SAMPLES);
-    // A single check has no earlier samples.
+    // A one-time check has no earlier samples, so it takes the missing ones now.
     while (latencies.length < SLOW_SAMPLES && Math.min(...latencies) > LATENCY.slowMs)
       latencies.push(sample.healthy ? ((await link.sample()).latencyMs ?? 0) : 0);
     this.#latencies.set(link, latencies);
@@ -68,6 +75,7 @@ export class Sampler {
   }
 }
 
+/** Samples a second time after a failure, which may be that of an attempt from before the network came back. */
 async function sampleAfterPending(link: Link): Promise<void> {
   await link.sample();
   if (isFailing(link)) await link.sample();

@@ -9,15 +9,18 @@ const isSizes = (value: unknown): value is SizeRecord[] =>
   Array.isArray(value) &&
   value.every((each) => isObject(each) && Number.isFinite(each.at) && Number.isFinite(each.bytes));
 
-/** @param folder of the cluster's state @returns adds a size, and returns all that are known */
+/**
+ * @param folder the cluster's state folder
+ * @returns a function that records a size, and returns all recorded sizes
+ */
 export function createSizeRecorder(folder: string): (bytes: number) => Promise<readonly SizeRecord[]> {
   const path = join(folder, 'database-sizes.json');
-  let known: readonly SizeRecord[] | undefined;
+  let sizes: readonly SizeRecord[] | undefined;
   return async (bytes) => {
     // The forecast is optional: an unusable file or a full disk must not break the health report.
-    const before = known ?? (await readJson(path, isSizes).catch(() => undefined)) ?? [];
-    known = addSize(before, { at: Date.now(), bytes });
-    if (known !== before) await writeJson(path, known).catch(() => undefined);
-    return known;
+    const before = sizes ?? (await readJson(path, isSizes).catch(() => undefined)) ?? [];
+    sizes = addSize(before, { at: Date.now(), bytes });
+    if (sizes !== before) await writeJson(path, sizes).catch(() => undefined);
+    return sizes;
   };
 }

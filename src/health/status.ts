@@ -14,7 +14,7 @@ export interface ProfileStatus {
    * The others are those of {@link ClusterHealth}.
    */
   state: 'healthy' | 'degraded' | 'no-quorum' | 'unknown' | 'new' | 'elsewhere';
-  /** Fits 24 columns: "3 of 3 up"; what is missing where it is new; why nothing is known. */
+  /** At most 24 columns: "3 of 3 up", what a new cluster still lacks, or why the state is unknown. */
   text: string;
   /** Voting members that answered, their total, and how many more may fail; absent if unknown. */
   members?: { up: number; of: number; mayFail: number };
@@ -67,13 +67,13 @@ export function findFirstExpiry(
     return [{ daysLeft, whose: describeCertificate(row), isShortLived }];
   });
   // The certificate of an unverified server may belong to anything.
-  const seen = (health?.members ?? []).flatMap(({ name, daysLeft, isShortLived, sample }): Expiry[] =>
+  const presented = (health?.members ?? []).flatMap(({ name, daysLeft, isShortLived, sample }): Expiry[] =>
     daysLeft === undefined || sample.tls !== 'verified'
       ? []
       : [{ daysLeft, whose: t`${name}: server certificate`, isShortLived }],
   );
-  // On the same day the recorded one is preferred: it names its use.
-  return [...recorded, ...seen].sort((a, b) => a.daysLeft - b.daysLeft)[0];
+  // If both expire on the same day, the recorded certificate is preferred, because its record names its use.
+  return [...recorded, ...presented].sort((a, b) => a.daysLeft - b.daysLeft)[0];
 }
 
 function describeCertificate({ host, certificate }: Pick<ExpiryRow, 'host' | 'certificate'>): string {
@@ -93,14 +93,14 @@ const UNKNOWN_REASONS: Partial<Record<NonNullable<Sample['failure']>, string>> =
   credentials: t`invalid local credentials`,
 };
 
-/** @param everUp the cluster was verified once */
-export function summarizeStatus(health: ClusterHealth, expiry: Expiry | undefined, everUp: boolean): ProfileStatus {
-  if (health.up === 0 && !everUp) return { state: 'new', text: t`setup incomplete` };
-  const known = expiry === undefined ? {} : { expiry };
+/** @param wasEverUp whether the cluster has been verified at least once */
+export function summarizeStatus(health: ClusterHealth, expiry: Expiry | undefined, wasEverUp: boolean): ProfileStatus {
+  if (health.up === 0 && !wasEverUp) return { state: 'new', text: t`setup incomplete` };
+  const expiryField = expiry === undefined ? {} : { expiry };
   const remark = findWorstWarning(health);
   const { release } = health;
   const details = {
-    ...known,
+    ...expiryField,
     ...(remark !== undefined && { remark }),
     ...(release && { release: release.text }),
     ...(release?.instead !== undefined && { insteadOfUpgrade: release.instead }),
@@ -111,9 +111,9 @@ export function summarizeStatus(health: ClusterHealth, expiry: Expiry | undefine
   }
   const { up, total: of, mayFail } = health;
   // With an expired certificate members only keep their old connections; new ones fail.
-  const isOver = health.state === 'healthy' && expiry !== undefined && expiry.daysLeft < 0;
+  const hasExpiredCertificate = health.state === 'healthy' && expiry !== undefined && expiry.daysLeft < 0;
   return {
-    state: isOver ? 'degraded' : health.state,
+    state: hasExpiredCertificate ? 'degraded' : health.state,
     text: t`${up} of ${of} up`,
     members: { up, of, mayFail },
     rows: health.members.map(toMemberRow),
@@ -132,10 +132,14 @@ const toMemberRow = ({ name, up, role, sample, remarks }: MemberHealth): MemberR
 
 /** Member warnings of a healthy cluster (a slow response) are left out: they may be gone with the next sample. */
 function findWorstWarning({ state, members, remarks }: ClusterHealth): string | undefined {
-  const of = (member: ClusterHealth['members'][number] | undefined) =>
+  const describeMember = (member: ClusterHealth['members'][number] | undefined) =>
     member && `${member.name}: ${member.sample.error ?? member.remarks[0]}`;
   if (state === 'healthy') return remarks[0];
-  return of(members.find(({ up }) => !up)) ?? remarks[0] ?? of(members.find((member) => member.remarks.length > 0));
+  return (
+    describeMember(members.find(({ up }) => !up)) ??
+    remarks[0] ??
+    describeMember(members.find((member) => member.remarks.length > 0))
+  );
 }
 
 export const HEALTH_STATES: Record<ClusterHealth['state'], string> = {
@@ -145,7 +149,10 @@ export const HEALTH_STATES: Record<ClusterHealth['state'], string> = {
   unknown: t`unknown`,
 };
 
-/** Replaces "healthy" in a heading if a member was reached only over SSH. The state stays, because that route may be intended. */
+/**
+ * Replaces "healthy" in a heading if a member was reached only over SSH. The state stays, because that route may be
+ * intended.
+ */
 export function describeDetour({ state, members }: ClusterHealth): string | undefined {
   const { length } = listOverSsh(members);
   if (state !== 'healthy' || length === 0) return undefined;

@@ -40,26 +40,26 @@ export async function readTarget(
     cert: flags.cert ?? environment.ETCDCTL_CERT,
     key: flags.key ?? environment.ETCDCTL_KEY,
   };
-  const secure = [given.cacert, given.cert, given.key].some((path) => path !== undefined && path !== '');
+  const hasCertificates = [given.cacert, given.cert, given.key].some((path) => path !== undefined && path !== '');
   return {
-    endpoints: parseEndpoints(given.endpoints || DEFAULT_ENDPOINT, secure),
+    endpoints: parseEndpoints(given.endpoints || DEFAULT_ENDPOINT, hasCertificates),
     credentials: await readCredentials(given),
   };
 }
 
 /**
- * Comma-separated, each with or without scheme. As with etcdctl one without a scheme is https when certificates are given.
+ * Parses comma-separated endpoints. As in etcdctl, one without a scheme is https if certificates are given.
  * @throws WizardError `usage`
  */
-export function parseEndpoints(text: string, secure: boolean): Endpoint[] {
+export function parseEndpoints(text: string, hasCertificates: boolean): Endpoint[] {
   const parts = text
     .split(',')
     .map((part) => part.trim())
     .filter((part) => part !== '');
   const endpoints = parts.map((part) => {
-    const url = /^[a-z][a-z0-9+.-]*:\/\//i.test(part) ? part : `${secure ? 'https' : 'http'}://${part}`;
+    const url = /^[a-z][a-z0-9+.-]*:\/\//i.test(part) ? part : `${hasCertificates ? 'https' : 'http'}://${part}`;
     const parsed = URL.parse(url);
-    // Neither user, path nor query.
+    // An endpoint must not have a user, a path or a query.
     if (
       parsed === null ||
       !/^https?:$/.test(parsed.protocol) ||
@@ -70,8 +70,8 @@ export function parseEndpoints(text: string, secure: boolean): Endpoint[] {
         next: ['etcd-wizard health --endpoints https://10.0.11.1:2379,https://10.0.21.1:2379'],
       });
     }
-    // etcdctl uses the scheme's port; without a port 2379 is meant, not 443.
-    const port = parsed.port || (/:(80|443)\/?$/.test(part) ? (/:(\d+)\/?$/.exec(part)?.[1] ?? '') : '2379');
+    // The URL parser drops an explicit :80 or :443, so that is read from the text. Without any port, 2379 is meant.
+    const port = parsed.port || (/:(80|443)\/?$/.exec(part)?.[1] ?? '2379');
     return { name: `${parsed.hostname}:${port}`, url: `${parsed.protocol}//${parsed.hostname}:${port}` };
   });
   if (endpoints.length === 0)

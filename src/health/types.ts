@@ -1,4 +1,7 @@
-/** Samples of endpoints and what they mean together. */
+/**
+ * The types of health checks: a sample of one endpoint, and the health of a member and of the cluster derived from
+ * samples.
+ */
 
 import type { EtcdMember, MemberIdentity } from '../etcd/members.ts';
 import type { StatusFields } from '../etcd-client/endpoint.ts';
@@ -9,7 +12,7 @@ import type { Progress } from '../plan/unfinished.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { SizeRecord } from './database-size.ts';
 
-/** As for etcdctl. */
+/** The same default as etcdctl's. */
 export const DEFAULT_ENDPOINT = '127.0.0.1:2379';
 
 export interface Endpoint {
@@ -19,7 +22,10 @@ export interface Endpoint {
   url: string;
 }
 
-/** One sample of one endpoint. Durations in milliseconds. `memberId` is from the last successful sample if this one failed. */
+/**
+ * One sample of one endpoint. Durations in milliseconds. `memberId` is from the last successful sample if this one
+ * failed.
+ */
 export interface Sample extends Partial<StatusFields> {
   endpoint: Endpoint;
   /** Epoch milliseconds. */
@@ -32,7 +38,7 @@ export interface Sample extends Partial<StatusFields> {
   failure?: FailureKind;
   tls: TlsState;
   latencyMs?: number;
-  /** Of a slow sample and those next to it. */
+  /** Set on a slow sample: the lowest latency of the last few samples. */
   fastestMs?: number;
   healthy: boolean;
   alarms: string[];
@@ -51,7 +57,7 @@ export interface Sample extends Partial<StatusFields> {
 }
 
 export interface MemberHealth extends Endpoint {
-  /** Why a job of its host fails, by the name that its feature gives. */
+  /** Why a scheduled job on its host fails. The job's feature chooses the field's name. */
   [job: `${string}Failure`]: string | undefined;
   role: 'leader' | 'follower' | 'learner' | 'unknown';
   up: boolean;
@@ -78,7 +84,10 @@ export interface BrokenLink {
   to: string;
 }
 
-/** Its progress is that of operations from this computer. Each of those fields is absent if there are none. */
+/**
+ * The health report. The fields of `Progress` describe operations started from this computer, and are absent if there
+ * are none.
+ */
 export interface ClusterHealth extends Progress {
   state: 'healthy' | 'degraded' | 'no-quorum' | 'unknown';
   /** "3 of 3 up, 1 may fail" */
@@ -146,14 +155,14 @@ export interface RecordedCertificate {
 }
 
 export interface LogRequest {
-  /** Of the member. */
+  /** The member's name. */
   name: string;
   /** Asks for host keys and passwords. */
   interaction: Interaction;
   signal: AbortSignal;
-  /** The log is readable. */
+  /** Called once the log can be read. */
   onReady(): void;
-  /** Untrusted; the latest lines come first, then each new one. */
+  /** Receives untrusted text: first the last lines of the log, then each new one. */
   onText(line: string): void;
 }
 
@@ -188,7 +197,7 @@ export interface Sandbox {
   openShell(): Promise<void>;
   /** What was injected, as a sentence; shown on request, and at the end. */
   fault?: string;
-  /** The user asked to see it from the start. */
+  /** The user asked to be told the fault from the start. */
   announced?: boolean;
 }
 
@@ -218,7 +227,10 @@ export interface Success {
 /** Called with each sample. */
 export type FeatureCheck = () => Promise<FeatureHealth>;
 
-/** `listed`: the member list has http too, so peers connect unencrypted. `mismatched`: peers expect TLS and cannot connect. */
+/**
+ * `listed`: the member list has http too, so peers connect unencrypted. `mismatched`: peers expect TLS and cannot
+ * connect.
+ */
 export type PlainPeer = 'listed' | 'mismatched';
 
 export interface HealthContext extends Progress {

@@ -31,6 +31,7 @@ export interface Proof {
   health: ClusterHealth;
 }
 
+/** Parallel dials on one SSH connection: below OpenSSH's MaxSessions of 10. */
 const CHANNELS = 8;
 
 /**
@@ -58,14 +59,14 @@ async function verify(options: VerificationOptions, links: Link[]): Promise<Proo
   for (const [index, link] of links.entries()) {
     const { name } = link.endpoint;
     const sample = samples[index];
-    const through = link.isViaSsh ? t`via ${options.transports.get(name)?.label}` : undefined;
-    routes[name] = through ?? 'directly';
+    const sshRoute = link.isViaSsh ? t`via ${options.transports.get(name)?.label}` : undefined;
+    routes[name] = sshRoute ?? 'directly';
     recordResult(run, {
       from: 'controller',
       to: name,
       what: 'handshake',
       outcome: sample?.tls === 'verified' ? 'ok' : 'failed',
-      detail: sample?.error ?? through,
+      detail: sample?.error ?? sshRoute,
     });
   }
   const health = evaluateSamples(samples, options);
@@ -95,8 +96,8 @@ function listHealthProblems(health: ClusterHealth): string[] {
 
 /** The cluster's own list must be the profile's: the same names, and the peer URLs by which they find each other. */
 async function checkMembers(run: VerificationRun): Promise<void> {
-  const able = run.results.find(({ outcome }) => outcome === 'ok');
-  const link = run.links.find(({ endpoint }) => endpoint.name === able?.to);
+  const firstSuccess = run.results.find(({ outcome }) => outcome === 'ok');
+  const link = run.links.find(({ endpoint }) => endpoint.name === firstSuccess?.to);
   if (link === undefined) return;
   try {
     const { members } = await link.client.members();

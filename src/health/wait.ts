@@ -31,25 +31,25 @@ export interface ClusterTarget {
   fromHosts?: boolean;
   /** Also finds a leader that ignores writes. */
   checksWrites?: boolean;
-  /** Of the database, by the members' settings. */
+  /** The database quota in the members' settings. */
   quotaBytes?: number | undefined;
 }
 
-/** One link a member, in the members' order. The caller closes them. */
+/** Creates one link for each member, in the members' order. The caller closes them. */
 export function createLinks(target: ClusterTarget): Link[] {
   const { members, credentials, transports, dialers, timeouts, plain, fromHosts } = target;
   const dial = fromHosts ? dialOnHost : dialFrom;
   // Without its host's connection, a loopback URL would lead to this computer.
-  const unconnected: Dial | undefined = fromHosts ? () => Promise.reject(new DialError('closed', 'SSH')) : undefined;
+  const failingDial: Dial | undefined = fromHosts ? () => Promise.reject(new DialError('closed', 'SSH')) : undefined;
   return members.map(({ name, clientUrl }) => {
     const transport = transports?.get(name);
+    const sshDial = transport ? dial(transport, clientUrl, timeouts?.connect) : (dialers?.get(name) ?? failingDial);
+    const isSshOnly = fromHosts || transport?.isOnlyRouteTo?.(clientUrl);
     return new Link({ name, url: clientUrl }, credentials, {
       timeouts,
       plain,
       checksWrites: target.checksWrites,
-      [fromHosts || transport?.isOnlyRouteTo?.(clientUrl) ? 'dial' : 'fallback']: transport
-        ? dial(transport, clientUrl, timeouts?.connect)
-        : (dialers?.get(name) ?? unconnected),
+      ...(isSshOnly ? { dial: sshDial } : { fallback: sshDial }),
     });
   });
 }
@@ -100,7 +100,7 @@ export const observeCluster = (
   withLinks(target, async (links) => {
     const samples = await sampleLinks(links, target.signal);
     // Members with a quorum first; an isolated member still has its last list.
-    const order = [true, false].flatMap((hasQuorum) =>
+    const orderedLinks = [true, false].flatMap((hasQuorum) =>
       links.filter((_, index) => {
         const sample = samples[index];
         return sample?.failedAt === undefined && (sample?.quorumRead ?? false) === hasQuorum;
@@ -108,8 +108,8 @@ export const observeCluster = (
     );
     try {
       const [list, users] = await Promise.all([
-        askFirst(order, ({ client }) => client.members()),
-        samples.some(({ quorumRead }) => quorumRead) ? findUsers(order) : undefined,
+        askFirst(orderedLinks, ({ client }) => client.members()),
+        samples.some(({ quorumRead }) => quorumRead) ? findUsers(orderedLinks) : undefined,
       ]);
       const [storageVersion, ...others] = new Set(samples.map((sample) => sample.storageVersion));
       const leader = samples.find(({ memberId, leaderId }) => memberId !== undefined && memberId === leaderId);
@@ -147,9 +147,11 @@ export const askWithQuorum = <T>(target: ClusterTarget, ask: (client: Link['clie
   withLinks(target, async (links) => {
     const samples = await sampleLinks(links);
     const isLeader = (index: number) => samples[index]?.memberId === samples[index]?.leaderId;
-    const able = links.flatMap((link, index) => (samples[index]?.quorumRead ? [{ link, first: isLeader(index) }] : []));
-    const order = able.sort((a, b) => Number(b.first) - Number(a.first)).map(({ link }) => link);
-    return askFirst(order, ({ client }) => ask(client));
+    const linksWithQuorum = links.flatMap((link, index) =>
+      samples[index]?.quorumRead ? [{ link, first: isLeader(index) }] : [],
+    );
+    const orderedLinks = linksWithQuorum.sort((a, b) => Number(b.first) - Number(a.first)).map(({ link }) => link);
+    return askFirst(orderedLinks, ({ client }) => ask(client));
   });
 
 export interface WaitOptions {
@@ -166,7 +168,7 @@ export interface WaitOptions {
  * How long a host may be unreachable, milliseconds. A member whose port refuses connections may just be slow to start,
  * and gets the full timeout.
  */
-const ABSENT_MS = 30_000;
+const MAX_HOST_ABSENCE_MS = 30_000;
 
 /** Pauses between samples in milliseconds: short at first, because a small cluster is up within a second. */
 const PAUSES_MS = [100, 150, 250, 400];
@@ -182,37 +184,50 @@ export async function waitForQuorum(
   { signal, timeoutMs, emit, inspect, next }: WaitOptions,
 ): Promise<ClusterHealth> {
   const began = performance.now();
-  const lastSeen = new Map<string, number>();
-  const reported = new Map<string, string>();
+  /** By member name: when its host last answered. */
+  const lastSeenAt = new Map<string, number>();
+  const reportedReasons = new Map<string, string>();
+  const reportReasons = (reasons: readonly WaitReason[]): void => {
+    for (const { host, reason } of reasons) {
+      if (reportedReasons.get(host) !== reason) emit({ type: 'waiting', host, reason });
+      reportedReasons.set(host, reason);
+    }
+  };
+  const assertTimeLeft = (health: ClusterHealth, reasons: readonly WaitReason[]): void => {
+    const now = performance.now();
+    for (const { name, sample } of health.members) if (!isHostAbsent(sample, target)) lastSeenAt.set(name, now);
+    const isHostGone = health.members.some(({ name }) => now - (lastSeenAt.get(name) ?? began) > MAX_HOST_ABSENCE_MS);
+    if (isHostGone || now - began > timeoutMs)
+      throw new WizardError('quorum', describeTimeout(health, Math.round((now - began) / 1000)), {
+        host: reasons.length === 1 ? reasons[0]?.host : undefined,
+        step: t`wait for quorum`,
+        why: reasons.map(({ host, reason }) => `${host}: ${reason}.`).join(' '),
+        next,
+      });
+  };
+  const pollUntilReady = async (links: Link[]): Promise<ClusterHealth> => {
+    for (let round = 0; ; round++) {
+      const health = evaluateSamples(await sampleLinks(links, signal), target);
+      await inspect?.(links);
+      const reasons = listWaitReasons(health);
+      if (reasons.length === 0) return health;
+      reportReasons(reasons);
+      assertTimeLeft(health, reasons);
+      await pause(PAUSES_MS[round] ?? PAUSE_MS, signal);
+    }
+  };
   try {
-    return await withLinks(target, async (links) => {
-      for (let round = 0; ; round++) {
-        const health = evaluateSamples(await sampleLinks(links, signal), target);
-        await inspect?.(links);
-        const reasons = listWaitReasons(health);
-        if (reasons.length === 0) return health;
-        for (const { host, reason } of reasons) {
-          if (reported.get(host) !== reason) emit({ type: 'waiting', host, reason });
-          reported.set(host, reason);
-        }
-        const now = performance.now();
-        for (const { name, sample } of health.members) if (!isHostAbsent(sample, target)) lastSeen.set(name, now);
-        const isGone = health.members.some(({ name }) => now - (lastSeen.get(name) ?? began) > ABSENT_MS);
-        if (isGone || now - began > timeoutMs)
-          throw new WizardError('quorum', describeTimeout(health, Math.round((now - began) / 1000)), {
-            host: reasons.length === 1 ? reasons[0]?.host : undefined,
-            step: t`wait for quorum`,
-            why: reasons.map(({ host, reason }) => `${host}: ${reason}.`).join(' '),
-            next,
-          });
-        await pause(PAUSES_MS[round] ?? PAUSE_MS, signal);
-      }
-    });
+    return await withLinks(target, pollUntilReady);
   } catch (thrown) {
     if (signal.aborted)
       throw new WizardError('interrupted', t`Interrupted while waiting for quorum.`, { cause: thrown });
     throw thrown;
   }
+}
+
+interface WaitReason {
+  host: string;
+  reason: string;
 }
 
 const describeTimeout = ({ leader, quorum }: ClusterHealth, seconds: number): string =>
@@ -227,7 +242,7 @@ function isHostAbsent({ failure, failedAt }: Sample, { fromHosts }: ClusterTarge
 }
 
 /** Why each member is not ready yet; empty if all are. Pure. */
-export function listWaitReasons(health: ClusterHealth): { host: string; reason: string }[] {
+export function listWaitReasons(health: ClusterHealth): WaitReason[] {
   const absent = health.members
     .filter((member) => !member.up && member.sample.failure !== 'silent')
     .map(({ name }) => name);

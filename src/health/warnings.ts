@@ -11,12 +11,14 @@ import { listOverSsh } from './contact.ts';
 import { type Forecast, isNearQuota, isWorthDefragmenting } from './database-size.ts';
 import type { BrokenLink, ClusterHealth, HealthContext, MemberHealth, ReleaseWarning } from './types.ts';
 
-/** etcd itself logs "apply request took too long" above this (DefaultWarnApplyDuration), milliseconds. Tests raise it. */
+/**
+ * etcd itself logs "apply request took too long" above this (DefaultWarnApplyDuration), milliseconds. Tests raise it.
+ */
 export const LATENCY = { slowMs: 100 };
 /** etcd refuses requests when this many entries are committed but not applied (maxGapBetweenApplyAndCommitIndex). */
 const MAX_APPLY_GAP = 5000;
 
-/** The app names its key instead. */
+/** This phrase is exported so that the app can replace it with the key that starts a defragmentation. */
 export const RUN_DEFRAG = t`run "defrag"`;
 
 export function listMemberWarnings(
@@ -27,23 +29,33 @@ export function listMemberWarnings(
     jobWarnings,
   }: { foreign: boolean; leaderId: string | undefined; jobWarnings: readonly string[] },
 ): string[] {
-  const { sample, daysLeft, lag, role, renewalFailure } = member;
+  const { sample, renewalFailure } = member;
   const warnings: string[] = [];
   if (sample.error !== undefined) warnings.push(sample.error);
   if (foreign) warnings.push(t`belongs to a different cluster`);
   if (sample.complaint !== undefined) warnings.push(sample.complaint);
-  // -1 stands for anything from a second to two days ago.
-  if (daysLeft === -1) warnings.push(t`its certificate has expired`);
-  else if (daysLeft !== undefined && daysLeft < 0)
-    warnings.push(t`its certificate expired ${formatCount(-daysLeft, 'day')} ago`);
-  else if (daysLeft !== undefined && isExpiryNear(daysLeft, member.isShortLived))
-    warnings.push(
-      daysLeft === 0 ? t`its certificate expires today` : t`its certificate expires in ${formatCount(daysLeft, 'day')}`,
-    );
+  warnings.push(...listExpiryWarnings(member));
   if (renewalFailure !== undefined)
     warnings.push(t`certificate renewal is failing on its host. ${renewalFailure} Run the doctor to find out why.`);
   warnings.push(...jobWarnings);
   if (sample.failedAt !== undefined || foreign) return warnings;
+  return [...warnings, ...listRunningMemberWarnings(member, leaderId)];
+}
+
+function listExpiryWarnings({ daysLeft, isShortLived }: Pick<MemberHealth, 'daysLeft' | 'isShortLived'>): string[] {
+  if (daysLeft === undefined) return [];
+  // -1 stands for anything from a second to two days ago.
+  if (daysLeft === -1) return [t`its certificate has expired`];
+  if (daysLeft < 0) return [t`its certificate expired ${formatCount(-daysLeft, 'day')} ago`];
+  if (!isExpiryNear(daysLeft, isShortLived)) return [];
+  if (daysLeft === 0) return [t`its certificate expires today`];
+  return [t`its certificate expires in ${formatCount(daysLeft, 'day')}`];
+}
+
+/** Warnings that apply only to a member that answered and belongs to this cluster. */
+function listRunningMemberWarnings(member: Omit<MemberHealth, 'remarks'>, leaderId: string | undefined): string[] {
+  const { sample, lag, role } = member;
+  const warnings: string[] = [];
   if (member.plainPeer === 'mismatched')
     warnings.push(t`its peer port does not use TLS: other members cannot connect to it, but anyone else can`);
   // Plain HTTP on the client port has its own warning.
@@ -53,8 +65,9 @@ export function listMemberWarnings(
   if (leaderId !== undefined && ![undefined, '0', leaderId].includes(sample.leaderId))
     warnings.push(t`sees a different leader: an election is in progress, or it is partitioned`);
   if (lag !== undefined && lag > MAX_APPLY_GAP) warnings.push(t`${lag} entries behind the leader`);
-  const gap = (sample.raftIndex ?? 0) - (sample.raftAppliedIndex ?? sample.raftIndex ?? 0);
-  if (gap > MAX_APPLY_GAP) warnings.push(t`${gap} entries waiting to be applied: its disk or CPU cannot keep up`);
+  const unappliedEntries = (sample.raftIndex ?? 0) - (sample.raftAppliedIndex ?? sample.raftIndex ?? 0);
+  if (unappliedEntries > MAX_APPLY_GAP)
+    warnings.push(t`${unappliedEntries} entries waiting to be applied: its disk or CPU cannot keep up`);
   if (sample.latencyMs !== undefined && (sample.fastestMs ?? sample.latencyMs) > LATENCY.slowMs)
     warnings.push(t`responding slowly (${Math.round(sample.latencyMs)} ms): slow disk, busy host or slow network`);
   warnings.push(...listSizeWarnings(member));
@@ -68,17 +81,14 @@ function listSizeWarnings({ sample, quotaBytes }: Pick<MemberHealth, 'sample' | 
   const { dbBytes, dbInUseBytes, alarms } = sample;
   if (dbBytes === undefined || dbInUseBytes === undefined || alarms.includes('NOSPACE')) return [];
   const size = { dbBytes, dbInUseBytes };
-  const isNear = isNearQuota(size, quotaBytes);
-  return [
-    ...(isNear && quotaBytes !== undefined
-      ? [
-          t`its database is nearly full (${formatBytes(dbBytes)} of ${formatBytes(quotaBytes)}); once it is full, etcd rejects writes`,
-        ]
-      : []),
-    ...(isWorthDefragmenting(size, quotaBytes)
-      ? [t`${formatBytes(dbBytes - dbInUseBytes)} of its database is unused: ${RUN_DEFRAG} to reclaim it`]
-      : []),
-  ];
+  const warnings: string[] = [];
+  if (quotaBytes !== undefined && isNearQuota(size, quotaBytes))
+    warnings.push(
+      t`its database is nearly full (${formatBytes(dbBytes)} of ${formatBytes(quotaBytes)}); once it is full, etcd rejects writes`,
+    );
+  if (isWorthDefragmenting(size, quotaBytes))
+    warnings.push(t`${formatBytes(dbBytes - dbInUseBytes)} of its database is unused: ${RUN_DEFRAG} to reclaim it`);
+  return warnings;
 }
 
 /** Forecasts beyond this are too uncertain to report. */
@@ -105,6 +115,19 @@ export function listClusterWarnings(
   if (leaderId === undefined && up.some(({ sample }) => sample.leaderId !== undefined))
     warnings.push(t`no leader: the cluster cannot accept writes`);
   warnings.push(...describeBrokenLinks(view.brokenLinks));
+  warnings.push(...listDatabaseWarnings(members, forecast));
+  warnings.push(...(options.warnings ?? []), ...listVersionWarnings(up));
+  warnings.push(...listMembershipWarnings(options));
+  if (unseen.length > 0) warnings.push(t`not checked: ${unseen.join(', ')}`);
+  const membersOverSsh = listOverSsh(members);
+  if (membersOverSsh.length > 0) warnings.push(formatDetour(membersOverSsh));
+  warnings.push(...listFeatureWarnings(members, options));
+  warnings.push(...listOtherCertificateWarnings(members, options));
+  return warnings;
+}
+
+function listDatabaseWarnings(members: readonly MemberHealth[], forecast: Forecast | undefined): string[] {
+  const warnings: string[] = [];
   const alarms = new Set(members.flatMap((member) => member.sample.alarms));
   if (alarms.has('NOSPACE'))
     warnings.push(
@@ -120,27 +143,35 @@ export function listClusterWarnings(
     warnings.push(
       t`CORRUPT alarm: the members’ data is inconsistent; the doctor shows how to find and replace the corrupt member`,
     );
-  warnings.push(...(options.warnings ?? []), ...listVersionWarnings(up));
-  const { expected, known } = options;
-  if (expected !== undefined && known !== undefined) {
-    const strangers = compareMemberList(known, expected).surplus.map(
-      ({ name, peerUrls }) => name || peerUrls.join(', '),
+  return warnings;
+}
+
+/** Compares the cluster's own member list with the profile. */
+function listMembershipWarnings({ expected, known }: HealthContext): string[] {
+  if (expected === undefined || known === undefined) return [];
+  const warnings: string[] = [];
+  const surplus = compareMemberList(known, expected).surplus.map(({ name, peerUrls }) => name || peerUrls.join(', '));
+  if (surplus.length > 0)
+    warnings.push(
+      t`the cluster has ${formatCount(surplus.length, 'member')} not listed in the profile: ${surplus.join(', ')}`,
     );
-    if (strangers.length > 0)
-      warnings.push(
-        t`the cluster has ${formatCount(strangers.length, 'member')} not listed in the profile: ${strangers.join(', ')}`,
-      );
-    const absent = expected.flatMap((each) => (findListed(known, each)?.name ? [] : each.name));
-    if (absent.length > 0) warnings.push(t`not a cluster member, or never started: ${absent.join(', ')}`);
-  }
-  if (unseen.length > 0) warnings.push(t`not checked: ${unseen.join(', ')}`);
-  const around = listOverSsh(members);
-  if (around.length > 0) warnings.push(formatDetour(around));
-  const { features = [] } = options;
-  warnings.push(...features.flatMap(({ unchecked }) => unchecked ?? []).slice(0, 1));
+  const absent = expected.flatMap((each) => (findListed(known, each)?.name ? [] : each.name));
+  if (absent.length > 0) warnings.push(t`not a cluster member, or never started: ${absent.join(', ')}`);
+  return warnings;
+}
+
+function listFeatureWarnings(members: readonly MemberHealth[], { features = [] }: HealthContext): string[] {
+  // Every feature reports that no host could be asked, so only the first such warning is shown.
+  const warnings = features.flatMap(({ unchecked }) => unchecked ?? []).slice(0, 1);
   const samples = members.map(({ sample }) => sample);
   for (const feature of features)
     warnings.push(...(feature.listWarnings?.(samples) ?? []), ...(feature.warnings ?? []));
+  return warnings;
+}
+
+/** Warns about the expiry of certificates that belong to no member, such as the CA. */
+function listOtherCertificateWarnings(members: readonly MemberHealth[], options: HealthContext): string[] {
+  const warnings: string[] = [];
   for (const { name, certificate } of options.extraCertificates ?? []) {
     if (members.some((member) => member.name === name)) continue;
     const days = countDaysLeft(certificate.notAfter, options.now);
@@ -168,7 +199,7 @@ export const listAllWarnings = ({ members, remarks, release }: ClusterHealth): s
   ...(release ? [formatReleaseWarning(release)] : []),
 ];
 
-/** @param key opens the page that upgrades; absent outside the app */
+/** @param key the key that opens the upgrade page; absent outside the app */
 export function formatReleaseWarning({ text, better, command, instead }: ReleaseWarning, key?: string): string {
   if (instead !== undefined) return `${text} ${instead}`;
   if (key !== undefined) return t`${text} Press ${key} to upgrade.`;

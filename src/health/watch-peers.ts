@@ -1,4 +1,7 @@
-/** Reads in the background what the members report of each other. */
+/**
+ * Checks the connections between members in the background while the health pane is open: broken links, and peer ports
+ * without TLS.
+ */
 
 import { checkLinks } from './check-links.ts';
 import type { Link } from './link.ts';
@@ -20,8 +23,9 @@ export class PeerWatcher {
   readonly #closing = new AbortController();
   /** Endpoints that have answered without metrics, and might log every further request. */
   readonly #withoutMetrics = new Set<Link>();
-  #found: PeerFaults = { plainPorts: [], brokenLinks: [] };
-  #last: { at: number; members: string } | undefined;
+  #faults: PeerFaults = { plainPorts: [], brokenLinks: [] };
+  /** When the last check began, and which members were up and had a quorum then. */
+  #lastCheck: { at: number; members: string } | undefined;
   #isChecking = false;
 
   constructor(links: readonly Link[], access: PeerPortAccess) {
@@ -33,18 +37,18 @@ export class PeerWatcher {
   async update(samples: readonly Sample[]): Promise<PeerFaults> {
     const up = samples.filter(({ failedAt }) => failedAt === undefined);
     const members = up.map(({ endpoint, quorumRead }) => `${endpoint.url} ${quorumRead}`).join();
-    const last = this.#last;
+    const last = this.#lastCheck;
     const isDue = last?.members !== members || performance.now() - last.at >= CHECK_INTERVAL_MS;
-    if (this.#isChecking || !isDue) return this.#found;
+    if (this.#isChecking || !isDue) return this.#faults;
     if (last?.members !== members) this.#withoutMetrics.clear();
-    this.#last = { at: performance.now(), members };
+    this.#lastCheck = { at: performance.now(), members };
     this.#isChecking = true;
-    const checking = this.#check(up).then((found) => {
-      this.#found = found;
+    const checking = this.#check(up).then((faults) => {
+      this.#faults = faults;
       this.#isChecking = false;
     });
     if (last === undefined) await checking;
-    return this.#found;
+    return this.#faults;
   }
 
   close(): void {

@@ -1,4 +1,6 @@
-/** The source of the health pane: endpoints are sampled independently, so that a dead one delays no other. */
+/**
+ * The source of the health pane: samples all endpoints, keeps the member list current, and builds a report from both.
+ */
 
 import type { EtcdMember } from '../etcd/members.ts';
 import type { Dial, Timeouts } from '../etcd-client/connect.ts';
@@ -18,13 +20,13 @@ export interface HealthSourceOptions extends ReportOptions {
   plain?: boolean;
   /** By endpoint name: dials through the host's SSH connection, for endpoints without a direct route. */
   dialers?: ReadonlyMap<string, Dial>;
-  /** The same for peer ports. */
+  /** By member name: dials its peer port through the host's SSH connection. */
   peerDialers?: ReadonlyMap<string, Dial>;
   timeouts?: Partial<Timeouts>;
 }
 
 /** The member list changes rarely: it is read again after this many samples. */
-const LIST_EVERY = 30;
+const SAMPLES_PER_MEMBER_LIST = 30;
 
 /** @throws EndpointError for an invalid endpoint URL */
 export function createHealthSource(options: HealthSourceOptions): HealthSource {
@@ -44,29 +46,29 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
   let members: EtcdMember[] | undefined;
   let usesAuth = true;
   let sampleCount = 0;
-  let current: Promise<ClusterHealth> | undefined;
+  let pendingReport: Promise<ClusterHealth> | undefined;
 
   const sampleHealth = async (): Promise<ClusterHealth> => {
     const [samples, extras] = await Promise.all([sampler.sample(), readExtras(options)]);
-    const newcomer = samples.some(
+    const hasUnknownMember = samples.some(
       ({ memberId }) => memberId !== undefined && !members?.some(({ id }) => id === memberId),
     );
-    const isDue = newcomer || sampleCount++ % LIST_EVERY === 0;
-    if (isDue) members = (await askMember(links, (client) => client.members()))?.members ?? members;
-    if (options.enableLimits !== undefined && (isDue || !usesAuth))
+    const isListDue = hasUnknownMember || sampleCount++ % SAMPLES_PER_MEMBER_LIST === 0;
+    if (isListDue) members = (await askMember(links, (client) => client.members()))?.members ?? members;
+    if (options.enableLimits !== undefined && (isListDue || !usesAuth))
       usesAuth = (await askMember(links, (client) => client.usesAuth())) ?? usesAuth;
-    const named = samples.map((sample) => withMemberName(sample, members, expected !== undefined));
-    const faults = await peers.update(named);
-    return buildHealthReport(options, { samples: named, members, usesAuth, ...faults }, extras);
+    const namedSamples = samples.map((sample) => withMemberName(sample, members, expected !== undefined));
+    const faults = await peers.update(namedSamples);
+    return buildHealthReport(options, { samples: namedSamples, members, usesAuth, ...faults }, extras);
   };
   return {
     title: options.title,
     ...(options.recorded && { recorded: options.recorded }),
     sample: () => {
-      current ??= sampleHealth().finally(() => {
-        current = undefined;
+      pendingReport ??= sampleHealth().finally(() => {
+        pendingReport = undefined;
       });
-      return current;
+      return pendingReport;
     },
     close: () => {
       peers.close();
@@ -75,21 +77,21 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
   };
 }
 
-/** @returns undefined without an answer: a report does without these extras */
+/** Asks a member that has a quorum. @returns undefined without an answer; the report then does without it */
 async function askMember<T>(
   links: readonly Link[],
   ask: (client: Link['client']) => Promise<T>,
 ): Promise<T | undefined> {
-  const able = links.find(({ last }) => last?.quorumRead === true);
-  return able && ask(able.client).catch(ignoreEndpointError);
+  const linkWithQuorum = links.find(({ last }) => last?.quorumRead === true);
+  return linkWithQuorum && ask(linkWithQuorum.client).catch(ignoreEndpointError);
 }
 
 /**
  * An endpoint given by address takes its member's name, even while that member is down; one from a profile keeps its
  * name.
  */
-function withMemberName(sample: Sample, members: readonly EtcdMember[] | undefined, byProfile: boolean): Sample {
-  if (byProfile || members === undefined) return sample;
+function withMemberName(sample: Sample, members: readonly EtcdMember[] | undefined, isNamedByProfile: boolean): Sample {
+  if (isNamedByProfile || members === undefined) return sample;
   const { endpoint, memberId } = sample;
   const name = members.find(({ id, clientUrls }) =>
     memberId === undefined ? clientUrls.includes(endpoint.url) : id === memberId,
