@@ -1,4 +1,7 @@
-/** One connection to an endpoint, stage by stage: name, TCP, TLS, the server's certificate by Go's rules. */
+/**
+ * Opens a connection to an endpoint stage by stage (DNS, TCP, TLS, the server's certificate by Go's rules), so that an
+ * error names the stage that failed.
+ */
 
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -84,7 +87,7 @@ export async function openTcp({ host, port }: EndpointAddress, { connect }: Time
     if (dial === undefined) return await dialFromHere(host, port, { timeoutMs: connect });
     const opening = dial();
     return await unlessAborted(opening, AbortSignal.timeout(connect)).catch((error: Error) => {
-      opening.then((late) => late.destroy()).catch(() => undefined); // reported already
+      opening.then((late) => late.destroy()).catch(() => undefined); // the failure is thrown below
       throw error.name === 'TimeoutError' ? new DialError('timeout', t`no response`, 'ETIMEDOUT') : error;
     });
   } catch (error) {
@@ -122,8 +125,8 @@ export function openTls(
 ): Promise<Secured> {
   const { host } = address;
   return new Promise((resolve, reject) => {
-    // Node reads an accepted certificate for its check of the name. That is slow, so the result is kept.
-    let accepted: PeerCertificate | undefined;
+    // Node parses an accepted certificate for its hostname check. Parsing is slow, so that result is reused.
+    let acceptedCertificate: PeerCertificate | undefined;
     // Verified below before any data is sent: Node's own refusal would hide the chain that explains it.
     const socket = connectTls({
       socket: raw,
@@ -132,7 +135,7 @@ export function openTls(
       ALPNProtocols: options.isHttp2 ? ['h2', 'http/1.1'] : ['http/1.1'],
       rejectUnauthorized: false,
       checkServerIdentity: (_, certificate) => {
-        accepted = certificate;
+        acceptedCertificate = certificate;
         return undefined;
       },
     });
@@ -142,22 +145,26 @@ export function openTls(
       raw.destroy();
       reject(error);
     };
-    const failed = (error: unknown) =>
+    const onError = (error: unknown) =>
       fail(createTlsError(error, { host, clientCertificate: options.clientCertificate, finished: false }));
-    const closed = () => failed({ code: 'ECONNRESET' });
-    const timer = setTimeout(() => failed({ code: 'ETIMEDOUT' }), options.timeoutMs);
-    socket.once('error', failed);
-    socket.once('close', closed);
+    const onClose = () => onError({ code: 'ECONNRESET' });
+    const timer = setTimeout(() => onError({ code: 'ETIMEDOUT' }), options.timeoutMs);
+    socket.once('error', onError);
+    socket.once('close', onClose);
     socket.once('secureConnect', () => {
       clearTimeout(timer);
-      socket.off('error', failed);
-      socket.off('close', closed);
+      socket.off('error', onError);
+      socket.off('close', onClose);
       // An alert may come before a request listens; the request then finds the reason here.
       const secured: Secured = { socket };
       socket.on('error', (error) => {
         secured.ending ??= error;
       });
-      options.chain.splice(0, options.chain.length, ...listChain(accepted ?? socket.getPeerCertificate(true)));
+      options.chain.splice(
+        0,
+        options.chain.length,
+        ...listChain(acceptedCertificate ?? socket.getPeerCertificate(true)),
+      );
       const refusal = verifyServer(socket, options.chain, host);
       if (refusal && options.tolerant) secured.refusal = refusal;
       if (refusal && !options.tolerant) fail(refusal);
@@ -206,10 +213,10 @@ export async function guessProtocol(
   if (received[0] === 0x15 || received.includes('HTTPS server')) return 'tls';
   if (received.subarray(0, 5).toString('latin1') === 'HTTP/') return 'http';
   if (received.length > 0 || address.secure) return 'unknown';
-  const again = await openTcp(address, timeouts, dial).catch(() => undefined);
-  if (again === undefined) return 'unknown';
+  const secondSocket = await openTcp(address, timeouts, dial).catch(() => undefined);
+  if (secondSocket === undefined) return 'unknown';
   try {
-    const { socket } = await openTls(again, address, createSecureContext(), {
+    const { socket } = await openTls(secondSocket, address, createSecureContext(), {
       clientCertificate: false,
       timeoutMs: timeouts.tls,
       chain: [],
@@ -250,7 +257,8 @@ export async function requireAnswer(
 
 const buildRequest = (host: string): string => `GET /version HTTP/1.0\r\nHost: ${host}\r\n\r\n`;
 
-const FIRST_WORDS_MS = 150;
+/** How long to wait for the rest of a response after its first bytes. */
+const REST_OF_RESPONSE_MS = 150;
 
 /** The start of the response to `request`, up to about `wanted` bytes; closes the connection. */
 export function readFirstBytes(
@@ -272,7 +280,7 @@ export function readFirstBytes(
       // Some servers keep the connection open: the rest of the first response arrives at once.
       if (received.length === 0) {
         clearTimeout(timer);
-        timer = setTimeout(() => done('enough'), FIRST_WORDS_MS);
+        timer = setTimeout(() => done('enough'), REST_OF_RESPONSE_MS);
       }
       received = Buffer.concat([received, chunk]);
       if (received.length >= wanted) done('enough');

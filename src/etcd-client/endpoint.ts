@@ -1,4 +1,7 @@
-/** A client of one etcd endpoint: the calls of etcd's gRPC API (api/etcdserverpb/rpc.proto) that are needed here. */
+/**
+ * A client of one etcd endpoint, with the cluster and maintenance calls of etcd's gRPC API. The numbers in requests and
+ * answers are the field numbers of api/etcdserverpb/rpc.proto.
+ */
 
 import { cleanLine } from '../base/clean.ts';
 import type { EtcdMember } from '../etcd/members.ts';
@@ -37,9 +40,9 @@ const ALARMS: Readonly<Record<number, string>> = { 1: 'NOSPACE', 2: 'CORRUPT' };
 /** gRPC status code. */
 const UNAVAILABLE = '14';
 /** For work on the whole database, which may be gigabytes on an SD card. */
-const LONG = { timeoutMs: 60 * 60_000 };
+const LONG_TIMEOUT = { timeoutMs: 60 * 60_000 };
 /** For changes that are not safe to repeat. health/change.ts reads the state before it sends them again. */
-const ONCE = { isSentOnce: true };
+const SEND_ONCE = { isSentOnce: true };
 
 export class EndpointClient extends KeyClient {
   /** @throws EndpointError */
@@ -47,9 +50,9 @@ export class EndpointClient extends KeyClient {
     return this.request('Maintenance/Status', {}, (answer) => {
       const [header] = answer.messages(1);
       const complaints = answer.texts(8).map(cleanLine);
-      // Alarms are among them as text of the AlarmMember message: "memberID:… alarm:NOSPACE ".
       const storageVersion = getMinorVersion(cleanLine(answer.text(11)));
       const quota = answer.number(12);
+      // Alarms are among the complaints, as the text of an AlarmMember message: "memberID:… alarm:NOSPACE ".
       const alarms = complaints.flatMap((each) => /\balarm:(\w+)/.exec(each)?.[1] ?? []);
       return {
         version: cleanLine(answer.text(2)),
@@ -70,7 +73,10 @@ export class EndpointClient extends KeyClient {
     });
   }
 
-  /** Needs neither a quorum nor the right to read keys. The revision is that of this member's own copy. @throws EndpointError */
+  /**
+   * Needs neither a quorum nor the right to read keys. The revision is that of this member's own copy.
+   * @throws EndpointError
+   */
   header(): Promise<{ clusterId: string; memberId: string; revision: number }> {
     return this.request('Maintenance/Status', {}, (answer) => {
       const [header] = answer.messages(1);
@@ -99,22 +105,22 @@ export class EndpointClient extends KeyClient {
 
   /** The new member has no vote until it is promoted. @throws EndpointError */
   addLearner(peerUrls: readonly string[]): Promise<void> {
-    return this.request('Cluster/MemberAdd', { 1: peerUrls, 2: true }, undefined, ONCE);
+    return this.request('Cluster/MemberAdd', { 1: peerUrls, 2: true }, undefined, SEND_ONCE);
   }
 
   /** @param id decimal @throws EndpointError */
   removeMember(id: string): Promise<void> {
-    return this.request('Cluster/MemberRemove', { 1: BigInt(id) }, undefined, ONCE);
+    return this.request('Cluster/MemberRemove', { 1: BigInt(id) }, undefined, SEND_ONCE);
   }
 
   /** Gives a learner its vote. @param id decimal @throws EndpointError */
   promoteMember(id: string): Promise<void> {
-    return this.request('Cluster/MemberPromote', { 1: BigInt(id) }, undefined, ONCE);
+    return this.request('Cluster/MemberPromote', { 1: BigInt(id) }, undefined, SEND_ONCE);
   }
 
   /** Only the leader can do it. @param id of the next leader, decimal @throws EndpointError */
   moveLeader(id: string): Promise<void> {
-    return this.request('Maintenance/MoveLeader', { 1: BigInt(id) }, undefined, ONCE);
+    return this.request('Maintenance/MoveLeader', { 1: BigInt(id) }, undefined, SEND_ONCE);
   }
 
   /**
@@ -165,7 +171,7 @@ export class EndpointClient extends KeyClient {
    * @throws EndpointError
    */
   async compact(revision: number): Promise<void> {
-    await this.#unlessCompacted(this.request('KV/Compact', { 1: BigInt(revision), 2: true }, undefined, LONG));
+    await this.#unlessCompacted(this.request('KV/Compact', { 1: BigInt(revision), 2: true }, undefined, LONG_TIMEOUT));
   }
 
   /** Whether the history up to a revision is deleted already. @throws EndpointError */
@@ -191,7 +197,7 @@ export class EndpointClient extends KeyClient {
    * @throws EndpointError
    */
   defragment(): Promise<void> {
-    return this.request('Maintenance/Defragment', {}, undefined, { ...LONG, ...ONCE });
+    return this.request('Maintenance/Defragment', {}, undefined, { ...LONG_TIMEOUT, ...SEND_ONCE });
   }
 
   /**
@@ -207,7 +213,7 @@ export class EndpointClient extends KeyClient {
         hash: answer.number(2),
         compacted: Math.max(0, Number(BigInt.asIntN(64, BigInt(answer.id(3))))),
       }),
-      LONG,
+      LONG_TIMEOUT,
     );
   }
 

@@ -94,21 +94,26 @@ export function createTcpError(error: unknown, host: string, port: number): Endp
   return new EndpointError(stage, reason, explanations[reason], code ?? reason, error);
 }
 
-/** Files of our own that cannot make a TLS context; nothing reached the server. */
+function describeCredentialsError(code: string, error: unknown): string {
+  if (code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH') return t`the client key does not match the client certificate`;
+  if (/BAD_DECRYPT|NO_PASSWORD|INTERRUPTED_OR_CANCELLED|BAD_PASSWORD/.test(code))
+    return t`the client key is encrypted; etcd clients need a key without a passphrase`;
+  if (/NO_START_LINE|UNSUPPORTED|BAD_END_LINE|BAD_BASE64/.test(code))
+    return t`the CA file, the client certificate or its key is not in PEM format`;
+  return t`the CA, the client certificate or its key cannot be used: ${getFirstLine(error)}`;
+}
+
+/** For our own CA, certificate or key if OpenSSL cannot load them. Nothing was sent to the server. */
 export function createCredentialsError(error: unknown): EndpointError {
   const code = getErrorCode(error);
-  const why =
-    code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH'
-      ? t`the client key does not match the client certificate`
-      : /BAD_DECRYPT|NO_PASSWORD|INTERRUPTED_OR_CANCELLED|BAD_PASSWORD/.test(code)
-        ? t`the client key is encrypted; etcd clients need a key without a passphrase`
-        : /NO_START_LINE|UNSUPPORTED|BAD_END_LINE|BAD_BASE64/.test(code)
-          ? t`the CA file, the client certificate or its key is not in PEM format`
-          : t`the CA, the client certificate or its key cannot be used: ${getFirstLine(error)}`;
+  const why = describeCredentialsError(code, error);
   return new EndpointError('tls', 'credentials', why, code || undefined, error);
 }
 
-/** Numbers of the alerts by which a server refuses our client certificate; Go before 1.21 sends alert 42 for all of them. */
+/**
+ * Numbers of the alerts by which a server refuses our client certificate; Go before 1.21 sends alert 42 for all of
+ * them.
+ */
 const CLIENT_ALERTS: Record<number, string> = {
   42: t`the server rejected our client certificate without a reason: wrong CA, invalid dates or no clientAuth usage; check its etcd log`,
   116: t`the server requires a client certificate and received none`,
@@ -126,7 +131,7 @@ const HANDSHAKE_ALERTS: Record<string, string> = {
   'protocol version not supported': t`the server does not support TLS 1.2 or 1.3`,
   'internal error': t`the server cannot use its own certificate: a file is missing, the key and certificate do not match, or its disk has failed`,
 };
-const WANTED = t`the server requires a client certificate, but none was provided`;
+const CERTIFICATE_REQUIRED = t`the server requires a client certificate, but none was provided`;
 
 /** A handshake that failed, an alert after it (TLS 1.3), or a close where an answer was due. */
 export function createTlsError(
@@ -135,35 +140,34 @@ export function createTlsError(
 ): EndpointError {
   const code = getErrorCode(error);
   const alert = findAlert(code);
-  const make = (kind: FailureKind, message: string) =>
+  const createError = (kind: FailureKind, message: string) =>
     new EndpointError('tls', kind, message, code || undefined, error);
   if (alert !== undefined) {
     const refusal = CLIENT_ALERTS[alert.number];
-    if (refusal !== undefined) return make('client-certificate', context.clientCertificate ? refusal : WANTED);
+    if (refusal !== undefined)
+      return createError('client-certificate', context.clientCertificate ? refusal : CERTIFICATE_REQUIRED);
     // Go 1.26 sends this to a TLS 1.2 client without a certificate.
     if (alert.text === 'handshake failure' && !context.clientCertificate)
-      return make('client-certificate', t`${WANTED}, or there is no cipher in common`);
-    return make('handshake', HANDSHAKE_ALERTS[alert.text] ?? t`the server aborted the handshake: ${alert.text}`);
+      return createError('client-certificate', t`${CERTIFICATE_REQUIRED}, or there is no cipher in common`);
+    return createError('handshake', HANDSHAKE_ALERTS[alert.text] ?? t`the server aborted the handshake: ${alert.text}`);
   }
   if (code === 'ETIMEDOUT') {
-    return make(
+    return createError(
       'silent',
       t`${context.host} accepts connections but is not responding: etcd may be waiting for its peers or frozen, or another service is on that port`,
     );
   }
   if (code === 'ERR_SSL_WRONG_VERSION_NUMBER' || code === 'ERR_SSL_PACKET_LENGTH_TOO_LONG')
-    return make('not-tls', t`the service on that port does not use TLS`);
+    return createError('not-tls', t`the service on that port does not use TLS`);
   if (code === 'ECONNRESET' || code === 'EPIPE' || code === '') {
-    return context.finished
-      ? make(
-          'client-certificate',
-          context.clientCertificate
-            ? t`the server closed the connection right after the handshake: our client certificate was probably rejected (revoked or not allowed)`
-            : WANTED,
-        )
-      : make('closed', t`the server closed the connection during the handshake`);
+    if (!context.finished) return createError('closed', t`the server closed the connection during the handshake`);
+    if (!context.clientCertificate) return createError('client-certificate', CERTIFICATE_REQUIRED);
+    return createError(
+      'client-certificate',
+      t`the server closed the connection right after the handshake: our client certificate was probably rejected (revoked or not allowed)`,
+    );
   }
-  return make('handshake', t`the TLS handshake failed: ${getFirstLine(error)}`);
+  return createError('handshake', t`the TLS handshake failed: ${getFirstLine(error)}`);
 }
 
 /** OpenSSL's verdicts on the server's chain (X509_verify_cert_error_string), as Node names them. */
@@ -193,19 +197,19 @@ export function createVerifyError(verdict: string): EndpointError {
   );
 }
 
-/** A request on a finished connection. */
+/** For a request that failed on an established connection. */
 export function createHttpError(error: unknown, host: string): EndpointError {
   const code = getErrorCode(error);
-  const make = (kind: FailureKind, message: string) =>
+  const createError = (kind: FailureKind, message: string) =>
     new EndpointError('http', kind, message, code || undefined, error);
-  if (code === 'ETIMEDOUT') return make('silent', t`${host} did not finish responding in time`);
-  if (code === 'ERR_TOO_LARGE') return make('not-etcd', t`${host} sends an endless response: it is not etcd`);
+  if (code === 'ETIMEDOUT') return createError('silent', t`${host} did not finish responding in time`);
+  if (code === 'ERR_TOO_LARGE') return createError('not-etcd', t`${host} sends an endless response: it is not etcd`);
   // Frames or headers that are not gRPC's.
   if (code === 'ERR_HTTP2_ERROR' || code === 'ERR_NOT_GRPC')
-    return make('not-etcd', t`${host} responds, but not like an etcd client port`);
+    return createError('not-etcd', t`${host} responds, but not like an etcd client port`);
   if (code.startsWith('HPE_'))
-    return make('not-http', t`the service on ${host} is not an HTTP server, or is etcd’s gRPC-only port`);
-  return make('closed', t`${host} closed the connection before responding`);
+    return createError('not-http', t`the service on ${host} is not an HTTP server, or is etcd’s gRPC-only port`);
+  return createError('closed', t`${host} closed the connection before responding`);
 }
 
 /** gRPC status codes (google.golang.org/grpc/codes): permission denied, unauthenticated. */
@@ -215,12 +219,8 @@ const MAYBE_DENIED = [3, 9];
 
 export function createEtcdError(code: number, message: string): EndpointError {
   const text = cleanLine(message).replace(/^etcdserver: /, '');
-  return DENIED.includes(code) || (MAYBE_DENIED.includes(code) && /user name|auth/.test(text))
-    ? new EndpointError(
-        'etcd',
-        'denied',
-        t`etcd authentication is enabled and denied the request: ${text}`,
-        String(code),
-      )
-    : new EndpointError('etcd', 'etcd', t`etcd reports: ${text}`, String(code));
+  const isDenied = DENIED.includes(code) || (MAYBE_DENIED.includes(code) && /user name|auth/.test(text));
+  if (!isDenied) return new EndpointError('etcd', 'etcd', t`etcd reports: ${text}`, String(code));
+  const explanation = t`etcd authentication is enabled and denied the request: ${text}`;
+  return new EndpointError('etcd', 'denied', explanation, String(code));
 }

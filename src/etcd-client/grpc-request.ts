@@ -62,7 +62,9 @@ function sendRequest(
   return { stream, headers };
 }
 
-/** @returns why a closed stream failed: an EndpointError where etcd refused, else the code of what broke the connection */
+/**
+ * @returns why a closed stream failed: an EndpointError where etcd refused, else the code of what broke the connection
+ */
 function readEnd({ rstCode }: ClientHttp2Stream, headers: Headers): unknown {
   const status = headers['grpc-status'];
   if (status === '0') return undefined;

@@ -1,4 +1,7 @@
-/** One HTTP/2 connection to one endpoint, kept open, for single gRPC calls; with limits for every stage and for the answer. */
+/**
+ * The HTTP/2 connection to one endpoint, which is kept open between gRPC calls. It limits the time of each stage and
+ * the size of an answer, and explains why a call failed.
+ */
 
 import type { SecureContext } from 'node:tls';
 import { getErrorCode } from '../base/errors.ts';
@@ -142,6 +145,10 @@ export class GrpcConnection {
     }
   }
 
+  /**
+   * Finds out why a request failed. If the connection never answered, it probes the port on a new one.
+   * @param cause the TLS alert or reset that ended the connection, if there was one; otherwise `error`
+   */
   async #explain(error: unknown, cause: unknown, { hasAnswered }: Connection): Promise<EndpointError> {
     const { host, secure } = this.#address;
     const failure = createHttpError(error, host);
@@ -159,8 +166,8 @@ export class GrpcConnection {
 
   /** @param before the last connection, which is kept while it is open */
   async #connect(before: Promise<Connection> | undefined): Promise<Connection> {
-    const kept = await before?.catch(() => undefined);
-    if (kept !== undefined && isOpen(kept)) return kept;
+    const previous = await before?.catch(() => undefined);
+    if (previous !== undefined && isOpen(previous)) return previous;
     this.#current = undefined;
     this.#current = await this.#open();
     return this.#current;
@@ -192,8 +199,8 @@ export class GrpcConnection {
   /** Explains the failure by the protocol that the port really speaks, if it can be detected. */
   async #explainProtocol(failure: EndpointError): Promise<EndpointError> {
     const { host, port, secure } = this.#address;
-    const speaks = await guessProtocol(this.#address, this.#timeouts, this.#dial);
-    if (secure && speaks === 'http')
+    const protocol = await guessProtocol(this.#address, this.#timeouts, this.#dial);
+    if (secure && protocol === 'http')
       return new EndpointError(
         'tls',
         'plain-http',
@@ -201,7 +208,7 @@ export class GrpcConnection {
         failure.code,
         failure,
       );
-    if (!secure && speaks === 'tls')
+    if (!secure && protocol === 'tls')
       return new EndpointError(
         'http',
         'tls-on-http',

@@ -1,4 +1,7 @@
-/** The calls of etcd's gRPC API for keys and leases. ./endpoint.ts adds those for the cluster. */
+/**
+ * The calls of etcd's gRPC API for keys and leases; ./endpoint.ts adds those for the cluster. The numbers in requests
+ * and answers are the field numbers of api/etcdserverpb/rpc.proto.
+ */
 
 import { t } from '../base/language.ts';
 import { toKeyRange } from '../etcd/key-range.ts';
@@ -8,24 +11,24 @@ import { GrpcConnection } from './grpc.ts';
 import type { ExchangeLimits } from './grpc-request.ts';
 
 /** etcd accepts values of 1.5 MB by default, and more if configured. */
-const MAX_VALUE = { maxBytes: 1 << 24 };
-/** For a thousand keys or a megabyte at once, also on an SD card. */
-const BULK = { ...MAX_VALUE, timeoutMs: 20_000 };
+const VALUE_LIMITS = { maxBytes: 1 << 24 };
+/** Limits for a thousand keys or a megabyte in one request, even on an SD card. */
+const BULK_LIMITS = { ...VALUE_LIMITS, timeoutMs: 20_000 };
 
-/** Without the value. */
+/** A key's metadata, without its value. */
 export interface KeyFacts {
   key: Buffer;
   /** Number of writes since the key was created. */
   version: number;
-  /** Of its last change. */
+  /** The revision of its last change. */
   revision: number;
 }
 
 export interface PresentKey {
   value: Buffer;
-  /** Of its last change. */
+  /** The revision of its last change. */
   revision: number;
-  /** Decimal; "0" without one. */
+  /** The decimal lease ID; "0" without a lease. */
   lease: string;
 }
 
@@ -42,14 +45,21 @@ const parseKeyValue = (pair: Message): PresentKey => ({
   lease: pair.id(6),
 });
 
-/** etcd allows 128 operations (max-txn-ops) on each path through nested transactions, so two levels of 32 hold 1,024 keys. */
+/**
+ * etcd allows 128 operations (max-txn-ops) on each path through nested transactions, so two levels of 32 hold 1,024
+ * keys.
+ */
 const BRANCHES = 32;
 
-/** A TxnRequest with a transaction of its own for each key. @returns also the reader of its TxnResponse */
+/**
+ * Builds a TxnRequest with a nested transaction for each key, so that each write succeeds or fails on its own.
+ * @returns the request, and a function that reads from its TxnResponse which keys were written
+ */
 function buildTransaction(writes: readonly Replacement[]): { request: Fields; read(answer: Message): boolean[] } {
   const [only] = writes;
   if (only && writes.length === 1) {
     const { key, value, lease, revision } = only;
+    // The comparison is: mod_revision (target 2) equals (result 0) `revision`.
     const compare = encodeMessage({ 1: 0n, 2: 2n, 3: key, 6: BigInt(revision) });
     const put = encodeMessage({ 2: encodeMessage({ 1: key, 2: value, 3: BigInt(lease) }) });
     return { request: { 1: compare, 2: put }, read: (answer) => [answer.number(2) === 1] };
@@ -78,7 +88,10 @@ export class KeyClient extends GrpcConnection {
     return this.request('Lease/LeaseGrant', { 1: BigInt(seconds) }, (answer) => answer.id(2));
   }
 
-  /** Deletes the lease and all its keys. Succeeds if it is gone already, so it is safe to repeat. @throws EndpointError */
+  /**
+   * Deletes the lease and all its keys. Succeeds if it is gone already, so it is safe to repeat.
+   * @throws EndpointError
+   */
   async revokeLease(lease: string): Promise<void> {
     await this.request('Lease/LeaseRevoke', { 1: BigInt(lease) }).catch((thrown: unknown) => {
       if (!(thrown instanceof EndpointError && /lease not found/.test(thrown.message))) throw thrown;
@@ -121,7 +134,7 @@ export class KeyClient extends GrpcConnection {
       return { keys, revision: answer.messages(1)[0]?.number(3) ?? 0, next };
     };
     // Names may be as long as values.
-    return this.request('KV/Range', { 1: from, 2: end, 3: BigInt(limit), 7: true, 8: true }, read, MAX_VALUE);
+    return this.request('KV/Range', { 1: from, 2: end, 3: BigInt(limit), 7: true, 8: true }, read, VALUE_LIMITS);
   }
 
   /** The size of a key's value, as this member has it; 0 if it is gone. @throws EndpointError */
@@ -130,13 +143,13 @@ export class KeyClient extends GrpcConnection {
       'KV/Range',
       { 1: key, 7: true },
       (answer) => answer.messages(2)[0]?.bytes(5).length ?? 0,
-      MAX_VALUE,
+      VALUE_LIMITS,
     );
   }
 
   /** By a linearizable read. @returns undefined if there is no such key @throws EndpointError */
   read(key: Buffer): Promise<PresentKey | undefined> {
-    return this.request('KV/Range', { 1: key }, (answer) => answer.messages(2).map(parseKeyValue)[0], MAX_VALUE);
+    return this.request('KV/Range', { 1: key }, (answer) => answer.messages(2).map(parseKeyValue)[0], VALUE_LIMITS);
   }
 
   /**
@@ -154,13 +167,13 @@ export class KeyClient extends GrpcConnection {
       keys: answer.messages(2).map((pair) => ({ key: pair.bytes(1), ...parseKeyValue(pair) })),
       hasMore: answer.number(3) !== 0,
     });
-    return this.request('KV/Range', { 1: from, 2: end, 3: BigInt(limit) }, read, BULK);
+    return this.request('KV/Range', { 1: from, 2: end, 3: BigInt(limit) }, read, BULK_LIMITS);
   }
 
   /** Writes keys in one revision. Safe to repeat. @returns for each key whether it was written @throws EndpointError */
   replace(writes: readonly Replacement[]): Promise<boolean[]> {
     const { request, read } = buildTransaction(writes);
-    return this.request('KV/Txn', request, read, BULK);
+    return this.request('KV/Txn', request, read, BULK_LIMITS);
   }
 
   /** @param lease decimal @throws EndpointError */

@@ -24,20 +24,22 @@ const GOARCH: Readonly<Record<string, string>> = {
   riscv64: 'riscv64',
 };
 /** A 64-bit kernel over a 32-bit userland, as older Raspberry Pi OS images have it, runs 32-bit programs. */
-const NARROW: Readonly<Record<string, string>> = { arm64: 'arm', amd64: '386' };
+const ARCH_OF_32_BIT_USERLAND: Readonly<Record<string, string>> = { arm64: 'arm', amd64: '386' };
 
 /** GOARCH of programs on this host; the raw name if it is unknown. */
 export function getGoArch(facts: Pick<HostFacts, 'kernelArch' | 'packageArch' | 'userlandBits'>): string {
   if (facts.packageArch !== undefined) return GOARCH[facts.packageArch] ?? facts.packageArch;
   const kernel = GOARCH[facts.kernelArch] ?? facts.kernelArch;
-  return facts.userlandBits === 32 ? (NARROW[kernel] ?? kernel) : kernel;
+  return facts.userlandBits === 32 ? (ARCH_OF_32_BIT_USERLAND[kernel] ?? kernel) : kernel;
 }
 
 export const isReleasedArch = (goArch: string): goArch is ReleasedArch =>
   (RELEASED_ARCHES as readonly string[]).includes(goArch);
 
-/** `e_machine` of ELF (its specification and the processors' supplements) → GOARCH, as far as etcd is built for it. */
-const MACHINES: Readonly<Record<string, string>> = {
+/**
+ * GOARCH by an ELF file's word size, byte order and `e_machine` number, for the architectures that etcd is built for.
+ */
+const ELF_MACHINES: Readonly<Record<string, string>> = {
   '64 little 62': 'amd64',
   '64 little 183': 'arm64',
   '64 little 21': 'ppc64le',
@@ -52,11 +54,14 @@ const MACHINES: Readonly<Record<string, string>> = {
  * @returns GOARCH, `unknown` for an ELF file of another kind, undefined for what is no ELF file
  */
 export function readElfArch(head: Uint8Array): string | undefined {
+  // An ELF file begins with 0x7f and "ELF".
   if (head.length < 20 || head[0] !== 0x7f || head[1] !== 0x45 || head[2] !== 0x4c || head[3] !== 0x46)
     return undefined;
-  const little = head[5] === 1;
-  const [low = 0, high = 0] = little ? [head[18], head[19]] : [head[19], head[18]];
-  return MACHINES[`${head[4] === 2 ? 64 : 32} ${little ? 'little' : 'big'} ${low + 256 * high}`] ?? 'unknown';
+  const isLittleEndian = head[5] === 1;
+  const [low = 0, high = 0] = isLittleEndian ? [head[18], head[19]] : [head[19], head[18]];
+  const bits = head[4] === 2 ? 64 : 32;
+  const machine = low + 256 * high;
+  return ELF_MACHINES[`${bits} ${isLittleEndian ? 'little' : 'big'} ${machine}`] ?? 'unknown';
 }
 
 /**
@@ -65,6 +70,7 @@ export function readElfArch(head: Uint8Array): string | undefined {
  * amd64 and ppc64le start without it.
  */
 export function getUnsupportedArch(goArch: string, version: string): string | undefined {
-  const free = compareVersions(version, '3.5.0') < 0 ? ['amd64', 'ppc64le'] : ['amd64', 'arm64', 'ppc64le', 's390x'];
-  return free.includes(goArch) ? undefined : goArch;
+  const supportedArches =
+    compareVersions(version, '3.5.0') < 0 ? ['amd64', 'ppc64le'] : ['amd64', 'arm64', 'ppc64le', 's390x'];
+  return supportedArches.includes(goArch) ? undefined : goArch;
 }

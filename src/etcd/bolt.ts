@@ -1,4 +1,9 @@
 /**
+ * Reads etcd's database file (bbolt, version 2) page by page, without loading it into memory. bbolt writes integers in
+ * the byte order of its machine; this reader assumes little-endian, which excludes only IBM's s390x.
+ */
+
+/**
  * Reads etcd's database file (bbolt, version 2) page by page, as far as a snapshot has to be recognized. Integers have the order of
  * bytes of the machine that wrote it, little-endian on all but IBM's.
  */
@@ -14,29 +19,30 @@ const MAGIC = 0xed0cdaed;
 const VERSION = 2;
 const HEADER_BYTES = 16;
 const ELEMENT_BYTES = 16;
-/** Of pages and of elements. */
+/** Flags of a page (BRANCH, LEAF) and of a leaf's element (BUCKET). */
 const BRANCH = 0x01;
 const LEAF = 0x02;
 const BUCKET = 0x01;
 /** A tree of etcd's size has four levels; a damaged one may have a loop. */
 const MAX_DEPTH = 32;
-/** The largest page that a system has is 64 kB; a large value goes on in the pages behind it. */
+/** No system has pages above 64 kB. A larger value continues in the following pages. */
 const MAX_PAGE_BYTES = 1 << 16;
+/** The limit for those following pages together. */
 const MAX_RUN_BYTES = 1 << 28;
-/** Read at once where leaves lie side by side. */
+/** Leaves that lie side by side are read in chunks of this size. */
 const CHUNK_BYTES = 1 << 20;
 
 interface Entry {
   key: Buffer;
   value: Buffer;
   isBucket: boolean;
-  /** Of the value, from the start of the file. */
+  /** The position of the value in the file. */
   offset: number;
 }
 
 /** A page of entries, and where it is. */
 export interface Leaf {
-  /** 0: inside its bucket's header. */
+  /** The page number; 0 for a small bucket that is stored inline, behind its header. */
   id: number;
   entries: Entry[];
 }
@@ -51,7 +57,7 @@ export class BoltFile {
   readonly #read: ReadAt;
   readonly #pageBytes: number;
   readonly #root: number;
-  /** What the file must have at least. */
+  /** The minimum size of the file, according to its meta page. */
   readonly bytes: number;
   /** The number of its last transaction. */
   readonly transaction: number;
@@ -59,9 +65,9 @@ export class BoltFile {
   private constructor(read: ReadAt, pageBytes: number, meta: Buffer) {
     this.#read = read;
     this.#pageBytes = pageBytes;
-    this.#root = toNumber(meta, 16);
-    this.bytes = toNumber(meta, 40) * pageBytes;
-    this.transaction = toNumber(meta, 48);
+    this.#root = readUint64(meta, 16);
+    this.bytes = readUint64(meta, 40) * pageBytes;
+    this.transaction = readUint64(meta, 48);
   }
 
   /** @throws BoltError for any other file */
@@ -76,14 +82,14 @@ export class BoltFile {
     // Transactions write the two meta pages in turn. Only in a snapshot is the first one always the newer.
     const second = await read(pageBytes + HEADER_BYTES, 64);
     const isNewer =
-      second.length === 64 && second.readUInt32LE() === MAGIC && toNumber(second, 48) > toNumber(meta, 48);
+      second.length === 64 && second.readUInt32LE() === MAGIC && readUint64(second, 48) > readUint64(meta, 48);
     return new BoltFile(read, pageBytes, isNewer ? second : meta);
   }
 
   /** All entries of a small bucket, in order; empty if there is no such bucket. @throws BoltError */
   async list(bucket: string): Promise<{ key: Buffer; value: Buffer }[]> {
     const page = await this.#findBucket(bucket);
-    return page === undefined ? [] : this.#entriesOf(page, 0);
+    return page === undefined ? [] : this.#listEntries(page, 0);
   }
 
   /** The last key of a bucket, read with one page a level. @throws BoltError */
@@ -109,92 +115,97 @@ export class BoltFile {
     for (let next = 0; next < ids.length; ) {
       const first = ids[next] ?? 0;
       const chunk = await this.#read(first * this.#pageBytes, Math.max(CHUNK_BYTES, this.#pageBytes));
-      if (chunk.length < this.#pageBytes) throw damaged();
+      if (chunk.length < this.#pageBytes) throw createDamageError();
       for (; next < ids.length; next += 1) {
         const id = ids[next] ?? 0;
         const page = chunk.subarray((id - first) * this.#pageBytes);
         if (page.length < this.#pageBytes) break;
         const bytes = (1 + page.readUInt32LE(12)) * this.#pageBytes;
-        const isWhole = bytes <= page.length && toNumber(page, 0) === id;
+        const isWhole = bytes <= page.length && readUint64(page, 0) === id;
         yield toLeaf(isWhole ? parsePage(page.subarray(0, bytes), id * this.#pageBytes) : await this.#readPage(id));
       }
     }
   }
 
-  /** All leaves of a tree are equally deep. */
+  /**
+   * Lists the page numbers of all leaves, level by level. All leaves are equally deep, so a level's first page shows
+   * whether it is the last.
+   */
   async #listLeaves(root: Page): Promise<number[]> {
     let level = listChildren(root);
     for (let depth = 0; depth < MAX_DEPTH; depth += 1) {
       const [first] = level;
-      // A loop of pages would have more and more of them.
+      // A level with more pages than the file has means that pages refer to each other in a loop.
       if (first === undefined || level.length * this.#pageBytes > this.bytes) break;
       if ((await this.#readPage(first)).isLeaf) return level.sort((a, b) => a - b);
       const next: number[] = [];
       for (const id of level) next.push(...listChildren(await this.#readPage(id)));
       level = next;
     }
-    throw damaged();
+    throw createDamageError();
   }
 
   async #findBucket(name: string): Promise<Page | undefined> {
-    const buckets = await this.#entriesOf(await this.#readPage(this.#root), 0);
+    const buckets = await this.#listEntries(await this.#readPage(this.#root), 0);
     const found = buckets.find(({ key, isBucket }) => isBucket && key.toString('latin1') === name);
     if (found === undefined) return undefined;
-    const root = toNumber(found.value, 0);
+    const root = readUint64(found.value, 0);
     // A small bucket has no page of its own: it lies behind its header.
     return root === 0 ? parsePage(found.value.subarray(16), found.offset + 16) : this.#readPage(root);
   }
 
-  async #entriesOf(page: Page, depth: number): Promise<Entry[]> {
-    if (depth > MAX_DEPTH) throw damaged();
+  async #listEntries(page: Page, depth: number): Promise<Entry[]> {
+    if (depth > MAX_DEPTH) throw createDamageError();
     const entries: Entry[] = [];
     for (const entry of page.entries)
-      entries.push(...('page' in entry ? await this.#entriesOf(await this.#readPage(entry.page), depth + 1) : [entry]));
+      entries.push(
+        ...('page' in entry ? await this.#listEntries(await this.#readPage(entry.page), depth + 1) : [entry]),
+      );
     return entries;
   }
 
   async #readPage(id: number): Promise<Page> {
     const at = id * this.#pageBytes;
     const first = await this.#read(at, this.#pageBytes);
-    if (first.length < this.#pageBytes || toNumber(first, 0) !== id) throw damaged();
-    const more = first.readUInt32LE(12) * this.#pageBytes;
-    if (more > MAX_RUN_BYTES) throw damaged();
-    return parsePage(more === 0 ? first : await this.#read(at, this.#pageBytes + more), at);
+    if (first.length < this.#pageBytes || readUint64(first, 0) !== id) throw createDamageError();
+    const overflowBytes = first.readUInt32LE(12) * this.#pageBytes;
+    if (overflowBytes > MAX_RUN_BYTES) throw createDamageError();
+    return parsePage(overflowBytes === 0 ? first : await this.#read(at, this.#pageBytes + overflowBytes), at);
   }
 }
 
-const damaged = () => new BoltError(t`It is corrupted: its pages are inconsistent.`);
+const createDamageError = () => new BoltError(t`It is corrupted: its pages are inconsistent.`);
 
 const listChildren = ({ entries }: Page): number[] =>
   entries.map((entry) => {
     if ('page' in entry) return entry.page;
-    throw damaged();
+    throw createDamageError();
   });
 
 const toLeaf = ({ id, entries }: Page): Leaf => ({
   id,
   entries: entries.map((entry) => {
-    if ('page' in entry) throw damaged();
+    if ('page' in entry) throw createDamageError();
     return entry;
   }),
 });
 
-const toNumber = (bytes: Buffer, at: number): number => Number(bytes.readBigUInt64LE(at));
+const readUint64 = (bytes: Buffer, at: number): number => Number(bytes.readBigUInt64LE(at));
 
 /** @param position of the page in the file */
 function parsePage(bytes: Buffer, position: number): Page {
   try {
     const flags = bytes.readUInt16LE(8);
-    if (flags !== LEAF && flags !== BRANCH) throw damaged();
+    if (flags !== LEAF && flags !== BRANCH) throw createDamageError();
     const isLeaf = flags === LEAF;
     const take = (start: number, length: number): Buffer => {
-      if (start + length > bytes.length) throw damaged();
+      if (start + length > bytes.length) throw createDamageError();
       return bytes.subarray(start, start + length);
     };
     const entries = Array.from({ length: bytes.readUInt16LE(10) }, (_, index) => {
       const at = HEADER_BYTES + index * ELEMENT_BYTES;
       if (!isLeaf)
-        return { key: take(at + bytes.readUInt32LE(at), bytes.readUInt32LE(at + 4)), page: toNumber(bytes, at + 8) };
+        return { key: take(at + bytes.readUInt32LE(at), bytes.readUInt32LE(at + 4)), page: readUint64(bytes, at + 8) };
       const start = at + bytes.readUInt32LE(at + 4);
       const keyBytes = bytes.readUInt32LE(at + 8);
       return {
@@ -204,8 +215,8 @@ function parsePage(bytes: Buffer, position: number): Page {
         value: take(start + keyBytes, bytes.readUInt32LE(at + 12)),
       };
     });
-    return { id: toNumber(bytes, 0), isLeaf, entries };
+    return { id: readUint64(bytes, 0), isLeaf, entries };
   } catch (cause) {
-    throw cause instanceof BoltError ? cause : damaged();
+    throw cause instanceof BoltError ? cause : createDamageError();
   }
 }

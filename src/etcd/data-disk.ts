@@ -1,15 +1,18 @@
 /**
- * Members whose data is on a disk of its own. It may come after the rest of the host, or not at all (a USB disk, `nofail` in fstab), and its
- * mount point is then an empty folder: a member that starts in it would begin an empty cluster.
+ * Keeps a member from starting while its separate data disk is not mounted. Such a disk may be mounted late or never (a
+ * USB disk, `nofail` in fstab). Its mount point is then an empty folder, in which etcd would begin an empty cluster.
  *
- * systemd's RequiresMountsFor= is not enough: once the mount has failed, the unit stays down. So the unit wants the mount, and a check before
- * etcd's start fails until the disk is there; the service manager tries again as after any other failure.
+ * systemd's RequiresMountsFor= is not enough: once the mount has failed, the unit stays down. So the unit only wants
+ * the mount, and a check before etcd's start fails until the disk is there. The service manager retries as after any
+ * failure.
  */
 
 import type { HostFacts } from '../base/facts.ts';
 import { unique } from '../base/unique.ts';
 
-/** A marker on the disk, because the kubelet can check for a file but not for a mount. Facts do not count it as data. */
+/**
+ * A marker on the disk, because the kubelet can check for a file but not for a mount. Facts do not count it as data.
+ */
 const DISK_FILE = '.etcd-wizard.disk';
 
 export const getDiskFile = (disk: string): string => `${disk}/${DISK_FILE}`;
@@ -25,8 +28,9 @@ const getMountUnit = (disk: string): string =>
     .replaceAll('/', '-')}.mount`;
 
 /**
- * For the sections Unit and Service; empty without such a disk. Only the first process sees what is mounted on the host: for the unit's
- * own processes systemd makes each of ReadWritePaths= a mount point, even for those with full privileges.
+ * Renders the lines for a unit's [Unit] and [Service] sections; empty without disks. The check reads the mounts of
+ * process 1, because within the unit systemd makes each of ReadWritePaths= a mount point, even for commands with full
+ * privileges.
  */
 export function renderDiskSettings(disks: readonly string[]): { unit: string; service: string } {
   if (disks.length === 0) return { unit: '', service: '' };
@@ -68,15 +72,18 @@ export const withoutDiskSettings = (unit: string): string =>
 export const readDisks = (text: string): string[] => [
   ...new Set(
     [...text.matchAll(/(?:mountpoint -q |grep -qF " )(\/\S+)|path: (\/\S+)\/\.etcd-wizard\.disk$/gm)].map(
-      ([, mounted, marked]) => mounted ?? marked ?? '',
+      ([, mounted, markerFolder]) => mounted ?? markerFolder ?? '',
     ),
   ),
 ];
 
-export const isBelow = (path: string, point: string): boolean => point === '/' || `${path}/`.startsWith(`${point}/`);
+export const isBelow = (path: string, mountPoint: string): boolean =>
+  mountPoint === '/' || `${path}/`.startsWith(`${mountPoint}/`);
 
 /**
- * The one definition of a missing disk, for plans and for the doctor: a folder belongs on it, and nothing is mounted there.
+ * The one definition of a missing disk: a folder belongs on it, and nothing is mounted there. It backs the guard that
+ * nothing is written and no member starts below a missing disk. Plans pass that guard in plan/disks/, repairs and
+ * printed starts in doctor/checks/.
  * @param folders with their links resolved
  * @param expected mount points that the unit or a record names; those of /etc/fstab always count
  */
@@ -89,6 +96,6 @@ export function listMissingDisks(
   const { mounted, inFstab } = mountPoints;
   // Only the deepest mount point above a folder counts: a cloud image may list an unused /mnt above a mounted /mnt/data.
   const deepestFirst = [...mounted, ...inFstab, ...expected].sort((one, other) => other.length - one.length);
-  const points = folders.flatMap((folder) => deepestFirst.find((point) => isBelow(folder, point)) ?? []);
-  return unique(points.filter((point) => point !== '/' && !mounted.includes(point)));
+  const points = folders.flatMap((folder) => deepestFirst.find((mountPoint) => isBelow(folder, mountPoint)) ?? []);
+  return unique(points.filter((mountPoint) => mountPoint !== '/' && !mounted.includes(mountPoint)));
 }

@@ -64,20 +64,23 @@ export function resolveSettings(start: LaunchInput): EffectiveSettings {
   // The process sees the last variable of a name. An empty one is ignored, but still conflicts with its flag.
   for (const [flag, values] of variables.values)
     if (values.at(-1)?.value === '' && !flags.values.has(flag)) variables.values.delete(flag);
-  const path = flags.values.get('config-file')?.at(-1) ?? variables.values.get('config-file')?.at(-1);
-  const file = path === undefined ? undefined : start.configFile(path.value);
-  const read = file === undefined ? undefined : parseConfigFile(file.text, file.path, version);
-  const layers = path === undefined ? [variables.values, flags.values] : [variables.values, flags.values, read?.values];
+  const configPath = flags.values.get('config-file')?.at(-1) ?? variables.values.get('config-file')?.at(-1);
+  const file = configPath === undefined ? undefined : start.configFile(configPath.value);
+  const fileLayer = file === undefined ? undefined : parseConfigFile(file.text, file.path, version);
+  // The layers are in order of precedence, lowest first.
+  const layers = [variables.values, flags.values, fileLayer?.values];
   const names = new Set(layers.flatMap((layer) => [...(layer?.keys() ?? [])]));
   const settings = [...names].flatMap((flag): EffectiveSetting[] => {
-    const all = layers.flatMap((layer) => layer?.get(flag) ?? []).toReversed();
-    const winner = path === undefined || flag === 'config-file' ? all[0] : read?.values.get(flag)?.at(-1);
-    const hidden = all.filter((each) => each !== winner);
+    const candidates = layers.flatMap((layer) => layer?.get(flag) ?? []).toReversed();
+    // A configuration file replaces all flags and variables, except the one that names it.
+    const winner =
+      configPath === undefined || flag === 'config-file' ? candidates[0] : fileLayer?.values.get(flag)?.at(-1);
+    const hidden = candidates.filter((each) => each !== winner);
     return winner === undefined ? [] : [{ flag, ...winner, ...(hidden.length > 0 && { hidden }) }];
   });
   const getValue = (flag: string) => settings.find((each) => each.flag === flag)?.value;
   const listOverridden = (flag: string) => layers.flatMap((layer) => layer?.get(flag) ?? []).toReversed();
-  const defaults = new Map(listDefaults(getValue, version, path !== undefined));
+  const defaults = new Map(listDefaults(getValue, version, configPath !== undefined));
   // Settings that --config-file overrides without setting them are listed too: they often surprise users.
   for (const flag of names) if (getValue(flag) === undefined && !defaults.has(flag)) defaults.set(flag, '');
   for (const [flag, value] of defaults) {
@@ -87,11 +90,11 @@ export function resolveSettings(start: LaunchInput): EffectiveSettings {
   }
   return {
     settings,
-    unknown: [...flags.unknown, ...(path === undefined ? variables.unknown : []), ...(read?.unknown ?? [])],
-    configFile: path && {
-      value: path.value,
-      from: path.from,
-      broken: file === undefined ? t`it is missing or unreadable` : read?.broken,
+    unknown: [...flags.unknown, ...(configPath === undefined ? variables.unknown : []), ...(fileLayer?.unknown ?? [])],
+    configFile: configPath && {
+      value: configPath.value,
+      from: configPath.from,
+      broken: file === undefined ? t`it is missing or unreadable` : fileLayer?.broken,
       modifiedAt: file?.modifiedAt,
     },
     ...(flags.stray && { strayArgument: flags.stray }),
@@ -113,34 +116,34 @@ function parseFlags(
   args: readonly SourcedValue[],
   version: string | undefined,
 ): SettingsLayer & { stray?: SourcedValue } {
-  const found = createLayer();
+  const layer = createLayer();
   for (let at = 0; at < args.length; at++) {
     const word = args[at];
     const [, name, equals, inline = ''] = /^--?([^-=][^=]*)(=)?([\s\S]*)$/.exec(word?.value ?? '') ?? [];
-    if (word === undefined || name === undefined) return { ...found, stray: word };
-    if (!isKnownFlag(name, version)) found.unknown.push({ name: `--${name}`, from: word.from });
-    const alone = equals === undefined && isBooleanFlag(name);
-    const next = equals === undefined && !alone ? args[++at] : undefined;
-    const value = equals !== undefined ? inline : alone ? 'true' : (next?.value ?? '');
-    addValue(found, name, { value, from: word.from, kind: 'flag' });
+    if (word === undefined || name === undefined) return { ...layer, stray: word };
+    if (!isKnownFlag(name, version)) layer.unknown.push({ name: `--${name}`, from: word.from });
+    let value = inline;
+    // Without "=", a boolean flag means true, and any other flag takes the next argument.
+    if (equals === undefined) value = isBooleanFlag(name) ? 'true' : (args[++at]?.value ?? '');
+    addValue(layer, name, { value, from: word.from, kind: 'flag' });
   }
-  return found;
+  return layer;
 }
 
 function parseVariables(environment: LaunchInput['environment'], version: string | undefined): SettingsLayer {
-  const found = createLayer();
+  const layer = createLayer();
   for (const { name, value, from } of environment) {
     if (!name.startsWith('ETCD_') || IGNORED_VARIABLES.test(name)) continue;
     const flag = toFlagOfVariable(name);
-    if (toVariableName(flag) !== name || !isKnownFlag(flag, version)) found.unknown.push({ name, from });
-    else addValue(found, flag, { value, from, kind: 'environment' });
+    if (toVariableName(flag) !== name || !isKnownFlag(flag, version)) layer.unknown.push({ name, from });
+    else addValue(layer, flag, { value, from, kind: 'environment' });
   }
-  return found;
+  return layer;
 }
 
 function parseConfigFile(
   text: string,
-  place: string,
+  filePath: string,
   version: string | undefined,
 ): SettingsLayer & { broken?: string } {
   if (isNestedTooDeeply(text)) return { ...createLayer(), broken: t`it is nested too deeply` };
@@ -151,28 +154,31 @@ function parseConfigFile(
     return { ...createLayer(), broken: t`line ${problem.linePos?.[0].line ?? 1}: ${problem.code}` };
   if (document.contents === null) return createLayer();
   if (!isMap(document.contents)) return { ...createLayer(), broken: t`it contains no "key: value" pairs` };
-  const found = createLayer();
-  const visit = (node: unknown, path: string[]): void => {
+  const layer = createLayer();
+  const visit = (node: unknown, parents: string[]): void => {
     if (!isMap(node)) return;
+    const isTopLevel = parents.length === 0;
     for (const { key, value } of node.items) {
-      const name = isScalar(key) ? String(key.value) : '';
-      const here = [...path, name];
-      const at = isScalar(key) ? (key.range?.[0] ?? 0) : 0;
-      const from = `${place}:${lines.linePos(at).line}`;
-      const [section = ''] = here.map((each) => each.toLowerCase());
-      if (!isConfigKey(here, version)) found.unknown.push({ name: here.join('.'), from });
-      else if (path.length === 0 && section in SECTION_PREFIXES) visit(value, here);
-      else if (isScalar(value) || isSeq(value) || value === null)
-        addValue(found, path.length === 0 ? section : toFlagName(section, name.toLowerCase()), {
-          value: formatYamlValue(value),
-          from,
-          kind: 'config-file',
-        });
+      const { name, offset } = readYamlKey(key);
+      const keyPath = [...parents, name];
+      const from = `${filePath}:${lines.linePos(offset).line}`;
+      const [topKey = ''] = keyPath.map((each) => each.toLowerCase());
+      const flag = isTopLevel ? topKey : toFlagName(topKey, name.toLowerCase());
+      if (!isConfigKey(keyPath, version)) layer.unknown.push({ name: keyPath.join('.'), from });
+      else if (isTopLevel && topKey in SECTION_PREFIXES) visit(value, keyPath);
+      else if (isSettingValue(value))
+        addValue(layer, flag, { value: formatYamlValue(value), from, kind: 'config-file' });
     }
   };
   visit(document.contents, []);
-  return found;
+  return layer;
 }
+
+/** `offset` is the key's position in the file. */
+const readYamlKey = (key: unknown): { name: string; offset: number } =>
+  isScalar(key) ? { name: String(key.value), offset: key.range?.[0] ?? 0 } : { name: '', offset: 0 };
+
+const isSettingValue = (node: unknown): node is Node | null => isScalar(node) || isSeq(node) || node === null;
 
 function formatYamlValue(node: Node | null): string {
   if (isSeq(node)) return node.items.map((each) => (isScalar(each) ? String(each.value ?? '') : '')).join(',');

@@ -6,10 +6,13 @@ export function formatEnvironmentLine(name: string, value: string): string {
 }
 
 /** Quotes count only before the first other character of a value. One that is never closed ends with the file. */
-const QUOTED = /'([^']*)'?|"((?:\\.|[^"\\])*)"?|[ \t]+/gs;
-/** Name, quoted parts, and the rest of the value, where a backslash also escapes the end of the line; else a line to ignore. */
+const QUOTED_PART = /'([^']*)'?|"((?:\\.|[^"\\])*)"?|[ \t]+/gs;
+/**
+ * Matches one assignment: its name, the quoted parts of the value, and the unquoted rest, in which a backslash can also
+ * escape the line end. The second alternative skips a line that is no assignment.
+ */
 const LINE = new RegExp(
-  `([^ \\t\\n\\r#;][^=\\n\\r]*)=((?:${QUOTED.source})*)((?:\\\\.?|[^\\\\\\n\\r])*)|[^ \\t\\n\\r][^\\n\\r]*`,
+  `([^ \\t\\n\\r#;][^=\\n\\r]*)=((?:${QUOTED_PART.source})*)((?:\\\\.?|[^\\\\\\n\\r])*)|[^ \\t\\n\\r][^\\n\\r]*`,
   'gs',
 );
 
@@ -22,15 +25,15 @@ export function parseEnvironmentFile(text: string): Record<string, string> {
   for (const [, name, quoted = '', , , rest = ''] of text.matchAll(LINE)) {
     if (name === undefined) continue;
     // Inside double quotes a backslash escapes only these characters; before the end of a line it joins two lines.
-    const start = quoted.replace(QUOTED, (_, single = '', double = '') =>
+    const quotedValue = quoted.replace(QUOTED_PART, (_, single = '', double = '') =>
       single.concat(double.replace(/\\(?:(["\\`$])|\n)/g, '$1')),
     );
     // Blanks at the end count only if they are escaped.
-    const end = rest.replace(/\\(.?)|[ \t]+/gs, (part, escaped: string | undefined, at: number) => {
+    const unquotedValue = rest.replace(/\\(.?)|[ \t]+/gs, (part, escaped: string | undefined, at: number) => {
       if (escaped !== undefined) return escaped.replace(/[\n\r]/, '');
       return at + part.length === rest.length ? '' : part;
     });
-    result[name.trim()] = start + end;
+    result[name.trim()] = quotedValue + unquotedValue;
   }
   return result;
 }

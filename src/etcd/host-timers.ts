@@ -1,14 +1,19 @@
+/**
+ * The paths and unit names of the jobs that hosts run on a timer: certificate renewal, snapshots, their copies, and
+ * alerts.
+ */
+
 /** What hosts do by themselves in time, and where its files lie. */
 export interface HostTimer {
-  /** Its script, settings and last result. */
+  /** The folder with the job's script, settings and last result. */
   folder: string;
   settings: string;
-  /** What the last run reported. Empty until the setup has ended with a first run. */
+  /** The file with the last run's result. It is empty until the setup has finished with a first run. */
   result: string;
   unit: string;
-  /** What it keeps in memory. */
+  /** A path under /run for state that need not survive a reboot. */
   memory?: string;
-  /** What starts it: under systemd, and under OpenRC on Alpine and elsewhere. */
+  /** The files that start the job: `service` and `timer` under systemd, `alpine` and `cron` under OpenRC. */
   starters: { service: string; timer: string; alpine: string; cron: string };
 }
 
@@ -25,28 +30,41 @@ const describeTimer = (folder: string, unit: string): HostTimer => ({
   },
 });
 
-/** Renews the host's certificates. The folder is root's alone: it has the host's login for Vault. */
+/** The job that renews the host's certificates. Only root may read its folder, which holds the host's Vault login. */
 export const RENEWAL = describeTimer('renewal', 'etcd-wizard-renewal');
-/** Saves the member's data. */
+/** The job that saves snapshots of the member's data. */
 export const SNAPSHOTS = describeTimer('snapshots', 'etcd-wizard-snapshot');
 
-/** Copies of them elsewhere. The folder is root's alone: it has the password of the copies, and the login for their place. */
+/**
+ * Copies of the snapshots in another location. Only root may read the folder, which holds their password and the login
+ * for that location.
+ */
 export const COPIES = { folder: `${SNAPSHOTS.folder}/copies`, result: `${SNAPSHOTS.folder}/copied` };
-/** Seconds by which snapshots and copies may be late: timers differ by half an hour, hosts save at different hours, and try again every hour. */
+/**
+ * Seconds by which a snapshot or copy may be late. Timers vary by half an hour, hosts save at different hours, and a
+ * failed run is retried hourly.
+ */
 export const GRACE = { snapshot: 60 * 60, copy: 2 * 60 * 60 };
-/** In that folder, and in the one on the user's computer. Those of SSH and S3 are there for such a place only. */
+/**
+ * The secret files for copies, on the hosts and on the user's computer. The SSH and S3 files exist only for that kind
+ * of location.
+ */
 export const COPY_SECRETS = ['password', 'ssh-key', 'known_hosts', 's3'] as const;
 export type CopySecrets = Partial<Record<(typeof COPY_SECRETS)[number], string>>;
 
-const watch = describeTimer('notify', 'etcd-wizard-notify');
-/** Looks after the members every two minutes, and writes to their owner. */
+const alertTimer = describeTimer('notify', 'etcd-wizard-notify');
+/** The job that checks the members periodically and sends alerts. */
 export const NOTIFY = {
-  ...watch,
-  memory: `/run/${watch.unit}`,
-  starters: { ...watch.starters, alpine: `/etc/periodic/15min/${watch.unit}`, cron: `/etc/cron.d/${watch.unit}` },
+  ...alertTimer,
+  memory: `/run/${alertTimer.unit}`,
+  starters: {
+    ...alertTimer.starters,
+    alpine: `/etc/periodic/15min/${alertTimer.unit}`,
+    cron: `/etc/cron.d/${alertTimer.unit}`,
+  },
 } satisfies HostTimer;
 
-/** Root's files by which a host does something by itself. */
+/** The root-owned files that install a job on a host. */
 export interface HostTimerFiles {
   files: { path: string; text: string; mode: number }[];
   /** Commands that start the timer. */

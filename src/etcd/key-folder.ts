@@ -1,42 +1,43 @@
-/** Keys as files in folders: "/" separates names, as in a path. Pure. */
+/** Presents etcd's keys as a tree of folders, with "/" as the separator, for browsing a snapshot. Pure. */
 
 export interface StoredKey {
-  /** Of the last change. */
+  /** The revision of the key's last change. */
   revision: number;
-  /** Of name and value. */
+  /** The size of name and value together. */
   bytes: number;
-  /** Where the file has it. */
+  /** Where the key is stored in the database file. */
   place: number;
 }
 
 /** All keys by their names (./key-text.ts), in no order. */
 export type KeyTable = ReadonlyMap<string, StoredKey>;
 
-/** What became of a key of a snapshot. */
+/** How a key has changed since the snapshot. */
 export type Change = 'deleted' | 'changed';
 
 export interface FolderEntry {
-  /** The whole name, up to the "/" of a folder (./key-text.ts). */
+  /** The key's full name (./key-text.ts), or a folder's full prefix including its "/". */
   name: string;
   /** Absent for a key. */
   isFolder?: true;
   keys: number;
-  /** Of names and values. */
+  /** The total size of the keys' names and values. */
   bytes: number;
   deleted: number;
   changed: number;
 }
 
 export interface Folder {
-  /** Where the entries begin to differ. */
+  /** The prefix that all entries share. */
   prefix: string;
   /** Sorted by name. */
   entries: FolderEntry[];
 }
 
 /**
- * The next names below a prefix. A folder that is alone is opened at once, so that "/registry/" is no page of its own.
- * @param changes of keys that are not as they were
+ * Lists the keys and folders directly below a prefix. If there is only one folder, such as "/registry/", its content is
+ * listed instead.
+ * @param changes by key name; only for keys that have changed
  */
 export function listFolder(table: KeyTable, prefix: string, changes: ReadonlyMap<string, Change> = new Map()): Folder {
   const entries = new Map<string, FolderEntry>();

@@ -1,17 +1,18 @@
-/** Keys with a common prefix, as etcd's API names them. */
+/** Converts a key prefix to the range that etcd's API expects. */
 
 export interface KeyRange {
   key: Buffer;
-  /** The first key after them. */
+  /** The end of the range, exclusive. */
   end: Buffer;
 }
 
 /** @param prefix '' for every key */
 export function toKeyRange(prefix: string | Buffer): KeyRange {
   const bytes = Buffer.from(prefix);
-  // Nothing comes after a byte 0xff.
+  // The end is the prefix with its last byte increased by one. Trailing 0xff bytes cannot be increased, and are
+  // dropped.
   const last = bytes.findLastIndex((byte) => byte < 0xff);
-  // A zero byte as the first key means the very first, and as the end that there is none (RangeRequest).
+  // In a RangeRequest, a zero byte as `key` means "from the first key", and as `end` means "no upper limit".
   const end = last < 0 ? Buffer.alloc(1) : Buffer.from(bytes.subarray(0, last + 1));
   if (last >= 0) end[last] = (end[last] ?? 0) + 1;
   return { key: bytes.length === 0 ? Buffer.alloc(1) : bytes, end };

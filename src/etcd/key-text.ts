@@ -1,21 +1,27 @@
 /**
+ * Converts key names to and from text for screens and command lines. A key may contain any bytes. In memory it is a
+ * latin1 string, one character for each byte, which sorts as etcd does and takes the least space.
+ */
+
+/**
  * Names of keys on screens and command lines. etcd takes any bytes. In memory a name is a string with one character a byte ("latin1"),
  * which compares as etcd does and takes least space.
  */
 import { cleanLine } from '../base/clean.ts';
 import { formatSome } from '../base/format.ts';
 
-/** A character in UTF-8, or a byte that is none. */
-const PIECES = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|./gs;
+/** Matches one multi-byte UTF-8 character, or else a single byte. */
+const CHARACTER_OR_BYTE = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|./gs;
 
-/** What cannot be shown or typed stands as `\xff`, which {@link parseKey} reads. */
+/** Bytes that cannot be shown or typed become escapes such as `\xff`, which {@link parseKey} reads back. */
 export const formatKey = (name: string): string =>
-  name.replace(PIECES, (piece) => {
+  name.replace(CHARACTER_OR_BYTE, (piece) => {
     const bytes = Buffer.from(piece, 'latin1');
     const text = bytes.toString();
-    return piece !== '\\' && cleanLine(text) === text && Buffer.from(text).equals(bytes)
-      ? text
-      : [...bytes].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
+    const isValidUtf8 = Buffer.from(text).equals(bytes);
+    const isPrintable = piece !== '\\' && cleanLine(text) === text;
+    if (isValidUtf8 && isPrintable) return text;
+    return [...bytes].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
   });
 
 export const parseKey = (text: string): string =>
@@ -25,12 +31,12 @@ export const parseKey = (text: string): string =>
 
 export const toBytes = (name: string): Buffer => Buffer.from(name, 'latin1');
 
-const LISTED = 3;
+const MAX_LISTED = 3;
 /** "a, b, c and 4 more". Only the listed ones are formatted: there may be millions. */
 export const formatSomeKeys = <T>(keys: readonly T[], format: (key: T) => string): string =>
   formatSome(
-    keys.map((key, index) => (index < LISTED ? format(key) : '')),
-    LISTED,
+    keys.map((key, index) => (index < MAX_LISTED ? format(key) : '')),
+    MAX_LISTED,
   );
 
 /** For lists, where one long name would widen every row. The end stays, since names often differ only there. */

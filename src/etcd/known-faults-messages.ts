@@ -1,4 +1,9 @@
 /**
+ * Bugs in etcd's releases and tools that the doctor recognizes by their error message. The sources are etcd's change
+ * logs and code. They are no reason to upgrade a running cluster, so they are kept apart from KNOWN_FAULTS.
+ */
+
+/**
  * Faults of etcd's releases and tools that users meet as an error or a crash, known by its words. Read in etcd's change logs and source.
  * They are no reason to upgrade a cluster that runs, so they are apart from KNOWN_FAULTS.
  */
@@ -8,15 +13,15 @@ import type { KnownFault } from './known-faults-table.ts';
 export interface MessageFault extends Pick<KnownFault, 'id' | 'affected' | 'source'> {
   /** The error, or a function in the stack of a crash. */
   event: RegExp;
-  /** What else the text has, such as the command. */
+  /** The pasted text must also match this, such as the command that was run. */
   beside?: RegExp;
-  /** With this in the text it is the user's own setting. */
+  /** The fault does not apply if the pasted text matches this. */
   unless?: RegExp;
   /** What the program does wrong. */
   harm: string;
-  /** {better}: the release to take. */
+  /** How to fix it. {better} stands for the recommended release. */
   steps: readonly string[];
-  /** Hardly anything else has these words: the fault counts where no release is named. */
+  /** The message is so specific that the fault is reported even if the text names no release. */
   isUnique?: true;
 }
 

@@ -1,10 +1,15 @@
 /**
+ * Known bugs in etcd's releases, from its change logs, advisories and source. docs/recipes.md explains how to add one.
+ * Bugs that do little harm are left out.
+ */
+
+/**
  * Known faults of etcd's releases, read in its change logs, advisories and source (docs/recipes.md tells how to add one).
  * Left out is what hardly harms: not every change log's line is a reason to upgrade.
  */
 import { t } from '../base/language.ts';
 
-/** For whom a fault matters; a fault without one concerns every cluster. */
+/** The condition under which a fault matters. A fault without one concerns every cluster. */
 export type Need =
   /** Users and roles of etcd are switched on. */
   | 'auth'
@@ -27,11 +32,14 @@ export interface KnownFault {
   /** What can happen, and to whom: one short sentence, which fits a line beside the release. */
   harm: string;
   needs?: Need;
-  /** By minor version: the first patch release with the fault, and the one that mends it. No second number: none does. */
-  affected: Readonly<Record<string, readonly [first: number, mended?: number]>>;
-  /** etcd's own message when the fault strikes, which looks like damaged data. The release that mends it starts on the same data. */
+  /** By minor version: the first patch release with the fault, and the first with the fix, if there is one. */
+  affected: Readonly<Record<string, readonly [first: number, fixed?: number]>>;
+  /**
+   * The message that etcd logs when the fault occurs. It looks like damaged data, but a fixed release starts on the
+   * same data.
+   */
   event?: RegExp;
-  /** That release only prevents it: data that is damaged already stays so. */
+  /** The fixed release only prevents the fault: data that is already damaged stays so. */
   leavesDamage?: true;
   source: string;
 }

@@ -1,7 +1,13 @@
+/**
+ * Which flags and configuration keys each etcd version accepts, and their defaults, from each release's own
+ * definitions.
+ */
+
 /** Flags, variables and configuration keys by etcd version, from each release's own definitions. */
 import { compareVersions, findFlagProblem } from './versions.ts';
 import { isBooleanSetting } from './yaml.ts';
 
+/** Space-separated names that exist from version `since` up to, but not including, `until`. */
 interface VersionedNames {
   since?: string;
   until?: string;
@@ -14,7 +20,7 @@ const FLAGS: readonly VersionedNames[] = [
     names:
       'advertise-client-urls auth-token auto-tls cert-file client-cert-auth client-crl-file config-file cors data-dir discovery-fallback discovery-srv force-new-cluster initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token key-file listen-client-urls listen-peer-urls name peer-auto-tls peer-cert-allowed-cn peer-cert-file peer-client-cert-auth peer-crl-file peer-key-file peer-trusted-ca-file trusted-ca-file version wal-dir',
   },
-  // Of etcd 0.4, which 2.x still reads.
+  // Flags of etcd 0.4, which 2.x still reads.
   { until: '3.0.0', names: 'addr bind-addr peer-addr peer-bind-addr peers peers-file' },
   { until: '3.4.0', names: 'ca-file peer-ca-file' },
   {
@@ -39,7 +45,7 @@ const FLAGS: readonly VersionedNames[] = [
 ];
 
 /** Boolean flags among them. */
-const SWITCHES =
+const BOOLEAN_FLAGS =
   'auto-tls client-cert-auth discovery-insecure-skip-tls-verify discovery-insecure-transport enable-v2 experimental-enable-v2v3 experimental-peer-skip-client-san-verification force-new-cluster peer-auto-tls peer-client-cert-auth peer-skip-client-san-verification socket-reuse-address socket-reuse-port unsafe-no-fsync version'.split(
     ' ',
   );
@@ -50,7 +56,7 @@ const isListed = ({ since, until, names }: VersionedNames, name: string, version
     ((since === undefined || compareVersions(version, since) >= 0) &&
       (until === undefined || compareVersions(version, until) < 0)));
 
-/** Checked if the version is unknown. */
+/** One release of each minor version, for checks where the version is unknown. */
 const RELEASES = ['3.3.27', '3.4.36', '3.5.26', '3.6.9'];
 
 /** @param version undefined: unknown, so a flag of any release from 3.3 to 3.6 counts */
@@ -67,7 +73,7 @@ export const isFlagStart = (name: string): boolean =>
   !isKnownFlag(name, undefined) && FLAGS.some(({ names }) => names.split(' ').some((each) => each.startsWith(name)));
 
 /** Go's boolean flags take a value only after "=". */
-export const isBooleanFlag = (flag: string): boolean => SWITCHES.includes(flag) || isBooleanSetting(flag);
+export const isBooleanFlag = (flag: string): boolean => BOOLEAN_FLAGS.includes(flag) || isBooleanSetting(flag);
 
 /** Nested sections of the configuration file (embed/config.go, securityConfig) and their flag prefixes. */
 export const SECTION_PREFIXES: Readonly<Record<string, string>> = {
@@ -89,10 +95,10 @@ export function toFlagName(section: string, key: string): string {
 }
 
 /** Flags without a top-level configuration key: etcd ignores them there, like every unknown key. */
-const NO_KEY =
+const FLAGS_WITHOUT_KEY =
   /^((?:peer-)?(?:bind-)?addr|peers(?:-file)?|client-crl-file|config-file|version|peer-(auto-tls|ca-file|cert-.*|client-.*|crl-file|key-file|trusted-ca-file)|(peer|client)-cert-allowed-.*|cert-file|key-file|client-cert-.*|client-key-file|client-cert-auth|trusted-ca-file|auto-tls|ca-file|raft-(read|write)-timeout|socket-reuse-.*|discovery-(cacert|cert|dial.*|endpoints|insecure.*|keepalive.*|key|password|request.*|token|user)|experimental-snapshot-catchup-entries)$/;
 /** Configuration keys without a flag. */
-const ONLY_KEYS: readonly VersionedNames[] = [
+const KEYS_WITHOUT_FLAG: readonly VersionedNames[] = [
   { names: 'client-transport-security peer-transport-security' },
   { since: '3.5.0', names: 'experimental-snapshot-catch-up-entries socket-options' },
   { since: '3.6.0', names: 'discovery-config grpc-additional-server-options' },
@@ -100,13 +106,14 @@ const ONLY_KEYS: readonly VersionedNames[] = [
 
 /** Whether etcd reads a configuration key. It silently ignores unknown keys; Go compares keys without case. */
 export function isConfigKey(path: readonly string[], version: string | undefined): boolean {
-  const [first = '', second] = path.map((each) => each.toLowerCase());
-  if (second !== undefined)
-    return first in SECTION_PREFIXES
-      ? SECTION_KEYS.some((each) => isListed(each, second, version))
-      : ONLY_KEYS.some((each) => isListed(each, first, version));
+  const [topKey = '', nestedKey] = path.map((each) => each.toLowerCase());
+  if (nestedKey !== undefined)
+    return topKey in SECTION_PREFIXES
+      ? SECTION_KEYS.some((each) => isListed(each, nestedKey, version))
+      : KEYS_WITHOUT_FLAG.some((each) => isListed(each, topKey, version));
   return (
-    (!NO_KEY.test(first) && isKnownFlag(first, version)) || ONLY_KEYS.some((each) => isListed(each, first, version))
+    (!FLAGS_WITHOUT_KEY.test(topKey) && isKnownFlag(topKey, version)) ||
+    KEYS_WITHOUT_FLAG.some((each) => isListed(each, topKey, version))
   );
 }
 
@@ -117,7 +124,7 @@ export function listDefaults(
   configFile: boolean,
 ): readonly [flag: string, value: string][] {
   const name = getValue('name') ?? 'default';
-  const old = version !== undefined && compareVersions(version, '3.5.0') < 0;
+  const isBefore35 = version !== undefined && compareVersions(version, '3.5.0') < 0;
   const peerUrls = getValue('initial-advertise-peer-urls') ?? 'http://localhost:2380';
   return [
     ['name', name],
@@ -135,8 +142,10 @@ export function listDefaults(
     ['peer-auto-tls', 'false'],
     ['heartbeat-interval', '100'],
     ['election-timeout', '1000'],
-    ...(version === undefined ? [] : [['logger', old ? 'capnslog' : 'zap'] as [string, string]]),
+    ...(version === undefined ? [] : [['logger', isBefore35 ? 'capnslog' : 'zap'] as [string, string]]),
     // In 3.4 the struct that the file is parsed into has no default for it.
-    ...(version === undefined ? [] : [['enable-grpc-gateway', String(!(old && configFile))] as [string, string]]),
+    ...(version === undefined
+      ? []
+      : [['enable-grpc-gateway', String(!(isBefore35 && configFile))] as [string, string]]),
   ];
 }

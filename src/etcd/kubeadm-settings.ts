@@ -1,3 +1,5 @@
+/** The tuning flags that kubeadm gives its own etcd. */
+
 import type { Setting } from './setting.ts';
 import { compareVersions, findFlagProblem, findOtherName } from './versions.ts';
 
@@ -6,23 +8,19 @@ import { compareVersions, findFlagProblem, findOtherName } from './versions.ts';
  * Flags that this etcd does not know are left out: on the command line they would keep it from starting.
  */
 export function buildKubeadmSettings(version: string, extraArgs: Readonly<Record<string, unknown>>): Setting[] {
-  const settings: Setting[] = [
-    ['snapshot-count', '10000'],
-    ...(compareVersions(version, '3.6.0') >= 0
-      ? ([
-          ['feature-gates', 'InitialCorruptCheck=true'],
-          ['watch-progress-notify-interval', '5s'],
-        ] as const)
-      : ([
-          ['experimental-initial-corrupt-check', 'true'],
-          ['experimental-watch-progress-notify-interval', '5s'],
-        ] as const)),
-  ];
-  const named = Object.keys(extraArgs);
+  const settings: Setting[] = [['snapshot-count', '10000']];
+  if (compareVersions(version, '3.6.0') >= 0)
+    settings.push(['feature-gates', 'InitialCorruptCheck=true'], ['watch-progress-notify-interval', '5s']);
+  else
+    settings.push(
+      ['experimental-initial-corrupt-check', 'true'],
+      ['experimental-watch-progress-notify-interval', '5s'],
+    );
+  const profileFlags = Object.keys(extraArgs);
   return settings.filter(
     ([flag, value]) =>
-      !named.includes(flag) &&
-      !named.some((each) => findOtherName(each, { [flag]: value }) !== undefined) &&
+      !profileFlags.includes(flag) &&
+      !profileFlags.some((each) => findOtherName(each, { [flag]: value }) !== undefined) &&
       findFlagProblem(flag, version) === undefined,
   );
 }

@@ -27,7 +27,7 @@ export interface LaunchConfig {
   image?: string;
   /** Container that a `docker run` or `docker start` command names. */
   container?: { tool: string; name: string };
-  /** A shell may add settings. */
+  /** A shell runs before etcd, and may add settings that are not listed here. */
   isIncomplete?: true;
   /** Environment files that may exist and were not read, each with the line that names it. */
   unreadFiles?: SourcedValue[];
@@ -43,7 +43,7 @@ export interface Mount {
   hostPath: string;
 }
 
-/** Reads an environment file; each value has its last line. */
+/** Parses an environment file. Each variable's source is the last line that sets it. */
 export function parseVariables(text: string, path: string): LaunchConfig['environment'] {
   const lines = text.split('\n').map((line) => /^\s*([^=]*?)\s*=/.exec(line)?.[1]);
   return Object.entries(parseEnvironmentFile(text)).map(([name, value]) => ({
@@ -59,10 +59,10 @@ const SHELL = /^(?:.*\/)?(?:ba|da|a|k|z)?sh$/;
 
 /** Returns the words that a shell runs, as in `sh -c "exec etcd …"`; any other command as it is. */
 export function unwrapShell(command: readonly SourcedValue[]): readonly SourcedValue[] {
-  const script = command.findIndex(({ value }) => /^-[a-z]*c$/.test(value));
-  const inner = command[script + 1];
-  if (!SHELL.test(command[0]?.value ?? '') || script < 1 || inner === undefined) return command;
-  const words = splitShellWords(inner.value, () => undefined).map((value) => ({ value, from: inner.from }));
+  const scriptFlagIndex = command.findIndex(({ value }) => /^-[a-z]*c$/.test(value));
+  const script = command[scriptFlagIndex + 1];
+  if (!SHELL.test(command[0]?.value ?? '') || scriptFlagIndex < 1 || script === undefined) return command;
+  const words = splitShellWords(script.value, () => undefined).map((value) => ({ value, from: script.from }));
   return unwrapShell(words[0]?.value === 'exec' ? words.slice(1) : words);
 }
 
@@ -73,21 +73,22 @@ export function unwrapShell(command: readonly SourcedValue[]): readonly SourcedV
  */
 export function getEtcdArguments(wrapped: readonly SourcedValue[]): SourcedValue[] | undefined {
   const command = unwrapShell(wrapped);
-  // The last match: the image precedes its program. A flag is no program, nor is its value, as in --data-dir /var/lib/etcd; but
-  // `docker run` has flags without a value before the image.
-  const isValue = (value: string, index: number): boolean => {
-    const before = command[index - 1]?.value ?? '';
-    return (value === 'etcd' || /^--\w/.test(before)) && /^-[^=]*$/.test(before) && !SWITCH.test(before);
+  // A word can look like the program and be a flag's value, as in "--data-dir /var/lib/etcd" or "-u etcd".
+  const isFlagValue = (word: string, index: number): boolean => {
+    const previous = command[index - 1]?.value ?? '';
+    const awaitsValue = /^-[^=]*$/.test(previous) && !DOCKER_SWITCH.test(previous);
+    return awaitsValue && (word === 'etcd' || /^--\w/.test(previous));
   };
-  const at = command.findLastIndex(
-    ({ value }, index) => !value.startsWith('-') && ETCD_PROGRAM.test(value) && !isValue(value, index),
+  // The last match counts, because an image named etcd precedes its program.
+  const programIndex = command.findLastIndex(
+    ({ value }, index) => !value.startsWith('-') && ETCD_PROGRAM.test(value) && !isFlagValue(value, index),
   );
-  const words = at < 0 ? undefined : command.slice(at + 1);
+  const words = programIndex < 0 ? undefined : command.slice(programIndex + 1);
   return words === undefined || isProxy(words[0]?.value) ? undefined : words;
 }
 
 /** Flags of docker and podman that take no value. */
-const SWITCH = /^--(?:rm|detach|init|interactive|tty|privileged|read-only|replace|no-healthcheck|publish-all)$/;
+const DOCKER_SWITCH = /^--(?:rm|detach|init|interactive|tty|privileged|read-only|replace|no-healthcheck|publish-all)$/;
 
 /** etcd's proxies use the same program but are not members. */
 export const isProxy = (word = ''): boolean => word === 'gateway' || word === 'grpc-proxy';

@@ -1,4 +1,9 @@
-/** Decides whether a restarted member has come back as itself, for saved and hand-built clusters alike. Pure. */
+/**
+ * Guard: a restarted member must come back as itself, with the same IDs, data and member list. Pure.
+ *
+ * The engine passes it after each start (engine/apply/), and so does a repair of a hand-built cluster
+ * (doctor/repair/run/).
+ */
 
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -11,7 +16,7 @@ export interface MemberState {
   name: string;
   clusterId: string;
   memberId: string;
-  /** Of its own copy of the data. */
+  /** The revision of its own copy of the data. */
   revision: number;
   /** Absent if it refuses the request, as a learner may. */
   members?: readonly ListedMember[] | undefined;
@@ -28,6 +33,7 @@ export interface Difference {
 }
 
 /**
+ * Works out what a member must report after its restart: from its own earlier answer, or else from another member's.
  * @param states of all members that answered before the start
  * @param size how many members the cluster should have
  */
@@ -37,16 +43,18 @@ export function findBaseline(name: string, states: readonly MemberState[], size:
   const [first] = answers;
   if (first === undefined || answers.some(({ clusterId }) => clusterId !== first.clusterId)) return {};
 
-  const own = answers.find((each) => each.name === name);
-  const witness = own?.hasQuorum ? own : answers.find(({ hasQuorum }) => hasQuorum);
-  const { clusterId, revision } = own ?? witness ?? first;
+  const ownState = answers.find((each) => each.name === name);
+  const stateWithQuorum = ownState?.hasQuorum ? ownState : answers.find(({ hasQuorum }) => hasQuorum);
+  const { clusterId, revision } = ownState ?? stateWithQuorum ?? first;
   // Without a quorum, a member list may be outdated.
-  if (witness === undefined) return { clusterId, revision, memberId: own?.memberId };
+  if (stateWithQuorum === undefined) return { clusterId, revision, memberId: ownState?.memberId };
 
-  const listed = witness.members?.find((each) => (own ? each.id === own.memberId : each.name === name));
+  const listEntry = stateWithQuorum.members?.find((each) =>
+    ownState ? each.id === ownState.memberId : each.name === name,
+  );
   // A host that joins has no ID yet, and changes the member list.
-  if (listed === undefined) return { clusterId, revision };
-  return { clusterId, revision, memberId: listed.id, members: witness.members };
+  if (listEntry === undefined) return { clusterId, revision };
+  return { clusterId, revision, memberId: listEntry.id, members: stateWithQuorum.members };
 }
 
 /** Clients keep writing during a restart, so only a lower revision is a difference. */
@@ -60,7 +68,7 @@ export function listDifferences(before: Baseline, now: MemberState): Difference[
     const text = t`Its member ID changed from ${formatMemberId(before.memberId)} to ${formatMemberId(now.memberId)}.`;
     differences.push({ kind: 'member', text });
   }
-  // It may still be catching up.
+  // Without a quorum read the member may still be catching up, so its revision and member list are not compared.
   if (!now.hasQuorum) return differences;
 
   if (before.revision !== undefined && now.revision < before.revision) {
@@ -74,7 +82,10 @@ export function listDifferences(before: Baseline, now: MemberState): Difference[
   return differences;
 }
 
-/** Clients must not use such a member. One that differs only in its member list may be the last that serves the data. */
+/**
+ * Whether the member has the wrong data, so that clients must not use it. One that differs only in its member list may
+ * be the last that serves the data.
+ */
 export const hasOtherData = (differences: readonly Difference[]): boolean =>
   differences.some(({ kind }) => kind !== 'members');
 

@@ -22,7 +22,9 @@ export interface EtcdMember {
   isLearner: boolean;
 }
 
-/** IPv6 addresses get brackets in a URL (RFC 3986). `isIPv6` would compile its long pattern for an IPv4 address, too. */
+/**
+ * IPv6 addresses get brackets in a URL (RFC 3986). `isIPv6` would compile its long pattern for an IPv4 address, too.
+ */
 export const formatUrlHost = (host: string): string => (isIP(host) === 6 ? `[${host}]` : host);
 
 export const getPort = (url: URL): number => Number(url.port || (url.protocol === 'https:' ? 443 : 80));
@@ -75,33 +77,38 @@ export interface MemberIdentity {
   clientUrl?: string;
 }
 
-/** Finds a member in the cluster's list: by name, else by URL, since it may be listed without a name or under another one. */
+/**
+ * Finds a member in the cluster's list: by name, else by URL, since it may be listed without a name or under another
+ * one.
+ */
 export function findListed<Listed extends ListedMember>(
   list: readonly Listed[],
   { name, peerUrl, clientUrl }: MemberIdentity,
 ): Listed | undefined {
-  const own = [peerUrl, clientUrl].flatMap((url) => (url === undefined ? [] : normalizeUrl(url)));
-  const hasOwn = (urls: readonly string[] = []) => urls.some((url) => own.includes(normalizeUrl(url)));
+  const ownUrls = [peerUrl, clientUrl].flatMap((url) => (url === undefined ? [] : normalizeUrl(url)));
+  const hasOwnUrl = (urls: readonly string[] = []) => urls.some((url) => ownUrls.includes(normalizeUrl(url)));
   // Several members may advertise one client URL, such as a load balancer's.
   return (
     list.find((each) => each.name === name) ??
-    list.find(({ peerUrls }) => hasOwn(peerUrls)) ??
-    list.find(({ clientUrls }) => hasOwn(clientUrls))
+    list.find(({ peerUrls }) => hasOwnUrl(peerUrls)) ??
+    list.find(({ clientUrls }) => hasOwnUrl(clientUrls))
   );
 }
 
-/** Compares the cluster's own list with the members that it should have. Another name at the same URL is another member. */
+/**
+ * Compares the cluster's own list with the members that it should have. Another name at the same URL is another member.
+ */
 export function compareMemberList<Listed extends ListedMember, Expected extends MemberIdentity>(
   list: readonly Listed[],
   expected: readonly Expected[],
 ): { missing: Expected[]; surplus: Listed[] } {
-  const found = expected.map((each) => {
+  const listEntries = expected.map((each) => {
     const entry = findListed(list, each);
     return entry?.name === '' || entry?.name === each.name ? entry : undefined;
   });
   return {
-    missing: expected.filter((_, index) => found[index] === undefined),
-    surplus: list.filter((each) => !found.includes(each)),
+    missing: expected.filter((_, index) => listEntries[index] === undefined),
+    surplus: list.filter((each) => !listEntries.includes(each)),
   };
 }
 

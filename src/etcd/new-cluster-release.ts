@@ -4,7 +4,10 @@ import { type ReleaseRating, rateRelease } from './known-faults.ts';
 import { findNewestPatch } from './release-table.ts';
 import { compareVersions } from './versions.ts';
 
-/** The minor version that kubeadm runs itself. Members of it can go back to the one before (`etcdctl downgrade`). */
+/**
+ * New clusters get the minor version that kubeadm itself runs. It can be downgraded to the one before (`etcdctl
+ * downgrade`).
+ */
 const MINOR = '3.6';
 
 export const NEW_CLUSTER_RELEASE = findNewestPatch(MINOR) ?? '';
@@ -16,6 +19,6 @@ export const rateForNewCluster = (version: string, members: number): ReleaseRati
 /** A proposed release is older than the default only if the default is not published. */
 export const isFallbackRelease = (proposed: string): boolean => compareVersions(proposed, NEW_CLUSTER_RELEASE) < 0;
 
-/** A mirror may lack a release that etcd has published, so this names no cause. */
+/** The message gives no reason, because a mirror may lack a release that etcd has published. */
 export const describeFallback = (previous: string, unpublished = NEW_CLUSTER_RELEASE): string =>
   t`etcd ${unpublished} is not available; the previous release is ${previous}.`;

@@ -7,14 +7,16 @@ export const findEndOfSupport = (version: string): string | undefined =>
   findReleaseLine(compareVersions(version, '3.3.0') < 0 ? '3.3.0' : version)?.ended;
 
 /**
- * @returns those that etcd's guides allow, the smallest step first, with the latest fixes before older ones. Minor versions that
- *   have ended are left out unless the way leads through them.
+ * Lists the upgrade targets that etcd's guides allow: the nearest minor version first, and within it the newest patch
+ * first. End-of-life versions are listed only if there is no other target.
  */
-export function listNextReleases(present: string, known: readonly string[] = LATEST_RELEASES): string[] {
-  const minor = (version: string) => `${getMinorVersion(version)}.0`;
+export function listNextReleases(currentVersion: string, known: readonly string[] = LATEST_RELEASES): string[] {
+  const toMinorStart = (version: string) => `${getMinorVersion(version)}.0`;
   const allowed = [...new Set(known)]
-    .filter((each) => compareVersions(each, present) > 0 && findUpgradeProblem(present, each) === undefined)
-    .sort((a, b) => compareVersions(minor(a), minor(b)) || compareVersions(b, a));
+    .filter(
+      (each) => compareVersions(each, currentVersion) > 0 && findUpgradeProblem(currentVersion, each) === undefined,
+    )
+    .sort((a, b) => compareVersions(toMinorStart(a), toMinorStart(b)) || compareVersions(b, a));
   const supported = allowed.filter((each) => findEndOfSupport(each) === undefined);
   return supported.length > 0 ? supported : allowed;
 }

@@ -77,7 +77,10 @@ export function hasEtcdPackage({
   return !none && (manager !== 'dnf' || os.id === 'fedora');
 }
 
-/** The source of a host's etcd, or its default source if none is installed. `version`: absent if its package manager does not know it yet. */
+/**
+ * The source of a host's etcd, or its default source if none is installed. `version`: absent if its package manager
+ * does not know it yet.
+ */
 export interface EtcdSource {
   from: 'package' | 'elsewhere' | 'nowhere';
   version?: string;

@@ -1,8 +1,9 @@
 /**
- * Order of the steps that take a cluster's peers from http to https without losing data. Peer URLs are stored in the cluster's
- * data, so changed flags alone have no effect. The order keeps a quorum throughout: first every member can dial with TLS while
- * members listed with http still listen without it, then one after another listens with TLS. An etcd with peer certificates
- * dials http and https, by the scheme of each URL (rafthttp.Transport); --listen-peer-urls alone decides how it listens. Pure.
+ * Orders the steps that take a cluster's peers from http to https without losing quorum or data. Pure.
+ *
+ * Peer URLs are stored in the cluster's data, so changed flags alone have no effect. An etcd with peer certificates
+ * dials each peer by the scheme of its URL (rafthttp.Transport), and only --listen-peer-urls decides how it listens. So
+ * first every member gets what it needs to dial with TLS, and then one member after another listens with TLS.
  */
 
 export interface PeerUrls {
@@ -23,16 +24,15 @@ export interface PeerTlsStep {
 
 /** @returns empty where no URL is http */
 export function orderPeerTlsSteps(members: readonly PeerUrls[]): PeerTlsStep[] {
-  const open = members.filter(({ listed, listening }) => [...listed, ...listening].some(isHttp));
-  if (open.length === 0) return [];
-  // Listed with https already: an interrupted run switched it halfway. Peers cannot reach it until it listens with TLS.
-  const first = members.filter(({ listed }) => !listed.some(isHttp));
+  const plainMembers = members.filter(({ listed, listening }) => [...listed, ...listening].some(isHttp));
+  if (plainMembers.length === 0) return [];
+  // Members already listed with https go first: an interrupted run switched them halfway, and peers cannot reach them
+  // until they listen with TLS.
+  const listedWithHttps = members.filter(({ listed }) => !listed.some(isHttp));
+  const listedWithHttp = members.filter(({ listed }) => listed.some(isHttp));
   return [
-    ...[...first, ...members.filter((each) => !first.includes(each))].map(({ name }) => ({
-      name,
-      does: 'dial' as const,
-    })),
-    ...open.map(({ name }) => ({ name, does: 'listen' as const })),
+    ...[...listedWithHttps, ...listedWithHttp].map(({ name }) => ({ name, does: 'dial' as const })),
+    ...plainMembers.map(({ name }) => ({ name, does: 'listen' as const })),
   ];
 }
 

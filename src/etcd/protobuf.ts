@@ -7,12 +7,13 @@ const BYTES = 2;
 const LONGEST_VARINT = 10;
 
 /**
- * Writes into one buffer: a buffer for each tag and length takes most of the time of restoring many keys.
- * @param fields by number; undefined ones are left out, those of a list repeated
+ * Encodes a message into a single buffer. A buffer for each tag and length would dominate the time of restoring many
+ * keys.
+ * @param fields by number; undefined ones are left out, and an array is a repeated field
  */
 export function encodeMessage(fields: Readonly<Record<number, Value | readonly (string | Buffer)[]>>): Buffer {
   const entries: [field: number, value: Buffer | bigint][] = [];
-  let mostBytes = 0;
+  let maxBytes = 0;
   for (const key of Object.keys(fields)) {
     const field = Number(key);
     const given = fields[field];
@@ -20,11 +21,11 @@ export function encodeMessage(fields: Readonly<Record<number, Value | readonly (
       if (each === undefined) continue;
       const value = toWireValue(each);
       entries.push([field, value]);
-      mostBytes += 2 * LONGEST_VARINT + (typeof value === 'bigint' ? 0 : value.length);
+      maxBytes += 2 * LONGEST_VARINT + (typeof value === 'bigint' ? 0 : value.length);
     }
   }
 
-  const target = Buffer.allocUnsafe(mostBytes);
+  const target = Buffer.allocUnsafe(maxBytes);
   let at = 0;
   for (const [field, value] of entries) {
     if (typeof value === 'bigint') {
@@ -48,17 +49,17 @@ function toWireValue(value: NonNullable<Value>): Buffer | bigint {
 /** @param value below 2³² @returns the position after it */
 function writeVarint(target: Buffer, position: number, value: number): number {
   let at = position;
-  let left = value;
-  for (; left >= 0x80; left >>>= 7) target[at++] = (left & 0x7f) | 0x80;
-  return target.writeUInt8(left, at);
+  let remainder = value;
+  for (; remainder >= 0x80; remainder >>>= 7) target[at++] = (remainder & 0x7f) | 0x80;
+  return target.writeUInt8(remainder, at);
 }
 
 /** @returns the position after it */
 function writeVarint64(target: Buffer, position: number, value: bigint): number {
   let at = position;
-  let left = BigInt.asUintN(64, value);
-  for (; left >= 0x80n; left >>= 7n) target[at++] = Number(left & 0x7fn) | 0x80;
-  return target.writeUInt8(Number(left), at);
+  let remainder = BigInt.asUintN(64, value);
+  for (; remainder >= 0x80n; remainder >>= 7n) target[at++] = Number(remainder & 0x7fn) | 0x80;
+  return target.writeUInt8(Number(remainder), at);
 }
 
 /** A received message. Missing fields are 0, empty or false, as in proto3; so are those of another type. */
@@ -85,8 +86,9 @@ export class Message {
     };
     while (at < bytes.length) {
       const tag = readVarint();
-      const wire = Number(tag & 7n);
-      const value = wire === VARINT ? readVarint() : take(wire === BYTES ? Number(readVarint()) : getWidth(wire));
+      const wireType = Number(tag & 7n);
+      const value =
+        wireType === VARINT ? readVarint() : take(wireType === BYTES ? Number(readVarint()) : getWidth(wireType));
       const field = Number(tag >> 3n);
       const before = this.#fields.get(field);
       if (before === undefined) this.#fields.set(field, [value]);
@@ -112,7 +114,7 @@ export class Message {
     return this.texts(field).at(-1) ?? '';
   }
 
-  /** Of a field with one value. */
+  /** The bytes of a field that is not repeated. */
   bytes(field: number): Buffer {
     return this.#buffers(field).at(-1) ?? Buffer.alloc(0);
   }
@@ -128,8 +130,8 @@ export class Message {
 }
 
 /** Bytes of the wire types with a fixed width, which fields of later versions may have. */
-function getWidth(wire: number): number {
-  if (wire === 1) return 8;
-  if (wire === 5) return 4;
-  throw new RangeError(`wire type ${wire}`);
+function getWidth(wireType: number): number {
+  if (wireType === 1) return 8;
+  if (wireType === 5) return 4;
+  throw new RangeError(`wire type ${wireType}`);
 }

@@ -1,3 +1,5 @@
+/** Renders a member's environment file, and the header by which the wizard recognizes its own files. */
+
 import { formatEnvironmentLine } from './environment-file.ts';
 import { type EnvironmentVariable, type Setting, toVariableName } from './setting.ts';
 

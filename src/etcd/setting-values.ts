@@ -15,7 +15,7 @@ const FORMS: readonly [flag: RegExp, value: RegExp, text: string][] = [
     t`a whole number (milliseconds without a unit)`,
   ],
   [/^quota-backend-bytes$/, /^-?\d{1,18}$/, t`a number of bytes without a unit`],
-  // 3.5 and later have only zap, and say so by themselves.
+  // etcd 3.5 and later accept only zap, and report that themselves.
   [/^logger$/, /^(?:zap|capnslog)$/, 'zap'],
   [/^auto-compaction-mode$/, /^(?:periodic|revision)$/, t`periodic or revision`],
   [/^discovery-fallback$/, /^(?:exit|proxy)$/, t`exit or proxy`],

@@ -1,9 +1,11 @@
+/** Converts etcd's settings between flags and ETCD_ variables. */
+
 /** An etcd flag without its dashes, and its value. */
 import type { EtcdProcess } from '../base/facts.ts';
 
 export type Setting = readonly [flag: string, value: string];
 
-/** A variable for etcd that is none of its settings, and the comment that files have above it. */
+/** A variable that etcd reads although it is no setting, with the comment that generated files put above it. */
 export interface EnvironmentVariable {
   /** Under systemd a replay restarts members for variables with this prefix only. Others belong into the unit. */
   name: `ETCD_${string}`;
@@ -35,7 +37,9 @@ export function parseFlagVariables(argv: readonly string[]): Record<string, stri
   );
 }
 
-/** Since etcd 3.4. On the peer port both ends of a connection check the name (client/pkg/transport, TLSInfo.baseConfig). */
+/**
+ * Since etcd 3.4. On the peer port both ends of a connection check the name (client/pkg/transport, TLSInfo.baseConfig).
+ */
 export const ALLOWED_NAME_FLAGS = {
   client: 'client-cert-allowed-hostname',
   peer: 'peer-cert-allowed-hostname',

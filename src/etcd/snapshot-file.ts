@@ -5,9 +5,12 @@ import { t } from '../base/language.ts';
 import { BoltError, BoltFile, type ReadAt } from './bolt.ts';
 import { MARK } from './users.ts';
 
-/** At its end a snapshot has the SHA-256 of all that is before. */
+/** A snapshot ends with the SHA-256 of everything before it. */
 export const CHECKSUM_BYTES = 32;
-/** A database consists of whole blocks, so that the checksum shows by the size alone (etcdutl, snapshot/v3_snapshot.go). */
+/**
+ * A database consists of whole blocks, so the file size alone shows whether a checksum follows (etcdutl,
+ * snapshot/v3_snapshot.go).
+ */
 const BLOCK_BYTES = 512;
 
 /** A checksum of the keys at one revision. It also depends on how much of the history was compacted. */
@@ -43,12 +46,14 @@ export const isDatabaseSize = (bytes: number): boolean => bytes > 0 && bytes % B
 /** @throws BoltError for anything but a database of etcd */
 export async function readSnapshotContent(read: ReadAt): Promise<SnapshotContent> {
   const file = await BoltFile.open(read);
-  const last = await file.lastKey('key');
+  const lastKey = await file.lastKey('key');
   const [meta, members] = [await file.list('meta'), await file.list('members')];
-  if (meta.length === 0 || (last !== undefined && last.length < REVISION_BYTES))
+  if (meta.length === 0 || (lastKey !== undefined && lastKey.length < REVISION_BYTES))
     throw new BoltError(t`It is a database, but not an etcd database.`);
-  const isOn = (await file.list('auth')).some(({ key, value }) => key.toString() === 'authEnabled' && value[0] === 1);
-  const isManaged = isOn && (await file.list('authRoles')).some(({ key }) => key.toString() === MARK);
+  const isAuthEnabled = (await file.list('auth')).some(
+    ({ key, value }) => key.toString() === 'authEnabled' && value[0] === 1,
+  );
+  const isManaged = isAuthEnabled && (await file.list('authRoles')).some(({ key }) => key.toString() === MARK);
   const compactions = meta.flatMap(({ key, value }) =>
     /CompactRev$/.test(key.toString()) ? [readRevision(value)] : [],
   );
@@ -56,7 +61,7 @@ export async function readSnapshotContent(read: ReadAt): Promise<SnapshotContent
   const [storageVersion] = /^\d{1,3}\.\d{1,3}/.exec(stored ?? '') ?? [];
   return {
     // A new cluster begins with revision 1, which has no key.
-    revision: last === undefined ? 1 : readRevision(last),
+    revision: lastKey === undefined ? 1 : readRevision(lastKey),
     compacted: Math.max(0, ...compactions),
     members: members.flatMap(({ key, value }) => parseMember(key, value)),
     ...(isManaged && { limitsClients: true }),
@@ -69,7 +74,10 @@ export interface StoredMembership extends Pick<SnapshotContent, 'members'> {
   index: number;
 }
 
-/** Needs none of the keys' pages, which a busy member keeps rewriting. @throws BoltError */
+/**
+ * Reads only the member list and the applied index. It avoids the keys' pages, which a busy member keeps rewriting.
+ * @throws BoltError
+ */
 export async function readMembership(read: ReadAt): Promise<StoredMembership> {
   const file = await BoltFile.open(read);
   const index = (await file.list('meta')).find(({ key }) => key.toString() === 'consistent_index');
@@ -97,10 +105,10 @@ export function compareHashes(
   cluster: readonly KeysHash[],
   restored: readonly KeysHash[],
 ): 'equal' | 'different' | 'unknown' {
-  for (const own of cluster)
-    for (const other of restored)
-      if (own.revision === other.revision && own.compacted === other.compacted)
-        return own.hash === other.hash ? 'equal' : 'different';
+  for (const original of cluster)
+    for (const copy of restored)
+      if (original.revision === copy.revision && original.compacted === copy.compacted)
+        return original.hash === copy.hash ? 'equal' : 'different';
   return 'unknown';
 }
 
@@ -108,7 +116,7 @@ export function compareHashes(
 export const formatSnapshotName = (cluster: string, at: Date, revision: number, checksum: string): string =>
   `${cluster}-${formatStamp(at)}-r${revision}-${checksum.slice(0, 12)}.db`;
 
-/** Hosts that save by themselves add their name to the cluster's. @returns undefined for a file with another name */
+/** In a scheduled snapshot, `cluster` also has the host's name. @returns undefined for any other file name */
 export function parseSnapshotName(
   name: string,
 ): { cluster: string; at: Date; revision: number; checksum: string } | undefined {

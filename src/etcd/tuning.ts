@@ -11,7 +11,7 @@ export interface Timing {
 }
 
 /** etcd's defaults (embed.NewConfig). */
-const DEFAULT: Timing = { heartbeatMs: 100, electionMs: 1000 };
+const DEFAULT_TIMING: Timing = { heartbeatMs: 100, electionMs: 1000 };
 /** etcd's maxElectionMs. */
 const MAX_ELECTION_MS = 50_000;
 const FSYNC_LIMIT_MS = 10;
@@ -29,14 +29,16 @@ const estimateDelay = ({ fsyncMs = 0, roundTripMs = 0 }: Latencies, roundTrips: 
 
 /** Timing with which members do not mistake a delayed heartbeat for a lost leader. */
 export function computeTiming(measured: Latencies): Timing {
-  const heartbeatMs = Math.max(DEFAULT.heartbeatMs, Math.ceil(estimateDelay(measured, 1.5) / 50) * 50);
+  const heartbeatMs = Math.max(DEFAULT_TIMING.heartbeatMs, Math.ceil(estimateDelay(measured, 1.5) / 50) * 50);
   return { heartbeatMs, electionMs: heartbeatMs * 10 };
 }
 
-/** Accepts less than {@link computeTiming} advises, so that a slightly longer measurement does not repeat the advice. */
-function fits({ heartbeatMs, electionMs }: Timing, measured: Latencies): boolean {
-  const least = estimateDelay(measured, 1);
-  return heartbeatMs >= least && electionMs >= 10 * least;
+/**
+ * Accepts less than {@link computeTiming} advises, so that a slightly longer measurement does not repeat the advice.
+ */
+function isTimingSufficient({ heartbeatMs, electionMs }: Timing, measured: Latencies): boolean {
+  const minDelayMs = estimateDelay(measured, 1);
+  return heartbeatMs >= minDelayMs && electionMs >= 10 * minDelayMs;
 }
 
 /**
@@ -44,7 +46,10 @@ function fits({ heartbeatMs, electionMs }: Timing, measured: Latencies): boolean
  * @returns undefined if one is no number, which etcd itself reports
  */
 export function parseTiming(heartbeat: unknown, election: unknown): Timing | undefined {
-  const [heartbeatMs, electionMs] = [heartbeat ?? DEFAULT.heartbeatMs, election ?? DEFAULT.electionMs].map(Number);
+  const [heartbeatMs, electionMs] = [
+    heartbeat ?? DEFAULT_TIMING.heartbeatMs,
+    election ?? DEFAULT_TIMING.electionMs,
+  ].map(Number);
   return heartbeatMs !== undefined &&
     electionMs !== undefined &&
     Number.isInteger(heartbeatMs) &&
@@ -64,15 +69,15 @@ export function findTimingProblem({ heartbeatMs, electionMs }: Timing): string |
 }
 
 /** @returns the lines to add to the profile; empty if its present timing is enough */
-export function adviseOnTiming(measured: Latencies, present: Timing | undefined): string[] {
-  if (present && fits(present, measured)) return [];
-  const wanted = computeTiming(measured);
+export function adviseOnTiming(measured: Latencies, currentTiming: Timing | undefined): string[] {
+  if (currentTiming && isTimingSufficient(currentTiming, measured)) return [];
+  const advisedTiming = computeTiming(measured);
   return [
     t`Add this to the profile, with the same values for all members:`,
     'etcd:',
     '  extraArgs:',
-    `    heartbeat-interval: ${wanted.heartbeatMs}`,
-    `    election-timeout: ${wanted.electionMs}`,
+    `    heartbeat-interval: ${advisedTiming.heartbeatMs}`,
+    `    election-timeout: ${advisedTiming.electionMs}`,
   ];
 }
 
@@ -87,13 +92,13 @@ export const listSlowDisks = (fsyncMs: ReadonlyMap<string, number>): [name: stri
  */
 export function adviseOnDisks(
   fsyncMs: ReadonlyMap<string, number>,
-  { roundTripMs, present }: { roundTripMs?: number; present?: Timing },
+  { roundTripMs, present: currentTiming }: { roundTripMs?: number; present?: Timing },
 ): string[] {
   const slow = listSlowDisks(fsyncMs);
   if (slow.length === 0) return [];
   const worst = slow[0]?.[1];
   const times = slow.map(([name, each]) => `${name} ${each.toFixed(0)} ms`).join(', ');
-  const lines = adviseOnTiming({ fsyncMs: worst, roundTripMs }, present);
+  const lines = adviseOnTiming({ fsyncMs: worst, roundTripMs }, currentTiming);
   return [
     t`Slow ${slow.length === 1 ? t`disk` : t`disks`}: syncing one write takes ${times} (99th percentile); etcd needs under ${FSYNC_LIMIT_MS} ms.`,
     t`Every etcd write waits for the disk. An SSD helps more than any setting.`,

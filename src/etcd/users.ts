@@ -1,4 +1,9 @@
 /**
+ * Plans the calls that make etcd's users and roles match the profile's clients. A user's name is the common name of a
+ * client certificate. Users and roles that were created by hand stay, unless a client of the profile has that name.
+ */
+
+/**
  * Steps that make etcd's own users and roles those of a profile. A user is the common name of a client certificate. Users and roles that
  * were made by hand stay, unless a client of the profile has that name.
  */
@@ -15,7 +20,7 @@ export interface KeyAccess {
 
 export interface WantedUser {
   name: string;
-  /** Absent: everything. */
+  /** Absent: the user gets the root role. */
   access?: readonly KeyAccess[];
   /** It logs in by name and password, since its certificate has no name. */
   hasPassword?: boolean;
@@ -44,23 +49,24 @@ export interface MessageFields {
 export interface UserStep {
   method: string;
   request: MessageFields;
-  /** The same with etcdctl. */
+  /** The equivalent etcdctl command. */
   command: string;
   /** The user’s password is still to be added, as field 2. */
   passwordOf?: string;
 }
 
 const ROOT = 'root';
-/** A role without permissions, for the users that were made here. */
+/** A role without permissions, which marks the users that the wizard created. */
 export const MARK = 'etcd-wizard';
 const getRole = (user: string): string => `${MARK}-${user}`;
-/** Marks those of them that have a password, which etcd gives to new users only. No client can have this name. */
-const LOGIN = getRole(':login');
+/** A role that marks the wizard's users with a password. No client can have this name. */
+const PASSWORD_ROLE = getRole(':login');
 
 /** Whether a replay made this user, with a password. */
-export const hasOwnLogin = ({ users }: EtcdUsers, name: string): boolean => users[name]?.includes(LOGIN) === true;
+export const hasOwnLogin = ({ users }: EtcdUsers, name: string): boolean =>
+  users[name]?.includes(PASSWORD_ROLE) === true;
 
-/** Whether users were switched on by a replay, and not by hand. */
+/** Whether a replay enabled authentication, rather than an administrator by hand. */
 export const isManaged = ({ roles }: EtcdUsers): boolean => MARK in roles;
 
 /** The limits that a replay has set, by client. */
@@ -73,47 +79,46 @@ export function readAccess({ users, roles }: EtcdUsers = { users: {}, roles: {} 
   return new Map(limited.map((name) => [name, (roles[getRole(name)] ?? []).map(toAccess)]));
 }
 
-/** @param wanted its first user is root, without which etcd does not switch users on */
+/** @param wanted must begin with root, without which etcd does not enable authentication */
 export function listUserSteps(
   wanted: readonly WantedUser[],
   { users, roles }: EtcdUsers,
   { isOn, removes }: { isOn: boolean; removes: boolean },
 ): UserStep[] {
-  const limited = [
+  const neededRoles = [
     ...wanted.flatMap(({ name, access }) => (access ? [{ name: getRole(name), access }] : [])),
-    ...(wanted.some(({ hasPassword }) => hasPassword) ? [{ name: LOGIN, access: [] }] : []),
+    ...(wanted.some(({ hasPassword }) => hasPassword) ? [{ name: PASSWORD_ROLE, access: [] }] : []),
   ];
-  const isSurplus = (name: string) => name !== ROOT && wanted.every((each) => each.name !== name);
-  return [
-    ...[{ name: MARK, access: [] }, ...limited].flatMap((role) => listRoleSteps(role, roles[role.name])),
-    // First those who may do everything: nobody is locked out, wherever it is interrupted.
-    ...[...wanted]
-      .sort((a, b) => Number(a.access !== undefined) - Number(b.access !== undefined))
-      .flatMap((user) => listStepsOfUser(user, users[user.name])),
-    ...(isOn ? [] : [step('AuthEnable', {}, 'auth', 'enable')]),
-    ...(removes
-      ? [
-          ...listMarked(users).filter(isSurplus).map(deleteUser),
-          ...listOwnRoles(roles)
-            .filter((role) => limited.every(({ name }) => name !== role))
-            .map(deleteRole),
-        ]
-      : []),
-  ];
+  const roleSteps = [{ name: MARK, access: [] }, ...neededRoles].flatMap((role) =>
+    listRoleSteps(role, roles[role.name]),
+  );
+  // Users with full access come first, so that an interrupted run cannot lock out the administrator.
+  const userSteps = wanted
+    .toSorted((a, b) => Number(a.access !== undefined) - Number(b.access !== undefined))
+    .flatMap((user) => listStepsOfUser(user, users[user.name]));
+  const steps = [...roleSteps, ...userSteps];
+  if (!isOn) steps.push(createStep('AuthEnable', {}, 'auth', 'enable'));
+  if (!removes) return steps;
+  const surplusUsers = listOwnUsers(users).filter(
+    (name) => name !== ROOT && wanted.every((each) => each.name !== name),
+  );
+  const surplusRoles = listOwnRoles(roles).filter((role) => neededRoles.every(({ name }) => name !== role));
+  return [...steps, ...surplusUsers.map(deleteUser), ...surplusRoles.map(deleteRole)];
 }
 
-/** Every client certificate opens everything again. Users and roles stay. */
-export const switchOff = (): UserStep => step('AuthDisable', {}, 'auth', 'disable');
+/** Disables authentication, so that every client certificate has full access again. Users and roles stay. */
+export const switchOff = (): UserStep => createStep('AuthDisable', {}, 'auth', 'disable');
 
+/** Disables authentication, and deletes the users and roles that the wizard created. */
 export const listStepsBack = ({ users, roles }: EtcdUsers): UserStep[] => [
   switchOff(),
-  ...listMarked(users).map(deleteUser),
+  ...listOwnUsers(users).map(deleteUser),
   ...[...listOwnRoles(roles), MARK].map(deleteRole),
 ];
 
 function listRoleSteps(
   { name, access }: { name: string; access: readonly KeyAccess[] },
-  present: readonly RolePermission[] | undefined,
+  existing: readonly RolePermission[] | undefined,
 ): UserStep[] {
   const wanted = access.map(({ prefix, may }) => {
     const { key, end } = toKeyRange(prefix);
@@ -121,20 +126,20 @@ function listRoleSteps(
   });
   const isSameRange = (a: RolePermission, b: RolePermission) => a.key === b.key && a.end === b.end;
   return [
-    ...(present ? [] : [step('RoleAdd', { 1: name }, 'role', 'add', name)]),
+    ...(existing ? [] : [createStep('RoleAdd', { 1: name }, 'role', 'add', name)]),
     ...wanted
-      .filter((each) => !present?.some((other) => isSameRange(each, other) && each.type === other.type))
+      .filter((each) => !existing?.some((other) => isSameRange(each, other) && each.type === other.type))
       .map(({ prefix, type, key, end }) =>
-        step(
+        createStep(
           'RoleGrantPermission',
           { 1: name, 2: { 1: BigInt(type), 2: Buffer.from(key, 'hex'), 3: Buffer.from(end, 'hex') } },
           ...['role', 'grant-permission', '--prefix=true', name, type === 2 ? 'readwrite' : 'read', prefix],
         ),
       ),
-    ...(present ?? [])
+    ...(existing ?? [])
       .filter((each) => !wanted.some((other) => isSameRange(each, other)))
       .map(({ key, end }) =>
-        step(
+        createStep(
           'RoleRevokePermission',
           { 1: name, 2: Buffer.from(key, 'hex'), 3: Buffer.from(end, 'hex') },
           ...[
@@ -149,36 +154,41 @@ function listRoleSteps(
   ];
 }
 
-function listStepsOfUser(wanted: WantedUser, present: readonly string[] | undefined): UserStep[] {
+function listStepsOfUser(wanted: WantedUser, existing: readonly string[] | undefined): UserStep[] {
   const { name, access, hasPassword = false } = wanted;
-  if (present?.includes(MARK) && present.includes(LOGIN) !== hasPassword)
+  // A user that gains or loses its password is created anew.
+  if (existing?.includes(MARK) && existing.includes(PASSWORD_ROLE) !== hasPassword)
     return [deleteUser(name), ...listStepsOfUser(wanted, undefined)];
   const role = access ? getRole(name) : ROOT;
-  // Nothing more is left from an interrupted run.
-  const isOwn = !present || present.every((each) => each === LOGIN);
-  const granted = [...(isOwn ? [...(hasPassword ? [LOGIN] : []), MARK] : []), role];
-  const surplus = access ? (present ?? []).filter((each) => ![role, MARK, LOGIN].includes(each)) : [];
+  // A user without other roles is new, or was left half-created by an interrupted run.
+  const isCreatedHere = !existing || existing.every((each) => each === PASSWORD_ROLE);
+  const markerRoles = hasPassword ? [PASSWORD_ROLE, MARK] : [MARK];
+  const wantedRoles = isCreatedHere ? [...markerRoles, role] : [role];
+  const surplusRoles = access ? (existing ?? []).filter((each) => ![role, MARK, PASSWORD_ROLE].includes(each)) : [];
   return [
-    ...(present
-      ? []
-      : hasPassword
-        ? [{ ...step('UserAdd', { 1: name }, 'user', 'add', name), passwordOf: name }]
-        : [step('UserAdd', { 1: name, 3: { 1: true } }, 'user', 'add', name, '--no-password')]),
-    ...granted
-      .filter((each) => !present?.includes(each))
-      .map((each) => step('UserGrantRole', { 1: name, 2: each }, 'user', 'grant-role', name, each)),
-    ...surplus.map((each) => step('UserRevokeRole', { 1: name, 2: each }, 'user', 'revoke-role', name, each)),
+    ...(existing ? [] : [addUser(name, hasPassword)]),
+    ...wantedRoles
+      .filter((each) => !existing?.includes(each))
+      .map((each) => createStep('UserGrantRole', { 1: name, 2: each }, 'user', 'grant-role', name, each)),
+    ...surplusRoles.map((each) =>
+      createStep('UserRevokeRole', { 1: name, 2: each }, 'user', 'revoke-role', name, each),
+    ),
   ];
 }
 
-const listMarked = (users: EtcdUsers['users']): string[] =>
+function addUser(name: string, hasPassword: boolean): UserStep {
+  if (hasPassword) return { ...createStep('UserAdd', { 1: name }, 'user', 'add', name), passwordOf: name };
+  return createStep('UserAdd', { 1: name, 3: { 1: true } }, 'user', 'add', name, '--no-password');
+}
+
+const listOwnUsers = (users: EtcdUsers['users']): string[] =>
   Object.entries(users).flatMap(([name, roles]) => (roles.includes(MARK) ? [name] : []));
 const listOwnRoles = (roles: EtcdUsers['roles']): string[] =>
   Object.keys(roles).filter((name) => name.startsWith(getRole('')));
 
-const deleteUser = (name: string): UserStep => step('UserDelete', { 1: name }, 'user', 'delete', name);
-const deleteRole = (name: string): UserStep => step('RoleDelete', { 1: name }, 'role', 'delete', name);
-const step = (method: string, request: MessageFields, ...words: string[]): UserStep => ({
+const deleteUser = (name: string): UserStep => createStep('UserDelete', { 1: name }, 'user', 'delete', name);
+const deleteRole = (name: string): UserStep => createStep('RoleDelete', { 1: name }, 'role', 'delete', name);
+const createStep = (method: string, request: MessageFields, ...words: string[]): UserStep => ({
   method,
   request,
   command: quoteAll(['etcdctl', ...words]),

@@ -1,3 +1,8 @@
+/**
+ * What differs between etcd's versions: flags, features, and the allowed upgrades. The flags come from the definitions
+ * of every release from 3.3.0 to 3.7.1.
+ */
+
 /** etcd's flags by version, from the flag definitions of every release from 3.3.0 to 3.7.1. */
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -10,7 +15,7 @@ export const canServeBoth = (version: string): boolean =>
   compareVersions(version, '3.5.8') >= 0 ||
   (compareVersions(version, '3.4.25') >= 0 && compareVersions(version, '3.5.0') < 0);
 
-/** From here on versions may have flags that are not in the table. */
+/** Versions from this one on may have flags that are not in the table. */
 const UNKNOWN_SINCE = '3.8.0';
 
 interface FlagGroup {
@@ -23,9 +28,10 @@ interface FlagGroup {
   instead: string;
 }
 
+/** In `instead`, this stands for the flag's own name without "experimental-". */
 const RENAMED = '%';
 /** Columns: since, flags, instead, gone. By default experimental flags lost that prefix in 3.7. */
-const TABLE: readonly FlagGroup[] = (
+const FLAG_GROUPS: readonly FlagGroup[] = (
   [
     [
       '3.3.0',
@@ -78,7 +84,7 @@ const TABLE: readonly FlagGroup[] = (
   instead,
 }));
 
-const findFlagGroup = (flag: string): FlagGroup | undefined => TABLE.find(({ flags }) => flags.includes(flag));
+const findFlagGroup = (flag: string): FlagGroup | undefined => FLAG_GROUPS.find(({ flags }) => flags.includes(flag));
 
 /**
  * Checks whether a version of etcd knows a flag. etcd only warns about unknown ETCD_ variables, so a misspelt flag, or one of
@@ -91,12 +97,15 @@ export function findFlagProblem(flag: string, version: string): string | undefin
     return compareVersions(version, UNKNOWN_SINCE) >= 0
       ? undefined
       : t`no etcd version has --${flag}; check the spelling`;
-  if (group.gone !== '' && compareVersions(version, group.gone) >= 0)
-    return t`etcd ${group.gone.replace(/\.0$/, '')} removed it; ${group.instead === '' ? t`omit it` : t`use ${group.instead.replace(RENAMED, flag.replace(/^experimental-/, ''))}`}`;
+  if (group.gone !== '' && compareVersions(version, group.gone) >= 0) {
+    const replacement = group.instead.replace(RENAMED, flag.replace(/^experimental-/, ''));
+    const advice = group.instead === '' ? t`omit it` : t`use ${replacement}`;
+    return t`etcd ${group.gone.replace(/\.0$/, '')} removed it; ${advice}`;
+  }
   if (isAvailable(group, version)) return undefined;
-  const older = `experimental-${flag}`;
-  if (findFlagGroup(older) !== undefined && findFlagProblem(older, version) === undefined)
-    return t`in etcd ${getMinorVersion(version)} it is called ${older}`;
+  const experimentalName = `experimental-${flag}`;
+  if (findFlagGroup(experimentalName) !== undefined && findFlagProblem(experimentalName, version) === undefined)
+    return t`in etcd ${getMinorVersion(version)} it is called ${experimentalName}`;
   return t`it was added in etcd ${formatList(group.since.split(' '))}; omit it or use a newer etcd`;
 }
 
@@ -116,8 +125,9 @@ export function findOtherName(flag: string, flags: Readonly<Record<string, unkno
 /** A listed version counts for its own minor version, the last one also for all later ones. */
 function isAvailable(group: FlagGroup, version: string): boolean {
   const versions = group.since.split(' ');
-  const own = versions.find((each) => getMinorVersion(each) === getMinorVersion(version)) ?? versions.at(-1) ?? '';
-  return compareVersions(version, own) >= 0;
+  const firstVersion =
+    versions.find((each) => getMinorVersion(each) === getMinorVersion(version)) ?? versions.at(-1) ?? '';
+  return compareVersions(version, firstVersion) >= 0;
 }
 
 const parseVersion = (version: string): number[] => version.split('.').map((part) => Number.parseInt(part, 10) || 0);
@@ -138,7 +148,8 @@ export const getMinorVersion = (version: string): string => version.split('.').s
 export function compareMembers(versions: readonly string[]): 'equal' | 'upgrading' | 'too-far' {
   const minors = versions.map(parseVersion).map(([major = 0, minor = 0]) => major * 1000 + minor);
   const apart = minors.length === 0 ? 0 : Math.max(...minors) - Math.min(...minors);
-  return apart === 0 ? 'equal' : apart === 1 ? 'upgrading' : 'too-far';
+  if (apart === 0) return 'equal';
+  return apart === 1 ? 'upgrading' : 'too-far';
 }
 
 /**
@@ -161,10 +172,10 @@ export function findUpgradeProblem(
   serving: readonly string[] = [],
 ): { kind: 'downgrade' | 'too-far'; first?: string } | undefined {
   if (compareVersions(to, from) < 0) {
-    const isUnfinished =
+    const isUpgradeUnfinished =
       getMinorVersion(to) !== getMinorVersion(from) &&
       serving.some((each) => compareVersions(getMinorVersion(each), getMinorVersion(to)) <= 0);
-    return isUnfinished && compareMembers([from, to]) === 'upgrading' ? undefined : { kind: 'downgrade' };
+    return isUpgradeUnfinished && compareMembers([from, to]) === 'upgrading' ? undefined : { kind: 'downgrade' };
   }
   const [major = 0, minor = 0] = parseVersion(from);
   const [toMajor = 0, toMinor = 0] = parseVersion(to);

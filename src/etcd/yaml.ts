@@ -13,7 +13,8 @@ import { compareVersions, getMinorVersion } from './versions.ts';
 
 type Kind = 'text' | 'boolean' | 'number' | 'signed' | 'duration' | 'list';
 
-const KINDS: Record<Kind, string> = {
+/** The flags of each type, separated by spaces. */
+const FLAGS_BY_KIND: Record<Kind, string> = {
   text: 'name data-dir wal-dir listen-client-urls advertise-client-urls listen-peer-urls initial-advertise-peer-urls listen-metrics-urls initial-cluster initial-cluster-state initial-cluster-token auto-compaction-mode auto-compaction-retention metrics log-package-levels discovery-srv-name log-level logger log-format log-rotation-config-json tls-min-version tls-max-version backend-bbolt-freelist-type experimental-backend-bbolt-freelist-type experimental-distributed-tracing-address experimental-distributed-tracing-instance-id experimental-distributed-tracing-service-name distributed-tracing-address distributed-tracing-instance-id distributed-tracing-service-name feature-gates v2-deprecation',
   boolean:
     'next-cluster-version-compatible enable-pprof initial-election-tick-advance strict-reconfig-check debug enable-grpc-gateway pre-vote enable-log-rotation experimental-initial-corrupt-check experimental-enable-lease-checkpoint experimental-enable-lease-checkpoint-persist experimental-enable-distributed-tracing experimental-memory-mlock experimental-compact-hash-check-enabled experimental-stop-grpc-service-on-defrag experimental-txn-mode-write-with-shared-buffer enable-distributed-tracing memory-mlock',
@@ -49,16 +50,19 @@ const SPECIAL_KEYS: Readonly<Record<string, YamlKey>> = {
   'experimental-snapshot-catchup-entries': { path: ['experimental-snapshot-catch-up-entries'], kind: 'number' },
 };
 
-/** First release that reads the key if later than the flag's own, one for each minor version; `-`: none of that minor version. */
+/**
+ * First release that reads the key if later than the flag's own, one for each minor version; `-`: none of that minor
+ * version.
+ */
 const SUPPORTED_SINCE: Readonly<Record<string, string>> = {
   'client-cert-allowed-hostname': '3.4.- 3.5.15',
   'peer-cert-allowed-hostname': '3.4.- 3.5.15',
 };
 
 function findYamlKey(flag: string): YamlKey | undefined {
-  const own = SPECIAL_KEYS[flag];
-  if (own) return own;
-  const kind = (Object.keys(KINDS) as Kind[]).find((each) => KINDS[each].split(' ').includes(flag));
+  const specialKey = SPECIAL_KEYS[flag];
+  if (specialKey) return specialKey;
+  const kind = (Object.keys(FLAGS_BY_KIND) as Kind[]).find((each) => FLAGS_BY_KIND[each].split(' ').includes(flag));
   return kind && { path: [flag], kind };
 }
 
@@ -71,28 +75,32 @@ export const isBooleanSetting = (flag: string): boolean => findYamlKey(flag)?.ki
  * @returns undefined if it fits or the type is unknown, else what was expected
  */
 export function findValueProblem(flag: string, value: string): string | undefined {
-  const place = findYamlKey(flag);
-  if (place === undefined) return undefined;
-  const { kind } = place;
-  const fits =
+  const yamlKey = findYamlKey(flag);
+  if (yamlKey === undefined) return undefined;
+  const { kind } = yamlKey;
+  const isValid =
     toYamlValue(kind, value) !== undefined || (kind === 'boolean' && /^([01tTfF]|TRUE|FALSE|True|False)$/.test(value));
-  return fits ? undefined : t`"${value}" is not ${EXPECTED[kind]}`;
+  return isValid ? undefined : t`"${value}" is not ${KIND_DESCRIPTIONS[kind]}`;
 }
 
 /** @returns undefined if etcd reads this value from its configuration file, else why not */
 export function findYamlProblem(flag: string, value: string, version: string): string | undefined {
-  const place = findYamlKey(flag);
-  if (place === undefined)
+  const yamlKey = findYamlKey(flag);
+  if (yamlKey === undefined)
     return t`etcd accepts it only on the command line, and members under OpenRC use a configuration file`;
-  const later = SUPPORTED_SINCE[flag]?.split(' ').find((each) => getMinorVersion(each) === getMinorVersion(version));
-  if (later?.endsWith('-'))
+  const firstVersion = SUPPORTED_SINCE[flag]
+    ?.split(' ')
+    .find((each) => getMinorVersion(each) === getMinorVersion(version));
+  if (firstVersion?.endsWith('-'))
     return t`etcd ${getMinorVersion(version)} accepts it only on the command line, and members under OpenRC use a configuration file`;
-  if (later !== undefined && compareVersions(version, later) < 0)
-    return t`members under OpenRC use a configuration file, where etcd supports it only since ${later}`;
-  return toYamlValue(place.kind, value) === undefined ? t`"${value}" is not ${EXPECTED[place.kind]}` : undefined;
+  if (firstVersion !== undefined && compareVersions(version, firstVersion) < 0)
+    return t`members under OpenRC use a configuration file, where etcd supports it only since ${firstVersion}`;
+  return toYamlValue(yamlKey.kind, value) === undefined
+    ? t`"${value}" is not ${KIND_DESCRIPTIONS[yamlKey.kind]}`
+    : undefined;
 }
 
-const EXPECTED: Record<Kind, string> = {
+const KIND_DESCRIPTIONS: Record<Kind, string> = {
   text: t`a string`,
   boolean: 'true or false',
   number: t`a non-negative integer`,
@@ -130,7 +138,7 @@ function toYamlValue(kind: Kind, value: string): unknown {
  * Defaults that only etcd's flags have, not its configuration structure (embed.NewConfig): a configuration file must set them.
  * Without auto-compaction-mode, for example, etcd refuses auto-compaction-retention ("unsupported compaction mode").
  */
-const ONLY_BY_FLAG: readonly { flag: string; value: string; since: string; until: string; beside?: string }[] = [
+const FLAG_ONLY_DEFAULTS: readonly { flag: string; value: string; since: string; until: string; beside?: string }[] = [
   { flag: 'enable-grpc-gateway', value: 'true', since: '3.4.0', until: '3.5.0' },
   {
     flag: 'auto-compaction-mode',
@@ -150,7 +158,7 @@ const ONLY_BY_FLAG: readonly { flag: string; value: string; since: string; until
 
 function listMissingDefaults(settings: readonly Setting[], version: string): Setting[] {
   const has = (flag: string) => settings.some(([each]) => each === flag);
-  return ONLY_BY_FLAG.filter(
+  return FLAG_ONLY_DEFAULTS.filter(
     ({ flag, since, until, beside }) =>
       compareVersions(version, since) >= 0 &&
       compareVersions(version, until) < 0 &&
@@ -172,12 +180,12 @@ export function renderYaml(
 ): string {
   const content: Record<string, unknown> = {};
   for (const [flag, value] of [...settings, ...listMissingDefaults(settings, version)]) {
-    const place = findYamlKey(flag);
-    const known = place && toYamlValue(place.kind, value);
-    if (known === undefined) continue;
-    const [first = '', second] = place?.path ?? [];
-    if (second === undefined) content[first] = known;
-    else content[first] = { ...(content[first] as Record<string, unknown> | undefined), [second]: known };
+    const yamlKey = findYamlKey(flag);
+    const yamlValue = yamlKey && toYamlValue(yamlKey.kind, value);
+    if (yamlValue === undefined) continue;
+    const [first = '', second] = yamlKey?.path ?? [];
+    if (second === undefined) content[first] = yamlValue;
+    else content[first] = { ...(content[first] as Record<string, unknown> | undefined), [second]: yamlValue };
   }
   return `${renderHeader(cluster)}
 # ${comment}
@@ -202,4 +210,4 @@ export function readYaml(text: string): Record<string, string> | undefined {
 }
 
 const toFlag = (path: readonly string[]): string =>
-  Object.entries(SPECIAL_KEYS).find(([, place]) => place.path.join('/') === path.join('/'))?.[0] ?? path.join('-');
+  Object.entries(SPECIAL_KEYS).find(([, yamlKey]) => yamlKey.path.join('/') === path.join('/'))?.[0] ?? path.join('-');

@@ -1,4 +1,10 @@
-/** The one check before any start or restart, for saved and hand-built clusters: what would change, and does that stop the run? */
+/**
+ * Guard: compares how a member would start next with how it runs now and with what the plan intends.
+ * `findStartProblems` lists the differences, and `isStop` decides which of them stop the run and which only warn.
+ *
+ * Every plan passes it through plan/safety/next-start.ts; a repair and its undo pass it through
+ * doctor/checks/next-start.ts.
+ */
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
@@ -46,16 +52,18 @@ export interface Expectations {
   isAlone: boolean;
 }
 
-const FORCE = 'force-new-cluster';
+const FORCE_NEW_CLUSTER = 'force-new-cluster';
 
-/** These cannot be undone, or leave the member down for certain. Both lists have the worst first. */
-const STOPS: readonly ProblemKind[] = ['membership', 'refused', 'data', 'version', 'access'];
+/**
+ * Problems that cannot be undone, or leave the member down for certain. This list and the next have the worst first.
+ */
+const STOP_KINDS: readonly ProblemKind[] = ['membership', 'refused', 'data', 'version', 'access'];
 /** The member keeps its ID and its data, so a restart with the previous setting undoes these. */
-const WARNINGS: readonly ProblemKind[] = ['identity', 'tls', 'unknown'];
-const ORDER = [...STOPS, ...WARNINGS];
+const WARNING_KINDS: readonly ProblemKind[] = ['identity', 'tls', 'unknown'];
+const ORDER = [...STOP_KINDS, ...WARNING_KINDS];
 
 /** Whether no run may start the member. Any other problem is a warning in the plan. */
-export const isStop = ({ kind }: StartProblem): boolean => STOPS.includes(kind);
+export const isStop = ({ kind }: StartProblem): boolean => STOP_KINDS.includes(kind);
 
 export const sortProblems = (problems: readonly StartProblem[]): StartProblem[] =>
   problems.toSorted((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind));
@@ -90,37 +98,43 @@ const listUnknown = ({ unread = [] }: NextStart): StartProblem[] =>
     text: t`The next start uses ${value}, which could not be checked (${from}).`,
   }));
 
-const findVariable = (flag: string, from: string): string | undefined =>
+const findManagerVariable = (flag: string, from: string): string | undefined =>
   from === MANAGER_ENVIRONMENT ? toVariableName(flag) : undefined;
 
-/** Not only a change counts: the flag removes the other members again at every start. */
+/**
+ * Checks force-new-cluster. It is a problem even if unchanged, because it removes the other members again at every
+ * start.
+ */
 function checkMembership(next: NextStart, { running, isAlone }: Expectations): StartProblem[] {
   if (isAlone) return [];
-  const setting = next.settings.find(({ flag }) => flag === FORCE);
-  if (setting && normalizeValue(FORCE, setting.value) !== '') {
+  const setting = next.settings.find(({ flag }) => flag === FORCE_NEW_CLUSTER);
+  if (setting && normalizeValue(FORCE_NEW_CLUSTER, setting.value) !== '') {
     const { from } = setting;
     const text = t`The next start would remove all other members, because force-new-cluster is set (${from}).`;
-    return [{ kind: 'membership', from, text, variable: findVariable(FORCE, from) }];
+    return [{ kind: 'membership', from, text, variable: findManagerVariable(FORCE_NEW_CLUSTER, from) }];
   }
   // If the sources show that the flag is off, this is the restart that drops it.
   const isOff = setting === undefined ? !next.isIncomplete : next.unread === undefined;
-  if (isOff || normalizeValue(FORCE, running?.settings?.[FORCE]) === '') return [];
+  if (isOff || normalizeValue(FORCE_NEW_CLUSTER, running?.settings?.[FORCE_NEW_CLUSTER]) === '') return [];
   const { from } = next.unread?.[0] ?? next.program;
   const text = t`The next start may remove all other members: etcd runs with force-new-cluster, and a script or file that could not be checked may set it again (${from}).`;
   return [{ kind: 'membership', from, text, isOnlyRunning: true }];
 }
 
+/** Lists the settings that etcd would refuse, except values that the same release already runs with. */
 function checkRefusals({ refusals, program }: NextStart, running: ExpectedStart | undefined): StartProblem[] {
   const isSameRelease = running?.version === undefined || running.version === (program.version ?? running.version);
+  const isInUse = ({ flag, value }: { flag: string; value: string }) => running?.settings?.[flag] === value;
   return refusals
-    .filter(({ setting }) => !setting || !isSameRelease || running?.settings?.[setting.flag] !== setting.value)
+    .filter(({ setting }) => !(setting && isSameRelease && isInUse(setting)))
     .map(({ reason, from, setting, flag = setting?.flag }) => ({
       ...refuseStart(reason, from),
       setting,
-      variable: flag && findVariable(flag, from),
+      variable: flag && findManagerVariable(flag, from),
     }));
 }
 
+/** Lists the guarded settings whose next value matches none of the expected states. */
 function listChanges(next: NextStart, expected: readonly ExpectedStart[], isFirstStart: boolean): StartProblem[] {
   const flags = [
     ...next.settings.map(({ flag }) => flag),
@@ -129,31 +143,35 @@ function listChanges(next: NextStart, expected: readonly ExpectedStart[], isFirs
   const after = listValues(next);
   return unique(flags).flatMap((flag): StartProblem | [] => {
     const kind = getChangeKind(flag);
-    if (kind === undefined || flag === FORCE || (flag.startsWith('initial-') && !isFirstStart)) return [];
+    if (kind === undefined || flag === FORCE_NEW_CLUSTER || (flag.startsWith('initial-') && !isFirstStart)) return [];
     const setting = next.settings.find((each) => each.flag === flag);
     const isSet = setting !== undefined && setting.kind !== 'default';
     const value = normalizeValue(flag, setting?.value);
-    // Only a shell can expand a variable.
+    // The value is unknown if an unread source may set it, or if it has a variable that only a shell can expand.
     if ((!isSet && next.isIncomplete) || /[$`]/.test(value)) return [];
     const states = expected.flatMap(({ settings, isPartial }) =>
       settings !== undefined && (!isPartial || flag in settings) ? [settings] : [],
     );
-    const known = states.map((settings) => normalizeValue(flag, settings[flag]));
-    const [before] = known;
-    if (before === undefined || known.includes(value)) return [];
+    const expectedValues = states.map((settings) => normalizeValue(flag, settings[flag]));
+    const [before] = expectedValues;
+    if (before === undefined || expectedValues.includes(value)) return [];
     const from = isSet ? setting.from : next.latestFile;
     const text = describeChange(flag, before, value, from);
-    const problem = { kind, from, text, variable: findVariable(flag, from) };
+    const problem = { kind, from, text, variable: findManagerVariable(flag, from) };
     if (states.every((settings) => admitsMore(flag, settings, after))) return { ...problem, kind: 'access' };
-    if (known.every((previous) => leavesPorts(flag, previous, value))) return { ...problem, kind: 'refused' };
+    if (expectedValues.every((previous) => abandonsPorts(flag, previous, value)))
+      return { ...problem, kind: 'refused' };
     // At the first start, the name selects the member's entry in initial-cluster.
     if (flag === 'name' && isFirstStart) return { ...problem, kind: 'membership' };
     return problem;
   });
 }
 
-/** Another address may still reach the member. At another port, the run would wait for it in vain, and could not bring it back. */
-function leavesPorts(flag: string, before: string, after: string): boolean {
+/**
+ * Whether a listener gives up all its present ports. At another address the member may still be reached, but at another
+ * port the run would wait in vain, and could not bring it back.
+ */
+function abandonsPorts(flag: string, before: string, after: string): boolean {
   if (flag !== 'listen-client-urls' && flag !== 'listen-peer-urls') return false;
   const listPorts = (urls: string): string[] => urls.match(/:\d+(?=,|$)/g) ?? [];
   const ports = listPorts(before);
@@ -180,18 +198,21 @@ function checkData({ settings, latestFile }: NextStart, { data }: Expectations):
 
 /** All releases of a minor version share their data format. */
 function checkVersion({ program: { version, from } }: NextStart, expected: readonly ExpectedStart[]): StartProblem[] {
-  const known = expected.flatMap((each) => each.version ?? []);
-  const [before] = known;
+  const expectedValues = expected.flatMap((each) => each.version ?? []);
+  const [before] = expectedValues;
   if (version === undefined || before === undefined) return [];
-  if (known.some((each) => getMinorVersion(each) === getMinorVersion(version))) return [];
+  if (expectedValues.some((each) => getMinorVersion(each) === getMinorVersion(version))) return [];
   return [{ kind: 'version', from, text: describeChange('etcd', before, version, from) }];
 }
 
-/** Another user may be unable to read the member's files, or leave files that the usual one cannot read. `chown` undoes both. */
+/**
+ * Another user may be unable to read the member's files, or leave files that the usual one cannot read. `chown` undoes
+ * both.
+ */
 function checkUser({ user }: NextStart, expected: readonly ExpectedStart[]): StartProblem[] {
-  const known = expected.flatMap((each) => each.user ?? []);
-  const [before] = known;
-  if (user === undefined || before === undefined || known.includes(user.value)) return [];
+  const expectedValues = expected.flatMap((each) => each.user ?? []);
+  const [before] = expectedValues;
+  if (user === undefined || before === undefined || expectedValues.includes(user.value)) return [];
   const text = describeChange(t`etcd’s user`, before, user.value, user.from);
   return [{ kind: 'identity', from: user.from, text, isOfUser: true }];
 }

@@ -8,13 +8,15 @@ import { getEtcdArguments, type LaunchConfig, toHostPath } from '../launch-confi
 import { getChangeKind, isPathSetting } from './guarded-settings.ts';
 import { listRefusals, type Refusal } from './refusals.ts';
 
-/** Plain data. Each `from` is a file and line. */
+/** How etcd would start next. Each `from` is a file and line. */
 export interface NextStart {
-  /** Only the guarded ones, with defaults. Paths are those of the host. */
+  /** The settings of ./guarded-settings.ts, including defaults. Paths are those of the host. */
   settings: Pick<EffectiveSetting, 'flag' | 'value' | 'from' | 'kind'>[];
   /** A setting that is absent here may still be set. */
   isIncomplete: boolean;
-  /** A command that does not show etcd's arguments, such as a wrapper script, and environment files that were not read. */
+  /**
+   * A command that does not show etcd's arguments, such as a wrapper script, and environment files that were not read.
+   */
   unread?: SourcedValue[];
   /** The command, or the image. `version` is absent if the program could not be asked. */
   program: SourcedValue & { version?: string | undefined };
@@ -24,14 +26,17 @@ export interface NextStart {
   latestFile: string;
 }
 
-/** A state of the member that a start may lead to. It says nothing of the parts that it leaves out. */
+/**
+ * A state that is acceptable after a start: the running one, or one that the plan intends. Absent fields are not
+ * compared.
+ */
 export interface ExpectedStart {
   /** By flag; paths are those of the host. A flag that is absent is not set. */
   settings?: Readonly<Record<string, string>> | undefined;
-  /** A flag that is absent is unknown instead. */
+  /** `settings` is incomplete, so an absent flag is unknown rather than unset. */
   isPartial?: true;
   version?: string | undefined;
-  /** Its name and its numeric ID. */
+  /** The account's name and its numeric ID. */
   user?: readonly string[] | undefined;
 }
 
@@ -43,7 +48,7 @@ export interface LaunchSources {
   programs: readonly ProgramFact[];
 }
 
-/** Also from tags such as `etcd-v3.5.9`, which a profile may not name. */
+/** Reads the version from an image's tag, including tags such as `etcd-v3.5.9`, which a profile may not name. */
 export const guessImageVersion = (image = ''): string | undefined =>
   /[:-]v?(\d+\.\d+\.\d+)(?:-\d+)?(?:@|$)/.exec(image)?.[1];
 
@@ -56,10 +61,12 @@ export const listValues = ({ settings }: NextStart): Record<string, string> =>
 export function describeNextStart({ launch, files, readText, programs }: LaunchSources): NextStart {
   const args = getEtcdArguments(launch.command);
   // A unit that runs "docker start" has no command of its own.
-  const [first = { value: launch.container?.tool ?? '', from: files.at(-1) ?? '' }] = launch.command;
-  const isDirect = args?.length === launch.command.length - 1;
-  const fact = programs.find(({ path }) => launch.command.some(({ value }) => value.split(/[\s"']/).includes(path)));
-  const version = launch.image === undefined ? fact?.version : guessImageVersion(launch.image);
+  const [firstWord = { value: launch.container?.tool ?? '', from: files.at(-1) ?? '' }] = launch.command;
+  const runsEtcdDirectly = args?.length === launch.command.length - 1;
+  const programFact = programs.find(({ path }) =>
+    launch.command.some(({ value }) => value.split(/[\s"']/).includes(path)),
+  );
+  const version = launch.image === undefined ? programFact?.version : guessImageVersion(launch.image);
   const locate = (path: string): string => locatePath(path, launch);
   const { environment } = launch;
   const readConfig = (path: string) => readText(locate(path));
@@ -68,32 +75,33 @@ export function describeNextStart({ launch, files, readText, programs }: LaunchS
   const configFile = effective.configFile && locate(effective.configFile.value);
   const paths = [...files, ...environment.map(({ from }) => dropLineNumber(from)), configFile ?? []].flat();
   const texts = paths.flatMap((path) => readText(path) ?? []);
-  const unread = [...(args === undefined ? [first] : []), ...(launch.unreadFiles ?? [])];
+  const unread = [...(args === undefined ? [firstWord] : []), ...(launch.unreadFiles ?? [])];
   // With a configuration file, etcd ignores whatever a shell adds.
-  const isIncomplete =
-    texts.some((each) => each.isIncomplete) ||
-    (configFile === undefined && (launch.isIncomplete === true || !isDirect || unread.length > 0));
+  const mayHaveMoreSettings = launch.isIncomplete === true || !runsEtcdDirectly || unread.length > 0;
+  const isIncomplete = texts.some((each) => each.isIncomplete) || (configFile === undefined && mayHaveMoreSettings);
   // A wrapper may correct any variable, so no refusal of etcd is certain.
   const refusals = args === undefined ? [] : listRefusals(effective, { version, isIncomplete });
   if (launch.refusal) refusals.unshift({ reason: launch.refusal.value, from: launch.refusal.from });
-  if (fact?.exists === false) refusals.unshift({ reason: t`${fact.path} does not exist`, from: first.from });
+  if (programFact?.exists === false)
+    refusals.unshift({ reason: t`${programFact.path} does not exist`, from: firstWord.from });
 
-  const latestFile = texts.toSorted((a, b) => (a.modifiedAt ?? 0) - (b.modifiedAt ?? 0)).at(-1)?.path ?? first.from;
-  const hasOwnUser = isDirect && !launch.dynamicUser && launch.mounts === undefined && !launch.user?.includes('$');
+  const latestFile = texts.toSorted((a, b) => (a.modifiedAt ?? 0) - (b.modifiedAt ?? 0)).at(-1)?.path ?? firstWord.from;
+  const isUserKnown =
+    runsEtcdDirectly && !launch.dynamicUser && launch.mounts === undefined && !launch.user?.includes('$');
   return {
     settings: effective.settings
       .filter(({ flag }) => getChangeKind(flag) !== undefined)
       .map(({ flag, value, from, kind }) => ({ flag, value: isPathSetting(flag) ? locate(value) : value, from, kind })),
     isIncomplete,
     ...(unread.length > 0 && { unread }),
-    program: { value: launch.image ?? fact?.path ?? first.value, from: first.from, version },
-    user: hasOwnUser ? { value: launch.user || 'root', from: launch.userFrom ?? latestFile } : undefined,
+    program: { value: launch.image ?? programFact?.path ?? firstWord.value, from: firstWord.from, version },
+    user: isUserKnown ? { value: launch.user || 'root', from: launch.userFrom ?? latestFile } : undefined,
     refusals,
     latestFile,
   };
 }
 
-/** For a setting that is not guarded. @returns undefined if the files do not set it */
+/** Reads one setting of the next start, even one that is not guarded. @returns undefined if the files do not set it */
 export function readNextSetting(
   flag: string,
   { launch, readText }: Pick<LaunchSources, 'launch' | 'readText'>,
@@ -109,16 +117,16 @@ export function readNextSetting(
 }
 
 /** Start times are known to about a second, and file times in whole seconds. */
-const CLOCK_MS = 2000;
+const TIME_TOLERANCE_MS = 2000;
 
-/** True also if either time is unknown. */
+/** Whether the file was modified after the process started. Also true if either time is unknown. */
 export const isChangedSince = (
   file: { modifiedAt?: number | undefined } | undefined,
   process: { startedAt?: number | undefined } | undefined,
 ): boolean =>
-  file !== undefined && (file.modifiedAt ?? Number.POSITIVE_INFINITY) > (process?.startedAt ?? 0) + CLOCK_MS;
+  file !== undefined && (file.modifiedAt ?? Number.POSITIVE_INFINITY) > (process?.startedAt ?? 0) + TIME_TOLERANCE_MS;
 
-/** A configuration file that has changed since the start does not show what runs. */
+/** Describes the running etcd. Its settings are unknown if its configuration file has changed since the start. */
 export function describeRunning(
   process: EtcdProcess,
   { readText, mounts }: Pick<LaunchSources, 'readText'> & Pick<LaunchConfig, 'mounts'>,
@@ -138,13 +146,16 @@ export function describeRunning(
   return { settings: isUnknown ? undefined : Object.fromEntries(values), version, user: [user, String(uid)] };
 }
 
-/** A container's path that is not mounted gets a prefix, so that it equals no path of the host. */
+/**
+ * Resolves a path in etcd's settings to a path on the host. An unmounted container path gets a prefix, so that it
+ * equals no host path.
+ */
 export function locatePath(path: string, launch: Pick<LaunchConfig, 'workingDirectory' | 'mounts'>): string {
   if (path === '' || /[$`]/.test(path)) return path;
-  const whole = posix.resolve('/', launch.workingDirectory ?? '', path);
-  if (launch.mounts === undefined) return whole;
-  const onHost = toHostPath(whole, launch.mounts);
-  return onHost.from === undefined ? `container:${whole}` : onHost.path;
+  const absolutePath = posix.resolve('/', launch.workingDirectory ?? '', path);
+  if (launch.mounts === undefined) return absolutePath;
+  const onHost = toHostPath(absolutePath, launch.mounts);
+  return onHost.from === undefined ? `container:${absolutePath}` : onHost.path;
 }
 
 export interface NextStartEvidence {
@@ -152,6 +163,9 @@ export interface NextStartEvidence {
   /** Other manifests of the same pod, any of which the kubelet may start. */
   copies?: NextStart[];
   running?: ExpectedStart | undefined;
-  /** What decides it: the unit, its drop-ins and environment files, the service script, or the manifest. */
+  /**
+   * The files that determine the next start: the unit, its drop-ins and environment files, the service script, or the
+   * manifest.
+   */
   files: { path: string; modifiedAt?: number | undefined }[];
 }

@@ -1,4 +1,7 @@
-/** The settings that the check of the next start compares. Any other may change with a restart: logs, timing, quotas, metrics. */
+/**
+ * The settings that the check of the next start compares. Any other may change with a restart: logs, timing, quotas,
+ * metrics.
+ */
 
 import { isBooleanFlag } from '../known-flags.ts';
 import { normalizeUrl } from '../members.ts';

@@ -1,4 +1,4 @@
-/** Settings with which etcd exits at its start. */
+/** Finds the settings that would make etcd exit at its start. */
 
 import { t } from '../../base/language.ts';
 import type { EffectiveSetting, EffectiveSettings } from '../effective-settings.ts';
@@ -27,17 +27,18 @@ export function listRefusals(effective: EffectiveSettings, context: Context): Re
   const { settings, configFile, strayArgument } = effective;
   if (configFile?.broken !== undefined)
     return [{ reason: t`${configFile.value} cannot be used: ${configFile.broken}`, from: configFile.from }];
-  const given = settings.filter(({ kind, value }) => kind !== 'default' && !/[$`]/.test(value));
+  const explicitSettings = settings.filter(({ kind, value }) => kind !== 'default' && !/[$`]/.test(value));
   const refusals = [
     ...listUnknownFlags(effective),
-    ...given.flatMap((setting) => {
+    ...explicitSettings.flatMap((setting) => {
       const reason = findValueRefusal(setting, context);
       return reason === undefined ? [] : refuse(setting, reason);
     }),
     ...checkTiming(settings),
   ];
   // etcd reads no variable beside a configuration file.
-  if (configFile === undefined) refusals.push(...given.flatMap((setting) => checkDuplicate(setting, context)));
+  if (configFile === undefined)
+    refusals.push(...explicitSettings.flatMap((setting) => checkDuplicate(setting, context)));
   if (strayArgument !== undefined && !context.isIncomplete)
     refusals.push({ reason: t`"${strayArgument.value}" is not a flag`, from: strayArgument.from });
   return refusals;
