@@ -1,4 +1,8 @@
-/** Attributes symptoms to the causes that were found, and proposes candidates for the others. */
+/**
+ * Handles symptoms, which are errors that several causes can produce. A symptom that a finding explains becomes
+ * evidence for that finding. For the other symptoms, this file proposes the possible causes (candidates), likeliest
+ * first.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { unique } from '../../base/unique.ts';
@@ -14,13 +18,17 @@ import { weighCandidate } from './weigh-candidates.ts';
 
 const MAX_CANDIDATES = 16;
 
-/** Offsets of a candidate's order: what the text shows comes first, then what the user's context suggests, then the usual. */
-const BY_TEXT = -200;
-const BY_USER = -100;
+/**
+ * Offsets for a candidate's order, lowest first: supported by the pasted text, then suggested by an event that the user
+ * mentions, then the rest.
+ */
+const TEXT_SUPPORT_ORDER = -200;
+const USER_EVENT_ORDER = -100;
 
 /** Builds the finding of a cause, with the remedy that fits the cluster. */
 export type FindingBuilder = (cause: Cause, matches: readonly RuleMatch[], certainty?: Certainty) => Finding;
 
+/** A symptom that no finding explains. */
 interface OpenSymptom {
   symptom: Symptom;
   match: RuleMatch;
@@ -34,7 +42,10 @@ interface Candidate {
   order: number;
 }
 
-/** @param findings get the evidence of the symptoms that they explain; the first one that fits counts */
+/**
+ * Lists the candidates as findings.
+ * @param findings are changed in place: each symptom's evidence is added to the first finding that explains it
+ */
 export function listCandidates(
   evidence: Evidence,
   matches: readonly RuleMatch[],
@@ -42,17 +53,19 @@ export function listCandidates(
   findings: readonly Finding[],
   build: FindingBuilder,
 ): Finding[] {
-  const sure = findings.filter((finding) => finding.certainty !== 'possible' && !isHarmless(causes, finding));
-  const open = attributeSymptoms(matches, { causes, symptoms }, sure);
-  const decided = listDecided(open, causes, evidence, build);
-  if (decided.length > 0) return decided;
-  return collectCandidates(open, causes, evidence, sure)
+  const confidentFindings = findings.filter(
+    (finding) => finding.certainty !== 'possible' && !isHarmless(causes, finding),
+  );
+  const openSymptoms = attributeSymptoms(matches, { causes, symptoms }, confidentFindings);
+  const confirmedCauses = listConfirmedCauses(openSymptoms, causes, evidence, build);
+  if (confirmedCauses.length > 0) return confirmedCauses;
+  return collectCandidates(openSymptoms, causes, evidence, confidentFindings)
     .toSorted((a, b) => b.symptoms.size - a.symptoms.size || a.order - b.order)
     .slice(0, MAX_CANDIDATES)
     .flatMap(({ cause, matches, decide }) => {
-      const found = findings.find(({ id }) => id === cause.id);
-      if (found === undefined) return [{ ...build(cause, matches, 'possible'), decide }];
-      found.decide = unique([...(found.decide ?? []), ...decide]);
+      const existingFinding = findings.find(({ id }) => id === cause.id);
+      if (existingFinding === undefined) return [{ ...build(cause, matches, 'possible'), decide }];
+      existingFinding.decide = unique([...(existingFinding.decide ?? []), ...decide]);
       return [];
     });
 }
@@ -61,30 +74,30 @@ export function listCandidates(
 function attributeSymptoms(
   matches: readonly RuleMatch[],
   catalogue: Catalogue,
-  sure: readonly Finding[],
+  confidentFindings: readonly Finding[],
 ): OpenSymptom[] {
-  const open: OpenSymptom[] = [];
+  const openSymptoms: OpenSymptom[] = [];
   for (const match of matches) {
     const symptom = catalogue.symptoms.find(({ id }) => id === match.id);
     if (symptom === undefined) continue;
-    const explaining = sure.find((finding) => explains(finding, symptom, catalogue.causes));
-    if (explaining !== undefined) addEvidence(explaining, match);
-    else open.push({ symptom, match });
+    const explainingFinding = confidentFindings.find((finding) => explains(finding, symptom, catalogue.causes));
+    if (explainingFinding !== undefined) addEvidence(explainingFinding, match);
+    else openSymptoms.push({ symptom, match });
   }
-  const specific = open.filter(({ symptom }) => symptom.isVague !== true);
-  return specific.length > 0 || sure.length > 0 ? specific : open;
+  const specificSymptoms = openSymptoms.filter(({ symptom }) => symptom.isVague !== true);
+  return specificSymptoms.length > 0 || confidentFindings.length > 0 ? specificSymptoms : openSymptoms;
 }
 
 /** Candidates that the client's settings and commands in the same text confirm. */
-function listDecided(
-  open: readonly OpenSymptom[],
+function listConfirmedCauses(
+  openSymptoms: readonly OpenSymptom[],
   causes: readonly Cause[],
   evidence: Evidence,
   build: FindingBuilder,
 ): Finding[] {
   return causes.flatMap((cause) => {
-    const matches = open.flatMap(({ symptom, match }) =>
-      isOfClient(match) && explains(cause, symptom, causes) ? match : [],
+    const matches = openSymptoms.flatMap(({ symptom, match }) =>
+      isClientError(match) && explains(cause, symptom, causes) ? match : [],
     );
     const weight = matches
       .map((match) => weighCandidate(cause, evidence, match))
@@ -95,28 +108,29 @@ function listDecided(
 }
 
 function collectCandidates(
-  open: readonly OpenSymptom[],
+  openSymptoms: readonly OpenSymptom[],
   causes: readonly Cause[],
   evidence: Evidence,
-  sure: readonly Finding[],
+  confidentFindings: readonly Finding[],
 ): Candidate[] {
   const candidates = new Map<CauseId, Candidate>();
-  const log = (evidence.manager === undefined ? USUAL_SERVICE : describeService(evidence)).log();
+  const logCommand = (evidence.manager === undefined ? USUAL_SERVICE : describeService(evidence)).log();
   // One cause for all symptoms is likelier than several at once.
-  const proposed = new Set(open.flatMap(({ symptom }) => listProposed(symptom, causes, evidence)));
-  const common = causes.filter(
-    (cause) => proposed.has(cause.id) && open.every(({ symptom }) => explains(cause, symptom, causes)),
+  const proposedIds = new Set(openSymptoms.flatMap(({ symptom }) => listProposed(symptom, causes, evidence)));
+  const commonCauses = causes.filter(
+    (cause) => proposedIds.has(cause.id) && openSymptoms.every(({ symptom }) => explains(cause, symptom, causes)),
   );
-  for (const { symptom, match } of open) {
-    const weighed = listProposed(symptom, causes, evidence).flatMap((id, order) => {
-      const cause = findCause(common.length > 0 ? common : causes, id);
-      if (cause === undefined || sure.some((finding) => finding.id === id)) return [];
+  for (const { symptom, match } of openSymptoms) {
+    const weighedCauses = listProposed(symptom, causes, evidence).flatMap((id, order) => {
+      const cause = findCause(commonCauses.length > 0 ? commonCauses : causes, id);
+      if (cause === undefined || confidentFindings.some((finding) => finding.id === id)) return [];
       if (findContradiction(cause, { ...match, id }, evidence) !== undefined) return [];
-      return { cause, order, ...(isOfClient(match) ? weighCandidate(cause, evidence, match) : undefined) };
+      return { cause, order, ...(isClientError(match) ? weighCandidate(cause, evidence, match) : undefined) };
     });
-    const remaining = weighed.filter(({ verdict }) => verdict !== 'ruled out');
-    const decide = symptom.decide.map((step) => fillHost(step, match).replace('{log}', () => log));
-    for (const { cause, order, verdict, ...weight } of remaining.length > 0 ? remaining : weighed) {
+    // If the text rules out every candidate, all of them stay.
+    const plausibleCauses = weighedCauses.filter(({ verdict }) => verdict !== 'ruled out');
+    const decide = symptom.decide.map((step) => fillHost(step, match).replace('{log}', () => logCommand));
+    for (const { cause, order, verdict, ...weight } of plausibleCauses.length > 0 ? plausibleCauses : weighedCauses) {
       const candidate = candidates.get(cause.id) ?? { cause, symptoms: new Set(), matches: [], decide: [], order };
       const rank = findSupportRank(cause, evidence);
       candidate.symptoms.add(symptom.id);
@@ -128,8 +142,8 @@ function collectCandidates(
         certainty: 'possible',
       });
       candidate.decide = unique([...candidate.decide, ...decide]);
-      const suggested = rank === undefined ? order : BY_USER + rank;
-      candidate.order = Math.min(candidate.order, verdict === 'supported' ? BY_TEXT : suggested);
+      const suggestedOrder = rank === undefined ? order : USER_EVENT_ORDER + rank;
+      candidate.order = Math.min(candidate.order, verdict === 'supported' ? TEXT_SUPPORT_ORDER : suggestedOrder);
       candidates.set(cause.id, candidate);
     }
   }
@@ -145,7 +159,7 @@ const listProposed = (
   unique([...candidates, ...rareCauses.filter((id) => findSupportRank(findCause(causes, id), evidence) !== undefined)]);
 
 /** A client's settings say nothing about the connections between members. */
-const isOfClient = ({ lines = [] }: RuleMatch): boolean =>
+const isClientError = ({ lines = [] }: RuleMatch): boolean =>
   lines.length > 0 && lines.every(({ program, port }) => program !== 'etcd' && port !== 'peer');
 
 const fillHost = (step: string, { values }: RuleMatch): string =>

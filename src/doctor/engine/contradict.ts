@@ -1,4 +1,7 @@
-/** Drops matches that later output in the same text contradicts. The report keeps one sentence about each. */
+/**
+ * Drops matches that later output in the same pasted text contradicts, such as "connection refused" followed by a
+ * healthy status. The report keeps one sentence about each.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -21,14 +24,17 @@ export function findContradiction(
 ): string | undefined {
   const answer = blocksRequests && findAnswer(suspect, evidence);
   if (answer !== undefined) return answer;
-  const later = listLater(suspect, evidence, lines);
-  if (later.length === 0) return undefined;
+  const laterOutput = listLater(suspect, evidence, lines);
+  if (laterOutput.length === 0) return undefined;
   return [...ruledOutBy, clientIsServed]
-    .map((exclude) => exclude(later, suspect, evidence))
-    .find((shown) => shown !== undefined);
+    .map((exclude) => exclude(laterOutput, suspect, evidence))
+    .find((contradiction) => contradiction !== undefined);
 }
 
-/** Whether a symptom ended with its contradicted cause: both are about the same host, and the contradiction comes after both. */
+/**
+ * Whether a symptom ended with its contradicted cause: both are about the same host, and the contradiction comes after
+ * both.
+ */
 export function isOverWith(
   cause: RuleMatch,
   symptom: RuleMatch,
@@ -36,12 +42,14 @@ export function isOverWith(
   causes: readonly Cause[],
 ): boolean {
   const hosts = (cause.lines ?? []).map((line) => nameSubject(cause, line, evidence));
-  const isSame = (symptom.lines ?? []).every((line) => {
+  const isSameHost = (symptom.lines ?? []).every((line) => {
     // An alert comes from the other end, which may be at fault itself.
     const ends = [nameSubject(symptom, line, evidence), isAlert(line) ? nameHost(line.remote, evidence) : undefined];
     return ends.some((host) => host !== undefined && hosts.includes(host));
   });
-  return isSame && findContradiction(findCause(causes, cause.id) ?? {}, cause, evidence, symptom.lines) !== undefined;
+  return (
+    isSameHost && findContradiction(findCause(causes, cause.id) ?? {}, cause, evidence, symptom.lines) !== undefined
+  );
 }
 
 const isAlert = ({ error, remote }: LogLine): boolean => remote !== undefined && error.startsWith('remote error: ');
@@ -54,31 +62,35 @@ export interface Matches {
   past: string[];
 }
 
+const getTitle = (entry: Cause | Symptom): string => ('title' in entry ? entry.title : entry.example);
+
 export function dropContradicted(
   observations: readonly RuleMatch[],
-  known: readonly (Cause | Symptom)[],
+  catalogEntries: readonly (Cause | Symptom)[],
   evidence: Evidence,
 ): Matches {
-  const sorted: Matches = { current: [], ruledOut: [], past: [] };
-  const findEntry = (match: RuleMatch) => known.find(({ id }) => id === match.id);
-  const answers = observations.map((match) => findContradiction(findEntry(match) ?? {}, match, evidence));
-  // Of two rules that match one line, only one may know the file or the port that it is about.
-  const isOver = ({ id, lines = [] }: RuleMatch): boolean =>
+  const result: Matches = { current: [], ruledOut: [], past: [] };
+  const findEntry = (match: RuleMatch) => catalogEntries.find(({ id }) => id === match.id);
+  const contradictions = observations.map((match) => findContradiction(findEntry(match) ?? {}, match, evidence));
+  // Two rules of one cause may match the same line, and only one of them may know the file or port that later output is
+  // about. If that match is contradicted, the other one is ruled out too.
+  const sharesContradictedLines = ({ id, lines = [] }: RuleMatch): boolean =>
     lines.length > 0 &&
     observations.some(
       (other, index) =>
-        answers[index] !== undefined && other.id === id && lines.every((line) => other.lines?.includes(line)),
+        contradictions[index] !== undefined && other.id === id && lines.every((line) => other.lines?.includes(line)),
     );
   for (const [index, observation] of observations.entries()) {
-    const shown = answers[index];
-    if (shown === undefined) {
-      (isOver(observation) ? sorted.ruledOut : sorted.current).push(observation);
+    const contradiction = contradictions[index];
+    if (contradiction === undefined && !sharesContradictedLines(observation)) {
+      result.current.push(observation);
       continue;
     }
-    sorted.ruledOut.push(observation);
-    const about = findEntry(observation);
-    const title = about === undefined ? observation.id : 'title' in about ? about.title : about.example;
-    sorted.past.push(cleanLine(t`"${title}" was reported, but later output shows: ${shown}`));
+    result.ruledOut.push(observation);
+    if (contradiction === undefined) continue;
+    const entry = findEntry(observation);
+    const title = entry === undefined ? observation.id : getTitle(entry);
+    result.past.push(cleanLine(t`"${title}" was reported, but later output shows: ${contradiction}`));
   }
-  return sorted;
+  return result;
 }

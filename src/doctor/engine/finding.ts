@@ -1,4 +1,7 @@
-/** Builds findings from rule matches. */
+/**
+ * Builds a finding from all the matches of one cause: merges their evidence, and fills their values into the title and
+ * remedy.
+ */
 
 import { clean, cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -26,7 +29,10 @@ export const isHarmless = (causes: readonly Cause[], { id }: { id: string }): bo
 export const leadsDirectlyTo = (causes: readonly Cause[], from: string, to: string): boolean =>
   findCause(causes, from)?.leadsTo?.some((id) => id === to) === true;
 
-/** Directly or through a consequence, as a broken key explains a refused connection by stopping the member. */
+/**
+ * Whether a cause explains a symptom, directly or through a consequence: a broken key explains a refused connection by
+ * stopping the member.
+ */
 export const explains = (
   { id }: { id: string },
   { candidates, rareCauses = [] }: Symptom,
@@ -41,25 +47,26 @@ const isMeasured = (match: RuleMatch): boolean => match.certainty === 'proved' &
 
 export function createFinding(cause: FixableCause, observations: readonly RuleMatch[], certainty?: Certainty): Finding {
   const sorted = observations.toSorted((a, b) => CERTAINTY_ORDER[a.certainty] - CERTAINTY_ORDER[b.certainty]);
+  // If several matches have a value of the same name, the most certain match wins.
   const values = Object.assign({}, ...sorted.toReversed().map((each) => each.values ?? {})) as Record<string, string>;
-  // Commands have their own scheme before it.
+  // Strips the scheme and path from {target}, because commands put their own scheme before it.
   if (values.target !== undefined) values.target = values.target.replace(/^[a-z]+:\/\/|(?<=[^/])\/.*$/g, '');
-  const usable = Object.fromEntries(Object.entries(values).filter(([, value]) => !isMasked(value)));
-  const sure = certainty ?? sorted[0]?.certainty ?? 'possible';
+  const unmaskedValues = Object.fromEntries(Object.entries(values).filter(([, value]) => !isMasked(value)));
+  const finalCertainty = certainty ?? sorted[0]?.certainty ?? 'possible';
   const fill = ({ words, commands }: Pick<Finding['fix'], 'words' | 'commands'>) => ({
-    words: words.map((text) => fillTemplate(text, { ...UNNAMED, ...values }, cleanLine)),
+    words: words.map((text) => fillTemplate(text, { ...FALLBACK_VALUES, ...values }, cleanLine)),
     commands: commands.map((text) =>
-      fillTemplate(readFromSender(text, usable), usable, (value) => quote(cleanLine(value))),
+      fillTemplate(readFromSender(text, unmaskedValues), unmaskedValues, (value) => quote(cleanLine(value))),
     ),
   });
   return {
     id: cause.id,
     title: fillTemplate(
       sorted.find(({ title }) => title !== undefined)?.title ?? cause.title,
-      { ...UNNAMED, ...values },
+      { ...FALLBACK_VALUES, ...values },
       cleanLine,
     ),
-    certainty: sure,
+    certainty: finalCertainty,
     hosts: unique(sorted.flatMap(({ hosts }) => hosts)).map(cleanLine),
     evidence: unique([...sorted.filter(isMeasured), ...sorted].flatMap((each) => each.evidence))
       .slice(0, MAX_EVIDENCE)
@@ -72,20 +79,24 @@ export function createFinding(cause: FixableCause, observations: readonly RuleMa
       ...(cause.fix.by !== undefined && !observations.every(({ isManual }) => isManual) && { by: cause.fix.by }),
     },
     ...(cause.withProfile && { withProfile: { ...cause.withProfile, ...fill(cause.withProfile) } }),
-    ...(sure !== 'proved' && cause.confusedWith !== undefined && { decide: Object.values(cause.confusedWith) }),
+    ...(finalCertainty !== 'proved' &&
+      cause.confusedWith !== undefined && { decide: Object.values(cause.confusedWith) }),
   };
 }
 
 /** Fallbacks for missing values in sentences. */
-const UNNAMED = { address: t`that address`, name: t`the target name`, remote: t`the other end` };
+const FALLBACK_VALUES = { address: t`that address`, name: t`the target name`, remote: t`the other end` };
 
 /** Replaces `{name}` by its value, or by the name in capitals for the user to fill in. */
-const fillTemplate = (text: string, values: Record<string, string>, shown: (value: string) => string): string =>
+const fillTemplate = (text: string, values: Record<string, string>, formatValue: (value: string) => string): string =>
   text.replace(/\{(\w+)\}/g, (_, name: string) =>
-    values[name] === undefined ? name.toUpperCase() : shown(values[name]),
+    values[name] === undefined ? name.toUpperCase() : formatValue(values[name]),
   );
 
-/** A certificate that was only seen on a connection has no file to read. */
+/**
+ * Rewrites an openssl command to fetch the certificate from the server, if it was only seen on a connection and has no
+ * file.
+ */
 const readFromSender = (command: string, { file, sender }: Record<string, string>): string =>
   file === undefined && sender !== undefined
     ? command.replace(
@@ -98,13 +109,16 @@ export function addEvidence(finding: Finding, { evidence }: Pick<RuleMatch, 'evi
   finding.evidence = unique([...finding.evidence, ...evidence.map(clean)]).slice(0, MAX_EVIDENCE);
 }
 
-/** Replaces addresses by member names, in the members' order. Loopback names no host beside others. */
+/**
+ * Replaces addresses by member names, in the members' order. Loopback addresses are dropped, unless there is nothing
+ * else.
+ */
 export function nameMembers(hosts: readonly string[], evidence: Evidence): string[] {
-  const named = hosts.map((host) => findMemberAt(evidence, host)?.name ?? host);
-  const known = unique(named.filter((name) => !isLoopback(name)));
+  const names = hosts.map((host) => findMemberAt(evidence, host)?.name ?? host);
+  const known = unique(names.filter((name) => !isLoopback(name)));
   if (known.length === 0) return [...hosts];
   const members = evidence.members.map(({ name }) => name).filter((name) => known.includes(name));
   // The client and unknown addresses keep their places.
-  const ordered = unique(members);
-  return known.map((name) => (members.includes(name) ? (ordered.shift() ?? name) : name));
+  const remainingMembers = unique(members);
+  return known.map((name) => (members.includes(name) ? (remainingMembers.shift() ?? name) : name));
 }

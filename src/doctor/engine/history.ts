@@ -1,4 +1,7 @@
-/** A log line is history if it is older than the last change to what it is about, or if its connection works now. */
+/**
+ * Decides whether a log line of an inspected cluster is about the past: it is older than the last change to its
+ * subject, or its connection works now. ./outdated-lines.ts drops such lines.
+ */
 
 import { isConnectionAccepted } from '../checks/handshakes.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../evidence.ts';
@@ -12,18 +15,19 @@ const RETRY_MS = 2_000;
 const STABLE_MS = 30_000;
 const ABOUT_TLS = /\btls:|\bx509:|certificate|\.(?:pem|crt|key)\b/;
 const ABOUT_DATA = /\b(?:crc|wal|walpb|snap|snapshot|database|bbolt)\b/i;
-const CLOSED = /connection refused|connection reset|\bEOF\b/;
+const CONNECTION_CLOSED = /connection refused|connection reset|\bEOF\b/;
 
-/** All times are by this computer's clock. */
+/** When the line was last logged. Like all times in this file, it is converted to this computer's clock. */
 export function getLastTime(evidence: Evidence, { host = '', at, lastAt = at }: LogLine): number | undefined {
   return lastAt === undefined ? undefined : lastAt - getSkew(findMember(evidence, host));
 }
 
 const getSkew = (member: MemberEvidence | undefined): number => member?.clock?.skewMs ?? 0;
 
-/** 0 if unknown. */
+/** When the member's process started; 0 if unknown. */
 export const getStartTime = (member: MemberEvidence): number => (member.process?.startedAt ?? 0) - getSkew(member);
 
+/** Whether the member runs, and has not just been restarted automatically. */
 export const isStable = (member: MemberEvidence, { at }: Evidence): boolean =>
   member.process !== undefined && (!member.process.restarts || getStartTime(member) < at - STABLE_MS);
 
@@ -33,7 +37,7 @@ export function getFileTime(member: MemberEvidence, { at }: Evidence): number {
   return Math.max(0, ...times.filter((time) => time <= at + PRECISION_MS));
 }
 
-/** A restore creates the data anew. 0 if unknown, or if the clock was set back since. */
+/** When the data directory was created, as by a restore. 0 if unknown, or if the clock was set back since. */
 function getDataTime(member: MemberEvidence, { at }: Evidence): number {
   const time = (member.dataDir?.createdAt ?? 0) - getSkew(member);
   return time <= at + PRECISION_MS ? time : 0;
@@ -42,13 +46,17 @@ function getDataTime(member: MemberEvidence, { at }: Evidence): number {
 export const isHistory = (evidence: Evidence, line: LogLine): boolean =>
   isBeforeChange(evidence, line) || worksNow(evidence, line) || isPeerBack(evidence, line);
 
-/** A member without a login was down when the line was logged, and serves now. */
+/**
+ * Whether the line is about a peer that was down and serves now. This covers peers that the doctor has no SSH login
+ * for.
+ */
 function isPeerBack({ otherMembers = [] }: Evidence, { remote, side, port, raw }: LogLine): boolean {
-  if (port !== 'peer' || side !== 'dialler' || !CLOSED.test(raw)) return false;
+  if (port !== 'peer' || side !== 'dialler' || !CONNECTION_CLOSED.test(raw)) return false;
   const others = otherMembers.filter(({ host }) => remote === undefined || host === remote);
   return others.length > 0 && others.every(({ state, isListening }) => state === 'serving' && isListening);
 }
 
+/** Whether the line is older than the member's data, or than the start or the certificates of either end. */
 function isBeforeChange(evidence: Evidence, line: LogLine): boolean {
   const time = getLastTime(evidence, line);
   const member = findMember(evidence, line.host ?? '');
@@ -64,7 +72,10 @@ function isBeforeChange(evidence: Evidence, line: LogLine): boolean {
   });
 }
 
-/** Only etcd can tell whether it accepts a peer: its allowed names, its CRL and any NAT are not simulated. */
+/**
+ * The members that still log rejections of peers. Only etcd's log shows this: the doctor does not simulate allowed
+ * names, CRLs or NAT.
+ */
 const listRejectingMembers = memoize((evidence): Set<string | undefined> => {
   const isCurrent = (line: LogLine): boolean =>
     (getLastTime(evidence, line) ?? evidence.at) >= evidence.at - RETRY_MS && !isBeforeChange(evidence, line);
@@ -74,12 +85,15 @@ const listRejectingMembers = memoize((evidence): Set<string | undefined> => {
   return new Set(rejections.filter(isCurrent).map(({ host }) => host));
 });
 
-/** The prober repeats its last error for a while after the connection is back, so the time of its line says nothing. */
+/**
+ * Whether the peer connection in the line works now. The line's time does not help: etcd's prober repeats its last
+ * error for a while after the connection is back.
+ */
 function worksNow(evidence: Evidence, { host = '', remote = '', side, port, raw }: LogLine): boolean {
-  if (port !== 'peer' || !(ABOUT_TLS.test(raw) || (side === 'dialler' && CLOSED.test(raw)))) return false;
-  const named = findMemberAt(evidence, remote);
-  if (named === undefined && side !== 'dialler') return false;
-  const others = named ? [named] : evidence.members.filter(({ name }) => name !== host);
+  if (port !== 'peer' || !(ABOUT_TLS.test(raw) || (side === 'dialler' && CONNECTION_CLOSED.test(raw)))) return false;
+  const remoteMember = findMemberAt(evidence, remote);
+  if (remoteMember === undefined && side !== 'dialler') return false;
+  const others = remoteMember ? [remoteMember] : evidence.members.filter(({ name }) => name !== host);
   const works = ({ name }: MemberEvidence): boolean => {
     const [from, to] = side === 'dialler' ? [host, name] : [name, host];
     const hasLog = evidence.lines.some((line) => line.host === to);
@@ -88,15 +102,18 @@ function worksNow(evidence: Evidence, { host = '', remote = '', side, port, raw 
   return others.length > 0 && others.every(works);
 }
 
-/** etcd's gateway retries only every two minutes, so silence does not show that its certificate was replaced. */
+/**
+ * Whether an old line about etcd's gateway must be kept, because the server certificate still lacks clientAuth. The
+ * gateway retries only every two minutes, so a quiet log proves nothing.
+ */
 export function isStillTrue(evidence: Evidence, line: LogLine): boolean {
   const { host = '', remote = '', port, error } = line;
   const member = findMember(evidence, host);
   if (member === undefined || port === 'peer' || !error.includes('incompatible key usage')) return false;
   const usages = member.files['server-cert']?.certificates[0]?.extendedKeyUsage;
-  const isOwn = isLoopback(remote) || member.addresses.includes(remote);
+  const isFromOwnHost = isLoopback(remote) || member.addresses.includes(remote);
   const isCurrent = (getLastTime(evidence, line) ?? 0) >= getStartTime(member);
-  return isOwn && isCurrent && usages?.includes('clientAuth') === false;
+  return isFromOwnHost && isCurrent && usages?.includes('clientAuth') === false;
 }
 
 const NO_LEADER = /starting a new election|no leader|lost leader|failed to publish local member|publish error/;
@@ -105,7 +122,7 @@ const REQUEST_MS = 15_000;
 
 const listLeaderlessLines = memoize(({ lines }) => lines.filter(({ raw }) => NO_LEADER.test(raw)));
 
-/** Requests wait for a leader, so their duration says nothing about the disk while there is none. */
+/** Whether a slow request only waited for a leader. Its duration then says nothing about the disk. */
 export function isWaitForLeader(evidence: Evidence, { host, message, at, lastAt = at }: LogLine): boolean {
   if (lastAt === undefined || !/request.*took too long|ReadIndex response took too long/.test(message)) return false;
   return listLeaderlessLines(evidence).some(

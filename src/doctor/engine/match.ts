@@ -10,7 +10,7 @@ import { matchPatterns, pickRemedy } from './patterns.ts';
 import { decideCertainties } from './ranking.ts';
 
 export interface CauseMatches extends Matches {
-  /** What checks found, as opposed to patterns. Includes what was ruled out. */
+  /** The matches of checks, as opposed to patterns, including those that were ruled out. */
   checked: RuleMatch[];
   /** Lines that no check explains. */
   openLines: LogLine[];
@@ -18,45 +18,54 @@ export interface CauseMatches extends Matches {
 
 /** Checks run first, because they see more than one line. Patterns get the lines that remain. */
 export function matchCauses(evidence: Evidence, causes: readonly Cause[]): CauseMatches {
-  const checked = causes
+  const checkMatches = causes
     .flatMap((cause) => runChecks(cause, evidence))
     .map((match) => doubtPastedFact(match, evidence));
-  const explained = new Set(listLines(checked.filter(({ id }) => !findCause(causes, id)?.isLastResort)));
-  const openLines = evidence.lines.filter((line) => !explained.has(line));
+  const explainedLines = new Set(listLines(checkMatches.filter(({ id }) => !findCause(causes, id)?.isLastResort)));
+  const openLines = evidence.lines.filter((line) => !explainedLines.has(line));
   const all = [
     ...matchRefusedNames(openLines, evidence).filter(({ id }) => findCause(causes, id) !== undefined),
     ...matchPatterns(causes, openLines).map((match) => doubtRelease(match, evidence)),
-    ...checked,
+    ...checkMatches,
   ];
   const { current, ...rest } = dropContradicted(all, causes, evidence);
-  return { ...rest, current: decideCertainties(dropLastResorts(current, causes), causes), checked, openLines };
+  return {
+    ...rest,
+    current: decideCertainties(dropLastResorts(current, causes), causes),
+    checked: checkMatches,
+    openLines,
+  };
 }
 
-export function matchSymptoms(evidence: Evidence, { causes, symptoms }: Catalogue, ofCauses: CauseMatches): Matches {
-  const ignored = new Set(
-    listLines([...ofCauses.current.filter((each) => isHarmless(causes, each)), ...ofCauses.ruledOut]),
+export function matchSymptoms(
+  evidence: Evidence,
+  { causes, symptoms }: Catalogue,
+  causeMatches: CauseMatches,
+): Matches {
+  const ignoredLines = new Set(
+    listLines([...causeMatches.current.filter((each) => isHarmless(causes, each)), ...causeMatches.ruledOut]),
   );
-  const lines = ofCauses.openLines.filter((line) => !ignored.has(line));
-  const checked = symptoms
+  const lines = causeMatches.openLines.filter((line) => !ignoredLines.has(line));
+  const checkMatches = symptoms
     .flatMap((symptom) => runChecks(symptom, evidence))
     .map((match): RuleMatch => ({ ...match, certainty: 'possible' }));
   const { current, ruledOut, past } = dropContradicted(
-    [...matchPatterns(symptoms, lines), ...checked],
+    [...matchPatterns(symptoms, lines), ...checkMatches],
     symptoms,
     evidence,
   );
 
   // A symptom is also over if its cause is.
-  const over = current.filter((match) => {
+  const endedSymptoms = current.filter((match) => {
     const symptom = symptoms.find(({ id }) => id === match.id);
-    return ofCauses.ruledOut.some(
+    return causeMatches.ruledOut.some(
       (cause) =>
         symptom !== undefined && explains(cause, symptom, causes) && isOverWith(cause, match, evidence, causes),
     );
   });
-  const overLines = new Set(listLines([...over, ...ruledOut]));
-  const isOver = (match: RuleMatch): boolean => over.includes(match) || hasOnlyLinesOf(match, overLines);
-  return { current: current.filter((match) => !isOver(match)), ruledOut, past };
+  const endedLines = new Set(listLines([...endedSymptoms, ...ruledOut]));
+  const hasEnded = (match: RuleMatch): boolean => endedSymptoms.includes(match) || hasOnlyLinesOf(match, endedLines);
+  return { current: current.filter((match) => !hasEnded(match)), ruledOut, past };
 }
 
 function runChecks({ id, checks = [], covers = [] }: Detectable, evidence: Evidence): RuleMatch[] {
@@ -76,21 +85,28 @@ function runChecks({ id, checks = [], covers = [] }: Detectable, evidence: Evide
     }));
 }
 
-/** Pasted settings may differ from those on the host. */
+/** Lowers a proved match to likely if it rests on pasted settings, which may differ from those on the host. */
 const doubtPastedFact = (match: RuleMatch, { source }: Evidence): RuleMatch =>
   source === 'lines' && match.certainty === 'proved' && match.lines === undefined
     ? { ...match, certainty: 'likely' }
     : match;
 
+/** Keeps the matches of last-resort causes only if no other harmful cause is at least likely. */
 function dropLastResorts(matches: readonly RuleMatch[], causes: readonly Cause[]): readonly RuleMatch[] {
-  const regular = matches.filter(({ id }) => findCause(causes, id)?.isLastResort !== true);
-  const isExplained = regular.some((match) => match.certainty !== 'possible' && !isHarmless(causes, match));
-  const harmlessLines = new Set(listLines(regular.filter((match) => isHarmless(causes, match))));
-  const lastResorts = matches.filter((match) => !regular.includes(match) && !hasOnlyLinesOf(match, harmlessLines));
-  if (isExplained || lastResorts.length === 0) return regular;
+  const regularMatches = matches.filter(({ id }) => findCause(causes, id)?.isLastResort !== true);
+  const isExplained = regularMatches.some((match) => match.certainty !== 'possible' && !isHarmless(causes, match));
+  const harmlessLines = new Set(listLines(regularMatches.filter((match) => isHarmless(causes, match))));
+  const lastResorts = matches.filter(
+    (match) => !regularMatches.includes(match) && !hasOnlyLinesOf(match, harmlessLines),
+  );
+  if (isExplained || lastResorts.length === 0) return regularMatches;
   // A last resort replaces the possible causes that follow from it, such as "the service restarts".
-  const follows = ({ id }: RuleMatch): boolean => lastResorts.some((each) => leadsDirectlyTo(causes, each.id, id));
-  return [...regular.filter((match) => match.certainty !== 'possible' || !follows(match)), ...lastResorts];
+  const followsFromLastResort = ({ id }: RuleMatch): boolean =>
+    lastResorts.some((each) => leadsDirectlyTo(causes, each.id, id));
+  return [
+    ...regularMatches.filter((match) => match.certainty !== 'possible' || !followsFromLastResort(match)),
+    ...lastResorts,
+  ];
 }
 
 export const listLines = (matches: readonly RuleMatch[]): LogLine[] => matches.flatMap(({ lines = [] }) => lines);

@@ -41,10 +41,13 @@ const VISIT_MS = 5_000;
 /** etcd notices the end of an idle stream only after 5 to 7 s, which can be after the peer's next start. */
 const LATE_LOSS_MS = 10_000;
 const LOST_STREAM = /lost (?:the )?TCP streaming connection/;
-/** About a former member. Every start repeats some of it, because etcd replays the membership changes in its log. */
-const OF_FORMER_MEMBER =
+/**
+ * Messages about a former member. Every start repeats some of them, because etcd replays the membership changes in its
+ * log.
+ */
+const ABOUT_FORMER_MEMBER =
   /(?:it was|has been|permanently|ID) removed|removed member|(?<!cluster )ID mismatch|to mismatch member/i;
-/** Those of them in which a member turns another one away. They say nothing about the member that logs them. */
+/** Messages in which a member turns a former member away. They say nothing about the member that logs them. */
 const REJECTS_FORMER_MEMBER = /because it was removed|from removed member|(?<!cluster )ID mismatch|to mismatch member/i;
 const NO_RESPONSE = /i\/o timeout|connection timed out|no route to host|network is unreachable|host is down/;
 
@@ -55,7 +58,7 @@ export const isAllWell = ({ members, dials }: Evidence): boolean =>
   dials.every(({ stage }) => stage === 'ok');
 
 /** Without credentials, health is unknown. If all members run and answer, only what they keep logging is a fault. */
-const seemsWell = ({ client, members, dials }: Evidence): boolean =>
+const seemsHealthy = ({ client, members, dials }: Evidence): boolean =>
   client === undefined &&
   dials.length > 0 &&
   dials.every(({ stage }) => stage === 'ok') &&
@@ -69,35 +72,40 @@ export function dropOutdatedLines(evidence: Evidence): Evidence {
 
 function listCurrentLines(evidence: Evidence): LogLine[] {
   const { members, dials, lines, at, changedAt = 0 } = evidence;
-  const isWell = isAllWell(evidence) || seemsWell(evidence);
-  const endOf = isWell ? () => at - REPEAT_INTERVAL_MS : (line: LogLine) => findEnd(evidence, line);
-  const settled = isWell ? members.map((each) => getChangeTime(each, evidence) + STARTUP_MS) : [];
-  const recent = lines.filter((line) => {
+  const isClusterHealthy = isAllWell(evidence) || seemsHealthy(evidence);
+  // A line is outdated if it was last logged before any of these times.
+  const getCutoff = (line: LogLine) => (isClusterHealthy ? at - REPEAT_INTERVAL_MS : findCutoff(evidence, line));
+  const startupEnds = isClusterHealthy ? members.map((each) => getChangeTime(each, evidence) + STARTUP_MS) : [];
+  const refutations = [
+    isOwnRejection,
+    isPortFree,
+    isNameKnown,
+    isAlarmCleared,
+    isPromoted,
+    isQuorumBack,
+    isHostBack,
+    isAuthEnabled,
+  ];
+  const recentLines = lines.filter((line) => {
     const time = getLastTime(evidence, line);
-    const isPast = time !== undefined && time < Math.max(changedAt, endOf(line), ...settled);
+    const isPast = time !== undefined && time < Math.max(changedAt, getCutoff(line), ...startupEnds);
     if (isPast || mayBeOwnProbe(line) || isHistory(evidence, line) || isWaitForLeader(evidence, line)) return false;
-    return ![
-      isOwnRejection,
-      isPortFree,
-      isNameKnown,
-      isAlarmCleared,
-      isPromoted,
-      isQuorumBack,
-      isHostBack,
-      isAuthEnabled,
-    ].some((refutes) => refutes(evidence, line));
+    return !refutations.some((refutes) => refutes(evidence, line));
   });
-  if (!isWell) return recent;
+  if (!isClusterHealthy) return recentLines;
   // Clients on this computer were rejected before the fix and are accepted now.
-  const isHere = dials.some(({ from, address }) => isController(from) && isLoopback(address ?? ''));
-  const isOurs = (line: LogLine): boolean =>
-    isHere && isRefusal(line) && line.port === 'client' && isLoopback(line.remote ?? '');
+  const isClusterOnController = dials.some(({ from, address }) => isController(from) && isLoopback(address ?? ''));
+  const isLocalClientRejection = (line: LogLine): boolean =>
+    isClusterOnController && isRefusal(line) && line.port === 'client' && isLoopback(line.remote ?? '');
   const isLate = (line: LogLine): boolean => isLateLoss(evidence, line) || isLateProbe(evidence, line);
-  const current = recent.filter((line) => !isSingleVisit(line) && !isOurs(line) && !isLate(line));
+  const current = recentLines.filter((line) => !isSingleVisit(line) && !isLocalClientRejection(line) && !isLate(line));
   return current.filter(({ message }) => isRepeated(current, message));
 }
 
-/** The host could not resolve a name when it printed the line, and can now. A container's name resolves whenever it runs. */
+/**
+ * The host could not resolve a name when it printed the line, and can now. A container's name resolves whenever it
+ * runs.
+ */
 function isNameKnown(evidence: Evidence, { host = '', raw }: LogLine): boolean {
   const [, name = ''] = /\blookup ([\w.-]{1,253})(?: on \S{1,60}?)?: /.exec(raw) ?? [];
   const { facts, container } = findMember(evidence, host) ?? {};
@@ -129,18 +137,24 @@ function isAlarmCleared(evidence: Evidence, { host = '', raw }: LogLine): boolea
   return isCleared && /database space exceeded|\bNOSPACE\b|exceeded backend quota|etcdserver: no space/.test(raw);
 }
 
-/** Enabling authentication failed once, and has succeeded since. etcdctl provokes the error about the role, and then adds it. */
+/**
+ * Enabling authentication failed once, and has succeeded since. etcdctl provokes the error about the role, and then
+ * adds it.
+ */
 function isAuthEnabled(evidence: Evidence, { raw }: LogLine): boolean {
   if (raw.includes('root user does not have root role')) return true;
   return /root (?:user|role) does not exist/.test(raw) && hasDeniedRequest(evidence);
 }
 
-const WITHOUT_PEERS = /starting a new election|sent Msg(?:Pre)?Vote request|prober detected unhealthy status/;
+const WAITS_FOR_PEERS = /starting a new election|sent Msg(?:Pre)?Vote request|prober detected unhealthy status/;
 
-/** The member waited for peers without a login. It serves now, and its host reaches each of their peer ports. */
+/**
+ * The member waited for peers that the doctor has no SSH login for. It serves now, and its host reaches each of their
+ * peer ports.
+ */
 function isQuorumBack(evidence: Evidence, { host = '', raw }: LogLine): boolean {
   const { otherMembers = [] } = evidence;
-  if (otherMembers.length === 0 || !WITHOUT_PEERS.test(raw) || /x509|tls: |EOF/.test(raw)) return false;
+  if (otherMembers.length === 0 || !WAITS_FOR_PEERS.test(raw) || /x509|tls: |EOF/.test(raw)) return false;
   const { sample, hostAnswers } = findMember(evidence, host) ?? {};
   if (!(sample?.healthy ?? hostAnswers?.servesGrpc)) return false;
   return otherMembers.every(({ state, isListening }) => (state === 'serving' || state === 'unseen') && isListening);
@@ -171,30 +185,39 @@ function isLateProbe(evidence: Evidence, line: LogLine): boolean {
 const getChangeTime = (member: MemberEvidence, evidence: Evidence): number =>
   Math.max(getStartTime(member), getFileTime(member, evidence));
 
-/** Lines within a few seconds tell of one event, such as the heartbeats that a leader misses while another member starts. */
+/**
+ * Lines within a few seconds tell of one event, such as the heartbeats that a leader misses while another member
+ * starts.
+ */
 function isRepeated(lines: readonly LogLine[], message: string): boolean {
-  const alike = lines.filter((line) => line.message === message);
-  const times = alike.flatMap(({ at, lastAt = at }) => (at === undefined || lastAt === undefined ? [] : [at, lastAt]));
+  const sameLines = lines.filter((line) => line.message === message);
+  const times = sameLines.flatMap(({ at, lastAt = at }) =>
+    at === undefined || lastAt === undefined ? [] : [at, lastAt],
+  );
   const isBurst = times.length > 0 && Math.max(...times) - Math.min(...times) < VISIT_MS;
-  return !isBurst && alike.reduce((sum, { count }) => sum + count, 0) >= MIN_REPEATS;
+  return !isBurst && sameLines.reduce((sum, { count }) => sum + count, 0) >= MIN_REPEATS;
 }
 
-/** In an unhealthy cluster: the time before which a running process would have repeated the line, were the fault still there. */
-function findEnd(evidence: Evidence, line: LogLine): number {
+/**
+ * For an unhealthy cluster: the cutoff before which a line is outdated, because a running etcd would have repeated it
+ * since. Infinity drops the line whatever its age, and 0 keeps it.
+ */
+function findCutoff(evidence: Evidence, line: LogLine): number {
   const { at } = evidence;
   const { host = '', side, count } = line;
   const member = findMember(evidence, host);
-  const isOfOther = REJECTS_FORMER_MEMBER.test(line.raw);
-  // Such as the test after a revocation. It stays among a stopped member's last lines.
+  const rejectsFormerMember = REJECTS_FORMER_MEMBER.test(line.raw);
+  // A single rejected visit by the wizard, such as its test after a revocation, would stay among a stopped member's
+  // last lines for good.
   const isOwnVisit =
     line.isFromWizard && isSingleVisit(line) && findMemberAt(evidence, line.remote ?? '') === undefined;
   if (member?.notRunning !== undefined && isOwnVisit) return Number.POSITIVE_INFINITY;
-  if (member?.process === undefined) return isOfOther && member?.notRunning ? Number.POSITIVE_INFINITY : 0;
+  if (member?.process === undefined) return rejectsFormerMember && member?.notRunning ? Number.POSITIVE_INFINITY : 0;
   // A member that responds was not removed, and a removed one that still runs keeps connecting to it.
   const isOfFormerMember =
     isStable(member, evidence) &&
-    (isOfOther || member.sample?.memberId !== undefined) &&
-    OF_FORMER_MEMBER.test(line.raw);
+    (rejectsFormerMember || member.sample?.memberId !== undefined) &&
+    ABOUT_FORMER_MEMBER.test(line.raw);
   if (isOfFormerMember && (count < MIN_REPEATS || isBrief(line))) return Number.POSITIVE_INFINITY;
   return Math.max(
     isOfFormerMember ? at - REPEAT_INTERVAL_MS : 0,

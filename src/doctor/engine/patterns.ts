@@ -12,21 +12,22 @@ export const matchPatterns = (entries: readonly Detectable[], lines: readonly Lo
     patterns.flatMap((pattern) => applyPattern(pattern, lines)).map((match) => ({ ...match, id })),
   );
 
+/** Applies one pattern to all lines. Lines with the same blamed host and summary are merged into one match. */
 export function applyPattern(rule: Pattern, lines: readonly LogLine[]): Omit<RuleMatch, 'id'>[] {
   const { certainty = 'likely', values } = rule;
-  const found = new Map<string, Omit<RuleMatch, 'id'> & { lines: LogLine[] }>();
+  const matchesByKey = new Map<string, Omit<RuleMatch, 'id'> & { lines: LogLine[] }>();
   for (const line of lines) {
     const match = matchLine(rule, line, lines);
     if (match === null) continue;
     const hosts = listBlamedHosts(rule, line);
     const key = JSON.stringify([hosts, rule.summary === undefined ? '' : fillSummary(rule.summary, match, line)]);
-    const before = found.get(key);
-    if (before !== undefined) {
-      before.lines.push(line);
-      if (isOwnStatement(rule, line)) before.certainty = 'proved';
+    const earlierMatch = matchesByKey.get(key);
+    if (earlierMatch !== undefined) {
+      earlierMatch.lines.push(line);
+      if (isOwnStatement(rule, line)) earlierMatch.certainty = 'proved';
       continue;
     }
-    found.set(key, {
+    matchesByKey.set(key, {
       certainty: certainty === 'proved' && !isOwnStatement(rule, line) ? 'likely' : certainty,
       ...(certainty === 'proved' && { isDecisive: true }),
       ...(rule.isManual && { isManual: true }),
@@ -45,7 +46,7 @@ export function applyPattern(rule: Pattern, lines: readonly LogLine[]): Omit<Rul
       lines: [line],
     });
   }
-  return [...found.values()];
+  return [...matchesByKey.values()];
 }
 
 /**
@@ -93,30 +94,31 @@ function selectText({ on = 'line' }: Pattern, line: LogLine): string {
  */
 const plainTexts = new WeakMap<LogLine, string>();
 function toPlainText(line: LogLine): string {
-  const known = plainTexts.get(line);
-  if (known !== undefined) return known;
-  const said = line.raw.replaceAll('\\"', '"');
-  const text = line.error === '' || said.includes(line.error) ? said : `${said}\n${line.error}`;
+  const cachedText = plainTexts.get(line);
+  if (cachedText !== undefined) return cachedText;
+  const printedText = line.raw.replaceAll('\\"', '"');
+  const text = line.error === '' || printedText.includes(line.error) ? printedText : `${printedText}\n${line.error}`;
   plainTexts.set(line, text);
   return text;
 }
 
 function listBlamedHosts(rule: Pattern, line: LogLine): string[] {
-  const host = rule.blames === 'nobody' ? undefined : rule.blames === 'other' ? line.remote : line.host;
+  if (rule.blames === 'nobody') return [];
+  const host = rule.blames === 'other' ? line.remote : line.host;
   return host === undefined ? [] : [host];
 }
 
 /** Formats a line as evidence, with its host and number of occurrences. */
 export function quoteLine(line: LogLine): string {
   const times = line.count > 1 ? t` (${line.count} times)` : '';
-  const said = quoteLetters(summarizeLine(line), line);
-  const text = said.length > MAX_QUOTE_LENGTH ? `${said.slice(0, MAX_QUOTE_LENGTH)}…` : said;
+  const printedText = restoreLetterCase(summarizeLine(line), line);
+  const text = printedText.length > MAX_QUOTE_LENGTH ? `${printedText.slice(0, MAX_QUOTE_LENGTH)}…` : printedText;
   const host = line.host === undefined || text.startsWith(`${line.host}:`) ? '' : `${line.host}: `;
   return `${host}${text}${times}`;
 }
 
 /** Restores the letter case of the pasted text. */
-function quoteLetters(text: string, { letters }: LogLine): string {
+function restoreLetterCase(text: string, { letters }: LogLine): string {
   if (letters === undefined) return text;
   return letters === 'small' ? text.toLowerCase() : text.toUpperCase();
 }
@@ -153,15 +155,18 @@ export const getNamedGroups = ({ groups = {} }: RegExpExecArray): Record<string,
 export const getLineValues = (line: LogLine): Record<string, string> => ({
   ...(line.host !== undefined && { host: line.host }),
   ...(line.remote !== undefined && { remote: line.remote }),
-  // A client's port is temporary: nothing listens there.
+  // For the accepting side, the other end's port is temporary, so it is no {target}.
   ...(line.target !== undefined && line.side !== 'acceptor' && { target: line.target }),
   remotePort: findDialledPort(line),
 });
 
-/** As logged, also in words ("connect to 10.0.0.5 port 2379"); else etcd's usual one. */
+/**
+ * The port that was dialed: from the line's target or its text ("connect to 10.0.0.5 port 2379"), or else etcd's
+ * default.
+ */
 function findDialledPort({ target = '', raw, side, port }: LogLine): string {
-  const logged = /:(\d+)(?:\/|$)/.exec(target) ?? /\bport[ =](\d+)/.exec(raw);
-  return (side === 'acceptor' ? undefined : logged?.[1]) ?? (port === 'client' ? '2379' : '2380');
+  const loggedPort = /:(\d+)(?:\/|$)/.exec(target) ?? /\bport[ =](\d+)/.exec(raw);
+  return (side === 'acceptor' ? undefined : loggedPort?.[1]) ?? (port === 'client' ? '2379' : '2380');
 }
 
 export const pickRemedy = ({ instructions, commands }: Partial<Remedy>): Pick<RuleMatch, 'remedy'> =>

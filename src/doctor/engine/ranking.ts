@@ -11,25 +11,23 @@ import { addEvidence, CERTAINTY_ORDER, findCause, isHarmless, leadsDirectlyTo } 
 /** Sorts by certainty and puts consequences directly after their cause. */
 export function rankFindings(findings: readonly Finding[], causes: readonly Cause[]): Finding[] {
   const sorted = findings.toSorted((a, b) => CERTAINTY_ORDER[a.certainty] - CERTAINTY_ORDER[b.certainty]);
-  const parent = (finding: Finding): Finding | undefined =>
-    sorted.find(
-      (other) =>
-        other !== finding &&
-        other.certainty !== 'possible' &&
-        (isRootOf(causes, other.id, finding.id)
-          ? CERTAINTY_ORDER[other.certainty] <= CERTAINTY_ORDER[finding.certainty]
-          : // If each may cause the other, the more certain one is the root.
-            CERTAINTY_ORDER[other.certainty] < CERTAINTY_ORDER[finding.certainty] &&
-            leadsDirectlyTo(causes, other.id, finding.id)),
-    );
-  const roots = sorted.filter((finding) => parent(finding) === undefined);
-  const below = (root: Finding): Finding[] =>
+  const isParent = (other: Finding, finding: Finding): boolean => {
+    if (other === finding || other.certainty === 'possible') return false;
+    const [otherRank, rank] = [CERTAINTY_ORDER[other.certainty], CERTAINTY_ORDER[finding.certainty]];
+    if (isRootOf(causes, other.id, finding.id)) return otherRank <= rank;
+    // If each may cause the other, the more certain one is the root.
+    return otherRank < rank && leadsDirectlyTo(causes, other.id, finding.id);
+  };
+  const findParent = (finding: Finding): Finding | undefined => sorted.find((other) => isParent(other, finding));
+  const roots = sorted.filter((finding) => findParent(finding) === undefined);
+  const listDescendants = (root: Finding): Finding[] =>
     sorted
-      .filter((finding) => parent(finding) === root)
-      .flatMap((finding) => [{ ...finding, under: root.id }, ...below(finding)]);
-  return roots.flatMap((root) => [root, ...below(root)]);
+      .filter((finding) => findParent(finding) === root)
+      .flatMap((finding) => [{ ...finding, under: root.id }, ...listDescendants(finding)]);
+  return roots.flatMap((root) => [root, ...listDescendants(root)]);
 }
 
+/** Whether one cause leads to the other, directly or not, and the reverse is not true. */
 const isRootOf = (causes: readonly Cause[], from: string, to: string): boolean =>
   listConsequences(causes, from).has(to) && !listConsequences(causes, to).has(from);
 
@@ -37,18 +35,18 @@ const consequenceCache = new WeakMap<readonly Cause[], Map<string, ReadonlySet<s
 
 /** Returns direct and indirect consequences. */
 function listConsequences(causes: readonly Cause[], from: string): ReadonlySet<string> {
-  const found = consequenceCache.get(causes) ?? new Map<string, ReadonlySet<string>>();
-  consequenceCache.set(causes, found);
-  const before = found.get(from);
-  if (before !== undefined) return before;
+  const cache = consequenceCache.get(causes) ?? new Map<string, ReadonlySet<string>>();
+  consequenceCache.set(causes, cache);
+  const cached = cache.get(from);
+  if (cached !== undefined) return cached;
   const all = new Set(findCause(causes, from)?.leadsTo);
   // The loop also visits ids added during it.
   for (const id of all) for (const next of findCause(causes, id)?.leadsTo ?? []) all.add(next);
-  found.set(from, all);
+  cache.set(from, all);
   return all;
 }
 
-/** A cause and its consequences explain each other's lines. */
+/** Whether two matches compete for a line. A cause and its consequences do not, and neither does a harmless cause. */
 const isRival = ({ id }: RuleMatch, other: RuleMatch, causes: readonly Cause[]): boolean =>
   id !== other.id &&
   !isHarmless(causes, other) &&
@@ -58,11 +56,11 @@ const isRival = ({ id }: RuleMatch, other: RuleMatch, causes: readonly Cause[]):
   !leadsDirectlyTo(causes, other.id, id);
 
 /** A match stays proved only if no rival cause explains the same line. */
-export const decideCertainties = (observed: readonly RuleMatch[], causes: readonly Cause[]): RuleMatch[] => {
+export const decideCertainties = (ruleMatches: readonly RuleMatch[], causes: readonly Cause[]): RuleMatch[] => {
   const byLine = new Map<unknown, RuleMatch[]>();
-  for (const each of observed)
+  for (const each of ruleMatches)
     for (const line of each.lines ?? []) byLine.set(line, [...(byLine.get(line) ?? []), each]);
-  return observed.map((suspect) => {
+  return ruleMatches.map((suspect) => {
     if (suspect.certainty !== 'proved') return suspect;
     const hasRival = (suspect.lines ?? []).some((line) =>
       byLine.get(line)?.some((other) => isRival(suspect, other, causes)),
@@ -81,19 +79,24 @@ export function sortCauses(
   log: readonly LogLine[],
 ): Cause[] {
   // A fatal line outranks other lines, unless the member has recovered from it.
-  const isLast = ({ lines = [] }: RuleMatch): boolean =>
+  const endedMember = ({ lines = [] }: RuleMatch): boolean =>
     lines.some((line) => isFatalLine(line) && !hasServedSince(line, log));
   const byId = groupBy(matches, ({ id }) => id);
+  const weighMatch = (match: RuleMatch): number => {
+    if (endedMember(match)) return 2;
+    return match.isDecisive ? 1 : 0;
+  };
   const getWeight = ({ id }: Cause): number =>
-    fatal.has(id)
-      ? 3
-      : Math.max(0, ...(byId.get(id) ?? []).map((each) => (isLast(each) ? 2 : each.isDecisive ? 1 : 0)));
+    fatal.has(id) ? 3 : Math.max(0, ...(byId.get(id) ?? []).map(weighMatch));
   return causes.toSorted((a, b) => getWeight(b) - getWeight(a));
 }
 
-/** Ids of the causes that stopped members name themselves. etcd prints errors in its flags without a level. */
+/**
+ * Lists the causes that stopped members logged as their reason for exiting. A cause that stops a member counts even
+ * without a fatal line, because etcd prints errors in its flags without a level.
+ */
 export function listFatalCauses(
-  observed: readonly RuleMatch[],
+  ruleMatches: readonly RuleMatch[],
   { members }: Evidence,
   causes: readonly Cause[],
 ): Set<string> {
@@ -102,7 +105,7 @@ export function listFatalCauses(
     each.certainty === 'proved' &&
     (hasFatalLine(each) || isRootOf(causes, each.id, 'member-down')) &&
     each.lines?.some(({ host = '', isOwn }) => isOwn && stopped.includes(host)) === true;
-  const all = observed.filter(isFatal);
+  const all = ruleMatches.filter(isFatal);
   const getTime = ({ lines = [] }: RuleMatch): number =>
     lines.reduce((last, { at = 0, lastAt = at }) => Math.max(last, lastAt), 0);
   // The log also covers earlier starts, whose faults may be fixed by now.
@@ -112,9 +115,11 @@ export function listFatalCauses(
 }
 
 /**
- * A cause proved by measured facts replaces its lookalikes and all possible causes. Other causes from log lines become
- * at most likely, since logs also report past faults. Remaining faults show in the next inspection. But a member's reason for
- * stopping stands, unless the facts describe the same fault more exactly.
+ * Lets measurements outweigh logs, which also report past faults. Once a check of an inspected cluster has proved a
+ * cause:
+ * - causes that are confused with it, and merely possible causes, are dropped;
+ * - other causes become at most likely, except its proved root causes and a member's reason for exiting.
+ * Any remaining fault shows in the next inspection.
  */
 export function preferMeasuredCauses(
   findings: readonly Finding[],
@@ -122,17 +127,18 @@ export function preferMeasuredCauses(
   { source }: Evidence,
   causes: readonly Cause[],
 ): Finding[] {
-  const certain = new Set<string>(checked.flatMap(({ id, certainty }) => (certainty === 'proved' ? id : [])));
-  const proved = findings.filter(({ id }) => certain.has(id));
-  if (source === 'lines' || proved.length === 0) return [...findings];
+  const measuredIds = new Set<string>(checked.flatMap(({ id, certainty }) => (certainty === 'proved' ? id : [])));
+  const measuredFindings = findings.filter(({ id }) => measuredIds.has(id));
+  if (source === 'lines' || measuredFindings.length === 0) return [...findings];
   return findings.flatMap((finding) => {
     // A root cause of a measured one is current, too.
-    const isRoot = finding.certainty === 'proved' && proved.some(({ id }) => isRootOf(causes, finding.id, id));
-    if (certain.has(finding.id) || isRoot) return [finding];
-    const looksLike = findCause(causes, finding.id)?.confusedWith ?? {};
-    const alike = proved.find(({ id }) => id in looksLike);
-    if (alike !== undefined) addEvidence(alike, finding);
-    if (alike !== undefined || finding.certainty === 'possible') return [];
+    const isRoot =
+      finding.certainty === 'proved' && measuredFindings.some(({ id }) => isRootOf(causes, finding.id, id));
+    if (measuredIds.has(finding.id) || isRoot) return [finding];
+    const lookalikes = findCause(causes, finding.id)?.confusedWith ?? {};
+    const measuredLookalike = measuredFindings.find(({ id }) => id in lookalikes);
+    if (measuredLookalike !== undefined) addEvidence(measuredLookalike, finding);
+    if (measuredLookalike !== undefined || finding.certainty === 'possible') return [];
     return [fatal.has(finding.id) ? finding : { ...finding, certainty: 'likely' as const }];
   });
 }

@@ -1,4 +1,7 @@
-/** Builds search links for messages that no rule explains, because other users' reports often have the fix. Nothing is opened. */
+/**
+ * Builds search links for messages that no rule explains, because other users' reports often have the fix. Nothing is
+ * opened.
+ */
 import { HIDDEN } from '../../base/secrets/hide.ts';
 import { isSecretName } from '../../base/secrets/names.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
@@ -10,29 +13,35 @@ const MAX_LINKS = 2;
 const MAX_TRIED = 50;
 
 /** The query goes to a third party, so all quoted values are removed. */
-const VALUE = /"[^"]*"|`[^`]*`|“[^”]*”|(?<![\w])'[^']*'(?!\w)/g;
+const QUOTED_VALUE = /"[^"]*"|`[^`]*`|“[^”]*”|(?<![\w])'[^']*'(?!\w)/g;
 
-/** Names, addresses, paths, versions and numbers are private, and would match no other report. */
-const WORD = /^[("'“‘`[]*([A-Za-z]+(?:['’](?:t|s|re|ve))?)[)"'”’`\].,;:!?]*$/;
-const isBegin = (token: string): boolean => /^[([]/.test(token);
-const isEnd = (token: string): boolean => /[:;!?)\]]$/.test(token);
+/**
+ * Matches a plain word, with punctuation around it. Addresses, paths, versions and numbers are left out: they are
+ * private, and would match no other report.
+ */
+const PLAIN_WORD = /^[("'“‘`[]*([A-Za-z]+(?:['’](?:t|s|re|ve))?)[)"'”’`\].,;:!?]*$/;
+const startsPhrase = (token: string): boolean => /^[([]/.test(token);
+const endsPhrase = (token: string): boolean => /[:;!?)\]]$/.test(token);
 
-/** Words that stand together, and are the same wherever the message appears. */
+/**
+ * Splits a message into runs of plain words, which are the same in every user's report.
+ * @param names of the user's members and hosts, which are left out
+ */
 function listPhrases(message: string, names: ReadonlySet<string>): string[][] {
   const phrases: string[][] = [[]];
-  let before = '';
-  for (const token of message.replaceAll(HIDDEN, '#').replace(VALUE, ' # ').split(/\s+/)) {
-    const word = WORD.exec(token)?.[1];
-    const isOwn = word === undefined || names.has(word.toLowerCase()) || isSecretName(before);
-    before = token;
-    if (isBegin(token)) phrases.push([]);
-    if (!isOwn) phrases.at(-1)?.push(word);
-    if (isOwn || isEnd(token)) phrases.push([]);
+  let previousToken = '';
+  for (const token of message.replaceAll(HIDDEN, '#').replace(QUOTED_VALUE, ' # ').split(/\s+/)) {
+    const word = PLAIN_WORD.exec(token)?.[1];
+    const isPrivate = word === undefined || names.has(word.toLowerCase()) || isSecretName(previousToken);
+    previousToken = token;
+    if (startsPhrase(token)) phrases.push([]);
+    if (!isPrivate) phrases.at(-1)?.push(word);
+    if (isPrivate || endsPhrase(token)) phrases.push([]);
   }
   return phrases.filter((phrase) => phrase.length > 0);
 }
 
-/** Quotes each phrase. Undefined if too few words remain. */
+/** Builds a query from the longest phrase, in quotes, or else from loose words. Undefined if too few words remain. */
 export function buildQuery(message: string, names: ReadonlySet<string> = new Set()): string | undefined {
   const phrases = listPhrases(message, names);
   const longest = phrases.toSorted((a, b) => b.length - a.length)[0] ?? [];
@@ -44,13 +53,16 @@ export function buildQuery(message: string, names: ReadonlySet<string> = new Set
 
 const SEVERITY: Readonly<Record<string, number>> = { fatal: 2, error: 1 };
 
-/** @param lines without an explanation @returns addresses, that of the most severe message first */
+/**
+ * @param lines that no rule explains
+ * @returns URLs, the one for the most severe message first
+ */
 export function listSearchLinks(
   lines: readonly LogLine[],
   { members, lines: all }: Pick<Evidence, 'members' | 'lines'>,
 ): string[] {
   const names = [...members.map(({ name }) => name), ...all.flatMap(({ host }) => host ?? [])];
-  const own = new Set(names.map((name) => name.toLowerCase()));
+  const privateNames = new Set(names.map((name) => name.toLowerCase()));
   // The user's prose occurs in no other report.
   const queries = lines
     .filter(({ isProse }) => isProse !== true)
@@ -58,7 +70,7 @@ export function listSearchLinks(
     .toReversed()
     .toSorted((a, b) => (SEVERITY[b.level ?? ''] ?? 0) - (SEVERITY[a.level ?? ''] ?? 0))
     .slice(0, MAX_TRIED)
-    .flatMap(({ message }) => buildQuery(message, own) ?? []);
+    .flatMap(({ message }) => buildQuery(message, privateNames) ?? []);
   return [...new Set(queries)]
     .slice(0, MAX_LINKS)
     .map((query) => `https://github.com/search?${new URLSearchParams({ type: 'issues', q: query })}`);

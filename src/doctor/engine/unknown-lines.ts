@@ -2,6 +2,7 @@
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
+import { anyOf } from '../any-of.ts';
 import type { RuleMatch } from '../causes/types.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { describeService, USUAL_SERVICE } from '../fix/service.ts';
@@ -13,30 +14,34 @@ const MAX_LINES = 10;
 /** Longer logs are not pasted through a terminal that breaks lines. */
 const MAX_PASTE_LINES = 1000;
 
-/** Returns error lines that no observation explains, and what to gather. */
+/** Returns the error lines that no match explains, and what the user should collect next. */
 export function collectUnknownLines(
   { source, lines, manager, members }: Evidence,
   observations: readonly RuleMatch[],
   unexplained: readonly string[],
 ): Diagnosis['unknown'] {
-  const known = new Set<LogLine>(observations.flatMap((each) => each.lines ?? []));
-  // A short paste may contain both a rejoined line and its first part.
-  const heads = lines.length > MAX_PASTE_LINES ? [] : [...known].map(({ raw }) => raw);
-  const isKnown = (line: LogLine): boolean => known.has(line) || heads.some((raw) => line.raw.startsWith(raw));
-  // Joined rows are also present as separate lines.
+  const explainedLines = new Set<LogLine>(observations.flatMap((each) => each.lines ?? []));
+  // A terminal may have broken a long line. The parser then keeps both its first part and the rejoined line, so a line
+  // also counts as explained if its first part is.
+  const explainedTexts = lines.length > MAX_PASTE_LINES ? [] : [...explainedLines].map(({ raw }) => raw);
+  const isKnown = (line: LogLine): boolean =>
+    explainedLines.has(line) || explainedTexts.some((raw) => line.raw.startsWith(raw));
+  // A rejoined line is skipped, because its parts are also present as separate lines.
   const rows = lines.length > MAX_PASTE_LINES ? [] : lines.map(({ raw }) => raw);
   const isJoined = ({ raw }: LogLine): boolean => rows.some((row) => row.length < raw.length && raw.startsWith(row));
-  const printed = lines.filter((line) => !line.isProse && !line.isSetting && !isJoined(line));
-  const bad = printed.filter((line) => mentionsTrouble(line) && !isKnown(line) && !WITH_OUTPUT.test(line.raw));
-  // A log without any known line is not a clean result.
-  const isRead = observations.length > 0 || source !== 'lines' || lines.some(isUnderstood);
-  const open = bad.length > 0 || isRead ? bad : printed;
-  if (open.length + unexplained.length === 0) return { lines: [], gather: [] };
-  const advice = open.filter(({ message }) => ADVICE.test(message));
+  const outputLines = lines.filter((line) => !line.isProse && !line.isSetting && !isJoined(line));
+  const unexplainedErrors = outputLines.filter(
+    (line) => mentionsTrouble(line) && !isKnown(line) && !COMMAND_WITH_OUTPUT.test(line.raw),
+  );
+  // If no line of a paste was understood at all, every line is reported: such a paste is not a clean result.
+  const isAnyUnderstood = observations.length > 0 || source !== 'lines' || lines.some(isUnderstood);
+  const linesToReport = unexplainedErrors.length > 0 || isAnyUnderstood ? unexplainedErrors : outputLines;
+  if (linesToReport.length + unexplained.length === 0) return { lines: [], gather: [] };
+  const advice = linesToReport.filter(({ message }) => ADVICE.test(message));
   const service = manager === undefined ? USUAL_SERVICE : describeService({ manager });
-  const search = listSearchLinks(advice.length > 0 ? advice : open, { lines, members });
+  const search = listSearchLinks(advice.length > 0 ? advice : linesToReport, { lines, members });
   return {
-    lines: unique([...advice.map(quoteLine), ...unexplained, ...open.map(quoteLine)]).slice(0, MAX_LINES),
+    lines: unique([...advice.map(quoteLine), ...unexplained, ...linesToReport.map(quoteLine)]).slice(0, MAX_LINES),
     ...(advice.length > 0 && { advice: unique(advice.map(quoteLine)).slice(0, MAX_LINES) }),
     ...(search.length > 0 && { search }),
     gather: [
@@ -52,7 +57,7 @@ export function collectUnknownLines(
 }
 
 /** A command joined with its output, whose rows are also separate lines. */
-const WITH_OUTPUT =
+const COMMAND_WITH_OUTPUT =
   /^(?:\[?[\w.+-]{1,32}@[\w.-]{1,64}[: ][^#$%>]{0,100}[#$%>]|[$#]) (?:sudo )?(?:etcdctl|kubectl|curl|systemctl|docker) /;
 
 /** An error that names its remedy. */
@@ -63,9 +68,18 @@ const ADVICE =
 const isUnderstood = ({ program, level, message }: LogLine): boolean =>
   program !== 'unknown' || level !== undefined || /\bINFO: /.test(message);
 
-/** Lines around an error, such as stack frames: they show where it occurred, not what it is. A unit has "Restart=on-failure". */
-const STACK_FRAME =
-  /Some fatal errors occurred:?$|^(?:NAME|ENDPOINT) +[|A-Z]|^[A-Z]\w+=|^Error checking extension|^To see the stack trace|^(?:at \S+\(|File "|raise |Traceback \(|\.\.\. \d+ more|goroutine \d|\^+$|\s*\S+\.go:\d{1,6} \+0x)/;
+/**
+ * Lines around an error, such as stack frames: they show where it occurred, not what it is. A unit has
+ * "Restart=on-failure".
+ */
+const STACK_FRAME = anyOf([
+  /Some fatal errors occurred:?$/,
+  /^(?:NAME|ENDPOINT) +[|A-Z]/,
+  /^[A-Z]\w+=/,
+  /^Error checking extension/,
+  /^To see the stack trace/,
+  /^(?:at \S+\(|File "|raise |Traceback \(|\.\.\. \d+ more|goroutine \d|\^+$|\s*\S+\.go:\d{1,6} \+0x)/,
+]);
 
 const mentionsTrouble = ({ level, error, message }: LogLine): boolean =>
   error !== '' ||

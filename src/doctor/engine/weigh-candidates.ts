@@ -1,4 +1,7 @@
-/** What a pasted text shows of a client's connection: it rules out candidates of a symptom, supports them, or decides. */
+/**
+ * Weighs the possible causes of a client's error against the rest of the pasted text. The text may show facts about the
+ * connection, such as the URL's scheme or whether a CA was given. These rule a cause out, support it, or confirm it.
+ */
 
 import { t } from '../../base/language.ts';
 import type { CauseId } from '../causes/ids.ts';
@@ -10,7 +13,8 @@ import { hasCa, hasCertificate, readTypedCommands } from '../log/typed-command.t
 import { isReachableAt, memoize, parseUrl, splitList, type UrlParts } from '../queries.ts';
 import { findCause } from './finding.ts';
 
-type Subject =
+/** A statement about the client's connection, which the text may show to be true or false. */
+type Statement =
   | 'client port dialled'
   | 'dialled with TLS'
   | 'served with TLS'
@@ -18,19 +22,19 @@ type Subject =
   | 'certificate given'
   | 'CA required'
   | 'CA given';
-/** `text` is the evidence for it. */
-type Shown = Partial<Record<Subject, { holds: boolean; text?: string }>> & { target?: string };
+/** What the text shows of each statement, with a sentence as evidence. `target` is the URL that the client dials. */
+type ConnectionFacts = Partial<Record<Statement, { holds: boolean; text?: string }>> & { target?: string };
 
-/** Causes in which one thing is missing while the others are present. */
-const LACKS: Readonly<Partial<Record<CauseId, readonly [lacking: Subject, ...needed: Subject[]]>>> = {
+/** For each cause: the statement that must be false, followed by those that must be true. */
+const CAUSE_CONDITIONS: Readonly<Partial<Record<CauseId, readonly [lacking: Statement, ...needed: Statement[]]>>> = {
   'client-dials-peer-port': ['client port dialled'],
   'http-to-tls-port': ['dialled with TLS', 'served with TLS'],
   'tls-to-http-port': ['served with TLS', 'dialled with TLS'],
   'client-without-certificate': ['certificate given', 'dialled with TLS', 'certificate required'],
   'client-without-ca': ['CA given', 'dialled with TLS', 'CA required'],
 };
-/** What a symptom shows by itself. */
-const SHOWN_BY: Readonly<Partial<Record<RuleMatch['id'], readonly Subject[]>>> = {
+/** The statements that a symptom itself shows to be true. */
+const IMPLIED_BY_SYMPTOM: Readonly<Partial<Record<RuleMatch['id'], readonly Statement[]>>> = {
   'unknown-authority': ['dialled with TLS', 'CA required'],
   'client-certificate-refused': ['certificate required'],
   'certificate-required': ['certificate required'],
@@ -39,49 +43,60 @@ const SHOWN_BY: Readonly<Partial<Record<RuleMatch['id'], readonly Subject[]>>> =
 const TLS_FAMILIES: readonly Family[] = ['name', 'trust', 'dates', 'usage'];
 
 /** URLs that a client was given, or that it names in its answer. */
-const DIALLED =
+const DIALLED_URL =
   /(?:\bendpoints?["']?[=: [(]{1,4}["']?|ETCDCTL_ENDPOINTS=["']?|\betcd-servers[= ]|\/registry \[Request to server |list of machines from |^--\d{4}-\d\d-\d\d [\d:]{8}-- +)(https?:\/\/[^\s,"')\]]{1,260})|(https?:\/\/[^\s,"']{1,260}) is (?:un)?healthy/g;
 const SERVES_TLS = /serving client (?:requests|traffic) securely/;
 const SERVES_PLAIN = /serving insecure client requests|serving client traffic insecurely/;
-/** A port with TLS refuses plain HTTP at once. */
-const AWAITS_PLAIN = /http:\/\/.{0,400}Read timed out/;
+/** A plain request that times out shows a port without TLS, because a TLS port refuses it at once. */
+const PLAIN_REQUEST_WAITS = /http:\/\/.{0,400}Read timed out/;
 /** etcd's settings as flags, variables or YAML, also without the command that they belong to. */
-const SERVED = ['listen', 'advertise'].map(
+const SERVED_URL_SETTINGS = ['listen', 'advertise'].map(
   (kind) => new RegExp(`\\b(?:ETCD_)?${kind}[-_]client[-_]urls["']?[=: ]+["']?(https?:[^\\s"']{1,1000})`, 'i'),
 );
-const CERTIFICATE = /(?:\bETCD_|--|^\s*)cert[-_]file["']?[=: ]+["']?([^\s"']{1,300})/i;
+const CERTIFICATE_SETTING = /(?:\bETCD_|--|^\s*)cert[-_]file["']?[=: ]+["']?([^\s"']{1,300})/i;
 const REQUIRES_CERTIFICATE =
   /(?:\bETCD_|--|^\s*)(?:client[-_]cert[-_]auth(?!["']?[=: ]+["']?false)|trusted[-_]ca[-_]file)\b/i;
 
 const listDialled = (lines: readonly LogLine[]): UrlParts[] =>
   lines
     .filter(({ program }) => program !== 'etcd')
-    .flatMap(({ raw }) => [...raw.matchAll(DIALLED)])
+    .flatMap(({ raw }) => [...raw.matchAll(DIALLED_URL)])
     .flatMap(([, given, answered]) => parseUrl(given ?? answered ?? '') ?? []);
 
-/** Several URLs with different schemes show nothing. */
-function compareSchemes(urls: readonly UrlParts[], text: (url: string) => string): Shown[Subject] {
+/** Whether the URLs use TLS. Undefined if there are none, or their schemes differ. */
+function compareSchemes(urls: readonly UrlParts[], text: (url: string) => string): ConnectionFacts[Statement] {
   const [first, ...others] = urls;
   if (first === undefined || others.some(({ scheme }) => scheme !== first.scheme)) return undefined;
   return { holds: first.scheme === 'https', text: text(first.url) };
 }
 
-function findServed({ lines, clientSettings }: Evidence, dialled: readonly UrlParts[]): Shown[Subject] {
-  const ofServer = lines.filter(({ raw }) => !raw.includes('etcdctl'));
-  const find = (pattern: RegExp): string[] => ofServer.flatMap(({ raw }) => pattern.exec(raw)?.[1] ?? []);
-  const urls = SERVED.map((pattern) => find(pattern).flatMap(splitList)).find(({ length }) => length > 0) ?? [];
+/** Whether etcd serves clients with TLS: by its URLs, or else by its certificate setting, or else by its log. */
+function findServedScheme(
+  { lines, clientSettings }: Evidence,
+  dialled: readonly UrlParts[],
+): ConnectionFacts[Statement] {
+  const serverLines = lines.filter(({ raw }) => !raw.includes('etcdctl'));
+  const find = (pattern: RegExp): string[] => serverLines.flatMap(({ raw }) => pattern.exec(raw)?.[1] ?? []);
+  const urls =
+    SERVED_URL_SETTINGS.map((pattern) => find(pattern).flatMap(splitList)).find(({ length }) => length > 0) ?? [];
   const all = urls.flatMap((url) => parseUrl(url) ?? []);
-  const there = all.filter(({ host, port }) =>
+  const dialledListeners = all.filter(({ host, port }) =>
     dialled.some((each) => each.port === port && isReachableAt(host, each.host)),
   );
-  if (all.length > 0) return compareSchemes(there.length > 0 ? there : all, (url) => t`etcd serves clients on ${url}.`);
-  const certificate = find(CERTIFICATE).find((path) => path !== clientSettings?.certificate);
+  if (all.length > 0)
+    return compareSchemes(
+      dialledListeners.length > 0 ? dialledListeners : all,
+      (url) => t`etcd serves clients on ${url}.`,
+    );
+  const certificate = find(CERTIFICATE_SETTING).find((path) => path !== clientSettings?.certificate);
   if (certificate !== undefined) return { holds: true, text: t`etcd has a server certificate: ${certificate}.` };
-  const logged = lines.find(({ raw }) => SERVES_TLS.test(raw) || SERVES_PLAIN.test(raw) || AWAITS_PLAIN.test(raw));
+  const logged = lines.find(
+    ({ raw }) => SERVES_TLS.test(raw) || SERVES_PLAIN.test(raw) || PLAIN_REQUEST_WAITS.test(raw),
+  );
   return logged && { holds: SERVES_TLS.test(logged.raw), text: logged.message };
 }
 
-function showDialled(dialled: readonly UrlParts[]): Shown {
+function readUrlFacts(dialled: readonly UrlParts[]): ConnectionFacts {
   const [first] = dialled;
   if (first === undefined) return {};
   const describe = (url: string): string => t`The client connects to ${url}.`;
@@ -93,19 +108,19 @@ function showDialled(dialled: readonly UrlParts[]): Shown {
   };
 }
 
-/** Members ask each other for these paths. */
+/** Port 2380, except with the paths that members request from each other. */
 const PEER_PORT = /(?::|\bport[= ])2380\b(?!\/(?:raft|members|version))/;
 
 /** A client of etcd may also fail at the API server, a kubelet or an image registry. */
 const OTHER_SERVER = /:(?:6443|10250|443)\b|\bkubelet\b|\bpull\b/;
 
-/** The address in the error itself. */
-function showFailed({ id, lines = [] }: Pick<RuleMatch, 'id' | 'lines'>): Shown {
-  const { 'client port dialled': _, ...dialled } = showDialled(
+/** The facts that the error itself shows, by its address and its kind. */
+function readErrorFacts({ id, lines = [] }: Pick<RuleMatch, 'id' | 'lines'>): ConnectionFacts {
+  const { 'client port dialled': _, ...dialled } = readUrlFacts(
     lines.flatMap(({ target = '' }) => (/^https?:/.test(target) && parseUrl(target)) || []),
   );
   const isPeerPort = lines.length > 0 && lines.every(({ raw }) => PEER_PORT.test(raw) && !/\b2379\b/.test(raw));
-  const subjects = lines.every(({ raw }) => OTHER_SERVER.test(raw)) ? [] : (SHOWN_BY[id] ?? []);
+  const subjects = lines.every(({ raw }) => OTHER_SERVER.test(raw)) ? [] : (IMPLIED_BY_SYMPTOM[id] ?? []);
   return {
     ...dialled,
     ...(isPeerPort && { 'client port dialled': { holds: false, text: t`The client connects to port 2380.` } }),
@@ -113,7 +128,7 @@ function showFailed({ id, lines = [] }: Pick<RuleMatch, 'id' | 'lines'>): Shown 
   };
 }
 
-function showCommands({ lines, program }: Evidence): Shown {
+function readCommandFacts({ lines, program }: Evidence): ConnectionFacts {
   const { isReachedWithCa, lacksCertificate } = readTypedCommands(lines);
   const isGiven = hasCertificate(lines);
   const isTool = findProgram(program)?.isTool === true;
@@ -127,8 +142,11 @@ function showCommands({ lines, program }: Evidence): Shown {
   };
 }
 
-/** A setting that has no effect shows what the user meant to set up. */
-function showSettings({ clientSettings, program }: Evidence): Shown {
+/**
+ * The facts in the client's pasted configuration. A setting that the client ignores shows what the user meant to set
+ * up.
+ */
+function readSettingFacts({ clientSettings, program }: Evidence): ConnectionFacts {
   if (clientSettings === undefined || program === undefined) return {};
   const { urls, ca, certificate, verifies, ignored } = clientSettings;
   const { name } = program;
@@ -136,7 +154,7 @@ function showSettings({ clientSettings, program }: Evidence): Shown {
     ignored[role] === undefined ? missing : t`${name} ignores "${ignored[role]}" in this location.`;
   const file = ca ?? certificate;
   return {
-    ...showDialled(urls.flatMap((url) => parseUrl(url) ?? [])),
+    ...readUrlFacts(urls.flatMap((url) => parseUrl(url) ?? [])),
     'CA given': { holds: ca !== undefined || !verifies, text: describe('ca', t`${name} has no CA file for etcd.`) },
     'certificate given': {
       holds: certificate !== undefined,
@@ -151,15 +169,15 @@ function showSettings({ clientSettings, program }: Evidence): Shown {
   };
 }
 
-const readShown = memoize((evidence: Evidence): Shown => {
+const readTextFacts = memoize((evidence: Evidence): ConnectionFacts => {
   const { lines } = evidence;
   const dialled = listDialled(lines);
-  const served = findServed(evidence, dialled);
+  const served = findServedScheme(evidence, dialled);
   const isRequired = lines.some(({ raw }) => !raw.includes('etcdctl') && REQUIRES_CERTIFICATE.test(raw));
   return {
-    ...showDialled(dialled),
-    ...showCommands(evidence),
-    ...showSettings(evidence),
+    ...readUrlFacts(dialled),
+    ...readCommandFacts(evidence),
+    ...readSettingFacts(evidence),
     ...(served && { 'served with TLS': served }),
     ...(isRequired && {
       'certificate required': { holds: true, text: t`etcd requires client certificates.` },
@@ -171,14 +189,14 @@ export interface Weight {
   /** ruled out: the text contradicts the cause. decided: it shows all of its conditions. */
   verdict: 'ruled out' | 'open' | 'supported' | 'decided';
   evidence: string[];
-  /** Of the fix. */
+  /** Values for the placeholders of the remedy. */
   values?: Record<string, string>;
   title?: string;
   remedy?: Remedy;
 }
 
 /**
- * Measured connections say more than a text: only pasted lines are weighed.
+ * Weighs one cause against the pasted text. An inspected cluster is not weighed: its measured connections say more.
  * @param symptom the client's error that the cause would explain
  */
 export function weighCandidate(
@@ -187,37 +205,42 @@ export function weighCandidate(
   symptom?: Pick<RuleMatch, 'id' | 'lines'>,
 ): Weight {
   if (evidence.source !== 'lines') return { verdict: 'open', evidence: [] };
-  const shown = { ...(symptom && showFailed(symptom)), ...readShown(evidence) };
-  const [lacking, ...needed] = LACKS[id] ?? [];
-  const present = lacking === undefined && TLS_FAMILIES.includes(family) ? ['dialled with TLS' as const] : needed;
-  const lack = lacking && shown[lacking];
-  if (lack?.holds === true || present.some((each) => shown[each]?.holds === false))
+  const facts = { ...(symptom && readErrorFacts(symptom)), ...readTextFacts(evidence) };
+  const [mustBeFalse, ...listedAsTrue] = CAUSE_CONDITIONS[id] ?? [];
+  const mustBeTrue =
+    // A cause about certificates needs at least a connection with TLS.
+    mustBeFalse === undefined && TLS_FAMILIES.includes(family) ? ['dialled with TLS' as const] : listedAsTrue;
+  const keyFact = mustBeFalse && facts[mustBeFalse];
+  if (keyFact?.holds === true || mustBeTrue.some((each) => facts[each]?.holds === false))
     return { verdict: 'ruled out', evidence: [] };
-  const isDecided = lack !== undefined && present.every((each) => shown[each] !== undefined);
+  const isDecided = keyFact !== undefined && mustBeTrue.every((each) => facts[each] !== undefined);
   const suspicion = isDecided ? undefined : suggestedByClient?.(evidence);
   if (suspicion !== undefined) return { ...suspicion, verdict: 'supported', evidence: [suspicion.evidence] };
-  if (lack === undefined) return { verdict: 'open', evidence: [] };
+  if (keyFact === undefined) return { verdict: 'open', evidence: [] };
   return {
     verdict: isDecided ? 'decided' : 'supported',
-    evidence: [lack, ...present.map((each) => shown[each])].flatMap((each) => each?.text ?? []),
-    ...(shown.target !== undefined && { values: { target: shown.target } }),
+    evidence: [keyFact, ...mustBeTrue.map((each) => facts[each])].flatMap((each) => each?.text ?? []),
+    ...(facts.target !== undefined && { values: { target: facts.target } }),
   };
 }
 
-/** What a client's configuration shows without an error: likely where it contradicts itself, possible where it lacks a file. */
+/**
+ * What a client's configuration shows without an error: likely where it contradicts itself, possible where it lacks a
+ * file.
+ */
 export function weighSettings(evidence: Evidence, causes: readonly Cause[]): RuleMatch[] {
   const { clientSettings, program, lines } = evidence;
   if (clientSettings === undefined || findProgram(program)?.isTool || lines.some(({ raw }) => ANSWER.test(raw)))
     return [];
-  const found = Object.keys(LACKS)
+  const matches = Object.keys(CAUSE_CONDITIONS)
     .flatMap((id) => findCause(causes, id) ?? [])
     .flatMap((cause): RuleMatch[] => {
       const { id } = cause;
-      const { verdict, ...shown } = weighCandidate(cause, evidence);
-      const isOpen = verdict === 'supported' && id.startsWith('client-without');
-      if (verdict !== 'decided' && !isOpen) return [];
-      return [{ ...shown, id, certainty: isOpen ? 'possible' : 'likely', hosts: [] }];
+      const { verdict, ...weight } = weighCandidate(cause, evidence);
+      const lacksFile = verdict === 'supported' && id.startsWith('client-without');
+      if (verdict !== 'decided' && !lacksFile) return [];
+      return [{ ...weight, id, certainty: lacksFile ? 'possible' : 'likely', hosts: [] }];
     });
-  const likely = found.filter(({ certainty }) => certainty === 'likely');
-  return likely.length > 0 ? likely : found;
+  const likely = matches.filter(({ certainty }) => certainty === 'likely');
+  return likely.length > 0 ? likely : matches;
 }
