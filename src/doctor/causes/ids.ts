@@ -1,4 +1,7 @@
-/** The ids of all causes and symptoms. They are listed here, because a type derived from the causes could not be used in them. */
+/**
+ * The ids of all causes and symptoms. They are listed here, because a type derived from the causes could not be used in
+ * them.
+ */
 
 /** Faults of certificates and keys, which make handshakes fail. */
 export const CERTIFICATE_CAUSE_IDS = [

@@ -1,4 +1,7 @@
-/** Steps and remedies that several causes share. */
+/**
+ * Steps and remedies that several causes share. A step wrapped in `onlyIf` or `if…` is shown only if its precondition
+ * holds; see `Need` in ./types.ts.
+ */
 
 import { t } from '../../base/language.ts';
 import { type Cause, ifOthersHealthy, ifQuorumLost, onlyIf, type Remedy } from './types.ts';
@@ -31,6 +34,7 @@ export const WIPE_TALOS = 'talosctl -n NODE reset --system-labels-to-wipe=EPHEME
 export const RESCUE = ifQuorumLost('etcd-wizard rescue PROFILE');
 export const RESTORE_WITH_PROFILE = ifQuorumLost('etcd-wizard snapshot restore PROFILE FILE');
 
+/** By platform: how a member without usable data joins again. */
 export const REJOIN_REMEDIES: Cause['remedies'] = {
   k3s: {
     instructions: [
@@ -82,6 +86,7 @@ export const INSPECT_POD: Remedy = {
   commands: [({ log }) => log(), ({ status }) => status],
 };
 
+/** By platform: where to find out why etcd is not running. */
 export const STOPPED_REMEDIES: Cause['remedies'] = {
   k3s: {
     instructions: [
@@ -99,6 +104,7 @@ export const STOPPED_REMEDIES: Cause['remedies'] = {
 
 const ifMaybeLost = (text: string) => onlyIf(['others-healthy', 'maybe-lost'], text);
 
+/** For a saved cluster with a host that is down. "…" stands for the cause's own instructions. */
 export const LOST_HOST_REMEDIES: Cause['remedies'] = {
   profile: {
     instructions: ['…', ifMaybeLost(t`If its host or disk is permanently gone, replace the member.`)],
@@ -125,6 +131,7 @@ export const UPDATE_PEER_URLS: Remedy = {
   commands: ['etcd-wizard member update PROFILE'],
 };
 
+/** By platform: where a corrected setting must go so that it lasts. */
 export const SETTING_REMEDIES: Cause['remedies'] = {
   'static-pod': {
     instructions: [

@@ -1,4 +1,10 @@
-/** What a cause consists of, and the helpers for writing one. docs/recipes.md explains how to add a cause. */
+/**
+ * What a cause consists of, and the helpers for writing one. docs/recipes.md explains how to add a cause.
+ *
+ * A cause is a fault with its explanation and remedy. It is detected by patterns, which match single log lines, and by
+ * checks, which see all the evidence: a pasted text, or an inspected cluster. A symptom is an error that several causes
+ * can produce.
+ */
 
 import type { UserEvent } from '../context/types.ts';
 import type { Evidence, LogLine, ManagerKind, Program } from '../evidence.ts';
@@ -47,7 +53,9 @@ export interface Cause extends Detectable, Remedy {
   confusedWith?: Readonly<Partial<Record<CauseId, string>>>;
   /** No request gets through, so any answer from etcd to the same client rules this cause out. */
   blocksRequests?: true;
-  /** Events that the user may mention, each with this cause's rank among the event's consequences (1 is the likeliest). */
+  /**
+   * Events that the user may mention, each with this cause's rank among the event's consequences (1 is the likeliest).
+   */
   suggestedBy?: Readonly<Partial<Record<UserEvent, number>>>;
   /** Ranks this cause first among a symptom's candidates if the text names a client that typically has it. */
   suggestedByClient?(evidence: Evidence): Suspicion | undefined;
@@ -65,7 +73,9 @@ export interface Cause extends Detectable, Remedy {
   isFixable?(finding: Finding, evidence: Evidence): boolean;
   /** Lines of a systemd drop-in that can produce this cause. `--fix` moves such drop-ins aside. */
   unitDirectives?: RegExp;
-  /** For a fix that can lose data or the quorum: replaces a partial list of steps, so it must be true for every remedy. */
+  /**
+   * For a fix that can lose data or the quorum: replaces a partial list of steps, so it must be true for every remedy.
+   */
   approach?: string;
   /** Replaces `approach` in a cluster of one member. */
   approachIfAlone?: string;
@@ -97,7 +107,7 @@ export interface Catalogue {
 
 /** What a rule may override for its own matches. */
 interface Overrides extends Partial<Remedy> {
-  /** With {values}. */
+  /** Replaces the cause's title, and may contain {values}. */
   title?: string;
   /** Disables the cause's `fixedBy`. */
   isManual?: true;
@@ -113,9 +123,14 @@ export interface Pattern extends Overrides {
   port?: LogLine['port'];
   /** Additional condition. `lines` are all lines of the same log. */
   when?(line: LogLine, match: RegExpExecArray, lines: readonly LogLine[]): boolean;
-  /** Default: likely. Use `proved` if the message itself names the fault; that holds only for lines from etcd or its client. */
+  /**
+   * Default: likely. Use `proved` if the message itself names the fault; that holds only for lines from etcd or its
+   * client.
+   */
   certainty?: Certainty;
-  /** Host at fault: the one that logged the line (default), the other end, or unknown. */
+  /**
+   * The host at fault. `printer` (default): the one that logged the line. `other`: the other end. `nobody`: unknown.
+   */
   blames?: 'printer' | 'other' | 'nobody';
   /** Evidence to show before the line: `$1` … are groups, HOST logged the line, REMOTE is the other end. */
   summary?: string;

@@ -6,7 +6,7 @@ import type { Symptom } from '../causes/types.ts';
 import { clusterIsHealthy } from '../checks/contradictions.ts';
 import { checkDials } from '../checks/dials.ts';
 import { isFromGateway } from '../checks/refused-usage.ts';
-import { CERTIFICATE_CAUSES, DIAL, HANDSHAKE_CAUSES } from './shared.ts';
+import { CERTIFICATE_CAUSES, HANDSHAKE_CAUSES, TEST_CONNECTION } from './shared.ts';
 
 export const CLIENT_SYMPTOMS: readonly Symptom[] = [
   {
@@ -75,7 +75,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     rareCauses: CERTIFICATE_CAUSES,
     decide: [
       t`Run "openssl s_client -connect HOST:2379 -verify_hostname HOST -CAfile" with the client’s CA file to see the reason ("verify error").`,
-      DIAL,
+      TEST_CONNECTION,
     ],
   },
   {
@@ -148,7 +148,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     decide: [
       t`Check the surrounding lines: the last "Caused by" in Java, the first exception in Python; for gRPC libraries, set GRPC_VERBOSITY=debug. jetcd reports only a timeout unless waitForReady(false) is set.`,
       t`Run etcdctl endpoint status with the same endpoint, CA, certificate and key: unlike these clients, it shows the reason.`,
-      DIAL,
+      TEST_CONNECTION,
     ],
   },
   {
@@ -164,7 +164,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     ],
     candidates: ['server-without-client-auth', 'member-down', 'silent-port', 'proxy-without-http2'],
     rareCauses: ['proxy-in-environment', 'peer-unreachable', 'slow-disk', 'majority-lost'],
-    decide: [DIAL],
+    decide: [TEST_CONNECTION],
   },
   {
     id: 'path-not-found',
@@ -178,7 +178,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     ],
     candidates: ['etcdctl-api-version', 'client-dials-peer-port', 'listens-elsewhere'],
     rareCauses: ['request-wrong'],
-    decide: [DIAL],
+    decide: [TEST_CONNECTION],
   },
   {
     id: 'client-files-unusable',

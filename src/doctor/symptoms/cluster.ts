@@ -10,19 +10,21 @@ import { checkDials, detectMissingQuorum } from '../checks/dials.ts';
 import type { LogLine } from '../evidence.ts';
 import { isBriefDelay } from '../log/recovered.ts';
 import { hasTlsError, ifText } from '../log/whole-text.ts';
-import { CERTIFICATE_CAUSES, DIAL, HANDSHAKE_CAUSES } from './shared.ts';
+import { CERTIFICATE_CAUSES, HANDSHAKE_CAUSES, TEST_CONNECTION } from './shared.ts';
 
-/** A normal start may need two elections. */
-const OFTEN = 3;
+/** This many elections are a symptom. A normal start may need two. */
+const MANY_ELECTIONS = 3;
 const ELECTION = /is starting a new election/;
 
-/** A member that started few elections and got a leader, by raft's own log. */
-function isOver(line: LogLine, lines: readonly LogLine[]): boolean {
-  const own = lines.filter(({ host }) => host === line.host);
-  const begun = own.filter(({ message }) => ELECTION.test(message)).reduce((sum, { count }) => sum + count, 0);
-  const won = ({ at, message }: LogLine): boolean =>
+/** Whether the member started only a few elections and then got a leader, according to raft's own log. */
+function isElectionOver(line: LogLine, lines: readonly LogLine[]): boolean {
+  const hostLines = lines.filter(({ host }) => host === line.host);
+  const electionCount = hostLines
+    .filter(({ message }) => ELECTION.test(message))
+    .reduce((sum, { count }) => sum + count, 0);
+  const showsLeader = ({ at, message }: LogLine): boolean =>
     (at ?? 0) >= (line.at ?? 0) && /(?:elected|changed) leader|became leader at term/.test(message);
-  return begun < OFTEN && own.some(won);
+  return electionCount < MANY_ELECTIONS && hostLines.some(showsLeader);
 }
 
 /** Causes that disconnect members, and so cost the quorum. */
@@ -96,7 +98,12 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
         certainty: 'proved',
       },
       // Every start begins with an election; a won one is over.
-      { match: ELECTION, on: 'message', certainty: 'proved', when: (line, _match, lines) => !isOver(line, lines) },
+      {
+        match: ELECTION,
+        on: 'message',
+        certainty: 'proved',
+        when: (line, _match, lines) => !isElectionOver(line, lines),
+      },
     ],
     checks: [detectMissingQuorum],
     ruledOutBy: [clusterIsHealthy],
@@ -233,7 +240,7 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
     rareCauses: [...CERTIFICATE_CAUSES, 'silent-port', 'majority-lost'],
     decide: [
       t`Run etcdctl endpoint status with the same flags: unlike endpoint health, it shows the reason.`,
-      DIAL,
+      TEST_CONNECTION,
       t`Check the members’ logs: if the port is open but never responds, they are waiting for quorum.`,
     ],
   },

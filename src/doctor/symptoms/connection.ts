@@ -8,10 +8,10 @@ import { certificateIsValid, chainIsVerified, clusterIsHealthy, portIsOpen } fro
 import { checkDials } from '../checks/dials.ts';
 import { isFromGateway } from '../checks/refused-usage.ts';
 import type { LogLine } from '../evidence.ts';
-import { ACCEPTOR_LOG, CERTIFICATE_CAUSES, DIAL } from './shared.ts';
+import { CERTIFICATE_CAUSES, CHECK_TARGET_LOG, TEST_CONNECTION } from './shared.ts';
 
 /** Browsers, Java and others send alert 46 where Go sends 42. */
-const BAD = /remote error: tls: (?:bad certificate|unknown certificate(?! authority))/;
+const BAD_CERTIFICATE_ALERT = /remote error: tls: (?:bad certificate|unknown certificate(?! authority))/;
 
 const isBetweenPeers = ({ port, message }: LogLine): boolean =>
   port === 'peer' || /(?<!reset by |SSL )\bpeer(?:URL)?\b|^prober |rafthttp|on stream/.test(message);
@@ -23,7 +23,12 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     example: 'rejected connection … remote error: tls: bad certificate',
     meaning: t`A client rejected this member’s certificate. Only the client knows why.`,
     patterns: [
-      { match: BAD, on: 'text', certainty: 'proved', when: (line) => isAcceptor(line) && !isBetweenPeers(line) },
+      {
+        match: BAD_CERTIFICATE_ALERT,
+        on: 'text',
+        certainty: 'proved',
+        when: (line) => isAcceptor(line) && !isBetweenPeers(line),
+      },
       {
         match: /local error: tls: bad record MAC/,
         on: 'text',
@@ -44,7 +49,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     rareCauses: [...CERTIFICATE_CAUSES, 'client-without-certificate', 'client-dials-peer-port', 'no-common-version'],
     decide: [
       t`Check the client’s output (its log, or etcdctl endpoint status with the same flags) for the reason. "bad record MAC" comes from curl and other OpenSSL-based clients.`,
-      DIAL,
+      TEST_CONNECTION,
     ],
   },
   {
@@ -52,7 +57,12 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     example: 'rejected connection on peer endpoint … remote error: tls: bad certificate',
     meaning: t`Another member connected to this member’s peer port and rejected its certificate. Only the other member knows why.`,
     patterns: [
-      { match: BAD, on: 'text', certainty: 'proved', when: (line) => isAcceptor(line) && isBetweenPeers(line) },
+      {
+        match: BAD_CERTIFICATE_ALERT,
+        on: 'text',
+        certainty: 'proved',
+        when: (line) => isAcceptor(line) && isBetweenPeers(line),
+      },
     ],
     candidates: ['peer-san-missing', 'wrong-ca', 'ca-same-name-other-key', 'certificate-expired'],
     rareCauses: CERTIFICATE_CAUSES,
@@ -65,11 +75,16 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     example: 'prober detected unhealthy status … remote error: tls: bad certificate',
     meaning: t`The target member rejected the certificate of the member that logged this. Only the target member’s log shows why.`,
     patterns: [
-      { match: BAD, on: 'text', certainty: 'proved', when: (line) => !isAcceptor(line) && isBetweenPeers(line) },
+      {
+        match: BAD_CERTIFICATE_ALERT,
+        on: 'text',
+        certainty: 'proved',
+        when: (line) => !isAcceptor(line) && isBetweenPeers(line),
+      },
     ],
     candidates: ['wrong-ca', 'peer-without-client-auth', 'certificate-expired', 'ca-same-name-other-key'],
     rareCauses: [...CERTIFICATE_CAUSES, 'name-leads-elsewhere'],
-    decide: [ACCEPTOR_LOG],
+    decide: [CHECK_TARGET_LOG],
   },
   {
     id: 'client-certificate-refused',
@@ -77,7 +92,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     meaning: t`The server rejected the client’s certificate, or the client did not present one.`,
     patterns: [
       {
-        match: BAD,
+        match: BAD_CERTIFICATE_ALERT,
         on: 'text',
         certainty: 'proved',
         when: (line, _match, lines) => !isAcceptor(line) && !isBetweenPeers(line) && !isFromGateway(line, lines),
@@ -88,8 +103,11 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
         certainty: 'proved',
       },
       {
-        match:
-          /alert (?:bad certificate|unsupported certificate|certificate unknown|access denied|handshake failure)|ALERT_(?:BAD_CERTIFICATE|HANDSHAKE_FAILURE|CERTIFICATE_UNKNOWN)|"SSL fatal error"/i,
+        match: anyCaseOf([
+          /alert (?:bad certificate|unsupported certificate|certificate unknown|access denied|handshake failure)/,
+          /ALERT_(?:BAD_CERTIFICATE|HANDSHAKE_FAILURE|CERTIFICATE_UNKNOWN)/,
+          '"SSL fatal error"',
+        ]),
         certainty: 'proved',
       },
     ],
@@ -104,7 +122,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     ],
     rareCauses: [...CERTIFICATE_CAUSES, 'no-common-version', 'client-dials-peer-port'],
     decide: [
-      ACCEPTOR_LOG,
+      CHECK_TARGET_LOG,
       t`Check whether the client has a certificate at all (--cert and --key, or ETCDCTL_CERT and ETCDCTL_KEY).`,
     ],
   },
@@ -118,7 +136,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     candidates: ['wrong-ca', 'ca-same-name-other-key', 'intermediate-missing', 'ca-file-empty', 'client-without-ca'],
     rareCauses: CERTIFICATE_CAUSES,
     decide: [
-      ACCEPTOR_LOG,
+      CHECK_TARGET_LOG,
       t`openssl s_client -connect HOST:2379 lists the CAs that the server trusts under "Acceptable client certificate CA names".`,
     ],
   },
@@ -136,7 +154,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     candidates: ['certificate-expired', 'certificate-not-yet-valid', 'clock-wrong', 'ca-expired'],
     decide: [
       t`Run "openssl x509 -noout -dates -in" on the presented certificate and its CA chain, and "date -u" on both hosts.`,
-      ACCEPTOR_LOG,
+      CHECK_TARGET_LOG,
     ],
   },
   {
@@ -149,7 +167,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     checks: [checkDials],
     candidates: ['file-missing', 'key-mismatch', 'file-unreadable', 'certificate-not-pem'],
     rareCauses: CERTIFICATE_CAUSES,
-    decide: [ACCEPTOR_LOG],
+    decide: [CHECK_TARGET_LOG],
   },
   {
     id: 'peer-eof',
@@ -166,7 +184,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     ruledOutBy: [clusterIsHealthy],
     candidates: ['peer-source-not-in-san', 'peer-http-https-mix', 'certificate-revoked', 'client-name-not-allowed'],
     rareCauses: [...CERTIFICATE_CAUSES, 'member-down', 'peer-dials-client-port', 'cluster-id-mismatch'],
-    decide: [ACCEPTOR_LOG],
+    decide: [CHECK_TARGET_LOG],
   },
   {
     id: 'connection-refused',
@@ -194,8 +212,19 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     meaning: t`The other end closed the connection during the TLS handshake, without an alert.`,
     patterns: [
       {
-        match:
-          /authentication handshake failed: (?:EOF|read tcp|[^"]{0,120}connection reset)|curl: \(35\) (?!.{0,200}alert).{0,120}(?:SYSCALL|reset|unexpected eof|EOF)|unexpected.eof.while.reading|peer closed connection in SSL handshake|closed while performing TLS negotiation|Handshake read failed|tls handshake eof|(?:GnuTLS|handshake\(\) failed): The TLS connection was non-properly|SSL_ERROR_SYSCALL|ECONNRESET|Client network socket disconnected/i,
+        match: anyCaseOf([
+          /authentication handshake failed: (?:EOF|read tcp|[^"]{0,120}connection reset)/,
+          /curl: \(35\) (?!.{0,200}alert).{0,120}(?:SYSCALL|reset|unexpected eof|EOF)/,
+          /unexpected.eof.while.reading/,
+          'peer closed connection in SSL handshake',
+          'closed while performing TLS negotiation',
+          'Handshake read failed',
+          'tls handshake eof',
+          /(?:GnuTLS|handshake\(\) failed): The TLS connection was non-properly/,
+          'SSL_ERROR_SYSCALL',
+          'ECONNRESET',
+          'Client network socket disconnected',
+        ]),
         certainty: 'proved',
         when: (line, _match, lines) => line.side !== 'acceptor' && !isBetweenPeers(line) && !isFromGateway(line, lines),
       },
@@ -279,6 +308,6 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
       'slow-disk',
       'request-wrong',
     ],
-    decide: [ACCEPTOR_LOG, DIAL],
+    decide: [CHECK_TARGET_LOG, TEST_CONNECTION],
   },
 ];

@@ -7,7 +7,7 @@ import type { Symptom } from '../causes/types.ts';
 import { CERTIFICATE_REQUIRED, mayWithholdCertificate } from '../checks/client-tls.ts';
 import { isRefusedGateway } from '../checks/refused-usage.ts';
 import { ifText } from '../log/whole-text.ts';
-import { ACCEPTOR_LOG, CERTIFICATE_CAUSES, DIAL, HANDSHAKE_CAUSES } from './shared.ts';
+import { CERTIFICATE_CAUSES, CHECK_TARGET_LOG, HANDSHAKE_CAUSES, TEST_CONNECTION } from './shared.ts';
 
 export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
   {
@@ -43,7 +43,7 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
     ],
     candidates: ['wrong-ca', 'client-without-ca', 'intermediate-missing'],
     rareCauses: ['ca-same-name-other-key', 'client-dials-peer-port'],
-    decide: [DIAL],
+    decide: [TEST_CONNECTION],
   },
   {
     id: 'gateway-untrusted',
@@ -70,7 +70,7 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
     patterns: [{ match: CERTIFICATE_REQUIRED, on: 'text', certainty: 'proved', when: ifText(mayWithholdCertificate) }],
     candidates: ['client-without-certificate', 'wrong-ca'],
     rareCauses: CERTIFICATE_CAUSES,
-    decide: [DIAL],
+    decide: [TEST_CONNECTION],
   },
   {
     id: 'handshake-failed',
@@ -83,6 +83,6 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
       'no-common-version',
     ],
     rareCauses: CERTIFICATE_CAUSES,
-    decide: [DIAL, ACCEPTOR_LOG],
+    decide: [TEST_CONNECTION, CHECK_TARGET_LOG],
   },
 ];

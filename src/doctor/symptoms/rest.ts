@@ -1,12 +1,12 @@
-/** Errors that no rule knows, classified by their prefix: Go’s TLS, certificates, etcd’s own data. */
+/** Catch-all symptoms for errors that no specific rule knows: etcd's crashes, and Go's "tls:" and "x509:" errors. */
 
 import { t } from '../../base/language.ts';
 import type { Symptom } from '../causes/types.ts';
 import type { LogLine } from '../evidence.ts';
 
 /** Packages that read etcd’s own data, from zap's caller or capnslog’s package name. */
-const OF_DATA = /^(?:\S*\/)?(?:raft|mvcc|wal|snap|membership|lease|backend|schema|storage|store|alarm|auth)\b/;
-const onData = ({ fields }: LogLine): boolean => OF_DATA.test(fields.caller ?? fields.package ?? '');
+const STORAGE_PACKAGE = /^(?:\S*\/)?(?:raft|mvcc|wal|snap|membership|lease|backend|schema|storage|store|alarm|auth)\b/;
+const isFromStorageCode = ({ fields }: LogLine): boolean => STORAGE_PACKAGE.test(fields.caller ?? fields.package ?? '');
 
 export const GENERAL_SYMPTOMS: readonly Symptom[] = [
   {
@@ -20,7 +20,7 @@ export const GENERAL_SYMPTOMS: readonly Symptom[] = [
         certainty: 'proved',
         program: ['etcd'],
         blames: 'printer',
-        when: (line) => line.level === 'fatal' && onData(line),
+        when: (line) => line.level === 'fatal' && isFromStorageCode(line),
       },
       {
         match: /^(?:panic|fatal error): /,

@@ -1,3 +1,8 @@
+/**
+ * Cause: a security module or systemd's sandbox denies etcd access, although owners and modes are right. Patterns find
+ * SELinux and AppArmor messages; the checks evaluate the sandbox directives of an inspected unit.
+ */
+
 import { posix } from 'node:path';
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
@@ -12,20 +17,22 @@ import { type Cause, DOWN, type Observation } from '../types.ts';
 import { PORT_DENIED } from './shared.ts';
 
 type Access = 'none' | 'read' | 'write';
+/** The access that a unit's directive leaves to a path and everything below it. */
 interface PathRule {
   path: string;
   access: Access;
   directive: Directive;
 }
 
-const HOMES = ['/home', '/root', '/run/user'];
-const STRICT: Readonly<Record<string, readonly string[]>> = {
+const HOME_PATHS = ['/home', '/root', '/run/user'];
+/** The paths that each value of ProtectSystem= makes read-only. */
+const PROTECTED_PATHS: Readonly<Record<string, readonly string[]>> = {
   strict: ['/'],
   full: ['/usr', '/boot', '/efi', '/etc'],
   yes: ['/usr', '/boot', '/efi'],
 };
 /** ProtectSystem=strict does not change these. */
-const KERNEL = ['/dev', '/proc', '/sys'];
+const KERNEL_PATHS = ['/dev', '/proc', '/sys'];
 
 const isYes = (value: string): boolean => /^(?:1|yes|y|true|t|on)$/i.test(value);
 
@@ -39,74 +46,84 @@ const parsePaths = (value: string): string[] =>
 
 function toPathRules(directive: Directive): PathRule[] {
   const { key, value } = directive;
-  const all = (paths: readonly string[], access: Access): PathRule[] =>
+  const createRules = (paths: readonly string[], access: Access): PathRule[] =>
     paths.map((path) => ({ path, access, directive }));
   switch (key) {
     case 'ProtectSystem': {
-      const paths = STRICT[isYes(value) ? 'yes' : value.toLowerCase()] ?? [];
-      return [...all(paths, 'read'), ...(paths.includes('/') ? all(KERNEL, 'write') : [])];
+      const paths = PROTECTED_PATHS[isYes(value) ? 'yes' : value.toLowerCase()] ?? [];
+      return [...createRules(paths, 'read'), ...(paths.includes('/') ? createRules(KERNEL_PATHS, 'write') : [])];
     }
     case 'ProtectHome':
-      if (value === 'read-only') return all(HOMES, 'read');
-      return isYes(value) || value === 'tmpfs' ? all(HOMES, 'none') : [];
+      if (value === 'read-only') return createRules(HOME_PATHS, 'read');
+      return isYes(value) || value === 'tmpfs' ? createRules(HOME_PATHS, 'none') : [];
     case 'ReadOnlyPaths':
-      return all(parsePaths(value), 'read');
+      return createRules(parsePaths(value), 'read');
     case 'ReadWritePaths':
-      return all(parsePaths(value), 'write');
+      return createRules(parsePaths(value), 'write');
     case 'InaccessiblePaths':
-      return all(parsePaths(value), 'none');
+      return createRules(parsePaths(value), 'none');
     default:
       return [];
   }
 }
 
-const isIn = (path: string, folder: string): boolean =>
+const isInFolder = (path: string, folder: string): boolean =>
   folder === '/' || path === folder || path.startsWith(`${folder}/`);
 
 /** The longest path counts; for the same path the strictest rule, as systemd mounts them. */
 function findPathRule(path: string, directives: readonly Directive[]): PathRule | undefined {
   const strictness: readonly Access[] = ['none', 'read', 'write'];
-  const above = directives.flatMap(toPathRules).filter((rule) => isIn(path, rule.path));
+  const coveringRules = directives.flatMap(toPathRules).filter((rule) => isInFolder(path, rule.path));
   // A service cannot open anything below an inaccessible folder.
-  const shut = above.find(({ access, directive }) => access === 'none' && directive.key === 'InaccessiblePaths');
-  if (shut !== undefined) return shut;
-  return above.toSorted(
+  const inaccessibleRule = coveringRules.find(
+    ({ access, directive }) => access === 'none' && directive.key === 'InaccessiblePaths',
+  );
+  if (inaccessibleRule !== undefined) return inaccessibleRule;
+  return coveringRules.toSorted(
     (a, b) => b.path.length - a.path.length || strictness.indexOf(a.access) - strictness.indexOf(b.access),
   )[0];
 }
 
-/** Only for a stopped member: a running one may have been started with another unit. */
+/**
+ * Finds a directive that hides a needed file or makes the data directory read-only. Only a stopped member is reported:
+ * a running one may have been started with another unit.
+ */
 const detectSystemdPathRules = forEachMember((member, evidence) => {
   const { name, process, directives = [], needsReload, dataDir, files } = member;
-  const read = Object.values(files).flatMap(({ path, exists }) => (exists && path.startsWith('/') ? path : []));
+  const filesToRead = Object.values(files).flatMap(({ path, exists }) => (exists && path.startsWith('/') ? path : []));
   const paths = [
     ...(dataDir === undefined || isWithoutSettings(member, evidence) ? [] : [{ path: dataDir.path, access: 'write' }]),
-    ...unique(read).map((path) => ({ path, access: 'read' })),
+    ...unique(filesToRead).map((path) => ({ path, access: 'read' })),
   ];
   return paths.flatMap(({ path, access }) => {
     const rule = findPathRule(path, directives);
     if (process !== undefined || rule === undefined || rule.access === 'write' || rule.access === access) return [];
     const { key, value, from } = rule.directive;
-    const does =
+    const restriction =
       rule.access === 'read'
         ? t`gives etcd on ${name} read-only access to ${path}`
         : t`hides ${path} from etcd on ${name}`;
     return {
       certainty: needsReload === true ? ('likely' as const) : ('proved' as const),
-      text: t`systemd ${does}: ${key}=${value} (${from}).`,
+      text: t`systemd ${restriction}: ${key}=${value} (${from}).`,
     };
   });
 });
 
-/** With these options names and connections just fail, without a "denied" message (systemd.resource-control, systemd.exec). */
+/**
+ * Finds a directive that blocks the network. Lookups and connections then fail without a "denied" message
+ * (systemd.resource-control, systemd.exec).
+ */
 function findNetworkBlock(directives: readonly Directive[]): Directive | undefined {
-  const all = (key: string) => directives.filter((each) => each.key === key);
-  const alone = all('PrivateNetwork').find(({ value }) => isYes(value));
-  const dropped = all('IPAddressDeny').find(({ value }) => /\bany\b|(?:^|\s)0\.0\.0\.0\/0/.test(value));
-  const families = all('RestrictAddressFamilies');
+  const listByKey = (key: string) => directives.filter((each) => each.key === key);
+  const privateNetwork = listByKey('PrivateNetwork').find(({ value }) => isYes(value));
+  if (privateNetwork !== undefined) return privateNetwork;
+  const denyAll = listByKey('IPAddressDeny').find(({ value }) => /\bany\b|(?:^|\s)0\.0\.0\.0\/0/.test(value));
+  if (denyAll !== undefined && listByKey('IPAddressAllow').length === 0) return denyAll;
+  const families = listByKey('RestrictAddressFamilies');
   const allowed = families.map(({ value }) => value).join(' ');
-  const none = allowed !== '' && !allowed.includes('~') && !/\bAF_INET6?\b/.test(allowed);
-  return alone ?? (all('IPAddressAllow').length === 0 ? dropped : undefined) ?? (none ? families.at(-1) : undefined);
+  const forbidsIp = allowed !== '' && !allowed.includes('~') && !/\bAF_INET6?\b/.test(allowed);
+  return forbidsIp ? families.at(-1) : undefined;
 }
 
 /** Restrictions of a systemd unit that apply although owners and modes are right (systemd.exec, "Sandboxing"). */
@@ -116,8 +133,8 @@ const detectSystemdNetworkRules = forEachMember(({ name, directives = [], sample
   return t`systemd blocks network access for etcd on ${name}: ${directive.key}=${directive.value} (${directive.from}).`;
 });
 
-/** Errors that a unit's limits cause, although they look like faults of the host (systemd.exec). */
-const LIMITS: readonly (readonly [said: RegExp, keys: RegExp])[] = [
+/** Errors that look like faults of the host, each with the unit's directives that can cause it (systemd.exec). */
+const ERRORS_OF_LIMITS: readonly (readonly [error: RegExp, keys: RegExp])[] = [
   [/file too large|status=25\/XFSZ/, /^LimitFSIZE$/],
   [/operation not permitted|bad system call|status=31\/SYS/, /^SystemCallFilter$/],
   [/cannot allocate memory|out of memory|failed to reserve page summary memory/i, /^Limit(?:AS|DATA|STACK)$/],
@@ -129,25 +146,25 @@ const LIMITS: readonly (readonly [said: RegExp, keys: RegExp])[] = [
 /** Whether a unit commonly has this line. The group matters only for files that others may not read. */
 function isUsual({ key, value }: Directive, { files, directives = [] }: MemberEvidence): boolean {
   if (key !== 'Group') return /^(?:infinity|@system-service)$/.test(value);
-  const all = Object.values(files);
+  const memberFiles = Object.values(files);
   return (
-    all.some(({ group, denied }) => group === value || denied !== undefined) ||
+    memberFiles.some(({ group, denied }) => group === value || denied !== undefined) ||
     directives.some((other) => other.key === 'User' && other.value === value)
   );
 }
 
 const detectLimitingUnitLine = forEachMember((member, { lines }) =>
-  LIMITS.flatMap(([said, keys]): Observation[] => {
+  ERRORS_OF_LIMITS.flatMap(([errorPattern, keys]): Observation[] => {
     const limits = (member.directives ?? []).filter((each) => keys.test(each.key) && !isUsual(each, member));
-    const refused = lines.filter(({ host, raw }) => host === member.name && said.test(raw));
-    if (member.notRunning === undefined || limits.length === 0 || refused.length === 0) return [];
-    const shown = formatList(limits.map(formatDirective));
+    const errorLines = lines.filter(({ host, raw }) => host === member.name && errorPattern.test(raw));
+    if (member.notRunning === undefined || limits.length === 0 || errorLines.length === 0) return [];
+    const limitsText = formatList(limits.map(formatDirective));
     return [
       {
         certainty: limits.length === 1 ? 'proved' : 'likely',
-        text: [shown, ...refused.map(quoteLine)],
-        lines: refused,
-        ...correctLines(shown),
+        text: [limitsText, ...errorLines.map(quoteLine)],
+        lines: errorLines,
+        ...correctLines(limitsText),
       },
     ];
   }),
@@ -161,7 +178,14 @@ export const apparmorDenied: Cause = {
   patterns: [
     {
       match: anyOf([
-        /avc: +denied|SELinux is preventing|audit2allow|restorecon|apparmor="DENIED"|audit: type=1326|SECCOMP.{0,80}etcd|seccomp.{0,40}denied/,
+        /avc: +denied/,
+        'SELinux is preventing',
+        'audit2allow',
+        'restorecon',
+        'apparmor="DENIED"',
+        'audit: type=1326',
+        /SECCOMP.{0,80}etcd/,
+        /seccomp.{0,40}denied/,
         PORT_DENIED,
       ]),
       certainty: 'proved',

@@ -1,3 +1,5 @@
+/** Cause: TLS works, but etcd's own authentication rejects the user or denies the request. */
+
 import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
 import { forEachMember } from '../../checks/helpers.ts';
@@ -39,8 +41,13 @@ export const authPermissionDenied: Cause = {
       blames: 'nobody',
     },
     {
-      match:
-        /(?:etcdserver|auth): permission denied|invalid access for (?:user|a guest role|unauthenticated user)|does not have the \S{1,80} role for|(?<!root user )does not have root role|requires user authentication/,
+      match: anyOf([
+        /(?:etcdserver|auth): permission denied/,
+        /invalid access for (?:user|a guest role|unauthenticated user)/,
+        /does not have the \S{1,80} role for/,
+        /(?<!root user )does not have root role/,
+        'requires user authentication',
+      ]),
       on: 'text',
       blames: 'nobody',
     },

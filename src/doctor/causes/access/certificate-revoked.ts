@@ -1,9 +1,14 @@
+/** Cause: a client's or peer's certificate is on the revocation list of the member that it connects to. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { CLIENT, formatFile } from '../../queries.ts';
 import type { Cause, Check } from '../types.ts';
 import { forEachCaller } from './shared.ts';
 
-/** etcd compares only serials, of every presented certificate, and never checks the list's dates or issuer (checkCRL). */
+/**
+ * etcd compares only serials, of every presented certificate, and never checks the list's dates or issuer (checkCRL).
+ */
 const listRevokedCallers = forEachCaller(({ acceptor, port, held }) => {
   const list = acceptor.files[port === 'peer' ? 'peer-crl' : 'client-crl'];
   const serials = new Set(list?.crl?.serials.map(normalizeSerial));
@@ -35,8 +40,13 @@ export const certificateRevoked: Cause = {
   explanation: t`Its serial number is listed in --client-crl-file or --peer-crl-file. etcd closes the connection after the handshake, without an alert.`,
   patterns: [
     {
-      match:
-        /certificate serial (?<serial>\S{1,80}) revoked|alert certificate revoked|certificate revoked|CERT_REVOKED|remote error: tls: revoked certificate/i,
+      match: anyCaseOf([
+        /certificate serial (?<serial>\S{1,80}) revoked/,
+        'alert certificate revoked',
+        'certificate revoked',
+        'CERT_REVOKED',
+        'remote error: tls: revoked certificate',
+      ]),
       certainty: 'proved',
       blames: 'other',
     },

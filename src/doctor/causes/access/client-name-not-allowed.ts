@@ -1,3 +1,5 @@
+/** Cause: a valid certificate is rejected because its name is not in etcd's --…-cert-allowed-cn or -hostname. */
+
 import { t } from '../../../base/language.ts';
 import { isValidForHost } from '../../../pki/hostname.ts';
 import { findSetting, formatSetting, splitList } from '../../queries.ts';
@@ -18,13 +20,14 @@ const detectNameNotAllowed = forEachCaller(({ acceptor, port, leaf }) =>
     const setting = findSetting(acceptor, `${port}-cert-allowed-${kind}`);
     // A list since 3.5.14 and 3.6, a single value before. No value contains a comma.
     const allowed = splitList(setting?.value ?? '');
-    const fits = (each: string) => (kind === 'cn' ? leaf.commonName === each : isValidForHost(leaf, each));
-    if (setting === undefined || allowed.length === 0 || allowed.some(fits)) return [];
-    const has =
+    const matchesCertificate = (each: string) =>
+      kind === 'cn' ? leaf.commonName === each : isValidForHost(leaf, each);
+    if (setting === undefined || allowed.length === 0 || allowed.some(matchesCertificate)) return [];
+    const actualName =
       kind === 'cn'
         ? t`has the common name "${leaf.commonName ?? ''}"`
         : t`is valid for ${[...leaf.dnsNames, ...leaf.ipAddresses].join(', ') || t`no host`}`;
-    return t`${has}; ${acceptor.name} accepts only ${formatSetting(setting)}`;
+    return t`${actualName}; ${acceptor.name} accepts only ${formatSetting(setting)}`;
   }),
 );
 

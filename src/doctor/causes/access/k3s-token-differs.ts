@@ -1,7 +1,11 @@
+/** Cause: a K3s or RKE2 server cannot use the bootstrap data in its datastore, usually because of a wrong token. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { ifText } from '../../log/whole-text.ts';
 import { type Cause, DOWN } from '../types.ts';
 
+/** The user mentions more than one cluster. */
 const SEVERAL_CLUSTERS =
   /\b(?:two|2|both|several|another|second|other|different) (?:\w+ )?clusters?\b|\bclusters\b.{0,80}\b(?:shar|same)/i;
 
@@ -28,8 +32,11 @@ export const k3sTokenDiffers: Cause = {
       ],
     },
     {
-      match:
-        /bootstrap data already found and encrypted with different token|failed to (?:decrypt|normalize) .{0,20}token|token CA hash does not match/i,
+      match: anyCaseOf([
+        'bootstrap data already found and encrypted with different token',
+        /failed to (?:decrypt|normalize) .{0,20}token/,
+        'token CA hash does not match',
+      ]),
       certainty: 'proved',
       blames: 'nobody',
       summary: t`HOST was started with a different token than the first server.`,

@@ -1,3 +1,5 @@
+/** Helpers for the causes of the "access" family. */
+
 import type { CertificateInfo } from '../../../pki/types.ts';
 import {
   type CertificateSource,
@@ -8,6 +10,7 @@ import {
 import type { Evidence, MemberEvidence } from '../../evidence.ts';
 import { CLIENT, memoize } from '../../queries.ts';
 
+/** A client or peer that presents its certificate to a member (`acceptor`) that verifies it. */
 interface Caller {
   acceptor: MemberEvidence;
   port: 'client' | 'peer';
@@ -17,7 +20,7 @@ interface Caller {
   leaf: CertificateInfo;
 }
 
-/** Certificates that one side presents to another, which verifies them. */
+/** Lists each caller for each member: this computer on the client port, and the other members on the peer port. */
 const listCallers = memoize((evidence: Evidence): Caller[] =>
   evidence.members.flatMap((acceptor) => {
     const others = evidence.members.filter((each) => each !== acceptor);
@@ -32,7 +35,7 @@ const listCallers = memoize((evidence: Evidence): Caller[] =>
   }),
 );
 
-/** @param find returns the rest of a sentence about the caller's certificate */
+/** Builds a check of every caller. @param find returns the rest of a sentence about the caller's certificate */
 export const forEachCaller = (find: (caller: Caller) => readonly string[]) => (evidence: Evidence) =>
   listCallers(evidence).flatMap((caller) =>
     find(caller).map((text) => ({
@@ -42,7 +45,7 @@ export const forEachCaller = (find: (caller: Caller) => readonly string[]) => (e
     })),
   );
 
-/** A replay tests whether authentication is enabled by logging in without a password. */
+/** etcd's log line about the wizard's own login attempt, which tests whether authentication is enabled. */
 export const OWN_LOGIN = /authentication was requested.{0,40}etcd-wizard/;
 
 /** Only ports below 1024 require root, so a denial on a higher one comes from a security module. */

@@ -1,4 +1,10 @@
+/**
+ * Cause: a member advertises a URL that others cannot use, so a client fails after it has fetched the member list. Some
+ * checks compare the members' advertised and listen URLs; the others read a client's pasted errors.
+ */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
 import { checkDials } from '../../checks/dials.ts';
 import { forEachMember, inPastedText } from '../../checks/helpers.ts';
@@ -23,7 +29,7 @@ import {
 import { isUnconnected } from '../network/shared.ts';
 import { type Cause, type Check, ifContainer } from '../types.ts';
 
-const servesPlainly = (member: MemberEvidence): boolean => {
+const servesPlainHttp = (member: MemberEvidence): boolean => {
   const urls = getSettingUrls(member, 'listen-client-urls');
   const outside = urls.filter(({ host }) => !isLoopback(host));
   return urls.length > 0 && (outside.length > 0 ? outside : urls).every(({ scheme }) => scheme === 'http');
@@ -47,15 +53,15 @@ function isUnserved(
 ): boolean {
   if (dials.some((dial) => dial.url === url)) return false;
   // A host may resolve its own name to a loopback address.
-  const found = lookups.flatMap((each) => (each.name === host && each.from !== name ? each.addresses : []));
-  const at = isIpAddress(host) ? [host] : found;
+  const resolvedAddresses = lookups.flatMap((each) => (each.name === host && each.from !== name ? each.addresses : []));
+  const targetAddresses = isIpAddress(host) ? [host] : resolvedAddresses;
   const isListening = (address: string): boolean =>
     listening.some((each) => each.port === port && isReachableAt(each.host, address)) ||
     facts?.listeners.some((each) => String(each.port) === port && isReachableAt(each.address, address)) === true;
   return (
     container?.network === undefined &&
-    at.length > 0 &&
-    at.every((address) => !isLoopback(address) && addresses.includes(address) && !isListening(address))
+    targetAddresses.length > 0 &&
+    targetAddresses.every((address) => !isLoopback(address) && addresses.includes(address) && !isListening(address))
   );
 }
 
@@ -64,77 +70,83 @@ const detectWrongAdvertisedUrl = forEachMember((member, evidence) => {
   const { members, dials } = evidence;
   // If the member is stopped or serves without TLS by mistake, that is the cause, not its advertised URL.
   if (members.length < 2 || member.notRunning !== undefined) return undefined;
-  if (getSettingValue(member, 'cert-file') !== '' && servesPlainly(member)) return undefined;
+  if (getSettingValue(member, 'cert-file') !== '' && servesPlainHttp(member)) return undefined;
   const setting = findSetting(member, 'advertise-client-urls');
   const listed = members.flatMap(({ memberList = [] }) => memberList).find(({ name }) => name === member.name);
-  const own =
+  const configuredUrls =
     setting === undefined || setting.kind === 'default' ? [] : getSettingUrls(member, 'advertise-client-urls');
-  const urls = listed === undefined ? own : listed.clientUrls.flatMap((url) => parseUrl(url) ?? []);
+  const urls = listed === undefined ? configuredUrls : listed.clientUrls.flatMap((url) => parseUrl(url) ?? []);
   const listening = getSettingUrls(member, 'listen-client-urls');
-  const listens = listening.length > 0 ? t`; it listens on ${getSettingValue(member, 'listen-client-urls')}` : '';
+  const listenNote = listening.length > 0 ? t`; it listens on ${getSettingValue(member, 'listen-client-urls')}` : '';
   // This member's clients reach another member, so the error shows only when that one is down.
   for (const url of urls) {
     const owner = members.find((each) => each !== member && listensAt(each, url));
     if (owner !== undefined && !listensAt(member, url))
-      return t`${member.name} advertises ${url.url}, which is the address of ${owner.name}${listens}.`;
+      return t`${member.name} advertises ${url.url}, which is the address of ${owner.name}${listenNote}.`;
   }
   // Members that dial each other over loopback are all on one machine, and so are their clients.
-  const oneMachine = members.every(({ name, peerUrl = '' }) => {
+  const isOnOneMachine = members.every(({ name, peerUrl = '' }) => {
     const reached = dials.flatMap(({ to, address }) => (to === name && address !== undefined ? address : []));
     return isLoopback(parseUrl(peerUrl)?.host ?? '') || (reached.length > 0 && reached.every(isLoopback));
   });
-  const onlyHere = listening.length > 0 && listening.every(({ host }) => isLoopback(host));
-  const wrong =
-    !onlyHere && !oneMachine && urls.every(({ host }) => isLoopback(host) || isWildcardAddress(host))
-      ? urls[0]
-      : listening.length === 0
-        ? undefined
-        : urls.find(
-            (url) =>
-              !listening.some(({ scheme }) => scheme === url.scheme) || isUnserved(url, member, listening, evidence),
-          );
-  if (wrong === undefined) return undefined;
-  const from = listed === undefined && setting ? formatSetting(setting) : t`the member list has ${wrong.url}`;
-  return t`${member.name} advertises a URL that clients cannot use: ${from}${listens}.`;
+  const listensOnLoopbackOnly = listening.length > 0 && listening.every(({ host }) => isLoopback(host));
+  const advertisesOnlyLocalUrls = urls.every(({ host }) => isLoopback(host) || isWildcardAddress(host));
+  const isUnusable = (url: UrlParts): boolean =>
+    listening.length > 0 &&
+    (!listening.some(({ scheme }) => scheme === url.scheme) || isUnserved(url, member, listening, evidence));
+  const wrongUrl =
+    advertisesOnlyLocalUrls && !listensOnLoopbackOnly && !isOnOneMachine ? urls[0] : urls.find(isUnusable);
+  if (wrongUrl === undefined) return undefined;
+  const from = listed === undefined && setting ? formatSetting(setting) : t`the member list has ${wrongUrl.url}`;
+  return t`${member.name} advertises a URL that clients cannot use: ${from}${listenNote}.`;
 });
 
-/** Container networks: other hosts reach a port inside one only after it is published. */
+/**
+ * Finds a container that advertises its loopback or its address on the container network, which other hosts cannot
+ * reach.
+ */
 const detectAdvertisedContainerAddress = forEachMember((member, { members, dials }) => {
   const { container, name } = member;
   const network = container?.network;
   if (network === undefined) return undefined;
-  const elsewhere = members.some((each) => each !== member && isElsewhere(each, member));
+  const hasMemberOnOtherHost = members.some((each) => each !== member && isOnOtherHost(each, member));
   return (['initial-advertise-peer-urls', 'advertise-client-urls'] as const).flatMap((flag) => {
     const setting = findSetting(member, flag);
-    const own = getSettingUrls(member, flag).find(
-      ({ host }) => network.addresses.includes(host) || (elsewhere && isLoopback(host)),
+    const internalUrl = getSettingUrls(member, flag).find(
+      ({ host }) => network.addresses.includes(host) || (hasMemberOnOtherHost && isLoopback(host)),
     );
-    const gone = dials.some(
-      (dial) => dial.to === name && isUnconnected(dial) && parseUrl(dial.url)?.host === own?.host,
+    const hasFailedDial = dials.some(
+      (dial) => dial.to === name && isUnconnected(dial) && parseUrl(dial.url)?.host === internalUrl?.host,
     );
-    if (setting === undefined || setting.kind === 'default' || own === undefined || !(elsewhere || gone)) return [];
-    const what = isLoopback(own.host) ? t`the container itself` : t`an address on the container’s own network`;
+    if (
+      setting === undefined ||
+      setting.kind === 'default' ||
+      internalUrl === undefined ||
+      !(hasMemberOnOtherHost || hasFailedDial)
+    )
+      return [];
+    const what = isLoopback(internalUrl.host) ? t`the container itself` : t`an address on the container’s own network`;
     return {
-      text: t`${name} advertises ${own.url} (${formatSetting(setting)}). That is ${what}, which other hosts cannot reach.`,
+      text: t`${name} advertises ${internalUrl.url} (${formatSetting(setting)}). That is ${what}, which other hosts cannot reach.`,
       isManual: true as const,
     };
   });
 });
 
-const isElsewhere = (other: MemberEvidence, { host, addresses }: MemberEvidence): boolean => {
+const isOnOtherHost = (other: MemberEvidence, { host, addresses }: MemberEvidence): boolean => {
   const at = other.peerUrl === undefined ? undefined : parseUrl(other.peerUrl)?.host;
-  return other.host !== undefined
-    ? other.host !== host
-    : at !== undefined && !isLoopback(at) && !addresses.includes(at) && !/[a-z]/i.test(at);
+  if (other.host !== undefined) return other.host !== host;
+  // Without an SSH host to compare, only a peer URL with a foreign IP address counts.
+  return at !== undefined && !isLoopback(at) && !addresses.includes(at) && !/[a-z]/i.test(at);
 };
 
-const FAILS = /deadline exceeded|refused|unhealthy|unreachable|timed? ?out|reset|Failed to get the status/i;
+const REQUEST_FAILED = /deadline exceeded|refused|unhealthy|unreachable|timed? ?out|reset|Failed to get the status/i;
 
-const TROUBLE = /\b(?:tries|fail\w*|errors?|can ?not|can't|problem|wrong|instead|refused?|unable)\b/i;
+const MENTIONS_TROUBLE = /\b(?:tries|fail\w*|errors?|can ?not|can't|problem|wrong|instead|refused?|unable)\b/i;
 
 /** A client that dials 0.0.0.0 reaches its own host. */
 const detectListedWildcard: Check = ({ lines, printed = [] }) => {
-  const failed = lines.find(({ raw }) => FAILS.test(raw));
+  const failed = lines.find(({ raw }) => REQUEST_FAILED.test(raw));
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
   if (failed === undefined) return [];
   return list.flatMap(({ name, clientUrls }) => {
@@ -148,27 +160,29 @@ const detectListedWildcard: Check = ({ lines, printed = [] }) => {
 };
 
 /** Addresses that a client logs or has in its settings, before it dials anything. */
-const GIVEN =
-  /\b(?:endpoints?|ETCD\w*|etcd[-_]?(?:servers?|hosts?|address\w*))["']?\s?[=:]\s?[[("'\\]*(?:https?:\/\/)?(?<host>[\w.-]+):\d{4,5}\b|"target":"\S*\/(?<target>[\w.-]+):\d{4,5}"/i;
-const DIALS_ITSELF =
+const CONFIGURED_ENDPOINT = anyCaseOf([
+  /\b(?:endpoints?|ETCD\w*|etcd[-_]?(?:servers?|hosts?|address\w*))["']?\s?[=:]\s?[[("'\\]*(?:https?:\/\/)?(?<host>[\w.-]+):\d{4,5}\b/,
+  /"target":"\S*\/(?<target>[\w.-]+):\d{4,5}"/,
+]);
+const DIALS_LOCAL_HOST =
   /dial(?:ing:? dial)? tcp \[?(?:http:\/\/)?(?<address>(?:127\.0\.0\.1|0\.0\.0\.0|\[::1?\]|localhost):\d{4,5})/;
 
 /** After fetching the member list, a client dials the listed addresses instead of its configured ones. */
 const detectDialledElsewhere: Check = inPastedText(({ lines }) => {
-  const ofClient = lines.filter(({ raw, program }) => program !== 'etcd' && !/\betcdctl\b/.test(raw));
-  const given = ofClient.flatMap((line) => {
-    const { host, target } = GIVEN.exec(line.raw)?.groups ?? {};
+  const clientLines = lines.filter(({ raw, program }) => program !== 'etcd' && !/\betcdctl\b/.test(raw));
+  const given = clientLines.flatMap((line) => {
+    const { host, target } = CONFIGURED_ENDPOINT.exec(line.raw)?.groups ?? {};
     const name = host ?? target;
     return name === undefined ? [] : { line, name };
   });
   const [first] = given;
-  const failed = ofClient.filter(({ raw }) => DIALS_ITSELF.test(raw));
-  const address = DIALS_ITSELF.exec(failed[0]?.raw ?? '')?.groups?.address;
+  const failed = clientLines.filter(({ raw }) => DIALS_LOCAL_HOST.test(raw));
+  const address = DIALS_LOCAL_HOST.exec(failed[0]?.raw ?? '')?.groups?.address;
   // A configured loopback address explains the error. A logged one may have come from etcd.
-  const isSet = given.some(
+  const hasLoopbackSetting = given.some(
     ({ line, name }) => isLoopback(name) && line.level === undefined && !/create|connect/i.test(line.raw),
   );
-  if (first === undefined || address === undefined || isLoopback(first.name) || isSet) return [];
+  if (first === undefined || address === undefined || isLoopback(first.name) || hasLoopbackSetting) return [];
   return {
     title: t`etcd directs clients to {listed}, which only its own host can reach`,
     hosts: [first.name],
@@ -191,12 +205,12 @@ const detectDialledElsewhere: Check = inPastedText(({ lines }) => {
 const detectHandedOutAddress: Check = inPastedText(({ lines }) => {
   const found = findUnusableAdvertisedUrl(lines);
   // A client on etcd's own host is not affected.
-  const hasTrouble = lines.some(({ raw }) => TROUBLE.test(raw));
+  const hasTrouble = lines.some(({ raw }) => MENTIONS_TROUBLE.test(raw));
   if (found === undefined || !(found.hasFailed || hasTrouble)) return [];
   const { given, listed, hasFailed } = found;
   // A name that only the other members and their containers know.
   const isName = !isLoopback(listed.host) && !isIpAddress(listed.host);
-  const isOfPatroni = lines.some(({ raw }) => /\bpatroni/i.test(raw));
+  const mentionsPatroni = lines.some(({ raw }) => /\bpatroni/i.test(raw));
   return {
     certainty: hasFailed ? 'likely' : 'possible',
     title: isName
@@ -219,7 +233,7 @@ const detectHandedOutAddress: Check = inPastedText(({ lines }) => {
             t`On etcd’s host, change advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) from {listed} to {url} and restart it.`,
             t`With several members, each uses its own address.`,
           ]),
-      ...(isOfPatroni
+      ...(mentionsPatroni
         ? [t`Until then, use_proxies: true in Patroni’s etcd section stops it from requesting the list.`]
         : []),
     ],

@@ -1,9 +1,11 @@
+/** Cause: a key was written with API v2 and read with v3, or the reverse. The two APIs have separate data. */
+
 import { t } from '../../../base/language.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import { findSeparateStores } from '../../log/api-use.ts';
 import type { Cause, Check, Remedy } from '../types.ts';
-import { readRecords, toRecordKey } from './shared.ts';
+import { readDnsRecords, toRecordKey } from './shared.ts';
 
 const WRITE_WITH_V3: Remedy = {
   instructions: [
@@ -28,28 +30,29 @@ const LET_CLIENT_USE_V3: Remedy = {
 const detectSeparateStores: Check = inPastedText(({ lines }) => {
   const found = findSeparateStores(lines);
   if (found === undefined) return [];
-  const { written, key, isTyped } = found;
+  const { written: writingApi, key, isTyped } = found;
+  const readerRemedy = isTyped ? READ_WITH_V3 : LET_CLIENT_USE_V3;
   const text =
-    written === 2
+    writingApi === 2
       ? t`The text shows a key written with API v2 and read with v3.`
       : t`The text shows a key written with API v3 and read with v2.`;
   return {
     ...(key !== '' && {
       title:
-        written === 2
+        writingApi === 2
           ? t`{key} was written with API v2 but is read with v3, which has separate data`
           : t`{key} was written with API v3 but is read with v2, which has separate data`,
     }),
     text: [text, ...found.lines.map(quoteLine)],
     lines: found.lines,
-    ...(written === 2 ? WRITE_WITH_V3 : isTyped ? READ_WITH_V3 : LET_CLIENT_USE_V3),
+    ...(writingApi === 2 ? WRITE_WITH_V3 : readerRemedy),
     ...(key !== '' && { values: { key } }),
   };
 });
 
 /** CoreDNS reads v3 since its release 1.2. */
 const detectRecordOfV2: Check = inPastedText(({ lines }) => {
-  const { written = [], name, path = '' } = readRecords(lines) ?? {};
+  const { written = [], name, path = '' } = readDnsRecords(lines) ?? {};
   const [first] = written;
   if (first === undefined || written.some(({ version }) => version === 3)) return [];
   return {

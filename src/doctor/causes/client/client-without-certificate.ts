@@ -1,4 +1,7 @@
+/** Cause: etcd requires a client certificate, and the client presents none. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import {
   CERTIFICATE_REQUIRED,
   isScraping,
@@ -17,16 +20,28 @@ import { CLIENT, findMember } from '../../queries.ts';
 import type { Cause, Check, Observation, Suspicion } from '../types.ts';
 
 /** What etcdctl prints if etcd closes the connection, or if it does not trust etcd. */
-const FAILS =
-  /context deadline exceeded|connection(?: error)?:? (?:desc = )?"?(?:connection )?closed|transport is closing|malformed HTTP response|bad certificate|certificate required|server preface|etcd cluster is unavailable|http: server gave HTTP|EOF$/i;
+const ETCDCTL_FAILURE = anyCaseOf([
+  'context deadline exceeded',
+  /connection(?: error)?:? (?:desc = )?"?(?:connection )?closed/,
+  'transport is closing',
+  'malformed HTTP response',
+  'bad certificate',
+  'certificate required',
+  'server preface',
+  'etcd cluster is unavailable',
+  'http: server gave HTTP',
+  /EOF$/,
+]);
 const NOT_REACHED = /connection refused|no such host|no route to host|i\/o timeout/;
-const TYPED =
+/** An etcdctl command in a paste, with its shell prompt, any wrapper such as sudo, and its arguments (`rest`). */
+const ETCDCTL_COMMAND =
   /(?:^|(?<prompt>[$#]) ?)(?<command>(?:(?:sudo|kubectl|oc|docker|crictl|k3s|minikube|ETCDCTL_API=3) ?[^$#|&;<>`]*)?\betcdctl(?<rest>(?: [^|&;<>`$]*)?))/;
-const GIVEN = /ETCDCTL_(?:CERT|CA)|\/etc\/etcd\.env/;
+/** Signs that etcdctl gets its certificates from the environment. */
+const CERTIFICATES_IN_ENVIRONMENT = /ETCDCTL_(?:CERT|CA)|\/etc\/etcd\.env/;
 /** An etcd that was started with Docker or by hand usually has no TLS. */
-const PLAIN = /http:\/\/|\bdocker (?:run|exec)(?!.{0,80}k8s_)/;
+const SIGN_OF_PLAIN_HTTP = /http:\/\/|\bdocker (?:run|exec)(?!.{0,80}k8s_)/;
 
-const isOfClient = ({ program, side, port }: LogLine): boolean =>
+const isClientLine = ({ program, side, port }: LogLine): boolean =>
   program !== 'etcd' && side !== 'acceptor' && port !== 'peer';
 
 /** etcdctl was run without certificates against an etcd whose installer always requires them. */
@@ -34,19 +49,25 @@ function detectBareEtcdctl(evidence: Evidence): Observation | [] {
   const { lines } = evidence;
   const files = findClientFiles(evidence);
   if (files === undefined || !readTypedCommands(lines).lacksCertificate) return [];
-  const shown = lines.filter(({ isProse }) => isProse !== true);
-  const failures = shown.filter((line) => isOfClient(line) && FAILS.test(line.raw) && !NOT_REACHED.test(line.raw));
-  const commands = shown.flatMap(({ raw }): Partial<Record<string, string>>[] => {
-    const groups = TYPED.exec(raw)?.groups;
+  const outputLines = lines.filter(({ isProse }) => isProse !== true);
+  const failures = outputLines.filter(
+    (line) => isClientLine(line) && ETCDCTL_FAILURE.test(line.raw) && !NOT_REACHED.test(line.raw),
+  );
+  const commands = outputLines.flatMap(({ raw }): Partial<Record<string, string>>[] => {
+    const groups = ETCDCTL_COMMAND.exec(raw)?.groups;
     return groups === undefined ? [] : [groups];
   });
-  const typed =
+  const typedCommand =
     commands.find(({ prompt }) => prompt !== undefined) ?? commands.find(({ rest = '' }) => !rest.includes(':'));
-  if (typed === undefined || failures.length === 0 || shown.some(({ raw }) => GIVEN.test(raw) || PLAIN.test(raw)))
+  if (
+    typedCommand === undefined ||
+    failures.length === 0 ||
+    outputLines.some(({ raw }) => CERTIFICATES_IN_ENVIRONMENT.test(raw) || SIGN_OF_PLAIN_HTTP.test(raw))
+  )
     return [];
-  const { command = '', rest = '' } = typed;
+  const { command = '', rest = '' } = typedCommand;
   const flags = [/--endpoints/.test(rest) ? '' : ' --endpoints=https://127.0.0.1:2379', ` ${formatClientFlags(files)}`];
-  const whole = `${command.slice(0, command.length - rest.length)}${flags.join('')}${rest || ' endpoint health'}`;
+  const correctedCommand = `${command.slice(0, command.length - rest.length)}${flags.join('')}${rest || ' endpoint health'}`;
   return {
     title: t`etcdctl was run without certificates, but the etcd of ${files.owner} requires them`,
     text: [
@@ -58,22 +79,30 @@ function detectBareEtcdctl(evidence: Evidence): Observation | [] {
       t`Rerun the command with the files from ${files.owner}: --cacert, --cert and --key.`,
       t`They are in the etcd pod and on its host, where only root can read them.`,
     ],
-    commands: [whole.replace(/ +/g, ' ').trim()],
+    commands: [correctedCommand.replace(/ +/g, ' ').trim()],
   };
 }
 
 const detectClientWithoutCertificate: Check = (evidence) => {
-  const asking = evidence.dials.find((dial) => {
+  const dialNeedingCertificate = evidence.dials.find((dial) => {
     if (!isFromController(dial) || dial.port !== 'client' || dial.answered === true || /^http:/i.test(dial.url))
       return false;
     const member = findMember(evidence, dial.to);
     return dial.asksCertificate === true || (member !== undefined && hasClientAuth(member, 'client'));
   });
-  if (evidence.client === undefined || evidence.client.certificate !== undefined || asking === undefined) return [];
-  return { hosts: [CLIENT], text: t`${asking.url} requires a client certificate, but the client has none.` };
+  if (
+    evidence.client === undefined ||
+    evidence.client.certificate !== undefined ||
+    dialNeedingCertificate === undefined
+  )
+    return [];
+  return {
+    hosts: [CLIENT],
+    text: t`${dialNeedingCertificate.url} requires a client certificate, but the client has none.`,
+  };
 };
 
-const OF_METRICS: Suspicion = {
+const SCRAPER_SUSPICION: Suspicion = {
   title: t`The metrics scraper does not present a certificate that etcd accepts`,
   evidence: t`/metrics on the client port needs a client certificate, like any other request.`,
   remedy: {
@@ -86,7 +115,7 @@ const OF_METRICS: Suspicion = {
 };
 
 const suspectScraper = (evidence: Evidence): Suspicion | undefined =>
-  listRefusedClients(evidence).some(isScraping) ? OF_METRICS : undefined;
+  listRefusedClients(evidence).some(isScraping) ? SCRAPER_SUSPICION : undefined;
 
 export const clientWithoutCertificate: Cause = {
   id: 'client-without-certificate',
@@ -115,14 +144,23 @@ export const clientWithoutCertificate: Cause = {
     },
     // The client's command line is above its error.
     {
-      match:
-        /^curl: \(\d+\).{0,200}(?:alert handshake failure|reset by peer)|bad certificate|malformed version message: ""|etcd cluster is unavailable or misconfigured$|non-zero return code/i,
+      match: anyCaseOf([
+        /^curl: \(\d+\).{0,200}(?:alert handshake failure|reset by peer)/,
+        'bad certificate',
+        'malformed version message: ""',
+        /etcd cluster is unavailable or misconfigured$/,
+        'non-zero return code',
+      ]),
       blames: 'nobody',
       when: ({ side, port }, _match, lines) => side !== 'acceptor' && port !== 'peer' && lacksCertificate(lines),
     },
     {
-      match:
-        /No client certificate (?:sent|provided)|ERR_BAD_SSL_CLIENT_AUTH_CERT|(?<!\(58\) NSS: )client certificate not found|peer did not return a certificate/i,
+      match: anyCaseOf([
+        /No client certificate (?:sent|provided)/,
+        'ERR_BAD_SSL_CLIENT_AUTH_CERT',
+        /(?<!\(58\) NSS: )client certificate not found/,
+        'peer did not return a certificate',
+      ]),
       blames: 'other',
     },
   ],

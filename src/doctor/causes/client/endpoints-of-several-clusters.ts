@@ -1,3 +1,5 @@
+/** Cause: a client gets different cluster IDs from its endpoints. */
+
 import { t } from '../../../base/language.ts';
 import { checkPastedClients } from '../../checks/pasted-clients.ts';
 import type { Cause } from '../types.ts';

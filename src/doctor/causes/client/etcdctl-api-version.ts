@@ -1,4 +1,7 @@
+/** Cause: the client uses an API version that this etcd does not serve, usually v2 against etcd 3.4 or later. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { inPastedText, matchFirst } from '../../checks/helpers.ts';
 import { hasReleaseBefore } from '../../checks/releases.ts';
 import { quoteLine } from '../../engine/patterns.ts';
@@ -6,12 +9,17 @@ import type { LogLine } from '../../evidence.ts';
 import { ifText } from '../../log/whole-text.ts';
 import type { Cause, Check, Pattern } from '../types.ts';
 
-const hasOldApi = (lines: readonly LogLine[]): boolean => lines.some(({ raw }) => /\/v2\b/.test(raw));
+const mentionsV2Path = (lines: readonly LogLine[]): boolean => lines.some(({ raw }) => /\/v2\b/.test(raw));
 
-const NOT_SERVED =
-  /client: response is invalid json|\/v2\/(?:keys|members|stats|machines|auth)\b.{0,400}404|Bad response : 404|invalid character 'p' after top-level value/;
+const V2_NOT_SERVED = anyOf([
+  'client: response is invalid json',
+  /\/v2\/(?:keys|members|stats|machines|auth)\b.{0,400}404/,
+  'Bad response : 404',
+  /invalid character 'p' after top-level value/,
+]);
 
-const CLIENTS = [
+/** How to move well-known v2 clients to v3. The first client that the text names counts. */
+const V2_CLIENTS = [
   {
     match: /\bpatroni/i,
     instructions: t`Patroni uses v3 with the etcd3 section instead of etcd. Its keys do not carry over: stop Patroni on all nodes (primary last), rename the section and start the former primary first.`,
@@ -55,13 +63,13 @@ const IS_ETCD_2 = /\betcd\b[^\n\d]{0,24}v?2\.[0-3]\.\d{1,2}\b|"etcdserver": ?"2\
 
 const detectOldServer: Check = inPastedText(({ lines }) => {
   // A text about an upgrade names both versions.
-  const isNewer = lines.some(({ raw }) => /\betcd\b[^\n\d]{0,24}v?3\.|\b(?:upgrad|migrat|updat)\w+/i.test(raw));
-  const old = !isNewer ? lines.find(({ raw }) => IS_ETCD_2.test(raw)) : undefined;
+  const mentionsEtcd3 = lines.some(({ raw }) => /\betcd\b[^\n\d]{0,24}v?3\.|\b(?:upgrad|migrat|updat)\w+/i.test(raw));
+  const etcd2Line = !mentionsEtcd3 ? lines.find(({ raw }) => IS_ETCD_2.test(raw)) : undefined;
   const failed = lines.filter(({ raw, program }) => program !== 'etcd' && UNKNOWN_PROTOCOL.test(raw));
-  if (old === undefined || failed.length === 0) return [];
+  if (etcd2Line === undefined || failed.length === 0) return [];
   return {
     title: t`The client uses API v3, which etcd 2 does not support`,
-    text: [t`This client uses v3, but the text mentions etcd 2, which does not support it.`, quoteLine(old)],
+    text: [t`This client uses v3, but the text mentions etcd 2, which does not support it.`, quoteLine(etcd2Line)],
     lines: failed,
     instructions: [
       t`Upgrade etcd to 3.0, then one minor version at a time. The v2 keys are kept but must be migrated for v3 clients.`,
@@ -71,25 +79,28 @@ const detectOldServer: Check = inPastedText(({ lines }) => {
   };
 });
 
-const UNTIL_THEN = t`Until then, set --enable-v2=true on each etcd 3.4 or 3.5 member to serve the old API. It was removed in etcd 3.6.`;
+const ENABLE_V2 = t`Until then, set --enable-v2=true on each etcd 3.4 or 3.5 member to serve the old API. It was removed in etcd 3.6.`;
 
 const detectOldClient: Check = inPastedText(({ lines }) => {
   const asksV2 = lines.some(({ raw }) => /\/v2\/(?:keys|members|stats|machines|auth)\b/.test(raw));
-  const isRefused = ({ raw }: LogLine) => NOT_SERVED.test(raw) || (asksV2 && /^404 page not found$/.test(raw));
+  const isRefused = ({ raw }: LogLine) => V2_NOT_SERVED.test(raw) || (asksV2 && /^404 page not found$/.test(raw));
   const refused = lines.filter(isRefused);
   const isNamed = (client: RegExp) => lines.some(({ raw }: LogLine) => client.test(raw));
-  const step = refused.length === 0 ? undefined : CLIENTS.find(({ match }) => isNamed(match))?.instructions;
+  const step = refused.length === 0 ? undefined : V2_CLIENTS.find(({ match }) => isNamed(match))?.instructions;
   if (step === undefined) return [];
   return {
     title: t`The client uses API v2, which is disabled by default since etcd 3.4`,
     text: refused.slice(0, 3).map(quoteLine),
     lines: refused,
-    instructions: [step, UNTIL_THEN],
+    instructions: [step, ENABLE_V2],
     commands: ['etcd --version'],
   };
 });
 
-/** A check, because the same warning about other variables is harmless. */
+/**
+ * This is a check rather than a pattern, so that it takes the line before `routine-warnings` does: the same warning
+ * about other variables is harmless.
+ */
 const detectOldVariables = matchFirst([
   {
     match: /unrecognized environment variable.{0,40}\bETCDCTL_(?:CA|CERT|KEY)_FILE\b/,
@@ -123,13 +134,20 @@ export const etcdctlApiVersion: Cause = {
       instructions: t`Locks and elections require etcd 3.2 or later: upgrade one minor version at a time.`,
     },
     {
-      match:
-        /No help topic for '|unknown flag: --(?:ca-file|cert-file|key-file|endpoint|peers|no-sync|username)\b|unknown command "(?:cluster-health|ls|mk|mkdir|rm|rmdir|set|setdir|update|exec-watch|import|backup)" for "etcdctl"|flag provided but not defined: -(?:cacert|cert|key|endpoints|insecure-skip-tls-verify|prefix|write-out|w)\b/,
+      match: anyOf([
+        /No help topic for '/,
+        /unknown flag: --(?:ca-file|cert-file|key-file|endpoint|peers|no-sync|username)\b/,
+        /unknown command "(?:cluster-health|ls|mk|mkdir|rm|rmdir|set|setdir|update|exec-watch|import|backup)" for "etcdctl"/,
+        /flag provided but not defined: -(?:cacert|cert|key|endpoints|insecure-skip-tls-verify|prefix|write-out|w)\b/,
+      ]),
     },
     // The client says which release it needs.
     {
-      match:
-        /Detected Etcd version (?<has>\S{1,20}) is lower than (?<release>[\d.]+\d)|not supported on version lower than (?<release2>[\d.]+\d)|etcd cluster version (?<old>\S{1,20}) is less than the required version (?<release3>[\d.]+\d)/,
+      match: anyOf([
+        /Detected Etcd version (?<has>\S{1,20}) is lower than (?<release>[\d.]+\d)/,
+        /not supported on version lower than (?<release2>[\d.]+\d)/,
+        /etcd cluster version (?<old>\S{1,20}) is less than the required version (?<release3>[\d.]+\d)/,
+      ]),
       blames: 'nobody',
       instructions: t`This client needs etcd {release} or later. Upgrade etcd one minor version at a time, or use an older client.`,
       commands: ['etcd --version'],
@@ -142,8 +160,14 @@ export const etcdctlApiVersion: Cause = {
     },
     // The path of the JSON gateway depends on the release, too: /v3alpha up to 3.2, /v3beta in 3.3, /v3 from 3.4 on.
     {
-      match:
-        /\/v[23](?:alpha|beta)?\b.{0,400}404 page not found|\/v2\/(?:keys|members|stats|machines|auth|cluster)\b.{0,200}(?:404|not found)|\betcd\b.{0,200}(?:response|status) code:? 404|invalid character 'p' after top-level value|client: response is invalid json\. The endpoint is probably not valid etcd cluster endpoint|flag provided but not defined: -enable-v2/i,
+      match: anyCaseOf([
+        /\/v[23](?:alpha|beta)?\b.{0,400}404 page not found/,
+        /\/v2\/(?:keys|members|stats|machines|auth|cluster)\b.{0,200}(?:404|not found)/,
+        /\betcd\b.{0,200}(?:response|status) code:? 404/,
+        /invalid character 'p' after top-level value/,
+        /client: response is invalid json\. The endpoint is probably not valid etcd cluster endpoint/,
+        'flag provided but not defined: -enable-v2',
+      ]),
       blames: 'nobody',
     },
     {
@@ -152,7 +176,7 @@ export const etcdctlApiVersion: Cause = {
       when: ifText((lines) => lines.some(({ raw }) => /ETCDCTL_API=3/.test(raw))),
     },
     // The command or the URL is above the error.
-    { match: /404 page not found/, blames: 'nobody', when: ifText(hasOldApi) },
+    { match: /404 page not found/, blames: 'nobody', when: ifText(mentionsV2Path) },
     {
       match: /unrecognized environment variable ETCDCTL_API|unknown flag: --(?:cacert|cert)\b/,
       certainty: 'possible',

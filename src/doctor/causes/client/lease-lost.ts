@@ -1,22 +1,31 @@
+/** Cause: a client's lease has expired, and its keys and locks with it. */
+
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
 import type { Cause, Check } from '../types.ts';
 
-const LOST =
-  /requested lease not found|Lease \S{1,40} is expired or revoked|[Ll]ease (?:has )?disappeared from Etcd|not owner of the lease|Failed to keepalive\/grant lease|session (?:is )?expired.{0,40}etcd/;
+const LEASE_LOST = anyOf([
+  'requested lease not found',
+  /Lease \S{1,40} is expired or revoked/,
+  /[Ll]ease (?:has )?disappeared from Etcd/,
+  'not owner of the lease',
+  /Failed to keepalive\/grant lease/,
+  /session (?:is )?expired.{0,40}etcd/,
+]);
 /** Only failures count. Revoking a lease twice is harmless. */
-const FAILS = /Error\b|\b(?:error|fatal|warning|fail(?:ed|s)?|can ?not|lost|panic|exception|unable)\b/i;
+const FAILURE_WORD = /Error\b|\b(?:error|fatal|warning|fail(?:ed|s)?|can ?not|lost|panic|exception|unable)\b/i;
 const IS_HARMLESS = /revok\w+ (?:lease|session)|closing session/i;
 
-const isLost = ({ raw, program }: LogLine): boolean =>
-  program !== 'etcd' && LOST.test(raw) && FAILS.test(raw) && !IS_HARMLESS.test(raw);
+const reportsLostLease = ({ raw, program }: LogLine): boolean =>
+  program !== 'etcd' && LEASE_LOST.test(raw) && FAILURE_WORD.test(raw) && !IS_HARMLESS.test(raw);
 
 /** Only a client's lines count: etcd logs expired leases routinely. */
 const detectLostLease: Check = inPastedText(({ lines }) => {
-  const lost = lines.filter(isLost);
-  return lost.length === 0 ? [] : { text: lost.slice(0, 3).map(quoteLine), lines: lost };
+  const errorLines = lines.filter(reportsLostLease);
+  return errorLines.length === 0 ? [] : { text: errorLines.slice(0, 3).map(quoteLine), lines: errorLines };
 });
 
 export const leaseLost: Cause = {

@@ -1,3 +1,5 @@
+/** Last-resort cause: etcd answered with an error status, so the connection works and the request is at fault. */
+
 import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
 import type { LogLine } from '../../evidence.ts';
@@ -7,7 +9,8 @@ import type { Cause } from '../types.ts';
 /** gRPC status codes that only a server returns. */
 const CODES =
   'InvalidArgument|NotFound|AlreadyExists|PermissionDenied|FailedPrecondition|OutOfRange|Unauthenticated|DataLoss';
-const UPPER = CODES.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
+/** The same codes as other languages spell them: INVALID_ARGUMENT. */
+const UPPERCASE_CODES = CODES.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
 
 const isAboutEtcd = memoizeByLog(
   (lines) =>
@@ -15,8 +18,8 @@ const isAboutEtcd = memoizeByLog(
     !lines.some(({ raw }) => /\b(?:kubelet|containerd|crio?|dockerd)\b/.test(raw)),
 );
 
-/** Container runtimes and others speak gRPC, too. */
-const isOfEtcd = ({ raw, program }: LogLine, lines: readonly LogLine[]): boolean =>
+/** Whether a gRPC error is a client's error about etcd. Container runtimes and others speak gRPC, too. */
+const isEtcdClientError = ({ raw, program }: LogLine, lines: readonly LogLine[]): boolean =>
   program !== 'etcd' &&
   !/\b(?:container|image|sandbox|pod|csi|volume|runtime)\b/i.test(raw) &&
   (/etcd|:2379\b/i.test(raw) || isAboutEtcd(lines));
@@ -33,15 +36,15 @@ export const requestRefused: Cause = {
           `code = (?:${CODES}) desc`,
           `<(?:${CODES}) error: `,
           `(?:code|status): (?:${CODES}), message: `,
-          `StatusCode\\.(?:${UPPER})\\b`,
-          `StatusRuntimeException: (?:${UPPER})\\b`,
-          `\\b\\d{1,2} (?:${UPPER}): `,
+          `StatusCode\\.(?:${UPPERCASE_CODES})\\b`,
+          `StatusRuntimeException: (?:${UPPERCASE_CODES})\\b`,
+          `\\b\\d{1,2} (?:${UPPERCASE_CODES}): `,
           `GRPC(?:${CODES})Error\\b|\\bPreconditionFailedError\\b`,
           '"(?:grpc_)?code": ?(?:3|5|6|7|9|11|16)\\b.{0,40}"message"',
         ].map((source) => new RegExp(source)),
       ),
       blames: 'nobody',
-      when: (line, _match, lines) => isOfEtcd(line, lines),
+      when: (line, _match, lines) => isEtcdClientError(line, lines),
     },
   ],
   isLastResort: true,

@@ -1,4 +1,10 @@
+/**
+ * Cause: the client's command, request or library is wrong, and etcd itself is fine. This cause collects many small
+ * mistakes; more are in ./request-wrong/. A rule supplies its remedy as the value {step}, or as its own instructions.
+ */
+
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { isFromController } from '../../checks/handshakes.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
@@ -8,7 +14,7 @@ import { type Cause, type Check, type Pattern, withDefaults } from '../types.ts'
 import { ENDPOINT_PATTERNS, NAME_ENDPOINTS } from './request-wrong/endpoints.ts';
 import { detectMovedCommand } from './request-wrong/moved-commands.ts';
 import { REQUEST_PATTERNS } from './request-wrong/requests.ts';
-import { HEADER_TIMEOUT, isEndedWatch, readRecords, toRecordKey } from './shared.ts';
+import { HEADER_TIMEOUT, isEndedWatch, readDnsRecords, toRecordKey } from './shared.ts';
 
 /** Errors of client libraries before any request: missing or incompatible packages. */
 const LIBRARY_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
@@ -26,8 +32,13 @@ const LIBRARY_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
     title: t`The program was built with two copies of a Go package`,
   },
   {
-    match:
-      /\*errPicker does not implement|cannot use &?errPicker|(?:etcd|clientv3)\/\S*\.go:\d+:\d+: (?:undefined: (?:balancer|resolver|naming|grpc)\.|cannot use .{0,200}(?:Picker|resolver|balancer))|undefined: grpc\.SupportPackageIsVersion|module google\.golang\.org\/grpc\S* found.{0,80}does not contain package google\.golang\.org\/grpc\/naming/,
+    match: anyOf([
+      /\*errPicker does not implement/,
+      /cannot use &?errPicker/,
+      /(?:etcd|clientv3)\/\S*\.go:\d+:\d+: (?:undefined: (?:balancer|resolver|naming|grpc)\.|cannot use .{0,200}(?:Picker|resolver|balancer))/,
+      /undefined: grpc\.SupportPackageIsVersion/,
+      /module google\.golang\.org\/grpc\S* found.{0,80}does not contain package google\.golang\.org\/grpc\/naming/,
+    ]),
     values: {
       step: t`Import go.etcd.io/etcd/client/v3 (3.5 or later), which works with current grpc. Until then, pin the old grpc: go mod edit -replace google.golang.org/grpc=google.golang.org/grpc@v1.26.0`,
     },
@@ -59,14 +70,14 @@ const LIBRARY_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
   },
 ]);
 
-const NEW_PORT = /:2379\b|\betcd\b[^\d\n]{0,24}v?3\.\d/i;
+const SIGN_OF_ETCD_3 = /:2379\b|\betcd\b[^\d\n]{0,24}v?3\.\d/i;
 
 const OLD_PORT: Pattern = {
   match: /(?:port=|:)4001\b.{0,400}(?:[Cc]onnection refused|ECONNREFUSED)/,
   blames: 'nobody',
   // etcd 2 listened on that port, and may just be down.
   when: ({ program, raw }, _match, lines) =>
-    program !== 'etcd' && !NEW_PORT.test(raw) && lines.some((line) => NEW_PORT.test(line.raw)),
+    program !== 'etcd' && !SIGN_OF_ETCD_3.test(raw) && lines.some((line) => SIGN_OF_ETCD_3.test(line.raw)),
   title: t`The client connects to port 4001, but etcd listens on 2379`,
   values: {
     step: t`Set the client’s port to 2379 (python-etcd: port=2379). etcd 0.4 used 4001, and etcd 2 used both by default; since 3.0, etcd uses only 2379.`,
@@ -92,22 +103,24 @@ const detectMissingEndpoint: Check = ({ source, members, dials }) => {
   if (source !== 'endpoints') return [];
   if (members.length === 0 && dials.length === 0)
     return { hosts: [CLIENT], text: t`There is no endpoint to connect to.`, values: { step: NAME_ENDPOINTS } };
-  const every = dials.find((dial) => isFromController(dial) && isWildcardAddress(parseUrl(dial.url)?.host ?? '-'));
-  if (every === undefined) return [];
+  const wildcardDial = dials.find(
+    (dial) => isFromController(dial) && isWildcardAddress(parseUrl(dial.url)?.host ?? '-'),
+  );
+  if (wildcardDial === undefined) return [];
   return {
     hosts: [CLIENT],
-    text: t`${every.url} is a listen address for all interfaces; clients cannot connect to it.`,
+    text: t`${wildcardDial.url} is a listen address for all interfaces; clients cannot connect to it.`,
     values: { step: NAME_ENDPOINTS },
   };
 };
 
-const ANSWER = /^\{"(?:error|code|message)":/;
+const GATEWAY_ERROR = /^\{"(?:error|code|message)":/;
 /** Answers that have only an HTTP status text. */
-const MESSAGE = /^(?:Method Not Allowed|Not Implemented|Not Found)$/;
-const ASKED = /\/v3(?:alpha|beta)?\/(?:kv|lease|watch|auth|cluster|maintenance)\b/;
+const HTTP_STATUS_TEXT = /^(?:Method Not Allowed|Not Implemented|Not Found)$/;
+const GATEWAY_PATH = /\/v3(?:alpha|beta)?\/(?:kv|lease|watch|auth|cluster|maintenance)\b/;
 
-/** The first match counts. */
-const FAULTS: readonly Pattern[] = [
+/** Errors of the JSON gateway, each with its remedy. The first match counts. */
+const GATEWAY_FAULTS: readonly Pattern[] = [
   {
     match: /illegal base64 data/,
     instructions: t`Base64-encode the key and value: the gateway does not accept plain text.`,
@@ -132,11 +145,11 @@ const FAULTS: readonly Pattern[] = [
 
 /** Malformed requests to etcd's JSON gateway. */
 const detectGatewayRequest: Check = inPastedText(({ lines }) => {
-  const hasAsked = lines.some(({ raw }) => ASKED.test(raw));
-  const isAnswer = ({ raw }: LogLine) => ANSWER.test(raw) || (hasAsked && MESSAGE.test(raw));
+  const usesGateway = lines.some(({ raw }) => GATEWAY_PATH.test(raw));
+  const isAnswer = ({ raw }: LogLine) => GATEWAY_ERROR.test(raw) || (usesGateway && HTTP_STATUS_TEXT.test(raw));
   const answers = lines.filter(isAnswer);
   return answers.flatMap((line: LogLine) => {
-    const { instructions, commands } = FAULTS.find(({ match }) => match.test(line.raw)) ?? {};
+    const { instructions, commands } = GATEWAY_FAULTS.find(({ match }) => match.test(line.raw)) ?? {};
     if (instructions === undefined) return [];
     return {
       title: t`The request to etcd’s gateway is malformed`,
@@ -150,7 +163,7 @@ const detectGatewayRequest: Check = inPastedText(({ lines }) => {
 
 /** CoreDNS looks a record up through API v3, under a key with the name's labels in reverse order. */
 const detectMisplacedRecord: Check = inPastedText(({ lines }) => {
-  const { written = [], name, path = '' } = readRecords(lines) ?? {};
+  const { written = [], name, path = '' } = readDnsRecords(lines) ?? {};
   const [first] = written.filter(({ version }) => version === 3);
   if (first === undefined || name === undefined) return [];
   const key = toRecordKey(path, name);

@@ -1,3 +1,5 @@
+/** Cause: the data directory was deleted while etcd was running. The data is lost at the next restart. */
+
 import { t } from '../../../base/language.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import { type Cause, ifOthersHealthy, onlyIf } from '../types.ts';

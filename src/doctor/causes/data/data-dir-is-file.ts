@@ -1,3 +1,5 @@
+/** Cause: the data directory is a file, or holds something that etcd or kubeadm does not expect. */
+
 import { t } from '../../../base/language.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { hasSeenData } from '../../fix/conditions.ts';
@@ -19,7 +21,7 @@ export const dataDirIsFile: Cause = {
     {
       match: /already initialized as proxy before/,
       on: 'text',
-      // An intended proxy logs this too, so the user has to complain.
+      // A host that is meant to be a proxy logs this too, so it counts only if the user describes a problem.
       when: ifText((lines) => lines.some(({ isProse }) => isProse === true)),
       title: t`This host used to be a proxy, so etcd starts as a proxy again`,
       instructions: [
@@ -39,7 +41,7 @@ export const dataDirIsFile: Cause = {
     { match: /(?:error listing data dir|failed to list data directory): (?!.{0,300}permission denied)/, on: 'text' },
   ],
   ruledOutBy: [etcdIsRunning],
-  // A file cannot hold data.
+  // A member with a file in place of its data directory also looks as if it had lost its data.
   leadsTo: [...DOWN, 'already-bootstrapped'],
   instructions: [
     t`Correct --data-dir, or inspect its contents: they may be a cluster’s data.`,

@@ -1,5 +1,8 @@
+/** Cause: two etcd processes use the same data directory. */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import { type Cause, DOWN } from '../types.ts';
@@ -15,11 +18,11 @@ const detectSharedDataDir = forEachMember((member, { members }) => {
 });
 
 const detectTwoProcesses = forEachMember(({ name, facts, dataDir, container }) => {
-  const both = (facts?.etcdProcesses ?? []).filter((each) => each.dataDir === dataDir?.path);
+  const processes = (facts?.etcdProcesses ?? []).filter((each) => each.dataDir === dataDir?.path);
   // Other processes on this host may run in containers, where the same path is another folder.
-  if (dataDir === undefined || container !== undefined || both.length < 2) return undefined;
-  const named = both.map(({ pid, service }) => `${pid}${service === undefined ? '' : ` (${service})`}`);
-  return t`On ${name}, processes ${formatList(named)} both use the data directory ${dataDir.path}.`;
+  if (dataDir === undefined || container !== undefined || processes.length < 2) return undefined;
+  const processNames = processes.map(({ pid, service }) => `${pid}${service === undefined ? '' : ` (${service})`}`);
+  return t`On ${name}, processes ${formatList(processNames)} both use the data directory ${dataDir.path}.`;
 });
 
 export const dataDirLocked: Cause = {
@@ -29,8 +32,14 @@ export const dataDirLocked: Cause = {
   explanation: t`Another process has the database file open: a second etcd with the same --data-dir, or an old one that has not stopped yet. etcd waits without reporting an error, and its port stays closed.`,
   patterns: [
     {
-      match:
-        /db file is flocked by another process|another etcd process is using|another etcd process is running with the same data dir|(?:fileutil|etcdmain): file already locked|another process has locked a portion of the file|resource temporarily unavailable.{0,60}(?:wal|db|lock)/,
+      match: anyOf([
+        'db file is flocked by another process',
+        'another etcd process is using',
+        'another etcd process is running with the same data dir',
+        /(?:fileutil|etcdmain): file already locked/,
+        'another process has locked a portion of the file',
+        /resource temporarily unavailable.{0,60}(?:wal|db|lock)/,
+      ]),
       certainty: 'proved',
     },
   ],

@@ -1,5 +1,8 @@
+/** Cause: the user that etcd runs as cannot write to the data directory. */
+
 import { formatMode } from '../../../base/file-mode.ts';
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { etcdIsRunning, folderIsWritable } from '../../checks/contradictions.ts';
 import { forEachMember, inPastedText } from '../../checks/helpers.ts';
 import { formatDirective } from '../../checks/units.ts';
@@ -16,11 +19,13 @@ const detectWrongUnitUser = forEachMember((member, { lines }) => {
   if (manager?.kind !== 'systemd' || notRunning === undefined || path === undefined || owner === undefined)
     return undefined;
   const user = directives.find(({ key }) => key === 'User');
-  const refused = lines.filter(
+  const deniedLines = lines.filter(
     ({ host, raw }) => host === name && raw.includes(path) && raw.includes('permission denied'),
   );
-  if (owner === 'root' || notRunning.user === owner || (refused.length === 0 && denied === undefined)) return undefined;
-  // If the unit itself names the user, it is the data's owner that is outdated.
+  if (owner === 'root' || notRunning.user === owner || (deniedLines.length === 0 && denied === undefined))
+    return undefined;
+  // Only a missing User=, or one in a drop-in, is blamed. If the unit itself names the user, the data's owner is what
+  // is outdated.
   if (user !== undefined && !user.from.includes('.conf')) return undefined;
   return {
     text:
@@ -28,7 +33,7 @@ const detectWrongUnitUser = forEachMember((member, { lines }) => {
         ? t`The unit ${manager.name ?? 'etcd'} on ${name} has no User=, so etcd starts as root, but ${path} is owned by ${owner}.`
         : t`${formatDirective(user)} on ${name} does not match the data’s owner: ${path} is owned by ${owner}.`,
     certainty: 'proved',
-    lines: refused,
+    lines: deniedLines,
     values: { path, file: path },
     instructions:
       user === undefined
@@ -55,25 +60,26 @@ const detectUnwritableDataDir = forEachMember(({ name, process, notRunning, fact
       values,
     };
   if (user === undefined || user === 'root' || owner === undefined || mode === undefined) return undefined;
-  const may =
+  const canWrite =
     owner === user
       ? (mode & OWNER_CAN_CREATE) === OWNER_CAN_CREATE
       : (mode & (GROUP_CAN_CREATE | OTHERS_CAN_CREATE)) !== 0;
-  const owned = t`${path} on ${name} is owned by ${owner} with mode ${formatMode(mode)}`;
-  return may ? undefined : { text: t`${owned}; etcd runs as ${user}.`, values: { ...values, user } };
+  const ownership = t`${path} on ${name} is owned by ${owner} with mode ${formatMode(mode)}`;
+  return canWrite ? undefined : { text: t`${ownership}; etcd runs as ${user}.`, values: { ...values, user } };
 });
 
 /** Running etcd or restoring a snapshot as root leaves files that the service user cannot open. */
 const detectForeignDataOwner = forEachMember(({ name, process, notRunning, dataDir }, { lines }) => {
-  const alien = dataDir?.alien;
-  if (alien === undefined || process !== undefined || notRunning === undefined) return undefined;
+  const foreignFile = dataDir?.alien;
+  if (foreignFile === undefined || process !== undefined || notRunning === undefined) return undefined;
   const denied = lines.some(
-    ({ host, raw }) => host === name && raw.includes(dataDir?.path ?? alien.path) && /permission denied/.test(raw),
+    ({ host, raw }) =>
+      host === name && raw.includes(dataDir?.path ?? foreignFile.path) && /permission denied/.test(raw),
   );
   return {
     certainty: denied ? 'proved' : 'likely',
-    text: t`${alien.path} on ${name} is owned by ${alien.owner}, not the service user.`,
-    values: { path: dataDir?.path ?? alien.path, file: alien.path },
+    text: t`${foreignFile.path} on ${name} is owned by ${foreignFile.owner}, not the service user.`,
+    values: { path: dataDir?.path ?? foreignFile.path, file: foreignFile.path },
   };
 });
 
@@ -107,8 +113,10 @@ export const dataDirNotWritable: Cause = {
   patterns: [
     { match: /without desired (?:file )?permission/, on: 'text', certainty: 'proved' },
     {
-      match:
-        /cannot (?:access|write to) (?:data|member|WAL) directory: .{0,300}?(?:permission denied|operation not permitted)|cannot (?:open|create|access|touch|remove|change)[^:]{0,30} ['"‘]?[^\s'"]{0,200}etcd[^\s'"]{0,200}['"’]?: (?:Permission denied|Operation not permitted)/i,
+      match: anyCaseOf([
+        /cannot (?:access|write to) (?:data|member|WAL) directory: .{0,300}?(?:permission denied|operation not permitted)/,
+        /cannot (?:open|create|access|touch|remove|change)[^:]{0,30} ['"‘]?[^\s'"]{0,200}etcd[^\s'"]{0,200}['"’]?: (?:Permission denied|Operation not permitted)/,
+      ]),
       on: 'text',
     },
     {

@@ -1,3 +1,5 @@
+/** Cause: the user reports lost data, and the pasted container definition has no volume for the data directory. */
+
 import { t } from '../../../base/language.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
@@ -8,7 +10,7 @@ import { DATA_GONE, findContainerRows } from './shared.ts';
 const MOUNTS =
   /(?:^-\s+|\s-v[= ]?|--volume[= ])["']?[\w./~${}-]+:(?<path>\/[\w./-]+)|\b(?:target|dst|destination)[:=]\s*(?<target>\/[\w./-]+)/gm;
 const DATA_DIR = /(?:--data-dir|ETCD_DATA_DIR)["']?[=: ,]+["']?(?<path>\/[\w./-]+)/;
-const BITNAMI = '/bitnami/etcd';
+const BITNAMI_DATA_DIR = '/bitnami/etcd';
 
 /** Data without a volume is deleted with its container. */
 const detectDataInContainer: Check = inPastedText(({ lines }) => {
@@ -16,11 +18,12 @@ const detectDataInContainer: Check = inPastedText(({ lines }) => {
   const rows = findContainerRows(lines);
   if (complaint === undefined || rows.length === 0) return [];
   const text = rows.map(({ raw }) => raw.replace(/\\$/, '')).join('\n');
-  const mounted = [...text.matchAll(MOUNTS)].flatMap(({ groups }) => groups?.path ?? groups?.target ?? []);
-  const folder = DATA_DIR.exec(text)?.groups?.path ?? (text.includes('bitnami') ? BITNAMI : undefined);
-  const isKept = folder !== undefined && mounted.some((path) => `${folder}/`.startsWith(`${path.replace(/\/$/, '')}/`));
-  const volume = mounted[0];
-  if (isKept) return [];
+  const mountPaths = [...text.matchAll(MOUNTS)].flatMap(({ groups }) => groups?.path ?? groups?.target ?? []);
+  const folder = DATA_DIR.exec(text)?.groups?.path ?? (text.includes('bitnami') ? BITNAMI_DATA_DIR : undefined);
+  const isOnVolume =
+    folder !== undefined && mountPaths.some((path) => `${folder}/`.startsWith(`${path.replace(/\/$/, '')}/`));
+  const volume = mountPaths[0];
+  if (isOnVolume) return [];
   return {
     text: [
       volume === undefined

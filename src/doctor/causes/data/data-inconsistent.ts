@@ -1,5 +1,11 @@
+/**
+ * Cause: the members have different data. The signs are the CORRUPT alarm, pasted hashes or key counts that differ, or
+ * the user's own description.
+ */
+
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { alarmIsOff } from '../../checks/contradictions.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { listNamedReleases } from '../../checks/releases.ts';
@@ -12,9 +18,9 @@ import { detectAlarm } from './shared.ts';
 const detectInconsistentData = detectAlarm('CORRUPT', ({ name }) => name);
 
 /** etcdctl endpoint hashkv: URL, hash and, since 3.6, revision; as a table with bars. */
-const HASH =
+const HASH_ROW =
   /^(?:\| *)?(?<url>(?:https?:\/\/)?[\w.[\]:-]+:\d+)(?:, *| *\| *)(?<hash>\d{6,10})(?:(?:, *| *\| *)(?<revision>\d+))?(?: *\|)?$/;
-const COUNT = /^"?Count"? ?: ?(?<count>\d+)$/;
+const KEY_COUNT = /^"?Count"? ?: ?(?<count>\d+)$/;
 
 interface Hash {
   url: string;
@@ -23,19 +29,20 @@ interface Hash {
 }
 
 const readHash = ({ raw }: LogLine): Hash | [] => {
-  const { url, hash = '', revision } = HASH.exec(raw)?.groups ?? {};
+  const { url, hash = '', revision } = HASH_ROW.exec(raw)?.groups ?? {};
   return url === undefined ? [] : { url, hash, revision };
 };
 
 /** @returns the members whose hash is rarer than that of the others, or all */
-function findOdd(hashes: readonly Hash[]): string[] {
+function listOutliers(hashes: readonly Hash[]): string[] {
   const count = ({ hash }: Hash): number => hashes.filter((each) => each.hash === hash).length;
   const most = Math.max(...hashes.map(count));
-  const odd = hashes.filter((each) => count(each) < most);
-  return unique((odd.length > 0 ? odd : hashes).map(({ url }) => url));
+  const rareHashes = hashes.filter((each) => count(each) < most);
+  return unique((rareHashes.length > 0 ? rareHashes : hashes).map(({ url }) => url));
 }
 
-const asksEach = ({ lines }: Evidence): boolean =>
+/** Whether the text counts the keys on each member separately. */
+const countsKeysPerMember = ({ lines }: Evidence): boolean =>
   lines.some(({ raw }) => /--count-only/.test(raw) && /\bfor \w+ in\b|--endpoints/.test(raw));
 
 /** Hashes or key counts that differ between members. */
@@ -43,17 +50,18 @@ const detectDifferingData: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const hashes = lines.some(({ raw }) => /\bhashkv\b/i.test(raw)) ? lines.flatMap(readHash) : [];
   const isSameRevision = unique(hashes.flatMap(({ revision }) => revision ?? [])).length < 2;
-  const counted = lines.filter(({ raw }) => COUNT.test(raw));
-  const isHashed = isSameRevision && unique(hashes.map(({ hash }) => hash)).length > 1;
-  const isCounted = asksEach(evidence) && unique(counted.map(({ raw }) => COUNT.exec(raw)?.[1])).length > 1;
-  if (!isHashed && !isCounted) return [];
-  const odd = isHashed ? findOdd(hashes) : [];
+  const countLines = lines.filter(({ raw }) => KEY_COUNT.test(raw));
+  const hashesDiffer = isSameRevision && unique(hashes.map(({ hash }) => hash)).length > 1;
+  const countsDiffer =
+    countsKeysPerMember(evidence) && unique(countLines.map(({ raw }) => KEY_COUNT.exec(raw)?.[1])).length > 1;
+  if (!hashesDiffer && !countsDiffer) return [];
+  const outliers = hashesDiffer ? listOutliers(hashes) : [];
   return {
     title: t`The members return different results, so one may have bad data`,
-    text: isHashed
-      ? t`The hash of ${odd.join(', ')} differs from that of the other members.`
-      : t`The members report different key counts: ${unique(counted.map(({ raw }) => COUNT.exec(raw)?.[1] ?? '')).join(', ')}.`,
-    lines: isHashed ? lines.filter((line) => HASH.test(line.raw)) : counted,
+    text: hashesDiffer
+      ? t`The hash of ${outliers.join(', ')} differs from that of the other members.`
+      : t`The members report different key counts: ${unique(countLines.map(({ raw }) => KEY_COUNT.exec(raw)?.[1] ?? '')).join(', ')}.`,
+    lines: hashesDiffer ? lines.filter((line) => HASH_ROW.test(line.raw)) : countLines,
     instructions: [
       t`Query all members at the same revision, slightly below the latest in "endpoint status": hashes and counts naturally differ while clients are writing.`,
       t`If a member still differs, its data is bad, and an upgrade will not repair it. Take a snapshot of a member that agrees with most others. Then replace the bad member: remove it from the member list and add it again with an empty data directory, which it fills from the other members.`,
@@ -67,20 +75,25 @@ const detectDifferingData: Check = inPastedText((evidence) => {
   };
 });
 
-const CHANGES =
-  /\bdifferent (?:results?|answers?|values?|data|outputs?|lists?|sets?)\b[^.;]{0,60}\b(?:each|every|depending|time|members?|nodes?|masters?|endpoints?)\b|\b(?:results?|answers?|values?) (?:differs?|changes?) (?:each|every|between|depending)\b|\b(?:deleted|removed|old)\b[^.;]{0,40}\b(?:come|came|comes|appear\w*|re-?appear\w*|show\w*|are) (?:back|again|up again)\b|\bsometimes (?:shows?|returns?|gives?|lists?) (?:the )?(?:old|stale|deleted)\b/i;
+/** The user writes that results differ between requests or members, or that deleted data comes back. */
+const RESULTS_VARY = anyCaseOf([
+  /\bdifferent (?:results?|answers?|values?|data|outputs?|lists?|sets?)\b[^.;]{0,60}\b(?:each|every|depending|time|members?|nodes?|masters?|endpoints?)\b/,
+  /\b(?:results?|answers?|values?) (?:differs?|changes?) (?:each|every|between|depending)\b/,
+  /\b(?:deleted|removed|old)\b[^.;]{0,40}\b(?:come|came|comes|appear\w*|re-?appear\w*|show\w*|are) (?:back|again|up again)\b/,
+  /\bsometimes (?:shows?|returns?|gives?|lists?) (?:the )?(?:old|stale|deleted)\b/,
+]);
 
 /** The user reports that members disagree, without output that shows it. */
 const detectReportedDifference: Check = inPastedText((evidence) => {
   const { lines } = evidence;
-  const seen = listSentences(evidence).find((each) => CHANGES.test(each));
+  const sentence = listSentences(evidence).find((each) => RESULTS_VARY.test(each));
   const isAboutEtcd = lines.some(({ raw }) => /\betcd/i.test(raw));
-  if (seen === undefined || !isAboutEtcd) return [];
+  if (sentence === undefined || !isAboutEtcd) return [];
   const release = listNamedReleases(lines).find((each) => /^3\.5\.[0-5]$/.test(each));
   return {
     title: t`The members may have different data: compare them`,
     text: [
-      t`You wrote: "${seen}"`,
+      t`You wrote: "${sentence}"`,
       ...(release === undefined ? [] : [t`etcd ${release} has a known bug: members can lose changes when killed.`]),
     ],
     instructions: [
@@ -112,8 +125,19 @@ export const dataInconsistent: Cause = {
       summary: t`A member is lagging, or an older snapshot was restored while clients kept running.`,
     },
     {
-      match:
-        /etcdserver: corrupt cluster|mismatched hashes \d+ and \d+|'s hash \d+ != \S{1,40}'s hash|^hash \d+ at revision \d+ from member|alarm:? ?:?"?CORRUPT|\bCORRUPT\b|found data inconsistency|found hash mismatch|found different hash values from remote peer|same compact revision then hashes must match|(?:revision|compact revision) from follower must be less/,
+      match: anyOf([
+        'etcdserver: corrupt cluster',
+        /mismatched hashes \d+ and \d+/,
+        /'s hash \d+ != \S{1,40}'s hash/,
+        /^hash \d+ at revision \d+ from member/,
+        /alarm:? ?:?"?CORRUPT/,
+        /\bCORRUPT\b/,
+        'found data inconsistency',
+        'found hash mismatch',
+        'found different hash values from remote peer',
+        'same compact revision then hashes must match',
+        /(?:revision|compact revision) from follower must be less/,
+      ]),
       certainty: 'proved',
       blames: 'nobody',
     },

@@ -1,5 +1,7 @@
+/** Cause: a member's write-ahead log, database or snapshot files are corrupt or out of step. */
+
 import { t } from '../../../base/language.ts';
-import { anyOf } from '../../any-of.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { citeLine, inPastedText } from '../../checks/helpers.ts';
 import { detectFaultyRelease, listSuspects } from '../../checks/known-faults.ts';
@@ -17,15 +19,30 @@ import {
   RESTORE_WITH_PROFILE,
 } from '../remedies.ts';
 import { type Cause, type Check, DOWN, ifOthersHealthy, ifQuorumLost } from '../types.ts';
-import { findUpgradeFrom2, IS_BEHIND } from './shared.ts';
+import { findUpgradeFrom2, SNAPSHOT_FILE_MISSING } from './shared.ts';
 
-const IS_SINGLE =
-  /\b(?:single|one|1|standalone|all-in-one)[- ](?:(?:etcd|control[- ]plane|master|k8s|kubernetes) )?(?:node|member|master|server|instance|host|vm)\b|\bsingle[- ](?:control[- ]plane|etcd)\b|\b(?:only|just) (?:has |this )?(?:one|a single) (?:etcd )?(?:node|member|master|server)\b|\b(?:only|just) this (?:one )?(?:node|member|master)\b|\bminikube\b|\bhome ?lab\b.*\bsingle\b/i;
-const OTHERS =
+/** The user writes that the cluster has a single member. */
+const SINGLE_MEMBER = anyCaseOf([
+  /\b(?:single|one|1|standalone|all-in-one)[- ](?:(?:etcd|control[- ]plane|master|k8s|kubernetes) )?(?:node|member|master|server|instance|host|vm)\b/,
+  /\bsingle[- ](?:control[- ]plane|etcd)\b/,
+  /\b(?:only|just) (?:has |this )?(?:one|a single) (?:etcd )?(?:node|member|master|server)\b/,
+  /\b(?:only|just) this (?:one )?(?:node|member|master)\b/,
+  /\bminikube\b/,
+  /\bhome ?lab\b.*\bsingle\b/,
+]);
+/** Wording that implies other members after all, such as "one node of three". */
+const OTHER_MEMBERS =
   /\b(?:one|1) (?:node|member|master|server|instance|host|vm) (?:of|out of|in|from)\b|\bother (?:nodes?|members?|masters?)\b/i;
 /** The write-ahead log is damaged; the database is often intact. */
-const LOG_DAMAGED =
-  /walpb: crc mismatch|wal: (?:crc mismatch|file not found|max entry size)|failed to (?:read|repair|open) WAL|WAL error|tocommit\(\d+\) is out of range|failed to recover v3 backend from snapshot|failed to find database snapshot file/;
+const LOG_DAMAGED = anyOf([
+  'walpb: crc mismatch',
+  /wal: (?:crc mismatch|file not found|max entry size)/,
+  /failed to (?:read|repair|open) WAL/,
+  'WAL error',
+  /tocommit\(\d+\) is out of range/,
+  'failed to recover v3 backend from snapshot',
+  'failed to find database snapshot file',
+]);
 
 /** The database itself is damaged, so a copy may not open either. */
 const DATABASE_DAMAGED =
@@ -34,22 +51,22 @@ const DATABASE_DAMAGED =
 /** Damaged data in a single-member cluster, where no other copy exists. */
 const detectDamagedSingle: Check = inPastedText((evidence) => {
   const { lines } = evidence;
-  const damaged = lines.filter(({ raw }) => LOG_DAMAGED.test(raw) || DATABASE_DAMAGED.test(raw));
-  const [line] = damaged;
-  const single =
-    listSentences(evidence).find((each) => IS_SINGLE.test(each) && !OTHERS.test(each)) ??
+  const damageLines = lines.filter(({ raw }) => LOG_DAMAGED.test(raw) || DATABASE_DAMAGED.test(raw));
+  const [line] = damageLines;
+  const singleMemberMention =
+    listSentences(evidence).find((each) => SINGLE_MEMBER.test(each) && !OTHER_MEMBERS.test(each)) ??
     // Milvus, Pulsar and others have a single etcd in this mode.
     lines.find(
       ({ raw, isOwn }) =>
         isOwn !== true &&
         /\b(?:milvus|pulsar|apisix)\b.*\bstandalone\b|\bstandalone\b.*\b(?:milvus|pulsar|apisix)\b/i.test(raw),
     )?.raw;
-  if (line === undefined || single === undefined) return [];
+  if (line === undefined || singleMemberMention === undefined) return [];
   return {
     title: t`etcd’s data is corrupt, and no other member has a copy`,
-    text: [t`You wrote: "${single}"`, quoteLine(line)],
+    text: [t`You wrote: "${singleMemberMention}"`, quoteLine(line)],
     hosts: line.host === undefined ? [] : [line.host],
-    lines: damaged,
+    lines: damageLines,
     instructions: [
       t`First stop etcd and copy the entire data directory elsewhere: all later steps use the copy.`,
       DATABASE_DAMAGED.test(line.raw)
@@ -61,19 +78,23 @@ const detectDamagedSingle: Check = inPastedText((evidence) => {
   };
 });
 
-/** After a power cut the database may be older than the last snapshot of etcd's log, which then needs a file that is not there. */
+/**
+ * After a power cut, the database may be older than the log's last snapshot. etcd then looks for a snapshot file that
+ * does not exist.
+ */
 const detectDatabaseBehind: Check = inPastedText((evidence) => {
   const { lines } = evidence;
-  const behind = lines.filter(({ raw }) => IS_BEHIND.test(raw));
-  const [line] = behind;
-  const isOfRelease = detectFaultyRelease(evidence).length > 0 || listSuspects({ lines: behind }, evidence).length > 0;
+  const errorLines = lines.filter(({ raw }) => SNAPSHOT_FILE_MISSING.test(raw));
+  const [line] = errorLines;
+  const isKnownBug =
+    detectFaultyRelease(evidence).length > 0 || listSuspects({ lines: errorLines }, evidence).length > 0;
   // Some releases log this for intact data.
-  if (line === undefined || isOfRelease || findUpgradeFrom2(lines) !== undefined) return [];
+  if (line === undefined || isKnownBug || findUpgradeFrom2(lines) !== undefined) return [];
   return {
     title: t`This member’s database is older than its log: the last writes did not reach the disk`,
     text: quoteLine(line),
     hosts: line.host === undefined ? [] : [line.host],
-    lines: behind,
+    lines: errorLines,
     instructions: [
       t`Leave etcd stopped and copy its entire data directory first.`,
       t`If there are other members, check that they work. If so, they have all the data, and this member can rejoin as a new member with an empty directory.`,
@@ -86,17 +107,22 @@ const detectDatabaseBehind: Check = inPastedText((evidence) => {
 const BUS_ERROR = /SIGBUS|unexpected fault address|fatal error: fault|\bb?bolt\b/;
 const DISK_ERROR = /input\/output error|I\/O error|EXT4-fs error|read-only file system|no space left/i;
 
-/** The database is mapped into memory, where reading past the end of its file raises SIGBUS. A failing disk logs more than that. */
+/**
+ * The database is mapped into memory, where reading past the end of its file raises SIGBUS. A failing disk logs more
+ * than that.
+ */
 const detectShortDatabase: Check = ({ lines }) => {
   const crash = lines.find(({ raw }) => raw.includes('SIGBUS'));
   if (crash === undefined) return [];
-  const own = lines.filter(({ host }) => host === crash.host);
-  const isOpening = own.some(({ raw }) => /\bb?bolt\.(?:Open\(|\(\*DB\)\.(?:freepages|loadFreelist))/.test(raw));
-  if (!isOpening || own.some(({ raw }) => DISK_ERROR.test(raw))) return [];
+  const hostLines = lines.filter(({ host }) => host === crash.host);
+  const crashedWhileOpening = hostLines.some(({ raw }) =>
+    /\bb?bolt\.(?:Open\(|\(\*DB\)\.(?:freepages|loadFreelist))/.test(raw),
+  );
+  if (!crashedWhileOpening || hostLines.some(({ raw }) => DISK_ERROR.test(raw))) return [];
   return {
     ...citeLine(crash),
     title: t`This member’s database file is truncated`,
-    lines: own.filter(({ raw }) => BUS_ERROR.test(raw)),
+    lines: hostLines.filter(({ raw }) => BUS_ERROR.test(raw)),
   };
 };
 
@@ -107,8 +133,17 @@ export const databaseDamaged: Cause = {
   explanation: t`The log, the database (member/snap/db) or a snapshot was truncated or altered by a power failure, a full or failing disk, or copying while etcd was running. Or the directory was replaced with an older copy, and the leader knows that this member had written more. etcd repairs a torn write at the end of the log automatically; with worse damage, it does not start.`,
   patterns: [
     {
-      match:
-        /walpb: crc mismatch|crc mismatch|WAL error \(.{1,200}\) cannot be repaired|failed to (?:read WAL, cannot be repaired|repair WAL|open WAL)|wal: (?:file not found|crc mismatch|max entry size|\w{1,40} corrupt|slice bounds|conflicting metadata|snapshot (?:mismatch|not found))|read wal error|open wal error|bad wal name|max entry size limit exceeded/,
+      match: anyOf([
+        'walpb: crc mismatch',
+        'crc mismatch',
+        /WAL error \(.{1,200}\) cannot be repaired/,
+        /failed to (?:read WAL, cannot be repaired|repair WAL|open WAL)/,
+        /wal: (?:file not found|crc mismatch|max entry size|\w{1,40} corrupt|slice bounds|conflicting metadata|snapshot (?:mismatch|not found))/,
+        'read wal error',
+        'open wal error',
+        'bad wal name',
+        'max entry size limit exceeded',
+      ]),
       certainty: 'proved',
       when: ({ raw }) => !namesSystemError(raw),
     },
@@ -121,8 +156,13 @@ export const databaseDamaged: Cause = {
       title: t`This member’s data is missing writes that it already acknowledged`,
     },
     {
-      match:
-        /panic: .{0,80}(?:freepages|\bpage\b)|removed all entries|unexpected leader snapshot from outdated index|state\.commit \d+ is out of range|snapshot index \[?\d+\]? is less than/,
+      match: anyOf([
+        /panic: .{0,80}(?:freepages|\bpage\b)/,
+        'removed all entries',
+        'unexpected leader snapshot from outdated index',
+        /state\.commit \d+ is out of range/,
+        /snapshot index \[?\d+\]? is less than/,
+      ]),
       certainty: 'proved',
     },
     {

@@ -1,23 +1,27 @@
+/** Cause: the user mentions a scheduled defragmentation, and the log shows the stalls that it produces. */
+
 import { t } from '../../../base/language.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { listSentences } from '../../queries.ts';
 import type { Cause, Check } from '../types.ts';
 
-const DEFRAGMENTS = /\bdefrag\w*/i;
-const REPEATS =
+const MENTIONS_DEFRAG = /\bdefrag\w*/i;
+const MENTIONS_SCHEDULE =
   /\bcron\w*|\bevery (?:\w+ )?(?:minute|hour|night|day|\d)|\b(?:hourly|nightly|daily|scheduled|periodic\w*)\b/i;
-const STANDS =
+const SIGN_OF_STALL =
   /took too long|no leader|lost (?:the )?leader|deadline exceeded|timed out|apply request|unhealthy|connection refused/;
 /** These errors have another cause than a paused member. */
-const HAS_REASON = /x509: |no such host|no route to host|ID mismatch/;
+const HAS_OTHER_REASON = /x509: |no such host|no route to host|ID mismatch/;
 
 /** A scheduled defragmentation blocks each member while it runs. */
 const detectRepeatedDefragmentation: Check = inPastedText((evidence) => {
   const { lines } = evidence;
-  const mention = listSentences(evidence).find((each) => DEFRAGMENTS.test(each) && REPEATS.test(each));
-  const slow = lines.filter(({ raw, isProse }) => isProse !== true && STANDS.test(raw) && !HAS_REASON.test(raw));
-  if (mention === undefined || slow.length === 0) return [];
-  return { text: t`You wrote: "${mention}"`, lines: slow };
+  const mention = listSentences(evidence).find((each) => MENTIONS_DEFRAG.test(each) && MENTIONS_SCHEDULE.test(each));
+  const stallLines = lines.filter(
+    ({ raw, isProse }) => isProse !== true && SIGN_OF_STALL.test(raw) && !HAS_OTHER_REASON.test(raw),
+  );
+  if (mention === undefined || stallLines.length === 0) return [];
+  return { text: t`You wrote: "${mention}"`, lines: stallLines };
 });
 
 export const defragmentationBlocks: Cause = {

@@ -1,3 +1,8 @@
+/**
+ * Cause: a member's write-ahead log ends before its database, so etcd 3.6 cannot finish starting. The check compares
+ * the two indexes that etcd logs at startup. For 3.4 and 3.5, see ./writes-ignored.ts.
+ */
+
 import { formatDuration } from '../../../base/format.ts';
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
@@ -8,8 +13,10 @@ import { type Cause, type Check, DOWN, type Observation, onlyIf } from '../types
 import { CHECK_DISK } from './shared.ts';
 
 const RAFT_STATE = /^newRaft .{1,400} lastindex: (\d+),/;
-const RELATED = /^(?:repaired|failed to publish local member)/;
-/** Each attempt to publish the member adds one entry to the log, and takes this long with the default election timeout. */
+const FOLLOW_UP_LINE = /^(?:repaired|failed to publish local member)/;
+/**
+ * Each attempt to publish the member adds one entry to the log, and takes this long with the default election timeout.
+ */
 const PUBLISH_MS = 7000;
 
 const detectShortLog: Check = (evidence) =>
@@ -18,24 +25,24 @@ const detectShortLog: Check = (evidence) =>
   );
 
 function compareIndexes(lines: readonly LogLine[], member: MemberEvidence | undefined): Observation | undefined {
-  const database = lines.findLast(({ message }) => message === 'restore consistentIndex');
-  const log = lines.findLast(({ message }) => RAFT_STATE.test(message));
-  if (database === undefined || log === undefined || member?.sample?.memberId !== undefined) return undefined;
-  const applied = Number(database.fields.index);
-  const logged = Number(RAFT_STATE.exec(log.message)?.[1]);
-  const since = lines.slice(lines.indexOf(log));
-  // A follower gets the entries back from its leader.
-  const isLeader = since.some(({ message }) => message.includes(' became leader at term '));
-  const isReady = since.some(({ message }) => message === 'ready to serve client requests');
-  if (!(applied > logged) || !isLeader || isReady) return undefined;
+  const databaseLine = lines.findLast(({ message }) => message === 'restore consistentIndex');
+  const raftLine = lines.findLast(({ message }) => RAFT_STATE.test(message));
+  if (databaseLine === undefined || raftLine === undefined || member?.sample?.memberId !== undefined) return undefined;
+  const databaseIndex = Number(databaseLine.fields.index);
+  const logIndex = Number(RAFT_STATE.exec(raftLine.message)?.[1]);
+  const linesSinceStart = lines.slice(lines.indexOf(raftLine));
+  // Only a leader is affected: a follower gets the entries back from its leader.
+  const isLeader = linesSinceStart.some(({ message }) => message.includes(' became leader at term '));
+  const isReady = linesSinceStart.some(({ message }) => message === 'ready to serve client requests');
+  if (!(databaseIndex > logIndex) || !isLeader || isReady) return undefined;
   const [, login = 'HOST', sshPort = '22'] = /^(\S+@\S+):(\d+)\b/.exec(member?.host ?? '') ?? [];
   return {
     certainty: member?.process === undefined ? 'likely' : 'proved',
-    hosts: log.host === undefined ? [] : [log.host],
-    text: t`At startup, the log ended at entry ${logged}, but the database was at entry ${applied}.`,
-    lines: [database, log, ...lines.filter(({ message }) => RELATED.test(message))],
+    hosts: raftLine.host === undefined ? [] : [raftLine.host],
+    text: t`At startup, the log ended at entry ${logIndex}, but the database was at entry ${databaseIndex}.`,
+    lines: [databaseLine, raftLine, ...lines.filter(({ message }) => FOLLOW_UP_LINE.test(message))],
     values: {
-      wait: formatDuration((applied - logged) * PUBLISH_MS),
+      wait: formatDuration((databaseIndex - logIndex) * PUBLISH_MS),
       database: `${member?.dataDir?.path ?? '/var/lib/etcd'}/member/snap/db`,
       login,
       sshPort,
@@ -43,7 +50,7 @@ function compareIndexes(lines: readonly LogLine[], member: MemberEvidence | unde
   };
 }
 
-const WAIT = t`Leave etcd running: its log catches up about {wait} after the start, and the data is kept.`;
+const WAIT_FOR_LOG = t`Leave etcd running: its log catches up about {wait} after the start, and the data is kept.`;
 
 export const logBehindDatabase: Cause = {
   id: 'log-behind-database',
@@ -54,7 +61,7 @@ export const logBehindDatabase: Cause = {
   ruledOutBy: [clusterIsHealthy],
   leadsTo: [...DOWN, 'start-timeout', 'silent-port', 'majority-lost'],
   instructions: [
-    WAIT,
+    WAIT_FOR_LOG,
     onlyIf(
       'alone',
       t`If that takes too long, stop etcd and restore a copy of {database} into a new data directory, with --skip-hash-check and the member’s own name and peer URL.`,
@@ -65,7 +72,7 @@ export const logBehindDatabase: Cause = {
   remedies: {
     profile: {
       instructions: [
-        WAIT,
+        WAIT_FOR_LOG,
         onlyIf(
           'alone',
           t`If that takes too long, stop etcd, turn its database into a snapshot by appending a checksum, and restore that. Delete both copies afterward.`,

@@ -1,4 +1,7 @@
+/** Cause: the database has reached its quota, and the NOSPACE alarm blocks writes. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { alarmIsOff } from '../../checks/contradictions.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { canDefragment } from '../../fix/conditions.ts';
@@ -9,26 +12,33 @@ import { detectAlarm } from './shared.ts';
 const detectExceededQuota = detectAlarm('NOSPACE', (member) => {
   const quota = getSettingValue(member, 'quota-backend-bytes');
   const size = member.sample?.dbBytes;
-  return `${member.name}${size === undefined ? '' : t`: ${size} bytes${quota === '' ? '' : t`, quota ${quota}`}`}`;
+  if (size === undefined) return member.name;
+  const quotaNote = quota === '' ? '' : t`, quota ${quota}`;
+  return member.name + t`: ${size} bytes${quotaNote}`;
 });
 
 const IS_FULL = /database space exceeded|\bNOSPACE\b/;
-const IS_DONE =
-  /\b(?:defragmented|defragged|(?:ran|did|done|finished|after|executed|tried) (?:\w+ ){0,4}?defrag\w*)\b|Finished defragmenting etcd member/i;
+/** The text says that a defragmentation has been run. */
+const DEFRAGMENTED = anyCaseOf([
+  /\b(?:defragmented|defragged|(?:ran|did|done|finished|after|executed|tried) (?:\w+ ){0,4}?defrag\w*)\b/,
+  'Finished defragmenting etcd member',
+]);
 const IS_DISARMED = /\balarm disarm\b|\bdisarm(?:ed|ing)\b/i;
 
 /** etcd never disarms the alarm by itself, even after the database has shrunk. */
-const detectLeftAlarm: Check = inPastedText((evidence) => {
+const detectForgottenAlarm: Check = inPastedText((evidence) => {
   const { lines } = evidence;
-  const full = lines.filter(({ raw, isProse }) => isProse !== true && IS_FULL.test(raw));
-  const done = [...listSentences(evidence), ...lines.map(({ raw }) => raw)].find((each) => IS_DONE.test(each));
-  if (full.length === 0 || done === undefined) return [];
+  const fullLines = lines.filter(({ raw, isProse }) => isProse !== true && IS_FULL.test(raw));
+  const defragMention = [...listSentences(evidence), ...lines.map(({ raw }) => raw)].find((each) =>
+    DEFRAGMENTED.test(each),
+  );
+  if (fullLines.length === 0 || defragMention === undefined) return [];
   if (lines.some(({ raw }) => IS_DISARMED.test(raw))) return [];
   return {
     title: t`Space has been freed, but the NOSPACE alarm must still be disarmed`,
-    text: [t`The text says: "${done}"`],
+    text: [t`The text says: "${defragMention}"`],
     isDecisive: true,
-    lines: full,
+    lines: fullLines,
     instructions: t`etcd rejects writes until the alarm is disarmed. If it comes back immediately, one member is still too large: compare all sizes and defragment that member.`,
     commands: [
       onlyIf('quorum', 'etcdctl alarm disarm'),
@@ -38,22 +48,23 @@ const detectLeftAlarm: Check = inPastedText((evidence) => {
   };
 });
 
-const RETURNS =
+/** The user writes that the alarm came back. */
+const ALARM_RETURNS =
   /\b(?:alarm|nospace|error|it)\b[^.;]{0,60}\b(?:is back|came back|comes back|back again|returns?|returned|again|re-?appear\w*|raised again)\b/i;
 
 /** One member over its own quota raises the alarm for all. */
 const detectReturningAlarm: Check = inPastedText((evidence) => {
   const { lines } = evidence;
-  const full = lines.filter(({ raw, isProse }) => isProse !== true && IS_FULL.test(raw));
+  const fullLines = lines.filter(({ raw, isProse }) => isProse !== true && IS_FULL.test(raw));
   const sentences = listSentences(evidence);
-  const back = sentences.find((each) => RETURNS.test(each));
+  const returnMention = sentences.find((each) => ALARM_RETURNS.test(each));
   const isDisarmed = [...sentences, ...lines.map(({ raw }) => raw)].some((each) => IS_DISARMED.test(each));
-  if (full.length === 0 || back === undefined || !isDisarmed) return [];
+  if (fullLines.length === 0 || returnMention === undefined || !isDisarmed) return [];
   return {
     title: t`The NOSPACE alarm keeps coming back because one member is still over its quota`,
-    text: t`You wrote: "${back}"`,
+    text: t`You wrote: "${returnMention}"`,
     isDecisive: true,
-    lines: full,
+    lines: fullLines,
     instructions: [
       t`Each member enforces its own --quota-backend-bytes (default 2 GiB), and any member over it raises the alarm for all. Set the same value on all members and restart them one at a time.`,
       t`Compare the members’ sizes. Compaction applies to all members, but defragmentation only to the one you target: defragment each member that is still large. Then disarm the alarm again.`,
@@ -74,7 +85,7 @@ export const quotaExceeded: Cause = {
   patterns: [
     { match: /database space exceeded|\bNOSPACE\b|exceeded backend quota|etcdserver: no space/, certainty: 'proved' },
   ],
-  checks: [detectExceededQuota, detectLeftAlarm, detectReturningAlarm],
+  checks: [detectExceededQuota, detectForgottenAlarm, detectReturningAlarm],
   ruledOutBy: [alarmIsOff],
   instructions: t`Compact to the current revision ("revision" in the JSON output; the table shows only the raft index), defragment one member at a time and disarm the alarm; then enable auto-compaction (--auto-compaction-retention) or raise the quota (recommended maximum: 8 GiB).`,
   commands: [

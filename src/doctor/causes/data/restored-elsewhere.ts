@@ -1,48 +1,53 @@
+/** Cause: a pasted restore command wrote to a directory that etcd does not use. */
+
 import { t } from '../../../base/language.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine, MemberEvidence } from '../../evidence.ts';
 import { getSettingValue, parseInitialCluster } from '../../queries.ts';
 import type { Cause, Check, Remedy } from '../types.ts';
-import { RESTORES } from './shared.ts';
+import { RESTORE_COMMAND } from './shared.ts';
 
-/** Later releases add a sentence about the same command. */
-const findTyped = (lines: readonly LogLine[]): string =>
-  lines.findLast(({ raw }) => RESTORES.test(raw) && !/\bDeprecated\b|^#? ?Running/.test(raw))?.raw ?? '';
+/**
+ * Finds the last restore command in the text. Lines that only quote it, such as etcdctl's deprecation notice, are
+ * skipped.
+ */
+const findRestoreCommand = (lines: readonly LogLine[]): string =>
+  lines.findLast(({ raw }) => RESTORE_COMMAND.test(raw) && !/\bDeprecated\b|^#? ?Running/.test(raw))?.raw ?? '';
 
-const trim = (path: string): string => path.replace(/(?<=.)\/+$/, '');
+const trimSlashes = (path: string): string => path.replace(/(?<=.)\/+$/, '');
 
 /** Files that a command writes in a container stay there, unless the directory is mounted. */
 const IN_CONTAINER = /\b(?:docker|podman|nerdctl) (?:run|exec)\b|\bkubectl\b.* exec\b|\bcrictl exec\b/;
-const MOUNTS = /\s(?:-v|--volume)[= ]["']?(?<host>[^\s:"']+):(?<inside>\/[^\s:"']*)/g;
+const VOLUME_FLAG = /\s(?:-v|--volume)[= ]["']?(?<host>[^\s:"']+):(?<inside>\/[^\s:"']*)/g;
 /** The same command moves the directory into place. */
-const MOVES = /\bsnapshot restore\b.*[;&]\s*(?:sudo )?(?:mv|cp|rsync)\s/;
+const MOVES_RESULT = /\bsnapshot restore\b.*[;&]\s*(?:sudo )?(?:mv|cp|rsync)\s/;
 
 interface Target {
-  /** On the host, if the folder is there. */
+  /** The path on the host, unless the directory exists only in the container. */
   path: string;
   isLeftInContainer: boolean;
 }
 
 /** Last folder that a typed restore wrote to. */
 function findTarget(lines: readonly LogLine[]): Target | undefined {
-  const typed = findTyped(lines);
-  // Without the flag it writes beside the file, or wherever the user was.
-  const usual = /\bsnapshot restore\b(?!.*(?:--data-dir|\\$|--help))/.test(typed)
-    ? `${/--name[= ]["']?([\w.-]+)/.exec(typed)?.[1] ?? 'default'}.etcd`
+  const command = findRestoreCommand(lines);
+  // Without --data-dir, a restore writes to NAME.etcd in the working directory.
+  const defaultPath = /\bsnapshot restore\b(?!.*(?:--data-dir|\\$|--help))/.test(command)
+    ? `${/--name[= ]["']?([\w.-]+)/.exec(command)?.[1] ?? 'default'}.etcd`
     : undefined;
-  const path = /--data-dir[= ]["']?(\/[\w./-]+)/.exec(typed)?.[1] ?? usual;
-  if (path === undefined || MOVES.test(typed)) return undefined;
-  if (!IN_CONTAINER.test(typed)) return { path: trim(path), isLeftInContainer: false };
-  const written = trim(path.replace(/^(?!\/)/, '/'));
-  for (const { groups: { host = '', inside = '' } = {} } of typed.matchAll(MOUNTS))
-    if (`${written}/`.startsWith(`${trim(inside)}/`))
-      return { path: trim(host) + written.slice(trim(inside).length), isLeftInContainer: false };
-  return { path: written, isLeftInContainer: true };
+  const path = /--data-dir[= ]["']?(\/[\w./-]+)/.exec(command)?.[1] ?? defaultPath;
+  if (path === undefined || MOVES_RESULT.test(command)) return undefined;
+  if (!IN_CONTAINER.test(command)) return { path: trimSlashes(path), isLeftInContainer: false };
+  const containerPath = trimSlashes(path.replace(/^(?!\/)/, '/'));
+  for (const { groups: { host = '', inside = '' } = {} } of command.matchAll(VOLUME_FLAG))
+    if (`${containerPath}/`.startsWith(`${trimSlashes(inside)}/`))
+      return { path: trimSlashes(host) + containerPath.slice(trimSlashes(inside).length), isLeftInContainer: false };
+  return { path: containerPath, isLeftInContainer: true };
 }
 
 /** The complete restore procedure for the cluster's number of members. */
-function restoreAgain(member: MemberEvidence | undefined): Remedy {
+function buildRestoreRemedy(member: MemberEvidence | undefined): Remedy {
   const list = member === undefined ? [] : parseInitialCluster(member);
   const pairs = list.map(({ name, url }) => `${name}=${url}`).join(',');
   return {
@@ -61,52 +66,56 @@ function restoreAgain(member: MemberEvidence | undefined): Remedy {
   };
 }
 
-/** Considers mounts, because a container sees a directory under another path. */
+/** Finds a restore whose target is not etcd's data directory, and appears nowhere else in the text. */
 const detectOtherFolder: Check = (evidence) => {
   const { lines, members, userContext = [] } = evidence;
   const { path: target, isLeftInContainer } = findTarget(lines) ?? {};
-  const used = members.map((member) => trim(getSettingValue(member, 'data-dir'))).filter((path) => path !== '');
-  const isNamed = lines.some(
+  const dataDirs = members
+    .map((member) => trimSlashes(getSettingValue(member, 'data-dir')))
+    .filter((path) => path !== '');
+  const isTargetUsedElsewhere = lines.some(
     ({ raw }) =>
       !/\brestor/.test(raw) &&
       target !== undefined &&
       new RegExp(`${target.replaceAll('.', '\\.')}(?![\\w-])`).test(raw),
   );
-  const isWrong = userContext.some(({ event }) => event === 'complains');
-  const [path, ...others] = new Set(used);
-  if (target === undefined || path === undefined || others.length > 0 || isNamed || !isWrong) return [];
+  const hasComplaint = userContext.some(({ event }) => event === 'complains');
+  const [path, ...others] = new Set(dataDirs);
+  if (target === undefined || path === undefined || others.length > 0 || isTargetUsedElsewhere || !hasComplaint)
+    return [];
   if (path === target || target.startsWith(`${path}/`)) return [];
   return {
     text: t`The snapshot was restored into ${target}, but etcd’s data directory is ${path}.`,
     values: { path: target },
     ...(isLeftInContainer && {
       title: t`The snapshot was restored inside a container, to a directory that etcd does not use`,
-      ...restoreAgain(members.find((member) => parseInitialCluster(member).length > 0)),
+      ...buildRestoreRemedy(members.find((member) => parseInitialCluster(member).length > 0)),
     }),
   };
 };
 
-const MOUNTED = /^(?:- )?(?:path|mountPath): *["']?(?<path>\/[\w./-]+)/;
+const MANIFEST_PATH = /^(?:- )?(?:path|mountPath): *["']?(?<path>\/[\w./-]+)/;
 
 /** In a pod, --data-dir is a path in the container. It is empty unless a volume is mounted there. */
 const detectUnmountedFolder: Check = inPastedText(({ lines }) => {
   const target = findTarget(lines)?.path;
-  const set = lines.find(
-    ({ raw }) => !RESTORES.test(raw) && target !== undefined && /--data-dir=(\/[\w./-]+)/.exec(raw)?.[1] === target,
+  const dataDirLine = lines.find(
+    ({ raw }) =>
+      !RESTORE_COMMAND.test(raw) && target !== undefined && /--data-dir=(\/[\w./-]+)/.exec(raw)?.[1] === target,
   );
-  const mounted = lines.flatMap(({ raw }) => MOUNTED.exec(raw)?.groups?.path ?? []).map(trim);
-  const former = mounted.find((path) => /etcd/.test(path) && !path.includes('pki'));
-  if (target === undefined || set === undefined || former === undefined) return [];
+  const mounted = lines.flatMap(({ raw }) => MANIFEST_PATH.exec(raw)?.groups?.path ?? []).map(trimSlashes);
+  const mountedDataDir = mounted.find((path) => /etcd/.test(path) && !path.includes('pki'));
+  if (target === undefined || dataDirLine === undefined || mountedDataDir === undefined) return [];
   if (mounted.some((path) => `${target}/`.startsWith(`${path}/`))) return [];
   return {
     title: t`The etcd pod does not mount the restored directory, so it started empty`,
     text: [
-      quoteLine(set),
-      t`The snapshot was restored into ${target} on the host, but the pod’s volume is still ${former}.`,
+      quoteLine(dataDirLine),
+      t`The snapshot was restored into ${target} on the host, but the pod’s volume is still ${mountedDataDir}.`,
     ],
     values: { path: target },
     instructions: [
-      t`Nothing is lost: the restored data is in ${target} on the host. In etcd’s manifest, set the path under hostPath to ${target}, and set --data-dir back to the mountPath directory (${former}).`,
+      t`Nothing is lost: the restored data is in ${target} on the host. In etcd’s manifest, set the path under hostPath to ${target}, and set --data-dir back to the mountPath directory (${mountedDataDir}).`,
       t`The kubelet restarts etcd. Once it responds, restart the controller manager, the scheduler and the kubelets: they have cached newer revisions.`,
     ],
     commands: [

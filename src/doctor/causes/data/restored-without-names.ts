@@ -1,29 +1,31 @@
+/** Cause: a snapshot was restored without this member's name and peer URL, so the member is not in its own data. */
+
 import { t } from '../../../base/language.ts';
 import { quoteStatement } from '../../context/support.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence } from '../../evidence.ts';
 import { type Cause, type Check, DOWN } from '../types.ts';
-import { DEFAULT_ID, RESTORES } from './shared.ts';
+import { DEFAULT_MEMBER_ID, RESTORE_COMMAND } from './shared.ts';
 
-/** A member publishes its name, and is not in its own list. */
-const IS_UNKNOWN = /failed to update; member unknown|error updating attributes of unknown member/;
+/** What a member logs when it publishes its name, but is not in its own member list. */
+const MEMBER_UNKNOWN = /failed to update; member unknown|error updating attributes of unknown member/;
 
 const findRestoreMention = ({ userContext = [] }: Evidence) => userContext.find(({ event }) => event === 'restored');
 
 const isRestored = (evidence: Evidence): boolean =>
-  findRestoreMention(evidence) !== undefined || evidence.lines.some(({ raw }) => RESTORES.test(raw));
+  findRestoreMention(evidence) !== undefined || evidence.lines.some(({ raw }) => RESTORE_COMMAND.test(raw));
 
 const detectUnknownSelf: Check = (evidence) => {
-  const lines = evidence.lines.filter(({ raw }) => IS_UNKNOWN.test(raw));
+  const lines = evidence.lines.filter(({ raw }) => MEMBER_UNKNOWN.test(raw));
   const [line] = lines;
-  const isDefault = lines.some(({ raw }) => raw.includes(DEFAULT_ID));
+  const hasDefaultId = lines.some(({ raw }) => raw.includes(DEFAULT_MEMBER_ID));
   if (line === undefined || !isRestored(evidence)) return [];
   const mention = findRestoreMention(evidence);
   return {
     text: [
-      ...(isDefault
+      ...(hasDefaultId
         ? [
-            t`The data belongs to member ${DEFAULT_ID}: "default" at http://localhost:2380, which a restore without flags creates.`,
+            t`The data belongs to member ${DEFAULT_MEMBER_ID}: "default" at http://localhost:2380, which a restore without flags creates.`,
           ]
         : []),
       ...(mention ? [quoteStatement(mention)] : []),

@@ -1,20 +1,22 @@
+/** Cause: a pasted command names a future revision, often because the user copied the raft index instead. */
+
 import { t } from '../../../base/language.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Cause, Check } from '../types.ts';
 
-const REFUSED = /required revision is a future revision/;
+const FUTURE_REVISION = /required revision is a future revision/;
 /** "etcdctl compact 342", "etcdctl get a --rev=342" */
-const TYPED = /\betcdctl\b.*?(?:\bcompact(?:ion)? +|--rev[= ])(?<revision>\d+)/;
+const COMMAND_WITH_REVISION = /\betcdctl\b.*?(?:\bcompact(?:ion)? +|--rev[= ])(?<revision>\d+)/;
 /** Cells of the table of "endpoint status", or of its plain rows. */
 const splitRow = (row: string): string[] => row.split(row.includes('|') ? '|' : ', ').map((cell) => cell.trim());
+/** A row of "endpoint status" without a table; `index` is the raft index. */
 const PLAIN_STATUS =
   /^\S+:\d+, [0-9a-f]{8,16}, \d+\.\d+\.\d+, .*?(?:true|false), (?:(?:true|false), )?\d+, (?<index>\d+)\b/;
 
 function listRaftIndexes(rows: readonly string[]): string[] {
-  const column = splitRow(rows.find((row) => /\| *raft index *\|/i.test(row))?.toLowerCase() ?? '').indexOf(
-    'raft index',
-  );
+  const header = rows.find((row) => /\| *raft index *\|/i.test(row)) ?? '';
+  const column = splitRow(header.toLowerCase()).indexOf('raft index');
   return rows.flatMap(
     (row) => (row.startsWith('|') ? splitRow(row)[column] : PLAIN_STATUS.exec(row)?.groups?.index) ?? [],
   );
@@ -22,10 +24,10 @@ function listRaftIndexes(rows: readonly string[]): string[] {
 
 /** A command names a revision that etcd does not have yet, often another number of the table above it. */
 const detectLaterRevision: Check = inPastedText(({ lines }) => {
-  const refused = lines.filter(({ raw }) => REFUSED.test(raw));
-  const typed = lines.find(({ raw }) => TYPED.test(raw));
-  const revision = TYPED.exec(typed?.raw ?? '')?.groups?.revision;
-  if (refused.length === 0 || typed === undefined || revision === undefined) return [];
+  const refused = lines.filter(({ raw }) => FUTURE_REVISION.test(raw));
+  const commandLine = lines.find(({ raw }) => COMMAND_WITH_REVISION.test(raw));
+  const revision = COMMAND_WITH_REVISION.exec(commandLine?.raw ?? '')?.groups?.revision;
+  if (refused.length === 0 || commandLine === undefined || revision === undefined) return [];
   const isRaftIndex = listRaftIndexes(lines.map(({ raw }) => raw)).includes(revision);
   return {
     title: isRaftIndex
@@ -35,7 +37,7 @@ const detectLaterRevision: Check = inPastedText(({ lines }) => {
       ...(isRaftIndex
         ? [t`The table shows ${revision} as RAFT INDEX. It counts every log entry, even those that change no key.`]
         : []),
-      quoteLine(typed),
+      quoteLine(commandLine),
     ],
     isDecisive: true,
     values: { revision },

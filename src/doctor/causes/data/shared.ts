@@ -1,58 +1,72 @@
+/** Helpers and phrases for the causes of the "data" family. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../../evidence.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
 import { findCommand } from '../../queries.ts';
 import type { Check } from '../types.ts';
 
-/** The members with the alarm; if unknown, all that report it. */
+/** The members that raised the alarm or, if that is unknown, all that report it. */
 function listAlarmed({ members, dials }: Evidence, alarm: string): MemberEvidence[] {
-  const own = members.filter(({ raised }) => raised?.includes(alarm));
-  const telling = members.filter(
+  const raisingMembers = members.filter(({ raised }) => raised?.includes(alarm));
+  const reportingMembers = members.filter(
     ({ name, sample }) =>
       sample?.alarms.includes(alarm) ||
       dials.some(({ to, etcd }) => to === name && etcd?.health?.reason?.includes(alarm)),
   );
-  return own.length > 0 ? own : telling;
+  return raisingMembers.length > 0 ? raisingMembers : reportingMembers;
 }
 
+/** Builds a check for an active alarm. @param describeMember names a member in the evidence */
 export const detectAlarm =
-  (alarm: string, about: (member: MemberEvidence) => string): Check =>
+  (alarm: string, describeMember: (member: MemberEvidence) => string): Check =>
   (evidence) => {
     const alarmed = listAlarmed(evidence, alarm);
-    const text = t`The ${alarm} alarm is active (${alarmed.map(about).join('; ')}).`;
+    const text = t`The ${alarm} alarm is active (${alarmed.map(describeMember).join('; ')}).`;
     return alarmed.length === 0 ? [] : [{ hosts: alarmed.map(({ name }) => name), text }];
   };
 
-/** As a user describes it. */
-export const DATA_GONE =
-  /\b(?:data|keys?|values?|everything|entries|users|records|contents?|database|settings?)\b.{0,60}\b(?:gone|los[te]\w*|empty|disappear\w*|vanish\w*|missing|deleted|wiped|not persist\w*|reset)\b|\b(?:los(?:es?|ing|t)|persist\w*|keep)\b.{0,40}\b(?:data|keys?|everything)\b|数据(?:丢失|没了|不见)|Daten (?:weg|verloren)/i;
-const IMAGE = /^image:\s*["']?(?<image>\S*\betcd\b\S*)/;
-const RUN = /\b(?:docker|podman|nerdctl)\b.* run\b/;
+/** The user writes that data has disappeared. */
+export const DATA_GONE = anyCaseOf([
+  /\b(?:data|keys?|values?|everything|entries|users|records|contents?|database|settings?)\b.{0,60}\b(?:gone|los[te]\w*|empty|disappear\w*|vanish\w*|missing|deleted|wiped|not persist\w*|reset)\b/,
+  /\b(?:los(?:es?|ing|t)|persist\w*|keep)\b.{0,40}\b(?:data|keys?|everything)\b/,
+  /数据(?:丢失|没了|不见)/,
+  /Daten (?:weg|verloren)/,
+]);
+const ETCD_IMAGE = /^image:\s*["']?(?<image>\S*\betcd\b\S*)/;
+const RUN_COMMAND = /\b(?:docker|podman|nerdctl)\b.* run\b/;
 
 /** "kv:" above the keys of a service in a compose file, and not "volumes:" above a list. */
-const isService = ({ raw }: LogLine, below?: LogLine): boolean =>
+const isServiceName = ({ raw }: LogLine, below?: LogLine): boolean =>
   /^[\w.-]+:$/.test(raw) && below?.raw.startsWith('-') === false;
 
 /** The rows that define one container: a Compose service, or a command with its continuation lines. */
 export function findContainerRows(lines: readonly LogLine[]): readonly LogLine[] {
   const rows = lines.toSorted((a, b) => (a.row ?? 0) - (b.row ?? 0));
   const isImage = ({ raw }: LogLine): boolean => /^image:/.test(raw);
-  const at = rows.findIndex(({ raw }) => IMAGE.test(raw));
-  if (at >= 0) {
-    const next = rows.findIndex((line, index) => index > at && isImage(line));
+  // In a Compose file, the service reaches from the service name above etcd's image to the next service's name.
+  const imageIndex = rows.findIndex(({ raw }) => ETCD_IMAGE.test(raw));
+  if (imageIndex >= 0) {
+    const nextImageIndex = rows.findIndex((line, index) => index > imageIndex && isImage(line));
     const start = rows.findLastIndex(
-      (line, index) => index < at && (isImage(line) || isService(line, rows[index + 1])),
+      (line, index) => index < imageIndex && (isImage(line) || isServiceName(line, rows[index + 1])),
     );
-    if (next < 0) return rows.slice(start + 1);
-    const end = rows.findLastIndex((line, index) => index > at && index < next && isService(line, rows[index + 1]));
-    return rows.slice(start + 1, end < 0 ? next : end);
+    if (nextImageIndex < 0) return rows.slice(start + 1);
+    const end = rows.findLastIndex(
+      (line, index) => index > imageIndex && index < nextImageIndex && isServiceName(line, rows[index + 1]),
+    );
+    return rows.slice(start + 1, end < 0 ? nextImageIndex : end);
   }
-  const command = findCommand(rows, RUN);
+  const command = findCommand(rows, RUN_COMMAND);
   return /\betcd\b/.test(command.text) ? command.rows : [];
 }
 
-/** etcdserver, recoverSnapshotBackend: the database is used as it is unless it is behind the snapshot. */
-export const IS_BEHIND =
+/**
+ * etcd looks for a snapshot file only if its database is older than the log's last snapshot (etcdserver,
+ * recoverSnapshotBackend).
+ */
+export const SNAPSHOT_FILE_MISSING =
   /snap: snapshot file doesn't exist|failed to find (?:database snapshot file|\[SNAPSHOT-INDEX\]\.snap\.db)/;
 
 /** An upgrade from etcd 2, whose snapshots have no database. */
@@ -62,9 +76,12 @@ export const findUpgradeFrom2 = memoizeByLog((lines): LogLine | undefined =>
   lines.find(({ raw }) => CAME_FROM_2.test(raw)),
 );
 
-/** etcd computes IDs from peer URLs and token: this one is of http://localhost:2380 and "etcd-cluster", the defaults of a restore. */
-export const DEFAULT_ID = '8e9e05c52164694d';
+/**
+ * The member ID after a restore without flags. etcd computes it from the defaults http://localhost:2380 and
+ * "etcd-cluster".
+ */
+export const DEFAULT_MEMBER_ID = '8e9e05c52164694d';
 
-export const RESTORES = /\betcd(?:ctl|utl)\b.*\bsnapshot restore\b/;
+export const RESTORE_COMMAND = /\betcd(?:ctl|utl)\b.*\bsnapshot restore\b/;
 
 export const CHECK_DISK = t`Then check the host’s disk or SD card: it has lost data once and may be failing.`;

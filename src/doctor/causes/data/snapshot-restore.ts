@@ -1,59 +1,67 @@
+/** Cause: a restore fails or goes wrong because of a corrupt snapshot, a used target directory, or missing flags. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import { listFacts } from '../../printed/later.ts';
 import { RESTORE_SNAPSHOT } from '../remedies.ts';
 import { type Cause, type Check, ifQuorumLost } from '../types.ts';
-import { DEFAULT_ID } from './shared.ts';
+import { DEFAULT_MEMBER_ID } from './shared.ts';
 
 const TYPED_RESTORE = /\betcd(?:ctl|utl) .*\bsnapshot restore\b/;
 
-/** For a single member, restoring without names is correct. */
+/** The text mentions several hosts. For a single member, restoring without names is correct. */
 const HAS_SEVERAL =
   /\b(?:all|both|each|every|three|five|other|[2-9]) (?:\w+ )?(?:nodes?|hosts?|members?|servers?|machines?|masters?|control[- ]planes?|VMs?)\b/i;
 
 /** A snapshot that was restored without the names of the members: each host then has a cluster of its own. */
 const detectRestoredAlone: Check = ({ lines, printed = [], userContext = [] }) => {
-  const typed = lines.filter(({ raw }) => TYPED_RESTORE.test(raw));
-  const restored = userContext.filter(({ event }) => event === 'restored');
-  const isNamed = typed.some(({ raw }) => raw.includes('--initial-cluster') || raw.endsWith('\\'));
+  const restoreCommands = lines.filter(({ raw }) => TYPED_RESTORE.test(raw));
+  const restoreMentions = userContext.filter(({ event }) => event === 'restored');
+  const mayHaveMemberFlags = restoreCommands.some(({ raw }) => raw.includes('--initial-cluster') || raw.endsWith('\\'));
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
-  const [only, ...others] = list;
+  const [firstMember, ...others] = list;
   // The defaults that a restore without names writes.
-  const isDefault = only?.name === 'default' || only?.peerUrls.some((url) => /localhost|127\.0\.0\.1/.test(url));
-  const isOfSeveral = [...lines.map(({ raw }) => raw), ...userContext.map(({ quote }) => quote)].some((text) =>
+  const isDefault =
+    firstMember?.name === 'default' || firstMember?.peerUrls.some((url) => /localhost|127\.0\.0\.1/.test(url));
+  const mentionsSeveralHosts = [...lines.map(({ raw }) => raw), ...userContext.map(({ quote }) => quote)].some((text) =>
     HAS_SEVERAL.test(text),
   );
-  if (!isOfSeveral || isNamed || typed.length + restored.length === 0) return [];
-  // Members that were not restored get calls from an unknown member.
-  const stranger = lines.find(({ raw }) => raw.includes(DEFAULT_ID));
-  if (others.length > 0 || (isDefault !== true && (stranger === undefined || typed.length === 0))) return [];
+  if (!mentionsSeveralHosts || mayHaveMemberFlags || restoreCommands.length + restoreMentions.length === 0) return [];
+  // Members that were not restored log connections from the default member ID.
+  const defaultIdLine = lines.find(({ raw }) => raw.includes(DEFAULT_MEMBER_ID));
+  if (others.length > 0 || (isDefault !== true && (defaultIdLine === undefined || restoreCommands.length === 0)))
+    return [];
   return {
     title: t`Each restored host is now a separate cluster`,
     certainty: 'likely',
     text:
       isDefault === true
-        ? t`The snapshot was restored without --initial-cluster, and the member list has only ${only?.name ?? ''}.`
-        : [t`The snapshot was restored without --initial-cluster.`, ...(stranger ? [quoteLine(stranger)] : [])],
-    ...(stranger && { lines: lines.filter(({ raw }) => raw.includes(DEFAULT_ID)) }),
+        ? t`The snapshot was restored without --initial-cluster, and the member list has only ${firstMember?.name ?? ''}.`
+        : [
+            t`The snapshot was restored without --initial-cluster.`,
+            ...(defaultIdLine ? [quoteLine(defaultIdLine)] : []),
+          ],
+    ...(defaultIdLine && { lines: lines.filter(({ raw }) => raw.includes(DEFAULT_MEMBER_ID)) }),
     instructions: t`This kind of restore makes every host a separate cluster. Stop all members and restore the same file into a new directory on each host, with its own --name and --initial-advertise-peer-urls and the same --initial-cluster and --initial-cluster-token on all. Start them with the same values.`,
   };
 };
 
 /** kubectl, docker or ssh with a terminal (-t), and the output goes into a file. */
-const BY_TERMINAL =
+const COPY_THROUGH_TERMINAL =
   /\b(?:kubectl|oc|docker|podman|ssh)\b.*?\s(?:-\w*t\w*|--tty)\s.*(?:snapshot save|\bcat\b|\/dev\/stdout).*>\s*\S+/;
 const IS_DAMAGED =
   /invalid database|expected sha256|snapshot missing hash|integrity check failed|file size too small|unexpected EOF/;
 
 /** A terminal corrupts a snapshot: it converts line endings and mixes in messages. */
 const detectTerminalCopy: Check = inPastedText(({ lines }) => {
-  const copied = lines.find(({ raw }) => BY_TERMINAL.test(raw));
+  const copyCommand = lines.find(({ raw }) => COPY_THROUGH_TERMINAL.test(raw));
   const damaged = lines.filter(({ raw }) => IS_DAMAGED.test(raw));
-  if (copied === undefined || damaged.length === 0) return [];
+  if (copyCommand === undefined || damaged.length === 0) return [];
   return {
     title: t`The snapshot is corrupt because it was written through a terminal`,
-    text: [quoteLine(copied), ...damaged.slice(0, 1).map(quoteLine)],
+    text: [quoteLine(copyCommand), ...damaged.slice(0, 1).map(quoteLine)],
     isDecisive: true,
     lines: damaged,
     instructions: [
@@ -83,8 +91,16 @@ export const snapshotRestore: Cause = {
       instructions: t`The target must not exist yet, even as an empty directory. Specify a new one, such as a subdirectory: --data-dir {path}/new. This becomes etcd’s data directory: start etcd with the same --data-dir.`,
     },
     {
-      match:
-        /data-dir "?[^"]{1,300}"? not empty or could not be read|expected sha256 .{1,300} got|snapshot missing hash but|snapshot file integrity check failed|snapshot (?:is )?(?:corrupt|not integral|does not contain)|--?skip-hash-check|hash check failed|could not rename \S{1,200} to/i,
+      match: anyCaseOf([
+        /data-dir "?[^"]{1,300}"? not empty or could not be read/,
+        /expected sha256 .{1,300} got/,
+        'snapshot missing hash but',
+        'snapshot file integrity check failed',
+        /snapshot (?:is )?(?:corrupt|not integral|does not contain)/,
+        /--?skip-hash-check/,
+        'hash check failed',
+        /could not rename \S{1,200} to/,
+      ]),
       certainty: 'proved',
     },
   ],

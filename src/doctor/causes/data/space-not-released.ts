@@ -1,3 +1,5 @@
+/** Cause: the user writes that the database file stays large after deleting or compacting. */
+
 import { t } from '../../../base/language.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { listSentences } from '../../queries.ts';
@@ -7,21 +9,22 @@ const SIZE = /\b\d+(?:[.,]\d+)? ?(?:[MG]i?B?)\b/i;
 const ABOUT_FILE = /\b(?:db|database|etcd|file|disk|dbsize|size)\b/i;
 /** Old revisions are gone, or little is in use. */
 const IS_COMPACTED = /\bcompact\w*|in[ _]use|\bdeleted\b|\bfree pages?\b/i;
-const STAYS =
+const DOES_NOT_SHRINK =
   /\b(?:still|although|despite|even (?:after|though)|does(?: not|n['’]t) (?:\w+ )?(?:shrink|decrease|drop|go down|reduce|free|release)|not (?:shrinking|decreasing|released|reclaimed|freed)|free the space|keeps growing|same size|never shrinks)\b/i;
 
 /** A database whose file stays large although little of it is used. */
 const detectFreeSpace: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const sentences = listSentences(evidence);
-  const sized = sentences.find((each) => SIZE.test(each) && ABOUT_FILE.test(each));
-  const isMentioned = sentences.some((each) => IS_COMPACTED.test(each)) && sentences.some((each) => STAYS.test(each));
-  const isOther = lines.some(
+  const sentenceWithSize = sentences.find((each) => SIZE.test(each) && ABOUT_FILE.test(each));
+  const describesFreeSpace =
+    sentences.some((each) => IS_COMPACTED.test(each)) && sentences.some((each) => DOES_NOT_SHRINK.test(each));
+  const hasOtherFault = lines.some(
     ({ raw, isOwn }) =>
       /space exceeded|NOSPACE/.test(raw) || (isOwn === true && /panic|fatal|x509|no space left/.test(raw)),
   );
-  if (sized === undefined || !isMentioned || isOther) return [];
-  return { text: t`You wrote: "${sized}"` };
+  if (sentenceWithSize === undefined || !describesFreeSpace || hasOtherFault) return [];
+  return { text: t`You wrote: "${sentenceWithSize}"` };
 });
 
 export const spaceNotReleased: Cause = {

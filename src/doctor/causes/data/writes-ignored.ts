@@ -1,3 +1,7 @@
+/**
+ * Cause: an etcd 3.4 or 3.5 leader has lost part of its log and skips writes. health/ignored-writes.ts measures this.
+ */
+
 import { t } from '../../../base/language.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import { type Cause, onlyIf } from '../types.ts';

@@ -1,3 +1,5 @@
+/** Cause: a CA in the chain has expired. */
+
 import { t } from '../../../base/language.ts';
 import { certificateIsValid } from '../../checks/contradictions.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';

@@ -1,3 +1,5 @@
+/** Cause: a server, peer or client certificate has expired. */
+
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { isScraping, listRefusedClients } from '../../checks/client-tls.ts';
@@ -17,14 +19,17 @@ import type { Cause, Check, Suspicion } from '../types.ts';
 import { buildDatePattern, DATE_ERROR, DATE_WITHOUT_TIMES } from './shared.ts';
 
 /** A member logs the certificates that it rejects, which are never its own. */
-const OF_REMOTES = t`Renew the certificates of {remotes}: they are the ones being rejected.`;
+const RENEW_REMOTES = t`Renew the certificates of {remotes}: they are the ones being rejected.`;
 
-/** A file that was printed again on the same host may have been renewed in between. */
+/**
+ * Lists the certificates in pasted output. If a host printed a file twice, only the later output counts: the file may
+ * have been renewed in between.
+ */
 const listNewestDates = ({ printed = [] }: Evidence): PrintedCertificate[] =>
   printed.flatMap(({ host, certificates = [] }, index) => {
     const later = printed.slice(index + 1).filter((each) => each.host === host);
-    const again = later.flatMap((each) => each.certificates ?? []).filter(({ notAfter }) => notAfter !== undefined);
-    return certificates.filter(({ path }) => path === undefined || !again.some((each) => each.path === path));
+    const reprinted = later.flatMap((each) => each.certificates ?? []).filter(({ notAfter }) => notAfter !== undefined);
+    return certificates.filter(({ path }) => path === undefined || !reprinted.some((each) => each.path === path));
   });
 
 /** Compares with the newest time in the text, or with the present if the text has none. */
@@ -41,14 +46,22 @@ const detectPrintedExpiry: Check = (evidence) => {
   );
 };
 
-/** A rejection names only an address. If the member at that address has valid certificates, it is about a client beside it. */
+/**
+ * A rejection names only an address. If the member at that address has valid certificates, it is about a client beside
+ * it.
+ */
 const detectClientsOnMembers: Check = (evidence) =>
   (evidence.source === 'lines' ? [] : evidence.lines).flatMap((line) => {
     if (line.side !== 'acceptor' || line.port === 'peer' || DATE_ERROR.exec(line.error)?.groups?.order !== 'after')
       return [];
     const member = findMemberAt(evidence, line.remote ?? '');
-    const own = member === undefined ? [] : listOwnCertificates(evidence, member);
-    if (member === undefined || own.length === 0 || own.some(({ notAfter }) => notAfter < evidence.at)) return [];
+    const ownCertificates = member === undefined ? [] : listOwnCertificates(evidence, member);
+    if (
+      member === undefined ||
+      ownCertificates.length === 0 ||
+      ownCertificates.some(({ notAfter }) => notAfter < evidence.at)
+    )
+      return [];
     return {
       text: [
         t`A client on ${member.name} presents an expired certificate; the member’s own certificates are valid.`,
@@ -63,17 +76,21 @@ const API_SERVER = /\b(?:kube-?)?api-?server\b|\/registry \[https:|--etcd-server
 
 const PKI = '/etc/kubernetes/pki';
 
-/** A manual setup keeps its files elsewhere, and in a new cluster none has expired. */
-const IS_OTHER =
-  /--etcd-certfile[= ](?!\/etc\/kubernetes\/pki\/)|\/var\/lib\/kubernetes\/|\bthe hard way\b|\b(?:kubeadm init|first install|new cluster|fresh|setting up|set up|trying to install)\b/i;
+/** Signs against an expired kubeadm certificate: a manual setup, which keeps its files elsewhere, or a new cluster. */
+const MANUAL_OR_NEW_SETUP = anyCaseOf([
+  /--etcd-certfile[= ](?!\/etc\/kubernetes\/pki\/)/,
+  /\/var\/lib\/kubernetes\//,
+  /\bthe hard way\b/,
+  /\b(?:kubeadm init|first install|new cluster|fresh|setting up|set up|trying to install)\b/,
+]);
 
 /** kubeadm issues this certificate for one year. Other tools store it elsewhere. */
-const isOfKubeadm = (evidence: Evidence): boolean =>
+const mayBeKubeadm = (evidence: Evidence): boolean =>
   (evidence.manager === undefined || evidence.manager.kind === 'static-pod') &&
   listPlatforms(evidence).length === 0 &&
-  !evidence.lines.some(({ raw }) => IS_OTHER.test(raw));
+  !evidence.lines.some(({ raw }) => MANUAL_OR_NEW_SETUP.test(raw));
 
-const OF_API_SERVER: Suspicion = {
+const API_SERVER_SUSPICION: Suspicion = {
   title: t`The API server’s etcd client certificate has expired`,
   evidence: t`The API server is an etcd client. kubeadm issues its certificate for one year.`,
   remedy: {
@@ -90,10 +107,10 @@ const OF_API_SERVER: Suspicion = {
 
 function suspectApiServer(evidence: Evidence): Suspicion | undefined {
   const refused = listRefusedClients(evidence);
-  if (refused.length === 0 || refused.some(isScraping) || !isOfKubeadm(evidence)) return undefined;
+  if (refused.length === 0 || refused.some(isScraping) || !mayBeKubeadm(evidence)) return undefined;
   // Another CA is likelier after a change of certificates.
   if (findSupportRank(wrongCa, evidence) !== undefined) return undefined;
-  return evidence.lines.some(({ raw }) => API_SERVER.test(raw)) ? OF_API_SERVER : undefined;
+  return evidence.lines.some(({ raw }) => API_SERVER.test(raw)) ? API_SERVER_SUSPICION : undefined;
 }
 
 export const certificateExpired: Cause = {
@@ -106,8 +123,14 @@ export const certificateExpired: Cause = {
     'ca-expired': t`Check notAfter on the certificate and its CAs. It shows which one has expired.`,
   },
   patterns: [
-    buildDatePattern('after', { instructions: ['…', OF_REMOTES] }),
-    { match: DATE_WITHOUT_TIMES, on: 'text', certainty: 'possible', blames: 'other', instructions: ['…', OF_REMOTES] },
+    buildDatePattern('after', { instructions: ['…', RENEW_REMOTES] }),
+    {
+      match: DATE_WITHOUT_TIMES,
+      on: 'text',
+      certainty: 'possible',
+      blames: 'other',
+      instructions: ['…', RENEW_REMOTES],
+    },
     {
       match: anyCaseOf([
         /certificate has expired(?! or)/,

@@ -1,4 +1,7 @@
+/** Cause: a certificate's start date is in the future for the side that verifies it. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { formatDuration } from '../../checks/clocks.ts';
 import { certificateIsValid } from '../../checks/contradictions.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';
@@ -25,8 +28,17 @@ export const certificateNotYetValid: Cause = {
       commands: ['date -u', 'timedatectl', 'openssl x509 -in {file} -noout -dates'],
     }),
     {
-      match:
-        /certificate is not yet valid|CertificateNotYetValid|invalid peer certificate: (?:certificate )?not valid yet|NotValidYet|not yet been activated|chain uses not yet valid|\bCertNotValidYet\b|CERT_NOT_YET_VALID|verify error:num=9:/i,
+      match: anyCaseOf([
+        'certificate is not yet valid',
+        'CertificateNotYetValid',
+        /invalid peer certificate: (?:certificate )?not valid yet/,
+        'NotValidYet',
+        'not yet been activated',
+        'chain uses not yet valid',
+        /\bCertNotValidYet\b/,
+        'CERT_NOT_YET_VALID',
+        'verify error:num=9:',
+      ]),
       blames: 'other',
       when: ({ raw }) => !/has expired or is not yet valid/.test(raw),
     },

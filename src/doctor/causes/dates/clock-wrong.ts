@@ -1,3 +1,5 @@
+/** Cause: a host's clock is wrong, so that valid certificates appear expired or not yet valid. */
+
 import { t } from '../../../base/language.ts';
 import { getValidity } from '../../../pki/expiry.ts';
 import { collectClocks, formatDuration, getHostClockError, getTrueTime } from '../../checks/clocks.ts';
@@ -16,11 +18,14 @@ import { DATE_ERROR, isAbsurdTime } from './shared.ts';
 const DRIFT = /found high clock drift|the clock difference against peer \S+ is too high|clock (?:skew|drift)/i;
 const hasErrors = memoizeByLog((lines) => lines.some(({ error }) => error !== ''));
 
-/** More than the error of any HTTP date: such a clock is wrong even if all certificates are still valid. */
-const ABSURD_MS = 300_000;
+/**
+ * From this error on, a clock is certainly wrong, even if all certificates are still valid. No HTTP date is this
+ * imprecise.
+ */
+const CERTAIN_ERROR_MS = 300_000;
 
 /** TLS alert 45 (RFC 8446, 6.2), which Go also sends for a certificate that is not yet valid. */
-const EXPIRED = 45;
+const EXPIRED_ALERT = 45;
 
 /**
  * A member refuses a certificate by its dates that is valid by our clock. If nothing else is known of its clock, that clock is
@@ -31,25 +36,25 @@ const detectRefusalByDates: Check = (evidence) =>
     const { certificate } = evidence.client ?? {};
     const [leaf] = certificate?.certificates ?? [];
     const now = getTrueTime(evidence);
-    if (dial.alert !== EXPIRED || leaf === undefined || getValidity(leaf, now) !== 'valid') return [];
+    if (dial.alert !== EXPIRED_ALERT || leaf === undefined || getValidity(leaf, now) !== 'valid') return [];
     if (findMember(evidence, dial.to)?.clock !== undefined) return [];
     return {
       certainty: 'likely',
       hosts: [dial.to],
-      text: t`${dial.url} rejects the dates of ${certificate?.path} (alert ${EXPIRED}), although it is valid from ${formatTime(leaf.notBefore)} to ${formatTime(leaf.notAfter)} and the time here is ${formatTime(now)}.`,
+      text: t`${dial.url} rejects the dates of ${certificate?.path} (alert ${EXPIRED_ALERT}), although it is valid from ${formatTime(leaf.notBefore)} to ${formatTime(leaf.notAfter)} and the time here is ${formatTime(now)}.`,
     };
   });
 
 /** Clocks that drift apart: etcd warns from one second on. */
 const detectClockDrift: Check = (evidence) =>
   collectClocks(evidence).flatMap(({ host, synchronised }) => {
-    const off = getHostClockError(evidence, host);
-    if (host === CLIENT || off === 0) return [];
-    const kept = synchronised === false ? t`, and no time service corrects it` : '';
+    const errorMs = getHostClockError(evidence, host);
+    if (host === CLIENT || errorMs === 0) return [];
+    const syncNote = synchronised === false ? t`, and no time service corrects it` : '';
     return {
-      certainty: Math.abs(off) >= ABSURD_MS ? 'proved' : 'likely',
+      certainty: Math.abs(errorMs) >= CERTAIN_ERROR_MS ? 'proved' : 'likely',
       hosts: [host],
-      text: t`The clock on ${formatSide(host)} is ${formatDuration(off)} ${off > 0 ? t`ahead` : t`behind`}${kept}; etcd warns at 1 s or more.`,
+      text: t`The clock on ${formatSide(host)} is ${formatDuration(errorMs)} ${errorMs > 0 ? t`ahead` : t`behind`}${syncNote}; etcd warns at 1 s or more.`,
       ...(synchronised === false && {
         instructions: [
           '…',
@@ -60,10 +65,10 @@ const detectClockDrift: Check = (evidence) =>
   });
 
 /** From this clock error on, leases and elections are affected. */
-const WRONG_SECONDS = 2;
+const MIN_ERROR_SECONDS = 2;
 const NTP_OFFSET = /\bSystem time *: (?<seconds>[\d.]+) seconds (?<way>slow|fast) of NTP time/;
 
-/** As a user describes it. */
+/** The user writes that a clock is off. */
 const SAYS_WRONG =
   /\b(?:clocks?|time|date)\b(?! ?-?out).{0,40}\b(?:behind|ahead|in the (?:past|future)|out of sync|not in sync|drift\w*|(?:hours?|minutes?|days?) (?:off|late|slow|fast))\b/i;
 const SET_CLOCK: Remedy = {
@@ -84,25 +89,25 @@ const isFarBehind = ({ raw }: LogLine): boolean => {
 };
 
 const detectPrintedClockError = inPastedText(({ lines }) => {
-  const measured = lines.find(({ raw }) => Number(NTP_OFFSET.exec(raw)?.groups?.seconds) >= WRONG_SECONDS);
-  const { seconds = '' } = NTP_OFFSET.exec(measured?.raw ?? '')?.groups ?? {};
-  if (measured !== undefined)
+  const offsetLine = lines.find(({ raw }) => Number(NTP_OFFSET.exec(raw)?.groups?.seconds) >= MIN_ERROR_SECONDS);
+  const { seconds = '' } = NTP_OFFSET.exec(offsetLine?.raw ?? '')?.groups ?? {};
+  if (offsetLine !== undefined)
     return {
       title: t`A host’s clock is off by ${formatDuration(Number(seconds) * 1000)}`,
-      text: quoteLine(measured),
-      lines: [measured],
+      text: quoteLine(offsetLine),
+      lines: [offsetLine],
       ...SET_CLOCK,
     };
-  const behind = lines.filter(isFarBehind);
-  if (behind.length > 0 && lines.some(({ raw }) => LOSES_TIME.test(raw)))
+  const linesFarBehind = lines.filter(isFarBehind);
+  if (linesFarBehind.length > 0 && lines.some(({ raw }) => LOSES_TIME.test(raw)))
     return {
-      text: behind.map(quoteLine),
-      hosts: behind.flatMap(({ host }) => host ?? []).slice(0, 1),
-      lines: behind,
+      text: linesFarBehind.map(quoteLine),
+      hosts: linesFarBehind.flatMap(({ host }) => host ?? []).slice(0, 1),
+      lines: linesFarBehind,
       ...SET_CLOCK,
     };
-  const said = lines.find(({ raw, isProse }) => isProse === true && SAYS_WRONG.test(raw));
-  return said === undefined ? [] : { text: quoteLine(said), lines: [said], ...SET_CLOCK };
+  const userReport = lines.find(({ raw, isProse }) => isProse === true && SAYS_WRONG.test(raw));
+  return userReport === undefined ? [] : { text: quoteLine(userReport), lines: [userReport], ...SET_CLOCK };
 });
 
 export const clockWrong: Cause = {

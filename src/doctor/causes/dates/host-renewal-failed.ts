@@ -1,3 +1,5 @@
+/** Cause: a host that renews its own certificates from Vault (renewOnHosts) fails to do so. */
+
 import { t } from '../../../base/language.ts';
 import { findRenewalFailure } from '../../../plan/renewal-failure.ts';
 import { getTrueTime } from '../../checks/clocks.ts';

@@ -1,3 +1,5 @@
+/** Go's errors about a certificate's dates, for the causes of the "dates" family. */
+
 import type { Pattern } from '../types.ts';
 
 /** Go prints the clock of the side that refuses, and the limit that it compared with. */
@@ -11,6 +13,10 @@ export const DATE_WITHOUT_TIMES =
 /** No cluster is older than this. A Pi without a battery-backed clock boots into 1970 or the date of its image. */
 const LONG_AGO = Date.UTC(2016, 0, 1);
 
+/**
+ * Builds a pattern for an expired (`after`) or not yet valid (`before`) certificate. An absurd current time is left to
+ * `clock-wrong`.
+ */
 export const buildDatePattern = (order: 'after' | 'before', rule: Omit<Pattern, 'match'>): Pattern => ({
   match: DATE_ERROR,
   on: 'text',

@@ -1,3 +1,5 @@
+/** Cause: a CA file has no certificate that can be parsed, so every certificate is rejected. */
+
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { chainIsVerified, endedEtcdIsRunning, refusingMemberIsHealthy } from '../../checks/contradictions.ts';

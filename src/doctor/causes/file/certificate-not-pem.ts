@@ -1,3 +1,5 @@
+/** Cause: a certificate or key file is not PEM, or its content is malformed. */
+
 import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
 import { endedEtcdIsRunning } from '../../checks/contradictions.ts';

@@ -1,4 +1,7 @@
+/** Cause: etcd cannot read its certificate revocation list, and closes every connection. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { checkFiles } from '../../checks/files.ts';
 import type { Cause } from '../types.ts';
 
@@ -9,8 +12,11 @@ export const crlNotReadable: Cause = {
   explanation: t`etcd reads --client-crl-file or --peer-crl-file on each connection. If the file is missing or not a CRL, etcd closes every connection after the handshake, without an alert.`,
   patterns: [
     {
-      match:
-        /open (?<file>[^\s:"]{1,300}\.crl(?:\.\w{1,4})?): |x509: (?:malformed (?:tbs )?crl|malformed reasonCode|unsupported crl|trailing data after CRL)|failed to parse CRL/i,
+      match: anyCaseOf([
+        /open (?<file>[^\s:"]{1,300}\.crl(?:\.\w{1,4})?): /,
+        /x509: (?:malformed (?:tbs )?crl|malformed reasonCode|unsupported crl|trailing data after CRL)/,
+        'failed to parse CRL',
+      ]),
       on: 'text',
       certainty: 'proved',
     },

@@ -1,6 +1,9 @@
+/** Cause: a certificate, key or CA file named in the settings does not exist. */
+
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { countEdits } from '../../../base/nearest.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { endedEtcdIsRunning, fileExists } from '../../checks/contradictions.ts';
 import { checkFiles } from '../../checks/files.ts';
 import type { LogLine } from '../../evidence.ts';
@@ -9,42 +12,48 @@ import { type Cause, type Check, DOWN, ifContainer, type Observation } from '../
 import { FILE_PATH, isNotDataFile } from './shared.ts';
 
 /** A path as the value of a setting. */
-const NAMED = /[\w-]{2,60}["']?\s*[:=]\s*["']?(?<path>\/[\w./+-]{1,300}\.(?:pem|crt|key|cert|cer))(?=["'\s,]|$)/g;
-/** Shows only a part of the folder. */
-const IS_PART = /[*?|]|\bgrep\b|\bhead\b/;
+const PATH_IN_SETTING =
+  /[\w-]{2,60}["']?\s*[:=]\s*["']?(?<path>\/[\w./+-]{1,300}\.(?:pem|crt|key|cert|cer))(?=["'\s,]|$)/g;
+/** An `ls` command with a wildcard or a filter, which shows only part of a folder. */
+const PARTIAL_LISTING = /[*?|]|\bgrep\b|\bhead\b/;
 const MAX_TYPOS = 2;
 
-const listNamed = (lines: readonly LogLine[]): string[] => [
+const listConfiguredPaths = (lines: readonly LogLine[]): string[] => [
   ...new Set(
     lines
       .filter(({ isOwn }) => isOwn !== true)
-      .flatMap(({ raw }) => [...raw.matchAll(NAMED)].flatMap(({ groups }) => groups?.path ?? [])),
+      .flatMap(({ raw }) => [...raw.matchAll(PATH_IN_SETTING)].flatMap(({ groups }) => groups?.path ?? [])),
   ),
 ];
 
 /** The same directory, or a typo of it. */
-const isNear = (one: string, other: string): boolean =>
+const isSimilarFolder = (one: string, other: string): boolean =>
   posix.dirname(one) === posix.dirname(other) || countEdits(one, other) <= MAX_TYPOS;
 
 /** Files that pasted settings name, but that a pasted listing lacks or shows in another directory. */
 const detectUnlistedFile: Check = ({ lines, printed = [] }) => {
   const files = listFacts(printed, 'files')
-    .filter(({ command }) => /^(?:ls|ll)\b/.test(command) && !IS_PART.test(command))
+    .filter(({ command }) => /^(?:ls|ll)\b/.test(command) && !PARTIAL_LISTING.test(command))
     .flatMap(({ fact }) => fact.filter(({ exists }) => exists).map(({ path }) => path));
   const folders = [...new Set(files.map((path) => posix.dirname(path)))];
   if (folders.length === 0) return [];
-  return listNamed(lines).flatMap((path): Observation | [] => {
+  return listConfiguredPaths(lines).flatMap((path): Observation | [] => {
     const [folder, name] = [posix.dirname(path), posix.basename(path)];
     if (files.includes(path)) return [];
-    const other = files.find((each) => posix.basename(each) === name && isNear(posix.dirname(each), folder));
-    if (other === undefined && !folders.includes(folder)) return [];
+    const similarFile = files.find(
+      (each) => posix.basename(each) === name && isSimilarFolder(posix.dirname(each), folder),
+    );
+    if (similarFile === undefined && !folders.includes(folder)) return [];
     return {
       text:
-        other === undefined
+        similarFile === undefined
           ? t`A setting points to ${path}, but the listing of ${folder} shows no such file.`
-          : t`A setting points to ${path}, but the file is ${other}.`,
+          : t`A setting points to ${path}, but the file is ${similarFile}.`,
       values: { file: path },
-      ...(other !== undefined && { instructions: t`Correct the path in the settings: ${other}`, commands: [] }),
+      ...(similarFile !== undefined && {
+        instructions: t`Correct the path in the settings: ${similarFile}`,
+        commands: [],
+      }),
     };
   });
 };
@@ -69,8 +78,11 @@ export const fileMissing: Cause = {
     // ls, cat and openssl. The lookbehind avoids slow matching on a text of slashes.
     { match: /: No such file(?<=(?<file>\/[^\s:"']{1,300}\.(?:pem|crt|key|cer|cert))['’]?[^:]{0,40}: No such file)/ },
     {
-      match:
-        /(?:could not load PEM client certificate|unable to set private key).{0,200}No such file|must be readable|Are you trying to mount a directory onto a file/i,
+      match: anyCaseOf([
+        /(?:could not load PEM client certificate|unable to set private key).{0,200}No such file/,
+        'must be readable',
+        'Are you trying to mount a directory onto a file',
+      ]),
       certainty: 'proved',
     },
     {

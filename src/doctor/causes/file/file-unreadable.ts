@@ -1,3 +1,5 @@
+/** Cause: the user that etcd runs as may not read a certificate, key or configuration file. */
+
 import { t } from '../../../base/language.ts';
 import { endedEtcdIsRunning, fileIsReadable } from '../../checks/contradictions.ts';
 import { checkFiles } from '../../checks/files.ts';
@@ -5,18 +7,21 @@ import { citeLine } from '../../checks/helpers.ts';
 import { type Cause, type Check, DOWN, ifContainer, type Observation } from '../types.ts';
 import { FILE_PATH, isNotDataFile } from './shared.ts';
 
-const CLOSED = /\bopen (?<file>\/[^\s:"]{1,300}\.(?:ya?ml|conf|json|env)): permission denied/;
+const CONFIG_FILE_DENIED = /\bopen (?<file>\/[^\s:"]{1,300}\.(?:ya?ml|conf|json|env)): permission denied/;
 
-/** A separate check, because the file's directory can look like a data directory: /var/snap/etcd. */
-const detectClosedSettings: Check = ({ lines }) =>
+/**
+ * Finds an unreadable configuration file. This is a check, so that it takes the line before the patterns for the data
+ * directory do: a path such as /var/snap/etcd looks like one.
+ */
+const detectUnreadableConfig: Check = ({ lines }) =>
   lines.flatMap((line): Observation | [] => {
-    const file = CLOSED.exec(line.raw)?.groups?.file;
+    const file = CONFIG_FILE_DENIED.exec(line.raw)?.groups?.file;
     if (file === undefined || line.program === 'etcdctl') return [];
     return {
       ...citeLine(line),
       title: t`etcd is not allowed to read its configuration file {config}`,
       certainty: line.isOwn ? 'proved' : 'likely',
-      // A closed folder also hides certificates, whose path would replace {file}.
+      // The value is named {config}, because an unreadable certificate in the same folder would replace {file}.
       values: { config: file },
       instructions: t`Let the user that etcd runs as read the file and traverse every parent directory. The file contains no keys, so mode 0644 is fine.`,
       commands: ['namei -l {config}', 'sudo chmod 0644 {config}', ({ restart }) => restart],
@@ -47,7 +52,7 @@ export const fileUnreadable: Cause = {
         /(?:could not load PEM client certificate|unable to set private key|error setting certificate|PermissionError).{0,200}Permission denied/i,
     },
   ],
-  checks: [checkFiles, detectClosedSettings],
+  checks: [checkFiles, detectUnreadableConfig],
   ruledOutBy: [fileIsReadable, endedEtcdIsRunning],
   suggestedBy: { 'certificates-changed': 6 },
   leadsTo: DOWN,

@@ -1,3 +1,5 @@
+/** Cause: a private key does not belong to the first certificate in the certificate file. */
+
 import { t } from '../../../base/language.ts';
 import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
 import { checkFiles } from '../../checks/files.ts';
@@ -32,7 +34,7 @@ export const keyMismatch: Cause = {
         /key values mismatch|KEY_VALUES_MISMATCH|x509_check_private_key|inconsistencies between private key and cert/i,
       certainty: 'proved',
     },
-    // Java does not compare them, so etcd finds the signature of the handshake wrong.
+    // Java does not check that its key matches its certificate, so it is etcd that rejects the handshake's signature.
     { match: /remote error: tls: error decrypting message/, on: 'text', when: ({ side }) => side !== 'acceptor' },
   ],
   checks: [checkFiles, checkHandshakes, detectOtherKey],

@@ -1,5 +1,7 @@
+/** Cause: a private key is encrypted, corrupt, or of a type that Go or the client does not support. */
+
 import { t } from '../../../base/language.ts';
-import { anyOf } from '../../any-of.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
 import { checkFiles } from '../../checks/files.ts';
 import { type Cause, DOWN } from '../types.ts';
@@ -11,8 +13,11 @@ export const keyNotParsable: Cause = {
   explanation: t`etcd cannot prompt for a passphrase, so its key must be unencrypted and protected by owner and mode. Go reports the same error for encrypted keys ("ENCRYPTED" in the first lines), corrupt keys and unusual key types. It supports RSA, ECDSA on P-224 to P-521 and Ed25519, but not secp256k1, Brainpool, DSA or Ed448.`,
   patterns: [
     {
-      match:
-        /tls: failed to parse private key|x509: (?:unknown private key type|invalid (?:\w+ |elliptic curve )?private key|decryption password incorrect|failed to parse (?:EC |private )?key)|tls: found unknown private key type in PKCS#8 wrapping/,
+      match: anyOf([
+        'tls: failed to parse private key',
+        /x509: (?:unknown private key type|invalid (?:\w+ |elliptic curve )?private key|decryption password incorrect|failed to parse (?:EC |private )?key)/,
+        'tls: found unknown private key type in PKCS#8 wrapping',
+      ]),
       on: 'text',
       certainty: 'proved',
     },
@@ -31,7 +36,7 @@ export const keyNotParsable: Cause = {
       on: 'text',
       certainty: 'proved',
     },
-    // curl and openssl ask for it; etcd and etcdctl cannot.
+    // curl and openssl prompt for the passphrase; etcd and etcdctl cannot.
     {
       match: /^Enter (?:PEM pass ?phrase|pass phrase for )|private key is encrypted/,
       blames: 'nobody',
@@ -39,8 +44,12 @@ export const keyNotParsable: Cause = {
     },
     { match: /bad.decrypt|bad.password.read|interrupted or cancelled/i, certainty: 'proved' },
     {
-      match:
-        /does not contain valid private key(?:: (?<file>\S{1,300}))?|could not find a PKCS ?#8 private key|InvalidKeySpecException|algid parse error/i,
+      match: anyCaseOf([
+        /does not contain valid private key(?:: (?<file>\S{1,300}))?/,
+        /could not find a PKCS ?#8 private key/,
+        'InvalidKeySpecException',
+        'algid parse error',
+      ]),
       certainty: 'proved',
       title: t`Java reads only unencrypted PKCS#8 keys ("BEGIN PRIVATE KEY")`,
       instructions: t`Convert the key and give the client the new file.`,

@@ -1,4 +1,7 @@
+/** Cause: a TLS port or a client lacks the setting for its certificate, its key, or both. */
+
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
 import { hasAutoTls } from '../../checks/handshakes.ts';
 import { forEachMember } from '../../checks/helpers.ts';
@@ -17,26 +20,28 @@ const detectHttpsWithoutFiles = forEachPort((member, port, prefix) => {
   const [certificate, key] = [`${prefix}cert-file`, `${prefix}key-file`];
   if (url === undefined || hasAutoTls(member, port) || [certificate, key].some((flag) => isSettingGiven(member, flag)))
     return undefined;
-  const unset = findUnsetVariable(member, `${prefix}auto-tls`);
-  if (unset !== undefined)
-    return t`should listen on ${url.url}, but its container got no value for ${unset.name} (${unset.file}:${unset.line})`;
+  const unsetVariable = findUnsetVariable(member, `${prefix}auto-tls`);
+  if (unsetVariable !== undefined)
+    return t`should listen on ${url.url}, but its container got no value for ${unsetVariable.name} (${unsetVariable.file}:${unsetVariable.line})`;
   return t`should listen on ${url.url}, but neither --${certificate} nor --${key} is set`;
 });
 
 const detectIncompleteKeyPair = forEachMember((member) =>
   ['', 'peer-', 'client-', 'peer-client-'].flatMap((prefix) => {
     const files = [`${prefix}cert-file`, `${prefix}key-file`];
-    const lacks = files.filter((flag) => !isSettingGiven(member, flag));
-    const setting = findSetting(member, files.find((flag) => !lacks.includes(flag)) ?? '');
-    if (lacks.length !== 1 || setting === undefined) return [];
-    return t`${member.name} has ${formatSetting(setting)}, but --${lacks[0]} is not set.`;
+    const missingFlags = files.filter((flag) => !isSettingGiven(member, flag));
+    const setting = findSetting(member, files.find((flag) => !missingFlags.includes(flag)) ?? '');
+    if (missingFlags.length !== 1 || setting === undefined) return [];
+    return t`${member.name} has ${formatSetting(setting)}, but --${missingFlags[0]} is not set.`;
   }),
 );
 
 const detectIncompleteClientPair: Check = ({ client: { certificate, key } = {} }) => {
   if ((certificate === undefined) === (key === undefined)) return [];
-  const has = certificate ? t`certificate ${certificate.path} but no key` : t`key ${key?.path} but no certificate`;
-  return { hosts: [CLIENT], text: t`The client has the ${has}.` };
+  const presentHalf = certificate
+    ? t`certificate ${certificate.path} but no key`
+    : t`key ${key?.path} but no certificate`;
+  return { hosts: [CLIENT], text: t`The client has the ${presentHalf}.` };
 };
 
 export const keyPairIncomplete: Cause = {
@@ -51,8 +56,12 @@ export const keyPairIncomplete: Cause = {
       certainty: 'proved',
     },
     {
-      match:
-        /TLS key\/cert \(--cert-file, --key-file\) must be provided|KeyFile and CertFile are not presented|tls: no certificates configured|tls: neither Certificates/,
+      match: anyOf([
+        /TLS key\/cert \(--cert-file, --key-file\) must be provided/,
+        'KeyFile and CertFile are not presented',
+        'tls: no certificates configured',
+        'tls: neither Certificates',
+      ]),
       on: 'text',
       certainty: 'proved',
     },

@@ -1,4 +1,9 @@
+/**
+ * Cause: openssl or cfssl failed while the user was creating a certificate. Each pattern supplies its remedy as {step}.
+ */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { ifText } from '../../log/whole-text.ts';
 import { isIpAddress } from '../../queries.ts';
 import { type Cause, withDefaults } from '../types.ts';
@@ -18,15 +23,20 @@ export const opensslFailed: Cause = {
   explanation: t`openssl reads a configuration file when it creates a CSR; Windows builds look for it in a directory that does not exist on Windows (/usr/local/ssl). A value starting with @ refers to a section of that file, in square brackets. subjectAltName entries are comma-separated. cfssl reads the usages from the profile named by -profile, and cfssljson only passes on cfssl’s output.`,
   patterns: withDefaults({ on: 'text', blames: 'nobody' }, [
     {
-      match:
-        /(?:can't open config file: |Unable to load config info from |Can't open "?)[^\s"]{1,200}\.(?:cnf|conf)\b|calling fopen\([^\s,)]{1,200}\.(?:cnf|conf),|:error:[0-9A-F]{8}:BIO routines:BIO_new_file:no such file/i,
+      match: anyCaseOf([
+        /(?:can't open config file: |Unable to load config info from |Can't open "?)[^\s"]{1,200}\.(?:cnf|conf)\b/,
+        /calling fopen\([^\s,)]{1,200}\.(?:cnf|conf),/,
+        /:error:[0-9A-F]{8}:BIO routines:BIO_new_file:no such file/,
+      ]),
       values: {
         step: t`Pass openssl the full path of the configuration file it cannot find: -config FILE or the OPENSSL_CONF variable.`,
       },
     },
     {
-      match:
-        /invalid extension string.{0,120}name=\w{1,40}, ?section=@(?<section>[\w.-]{1,80})|error in extension.{0,160}value=@(?<other>[\w.-]{1,80})/,
+      match: anyOf([
+        /invalid extension string.{0,120}name=\w{1,40}, ?section=@(?<section>[\w.-]{1,80})/,
+        /error in extension.{0,160}value=@(?<other>[\w.-]{1,80})/,
+      ]),
       values: ({ groups: { section, other } = {} }) => ({ step: addSection(section ?? other) }),
     },
     {

@@ -1,3 +1,5 @@
+/** Cause: etcd cannot open a file that a pasted listing shows as world-readable. */
+
 import { t } from '../../../base/language.ts';
 import { citeLine } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
@@ -8,17 +10,20 @@ import { describeMode, isClosed } from './shared.ts';
 const DENIED = /\bopen (?<file>\/[^\s:"']{1,300}): permission denied/i;
 const OTHERS_READ = 0o004;
 
-/** Access that is denied although the file's own mode allows it: a folder above it, SELinux, or the mount of a container. */
+/**
+ * Access that is denied although the file's own mode allows it: a folder above it, SELinux, or the mount of a
+ * container.
+ */
 const detectClosedPath: Check = ({ lines, printed = [] }) => {
-  // After a change of the mode the error above it may be over.
+  // If the text changes a mode or owner, the error may be from before that change.
   if (lines.some(({ raw }) => /\bch(?:mod|own|con)\b|\bsetfacl\b/.test(raw))) return [];
   const files = listFacts(printed, 'files').flatMap(({ fact }) => fact);
-  const open = files.flatMap(({ path, mode = 0, isFolder }) =>
+  const worldReadablePaths = files.flatMap(({ path, mode = 0, isFolder }) =>
     (mode & OTHERS_READ) !== 0 && isFolder !== true ? path : [],
   );
   return lines.flatMap((line): Observation | [] => {
     const file = DENIED.exec(line.raw)?.groups?.file;
-    if (file === undefined || !open.includes(file)) return [];
+    if (file === undefined || !worldReadablePaths.includes(file)) return [];
     return {
       ...citeLine(line),
       title: t`etcd cannot open {file}, although it is world-readable`,

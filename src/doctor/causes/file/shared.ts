@@ -1,3 +1,5 @@
+/** Helpers for causes about files: telling TLS files from data files, and reading file errors and modes. */
+
 import { t } from '../../../base/language.ts';
 import { citeLine } from '../../checks/helpers.ts';
 import { detectMessageFault } from '../../checks/known-faults.ts';
@@ -7,20 +9,20 @@ import type { Check, Pattern } from '../types.ts';
 
 export const FILE_PATH = String.raw`(?<file>(?:[A-Za-z]:)?[/\\]?[^\s:"']{0,299}[^\s:"',])`;
 /** Files in the data directory belong to the causes of the "data" family. */
-const OF_DATA = /\.(?:wal|snap|tmp|touch|db)$|\/(?:member|wal|snap|data)(?:\/|$)|lost\+found|\.etcd(?:\/|$)/;
+const DATA_FILE = /\.(?:wal|snap|tmp|touch|db)$|\/(?:member|wal|snap|data)(?:\/|$)|lost\+found|\.etcd(?:\/|$)/;
 /** TLS files, in any folder. */
-const OF_TLS = /\.(?:pem|crt|cer|cert|key|der|crl)$/i;
+const TLS_FILE = /\.(?:pem|crt|cer|cert|key|der|crl)$/i;
 export const isNotDataFile: Pattern['when'] = ({ raw }, { groups }) =>
-  OF_TLS.test(groups?.file ?? '') || (!OF_DATA.test(groups?.file ?? '') && !/data.?dir|data directory/i.test(raw));
+  TLS_FILE.test(groups?.file ?? '') || (!DATA_FILE.test(groups?.file ?? '') && !/data.?dir|data directory/i.test(raw));
 
 /** Socket errors use the same wording. */
-const OF_NETWORK = /\b(?:listen|dial|accept4?|read|write) (?:tcp|udp)|\bbind:|\bsocket\b/;
+const SOCKET_ERROR = /\b(?:listen|dial|accept4?|read|write) (?:tcp|udp)|\bbind:|\bsocket\b/;
 /** The message must name a file. A failed rename of a new WAL directory means an unsuitable file system. */
-const OF_FILE = /[\\/]\S|\b(?:wal|snap|database|backend|db|file)\b/i;
+const NAMES_FILE = /[\\/]\S|\b(?:wal|snap|database|backend|db|file)\b/i;
 const RENAMES_NEW_FOLDER = /\.tmp \S+wal: /;
 
 const isAboutFile = ({ raw }: LogLine): boolean =>
-  OF_FILE.test(raw) && !OF_NETWORK.test(raw) && !RENAMES_NEW_FOLDER.test(raw);
+  NAMES_FILE.test(raw) && !SOCKET_ERROR.test(raw) && !RENAMES_NEW_FOLDER.test(raw);
 
 /**
  * Finds failed writes by the operating system's reason, mostly in the wording of Windows. Claiming these lines excludes
@@ -29,16 +31,17 @@ const isAboutFile = ({ raw }: LogLine): boolean =>
 export const detectSystemError =
   (reason: RegExp): Check =>
   (evidence) => {
-    const byRelease = detectMessageFault(evidence).flatMap(({ lines = [] }) => lines);
+    const linesOfKnownBugs = detectMessageFault(evidence).flatMap(({ lines = [] }) => lines);
     return evidence.lines
-      .filter((line) => reason.test(line.raw) && isAboutFile(line) && !byRelease.includes(line))
+      .filter((line) => reason.test(line.raw) && isAboutFile(line) && !linesOfKnownBugs.includes(line))
       .map((line) => ({ ...citeLine(line), certainty: line.isOwn ? 'proved' : 'likely' }));
   };
 
-/** For users that neither own the file nor are in its group. */
-const OTHERS_RUN = 0o001;
+/** The execute bit for users that neither own the file nor are in its group. */
+const OTHERS_EXECUTE = 0o001;
+/** Whether other users can neither enter this folder nor run this file. */
 export const isClosed = ({ exists, mode }: PrintedFile): boolean =>
-  exists && mode !== undefined && (mode & OTHERS_RUN) === 0;
+  exists && mode !== undefined && (mode & OTHERS_EXECUTE) === 0;
 
 export const describeMode = ({ path, mode = 0, owner = '' }: PrintedFile): string =>
   t`${path} has mode ${(mode & 0o777).toString(8).padStart(4, '0')} and is owned by ${owner}.`;

@@ -1,4 +1,7 @@
+/** Cause: a setting points to the wrong kind of file, such as a key in place of the CA. */
+
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
 import { checkFiles } from '../../checks/files.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';
@@ -10,8 +13,8 @@ import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 type Files = Partial<Record<'ca' | 'certificate' | 'key', string>>;
 
 /**
- * A self-signed certificate can be its own CA, and one file can hold all three. So this is only likely beside a separate key and
- * a real CA file.
+ * Finds a CA setting that names the certificate or key file. The certificate as CA is only a possible fault, since a
+ * self-signed certificate can be its own CA, unless another port has a real CA file. One file for all three is valid.
  */
 function compareFiles({ ca, certificate, key }: Files, setting: string, otherCa?: string): Observation | [] {
   if (!ca || (ca !== certificate && ca !== key) || certificate === key) return [];
@@ -31,8 +34,10 @@ function compareMemberFiles(member: MemberEvidence): Observation[] {
     );
     return { ca, certificate, key, setting: `--${prefix}trusted-ca-file` };
   });
-  const real = ports.find(({ ca }) => ca && ports.every(({ certificate, key }) => ca !== certificate && ca !== key));
-  return ports.flatMap((files) => compareFiles(files, files.setting, real?.ca));
+  const portWithRealCa = ports.find(
+    ({ ca }) => ca && ports.every(({ certificate, key }) => ca !== certificate && ca !== key),
+  );
+  return ports.flatMap((files) => compareFiles(files, files.setting, portWithRealCa?.ca));
 }
 
 const detectFileInTwoRoles: Check = inPastedText(({ members, clientSettings }) => [
@@ -49,8 +54,10 @@ export const wrongFileContent: Cause = {
     // The CA given as certificate, in the options of any client.
     { match: /(?:--cert|\bcert_cert|--[a-z-]*certfile)[= ]["']?\S{0,200}\bca\.(?:crt|pem)\b/, blames: 'nobody' },
     {
-      match:
-        /tls: (?:failed to find .{0,60}PEM block.{0,60} after skipping PEM blocks of the following types: (?<types>\[(?!(?:TRUSTED|X509) CERTIFICATE\b)[^\]]*\])|found a certificate rather than a key|failed to find certificate PEM data in certificate input, but did find a private key|failed to find PEM block with type ending in)|PEM inputs may have been switched/,
+      match: anyOf([
+        /tls: (?:failed to find .{0,60}PEM block.{0,60} after skipping PEM blocks of the following types: (?<types>\[(?!(?:TRUSTED|X509) CERTIFICATE\b)[^\]]*\])|found a certificate rather than a key|failed to find certificate PEM data in certificate input, but did find a private key|failed to find PEM block with type ending in)/,
+        'PEM inputs may have been switched',
+      ]),
       on: 'text',
       certainty: 'proved',
     },

@@ -1,3 +1,5 @@
+/** Cause: the disk fails or is read-only, or its file system lacks something that etcd needs. */
+
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { forEachMember } from '../../checks/helpers.ts';
@@ -34,18 +36,23 @@ const detectDiskError = forEachMember((member) => {
   return t`On ${name}, the file system of ${dataDir?.path}${mount ? ` (${mount.source})` : ''} is read-only.`;
 });
 
-/** A unit can make the directory read-only for etcd alone. That error is the same as on a failed disk, and stays in the log. */
+/**
+ * A unit can make the directory read-only for etcd alone. That error is the same as on a failed disk, and stays in the
+ * log.
+ */
 const detectWritableDisk = forEachMember((member, { lines }) => {
   const { name, dataDir, notRunning } = member;
   if (notRunning === undefined || dataDir?.exists !== true || isReadOnly(member)) return undefined;
   const errors = lines.filter(({ host, raw }) => host === name && DISK_ERROR.test(raw));
-  const refused = errors.filter(({ raw }) => raw.includes(dataDir.path) && raw.includes('read-only file system'));
+  const readOnlyErrors = errors.filter(
+    ({ raw }) => raw.includes(dataDir.path) && raw.includes('read-only file system'),
+  );
   // Any other error, such as the kernel's, points to a disk that has failed and was mounted again.
-  if (refused.length === 0 || refused.length < errors.length) return undefined;
+  if (readOnlyErrors.length === 0 || readOnlyErrors.length < errors.length) return undefined;
   return {
     title: t`The data directory was read-only for etcd, but its disk is writable`,
-    text: refused.map(quoteLine),
-    lines: refused,
+    text: readOnlyErrors.map(quoteLine),
+    lines: readOnlyErrors,
     instructions: [
       t`Start etcd. If it fails in the same way, its service makes the directory read-only, for example with DynamicUser or BindReadOnlyPaths.`,
       ifContainer(t`In a container, check that the volume is not mounted with :ro.`),
@@ -55,21 +62,22 @@ const detectWritableDisk = forEachMember((member, { lines }) => {
 });
 
 /** RFC 8446, 6.2. etcd sends it if it cannot read its certificate, which it does for every handshake. */
-const INTERNAL_ERROR = 80;
+const INTERNAL_ERROR_ALERT = 80;
 
 /** Once the root file system has failed, etcd keeps running, but no file can be read and no program starts. */
 const detectFailedRoot = forEachMember(({ name, host, facts, sshError }, { dials, gaps }) => {
-  const failed = gaps.find((gap) => gap.host === name && /input\/output error|I\/O error/i.test(gap.what));
-  if (failed !== undefined) return { certainty: 'likely', text: `${name}: ${failed.what}` };
+  const ioErrorGap = gaps.find((gap) => gap.host === name && /input\/output error|I\/O error/i.test(gap.what));
+  if (ioErrorGap !== undefined) return { certainty: 'likely', text: `${name}: ${ioErrorGap.what}` };
   const isUninspectable = sshError === 'remote' || (host !== undefined && facts === undefined);
-  if (!isUninspectable || !dials.some(({ to, alert }) => to === name && alert === INTERNAL_ERROR)) return undefined;
+  if (!isUninspectable || !dials.some(({ to, alert }) => to === name && alert === INTERNAL_ERROR_ALERT))
+    return undefined;
   return {
     certainty: 'likely',
     text: t`etcd on ${name} cannot load its certificate, and commands on that host fail too.`,
   };
 });
 
-const UNFIT: Remedy = {
+const MOVE_TO_LOCAL_DISK: Remedy = {
   instructions: t`The data is not the problem: this file system does not support what etcd needs. Put the data directory on a local disk or a container volume, not on a network file system or a directory that a virtual machine shares with its host.`,
   commands: ['df -T /var/lib/etcd'],
 };
@@ -81,12 +89,13 @@ export const diskError: Cause = {
   explanation: t`The kernel reports disk or SD card errors and mounts the file system read-only to protect the data. etcd’s writes wear out a Pi’s SD card. Network file systems (NFS) and Docker Desktop shared directories may lack features that etcd needs, such as locks.`,
   patterns: [
     {
+      // This matches every line; `when` decides.
       match: /$/,
       certainty: 'proved',
       when: ({ raw, program }) => program !== 'systemd' && isOnUnfitFileSystem(raw),
-      ...UNFIT,
+      ...MOVE_TO_LOCAL_DISK,
     },
-    { match: LACKS_RENAME, ...UNFIT },
+    { match: LACKS_RENAME, ...MOVE_TO_LOCAL_DISK },
     {
       match: /\b(?:mkdir|open|stat) (?<folder>\/usr\/\S{1,200}?): read-only file system/,
       title: t`{folder} is in a read-only part of this system`,
@@ -106,7 +115,13 @@ export const diskError: Cause = {
     detectWritableDisk,
     detectFailedRoot,
     detectSystemError(
-      /The media is write protected|because of an I\/O device error|Data error \(cyclic redundancy check\)|The (?:device|parameter) is (?:not ready|incorrect)|\bfile too large\b/i,
+      anyCaseOf([
+        'The media is write protected',
+        /because of an I\/O device error/,
+        /Data error \(cyclic redundancy check\)/,
+        /The (?:device|parameter) is (?:not ready|incorrect)/,
+        /\bfile too large\b/,
+      ]),
     ),
   ],
   suggestedBy: { 'power-cut': 2 },

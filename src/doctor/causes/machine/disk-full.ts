@@ -1,3 +1,5 @@
+/** Cause: the data directory's disk has no free space or no free inodes. */
+
 import { t } from '../../../base/language.ts';
 import { diskHasSpace, etcdIsRunning } from '../../checks/contradictions.ts';
 import { forEachMember } from '../../checks/helpers.ts';
@@ -7,8 +9,8 @@ import { findMount } from './shared.ts';
 
 /** etcd preallocates log segments of 64 MB (wal.SegmentSizeBytes). */
 const SEGMENT_BYTES = 64_000_000;
-/** A start alone creates several: .touch, the next log segment, snapshots. */
-const FEWEST_FILES = 10;
+/** The free inodes that etcd needs. A start alone creates several files: .touch, the next log segment, snapshots. */
+const MIN_FREE_INODES = 10;
 
 const detectFullDisk = forEachMember((member) => {
   const { name, dataDir } = member;
@@ -17,7 +19,7 @@ const detectFullDisk = forEachMember((member) => {
   const free = dataDir.freeBytes ?? findMount(member)?.availableBytes ?? Number.POSITIVE_INFINITY;
   if (free < SEGMENT_BYTES)
     return t`${name} has ${Math.floor(free / 1e6)} MB free for ${path}; one etcd log segment needs 64 MB.`;
-  return freeFiles < FEWEST_FILES
+  return freeFiles < MIN_FREE_INODES
     ? t`On ${name}, the disk for ${path} has free space but only ${freeFiles} free inodes, so no files can be created.`
     : undefined;
 });

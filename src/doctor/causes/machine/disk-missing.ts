@@ -1,3 +1,5 @@
+/** Cause: the disk that should hold a member's data is not mounted. */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { describeMisplacedData, findMissingDisks, MOVE_MISPLACED_DATA } from '../../checks/data-disk.ts';
@@ -15,13 +17,13 @@ const detectMissingDisk = forEachMember((member) => {
       instructions: [MOVE_MISPLACED_DATA, t`If that disk will not be used again, remove it from /etc/fstab instead.`],
     };
   const [point = ''] = points;
-  const isListed = facts?.mountPoints?.inFstab.includes(point);
+  const isInFstab = facts?.mountPoints?.inFstab.includes(point);
   return {
     title: t`{host}’s data disk is not mounted at {point}`,
     text: t`On ${name}, nothing is mounted at ${formatList(points)}.`,
     values: { point },
     instructions: [
-      isListed ? t`Plug the disk in and mount it.` : t`Plug the disk in, add it to /etc/fstab and mount it.`,
+      isInFstab ? t`Plug the disk in and mount it.` : t`Plug the disk in, add it to /etc/fstab and mount it.`,
       t`If it is lost, the member needs a new data directory and a copy of the data.`,
     ],
     commands: ['sudo mount {point}'],

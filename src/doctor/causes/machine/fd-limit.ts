@@ -1,4 +1,7 @@
+/** Cause: etcd has reached its limit of open files or threads. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { forEachMember, matchFirst } from '../../checks/helpers.ts';
 import { detectSystemError } from '../file/shared.ts';
 import { type Cause, DOWN, type Pattern } from '../types.ts';
@@ -9,17 +12,17 @@ import { type Cause, DOWN, type Pattern } from '../types.ts';
  */
 const RESERVED_FILES = 150;
 /** etcd itself warns at 80 percent (etcdserver, monitorFileDescriptor). */
-const FULL = 0.8;
+const WARNING_SHARE = 0.8;
 
 const detectLowFileLimit = forEachMember(({ name, process, directives = [] }) => {
   const { used = 0, limit = Number.POSITIVE_INFINITY } = process?.openFiles ?? {};
-  if (used >= Math.min(limit * FULL, limit - RESERVED_FILES))
+  if (used >= Math.min(limit * WARNING_SHARE, limit - RESERVED_FILES))
     return t`etcd on ${name} has ${used} files and connections open; the limit is ${limit}, and etcd reserves ${RESERVED_FILES} of them.`;
-  const set = directives.find(({ key }) => key === 'LimitNOFILE');
+  const directive = directives.find(({ key }) => key === 'LimitNOFILE');
   // "soft:hard": the soft limit counts.
-  const most = Number(set?.value.split(':')[0] ?? Number.NaN);
-  return process === undefined && set !== undefined && most <= RESERVED_FILES
-    ? t`etcd on ${name} has a limit of ${most} open files (${set.key}=${set.value}, ${set.from}), but needs more than ${RESERVED_FILES}.`
+  const unitLimit = Number(directive?.value.split(':')[0] ?? Number.NaN);
+  return process === undefined && directive !== undefined && unitLimit <= RESERVED_FILES
+    ? t`etcd on ${name} has a limit of ${unitLimit} open files (${directive.key}=${directive.value}, ${directive.from}), but needs more than ${RESERVED_FILES}.`
     : undefined;
 });
 
@@ -36,8 +39,13 @@ const THREAD_PATTERNS: readonly Pattern[] = [
     commands: ['sudo docker version', 'runc --version'],
   },
   {
-    match:
-      /failed to create new OS thread .*errno=11\)|increase max user processes|fork: (?:retry: )?Resource temporarily unavailable|fork rejected by pids|newosproc/,
+    match: anyOf([
+      /failed to create new OS thread .*errno=11\)/,
+      'increase max user processes',
+      /fork: (?:retry: )?Resource temporarily unavailable/,
+      'fork rejected by pids',
+      'newosproc',
+    ]),
     title: t`etcd’s user or service has reached its process and thread limit`,
     instructions: [
       t`Count threads by user: another program running as the same user may be using them up. Run etcd as a dedicated user.`,
@@ -58,13 +66,24 @@ export const fdLimit: Cause = {
   explanation: t`Each connection uses a file descriptor. Under systemd, the unit’s limit (LimitNOFILE) applies, not the shell’s. Threads are limited by TasksMax or the cgroup’s pids; an old Docker with a strict seccomp profile also blocks them.`,
   patterns: [
     {
-      match:
-        /of the file descriptor limit is used|of file descriptors are used|file descriptor limit(?:\[\d+\])? of etcd process is too low|too many open files|EMFILE|ENFILE/,
+      match: anyOf([
+        'of the file descriptor limit is used',
+        'of file descriptors are used',
+        /file descriptor limit(?:\[\d+\])? of etcd process is too low/,
+        'too many open files',
+        'EMFILE',
+        'ENFILE',
+      ]),
       certainty: 'proved',
     },
     {
-      match:
-        /failed to create new OS thread|pthread_create failed|fork: (?:retry: )?Resource temporarily unavailable|cgroup: fork rejected by pids|newosproc/i,
+      match: anyCaseOf([
+        'failed to create new OS thread',
+        'pthread_create failed',
+        /fork: (?:retry: )?Resource temporarily unavailable/,
+        'cgroup: fork rejected by pids',
+        'newosproc',
+      ]),
       certainty: 'proved',
     },
   ],

@@ -1,4 +1,7 @@
+/** Cause: on Windows, another program holds one of etcd's files open. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { detectSystemError } from '../file/shared.ts';
 import { type Cause, DOWN } from '../types.ts';
 
@@ -9,7 +12,11 @@ export const fileInUse: Cause = {
   explanation: t`On Windows, a file cannot be deleted or renamed while another program has it open. Virus scanners, backup tools and the search indexer open new files briefly; a second etcd keeps them open as long as it runs. The data is intact.`,
   checks: [
     detectSystemError(
-      /being used by another process|another process has locked a portion of the file|(?:remove|rename) (?:[a-z]:)?\S*\\\S{1,300}(?: \S{1,300})?: Access is denied/i,
+      anyCaseOf([
+        'being used by another process',
+        'another process has locked a portion of the file',
+        /(?:remove|rename) (?:[a-z]:)?\S*\\\S{1,300}(?: \S{1,300})?: Access is denied/,
+      ]),
     ),
   ],
   suggestedBy: { repeats: 2 },

@@ -1,3 +1,5 @@
+/** Cause: a virtual machine was paused for seconds, so its member seemed down. */
+
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { inPastedText } from '../../checks/helpers.ts';
@@ -8,9 +10,9 @@ import { findLogged, PAUSE, STALLS } from './shared.ts';
 /** The user mentions a pause of the virtual machine. */
 const detectReportedPause: Check = inPastedText(({ lines }) => {
   const stall = findLogged(lines, STALLS);
-  const said = lines.find(({ raw, program }) => program !== 'etcd' && PAUSE.test(raw));
-  if (stall === undefined || said === undefined) return [];
-  return { text: [quoteLine(said), quoteLine(stall)], lines: [stall] };
+  const pauseMention = lines.find(({ raw, program }) => program !== 'etcd' && PAUSE.test(raw));
+  if (stall === undefined || pauseMention === undefined) return [];
+  return { text: [quoteLine(pauseMention), quoteLine(stall)], lines: [stall] };
 });
 
 export const hostPaused: Cause = {

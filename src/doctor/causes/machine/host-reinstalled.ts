@@ -1,3 +1,5 @@
+/** Cause: a host of a saved cluster was reinstalled, so its member and data are gone. */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { describeProblem, type Recovery } from '../../../plan/recovery.ts';
@@ -5,7 +7,7 @@ import { findLostHosts } from '../../checks/lost-hosts.ts';
 import { REPLACE_WITH_PROFILE, RESCUE, RESTORE_WITH_PROFILE } from '../remedies.ts';
 import { type Cause, type Check, DOWN, ifOthersHealthy, ifQuorumLost, type Remedy } from '../types.ts';
 
-/** By the state of the other members. `down`: they may still form a quorum. */
+/** The remedy depends on the state of the other members. `down`: they are stopped, but may still form a quorum. */
 const REMEDIES: Record<Recovery['others'] | 'down', Remedy> = {
   quorum: {
     instructions: ifOthersHealthy(t`Replace the member: it rejoins and copies the data from the other members.`),

@@ -1,5 +1,11 @@
+/**
+ * Cause: something outside etcd stopped it: a reboot, a package upgrade, a liveness probe or another signal. The checks
+ * read pasted text, and try to name the sender.
+ */
+
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteStatement } from '../../context/support.ts';
@@ -15,20 +21,25 @@ import { citeEvent } from './shared.ts';
 
 const STOP_SIGNAL = /received (?:terminated|interrupt) signal|received signal; shutting down/i;
 
-const STOPPED = /received (?:terminated|hangup) signal|received signal; shutting down|^Stopp(?:ed|ing) /;
+const STOP_MESSAGE = /received (?:terminated|hangup) signal|received signal; shutting down|^Stopp(?:ed|ing) /;
 /** apt, dpkg, dnf, yum, apk and snap on a package of etcd, and what restarts services after an upgrade of others. */
-const PACKAGE =
-  /\b(?:Setting up|Unpacking|Preparing to unpack|Installing|Upgrad(?:ed|ing)|Updated|Upgrade)\b:? {1,4}\S*etcd|\bupgrade (?:\S*\/)?etcd\S*|\bneedrestart\b|\bRestarting services\b|\betcd-\d\S* +(?:upgraded|updated)/i;
+const PACKAGE_UPGRADE = anyCaseOf([
+  /\b(?:Setting up|Unpacking|Preparing to unpack|Installing|Upgrad(?:ed|ing)|Updated|Upgrade)\b:? {1,4}\S*etcd/,
+  /\bupgrade (?:\S*\/)?etcd\S*/,
+  /\bneedrestart\b/,
+  /\bRestarting services\b/,
+  /\betcd-\d\S* +(?:upgraded|updated)/,
+]);
 
 /** apt's output can be mistaken for the user's prose. */
-const BY_APT = /^(?:Setting up|Unpacking|Preparing to unpack) /;
+const APT_OUTPUT = /^(?:Setting up|Unpacking|Preparing to unpack) /;
 
 /** A package manager restarts the service whose files it changes. */
 const detectPackageUpgrade: Check = inPastedText(({ lines }) => {
-  const isStopped = lines.some(({ message }) => STOPPED.test(message));
+  const isStopped = lines.some(({ message }) => STOP_MESSAGE.test(message));
   return citeEvent(
     isStopped
-      ? lines.find(({ raw, isProse }) => PACKAGE.test(raw) && (isProse !== true || BY_APT.test(raw)))
+      ? lines.find(({ raw, isProse }) => PACKAGE_UPGRADE.test(raw) && (isProse !== true || APT_OUTPUT.test(raw)))
       : undefined,
     {
       title: t`A package upgrade restarts etcd`,
@@ -38,19 +49,20 @@ const detectPackageUpgrade: Check = inPastedText(({ lines }) => {
   );
 });
 
-const isAfterBoot = ({ userContext = [] }: Evidence) =>
+const findBootMention = ({ userContext = [] }: Evidence) =>
   userContext.find(
     ({ event, quote }) => event === 'rebooted' || event === 'power-cut' || /\b(?:re)?boot\w*\b/i.test(quote),
   );
 /** "systemctl status" of a unit that is not enabled. */
 const DISABLED = /^Loaded: loaded \(.*\.service; disabled\b/;
-const LEFT_OFF = /\bExited \((?:0|137|143|255)\)/;
+/** "docker ps" for a container that was stopped or ended with its host. */
+const CONTAINER_STOPPED = /\bExited \((?:0|137|143|255)\)/;
 
-const PODMAN: Remedy = {
+const PODMAN_REMEDY: Remedy = {
   instructions: t`Podman has no daemon that starts containers at boot. Have systemd start those with a restart policy: podman-restart.service. For a user’s containers, enable it with --user and allow the user’s services to run without a login.`,
   commands: ['sudo systemctl enable --now podman-restart.service', 'loginctl enable-linger "$USER"'],
 };
-const DOCKER: Remedy = {
+const DOCKER_REMEDY: Remedy = {
   instructions: t`Docker starts a container at boot only if it has a restart policy and was not stopped manually. In a compose file, set "restart: unless-stopped".`,
   commands: [
     'sudo docker update --restart unless-stopped CONTAINER',
@@ -60,13 +72,13 @@ const DOCKER: Remedy = {
 };
 
 /** The service stopped at a reboot and is not enabled. */
-const detectLeftOff: Check = inPastedText((evidence) => {
+const detectNoStartAtBoot: Check = inPastedText((evidence) => {
   const { lines } = evidence;
-  const mention = isAfterBoot(evidence);
+  const mention = findBootMention(evidence);
   if (mention === undefined) return [];
   const isDead = lines.some(({ message }) => /^Active: inactive \(dead\)/.test(message));
   const unit = isDead ? lines.find(({ message }) => DISABLED.test(message)) : undefined;
-  const container = lines.find(({ raw }) => LEFT_OFF.test(raw) && /etcd/.test(raw));
+  const container = lines.find(({ raw }) => CONTAINER_STOPPED.test(raw) && /etcd/.test(raw));
   const isPodman = lines.some(({ raw }) => /\bpodman\b/.test(raw));
   return [
     ...citeEvent(
@@ -82,7 +94,7 @@ const detectLeftOff: Check = inPastedText((evidence) => {
       unit === undefined ? container : undefined,
       {
         title: t`The etcd container stopped with its host, and nothing restarts it`,
-        ...(isPodman ? PODMAN : DOCKER),
+        ...(isPodman ? PODMAN_REMEDY : DOCKER_REMEDY),
       },
       [quoteStatement(mention)],
     ),
@@ -90,11 +102,33 @@ const detectLeftOff: Check = inPastedText((evidence) => {
 });
 
 /** Excludes "interrupt", which is the user's Ctrl-C. */
-const SIGNAL = /^received (?:terminated|hangup) signal|^received signal; shutting down/;
+const UNREQUESTED_SIGNAL = /^received (?:terminated|hangup) signal|^received signal; shutting down/;
 const SERVING = /ready to serve client requests|serving (?:insecure )?client (?:traffic|requests)/;
 /** How users describe a member that gets terminated. */
-const ENDS =
-  /restart|re-start|shut|stop|terminat|kill|crash|exit|die[sd]?\b|down\b|respon[ds]|unavailable|loop|neu ?start|beendet|redémarr|arrêt|перезапус|останавл|重启|停止|退出/i;
+const DESCRIBES_STOP = anyCaseOf([
+  'restart',
+  're-start',
+  'shut',
+  'stop',
+  'terminat',
+  'kill',
+  'crash',
+  'exit',
+  /die[sd]?\b/,
+  /down\b/,
+  /respon[ds]/,
+  'unavailable',
+  'loop',
+  /neu ?start/,
+  'beendet',
+  'redémarr',
+  'arrêt',
+  'перезапус',
+  'останавл',
+  '重启',
+  '停止',
+  '退出',
+]);
 /** A deliberate stop comes later than this after the start, or its command is in the text. */
 const SOON_MS = 5 * 60_000;
 
@@ -110,7 +144,7 @@ const COMMANDS: Partial<Record<Manager['kind'], Remedy['commands']>> = {
 };
 
 /** Without a known service manager, the log is most often that of a pod. */
-const createSteps = (kind: Manager['kind'] | undefined): Remedy | undefined => {
+const chooseRemedy = (kind: Manager['kind'] | undefined): Remedy | undefined => {
   if (kind === 'systemd')
     return {
       instructions: t`Check what systemd and other services logged at the time of the signal: a watchdog or unit timeout, a package upgrade, a timer or a host management tool.`,
@@ -136,19 +170,19 @@ const createSteps = (kind: Manager['kind'] | undefined): Remedy | undefined => {
 };
 
 /** Logged right before the signal by whatever sends it. */
-const SENDER = /\b(?:re-?start|kill|reload|stop|terminat|upgrad|re-?creat)\w*/i;
+const ANNOUNCES_STOP = /\b(?:re-?start|kill|reload|stop|terminat|upgrad|re-?creat)\w*/i;
 const ROWS_BEFORE = 3;
 
 const findSender = ({ row = 0 }: LogLine, lines: readonly LogLine[]): LogLine | undefined =>
   lines.find(
     ({ row: at = Number.POSITIVE_INFINITY, isProse, message }) =>
-      at < row && at >= row - ROWS_BEFORE && isProse === undefined && SENDER.test(message),
+      at < row && at >= row - ROWS_BEFORE && isProse === undefined && ANNOUNCES_STOP.test(message),
   );
 
 const isComplaint = ({ event, quote }: UserStatement): boolean =>
-  (event === 'repeats' || event === 'complains') && ENDS.test(quote);
+  (event === 'repeats' || event === 'complains') && DESCRIBES_STOP.test(quote);
 
-/** Time from the last start before it. */
+/** The time between the member's last start and this stop, in milliseconds. */
 function findUptime(stop: LogLine, lines: readonly LogLine[]): number | undefined {
   const starts = lines.flatMap(({ message, at, host }) =>
     at !== undefined && host === stop.host && SERVING.test(message) && at <= (stop.at ?? 0) ? at : [],
@@ -158,7 +192,7 @@ function findUptime(stop: LogLine, lines: readonly LogLine[]): number | undefine
 
 /** A clean shutdown that the user did not ask for: repeated, or soon after the start. */
 const detectUnwantedStop: Check = inPastedText(({ lines, userContext = [], manager }) => {
-  const stops = lines.filter((line) => isStop(line));
+  const stops = lines.filter((line) => isStopSignal(line));
   const [stop] = stops;
   if (stop === undefined) return [];
   const uptime = findUptime(stop, lines);
@@ -166,12 +200,12 @@ const detectUnwantedStop: Check = inPastedText(({ lines, userContext = [], manag
   const complaints = userContext.filter(isComplaint);
   const isRepeated = stops.reduce((sum, { count }) => sum + count, 0) > 2;
   // The kubelet ends a pod only if something is wrong.
-  const isOfKubelet = manager?.kind === 'static-pod';
-  if (complaints.length === 0 && !(isSoon && (isRepeated || isOfKubelet))) return [];
+  const isStaticPod = manager?.kind === 'static-pod';
+  if (complaints.length === 0 && !(isSoon && (isRepeated || isStaticPod))) return [];
   const sender = findSender(stop, lines);
   const steps =
     sender === undefined
-      ? createSteps(manager?.kind)
+      ? chooseRemedy(manager?.kind)
       : {
           instructions: t`The program that stops etcd logs this right before the signal. Check its log for the reason: "{sender}"`,
           commands: [({ log }: Service) => log(200)],
@@ -193,7 +227,8 @@ const detectUnwantedStop: Check = inPastedText(({ lines, userContext = [], manag
   };
 });
 
-const isStop = ({ message, fields }: LogLine): boolean => SIGNAL.test(message) && fields.signal !== 'interrupt';
+const isStopSignal = ({ message, fields }: LogLine): boolean =>
+  UNREQUESTED_SIGNAL.test(message) && fields.signal !== 'interrupt';
 
 export const hostRestarted: Cause = {
   id: 'host-restarted',
@@ -211,7 +246,7 @@ export const hostRestarted: Cause = {
     { match: STOP_SIGNAL, on: 'text', when: ifText((lines) => detectManager(lines)?.kind === 'static-pod') },
     { match: STOP_SIGNAL, on: 'text', certainty: 'possible', when: ifText((lines) => !isOrderlyStop(lines)) },
   ],
-  checks: [detectUnwantedStop, detectPackageUpgrade, detectLeftOff],
+  checks: [detectUnwantedStop, detectPackageUpgrade, detectNoStartAtBoot],
   ruledOutBy: [etcdIsRunning],
   suggestedBy: { rebooted: 4, 'power-cut': 5 },
   leadsTo: ['member-down'],

@@ -1,34 +1,46 @@
+/** Cause: pasted ping output shows round trips too long for etcd's default heartbeat, and leadership is unstable. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Cause, Check } from '../types.ts';
 
 const ROUND_TRIP = /\b(?:rtt|round-trip) min\/avg\/max\S* = [\d.]+\/(?<mean>[\d.]+)\/(?<most>[\d.]+)/;
 /** Signs of unstable leadership. */
-const UNREST =
-  /failed to send out heartbeat on time|starting a new election|lost leader|elected leader|leader changed|no leader|stepped down|request timed out|deadline exceeded/i;
+const UNSTABLE_LEADERSHIP = anyCaseOf([
+  'failed to send out heartbeat on time',
+  'starting a new election',
+  'lost leader',
+  'elected leader',
+  'leader changed',
+  'no leader',
+  'stepped down',
+  'request timed out',
+  'deadline exceeded',
+]);
 /** The default of --heartbeat-interval. A round trip above half of it causes needless elections. */
 const HEARTBEAT_MS = 100;
-/** --election-timeout should be ten times as long. */
-const TIMES = 10;
+/** --election-timeout should be this many heartbeat intervals. */
+const HEARTBEATS_PER_ELECTION = 10;
 
 /** Members so far apart that etcd's default times are too short. */
 const detectFarMembers: Check = inPastedText(({ lines }) => {
-  const measured = lines.flatMap((line) => {
+  const slowPings = lines.flatMap((line) => {
     const mean = Number(ROUND_TRIP.exec(line.raw)?.groups?.mean);
     return mean >= HEARTBEAT_MS / 2 ? { line, mean } : [];
   });
-  const [slowest] = measured.toSorted((a, b) => b.mean - a.mean);
-  const unrest = lines.find(({ raw, isProse }) => isProse !== true && UNREST.test(raw));
-  if (slowest === undefined || unrest === undefined) return [];
+  const [slowest] = slowPings.toSorted((a, b) => b.mean - a.mean);
+  const instabilityLine = lines.find(({ raw, isProse }) => isProse !== true && UNSTABLE_LEADERSHIP.test(raw));
+  if (slowest === undefined || instabilityLine === undefined) return [];
   const heartbeat = Math.max(HEARTBEAT_MS, Math.ceil((slowest.mean * 1.2) / 50) * 50);
   return {
-    text: [quoteLine(slowest.line), quoteLine(unrest)],
+    text: [quoteLine(slowest.line), quoteLine(instabilityLine)],
     lines: lines.filter(({ raw }) => /failed to send out heartbeat on time/.test(raw)),
     values: {
       rtt: String(Math.round(slowest.mean)),
       heartbeat: String(heartbeat),
-      election: String(heartbeat * TIMES),
+      election: String(heartbeat * HEARTBEATS_PER_ELECTION),
     },
   };
 });

@@ -1,3 +1,5 @@
+/** Cause: etcd was killed for lack of memory, or its database is too large for the memory. */
+
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { inPastedText } from '../../checks/helpers.ts';
@@ -7,7 +9,7 @@ import { type Cause, type Check, DOWN } from '../types.ts';
 const MEMORY = /\b(?:memory|ram|rss|swap\w*|oom)\b/i;
 const LARGE_GB = 2;
 
-/** In the table of "etcdctl endpoint status". */
+/** The user mentions memory, and a pasted table of "etcdctl endpoint status" shows a large database. */
 const detectLargeDatabase: Check = inPastedText(({ lines }) => {
   const isAboutMemory = lines.some(({ isProse, raw }) => isProse === true && MEMORY.test(raw));
   const row = lines.find(({ raw }) => Number(/\|\s+([\d.]+) GB\s+\|/.exec(raw)?.[1]) >= LARGE_GB);

@@ -1,4 +1,7 @@
+/** Helpers and phrases for the causes of the "machine" family. */
+
 import type { Mount } from '../../../base/facts.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { citeLine } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine, MemberEvidence } from '../../evidence.ts';
@@ -13,6 +16,7 @@ export function findMount({ facts, dataDir }: MemberEvidence): Mount | undefined
   return above.toSorted((a, b) => b.path.length - a.path.length)[0];
 }
 
+/** Builds an observation that quotes the line; none if there is no line. @param more further evidence */
 export const citeEvent = (
   line: LogLine | undefined,
   observation: Omit<Observation, 'text'>,
@@ -20,11 +24,30 @@ export const citeEvent = (
 ): Observation[] =>
   line === undefined ? [] : [{ ...citeLine(line), text: [quoteLine(line), ...more], ...observation }];
 
-export const STALLS =
-  /slow fdatasync|sync duration of|took too long|likely from slow disk|failed to send out heartbeat|lost (?:the )?leader|leader (?:changed|loss)|request timed out|Read timed out|deadline exceeded|starting a new election/i;
+/** Log messages that show etcd stalling, for whatever reason. */
+export const STALLS = anyCaseOf([
+  'slow fdatasync',
+  'sync duration of',
+  'took too long',
+  'likely from slow disk',
+  'failed to send out heartbeat',
+  /lost (?:the )?leader/,
+  /leader (?:changed|loss)/,
+  'request timed out',
+  'Read timed out',
+  'deadline exceeded',
+  'starting a new election',
+]);
 
-export const PAUSE =
-  /\bstun(?:ned|s)?\b.{0,60}|\bvmotion\b|\blive[- ]?migrat\w+|\bsnapshot (?:consolidation|removal)\b|\b(?:vm|machine|guest|host) (?:was |is |gets? )?(?:paused|suspended|frozen|stunned)\b/i;
+/** Mentions of a virtual machine being paused or migrated. */
+export const PAUSE = anyCaseOf([
+  /\bstun(?:ned|s)?\b.{0,60}/,
+  /\bvmotion\b/,
+  /\blive[- ]?migrat\w+/,
+  /\bsnapshot (?:consolidation|removal)\b/,
+  /\b(?:vm|machine|guest|host) (?:was |is |gets? )?(?:paused|suspended|frozen|stunned)\b/,
+]);
 
+/** The first matching line that a program printed, as opposed to the user's own words. */
 export const findLogged = (lines: readonly LogLine[], pattern: RegExp): LogLine | undefined =>
   lines.find(({ raw, isProse }) => isProse !== true && pattern.test(raw));

@@ -1,5 +1,11 @@
+/**
+ * Cause: the disk or CPU is too slow for etcd. Patterns find etcd's own warnings. The checks read pasted measurements
+ * (metrics, top, fio, iostat, mdstat), and jobs that the user mentions.
+ */
+
 import { parseDuration } from '../../../base/duration.ts';
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence, LogLine } from '../../evidence.ts';
@@ -18,7 +24,10 @@ const getLastRoles = memoizeByLog((lines) => {
   return new Map(changes.map((line) => [line.host, line]));
 });
 
-/** Publishing also times out while there is no leader, as on the first member to start. Only a leader waits for its disk. */
+/**
+ * Publishing also times out while there is no leader, as on the first member to start. Only a leader waits for its
+ * disk.
+ */
 function wasLeaderThroughout({ host, at, lastAt, count, fields }: LogLine, lines: readonly LogLine[]): boolean {
   const role = getLastRoles(lines).get(host);
   if (!role?.message.includes('became leader')) return false;
@@ -35,22 +44,24 @@ const JOB =
 /** "After restoring a backup" is not a running job. */
 const NO_JOB = /\b(?:restor\w+|from|no|without|old|a) (?:the |a |an |our )?(?:\w+ )?backups?\b/i;
 
-/** Only a slow disk makes these; the others have many reasons. */
-const OF_DISK = /slow fdatasync|sync duration of|took too long|likely from slow disk|failed to send out heartbeat/i;
+/** Messages that only a slow disk causes. The other STALLS have many reasons. */
+const DISK_STALLS = /slow fdatasync|sync duration of|took too long|likely from slow disk|failed to send out heartbeat/i;
 /** The user says that both happen at the same time. */
-const AT_ONCE =
+const SAME_TIME =
   /\b(?:when(?:ever)?|while|during|since|every (?:night|day|sunday|hour|time)|nightly|each night|at (?:night|midnight|\d\d?[:.]\d\d)|same time|exactly)\b/i;
 
 const detectNamedJob: Check = ({ source, lines }) => {
-  const named = lines.find(
+  const jobLine = lines.find(
     ({ raw, program }) => program !== 'etcd' && JOB.test(raw) && !NO_JOB.test(raw) && !PAUSE.test(raw),
   );
-  const stall = source === 'lines' ? findLogged(lines, AT_ONCE.test(named?.raw ?? '') ? STALLS : OF_DISK) : undefined;
-  const job = JOB.exec(named?.raw ?? '')?.groups?.job;
-  if (stall === undefined || named === undefined || job === undefined) return [];
+  // If the user ties the stalls to the job, any stall counts.
+  const stallPattern = SAME_TIME.test(jobLine?.raw ?? '') ? STALLS : DISK_STALLS;
+  const stall = source === 'lines' ? findLogged(lines, stallPattern) : undefined;
+  const job = JOB.exec(jobLine?.raw ?? '')?.groups?.job;
+  if (stall === undefined || jobLine === undefined || job === undefined) return [];
   return {
     title: t`The disk is too slow for etcd while another job is using it: {job}`,
-    text: [quoteLine(named), quoteLine(stall)],
+    text: [quoteLine(jobLine), quoteLine(stall)],
     values: { job },
     instructions: [
       t`Run that job on one host at a time, at different times and with low priority (ionice -c3), or keep it off etcd’s data disk.`,
@@ -66,37 +77,37 @@ const METRIC =
 const FSYNC_LIMIT_MS = 25;
 /** top and vmstat: share of the time in which processors wait for disks. */
 const IO_WAIT = /%Cpu.*?(?<wait>\d+\.\d+) wa\b|%iowait/;
-const MUCH_PERCENT = 20;
+const HIGH_IO_WAIT_PERCENT = 20;
 
-const SLOW: Remedy = {
+const REDUCE_DISK_LOAD: Remedy = {
   instructions: t`Find what else writes to the disk, and put the data directory on a local SSD. Small cloud instances and disks are fast only until their burst credits run out: choose a type with guaranteed performance.`,
   commands: ['sudo iotop -obn 3', 'iostat -x 1 5'],
 };
 
-function findShown({ lines }: Evidence): Observation | [] {
+function readLoadMetrics({ lines }: Evidence): Observation | [] {
   const metric = lines.find(({ raw }) => {
     const { value, unit } = METRIC.exec(raw)?.groups ?? {};
     return Number(value) * (unit === 's' ? 1000 : 1) > FSYNC_LIMIT_MS;
   });
-  const waiting = lines.find(({ raw }) => Number(IO_WAIT.exec(raw)?.groups?.wait) >= MUCH_PERCENT);
+  const ioWaitLine = lines.find(({ raw }) => Number(IO_WAIT.exec(raw)?.groups?.wait) >= HIGH_IO_WAIT_PERCENT);
   if (metric !== undefined)
     return {
       title: t`etcd’s metrics show that the disk is too slow`,
       text: [quoteLine(metric), t`99% of fsyncs should take less than 10 ms, and commits less than 25 ms.`],
-      ...SLOW,
+      ...REDUCE_DISK_LOAD,
     };
-  if (waiting === undefined) return [];
+  if (ioWaitLine === undefined) return [];
   return {
     title: t`The host’s CPUs are waiting on disk I/O, and so is etcd`,
-    text: quoteLine(waiting),
-    ...SLOW,
+    text: quoteLine(ioWaitLine),
+    ...REDUCE_DISK_LOAD,
   };
 }
 
 /** What keeps the disk or the host of etcd busy: a job that the text names, or what metrics and top show. */
 const detectDiskLoad: Check = (evidence) => {
-  const shown = evidence.source === 'lines' ? findShown(evidence) : [];
-  return 'text' in shown ? shown : detectNamedJob(evidence);
+  const fromMetrics = evidence.source === 'lines' ? readLoadMetrics(evidence) : [];
+  return 'text' in fromMetrics ? fromMetrics : detectNamedJob(evidence);
 };
 
 /** etcd’s own advice: 99 of 100 fsyncs take less (hardware recommendations). */
@@ -105,9 +116,9 @@ const SLOW_FSYNC_MS = 10;
 const BUSY_PERCENT = 90;
 const UNITS_MS: Readonly<Record<string, number>> = { nsec: 1e-6, usec: 1e-3, msec: 1 };
 
-const inOrder = (lines: readonly LogLine[]): LogLine[] => lines.toSorted((a, b) => (a.row ?? 0) - (b.row ?? 0));
+const sortByRow = (lines: readonly LogLine[]): LogLine[] => lines.toSorted((a, b) => (a.row ?? 0) - (b.row ?? 0));
 
-const MOVE: Remedy = {
+const USE_FASTER_DISK: Remedy = {
   instructions: t`Put the data directory on a faster local disk, ideally a dedicated SSD. Until then, find what else writes to the disk and move it elsewhere.`,
   commands: ['sudo iotop -obn 3', 'iostat -x 1 5'],
 };
@@ -116,20 +127,20 @@ const MOVE: Remedy = {
 function readFio(lines: readonly LogLine[]): Observation | [] {
   let unit: string | undefined;
   let isSync = false;
-  for (const line of inOrder(lines)) {
+  for (const line of sortByRow(lines)) {
     // Indented rows also come joined as one line, in which the times of the writes stand before those of the syncs.
     if (/\bc?lat percentiles/.test(line.raw)) isSync = false;
     else if (/fsync\/fdatasync|sync percentiles/.test(line.raw)) isSync = true;
     unit = /\bpercentiles \((?<unit>[num]sec)\)/.exec(line.raw)?.groups?.unit ?? unit;
     const value = /\b99\.00th=\[ *(?<value>\d+)\]/.exec(line.raw)?.groups?.value;
-    const took = Number(value) * (UNITS_MS[unit ?? ''] ?? Number.NaN);
-    if (!isSync || Number.isNaN(took)) continue;
-    if (took < SLOW_FSYNC_MS) return [];
+    const durationMs = Number(value) * (UNITS_MS[unit ?? ''] ?? Number.NaN);
+    if (!isSync || Number.isNaN(durationMs)) continue;
+    if (durationMs < SLOW_FSYNC_MS) return [];
     return {
-      title: t`The disk is too slow for etcd: 1 in 100 writes takes ${Math.round(took)} ms or more`,
+      title: t`The disk is too slow for etcd: 1 in 100 writes takes ${Math.round(durationMs)} ms or more`,
       text: [t`etcd needs less than ${SLOW_FSYNC_MS} ms (99th percentile of fdatasync).`, quoteLine(line)],
       lines: [line],
-      ...MOVE,
+      ...USE_FASTER_DISK,
     };
   }
   return [];
@@ -137,27 +148,30 @@ function readFio(lines: readonly LogLine[]): Observation | [] {
 
 /** iostat -x: %util is the last column. */
 function readIostat(lines: readonly LogLine[]): Observation | [] {
-  const rows = inOrder(lines);
-  const head = rows.findIndex(({ raw }) => /^Device:?\s.*%util$/.test(raw));
-  const busy = (head < 0 ? [] : rows.slice(head + 1)).find(({ raw }) => {
+  const rows = sortByRow(lines);
+  const headerIndex = rows.findIndex(({ raw }) => /^Device:?\s.*%util$/.test(raw));
+  const busyRow = (headerIndex < 0 ? [] : rows.slice(headerIndex + 1)).find(({ raw }) => {
     const cells = raw.split(/\s+/);
     return cells.length > 5 && /^[a-z]\w*-?\d*$/.test(cells[0] ?? '') && Number(cells.at(-1)) >= BUSY_PERCENT;
   });
-  if (busy === undefined) return [];
-  const [disk = '', ...cells] = busy.raw.split(/\s+/);
+  if (busyRow === undefined) return [];
+  const [disk = '', ...cells] = busyRow.raw.split(/\s+/);
   return {
     title: t`Disk ${disk} is constantly busy, so etcd waits on every write`,
-    text: [t`${disk} is busy ${cells.at(-1) ?? ''}% of the time.`, quoteLine(busy)],
-    lines: [busy],
-    ...MOVE,
+    text: [t`${disk} is busy ${cells.at(-1) ?? ''}% of the time.`, quoteLine(busyRow)],
+    lines: [busyRow],
+    ...USE_FASTER_DISK,
   };
 }
 
-const REBUILD =
-  /\b(?:recovery|resync|reshape|check) = +[\d.]+%|\bmd: (?:data-check|resync|recovery|reshape|requested-resync) of RAID array|\/mdadm\/checkarray\b/;
+const RAID_REBUILD = anyOf([
+  /\b(?:recovery|resync|reshape|check) = +[\d.]+%/,
+  /\bmd: (?:data-check|resync|recovery|reshape|requested-resync) of RAID array/,
+  /\/mdadm\/checkarray\b/,
+]);
 
 function readRaid(lines: readonly LogLine[]): Observation | [] {
-  const rebuild = lines.find(({ raw }) => REBUILD.test(raw));
+  const rebuild = lines.find(({ raw }) => RAID_REBUILD.test(raw));
   if (rebuild === undefined) return [];
   return {
     title: t`A RAID rebuild or check is starving etcd of disk I/O`,
@@ -185,8 +199,13 @@ export const slowDisk: Cause = {
   explanation: t`Every change waits until it is safely on disk (fsync). If that takes too long, the other members assume that the leader is down and elect a new one, and clients see timeouts. SD cards, network storage and shared disks are the usual causes; otherwise the CPU is busy or throttled, the database is large, or clients request a lot of data at once. An occasional log line is harmless.`,
   patterns: [
     {
-      match:
-        /slow fdatasync|sync duration of .{0,40}expected less than|likely from slow disk|server is likely overloaded|disk.{0,20}too slow/,
+      match: anyOf([
+        'slow fdatasync',
+        /sync duration of .{0,40}expected less than/,
+        'likely from slow disk',
+        'server is likely overloaded',
+        /disk.{0,20}too slow/,
+      ]),
       on: 'text',
     },
     {

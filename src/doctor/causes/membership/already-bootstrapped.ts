@@ -1,3 +1,5 @@
+/** Cause: a member has lost its data, while the cluster still lists it as started. */
+
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
@@ -12,8 +14,8 @@ import { listSentences } from '../../queries.ts';
 import { ADD_MEMBER, REJOIN_REMEDIES, REMOVE_MEMBER, REPLACE_WITH_PROFILE } from '../remedies.ts';
 import { type Cause, type Check, DOWN, ifOthersHealthy, ifQuorumLost, type Pattern } from '../types.ts';
 
-/** Static pods use a host directory, not volume claims. */
-const isOfPod = (lines: readonly LogLine[]): boolean =>
+/** Whether the text is about a pod with volumes of its own. Static pods do not count: they use a host directory. */
+const isAboutPod = (lines: readonly LogLine[]): boolean =>
   lines.some(({ raw }) => /\b(?:pods?|statefulsets?|helm|charts?|emptyDir|pvc|persistentvolume\w*)\b/i.test(raw)) &&
   !lines.some(({ raw }) => /\bkubeadm\b|\/etc\/kubernetes\/manifests|\bkubelet\b|\b(?:k3s|rke2)\b/i.test(raw));
 
@@ -42,7 +44,7 @@ const ALREADY_BOOTSTRAPPED: readonly Pattern[] = [
     match: /member \S{1,40} has already been bootstrapped/,
     on: 'text',
     certainty: 'proved',
-    when: ifText(isOfPod),
+    when: ifText(isAboutPod),
     ...LOST_WITH_POD,
   },
   {
@@ -66,22 +68,23 @@ const ALREADY_BOOTSTRAPPED: readonly Pattern[] = [
 const HAS_OTHERS =
   /\b(?:(?:re-?)?join(?:s|ed|ing)?|(?:second|third|other|remaining|another|one of|[2-9]|three|five) (?:\w+ ){0,3}(?:nodes?|masters?|members?|servers?|control[- ]planes?))\b/i;
 /** etcd does not answer on the host itself, or the member list is not what it should be. */
-const IS_DOWN = /(?:127\.0\.0\.1|localhost|\[::1\]):(?:2379|2380|4001)\b.{0,120}refused|etcd cluster is unavailable/;
+const LOCAL_ETCD_DOWN =
+  /(?:127\.0\.0\.1|localhost|\[::1\]):(?:2379|2380|4001)\b.{0,120}refused|etcd cluster is unavailable/;
 
 /** The user mentions a new disk or host that fails to join: the other members still have its old entry. */
 const detectLostMember: Check = inPastedText(({ lines, userContext = [], printed = [] }) => {
-  const lost = userContext.filter(({ event }) => event === 'disk-lost' || event === 'host-remade');
-  const trouble = userContext.filter(({ event }) => event === 'complains');
-  const hasOthers = [...lost, ...trouble].some(({ quote }) => HAS_OTHERS.test(quote));
-  const down = lines.filter(({ raw }) => IS_DOWN.test(raw));
+  const lossMentions = userContext.filter(({ event }) => event === 'disk-lost' || event === 'host-remade');
+  const complaints = userContext.filter(({ event }) => event === 'complains');
+  const hasOthers = [...lossMentions, ...complaints].some(({ quote }) => HAS_OTHERS.test(quote));
+  const downLines = lines.filter(({ raw }) => LOCAL_ETCD_DOWN.test(raw));
   // etcd's own errors outrank the user's description.
   const isExplained = lines.some(({ isOwn, level }) => isOwn && level !== undefined && /warn|error|fatal/.test(level));
   const isStarted = printed.some(({ services = [] }) => services.some(({ isRunning }) => isRunning));
-  if (lost.length === 0 || down.length === 0 || !hasOthers || isExplained || isStarted) return [];
+  if (lossMentions.length === 0 || downLines.length === 0 || !hasOthers || isExplained || isStarted) return [];
   return {
     title: t`This member lost its data, but the other members still have its old entry`,
-    text: [...unique(lost.map(quoteStatement)), t`etcd is not running on this host.`],
-    lines: down,
+    text: [...unique(lossMentions.map(quoteStatement)), t`etcd is not running on this host.`],
+    lines: downLines,
     instructions: [
       t`A member that lost its data cannot rejoin under its old entry. The last lines of etcd’s log on this host show this ("has already been bootstrapped", "member count is unequal").`,
       t`Check the member list on another member. If the other members work, remove only this host’s old entry and add the host again: it starts with an empty data directory and --initial-cluster-state=existing, and copies the data from them.`,
@@ -95,27 +98,29 @@ const detectLostMember: Check = inPastedText(({ lines, userContext = [], printed
   };
 });
 
-/** The leader knows of many entries that this member had confirmed. Its log has none, or only those of a first start. */
-const HAS_NOTHING = /tocommit\(\d{2,}\) is out of range \[lastIndex\(\d\)\]/;
+/**
+ * raft's panic when the leader expects many entries that this member had confirmed, but its log is empty or nearly so.
+ */
+const EMPTY_LOG_PANIC = /tocommit\(\d{2,}\) is out of range \[lastIndex\(\d\)\]/;
 
 /** Only a leader logs this, about a member that lost entries it had acknowledged. */
-const LEADER_WAITS = /received (?:msgApp|MsgAppResp) rejection\b.{0,120}? from (?<member>[0-9a-f]{8,16})/;
+const APPEND_REJECTED = /received (?:msgApp|MsgAppResp) rejection\b.{0,120}? from (?<member>[0-9a-f]{8,16})/;
 const NO_DATA =
   /\b(?:no|empty|lost|missing|without|new|fresh|wiped|deleted) (?:its |the |an? |any )?(?:\w+ )?data(?:[- ]?dir\w*)?\b/i;
 
 /** The same fault as seen in the leader's log, together with the user's description. */
 const detectEmptyFollower: Check = inPastedText((evidence) => {
   const { lines } = evidence;
-  const rejected = lines.filter(({ raw }) => LEADER_WAITS.test(raw));
-  const [line] = rejected;
-  const empty = listSentences(evidence).find((each) => NO_DATA.test(each));
-  if (line === undefined || empty === undefined) return [];
+  const rejections = lines.filter(({ raw }) => APPEND_REJECTED.test(raw));
+  const [line] = rejections;
+  const emptyDataMention = listSentences(evidence).find((each) => NO_DATA.test(each));
+  if (line === undefined || emptyDataMention === undefined) return [];
   return {
     title: t`A member came back without its data, under its old member list entry`,
-    text: [t`You wrote: "${empty}"`, quoteLine(line)],
-    values: { member: LEADER_WAITS.exec(line.raw)?.groups?.member ?? '' },
+    text: [t`You wrote: "${emptyDataMention}"`, quoteLine(line)],
+    values: { member: APPEND_REJECTED.exec(line.raw)?.groups?.member ?? '' },
     lines: lines.filter(
-      ({ raw }) => LEADER_WAITS.test(raw) || /decreased progress of|request timed out|no leader/.test(raw),
+      ({ raw }) => APPEND_REJECTED.test(raw) || /decreased progress of|request timed out|no leader/.test(raw),
     ),
     instructions: [
       t`Stop the empty member ({member}), and leave the one that wrote this log alone: it is the leader and has the data. If it is the only one left, copy its data directory first.`,
@@ -129,15 +134,15 @@ const detectEmptyFollower: Check = inPastedText((evidence) => {
 });
 
 const detectEmptyReturn: Check = ({ lines, userContext = [] }) => {
-  const empty = lines.filter(({ raw }) => HAS_NOTHING.test(raw));
-  const [line] = empty;
-  const lost = userContext.find(
+  const panicLines = lines.filter(({ raw }) => EMPTY_LOG_PANIC.test(raw));
+  const [line] = panicLines;
+  const lossMention = userContext.find(
     ({ event }) => event === 'disk-lost' || event === 'host-remade' || event === 'restored',
   );
   if (line === undefined) return [];
   return {
     title: t`This member came back without its data, under its old member list entry`,
-    text: [...(lost ? [quoteStatement(lost)] : []), quoteLine(line)],
+    text: [...(lossMention ? [quoteStatement(lossMention)] : []), quoteLine(line)],
     hosts: line.host === undefined ? [] : [line.host],
     lines: lines.filter(({ raw }) => /tocommit\(|Was the raft log corrupted/.test(raw)),
     instructions: [

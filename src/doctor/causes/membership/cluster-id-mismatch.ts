@@ -1,3 +1,8 @@
+/**
+ * Cause: members reject each other because they have different cluster IDs. The checks find out why: different
+ * bootstrap settings, data from an earlier cluster, a restore, or --force-new-cluster.
+ */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
@@ -25,60 +30,73 @@ import {
   type Remedy,
   type RemedyStep,
 } from '../types.ts';
-import { IS_FORCED } from './shared.ts';
+import { FORCE_NEW_CLUSTER } from './shared.ts';
 
-type Values = readonly (readonly [member: MemberEvidence, value: string])[];
+/** Each member with its value of one setting, or its cluster ID. */
+type MemberValues = readonly (readonly [member: MemberEvidence, value: string])[];
 
 /** Compares cluster IDs or, before the first start, what they are computed from: names, peer URLs and token. */
 function detectClusterIdMismatch(evidence: Evidence): Observation[] {
   const { members, lines } = evidence;
-  const ids: Values = members.flatMap((member) => {
+  const ids: MemberValues = members.flatMap((member) => {
     const id = clusterIdOf(evidence, member);
     return id === undefined ? [] : [[member, id] as const];
   });
-  if (unique(ids.map(([, id]) => id)).length > 1) return [differentIds(ids, members)];
+  if (unique(ids.map(([, id]) => id)).length > 1) return [describeDifferentIds(ids, members)];
   // After the first start these settings have no effect, but if IDs differ they show the reason.
-  const isSaid = lines.some(({ message }) => /cluster.ID mismatch/i.test(message));
+  const isMismatchLogged = lines.some(({ message }) => /cluster.ID mismatch/i.test(message));
   // A member that joins takes the ID of the others: its list grows with the cluster.
-  const starting = members.filter((member) => isNew(member) && !isJoining(member));
-  const fresh = isSaid ? members.filter(hasKnownSettings) : starting;
-  const old = members.filter((member) => hasKnownSettings(member) && isInitialised(member) === true);
-  // A member that is listed as started lost data of this same cluster. One without a list starts alone.
-  const areNew = starting.every(
+  const foundingMembers = members.filter((member) => isNew(member) && !isJoining(member));
+  const membersToCompare = isMismatchLogged ? members.filter(hasKnownSettings) : foundingMembers;
+  const membersWithData = members.filter((member) => hasKnownSettings(member) && isInitialised(member) === true);
+  // No new cluster is being formed if a starting member is already listed as started (it lost its data), or lists no
+  // other member.
+  const isNewCluster = foundingMembers.every(
     (member) =>
       parseInitialCluster(member).length > 1 && checkNewMember(member, evidence)?.[0] !== 'already-bootstrapped',
   );
+  const hasOldMinority = isNewCluster && membersWithData.length > 0 && membersWithData.length < foundingMembers.length;
   return [
-    differing('--initial-cluster-token', fresh, (member) => getSettingValue(member, 'initial-cluster-token')),
-    differing('--initial-cluster', fresh, (member) =>
+    compareSetting('--initial-cluster-token', membersToCompare, (member) =>
+      getSettingValue(member, 'initial-cluster-token'),
+    ),
+    compareSetting('--initial-cluster', membersToCompare, (member) =>
       parseInitialCluster(member)
         .map(({ name, url }) => `${name}=${normalizeUrl(url)}`)
         .toSorted()
         .join(','),
     ),
-    // Some members have data of an earlier cluster, while the others start a new one.
-    old.length === 0 || old.length >= starting.length || !areNew
-      ? []
-      : {
-          hosts: old.map(({ name }) => name),
-          text: t`${old.map(({ name, dataDir }) => t`${name} has data from an earlier run in ${dataDir?.path}`).join(', ')}; ${formatNames(starting)} are starting a new cluster with empty data directories.`,
-        },
+    hasOldMinority ? describeOldData(membersWithData, foundingMembers) : [],
   ].flat();
 }
 
-function differentIds(ids: Values, members: readonly MemberEvidence[]): Observation {
-  const odd = listMinority(ids);
-  const own = odd.length === members.length ? [] : odd.filter(({ dataDir }) => dataDir?.hasWal);
+/** Some members have data of an earlier cluster, while the others start a new one. */
+function describeOldData(
+  membersWithData: readonly MemberEvidence[],
+  foundingMembers: readonly MemberEvidence[],
+): Observation {
+  const oldData = membersWithData.map(
+    ({ name, dataDir }) => t`${name} has data from an earlier run in ${dataDir?.path}`,
+  );
+  return {
+    hosts: membersWithData.map(({ name }) => name),
+    text: t`${oldData.join(', ')}; ${formatNames(foundingMembers)} are starting a new cluster with empty data directories.`,
+  };
+}
+
+function describeDifferentIds(ids: MemberValues, members: readonly MemberEvidence[]): Observation {
+  const minority = listMinority(ids);
+  const minorityWithData = minority.length === members.length ? [] : minority.filter(({ dataDir }) => dataDir?.hasWal);
   // All clusters are healthy, so only the intention was different.
-  const isApart = ids.every(
+  const areSeparateClusters = ids.every(
     ([one]) => one.sample?.healthy === true && ids.some(([other]) => !hasListedMember(one, other)),
   );
   return {
-    hosts: odd.map(({ name }) => name),
+    hosts: minority.map(({ name }) => name),
     text: [
       t`The cluster IDs differ: ${ids.map(([{ name }, id]) => t`${name} has ${id}`).join(', ')}.`,
-      ...own.map(({ name, dataDir }) => t`${name} has its own ID in ${dataDir?.path}.`),
-      ...(isApart
+      ...minorityWithData.map(({ name, dataDir }) => t`${name} has its own ID in ${dataDir?.path}.`),
+      ...(areSeparateClusters
         ? [
             t`Each of these clusters is healthy on its own: either an endpoint belongs to another cluster, or members were started with only themselves in --initial-cluster.`,
           ]
@@ -87,39 +105,42 @@ function differentIds(ids: Values, members: readonly MemberEvidence[]): Observat
   };
 }
 
-function differing(
+function compareSetting(
   flag: string,
   members: readonly MemberEvidence[],
   read: (member: MemberEvidence) => string,
 ): Observation | [] {
-  const values: Values = members.map((member) => [member, read(member)]);
+  const values: MemberValues = members.map((member) => [member, read(member)]);
   if (unique(values.map(([, value]) => value)).length < 2) return [];
-  const has = values.map(([{ name }, value]) => t`${name} has "${value}"`).join(', ');
+  const valuesText = values.map(([{ name }, value]) => t`${name} has "${value}"`).join(', ');
   const hosts = listMinority(values).map(({ name }) => name);
-  return { hosts, text: t`${flag} differs: ${has}; the cluster ID is computed from it.` };
+  return { hosts, text: t`${flag} differs: ${valuesText}; the cluster ID is computed from it.` };
 }
 
 /** The members with the least common value; all of them if none is rarer. */
-function listMinority(values: Values): MemberEvidence[] {
+function listMinority(values: MemberValues): MemberEvidence[] {
   const count = (value: string) => values.filter(([, other]) => other === value).length;
   const most = Math.max(...values.map(([, value]) => count(value)));
-  const odd = values.filter(([, value]) => count(value) < most);
-  return (odd.length > 0 ? odd : values).map(([member]) => member);
+  const minority = values.filter(([, value]) => count(value) < most);
+  return (minority.length > 0 ? minority : values).map(([member]) => member);
 }
 
 const MISMATCH = /cluster ID mismatch/i;
 
 /** In a single-member cluster, no other member can have different settings. */
 const detectFormerCluster: Check = ({ lines, members }) => {
-  const [alone, ...others] = members.filter((member) => parseInitialCluster(member).length > 0);
-  const refused = lines.filter(({ message }) => MISMATCH.test(message));
-  if (alone === undefined || others.length > 0 || refused.length === 0) return [];
-  if (parseInitialCluster(alone).length > 1 || getSettingValue(alone, 'initial-cluster-state') === 'existing')
+  const [singleMember, ...others] = members.filter((member) => parseInitialCluster(member).length > 0);
+  const mismatchLines = lines.filter(({ message }) => MISMATCH.test(message));
+  if (singleMember === undefined || others.length > 0 || mismatchLines.length === 0) return [];
+  if (
+    parseInitialCluster(singleMember).length > 1 ||
+    getSettingValue(singleMember, 'initial-cluster-state') === 'existing'
+  )
     return [];
-  const url = alone.peerUrl ?? parseInitialCluster(alone)[0]?.url ?? '';
+  const url = singleMember.peerUrl ?? parseInitialCluster(singleMember)[0]?.url ?? '';
   return {
-    text: t`The --initial-cluster of ${alone.name} lists no other member, but members of another cluster connect to it.`,
-    lines: refused,
+    text: t`The --initial-cluster of ${singleMember.name} lists no other member, but members of another cluster connect to it.`,
+    lines: mismatchLines,
     instructions: [
       t`This host was a member of another cluster, which still lists it at ${url}. Its own data is fine: clearing it again will not help.`,
       ifOthersHealthy(t`On a member of the other cluster, remove the entry with this URL.`),
@@ -142,17 +163,18 @@ const AFTER_RESET: Remedy = {
 
 /** Each restore makes a new cluster, with an ID of its own unless the lists and the token are the same everywhere. */
 const detectRestoredCluster: Check = ({ lines, manager, userContext = [] }) => {
-  const refused = lines.filter(({ message }) => MISMATCH.test(message));
+  const mismatchLines = lines.filter(({ message }) => MISMATCH.test(message));
   const restored = userContext.find(({ event }) => event === 'restored');
-  const typed = lines.find(({ raw }) => /\bsnapshot restore\b|--cluster-reset/.test(raw));
-  if (refused.length === 0 || (restored === undefined && typed === undefined)) return [];
+  const restoreCommand = lines.find(({ raw }) => /\bsnapshot restore\b|--cluster-reset/.test(raw));
+  if (mismatchLines.length === 0 || (restored === undefined && restoreCommand === undefined)) return [];
   return {
     title: t`A restored member has a new cluster ID that the other members do not share`,
     text: [
-      ...(restored ? [quoteStatement(restored)] : typed ? [quoteLine(typed)] : []),
-      ...refused.slice(0, 1).map(quoteLine),
+      ...(restored ? [quoteStatement(restored)] : []),
+      ...(!restored && restoreCommand ? [quoteLine(restoreCommand)] : []),
+      ...mismatchLines.slice(0, 1).map(quoteLine),
     ],
-    lines: refused,
+    lines: mismatchLines,
     ...(manager?.kind === 'k3s'
       ? AFTER_RESET
       : {
@@ -167,8 +189,8 @@ const detectRestoredCluster: Check = ({ lines, manager, userContext = [] }) => {
 
 /** After --force-new-cluster the others are new members, and have data of the former cluster. */
 const detectForcedCluster: Check = ({ lines }) => {
-  const refused = lines.filter(({ message }) => MISMATCH.test(message));
-  if (refused.length === 0 || !lines.some(({ raw }) => IS_FORCED.test(raw))) return [];
+  const mismatchLines = lines.filter(({ message }) => MISMATCH.test(message));
+  if (mismatchLines.length === 0 || !lines.some(({ raw }) => FORCE_NEW_CLUSTER.test(raw))) return [];
   return {
     certainty: 'likely',
     text: t`One member was started with --force-new-cluster, which turned it into a separate cluster.`,
@@ -183,21 +205,21 @@ const detectForcedCluster: Check = ({ lines }) => {
   };
 };
 
-/** As a flag of any release, as a variable, or in a configuration file. */
-const findSetting = (flag: string): RegExp =>
+/** Builds a pattern for a setting's value, whether it is given as a flag, as a variable or in a configuration file. */
+const buildSettingPattern = (flag: string): RegExp =>
   new RegExp(
     String.raw`(?:(?:^|[\s"'])--?${flag}(?:[= ]|", *")|\bETCD_${flag.replaceAll('-', '_').toUpperCase()}["']?[=:] *|^["']?${flag}["']?: +)["']?(?<value>[^\s"'\\]+)`,
     'g',
   );
 const SETTINGS = {
-  name: findSetting('name'),
-  list: findSetting('initial-cluster'),
-  token: findSetting('initial-cluster-token'),
-  state: findSetting('initial-cluster-state'),
-  folder: findSetting('data-dir'),
+  name: buildSettingPattern('name'),
+  list: buildSettingPattern('initial-cluster'),
+  token: buildSettingPattern('initial-cluster-token'),
+  state: buildSettingPattern('initial-cluster-state'),
+  folder: buildSettingPattern('data-dir'),
 };
 
-const FOLLOWS = /no endpoints available|cluster is unavailable|no leader|timed out|deadline exceeded/;
+const FOLLOW_UP_ERROR = /no endpoints available|cluster is unavailable|no leader|timed out|deadline exceeded/;
 
 interface Starts {
   names: string[];
@@ -206,7 +228,7 @@ interface Starts {
   folder?: string;
 }
 
-/** Undefined if the text has fewer than two members that are to form a new cluster. */
+/** Reads the pasted start commands. Undefined unless at least two members are to form a new cluster. */
 function readStarts({ lines }: Evidence): Starts | undefined {
   const find = (setting: keyof typeof SETTINGS): string[] =>
     unique(
@@ -223,7 +245,10 @@ function readStarts({ lines }: Evidence): Starts | undefined {
   return { names, lists, tokens: find('token'), ...(others.length === 0 && folder !== undefined && { folder }) };
 }
 
-function startAnew(evidence: Evidence, folder: string | undefined): Remedy & { instructions: RemedyStep[] } {
+function buildFreshStartRemedy(
+  evidence: Evidence,
+  folder: string | undefined,
+): Remedy & { instructions: RemedyStep[] } {
   const place = folder === undefined ? t`its data directory` : t`its data directory ("${folder}")`;
   return {
     instructions: [
@@ -240,27 +265,32 @@ function startAnew(evidence: Evidence, folder: string | undefined): Remedy & { i
 
 /** Uses the members' start commands to decide between different settings and old data. */
 const detectEarlierStart: Check = inPastedText((evidence) => {
-  const refused = evidence.lines.filter(({ raw }) => /cluster[- ]ID mismatch/i.test(raw));
-  const logged = refused.find(({ isProse }) => isProse !== true);
-  const starts = refused.length > 0 ? readStarts(evidence) : undefined;
+  const mismatchLines = evidence.lines.filter(({ raw }) => /cluster[- ]ID mismatch/i.test(raw));
+  const logged = mismatchLines.find(({ isProse }) => isProse !== true);
+  const starts = mismatchLines.length > 0 ? readStarts(evidence) : undefined;
   if (starts === undefined) return [];
   const { names, lists, tokens, folder } = starts;
-  const isSame = lists.length === 1 && tokens.length < 2;
-  const { instructions, commands } = startAnew(evidence, folder);
+  const areSettingsEqual = lists.length === 1 && tokens.length < 2;
+  const { instructions, commands } = buildFreshStartRemedy(evidence, folder);
+  const settingsTitle =
+    lists.length > 1
+      ? t`The members were started with different --initial-cluster lists`
+      : t`The members were started with different cluster tokens`;
   return {
-    title: isSame
-      ? t`One member still has data from an earlier cluster`
-      : lists.length > 1
-        ? t`The members were started with different --initial-cluster lists`
-        : t`The members were started with different cluster tokens`,
+    title: areSettingsEqual ? t`One member still has data from an earlier cluster` : settingsTitle,
     text: [
-      isSame
+      areSettingsEqual
         ? t`${formatList(names)} have the same --initial-cluster and token, so the difference must be data from an earlier run. etcd ignores these settings once it has data.`
         : t`Found in the text: ${(lists.length > 1 ? lists : tokens).join(' / ')}`,
       ...(logged ? [quoteLine(logged)] : []),
     ],
-    lines: [...refused, ...evidence.lines.filter(({ raw, isOwn }) => isOwn !== true && FOLLOWS.test(raw))],
-    instructions: isSame ? instructions : [t`Use exactly the same list and token on all members.`, ...instructions],
+    lines: [
+      ...mismatchLines,
+      ...evidence.lines.filter(({ raw, isOwn }) => isOwn !== true && FOLLOW_UP_ERROR.test(raw)),
+    ],
+    instructions: areSettingsEqual
+      ? instructions
+      : [t`Use exactly the same list and token on all members.`, ...instructions],
     commands,
   };
 });

@@ -1,21 +1,23 @@
+/** Cause: a member was started with --force-new-cluster, and now runs as a cluster of its own. */
+
 import { t } from '../../../base/language.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { checkMembers } from '../../checks/membership.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import { ADD_MEMBER, MOVE_DATA, REMOVE_MEMBER, REPLACE_WITH_PROFILE } from '../remedies.ts';
 import { type Cause, type Check, DOWN, ifOthersHealthy } from '../types.ts';
-import { IS_FORCED, PERMANENTLY_REMOVED } from './shared.ts';
+import { FORCE_NEW_CLUSTER, PERMANENTLY_REMOVED } from './shared.ts';
 
 /** The flag is meant for one start. If it stays in the settings, every restart drops the other members again. */
-const detectLeftFlag: Check = inPastedText(({ lines }) => {
-  const removed = lines.filter(({ raw }) => PERMANENTLY_REMOVED.test(raw));
-  const flag = lines.find(({ raw, isProse }) => isProse !== true && IS_FORCED.test(raw));
-  if (removed.length === 0 || flag === undefined) return [];
+const detectForgottenFlag: Check = inPastedText(({ lines }) => {
+  const removalLines = lines.filter(({ raw }) => PERMANENTLY_REMOVED.test(raw));
+  const flagLine = lines.find(({ raw, isProse }) => isProse !== true && FORCE_NEW_CLUSTER.test(raw));
+  if (removalLines.length === 0 || flagLine === undefined) return [];
   return {
     title: t`--force-new-cluster is still set: this member drops all others on every start`,
-    text: [quoteLine(flag), ...removed.slice(0, 1).map(quoteLine)],
+    text: [quoteLine(flagLine), ...removalLines.slice(0, 1).map(quoteLine)],
     isDecisive: true,
-    lines: removed,
+    lines: removalLines,
     instructions: [
       t`Remove --force-new-cluster from this member’s settings now. Leave its data as is.`,
       ifOthersHealthy(
@@ -31,7 +33,7 @@ export const clusterSplit: Cause = {
   family: 'membership',
   title: t`A member has split off and is running its own cluster`,
   explanation: t`The member was started with --force-new-cluster, so it dropped the other members and became its own leader. Members that connect to it are told they were removed, and stop. Data written to this member exists nowhere else.`,
-  checks: [checkMembers, detectLeftFlag],
+  checks: [checkMembers, detectForgottenFlag],
   suggestedBy: { 'member-removed': 3 },
   leadsTo: [...DOWN, 'member-removed', 'cluster-id-mismatch'],
   instructions: [

@@ -1,30 +1,38 @@
+/** Cause: an older etcd was started on data that a newer version has used. */
+
 import { t } from '../../../base/language.ts';
 import { getMinorVersion } from '../../../etcd/versions.ts';
+import { anyOf } from '../../any-of.ts';
 import { citeLine } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence, LogLine } from '../../evidence.ts';
 import { type Cause, type Check, DOWN, type RemedyStep } from '../types.ts';
 
-/** Up to 3.4 with the numbers in the sentence, then in fields. */
-const REFUSES =
-  /(?:cluster cannot be downgraded|invalid downgrade;) \(current version: (?<program>\S+) is lower than determined cluster version: (?<data>[\d.]+\d)|invalid downgrade; server version is lower than determined/;
+/** etcd's refusal to downgrade. Up to 3.4 the versions are in the message, later in log fields. */
+const DOWNGRADE_REFUSED = anyOf([
+  /(?:cluster cannot be downgraded|invalid downgrade;) \(current version: (?<program>\S+) is lower than determined cluster version: (?<data>[\d.]+\d)/,
+  'invalid downgrade; server version is lower than determined',
+]);
 
 /** Since 3.6, the check of the storage version comes first. Its error is repeated in the following lines. */
 const UNKNOWN_SCHEMA =
   /(?:Failed to validate schema|bootstrap failed|discovery failed):? version "(?<data>3\.(?:[7-9]|\d\d))\.0" is not supported/;
 
-/** kubeadm's backup is of one member only. Restored next to running members, it would lack entries that it had acknowledged. */
-const FROM_KUBEADM: readonly RemedyStep[] = [
+/**
+ * kubeadm's backup is of one member only. Restored next to running members, it would lack entries that it had
+ * acknowledged.
+ */
+const KUBEADM_STEPS: readonly RemedyStep[] = [
   t`With kubeadm, the image in /etc/kubernetes/manifests/etcd.yaml determines the version. Set it to the newer version, or retry the upgrade once the cause of the rollback is fixed.`,
   t`If this is the only control plane node, you can instead use the copy kubeadm made before the upgrade (the "etcd" directory in kubeadm-backup-etcd-…). Stop the kubelet, move /var/lib/etcd aside and keep it, put the copy in its place and start the kubelet. Later writes will be missing.`,
 ];
 
-const isByKubeadm = ({ manager, lines }: Evidence): boolean =>
+const usesKubeadm = ({ manager, lines }: Evidence): boolean =>
   manager?.kind === 'static-pod' || lines.some(({ raw }) => /\bkubeadm\b/.test(raw));
 
 function readVersions({ message, error, fields }: LogLine): { program?: string; data?: string } | undefined {
   const text = `${message} ${error}`;
-  const match = REFUSES.exec(text) ?? UNKNOWN_SCHEMA.exec(text);
+  const match = DOWNGRADE_REFUSED.exec(text) ?? UNKNOWN_SCHEMA.exec(text);
   if (match === null) return undefined;
   const { program = fields['current-server-version'], data = fields['determined-cluster-version'] } =
     match.groups ?? {};
@@ -39,23 +47,25 @@ const detectOlderProgram: Check = (evidence) =>
     const versions = readVersions(line);
     if (versions === undefined) return [];
     const { program = findProgramVersion(evidence, line), data } = versions;
-    const isKnown = program !== undefined && data !== undefined;
-    const again = isKnown
+    const areVersionsKnown = program !== undefined && data !== undefined;
+    const startNewerVersion = areVersionsKnown
       ? t`Start the latest patch release of etcd ${getMinorVersion(data)} on the same data: etcd ${program} cannot read it. No data is lost, and nothing needs to be deleted.`
       : t`Start the newer version again on the same data. No data is lost, and nothing needs to be deleted.`;
     return {
       ...citeLine(line),
-      ...(isKnown && {
+      ...(areVersionsKnown && {
         title: t`etcd ${program} is too old for data already used by etcd ${getMinorVersion(data)}`,
       }),
       text: [
-        ...(isKnown ? [t`etcd ${program} was started on data already used by etcd ${getMinorVersion(data)}.`] : []),
+        ...(areVersionsKnown
+          ? [t`etcd ${program} was started on data already used by etcd ${getMinorVersion(data)}.`]
+          : []),
         quoteLine(line),
       ],
       certainty: line.isOwn ? 'proved' : 'likely',
-      ...(isByKubeadm(evidence)
+      ...(usesKubeadm(evidence)
         ? {
-            instructions: [again, ...FROM_KUBEADM],
+            instructions: [startNewerVersion, ...KUBEADM_STEPS],
             commands: [
               'sudo grep image: /etc/kubernetes/manifests/etcd.yaml',
               'sudo ls -d /etc/kubernetes/tmp/kubeadm-backup-etcd-*',
@@ -63,7 +73,7 @@ const detectOlderProgram: Check = (evidence) =>
           }
         : {
             instructions: [
-              again,
+              startNewerVersion,
               t`Downgrades must be explicit: in 3.6 and later, use "etcdctl downgrade" while the newer version is running; in earlier versions, restore a snapshot.`,
             ],
             commands: [({ settings }) => settings],

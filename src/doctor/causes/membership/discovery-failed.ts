@@ -1,3 +1,5 @@
+/** Cause: members cannot find each other at their first start through SRV records or a discovery URL. */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
@@ -42,38 +44,41 @@ const PEER_PORT = '2380';
 
 /** Peer port of the members: as the text has it, else the usual one. */
 function findPeerPort({ members, lines }: Evidence): string {
-  const own = members.flatMap((member) => getSettingUrls(member, 'initial-advertise-peer-urls'));
-  const typed = lines.flatMap(
+  const advertisedUrls = members.flatMap((member) => getSettingUrls(member, 'initial-advertise-peer-urls'));
+  const portsInText = lines.flatMap(
     ({ raw }) => /initial-advertise-peer-urls[= ]["']?https?:\/\/[^\s,"']+?:(\d+)/i.exec(raw)?.[1] ?? [],
   );
-  return [...own.map(({ port }) => port), ...typed][0] ?? PEER_PORT;
+  return [...advertisedUrls.map(({ port }) => port), ...portsInText][0] ?? PEER_PORT;
 }
 
-const FAILS = /in SRV records|SRV discovery|querying DNS SRV|discovery-srv/i;
+const SRV_ERROR = /in SRV records|SRV discovery|querying DNS SRV|discovery-srv/i;
 
-/** SRV records that a text shows, compared with what etcd does with them: it takes port and target for a member's peer URL. */
+/**
+ * Finds pasted SRV records whose port is not the peer port. etcd builds each member's peer URL from a record's target
+ * and port.
+ */
 const detectWrongRecords: Check = (evidence) => {
   const { lines } = evidence;
-  const failed = lines.filter(({ raw }) => FAILS.test(raw) && !/^--?discovery/.test(raw));
+  const failed = lines.filter(({ raw }) => SRV_ERROR.test(raw) && !/^--?discovery/.test(raw));
   const port = findPeerPort(evidence);
-  const wrong = lines.flatMap(readRecord).filter(({ numbers: [, , third] }) => third !== port);
-  const [record] = wrong;
+  const wrongRecords = lines.flatMap(readRecord).filter(({ numbers: [, , third] }) => third !== port);
+  const [record] = wrongRecords;
   if (record === undefined || failed.length === 0) return [];
   const { numbers, target, service, domain } = record;
-  const isMixed = numbers.slice(0, 2).includes(port);
-  const right = `${service}._tcp${domain === '' ? '' : `.${domain}.`} IN SRV 0 0 ${port} ${target}${target.includes('.') ? '.' : ''}`;
+  const areFieldsSwapped = numbers.slice(0, 2).includes(port);
+  const correctRecord = `${service}._tcp${domain === '' ? '' : `.${domain}.`} IN SRV 0 0 ${port} ${target}${target.includes('.') ? '.' : ''}`;
   return {
-    title: isMixed
+    title: areFieldsSwapped
       ? t`The SRV record fields are in the wrong order, so etcd reads port {wrong}`
       : t`The SRV records specify port {wrong}, but the members use port {port}`,
     text: [
-      t`${formatList(unique(wrong.map((each) => each.target)))}: the records specify port ${numbers[2]}.`,
+      t`${formatList(unique(wrongRecords.map((each) => each.target)))}: the records specify port ${numbers[2]}.`,
       ...failed.slice(0, 1).map(quoteLine),
     ],
     values: { wrong: numbers[2], port },
     lines: failed,
     instructions: [
-      t`The order is priority, weight, port, target. Write each {service} record like this, with the port from --initial-advertise-peer-urls: ${right}`,
+      t`The order is priority, weight, port, target. Write each {service} record like this, with the port from --initial-advertise-peer-urls: ${correctRecord}`,
       t`The _etcd-client records have the client port (2379) in the same field. Increment the zone’s serial number, reload the DNS server and check its response before you start etcd again.`,
     ].map((text) => text.replace('{service}', service)),
     commands: [`dig +noall +answer SRV ${service}._tcp.${domain || 'DOMAIN'}`],

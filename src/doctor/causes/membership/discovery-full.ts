@@ -1,3 +1,5 @@
+/** Cause: a discovery URL is reused after its cluster has been formed. */
+
 import { t } from '../../../base/language.ts';
 import { type Cause, DOWN } from '../types.ts';
 import { ASK_OTHERS, ASK_PEER, JOIN_WITHOUT_DISCOVERY, RESTART_DISCOVERY } from './shared.ts';

@@ -1,3 +1,5 @@
+/** Cause: a member that has lost its data tries to register with the discovery service again. */
+
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { type Cause, DOWN } from '../types.ts';

@@ -1,3 +1,5 @@
+/** Cause: etcd cannot reach its discovery service at the first start. */
+
 import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
 import { type Cause, DOWN } from '../types.ts';

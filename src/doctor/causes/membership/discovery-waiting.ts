@@ -1,3 +1,5 @@
+/** Cause: etcd serves no clients because it still waits for other members to register with the discovery service. */
+
 import { formatCount } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import type { LogLine } from '../../evidence.ts';
@@ -5,21 +7,21 @@ import { memoizeByLog } from '../../log/whole-text.ts';
 import { listFacts } from '../../printed/later.ts';
 import { type Cause, type Check, DOWN } from '../types.ts';
 
-const WAITS = /found (?<found>\d+) peer\(s\), waiting for (?<missing>\d+) more/;
-/** The same since 3.4, with the numbers in fields; the second one is the service of API v3. */
-const WAITS_SINCE_34 =
+const WAITING_MESSAGE = /found (?<found>\d+) peer\(s\), waiting for (?<missing>\d+) more/;
+/** The same message since 3.4, with the numbers in log fields. The second form is that of v3 discovery. */
+const WAITING_MESSAGE_SINCE_34 =
   /^(?:found peers from discovery server; waiting for more|waiting for peers from discovery service)$/;
 const IS_COMPLETE =
   /found \d+ needed peer|found all needed peers|ready to serve client requests|became leader|elected leader/;
 const GIVES_UP = /discovery: |discovery failed|discovery token|registered with discovery/;
-const IS_SILENT = /deadline exceeded|timed? ?out|connection refused|cluster is unavailable|etcd cluster is un/i;
+const CLIENT_FAILURE = /deadline exceeded|timed? ?out|connection refused|cluster is unavailable|etcd cluster is un/i;
 
-/** etcd's own service, or any other one. */
+/** A discovery URL, which ends with a hexadecimal token. */
 const SERVICE_URL = /https?:\/\/[^\s"'(),;]*?\/[0-9a-f]{16,64}\b/;
 
 const findDiscoveryUrl = memoizeByLog((lines) => {
-  const named = lines.filter(({ raw }) => /discovery/i.test(raw));
-  return named.flatMap(({ raw }) => SERVICE_URL.exec(raw)?.[0] ?? [])[0];
+  const discoveryLines = lines.filter(({ raw }) => /discovery/i.test(raw));
+  return discoveryLines.flatMap(({ raw }) => SERVICE_URL.exec(raw)?.[0] ?? [])[0];
 });
 
 interface Waiting {
@@ -30,9 +32,9 @@ interface Waiting {
 
 function readWaiting(line: LogLine): Waiting | undefined {
   const { message, fields } = line;
-  const groups = WAITS.exec(message)?.groups;
+  const groups = WAITING_MESSAGE.exec(message)?.groups;
   if (groups !== undefined) return { line, found: Number(groups.found), missing: Number(groups.missing) };
-  if (!WAITS_SINCE_34.test(message)) return undefined;
+  if (!WAITING_MESSAGE_SINCE_34.test(message)) return undefined;
   const found = Number(fields['found-peers']);
   const missing = Number(fields['needed-peers'] ?? Number(fields.clusterSize) - found);
   return Number.isNaN(found + missing) || missing < 1 ? undefined : { line, found, missing };
@@ -42,8 +44,10 @@ function readWaiting(line: LogLine): Waiting | undefined {
 const detectDiscoveryWait: Check = ({ lines, printed = [] }) => {
   const last = lines.flatMap((line) => readWaiting(line) ?? []).at(-1);
   if (last === undefined) return [];
-  const after = lines.slice(lines.indexOf(last.line) + 1).filter(({ host }) => host === last.line.host);
-  const isOver = after.some(({ message, error }) => IS_COMPLETE.test(message) || GIVES_UP.test(`${message} ${error}`));
+  const laterLines = lines.slice(lines.indexOf(last.line) + 1).filter(({ host }) => host === last.line.host);
+  const isOver = laterLines.some(
+    ({ message, error }) => IS_COMPLETE.test(message) || GIVES_UP.test(`${message} ${error}`),
+  );
   if (isOver || listFacts(printed, 'memberList').length > 0) return [];
   const { found, missing, line } = last;
   const size = found + missing;
@@ -56,7 +60,7 @@ const detectDiscoveryWait: Check = ({ lines, printed = [] }) => {
     values: { size: String(size), missing: String(missing), ...(url !== undefined && { url }) },
     lines: [
       ...lines.filter((each) => readWaiting(each) !== undefined),
-      ...lines.filter(({ raw, program }) => program !== 'etcd' && IS_SILENT.test(raw)),
+      ...lines.filter(({ raw, program }) => program !== 'etcd' && CLIENT_FAILURE.test(raw)),
     ],
   };
 };

@@ -1,3 +1,5 @@
+/** Cause: a reinstalled host cannot join, because the member list still has its old entry. */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { listMemberLists, type MemberList } from '../../checks/member-lists.ts';
@@ -15,7 +17,7 @@ const DELETE_NODE = t`K3s and RKE2 do this when you delete the old node: kubectl
 const toEndpoint = (url: string): string => `${parseUrl(url)?.scheme ?? 'https'}://${parseUrl(url)?.host}:2379`;
 
 /** K3s and RKE2 name a member after its node, with a suffix of eight digits. */
-const toNode = (name: string): string => name.replace(/-[0-9a-f]{8}$/, '');
+const toNodeName = (name: string): string => name.replace(/-[0-9a-f]{8}$/, '');
 
 /** A reinstalled host has a new member name, while its old entry is still listed with the same address. */
 function findFormerSelf({ members, newcomer, line }: MemberList, { lines, manager }: Evidence): Observation | [] {
@@ -23,7 +25,7 @@ function findFormerSelf({ members, newcomer, line }: MemberList, { lines, manage
   const others = members.filter((each) => each !== former);
   const [other] = others;
   if (newcomer === undefined || former === undefined || other === undefined || line === undefined) return [];
-  const isOfNode = manager?.kind === 'k3s' && toNode(former.name) !== toNode(newcomer.name);
+  const isNodeRenamed = manager?.kind === 'k3s' && toNodeName(former.name) !== toNodeName(newcomer.name);
   return {
     title: t`This host cannot join: the cluster still lists it under its old name {former}`,
     text: [
@@ -31,17 +33,17 @@ function findFormerSelf({ members, newcomer, line }: MemberList, { lines, manage
       quoteLine(line),
     ],
     hosts: line.host === undefined ? [] : [line.host],
-    values: { former: former.name, node: toNode(former.name), endpoint: toEndpoint(other.url) },
+    values: { former: former.name, node: toNodeName(former.name), endpoint: toEndpoint(other.url) },
     lines: lines.filter((each) => each === line || REFUSES_MEMBERS.test(each.raw)),
     instructions: [
       t`{former} is this host’s old identity. Its data is gone, but the cluster keeps waiting for it and accepts no new members.`,
       t`Make sure the other members are healthy (${formatList(others.map(({ name }) => name))}). Then, on one of them, remove only {former} from the member list. This host can then join.`,
-      ...(isOfNode ? [DELETE_NODE] : []),
+      ...(isNodeRenamed ? [DELETE_NODE] : []),
     ],
     commands: [
       'etcdctl --endpoints={endpoint} member list -w table',
       'etcdctl --endpoints={endpoint} endpoint health --cluster',
-      ...(isOfNode ? ['kubectl get nodes -o wide'] : []),
+      ...(isNodeRenamed ? ['kubectl get nodes -o wide'] : []),
     ],
   };
 }

@@ -1,3 +1,5 @@
+/** Cause: the member list still has a host that the user says is gone for good, while the cluster keeps working. */
+
 import { t } from '../../../base/language.ts';
 import { getQuorum } from '../../../etcd/members.ts';
 import { inPastedText } from '../../checks/helpers.ts';
@@ -11,16 +13,18 @@ import { findGoneForGood } from './shared.ts';
 const detectGoneMember: Check = inPastedText((evidence) => {
   const { lines, printed = [] } = evidence;
   const health = listFacts(printed, 'health').at(-1)?.fact ?? [];
-  const [gone, ...others] = health.filter(({ isHealthy }) => !isHealthy);
+  const [unhealthyMember, ...others] = health.filter(({ isHealthy }) => !isHealthy);
   const quote = findGoneForGood(evidence);
-  if (gone === undefined || others.length > 0 || health.length < 3 || quote === undefined) return [];
+  if (unhealthyMember === undefined || others.length > 0 || health.length < 3 || quote === undefined) return [];
   return {
     text: [
       t`You wrote: "${quote}"`,
-      t`${gone.url} is not responding; the other ${health.length - 1} members are healthy.`,
+      t`${unhealthyMember.url} is not responding; the other ${health.length - 1} members are healthy.`,
     ],
-    values: { url: gone.url },
-    lines: lines.filter(({ raw }) => raw.includes(gone.url) || /unhealthy cluster|deadline exceeded/.test(raw)),
+    values: { url: unhealthyMember.url },
+    lines: lines.filter(
+      ({ raw }) => raw.includes(unhealthyMember.url) || /unhealthy cluster|deadline exceeded/.test(raw),
+    ),
     instructions: [
       t`If the host at {url} is permanently gone, remove only its entry from the member list. The other members have all the data and keep running.`,
       t`Then add a new host with an empty data directory. Also remove the old host from your tools’ settings (inventory, --initial-cluster, endpoints).`,
@@ -31,13 +35,13 @@ const detectGoneMember: Check = inPastedText((evidence) => {
 
 /** OpenShift’s operator counts the members itself. */
 const DEGRADED = /(?<up>\d) of (?<total>\d) members are available, (?<node>[\w.-]+) is unhealthy/;
-const NEVER_BACK =
+const HOST_GONE =
   /\b(?:gone|dead|died|destroyed|deleted|broken|failed|replace\w*|for good|not come back|never come back|no longer exists?)\b/i;
 
 const detectGoneMaster: Check = inPastedText((evidence) => {
   const degraded = evidence.lines.filter(({ raw }) => DEGRADED.test(raw));
   const { up, total, node = '' } = DEGRADED.exec(degraded[0]?.raw ?? '')?.groups ?? {};
-  const quote = listSentences(evidence).find((each) => !DEGRADED.test(each) && NEVER_BACK.test(each));
+  const quote = listSentences(evidence).find((each) => !DEGRADED.test(each) && HOST_GONE.test(each));
   if (degraded.length === 0 || quote === undefined) return [];
   if (Number(up) < getQuorum(Number(total))) return [];
   return {

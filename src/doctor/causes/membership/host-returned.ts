@@ -1,3 +1,5 @@
+/** Cause: a host that was left out of a restore or rescue has come back, and runs its old member. */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';

@@ -1,11 +1,14 @@
+/** Cause: a member's --name or peer URL does not match its own entry in --initial-cluster. */
+
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { checkMembers } from '../../checks/membership.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
 import { SETTING_REMEDIES } from '../remedies.ts';
 import { type Cause, DOWN } from '../types.ts';
 
-const lacksRecords = memoizeByLog((lines) => lines.some(({ raw }) => /error querying DNS SRV/.test(raw)));
+const lacksSrvRecords = memoizeByLog((lines) => lines.some(({ raw }) => /error querying DNS SRV/.test(raw)));
 
 export const initialClusterMismatch: Cause = {
   id: 'initial-cluster-mismatch',
@@ -36,13 +39,17 @@ export const initialClusterMismatch: Cause = {
       summary: t`The name of HOST, "$1", is not in its --initial-cluster.`,
     },
     {
-      match:
-        /initial cluster .{0,2000} has duplicate url|has duplicate url|two members? with (?:same name|the given name)|member exists with identical ID/,
+      match: anyOf([
+        /initial cluster .{0,2000} has duplicate url/,
+        'has duplicate url',
+        /two members? with (?:same name|the given name)/,
+        'member exists with identical ID',
+      ]),
       on: 'text',
       certainty: 'proved',
       summary: t`The --initial-cluster of HOST repeats a name or URL.`,
     },
-    // The default stands for a setting that is not there.
+    // The default URL in this error shows that the setting is missing.
     {
       match: /-(?<flag>initial-(?:advertise-peer-urls|cluster))[= ]\[?(?:\w+=)?http:\/\/localhost:(?:2380|7001)/,
       on: 'text',
@@ -52,13 +59,20 @@ export const initialClusterMismatch: Cause = {
       commands: [({ settings }) => settings],
     },
     {
-      match:
-        /-initial-cluster (?:has \S{1,300} but missing from|must include)|-initial-advertise-peer-urls has \S{1,300} but missing from|resolved urls: .{1,200} != |failed to resolve .{1,200} to match --initial-cluster|advertise URLs of \S{1,120} do not match in --initial-|has different advertised URLs in the cluster|forgot to set -?-?initial-(?:cluster|advertise-peer-urls)/,
+      match: anyOf([
+        /-initial-cluster (?:has \S{1,300} but missing from|must include)/,
+        /-initial-advertise-peer-urls has \S{1,300} but missing from/,
+        /resolved urls: .{1,200} != /,
+        /failed to resolve .{1,200} to match --initial-cluster/,
+        /advertise URLs of \S{1,120} do not match in --initial-/,
+        'has different advertised URLs in the cluster',
+        /forgot to set -?-?initial-(?:cluster|advertise-peer-urls)/,
+      ]),
       on: 'text',
       certainty: 'proved',
-      // That error compares the URLs with the cluster's member list.
-      // And without SRV records the list is not from --initial-cluster.
-      when: ({ raw }, _match, lines) => !/PeerURLs: no match found/.test(raw) && !lacksRecords(lines),
+      // Two other causes have similar errors: a peer URL that differs from the cluster's member list, and missing SRV
+      // records.
+      when: ({ raw }, _match, lines) => !/PeerURLs: no match found/.test(raw) && !lacksSrvRecords(lines),
     },
   ],
   checks: [checkMembers],

@@ -1,3 +1,8 @@
+/**
+ * Cause: a member that should have joined a cluster formed its own instead. Four checks read the pasted member lists
+ * and settings, and the first that finds something is reported.
+ */
+
 import { t } from '../../../base/language.ts';
 import { listMemberLists, type MemberList } from '../../checks/member-lists.ts';
 import { quoteStatement } from '../../context/support.ts';
@@ -6,7 +11,7 @@ import type { Evidence, MemberEvidence } from '../../evidence.ts';
 import { getSettingValue, listSentences, parseInitialCluster } from '../../queries.ts';
 import { type Cause, type Check, ifOthersHealthy, ifQuorumLost, type Observation, type Remedy } from '../types.ts';
 
-const STEPS: Remedy = {
+const JOIN_AGAIN: Remedy = {
   instructions: [
     t`On the added member only: stop etcd, move its data directory aside, set --initial-cluster-state=existing and start etcd.`,
     t`Its --initial-cluster must list all members, including itself. Keep the old directory until it has copied the data from the other members.`,
@@ -16,7 +21,7 @@ const STEPS: Remedy = {
 };
 
 /** The other members still have the host's old entry. */
-const AFTER_LOSS: Remedy = {
+const REPLACE_OLD_ENTRY: Remedy = {
   instructions: [
     t`Stop etcd on {host} only: it has formed its own new, empty cluster. The other members have the data; leave it as is.`,
     t`On another member, check the member list and the members’ health.`,
@@ -38,26 +43,30 @@ const isSibling = (one: string, other: string): boolean =>
 /** Two member lists that disagree: one of them shows a member as a cluster of its own. */
 function compareLists(evidence: Evidence): Observation[] {
   const lists = listMemberLists(evidence).filter(({ line }) => line === undefined);
-  const alone = lists.flatMap(({ members }) => (members.length === 1 ? members : []));
+  const soleMembers = lists.flatMap(({ members }) => (members.length === 1 ? members : []));
   const others = lists.flatMap(({ members }) => (members.length > 1 ? members : []));
-  return alone.flatMap((own) => {
+  return soleMembers.flatMap((own) => {
     const listed = others.find(({ url, id }) => url === own.url && id !== own.id);
     const isMissing =
       !others.some(({ url }) => url === own.url) && others.some(({ name }) => isSibling(own.name, name));
     if (listed === undefined)
       return isMissing
-        ? { text: t`${own.name} lists only itself, and the other members do not list it.`, hosts: [own.name], ...STEPS }
+        ? {
+            text: t`${own.name} lists only itself, and the other members do not list it.`,
+            hosts: [own.name],
+            ...JOIN_AGAIN,
+          }
         : [];
     return {
       text: t`${own.name} lists only itself, as ${own.id ?? ''}; the other members list ${listed.id ?? ''} for ${own.url}${listed.name === '' ? t`, which has not started yet` : ''}.`,
       hosts: [own.name],
-      ...STEPS,
+      ...JOIN_AGAIN,
     };
   });
 }
 
 /** Several hosts list one member with etcd's defaults: each was started before it had settings. */
-function findDefaults(evidence: Evidence): Observation | [] {
+function findDefaultClusters(evidence: Evidence): Observation | [] {
   const lists = listMemberLists(evidence).filter(({ line }) => line === undefined);
   const isDefault = ({ members: [only, ...others] }: MemberList): boolean =>
     others.length === 0 && only?.name === 'default' && /localhost|127\.0\.0\.1/.test(only.url);
@@ -84,10 +93,10 @@ function findClones(evidence: Evidence): Observation | [] {
   const lists = listMemberLists(evidence).filter(({ line }) => line === undefined);
   const [only, ...others] = lists.at(-1)?.members ?? [];
   const mention = listSentences(evidence).find((each) => CLONED.test(each));
-  const isOfSeveral = listSentences(evidence).some((each) =>
+  const mentionsSeveralHosts = listSentences(evidence).some((each) =>
     /\b(?:all|both|each|two|three|five|other|others|[2-9])\b/i.test(each),
   );
-  if (mention === undefined || only === undefined || others.length > 0 || !isOfSeveral) return [];
+  if (mention === undefined || only === undefined || others.length > 0 || !mentionsSeveralHosts) return [];
   return {
     title: t`The hosts were cloned with etcd’s data, so each runs the same single-member cluster`,
     text: [t`You wrote: "${mention}"`, t`The member list contains only ${only.name || only.url}.`],
@@ -104,45 +113,45 @@ function findClones(evidence: Evidence): Observation | [] {
   };
 }
 
-/** Members that are unknown here call, or this one calls others that have another cluster ID. */
-const IS_FOREIGN = /failed to find (?:member|remote peer)|cluster ID mismatch/i;
+/** etcd's errors about a peer that is not in its cluster. */
+const FOREIGN_PEER = /failed to find (?:member|remote peer)|cluster ID mismatch/i;
 
-const startsAnew = (member: MemberEvidence): boolean =>
+const foundsNewCluster = (member: MemberEvidence): boolean =>
   parseInitialCluster(member).length > 1 && !/existing/.test(getSettingValue(member, 'initial-cluster-state'));
 
 /** The state defaults to "new". Only the user can say that the cluster existed before. */
 function compareSettings({ lines, members, userContext = [] }: Evidence): Observation | [] {
-  const foreign = lines.filter(({ raw }) => IS_FOREIGN.test(raw));
+  const foreignPeerLines = lines.filter(({ raw }) => FOREIGN_PEER.test(raw));
   const isAdded =
     userContext.some(({ event }) => event === 'member-added') ||
     lines.some(({ raw }) => /\bmember add\b|\bunstarted\b/.test(raw));
-  const remade = userContext.find(({ event }) => event === 'host-remade' || event === 'disk-lost');
+  const reinstallMention = userContext.find(({ event }) => event === 'host-remade' || event === 'disk-lost');
   const [member, ...others] = members.filter(({ settings }) => settings.length > 0);
-  if ((!isAdded && remade === undefined) || foreign.length === 0 || others.length > 0) return [];
+  if ((!isAdded && reinstallMention === undefined) || foreignPeerLines.length === 0 || others.length > 0) return [];
   if (member === undefined) {
-    const mismatch = foreign.filter(({ raw }) => /mismatch/i.test(raw));
+    const mismatch = foreignPeerLines.filter(({ raw }) => /mismatch/i.test(raw));
     // With "existing" it would have taken the cluster's ID, unless it has older data: the steps cover both.
     const text = [t`The added member has a different cluster ID.`, ...mismatch.slice(0, 1).map(quoteLine)];
-    return isAdded && mismatch.length > 0 ? { text, lines: mismatch, ...STEPS } : [];
+    return isAdded && mismatch.length > 0 ? { text, lines: mismatch, ...JOIN_AGAIN } : [];
   }
-  if (!startsAnew(member)) return [];
+  if (!foundsNewCluster(member)) return [];
   return {
     text: [
-      ...(remade ? [quoteStatement(remade)] : []),
-      remade
+      ...(reinstallMention ? [quoteStatement(reinstallMention)] : []),
+      reinstallMention
         ? t`${member.name} was started without --initial-cluster-state=existing, although the cluster already existed.`
         : t`${member.name} was added to a cluster but starts without --initial-cluster-state=existing.`,
-      ...foreign.slice(0, 1).map(quoteLine),
+      ...foreignPeerLines.slice(0, 1).map(quoteLine),
     ],
     hosts: [member.name],
-    lines: foreign,
-    ...(remade ? AFTER_LOSS : STEPS),
+    lines: foreignPeerLines,
+    ...(reinstallMention ? REPLACE_OLD_ENTRY : JOIN_AGAIN),
   };
 }
 
 const detectOwnCluster: Check = (evidence) =>
   evidence.source === 'lines'
-    ? [findDefaults(evidence), findClones(evidence), compareLists(evidence), compareSettings(evidence)]
+    ? [findDefaultClusters(evidence), findClones(evidence), compareLists(evidence), compareSettings(evidence)]
         .flat()
         .slice(0, 1)
     : [];

@@ -1,4 +1,7 @@
+/** Cause: a member is still a learner, which refuses most requests and blocks further joins. */
+
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { isListAllThereIs } from '../../checks/joining.ts';
 import { checkMembers } from '../../checks/membership.ts';
 import { listFacts } from '../../printed/later.ts';
@@ -28,8 +31,12 @@ export const learner: Cause = {
       commands: ['etcdctl member list -w table', onlyIf('quorum', 'etcdctl member promote ID')],
     },
     {
-      match:
-        /can only promote a learner member|promote learner: learner is not ready|not yet been promoted from learner|rpc not supported for learner/,
+      match: anyOf([
+        'can only promote a learner member',
+        'promote learner: learner is not ready',
+        'not yet been promoted from learner',
+        'rpc not supported for learner',
+      ]),
       on: 'text',
       certainty: 'proved',
       blames: 'nobody',

@@ -1,7 +1,13 @@
+/**
+ * Cause: too few members are left for a quorum. The check counts the lost members in pasted text in four ways: from a
+ * member list, from raft's vote tally, from the user's own words, and from unanswered vote requests.
+ */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import { getQuorum } from '../../../etcd/members.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { detectJoinedAndGone } from '../../checks/joining.ts';
 import { quoteLine } from '../../engine/patterns.ts';
@@ -9,10 +15,10 @@ import type { Evidence, LogLine } from '../../evidence.ts';
 import { listFacts } from '../../printed/later.ts';
 import { listSentences, parseUrl } from '../../queries.ts';
 import { type Cause, type Check, ifQuorumLost, type Remedy, type RemedyStep } from '../types.ts';
-import { FOR_GOOD, findGoneForGood, MEMBER_WORDS } from './shared.ts';
+import { findGoneForGood, GONE_FOR_GOOD, MEMBER_WORDS } from './shared.ts';
 
 interface Count {
-  /** 0 if unknown, although too few are left. */
+  /** The size of the cluster; 0 if the text only shows that too few members are left. */
   total: number;
   /** Members that are gone or do not answer. */
   down: number;
@@ -24,22 +30,25 @@ interface Count {
 }
 
 const NUMBERS: Readonly<Record<string, number>> = { one: 1, two: 2, both: 2, three: 3, four: 4, five: 5, seven: 7 };
-const N = `(?:one|two|both|three|four|five|seven|[1-9])`;
+const NUMBER = `(?:one|two|both|three|four|five|seven|[1-9])`;
 
 const toNumber = (word = ''): number => NUMBERS[word.toLowerCase()] ?? Number(word);
 
 const GONE = `(?:lost|burned|burnt|gone|down|off|dead|died|deleted|destroyed|terminated|crashed|failed|broken|stopped|unreachable|offline|wiped|removed|shut|(?:do not|don['’]t|won['’]t|will not|fail to|cannot|can['’]t) (?:\\w+ )?start)`;
 /** "2 of our 3 VMs were deleted", "lost two out of three masters" */
 const SOME_GONE = new RegExp(
-  String.raw`(?<before>\b${GONE}\b[^.;]{0,20}?)?\b(?<down>${N}) (?:out )?of (?:the |our |my |all )*(?<total>${N})\b(?<after>[^.;]{0,60}?\b${GONE}\b)?`,
+  String.raw`(?<before>\b${GONE}\b[^.;]{0,20}?)?\b(?<down>${NUMBER}) (?:out )?of (?:the |our |my |all )*(?<total>${NUMBER})\b(?<after>[^.;]{0,60}?\b${GONE}\b)?`,
   'i',
 );
-const SIZE = new RegExp(String.raw`\b(?<total>${N})[- ](?:\w+[- ]){0,2}?${MEMBER_WORDS}\b`, 'gi');
+const CLUSTER_SIZE = new RegExp(String.raw`\b(?<total>${NUMBER})[- ](?:\w+[- ]){0,2}?${MEMBER_WORDS}\b`, 'gi');
 /** "one node of my three node cluster": the largest number is that of all. */
-const sizeOf = (text: string): number =>
-  Math.max(0, ...[...text.matchAll(SIZE)].map(({ groups }) => toNumber(groups?.total)));
+const readClusterSize = (text: string): number =>
+  Math.max(0, ...[...text.matchAll(CLUSTER_SIZE)].map(({ groups }) => toNumber(groups?.total)));
 /** "2 nodes were powered off" */
-const MANY_GONE = new RegExp(String.raw`\b(?<down>${N}) (?:\w+ ){0,2}?${MEMBER_WORDS} (?:\w+ ){0,3}?${GONE}\b`, 'i');
+const MANY_GONE = new RegExp(
+  String.raw`\b(?<down>${NUMBER}) (?:\w+ ){0,2}?${MEMBER_WORDS} (?:\w+ ){0,3}?${GONE}\b`,
+  'i',
+);
 const ONE_GONE = new RegExp(
   String.raw`\b(?:k3s|rke2)-uninstall\b|\b(?:power(?:ed|ing)? off|shut(?:ting|s)? ?down|stop(?:ped|ping)?|kill(?:ed|ing)?|turn(?:ed|ing)? off|lost|deleted|unplug(?:ged)?|(?:un|re-?)install(?:ed|ing)?) (?:\w+ ){0,3}?(?:one|node|member|master|server|machine|host|vm|the other)\w*\b|\b(?:one|other|second|first) (?:\w+ ){0,2}?(?:is|was|goes|went|gets|has) (?:\w+ )?${GONE}\b`,
   'i',
@@ -55,11 +64,22 @@ const MOST_GONE = new RegExp(
   'i',
 );
 
-const IS_STUCK =
-  /no leader|timed? ?out|deadline exceeded|is starting a new election|became (?:pre-)?candidate|unhealthy|no machines to try|DCS is not accessible|Failed to get list of machines|No more machines|cluster is unavailable/i;
+const IS_STUCK = anyCaseOf([
+  'no leader',
+  /timed? ?out/,
+  'deadline exceeded',
+  'is starting a new election',
+  /became (?:pre-)?candidate/,
+  'unhealthy',
+  'no machines to try',
+  'DCS is not accessible',
+  'Failed to get list of machines',
+  'No more machines',
+  'cluster is unavailable',
+]);
 const IS_DOWN = /refused|no route to host|i\/o timeout|failed to connect|host is down|unreachable/i;
 
-/** A printed member list, and the members of it that nothing answers for. */
+/** Counts the members of a pasted member list to which connections fail. */
 function countListed({ lines, printed = [] }: Evidence): Count | undefined {
   const list = (listFacts(printed, 'memberList').at(-1)?.fact ?? []).filter(({ isLearner }) => !isLearner);
   const failed = lines.filter(({ raw, isProse }) => !isProse && IS_DOWN.test(raw));
@@ -79,104 +99,116 @@ function countListed({ lines, printed = [] }: Evidence): Count | undefined {
   };
 }
 
-/** A member that requests votes and gets only its own. */
-function countVotes({ lines }: Evidence): Count | undefined {
+/** Counts from the log of a member that requests votes and gets only its own. */
+function countUnansweredVotes({ lines }: Evidence): Count | undefined {
   const find = (pattern: RegExp): string[] =>
     unique(lines.flatMap(({ raw }) => pattern.exec(raw)?.slice(1).find(Boolean) ?? []));
-  const asked = find(/sent (?:Msg(?:Pre)?Vote|vote) request to ([0-9a-f]{8,16})/);
+  const askedIds = find(/sent (?:Msg(?:Pre)?Vote|vote) request to ([0-9a-f]{8,16})/);
   const candidates = find(/([0-9a-f]{8,16}) (?:became (?:pre-)?candidate|is starting a new election)/);
-  const answered = find(/received (?:Msg(?:Pre)?VoteResp|vote) from ([0-9a-f]{8,16})/).filter(
+  const answeringIds = find(/received (?:Msg(?:Pre)?VoteResp|vote) from ([0-9a-f]{8,16})/).filter(
     (each) => !candidates.includes(each),
   );
   const hasLed = lines.some(({ raw }) =>
     /became leader|elected leader|(?:MsgVoteResp|MsgPreVoteResp) rejection/.test(raw),
   );
-  // Its other lines tell why it does not reach them.
+  // Lines about failed peer connections point to a more specific cause.
   const isExplained = lines.some(({ raw }) => /health check for peer|prober|could not connect/.test(raw));
   const line = lines.find(({ raw }) => /sent (?:Msg(?:Pre)?Vote|vote) request/.test(raw));
   if (
     isExplained ||
-    asked.length === 0 ||
-    answered.length > 0 ||
+    askedIds.length === 0 ||
+    answeringIds.length > 0 ||
     candidates.length !== 1 ||
     hasLed ||
     line === undefined
   )
     return undefined;
   return {
-    total: asked.length + 1,
-    down: asked.length,
+    total: askedIds.length + 1,
+    down: askedIds.length,
     hosts: [],
-    evidence: [t`This member requests votes from ${asked.length + 1} members but gets only its own.`, quoteLine(line)],
+    evidence: [
+      t`This member requests votes from ${askedIds.length + 1} members but gets only its own.`,
+      quoteLine(line),
+    ],
   };
 }
 
-/** "[quorum:3] has received 2 MsgVoteResp votes and 0 vote rejections": some vote, and too few. */
+/** raft's tally of an election: "[quorum:3] has received 2 MsgVoteResp votes and 0 vote rejections". */
 const VOTES =
   /\[quorum: ?(?<quorum>\d+)\] has received (?<votes>\d+) (?:Msg(?:Pre)?VoteResp )?votes? and 0 vote rejections/;
 
-function countBallot(evidence: Evidence): Count | undefined {
+function countFromTally(evidence: Evidence): Count | undefined {
   const ballots = evidence.lines.filter(({ raw }) => VOTES.test(raw));
   const read = ({ raw }: LogLine) => {
     const { quorum, votes } = VOTES.exec(raw)?.groups ?? {};
     return { quorum: Number(quorum), votes: Number(votes) };
   };
-  const most = ballots.toSorted((a, b) => read(b).votes - read(a).votes)[0];
-  if (most === undefined) return undefined;
-  const { quorum, votes } = read(most);
-  const sizes = listSentences(evidence).map(sizeOf);
+  const bestBallot = ballots.toSorted((a, b) => read(b).votes - read(a).votes)[0];
+  if (bestBallot === undefined) return undefined;
+  const { quorum, votes } = read(bestBallot);
+  const sizes = listSentences(evidence).map(readClusterSize);
   const total = sizes.find((size) => getQuorum(size) === quorum) ?? quorum * 2 - 1;
-  // A single vote is also that of a member which the others do not hear.
+  // A single vote proves nothing: a member that the others cannot hear also has only its own.
   if (votes < 2 || votes >= quorum) return undefined;
   return {
     total,
     down: total - votes,
     hosts: [],
-    evidence: [t`There are ${votes} voting members, and electing a leader requires ${quorum} votes.`, quoteLine(most)],
+    evidence: [
+      t`There are ${votes} voting members, and electing a leader requires ${quorum} votes.`,
+      quoteLine(bestBallot),
+    ],
   };
 }
 
+/** Counts from the user's own sentences, trying the most explicit wording first. */
 function countMentioned(evidence: Evidence): Count | undefined {
   const prose = listSentences(evidence);
-  const some = prose.find((each) => {
+  const someGoneSentence = prose.find((each) => {
     const { before, after } = SOME_GONE.exec(each)?.groups ?? {};
     return before !== undefined || after !== undefined;
   });
-  const from = (...texts: string[]) => ({
+  const citeSentences = (...texts: string[]) => ({
     hosts: [],
     evidence: unique(texts).map((text) => t`You wrote: "${text}"`),
-    isForGood: texts.some((text) => FOR_GOOD.test(text)),
+    isForGood: texts.some((text) => GONE_FOR_GOOD.test(text)),
   });
-  if (some !== undefined) {
-    const { down, total } = SOME_GONE.exec(some)?.groups ?? {};
-    return { total: toNumber(total), down: toNumber(down), ...from(some) };
+  if (someGoneSentence !== undefined) {
+    const { down, total } = SOME_GONE.exec(someGoneSentence)?.groups ?? {};
+    return { total: toNumber(total), down: toNumber(down), ...citeSentences(someGoneSentence) };
   }
-  const sized = prose.filter((each) => sizeOf(each) > 1).toSorted((a, b) => sizeOf(b) - sizeOf(a))[0];
-  const many = prose.find((each) => toNumber(MANY_GONE.exec(each)?.groups?.down) > 1);
-  const total = sizeOf(sized ?? '');
-  const gone = toNumber(MANY_GONE.exec(many ?? '')?.groups?.down);
-  if (many !== undefined && gone < total) return { total, down: gone, ...from(many) };
-  const left = prose.find((each) => ONE_LEFT.test(each));
-  if (left !== undefined) return { total, down: Math.max(0, total - 1), ...from(left) };
-  const site = prose.find((each) => MOST_GONE.test(each));
-  if (site !== undefined) return { total: 0, down: 0, ...from(site), isForGood: false };
-  const off = prose.find((each) => ONE_GONE.test(each));
-  return sized === undefined || off === undefined ? undefined : { total, down: 1, ...from(sized, off) };
+  const sizeSentence = prose
+    .filter((each) => readClusterSize(each) > 1)
+    .toSorted((a, b) => readClusterSize(b) - readClusterSize(a))[0];
+  const manyGoneSentence = prose.find((each) => toNumber(MANY_GONE.exec(each)?.groups?.down) > 1);
+  const total = readClusterSize(sizeSentence ?? '');
+  const gone = toNumber(MANY_GONE.exec(manyGoneSentence ?? '')?.groups?.down);
+  if (manyGoneSentence !== undefined && gone < total) return { total, down: gone, ...citeSentences(manyGoneSentence) };
+  const oneLeftSentence = prose.find((each) => ONE_LEFT.test(each));
+  if (oneLeftSentence !== undefined) return { total, down: Math.max(0, total - 1), ...citeSentences(oneLeftSentence) };
+  const mostGoneSentence = prose.find((each) => MOST_GONE.test(each));
+  if (mostGoneSentence !== undefined)
+    return { total: 0, down: 0, ...citeSentences(mostGoneSentence), isForGood: false };
+  const oneGoneSentence = prose.find((each) => ONE_GONE.test(each));
+  return sizeSentence === undefined || oneGoneSentence === undefined
+    ? undefined
+    : { total, down: 1, ...citeSentences(sizeSentence, oneGoneSentence) };
 }
 
-/** Reasons that keep running members from each other. */
+/** Errors that keep running members apart, so that the cause is not a loss of members. */
 const HAS_REASON = /x509|tls: |ID mismatch|no such host|address already in use|panic: |permanently removed|not match/i;
-const IS_UNNAMED = /no such host/;
+const UNKNOWN_HOST = /no such host/;
 /** A failed connection alone proves nothing: the others may have a quorum without that member. */
 const isStuck = ({ raw, isProse }: LogLine): boolean => !isProse && IS_STUCK.test(raw) && !IS_DOWN.test(raw);
 
-const REBUILD: readonly RemedyStep[] = [
+const BEFORE_REBUILD: readonly RemedyStep[] = [
   t`Check again whether any lost host can start with its data: that alone brings the cluster back.`,
   t`If none can, the remaining member has the only copy. Before anything else, stop etcd on it and copy its entire data directory somewhere else.`,
 ];
-const BY_FLAG = t`Then start it once with --force-new-cluster: it keeps the data and becomes a single-member cluster. Remove the flag, restart and add new hosts one at a time ("member add", an empty data directory, --initial-cluster-state=existing).`;
-const BY_K3S = t`Then run the K3s or RKE2 command "server --cluster-reset" on it: this keeps the data and creates a single-member cluster. Start the service as usual, and join new servers with an empty server/db directory.`;
-const BY_MANIFEST = t`Then add --force-new-cluster to the command in /etc/kubernetes/manifests/etcd.yaml: etcd keeps the data and becomes a single-member cluster. Once it responds, remove the flag and join new control plane nodes with kubeadm.`;
+const REBUILD_BY_FLAG = t`Then start it once with --force-new-cluster: it keeps the data and becomes a single-member cluster. Remove the flag, restart and add new hosts one at a time ("member add", an empty data directory, --initial-cluster-state=existing).`;
+const REBUILD_K3S = t`Then run the K3s or RKE2 command "server --cluster-reset" on it: this keeps the data and creates a single-member cluster. Start the service as usual, and join new servers with an empty server/db directory.`;
+const REBUILD_STATIC_POD = t`Then add --force-new-cluster to the command in /etc/kubernetes/manifests/etcd.yaml: etcd keeps the data and becomes a single-member cluster. Once it responds, remove the flag and join new control plane nodes with kubeadm.`;
 
 /** An "etcdctl backup" copy lists the members of its old cluster, and is meant to be started without them. */
 const FROM_BACKUP: Remedy = {
@@ -197,14 +229,19 @@ const isFromBackup = (evidence: Evidence): boolean =>
   evidence.lines.some(({ raw }) => /\betcdctl backup\b|--backup-dir\b/.test(raw)) &&
   listSentences(evidence).some((each) => IS_COPY.test(each));
 
+function chooseRebuildStep(managerKind: string | undefined): string {
+  if (managerKind === 'k3s') return REBUILD_K3S;
+  return managerKind === 'static-pod' ? REBUILD_STATIC_POD : REBUILD_BY_FLAG;
+}
+
 function chooseSteps(evidence: Evidence, { total, hosts, isForGood }: Count): Remedy {
   const { manager } = evidence;
   if (isFromBackup(evidence)) return FROM_BACKUP;
   const needed = total === 0 ? t`more than half of the` : t`${getQuorum(total)} of ${total}`;
   const commands: Remedy['commands'] = [({ status }) => status, ({ log }) => log()];
   if (isForGood) {
-    const rebuild = manager?.kind === 'k3s' ? BY_K3S : manager?.kind === 'static-pod' ? BY_MANIFEST : BY_FLAG;
-    return { instructions: [...REBUILD, ifQuorumLost(rebuild)], commands: ['etcdctl member list -w table'] };
+    const rebuild = chooseRebuildStep(manager?.kind);
+    return { instructions: [...BEFORE_REBUILD, ifQuorumLost(rebuild)], commands: ['etcdctl member list -w table'] };
   }
   return {
     instructions: [
@@ -225,26 +262,31 @@ function chooseSteps(evidence: Evidence, { total, hosts, isForGood }: Count): Re
 
 const detectMajorityLoss: Check = inPastedText((evidence) => {
   const { lines } = evidence;
-  const stuck = lines.filter(isStuck);
+  const stuckLines = lines.filter(isStuck);
   // Names of deleted hosts no longer resolve.
   const isGone = findGoneForGood(evidence) !== undefined;
-  const hasReason = lines.some(({ raw }) => HAS_REASON.test(raw) && !(isGone && IS_UNNAMED.test(raw)));
-  if (stuck.length === 0 || hasReason) return [];
+  const hasReason = lines.some(({ raw }) => HAS_REASON.test(raw) && !(isGone && UNKNOWN_HOST.test(raw)));
+  if (stuckLines.length === 0 || hasReason) return [];
   if ([detectJoinedAndGone(evidence)].flat().length > 0) return [];
-  const counts = [countListed(evidence), countBallot(evidence), countMentioned(evidence), countVotes(evidence)].flatMap(
-    (each) => each ?? [],
+  const counts = [
+    countListed(evidence),
+    countFromTally(evidence),
+    countMentioned(evidence),
+    countUnansweredVotes(evidence),
+  ].flatMap((each) => each ?? []);
+  const countsWithoutQuorum = counts.filter(
+    ({ total, down }) => total === 0 || (down < total && total - down < getQuorum(total)),
   );
-  const lost = counts.filter(({ total, down }) => total === 0 || (down < total && total - down < getQuorum(total)));
-  const [count] = lost;
+  const [count] = countsWithoutQuorum;
   if (count === undefined) return [];
-  const mention = lost.find(({ isForGood }) => isForGood) ?? count;
+  const mention = countsWithoutQuorum.find(({ isForGood }) => isForGood) ?? count;
   return {
     ...(count.total > 0 && {
       title: t`Too few members are left: ${getQuorum(count.total)} of ${count.total} must be running to elect a leader`,
     }),
-    text: unique(lost.flatMap((each) => each.evidence)).slice(0, 3),
+    text: unique(countsWithoutQuorum.flatMap((each) => each.evidence)).slice(0, 3),
     lines: [
-      ...stuck.filter(({ raw }) => !IS_UNNAMED.test(raw)),
+      ...stuckLines.filter(({ raw }) => !UNKNOWN_HOST.test(raw)),
       ...lines.filter(({ raw, isProse }) => !isProse && IS_DOWN.test(raw)),
     ],
     ...chooseSteps(evidence, mention),

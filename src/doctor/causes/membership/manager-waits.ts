@@ -1,11 +1,14 @@
+/** Cause: kOps's etcd-manager waits, because too few control plane nodes run it or no member has data. */
+
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import { type Cause, type Check, DOWN, type Pattern } from '../types.ts';
 
-const LOOK_AT_ALL = t`On each control plane node, check that etcd-manager is running and read the end of its log. A missing host often has no volume: check with your cloud provider that each etcd volume is attached and in its host’s zone.`;
-const KEEP = t`Keep all volumes: they hold the data.`;
+const CHECK_ALL_NODES = t`On each control plane node, check that etcd-manager is running and read the end of its log. A missing host often has no volume: check with your cloud provider that each etcd volume is attached and in its host’s zone.`;
+const KEEP_VOLUMES = t`Keep all volumes: they hold the data.`;
 
-const KINDS = [
+const WAIT_REASONS = [
   {
     match: /etcd has 0 members registered; must issue restore-backup/,
     title: t`etcd-manager found no member with data and is waiting for a backup to restore`,
@@ -16,13 +19,16 @@ const KINDS = [
     commands: [({ log }) => log()],
   },
   {
-    match:
-      /insufficient peers (?:in our gossip group|to (?:expand|remove|lift))|don't have sufficient peers|can't expand cluster - don't have quorum/,
+    match: anyOf([
+      /insufficient peers (?:in our gossip group|to (?:expand|remove|lift))/,
+      /don't have sufficient peers/,
+      /can't expand cluster - don't have quorum/,
+    ]),
     title: t`etcd-manager is running on too few control plane nodes to change the cluster`,
     instructions: [
       t`Start the missing control plane nodes: more than half must run etcd-manager and reach each other (ports 3994 to 3997, 2380 and 2381).`,
-      LOOK_AT_ALL,
-      KEEP,
+      CHECK_ALL_NODES,
+      KEEP_VOLUMES,
     ],
     commands: [({ status }) => status, ({ log }) => log()],
   },
@@ -31,8 +37,8 @@ const KINDS = [
     title: t`An etcd member has failed, and etcd-manager has no host to replace it with`,
     instructions: [
       t`Find the control plane node where etcd is not responding: etcd-manager logs the members ("unable to reach member") and the hosts it runs on (peers). Get etcd running on that node; etcd-manager does the rest.`,
-      LOOK_AT_ALL,
-      KEEP,
+      CHECK_ALL_NODES,
+      KEEP_VOLUMES,
     ],
     commands: [({ status }) => status, ({ log }) => log()],
   },
@@ -40,16 +46,16 @@ const KINDS = [
 
 /** etcd-manager (kOps) changes a cluster only while enough hosts run it. */
 const detectWaitingManager: Check = ({ lines }) => {
-  for (const { match, ...remedy } of KINDS) {
-    const said = lines.filter(({ raw }) => match.test(raw));
-    const [line] = said;
-    if (line !== undefined) return { ...remedy, text: quoteLine(line), lines: lines.filter(isOfLoop) };
+  for (const { match, ...remedy } of WAIT_REASONS) {
+    const matchingLines = lines.filter(({ raw }) => match.test(raw));
+    const [line] = matchingLines;
+    if (line !== undefined) return { ...remedy, text: quoteLine(line), lines: lines.filter(isAboutWaiting) };
   }
   return [];
 };
 
-const isOfLoop = ({ raw }: { raw: string }): boolean =>
-  KINDS.some(({ match }) => match.test(raw)) || /etcd cluster reconciliation loop/.test(raw);
+const isAboutWaiting = ({ raw }: { raw: string }): boolean =>
+  WAIT_REASONS.some(({ match }) => match.test(raw)) || /etcd cluster reconciliation loop/.test(raw);
 
 export const managerWaits: Cause = {
   id: 'manager-waits',

@@ -1,3 +1,5 @@
+/** Cause: a joining member's --initial-cluster differs from the cluster's member list ("member count is unequal"). */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { normalizeUrl } from '../../../etcd/members.ts';
@@ -16,6 +18,7 @@ interface Listed {
   url: string;
 }
 
+/** One entry of the member list as Go prints it in that error. */
 const MEMBER = /PeerURLs:\[(?<urls>[^\]]{1,1000})\][^&]{0,400}?Name:(?<name>[\w.-]*)/g;
 
 const readList = ({ message, error }: LogLine): Listed[] =>
@@ -24,50 +27,58 @@ const readList = ({ message, error }: LogLine): Listed[] =>
     url: groups?.urls?.split(' ')[0] ?? '',
   }));
 
-const formatEntry = (members: readonly Listed[]): string => members.map(({ name, url }) => `${name}=${url}`).join(',');
+const formatInitialCluster = (members: readonly Listed[]): string =>
+  members.map(({ name, url }) => `${name}=${url}`).join(',');
 
 const isIn = (members: readonly Listed[], { url }: Listed): boolean =>
   members.some((each) => normalizeUrl(each.url) === normalizeUrl(url));
 
-/** @param own name of the member that starts */
+/**
+ * Explains how the two lists differ.
+ * @param listed the cluster's member list
+ * @param configured the entries of --initial-cluster
+ * @param ownName the name of the member that starts
+ */
 function explainDifference(
   listed: readonly Listed[],
   configured: readonly Listed[],
-  own: string,
+  ownName: string,
 ): Omit<Observation, 'lines'> | undefined {
-  const early = configured.filter((each) => !isIn(listed, each));
-  const absent = listed.filter((each) => !isIn(configured, each));
-  const [first] = early;
-  if (first !== undefined && early.some(({ name }) => name === own))
+  const notYetAdded = configured.filter((each) => !isIn(listed, each));
+  const notConfigured = listed.filter((each) => !isIn(configured, each));
+  const [first] = notYetAdded;
+  if (first !== undefined && notYetAdded.some(({ name }) => name === ownName))
     return {
-      text: t`${own} is in its own --initial-cluster but not in the cluster’s member list.`,
-      instructions: t`Add ${own} to the cluster first, then start it with the list that "member add" prints.`,
+      text: t`${ownName} is in its own --initial-cluster but not in the cluster’s member list.`,
+      instructions: t`Add ${ownName} to the cluster first, then start it with the list that "member add" prints.`,
       commands: ['etcdctl member list', onlyIf('quorum', 'etcdctl member add {name} --peer-urls={url}')],
-      values: { name: own, url: early.find(({ name }) => name === own)?.url ?? '' },
+      values: { name: ownName, url: notYetAdded.find(({ name }) => name === ownName)?.url ?? '' },
     };
   // In the message a member that has never run has no name.
-  const named = listed.map((each) => ({
+  const listedWithNames = listed.map((each) => ({
     ...each,
     name: configured.find((other) => isIn([each], other))?.name ?? each.name,
   }));
-  const right = named.every(({ name }) => name !== '') ? [t`Correct list: ${formatEntry(named)}`] : [];
+  const correctListStep = listedWithNames.every(({ name }) => name !== '')
+    ? [t`Correct list: ${formatInitialCluster(listedWithNames)}`]
+    : [];
   if (first !== undefined) {
-    const names = formatList(early.map(({ name }) => name));
+    const names = formatList(notYetAdded.map(({ name }) => name));
     return {
       text: t`--initial-cluster includes ${names}, but the cluster’s member list does not.`,
       instructions: [
         t`Members join one at a time: remove ${names} from --initial-cluster and start this member.`,
-        ...right,
+        ...correctListStep,
         t`Once it is healthy, add the next member and start it with a list that includes it too.`,
       ],
     };
   }
-  if (absent.length === 0) return undefined;
+  if (notConfigured.length === 0) return undefined;
   return {
-    text: t`--initial-cluster is missing ${formatList(absent.map(({ name, url }) => name || url))}.`,
+    text: t`--initial-cluster is missing ${formatList(notConfigured.map(({ name, url }) => name || url))}.`,
     instructions: [
       t`Add the missing members to --initial-cluster, including any that were added but have not started yet.`,
-      ...right,
+      ...correctListStep,
     ],
     commands: ['etcdctl member list'],
   };
@@ -79,13 +90,13 @@ const detectRefusedList: Check = ({ lines, members }) =>
     .filter(({ message, error }) => /member count is unequal/.test(`${message} ${error}`))
     .flatMap((line): Observation | [] => {
       const listed = readList(line);
-      const settings = members.filter((member) => getSettingValue(member, 'initial-cluster') !== '');
-      const [own] = settings.filter(({ name }) => name === line.host || settings.length === 1);
-      if (own === undefined) return [];
-      const configured = parseInitialCluster(own);
+      const membersWithList = members.filter((member) => getSettingValue(member, 'initial-cluster') !== '');
+      const [startingMember] = membersWithList.filter(({ name }) => name === line.host || membersWithList.length === 1);
+      if (startingMember === undefined) return [];
+      const configured = parseInitialCluster(startingMember);
       const names = listed.map(({ name }) => name).filter((name) => name !== '');
       if (listed.length === 0 || configured.length === 0 || new Set(names).size < names.length) return [];
-      const found = explainDifference(listed, configured, getSettingValue(own, 'name'));
+      const found = explainDifference(listed, configured, getSettingValue(startingMember, 'name'));
       if (found === undefined) return [];
       return { ...citeLine(line), ...found, certainty: 'proved', text: [found.text, quoteLine(line)].flat() };
     });

@@ -1,3 +1,5 @@
+/** Cause: a member was added but never started. It counts toward the quorum at once, which can stop a small cluster. */
+
 import { t } from '../../../base/language.ts';
 import { findListed, getQuorum } from '../../../etcd/members.ts';
 import { clusterIsHealthy, memberIsListed } from '../../checks/contradictions.ts';
@@ -10,11 +12,13 @@ import { listFacts } from '../../printed/later.ts';
 import { getMemberList } from '../../queries.ts';
 import { type Cause, type Check, ifQuorumLost, type Observation } from '../types.ts';
 
-const ROW = /^(?:\| )?(?<id>[0-9a-f]{8,16})(?:(?:,| \|) (?<state>started|unstarted)\b|: name=(?<name>\S*) peerURLs=)/;
+/** A row of "etcdctl member list", in the formats of etcdctl 3 and 2. */
+const MEMBER_ROW =
+  /^(?:\| )?(?<id>[0-9a-f]{8,16})(?:(?:,| \|) (?<state>started|unstarted)\b|: name=(?<name>\S*) peerURLs=)/;
 
 /** A member list in the text has too few started members for a majority, and something timed out. */
 function hasLostQuorum(lines: readonly LogLine[]): boolean {
-  const rows = lines.map(({ raw }) => ROW.exec(raw)?.groups).filter((row) => row !== undefined);
+  const rows = lines.map(({ raw }) => MEMBER_ROW.exec(raw)?.groups).filter((row) => row !== undefined);
   // A row that may have been wrapped is there twice: alone, and joined with the next line.
   const countMembers = (some: typeof rows): number => new Set(some.map(({ id }) => id)).size;
   const started = rows.filter(({ state, name = '' }) => state === 'started' || name !== '');
@@ -22,14 +26,17 @@ function hasLostQuorum(lines: readonly LogLine[]): boolean {
   return isStuck && countMembers(started) <= countMembers(rows) / 2;
 }
 
-/** A voting member counts from the moment it is added. It has no name before its first start (membership.Member, IsStarted). */
+/**
+ * A voting member counts from the moment it is added. It has no name before its first start (membership.Member,
+ * IsStarted).
+ */
 function detectUnstartedMember(evidence: Evidence): Observation[] {
   const { members } = evidence;
   const voters = getMemberList(evidence).filter(({ isLearner }) => !isLearner);
   // With a quorum the new member can still start.
   if (members.some(({ sample }) => sample?.healthy === true)) return [];
-  const isAsked = members.some(({ sample }) => sample !== undefined);
-  if (!isAsked && voters.filter(({ name }) => name !== '').length >= getQuorum(voters.length)) return [];
+  const hasSamples = members.some(({ sample }) => sample !== undefined);
+  if (!hasSamples && voters.filter(({ name }) => name !== '').length >= getQuorum(voters.length)) return [];
   return voters
     .filter(({ name }) => name === '')
     .map((entry) => ({
@@ -41,9 +48,9 @@ function detectUnstartedMember(evidence: Evidence): Observation[] {
 /** A member that was added waits for its first start, while the others work. */
 const detectFirstStart: Check = (evidence) => {
   const list = listFacts(evidence.printed ?? [], 'memberList').at(-1)?.fact ?? [];
-  const waiting = list.filter(({ name }) => name === '');
-  const [member, ...others] = waiting;
-  const hasQuorum = list.length - waiting.length >= getQuorum(list.length);
+  const unstartedMembers = list.filter(({ name }) => name === '');
+  const [member, ...others] = unstartedMembers;
+  const hasQuorum = list.length - unstartedMembers.length >= getQuorum(list.length);
   if (member === undefined || others.length > 0 || !hasQuorum || !isListAllThereIs(evidence)) return [];
   return {
     title: t`The member at ${member.peerUrls[0] ?? ''} was added but has not started yet`,
@@ -56,26 +63,26 @@ const detectFirstStart: Check = (evidence) => {
   };
 };
 
-const ADDED =
+const MEMBER_ADDED =
   /^Member +(?<id>[0-9a-f]{8,16}) added to cluster|^Added member named \S+ with ID (?<old>[0-9a-f]{8,16}) to cluster/;
-const STUCK = /deadline exceeded|request timed out|no leader|cluster is unavailable/;
+const NO_QUORUM_ERROR = /deadline exceeded|request timed out|no leader|cluster is unavailable/;
 
 /** The cluster stopped answering after a "member add" in the text. */
 const detectAddedAndStuck: Check = inPastedText(({ lines, printed = [] }) => {
   const rows = lines.toSorted((a, b) => (a.row ?? 0) - (b.row ?? 0));
-  const at = rows.findIndex(({ raw }) => ADDED.test(raw));
-  const added = rows[at];
-  const stuck = rows
-    .slice(at + 1)
-    .filter(({ raw, program, isProse }) => program !== 'etcd' && !isProse && STUCK.test(raw));
+  const addedIndex = rows.findIndex(({ raw }) => MEMBER_ADDED.test(raw));
+  const added = rows[addedIndex];
+  const errorLines = rows
+    .slice(addedIndex + 1)
+    .filter(({ raw, program, isProse }) => program !== 'etcd' && !isProse && NO_QUORUM_ERROR.test(raw));
   const hasReason = lines.some(({ raw }) => /x509|tls: |ID mismatch/.test(raw));
-  if (added === undefined || stuck.length === 0 || hasReason) return [];
+  if (added === undefined || errorLines.length === 0 || hasReason) return [];
   if (listFacts(printed, 'memberList').some(({ fact }) => fact.length > 2)) return [];
   const url = lines.flatMap(({ raw }) => /\bmember add\b.*?(https?:\/\/[^\s"',]+)/.exec(raw)?.[1] ?? [])[0];
   return {
     title: t`The cluster lost quorum: the new member already counts but is not running`,
-    text: [quoteLine(added), ...stuck.slice(0, 1).map(quoteLine)],
-    lines: stuck,
+    text: [quoteLine(added), ...errorLines.slice(0, 1).map(quoteLine)],
+    lines: errorLines,
     instructions: [
       url === undefined
         ? t`Start etcd on the new host with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. The cluster recovers as soon as it is running. Removing the member also requires a quorum.`

@@ -1,5 +1,8 @@
+/** Cause: a member that was removed from the cluster still runs, or starts again with its old data. */
+
 import { t } from '../../../base/language.ts';
 import { formatMemberId } from '../../../etcd/members.ts';
+import { anyOf } from '../../any-of.ts';
 import { etcdIsRunning, memberIsListed } from '../../checks/contradictions.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { checkMembers } from '../../checks/membership.ts';
@@ -13,13 +16,13 @@ import { isOfStartScript, PERMANENTLY_REMOVED } from './shared.ts';
 
 /** The member was added again, and only its former data is in the way. */
 const detectFormerData: Check = inPastedText(({ lines }) => {
-  const removed = lines.filter(({ raw }) => PERMANENTLY_REMOVED.test(raw));
+  const removalLines = lines.filter(({ raw }) => PERMANENTLY_REMOVED.test(raw));
   const listed = lines.find(({ raw }) => /\bunstarted\b/.test(raw));
-  if (removed.length === 0 || listed === undefined) return [];
+  if (removalLines.length === 0 || listed === undefined) return [];
   return {
     title: t`The member was removed and added again, but still starts with its old data`,
-    text: [...removed.slice(0, 1).map(quoteLine), quoteLine(listed)],
-    lines: removed,
+    text: [...removalLines.slice(0, 1).map(quoteLine), quoteLine(listed)],
+    lines: removalLines,
     instructions: [
       ifOthersHealthy(
         t`The new entry in the member list is waiting for its first start. As its log says, etcd never accepts the old data again: move that directory aside and keep it until everything works.`,
@@ -30,7 +33,7 @@ const detectFormerData: Check = inPastedText(({ lines }) => {
   };
 });
 
-/** A pod whose name the member list lacks, although those that run are in it by theirs. */
+/** Finds a stopped pod that is missing from the member list, although running pods are listed under their pod names. */
 const detectUnlistedPod: Check = ({ printed = [] }) => {
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
   const isListed = (pod: string): boolean => list.some(({ name }) => name === pod);
@@ -44,28 +47,29 @@ const detectUnlistedPod: Check = ({ printed = [] }) => {
     }));
 };
 
-const CALLS =
+/** Captures the ID of a peer that etcd does not find in its cluster. */
+const UNKNOWN_PEER_ID =
   /failed to find (?:member|remote peer)(?: (?<old>[0-9a-f]{8,16}))? in cluster|"remote-peer-id-from": ?"(?<id>[0-9a-f]{8,16})"/g;
-const IS_WELL = /\b(?:healthy|works?|working|fine|all started|exactly|only our)\b/i;
+const SAYS_HEALTHY = /\b(?:healthy|works?|working|fine|all started|exactly|only our)\b/i;
 
 /** A host that is not a member keeps connecting to a healthy cluster. */
-const detectStranger: Check = inPastedText((evidence) => {
+const detectConnectingNonMember: Check = inPastedText((evidence) => {
   const { lines, printed = [] } = evidence;
-  const calls = lines.filter(({ raw }) => /failed to find (?:member|remote peer)/.test(raw));
-  const ids = calls.flatMap(({ raw }) =>
-    [...raw.matchAll(CALLS)].flatMap(({ groups }) => groups?.old ?? groups?.id ?? []),
+  const unknownPeerLines = lines.filter(({ raw }) => /failed to find (?:member|remote peer)/.test(raw));
+  const ids = unknownPeerLines.flatMap(({ raw }) =>
+    [...raw.matchAll(UNKNOWN_PEER_ID)].flatMap(({ groups }) => groups?.old ?? groups?.id ?? []),
   );
   const listed = listFacts(printed, 'memberList').flatMap(({ fact }) => fact.map(({ id }) => formatMemberId(id)));
   const [id] = ids.filter((each) => !listed.includes(each));
-  const well = listSentences(evidence).find((each) => IS_WELL.test(each));
-  if (id === undefined || (well === undefined && listed.length === 0)) return [];
+  const healthyMention = listSentences(evidence).find((each) => SAYS_HEALTHY.test(each));
+  if (id === undefined || (healthyMention === undefined && listed.length === 0)) return [];
   if (lines.some(({ raw, isProse }) => isProse !== true && /ID mismatch|no leader|x509|refused|panic/i.test(raw)))
     return [];
   return {
     title: t`A host that is not a member keeps connecting to this cluster`,
-    text: [t`${id} is connecting but is not a member.`, ...calls.slice(0, 1).map(quoteLine)],
+    text: [t`${id} is connecting but is not a member.`, ...unknownPeerLines.slice(0, 1).map(quoteLine)],
     values: { id },
-    lines: calls,
+    lines: unknownPeerLines,
     instructions: [
       t`The cluster rejects the host, so the cluster’s data is safe. Usually it is a removed member that is still running, or a member of another cluster that was started with this cluster’s addresses.`,
       t`To find the host, check the connections to port 2380 for addresses that belong to no member. Stop etcd on that host, or correct its --initial-cluster.`,
@@ -81,8 +85,14 @@ export const memberRemoved: Cause = {
   explanation: t`The cluster never accepts a removed member’s identity again. Add it as a new member and start it with an empty data directory. If you already emptied a directory, etcd is using a different one: its --data-dir, or the container’s directory at that path.`,
   patterns: [
     {
-      match:
-        /the member has been permanently removed|rejected (?:stream|Raft message) from (?:remote peer because it was |removed )|it was removed|the member has been removed|data-dir used by this member must be removed|membership: ID removed/,
+      match: anyOf([
+        'the member has been permanently removed',
+        /rejected (?:stream|Raft message) from (?:remote peer because it was |removed )/,
+        'it was removed',
+        'the member has been removed',
+        'data-dir used by this member must be removed',
+        'membership: ID removed',
+      ]),
       on: 'text',
       certainty: 'proved',
       blames: 'nobody',
@@ -136,7 +146,7 @@ export const memberRemoved: Cause = {
       blames: 'nobody',
     },
   ],
-  checks: [checkMembers, detectFormerData, detectUnlistedPod, detectStranger],
+  checks: [checkMembers, detectFormerData, detectUnlistedPod, detectConnectingNonMember],
   ruledOutBy: [memberIsListed, etcdIsRunning],
   suggestedBy: { restored: 6, 'host-remade': 4, 'disk-lost': 4, 'member-removed': 1 },
   leadsTo: DOWN,

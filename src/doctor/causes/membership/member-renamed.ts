@@ -1,34 +1,36 @@
+/** Cause: K3s or RKE2 starts etcd under a new member name, while its data lists the same address under the old one. */
+
 import { t } from '../../../base/language.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
 import { type Cause, type Check, DOWN } from '../types.ts';
 
-const REFUSED =
+const NOT_A_MEMBER =
   /not a member of the etcd cluster\. Found \[(?<has>.{0,2000}?)\], expect: (?<name>[\w.-]{1,253})=(?<url>https?:\/\/[^\s"\\]+)/;
 
-const findFormer = ({ raw }: LogLine): { former: string; name: string } | undefined => {
-  const { has = '', name = '', url = '' } = REFUSED.exec(raw)?.groups ?? {};
-  const listed = has.split(/[\s,]+/).map((each) => each.split('='));
+const findRenaming = ({ raw }: LogLine): { former: string; name: string } | undefined => {
+  const { has: memberList = '', name = '', url = '' } = NOT_A_MEMBER.exec(raw)?.groups ?? {};
+  const listed = memberList.split(/[\s,]+/).map((each) => each.split('='));
   const former = listed.find(([, address]) => address === url)?.[0];
   return former === undefined || former === name ? undefined : { former, name };
 };
 
 /** K3s and RKE2 keep the name of their member in a file beside etcd's data, and compare it with the member list. */
 const detectRenamedMember: Check = ({ lines, manager }) => {
-  const line = lines.find((each) => findFormer(each) !== undefined);
-  const found = line && findFormer(line);
+  const line = lines.find((each) => findRenaming(each) !== undefined);
+  const found = line && findRenaming(line);
   if (line === undefined || found === undefined) return [];
-  const unit = manager?.name === 'rke2-server' || /rke2/.test(line.raw) ? 'rke2' : 'k3s';
-  const service = unit === 'rke2' ? 'rke2-server' : 'k3s';
-  const file = `/var/lib/rancher/${unit}/server/db/etcd/name`;
+  const distribution = manager?.name === 'rke2-server' || /rke2/.test(line.raw) ? 'rke2' : 'k3s';
+  const service = distribution === 'rke2' ? 'rke2-server' : 'k3s';
+  const file = `/var/lib/rancher/${distribution}/server/db/etcd/name`;
   return {
     text: [
-      t`The data lists this host’s address under ${found.former}, but ${unit} is looking for ${found.name}.`,
+      t`The data lists this host’s address under ${found.former}, but ${distribution} is looking for ${found.name}.`,
       quoteLine(line),
     ],
     hosts: line.host === undefined ? [] : [line.host],
     values: { former: found.former, file },
-    lines: lines.filter(({ raw }) => REFUSED.test(raw)),
+    lines: lines.filter(({ raw }) => NOT_A_MEMBER.test(raw)),
     instructions: [
       t`Do not delete anything: the data is intact and needed. Stop the service, write {former} to {file} (with no trailing newline) and start the service again.`,
       t`Also restore the old host name, or set it with --node-name: Kubernetes treats a different name as a new node.`,

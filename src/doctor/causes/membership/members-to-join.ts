@@ -1,3 +1,7 @@
+/**
+ * Harmless cause: the pasted --initial-cluster lists differ only as they should while members are added one at a time.
+ */
+
 import { t } from '../../../base/language.ts';
 import { readInitialCluster } from '../../log/pasted-settings.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
@@ -7,11 +11,11 @@ import { type Cause, DOWN } from '../types.ts';
 const listNewcomers = memoizeByLog((lines) => {
   const lists = lines.map(readInitialCluster).filter((each) => each.length > 0);
   const sorted = lists.toSorted((a, b) => a.length - b.length);
-  const grows = sorted.every((list, index) => {
+  const growsByOne = sorted.every((list, index) => {
     const before = sorted[index - 1] ?? [];
     return index === 0 || (list.length === before.length + 1 && before.every((each) => list.includes(each)));
   });
-  if (!grows || !lines.every(({ error }) => error === '')) return [];
+  if (!growsByOne || !lines.every(({ error }) => error === '')) return [];
   return sorted.slice(1).flatMap((list, index) => list.filter((each) => !sorted[index]?.includes(each)));
 });
 

@@ -1,5 +1,8 @@
+/** Cause: a member is set to join an existing cluster, but no other member answers. */
+
 import { formatList, pluralize } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { formatNames, isJoining, isNew } from '../../checks/membership.ts';
 import type { Evidence } from '../../evidence.ts';
@@ -7,10 +10,14 @@ import { hasSeenData } from '../../fix/conditions.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
 import { type Cause, DOWN, type Observation } from '../types.ts';
 
-const NO_CLUSTER =
-  /could not retrieve cluster information from the given (?:URLs|urls)|failed to get cluster from remote peers|cannot fetch cluster info from peer urls|failed to get raft cluster member\(s\) from the given (?:URLs|urls)/;
+const NO_CLUSTER = anyOf([
+  /could not retrieve cluster information from the given (?:URLs|urls)/,
+  'failed to get cluster from remote peers',
+  'cannot fetch cluster info from peer urls',
+  /failed to get raft cluster member\(s\) from the given (?:URLs|urls)/,
+]);
 
-/** The other members are running, but their TLS handshakes failed: that is the cause then. */
+/** The hosts whose requests to the other members failed in the TLS handshake. For them, the TLS error is the cause. */
 const listRefusedHosts = memoizeByLog(
   (lines) =>
     new Set(
@@ -25,12 +32,12 @@ function detectMissingCluster({ members }: Evidence): Observation | [] {
   const joining = members.filter((member) => isNew(member) && isJoining(member));
   const others = members.filter((member) => !joining.includes(member));
   if (joining.length === 0 || others.some(({ notRunning }) => notRunning === undefined)) return [];
-  const stopped = formatList(others);
-  const rest =
+  const stoppedNames = formatList(others);
+  const stoppedNote =
     others.length === 0
       ? ''
-      : pluralize(others.length, t`, and ${stopped} is not running`, t`, and ${stopped} are not running`);
-  const text = t`${formatNames(joining)}: --initial-cluster-state=existing and no data${rest}, so there is no cluster to join.`;
+      : pluralize(others.length, t`, and ${stoppedNames} is not running`, t`, and ${stoppedNames} are not running`);
+  const text = t`${formatNames(joining)}: --initial-cluster-state=existing and no data${stoppedNote}, so there is no cluster to join.`;
   return { hosts: joining.map(({ name }) => name), text };
 }
 

@@ -1,5 +1,8 @@
+/** Cause: the peer URL in the cluster's member list is not the one at which the member can be reached. */
+
 import { t } from '../../../base/language.ts';
 import { formatMemberId, formatUrlHost } from '../../../etcd/members.ts';
+import { anyOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { checkMembers } from '../../checks/membership.ts';
@@ -9,7 +12,7 @@ import { isLoopback, parseUrl } from '../../queries.ts';
 import { UPDATE_MEMBER, UPDATE_PEER_URLS } from '../remedies.ts';
 import { type Cause, type Check, DOWN, ifOthersHealthy, onlyIf } from '../types.ts';
 
-const JOINS = /control-plane-join|kubeadm join|\bmember add\b|\betcd cluster to be available/;
+const JOIN_ATTEMPT = /control-plane-join|kubeadm join|\bmember add\b|\betcd cluster to be available/;
 
 /** A value that is not a URL counts as local. */
 const isLocal = (url = ''): boolean => isLoopback(parseUrl(url)?.host ?? 'localhost');
@@ -17,28 +20,29 @@ const isLocal = (url = ''): boolean => isLoopback(parseUrl(url)?.host ?? 'localh
 /** A loopback peer URL works for a single member, until a second one joins. */
 const detectLoopbackPeer: Check = inPastedText(({ lines, printed = [], userContext = [] }) => {
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
-  const local = list.find(({ name, peerUrls }) => name !== '' && isLocal(peerUrls[0]));
-  const others = list.filter((each) => each !== local && !isLocal(each.peerUrls[0]));
-  const joins = lines.filter(({ raw }) => JOINS.test(raw) && !/localhost|127\.0\.0\.1/.test(raw));
-  const isJoined = others.length > 0 || joins.length > 0 || userContext.some(({ event }) => event === 'member-added');
-  if (local === undefined || !isJoined) return [];
-  const client = parseUrl(local.clientUrls.find((url) => !isLocal(url)) ?? '');
-  // ADDRESS would be filled with the listed peer URL, which is the wrong one.
+  const loopbackMember = list.find(({ name, peerUrls }) => name !== '' && isLocal(peerUrls[0]));
+  const others = list.filter((each) => each !== loopbackMember && !isLocal(each.peerUrls[0]));
+  const joinLines = lines.filter(({ raw }) => JOIN_ATTEMPT.test(raw) && !/localhost|127\.0\.0\.1/.test(raw));
+  const hasSecondMember =
+    others.length > 0 || joinLines.length > 0 || userContext.some(({ event }) => event === 'member-added');
+  if (loopbackMember === undefined || !hasSecondMember) return [];
+  const client = parseUrl(loopbackMember.clientUrls.find((url) => !isLocal(url)) ?? '');
+  // The placeholder is HOST, because ADDRESS would be filled in with the listed peer URL, which is the wrong one.
   const url = client === undefined ? 'https://HOST:2380' : `${client.scheme}://${formatUrlHost(client.host)}:2380`;
-  const isStuck = others.some(({ name }) => name === '') && list.length === 2;
+  const lacksQuorum = others.some(({ name }) => name === '') && list.length === 2;
   return {
-    title: t`${local.name} is registered at ${local.peerUrls[0] ?? ''}, which no other host can reach`,
-    text: t`The member list has ${local.peerUrls[0] ?? ''} for ${local.name}. This happens after a start or restore without --initial-advertise-peer-urls.`,
-    hosts: [local.name],
+    title: t`${loopbackMember.name} is registered at ${loopbackMember.peerUrls[0] ?? ''}, which no other host can reach`,
+    text: t`The member list has ${loopbackMember.peerUrls[0] ?? ''} for ${loopbackMember.name}. This happens after a start or restore without --initial-advertise-peer-urls.`,
+    hosts: [loopbackMember.name],
     values: { url },
-    lines: lines.filter(({ raw }) => JOINS.test(raw) || /context deadline|timed out/.test(raw)),
-    instructions: isStuck
+    lines: lines.filter(({ raw }) => JOIN_ATTEMPT.test(raw) || /context deadline|timed out/.test(raw)),
+    instructions: lacksQuorum
       ? [
-          t`The second member was already added and cannot reach the first. Without a quorum, the member list cannot be changed. Before anything else, copy the data directory of ${local.name}.`,
-          t`Make ${local.name} a single-member cluster again. If it was restored from a snapshot, repeat the restore with its own --name and --initial-advertise-peer-urls=${url}. Then join the other host.`,
+          t`The second member was already added and cannot reach the first. Without a quorum, the member list cannot be changed. Before anything else, copy the data directory of ${loopbackMember.name}.`,
+          t`Make ${loopbackMember.name} a single-member cluster again. If it was restored from a snapshot, repeat the restore with its own --name and --initial-advertise-peer-urls=${url}. Then join the other host.`,
         ]
       : [t`Set its peer URL to an address the other members can reach. Then join the other host again.`],
-    commands: isStuck ? [] : [`etcdctl member update ${formatMemberId(local.id)} --peer-urls={url}`],
+    commands: lacksQuorum ? [] : [`etcdctl member update ${formatMemberId(loopbackMember.id)} --peer-urls={url}`],
   };
 });
 
@@ -55,7 +59,7 @@ const detectNewAddress: Check = (evidence) =>
         ({ side, remote, error }) =>
           side === 'dialler' && /^dial tcp /.test(error) && oldUrls.some(({ host }) => host === remote),
       ),
-      // K3s has its own way.
+      // K3s gets the remedy for its platform instead.
       ...(member.manager?.kind !== 'k3s' && {
         instructions: t`Change its peer URL in the member list to {url} with "member update". This requires a quorum.`,
         commands: ['etcdctl member list', onlyIf('quorum', 'etcdctl member update {id} --peer-urls={url}')],
@@ -70,8 +74,11 @@ export const peerUrlNotRegistered: Cause = {
   explanation: t`The member list stores a peer URL for each member, and this member starts with a different one: a name instead of an address, http instead of https, or an old address. K3s and RKE2 report this when a server’s address has changed.`,
   patterns: [
     {
-      match:
-        /PeerURLs: no match found|unmatched member while checking PeerURLs|(?:error validating peerURLs)(?!.{0,4000}member count is unequal)/,
+      match: anyOf([
+        'PeerURLs: no match found',
+        'unmatched member while checking PeerURLs',
+        /(?:error validating peerURLs)(?!.{0,4000}member count is unequal)/,
+      ]),
       on: 'text',
       certainty: 'proved',
     },

@@ -1,23 +1,27 @@
+/** Cause: "member add" is refused because the member list already has that peer URL. */
+
 import { t } from '../../../base/language.ts';
 import { normalizeUrl } from '../../../etcd/members.ts';
 import { listMemberLists } from '../../checks/member-lists.ts';
 import type { Cause, Check } from '../types.ts';
 
-const ADDS = /\bmember add (?<name>[\w.-]+) (?:--peer-urls[= ])?["']?(?<url>https?:\/\/[^\s"',]+)/;
+const ADD_COMMAND = /\bmember add (?<name>[\w.-]+) (?:--peer-urls[= ])?["']?(?<url>https?:\/\/[^\s"',]+)/;
 
 /** "member add" with the address of a listed member. The text does not show whether that member still runs. */
 const detectTakenUrl: Check = (evidence) => {
   const refused = evidence.lines.filter(({ raw }) => /Peer URLs already exists|membership: peerURL exists/.test(raw));
-  const typed = evidence.lines.map(({ raw }) => ADDS.exec(raw)?.groups).findLast((each) => each !== undefined);
+  const addCommand = evidence.lines
+    .map(({ raw }) => ADD_COMMAND.exec(raw)?.groups)
+    .findLast((each) => each !== undefined);
   const listed = listMemberLists(evidence).flatMap(({ members }) => members);
-  const holder = listed.findLast(({ url }) => url === normalizeUrl(typed?.url ?? ''));
-  if (refused.length === 0 || holder === undefined || typed === undefined) return [];
+  const holder = listed.findLast(({ url }) => url === normalizeUrl(addCommand?.url ?? ''));
+  if (refused.length === 0 || holder === undefined || addCommand === undefined) return [];
   const name = holder.name || t`a member that has not started yet`;
-  const isSame = holder.name === '' || holder.name === typed.name;
+  const isSameMember = holder.name === '' || holder.name === addCommand.name;
   return {
     text: t`The member list already has ${holder.url}, assigned to ${holder.id === undefined ? name : `${name} (${holder.id})`}.`,
     lines: refused,
-    instructions: isSame
+    instructions: isSameMember
       ? [
           t`The member was already added: do not add it again. Start it with --initial-cluster-state=existing and all members in --initial-cluster.`,
         ]

@@ -1,3 +1,5 @@
+/** Cause: the cluster refuses a membership change, because a member is unhealthy or not started yet. */
+
 import { t } from '../../../base/language.ts';
 import { formatMemberId } from '../../../etcd/members.ts';
 import { anyOf } from '../../any-of.ts';
@@ -13,26 +15,37 @@ const SEVERAL =
 const TOGETHER =
   '(?:at (?:the )?(?:very )?(?:same|one) (?:time|moment)|simultaneously|at once|in parallel|concurrently)';
 const JOIN = String.raw`(?:join\w*|start\w*|add\w*|boot\w*|install\w*|creat\w*|provision\w*|deploy\w*|launch\w*|bring\w*|run\w*)`;
+/** The user writes that several hosts join at the same time, in three word orders. */
 const JOINS_TOGETHER = [
   new RegExp(String.raw`\b${JOIN}\b[^.;]{0,60}\b${SEVERAL}\b[^.;]{0,60}\b${TOGETHER}\b`, 'i'),
   new RegExp(String.raw`\b${SEVERAL}\b[^.;]{0,60}\b${JOIN}\b[^.;]{0,60}\b${TOGETHER}\b`, 'i'),
   new RegExp(String.raw`\b${TOGETHER}\b[^.;]{0,60}\b${JOIN}\b[^.;]{0,60}\b${SEVERAL}\b`, 'i'),
 ];
 /** A negation before those words. */
-const IS_DENIED = /(?:\b(?:not|never|without|instead of|avoid)|n['’]t) (?:\w+ )?$/i;
+const NEGATION = /(?:\b(?:not|never|without|instead of|avoid)|n['’]t) (?:\w+ )?$/i;
 
 const joinsTogether = (sentence: string): boolean =>
   JOINS_TOGETHER.some((pattern) => {
     const found = pattern.exec(sentence);
-    return found !== null && !IS_DENIED.test(sentence.slice(0, found.index));
+    return found !== null && !NEGATION.test(sentence.slice(0, found.index));
   });
 
 /** Messages of a server that waits for its own etcd. */
-const WAITS =
-  /(?:127\.0\.0\.1|localhost|\[::1\]):(?:2379|2380|6443|6444|9345)\b.{0,200}refused|data store connection|to be ready|deadline exceeded|rbac role|unhealthy cluster|too many learner|count is unequal|not enough started|request timed out/;
+const WAITS_FOR_ETCD = anyOf([
+  /(?:127\.0\.0\.1|localhost|\[::1\]):(?:2379|2380|6443|6444|9345)\b.{0,200}refused/,
+  'data store connection',
+  'to be ready',
+  'deadline exceeded',
+  'rbac role',
+  'unhealthy cluster',
+  'too many learner',
+  'count is unequal',
+  'not enough started',
+  'request timed out',
+]);
 const HAS_OTHER_REASON = /x509|tls: |permission denied|no space|ID mismatch|panic: /i;
 
-const OF_K3S: Remedy = {
+const K3S_REMEDY: Remedy = {
   instructions: [
     t`Wait until one server shows Ready in the node list. Then start the next server and wait for it too. Leave the first server and its data as is.`,
     t`Restart the service on the stuck server once the others are Ready.`,
@@ -42,7 +55,7 @@ const OF_K3S: Remedy = {
   ],
   commands: ['kubectl get nodes -o wide', ({ restart }) => restart, ({ log }) => log()],
 };
-const OF_ANY: Remedy = {
+const GENERAL_REMEDY: Remedy = {
   instructions: [
     t`Wait until one new member is healthy and shows "started" in the member list. Then add and start the next one. With kubeadm, run "kubeadm join" on one host at a time.`,
     t`Retry the failed join once the other members are healthy.`,
@@ -53,35 +66,39 @@ const OF_ANY: Remedy = {
 /** Several hosts join at the same time, and etcd takes one new member after another. */
 const detectJoinedTogether: Check = inPastedText((evidence) => {
   const { lines, manager, userContext = [] } = evidence;
-  const joining = listSentences(evidence).find(joinsTogether);
-  const waiting = lines.filter(({ raw, isProse }) => isProse !== true && WAITS.test(raw));
-  const isTrouble = userContext.some(({ event }) => event === 'complains');
-  if (joining === undefined || waiting.length === 0 || !isTrouble) return [];
+  const joinMention = listSentences(evidence).find(joinsTogether);
+  const waiting = lines.filter(({ raw, isProse }) => isProse !== true && WAITS_FOR_ETCD.test(raw));
+  const hasComplaint = userContext.some(({ event }) => event === 'complains');
+  if (joinMention === undefined || waiting.length === 0 || !hasComplaint) return [];
   if (lines.some(({ raw, isProse }) => isProse !== true && HAS_OTHER_REASON.test(raw))) return [];
   return {
     title: t`Several hosts joined at once, but etcd accepts only one new member at a time`,
-    text: t`You wrote: "${joining}"`,
+    text: t`You wrote: "${joinMention}"`,
     lines: waiting,
-    ...(manager?.kind === 'k3s' ? OF_K3S : OF_ANY),
+    ...(manager?.kind === 'k3s' ? K3S_REMEDY : GENERAL_REMEDY),
   };
 });
 
 /** etcd answered, but could not commit the change on a majority. */
-const STUCK =
-  /error trying to (?:add|remove|update|promote) member \S{1,40}: (?:context deadline|client: etcd cluster is un)|etcdserver: request timed out/;
+const CHANGE_TIMED_OUT = anyOf([
+  /error trying to (?:add|remove|update|promote) member \S{1,40}: (?:context deadline|client: etcd cluster is un)/,
+  'etcdserver: request timed out',
+]);
 const CHANGES_MEMBERS =
   /\betcdctl\b.*\bmember (?:add|remove|update|promote)\b|trying to (?:add|remove|update|promote) member/;
 
-/** With a member list the text shows which members are missing. */
+/** Finds a membership change that timed out. If the text shows the members, other causes can say which are missing. */
 const detectStuckChange: Check = inPastedText(({ lines, members }) => {
-  const stuck = lines.filter(({ raw, program }) => program !== 'etcd' && STUCK.test(raw));
-  const isTyped = lines.some(({ raw }) => CHANGES_MEMBERS.test(raw));
+  const stuck = lines.filter(({ raw, program }) => program !== 'etcd' && CHANGE_TIMED_OUT.test(raw));
+  const changesMembers = lines.some(({ raw }) => CHANGES_MEMBERS.test(raw));
   const hasReason = lines.some(({ raw }) => /x509|tls: |connection refused/.test(raw));
-  if (stuck.length === 0 || !isTyped || hasReason || members.length > 0) return [];
+  if (stuck.length === 0 || !changesMembers || hasReason || members.length > 0) return [];
   return {
     title: t`The cluster cannot add or remove members without a quorum`,
     text: stuck.slice(0, 2).map(quoteLine),
-    lines: lines.filter(({ raw, program }) => program !== 'etcd' && (STUCK.test(raw) || /context deadline/.test(raw))),
+    lines: lines.filter(
+      ({ raw, program }) => program !== 'etcd' && (CHANGE_TIMED_OUT.test(raw) || /context deadline/.test(raw)),
+    ),
     instructions: [
       t`A membership change needs votes from more than half of the members: 2 of 3, 3 of 5. First start etcd on the hosts that are down. Then run the command again.`,
       t`If they are permanently gone, first copy a remaining member’s data directory: it may be the only copy. Then make that member a single-member cluster and add the others as new members.`,
@@ -90,11 +107,11 @@ const detectStuckChange: Check = inPastedText(({ lines, members }) => {
   };
 });
 
-const REFUSES = /not enough started members|unhealthy cluster/;
+const CHANGE_REFUSED = /not enough started members|unhealthy cluster/;
 
 /** The list shows which member the cluster waits for. */
-const detectWaitedFor: Check = inPastedText(({ lines, printed = [] }) => {
-  const refused = lines.filter(({ raw }) => REFUSES.test(raw));
+const detectUnstartedMember: Check = inPastedText(({ lines, printed = [] }) => {
+  const refused = lines.filter(({ raw }) => CHANGE_REFUSED.test(raw));
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
   const [member, ...others] = list.filter(({ name }) => name === '');
   if (refused.length === 0 || member === undefined || others.length > 0) return [];
@@ -140,7 +157,7 @@ export const reconfigurationRefused: Cause = {
       when: ({ message }) => !/^leadership transfer failed|learner/.test(message),
     },
   ],
-  checks: [detectJoinedTogether, detectStuckChange, detectWaitedFor],
+  checks: [detectJoinedTogether, detectStuckChange, detectUnstartedMember],
   ruledOutBy: [clusterIsHealthy],
   instructions: [
     t`Start the member that was added last. Wait until all members are healthy, then retry. A learner can be promoted once it has caught up.`,

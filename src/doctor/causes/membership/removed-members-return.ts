@@ -1,3 +1,5 @@
+/** Cause: members that were removed long ago reappear after the upgrade to etcd 3.6. */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
@@ -16,14 +18,15 @@ interface StoredMember extends ListedMember {
   isInNewStoreOnly: boolean;
 }
 
-const STRUCT =
+/** A member as Go prints its struct in the log. */
+const MEMBER_STRUCT =
   /\{ID:(?<id>[0-9a-f]{8,16}) RaftAttributes:\{PeerURLs:\[(?<url>[^\s\]]*)[^}]*\} Attributes:\{Name:(?<name>\S*)/;
 
 const listStoredMembers = memoize(({ lines }: Evidence): StoredMember[] =>
   lines.flatMap((line): StoredMember | [] => {
     const { message, fields } = line;
     if (/member only in v3store/.test(message)) {
-      const { id = '', url = '', name = '' } = STRUCT.exec(`${fields.member ?? ''} ${message}`)?.groups ?? {};
+      const { id = '', url = '', name = '' } = MEMBER_STRUCT.exec(`${fields.member ?? ''} ${message}`)?.groups ?? {};
       return id === '' ? [] : { id, name, url: normalizeUrl(url), line, isInNewStoreOnly: true };
     }
     if (message !== 'recovered/added member from store') return [];
@@ -34,7 +37,7 @@ const listStoredMembers = memoize(({ lines }: Evidence): StoredMember[] =>
 );
 
 /** Two entries of one list with the same address, which etcd never allows. */
-const findTwins = ({ members }: Pick<MemberList, 'members'>): ListedMember[] =>
+const listDuplicates = ({ members }: Pick<MemberList, 'members'>): ListedMember[] =>
   members.filter(({ id, url }) => url !== '' && members.some((each) => each.url === url && each.id !== id));
 
 /** A member that dials itself has a second entry with its own address. */
@@ -49,28 +52,29 @@ const dialsItself = ({ fields }: LogLine): boolean =>
 const detectReturnedMembers: Check = (evidence) => {
   const { lines } = evidence;
   const stored = listStoredMembers(evidence);
-  const known = [
+  const currentMembers = [
     ...listMemberLists(evidence).flatMap(({ members }) => members),
     ...stored.filter((each) => !each.isInNewStoreOnly),
   ];
-  const logged = lines.flatMap(({ fields }) => [fields['local-member-id'], fields['remote-peer-id']]);
-  const returned = stored.filter(
+  const loggedIds = lines.flatMap(({ fields }) => [fields['local-member-id'], fields['remote-peer-id']]);
+  const returnedMembers = stored.filter(
     ({ id, url, isInNewStoreOnly }) =>
-      isInNewStoreOnly && known.some((each) => each.url === url && each.id !== id && logged.includes(each.id)),
+      isInNewStoreOnly &&
+      currentMembers.some((each) => each.url === url && each.id !== id && loggedIds.includes(each.id)),
   );
-  const twins = listMemberLists(evidence).flatMap(findTwins);
-  if (returned.length === 0 && twins.length === 0) return [];
-  const own = returned.map(({ line }) => line);
-  const names = unique([...returned, ...twins].map(({ name, url }) => name || url));
+  const duplicates = listMemberLists(evidence).flatMap(listDuplicates);
+  if (returnedMembers.length === 0 && duplicates.length === 0) return [];
+  const returnedLines = returnedMembers.map(({ line }) => line);
+  const names = unique([...returnedMembers, ...duplicates].map(({ name, url }) => name || url));
   return {
     text: [
-      returned.length > 0
-        ? t`etcd 3.6 brought back removed members: ${formatList(returned.map(({ id, name, url }) => `${id} (${name || url})`))}. Their addresses belong to running members with different IDs.`
-        : t`The member list has ${formatList(unique(twins.map(({ url }) => url)))} more than once, under different IDs (${formatList(names)}).`,
-      ...own.slice(0, 1).map(quoteLine),
+      returnedMembers.length > 0
+        ? t`etcd 3.6 brought back removed members: ${formatList(returnedMembers.map(({ id, name, url }) => `${id} (${name || url})`))}. Their addresses belong to running members with different IDs.`
+        : t`The member list has ${formatList(unique(duplicates.map(({ url }) => url)))} more than once, under different IDs (${formatList(names)}).`,
+      ...returnedLines.slice(0, 1).map(quoteLine),
     ],
-    hosts: unique(own.flatMap(({ host }) => host ?? [])),
-    lines: [...own, ...lines.filter(dialsItself)],
+    hosts: unique(returnedLines.flatMap(({ host }) => host ?? [])),
+    lines: [...returnedLines, ...lines.filter(dialsItself)],
     values: { release: BEFORE_NEXT['3.5'] },
   };
 };

@@ -1,3 +1,5 @@
+/** Steps and phrases that causes of the "membership" family share. */
+
 import { t } from '../../../base/language.ts';
 import type { Evidence } from '../../evidence.ts';
 import { detectManager } from '../../log/manager.ts';
@@ -16,21 +18,21 @@ export const isOfStartScript = memoizeByLog(
     !lines.some(({ raw }) => /\betcdctl .*\bmember (?:remove|update|promote)\b/.test(raw)),
 );
 
-/** As a flag, variable, key or in prose, unless it is disabled or negated. */
-export const IS_FORCED =
+/** A mention of force-new-cluster as a flag, variable, key or in prose, unless it is disabled or negated. */
+export const FORCE_NEW_CLUSTER =
   /(?<!(?:\b(?:not|never|without|no)|n['’]t) (?:\w+ ){0,2}-{0,2})force.new.cluster(?!["']?[=: ]+["']?false)/i;
 
 export const PERMANENTLY_REMOVED = /permanently removed from the cluster|data-dir used by this member must be removed/;
 
 export const MEMBER_WORDS = `(?:etcds?|nodes?|members?|masters?|servers?|machines?|hosts?|vms?|instances?|pods?|control[- ]planes?)`;
 
-/** Such a host does not come back with its data. */
-const ENDED = String.raw`(?:delet\w+|destroy\w+|terminated|wiped|formatted|dead|died|gone|for good|forever|burn(?:ed|t)|stolen|flooded|unrecoverable|irrecoverabl[ey]|no longer exists?|(?:un|re-?)install(?:ed|ing)?)`;
-export const FOR_GOOD = new RegExp(
-  String.raw`\b(?:k3s|rke2)-uninstall\b|\b${MEMBER_WORDS}\b[^.;]{0,60}?\b${ENDED}\b|\b${ENDED}\b[^.;]{0,30}?\b${MEMBER_WORDS}\b`,
+/** Words for a host that will not come back with its data. */
+const GONE_WORDS = String.raw`(?:delet\w+|destroy\w+|terminated|wiped|formatted|dead|died|gone|for good|forever|burn(?:ed|t)|stolen|flooded|unrecoverable|irrecoverabl[ey]|no longer exists?|(?:un|re-?)install(?:ed|ing)?)`;
+export const GONE_FOR_GOOD = new RegExp(
+  String.raw`\b(?:k3s|rke2)-uninstall\b|\b${MEMBER_WORDS}\b[^.;]{0,60}?\b${GONE_WORDS}\b|\b${GONE_WORDS}\b[^.;]{0,30}?\b${MEMBER_WORDS}\b`,
   'i',
 );
 
-/** The user's sentence, if there is one. */
+/** Finds a sentence in which the user says that a host is gone for good. */
 export const findGoneForGood = (evidence: Evidence): string | undefined =>
-  listSentences(evidence).find((each) => FOR_GOOD.test(each));
+  listSentences(evidence).find((each) => GONE_FOR_GOOD.test(each));

@@ -1,3 +1,5 @@
+/** Cause: this etcd version does not fit the other members, the existing data, or kubeadm. */
+
 import { t } from '../../../base/language.ts';
 import { BEFORE_NEXT, compareMembers, compareVersions } from '../../../etcd/versions.ts';
 import { anyCaseOf } from '../../any-of.ts';
@@ -8,30 +10,31 @@ import { getEtcdVersion } from '../../checks/settings.ts';
 import { quoteStatement } from '../../context/support.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence } from '../../evidence.ts';
-import { findUpgradeFrom2, IS_BEHIND } from '../data/shared.ts';
+import { findUpgradeFrom2, SNAPSHOT_FILE_MISSING } from '../data/shared.ts';
 import { type Cause, type Check, DOWN, type Observation, onlyIf } from '../types.ts';
 
-const FROM_OLD_API = [
+const REMOVE_V2_DATA = [
   t`If the member has old API (v2) keys, or v2 requests in its log, start it with 3.5 again (${BEFORE_NEXT['3.5']} or later) and remove enable-v2 from its settings. Remove or migrate any such keys.`,
   t`The log keeps these requests until etcd writes an internal snapshot ("snapshot save" does not count): start etcd once with --snapshot-count=1, write a key or two, then remove the flag. Upgrade once "etcdutl check v2store" finds nothing.`,
 ];
 
-const ONE_STEP = t`Upgrade one minor version and one member at a time: members can be at most one minor version apart.`;
+const UPGRADE_STEPWISE = t`Upgrade one minor version and one member at a time: members can be at most one minor version apart.`;
 
 function detectIncompatibleVersions({ members }: Evidence): Observation | [] {
-  const known = members.flatMap((member) => {
+  const versionedMembers = members.flatMap((member) => {
     const version = getEtcdVersion(member);
     return version === undefined ? [] : { name: member.name, version };
   });
-  const sorted = known.toSorted((a, b) => compareVersions(a.version, b.version));
-  const [low, high] = [sorted[0], sorted.at(-1)];
-  if (low === undefined || high === undefined || compareMembers([low.version, high.version]) !== 'too-far') return [];
-  const text = t`${low.name} runs etcd ${low.version} and ${high.name} runs ${high.version}: more than one minor version apart.`;
+  const sorted = versionedMembers.toSorted((a, b) => compareVersions(a.version, b.version));
+  const [oldest, newest] = [sorted[0], sorted.at(-1)];
+  if (oldest === undefined || newest === undefined || compareMembers([oldest.version, newest.version]) !== 'too-far')
+    return [];
+  const text = t`${oldest.name} runs etcd ${oldest.version} and ${newest.name} runs ${newest.version}: more than one minor version apart.`;
   const countDistant = ({ version }: { version: string }): number =>
-    known.filter((other) => compareMembers([version, other.version]) === 'too-far').length;
+    versionedMembers.filter((other) => compareMembers([version, other.version]) === 'too-far').length;
   // The minority version is blamed; on a tie, the newer one.
-  const hosts = (countDistant(low) > countDistant(high) ? [low] : [high]).flatMap(({ version }) =>
-    known.flatMap((each) => (compareMembers([version, each.version]) === 'equal' ? each.name : [])),
+  const hosts = (countDistant(oldest) > countDistant(newest) ? [oldest] : [newest]).flatMap(({ version }) =>
+    versionedMembers.flatMap((each) => (compareMembers([version, each.version]) === 'equal' ? each.name : [])),
   );
   return { hosts, text };
 }
@@ -42,14 +45,14 @@ const IS_36 = /^v?3\.6(?:\.|$)/;
 
 /** A member that was promoted long ago is a learner again since the upgrade to etcd 3.6. */
 const detectReturnedLearner: Check = inPastedText(({ lines, userContext = [] }) => {
-  const learner = lines.filter(({ raw }) => IS_LEARNER.test(raw));
+  const learnerLines = lines.filter(({ raw }) => IS_LEARNER.test(raw));
   const upgrade = userContext.find(({ event }) => event === 'upgraded');
   const releases = [upgrade?.versions?.to ?? '', ...listNamedReleases(lines)];
-  if (learner.length === 0 || upgrade === undefined || !releases.some((each) => IS_36.test(each))) return [];
+  if (learnerLines.length === 0 || upgrade === undefined || !releases.some((each) => IS_36.test(each))) return [];
   return {
     title: t`A promoted member became a learner again after the upgrade to etcd 3.6`,
-    text: [quoteStatement(upgrade), ...learner.slice(0, 1).map(quoteLine)],
-    lines: learner,
+    text: [quoteStatement(upgrade), ...learnerLines.slice(0, 1).map(quoteLine)],
+    lines: learnerLines,
     instructions: [
       t`etcd 3.5.1 to 3.5.19 recorded promotions only in the older of its two member lists, and 3.6 reads the newer one. The data is intact: do not remove any member.`,
       t`Do not upgrade any more members now. Start this member with etcd 3.5 again (${BEFORE_NEXT['3.5']} or later) on the same data. Update all other members to that version too: it repairs the list.`,
@@ -62,7 +65,7 @@ const detectReturnedLearner: Check = inPastedText(({ lines, userContext = [] }) 
 /** A snapshot of etcd 2 has no database beside it, and 3.0 and 3.1 write a new one only after many changes. */
 const detectSnapshotOf2: Check = (evidence) => {
   const upgraded = findUpgradeFrom2(evidence.lines);
-  const line = evidence.lines.find(({ raw }) => IS_BEHIND.test(raw));
+  const line = evidence.lines.find(({ raw }) => SNAPSHOT_FILE_MISSING.test(raw));
   if (upgraded === undefined || line === undefined) return [];
   return {
     title: t`The last snapshot in this data is from etcd 2, but etcd 3.2 and later need their own format`,
@@ -112,10 +115,14 @@ export const versionIncompatible: Cause = {
       when: ({ message }) => !/is not allowed to join when/.test(message),
     },
     {
-      match:
-        /disallowed (?:custom )?(?:content in )?v2 ?(?:store|WAL)|detected (?:disallowed )?custom v2 ?store content|illegal v2store content|v2-deprecation=/i,
+      match: anyCaseOf([
+        /disallowed (?:custom )?(?:content in )?v2 ?(?:store|WAL)/,
+        /detected (?:disallowed )?custom v2 ?store content/,
+        'illegal v2store content',
+        'v2-deprecation=',
+      ]),
       on: 'text',
-      instructions: FROM_OLD_API,
+      instructions: REMOVE_V2_DATA,
       commands: ['etcdutl check v2store --data-dir /var/lib/etcd'],
     },
     {
@@ -133,7 +140,10 @@ export const versionIncompatible: Cause = {
       certainty: 'proved',
       blames: 'nobody',
       summary: t`This kubeadm requires etcd $1 or later: install a release archive if your distribution does not ship it.`,
-      instructions: [t`Upgrade the external etcd to {least} or later before you continue with kubeadm.`, ONE_STEP],
+      instructions: [
+        t`Upgrade the external etcd to {least} or later before you continue with kubeadm.`,
+        UPGRADE_STEPWISE,
+      ],
     },
   ],
   checks: [detectIncompatibleVersions, detectReturnedLearner, detectSnapshotOf2],
@@ -142,7 +152,7 @@ export const versionIncompatible: Cause = {
   leadsTo: [...DOWN, 'no-existing-cluster'],
   instructions: [
     t`Install the version that the cluster runs.`,
-    ONE_STEP,
+    UPGRADE_STEPWISE,
     t`You can downgrade only with "etcdctl downgrade" (3.6) or from a snapshot.`,
   ],
   commands: ['etcdctl endpoint status --cluster -w table'],

@@ -1,3 +1,5 @@
+/** Cause: one member's certificate was copied to the other members. */
+
 import { t } from '../../../base/language.ts';
 import { detectCopiedCertificate } from '../../checks/handshake-causes.ts';
 import { type Cause, ifContainer } from '../types.ts';

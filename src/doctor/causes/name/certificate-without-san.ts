@@ -1,3 +1,5 @@
+/** Cause: the certificate has the right name, but in a form that Go does not accept as a SAN. */
+
 import { t } from '../../../base/language.ts';
 import { certificateHasName } from '../../checks/contradictions.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';
@@ -16,7 +18,7 @@ export const certificateWithoutSan: Cause = {
       certainty: 'proved',
       blames: 'other',
     },
-    // As openssl prints a certificate.
+    // An IP address listed as a DNS name, in openssl's output.
     { match: /\bDNS:(?<name>\d{1,3}(?:\.\d{1,3}){3})\b/, blames: 'nobody' },
     {
       match: /^x509: certificate is valid for (?<has>.{1,2000}), not (?<wanted>[^\s"\\]+)/,

@@ -1,3 +1,5 @@
+/** Cause: a member's peer certificate lacks the name or address that the other members dial. */
+
 import { t } from '../../../base/language.ts';
 import { certificateHasName } from '../../checks/contradictions.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';

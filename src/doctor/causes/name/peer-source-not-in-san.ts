@@ -1,3 +1,8 @@
+/**
+ * Cause: a member rejects a peer because the connection's source address is not covered by the peer's certificate. The
+ * check repeats etcd's test with the routes and DNS answers of the inspected hosts.
+ */
+
 import { isIP } from 'node:net';
 import { t } from '../../../base/language.ts';
 import { isValidForHost } from '../../../pki/hostname.ts';
@@ -16,11 +21,11 @@ interface Lookup {
   failed?: string;
 }
 
-/** By the resolver of one host; undefined if it was not queried. */
+/** Resolves a name as this member's host does; undefined if that host was not asked for it. */
 function resolve({ lookups }: Evidence, { name: host, facts }: MemberEvidence, name: string): Lookup | undefined {
   const lookup = lookups.find((each) => each.from === host && normalizeIp(each.name) === normalizeIp(name));
   if (lookup) return lookup;
-  // Resolved without a query (RFC 6761, 6.3).
+  // "localhost" resolves without a query (RFC 6761, 6.3).
   const addresses = facts?.resolves[name] ?? (name === 'localhost' ? ['127.0.0.1', '::1'] : undefined);
   return addresses && { addresses };
 }
@@ -35,13 +40,13 @@ function findBoundAddress(member: MemberEvidence): string | undefined {
 
 /** The source address of one member's connections to another, from its settings or its routing table. */
 export function findSource(evidence: Evidence, from: MemberEvidence, to: MemberEvidence): string | undefined {
-  const bound = findBoundAddress(from);
-  if (bound !== undefined) return bound;
+  const boundAddress = findBoundAddress(from);
+  if (boundAddress !== undefined) return boundAddress;
   for (const { host } of getPeerUrls(from, to)) {
     const destinations = isIpAddress(host) ? [host] : (resolve(evidence, from, host)?.addresses ?? []);
     for (const destination of destinations) {
-      const routed = from.facts?.sources?.[destination];
-      if (routed !== undefined) return normalizeIp(routed);
+      const routedSource = from.facts?.sources?.[destination];
+      if (routedSource !== undefined) return normalizeIp(routedSource);
       // The system uses the first loopback address as source.
       if (isLoopback(destination)) return destination === '::1' ? '::1' : '127.0.0.1';
     }
@@ -49,13 +54,13 @@ export function findSource(evidence: Evidence, from: MemberEvidence, to: MemberE
   return undefined;
 }
 
-const skipsCheck = (member: MemberEvidence): boolean =>
+const skipsSanCheck = (member: MemberEvidence): boolean =>
   isFlagOn(member, 'peer-skip-client-san-verification') ||
   isFlagOn(member, 'experimental-peer-skip-client-san-verification');
 
 /** One member refuses the other's source address although the certificate is valid. */
 const detectPeerSourceNotInSan = forEachMember((acceptor, evidence) =>
-  hasClientAuth(acceptor, 'peer') && !skipsCheck(acceptor)
+  hasClientAuth(acceptor, 'peer') && !skipsSanCheck(acceptor)
     ? evidence.members.flatMap((caller) => (caller === acceptor ? [] : (checkCaller(evidence, caller, acceptor) ?? [])))
     : undefined,
 );
@@ -63,42 +68,44 @@ const detectPeerSourceNotInSan = forEachMember((acceptor, evidence) =>
 /** The addresses from which other members would reject this member's present certificate. */
 export const listRejectedSources = (evidence: Evidence, caller: MemberEvidence): string[] =>
   evidence.members
-    .filter((acceptor) => acceptor !== caller && !skipsCheck(acceptor))
+    .filter((acceptor) => acceptor !== caller && !skipsSanCheck(acceptor))
     .flatMap((acceptor) => checkCaller(evidence, caller, acceptor)?.values.name ?? []);
 
+/** Explains why the acceptor would reject the caller; undefined if it would not, or a needed lookup is missing. */
 function checkCaller(evidence: Evidence, caller: MemberEvidence, acceptor: MemberEvidence) {
-  const held = getPeerClientCertificate(caller);
-  const [leaf] = held?.certificates ?? [];
+  const certificateFile = getPeerClientCertificate(caller);
+  const [leaf] = certificateFile?.certificates ?? [];
   const address = findSource(evidence, caller, acceptor);
-  if (held === undefined || leaf === undefined || address === undefined) return undefined;
+  if (certificateFile === undefined || leaf === undefined || address === undefined) return undefined;
   const { dnsNames, ipAddresses } = leaf;
   if (dnsNames.length + ipAddresses.length === 0 || isValidForHost({ dnsNames: [], ipAddresses }, address))
     return undefined;
-  const plain = dnsNames.filter((name) => !name.startsWith('*.'));
-  // The resolver of the dialed member counts. If a name was not queried there, the result is open.
-  const looked = plain.flatMap((name) => {
+  const exactNames = dnsNames.filter((name) => !name.startsWith('*.'));
+  // The names are resolved on the accepting member's host. Wildcards need its reverse lookup of the address.
+  const lookupResults = exactNames.flatMap((name) => {
     const found = resolve(evidence, acceptor, name);
     return found === undefined ? [] : { name, ...found };
   });
   const reverse = acceptor.facts?.reverse?.[address];
-  if (looked.length < plain.length || (plain.length < dnsNames.length && reverse === undefined)) return undefined;
-  const resolves = Object.fromEntries(looked.map(({ name, addresses }) => [name, [...addresses]]));
+  if (lookupResults.length < exactNames.length || (exactNames.length < dnsNames.length && reverse === undefined))
+    return undefined;
+  const resolves = Object.fromEntries(lookupResults.map(({ name, addresses }) => [name, [...addresses]]));
   if (isPeerAccepted(address, dnsNames, { reverse: reverse ?? [], resolves })) return undefined;
-  const values = { name: address, remote: caller.name, ...locate(held) };
-  const failed = looked.filter(({ addresses }) => addresses.length === 0);
+  const values = { name: address, remote: caller.name, ...locate(certificateFile) };
+  const failedLookups = lookupResults.filter(({ addresses }) => addresses.length === 0);
   // The certificate has only DNS names, and none of them resolves.
-  if (ipAddresses.length === 0 && failed.length > 0 && failed.length === plain.length) {
-    const why = failed.map((each) => t`${each.name} returns ${each.failed || t`no address`}`).join(', ');
+  if (ipAddresses.length === 0 && failedLookups.length > 0 && failedLookups.length === exactNames.length) {
+    const why = failedLookups.map((each) => t`${each.name} returns ${each.failed || t`no address`}`).join(', ');
     return {
       hosts: [acceptor.name],
-      text: t`${held.label} has only DNS names (${dnsNames.join(', ')}); on ${acceptor.name}, looking up ${why}, so connections from ${address} are rejected.`,
+      text: t`${certificateFile.label} has only DNS names (${dnsNames.join(', ')}); on ${acceptor.name}, looking up ${why}, so connections from ${address} are rejected.`,
       values,
     };
   }
   const unresolved = dnsNames.length > 0 ? t`, and on ${acceptor.name} none of these names resolves to ${address}` : '';
   return {
     hosts: [caller.name],
-    text: t`${caller.name} connects to ${acceptor.name} from ${address} (according to its routes); ${held.label} is valid for ${[...dnsNames, ...ipAddresses].join(', ')}${unresolved}.`,
+    text: t`${caller.name} connects to ${acceptor.name} from ${address} (according to its routes); ${certificateFile.label} is valid for ${[...dnsNames, ...ipAddresses].join(', ')}${unresolved}.`,
     values,
   };
 }

@@ -1,5 +1,7 @@
+/** Cause: the server certificate lacks the name or address that a client dials. */
+
 import { t } from '../../../base/language.ts';
-import { anyCaseOf } from '../../any-of.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { certificateHasName } from '../../checks/contradictions.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';
 import { checkPastedClients } from '../../checks/pasted-clients.ts';
@@ -8,10 +10,16 @@ import { getLineValues, quoteLine } from '../../engine/patterns.ts';
 import type { Evidence } from '../../evidence.ts';
 import type { Cause, Observation, Remedy } from '../types.ts';
 
-const REFUSED_NAME =
-  /upstream SSL certificate does not match "(?<nginx>[^"]{1,253})"|hostname '(?<python>[^']{1,253})' doesn't match|no appropriate commonName or subjectAltName|Hostname (?<java>\S{1,253}) not verified|(?<address>[\w.-]{1,253}):\d{1,5}: SSL_set_tlsext_host_name failed|certificate host mismatch/;
+const REFUSED_NAME = anyOf([
+  /upstream SSL certificate does not match "(?<nginx>[^"]{1,253})"/,
+  /hostname '(?<python>[^']{1,253})' doesn't match/,
+  'no appropriate commonName or subjectAltName',
+  /Hostname (?<java>\S{1,253}) not verified/,
+  /(?<address>[\w.-]{1,253}):\d{1,5}: SSL_set_tlsext_host_name failed/,
+  'certificate host mismatch',
+]);
 
-const APISIX_NAME: Remedy = {
+const APISIX_REMEDY: Remedy = {
   instructions: [
     t`Set deployment.etcd.tls.sni to a DNS name in etcd’s server certificate. APISIX does not match IP addresses.`,
     t`If the certificate has no DNS name, reissue it with one.`,
@@ -21,15 +29,15 @@ const APISIX_NAME: Remedy = {
 
 /** Name mismatches in the wording of specific clients. */
 function detectNamesOfClients({ source, lines, program }: Evidence): Observation | [] {
-  const found = source === 'lines' ? lines.filter(({ raw }) => REFUSED_NAME.test(raw)) : [];
-  const name = found.flatMap(({ raw }) => Object.values(REFUSED_NAME.exec(raw)?.groups ?? {})).find(Boolean);
-  const [first] = found;
+  const errorLines = source === 'lines' ? lines.filter(({ raw }) => REFUSED_NAME.test(raw)) : [];
+  const name = errorLines.flatMap(({ raw }) => Object.values(REFUSED_NAME.exec(raw)?.groups ?? {})).find(Boolean);
+  const [first] = errorLines;
   if (first === undefined) return [];
   return {
-    text: found.slice(0, 3).map(quoteLine),
-    lines: found,
+    text: errorLines.slice(0, 3).map(quoteLine),
+    lines: errorLines,
     values: { ...getLineValues(first), ...(name !== undefined && { name, target: first.target ?? name }) },
-    ...(program?.id === 'apisix' && APISIX_NAME),
+    ...(program?.id === 'apisix' && APISIX_REMEDY),
   };
 }
 

@@ -1,14 +1,18 @@
+/** Cause: an IPv4 address has a typo, so etcd tries to resolve it as a name. */
+
 import { t } from '../../../base/language.ts';
 import { nameResolves } from '../../checks/contradictions.ts';
 import type { Cause, Check } from '../types.ts';
 import { FAILED_LOOKUP, isMistyped, isMistypedAddress } from './shared.ts';
 
-const DIGITS = /https?:\/\/(?<name>\d[\d.]*\.\d+):\d{2,5}\b/g;
+const NUMERIC_HOST_URL = /https?:\/\/(?<name>\d[\d.]*\.\d+):\d{2,5}\b/g;
 
-/** In settings, commands and member lists. */
+/** Looks for such addresses in all URLs of the text: settings, commands and member lists. */
 const detectMistypedAddress: Check = ({ lines }) => {
-  const dialled = lines.flatMap(({ raw }) => [...raw.matchAll(DIGITS)].map(({ groups }) => groups?.name ?? ''));
-  return [...new Set(dialled.filter(isMistypedAddress))].map((name) => ({
+  const numericHosts = lines.flatMap(({ raw }) =>
+    [...raw.matchAll(NUMERIC_HOST_URL)].map(({ groups }) => groups?.name ?? ''),
+  );
+  return [...new Set(numericHosts.filter(isMistypedAddress))].map((name) => ({
     certainty: 'likely',
     text: t`"${name}" is not an IPv4 address: expected four numbers from 0 to 255.`,
     values: { name },

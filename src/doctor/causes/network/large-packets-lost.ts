@@ -1,3 +1,5 @@
+/** Cause: the path's MTU is too small, so connections open but TLS handshakes stall. */
+
 import { t } from '../../../base/language.ts';
 import { checkDials } from '../../checks/dials.ts';
 import type { Cause } from '../types.ts';

@@ -1,5 +1,8 @@
+/** Cause: etcd runs, but not on the address or port that is dialed. Usually it listens on 127.0.0.1 only. */
+
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { isRunning } from '../../checks/answers.ts';
 import { clusterIsHealthy, portIsOpen } from '../../checks/contradictions.ts';
 import { checkDials, isRefused } from '../../checks/dials.ts';
@@ -21,7 +24,7 @@ import {
 } from '../../queries.ts';
 import type { Cause, Check, Pattern, Remedy } from '../types.ts';
 
-/** kubeadm and K3s open it for Prometheus. */
+/** A client dials port 2381, which kubeadm and K3s open only for metrics. */
 const METRICS_PORT: Pattern = {
   match: /(?:--endpoints?[= ]|"target":")[^\s"]{0,120}:2381\b/,
   blames: 'nobody',
@@ -31,8 +34,8 @@ const METRICS_PORT: Pattern = {
   commands: ['etcdctl --endpoints=https://127.0.0.1:2379 endpoint health'],
 };
 
-/** One list may have loopback beside the host's address, as K3s's do. */
-const listOuterPorts = (raw: string): string[] =>
+/** The ports that a JSON log line shows on other addresses than loopback. A list may have both, as K3s's does. */
+const listExternalPorts = (raw: string): string[] =>
   [...raw.matchAll(/listen-(?:peer|client)-urls":\[([^ ]{1,500}?)"\]/g)]
     .flatMap(([, urls = '']) => urls.split('"').flatMap((url) => parseUrl(url) ?? []))
     .flatMap(({ host, port }) => (isLoopback(host) ? [] : port));
@@ -42,10 +45,10 @@ const listListeningPorts = memoizeByLog((lines) => {
   const ports = new Map<string, boolean>();
   for (const { raw } of lines) {
     if (!/listen/i.test(raw)) continue;
-    const outer = listOuterPorts(raw);
+    const externalPorts = listExternalPorts(raw);
     for (const [, port = ''] of raw.matchAll(/:(\d{1,5})\b/g)) {
       const isLocal = raw.includes(`127.0.0.1:${port}`) || raw.includes(`localhost:${port}`);
-      ports.set(port, isLocal && !outer.includes(port) && ports.get(port) !== false);
+      ports.set(port, isLocal && !externalPorts.includes(port) && ports.get(port) !== false);
     }
   }
   return ports;
@@ -56,26 +59,36 @@ function listensLocally({ target = '', remote = '' }: LogLine, lines: readonly L
   return !/^(?:127\.|localhost$|::1$)/.test(remote) && listListeningPorts(lines).get(port) === true;
 }
 
-/** With the official images, which add no listen URL. */
+/** A command that starts an etcd container. The official images add no listen URL. */
 const RUNS_ETCD = /\b(?:docker|podman|nerdctl)\b.* (?:run|create)\b.*\betcd\b/;
 const PUBLISHES = /(?:\s(?:-p|--publish)[= ]?|^-\s+)["']?(?:[\d.]+:)?(?:\d+:)?(?<port>2379|4001)\b|\s-P\s/;
 const COMPOSE_IMAGE = /^image:\s*\S*\betcd\b/;
-/** Bitnami's start script sets all interfaces, and a client inside the container needs no port. */
-const IS_OPEN =
-  /listen[-_]client[-_]urls["']?[= :"'[]{1,4}(?!https?:\/\/(?:127\.|localhost|\[::1\])[^,\s"']*(?:[\s"']|$))|\bbitnami\b|--net(?:work)?[= ]host|network_mode:\s*["']?host|\s-(?:bind-)?addr[= ]|serving .{0,80} (?:0\.0\.0\.0|\[::\]):\d/i;
-const IS_INSIDE = /\bexec\b.{0,200}\betcdctl\b/;
-const FAILS =
+/**
+ * Signs that the container is reachable after all: a listen URL beyond loopback, Bitnami's image (which sets one), or
+ * the host's network.
+ */
+const IS_REACHABLE = anyCaseOf([
+  /listen[-_]client[-_]urls["']?[= :"'[]{1,4}(?!https?:\/\/(?:127\.|localhost|\[::1\])[^,\s"']*(?:[\s"']|$))/,
+  /\bbitnami\b/,
+  /--net(?:work)?[= ]host/,
+  /network_mode:\s*["']?host/,
+  /\s-(?:bind-)?addr[= ]/,
+  /serving .{0,80} (?:0\.0\.0\.0|\[::\]):\d/,
+]);
+const ETCDCTL_IN_CONTAINER = /\bexec\b.{0,200}\betcdctl\b/;
+const FAILURE_WORD =
   /\b(?:error|fail(?:s|ed|ure|ing)?|refused|reset|unreachable|unhealthy|unavailable|timed? ?out|exceeded|can ?not|can't|could ?n[o']t|unable|Empty reply|does ?n[o']t (?:work|answer|respond|connect))\b/i;
 /** The port was reached, or the container did not start. */
-const IS_OTHER =
+const OTHER_FAULT =
   /x509|\btls: |certificate|etcdserver: |Error response from daemon|already (?:allocated|in use)|: 1\d\d: |\b40\d\b|not found/i;
 /** Errors that only a failed connection produces. */
-const IS_CONNECTION =
+const CONNECTION_ERROR =
   /refused|reset|unreachable|not reachable|unavailable|timed? ?out|deadline exceeded|Empty reply|cannot sync|connection failed/i;
 
+/** The lines of a run command or Compose file that publish etcd's client port. */
 function findPublished(lines: readonly LogLine[]): readonly LogLine[] | undefined {
-  const typed = findCommand(lines, /\b(?:docker|podman|nerdctl)\b.* (?:run|create)\b/);
-  if (RUNS_ETCD.test(typed.text) && PUBLISHES.test(typed.text)) return typed.rows;
+  const runCommand = findCommand(lines, /\b(?:docker|podman|nerdctl)\b.* (?:run|create)\b/);
+  if (RUNS_ETCD.test(runCommand.text) && PUBLISHES.test(runCommand.text)) return runCommand.rows;
   const rows = lines.filter(({ raw }) => COMPOSE_IMAGE.test(raw) || /^-\s+["']?(?:\d+:)?2379\b/.test(raw));
   return rows.some(({ raw }) => COMPOSE_IMAGE.test(raw)) && rows.length > 1 ? rows : undefined;
 }
@@ -106,33 +119,36 @@ const detectPublishedLoopback = forEachDial((dial, evidence) => {
 /** By default etcd listens on 127.0.0.1, so no client outside its container can connect. */
 const detectContainerLoopback: Check = inPastedText(({ lines }) => {
   const published = findPublished(lines);
-  if (published === undefined || lines.some(({ raw, level }) => level === 'fatal' || IS_OPEN.test(raw))) return [];
+  if (published === undefined || lines.some(({ raw, level }) => level === 'fatal' || IS_REACHABLE.test(raw))) return [];
   const isFailure = (line: LogLine): boolean =>
-    line.program !== 'etcd' && !published.includes(line) && FAILS.test(line.raw) && !IS_OTHER.test(line.raw);
-  const all = lines.filter(isFailure);
+    line.program !== 'etcd' && !published.includes(line) && FAILURE_WORD.test(line.raw) && !OTHER_FAULT.test(line.raw);
+  const allFailures = lines.filter(isFailure);
   // A client inside the container needs no port. curl and others fail outside.
-  const failures = lines.some(({ raw }) => IS_INSIDE.test(raw)) ? all.filter(({ raw }) => /^curl: \(/.test(raw)) : all;
-  const unconnected = failures.filter(({ raw }) => IS_CONNECTION.test(raw));
-  const failed = unconnected[0] ?? failures[0];
+  const failures = lines.some(({ raw }) => ETCDCTL_IN_CONTAINER.test(raw))
+    ? allFailures.filter(({ raw }) => /^curl: \(/.test(raw))
+    : allFailures;
+  const connectionFailures = failures.filter(({ raw }) => CONNECTION_ERROR.test(raw));
+  const failed = connectionFailures[0] ?? failures[0];
   if (failed === undefined) return [];
   return {
     title: LOOPBACK_TITLE,
     text: [LOOPBACK_EVIDENCE, quoteLine(failed)],
-    lines: unconnected,
+    lines: connectionFailures,
     instructions: LOOPBACK_FIX,
   };
 });
 
-const REFUSED = /(?:127\.0\.0\.1|localhost|\[::1\]):(?<port>\d{4,5})\b.{0,80}(?:connection refused|actively refused)/i;
+const LOOPBACK_REFUSED =
+  /(?:127\.0\.0\.1|localhost|\[::1\]):(?<port>\d{4,5})\b.{0,80}(?:connection refused|actively refused)/i;
 
 /** A client without an endpoint dials 127.0.0.1, and etcd may listen at the address of the host alone. */
 const detectListenerElsewhere: Check = ({ lines, printed = [] }) => {
-  const refused = lines.filter(({ raw, program }) => program !== 'etcd' && REFUSED.test(raw));
-  const port = Number(REFUSED.exec(refused[0]?.raw ?? '')?.groups?.port);
-  const there = listFacts(printed, 'listeners')
+  const refused = lines.filter(({ raw, program }) => program !== 'etcd' && LOOPBACK_REFUSED.test(raw));
+  const port = Number(LOOPBACK_REFUSED.exec(refused[0]?.raw ?? '')?.groups?.port);
+  const portListeners = listFacts(printed, 'listeners')
     .flatMap(({ fact }) => fact)
     .filter((each) => each.port === port);
-  const addresses = unique(there.map(({ address }) => address));
+  const addresses = unique(portListeners.map(({ address }) => address));
   const [address] = addresses;
   if (address === undefined || addresses.some((each) => isLoopback(each) || isWildcardAddress(each) || each === '*'))
     return [];
@@ -151,21 +167,21 @@ const detectListenerElsewhere: Check = ({ lines, printed = [] }) => {
 
 const CLIENT_PORT = 2379;
 
-const OPEN_PORT: Remedy = {
+const LISTEN_ON_HOST: Remedy = {
   instructions: [
     t`Set --listen-client-urls to 0.0.0.0 or the host’s address, and --advertise-client-urls to the address clients use. Without TLS, anyone who can reach the port can then read and write all data.`,
     t`In Debian’s /etc/default/etcd, these are ETCD_LISTEN_CLIENT_URLS and ETCD_ADVERTISE_CLIENT_URLS.`,
   ],
   commands: [({ settings }) => settings, ({ restart }) => restart, 'sudo ss -ltnp | grep etcd'],
 };
-const DIAL_IT: Remedy = {
+const PASS_ENDPOINT: Remedy = {
   instructions: t`Pass the address to etcdctl with --endpoints, prefixed with https:// if etcd uses TLS. Or add http://127.0.0.1:2379 to --listen-client-urls.`,
 };
 const NO_ANSWER = /refused|deadline exceeded|unhealthy|timed? ?out|unreachable|unavailable/i;
 
 /** ss and netstat show the client port open, but not at the address where a client gets no answer. */
 const detectOtherListenAddress = inPastedText(({ lines, printed = [] }) => {
-  const open = listFacts(printed, 'listeners')
+  const clientListeners = listFacts(printed, 'listeners')
     .flatMap(({ fact }) => fact)
     .filter(({ port }) => port === CLIENT_PORT);
   const failed = lines.find(
@@ -173,10 +189,11 @@ const detectOtherListenAddress = inPastedText(({ lines, printed = [] }) => {
       isProse !== true && remote !== undefined && raw.includes(`:${CLIENT_PORT}`) && NO_ANSWER.test(raw),
   );
   const { remote = '' } = failed ?? {};
-  const [listening] = open;
+  const [listening] = clientListeners;
   if (failed === undefined || listening === undefined) return [];
-  if (open.some(({ address }) => isReachableAt(address, remote === 'localhost' ? '127.0.0.1' : remote))) return [];
-  const isLocal = open.every(({ address }) => isLoopback(address));
+  if (clientListeners.some(({ address }) => isReachableAt(address, remote === 'localhost' ? '127.0.0.1' : remote)))
+    return [];
+  const isLocal = clientListeners.every(({ address }) => isLoopback(address));
   // Listeners of one host say nothing about another one.
   if (!isLocal && !isLoopback(remote)) return [];
   return {
@@ -185,7 +202,7 @@ const detectOtherListenAddress = inPastedText(({ lines, printed = [] }) => {
       : t`etcd listens on ${listening.address}, but etcdctl connects to 127.0.0.1 by default`,
     text: [t`etcd listens on ${listening.address}:${CLIENT_PORT}.`, quoteLine(failed)],
     lines: [failed],
-    ...(isLocal ? OPEN_PORT : { ...DIAL_IT, commands: ['etcdctl --endpoints={listening} endpoint health'] }),
+    ...(isLocal ? LISTEN_ON_HOST : { ...PASS_ENDPOINT, commands: ['etcdctl --endpoints={listening} endpoint health'] }),
     values: { listening: `${listening.address}:${CLIENT_PORT}` },
   };
 });
@@ -213,8 +230,12 @@ export const listensElsewhere: Cause = {
       when: (line, _match, lines) => line.port === 'peer' && listensLocally(line, lines),
     },
     {
-      match:
-        /malformed HTTP response "?(?:\\*x00){2}|bogus greeting\b.{0,20}"(?:GET|POST|PUT|HEAD) |invalid gRPC request content-type|unexpected HTTP status code received from server: 404/,
+      match: anyOf([
+        /malformed HTTP response "?(?:\\*x00){2}/,
+        /bogus greeting\b.{0,20}"(?:GET|POST|PUT|HEAD) /,
+        'invalid gRPC request content-type',
+        'unexpected HTTP status code received from server: 404',
+      ]),
       blames: 'nobody',
     },
   ],

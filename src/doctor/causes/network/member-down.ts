@@ -1,3 +1,8 @@
+/**
+ * Cause: a member is not running. `detectStoppedMember` is for an inspected cluster. The other checks in this file
+ * infer it from pasted elections, client errors and kubeadm's output.
+ */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
@@ -29,7 +34,7 @@ import {
 } from '../types.ts';
 
 /** The host was fully inspected, and has no process, service or container for this member. */
-const isMissing = ({ facts, settings, process, container }: MemberEvidence): boolean =>
+const hasNoEtcd = ({ facts, settings, process, container }: MemberEvidence): boolean =>
   facts !== undefined &&
   facts.privilege !== 'none' &&
   settings.length === 0 &&
@@ -37,7 +42,7 @@ const isMissing = ({ facts, settings, process, container }: MemberEvidence): boo
   container === undefined;
 
 /** Without a profile, nothing says that this host ever had a service for etcd. */
-const describeUnseen = ({ facts, name }: MemberEvidence, refused: readonly DialEvidence[]): Observation => ({
+const describeMissingEtcd = ({ facts, name }: MemberEvidence, refused: readonly DialEvidence[]): Observation => ({
   certainty: 'proved',
   text: t`Nothing is listening on ${unique(refused.map(({ url }) => url)).join(', ')}. No process or service of etcd for that address was found on ${facts?.hostname ?? name}, so its settings could not be read.`,
   instructions: t`If you start etcd there by hand, paste its command line together with the error.`,
@@ -67,7 +72,7 @@ function adviseStart(
 const detectStoppedMember = forEachMember((member, evidence) => {
   const { name, notRunning } = member;
   const dials = evidence.dials.filter((dial) => dial.to === name);
-  const found = (isProved: boolean, text: string): Observation[] => [
+  const observe = (isProved: boolean, text: string): Observation[] => [
     { certainty: isProved ? 'proved' : 'likely', text },
   ];
   if (isRunning(member) || member.isReinstalled || member.hasNewHostKey) return [];
@@ -80,34 +85,34 @@ const detectStoppedMember = forEachMember((member, evidence) => {
       commands: [],
     };
   if (notRunning !== undefined) {
-    const { manager, said, exitCode } = notRunning;
+    const { manager, said: status, exitCode } = notRunning;
     // If it failed, its files, settings and last log lines have the reason. If it was stopped, there is no other cause.
     const hasFailed = exitCode || evidence.lines.some(({ host, level }) => host === name && level === 'fatal');
-    // Another program uses its port.
-    const isReplaced = dials.some((dial) => dial.port === 'client' && hasReachedTls(dial));
-    const code = exitCode === undefined || isReplaced ? '' : t` (exit code ${exitCode})`;
-    const text = t`${manager} on ${name}: ${said || t`it is not running`}${code}.`;
-    if (hasFailed || isReplaced) return found(false, text);
+    const isPortTaken = dials.some((dial) => dial.port === 'client' && hasReachedTls(dial));
+    const code = exitCode === undefined || isPortTaken ? '' : t` (exit code ${exitCode})`;
+    const text = t`${manager} on ${name}: ${status || t`it is not running`}${code}.`;
+    if (hasFailed || isPortTaken) return observe(false, text);
     return { certainty: 'proved', text, ...adviseStart(member, evidence) };
   }
+  // No service manager reports on this member, so only refused connections can show that it is down.
   const refused = dials.filter(isRefused);
   if (refused.length === 0 || dials.some(hasReachedTls)) return [];
-  if (isMissing(member) && evidence.source !== 'profile') return describeUnseen(member, refused);
-  if (isMissing(member) && !evidence.isNotSetUp)
-    return found(
+  if (hasNoEtcd(member) && evidence.source !== 'profile') return describeMissingEtcd(member, refused);
+  if (hasNoEtcd(member) && !evidence.isNotSetUp)
+    return observe(
       true,
       t`Nothing on ${name} starts etcd for this cluster: the host was reinstalled or etcd was removed.`,
     );
-  if (member.host !== undefined && !isMissing(member)) return [];
+  if (member.host !== undefined && !hasNoEtcd(member)) return [];
   if (evidence.dials.some((dial) => isRefused(dial) && 'id' in findWrongPort(dial, evidence))) return [];
-  const absent = listAbsentHosts(evidence);
-  if (absent.includes(name) && evidence.members.every((each) => each.notRunning === undefined))
+  const absentHosts = listAbsentHosts(evidence);
+  if (absentHosts.includes(name) && evidence.members.every((each) => each.notRunning === undefined))
     return {
       certainty: 'likely',
       title: t`A host is unreachable: it accepts neither SSH nor etcd connections`,
-      text: t`Neither SSH nor etcd responds on ${formatList(absent)}.`,
+      text: t`Neither SSH nor etcd responds on ${formatList(absentHosts)}.`,
     };
-  return found(
+  return observe(
     // If SSH failed, another machine may have this address.
     member.sshError === undefined && unique(refused.map(({ port }) => port)).length > 1,
     t`Nothing is listening on ${unique(refused.map(({ url }) => url)).join(', ')}.`,
@@ -122,47 +127,51 @@ const HAS_LEADER = /became leader|(?:elected|changed) leader|has already been bo
 
 /** Elections of a cluster whose other members have not been started yet. */
 const detectNeverLed: Check = inPastedText(({ lines }) => {
-  const asking = lines.filter(({ raw }) => NEVER_LED.test(raw));
-  const size = Number(NEVER_LED.exec(asking[0]?.raw ?? '')?.groups?.size);
+  const electionLines = lines.filter(({ raw }) => NEVER_LED.test(raw));
+  const size = Number(NEVER_LED.exec(electionLines[0]?.raw ?? '')?.groups?.size);
   const isExplained = lines.some(
     (line) => HAS_REASON.test(line.raw) || isAboutPeers(line) || HAS_LEADER.test(line.raw),
   );
-  if (asking.length === 0 || isExplained) return [];
+  if (electionLines.length === 0 || isExplained) return [];
   return {
     text: t`This cluster has never had a leader: it was created with ${size} members, and ${getQuorum(size)} must be running.`,
-    lines: asking,
+    lines: electionLines,
     instructions: t`Start etcd on the other hosts too, with the same --initial-cluster.`,
     commands: [({ status }) => status, ({ log }) => log()],
   };
 });
 
+/** Requests time out without another explanation, and the pasted --initial-cluster lists several members. */
 const detectWaitingForOthers: Check = inPastedText(({ lines, printed = [] }) => {
   const lists = new Set(lines.map((line) => readInitialCluster(line).join()).filter((list) => list !== ''));
   const [list = '', ...others] = lists;
   const names = list.split(',').map((pair) => pair.replace(/=.*/, ''));
   if (others.length > 0 || names.length < 2) return [];
-  const silent = lines.filter(({ raw }) => IS_SILENT.test(raw));
+  const timeoutLines = lines.filter(({ raw }) => IS_SILENT.test(raw));
   const isExplained = lines.some((line) => HAS_REASON.test(line.raw) || isAboutPeers(line));
   const hasRun = listFacts(printed, 'memberList').length > 0 || listFacts(printed, 'health').length > 1;
-  if (silent.length === 0 || isExplained || hasRun) return [];
+  if (timeoutLines.length === 0 || isExplained || hasRun) return [];
   return {
     text: t`--initial-cluster lists ${names.length} members. Until ${getQuorum(names.length)} are running, none responds and every request times out.`,
-    lines: silent,
+    lines: timeoutLines,
     instructions: t`Start etcd on the other hosts (${formatList(names)}) with the same --initial-cluster. Then try again.`,
     commands: [({ status }) => status, ({ log }) => log()],
   };
 });
 
-const ERRORS = /error #\d+: (?<what>[^;]{1,400})/g;
+const ENDPOINT_ERRORS = /error #\d+: (?<what>[^;]{1,400})/g;
 const ADDRESS = /(?:https?:\/\/|dial tcp )(?<host>[\w.-]+|\[[\da-f:]+\]):\d+/;
 const IS_DOWN = /connection refused|no route to host|i\/o timeout/;
 
+/** Reads a client's errors for each endpoint ("error #0: …"): some members have no leader, and the others are down. */
 const detectLostMajority: Check = ({ lines }) => {
-  const errors = lines.flatMap(({ raw }) => [...raw.matchAll(ERRORS)].flatMap(({ groups }) => groups?.what ?? []));
-  const find = (pattern: RegExp): string[] => [
+  const errors = lines.flatMap(({ raw }) =>
+    [...raw.matchAll(ENDPOINT_ERRORS)].flatMap(({ groups }) => groups?.what ?? []),
+  );
+  const listHostsWith = (pattern: RegExp): string[] => [
     ...new Set(errors.filter((each) => pattern.test(each)).flatMap((each) => ADDRESS.exec(each)?.groups?.host ?? [])),
   ];
-  const [leaderless, down] = [find(/has no leader/), find(IS_DOWN)];
+  const [leaderless, down] = [listHostsWith(/has no leader/), listHostsWith(IS_DOWN)];
   const total = leaderless.length + down.length;
   const needed = getQuorum(total);
   if (leaderless.length === 0 || down.length === 0 || leaderless.length >= needed) return [];
@@ -198,7 +207,7 @@ const detectRefusingPeer: Check = inPastedText(({ lines }) => {
 const ETCDCTL =
   'kubectl -n kube-system exec etcd-NODE -- etcdctl --cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/server.crt --key /etc/kubernetes/pki/etcd/server.key';
 
-const removeEntry = (...instructions: readonly RemedyStep[]): Remedy => ({
+const buildRemovalRemedy = (...instructions: readonly RemedyStep[]): Remedy => ({
   instructions,
   commands: [
     'kubectl -n kube-system get pods -l component=etcd -o wide',
@@ -207,7 +216,7 @@ const removeEntry = (...instructions: readonly RemedyStep[]): Remedy => ({
   ],
 });
 
-const SILENT = removeEntry(
+const REMOVE_SILENT_MEMBER = buildRemovalRemedy(
   t`kubeadm contacts every member in etcd’s member list, and {target} is not responding. If that host still exists, start etcd on it. If it is permanently gone, it is still listed: "kubectl delete node" does not remove the entry.`,
   t`"kubeadm reset" also leaves the entry if it cannot reach the other members. In that case, the address may belong to the joining host.`,
   ifOthersHealthy(t`Then remove only the entry with that address from the member list, and join again.`),
@@ -215,27 +224,28 @@ const SILENT = removeEntry(
 
 const isReset = ({ raw }: LogLine): boolean => /\bkubeadm reset\b|\[reset\]|\bdelete node\b/.test(raw);
 
-const OF_LISTED_HOSTS: readonly Pattern[] = [
+/** kubeadm's errors about a member list entry whose host is down or was reset. */
+const KUBEADM_PATTERNS: readonly Pattern[] = [
   {
     match:
       /(?:check-etcd|etcd cluster is not healthy): .{0,120}(?:failed to dial endpoint (?:https?:\/\/)?|dial tcp )(?<target>[\w.[\]:-]+?)(?: with |: .{0,20}connection refused)/,
-    ...SILENT,
+    ...REMOVE_SILENT_MEMBER,
   },
   {
     match: /phase check-etcd: (?!.{0,200}(?:dial |x509|tls: ))/,
-    ...SILENT,
+    ...REMOVE_SILENT_MEMBER,
     when: ifText((lines) => lines.some(isReset)),
   },
   {
     match: /\[reset\] failed to remove etcd member/i,
-    ...removeEntry(
+    ...buildRemovalRemedy(
       t`"kubeadm reset" could not remove this host from etcd’s member list. If it was the only control plane node, no action is needed.`,
       ifOthersHealthy(t`Otherwise, remove only its entry from the member list before it rejoins.`),
     ),
   },
   {
     match: /error execution phase .{0,200}(?:Peer URLs already exists|member ID already exist)/,
-    ...removeEntry(
+    ...buildRemovalRemedy(
       t`This host is still in etcd’s member list: an earlier join did not finish, or "kubeadm reset" could not reach the other members.`,
       ifOthersHealthy(
         t`Remove only its entry from the member list. Then run "kubeadm reset" on this host and join again.`,
@@ -244,13 +254,16 @@ const OF_LISTED_HOSTS: readonly Pattern[] = [
   },
 ];
 
-/** kubeadm contacts every listed member before it adds or removes one, so a leftover entry shows as a member that is down. */
+/**
+ * kubeadm contacts every listed member before it adds or removes one, so a leftover entry shows as a member that is
+ * down.
+ */
 const detectListedHost: Check = ({ lines }) =>
-  OF_LISTED_HOSTS.flatMap(({ match, when, instructions, commands }): Observation[] =>
+  KUBEADM_PATTERNS.flatMap(({ match, when, instructions, commands }): Observation[] =>
     lines.flatMap((line) => {
-      const found = match.exec(line.raw);
-      const { target } = found?.groups ?? {};
-      if (found === null || when?.(line, found, lines) === false) return [];
+      const result = match.exec(line.raw);
+      const { target } = result?.groups ?? {};
+      if (result === null || when?.(line, result, lines) === false) return [];
       return {
         text: quoteLine(line),
         hosts: target === undefined ? [] : [target.replace(/:\d+$/, '')],

@@ -1,3 +1,5 @@
+/** Cause: a member's DNS name resolves to another member, or to an address that is not its own. */
+
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import { isValidForHost } from '../../../pki/hostname.ts';
@@ -18,7 +20,7 @@ import {
 import type { Cause, Check } from '../types.ts';
 
 /** The addresses that one side gets for the name of a member. */
-interface Resolved {
+interface Resolution {
   /** Member, or '' for this computer. */
   asker: string;
   name: string;
@@ -26,50 +28,55 @@ interface Resolved {
   addresses: readonly string[];
 }
 
-const clientUrlOf = ({ clientUrl = '' }: MemberEvidence): UrlParts[] => [parseUrl(clientUrl) ?? []].flat();
+const listClientUrls = ({ clientUrl = '' }: MemberEvidence): UrlParts[] => [parseUrl(clientUrl) ?? []].flat();
 
-function listResolved(evidence: Evidence): Resolved[] {
-  const resolved = (asker: string, owner: MemberEvidence, urls: readonly UrlParts[]): Resolved[] =>
+function listResolved(evidence: Evidence): Resolution[] {
+  const resolveUrls = (asker: string, owner: MemberEvidence, urls: readonly UrlParts[]): Resolution[] =>
     unique(urls.map(({ host }) => host)).flatMap((name) => {
       if (isIpAddress(name) || name === 'localhost') return [];
-      const own = evidence.lookups.find((each) => each.name === name && toHost(each.from) === asker);
-      const addresses = own?.addresses ?? findMember(evidence, asker)?.facts?.resolves[name] ?? [];
+      const lookup = evidence.lookups.find((each) => each.name === name && toHost(each.from) === asker);
+      const addresses = lookup?.addresses ?? findMember(evidence, asker)?.facts?.resolves[name] ?? [];
       return addresses.length === 0 ? [] : { asker, name, owner, addresses: addresses.map(normalizeIp) };
     });
   return evidence.members.flatMap((owner) => [
-    ...resolved(CLIENT, owner, clientUrlOf(owner)),
+    ...resolveUrls(CLIENT, owner, listClientUrls(owner)),
     ...evidence.members.flatMap((asker) =>
-      asker === owner ? [] : resolved(asker.name, owner, [...getPeerUrls(asker, owner), ...clientUrlOf(owner)]),
+      asker === owner ? [] : resolveUrls(asker.name, owner, [...getPeerUrls(asker, owner), ...listClientUrls(owner)]),
     ),
   ]);
 }
 
 /** The addresses at which other hosts reach it. */
-const ownAddresses = ({ addresses }: MemberEvidence): string[] =>
+const listOwnAddresses = ({ addresses }: MemberEvidence): string[] =>
   addresses.map(normalizeIp).filter((address) => !isLoopback(address) && !address.startsWith('fe80:'));
 
 const hasAddressOf = (addresses: readonly string[], member: MemberEvidence): boolean =>
-  ownAddresses(member).some((each) => addresses.includes(each));
+  listOwnAddresses(member).some((each) => addresses.includes(each));
 
+/** Finds a host that resolves a member's name to none of that member's addresses. */
 const detectMisdirectedName: Check = (evidence) => {
-  const all = listResolved(evidence);
-  return all.flatMap(({ asker, name, owner, addresses }) => {
-    const own = ownAddresses(owner);
+  const resolutions = listResolved(evidence);
+  return resolutions.flatMap(({ asker, name, owner, addresses }) => {
+    const own = listOwnAddresses(owner);
     if (own.length === 0 || hasAddressOf(addresses, owner)) return [];
     const other = evidence.members.find((each) => each !== owner && hasAddressOf(addresses, each));
-    const right = all.find((each) => each.name === name && each.owner === owner && hasAddressOf(each.addresses, owner));
+    const correctEntry = resolutions.find(
+      (each) => each.name === name && each.owner === owner && hasAddressOf(each.addresses, owner),
+    );
     // From outside a name may rightly resolve to a router that forwards: only failing dials count.
-    const fails = evidence.dials.some(
+    const hasFailedDial = evidence.dials.some(
       ({ from, to, stage }) =>
         to === owner.name && toHost(from) === asker && stage !== 'ok' && stage !== 'after-handshake',
     );
-    if (other === undefined && !fails) return [];
-    const whose = other === undefined ? '' : t`, which is ${other.name}`;
-    const elsewhere =
-      right === undefined ? '' : t`; ${formatSide(right.asker)} resolves it to ${right.addresses.join(', ')}`;
+    if (other === undefined && !hasFailedDial) return [];
+    const ownerNote = other === undefined ? '' : t`, which is ${other.name}`;
+    const comparisonNote =
+      correctEntry === undefined
+        ? ''
+        : t`; ${formatSide(correctEntry.asker)} resolves it to ${correctEntry.addresses.join(', ')}`;
     return {
       hosts: [asker],
-      text: t`On ${formatSide(asker)}, ${name} resolves to ${addresses.join(', ')}${whose}, but ${owner.name} is at ${own.join(', ')}${elsewhere}.`,
+      text: t`On ${formatSide(asker)}, ${name} resolves to ${addresses.join(', ')}${ownerNote}, but ${owner.name} is at ${own.join(', ')}${comparisonNote}.`,
       values: { name },
     };
   });
@@ -82,17 +89,18 @@ const detectNamesOfOneMember: Check = ({ members, dials }) => {
       ({ from, to, port, address, chain }) =>
         to === member.name && port === 'client' && isController(from) && address !== undefined && chain.length > 0,
     );
-    const [url] = clientUrlOf(member);
+    const [url] = listClientUrls(member);
     const [leaf] = dial?.chain ?? [];
-    if (url === undefined || leaf === undefined || isIpAddress(url.host) || ownAddresses(member).length > 0) return [];
+    if (url === undefined || leaf === undefined || isIpAddress(url.host) || listOwnAddresses(member).length > 0)
+      return [];
     return { host: url.host, isNamed: isValidForHost(leaf, url.host), at: t`${dial?.address} port ${url.port}` };
   });
   return reached.flatMap(({ host, isNamed, at }) => {
-    const right = reached.find((each) => each.at === at && each.host !== host && each.isNamed);
-    if (right === undefined || isNamed) return [];
+    const correctEntry = reached.find((each) => each.at === at && each.host !== host && each.isNamed);
+    if (correctEntry === undefined || isNamed) return [];
     return {
       hosts: [CLIENT],
-      text: t`${host} resolves to ${at}, as does ${right.host}, whose certificate is presented there: both names point to the same member.`,
+      text: t`${host} resolves to ${at}, as does ${correctEntry.host}, whose certificate is presented there: both names point to the same member.`,
       values: { name: host },
     };
   });

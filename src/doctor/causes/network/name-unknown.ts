@@ -1,5 +1,9 @@
+/**
+ * Cause: a host or container cannot resolve a name. Many patterns exist to give Kubernetes and Docker their own remedy.
+ */
+
 import { t } from '../../../base/language.ts';
-import { anyOf } from '../../any-of.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { nameResolves } from '../../checks/contradictions.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
@@ -12,14 +16,17 @@ import { findMember, formatSide, getPeerUrls, parseUrl, toHost } from '../../que
 import type { Cause, Observation, Pattern } from '../types.ts';
 import { FAILED_LOOKUP, isMistyped } from './shared.ts';
 
-/** POD.SERVICE.NAMESPACE.svc, or without the pod. */
-const OF_SERVICE =
+/** A failed lookup of a Kubernetes name: POD.SERVICE.NAMESPACE.svc, or the same without the pod. */
+const SERVICE_LOOKUP_FAILED =
   /lookup (?:[\w-]{1,63}\.)?(?<service>[\w-]{1,63})\.(?<namespace>[\w-]{1,63})\.svc\b\S{0,100}(?: on \S{1,60}?)?: no such host/;
 
 /** A certificate check that ends in a failed look-up is about the certificate. */
 const isCertificateCheck = ({ raw }: LogLine): boolean => /does not match any of DNSNames/.test(raw);
-/** A system error kept the host from sending the query. */
-const isOwnFault = (line: LogLine): boolean => isCertificateCheck(line) || namesSystemError(line.raw);
+/**
+ * Whether the failure is not DNS's fault: it is a certificate check, or a system error kept the host from sending the
+ * query.
+ */
+const hasOtherCause = (line: LogLine): boolean => isCertificateCheck(line) || namesSystemError(line.raw);
 
 const isAboutCoreDns = memoizeByLog(
   (lines) =>
@@ -47,51 +54,57 @@ const UNKNOWN_SERVICE: Pattern = {
 /** Dialed names that some host cannot resolve. */
 function detectFailedNames(evidence: Evidence): Observation[] {
   const { dials, lookups, members } = evidence;
-  const dialled = dials.flatMap(({ from, url, stage, code = '', said }) => {
+  const failedDials = dials.flatMap(({ from, url, stage, code = '', said }) => {
     const name = parseUrl(url)?.host;
     return stage === 'dns' && name !== undefined ? { from, name, why: said ?? code } : [];
   });
-  const needs = (from: string, name: string): boolean => {
+  const isPeerName = (from: string, name: string): boolean => {
     const own = findMember(evidence, from);
     return (
       own !== undefined && members.some((to) => to !== own && getPeerUrls(own, to).some(({ host }) => host === name))
     );
   };
-  const looked = lookups.flatMap(({ from, name, addresses, failed }) =>
-    addresses.length > 0 || !needs(from, name) ? [] : { from, name, why: failed ?? t`no address` },
+  const failedLookups = lookups.flatMap(({ from, name, addresses, failed }) =>
+    addresses.length > 0 || !isPeerName(from, name) ? [] : { from, name, why: failed ?? t`no address` },
   );
-  const all = [...dialled, ...looked];
-  return all
-    .filter((each, index) => all.findIndex(({ from, name }) => from === each.from && name === each.name) === index)
+  const failures = [...failedDials, ...failedLookups];
+  return failures
+    .filter((each, index) => failures.findIndex(({ from, name }) => from === each.from && name === each.name) === index)
     .map(({ from, name, why }) => {
       const other = lookups.find((each) => each.from !== from && each.name === name && each.addresses.length > 0);
-      const elsewhere = other ? t`; ${formatSide(other.from)} resolves it to ${other.addresses.join(', ')}` : '';
+      const comparisonNote = other ? t`; ${formatSide(other.from)} resolves it to ${other.addresses.join(', ')}` : '';
       return {
         hosts: [toHost(from)],
-        text: t`On ${formatSide(from)}, ${name} cannot be resolved: ${why}${elsewhere}.`,
+        text: t`On ${formatSide(from)}, ${name} cannot be resolved: ${why}${comparisonNote}.`,
         values: { name, host: formatSide(from) },
       };
     });
 }
 
-/** A name without a dot, as is usual for containers. */
-const NOT_FOUND =
+/** A failed lookup of a name without a dot, as is usual for containers. */
+const SHORT_NAME_NOT_FOUND =
   /\b(?:lookup |resolve (?:host(?:name)? )?['"]?|resolve host: |lookup address )(?!localhost\b)(?<name>[a-z][\w-]{0,62})(?=['":, ]|$)(?![.\w]*\.\w).{0,80}(?:no such host|server misbehaving|not known|not found|temporary failure|$)/i;
-const IS_DEFAULT = /\b(?:docker|podman) run\b|(?<![\d.])172\.17\.0\.\d/;
-const HAS_NETWORK =
-  /--net(?:work)?\b|\bnetwork(?:s|_mode)?:|\bdocker[- ]compose\b|\bcompose\.ya?ml\b|\b(?:overlay|kubectl|kubelet|swarm)\b|\bdocker network\b/i;
+const DEFAULT_NETWORK = /\b(?:docker|podman) run\b|(?<![\d.])172\.17\.0\.\d/;
+const HAS_NETWORK = anyCaseOf([
+  /--net(?:work)?\b/,
+  /\bnetwork(?:s|_mode)?:/,
+  /\bdocker[- ]compose\b/,
+  /\bcompose\.ya?ml\b/,
+  /\b(?:overlay|kubectl|kubelet|swarm)\b/,
+  /\bdocker network\b/,
+]);
 
 /** Containers that look for each other by name in Docker's default network, which has no names. */
 const detectDefaultBridge = inPastedText(({ lines }) => {
-  const failed = lines.filter(({ raw, isProse }) => isProse !== true && NOT_FOUND.test(raw));
+  const failed = lines.filter(({ raw, isProse }) => isProse !== true && SHORT_NAME_NOT_FOUND.test(raw));
   const [first] = failed;
-  const shown = lines.find(({ raw }) => IS_DEFAULT.test(raw));
-  if (first === undefined || shown === undefined || lines.some(({ raw }) => HAS_NETWORK.test(raw))) return [];
+  const networkLine = lines.find(({ raw }) => DEFAULT_NETWORK.test(raw));
+  if (first === undefined || networkLine === undefined || lines.some(({ raw }) => HAS_NETWORK.test(raw))) return [];
   return {
     title: t`Containers on Docker’s default network cannot find each other by name`,
-    text: [quoteLine(first), quoteLine(shown)],
+    text: [quoteLine(first), quoteLine(networkLine)],
     lines: failed,
-    values: { name: NOT_FOUND.exec(first.raw)?.groups?.name ?? '' },
+    values: { name: SHORT_NAME_NOT_FOUND.exec(first.raw)?.groups?.name ?? '' },
     instructions: [
       t`Create your own network, where containers are reachable by name. Connect the running containers to it, and start new ones with --network etcd-network --name {name}.`,
       t`Containers on different hosts need an overlay network (Swarm), or --network host and the hosts’ addresses.`,
@@ -111,7 +124,7 @@ export const nameUnknown: Cause = {
   explanation: t`The host that logged the line looked up this name in DNS. Either the name does not exist ("no such host") or the DNS server is failing ("i/o timeout", "server misbehaving"). Other hosts may still resolve it: each has its own DNS server (/etc/resolv.conf) and /etc/hosts. At startup, etcd waits and retries until its peers’ names resolve.`,
   patterns: [
     {
-      match: OF_SERVICE,
+      match: SERVICE_LOOKUP_FAILED,
       on: 'text',
       certainty: 'proved',
       when: (line) => !isCertificateCheck(line),
@@ -158,12 +171,14 @@ export const nameUnknown: Cause = {
       when: (line, match) => !isCertificateCheck(line) && !isMistyped(match),
     },
     {
-      match:
-        /lookup (?<name>(?!_)[\w.-]{1,253})(?: on \S{1,60}?)?: (?:read udp|dial udp|server misbehaving|i\/o timeout|cannot unmarshal DNS|no answer from|lame referral|device or resource busy|context deadline|[^"]{0,80}connection refused)|(?:Temporary failure in name resolution|SERVFAIL|EAI_AGAIN)/,
+      match: anyOf([
+        /lookup (?<name>(?!_)[\w.-]{1,253})(?: on \S{1,60}?)?: (?:read udp|dial udp|server misbehaving|i\/o timeout|cannot unmarshal DNS|no answer from|lame referral|device or resource busy|context deadline|[^"]{0,80}connection refused)/,
+        /(?:Temporary failure in name resolution|SERVFAIL|EAI_AGAIN)/,
+      ]),
       certainty: 'proved',
       summary: t`The DNS server of HOST is failing or not responding.`,
       // CoreDNS itself answers SERVFAIL if it cannot reach etcd.
-      when: (line, _match, lines) => !isOwnFault(line) && !(line.raw.includes('SERVFAIL') && isAboutCoreDns(lines)),
+      when: (line, _match, lines) => !hasOtherCause(line) && !(line.raw.includes('SERVFAIL') && isAboutCoreDns(lines)),
     },
     {
       match: /Can not resolve SRV for (?<name>[\w.-]{1,253})/,
@@ -171,13 +186,20 @@ export const nameUnknown: Cause = {
       commands: ['dig +short SRV _etcd-client._tcp.{name}', 'dig +short SRV _etcd-client-ssl._tcp.{name}'],
     },
     {
-      match:
-        /https?:\/\/(?<name>[a-z][\w.-]{1,252})[^\s'"]{0,100}['"]? error, host or service not provided, or not known|failed to resolve host (?<name2>[\w.-]{1,253}): \[Errno/,
+      match: anyOf([
+        /https?:\/\/(?<name>[a-z][\w.-]{1,252})[^\s'"]{0,100}['"]? error, host or service not provided, or not known/,
+        /failed to resolve host (?<name2>[\w.-]{1,253}): \[Errno/,
+      ]),
       certainty: 'proved',
     },
     {
-      match:
-        /Could not resolve host: (?<name>[\w.-]{1,253})|(?<name2>[\w.-]{1,253}) could not be resolved \(|DNS resolution failed for (?<name3>[\w.-]{1,253})|getaddrinfo ENOTFOUND (?<name4>[\w.-]{1,253})|(?<![\w.-])(?<name5>[\w.-]{1,253}): Name or service not known/i,
+      match: anyCaseOf([
+        /Could not resolve host: (?<name>[\w.-]{1,253})/,
+        /(?<name2>[\w.-]{1,253}) could not be resolved \(/,
+        /DNS resolution failed for (?<name3>[\w.-]{1,253})/,
+        /getaddrinfo ENOTFOUND (?<name4>[\w.-]{1,253})/,
+        /(?<![\w.-])(?<name5>[\w.-]{1,253}): Name or service not known/,
+      ]),
       certainty: 'proved',
     },
     {

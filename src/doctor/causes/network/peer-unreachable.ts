@@ -1,5 +1,8 @@
+/** Cause: a host gives no answer at all: it is off, or a firewall or route drops the packets. */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { clusterIsHealthy } from '../../checks/contradictions.ts';
 import { checkDials, OPEN_PORTS } from '../../checks/dials.ts';
 import { inPastedText } from '../../checks/helpers.ts';
@@ -13,7 +16,7 @@ import { LOST_HOST_REMEDIES } from '../remedies.ts';
 import type { Cause, Check, Pattern } from '../types.ts';
 
 /** The proxy of etcd 2 asks the peer URLs that it was given for the client URLs. */
-const PROXY_ALONE: Pattern = {
+const PROXY_WITHOUT_MEMBERS: Pattern = {
   match: /proxy: (?:zero endpoints currently available|could not get cluster response from)/,
   blames: 'nobody',
   title: t`The etcd proxy cannot forward requests because no member is responding`,
@@ -29,13 +32,13 @@ const IS_GONE =
   /\b(?:deleted|removed|decommission\w*|destroyed|terminated|gone|no longer (?:exists?|there)|retired|scrapped)\b/i;
 
 /** A user writes that this host does not exist any more. */
-const namesAsGone = ({ remote }: LogLine, lines: readonly LogLine[]): boolean =>
+const isReportedGone = ({ remote }: LogLine, lines: readonly LogLine[]): boolean =>
   remote !== undefined && lines.some(({ raw, isProse }) => isProse && IS_GONE.test(raw) && raw.includes(remote));
 
 const GONE_ENDPOINT: Pattern = {
   match: /no route to host|i\/o timeout|connection refused|EHOSTUNREACH|ETIMEDOUT/,
   blames: 'nobody',
-  when: (line, _match, lines) => line.program !== 'etcd' && line.port !== 'peer' && namesAsGone(line, lines),
+  when: (line, _match, lines) => line.program !== 'etcd' && line.port !== 'peer' && isReportedGone(line, lines),
   title: t`A client still lists {remote} as an endpoint, but that host is gone`,
   instructions: [
     t`Remove {remote} from the client’s endpoints and restart the client.`,
@@ -46,21 +49,25 @@ const GONE_ENDPOINT: Pattern = {
 };
 
 /** Hosts that answered a client's handshake. A client that gives up also times out the dials that it has just begun. */
-const listAnswering = memoizeByLog((lines) => {
+const listAnsweringHosts = memoizeByLog((lines) => {
   const answered = lines.filter(({ side, raw }) => side === 'dialler' && /\b(?:tls|x509): |server preface/.test(raw));
   return new Set<string | undefined>(answered.flatMap(({ remote }) => remote ?? []));
 });
 
-const DIALS =
+/** A command that connects to etcd's client port at an address in Docker's default range. */
+const DIALS_CONTAINER_ADDRESS =
   /\b(?:curl|wget|etcdctl|telnet|nc)\b.*?\b(?<address>172\.(?:1[7-9]|2\d|3[01])\.0\.\d{1,3})\b[: ](?<port>2379|4001)\b/;
-const SILENT =
+const NO_ANSWER =
   /^curl: \((?:7|28)\).*(?:timed? ?out|No route|Operation)|^Error: .*deadline exceeded|^wget: .*timed out/i;
 
-/** A client dials the address that a container has inside Docker’s network, and gets no answer. The error that follows names no address. */
+/**
+ * A client dials the address that a container has inside Docker’s network, and gets no answer. The error that follows
+ * names no address.
+ */
 const detectContainerAddress: Check = inPastedText(({ lines }) => {
-  const index = lines.findIndex(({ raw }) => DIALS.test(raw));
-  const { address = '', port = '' } = DIALS.exec(lines[index]?.raw ?? '')?.groups ?? {};
-  const failed = lines.slice(index + 1, index + 3).find(({ raw }) => SILENT.test(raw));
+  const index = lines.findIndex(({ raw }) => DIALS_CONTAINER_ADDRESS.test(raw));
+  const { address = '', port = '' } = DIALS_CONTAINER_ADDRESS.exec(lines[index]?.raw ?? '')?.groups ?? {};
+  const failed = lines.slice(index + 1, index + 3).find(({ raw }) => NO_ANSWER.test(raw));
   if (index < 0 || failed === undefined) return [];
   return {
     title: t`{remote} is inside Docker’s network, which this client cannot reach`,
@@ -88,7 +95,10 @@ const detectOffHosts: Check = (evidence) => {
   };
 };
 
-/** Beside a stopped member, a host that refuses all connections would otherwise pass as a consequence of that member's fault. */
+/**
+ * Beside a stopped member, a host that refuses all connections would otherwise pass as a consequence of that member's
+ * fault.
+ */
 const listHostsWithoutSsh = (evidence: Evidence): string[] =>
   evidence.source === 'profile' && evidence.members.some(({ notRunning }) => notRunning)
     ? listAbsentHosts(evidence).filter((name) => !listOffHosts(evidence).includes(name))
@@ -103,7 +113,8 @@ const detectHostsWithoutSsh: Check = (evidence) =>
     instructions: t`Check the power and the network connection.`,
   }));
 
-const CLOSING = /^(?:IPAddressDeny|PrivateNetwork)$/;
+/** The unit directives that cut etcd off from the network. They are the only form of this cause that a replay fixes. */
+const NETWORK_DIRECTIVES = /^(?:IPAddressDeny|PrivateNetwork)$/;
 
 export const peerUnreachable: Cause = {
   id: 'peer-unreachable',
@@ -125,7 +136,7 @@ export const peerUnreachable: Cause = {
       ],
       commands: ['sudo docker port CONTAINER', 'nc -vz -w 3 {remote} 2379'],
     },
-    PROXY_ALONE,
+    PROXY_WITHOUT_MEMBERS,
     GONE_ENDPOINT,
     {
       match: /dial tcp(?: (?<target>\S{1,120}?))?: (?:connect: )?(?:i\/o timeout|connection timed out)/,
@@ -133,7 +144,7 @@ export const peerUnreachable: Cause = {
       // Image registries and discovery services are not members.
       blames: 'other',
       when: ({ raw, program, remote }, _match, lines) =>
-        !/:53: |\bpull\b|discovery[:.]/.test(raw) && (program === 'etcd' || !listAnswering(lines).has(remote)),
+        !/:53: |\bpull\b|discovery[:.]/.test(raw) && (program === 'etcd' || !listAnsweringHosts(lines).has(remote)),
     },
     {
       match:
@@ -143,8 +154,13 @@ export const peerUnreachable: Cause = {
       when: ({ raw }) => !/:53\b/.test(raw),
     },
     {
-      match:
-        /Connection timed out(?! after)(?<!Failed to start \S{1,100}: Connection timed out)|\bConnectTimeout(?:Error)?\b|Failed to connect to .{1,80} after \d+ ms: Timeout|ETIMEDOUT|connectex: A connection attempt failed/i,
+      match: anyCaseOf([
+        /Connection timed out(?! after)(?<!Failed to start \S{1,100}: Connection timed out)/,
+        /\bConnectTimeout(?:Error)?\b/,
+        /Failed to connect to .{1,80} after \d+ ms: Timeout/,
+        'ETIMEDOUT',
+        'connectex: A connection attempt failed',
+      ]),
       // A client that disappears is not a fault of the cluster.
       blames: 'other',
       when: ({ side, port }) => side !== 'acceptor' || port === 'peer',
@@ -164,8 +180,8 @@ export const peerUnreachable: Cause = {
   // A replay changes neither firewalls nor routes.
   isFixable: ({ hosts }, { members }) =>
     members.some(
-      ({ name, directives = [] }) => hosts.includes(name) && directives.some(({ key }) => CLOSING.test(key)),
+      ({ name, directives = [] }) => hosts.includes(name) && directives.some(({ key }) => NETWORK_DIRECTIVES.test(key)),
     ),
-  unitDirectives: CLOSING,
+  unitDirectives: NETWORK_DIRECTIVES,
   remedies: LOST_HOST_REMEDIES,
 };

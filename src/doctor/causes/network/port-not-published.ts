@@ -1,3 +1,5 @@
+/** Cause: an inspected etcd container runs, but its host does not publish the port that is dialed. */
+
 import { t } from '../../../base/language.ts';
 import { forEachDial } from '../../checks/helpers.ts';
 import { findMember, getSettingUrls, parseUrl } from '../../queries.ts';
@@ -16,9 +18,9 @@ const detectUnpublishedPort = forEachDial((dial, evidence) => {
   if (network.addresses.includes(parts.host) || network.ports.some(({ outside }) => String(outside) === parts.port))
     return undefined;
   const [listening] = getSettingUrls(member, dial.port === 'peer' ? 'listen-peer-urls' : 'listen-client-urls');
-  const all = network.ports.map(({ inside, outside }) => t`${outside ?? t`none`} for port ${inside}`);
+  const publishedPorts = network.ports.map(({ inside, outside }) => t`${outside ?? t`none`} for port ${inside}`);
   return {
-    text: t`${dial.url} is not published: container ${member.container?.name} of ${member.name} has its own network, and its host publishes ${all.length === 0 ? t`none of its ports` : t`only ${all.join(', ')}`}.`,
+    text: t`${dial.url} is not published: container ${member.container?.name} of ${member.name} has its own network, and its host publishes ${publishedPorts.length === 0 ? t`none of its ports` : t`only ${publishedPorts.join(', ')}`}.`,
     values: { port: parts.port, inside: listening?.port ?? parts.port },
   };
 });

@@ -1,3 +1,5 @@
+/** Cause: HTTP_PROXY or HTTPS_PROXY sends the requests for etcd to a proxy. */
+
 import { BlockList, isIP, isIPv6 } from 'node:net';
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
@@ -12,35 +14,42 @@ import { PROXY_ERROR } from './shared.ts';
  * Go's clients dial gRPC through HTTPS_PROXY (etcdctl since 3.5). Our own dials ignore it, so they may succeed where those fail.
  */
 function detectProxyInEnvironment({ client, dials }: Evidence): Observation | [] {
-  const variable = (name: RegExp) => Object.entries(client?.environment ?? {}).find(([key]) => name.test(key));
-  const [name, proxy] = variable(/^https_proxy$/i) ?? [];
-  const [, exceptions = ''] = variable(/^no_proxy$/i) ?? [];
-  const through = dials
+  const findVariable = (name: RegExp) => Object.entries(client?.environment ?? {}).find(([key]) => name.test(key));
+  const [name, proxy] = findVariable(/^https_proxy$/i) ?? [];
+  const [, exceptions = ''] = findVariable(/^no_proxy$/i) ?? [];
+  const proxiedUrls = dials
     .filter((dial) => isFromController(dial) && dial.port === 'client')
     .flatMap(({ url }) => parseUrl(url) ?? [])
     .filter(({ scheme, host }) => scheme === 'https' && !isLoopback(host) && !isExcepted(host, exceptions));
-  if (!proxy || through.length === 0) return [];
-  const hosts = unique(through.map(({ host }) => host)).join(', ');
+  if (!proxy || proxiedUrls.length === 0) return [];
+  const hosts = unique(proxiedUrls.map(({ host }) => host)).join(', ');
   const text = t`${name} is set here, and NO_PROXY does not include ${hosts}, so etcdctl uses the proxy.`;
   return { certainty: 'likely', hosts: [CLIENT], text };
 }
 
-/** golang.org/x/net/http/httpproxy: addresses, networks, and domains with all of their subdomains. */
+/**
+ * Whether NO_PROXY exempts a host, by Go's rules (golang.org/x/net/http/httpproxy): an entry is an address, a network,
+ * or a domain with all its subdomains.
+ */
 function isExcepted(host: string, exceptions: string): boolean {
   const name = host.toLowerCase();
-  const familyOf = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
+  const getFamily = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
   return splitList(exceptions).some((entry) => {
-    const [, network = '', bits] = /^(.+?)(?:\/(\d{1,3}))?$/.exec(entry.toLowerCase()) ?? [];
+    const [, entryHost = '', bits] = /^(.+?)(?:\/(\d{1,3}))?$/.exec(entry.toLowerCase()) ?? [];
     if (bits !== undefined) {
-      const isNetwork = isIP(network) !== 0 && Number(bits) <= (isIPv6(network) ? 128 : 32);
+      const isNetwork = isIP(entryHost) !== 0 && Number(bits) <= (isIPv6(entryHost) ? 128 : 32);
       const list = new BlockList();
-      if (isNetwork) list.addSubnet(network, Number(bits), familyOf(network));
-      return isIP(host) !== 0 && list.check(host, familyOf(host));
+      if (isNetwork) list.addSubnet(entryHost, Number(bits), getFamily(entryHost));
+      return isIP(host) !== 0 && list.check(host, getFamily(host));
     }
-    const bare = network.replace(/:\d+$/, '');
-    if (isIpAddress(network) || isIpAddress(host))
-      return normalizeIp(network) === host || bare === host || network === '*';
-    return network === '*' || name === bare || name.endsWith(bare.startsWith('.') ? bare : `.${bare}`);
+    const entryWithoutPort = entryHost.replace(/:\d+$/, '');
+    if (isIpAddress(entryHost) || isIpAddress(host))
+      return normalizeIp(entryHost) === host || entryWithoutPort === host || entryHost === '*';
+    return (
+      entryHost === '*' ||
+      name === entryWithoutPort ||
+      name.endsWith(entryWithoutPort.startsWith('.') ? entryWithoutPort : `.${entryWithoutPort}`)
+    );
   });
 }
 

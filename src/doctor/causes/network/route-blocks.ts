@@ -1,3 +1,5 @@
+/** Cause: a member's host has a blackhole, unreachable or prohibit route to another member. */
+
 import { t } from '../../../base/language.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import type { Cause } from '../types.ts';

@@ -1,9 +1,11 @@
+/** Patterns and helpers for the causes of the "network" family. */
+
 import { anyCaseOf } from '../../any-of.ts';
 import { NO_ANSWER_CODE, REFUSED_CODE } from '../../checks/dials.ts';
 import type { DialEvidence } from '../../evidence.ts';
 import { isIpAddress } from '../../queries.ts';
 
-/** Excludes SRV records, which begin with "_". */
+/** Go's error for a name that does not resolve. SRV records, which begin with "_", are excluded. */
 export const FAILED_LOOKUP =
   /lookup (?<name>[^_\s:"][^\s:"]{0,252})(?: on \S{1,60}?)?: (?:no such host|NXDOMAIN|no DNS servers)/;
 

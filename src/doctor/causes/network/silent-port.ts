@@ -1,3 +1,5 @@
+/** Cause: the port accepts TCP connections, but nothing answers on them. */
+
 import { t } from '../../../base/language.ts';
 import { clusterIsHealthy } from '../../checks/contradictions.ts';
 import { checkDials } from '../../checks/dials.ts';

@@ -1,5 +1,10 @@
+/**
+ * Harmless cause: warnings and errors that healthy members also log. Matching them keeps them from being reported as
+ * unexplained, and tells the user to stop investigating them.
+ */
+
 import { t } from '../../../base/language.ts';
-import { anyCaseOf } from '../../any-of.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { forEachMember, matchFirst } from '../../checks/helpers.ts';
 import { isLockedOutGateway } from '../../checks/own-traffic.ts';
 import { isOfOtherEndpoint } from '../../checks/refused-names.ts';
@@ -18,7 +23,10 @@ import { type Cause, type Check, NO_STEPS, type Pattern, withDefaults } from '..
 const CLOSED_AT_ONCE =
   /^(?:read tcp \S{1,120}: )?(?:read: )?(?:EOF|unexpected EOF|connection reset by peer|i\/o timeout|use of closed network connection)$/;
 
-/** The same words in a failed call are an error. */
+/**
+ * Adds the defaults of these patterns, and excludes lines about a failed call, in which the same words are a real
+ * error.
+ */
 const asRoutine = (patterns: readonly Pattern[]): Pattern[] =>
   withDefaults({ on: 'text', blames: 'nobody' }, patterns).map((pattern) => ({
     ...pattern,
@@ -78,7 +86,7 @@ export const routineWarnings: Cause = {
       match: /serving (?:insecure client requests|client traffic insecurely)/,
       summary: t`HOST serves a port without TLS. This is normal for metrics and on 127.0.0.1; otherwise anyone who can reach the port can read and write all data.`,
     },
-    // 3.5.20 and later no longer log most of them.
+    // Connections that are closed at once. 3.5.20 and later no longer log most of them.
     {
       match: CLOSED_AT_ONCE,
       on: 'error',
@@ -153,8 +161,16 @@ export const routineWarnings: Cause = {
       when: ({ level, raw }) => level !== 'fatal' && !/illegal|disallowed|removed/.test(raw),
     },
     {
-      match:
-        /forgot to set Type=notify|failed to notify systemd for readiness|No socket$|found invalid file(?:\/dir)?\b|ignored file in WAL directory|unexpected non-snap file|\/health OK \(status code 200\)|Failed to detect storage schema version/,
+      match: anyOf([
+        'forgot to set Type=notify',
+        'failed to notify systemd for readiness',
+        /No socket$/,
+        /found invalid file(?:\/dir)?\b/,
+        'ignored file in WAL directory',
+        'unexpected non-snap file',
+        /\/health OK \(status code 200\)/,
+        'Failed to detect storage schema version',
+      ]),
     },
     { match: OWN_LOGIN, on: 'line' },
     {

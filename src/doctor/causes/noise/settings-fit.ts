@@ -1,3 +1,5 @@
+/** Harmless cause: the user pasted settings or a certificate. The checks only summarize them. */
+
 import { t } from '../../../base/language.ts';
 import { hasClientAuth } from '../../checks/handshakes.ts';
 import { describeCertificate, listCertificates } from '../../checks/printed-certificates.ts';
@@ -13,18 +15,20 @@ const describeSettings: Check = ({ source, members }) => {
       : t`without a certificate`;
     return t`${member.name} listens for clients on ${get('listen-client-urls')} and accepts them ${access}; it listens for peers on ${get('listen-peer-urls')}.`;
   };
-  const shown = members.filter(hasKnownSettings);
-  return source === 'lines' && shown.length > 0 ? { text: shown.map(describe).join(' ') } : [];
+  const membersWithSettings = members.filter(hasKnownSettings);
+  return source === 'lines' && membersWithSettings.length > 0
+    ? { text: membersWithSettings.map(describe).join(' ') }
+    : [];
 };
 
 const describeCertificates: Check = (evidence) => {
   const [first] = listCertificates(evidence);
   const { notAfter, names, usages } = first ?? {};
   if (first === undefined || (notAfter ?? usages) === undefined) return [];
-  const known = names && [...names.dnsNames, ...names.ipAddresses].join(', ');
+  const describeNames = (list: string): string => (list === '' ? t`has no names` : t`includes ${list}`);
   const facts = [
     notAfter === undefined ? '' : t`is valid until ${formatTime(notAfter)}`,
-    known === undefined ? '' : known === '' ? t`has no names` : t`includes ${known}`,
+    names === undefined ? '' : describeNames([...names.dnsNames, ...names.ipAddresses].join(', ')),
     usages === undefined || usages.length === 0 ? '' : t`can be used for ${usages.join(', ')}`,
   ];
   return { text: t`${describeCertificate(first)} ${facts.filter(Boolean).join(', ')}.` };

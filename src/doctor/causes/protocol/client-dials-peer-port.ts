@@ -1,4 +1,7 @@
+/** Cause: a client connects to the peer port (2380) instead of the client port. */
+
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { checkDials } from '../../checks/dials.ts';
 import { hasReleaseBefore } from '../../checks/releases.ts';
 import { ifText } from '../../log/whole-text.ts';
@@ -7,7 +10,10 @@ import type { Cause, Check } from '../types.ts';
 
 const DIAL_CLIENT_PORT = t`Connect to port 2379 (as set in --listen-client-urls) with https.`;
 
-/** Clients that fetch the member list (Patroni, etcdctl 2) then dial that port intermittently. */
+/**
+ * Finds a member that advertises its peer URL to clients. Those that fetch the member list (Patroni, etcdctl 2) then
+ * fail intermittently.
+ */
 const detectAdvertisedPeerPort: Check = (evidence) =>
   getMemberList(evidence).flatMap(({ name, clientUrls, peerUrls }) => {
     const member = findMember(evidence, name);
@@ -34,8 +40,10 @@ export const clientDialsPeerPort: Cause = {
   explanation: t`Clients use the client port (2379); the peer port (2380) is only for traffic between members. A client that connects to the peer port gets "404", EOF or no response.`,
   patterns: [
     {
-      match:
-        /(?:endpoint(?:s)?[= /:"]|^|[`'" ])(?:https?:\/\/)?[\w.[\]:-]{1,80}:2380 is unhealthy|Failed to get the status of endpoint \S{1,120}:2380\b/,
+      match: anyOf([
+        /(?:endpoint(?:s)?[= /:"]|^|[`'" ])(?:https?:\/\/)?[\w.[\]:-]{1,80}:2380 is unhealthy/,
+        /Failed to get the status of endpoint \S{1,120}:2380\b/,
+      ]),
       blames: 'nobody',
     },
     // The client port has locks and elections since 3.2.

@@ -1,4 +1,7 @@
+/** Cause: a client speaks plain HTTP to a TLS port. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { checkDials } from '../../checks/dials.ts';
 import { readTypedCommands } from '../../log/typed-command.ts';
 import { ifText, memoizeByLog } from '../../log/whole-text.ts';
@@ -6,11 +9,19 @@ import type { Cause } from '../types.ts';
 import { isCutOffByPeer, isPeerLine, NOT_TLS } from './shared.ts';
 
 /** Errors of both ends for plain HTTP on a TLS port. */
-const PLAIN_TO_TLS =
-  /Client sent an HTTP request to an HTTPS server|malformed HTTP response "?\\*x15\\*x03|Received HTTP\/0\.9 when not allowed|http2: frame too large(?!.{0,40}HTTP\/1)|net\/http: HTTP\/1\.x transport connection broken: malformed HTTP|Hex dump for first \d bytes: 1503|http2 error: .{0,40}frame with invalid size|GoAway\(b"", FRAME_SIZE_ERROR/i;
+const PLAIN_TO_TLS = anyCaseOf([
+  'Client sent an HTTP request to an HTTPS server',
+  /malformed HTTP response "?\\*x15\\*x03/,
+  /Received HTTP\/0\.9 when not allowed/,
+  /http2: frame too large(?!.{0,40}HTTP\/1)/,
+  /net\/http: HTTP\/1\.x transport connection broken: malformed HTTP/,
+  /Hex dump for first \d bytes: 1503/,
+  /http2 error: .{0,40}frame with invalid size/,
+  /GoAway\(b"", FRAME_SIZE_ERROR/,
+]);
 
 /** An HTTP/2 client reports this for any HTTP/1 answer, which the peer port also gives over TLS. */
-const FRAMES = /frame too large|error reading server preface/;
+const HTTP2_FRAME_ERROR = /frame too large|error reading server preface/;
 const dialsPeerPort = memoizeByLog((lines) =>
   lines.some(({ raw }) => /\bendpoints?\b.{0,40}https:\S*:2380\b/.test(raw)),
 );
@@ -50,7 +61,7 @@ export const httpToTlsPort: Cause = {
     {
       match: PLAIN_TO_TLS,
       certainty: 'proved',
-      when: (line, _match, lines) => !isPeerLine(line) && !(FRAMES.test(line.raw) && dialsPeerPort(lines)),
+      when: (line, _match, lines) => !isPeerLine(line) && !(HTTP2_FRAME_ERROR.test(line.raw) && dialsPeerPort(lines)),
     },
     {
       match:

@@ -1,3 +1,5 @@
+/** Cause: a member's peer URL has its client port. */
+
 import { t } from '../../../base/language.ts';
 import { getSettingUrls, getSettingValue, type UrlParts } from '../../queries.ts';
 import { UPDATE_PEER_URLS } from '../remedies.ts';
@@ -5,14 +7,14 @@ import { type Cause, onlyIf } from '../types.ts';
 import { checkPeerUrls } from './shared.ts';
 
 /** A member was added with the client port in its peer URL. */
-const UNMATCHED =
+const LISTED_WITH_CLIENT_PORT =
   /unmatched member while checking PeerURLs \("(?<own>https?:\/\/[^"]{1,260}:2380)"[^!]{0,300}!= "(?<listed>https?:\/\/[^"]{1,260}:2379)"/;
 const MEMBER_ID = /ID:(?<id>[0-9a-f]{8,16}) RaftAttributes:\{PeerURLs:\[$/;
 
 const detectPeerOnClientPort = checkPeerUrls(
   (urls, to) => {
-    const has = (flag: string, { port }: UrlParts) => getSettingUrls(to, flag).some((each) => each.port === port);
-    return urls.find((url) => has('listen-client-urls', url) && !has('listen-peer-urls', url));
+    const hasPort = (flag: string, { port }: UrlParts) => getSettingUrls(to, flag).some((each) => each.port === port);
+    return urls.find((url) => hasPort('listen-client-urls', url) && !hasPort('listen-peer-urls', url));
   },
   (source, url, to) =>
     t`${to.name} listens for clients on ${getSettingValue(to, 'listen-client-urls')}, but ${source} has that port in the peer URL ${url}.`,
@@ -29,10 +31,10 @@ export const peerDialsClientPort: Cause = {
         /unexpected http status (?:Not Found|"?404)|(?:PeerURLs|peer-urls?|remote-peer-url|peer url)\W{0,3}[^,\s]{0,60}:2379\b/i,
       program: ['etcd'],
       blames: 'other',
-      when: ({ error }) => !UNMATCHED.test(error),
+      when: ({ error }) => !LISTED_WITH_CLIENT_PORT.test(error),
     },
     {
-      match: UNMATCHED,
+      match: LISTED_WITH_CLIENT_PORT,
       on: 'text',
       certainty: 'proved',
       summary: t`The member list has $2 for HOST, but the member was started with $1.`,

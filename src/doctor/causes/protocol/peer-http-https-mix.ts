@@ -1,3 +1,5 @@
+/** Cause: members dial a peer with one scheme, while it listens with the other. */
+
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import { getSettingValue } from '../../queries.ts';

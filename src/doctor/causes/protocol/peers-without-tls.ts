@@ -1,3 +1,5 @@
+/** Cause: the members of a saved cluster talk to each other over http, although the profile requires TLS. */
+
 import { t } from '../../../base/language.ts';
 import { findListed } from '../../../etcd/members.ts';
 import { isHttp } from '../../../etcd/peer-tls.ts';
@@ -11,8 +13,9 @@ import type { Cause } from '../types.ts';
  */
 const detectPeersWithoutTls = forEachMember((member, evidence) => {
   const urls = findListed(getMemberList(evidence), member)?.peerUrls ?? [];
-  const isWanted = evidence.source === 'profile' && !getSettingValue(member, 'listen-peer-urls').startsWith('https:');
-  return isWanted && urls.length > 0 && urls.every(isHttp)
+  const shouldUseTls =
+    evidence.source === 'profile' && !getSettingValue(member, 'listen-peer-urls').startsWith('https:');
+  return shouldUseTls && urls.length > 0 && urls.every(isHttp)
     ? t`The member list has ${urls.join(', ')} for ${member.name}, but the profile requires https.`
     : undefined;
 });

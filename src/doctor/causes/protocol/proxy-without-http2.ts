@@ -1,5 +1,9 @@
+/**
+ * Cause: a load balancer or proxy between client and etcd terminates TLS, breaks HTTP/2, or closes idle connections.
+ */
+
 import { t } from '../../../base/language.ts';
-import { anyCaseOf } from '../../any-of.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { checkDials } from '../../checks/dials.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { detectTlsInterception } from '../../checks/trust.ts';
@@ -10,7 +14,7 @@ import { PROXY_ERROR } from '../network/shared.ts';
 import type { Cause, Check, Observation, Pattern } from '../types.ts';
 
 /** The message of Envoy, the sidecar proxy of a service mesh. */
-const IN_MESH: Pattern = {
+const SERVICE_MESH: Pattern = {
   match: /upstream connect error or disconnect\/reset before headers/,
   blames: 'nobody',
   when: (_line, _match, lines) =>
@@ -23,43 +27,74 @@ const IN_MESH: Pattern = {
   commands: ['kubectl get pods -o wide', 'kubectl get namespace --show-labels'],
 };
 
-/** Mentioned in prose, or in the dialed host name. */
-const BALANCER =
-  /\b(?:behind|through|in front of)\b.{0,40}\b(?:ELB|ALB|NLB|load ?balancer|haproxy|nginx|envoy|ingress)\b|(?:servers?|endpoints?|address|hosts?)["']?[=: ]+\S{0,80}(?:load-?balancer|\belb\b|\blb\b|haproxy|ingress)/i;
+/** A load balancer that the user mentions, or that the dialed host name suggests. */
+const BALANCER = anyCaseOf([
+  /\b(?:behind|through|in front of)\b.{0,40}\b(?:ELB|ALB|NLB|load ?balancer|haproxy|nginx|envoy|ingress)\b/,
+  /(?:servers?|endpoints?|address|hosts?)["']?[=: ]+\S{0,80}(?:load-?balancer|\belb\b|\blb\b|haproxy|ingress)/,
+]);
 /** Connected, and cut off while speaking HTTP/2. */
-const CUT_OFF =
-  /transport is closing|code = (?:13|Internal)\b|RST_STREAM|GOAWAY|server preface|connection closed before|http2: |missing HTTP content-type/i;
+const CUT_OFF = anyCaseOf([
+  'transport is closing',
+  /code = (?:13|Internal)\b/,
+  'RST_STREAM',
+  'GOAWAY',
+  'server preface',
+  'connection closed before',
+  'http2: ',
+  'missing HTTP content-type',
+]);
 
 /** A layer 7 balancer presents its own certificate and hides the client's from etcd. */
-const ENDS_TLS =
-  /\b(?:AWS )?ALB\b|application (?:load ?balancer|gateway)|\bACM certificate|(?:TLS|SSL)[- ](?:termination|offload\w*)|terminat\w+ (?:the )?(?:TLS|SSL|https)|\bssl_certificate\s+\/|\bbind\b.*\bssl crt\b|kind: Ingress$/i;
-/** The proxy may also be etcd's client, with its own certificate. Its errors are then a client's. */
+const ENDS_TLS = anyCaseOf([
+  /\b(?:AWS )?ALB\b/,
+  /application (?:load ?balancer|gateway)/,
+  /\bACM certificate/,
+  /(?:TLS|SSL)[- ](?:termination|offload\w*)/,
+  /terminat\w+ (?:the )?(?:TLS|SSL|https)/,
+  /\bssl_certificate\s+\//,
+  /\bbind\b.*\bssl crt\b/,
+  /kind: Ingress$/,
+]);
+/**
+ * Settings of a proxy that reads HTTP requests. They count as TLS termination unless the proxy is itself etcd's client,
+ * with its own certificate.
+ */
 const READS_REQUESTS = /\bproxy_pass\s+https?:|\bgrpc_pass\b|^mode http\b/;
-const FORWARDS = /^mode tcp\b|^stream\s*\{|ssl[-_]?passthrough|IngressRouteTCP|\bNLB\b|\blayer 4\b/i;
+/** Settings of a proxy that forwards TCP unchanged. */
+const FORWARDS_TCP = /^mode tcp\b|^stream\s*\{|ssl[-_]?passthrough|IngressRouteTCP|\bNLB\b|\blayer 4\b/i;
 /** The proxy's own error about its connection to etcd. */
-const OF_BACKEND = /, upstream: "|, reason: (?:Layer\d|Socket error)/;
-const FAILS =
-  /deadline exceeded|bad certificate|certificate required|didn't provide a certificate|handshake|unhealthy|code = Unavailable|UNAVAILABLE/;
-const IDLE = /\btimeout (?:client|server|tunnel)\b|proxy_timeout|idle[ _-]?timeout|every \d+ ?(?:s|sec\w*|min\w*)\b/i;
+const BACKEND_ERROR = /, upstream: "|, reason: (?:Layer\d|Socket error)/;
+const REQUEST_FAILED = anyOf([
+  'deadline exceeded',
+  'bad certificate',
+  'certificate required',
+  /didn't provide a certificate/,
+  'handshake',
+  'unhealthy',
+  'code = Unavailable',
+  'UNAVAILABLE',
+]);
+const IDLE_TIMEOUT =
+  /\btimeout (?:client|server|tunnel)\b|proxy_timeout|idle[ _-]?timeout|every \d+ ?(?:s|sec\w*|min\w*)\b/i;
 
 /** The user reports that updates stop, without an error. */
 const FALLS_SILENT =
   /\b(?:watch\w*|events?|updates?|streams?)\b.{0,60}\b(?:stop\w*|no longer|silent\w*|hang\w*|lost|miss\w*)\b/i;
 
 /** A TCP balancer that closes idle connections, such as a watch without events. */
-const describeIdleTimeout = (named: LogLine, cut: readonly LogLine[]): Observation => ({
+const describeIdleTimeout = (balancerLine: LogLine, interruptions: readonly LogLine[]): Observation => ({
   title: t`The load balancer in front of etcd closes idle connections, such as watches`,
-  text: [quoteLine(named), ...cut.slice(0, 2).map(quoteLine)],
-  lines: cut,
+  text: [quoteLine(balancerLine), ...interruptions.slice(0, 2).map(quoteLine)],
+  lines: interruptions,
   instructions: [
     t`Raise its idle timeout (HAProxy: timeout client, server and tunnel; nginx: proxy_timeout) to one hour, and have the client send keepalives every 30 seconds (Go: DialKeepAliveTime).`,
     t`Or skip the load balancer and give the client all member addresses: the etcd client does its own load balancing.`,
   ],
 });
 
-const describeTlsTermination = (named: LogLine, failed: readonly LogLine[]): Observation => ({
+const describeTlsTermination = (balancerLine: LogLine, failed: readonly LogLine[]): Observation => ({
   title: t`The load balancer in front of etcd terminates TLS, so etcd never sees the client certificate`,
-  text: [quoteLine(named), ...failed.slice(0, 2).map(quoteLine)],
+  text: [quoteLine(balancerLine), ...failed.slice(0, 2).map(quoteLine)],
   lines: failed,
   instructions: [
     t`Configure it to forward TCP unchanged (AWS: a network load balancer with a TCP listener; nginx: "stream"; HAProxy: "mode tcp"; an ingress: TLS passthrough).`,
@@ -71,31 +106,40 @@ const describeTlsTermination = (named: LogLine, failed: readonly LogLine[]): Obs
 
 /** A load balancer in front of etcd that its clients' requests do not get through. */
 const detectBalancer: Check = inPastedText(({ lines, clientSettings }) => {
-  const forwards = lines.some(({ raw }) => FORWARDS.test(raw));
-  const isClient = clientSettings?.certificate !== undefined || lines.some(({ raw }) => OF_BACKEND.test(raw));
+  const forwardsTcp = lines.some(({ raw }) => FORWARDS_TCP.test(raw));
+  const isProxyTheClient =
+    clientSettings?.certificate !== undefined || lines.some(({ raw }) => BACKEND_ERROR.test(raw));
   const endsTls = ({ raw, program }: LogLine): boolean =>
-    program !== 'etcd' && (ENDS_TLS.test(raw) || (!isClient && READS_REQUESTS.test(raw)));
-  const ends = forwards ? undefined : lines.find(endsTls);
+    program !== 'etcd' && (ENDS_TLS.test(raw) || (!isProxyTheClient && READS_REQUESTS.test(raw)));
+  const terminationLine = forwardsTcp ? undefined : lines.find(endsTls);
   const failed = lines.filter(
-    (line) => line !== ends && FAILS.test(line.raw) && !/\bx509: |no such host/.test(line.raw),
+    (line) => line !== terminationLine && REQUEST_FAILED.test(line.raw) && !/\bx509: |no such host/.test(line.raw),
   );
-  return ends !== undefined && failed.length > 0
-    ? [describeTlsTermination(ends, failed)]
-    : detectCutOff(lines, forwards);
+  return terminationLine !== undefined && failed.length > 0
+    ? [describeTlsTermination(terminationLine, failed)]
+    : detectCutOff(lines, forwardsTcp);
 });
 
-function detectCutOff(lines: readonly LogLine[], forwards: boolean): Observation[] {
-  const named = lines.find(({ raw, program }) => program !== 'etcd' && BALANCER.test(raw));
-  const broken = lines.filter(({ raw, program }) => program !== 'etcd' && CUT_OFF.test(raw));
-  const cut = broken.length > 0 ? broken : lines.filter(({ raw, isProse }) => isProse && FALLS_SILENT.test(raw));
-  if (named !== undefined && cut.length > 0 && forwards && lines.some(({ raw }) => IDLE.test(raw)))
-    return [describeIdleTimeout(named, cut)];
-  if (named === undefined || broken.length === 0) return [];
+function detectCutOff(lines: readonly LogLine[], forwardsTcp: boolean): Observation[] {
+  const balancerLine = lines.find(({ raw, program }) => program !== 'etcd' && BALANCER.test(raw));
+  const brokenConnections = lines.filter(({ raw, program }) => program !== 'etcd' && CUT_OFF.test(raw));
+  const interruptions =
+    brokenConnections.length > 0
+      ? brokenConnections
+      : lines.filter(({ raw, isProse }) => isProse && FALLS_SILENT.test(raw));
+  if (
+    balancerLine !== undefined &&
+    interruptions.length > 0 &&
+    forwardsTcp &&
+    lines.some(({ raw }) => IDLE_TIMEOUT.test(raw))
+  )
+    return [describeIdleTimeout(balancerLine, interruptions)];
+  if (balancerLine === undefined || brokenConnections.length === 0) return [];
   return [
     {
       title: t`The load balancer in front of etcd does not forward gRPC (HTTP/2)`,
-      text: [quoteLine(named), ...cut.slice(0, 2).map(quoteLine)],
-      lines: cut,
+      text: [quoteLine(balancerLine), ...interruptions.slice(0, 2).map(quoteLine)],
+      lines: interruptions,
       instructions: [
         t`Skip the load balancer and give the client all member addresses: the etcd client does its own load balancing.`,
         t`If you need a load balancer, have it forward TCP unchanged (AWS: a network load balancer; nginx: "stream"; HAProxy: "mode tcp"), with timeouts long enough for idle watches.`,
@@ -110,7 +154,7 @@ export const proxyWithoutHttp2: Cause = {
   title: t`A load balancer or proxy terminates TLS or does not forward gRPC (HTTP/2)`,
   explanation: t`Clients use gRPC to connect to etcd. gRPC needs HTTP/2 end to end, and the client certificate must reach etcd. A layer 7 load balancer, corporate proxy or virus scanner breaks both and presents its own certificate; a load balancer that forwards TCP (layer 4, TLS passthrough) works.`,
   patterns: [
-    IN_MESH,
+    SERVICE_MESH,
     {
       match: anyCaseOf([
         'missing selected ALPN property',
@@ -136,8 +180,12 @@ export const proxyWithoutHttp2: Cause = {
       when: ({ raw }) => !/\b50[234] \(/.test(raw),
     },
     {
-      match:
-        /\b(?:Zscaler|Netskope|BlueCoat|Blue Coat|Palo Alto|FortiGate|Fortinet|Sophos|Cisco Umbrella|Kaspersky|Avast|ESET|Check Point|WatchGuard|mitmproxy|Squid)\b|Kubernetes Ingress Controller Fake Certificate|TRAEFIK DEFAULT CERT|tls: downgrade attempt detected/,
+      match: anyOf([
+        /\b(?:Zscaler|Netskope|BlueCoat|Blue Coat|Palo Alto|FortiGate|Fortinet|Sophos|Cisco Umbrella|Kaspersky|Avast|ESET|Check Point|WatchGuard|mitmproxy|Squid)\b/,
+        'Kubernetes Ingress Controller Fake Certificate',
+        'TRAEFIK DEFAULT CERT',
+        'tls: downgrade attempt detected',
+      ]),
       // A refusal by the proxy is `proxy-in-environment`.
       blames: 'nobody',
       when: ({ raw }) => !PROXY_ERROR.test(raw),

@@ -1,4 +1,7 @@
+/** Helpers for the causes of the "protocol" family, which compare the schemes, ports and TLS versions of two ends. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../../evidence.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
@@ -18,23 +21,31 @@ export const NOT_TLS = /tls: (?:first record does not look like a TLS handshake|
 export const isPeerLine = ({ port, message }: LogLine): boolean =>
   port === 'peer' || /\bpeer(?:URL)?\b|^prober |member [0-9a-f]{12,16} |cannot get the version|on stream/.test(message);
 
-/** A member that dials a TLS port in plain HTTP gets no answer. */
+/** Whether the log shows a peer closing a dialed connection, as a TLS port does when it is dialed in plain HTTP. */
 export const isCutOffByPeer = memoizeByLog((lines) =>
   lines.some(
     ({ side, port, error }) => side === 'dialler' && port === 'peer' && /EOF$|reset by peer|malformed HTTP/.test(error),
   ),
 );
 
-/** URLs that other hosts can reach; a plain one on loopback beside a TLS one is usual. */
+/**
+ * Lists a setting's URLs that other hosts can reach. Loopback is left out, because a plain URL there beside a TLS one
+ * is usual.
+ */
 export const listOutside = (member: MemberEvidence, flag: string): readonly UrlParts[] => {
   const urls = getSettingUrls(member, flag);
-  const far = urls.filter(({ host }) => !isLoopback(host));
+  const externalUrls = urls.filter(({ host }) => !isLoopback(host));
   // A cluster on one machine may have no others.
-  return far.length > 0 ? far : urls;
+  return externalUrls.length > 0 ? externalUrls : urls;
 };
 
-export const IGNORES_FILES =
-  /scheme is (?:HTTP|http or unix) while|The scheme of (?:client|peer) url \S{1,200} is HTTP while|ignoring (?:key and cert files|client cert auth)|key\/cert files are presented\. Ignored/i;
+/** etcd's warning that it ignores its certificates, because a listen URL is http. */
+export const IGNORES_FILES = anyCaseOf([
+  /scheme is (?:HTTP|http or unix) while/,
+  /The scheme of (?:client|peer) url \S{1,200} is HTTP while/,
+  /ignoring (?:key and cert files|client cert auth)/,
+  /key\/cert files are presented\. Ignored/,
+]);
 
 const SERVES_TLS =
   /serving client traffic securely|serving client requests on |listen-client-urls"?[=:]\S{0,300}https:/;
@@ -43,7 +54,10 @@ const listTlsHosts = memoizeByLog(
   (lines) => new Set(lines.flatMap(({ host, raw }) => (SERVES_TLS.test(raw) ? [host] : []))),
 );
 
-/** kubeasz and similar guides add http://127.0.0.1:2379 to the https listener on purpose. etcd warns of it at each start. */
+/**
+ * kubeasz and similar guides add http://127.0.0.1:2379 to the https listener on purpose. etcd warns of it at each
+ * start.
+ */
 export function isIntendedPlainUrl({ host, message, fields }: LogLine, { members, lines }: Evidence): boolean {
   if (!IGNORES_FILES.test(message)) return false;
   const url = fields['client-url'] ?? /scheme of client url (\S{1,200})/.exec(message)?.[1] ?? '';
@@ -53,7 +67,11 @@ export function isIntendedPlainUrl({ host, message, fields }: LogLine, { members
   return urls.length > 0 ? urls.some(({ scheme }) => scheme === 'https') : listTlsHosts(lines).has(host);
 }
 
-/** @param find returns the rest of the sentence about the member; its flags have the prefix "peer-" for the peer port */
+/**
+ * Builds a check of both ports of each member.
+ * @param find returns the rest of a sentence about the member; it gets the prefix of that port's flags ("peer-" or
+ * none)
+ */
 export const forEachPort = (
   find: (member: MemberEvidence, port: 'client' | 'peer', prefix: string) => string | undefined,
 ): Check =>
@@ -72,24 +90,31 @@ function listDialled(from: MemberEvidence, to: MemberEvidence): { urls: UrlParts
   return { urls: urls.flatMap((url) => parseUrl(url) ?? []), isListed: listed !== undefined };
 }
 
-/** A rule about the peer URLs that members have for each other. @param find the wrong URL */
+/** Builds a check of the peer URLs that members have for each other. @param find returns the wrong URL, if any */
 export const checkPeerUrls = (
   find: (urls: readonly UrlParts[], to: MemberEvidence) => UrlParts | undefined,
-  text: (from: string, wrong: string, to: MemberEvidence) => string,
+  text: (from: string, wrongUrl: string, to: MemberEvidence) => string,
 ): Check =>
   forEachMember((to, { members }) =>
     members.flatMap((from) => {
       const { urls, isListed } = listDialled(from, to);
-      const wrong = find(urls, to);
+      const wrongUrl = find(urls, to);
       const source = isListed ? t`the member list` : t`--initial-cluster of ${from.name}`;
-      if (wrong === undefined) return [];
-      return { hosts: [isListed ? to.name : from.name], text: text(source, wrong.url, to), values: { host: to.name } };
+      if (wrongUrl === undefined) return [];
+      return {
+        hosts: [isListed ? to.name : from.name],
+        text: text(source, wrongUrl.url, to),
+        values: { host: to.name },
+      };
     }),
   );
 
 export const TLS_VERSIONS = ['TLS1.2', 'TLS1.3'];
 
-/** The oldest and newest version that a member supports, as indexes into TLS_VERSIONS. */
+/**
+ * The oldest and newest TLS version that a member supports: `min` and `max` as set, `from` and `to` as indexes into
+ * TLS_VERSIONS.
+ */
 export function getTlsRange(member: MemberEvidence): { min: string; max: string; from: number; to: number } {
   const [min, max] = [getSettingValue(member, 'tls-min-version'), getSettingValue(member, 'tls-max-version')];
   const rank = (version: string, otherwise: number) =>

@@ -1,3 +1,5 @@
+/** Cause: certificates are configured, but the listen URL is http, so etcd serves without TLS. */
+
 import { t } from '../../../base/language.ts';
 import { portHasTls } from '../../checks/contradictions.ts';
 import { hasIdlePlainPeerPort } from '../../checks/single-member.ts';
@@ -7,7 +9,7 @@ import type { Cause, Check } from '../types.ts';
 import { forEachPort, IGNORES_FILES, listOutside } from './shared.ts';
 
 /** etcd logs one warning ("scheme is HTTP while key and cert files are present") and serves in plain text. */
-const detectOn = (wanted: 'client' | 'peer', evidence: Evidence) =>
+const detectPlainPort = (wanted: 'client' | 'peer', evidence: Evidence) =>
   forEachPort((member, port, prefix) => {
     if (port !== wanted || (port === 'peer' && hasIdlePlainPeerPort(evidence, member))) return undefined;
     const urls = listOutside(member, `listen-${port}-urls`);
@@ -16,20 +18,21 @@ const detectOn = (wanted: 'client' | 'peer', evidence: Evidence) =>
     return t`has ${formatSetting(file)} but listens on ${urls.map(({ url }) => url).join(', ')} without TLS`;
   })(evidence);
 
-const OF_CLIENT_PORT = {
+const CLIENT_PORT_ADVICE = {
   title: t`TLS is off on the client port: its listen URL is http`,
   instructions: t`Change --listen-client-urls and --advertise-client-urls to https:// and restart the member.`,
 };
-const OF_PEER_PORT = {
+const PEER_PORT_ADVICE = {
   title: t`TLS is off on the peer port: its listen URL is http`,
   instructions: t`One member at a time: first give it an https peer URL with "member update", then change its --listen-peer-urls to https:// and restart it.`,
 };
 
-/** Names the port, unless both are affected. */
+/** The title and remedy name the affected port, unless both are affected. */
 const detectTlsOffDespiteFiles: Check = (evidence) => {
-  const [client, peer] = [[detectOn('client', evidence)].flat(), [detectOn('peer', evidence)].flat()];
-  const ofPort = peer.length === 0 ? OF_CLIENT_PORT : client.length === 0 ? OF_PEER_PORT : {};
-  return [...client, ...peer].map((each) => ({ ...each, ...ofPort }));
+  const [client, peer] = [[detectPlainPort('client', evidence)].flat(), [detectPlainPort('peer', evidence)].flat()];
+  if (client.length > 0 && peer.length > 0) return [...client, ...peer];
+  const advice = peer.length === 0 ? CLIENT_PORT_ADVICE : PEER_PORT_ADVICE;
+  return [...client, ...peer].map((each) => ({ ...each, ...advice }));
 };
 
 export const tlsOffDespiteFiles: Cause = {

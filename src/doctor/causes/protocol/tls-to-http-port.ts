@@ -1,4 +1,7 @@
+/** Cause: a client speaks TLS to a port that serves plain HTTP. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { checkDials } from '../../checks/dials.ts';
 import { ifText } from '../../log/whole-text.ts';
 import type { Cause } from '../types.ts';
@@ -43,8 +46,19 @@ export const tlsToHttpPort: Cause = {
       when: (line) => line.side === undefined && !isPeerLine(line),
     },
     {
-      match:
-        /wrong version number|WRONG_VERSION_NUMBER|bogus greeting\b.{0,20}"\\*x16\\*x03|received record with version|not an SSL\/TLS record|tls: record overflow|packet length too long|http request routines|unknown protocol(?= |$)|record layer failure|Unsupported or unrecognized SSL message/i,
+      match: anyCaseOf([
+        'wrong version number',
+        'WRONG_VERSION_NUMBER',
+        /bogus greeting\b.{0,20}"\\*x16\\*x03/,
+        'received record with version',
+        /not an SSL\/TLS record/,
+        'tls: record overflow',
+        'packet length too long',
+        'http request routines',
+        /unknown protocol(?= |$)/,
+        'record layer failure',
+        'Unsupported or unrecognized SSL message',
+      ]),
       program: ['curl', 'openssl', 'go', 'etcdctl', 'etcd'],
       blames: 'other',
       when: ({ raw }) => /SSL|TLS|curl|greeting/i.test(raw) && !/unsupported protocol/.test(raw),

@@ -1,4 +1,7 @@
+/** Cause: a flag or variable has no effect, because etcd reads only its configuration file. */
+
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import { checkSettings } from '../../checks/settings.ts';
 import { findSetting, getSettingValue } from '../../queries.ts';
@@ -6,30 +9,38 @@ import type { Cause } from '../types.ts';
 import { affectsPorts, listFailingPorts } from './shared.ts';
 
 /** Settings that decide which clients and peers can connect. */
-const GRAVE =
-  /(?:cert|key|ca|crl)-file$|cert-auth$|auto-tls$|^(?:listen|advertise|initial-advertise)-.*urls$|^initial-cluster|^data-dir$|^name$/;
+const IMPORTANT_FLAGS = anyOf([
+  /(?:cert|key|ca|crl)-file$/,
+  /cert-auth$/,
+  /auto-tls$/,
+  /^(?:listen|advertise|initial-advertise)-.*urls$/,
+  /^initial-cluster/,
+  /^data-dir$/,
+  /^name$/,
+]);
 
 /** With a configuration file etcd ignores flags and variables, so settings that are missing in the file are lost. */
 const detectHiddenFlags = checkSettings((member) => {
   const file = getSettingValue(member, 'config-file');
-  return member.settings.flatMap(({ flag, value, kind, hidden: [lost] = [] }) =>
-    file === '' || kind !== 'default' || lost === undefined || lost.value === value || !GRAVE.test(flag)
-      ? []
-      : t`--config-file=${file} causes ${flag}=${lost.value} (${lost.from}) to be ignored, and the file does not set it`,
-  );
+  if (file === '') return [];
+  return member.settings.flatMap(({ flag, value, kind, hidden: [ignored] = [] }) => {
+    const isLost = kind === 'default' && ignored !== undefined && ignored.value !== value;
+    if (!isLost || !IMPORTANT_FLAGS.test(flag)) return [];
+    return t`--config-file=${file} causes ${flag}=${ignored.value} (${ignored.from}) to be ignored, and the file does not set it`;
+  });
 });
 
 /** With a configuration file etcd ignores flags, even if the file has another value. */
 const detectOverriddenFlags = forEachMember((member, evidence) => {
-  const trouble = listFailingPorts(evidence, member);
+  const failingPorts = listFailingPorts(evidence, member);
   if (getSettingValue(member, 'config-file') === '') return undefined;
   return member.settings.flatMap(({ flag }) => {
     const setting = findSetting(member, flag);
-    const lost = setting?.hidden?.find(({ kind, value }) => kind !== 'config-file' && value !== setting.value);
-    if (setting?.kind !== 'config-file' || lost === undefined || !affectsPorts(flag, trouble)) return [];
+    const ignored = setting?.hidden?.find(({ kind, value }) => kind !== 'config-file' && value !== setting.value);
+    if (setting?.kind !== 'config-file' || ignored === undefined || !affectsPorts(flag, failingPorts)) return [];
     return {
       certainty: 'likely' as const,
-      text: t`${member.name}: ${flag}=${lost.value} (${lost.from}) has no effect, because ${setting.from} has ${setting.value}.`,
+      text: t`${member.name}: ${flag}=${ignored.value} (${ignored.from}) has no effect, because ${setting.from} has ${setting.value}.`,
     };
   });
 });

@@ -1,3 +1,5 @@
+/** Cause: etcd's YAML configuration file does not parse, or has a misspelled or misplaced key. */
+
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import { isConfigKey } from '../../../etcd/known-flags.ts';
@@ -9,52 +11,60 @@ import { quoteLine } from '../../engine/patterns.ts';
 import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 
 /** Kubernetes and OpenShift report errors in their own files with the same wording. */
-const OF_KUBERNETES = /in object \*?\w+\./;
+const KUBERNETES_ERROR = /in object \*?\w+\./;
 
-/** How a value is written in YAML, by the type that Go names. 3.3 made --auto-compaction-retention a text, 3.4 --log-outputs a list. */
-const AS_TYPE: readonly (readonly [RegExp, string])[] = [
+/**
+ * How a value is written in YAML, by the type that Go names. 3.3 made --auto-compaction-retention a text, 3.4
+ * --log-outputs a list.
+ */
+const FORM_BY_GO_TYPE: readonly (readonly [RegExp, string])[] = [
   [/^string/, t`a quoted string`],
   [/^\[\]/, t`a list: one value per line, each starting with "- "`],
   [/^u?int|^float/, t`a number, without quotes or a unit`],
   [/^bool/, t`true or false, without quotes`],
 ];
 
-const OF_TLS = /^(?<peer>peer-)?(?<key>cert-file|key-file|trusted-ca-file|client-cert-auth|auto-tls)$/;
-/** What follows from ignored files. */
-const EFFECT = /KeyFile and CertFile are not presented|TLS key\/cert \(--cert-file, --key-file\) must be provided/;
+const TLS_KEY = /^(?<peer>peer-)?(?<key>cert-file|key-file|trusted-ca-file|client-cert-auth|auto-tls)$/;
+/** etcd's errors when its certificate settings were ignored. */
+const MISSING_TLS_FILES =
+  /KeyFile and CertFile are not presented|TLS key\/cert \(--cert-file, --key-file\) must be provided/;
 
-function correct(name: string): string | undefined {
+/** Says how to correct an unknown key such as "peer-cert-file" or "SECTION.KEY"; undefined if that is not evident. */
+function suggestCorrection(name: string): string | undefined {
   const [section = '', key] = name.split('.');
-  const { peer, key: plain } = OF_TLS.exec(key ?? section)?.groups ?? {};
-  if (plain !== undefined && key !== undefined && peer !== undefined)
-    return t`Under ${section}, rename ${key} to ${plain}.`;
-  if (plain !== undefined && key === undefined)
+  const { peer, key: keyWithoutPrefix } = TLS_KEY.exec(key ?? section)?.groups ?? {};
+  if (keyWithoutPrefix !== undefined && key !== undefined && peer !== undefined)
+    return t`Under ${section}, rename ${key} to ${keyWithoutPrefix}.`;
+  if (keyWithoutPrefix !== undefined && key === undefined)
     return peer === undefined
       ? t`Move ${name} under client-transport-security.`
-      : t`Move ${name} under peer-transport-security and rename it to ${plain}.`;
-  const hyphens = section.replaceAll('_', '-').toLowerCase();
-  if (key !== undefined || hyphens === section || !isConfigKey([hyphens], undefined)) return undefined;
-  return t`Rename ${name} to ${hyphens}.`;
+      : t`Move ${name} under peer-transport-security and rename it to ${keyWithoutPrefix}.`;
+  const hyphenated = section.replaceAll('_', '-').toLowerCase();
+  if (key !== undefined || hyphenated === section || !isConfigKey([hyphenated], undefined)) return undefined;
+  return t`Rename ${name} to ${hyphenated}.`;
 }
 
-/** Keys of etcd's configuration file that have the name of a flag: those of TLS stand in two sections, without a prefix. */
+/**
+ * Finds keys that are spelled like flags. In the configuration file, TLS keys belong in two sections and have no
+ * "peer-" prefix.
+ */
 const detectMisplacedKey: Check = ({ members, lines }) =>
   members.flatMap(({ name, unknownSettings, configFile }): Observation | [] => {
     const keys = unknownSettings.filter(({ name: key }) => !/^(?:ETCD_|-)/.test(key));
-    const instructions = unique(keys.flatMap((each) => correct(each.name) ?? []));
+    const instructions = unique(keys.flatMap((each) => suggestCorrection(each.name) ?? []));
     if (
       instructions.length === 0 ||
       keys.every(({ from }) => !/\.ya?ml(?::\d+)?$/.test(from) && configFile === undefined)
     )
       return [];
-    const effects = lines.filter(({ raw }) => EFFECT.test(raw));
+    const errorLines = lines.filter(({ raw }) => MISSING_TLS_FILES.test(raw));
     return {
       title: t`etcd ignores keys in its configuration file because they use flag names`,
       // detectUnknownKey already quotes the keys.
-      text: effects.map(quoteLine),
-      certainty: effects.some(({ isOwn }) => isOwn) ? 'proved' : 'likely',
+      text: errorLines.map(quoteLine),
+      certainty: errorLines.some(({ isOwn }) => isOwn) ? 'proved' : 'likely',
       hosts: [name],
-      ...(effects.length > 0 && { lines: effects }),
+      ...(errorLines.length > 0 && { lines: errorLines }),
       instructions,
     };
   });
@@ -83,7 +93,7 @@ export const configFileInvalid: Cause = {
       title: t`The value of {key} in the configuration file has the wrong type`,
       values: ({ groups }) => ({
         key: groups?.key ?? '',
-        form: AS_TYPE.find(([type]) => type.test(groups?.type ?? ''))?.[1] ?? groups?.type ?? '',
+        form: FORM_BY_GO_TYPE.find(([type]) => type.test(groups?.type ?? ''))?.[1] ?? groups?.type ?? '',
       }),
       instructions: t`Write the value of {key} as {form}.`,
     },
@@ -100,7 +110,8 @@ export const configFileInvalid: Cause = {
         /error loading (?:server )?config(?:uration)? file/,
       ]),
       certainty: 'proved',
-      when: ({ raw }) => !/failed to unmarshal (?:cluster )?response|discovery/.test(raw) && !OF_KUBERNETES.test(raw),
+      when: ({ raw }) =>
+        !/failed to unmarshal (?:cluster )?response|discovery/.test(raw) && !KUBERNETES_ERROR.test(raw),
     },
   ],
   checks: [detectMisplacedKey, detectUnknownKey, detectUnreadableConfigFile],

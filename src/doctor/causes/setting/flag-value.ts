@@ -1,3 +1,8 @@
+/**
+ * Cause: a setting's value is invalid, or conflicts with another setting. Patterns and the first check read etcd's
+ * errors; the other checks apply etcd's validation to the known settings.
+ */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { toFlagOfVariable } from '../../../etcd/setting.ts';
@@ -22,9 +27,9 @@ const CIPHER_SUITES = t`etcd on HOST rejects --cipher-suites or the TLS versions
 const hasNoFileError = ({ raw }: LogLine): boolean =>
   !namesSystemError(raw) && !/no such file|cannot find the/i.test(raw);
 
-const INVALID =
+const INVALID_VALUE =
   /invalid (?:boolean )?value "(?<value>[^"]{0,400})" for (?:(?:flag )?-{1,2}(?<flag>[\w-]{1,80})|(?<variable>ETCD_[A-Z0-9_]{2,80}))/;
-const TIMEOUTS =
+const ELECTION_TOO_SHORT =
   /election-timeout\[\S{1,20}\] should be at least as 5 times as -?-?heartbeat-interval\[(?<beat>\d{1,9})ms\]/;
 const WITHOUT_ADVERTISED = /-advertise-client-urls is required when -?-?listen-client-urls is set/;
 
@@ -33,19 +38,19 @@ interface Refusal extends Pick<Observation, 'title' | 'values'> {
   sentence?: string;
 }
 
-function explain({ raw, host }: LogLine): Refusal | undefined {
-  const beat = TIMEOUTS.exec(raw)?.groups?.beat;
-  if (beat !== undefined)
+function explainRefusal({ raw, host }: LogLine): Refusal | undefined {
+  const heartbeatText = ELECTION_TOO_SHORT.exec(raw)?.groups?.beat;
+  if (heartbeatText !== undefined)
     return {
       title: t`The election timeout is too short for the heartbeat interval`,
-      step: t`Set --election-timeout to at least ${5 * Number(beat)} (milliseconds) on all members, or lower --heartbeat-interval.`,
+      step: t`Set --election-timeout to at least ${5 * Number(heartbeatText)} (milliseconds) on all members, or lower --heartbeat-interval.`,
     };
   if (WITHOUT_ADVERTISED.test(raw))
     return {
       title: t`--advertise-client-urls is missing`,
       step: t`Set --advertise-client-urls (or ETCD_ADVERTISE_CLIENT_URLS) to the URL where clients reach this host. etcd requires it along with --listen-client-urls, even if both are the same.`,
     };
-  const { value = '', flag, variable = '' } = INVALID.exec(raw)?.groups ?? {};
+  const { value = '', flag, variable = '' } = INVALID_VALUE.exec(raw)?.groups ?? {};
   // Images and scripts keep the release in this variable, and etcd takes it for its flag --version.
   if (variable === 'ETCD_VERSION')
     return {
@@ -65,7 +70,7 @@ function explain({ raw, host }: LogLine): Refusal | undefined {
 
 const detectRefusedValue: Check = ({ lines }) =>
   lines.flatMap((line): Observation | [] => {
-    const { step, sentence, ...refusal } = line.program === 'etcdctl' ? {} : (explain(line) ?? {});
+    const { step, sentence, ...refusal } = line.program === 'etcdctl' ? {} : (explainRefusal(line) ?? {});
     if (step === undefined) return [];
     return {
       ...citeLine(line),
@@ -79,9 +84,11 @@ const detectRefusedValue: Check = ({ lines }) =>
 
 const detectConflictingAllowedNames = checkSettings((member) =>
   ['client', 'peer'].flatMap((side) => {
-    const both = ['cn', 'hostname'].flatMap((kind) => findSetting(member, `${side}-cert-allowed-${kind}`) ?? []);
-    if (both.length !== 2 || !both.every(({ value }) => value !== '')) return [];
-    return t`${formatList(both.map(formatSetting))} are mutually exclusive`;
+    const allowedNames = ['cn', 'hostname'].flatMap(
+      (kind) => findSetting(member, `${side}-cert-allowed-${kind}`) ?? [],
+    );
+    if (allowedNames.length !== 2 || !allowedNames.every(({ value }) => value !== '')) return [];
+    return t`${formatList(allowedNames.map(formatSetting))} are mutually exclusive`;
   }),
 );
 
@@ -109,16 +116,16 @@ function findTiming(member: MemberEvidence) {
 }
 
 const detectElectionTimeout = forEachMember((member, { members }) => {
-  const own = findTiming(member);
-  if (own === undefined) return undefined;
-  const { heartbeat, election, heartbeatMs, electionMs } = own;
+  const ownTiming = findTiming(member);
+  if (ownTiming === undefined) return undefined;
+  const { heartbeat, election, heartbeatMs, electionMs } = ownTiming;
   if (!isValidTiming(heartbeatMs, electionMs))
     return t`${member.name}: ${formatSetting(heartbeat)} and ${formatSetting(election)}.`;
   // Below the leader's heartbeat interval a member starts elections again and again.
-  const slower = members.find((other) => (findTiming(other)?.heartbeatMs ?? 0) >= electionMs);
-  const theirs = slower && findTiming(slower);
-  if (theirs === undefined) return undefined;
-  return t`${member.name} has ${formatSetting(election)} and ${slower?.name} has ${formatSetting(theirs.heartbeat)}, so ${member.name} starts an election between heartbeats.`;
+  const slowerMember = members.find((other) => (findTiming(other)?.heartbeatMs ?? 0) >= electionMs);
+  const otherTiming = slowerMember && findTiming(slowerMember);
+  if (otherTiming === undefined) return undefined;
+  return t`${member.name} has ${formatSetting(election)} and ${slowerMember?.name} has ${formatSetting(otherTiming.heartbeat)}, so ${member.name} starts an election between heartbeats.`;
 });
 
 const detectInvalidFlagValue = checkSettings(({ settings }) =>
@@ -130,24 +137,24 @@ const detectInvalidFlagValue = checkSettings(({ settings }) =>
 );
 
 /** golang.org/x/net/http2 (ConfigureServer) requires one of these if suites are set and TLS 1.2 is enabled. */
-const NEEDED = /^TLS_ECDHE_(?:RSA|ECDSA)_WITH_AES_128_GCM_SHA256$/;
+const HTTP2_SUITE = /^TLS_ECDHE_(?:RSA|ECDSA)_WITH_AES_128_GCM_SHA256$/;
 
 const detectInvalidCipherSuites = forEachMember((member) => {
   const setting = findSetting(member, 'cipher-suites');
   const suites = splitList(setting?.value ?? '');
   const { min, max, from, to } = getTlsRange(member);
-  const wrong =
-    suites.length > 0 && min === 'TLS1.3'
-      ? t`cipher suites cannot be set if only TLS 1.3 is enabled`
-      : suites.length > 0 && !suites.some((name) => NEEDED.test(name))
-        ? t`HTTP/2 also requires TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256`
-        : from > to
-          ? t`--tls-min-version=${min} is higher than --tls-max-version=${max}`
-          : [min, max].some((version) => version !== '' && !TLS_VERSIONS.includes(version))
-            ? t`the version must be TLS1.2 or TLS1.3`
-            : undefined;
-  const shown = suites.length > 0 && setting ? formatSetting(setting) : `tls-min-version=${min} tls-max-version=${max}`;
-  return wrong === undefined ? undefined : t`${member.name} has ${shown}: ${wrong}.`;
+  const findProblem = (): string | undefined => {
+    if (suites.length > 0 && min === 'TLS1.3') return t`cipher suites cannot be set if only TLS 1.3 is enabled`;
+    if (suites.length > 0 && !suites.some((name) => HTTP2_SUITE.test(name)))
+      return t`HTTP/2 also requires TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256`;
+    if (from > to) return t`--tls-min-version=${min} is higher than --tls-max-version=${max}`;
+    const hasUnknownVersion = [min, max].some((version) => version !== '' && !TLS_VERSIONS.includes(version));
+    return hasUnknownVersion ? t`the version must be TLS1.2 or TLS1.3` : undefined;
+  };
+  const problem = findProblem();
+  const settingText =
+    suites.length > 0 && setting ? formatSetting(setting) : `tls-min-version=${min} tls-max-version=${max}`;
+  return problem === undefined ? undefined : t`${member.name} has ${settingText}: ${problem}.`;
 });
 
 export const flagValue: Cause = {
@@ -169,8 +176,14 @@ export const flagValue: Cause = {
       summary: t`--advertise-client-urls, the URL where clients reach etcd, is missing on HOST.`,
     },
     {
-      match:
-        /unexpected TLS cipher suite|http2: TLSConfig\.CipherSuites|cipher suites cannot be configured when only TLS1\.3|unexpected TLS version|min version \(\S{1,20}\) is greater than max version|TLSInfo\.CipherSuites is already specified/,
+      match: anyOf([
+        'unexpected TLS cipher suite',
+        /http2: TLSConfig\.CipherSuites/,
+        /cipher suites cannot be configured when only TLS1\.3/,
+        'unexpected TLS version',
+        /min version \(\S{1,20}\) is greater than max version/,
+        /TLSInfo\.CipherSuites is already specified/,
+      ]),
       on: 'text',
       certainty: 'proved',
       summary: CIPHER_SUITES,
@@ -191,8 +204,13 @@ export const flagValue: Cause = {
       summary: CIPHER_SUITES,
     },
     {
-      match:
-        /problem loading JWT options|unknown (?:JWT options|token type|token specific option)|invalid token (?:specific )?option|failed to (?:read|parse) (?:public|private) key .{0,200}jwt|failed to create token provider/,
+      match: anyOf([
+        'problem loading JWT options',
+        /unknown (?:JWT options|token type|token specific option)/,
+        /invalid token (?:specific )?option/,
+        /failed to (?:read|parse) (?:public|private) key .{0,200}jwt/,
+        'failed to create token provider',
+      ]),
       on: 'text',
       summary: t`etcd on HOST cannot use --auth-token: expected "simple", or jwt,pub-key=…,priv-key=…,sign-method=RS256 with readable keys.`,
       when: hasNoFileError,

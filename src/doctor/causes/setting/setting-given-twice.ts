@@ -1,3 +1,5 @@
+/** Cause: a setting is given both as a flag and as a variable, which etcd refuses since 3.4. */
+
 import { t } from '../../../base/language.ts';
 import { toVariableName } from '../../../etcd/setting.ts';
 import { compareVersions } from '../../../etcd/versions.ts';

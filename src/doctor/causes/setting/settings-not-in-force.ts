@@ -1,7 +1,13 @@
+/**
+ * Cause: the running etcd does not use the settings or files that the user expects: they changed after its start, or it
+ * never reads them.
+ */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import type { EffectiveSetting } from '../../../etcd/effective-settings.ts';
 import { compareVersions } from '../../../etcd/versions.ts';
+import { anyOf } from '../../any-of.ts';
 import { hasAutoTls } from '../../checks/handshakes.ts';
 import { forEachDial, forEachMember, inPastedText } from '../../checks/helpers.ts';
 import { findRunningRelease } from '../../checks/releases.ts';
@@ -12,22 +18,22 @@ import { formatFile, formatTime, getSettingUrls, isLoopback, parseUrl } from '..
 import { type Cause, type Check, ifContainer, type Remedy } from '../types.ts';
 import { affectsPorts, isFailedDial, listFailingPorts } from './shared.ts';
 
-/** Error of the process start time (kernel ticks) and of file times (whole seconds). Milliseconds. */
-const CLOCK_MS = 2000;
+/** The tolerance for comparing a process's start time (kernel ticks) with a file's time (whole seconds). */
+const TIME_TOLERANCE_MS = 2000;
 
 /** etcd reads flags, variables and its configuration file only at its start. */
 const detectOutdatedSettings = forEachMember((member, evidence) => {
   const { name, process, configFile, settings } = member;
-  const trouble = listFailingPorts(evidence, member);
-  if (process === undefined || trouble.size === 0) return undefined;
+  const failingPorts = listFailingPorts(evidence, member);
+  if (process === undefined || failingPorts.size === 0) return undefined;
   const changed = settings.flatMap(({ flag, value, onDisk }) =>
-    onDisk === undefined || !affectsPorts(flag, trouble)
+    onDisk === undefined || !affectsPorts(flag, failingPorts)
       ? []
       : t`etcd on ${name} runs with ${flag}=${value || '""'}; ${onDisk.from} has ${onDisk.value || '""'}, which takes effect after a restart.`,
   );
   const { modifiedAt = 0, path } = configFile ?? {};
   const { startedAt = Number.POSITIVE_INFINITY } = process;
-  if (changed.length > 0 || modifiedAt <= startedAt + CLOCK_MS) return changed;
+  if (changed.length > 0 || modifiedAt <= startedAt + TIME_TOLERANCE_MS) return changed;
   return {
     certainty: 'likely',
     text: t`${path} on ${name} changed at ${formatTime(modifiedAt)}, but etcd has been running since ${formatTime(startedAt)} and has not read the change.`,
@@ -46,34 +52,43 @@ const detectOtherCertificate = forEachDial((dial, evidence) => {
       ? (['server-cert', 'server-key', 'listen-peer-urls'] as const)
       : (['peer-cert', 'peer-key', 'listen-client-urls'] as const);
   const file = member.files[certificate];
-  const [own, sent] = [file?.certificates[0], dial.chain[0]];
-  if (file === undefined || own === undefined || sent === undefined || own.fingerprint === sent.fingerprint)
+  const [onDiskCertificate, sent] = [file?.certificates[0], dial.chain[0]];
+  if (
+    file === undefined ||
+    onDiskCertificate === undefined ||
+    sent === undefined ||
+    onDiskCertificate.fingerprint === sent.fingerprint
+  )
     return undefined;
   // The member's other port rightly has another certificate.
   if (getSettingUrls(member, otherPort).some(({ port }) => port === parseUrl(dial.url)?.port)) return undefined;
   // etcd never sends a certificate that does not match its key.
-  if ((member.files[key]?.key?.publicKey ?? own.publicKey) !== own.publicKey) return undefined;
+  if ((member.files[key]?.key?.publicKey ?? onDiskCertificate.publicKey) !== onDiskCertificate.publicKey)
+    return undefined;
   // A certificate of a proxy is another cause.
   if (detectTlsInterception(evidence).some(({ values }) => values?.target === dial.url)) return undefined;
   const isMounted = file.inside?.mounted === true;
   return {
     ...(!isMounted && { certainty: 'likely', isManual: true }),
-    text: t`${dial.url} sends the certificate ${sent.serial} for "${sent.subject}", valid until ${formatTime(sent.notAfter)}; ${formatFile(file, dial.to)} contains ${own.serial} for "${own.subject}", valid until ${formatTime(own.notAfter)}.`,
+    text: t`${dial.url} sends the certificate ${sent.serial} for "${sent.subject}", valid until ${formatTime(sent.notAfter)}; ${formatFile(file, dial.to)} contains ${onDiskCertificate.serial} for "${onDiskCertificate.subject}", valid until ${formatTime(onDiskCertificate.notAfter)}.`,
     values: { target: dial.url, file: file.path },
   };
 });
 
 /** How etcd says at its start that it uses its default. */
-const DEFAULTS: Readonly<Record<string, RegExp>> = {
+const DEFAULT_MESSAGES: Readonly<Record<string, RegExp>> = {
   'data-dir': /no data-dir provided, using default|'data-dir' was empty; using default/,
   name: /\bname = default$|"name":"default"/,
-  'listen-client-urls':
-    /listening for client requests on (?:http:\/\/)?(?:localhost|127\.0\.0\.1):2379|"listen-client-urls":\["http:\/\/localhost:2379"\]/,
+  'listen-client-urls': anyOf([
+    /listening for client requests on (?:http:\/\/)?(?:localhost|127\.0\.0\.1):2379/,
+    /"listen-client-urls":\["http:\/\/localhost:2379"\]/,
+  ]),
   'listen-peer-urls': /listening for peers on http:\/\/localhost:2380|"listen-peer-urls":\["http:\/\/localhost:2380"\]/,
 };
 
 const isLocalUrl = (url: string): boolean => isLoopback(parseUrl(url)?.host ?? '');
-const isOwnValue = ({ flag, value }: EffectiveSetting): boolean =>
+/** Whether the value clearly differs from etcd's default. */
+const isCustomValue = ({ flag, value }: EffectiveSetting): boolean =>
   value !== '' && (flag.endsWith('-urls') ? !value.split(',').some(isLocalUrl) : value !== 'default');
 
 const CONFIG_VARIABLE =
@@ -94,7 +109,7 @@ function findIgnoredFile(
   })[0];
 }
 
-const STEPS: Readonly<Record<'environment' | 'config-file' | 'flag', Remedy>> = {
+const REMEDY_BY_SOURCE: Readonly<Record<'environment' | 'config-file' | 'flag', Remedy>> = {
   environment: {
     instructions: [
       t`Make the service read that file: in a systemd unit, add EnvironmentFile= with the path under [Service].`,
@@ -117,49 +132,51 @@ const STEPS: Readonly<Record<'environment' | 'config-file' | 'flag', Remedy>> = 
 /** Settings that a text shows, and that etcd does not use, as its own log says. */
 const detectUnreadSettings: Check = inPastedText((evidence) => {
   const { lines, members } = evidence;
-  const effects = lines.filter(({ raw }) => Object.values(DEFAULTS).some((pattern) => pattern.test(raw)));
+  const defaultLines = lines.filter(({ raw }) => Object.values(DEFAULT_MESSAGES).some((pattern) => pattern.test(raw)));
   const release = findRunningRelease(evidence);
   const ignored = findIgnoredFile(lines, release);
   if (ignored !== undefined)
     return {
       title: t`etcd ${release ?? ''} does not read the file set in ETCD_CONFIG_FILE`,
-      text: [quoteLine(ignored.line), ...effects.slice(0, 1).map(quoteLine)],
+      text: [quoteLine(ignored.line), ...defaultLines.slice(0, 1).map(quoteLine)],
       values: { file: ignored.file },
-      lines: [ignored.line, ...effects],
+      lines: [ignored.line, ...defaultLines],
       instructions: t`Before 3.4, etcd accepts this variable but ignores the file, so none of its settings apply. Start etcd with --config-file={file}, or use etcd 3.4 or later.`,
       commands: [({ settings }) => settings, ({ restart }) => restart],
     };
   const [member, ...others] = members.filter(({ settings }) => settings.length > 0);
   if (member === undefined || others.length > 0) return [];
-  const unread = member.settings.filter(
-    (each) => isOwnValue(each) && effects.some(({ raw }) => DEFAULTS[each.flag]?.test(raw)),
+  const unusedSettings = member.settings.filter(
+    (each) => isCustomValue(each) && defaultLines.some(({ raw }) => DEFAULT_MESSAGES[each.flag]?.test(raw)),
   );
-  const kind = unread[0]?.kind;
+  const kind = unusedSettings[0]?.kind;
   if (kind === undefined || kind === 'default') return [];
   return {
     title: t`etcd uses its defaults instead of the settings in the text`,
     text: [
-      t`The settings include ${formatList(unread.map(({ flag, value }) => `${flag}=${value}`))}, but etcd reports that it uses its defaults.`,
-      ...effects.slice(0, 2).map(quoteLine),
+      t`The settings include ${formatList(unusedSettings.map(({ flag, value }) => `${flag}=${value}`))}, but etcd reports that it uses its defaults.`,
+      ...defaultLines.slice(0, 2).map(quoteLine),
     ],
     hosts: [member.name],
-    lines: effects,
-    ...STEPS[kind],
+    lines: defaultLines,
+    ...REMEDY_BY_SOURCE[kind],
   };
 });
 
-const OLD_ADDRESS = /\betcd\b(?!ctl).*\s--?addr[= ]["']?(?<address>[^\s"']+)/;
+const ADDR_FLAG = /\betcd\b(?!ctl).*\s--?addr[= ]["']?(?<address>[^\s"']+)/;
 const LISTENS = /\s--?(?:listen-client-urls|bind-addr)[= ]/;
-const IS_SECOND = /\betcd:v?2\.|\betcd[- ]v?2\.\d|listening for client requests on http:\/\/localhost/;
+const SIGN_OF_ETCD_2 = /\betcd:v?2\.|\betcd[- ]v?2\.\d|listening for client requests on http:\/\/localhost/;
 const REFUSED = /refused|not reachable|501:|cannot sync|unavailable|failed to connect|Empty reply/i;
 
 /** In etcd 0.4 --addr was also the address to listen on. Since 2.0 it is only announced. */
 const detectOldAddress: Check = inPastedText(({ lines }) => {
-  const typed = lines.filter(({ raw }) => OLD_ADDRESS.test(raw) && !LISTENS.test(raw) && !/\betcd:v?0\./.test(raw));
+  const commandLines = lines.filter(
+    ({ raw }) => ADDR_FLAG.test(raw) && !LISTENS.test(raw) && !/\betcd:v?0\./.test(raw),
+  );
   const refused = lines.filter(({ raw, isOwn }) => isOwn !== true && REFUSED.test(raw));
-  const [command] = typed;
+  const [command] = commandLines;
   if (command === undefined || refused.length === 0) return [];
-  if (!lines.some(({ raw }) => IS_SECOND.test(raw))) return [];
+  if (!lines.some(({ raw }) => SIGN_OF_ETCD_2.test(raw))) return [];
   return {
     title: t`etcd listens only on localhost: since 2.0, --addr only advertises an address`,
     text: [command, ...refused.slice(0, 1)].map(quoteLine),

@@ -1,8 +1,10 @@
+/** Relates settings to the ports that fail, so that a wrong setting is reported only where it can explain a fault. */
+
 import type { DialEvidence, Evidence, MemberEvidence } from '../../evidence.ts';
 
 type Port = DialEvidence['port'];
 
-/** Refusing a dial without a certificate is correct. */
+/** Whether a dial shows a fault. Refusing a client without a certificate is correct. */
 export const isFailedDial = ({ stage, certificate }: DialEvidence): boolean =>
   stage !== 'ok' && !(stage === 'after-handshake' && certificate === 'none');
 
@@ -13,14 +15,14 @@ export function listFailingPorts({ dials }: Evidence, { name, sample, process }:
   return new Set<Port>(isDown ? ['client', 'peer'] : ports);
 }
 
-const getPortOfFlag = (flag: string): Port | undefined =>
-  /^(?:peer-|listen-peer-|initial-)/.test(flag)
-    ? 'peer'
-    : /(?:cert|key|ca|crl)-file$|cert-auth$|auto-tls$|^(?:listen|advertise)-client-|allowed/.test(flag)
-      ? 'client'
-      : undefined;
+function getPortOfFlag(flag: string): Port | undefined {
+  if (/^(?:peer-|listen-peer-|initial-)/.test(flag)) return 'peer';
+  if (/(?:cert|key|ca|crl)-file$|cert-auth$|auto-tls$|^(?:listen|advertise)-client-|allowed/.test(flag))
+    return 'client';
+  return undefined;
+}
 
-export const affectsPorts = (flag: string, trouble: ReadonlySet<Port>): boolean => {
+export const affectsPorts = (flag: string, failingPorts: ReadonlySet<Port>): boolean => {
   const port = getPortOfFlag(flag);
-  return port !== undefined && trouble.has(port);
+  return port !== undefined && failingPorts.has(port);
 };

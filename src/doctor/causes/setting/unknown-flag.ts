@@ -1,9 +1,12 @@
+/** Cause: etcd was started with a flag that its version does not have. */
+
 import { t } from '../../../base/language.ts';
 import { findNearestName } from '../../../base/nearest.ts';
 import { isKnownFlag } from '../../../etcd/known-flags.ts';
 import { LATEST_RELEASES } from '../../../etcd/release-table.ts';
 import { toFlagOfVariable } from '../../../etcd/setting.ts';
 import { findFlagProblem, getMinorVersion } from '../../../etcd/versions.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { citeLine, inPastedText } from '../../checks/helpers.ts';
 import { findRunningRelease, listNamedReleases } from '../../checks/releases.ts';
@@ -14,37 +17,46 @@ import type { LogLine } from '../../evidence.ts';
 import { SETTING_REMEDIES } from '../remedies.ts';
 import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 
-const ENDED =
-  /exited with code [1-9]|Exited \([1-9]|exit(?:ed)?(?: with)? (?:status|code)[ :=]*[1-9]|code=exited, status=[1-9]|CrashLoopBackOff|Restarting \([1-9]|Back-off restarting/;
+const EXITED_WITH_ERROR = anyOf([
+  /exited with code [1-9]/,
+  /Exited \([1-9]/,
+  /exit(?:ed)?(?: with)? (?:status|code)[ :=]*[1-9]/,
+  /code=exited, status=[1-9]/,
+  'CrashLoopBackOff',
+  /Restarting \([1-9]/,
+  'Back-off restarting',
+]);
 
 /** A flag in pasted settings that the etcd release in the same text does not support. */
 const detectFlagOfOtherRelease: Check = inPastedText((evidence) => {
   const { lines, members } = evidence;
   const release = findRunningRelease(evidence);
-  const ends = lines.filter(({ raw }) => ENDED.test(raw));
-  if (release === undefined || ends.length === 0) return [];
+  const exitLines = lines.filter(({ raw }) => EXITED_WITH_ERROR.test(raw));
+  if (release === undefined || exitLines.length === 0) return [];
   return members.flatMap(({ name, settings }) =>
     settings.flatMap(({ flag, kind }): Observation | [] => {
-      const known = isKnownFlag(flag, release) ? undefined : explainFlag(flag, release);
-      if (kind !== 'flag' || known === undefined) return [];
+      const advice = isKnownFlag(flag, release) ? undefined : explainFlag(flag, release);
+      if (kind !== 'flag' || advice === undefined) return [];
       return {
         title: t`etcd ${release} does not support the flag --{flag}`,
         text: t`${name} is started with --${flag}, and the text mentions etcd ${release}.`,
         hosts: [name],
         values: { flag },
-        lines: ends,
-        instructions: known,
+        lines: exitLines,
+        instructions: advice,
         commands: [({ log }) => log(20), ({ settings: shown }) => shown],
       };
     }),
   );
 });
 
-const REFUSED =
-  /(?:flag provided but not defined: |unknown flag: )-{1,2}(?<flag>[a-z][\w-]{2,80})|["']-{1,2}(?<quoted>[a-z][\w-]{2,80})(?:=[^"']{0,200})?["'] is not a valid flag/;
+const FLAG_REFUSED = anyOf([
+  /(?:flag provided but not defined: |unknown flag: )-{1,2}(?<flag>[a-z][\w-]{2,80})/,
+  /["']-{1,2}(?<quoted>[a-z][\w-]{2,80})(?:=[^"']{0,200})?["'] is not a valid flag/,
+]);
 
-/** Flags of etcd 0.4, which 3.0 removed. */
-const OF_OLD: Readonly<Record<string, string>> = {
+/** Flags of etcd 0.4, which 3.0 removed, and their successors. */
+const SUCCESSORS: Readonly<Record<string, string>> = {
   addr: 'advertise-client-urls',
   'bind-addr': 'listen-client-urls',
   'peer-addr': 'initial-advertise-peer-urls',
@@ -54,47 +66,49 @@ const OF_OLD: Readonly<Record<string, string>> = {
 };
 
 /** Advice for removed flags without a direct successor. */
-const INSTEAD: Readonly<Record<string, string>> = {
+const REMOVAL_ADVICE: Readonly<Record<string, string>> = {
   'enable-v2': t`The old v2 API was removed: drop the flag once no client uses that API.`,
   proxy: t`Run "etcd gateway" or "etcd grpc-proxy" instead.`,
   'ca-file': t`Use --trusted-ca-file with --client-cert-auth.`,
   'peer-ca-file': t`Use --peer-trusted-ca-file with --peer-client-cert-auth.`,
 };
 
+/** Says which versions have the flag, and what to use instead. Undefined if no flag is even similar. */
 function explainFlag(flag: string, release: string | undefined): string | undefined {
-  const successor = OF_OLD[flag];
+  const successor = SUCCESSORS[flag];
   if (successor !== undefined) return t`etcd 3.0 removed --${flag}. Use --${successor}, which accepts full URLs.`;
-  const having = LATEST_RELEASES.filter((each) => isKnownFlag(flag, each)).map(getMinorVersion);
-  const [first, last = first] = [having[0], having.at(-1)];
+  const versionsWithFlag = LATEST_RELEASES.filter((each) => isKnownFlag(flag, each)).map(getMinorVersion);
+  const [first, last = first] = [versionsWithFlag[0], versionsWithFlag.at(-1)];
   if (first === undefined || last === undefined) {
     const nearest = findNearestName(flag, MEANT_VARIABLES.map(toFlagOfVariable));
     return nearest && t`No etcd version has --${flag}. Use --${nearest} if that is what you meant.`;
   }
-  if (having.length === LATEST_RELEASES.length)
+  if (versionsWithFlag.length === LATEST_RELEASES.length)
     return t`Every version since 2.0 has --${flag}. So a different program or a much older etcd is being started: check its path and version.`;
-  const lacking = LATEST_RELEASES.filter((each) => !isKnownFlag(flag, each));
-  const without = release !== undefined && !isKnownFlag(flag, release) ? release : lacking.at(-1);
-  const problem = without === undefined ? undefined : findFlagProblem(flag, without);
-  if (INSTEAD[flag] === undefined && problem?.includes(flag) === false) return `--${flag}: ${problem}.`;
-  const where =
+  const releasesWithoutFlag = LATEST_RELEASES.filter((each) => !isKnownFlag(flag, each));
+  const releaseWithoutFlag =
+    release !== undefined && !isKnownFlag(flag, release) ? release : releasesWithoutFlag.at(-1);
+  const problem = releaseWithoutFlag === undefined ? undefined : findFlagProblem(flag, releaseWithoutFlag);
+  if (REMOVAL_ADVICE[flag] === undefined && problem?.includes(flag) === false) return `--${flag}: ${problem}.`;
+  const availability =
     first === last ? t`Only etcd ${first} supports --${flag}.` : t`etcd ${first} to ${last} support --${flag}.`;
-  return `${where} ${INSTEAD[flag] ?? t`Remove the flag, or run a version that supports it.`}`;
+  return `${availability} ${REMOVAL_ADVICE[flag] ?? t`Remove the flag, or run a version that supports it.`}`;
 }
 
-const OF_TOOL = /\betcd(?:ctl|utl)\b/;
-const isOfServer = ({ program, raw }: LogLine): boolean => program !== 'etcdctl' && !OF_TOOL.test(raw);
+const CLIENT_TOOL = /\betcd(?:ctl|utl)\b/;
+const mayBeServerLine = ({ program, raw }: LogLine): boolean => program !== 'etcdctl' && !CLIENT_TOOL.test(raw);
 
 /** The error does not say that it comes from etcdctl; the command above it does. */
 const isGivenToTool = (flag: string, lines: readonly LogLine[]): boolean =>
-  lines.some(({ raw }) => OF_TOOL.test(raw) && raw.includes(`-${flag}`));
+  lines.some(({ raw }) => CLIENT_TOOL.test(raw) && raw.includes(`-${flag}`));
 
 /** A flag that etcd refuses although it exists: in another release, or under a name that is almost the same. */
 const detectRefusedFlag: Check = ({ lines }) =>
   lines.flatMap((line): Observation | [] => {
-    const { flag, quoted } = (isOfServer(line) ? REFUSED.exec(line.raw)?.groups : undefined) ?? {};
+    const { flag, quoted } = (mayBeServerLine(line) ? FLAG_REFUSED.exec(line.raw)?.groups : undefined) ?? {};
     const name = flag ?? quoted;
-    const known = name === undefined ? undefined : explainFlag(name, listNamedReleases(lines).at(-1));
-    if (name === undefined || known === undefined || isGivenToTool(name, lines)) return [];
+    const advice = name === undefined ? undefined : explainFlag(name, listNamedReleases(lines).at(-1));
+    if (name === undefined || advice === undefined || isGivenToTool(name, lines)) return [];
     return {
       ...citeLine(line),
       title: t`This etcd does not support the flag --{flag}`,
@@ -104,7 +118,7 @@ const detectRefusedFlag: Check = ({ lines }) =>
       ],
       certainty: line.isOwn ? 'proved' : 'likely',
       values: { flag: name },
-      instructions: known,
+      instructions: advice,
       commands: ['type -a etcd', 'etcd --version', ({ settings }) => settings],
     };
   });
@@ -153,8 +167,13 @@ export const unknownFlag: Cause = {
         !/etcdctl/.test(raw),
     },
     {
-      match:
-        /--logger=capnslog is removed|v2 (?:http )?proxy (?:is|has already been) deprecated|unrecognized feature gate|unknown feature gate|flag is no longer supported/i,
+      match: anyCaseOf([
+        '--logger=capnslog is removed',
+        /v2 (?:http )?proxy (?:is|has already been) deprecated/,
+        'unrecognized feature gate',
+        'unknown feature gate',
+        'flag is no longer supported',
+      ]),
       on: 'text',
       certainty: 'proved',
     },

@@ -1,3 +1,5 @@
+/** Cause: an ETCD_ variable is misspelled, so etcd ignores it. */
+
 import { t } from '../../../base/language.ts';
 import { checkUnknownSettings, findVariable, isMeantForEtcd } from '../../checks/settings.ts';
 import { type Cause, ifContainer } from '../types.ts';

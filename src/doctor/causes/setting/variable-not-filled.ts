@@ -1,21 +1,30 @@
+/** Cause: etcd received a literal "$VARIABLE" or "%H", because nothing expanded it. */
+
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { citeLine } from '../../checks/helpers.ts';
 import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 
-/** etcd logs the settings that it received. A shell expands all variables, an environment file or unit only some. */
-const GOT =
-  /recognized and used environment variable|"variable-value"|"args": ?\[|invalid character .{1,6} in host name|invalid URL escape/;
-const UNFILLED = /(?:=|["/@,])(?<variable>\$\{?[A-Za-z_]\w{1,60}\}?|\$\([A-Za-z_]\w{1,60}\)|%[HiImnv](?=[:"/,]|$))/;
+/** Lines in which etcd shows the settings that it received. */
+const RECEIVED_SETTINGS = anyOf([
+  'recognized and used environment variable',
+  '"variable-value"',
+  /"args": ?\[/,
+  /invalid character .{1,6} in host name/,
+  'invalid URL escape',
+]);
+const UNEXPANDED_VARIABLE =
+  /(?:=|["/@,])(?<variable>\$\{?[A-Za-z_]\w{1,60}\}?|\$\([A-Za-z_]\w{1,60}\)|%[HiImnv](?=[:"/,]|$))/;
 
-/** Users also replace addresses in logs with variables to hide them. */
-const WORKS =
+/** Signs that etcd works. A variable in its log is then only the user's way of hiding an address. */
+const ETCD_WORKS =
   /ready to serve|serving (?:insecure )?(?:client|peer)|listening for (?:peers|client)|became leader|published local member/;
 
 const detectUnfilledVariable: Check = ({ lines }) =>
   lines.flatMap((line): Observation | [] => {
     const variable =
-      GOT.test(line.raw) && !lines.some(({ raw }) => WORKS.test(raw))
-        ? UNFILLED.exec(line.raw)?.groups?.variable
+      RECEIVED_SETTINGS.test(line.raw) && !lines.some(({ raw }) => ETCD_WORKS.test(raw))
+        ? UNEXPANDED_VARIABLE.exec(line.raw)?.groups?.variable
         : undefined;
     if (variable === undefined) return [];
     return {

@@ -1,6 +1,9 @@
+/** Cause: etcd cannot bind a listen URL: the host lacks that address, or the port needs root. */
+
 import { t } from '../../../base/language.ts';
 import { stripBrackets } from '../../../pki/hostname.ts';
 import { normalizeIp } from '../../../pki/ip.ts';
+import { anyOf } from '../../any-of.ts';
 import { etcdIsRunning, hostHasAddress } from '../../checks/contradictions.ts';
 import { citeLine } from '../../checks/helpers.ts';
 import { forEachUrl, LISTEN_FLAGS } from '../../checks/listeners.ts';
@@ -18,19 +21,19 @@ const detectForeignListenAddress = forEachUrl(LISTEN_FLAGS, ({ parts, member }) 
   return t`, but the host has only ${addresses.filter((each) => !isLoopback(each)).join(', ')}`;
 });
 
-const PRIVILEGED = 1024;
+const FIRST_UNPRIVILEGED_PORT = 1024;
 const detectPrivilegedPort = forEachUrl(LISTEN_FLAGS, ({ parts, member: { notRunning, process } }) => {
   const port = Number(parts?.port);
   const { user = 'root' } = process ?? notRunning ?? {};
-  if (notRunning === undefined || !(port > 0 && port < PRIVILEGED) || user === 'root') return undefined;
-  return t` uses a port below ${PRIVILEGED}, but etcd runs as ${user}`;
+  if (notRunning === undefined || !(port > 0 && port < FIRST_UNPRIVILEGED_PORT) || user === 'root') return undefined;
+  return t` uses a port below ${FIRST_UNPRIVILEGED_PORT}, but etcd runs as ${user}`;
 });
 
-const LACKING = /listen tcp[46]? (?<address>\S{1,100}?): bind: cannot assign requested address/;
+const ADDRESS_NOT_AVAILABLE = /listen tcp[46]? (?<address>\S{1,100}?): bind: cannot assign requested address/;
 /** Whether etcd listens on the address later in the same log. */
-const hasIt = (address: string, { raw, host }: LogLine, before: LogLine): boolean =>
-  host === before.host &&
-  raw !== before.raw &&
+const showsListening = (address: string, { raw, host }: LogLine, errorLine: LogLine): boolean =>
+  host === errorLine.host &&
+  raw !== errorLine.raw &&
   /listening|serving|configuring .* listeners/.test(raw) &&
   raw.includes(address);
 
@@ -40,9 +43,9 @@ const detectLateAddress: Check = ({ lines, userContext = [] }) => {
     ({ event, quote }) => event === 'power-cut' || /\b(?:re)?boot(?:s|ed|ing)?\b/i.test(quote),
   );
   return lines.flatMap((line, index) => {
-    const address = LACKING.exec(line.raw)?.groups?.address;
+    const address = ADDRESS_NOT_AVAILABLE.exec(line.raw)?.groups?.address;
     if (address === undefined) return [];
-    if (!isAfterBoot && !lines.slice(index + 1).some((later) => hasIt(address, later, line))) return [];
+    if (!isAfterBoot && !lines.slice(index + 1).some((later) => showsListening(address, later, line))) return [];
     return {
       ...citeLine(line),
       title: t`etcd starts before its host has the address {address}`,
@@ -69,13 +72,20 @@ export const addressNotLocal: Cause = {
       summary: t`HOST does not have the address $1.`,
     },
     {
-      match:
-        /bind: (?:can't assign requested address|The requested address is not valid)|EADDRNOTAVAIL|address family not supported by protocol|EAFNOSUPPORT|fe80:\S{0,60}: (?:bind|connect): invalid argument/,
+      match: anyOf([
+        /bind: (?:can't assign requested address|The requested address is not valid)/,
+        'EADDRNOTAVAIL',
+        'address family not supported by protocol',
+        'EAFNOSUPPORT',
+        /fe80:\S{0,60}: (?:bind|connect): invalid argument/,
+      ]),
       certainty: 'proved',
     },
     {
-      match:
-        /(?:listen tcp[46]? (?<address>\S{1,100}?): )?bind: (?:permission denied|operation not permitted)|An attempt was made to access a socket in a way forbidden/,
+      match: anyOf([
+        /(?:listen tcp[46]? (?<address>\S{1,100}?): )?bind: (?:permission denied|operation not permitted)/,
+        'An attempt was made to access a socket in a way forbidden',
+      ]),
       certainty: 'proved',
       summary: t`etcd on HOST is not allowed to listen on that port: use 2379 and 2380.`,
       when: ({ raw }) => !PORT_DENIED.test(raw),

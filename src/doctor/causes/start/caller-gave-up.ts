@@ -1,21 +1,34 @@
+/** Cause: an installer stopped waiting for etcd, and the pasted timestamps show that etcd came up shortly afterward. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { formatDuration } from '../../checks/clocks.ts';
 import { citeLine, inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
 import type { Cause, Check } from '../types.ts';
 
-const GAVE_UP =
-  /time(?:d )?-?out waiting for (?:the )?etcd|etcd\b.{0,60}(?:did not (?:start|come up|become ready)|not ready) (?:in time|within)|(?:gave|giving) up waiting for (?:the )?etcd|timed out waiting for .{0,40}\betcd/i;
+const GAVE_UP = anyCaseOf([
+  /time(?:d )?-?out waiting for (?:the )?etcd/,
+  /etcd\b.{0,60}(?:did not (?:start|come up|become ready)|not ready) (?:in time|within)/,
+  /(?:gave|giving) up waiting for (?:the )?etcd/,
+  /timed out waiting for .{0,40}\betcd/,
+]);
 /** The first sign that etcd is running. */
-const LIVES =
-  /\betcd[- ]version\b|\bstarting (?:an )?etcd\b|\betcd\b.{0,30}\b(?:first log|shim create|(?:container )?(?:created|started))|ready to serve client requests|serving (?:insecure )?client (?:traffic|requests)|became (?:leader|follower)/i;
+const SIGN_OF_LIFE = anyCaseOf([
+  /\betcd[- ]version\b/,
+  /\bstarting (?:an )?etcd\b/,
+  /\betcd\b.{0,30}\b(?:first log|shim create|(?:container )?(?:created|started))/,
+  'ready to serve client requests',
+  /serving (?:insecure )?client (?:traffic|requests)/,
+  /became (?:leader|follower)/,
+]);
 /** A later start is a new attempt. */
 const MAX_LATE_MS = 10 * 60_000;
 const DAY_MS = 86_400_000;
 
-/** Times alone are enough to compare two lines of one day. */
-function getTime({ at, raw }: LogLine): number | undefined {
+/** The line's time of day in milliseconds, which is enough to compare two lines of one day. */
+function getTimeOfDay({ at, raw }: LogLine): number | undefined {
   const [, hours, minutes, seconds] = /(?<![\d:])(\d\d):(\d\d):(\d\d)(?![\d:])/.exec(raw) ?? [];
   const ofDay =
     seconds === undefined ? undefined : (Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds)) * 1000;
@@ -24,21 +37,22 @@ function getTime({ at, raw }: LogLine): number | undefined {
 
 /** A caller that waits for etcd a fixed time, and gives up shortly before etcd is there. */
 const detectLateStart: Check = inPastedText(({ lines }) => {
-  const gaveUp = lines.find(({ raw, isProse }) => isProse !== true && GAVE_UP.test(raw));
-  const end = gaveUp && getTime(gaveUp);
-  if (gaveUp === undefined || end === undefined) return [];
-  const starts = lines.flatMap((line) => {
-    const time = line !== gaveUp && line.isProse !== true && LIVES.test(line.raw) ? getTime(line) : undefined;
-    return time === undefined ? [] : { line, late: time - end };
+  const timeoutLine = lines.find(({ raw, isProse }) => isProse !== true && GAVE_UP.test(raw));
+  const timeoutAt = timeoutLine && getTimeOfDay(timeoutLine);
+  if (timeoutLine === undefined || timeoutAt === undefined) return [];
+  const signsOfLife = lines.flatMap((line) => {
+    const time =
+      line !== timeoutLine && line.isProse !== true && SIGN_OF_LIFE.test(line.raw) ? getTimeOfDay(line) : undefined;
+    return time === undefined ? [] : { line, late: time - timeoutAt };
   });
-  const [first] = starts.toSorted((a, b) => a.late - b.late);
+  const [first] = signsOfLife.toSorted((a, b) => a.late - b.late);
   if (first === undefined || first.late <= 0 || first.late > MAX_LATE_MS) return [];
   return {
-    ...citeLine(gaveUp),
+    ...citeLine(timeoutLine),
     title: t`The program waiting for etcd gave up {late} before etcd came up`,
     text: [
       t`etcd shows its first sign of life ${formatDuration(first.late)} later.`,
-      quoteLine(gaveUp),
+      quoteLine(timeoutLine),
       quoteLine(first.line),
     ],
     values: { late: formatDuration(first.late) },

@@ -1,3 +1,5 @@
+/** The fallback cause for a text that shows trouble, but no known reason. It has no rules of its own. */
+
 import { t } from '../../../base/language.ts';
 import type { Cause } from '../types.ts';
 

@@ -1,3 +1,5 @@
+/** Cause: Docker, containerd or the kubelet cannot start etcd's container, so etcd never runs. */
+
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';

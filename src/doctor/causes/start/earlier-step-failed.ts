@@ -1,3 +1,5 @@
+/** Last-resort cause: the pasted Ansible errors follow from an earlier failure on another host. */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { listFacts } from '../../printed/later.ts';
@@ -8,15 +10,15 @@ const FAILED = /^(?:fatal|failed): \[(?<host>[\w.-]{1,253})/;
 
 /** Ansible's summary lists a failed host whose error is not in the text, so that error came first. */
 const detectEarlierFailure: Check = ({ lines, printed = [] }) => {
-  const find = (pattern: RegExp): string[] => lines.flatMap(({ raw }) => pattern.exec(raw)?.groups?.host ?? []);
-  const started = listFacts(printed, 'failedStarts').flatMap(({ fact }) => fact.map(({ host }) => host));
-  const shown = [...find(FAILED), ...started];
-  const hidden = find(RECAP_OF_FAILED).filter((host) => !shown.includes(host));
-  if (hidden.length === 0 || shown.length === 0) return [];
+  const listHosts = (pattern: RegExp): string[] => lines.flatMap(({ raw }) => pattern.exec(raw)?.groups?.host ?? []);
+  const hostsWithFailedStart = listFacts(printed, 'failedStarts').flatMap(({ fact }) => fact.map(({ host }) => host));
+  const hostsWithError = [...listHosts(FAILED), ...hostsWithFailedStart];
+  const hostsWithoutError = listHosts(RECAP_OF_FAILED).filter((host) => !hostsWithError.includes(host));
+  if (hostsWithoutError.length === 0 || hostsWithError.length === 0) return [];
   return {
-    hosts: hidden,
-    text: t`The summary shows that ${formatList(hidden)} also failed, but that error is not in this text.`,
-    values: { host: formatList(hidden) },
+    hosts: hostsWithoutError,
+    text: t`The summary shows that ${formatList(hostsWithoutError)} also failed, but that error is not in this text.`,
+    values: { host: formatList(hostsWithoutError) },
   };
 };
 

@@ -1,6 +1,9 @@
+/** Cause: a bug in this etcd release, either a known one or a crash in etcd's own code. */
+
 import { t } from '../../../base/language.ts';
 import { findNewestPatch } from '../../../etcd/release-table.ts';
 import { compareVersions, getMinorVersion } from '../../../etcd/versions.ts';
+import { anyOf } from '../../any-of.ts';
 import { CRASH, detectFaultyRelease, detectMessageFault, listReleases } from '../../checks/known-faults.ts';
 import { listNamedReleases, WORKS } from '../../checks/releases.ts';
 import { quoteLine } from '../../engine/patterns.ts';
@@ -8,8 +11,12 @@ import { type Cause, type Check, DOWN, type Remedy } from '../types.ts';
 import { isCipherCrash } from './shared.ts';
 
 /** Crashes that are bugs regardless of the input. An index error may come from damaged data. */
-const OWN_CRASH =
-  /panic: (?:runtime error: (?:invalid memory address|slice bounds|integer divide)|send on closed channel|close of closed channel|interface conversion|sync: )|unaligned 64-bit|fatal error: (?:concurrent map|all goroutines are asleep)/;
+const OWN_CRASH = anyOf([
+  /panic: (?:runtime error: (?:invalid memory address|slice bounds|integer divide)|send on closed channel|close of closed channel|interface conversion|sync: )/,
+  'unaligned 64-bit',
+  /fatal error: (?:concurrent map|all goroutines are asleep)/,
+]);
+/** Stack frames that read etcd's data. A crash in them may come from damaged data instead. */
 const READS_DATA = /\bbbolt?\.|\bbolt\.|\bwal\.|\bsnap\.|\.restore\b|mvccpb|\bUnmarshal\b/;
 
 /** On 32-bit processors Go stops at a 64-bit counter whose address is no multiple of 8 (sync/atomic, "Bugs"). */
@@ -23,10 +30,10 @@ const ON_32_BITS: Remedy = {
 };
 
 /** Stack frames of etcd’s server: other programs have its client in them. */
-const OF_SERVER =
+const SERVER_FRAME =
   /\b(?:coreos\/etcd|go\.etcd\.io\/etcd)\S*\/(?:etcdmain|etcdserver|embed|mvcc|auth|lease|rafthttp|raft)\b/;
-const OF_ETCD = /coreos\/etcd|go\.etcd\.io\/|\betcd\b/;
-const ANY_RELEASE: Remedy = {
+const MENTIONS_ETCD = /coreos\/etcd|go\.etcd\.io\/|\betcd\b/;
+const INSTALL_LATEST_PATCH: Remedy = {
   instructions: [
     t`Check which version is running, and install the latest patch of that minor version on every member, keeping the data: it includes all later fixes. Do not remove members, move data or restore a snapshot.`,
     t`If it crashes again, search the etcd issue tracker for the function names in the first lines below "goroutine".`,
@@ -38,10 +45,10 @@ const ANY_RELEASE: Remedy = {
 const detectOwnCrash: Check = (evidence) => {
   const lines = evidence.lines.filter(({ raw }) => CRASH.test(raw));
   const crash = lines.find(({ raw }) => OWN_CRASH.test(raw));
-  const has = (pattern: RegExp): boolean => evidence.lines.some(({ raw }) => pattern.test(raw));
+  const hasLine = (pattern: RegExp): boolean => evidence.lines.some(({ raw }) => pattern.test(raw));
   if (crash === undefined || isCipherCrash(evidence.lines)) return [];
   const observation = { hosts: crash.host === undefined ? [] : [crash.host], lines };
-  if (has(UNALIGNED) && has(OF_ETCD))
+  if (hasLine(UNALIGNED) && hasLine(MENTIONS_ETCD))
     return {
       ...observation,
       title: t`This etcd crashes because of a bug that affects only 32-bit systems`,
@@ -51,14 +58,20 @@ const detectOwnCrash: Check = (evidence) => {
       ],
       ...ON_32_BITS,
     };
-  if (has(READS_DATA)) return [];
+  if (hasLine(READS_DATA)) return [];
   const [release] = listReleases(evidence).toSorted(compareVersions);
   const better = release === undefined ? undefined : findNewestPatch(release);
   // A text that names the release before an upgrade is about etcd, too.
-  const isOfServer = has(OF_SERVER) || (release === undefined && listNamedReleases(evidence.lines).length > 0);
+  const isServerCrash =
+    hasLine(SERVER_FRAME) || (release === undefined && listNamedReleases(evidence.lines).length > 0);
   if (release === undefined || better === undefined)
-    return isOfServer
-      ? { ...observation, title: t`etcd crashed because of an internal bug`, text: quoteLine(crash), ...ANY_RELEASE }
+    return isServerCrash
+      ? {
+          ...observation,
+          title: t`etcd crashed because of an internal bug`,
+          text: quoteLine(crash),
+          ...INSTALL_LATEST_PATCH,
+        }
       : [];
   if (compareVersions(release, better) >= 0) return [];
   return {
@@ -71,22 +84,25 @@ const detectOwnCrash: Check = (evidence) => {
 
 /** "It works with 3.4.16, but not with 3.5.0": what a user compares points to the release. */
 const detectOtherRelease: Check = ({ lines, userContext = [] }) => {
-  const isTrouble = userContext.some(({ event }) => event === 'complains') || lines.some(({ error }) => error !== '');
-  if (!isTrouble || !userContext.some(({ event }) => event === 'works-elsewhere')) return [];
-  const works = lines.flatMap(({ raw, isProse }) => (isProse ? (WORKS.exec(raw)?.groups?.release ?? []) : []))[0];
-  const fails = listNamedReleases(lines).find((each) => each !== works);
-  if (works === undefined || fails === undefined) return [];
-  const better = findNewestPatch(fails) ?? fails;
+  const hasTrouble = userContext.some(({ event }) => event === 'complains') || lines.some(({ error }) => error !== '');
+  if (!hasTrouble || !userContext.some(({ event }) => event === 'works-elsewhere')) return [];
+  const workingRelease = lines.flatMap(({ raw, isProse }) =>
+    isProse ? (WORKS.exec(raw)?.groups?.release ?? []) : [],
+  )[0];
+  const failingRelease = listNamedReleases(lines).find((each) => each !== workingRelease);
+  if (workingRelease === undefined || failingRelease === undefined) return [];
+  const better = findNewestPatch(failingRelease) ?? failingRelease;
   return {
     title: t`etcd {release} behaves differently from {works}`,
-    text: t`You report that it works with etcd ${works} but not with ${fails}.`,
+    text: t`You report that it works with etcd ${workingRelease} but not with ${failingRelease}.`,
     certainty: 'possible',
-    values: { release: fails, works, better },
+    values: { release: failingRelease, works: workingRelease, better },
     instructions: [
-      compareVersions(fails, better) < 0
+      compareVersions(failingRelease, better) < 0
         ? t`First try the latest patch of the same minor version, etcd {better}. If that also fails, check the etcd upgrade guide for changes since {works}.`
         : t`The etcd upgrade guide and changelog list the changes since {works}.`,
-      ...(getMinorVersion(works) === getMinorVersion(fails) || compareVersions(works, fails) > 0
+      ...(getMinorVersion(workingRelease) === getMinorVersion(failingRelease) ||
+      compareVersions(workingRelease, failingRelease) > 0
         ? []
         : [t`Do not run {works} again on data written by {release}.`]),
     ],

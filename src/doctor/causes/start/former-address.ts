@@ -1,3 +1,5 @@
+/** Cause: the hosts' addresses have changed, and the members still dial the old ones. */
+
 import { t } from '../../../base/language.ts';
 import { formatMoveCommand, listNewAddresses } from '../../../base/moved-hosts.ts';
 import { unique } from '../../../base/unique.ts';
@@ -8,10 +10,10 @@ import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
 import type { Cause, Check } from '../types.ts';
 
-const NOT_THERE = /i\/o timeout|no route to host|connection refused|network is unreachable|deadline exceeded/;
+const NO_ANSWER = /i\/o timeout|no route to host|connection refused|network is unreachable|deadline exceeded/;
 
-const isLookedFor = ({ program, port, side, error, remote }: LogLine): boolean =>
-  program === 'etcd' && port === 'peer' && side === 'dialler' && remote !== undefined && NOT_THERE.test(error);
+const isFailedPeerDial = ({ program, port, side, error, remote }: LogLine): boolean =>
+  program === 'etcd' && port === 'peer' && side === 'dialler' && remote !== undefined && NO_ANSWER.test(error);
 
 /** "changed it to 10.7.0.12", "the new address 10.7.0.12" */
 const isNamedAsNew = (address: string, lines: readonly LogLine[]): boolean =>
@@ -22,17 +24,17 @@ const isNamedAsNew = (address: string, lines: readonly LogLine[]): boolean =>
 
 const detectFormerAddress: Check = ({ source, lines, userContext = [] }) => {
   const changes = userContext.filter(({ event }) => event === 'address-changed');
-  const failed =
+  const failedDials =
     source === 'lines' && changes.length > 0
-      ? lines.filter((line) => isLookedFor(line) && !isNamedAsNew(line.remote ?? '', lines))
+      ? lines.filter((line) => isFailedPeerDial(line) && !isNamedAsNew(line.remote ?? '', lines))
       : [];
-  const addresses = unique(failed.flatMap(({ remote = [] }) => remote));
-  if (failed.length === 0) return [];
+  const addresses = unique(failedDials.flatMap(({ remote = [] }) => remote));
+  if (failedDials.length === 0) return [];
   return {
-    text: [...changes.slice(0, 2).map(quoteStatement), ...failed.slice(0, 2).map(quoteLine)],
+    text: [...changes.slice(0, 2).map(quoteStatement), ...failedDials.slice(0, 2).map(quoteLine)],
     hosts: addresses,
     values: { former: addresses.join(', ') },
-    lines: failed,
+    lines: failedDials,
   };
 };
 

@@ -1,3 +1,5 @@
+/** Cause: systemd cannot set up the unit's sandbox inside an LXC container without nesting. */
+
 import { t } from '../../../base/language.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { type Cause, DOWN } from '../types.ts';

@@ -1,4 +1,7 @@
+/** Cause: another program, often a second etcd, holds one of etcd's ports. */
+
 import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
 import { etcdIsRunning, portIsFree } from '../../checks/contradictions.ts';
 import { isFromController } from '../../checks/handshakes.ts';
 import { forEachMember } from '../../checks/helpers.ts';
@@ -21,26 +24,28 @@ import { type Cause, type Check, DOWN } from '../types.ts';
 const NOT_PUBLISHED = /^created|already (?:allocated|in use)/;
 
 /** Another program listens on etcd's port: seen on the host, or by a dial that succeeds while etcd is stopped. */
-const detectPortInUse = forEachUrl(LISTEN_FLAGS, ({ url, parts: own, setting, member }, { dials }) => {
+const detectPortInUse = forEachUrl(LISTEN_FLAGS, ({ url, parts: listenUrl, setting, member }, { dials }) => {
   const { name, host, facts, process, notRunning, container } = member;
-  const parts = own && container?.network ? findPublished(own, container.network) : own;
+  const parts = listenUrl && container?.network ? findPublished(listenUrl, container.network) : listenUrl;
   // A running etcd has its ports.
   if (parts === undefined || (process !== undefined && notRunning === undefined)) return undefined;
   // The engine's own helpers hold a published port while the container restarts.
   if (container?.network && !NOT_PUBLISHED.test(notRunning?.said ?? '')) return undefined;
-  const taken = dials.find((dial) => dial.to === name && !['dns', 'tcp'].includes(dial.stage) && isAt(dial.url, parts));
-  if (taken !== undefined && notRunning !== undefined && host !== undefined && facts === undefined)
+  const acceptedDial = dials.find(
+    (dial) => dial.to === name && !['dns', 'tcp'].includes(dial.stage) && leadsTo(dial.url, parts),
+  );
+  if (acceptedDial !== undefined && notRunning !== undefined && host !== undefined && facts === undefined)
     return {
-      text: t`${taken.url} accepts connections although etcd is not running: another program is using the port in ${formatSetting(setting)}`,
+      text: t`${acceptedDial.url} accepts connections although etcd is not running: another program is using the port in ${formatSetting(setting)}`,
     };
   const holder = facts?.listeners.find(
     ({ port, address }) => String(port) === parts.port && isReachableAt(address, parts.host),
   );
   if (holder === undefined) return undefined;
   const { process: program = t`another program`, pid, address, port } = holder;
-  const who = `${program}${pid === undefined ? '' : t` (process ${pid})`}`;
+  const holderName = `${program}${pid === undefined ? '' : t` (process ${pid})`}`;
   return {
-    text: t`${who} is listening on ${address}:${port}, which conflicts with ${url} in ${setting.flag}`,
+    text: t`${holderName} is listening on ${address}:${port}, which conflicts with ${url} in ${setting.flag}`,
     ...(pid && { pid }),
   };
 });
@@ -54,29 +59,32 @@ function findPublished(
   return outside === undefined ? undefined : { ...url, host: '0.0.0.0', port: String(outside) };
 }
 
-/** Only an IP address: behind a name another host or a load balancer may answer. */
-const isAt = (dialled: string, listening: UrlParts): boolean => {
+/**
+ * Whether a dialed URL leads to this listen URL. Only an IP address counts: behind a name, another host or a load
+ * balancer may answer.
+ */
+const leadsTo = (dialled: string, listening: UrlParts): boolean => {
   const at = parseUrl(dialled);
   return at?.port === listening.port && isIpAddress(at.host) && isReachableAt(listening.host, at.host);
 };
 
-type Other = NonNullable<MemberEvidence['others']>[number];
+type OtherEtcd = NonNullable<MemberEvidence['others']>[number];
 
-function listensAt(other: Other, url: string): boolean {
+function listensAt(other: OtherEtcd, url: string): boolean {
   const to = parseUrl(url);
-  const own = [other.clientUrls, other.peerUrls].flatMap(splitList).flatMap((each) => parseUrl(each) ?? []);
-  return own.some(
+  const listenUrls = [other.clientUrls, other.peerUrls].flatMap(splitList).flatMap((each) => parseUrl(each) ?? []);
+  return listenUrls.some(
     ({ host, port }) => port === to?.port && (isReachableAt(host, to.host) || isLoopback(host) || !/\d$/.test(to.host)),
   );
 }
 
 /** The member is not running, and an etcd of another cluster answers at its address. */
 const detectOtherEtcd = forEachMember(({ name, process, others = [] }, { dials }) => {
-  const answered = dials.filter(
+  const answeredDials = dials.filter(
     (dial) => dial.to === name && isFromController(dial) && dial.stage !== 'tcp' && dial.stage !== 'dns',
   );
   return others.flatMap((other) => {
-    const url = answered.find((dial) => listensAt(other, dial.url))?.url;
+    const url = answeredDials.find((dial) => listensAt(other, dial.url))?.url;
     if (process !== undefined || other.pid === undefined || url === undefined) return [];
     const data = other.dataDir === '' ? '' : t`, data in ${other.dataDir}`;
     return {
@@ -86,14 +94,15 @@ const detectOtherEtcd = forEachMember(({ name, process, others = [] }, { dials }
   });
 });
 
-/** By systemd, or by an installer. A container that ends has its own log. */
+/** A failed start, as systemd or an installer reports it. */
 const FAILS_TO_START =
   /failed to (?:re)?start (?:the )?(?:etcd|service)|\bjob for etcd\S* failed|failed to start etcd|etcd\S*: main process exited/i;
 
-const isService = ({ raw, program }: LogLine): boolean => program !== 'container' && FAILS_TO_START.test(raw);
+const isFailedServiceStart = ({ raw, program }: LogLine): boolean =>
+  program !== 'container' && FAILS_TO_START.test(raw);
 
 /** What holds the ports: a container, or a process that listens there. */
-const findRunning = ({ containers = [], listeners = [] }: Printed): string | undefined =>
+const findPortHolder = ({ containers = [], listeners = [] }: Printed): string | undefined =>
   containers.find(({ isRunning }) => isRunning)?.name ??
   listeners.flatMap(({ process, pid, port }) =>
     process === 'etcd' && (port === 2379 || port === 2380) ? `etcd${pid === undefined ? '' : ` (${pid})`}` : [],
@@ -101,11 +110,11 @@ const findRunning = ({ containers = [], listeners = [] }: Printed): string | und
 
 /** A service of etcd that does not start while another etcd runs on the same host, as the text shows. */
 const detectSecondEtcd: Check = ({ lines, printed = [] }) => {
-  const failed = lines.find(isService);
+  const failed = lines.find(isFailedServiceStart);
   // A service that its manager shows as running is the same etcd.
-  const isBack = printed.some(({ services = [] }) => services.some(({ isRunning }) => isRunning));
-  const name = printed.map(findRunning).find((each) => each !== undefined);
-  if (failed === undefined || isBack || name === undefined) return [];
+  const isServiceRunning = printed.some(({ services = [] }) => services.some(({ isRunning }) => isRunning));
+  const name = printed.map(findPortHolder).find((each) => each !== undefined);
+  if (failed === undefined || isServiceRunning || name === undefined) return [];
   return {
     text: [t`The service does not start, and another etcd is running on this host: ${name}.`, quoteLine(failed)],
     hosts: failed.host === undefined ? [] : [failed.host],
@@ -130,8 +139,12 @@ export const portInUse: Cause = {
       summary: t`Another program on HOST is using port $1.`,
     },
     {
-      match:
-        /(?<!listen tcp[46]? \S{1,100}: )bind: (?:address already in use|Only one usage of each socket address)|Bind for \S{1,60} failed: port is already allocated|EADDRINUSE|\b[Pp]ort (?:to )?\d+ is (?:already )?(?:in use|used|taken|occupied)\b/,
+      match: anyOf([
+        /(?<!listen tcp[46]? \S{1,100}: )bind: (?:address already in use|Only one usage of each socket address)/,
+        /Bind for \S{1,60} failed: port is already allocated/,
+        'EADDRINUSE',
+        /\b[Pp]ort (?:to )?\d+ is (?:already )?(?:in use|used|taken|occupied)\b/,
+      ]),
       certainty: 'proved',
     },
   ],

@@ -1,3 +1,8 @@
+/**
+ * Last-resort cause: a wrapper script, installer or service manager says in plain words why it did not start etcd. Each
+ * pattern has its own title and remedy.
+ */
+
 import { t } from '../../../base/language.ts';
 import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { inPastedText } from '../../checks/helpers.ts';
@@ -7,18 +12,19 @@ import { type Cause, type Check, DOWN, type Pattern } from '../types.ts';
 
 /** After a prefix such as "error", even a full sentence is a program's message. */
 const IS_MESSAGE = /^\W*(?:error|fatal|failed|failure|warning|docker|make)\b/i;
-const IS_TYPED = /^(?:\S+@\S+[^$#]*[$#]|[$#%>]) /;
+const SHELL_PROMPT = /^(?:\S+@\S+[^$#]*[$#]|[$#%>]) /;
 /** The file in which the script keeps the output of etcd. */
 const LOG_FILE = /(?<![\w.])(?<file>\/[\w./-]{1,200}\.(?:log|err|out))\b/;
 
 /** etcd's own messages are left to specific causes. */
 const isMessage = ({ raw, isProse, isSetting, isOwn }: LogLine): boolean =>
-  isOwn !== true && isSetting !== true && (isProse !== true || IS_MESSAGE.test(raw)) && !IS_TYPED.test(raw);
+  isOwn !== true && isSetting !== true && (isProse !== true || IS_MESSAGE.test(raw)) && !SHELL_PROMPT.test(raw);
 
-const PORTS = 'sudo ss -ltnp | grep -E ":(2379|2380)"';
-const MEMBERS = '(?:tasks?|peers?|nodes?|members?|seeds?|hosts?|replicas?|instances?|servers?)';
+const LIST_PORTS = 'sudo ss -ltnp | grep -E ":(2379|2380)"';
+const MEMBER_WORDS = '(?:tasks?|peers?|nodes?|members?|seeds?|hosts?|replicas?|instances?|servers?)';
 
-const WAITING: readonly Pattern[] = [
+/** Scripts that wait for etcd or other members, or find an etcd already running. */
+const WAIT_PATTERNS: readonly Pattern[] = [
   {
     match: anyCaseOf([
       /\betcd\b.{0,40}\balready (?:be )?(?:running|started|up|active)\b/,
@@ -31,16 +37,16 @@ const WAITING: readonly Pattern[] = [
       t`If it is left over from an earlier run, stop it with the matching script (often called stop, down or teardown), then try again. If it is still needed, leave it alone and use other ports for the new etcd.`,
       t`If etcd is not running, its PID file is stale: remove only that file.`,
     ],
-    commands: ['ps -ef | grep "[e]tcd"', PORTS, 'sudo docker ps | grep etcd'],
+    commands: ['ps -ef | grep "[e]tcd"', LIST_PORTS, 'sudo docker ps | grep etcd'],
   },
   {
     match: anyCaseOf(
       [
-        String.raw`\bonly \d+ (?:(?:out )?of \d+ |/ ?\d+ )?(?:\w+ )?${MEMBERS}\b.{0,30}\b(?:found|available|ready|resolved|registered|joined|visible|up)\b`,
-        String.raw`\bfound only \d+\b.{0,20}\b${MEMBERS}\b`,
-        String.raw`\bnot enough (?:\w+ )?${MEMBERS}\b`,
-        String.raw`\b(?:couldn't|could not|did not|didn't|failed to) (?:reach|find|get|discover)\b.{0,30}\b(?:min(?:imum)?|enough|all|other)\b.{0,30}\b${MEMBERS}\b`,
-        String.raw`\bexpect(?:ed|ing) \d+ ${MEMBERS}\b.{0,30}\b(?:got|found|have|only)\b`,
+        String.raw`\bonly \d+ (?:(?:out )?of \d+ |/ ?\d+ )?(?:\w+ )?${MEMBER_WORDS}\b.{0,30}\b(?:found|available|ready|resolved|registered|joined|visible|up)\b`,
+        String.raw`\bfound only \d+\b.{0,20}\b${MEMBER_WORDS}\b`,
+        String.raw`\bnot enough (?:\w+ )?${MEMBER_WORDS}\b`,
+        String.raw`\b(?:couldn't|could not|did not|didn't|failed to) (?:reach|find|get|discover)\b.{0,30}\b(?:min(?:imum)?|enough|all|other)\b.{0,30}\b${MEMBER_WORDS}\b`,
+        String.raw`\bexpect(?:ed|ing) \d+ ${MEMBER_WORDS}\b.{0,30}\b(?:got|found|have|only)\b`,
       ].map((text) => new RegExp(text)),
     ),
     title: t`The startup script cannot find the other members, so it does not start etcd`,
@@ -56,8 +62,10 @@ const WAITING: readonly Pattern[] = [
     ],
   },
   {
-    match:
-      /\bcontainer "?(?<container>[\w.-]{0,60}etcd[\w.-]{0,60})"? (?:is unhealthy|exited \(\d+\)|failed to start)|\bservice "(?<container2>[\w.-]{0,60}etcd[\w.-]{0,60})" (?:is unhealthy|didn't complete)/i,
+    match: anyCaseOf([
+      /\bcontainer "?(?<container>[\w.-]{0,60}etcd[\w.-]{0,60})"? (?:is unhealthy|exited \(\d+\)|failed to start)/,
+      /\bservice "(?<container2>[\w.-]{0,60}etcd[\w.-]{0,60})" (?:is unhealthy|didn't complete)/,
+    ]),
     title: t`Services that depend on etcd do not start because its container fails the health check`,
     instructions: t`Check the container log to see whether etcd itself exits. If etcd is serving, only the health check is wrong: it runs a program that the image lacks, uses the wrong port or times out before startup completes.`,
     commands: [
@@ -78,11 +86,12 @@ const WAITING: readonly Pattern[] = [
       t`Check whether etcd is running now. If it exited, its last log lines show why.`,
       t`If etcd is up and serving, the script uses the wrong address or port, connects without TLS or does not wait long enough.`,
     ],
-    commands: [({ log }) => log(), 'ps -ef | grep "[e]tcd"', PORTS],
+    commands: [({ log }) => log(), 'ps -ef | grep "[e]tcd"', LIST_PORTS],
   },
 ];
 
-const MANAGERS: readonly Pattern[] = [
+/** Messages of monit, Juju, supervisord, Homebrew and other service managers. */
+const MANAGER_PATTERNS: readonly Pattern[] = [
   {
     match: /'?\betcd'? process is not running\b/,
     title: t`monit cannot find etcd by its PID file, so it restarts etcd`,
@@ -118,8 +127,10 @@ const MANAGERS: readonly Pattern[] = [
     ],
   },
   {
-    match:
-      /\b(?:unknown|invalid|no such) user:? [`'"]?(?<user>[\w-]{1,32})|\buser [`'"]?(?<user2>[\w-]{1,32})['"]? (?:is )?(?:not found|does not exist|unknown)/i,
+    match: anyCaseOf([
+      /\b(?:unknown|invalid|no such) user:? [`'"]?(?<user>[\w-]{1,32})/,
+      /\buser [`'"]?(?<user2>[\w-]{1,32})['"]? (?:is )?(?:not found|does not exist|unknown)/,
+    ]),
     title: t`The service is set to run as a user that does not exist on this system`,
     instructions: t`Create a no-login system user with that name, make it the owner of etcd’s data directory and restart the service. Or specify an existing user in the service file.`,
     commands: [
@@ -129,7 +140,8 @@ const MANAGERS: readonly Pattern[] = [
   },
 ];
 
-const SHELL: readonly Pattern[] = [
+/** Errors of the shell or the package manager. */
+const SHELL_PATTERNS: readonly Pattern[] = [
   {
     match: /\bline \d+: (?<flag>--?[a-z][\w-]+)\S*: (?:command )?not found/,
     title: t`The command in the script ends too early, so etcd does not receive {flag}`,
@@ -156,10 +168,13 @@ const SHELL: readonly Pattern[] = [
   },
 ];
 
-const MISSING: readonly Pattern[] = [
+/** A missing program, download or setting. */
+const MISSING_PATTERNS: readonly Pattern[] = [
   {
-    match:
-      /\betcd (?:version )?v?(?<version>\d+\.\d+(?:\.\d+)?) or (?:greater|later|newer|higher)\b|\brequires? etcd (?:version )?(?:>=? ?)?v?(?<version2>\d+\.\d+(?:\.\d+)?)/i,
+    match: anyCaseOf([
+      /\betcd (?:version )?v?(?<version>\d+\.\d+(?:\.\d+)?) or (?:greater|later|newer|higher)\b/,
+      /\brequires? etcd (?:version )?(?:>=? ?)?v?(?<version2>\d+\.\d+(?:\.\d+)?)/,
+    ]),
     title: t`The script needs etcd {version} or later`,
     instructions: t`Check which etcd the script finds: the first one in PATH wins. Install a newer version alongside it, and put its directory first in PATH for this script. An etcd that a cluster uses stays unchanged.`,
     commands: ['type -a etcd', 'etcd --version'],
@@ -172,8 +187,13 @@ const MISSING: readonly Pattern[] = [
     commands: ['type -a etcd', 'echo "$PATH"'],
   },
   {
-    match:
-      /\bnot in gzip format|\bdoes not look like a tar archive|\bEnd-of-central-directory signature not found|checksum did NOT match|\bchecksum(?:s)? (?:mismatch|does not match|do not match|differ)/i,
+    match: anyCaseOf([
+      /\bnot in gzip format/,
+      /\bdoes not look like a tar archive/,
+      /\bEnd-of-central-directory signature not found/,
+      'checksum did NOT match',
+      /\bchecksum(?:s)? (?:mismatch|does not match|do not match|differ)/,
+    ]),
     title: t`The downloaded file is not an etcd release but an error message or a partial download`,
     instructions: [
       t`Check the file’s contents: usually "Not Found". In a release URL, the version has a "v" in both places, and the file name includes the OS and architecture: …/releases/download/v3.5.9/etcd-v3.5.9-linux-amd64.tar.gz`,
@@ -189,8 +209,14 @@ const MISSING: readonly Pattern[] = [
     commands: ['command -v {program}'],
   },
   {
-    match:
-      /unknown directive: toolchain|invalid go version '|module requires [Gg]o (?:>= ?)?\d|requires go >= ?\d|note: module requires Go|package \S+ is not in (?:GOROOT|std)/,
+    match: anyOf([
+      'unknown directive: toolchain',
+      /invalid go version '/,
+      /module requires [Gg]o (?:>= ?)?\d/,
+      /requires go >= ?\d/,
+      'note: module requires Go',
+      /package \S+ is not in (?:GOROOT|std)/,
+    ]),
     title: t`This etcd source needs a newer Go version than the one installed`,
     instructions: [
       t`Build with the version listed in the source’s go.mod or .go-version. Distribution packages are often too old: get Go from go.dev.`,
@@ -209,21 +235,29 @@ const MISSING: readonly Pattern[] = [
   },
 ];
 
-const NO_ANSWER: readonly Pattern[] = [
+const NO_ANSWER_PATTERNS: readonly Pattern[] = [
   {
     // Without an address several causes are as likely.
-    match:
-      /\b(?:etcd|cluster|endpoint|server|store)\b.{0,60}\b(?:not responding|no response|not reachable|unreachable|does not (?:answer|respond)|didn't respond)\b.{0,40}:\d{2,5}\b|\b(?:cannot|can't|could not|couldn't|unable to|failed to) (?:connect|reach|contact|talk)\b.{0,40}\betcd\b.{0,60}:\d{2,5}\b/i,
+    match: anyCaseOf([
+      /\b(?:etcd|cluster|endpoint|server|store)\b.{0,60}\b(?:not responding|no response|not reachable|unreachable|does not (?:answer|respond)|didn't respond)\b.{0,40}:\d{2,5}\b/,
+      /\b(?:cannot|can't|could not|couldn't|unable to|failed to) (?:connect|reach|contact|talk)\b.{0,40}\betcd\b.{0,60}:\d{2,5}\b/,
+    ]),
     title: t`The script gets no response from etcd`,
     instructions: [
       t`Send the same request from the host that runs the script: "refused" means etcd is not listening at that address, a timeout means a firewall or the network blocks it, and a response means the script connects differently (another port, http instead of https, no certificate).`,
       t`Then check on the etcd host whether etcd is running and which address it listens on.`,
     ],
-    commands: ['curl -m 5 -v http://{target}/health', ({ status }) => status, PORTS],
+    commands: ['curl -m 5 -v http://{target}/health', ({ status }) => status, LIST_PORTS],
   },
 ];
 
-const SCRIPT_PATTERNS: readonly Pattern[] = [...WAITING, ...MANAGERS, ...SHELL, ...MISSING, ...NO_ANSWER];
+const SCRIPT_PATTERNS: readonly Pattern[] = [
+  ...WAIT_PATTERNS,
+  ...MANAGER_PATTERNS,
+  ...SHELL_PATTERNS,
+  ...MISSING_PATTERNS,
+  ...NO_ANSWER_PATTERNS,
+];
 
 /** A plain sentence from a script, installer or service manager. The first matching pattern counts. */
 const detectPlainReason: Check = inPastedText(({ lines, manager }) => {
@@ -233,13 +267,16 @@ const detectPlainReason: Check = inPastedText(({ lines, manager }) => {
     const line = messages.find(({ raw }) => match.test(raw));
     const found = line === undefined ? null : match.exec(line.raw);
     if (line === undefined || found === null) continue;
-    const file = lines.flatMap(({ raw }) => LOG_FILE.exec(raw)?.groups?.file ?? [])[0];
+    const logFile = lines.flatMap(({ raw }) => LOG_FILE.exec(raw)?.groups?.file ?? [])[0];
     const asksForLog = commands.some((command) => typeof command === 'function');
-    const isLost = manager === undefined || manager.kind === 'command';
+    const hasNoManagerLog = manager === undefined || manager.kind === 'command';
     return {
       title,
       instructions,
-      commands: [...(file !== undefined && asksForLog && isLost ? [`tail -n 50 ${file}`] : []), ...commands],
+      commands: [
+        ...(logFile !== undefined && asksForLog && hasNoManagerLog ? [`tail -n 50 ${logFile}`] : []),
+        ...commands,
+      ],
       text: quoteLine(line),
       hosts: line.host === undefined ? [] : [line.host],
       values: { ...(line.target !== undefined && { target: line.target }), ...getNamedGroups(found) },

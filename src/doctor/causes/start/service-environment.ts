@@ -1,5 +1,9 @@
+/**
+ * Cause: the unit is at fault: systemd cannot find, parse or carry it out. More checks are in ./service-environment/.
+ */
+
 import { t } from '../../../base/language.ts';
-import { anyCaseOf } from '../../any-of.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { forEachMember, inPastedText } from '../../checks/helpers.ts';
 import { COMMAND_STEPS, WITHOUT_DATA_DIR } from '../../checks/units.ts';
@@ -36,21 +40,24 @@ const detectMaskedUnit = forEachMember(({ name, notRunning, process }) => {
 });
 
 const DEPENDENCY = /Dependency failed for .*etcd|etcd\S*\.service: .*result 'dependency'|\bJob for etcd.* dependency/i;
-const FAILED_FIRST =
-  /Timed out waiting for device|Failed to mount|(?<unit>[\w@\\:-]+\.(?:mount|device|service|target|socket)): (?:Job .*failed with result|Failed with result|Main process exited|Mount process exited)/;
+const FAILED_FIRST = anyOf([
+  'Timed out waiting for device',
+  'Failed to mount',
+  /(?<unit>[\w@\\:-]+\.(?:mount|device|service|target|socket)): (?:Job .*failed with result|Failed with result|Main process exited|Mount process exited)/,
+]);
 
 /** systemd did not try to start etcd: something that the unit requires failed before. */
 const detectFailedDependency: Check = inPastedText(({ lines }) => {
   const failure = lines.find(({ raw }) => DEPENDENCY.test(raw));
-  const first = lines.filter(({ raw }) => FAILED_FIRST.test(raw) && !/etcd\S*\.service: /.test(raw));
-  const isMount = first.some(({ raw }) => /\.mount\b|device|mount/i.test(raw));
+  const earlierFailures = lines.filter(({ raw }) => FAILED_FIRST.test(raw) && !/etcd\S*\.service: /.test(raw));
+  const isMount = earlierFailures.some(({ raw }) => /\.mount\b|device|mount/i.test(raw));
   return citeEvent(
     failure,
     {
       title: isMount
         ? t`systemd does not start etcd because a required disk is not mounted`
         : t`systemd does not start etcd because a unit it depends on has failed`,
-      lines: [...(failure === undefined ? [] : [failure]), ...first],
+      lines: [...(failure === undefined ? [] : [failure]), ...earlierFailures],
       instructions: isMount
         ? t`Unlock or attach the disk, mount it and then start etcd. Do not remove the dependency: without the disk, etcd would start with an empty directory, as a new member.`
         : t`First fix and start the failed unit, then start etcd.`,
@@ -61,7 +68,7 @@ const detectFailedDependency: Check = inPastedText(({ lines }) => {
         ({ start }) => start,
       ],
     },
-    first.slice(0, 3).map(quoteLine),
+    earlierFailures.slice(0, 3).map(quoteLine),
   );
 });
 
@@ -86,8 +93,13 @@ export const serviceEnvironment: Cause = {
   explanation: t`systemd cannot find the unit, or ignores a line that it cannot parse: a command continues on the next line only if the line ends with a backslash and nothing after it. A masked unit is a link to /dev/null: an administrator or a package blocked it from starting. Before systemd runs etcd, it also needs the unit’s user and group, working directory, environment files and mount points.`,
   patterns: [
     {
-      match:
-        /Failed to (?:run '[\w-]+' task|load environment files|set up (?:mount namespacing|credentials)|determine user credentials)|status=2(?!03)\d\d\/[A-Z_]{3,}|Failed at step (?!EXEC)[A-Z_]+ spawning|chown: (?:invalid|unknown) user|Changing to the requested working directory failed/i,
+      match: anyCaseOf([
+        /Failed to (?:run '[\w-]+' task|load environment files|set up (?:mount namespacing|credentials)|determine user credentials)/,
+        /status=2(?!03)\d\d\/[A-Z_]{3,}/,
+        /Failed at step (?!EXEC)[A-Z_]+ spawning/,
+        /chown: (?:invalid|unknown) user/,
+        'Changing to the requested working directory failed',
+      ]),
       certainty: 'proved',
       when: ifText((lines) => !lines.some(({ raw }) => MOUNTS_DENIED.test(raw))),
     },

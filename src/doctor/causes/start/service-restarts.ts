@@ -1,3 +1,5 @@
+/** Cause: the service manager reports that etcd exits after its start, without saying why. */
+
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
@@ -6,7 +8,7 @@ import { isOfOtherService } from '../../log/manager.ts';
 import { INSPECT_POD, STOPPED_REMEDIES } from '../remedies.ts';
 import { type Cause, DOWN, type Pattern } from '../types.ts';
 
-const isOfEtcd: Pattern['when'] = (line, _match, lines) => !isOfOtherService(line, lines);
+const isAboutEtcdService: Pattern['when'] = (line, _match, lines) => !isOfOtherService(line, lines);
 
 const detectServiceRestarts = forEachMember(({ name, notRunning }) =>
   notRunning?.exitCode
@@ -39,9 +41,9 @@ export const serviceRestarts: Cause = {
         /Failed to start \W?etcd\b(?!.{0,40}: Unit)/,
       ]),
       certainty: 'possible',
-      when: isOfEtcd,
+      when: isAboutEtcdService,
     },
-    { match: /Start request repeated too quickly|start-limit-hit|start limit hit/i, when: isOfEtcd },
+    { match: /Start request repeated too quickly|start-limit-hit|start limit hit/i, when: isAboutEtcdService },
   ],
   checks: [detectServiceRestarts],
   ruledOutBy: [etcdIsRunning],

@@ -1,6 +1,12 @@
+/**
+ * Cause: the tool that sets etcd up (kubeadm, K3s, Talos, kOps, Rancher, Ansible) stopped or is waiting. The tools'
+ * messages are in ./setup-stopped/.
+ */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { getNamedGroups, quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
 import { listFacts } from '../../printed/later.ts';
@@ -19,42 +25,49 @@ const detectToolMessage: Check = ({ lines, printed = [] }) => {
   const hasReason =
     lines.some(({ isOwn, error, level }) => isOwn === true && (error !== '' || level === 'fatal')) ||
     printed.some(({ memberList }) => memberList !== undefined);
-  const explained = new Set<LogLine>();
+  const explainedLines = new Set<LogLine>();
   return MESSAGES.filter(({ isVague }) => isVague !== true || !hasReason).flatMap(
     ({ match, when, title, instructions, commands, followedBy }): Observation | [] => {
       const found = lines.flatMap((line) => {
-        const said = explained.has(line) ? null : match.exec(line.raw);
-        return said === null || when?.(line, said, lines) === false ? [] : { line, values: getNamedGroups(said) };
+        const result = explainedLines.has(line) ? null : match.exec(line.raw);
+        return result === null || when?.(line, result, lines) === false ? [] : { line, values: getNamedGroups(result) };
       });
       const [first] = found;
       if (first === undefined) return [];
-      const own = found.map(({ line }) => line);
-      for (const line of own) explained.add(line);
+      const matchingLines = found.map(({ line }) => line);
+      for (const line of matchingLines) explainedLines.add(line);
       const { values } = first;
       const { host = first.line.host } = values;
       return {
         title,
         instructions,
         commands,
-        text: own.slice(0, 2).map(quoteLine),
+        text: matchingLines.slice(0, 2).map(quoteLine),
         hosts: host === undefined ? [] : [host],
         values,
-        lines: [...own, ...lines.filter((line) => !own.includes(line) && followedBy?.test(line.raw) === true)],
+        lines: [
+          ...matchingLines,
+          ...lines.filter((line) => !matchingLines.includes(line) && followedBy?.test(line.raw) === true),
+        ],
       };
     },
   );
 };
 
 const NOT_HEALTHY = /Failed to bring up Etcd Plane: .{0,80}hosts \[(?<hosts>[^\]]{1,400})\]/;
-/** The reason is known to the other end alone. */
-const REFUSED = /remote error: tls: (?:bad certificate|unknown certificate)/;
-const WAS_USED =
-  /\b(?:was|were|been|used) (?:\w+ ){0,3}?(?:in|for|part of|by) (?:an?(?:other)?|the) (?:\w+ ){0,2}?cluster\b|\b(?:old|previous|former|deleted|earlier) (?:rancher |rke |custom )?(?:cluster|installation)\b|\b(?:re-?install|deleted)\w* (?:\w+ ){0,2}?(?:rancher|cluster)\b/i;
+/** An alert from the other end, which alone knows the reason. */
+const CERTIFICATE_ALERT = /remote error: tls: (?:bad certificate|unknown certificate)/;
+/** The user writes that the node belonged to an earlier cluster. */
+const WAS_USED = anyCaseOf([
+  /\b(?:was|were|been|used) (?:\w+ ){0,3}?(?:in|for|part of|by) (?:an?(?:other)?|the) (?:\w+ ){0,2}?cluster\b/,
+  /\b(?:old|previous|former|deleted|earlier) (?:rancher |rke |custom )?(?:cluster|installation)\b/,
+  /\b(?:re-?install|deleted)\w* (?:\w+ ){0,2}?(?:rancher|cluster)\b/,
+]);
 
 /** Rancher and RKE only say that etcd is unhealthy. etcd's log or the user has to indicate an earlier cluster. */
 const detectRancherLeftovers: Check = ({ lines }) => {
   const failed = lines.filter(({ raw }) => NOT_HEALTHY.test(raw));
-  const refused = lines.filter(({ raw }) => REFUSED.test(raw));
+  const refused = lines.filter(({ raw }) => CERTIFICATE_ALERT.test(raw));
   const mentions = lines.filter(({ raw }) => WAS_USED.test(raw));
   const hasReason = lines.some(({ isOwn, error, level }) => isOwn && (/x509/.test(error) || level === 'fatal'));
   const [first] = failed;
@@ -71,10 +84,17 @@ const detectRancherLeftovers: Check = ({ lines }) => {
 
 const RECAP = /^(?<host>[\w.-]{1,253}) +: ok=\d+ /;
 
-/** systemd’s answer, with or without the task around it. */
-const NO_REASON_OF_TASK =
-  /Unable to (?:re)?start service \S*etcd|Job for \S*etcd\S* failed|systemctl \S*[^"]{0,80}etcd|^FAILED - RETRYING|requested service \S*etcd|connection refused|context deadline exceeded/;
-/** A client's error about a member that has not started is not a reason. */
+/** Lines of a failed Ansible task that give no reason, such as systemd's answer to the start. */
+const TASK_NOISE = anyOf([
+  /Unable to (?:re)?start service \S*etcd/,
+  /Job for \S*etcd\S* failed/,
+  /systemctl \S*[^"]{0,80}etcd/,
+  /^FAILED - RETRYING/,
+  /requested service \S*etcd/,
+  'connection refused',
+  'context deadline exceeded',
+]);
+/** Errors that are a reason of their own. A client's timeout at a member that has not started is none. */
 const REASON = /x509|tls: |etcdserver: (?!request timed out|no leader)|no such host/;
 
 /** Ansible prints systemd’s answer to the start. The reason is in etcd’s log on that host. */
@@ -85,11 +105,11 @@ const detectFailedTask: Check = ({ lines, printed = [] }) => {
     ({ isOwn, error, level }) => isOwn === true && (REASON.test(error) || level === 'fatal'),
   );
   if (hosts.length === 0 || hasReason) return [];
-  const named = formatList(hosts);
-  const found = lines.filter(({ raw }) => NO_REASON_OF_TASK.test(raw) || RECAP.test(raw));
+  const hostNames = formatList(hosts);
+  const found = lines.filter(({ raw }) => TASK_NOISE.test(raw) || RECAP.test(raw));
   if (failed.every(({ isMissing }) => isMissing))
     return {
-      title: t`There is no etcd service on ${named}`,
+      title: t`There is no etcd service on ${hostNames}`,
       hosts,
       text: t`Ansible tried to start the service, but systemd cannot find it.`,
       values: { host: hosts[0] ?? '' },
@@ -101,14 +121,14 @@ const detectFailedTask: Check = ({ lines, printed = [] }) => {
   const [first = ''] = hosts;
   return {
     title: isWaiting
-      ? t`etcd on ${named} started but was not ready in time`
-      : t`etcd on ${named} exited at startup, and only its own log shows why`,
+      ? t`etcd on ${hostNames} started but was not ready in time`
+      : t`etcd on ${hostNames} exited at startup, and only its own log shows why`,
     hosts,
-    text: t`The Ansible task that starts or checks etcd failed on ${named}, and its output does not include etcd’s own error.`,
+    text: t`The Ansible task that starts or checks etcd failed on ${hostNames}, and its output does not include etcd’s own error.`,
     values: { host: first },
     lines: found,
     instructions: [
-      t`Read the last lines of etcd’s own log on ${named}: they show the cause.`,
+      t`Read the last lines of etcd’s own log on ${hostNames}: they show the cause.`,
       isWaiting
         ? t`etcd is ready only when more than half of the members in its --initial-cluster respond. Check the log for addresses that it cannot reach: port 2380 blocked by a firewall, a member that was not started or data from an earlier attempt.`
         : t`Fix the problem in the inventory or playbook variables, not on the host, and rerun the playbook.`,

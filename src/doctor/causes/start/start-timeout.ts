@@ -1,3 +1,5 @@
+/** Cause: systemd killed etcd at its start timeout, usually because it was waiting for a quorum. */
+
 import { t } from '../../../base/language.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { hasTlsError, ifText } from '../../log/whole-text.ts';

@@ -1,3 +1,5 @@
+/** Cause: a unit file was changed without "systemctl daemon-reload". */
+
 import { t } from '../../../base/language.ts';
 import { type Cause, DOWN } from '../types.ts';
 

@@ -1,4 +1,7 @@
+/** Cause: etcd refuses to start on this processor architecture without ETCD_UNSUPPORTED_ARCH. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { type Cause, DOWN, type Pattern } from '../types.ts';
 import { ARCH_IS_SET } from './shared.ts';
@@ -16,8 +19,10 @@ export const unsupportedArch: Cause = {
   // etcdmain, checkSupportArch, of 3.3 to 3.7.
   patterns: [
     {
-      match:
-        /unsupported (?:platform|architecture) without ETCD_UNSUPPORTED_ARCH(?:=(?<arch>\w{1,12}))?|Refusing to run etcd on unsupported architecture/i,
+      match: anyCaseOf([
+        /unsupported (?:platform|architecture) without ETCD_UNSUPPORTED_ARCH(?:=(?<arch>\w{1,12}))?/,
+        'Refusing to run etcd on unsupported architecture',
+      ]),
       certainty: 'proved',
       values: getArch,
     },

@@ -1,5 +1,10 @@
+/**
+ * Cause: a URL in etcd's settings is malformed. If the text shows both the settings and etcd's error, the first check
+ * also proposes the corrected value.
+ */
+
 import { t } from '../../../base/language.ts';
-import { anyOf } from '../../any-of.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { forEachUrl, LISTEN_FLAGS } from '../../checks/listeners.ts';
@@ -10,9 +15,18 @@ import { getSettingValue, isIpAddress } from '../../queries.ts';
 import { SETTING_REMEDIES } from '../remedies.ts';
 import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 
-/** etcd’s types.NewURLs and NewURLsMap, and Go’s net/url. */
-const REFUSED =
-  /URL scheme must be http|URL address does not have the form|URL must not contain a path|first path segment in URL|missing protocol scheme|missing port in address|error setting up initial cluster|unexpected empty host|invalid character .{1,6} in host name/;
+/** Errors about a URL, from etcd's types.NewURLs and NewURLsMap and from Go's net/url. */
+const URL_ERROR = anyOf([
+  'URL scheme must be http',
+  'URL address does not have the form',
+  'URL must not contain a path',
+  'first path segment in URL',
+  'missing protocol scheme',
+  'missing port in address',
+  'error setting up initial cluster',
+  'unexpected empty host',
+  /invalid character .{1,6} in host name/,
+]);
 
 const FLAGS = [
   'initial-cluster',
@@ -21,14 +35,15 @@ const FLAGS = [
   'listen-client-urls',
   'advertise-client-urls',
 ] as const;
-const URL_FORM = /^(?:https?|unixs?):\/\/(?:\[[\da-f:.]+\]|[\w.-]+|\*):\d{1,5}$/i;
+const VALID_URL = /^(?:https?|unixs?):\/\/(?:\[[\da-f:.]+\]|[\w.-]+|\*):\d{1,5}$/i;
 
-interface Context {
+/** The scheme and port to assume for a URL that lacks them. */
+interface UrlDefaults {
   scheme: 'http' | 'https';
   port: number;
 }
 
-const getContext = (member: MemberEvidence, flag: string): Context => {
+const getUrlDefaults = (member: MemberEvidence, flag: string): UrlDefaults => {
   const isPeer = flag !== 'listen-client-urls' && flag !== 'advertise-client-urls';
   const prefix = isPeer ? 'peer-' : '';
   const isTls = [`${prefix}cert-file`, `${prefix}auto-tls`].some((each) => getSettingValue(member, each) !== '');
@@ -36,17 +51,24 @@ const getContext = (member: MemberEvidence, flag: string): Context => {
 };
 
 /** Undefined if the intended URL cannot be guessed. */
-function correctUrl(given: string, { scheme, port }: Context): string | undefined {
-  const { own, host, ownPort } =
-    /^(?:(?<own>https?):?\/{1,3})?(?<host>\[[\da-f:.]+\]|[\w.-]+)(?::(?<ownPort>\d{1,5}))?(?:\/.*)?$/i.exec(
-      given.replace(/["'\s]/g, ''),
-    )?.groups ?? {};
-  return host === undefined ? undefined : `${own ?? scheme}://${host}:${ownPort ?? port}`;
+function correctUrl(given: string, { scheme, port }: UrlDefaults): string | undefined {
+  const {
+    own: givenScheme,
+    host,
+    ownPort: givenPort,
+  } = /^(?:(?<own>https?):?\/{1,3})?(?<host>\[[\da-f:.]+\]|[\w.-]+)(?::(?<ownPort>\d{1,5}))?(?:\/.*)?$/i.exec(
+    given.replace(/["'\s]/g, ''),
+  )?.groups ?? {};
+  return host === undefined ? undefined : `${givenScheme ?? scheme}://${host}:${givenPort ?? port}`;
 }
 
-/** Members are mostly numbered: etcd-01 is followed by etcd-02. */
-function guessName(own: string, distance: number, index: number): string {
-  const { stem = '', number } = /^(?<stem>.*?)(?<number>\d+)$/.exec(own)?.groups ?? {};
+/**
+ * Guesses another member's name from this member's, since members are mostly numbered: etcd-02 follows etcd-01.
+ * @param distance from this member's entry in --initial-cluster
+ * @param index of the other entry, for the placeholder if there is no number
+ */
+function guessName(ownName: string, distance: number, index: number): string {
+  const { stem = '', number } = /^(?<stem>.*?)(?<number>\d+)$/.exec(ownName)?.groups ?? {};
   const next = Number(number) + distance;
   return number === undefined || next < 0 ? `NAME${index + 1}` : `${stem}${String(next).padStart(number.length, '0')}`;
 }
@@ -56,42 +78,42 @@ interface Correction {
   lacksNames?: true;
 }
 
-function correctCluster(member: MemberEvidence, value: string, context: Context): Correction | undefined {
+function correctCluster(member: MemberEvidence, value: string, defaults: UrlDefaults): Correction | undefined {
   const entries = value.split(',').map((each) => {
     const { name, url = '' } = /^\s*(?:(?<name>[^=/]+)=)?(?<url>.*)$/.exec(each)?.groups ?? {};
-    return { name, url: URL_FORM.test(url) ? url : correctUrl(url, context) };
+    return { name, url: VALID_URL.test(url) ? url : correctUrl(url, defaults) };
   });
   if (entries.some(({ url }) => url === undefined)) return undefined;
   const name = getSettingValue(member, 'name');
   const advertised = getSettingValue(member, 'initial-advertise-peer-urls');
-  const at = Math.max(
+  const ownIndex = Math.max(
     0,
     entries.findIndex(({ url }) => url === advertised),
   );
   const named = entries.map((each, index) => {
-    const guessed = name !== '' && index === at ? name : guessName(name, index - at, index);
+    const guessed = name !== '' && index === ownIndex ? name : guessName(name, index - ownIndex, index);
     return `${each.name ?? guessed}=${each.url}`;
   });
   return { value: named.join(','), ...(entries.some((each) => each.name === undefined) && { lacksNames: true }) };
 }
 
-function correct(member: MemberEvidence, flag: (typeof FLAGS)[number]): Correction | undefined {
+function correctSetting(member: MemberEvidence, flag: (typeof FLAGS)[number]): Correction | undefined {
   const value = getSettingValue(member, flag);
-  const context = getContext(member, flag);
+  const defaults = getUrlDefaults(member, flag);
   if (value === '') return undefined;
-  if (flag === 'initial-cluster') return correctCluster(member, value, context);
-  const urls = value.split(',').map((url) => (URL_FORM.test(url) ? url : correctUrl(url, context)));
+  if (flag === 'initial-cluster') return correctCluster(member, value, defaults);
+  const urls = value.split(',').map((url) => (VALID_URL.test(url) ? url : correctUrl(url, defaults)));
   return urls.includes(undefined) ? undefined : { value: urls.join(',') };
 }
 
 /** Only beside etcd’s refusal: a text may show settings with a part left out. */
 function detectWrongUrl({ source, lines, members }: Evidence): Observation[] {
-  const refusals: LogLine[] = source === 'lines' ? lines.filter(({ raw }) => REFUSED.test(raw)) : [];
+  const refusals: LogLine[] = source === 'lines' ? lines.filter(({ raw }) => URL_ERROR.test(raw)) : [];
   if (refusals.length === 0) return [];
   return members.flatMap((member) =>
     FLAGS.flatMap((flag): Observation | [] => {
       const given = getSettingValue(member, flag);
-      const { value, lacksNames } = correct(member, flag) ?? {};
+      const { value, lacksNames } = correctSetting(member, flag) ?? {};
       if (value === undefined || value === given) return [];
       return {
         title: lacksNames
@@ -115,23 +137,34 @@ function detectWrongUrl({ source, lines, members }: Evidence): Observation[] {
 }
 
 /** In `- ETCD_NAME="a"`, YAML keeps the quotes: it removes only those around the whole entry. */
-const QUOTED = /^-\s+(?<setting>[A-Z][A-Z0-9_]*)=["'].*["']$/;
-const IN_FILE = /^(?<setting>ETCD_[A-Z0-9_]+)=["'].*["']$/;
+const QUOTED_IN_LIST = /^-\s+(?<setting>[A-Z][A-Z0-9_]*)=["'].*["']$/;
+const QUOTED_IN_FILE = /^(?<setting>ETCD_[A-Z0-9_]+)=["'].*["']$/;
 const USES_FILE = /\s--env-file\b|^env_file:/;
-/** The mark shows in the error, or the value is refused. */
-const REFUSED_VALUE =
-  /invalid value|URL scheme must be|must be (?:http|"host:port")|parse "|first path segment|invalid character|no valid|couldn't find local name|not find|invalid boolean|parsing/i;
+/** Errors that etcd logs for a value with quotes in it. */
+const REFUSED_VALUE = anyCaseOf([
+  'invalid value',
+  'URL scheme must be',
+  /must be (?:http|"host:port")/,
+  'parse "',
+  'first path segment',
+  'invalid character',
+  'no valid',
+  /couldn't find local name/,
+  'not find',
+  'invalid boolean',
+  'parsing',
+]);
 
 /** Quotation marks that become part of a variable: in a list of a compose file, and in a file for --env-file. */
 const detectQuotedValue: Check = inPastedText(({ lines }) => {
   const hasFile = lines.some(({ raw }) => USES_FILE.test(raw));
-  const quoted = lines.filter(({ raw }) => QUOTED.test(raw) || (hasFile && IN_FILE.test(raw)));
+  const quoted = lines.filter(({ raw }) => QUOTED_IN_LIST.test(raw) || (hasFile && QUOTED_IN_FILE.test(raw)));
   const refused = lines.filter(
     ({ raw, isOwn, isProse }) => isProse !== true && isOwn === true && REFUSED_VALUE.test(raw),
   );
   const [first] = quoted;
   if (first === undefined || refused.length === 0) return [];
-  const { setting = '' } = (QUOTED.exec(first.raw) ?? IN_FILE.exec(first.raw))?.groups ?? {};
+  const { setting = '' } = (QUOTED_IN_LIST.exec(first.raw) ?? QUOTED_IN_FILE.exec(first.raw))?.groups ?? {};
   return {
     title: t`The quotes in {setting} become part of its value`,
     text: [...quoted.slice(0, 2), ...refused.slice(0, 2)].map(quoteLine),

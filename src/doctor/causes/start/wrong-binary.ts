@@ -1,3 +1,5 @@
+/** Cause: the etcd binary is missing, built for another system, or not allowed to run. */
+
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
@@ -26,33 +28,41 @@ const detectWrongBinary = forEachMember(({ name, facts, notRunning }) => {
 });
 
 const PROGRAM = String.raw`["'‘\`]?(?<program>[\w./~+-]{0,200}etcd(?:ctl|utl)?)["'’]?`;
-const REFUSED = [
+const EXECUTION_DENIED = [
   String.raw`(?:fork/exec|EXEC spawning|executable|run command|execute|unable to start|spawn|exec:?) ${PROGRAM}:? \(?(?:permission denied|EACCES)`,
   String.raw`(?:sh|zsh|sudo|env|line \d+): ${PROGRAM}: permission denied`,
   `permission denied: ${PROGRAM}$`,
 ].map((text) => new RegExp(text, 'i'));
 
-interface Refused {
+interface Denial {
   line: LogLine;
   program: string;
 }
 
-const findRefused = (lines: readonly LogLine[]): Refused[] =>
+const listDenials = (lines: readonly LogLine[]): Denial[] =>
   lines.flatMap((line) => {
-    const program = REFUSED.map((pattern) => pattern.exec(line.raw)?.groups?.program).find(Boolean);
+    const program = EXECUTION_DENIED.map((pattern) => pattern.exec(line.raw)?.groups?.program).find(Boolean);
     return program === undefined ? [] : { line, program };
   });
 
-/** The data directory is often called etcd, too. */
+/**
+ * Whether a listed file is the program, or a folder above it. A folder's name alone is not enough: the data directory
+ * is often called etcd, too.
+ */
 const isOnPath = ({ path, isFolder }: PrintedFile, program: string): boolean =>
   isFolder === true ? program.startsWith(`${path}/`) : posix.basename(path) === posix.basename(program);
 
 /** Red Hat's systems have SELinux, and ls then adds a dot to the mode. */
-const HAS_SELINUX =
-  /^[-d][rwxst-]{9}\. |\bselinux\b|\benforcing\b|\bavc: +denied|\b(?:centos|rhel|red ?hat|rocky|alma(?:linux)?|fedora|oracle linux)\b/i;
+const HAS_SELINUX = anyCaseOf([
+  /^[-d][rwxst-]{9}\. /,
+  /\bselinux\b/,
+  /\benforcing\b/,
+  /\bavc: +denied/,
+  /\b(?:centos|rhel|red ?hat|rocky|alma(?:linux)?|fedora|oracle linux)\b/,
+]);
 const HAS_NOEXEC = /\bnoexec\b/;
 
-/** @param closed folders and programs */
+/** @param closed the folders and files that lack the execute bit */
 const buildChmodRemedy = (closed: readonly string[], program: string): Remedy => ({
   instructions: [
     t`Allow the etcd user to enter the binary’s parent directories and run it: mode 0755 for both. The problem is access to the binary, not to the data: do not change the data directory or its owner.`,
@@ -66,11 +76,11 @@ const buildChmodRemedy = (closed: readonly string[], program: string): Remedy =>
       .join(' ')}`,
   ],
 });
-const MOVE: Remedy = {
+const MOVE_BINARIES: Remedy = {
   instructions: t`Put the binaries in a directory on another file system, such as /usr/local/bin, and run them from there.`,
   commands: ['findmnt -T {program}', 'sudo install -m 0755 {program} /usr/local/bin/'],
 };
-const LABEL: Remedy = {
+const RELABEL: Remedy = {
   instructions: t`A moved file keeps the label of its original directory (such as a home directory), so SELinux does not let systemd run it. Relabel it for its new location, then start etcd.`,
   commands: [
     'ls -Z {program}',
@@ -79,7 +89,7 @@ const LABEL: Remedy = {
     ({ start }) => start,
   ],
 };
-const LOOK: Remedy = {
+const CHECK_PERMISSIONS: Remedy = {
   instructions: [
     t`Check the binary and its parent directories: each needs "x" permission for the user that runs etcd (chmod 0755).`,
     t`If they have it, the file system may block execution ("noexec": put the binaries in /usr/local/bin), or SELinux or AppArmor does (restorecon).`,
@@ -102,36 +112,44 @@ function explainDenial(
         program,
       ),
     };
-  const has = (pattern: RegExp): LogLine | undefined => lines.find(({ raw }) => pattern.test(raw));
-  const noexec = has(HAS_NOEXEC);
+  const findLine = (pattern: RegExp): LogLine | undefined => lines.find(({ raw }) => pattern.test(raw));
+  const noexec = findLine(HAS_NOEXEC);
   if (noexec !== undefined)
-    return { title: t`The file system does not allow execution ("noexec")`, text: [quoteLine(noexec)], ...MOVE };
-  const selinux = has(HAS_SELINUX);
+    return {
+      title: t`The file system does not allow execution ("noexec")`,
+      text: [quoteLine(noexec)],
+      ...MOVE_BINARIES,
+    };
+  const selinux = findLine(HAS_SELINUX);
   if (selinux !== undefined && files.length > 0)
-    return { title: t`SELinux does not allow systemd to run {program}`, text: [quoteLine(selinux)], ...LABEL };
-  return { title: t`The system does not allow the etcd binary to run ("permission denied")`, text: [], ...LOOK };
+    return { title: t`SELinux does not allow systemd to run {program}`, text: [quoteLine(selinux)], ...RELABEL };
+  return {
+    title: t`The system does not allow the etcd binary to run ("permission denied")`,
+    text: [],
+    ...CHECK_PERMISSIONS,
+  };
 }
 
 /** The executable exists, but the kernel refuses to run it. Pasted listings, mounts and the distribution decide why. */
 const detectRefusedProgram: Check = (evidence) => {
-  const refused = evidence.source === 'lines' ? findRefused(evidence.lines) : [];
-  const [first] = refused;
+  const denials = evidence.source === 'lines' ? listDenials(evidence.lines) : [];
+  const [first] = denials;
   if (first === undefined) return [];
   const { text, ...explained } = explainDenial(evidence, first.program);
   const { host } = first.line;
   return {
     ...explained,
-    text: [...text, ...refused.map(({ line }) => quoteLine(line))],
+    text: [...text, ...denials.map(({ line }) => quoteLine(line))],
     hosts: host === undefined ? [] : [host],
     values: { program: first.program },
-    lines: [...refused.map(({ line }) => line), ...evidence.lines.filter(({ raw }) => RESULT.test(raw))],
+    lines: [...denials.map(({ line }) => line), ...evidence.lines.filter(({ raw }) => SYSTEMD_RESULT.test(raw))],
   };
 };
 
-/** What systemd adds. */
-const RESULT = anyOf([/status=203\/EXEC/, 'Failed at step EXEC', /Failed with result 'exit-code'/]);
+/** The lines that systemd logs after it failed to run the program. */
+const SYSTEMD_RESULT = anyOf([/status=203\/EXEC/, 'Failed at step EXEC', /Failed with result 'exit-code'/]);
 
-const OF_CONTAINER = /\b(?:docker|podman|container)\b|\bstandard_init_linux|\bimage\b/i;
+const MENTIONS_CONTAINER = /\b(?:docker|podman|container)\b|\bstandard_init_linux|\bimage\b/i;
 
 const PROGRAM_PATTERNS: readonly Pattern[] = [
   {
@@ -144,7 +162,7 @@ const PROGRAM_PATTERNS: readonly Pattern[] = [
   {
     match: /exec format error|no matching manifest for (?<platform>[\w/]+)/i,
     title: t`The image was built for a different architecture than this host’s`,
-    when: ifText((lines) => lines.some(({ raw }) => OF_CONTAINER.test(raw))),
+    when: ifText((lines) => lines.some(({ raw }) => MENTIONS_CONTAINER.test(raw))),
     instructions: [
       t`Use the image for this host’s architecture. Since 3.5, etcd images select it automatically; older images have it in the tag: quay.io/coreos/etcd:v3.4.27-arm64. There is no image for 32-bit ARM.`,
       t`Remove the previously pulled image and pull it again: the local copy may be for a different machine.`,

@@ -1,3 +1,5 @@
+/** Cause: the signing certificate is not marked as a CA, or its constraints forbid this certificate. */
+
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { chainIsVerified, endedEtcdIsRunning } from '../../checks/contradictions.ts';

@@ -1,5 +1,8 @@
+/** Cause: there are two CAs with the same name, and the certificate was signed by the untrusted one. */
+
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
+import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { chainIsVerified } from '../../checks/contradictions.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';
 import { FORMER_RANCHER } from '../remedies.ts';
@@ -9,8 +12,8 @@ const IS_REFUSED = /unknown authority|verification error|bad certificate/;
 
 /** Listings of one CA file on several hosts: an older file is that of an earlier cluster. */
 const detectOlderCa: Check = ({ lines, printed = [] }) => {
-  const refused = lines.filter(({ raw }) => IS_REFUSED.test(raw));
-  const listed = printed
+  const refusals = lines.filter(({ raw }) => IS_REFUSED.test(raw));
+  const caFiles = printed
     .flatMap(({ host, files = [] }) =>
       files.flatMap(({ path, date }) =>
         host !== undefined && date !== undefined && /(?:^|[-_.])ca\.(?:pem|crt)$/.test(posix.basename(path))
@@ -19,9 +22,9 @@ const detectOlderCa: Check = ({ lines, printed = [] }) => {
       ),
     )
     .toSorted((a, b) => a.date.localeCompare(b.date));
-  const [oldest] = listed;
-  const newer = listed.findLast(({ path, host }) => path === oldest?.path && host !== oldest.host);
-  if (refused.length === 0 || oldest === undefined || newer === undefined || oldest.date === newer.date) return [];
+  const [oldest] = caFiles;
+  const newer = caFiles.findLast(({ path, host }) => path === oldest?.path && host !== oldest.host);
+  if (refusals.length === 0 || oldest === undefined || newer === undefined || oldest.date === newer.date) return [];
   return {
     text: t`${oldest.path} is dated ${oldest.date} on ${oldest.host} but ${newer.date} on ${newer.host}: ${oldest.host} seems to have files from an earlier cluster.`,
     hosts: [oldest.host],
@@ -51,13 +54,23 @@ export const caSameNameOtherKey: Cause = {
     },
     // Excludes the handshake signature, which is `key-mismatch`.
     {
-      match:
-        /x509: (?:ECDSA|Ed25519) verification failure|(?<!invalid signature by the \w+ certificate: )crypto\/rsa: ?(?:verification error|\.\.|…)/,
+      match: anyOf([
+        /x509: (?:ECDSA|Ed25519) verification failure/,
+        /(?<!invalid signature by the \w+ certificate: )crypto\/rsa: ?(?:verification error|\.\.|…)/,
+      ]),
       blames: 'nobody',
     },
     {
-      match:
-        /certificate signature failure|signature check failed|asn1 encoding routines.{0,20}EVP lib|CERT_SIGNATURE_FAILURE|error 7 at 0 depth|invalid peer certificate: BadSignature|bad_cert,\s?invalid_signature|SEC_ERROR_BAD_SIGNATURE/i,
+      match: anyCaseOf([
+        'certificate signature failure',
+        'signature check failed',
+        /asn1 encoding routines.{0,20}EVP lib/,
+        'CERT_SIGNATURE_FAILURE',
+        'error 7 at 0 depth',
+        'invalid peer certificate: BadSignature',
+        /bad_cert,\s?invalid_signature/,
+        'SEC_ERROR_BAD_SIGNATURE',
+      ]),
       certainty: 'proved',
       blames: 'nobody',
     },

@@ -1,3 +1,5 @@
+/** Cause: the client has no CA file, so it verifies etcd against the system's public CAs. */
+
 import { t } from '../../../base/language.ts';
 import { isFromController } from '../../checks/handshakes.ts';
 import { checkPastedClients } from '../../checks/pasted-clients.ts';
@@ -25,11 +27,11 @@ const namesOtherFault = (lines: readonly LogLine[]): boolean =>
 
 const detectClientWithoutCa: Check = ({ client, dials }) => {
   // A client that dials http verifies no certificate: the scheme is wrong then, and a CA would not help.
-  const presented = dials.find(
+  const dialWithChain = dials.find(
     (dial) => isFromController(dial) && dial.port === 'client' && dial.chain.length > 0 && !/^http:/i.test(dial.url),
   );
-  if (client === undefined || client.ca !== undefined || presented === undefined) return [];
-  const text = t`${presented.url} presents a certificate issued by "${presented.chain.at(-1)?.issuer}", but the client has no CA file.`;
+  if (client === undefined || client.ca !== undefined || dialWithChain === undefined) return [];
+  const text = t`${dialWithChain.url} presents a certificate issued by "${dialWithChain.chain.at(-1)?.issuer}", but the client has no CA file.`;
   return { hosts: [CLIENT], text };
 };
 

@@ -1,3 +1,5 @@
+/** Cause: the certificate file lacks the intermediate CA that leads to the trusted root. */
+
 import { t } from '../../../base/language.ts';
 import { chainIsVerified, refusingMemberIsHealthy } from '../../checks/contradictions.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';

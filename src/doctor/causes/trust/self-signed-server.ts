@@ -1,5 +1,8 @@
+/** Cause: the server presents a self-signed certificate, usually because of --auto-tls. */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';
 import { hasAutoTls } from '../../checks/handshakes.ts';
 import { forEachMember } from '../../checks/helpers.ts';
@@ -13,16 +16,16 @@ const detectAutoTls = forEachMember((member, { dials }) => {
   return t`${member.name} runs with --auto-tls and presents the self-signed certificate "${leaf.subject}".`;
 });
 
-/** pkg/transport ignores both when it creates its own certificate (embed/config.go, ClientSelfCert). */
+/** With --auto-tls, etcd ignores --client-cert-auth and --trusted-ca-file (embed/config.go, ClientSelfCert). */
 const detectAutoTlsWithoutAuth = checkSettings((member) =>
-  ['', 'peer-'].flatMap((port) => {
-    const [auto, certificate] = [`${port}auto-tls`, `${port}cert-file`];
-    if (!isFlagOn(member, auto) || getSettingValue(member, certificate) !== '') return [];
-    const dropped = [`${port}client-cert-auth`, `${port}trusted-ca-file`].filter(
+  ['', 'peer-'].flatMap((prefix) => {
+    const [autoTlsFlag, certificate] = [`${prefix}auto-tls`, `${prefix}cert-file`];
+    if (!isFlagOn(member, autoTlsFlag) || getSettingValue(member, certificate) !== '') return [];
+    const ignoredFlags = [`${prefix}client-cert-auth`, `${prefix}trusted-ca-file`].filter(
       (flag) => isFlagOn(member, flag) || (flag.endsWith('-file') && getSettingValue(member, flag) !== ''),
     );
-    if (dropped.length === 0) return [];
-    return t`--${auto} without --${certificate} disables ${formatList(dropped.map((flag) => `--${flag}`))}`;
+    if (ignoredFlags.length === 0) return [];
+    return t`--${autoTlsFlag} without --${certificate} disables ${formatList(ignoredFlags.map((flag) => `--${flag}`))}`;
   }),
 );
 
@@ -34,8 +37,14 @@ export const selfSignedServer: Cause = {
   confusedWith: { 'wrong-ca': t`If the certificate’s issuer and subject differ, another CA signed it.` },
   patterns: [
     {
-      match:
-        /DEPTH_ZERO_SELF_SIGNED_CERT|SSL certificate problem: self[- ]signed certificate(?! in)|Verify return code: 18|\b18: self[- ]signed certificate|certificate verify failed: self[- ]signed certificate(?! in)|verify error:num=18:/i,
+      match: anyCaseOf([
+        'DEPTH_ZERO_SELF_SIGNED_CERT',
+        /SSL certificate problem: self[- ]signed certificate(?! in)/,
+        'Verify return code: 18',
+        /\b18: self[- ]signed certificate/,
+        /certificate verify failed: self[- ]signed certificate(?! in)/,
+        'verify error:num=18:',
+      ]),
       certainty: 'proved',
       blames: 'other',
     },

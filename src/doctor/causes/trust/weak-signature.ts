@@ -1,4 +1,7 @@
+/** Cause: a certificate has a SHA-1 signature or too short a key. */
+
 import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';
 import type { Cause } from '../types.ts';
 
@@ -15,8 +18,16 @@ export const weakSignature: Cause = {
       blames: 'other',
     },
     {
-      match:
-        /CA_MD_TOO_WEAK|ca md too weak|digest algorithm too weak|EE_KEY_TOO_SMALL|EE certificate key too weak|ee key too small|rsa: key(?: size)? too small|tls: certificate RSA key size too small/i,
+      match: anyCaseOf([
+        'CA_MD_TOO_WEAK',
+        'ca md too weak',
+        'digest algorithm too weak',
+        'EE_KEY_TOO_SMALL',
+        'EE certificate key too weak',
+        'ee key too small',
+        /rsa: key(?: size)? too small/,
+        'tls: certificate RSA key size too small',
+      ]),
       certainty: 'proved',
       blames: 'nobody',
     },

@@ -1,3 +1,5 @@
+/** Cause: a certificate was signed by a CA that the other side does not trust, or that side has no CA file set. */
+
 import { t } from '../../../base/language.ts';
 import { CERTIFICATE_REQUIRED, NONE_PROVIDED } from '../../checks/client-tls.ts';
 import { chainIsVerified, refusingMemberIsHealthy } from '../../checks/contradictions.ts';
@@ -30,19 +32,20 @@ import { FORMER_RANCHER } from '../remedies.ts';
 import type { Cause, Check } from '../types.ts';
 import { isRefusedByMember, UNKNOWN_AUTHORITY } from './shared.ts';
 
+/** Some clients send no certificate at all if etcd does not list their CA as acceptable. */
 const detectWithheldCertificate: Check = ({ lines, program, clientSettings }) => {
   if (clientSettings?.certificate === undefined || !findProgram(program)?.limits.withholdsCertificate) return [];
-  const refused = lines.filter(
+  const refusals = lines.filter(
     ({ error, port }) => port !== 'peer' && (CERTIFICATE_REQUIRED.test(error) || NONE_PROVIDED.test(error)),
   );
-  if (refused.length === 0) return [];
+  if (refusals.length === 0) return [];
   return {
     title: t`${program?.name} does not send its certificate because etcd does not trust the issuing CA`,
     text: [
       t`${clientSettings.certificate} is configured, but etcd received no certificate.`,
-      ...refused.slice(0, 2).map(quoteLine),
+      ...refusals.slice(0, 2).map(quoteLine),
     ],
-    lines: refused,
+    lines: refusals,
     instructions: t`Reissue the client certificate from the CA in etcd’s --trusted-ca-file.`,
   };
 };
@@ -65,7 +68,9 @@ const detectUnacceptableCa: Check = (evidence) =>
     };
   });
 
-/** RequireAndVerifyClientCert without ClientCAs: crypto/tls then uses the system's CAs (transport.TLSInfo.ServerConfig). */
+/**
+ * RequireAndVerifyClientCert without ClientCAs: crypto/tls then uses the system's CAs (transport.TLSInfo.ServerConfig).
+ */
 const detectMissingTrustedCa = forEachMember((member, { members }) =>
   ['', 'peer-'].flatMap((prefix) => {
     const setting = findSetting(member, `${prefix}client-cert-auth`);
@@ -81,7 +86,9 @@ const detectMissingTrustedCa = forEachMember((member, { members }) =>
   }),
 );
 
-/** A member also verifies the peers that it dials. The system's CAs may include theirs, so a rejection must confirm it. */
+/**
+ * A member also verifies the peers that it dials. The system's CAs may include theirs, so a rejection must confirm it.
+ */
 const detectMissingPeerCa = forEachMember((member, evidence) => {
   if (evidence.source === 'lines' || !hasKnownSettings(member) || hasAutoTls(member, 'peer')) return [];
   if (getSettingValue(member, 'peer-trusted-ca-file') !== '' || isFlagOn(member, 'peer-client-cert-auth')) return [];
@@ -100,21 +107,22 @@ const detectMissingPeerCa = forEachMember((member, evidence) => {
   };
 });
 
+/** A handshake fails without a reason, and a pasted certificate's issuer is none of the pasted CAs. */
 const detectPrintedOtherIssuer: Check = (evidence) => {
-  const all = listCertificates(evidence);
-  const cas = all.filter((each) => each.subject !== undefined && isIssuer(each, all));
-  const refused = listVagueRefusals(evidence);
-  if (refused.length === 0 || cas.length === 0) return [];
+  const printedCertificates = listCertificates(evidence);
+  const cas = printedCertificates.filter((each) => each.subject !== undefined && isIssuer(each, printedCertificates));
+  const refusals = listVagueRefusals(evidence);
+  if (refusals.length === 0 || cas.length === 0) return [];
   return listLeaves(evidence).flatMap((leaf) =>
     leaf.issuer === undefined || cas.some(({ subject }) => subject === leaf.issuer)
       ? []
       : {
           text: [
             t`"${leaf.issuer}" signed ${describeCertificate(leaf)}; the CA in the text is "${cas[0]?.subject}".`,
-            ...refused.map(quoteLine),
+            ...refusals.map(quoteLine),
           ],
           values: nameFile(leaf),
-          lines: refused,
+          lines: refusals,
         },
   );
 };

@@ -1,3 +1,5 @@
+/** Cause: a CA's extended key usages exclude a usage that the certificates below it need. */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';
@@ -12,20 +14,21 @@ import {
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Cause, Check } from '../types.ts';
 
-const OF_USAGE = /x509: certificate specifies an incompatible key usage|not authorized for an extended key usage/;
+const USAGE_ERROR = /x509: certificate specifies an incompatible key usage|not authorized for an extended key usage/;
 
 /** The refused certificate has the usage, but its CA is limited to others, and so is whatever it signs. */
 const detectLimitedIssuer: Check = (evidence) => {
-  const all = listCertificates(evidence);
-  const refused = evidence.lines.filter(({ error }) => OF_USAGE.test(error));
-  const needed = refused.some(({ side }) => side === 'dialler') ? 'serverAuth' : 'clientAuth';
-  if (refused.length === 0 || !listLeaves(evidence).some((leaf) => leaf.usages && allowsUsage(leaf, needed))) return [];
-  return all
-    .filter((each) => isIssuer(each, all) && !allowsUsage(each, needed))
+  const printedCertificates = listCertificates(evidence);
+  const refused = evidence.lines.filter(({ error }) => USAGE_ERROR.test(error));
+  const neededUsage = refused.some(({ side }) => side === 'dialler') ? 'serverAuth' : 'clientAuth';
+  if (refused.length === 0 || !listLeaves(evidence).some((leaf) => leaf.usages && allowsUsage(leaf, neededUsage)))
+    return [];
+  return printedCertificates
+    .filter((each) => isIssuer(each, printedCertificates) && !allowsUsage(each, neededUsage))
     .map((ca) => ({
       certainty: 'proved',
       text: [
-        t`${describeCertificate(ca)} is a CA for ${formatList(ca.usages ?? [])} only, but the certificates below it need ${needed} too.`,
+        t`${describeCertificate(ca)} is a CA for ${formatList(ca.usages ?? [])} only, but the certificates below it need ${neededUsage} too.`,
         ...refused.map(quoteLine),
       ],
       values: nameFile(ca),

@@ -1,3 +1,5 @@
+/** Cause: a client certificate lacks the extended key usage clientAuth. */
+
 import { t } from '../../../base/language.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';
 import { buildUsagePatterns } from '../../checks/refused-usage.ts';

@@ -1,3 +1,5 @@
+/** Cause: a member's certificate lacks serverAuth or clientAuth. A peer certificate needs both. */
+
 import { t } from '../../../base/language.ts';
 import { certificateHasUsages } from '../../checks/contradictions.ts';
 import { checkHandshakes } from '../../checks/handshake-causes.ts';

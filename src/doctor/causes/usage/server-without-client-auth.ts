@@ -1,3 +1,5 @@
+/** Cause: the server certificate lacks clientAuth, which etcd's JSON gateway needs to connect to etcd itself. */
+
 import { t } from '../../../base/language.ts';
 import { getHostTime } from '../../checks/clocks.ts';
 import { certificateHasUsages } from '../../checks/contradictions.ts';
@@ -25,25 +27,30 @@ const hasGateway = (member: MemberEvidence): boolean =>
  * that failed, or if the doctor has no certificate with which to try.
  */
 const detectRefusedGateway = forEachMember((member, evidence) => {
-  const held = findServerCertificate(evidence, member, 'client');
+  const serverCertificate = findServerCertificate(evidence, member, 'client');
   const dials = evidence.dials.filter(({ to, port }) => to === member.name && port === 'client');
   const answers = [...dials.map(({ url, etcd }) => ({ url, ...etcd })), member.hostAnswers ?? []].flat();
-  const failed = answers.find(hasFailingGateway);
+  const failedAnswer = answers.find(hasFailingGateway);
   const isUntested = evidence.client === undefined && hasGateway(member) && answers.every(({ gateway }) => !gateway);
-  const verifies = hasClientAuth(member, 'client') || dials.some(({ asksCertificate }) => asksCertificate);
-  if (held === undefined || (failed === undefined && !isUntested) || !verifies) return undefined;
-  const problems = verifyHandshake({ presented: held, purpose: 'client' }, getHostTime(evidence, member.name));
+  const verifiesClients = hasClientAuth(member, 'client') || dials.some(({ asksCertificate }) => asksCertificate);
+  if (serverCertificate === undefined || (failedAnswer === undefined && !isUntested) || !verifiesClients)
+    return undefined;
+  const problems = verifyHandshake(
+    { presented: serverCertificate, purpose: 'client' },
+    getHostTime(evidence, member.name),
+  );
   if (getSettingValue(member, 'client-cert-file') !== '' || !problems.some(({ code }) => code === 'incompatible-usage'))
     return undefined;
   const lines = evidence.lines.filter((line) => line.host === member.name && isOwnUsageRefused(line, evidence.lines));
-  const url = failed?.url ?? member.clientUrl;
+  const url = failedAnswer?.url ?? member.clientUrl;
   return {
-    ...(failed === undefined && { certainty: 'likely' as const, lines }),
-    text: t`${held.label} has only the usage ${held.certificates[0]?.extendedKeyUsage?.join(', ')}; etcd’s JSON gateway at ${url} cannot reach its own port.`,
-    values: locate(held),
+    ...(failedAnswer === undefined && { certainty: 'likely' as const, lines }),
+    text: t`${serverCertificate.label} has only the usage ${serverCertificate.certificates[0]?.extendedKeyUsage?.join(', ')}; etcd’s JSON gateway at ${url} cannot reach its own port.`,
+    values: locate(serverCertificate),
   };
 });
 
+/** The text has no errors, but shows a certificate that is for servers only. */
 const detectServerUsageAlone: Check = (evidence) =>
   isShownAlone(evidence)
     ? listLeaves(evidence).flatMap((leaf) =>

@@ -1,7 +1,11 @@
-/** Rejected and expired logins, and requests that the user’s roles do not allow. */
+/**
+ * More specific rules for the cause `auth-permission-denied`: rejected and expired logins, and requests that the user's
+ * roles do not allow. Each has its own title and remedy.
+ */
 
 import { t } from '../../../../base/language.ts';
 import { compareVersions, getMinorVersion } from '../../../../etcd/versions.ts';
+import { anyCaseOf } from '../../../any-of.ts';
 import { inPastedText } from '../../../checks/helpers.ts';
 import { quoteLine } from '../../../engine/patterns.ts';
 import type { LogLine } from '../../../evidence.ts';
@@ -11,34 +15,38 @@ import type { Check, Pattern, Remedy } from '../../types.ts';
 import { OWN_LOGIN } from '../shared.ts';
 
 /** The first releases that require a login for cluster-level requests (CVE-2026-33413). */
-const SINCE: Readonly<Record<string, string>> = { '3.4': '3.4.42', '3.5': '3.5.28', '3.6': '3.6.9' };
+const LOGIN_REQUIRED_SINCE: Readonly<Record<string, string>> = { '3.4': '3.4.42', '3.5': '3.5.28', '3.6': '3.6.9' };
 const VERSION = /\betcd\b[^\d\n]{0,24}(?<version>3\.\d{1,2}\.\d{1,3})\b/i;
 
 /** Requests that needed no login before: member list, lease renewal, alarms. */
-const WAS_FREE =
+const FORMERLY_OPEN_REQUEST =
   /list of machines|\bmember[ _/]?list\b|\blist members|keep-?_?alive|refresh_lease|\balarm list\b|etcdctl .*--cluster\b/i;
 const WITH_USER = /--user[= ]|ETCDCTL_USER/;
-const WITHOUT_LOGIN =
-  /user name is empty|InvalidArgument error: '(?:None|Request failed)?'|INVALID_ARGUMENT: ?$|\bcode = InvalidArgument desc = ?"?$/i;
+const NO_LOGIN_ERROR = anyCaseOf([
+  'user name is empty',
+  /InvalidArgument error: '(?:None|Request failed)?'/,
+  /INVALID_ARGUMENT: ?$/,
+  /\bcode = InvalidArgument desc = ?"?$/,
+]);
 
 /** Whether the release that the text names asks for a login; undefined if it names none. */
-const isSecured = memoizeByLog((lines): boolean | undefined => {
+const requiresLogin = memoizeByLog((lines): boolean | undefined => {
   const versions = lines.flatMap(({ raw }) => VERSION.exec(raw)?.groups?.version ?? []);
   if (versions.length === 0) return undefined;
   return versions.some((version) => {
-    const since = SINCE[getMinorVersion(version)];
+    const since = LOGIN_REQUIRED_SINCE[getMinorVersion(version)];
     return since === undefined ? compareVersions(version, '3.7.0') >= 0 : compareVersions(version, since) >= 0;
   });
 });
 
-const OF_PATRONI: Remedy = {
+const PATRONI_REMEDY: Remedy = {
   instructions: [
     t`Update Patroni to 4.1.1 or later, which logs in before listing members or renewing its lease. Its etcd3 section needs username and password.`,
     t`If you cannot update yet, the previous etcd version still responds without a login: 3.4.41, 3.5.27 or 3.6.8. It has the vulnerability, so restrict port 2379 to members and clients.`,
   ],
   commands: ['patroni --version', 'etcd --version'],
 };
-const OF_CLIENT: Remedy = {
+const CLIENT_REMEDY: Remedy = {
   instructions: [
     t`Configure the client with an etcd user and password. With etcdctl, pass --user, even for "member list" and --cluster.`,
     t`If the client has both but does not send them, update it.`,
@@ -46,15 +54,16 @@ const OF_CLIENT: Remedy = {
   commands: ['etcdctl --user NAME member list', 'etcd --version'],
 };
 
-/** Requests that a newer release refuses without a login. */
+/** Finds a request that worked without a login before a security fix, and is refused now. */
 export const detectFormerlyFreeRequest: Check = inPastedText(({ lines }) => {
   // If a user was given but etcd received none, the client is at fault.
-  if (isSecured(lines) === false || lines.some(({ raw }) => WITH_USER.test(raw))) return [];
-  const asked = lines.find(({ raw }) => WAS_FREE.test(raw));
-  const isAbout = (line: LogLine): boolean => WAS_FREE.test(line.raw) || /\betcdctl\b/.test(asked?.raw ?? '');
-  const refused = lines.filter((line) => WITHOUT_LOGIN.test(line.raw) && isAbout(line));
+  if (requiresLogin(lines) === false || lines.some(({ raw }) => WITH_USER.test(raw))) return [];
+  const requestLine = lines.find(({ raw }) => FORMERLY_OPEN_REQUEST.test(raw));
+  const isAboutRequest = (line: LogLine): boolean =>
+    FORMERLY_OPEN_REQUEST.test(line.raw) || /\betcdctl\b/.test(requestLine?.raw ?? '');
+  const refused = lines.filter((line) => NO_LOGIN_ERROR.test(line.raw) && isAboutRequest(line));
   const [first] = refused;
-  if (asked === undefined || first === undefined) return [];
+  if (requestLine === undefined || first === undefined) return [];
   return {
     title: t`etcd requires a login for this request since 3.4.42, 3.5.28 and 3.6.9`,
     text: [
@@ -62,16 +71,16 @@ export const detectFormerlyFreeRequest: Check = inPastedText(({ lines }) => {
       quoteLine(first),
     ],
     lines: refused,
-    ...(lines.some(({ raw }) => /\bpatroni/i.test(raw)) ? OF_PATRONI : OF_CLIENT),
+    ...(lines.some(({ raw }) => /\bpatroni/i.test(raw)) ? PATRONI_REMEDY : CLIENT_REMEDY),
   };
 });
 
 /** In the output of "role get", a range is in brackets and a single key is not. */
 const SINGLE_KEY = /^(?<key>[^\s[\]:]+)$/;
-const ASKED =
+const REQUESTED_KEY =
   /\betcdctl\b(?!.* (?:role|user) get ).*\s(?:get|put|del|watch)\s+(?:--\S+\s+)*["']?(?<key>[^\s"'-][^\s"']*)/;
 
-const WITH_PREFIX: Remedy = {
+const GRANT_PREFIX: Remedy = {
   instructions: t`Use --prefix to grant the role all keys that start with {prefix}. "role get" then shows them as a range.`,
   commands: ['etcdctl --user root role grant-permission ROLE readwrite --prefix=true {prefix}'],
 };
@@ -81,21 +90,21 @@ export const detectSingleKeyRole: Check = inPastedText(({ lines }) => {
   const start = lines.findIndex(({ raw }) => /^KV (?:Read|Write):$/.test(raw));
   const denied = lines.filter(({ raw }) => /permission denied/i.test(raw));
   if (start < 0 || denied.length === 0) return [];
-  const granted = lines.slice(start + 1).flatMap(({ raw }) => SINGLE_KEY.exec(raw)?.groups?.key ?? []);
-  const asked = lines.flatMap(({ raw }) => ASKED.exec(raw)?.groups?.key ?? []);
-  const pair = granted.flatMap((key) => {
-    const below = asked.find((each) => each !== key && each.startsWith(key));
+  const grantedKeys = lines.slice(start + 1).flatMap(({ raw }) => SINGLE_KEY.exec(raw)?.groups?.key ?? []);
+  const requestedKeys = lines.flatMap(({ raw }) => REQUESTED_KEY.exec(raw)?.groups?.key ?? []);
+  const pair = grantedKeys.flatMap((key) => {
+    const below = requestedKeys.find((each) => each !== key && each.startsWith(key));
     return below === undefined ? [] : { key, below };
   })[0];
-  const [key] = granted;
-  // Programs use the configured key as a prefix.
-  if (pair === undefined && asked.length === 0 && key !== undefined)
+  const [key] = grantedKeys;
+  // Without a typed command, the client is a program, and programs use their configured key as a prefix.
+  if (pair === undefined && requestedKeys.length === 0 && key !== undefined)
     return {
       title: t`The role allows only the key {prefix}, not the keys under it`,
       text: [t`The role has ${key} without a range, so it covers a single key.`, ...denied.map(quoteLine)],
       lines: denied,
       values: { prefix: key },
-      ...WITH_PREFIX,
+      ...GRANT_PREFIX,
     };
   if (pair === undefined) return [];
   return {
@@ -103,16 +112,16 @@ export const detectSingleKeyRole: Check = inPastedText(({ lines }) => {
     text: [t`The role has ${pair.key} without a range, so it covers a single key.`, ...denied.map(quoteLine)],
     lines: denied,
     values: { ...pair, prefix: pair.key },
-    ...WITH_PREFIX,
+    ...GRANT_PREFIX,
   };
 });
 
 /** Messages of etcd, and of APISIX, which uses the gateway. */
 export const COMMON_NAME_AT_GATEWAY =
   /CommonName of client sending a request against gateway|client-cert-auth"? cannot be used with gRPC-gateway/;
-/** etcd's log line for it, which is harmless if the request has a login. */
-const IGNORED = /ignoring common name in gRPC-gateway proxy request/;
-const PREFIX = /^\s*["']?prefix["']?\s*[:=]\s*["']?(?<prefix>\/[\w./-]+)/;
+/** What etcd logs when the gateway ignores a common name. It is harmless if the request has a login. */
+const COMMON_NAME_IGNORED = /ignoring common name in gRPC-gateway proxy request/;
+const PREFIX_SETTING = /^\s*["']?prefix["']?\s*[:=]\s*["']?(?<prefix>\/[\w./-]+)/;
 
 const ISSUE_WITHOUT_COMMON_NAME =
   'openssl req -newkey rsa:2048 -nodes -keyout no-cn.key -subj /O=NAME | openssl x509 -req -CA CA-FILE -CAkey CAKEY -CAcreateserial -days 365 -out no-cn.pem';
@@ -120,8 +129,10 @@ const ISSUE_WITHOUT_COMMON_NAME =
 /** The gateway ignores the common name, because it forwards all requests with its own certificate. */
 export const detectCommonNameAtGateway: Check = ({ lines }) => {
   const isRefused = lines.some(({ raw }) => /user name is empty|insufficient credentials|code:? ?40[13]/i.test(raw));
-  const refused = lines.filter(({ raw }) => COMMON_NAME_AT_GATEWAY.test(raw) || (isRefused && IGNORED.test(raw)));
-  const prefix = lines.flatMap(({ raw }) => PREFIX.exec(raw)?.groups?.prefix ?? [])[0];
+  const refused = lines.filter(
+    ({ raw }) => COMMON_NAME_AT_GATEWAY.test(raw) || (isRefused && COMMON_NAME_IGNORED.test(raw)),
+  );
+  const prefix = lines.flatMap(({ raw }) => PREFIX_SETTING.exec(raw)?.groups?.prefix ?? [])[0];
   if (refused.length === 0) return [];
   const hasCommonName = refused.some(({ raw }) => COMMON_NAME_AT_GATEWAY.test(raw));
   return {
@@ -176,7 +187,7 @@ export const LOGIN_OF_V2: Remedy = {
 const notInPod: Pattern['when'] = ({ raw }, _match, lines) =>
   !OWN_LOGIN.test(raw) && detectManager(lines)?.kind !== 'pod';
 /** Commands that require the root role. */
-const OF_ROOT = /\betcdctl\b.* (?:snapshot save|defrag|move-leader|(?:member|user|role|alarm|auth) [a-z]+)\b/;
+const ROOT_COMMAND = /\betcdctl\b.* (?:snapshot save|defrag|move-leader|(?:member|user|role|alarm|auth) [a-z]+)\b/;
 
 export const REFUSED_LOGINS: readonly Pattern[] = [
   {
@@ -200,7 +211,7 @@ export const REFUSED_LOGINS: readonly Pattern[] = [
     blames: 'nobody',
     when: (line, _match, lines) => {
       const typed = lines.filter(({ raw }) => /\betcdctl\b.* [a-z]/.test(raw) && !/permission denied/.test(raw));
-      return !OWN_LOGIN.test(line.raw) && typed.length > 0 && typed.every(({ raw }) => OF_ROOT.test(raw));
+      return !OWN_LOGIN.test(line.raw) && typed.length > 0 && typed.every(({ raw }) => ROOT_COMMAND.test(raw));
     },
     title: t`This request requires the root role`,
     instructions: t`Managing snapshots, members, users and roles requires the root role; access to all keys is not enough. Log in as root, or grant this user the root role, which allows everything.`,

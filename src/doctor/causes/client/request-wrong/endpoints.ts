@@ -1,6 +1,10 @@
-/** Size limits, and endpoints that are missing or wrong. Each pattern supplies the {step} of the remedy. */
+/**
+ * Patterns for the cause `request-wrong`: size limits, and missing or wrong endpoints. Each supplies its remedy as
+ * {step}.
+ */
 
 import { t } from '../../../../base/language.ts';
+import { anyCaseOf, anyOf } from '../../../any-of.ts';
 import type { LogLine } from '../../../evidence.ts';
 import { detectManager } from '../../../log/manager.ts';
 import { readTypedCommands } from '../../../log/typed-command.ts';
@@ -12,19 +16,27 @@ export const NAME_ENDPOINTS = t`Pass the members’ client URLs with --endpoints
 const NAMES_ENDPOINT = /https?:\/\/(?!127\.|localhost)[\w.-]+:(?:2379|4001)|\b-(?:node|peers|endpoints?)\b/;
 
 /** A Compose log line of a service other than etcd. */
-const OF_COMPOSE = /^(?!\S*etcd)[\w.-]+ +\| /;
+const OTHER_COMPOSE_SERVICE = /^(?!\S*etcd)[\w.-]+ +\| /;
 
-/** Excludes control plane pods, which share the host's network. */
+/**
+ * Whether the line is from a client in a container other than etcd's. Control plane pods do not count: they share the
+ * host's network.
+ */
 const isInOtherContainer = ({ program, raw }: LogLine, lines: readonly LogLine[]): boolean =>
   program !== 'etcd' &&
-  (program !== 'etcdctl' || OF_COMPOSE.test(raw)) &&
+  (program !== 'etcdctl' || OTHER_COMPOSE_SERVICE.test(raw)) &&
   !raw.includes('etcdctl') &&
   detectManager(lines)?.kind === 'container';
 
 export const ENDPOINT_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
   {
-    match:
-      /Peer URLs already exists|duplicate node names?\b|member ID already exist|membership: (?:peerURL|ID) exists|given member URLs are invalid/,
+    match: anyOf([
+      'Peer URLs already exists',
+      /duplicate node names?\b/,
+      'member ID already exist',
+      /membership: (?:peerURL|ID) exists/,
+      'given member URLs are invalid',
+    ]),
     certainty: 'proved',
     values: {
       step: t`Check the cluster’s existing members (etcdctl member list). A listed member does not need another "add": start it as before (PD: without --join).`,
@@ -62,8 +74,16 @@ export const ENDPOINT_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, 
     when: ifText((lines) => lines.some(({ raw }) => /\betcdctl\b.*--discovery-srv\b/.test(raw))),
   },
   {
-    match:
-      /etcdclient: no available endpoints|127\.0\.0\.1:4001: .{0,60}connection refused.{0,80}127\.0\.0\.1:2379|127\.0\.0\.1:2379: .{0,60}connection refused.{0,80}127\.0\.0\.1:4001|no endpoints? (?:available|given|specified|provided)|at least one etcd endpoint|invalid (?:etcd )?endpoint|resolver error: produced zero addresses|dns resolver: missing address/i,
+    match: anyCaseOf([
+      'etcdclient: no available endpoints',
+      /127\.0\.0\.1:4001: .{0,60}connection refused.{0,80}127\.0\.0\.1:2379/,
+      /127\.0\.0\.1:2379: .{0,60}connection refused.{0,80}127\.0\.0\.1:4001/,
+      /no endpoints? (?:available|given|specified|provided)/,
+      'at least one etcd endpoint',
+      /invalid (?:etcd )?endpoint/,
+      'resolver error: produced zero addresses',
+      'dns resolver: missing address',
+    ]),
     values: { step: NAME_ENDPOINTS },
     // Otherwise the client has endpoints, but etcd publishes none that it can use.
     when: ifText((lines) => !lines.some(({ raw }) => raw.includes('has no published client endpoints'))),

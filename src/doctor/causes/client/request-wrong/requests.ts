@@ -1,4 +1,6 @@
-/** Requests that etcd or its client refuses. Each pattern supplies the {step} of the remedy. */
+/**
+ * Patterns for the cause `request-wrong`: requests that etcd or its client refuses. Each supplies its remedy as {step}.
+ */
 
 import { t } from '../../../../base/language.ts';
 import { anyCaseOf, anyOf } from '../../../any-of.ts';
@@ -7,10 +9,14 @@ import { isOfStartScript } from '../../membership/shared.ts';
 import { withDefaults } from '../../types.ts';
 
 /** jetcd and others look for a resolver by the scheme. */
-const NAME_SCHEME = t`Prefix each endpoint with the scheme: https://ADDRESS:2379 if etcd uses TLS, otherwise http://ADDRESS:2379. This client does not add it.`;
+const ADD_SCHEME = t`Prefix each endpoint with the scheme: https://ADDRESS:2379 if etcd uses TLS, otherwise http://ADDRESS:2379. This client does not add it.`;
 
-const MISSES_CHANGES =
-  /\b(?:watch\w*|updates|events|changes|service discovery)\b.{0,60}\b(?:stop\w*|no longer|never|stuck|hang\w*|dies|ends?|clos\w*)\b|\b(?:stop\w*|no longer|never)\b.{0,40}\b(?:watch\w*|updates|events|changes)\b/i;
+/** The user writes that a watch no longer delivers changes. */
+const MISSES_CHANGES = anyCaseOf([
+  /\b(?:watch\w*|updates|events|changes|service discovery)\b.{0,60}\b(?:stop\w*|no longer|never|stuck|hang\w*|dies|ends?|clos\w*)\b/,
+  /\b(?:stop\w*|no longer|never)\b.{0,40}\b(?:watch\w*|updates|events|changes)\b/,
+]);
+/** The user writes that a call never returns. */
 const WAITS_FOREVER =
   /\b(?:hangs?|blocks?|stuck|waits?)\b.{0,40}\b(?:forever|indefinitely|infinitely|endless\w*)\b|\bnever returns?\b/i;
 
@@ -59,10 +65,10 @@ export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
       step: t`This client sends a user name and password only over TLS. Enable client TLS in etcd, and configure the client with https:// and the CA. Without TLS, it can call Authenticate itself and send the returned token as "token" metadata with each request.`,
     },
   },
-  { match: /Unable to resolve endpoints \[(?:(?!\w+:\/\/)|.{0,400}, (?!\w+:\/\/))/, values: { step: NAME_SCHEME } },
+  { match: /Unable to resolve endpoints \[(?:(?!\w+:\/\/)|.{0,400}, (?!\w+:\/\/))/, values: { step: ADD_SCHEME } },
   {
     match: /Failed to resolve name\. status=Status\{code=NOT_FOUND/,
-    values: { step: NAME_SCHEME },
+    values: { step: ADD_SCHEME },
     when: ifText((lines) => lines.some(({ raw }) => /\bendpoints?\(\s*"(?!\w+:\/\/)/i.test(raw))),
   },
   {

@@ -1,8 +1,9 @@
-/** Lines of a unit or drop-in that keep etcd from starting. */
+/** Checks for the cause `service-environment` that find the line of a unit or drop-in that keeps etcd from starting. */
 
 import { formatList } from '../../../../base/format.ts';
 import { t } from '../../../../base/language.ts';
 import type { Directive } from '../../../../hosts/discovery/types.ts';
+import { anyCaseOf } from '../../../any-of.ts';
 import { findMissingDisks } from '../../../checks/data-disk.ts';
 import { forEachMember } from '../../../checks/helpers.ts';
 import { COMMAND_STEPS, correctLines, formatDirective, isWithoutSettings } from '../../../checks/units.ts';
@@ -13,10 +14,13 @@ import { listFacts } from '../../../printed/later.ts';
 import { findCommand } from '../../../queries.ts';
 import type { Check, Observation, Remedy } from '../../types.ts';
 
-/** systemd's exit codes for what it could not do before it ran etcd (systemd.exec, "Process Exit Codes"). */
-const BY_EXIT_CODE: Readonly<Record<number, string>> = {
+/**
+ * The directive behind each exit code with which systemd fails before it runs etcd (systemd.exec, "Process Exit
+ * Codes").
+ */
+const DIRECTIVE_BY_EXIT_CODE: Readonly<Record<number, string>> = {
   200: 'WorkingDirectory',
-  // The executable is looked up below it.
+  // The executable is looked up below RootDirectory=.
   203: 'RootDirectory',
   210: 'RootDirectory',
   216: 'Group',
@@ -27,14 +31,15 @@ const BY_EXIT_CODE: Readonly<Record<number, string>> = {
 const listDirectives = ({ directives = [] }: MemberEvidence, key: string): Directive[] =>
   directives.filter((each) => each.key === key && !/^[@:+!|]*-/.test(each.value));
 
-function listFaulty(member: MemberEvidence): Directive[] {
-  const { said = '', exitCode } = member.notRunning ?? {};
-  // The exit code may be that of an earlier run.
-  if (/\bresources\b/.test(said))
+function listFaultyDirectives(member: MemberEvidence): Directive[] {
+  const { said: status = '', exitCode } = member.notRunning ?? {};
+  // The result "resources" means a missing environment file. It is checked first, because the exit code may be that of
+  // an earlier run.
+  if (/\bresources\b/.test(status))
     return listDirectives(member, 'EnvironmentFile').filter(({ value }) => member.facts?.files[value] === undefined);
-  if (exitCode !== undefined) return listDirectives(member, BY_EXIT_CODE[exitCode] ?? '');
+  if (exitCode !== undefined) return listDirectives(member, DIRECTIVE_BY_EXIT_CODE[exitCode] ?? '');
   // Without a code of its own, etcd has not run: a command before it failed.
-  return /\bexit-code\b/.test(said) ? listDirectives(member, 'ExecStartPre') : [];
+  return /\bexit-code\b/.test(status) ? listDirectives(member, 'ExecStartPre') : [];
 }
 
 const REFUSED_FLAGS = /valid flag|verify(?:ing)? flags|provided but not defined|etcd --help/;
@@ -44,9 +49,9 @@ const REFUSED_FLAGS = /valid flag|verify(?:ing)? flags|provided but not defined|
  * does not stop etcd.
  */
 export const detectBrokenCommand: Check = ({ printed = [], lines }) => {
-  const hasFlags = lines.some(({ program, message }) => program === 'etcd' && !REFUSED_FLAGS.test(message));
+  const hasReceivedFlags = lines.some(({ program, message }) => program === 'etcd' && !REFUSED_FLAGS.test(message));
   return listFacts(printed, 'brokenCommand')
-    .filter(({ fact: { rows } }) => !hasFlags || rows.some((row) => /^\s*Environment=/.test(row)))
+    .filter(({ fact: { rows } }) => !hasReceivedFlags || rows.some((row) => /^\s*Environment=/.test(row)))
     .map(({ fact: { fault, rows } }) => ({
       text: rows.map((row) => row.trim()),
       instructions: COMMAND_STEPS[fault],
@@ -57,7 +62,7 @@ export const detectBrokenCommand: Check = ({ printed = [], lines }) => {
 export const detectFaultyUnitLine = forEachMember((member) => {
   // The line that waits for a missing disk fails on purpose.
   if (member.notRunning === undefined || findMissingDisks(member) !== undefined) return undefined;
-  const faulty = listFaulty(member);
+  const faulty = listFaultyDirectives(member);
   const lines = formatList(faulty.map(formatDirective));
   if (faulty.length === 0) return undefined;
   return {
@@ -86,35 +91,40 @@ export const START_AGAIN: NonNullable<Remedy['commands']> = [({ reload }) => rel
 const findValue = (lines: readonly LogLine[], key: string): string | undefined =>
   lines.flatMap(({ raw }) => (raw.startsWith(`${key}=`) ? raw.slice(key.length + 1).trim() : []))[0];
 
-const SHELL = /^[-@:+!]*\S*\/(?:ba|da|k|z)?sh\b.* -\w*c\b/;
+const SHELL_COMMAND = /^[-@:+!]*\S*\/(?:ba|da|k|z)?sh\b.* -\w*c\b/;
 /** A shell replaces itself with a single command, but stays for "a && b", pipes and redirections. */
-const STAYS = /[|;>]|&&/;
-const CONTAINER = /^[-@:+!]*\S*\b(?:docker|podman|nerdctl)\b.* (?:run|start)\b/;
+const KEEPS_SHELL = /[|;>]|&&/;
+const CONTAINER_COMMAND = /^[-@:+!]*\S*\b(?:docker|podman|nerdctl)\b.* (?:run|start)\b/;
 const BACKGROUND = /(?:^|\s)nohup\s|(?<!&)&["'\s]*$/;
 
-const WAITS = /start operation timed out|because a timeout|Result: timeout|result 'timeout'|activating \(start\)/i;
-const ENDED_WELL = /Deactivated successfully|status=0\/SUCCESS|inactive \(dead\)/;
+const START_TIMED_OUT =
+  /start operation timed out|because a timeout|Result: timeout|result 'timeout'|activating \(start\)/i;
+const CLEAN_EXIT = /Deactivated successfully|status=0\/SUCCESS|inactive \(dead\)/;
 
-/** Why systemd never hears that etcd is ready, although it serves. */
-function explainSilence(
-  type: string,
-  command: string,
-  access: string | undefined,
-): Pick<Observation, 'title' | 'instructions' | 'commands'> | undefined {
+type Advice = Pick<Observation, 'title' | 'instructions' | 'commands'>;
+
+const STAY_IN_FOREGROUND: Advice = {
+  title: t`The unit runs etcd in the background, so systemd kills it`,
+  instructions: t`Remove "&" and "nohup" from ExecStart: systemd keeps etcd running itself and kills any processes that a command leaves behind.`,
+  commands: START_AGAIN,
+};
+
+/** Explains why systemd never hears that etcd is ready, although it serves. */
+function explainSilence(type: string, command: string, notifyAccess: string | undefined): Advice | undefined {
   if (type === 'forking')
     return {
       title: t`systemd waits for etcd to go into the background (Type=forking), which it never does`,
       instructions: t`Set Type=notify in the unit: etcd notifies systemd when it is ready.`,
       commands: START_AGAIN,
     };
-  if (type !== 'notify' || access === 'all') return undefined;
-  if (CONTAINER.test(command))
+  if (type !== 'notify' || notifyAccess === 'all') return undefined;
+  if (CONTAINER_COMMAND.test(command))
     return {
       title: t`systemd waits for a readiness notification that etcd cannot send from its container`,
       instructions: t`Set Type=simple in the unit: with Type=notify, systemd kills the container after 90 seconds.`,
       commands: START_AGAIN,
     };
-  if (!SHELL.test(command) || !STAYS.test(command) || /["'\s;]exec\s/.test(command)) return undefined;
+  if (!SHELL_COMMAND.test(command) || !KEEPS_SHELL.test(command) || /["'\s;]exec\s/.test(command)) return undefined;
   return {
     title: t`systemd rejects etcd’s readiness notification because etcd runs under a shell`,
     instructions: t`Put "exec" before etcd in ExecStart so that etcd replaces the shell, or start etcd without a shell: its output goes to the journal automatically.`,
@@ -127,53 +137,36 @@ function checkServiceType({ lines }: Evidence): Observation[] {
   const command = text.replace(/^ExecStart=/, '');
   if (!/\betcd\b/.test(command)) return [];
   const type = findValue(lines, 'Type') ?? 'simple';
-  const create = (
-    logged: readonly LogLine[],
-    found: Pick<Observation, 'title' | 'instructions' | 'commands'> | undefined,
-  ): Observation[] =>
-    found === undefined || logged.length === 0
-      ? []
-      : [
-          {
-            ...found,
-            text: [
-              ...(type === 'simple' ? [] : [`Type=${type}`]),
-              ...rows.slice(0, 1).map(quoteLine),
-              ...logged.map(quoteLine),
-            ],
-            lines: logged,
-          },
-        ];
-  const waits = lines.filter((line) => WAITS.test(line.raw) && !isOfOtherService(line, lines));
-  const ended = lines.filter((line) => ENDED_WELL.test(line.raw) && !isOfOtherService(line, lines));
+  const cite = (logged: readonly LogLine[], advice: Advice | undefined): Observation[] => {
+    if (advice === undefined || logged.length === 0) return [];
+    const typeLine = type === 'simple' ? [] : [`Type=${type}`];
+    const evidence = [...typeLine, ...rows.slice(0, 1).map(quoteLine), ...logged.map(quoteLine)];
+    return [{ ...advice, text: evidence, lines: logged }];
+  };
+  const timeouts = lines.filter((line) => START_TIMED_OUT.test(line.raw) && !isOfOtherService(line, lines));
+  const cleanExits = lines.filter((line) => CLEAN_EXIT.test(line.raw) && !isOfOtherService(line, lines));
   return [
-    ...create(waits, explainSilence(type, command, findValue(lines, 'NotifyAccess'))),
-    ...create(
-      ended,
-      BACKGROUND.test(command)
-        ? {
-            title: t`The unit runs etcd in the background, so systemd kills it`,
-            instructions: t`Remove "&" and "nohup" from ExecStart: systemd keeps etcd running itself and kills any processes that a command leaves behind.`,
-            commands: START_AGAIN,
-          }
-        : undefined,
-    ),
+    ...cite(timeouts, explainSilence(type, command, findValue(lines, 'NotifyAccess'))),
+    ...cite(cleanExits, BACKGROUND.test(command) ? STAY_IN_FOREGROUND : undefined),
   ];
 }
 
 /** "Control process" is what runs before etcd. With Type=forking it is etcd itself. */
-const BEFORE_FAILS =
-  /: Control process exited, code=\w+,? status=(?!0)|^Process: \d+ ExecStartPre=.*status=(?!0)\d+|\(code=exited, status=(?!0)\d+.*ExecStartPre/i;
+const PRE_COMMAND_FAILED = anyCaseOf([
+  /: Control process exited, code=\w+,? status=(?!0)/,
+  /^Process: \d+ ExecStartPre=.*status=(?!0)\d+/,
+  /\(code=exited, status=(?!0)\d+.*ExecStartPre/,
+]);
 const MAKES_FOLDER = /\bmkdir (?!.*-\w*p)(?:-\S+ )*(?<folder>\/\S+)/;
 
 function findFailedCommand({ lines }: Evidence): Observation | [] {
-  const failed = lines.filter((line) => BEFORE_FAILS.test(line.raw) && !isOfOtherService(line, lines));
-  const shown = lines.filter(({ raw }) => /^ExecStartPre=(?![@:+!|]*-)\S/.test(raw));
+  const failed = lines.filter((line) => PRE_COMMAND_FAILED.test(line.raw) && !isOfOtherService(line, lines));
+  const preCommands = lines.filter(({ raw }) => /^ExecStartPre=(?![@:+!|]*-)\S/.test(raw));
   if (failed.length === 0 || findValue(lines, 'Type') === 'forking') return [];
-  const folder = shown.flatMap(({ raw }) => MAKES_FOLDER.exec(raw)?.groups?.folder ?? [])[0];
+  const folder = preCommands.flatMap(({ raw }) => MAKES_FOLDER.exec(raw)?.groups?.folder ?? [])[0];
   return {
     title: t`A command that the unit runs before etcd (ExecStartPre=) fails, so etcd does not start`,
-    text: [...failed, ...shown].map(quoteLine),
+    text: [...failed, ...preCommands].map(quoteLine),
     hosts: failed.flatMap(({ host }) => host ?? []).slice(0, 1),
     lines: failed,
     instructions: [

@@ -1,4 +1,7 @@
-/** Steps that systemd failed to perform before running etcd (systemd.exec). */
+/**
+ * A check for the cause `service-environment`. Before it runs etcd, systemd performs named steps such as CHDIR and
+ * USER, and logs the one that fails (systemd.exec). This file has the remedy for each step.
+ */
 
 import { t } from '../../../../base/language.ts';
 import { inPastedText } from '../../../checks/helpers.ts';
@@ -14,8 +17,8 @@ interface StepFault extends Remedy {
   directive?: string;
 }
 
-/** A limit or priority that etcd does not need. */
-const createLimit = (directive: string): StepFault => ({
+/** Builds the remedy for a limit or priority that etcd does not need. */
+const describeLimitFault = (directive: string): StepFault => ({
   title: t`systemd is not allowed to apply the unit’s ${directive}=, so it does not start etcd`,
   directive,
   instructions: [
@@ -25,21 +28,21 @@ const createLimit = (directive: string): StepFault => ({
   commands: [({ settings }) => settings, ...START_AGAIN],
 });
 
-const createOutput = (directive: string): StepFault => ({
+const describeOutputFault = (directive: string): StepFault => ({
   title: t`systemd cannot open the unit’s output file for etcd`,
   directive,
   instructions: t`Create the directory for the file in ${directive}=, or delete that line to send output to the journal. systemd opens the file before it runs etcd and does not create directories for it.`,
   commands: [({ settings }) => settings, ...START_AGAIN],
 });
 
-const createFolder = (directive: string, parent: string): StepFault => ({
+const describeFolderFault = (directive: string, parent: string): StepFault => ({
   title: t`systemd cannot create the directory set in the unit’s ${directive}=`,
   directive,
   instructions: t`Check ${parent}: a file or broken link may have that name, or the disk is full or read-only. Do not remove anything that holds etcd data; if the directory already exists, just delete the ${directive}= line.`,
   commands: [`ls -la ${parent}`, ({ settings }) => settings, ...START_AGAIN],
 });
 
-const ACCOUNT: StepFault = {
+const ACCOUNT_FAULT: StepFault = {
   title: t`The unit runs etcd as a user or group that does not exist on this host`,
   directive: 'User',
   instructions: t`Create the account set in the unit’s User= and Group= and make it the owner of the data directory, or specify an existing account.`,
@@ -51,7 +54,7 @@ const ACCOUNT: StepFault = {
   ],
 };
 
-const FOLDER: StepFault = {
+const WORKING_DIRECTORY_FAULT: StepFault = {
   title: t`The unit’s working directory is missing, or its user cannot access it`,
   directive: 'WorkingDirectory',
   instructions: [
@@ -66,42 +69,42 @@ const FOLDER: StepFault = {
   ],
 };
 
-const SANDBOX: StepFault = {
+const SANDBOX_FAULT: StepFault = {
   title: t`A path in the unit’s sandbox settings does not exist`,
   instructions: t`Create each path in the unit’s ReadWritePaths=, BindPaths=, ReadOnlyPaths= and InaccessiblePaths=, or mount its disk; a "-" prefix makes a path optional. The previous log line often shows the path.`,
   commands: [({ settings }) => settings, ...START_AGAIN],
 };
 
-/** EXEC is `wrong-binary`. */
+/** The remedies by the name of the step. The step EXEC belongs to the cause `wrong-binary`. */
 const FAULTS: Readonly<Record<string, StepFault>> = {
-  CHDIR: FOLDER,
-  CHROOT: createLimit('RootDirectory'),
-  USER: ACCOUNT,
-  GROUP: ACCOUNT,
-  STDIN: createOutput('StandardInput'),
-  STDOUT: createOutput('StandardOutput'),
-  STDERR: createOutput('StandardError'),
-  NAMESPACE: SANDBOX,
-  STATE_DIRECTORY: createFolder('StateDirectory', '/var/lib'),
-  LOGS_DIRECTORY: createFolder('LogsDirectory', '/var/log'),
-  CACHE_DIRECTORY: createFolder('CacheDirectory', '/var/cache'),
-  RUNTIME_DIRECTORY: createFolder('RuntimeDirectory', '/run'),
-  CONFIGURATION_DIRECTORY: createFolder('ConfigurationDirectory', '/etc'),
-  NICE: createLimit('Nice'),
-  LIMITS: createLimit('Limit…'),
-  OOM_ADJUST: createLimit('OOMScoreAdjust'),
-  IOPRIO: createLimit('IOSchedulingClass'),
-  SETSCHEDULER: createLimit('CPUSchedulingPolicy'),
-  CPUAFFINITY: createLimit('CPUAffinity'),
-  NUMA_POLICY: createLimit('NUMAPolicy'),
-  CAPABILITIES: createLimit('CapabilityBoundingSet'),
-  NO_NEW_PRIVILEGES: createLimit('NoNewPrivileges'),
-  SECCOMP: createLimit('SystemCallFilter'),
-  ADDRESS_FAMILIES: createLimit('RestrictAddressFamilies'),
-  NETWORK: createLimit('PrivateNetwork'),
-  SELINUX_CONTEXT: createLimit('SELinuxContext'),
-  APPARMOR: createLimit('AppArmorProfile'),
-  BPF: createLimit('RestrictFileSystems'),
+  CHDIR: WORKING_DIRECTORY_FAULT,
+  CHROOT: describeLimitFault('RootDirectory'),
+  USER: ACCOUNT_FAULT,
+  GROUP: ACCOUNT_FAULT,
+  STDIN: describeOutputFault('StandardInput'),
+  STDOUT: describeOutputFault('StandardOutput'),
+  STDERR: describeOutputFault('StandardError'),
+  NAMESPACE: SANDBOX_FAULT,
+  STATE_DIRECTORY: describeFolderFault('StateDirectory', '/var/lib'),
+  LOGS_DIRECTORY: describeFolderFault('LogsDirectory', '/var/log'),
+  CACHE_DIRECTORY: describeFolderFault('CacheDirectory', '/var/cache'),
+  RUNTIME_DIRECTORY: describeFolderFault('RuntimeDirectory', '/run'),
+  CONFIGURATION_DIRECTORY: describeFolderFault('ConfigurationDirectory', '/etc'),
+  NICE: describeLimitFault('Nice'),
+  LIMITS: describeLimitFault('Limit…'),
+  OOM_ADJUST: describeLimitFault('OOMScoreAdjust'),
+  IOPRIO: describeLimitFault('IOSchedulingClass'),
+  SETSCHEDULER: describeLimitFault('CPUSchedulingPolicy'),
+  CPUAFFINITY: describeLimitFault('CPUAffinity'),
+  NUMA_POLICY: describeLimitFault('NUMAPolicy'),
+  CAPABILITIES: describeLimitFault('CapabilityBoundingSet'),
+  NO_NEW_PRIVILEGES: describeLimitFault('NoNewPrivileges'),
+  SECCOMP: describeLimitFault('SystemCallFilter'),
+  ADDRESS_FAMILIES: describeLimitFault('RestrictAddressFamilies'),
+  NETWORK: describeLimitFault('PrivateNetwork'),
+  SELINUX_CONTEXT: describeLimitFault('SELinuxContext'),
+  APPARMOR: describeLimitFault('AppArmorProfile'),
+  BPF: describeLimitFault('RestrictFileSystems'),
 };
 
 const STEP = /\bstatus=2\d\d\/(?<code>[A-Z_]+)|\bFailed at step (?<step>[A-Z_]+) spawning/;
@@ -115,33 +118,36 @@ const REASONS: readonly (readonly [keyof typeof FAULTS, RegExp])[] = [
 ];
 const DENIED = /Permission denied|Operation not permitted/;
 
-const nameStep = ({ raw }: LogLine): string | undefined => {
+const readStepName = ({ raw }: LogLine): string | undefined => {
   const { code, step } = STEP.exec(raw)?.groups ?? {};
   return code ?? step ?? REASONS.find(([, pattern]) => pattern.test(raw))?.[0];
 };
 
-/** From the pasted unit, else the defaults of packages. */
+/** Reads {user} and {directory} from the pasted unit; the defaults are those of etcd's packages. */
 function readValues(lines: readonly LogLine[]): Record<string, string> {
   const find = (key: string) =>
     lines.flatMap(({ raw }) => new RegExp(String.raw`^${key}=-?(\S+)$`).exec(raw)?.[1] ?? [])[0];
   return { user: find('User') ?? 'etcd', directory: find('WorkingDirectory') ?? '/var/lib/etcd' };
 }
 
-/** What systemd could not do before it ran etcd: each step has a name, and an exit code of its own (systemd.exec, "Process Exit Codes"). */
+/**
+ * What systemd could not do before it ran etcd: each step has a name, and an exit code of its own (systemd.exec,
+ * "Process Exit Codes").
+ */
 export const detectFailedUnitStep: Check = inPastedText(({ lines }) => {
-  const failed = lines.filter((line) => nameStep(line) !== undefined && !isOfOtherService(line, lines));
-  const [step = ''] = failed.flatMap((line) => nameStep(line) ?? []);
+  const failureLines = lines.filter((line) => readStepName(line) !== undefined && !isOfOtherService(line, lines));
+  const [step = ''] = failureLines.flatMap((line) => readStepName(line) ?? []);
   const fault = FAULTS[step];
   // An LXC container that forbids mounts has a cause of its own.
-  if (fault === undefined || (step === 'NAMESPACE' && failed.some(({ raw }) => DENIED.test(raw)))) return [];
+  if (fault === undefined || (step === 'NAMESPACE' && failureLines.some(({ raw }) => DENIED.test(raw)))) return [];
   const { directive } = fault;
-  const shown = lines.filter(({ raw }) => directive !== undefined && raw.startsWith(`${directive}=`));
+  const directiveLines = lines.filter(({ raw }) => directive !== undefined && raw.startsWith(`${directive}=`));
   return {
     title: fault.title,
-    text: [...failed, ...shown].map(quoteLine),
-    hosts: failed.flatMap(({ host }) => host ?? []).slice(0, 1),
+    text: [...failureLines, ...directiveLines].map(quoteLine),
+    hosts: failureLines.flatMap(({ host }) => host ?? []).slice(0, 1),
     values: readValues(lines),
-    lines: failed,
+    lines: failureLines,
     instructions: fault.instructions,
     commands: fault.commands,
   };

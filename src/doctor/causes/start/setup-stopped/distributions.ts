@@ -1,4 +1,7 @@
-/** Messages of K3s, RKE2, RKE, Talos, kOps (etcd-manager), Bitnami’s image and kubespray before or after the start of etcd. */
+/**
+ * Messages of K3s, RKE2, RKE, Talos, kOps (etcd-manager), Bitnami’s image and kubespray before or after the start of
+ * etcd.
+ */
 
 import { t } from '../../../../base/language.ts';
 import type { SetupPattern } from './kubeadm.ts';

@@ -1,12 +1,13 @@
 /** Messages of kubeadm, the kubelet, Cluster API and OpenShift’s operator about etcd’s pod. */
 
 import { t } from '../../../../base/language.ts';
+import { anyCaseOf, anyOf } from '../../../any-of.ts';
 import type { LogLine } from '../../../evidence.ts';
 import { ifText } from '../../../log/whole-text.ts';
 import type { Pattern } from '../../types.ts';
 
-const CONTAINERS = 'sudo crictl ps -a --name etcd';
-const LOG = 'sudo crictl logs --tail 50 $(sudo crictl ps -a --name etcd -q | head -n 1)';
+const LIST_CONTAINERS = 'sudo crictl ps -a --name etcd';
+const SHOW_LOG = 'sudo crictl logs --tail 50 $(sudo crictl ps -a --name etcd -q | head -n 1)';
 
 /** kubeadm compares the hash that the kubelet reports for etcd’s pod. */
 const SAME_HASH =
@@ -17,6 +18,7 @@ const COMPARE_IMAGES = [
   'kubeadm config images list | grep etcd',
 ];
 
+/** Whether the text names both a Kubernetes release from 1.28.0 to 1.28.2 and a later 1.28 or 1.29. */
 const isAffectedUpgrade = (lines: readonly LogLine[]): boolean =>
   [/\bv?1\.28\.[0-2]\b/, /\bv?1\.(?:28\.(?:[3-9]|\d\d)|29\.\d+)\b/].every((release) =>
     lines.some(({ raw }) => release.test(raw)),
@@ -31,7 +33,7 @@ export interface SetupPattern extends Pattern {
 
 export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
   {
-    // Talos in Docker looks there, too.
+    // Talos in Docker reports the same missing path.
     match: /\/proc\/sys\/net\/bridge\/[\w-]{1,60}:? (?:no such file|does not exist)/,
     title: t`The kernel module br_netfilter is not loaded on this host`,
     instructions: [
@@ -59,8 +61,11 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
     commands: ['sudo crictl pull {image}', 'kubeadm config images list'],
   },
   {
-    match:
-      /Container \{Name:etcd .{0,9000}is dead, but RestartPolicy|"StartContainer\\*" for \\*"etcd\\*" with(?! ErrImage| ImagePull)|[Bb]ack-off (?:\S+ )?restarting failed container[= ]"?etcd"?(?: in)? pod[= ]"?etcd-\S+kube-system/,
+    match: anyOf([
+      /Container \{Name:etcd .{0,9000}is dead, but RestartPolicy/,
+      /"StartContainer\\*" for \\*"etcd\\*" with(?! ErrImage| ImagePull)/,
+      /[Bb]ack-off (?:\S+ )?restarting failed container[= ]"?etcd"?(?: in)? pod[= ]"?etcd-\S+kube-system/,
+    ]),
     isVague: true,
     followedBy:
       /:(?:6443|8443)\b.{0,200}(?:connection refused|EOF|timeout)|restarting failed container|No such container/,
@@ -69,11 +74,13 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
       t`The kubelet keeps restarting the container. The reason is in the last log lines of the exited container: read them first. Port 6443 belongs to the API server, which is just waiting for etcd.`,
       t`"bind: cannot assign requested address" in that log means that a name such as localhost resolves to an address that this host does not have: correct /etc/hosts or the search domain in /etc/resolv.conf.`,
     ],
-    commands: [CONTAINERS, LOG, 'getent ahosts localhost'],
+    commands: [LIST_CONTAINERS, SHOW_LOG, 'getent ahosts localhost'],
   },
   {
-    match:
-      /timeout waiting for etcd cluster to be available|control-plane-join\/etcd\S*: error creating local etcd static pod manifest file: (?:context deadline|timed out)/,
+    match: anyOf([
+      'timeout waiting for etcd cluster to be available',
+      /control-plane-join\/etcd\S*: error creating local etcd static pod manifest file: (?:context deadline|timed out)/,
+    ]),
     isVague: true,
     followedBy: /kubeadm\S*: (?:Main process exited|Failed with result)|\[kubelet-check\] Initial timeout/,
     title: t`kubeadm timed out before etcd on the new node was ready`,
@@ -83,7 +90,7 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
       t`If it exits or finds no leader, its last log lines show why. Usually port 2380 is blocked between the hosts in one direction.`,
       t`The first control plane node may stop responding in the meantime: two members depend on each other. Its data is intact, so leave it alone.`,
     ],
-    commands: [CONTAINERS, LOG, 'sudo kubeadm config images pull'],
+    commands: [LIST_CONTAINERS, SHOW_LOG, 'sudo kubeadm config images pull'],
   },
   {
     match: SAME_HASH,
@@ -115,7 +122,7 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
       /(?:Could not process manifest file|[Cc]an't process manifest file|Unable to read config path).{0,80}?(?<file>\/\S*etcd[\w.-]*?\.ya?ml)(?:.{0,200}?\b(?<place>line \d+))?/,
     title: t`The kubelet cannot read the etcd manifest, so it does not start etcd`,
     instructions: t`Correct {file} at the position in the message: wrong indentation, a tab or a value with ": " that needs quotes. The kubelet starts etcd automatically once it can read the file.`,
-    commands: ['sudo cat -n {file}', 'sudo journalctl -u kubelet -n 20 --no-pager | grep -i manifest', CONTAINERS],
+    commands: ['sudo cat -n {file}', 'sudo journalctl -u kubelet -n 20 --no-pager | grep -i manifest', LIST_CONTAINERS],
   },
   {
     match: /FileAvailable-\S*manifests-etcd\.yaml\]/,
@@ -127,7 +134,7 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
     ],
     commands: [
       'sudo ls -l /var/lib/etcd/member /etc/kubernetes/manifests',
-      CONTAINERS,
+      LIST_CONTAINERS,
       'sudo cp -a /var/lib/etcd /var/lib/etcd.before-$(date +%s) && sudo kubeadm reset',
     ],
   },
@@ -166,8 +173,11 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
     commands: ['grep -n advertise-client-urls /etc/kubernetes/manifests/etcd.yaml'],
   },
   {
-    match:
-      /failure loading certificate for (?:etcd )?CA: .{0,200}?(?<file>\/\S+?\.(?:crt|key))|the following required certificate or key|certificates? (?:files? )?must be (?:copied|present) .{0,40}control[- ]plane/i,
+    match: anyCaseOf([
+      /failure loading certificate for (?:etcd )?CA: .{0,200}?(?<file>\/\S+?\.(?:crt|key))/,
+      'the following required certificate or key',
+      /certificates? (?:files? )?must be (?:copied|present) .{0,40}control[- ]plane/,
+    ]),
     title: t`This host lacks the cluster CAs that an additional control plane node needs`,
     instructions: [
       t`Upload the CAs from a working control plane node. Then join with the --certificate-key that the upload prints: it is valid for two hours.`,
@@ -176,8 +186,11 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
     commands: ['sudo kubeadm init phase upload-certs --upload-certs', 'sudo kubeadm token create --print-join-command'],
   },
   {
-    match:
-      /EtcdMemberHealthy condition is unknown|Failed to connect to (?:the )?etcd (?:pod|Pod) on the (?<node>[\w.-]+) node|\bcreate etcd client: .{0,300}kubeadmcontrolplane/i,
+    match: anyCaseOf([
+      'EtcdMemberHealthy condition is unknown',
+      /Failed to connect to (?:the )?etcd (?:pod|Pod) on the (?<node>[\w.-]+) node/,
+      /\bcreate etcd client: .{0,300}kubeadmcontrolplane/,
+    ]),
     isVague: true,
     title: t`Cluster API cannot reach the etcd pod through that cluster’s API server`,
     instructions: [
