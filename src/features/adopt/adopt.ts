@@ -1,4 +1,10 @@
-/** Reads a running cluster, or one that etcd-wizard built in any state. Nothing on its hosts changes. */
+/**
+ * Inspects an existing cluster over SSH for `adopt`: finds its members, its CA and a client certificate, and builds a profile
+ * from them. Nothing on the hosts changes.
+ *
+ * A cluster that was built by other means has to be running. One that etcd-wizard built is read in any state ("recovered"), for
+ * a computer that has lost its profile.
+ */
 
 import { isIP } from 'node:net';
 import { asWizardError } from '../../base/errors.ts';
@@ -35,22 +41,24 @@ export interface AdoptedCluster extends BuiltProfile {
   members: FoundMember[];
   /** Members that do not serve, and whose hosts could not be read. They can be replaced afterwards. */
   failed: FailedMember[];
+  /** By member name: the service and settings that the member had when it was adopted. */
   adopted: Record<string, AdoptedMember>;
-  /** Of a cluster with TLS. */
+  /** Absent for a cluster without TLS. */
   ca?: FoundCa;
-  /** etcd-wizard built it, and this machine only lost what it knew. */
+  /** etcd-wizard built the cluster, and this computer has only lost its profile and state. */
   isRecovered: boolean;
   /** No member returned the member list, so it comes from the hosts' files. */
   isListUnconfirmed: boolean;
+  /** The record of the last applied profile, which the hosts of a recovered cluster keep. */
   record?: SeenRecord;
-  /** For this machine. Absent if all have expired and none can be issued. */
+  /** A client certificate for this computer. Absent without TLS, or if a recovered cluster has none that is valid. */
   client?: IssuedLeaf;
-  /** Open the copies of snapshots elsewhere. */
+  /** The password and login for the off-site copies of snapshots, if the hosts have them. */
   copySecrets?: CopySecrets | undefined;
 }
 
-/** The first client of every profile, for this machine. */
-const CLIENT: LeafSpec = {
+/** The client certificate that this computer gets. "root" is the first client of every profile. */
+const ROOT_CLIENT: LeafSpec = {
   id: 'client/root',
   role: 'client',
   anchor: 'client',
@@ -71,21 +79,28 @@ export async function readCluster(options: AdoptOptions): Promise<AdoptedCluster
   }
 }
 
-/** Connects to the members that the user named, and to all others in the cluster's own list. */
+/**
+ * Connects to the members that the user named, and to all others in the cluster's member list.
+ * @param opened collects every new connection, for the caller to close
+ */
 async function findMembers(options: AdoptOptions, opened: Transport[]) {
-  const named = await connectAll(options, options.hosts, opened);
-  // Without TLS members list each other to anyone. The CA's key may be on a host that is still to be found.
-  const isPlain = named[0]?.running.clientUrls.some((url) => url.startsWith('http:'));
-  const { known, ca, unread } = isPlain ? { known: named } : await findSigningCa(named, options, opened);
-  const { client, credentials = { caPem: '' } } = (await getClient(ca, known, options, unread)) ?? {};
-  const { list, isListUnconfirmed } = await readMemberList(known, credentials, options);
-  const missing = list.filter((each) => findRunning(known, each) === undefined);
-  const others = await Promise.all(missing.map((each) => connectOther(options, known, each, credentials, opened)));
-  const failed = others.filter((each) => 'listed' in each);
+  const namedHosts = await connectAll(options, options.hosts, opened);
+  // Without TLS, the member list needs no client certificate. The search for a CA then waits until all members are connected.
+  const usesPlainHttp = namedHosts[0]?.running.clientUrls.some((url) => url.startsWith('http:'));
+  const { hosts, ca, unreadNotes } = usesPlainHttp
+    ? { hosts: namedHosts }
+    : await findSigningCa(namedHosts, options, opened);
+  const { client, credentials = { caPem: '' } } = (await getClient(ca, hosts, options, unreadNotes)) ?? {};
+  const { list, isListUnconfirmed } = await readMemberList(hosts, credentials, options);
+  const unconnectedMembers = list.filter((each) => findRunning(hosts, each) === undefined);
+  const attempts = await Promise.all(
+    unconnectedMembers.map((each) => connectOther(options, hosts, each, credentials, opened)),
+  );
+  const failed = attempts.filter((each) => 'listed' in each);
   return {
-    /** Also hosts that belong to no member of the list. */
-    connected: [...known, ...others.filter((each) => 'transport' in each)],
-    serving: list.filter((each) => failed.every(({ listed }) => listed !== each)),
+    /** Every connected host, including those that belong to no member of the list. */
+    connected: [...hosts, ...attempts.filter((each) => 'transport' in each)],
+    readableMembers: list.filter((each) => failed.every(({ listed }) => listed !== each)),
     failed,
     client,
     isListUnconfirmed,
@@ -93,53 +108,63 @@ async function findMembers(options: AdoptOptions, opened: Transport[]) {
 }
 
 /** @throws WizardError `quorum` if no member answers, unless etcd-wizard built the cluster */
-async function readMemberList(known: readonly Connected[], credentials: TlsCredentials, { signal }: AdoptOptions) {
+async function readMemberList(hosts: readonly Connected[], credentials: TlsCredentials, { signal }: AdoptOptions) {
   try {
-    return { list: await listMembers(known, credentials), isListUnconfirmed: false };
+    return { list: await listMembers(hosts, credentials), isListUnconfirmed: false };
   } catch (thrown) {
-    if (asWizardError(thrown).code !== 'quorum' || getFormerName(known) === undefined) throw thrown;
-    const record = await readRecord(getTransports(known), signal);
-    return { list: listRecordedMembers(known.map(getRunning), record), isListUnconfirmed: true };
+    if (asWizardError(thrown).code !== 'quorum' || getRecoveredName(hosts) === undefined) throw thrown;
+    const record = await readRecord(getTransports(hosts), signal);
+    return { list: listRecordedMembers(hosts.map(getRunning), record), isListUnconfirmed: true };
   }
 }
 
-/** The list needs a client certificate first, and the CA's key may be on another member: on the first one, as kubeadm's guide has it. */
-async function findSigningCa(named: Connected[], options: AdoptOptions, opened: Transport[]) {
-  const ca = await findCaOn(named, options);
-  if (ca?.authority) return { known: named, ca };
-  const known = [...named];
-  const unread: string[] = [];
-  for (const host of listInitialHosts(named)) {
+/**
+ * Looks for the CA's key, because reading the member list takes a client certificate. If the named hosts lack the key, the hosts
+ * of `--initial-cluster` are searched too: kubeadm's guide leaves the key on the first member.
+ * @returns `hosts`: all that are connected now; `unreadNotes`: a sentence for each host that could not be searched
+ */
+async function findSigningCa(namedHosts: Connected[], options: AdoptOptions, opened: Transport[]) {
+  const ca = await findCaOn(namedHosts, options);
+  if (ca?.authority) return { hosts: namedHosts, ca };
+  const hosts = [...namedHosts];
+  const unreadNotes: string[] = [];
+  for (const host of listInitialHosts(namedHosts)) {
     try {
-      const others = await connectAll(options, [{ ...named[0]?.login, host }], opened);
-      known.push(...others.filter((each) => !isReinstalled(each, named)));
+      const others = await connectAll(options, [{ ...namedHosts[0]?.login, host }], opened);
+      hosts.push(...others.filter((each) => !isReinstalled(each, namedHosts)));
     } catch (thrown) {
-      // No reason to stop: it may have left the cluster since.
-      unread.push(t`The key may be on ${host}, which could not be read: ${asWizardError(thrown).message}`);
+      // The host may have left the cluster since its first start, so the search goes on.
+      unreadNotes.push(t`The key may be on ${host}, which could not be read: ${asWizardError(thrown).message}`);
     }
   }
-  return { known, ca: await findCaOn(known, options), unread };
+  return { hosts, ca: await findCaOn(hosts, options), unreadNotes };
 }
 
 async function describeCluster(
-  { connected, serving, failed, client: early, isListUnconfirmed }: Awaited<ReturnType<typeof findMembers>>,
+  {
+    connected,
+    readableMembers,
+    failed,
+    client: firstClient,
+    isListUnconfirmed,
+  }: Awaited<ReturnType<typeof findMembers>>,
   options: AdoptOptions,
 ): Promise<AdoptedCluster> {
-  // etcd lists its members by their ids.
-  const sorted = serving.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
-  const members = await Promise.all(sorted.map((member) => matchMember(options, member, connected)));
+  // etcd lists its members in the order of their IDs, which means nothing to the user.
+  const sortedMembers = readableMembers.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  const members = await Promise.all(sortedMembers.map((member) => matchMember(options, member, connected)));
   const isMember = ({ running }: Connected) => members.some((each) => each.running === running);
-  const strangers = connected.filter((each) => options.hosts.includes(each.login) && !isMember(each));
-  if (strangers.length > 0)
+  const foreignHosts = connected.filter((each) => options.hosts.includes(each.login) && !isMember(each));
+  if (foreignHosts.length > 0)
     throw new AdoptionError([
-      t`etcd on ${formatList(strangers.map(({ login }) => login.host))} belongs to a different cluster than etcd on ${options.hosts[0]?.host}.`,
+      t`etcd on ${formatList(foreignHosts.map(({ login }) => login.host))} belongs to a different cluster than etcd on ${options.hosts[0]?.host}.`,
     ]);
-  const own = connected.filter(isMember);
-  const ca = await findCaOn(own, options);
-  const client = early ?? (await getClient(ca, own, options))?.client;
+  const memberHosts = connected.filter(isMember);
+  const ca = await findCaOn(memberHosts, options);
+  const client = firstClient ?? (await getClient(ca, memberHosts, options))?.client;
   const built = buildProfile(members, failed, ca);
-  const name = getFormerName(connected);
-  const record = name === undefined ? undefined : await readRecord(getTransports(own), options.signal);
+  const name = getRecoveredName(connected);
+  const record = name === undefined ? undefined : await readRecord(getTransports(memberHosts), options.signal);
   const recovered =
     name === undefined
       ? undefined
@@ -162,62 +187,71 @@ async function describeCluster(
   };
 }
 
-/** The cluster's name, if etcd-wizard built it and this machine only lost what it knew. */
-const getFormerName = ([first]: readonly Connected[]): string | undefined => first?.running.builtAs?.cluster;
+/** The cluster's name in the first host's configuration. Only a cluster that etcd-wizard built has one. */
+const getRecoveredName = ([first]: readonly Connected[]): string | undefined => first?.running.builtAs?.cluster;
 
 const getRunning = ({ running }: Connected): RunningMember => running;
 const findCaOn = (hosts: readonly Connected[], options: AdoptOptions): Promise<FoundCa | undefined> =>
   findCa(hosts.map(getRunning), getTransports(hosts), options);
-const getTransports = (of: readonly Connected[]): Map<string, Transport> =>
-  new Map(of.map(({ running, transport }) => [running.name, transport]));
+const getTransports = (hosts: readonly Connected[]): Map<string, Transport> =>
+  new Map(hosts.map(({ running, transport }) => [running.name, transport]));
 
 /** Hosts of the members at the cluster's first start, without those that are connected. */
-const listInitialHosts = (given: readonly Connected[]): string[] => {
-  const known = given.flatMap(({ running }) => running.peerUrls.map(getHost));
-  const initial = given[0]?.running.settings['initial-cluster']?.split(',') ?? [];
-  return initial
+const listInitialHosts = (connected: readonly Connected[]): string[] => {
+  const connectedHosts = connected.flatMap(({ running }) => running.peerUrls.map(getHost));
+  const initialMembers = connected[0]?.running.settings['initial-cluster']?.split(',') ?? [];
+  return initialMembers
     .map((entry) => getHost(entry.slice(entry.indexOf('=') + 1)))
-    .filter((host) => host && !known.includes(host));
+    .filter((host) => host && !connectedHosts.includes(host));
 };
 
-/** By its peer URL, else by its name: several members may have etcd's default name, and flags an outdated URL. */
+/**
+ * Finds a listed member among the connected hosts. The peer URL comes first, because several members may have etcd's default
+ * name. The name is the fallback, because a member's flags may have an outdated URL.
+ */
 function findRunning(connected: readonly Connected[], { name, peerUrls }: EtcdMember): Connected | undefined {
   const urls = peerUrls.map(normalizeUrl);
-  const isAt = ({ running }: Connected) => running.peerUrls.some((url) => urls.includes(normalizeUrl(url)));
-  return connected.find(isAt) ?? connected.find(({ running }) => running.name === name);
+  const hasPeerUrl = ({ running }: Connected) => running.peerUrls.some((url) => urls.includes(normalizeUrl(url)));
+  return connected.find(hasPeerUrl) ?? connected.find(({ running }) => running.name === name);
 }
 
 /**
- * A client certificate for this machine: issued by the CA, with a key as the profile will have it, else one found on a member.
- * @param unread sentences about hosts that could not be searched
- * @throws AdoptionError without either, unless etcd-wizard built the cluster
+ * Gets a client certificate for this computer. The CA issues one if its key was found. Otherwise one is taken from a member's
+ * host.
+ * @param unreadNotes sentences about hosts that could not be searched
+ * @throws AdoptionError if there is no certificate, unless etcd-wizard built the cluster
  */
 async function getClient(
   ca: FoundCa | undefined,
-  given: readonly Connected[],
+  hosts: readonly Connected[],
   options: AdoptOptions,
-  unread: readonly string[] = [],
+  unreadNotes: readonly string[] = [],
 ) {
   if (ca === undefined) return undefined;
-  const isPod = given.some(({ running }) => running.image !== undefined);
-  const spec = { ...CLIENT, ...(isPod && { keyAlgorithm: ca.keyAlgorithm }) };
-  const { client: trusted } = ca.trusted;
-  const isOwn = getFormerName(given) !== undefined;
-  if (isOwn && inspectCertificates(trusted).every(({ notAfter }) => notAfter < options.now())) return undefined;
-  const found = ca.authority
+  const hasStaticPods = hosts.some(({ running }) => running.image !== undefined);
+  // The profile of static pods takes the CA's key algorithm, so this certificate has to match it.
+  const spec = { ...ROOT_CLIENT, ...(hasStaticPods && { keyAlgorithm: ca.keyAlgorithm }) };
+  const trustedPem = ca.trusted.client;
+  const isRecovered = getRecoveredName(hosts) !== undefined;
+  const hasExpiredCas = () => inspectCertificates(trustedPem).every(({ notAfter }) => notAfter < options.now());
+  if (isRecovered && hasExpiredCas()) return undefined;
+  const pair = ca.authority
     ? (await ca.authority.issue([spec]))[0]
-    : await findClient(given.map(getRunning), getTransports(given), trusted, options);
-  if (found === undefined && isOwn) return undefined;
-  if (found === undefined)
+    : await findClient(hosts.map(getRunning), getTransports(hosts), trustedPem, options);
+  if (pair === undefined && isRecovered) return undefined;
+  if (pair === undefined)
     throw new AdoptionError([
       t`No member has the key of the CA "${ca.keyless[0]}" or a client certificate, and the members do not respond without one. Pass the key file on this computer with --ca-key FILE.`,
-      ...unread,
+      ...unreadNotes,
     ]);
-  const client: IssuedLeaf = { spec, ...found };
-  return { client, credentials: { caPem: trusted, certPem: client.certificatePem, keyPem: client.keyPem } };
+  const client: IssuedLeaf = { spec, ...pair };
+  return { client, credentials: { caPem: trustedPem, certPem: client.certificatePem, keyPem: client.keyPem } };
 }
 
-/** @throws AdoptionError for a member that is not there, or whose address is not the host's */
+/**
+ * Pairs an entry of the member list with its connected host, and determines the member's IP address.
+ * @throws AdoptionError if the member does not run on any connected host, or if its peer URL does not lead to that host
+ */
 async function matchMember(
   { resolve }: AdoptOptions,
   listed: EtcdMember,
@@ -230,21 +264,26 @@ async function matchMember(
       t`The cluster lists ${listed.name || t`an unnamed member`} at ${formatList(listed.peerUrls)}, but it is not running there.`,
     ]);
   const { running, login } = found;
-  const own = running.facts.addresses.map(({ address }) => address);
-  const listening = getHost(running.settings['listen-peer-urls']?.split(',')[0]);
-  const address = [...(isIP(host) === 0 ? await resolve(host) : [host]), listening].find((each) => own.includes(each));
+  const hostAddresses = running.facts.addresses.map(({ address }) => address);
+  const listenAddress = getHost(running.settings['listen-peer-urls']?.split(',')[0]);
+  const peerAddresses = isIP(host) === 0 ? await resolve(host) : [host];
+  const address = [...peerAddresses, listenAddress].find((each) => hostAddresses.includes(each));
   if (address === undefined)
     throw new AdoptionError([
       t`The other members reach ${listed.name} at ${host}, which is not an address of its host. Profiles do not support address translation (NAT) between members.`,
     ]);
-  const { host: at, ...rest } = login;
-  return { running, listed, address, ssh: { ...rest, ...(at !== address && { host: at }) } };
+  const { host: sshHost, ...sshOptions } = login;
+  return { running, listed, address, ssh: { ...sshOptions, ...(sshHost !== address && { host: sshHost }) } };
 }
 
 const PEER_URLS = 'initial-advertise-peer-urls';
 
-/** The list counts for peer URLs: flags have no effect on them once a member has data. */
+/** The peer URLs come from the member list, because the flag has no effect once a member has data. */
 const toAdopted = ({ service, settings, isControlPlane }: RunningMember, { peerUrls }: EtcdMember): AdoptedMember => {
-  const { 'initial-cluster': _cluster, 'initial-cluster-token': _token, ...kept } = settings;
-  return { service, ...(isControlPlane && { isControlPlane }), settings: { ...kept, [PEER_URLS]: peerUrls.join(',') } };
+  const { 'initial-cluster': _cluster, 'initial-cluster-token': _token, ...otherSettings } = settings;
+  return {
+    service,
+    ...(isControlPlane && { isControlPlane }),
+    settings: { ...otherSettings, [PEER_URLS]: peerUrls.join(',') },
+  };
 };

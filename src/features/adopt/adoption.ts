@@ -1,4 +1,4 @@
-/** Reads a running cluster and saves it as a profile, for the command and the app. */
+/** The two steps of an adoption, shared by the `adopt` command and the app: reading a cluster, and saving it as a profile. */
 
 import { join } from 'node:path';
 import type { FirstRepair, RunningCluster } from '../../../components/services.ts';
@@ -32,14 +32,14 @@ import { VAULT_CA_HERE } from './vault-settings.ts';
 
 export interface AdoptionRequest extends AccessOptions {
   hosts: readonly string[];
-  /** Keys of CAs that the members trust, if they are on this machine. */
+  /** Files on this computer with the keys of CAs that the members trust. */
   caKey: readonly string[];
   interaction: Interaction;
   signal: AbortSignal;
   onReading(host: string): void;
 }
 
-/** @throws WizardError `unsupported` with the reasons why the cluster cannot be adopted; `usage` for a host that is none */
+/** @throws WizardError `unsupported` with the reasons why the cluster cannot be adopted; `usage` for an invalid SSH host */
 export async function readRunningCluster(
   io: CommandIo,
   { hosts, caKey, interaction, signal, onReading, ...access }: AdoptionRequest,
@@ -75,10 +75,10 @@ export async function readRunningCluster(
   }
 }
 
-/** Logins as typed in one field. */
+/** Splits the SSH logins that the user typed into one field. */
 export const splitLogins = (text: string): string[] => text.split(/[\s,]+/).filter(Boolean);
 
-/** Files as typed in one field; their names may have blanks. */
+/** Splits the paths that the user typed into one field. Only commas separate them, because a path may have spaces. */
 export const splitPaths = (text: string): string[] =>
   text
     .split(',')
@@ -98,6 +98,10 @@ function parseHost(text: string): ReturnType<typeof parseHop> {
   }
 }
 
+/**
+ * Summarizes the cluster for the user.
+ * @throws AdoptionError if the profile built from it is invalid
+ */
 function describeCluster(io: CommandIo, cluster: AdoptedCluster): RunningCluster {
   const { file, members, failed, dropped } = cluster;
   const isControlPlane = members.some(({ running }) => running.isControlPlane);
@@ -126,16 +130,19 @@ function describeCluster(io: CommandIo, cluster: AdoptedCluster): RunningCluster
         ? [t`The member list comes from the hosts’ files. It is checked once the cluster responds.`]
         : []),
       ...(repair ? [] : [describeReplay(cluster, isControlPlane)]),
-      ...(file.etcd?.plainHttp
-        ? [
-            members.every(({ running }) => canServeBoth(running.version))
-              ? t`Members and clients switch from http to https. Clients can use both until you turn off http.`
-              : t`Members and clients switch from http to https. This etcd version cannot serve both to clients; the plan explains how to choose.`,
-          ]
-        : []),
+      ...describeSwitchToTls(cluster),
     ],
     save: (name) => saveCluster(io, cluster, name),
   };
+}
+
+function describeSwitchToTls({ file, members }: AdoptedCluster): string[] {
+  if (!file.etcd?.plainHttp) return [];
+  if (members.every(({ running }) => canServeBoth(running.version)))
+    return [t`Members and clients switch from http to https. Clients can use both until you turn off http.`];
+  return [
+    t`Members and clients switch from http to https. This etcd version cannot serve both to clients; the plan explains how to choose.`,
+  ];
 }
 
 function describeReplay({ isRecovered }: AdoptedCluster, isControlPlane: boolean): string {
@@ -163,6 +170,7 @@ function describeMissingKeys({ file, ca }: AdoptedCluster, repair: FirstRepair |
   );
 }
 
+/** The changes of the members' settings that a replay would make and that the user may notice. */
 const listChanges = (profile: Profile, { members }: AdoptedCluster): string[] =>
   members.flatMap(({ running, listed }) => {
     const host = profile.hosts.find((each) => each.name === listed.name);
@@ -172,7 +180,10 @@ const listChanges = (profile: Profile, { members }: AdoptedCluster): string[] =>
     return listNoticeableChanges(running.settings, Object.fromEntries(settings));
   });
 
-/** @returns the profile's path @throws WizardError `bad-input` for a name that is taken, `usage` for what cannot be one */
+/**
+ * @returns the profile's path
+ * @throws WizardError as {@link assertNameFree}
+ */
 export async function saveCluster(
   io: Pick<CommandIo, 'paths'>,
   {
@@ -190,8 +201,9 @@ export async function saveCluster(
 ): Promise<string> {
   await assertNameFree(io, name);
   const state = new ClusterState(io.paths.state, name);
-  const named: ProfileFile = nameProfile(file, name, state.folder);
-  // First what frees the name for another attempt, last the profile: without it an interrupted run has left nothing that counts.
+  const namedFile: ProfileFile = nameProfile(file, name, state.folder);
+  // The order makes an interrupted run harmless. The adoption record comes first, because it lets another attempt reuse the
+  // name. The profile comes last, because it takes the name for good.
   await state.saveAdopted(adopted, Date.now());
   for (const anchor of ['client', 'peer'] as const) {
     const certificatePem = ca?.trusted[anchor];
@@ -201,17 +213,20 @@ export async function saveCluster(
   if (record) await saveLastApplied(state, record);
   if (copySecrets) await state.copies.save(copySecrets);
   if (vaultCa !== undefined) await writeAtomic(join(state.folder, VAULT_CA_HERE), vaultCa, 0o600);
-  return new ProfileStore(io.paths.config).save(named);
+  return new ProfileStore(io.paths.config).save(namedFile);
 }
 
-/** @throws WizardError `bad-input` if a profile or a cluster of that name is on this machine; `usage` for what cannot be a name */
+/** @throws WizardError `bad-input` if this computer has a profile or a cluster of that name; `usage` for an invalid name */
 export async function assertNameFree(io: Pick<CommandIo, 'paths'>, name: string): Promise<void> {
   const store = new ProfileStore(io.paths.config);
   if (!PROFILE_NAME.test(name))
     throw new WizardError('usage', t`"${cleanLine(name).slice(0, 80)}" is not a valid profile name. ${NAME_RULE}`);
-  const known = await new ClusterState(io.paths.state, name).read();
-  const isTaken = (await store.has(name)) || (known.adopted === undefined && known.bootstrappedAt !== undefined);
-  if (!isTaken && (known.adopted !== undefined || known.ca.client === undefined)) return;
+  const state = await new ClusterState(io.paths.state, name).read();
+  const hasProfile = await store.has(name);
+  // An interrupted adoption leaves a state folder without a profile. Another attempt may overwrite it.
+  const isAdoption = state.adopted !== undefined;
+  const hasClusterState = state.bootstrappedAt !== undefined || state.ca.client !== undefined;
+  if (!hasProfile && (isAdoption || !hasClusterState)) return;
   throw new WizardError('bad-input', t`A cluster named ${name} already exists on this computer.`, {
     next: [
       t`Choose another name:`,

@@ -21,16 +21,29 @@ import { readVaultSettings, VAULT_CA_HERE } from './vault-settings.ts';
 
 export interface BuiltProfile {
   file: ProfileFile;
-  /** Settings that the profile cannot have, a sentence each. */
+  /** A sentence for each setting of the members that the profile leaves out. */
   dropped: string[];
-  /** The CA of Vault's own certificate, which the profile names. */
+  /** PEM of the CA that signed Vault's server certificate. The caller saves it in the file that the profile names. */
   vaultCa?: string;
 }
 
-const TOKEN = /^[A-Za-z0-9._-]{1,128}$/;
+/** The cluster tokens that a profile accepts. */
+const VALID_TOKEN = /^[A-Za-z0-9._-]{1,128}$/;
 
-/** Stands for the profile's name until the user has chosen one. */
+/** A placeholder for the profile's name, until the user has chosen one. */
 const UNNAMED = 'etcd';
+
+/** Any listed member. `running` is absent if its host could not be read. */
+type Member = FailedMember & Partial<FoundMember>;
+
+/** The settings that a profile has once under `etcd`, and that single hosts may override. */
+interface CommonSettings {
+  clientPort: number;
+  peerPort: number;
+  dataDir: string;
+  walDir: string | undefined;
+  metricsUrl: string | undefined;
+}
 
 /** @throws AdoptionError with everything that a profile cannot express */
 export function buildProfile(
@@ -38,98 +51,144 @@ export function buildProfile(
   failed: readonly FailedMember[] = [],
   ca?: Pick<FoundCa, 'settings' | 'keyAlgorithm'>,
 ): BuiltProfile {
-  const all: (FailedMember & Partial<FoundMember>)[] = [...members, ...failed].sort((a, b) =>
+  const allMembers: Member[] = [...members, ...failed].sort((a, b) =>
     a.listed.name.localeCompare(b.listed.name, 'en', { numeric: true }),
   );
-  assertNamesFit(all);
-  const peerHosts = all.map(({ listed }) => getHost(listed.peerUrls[0]));
-  const byName = peerHosts.filter((each) => isIP(each) === 0);
-  const clientPort = pickCommon(members.map(({ running }) => getClientPort(running))) ?? 2379;
-  const peerPort = pickCommon(all.map(getPeerPort)) ?? 2380;
-  const dataDir = pickCommon(members.map(({ running }) => running.dataDir)) ?? '';
-  const walDir = pickCommon(members.map(({ running }) => running.walDir));
-  const metricsUrl = pickCommon(members.map(({ running }) => getMetricsUrl(running)));
-  const token = members[0]?.running.settings['initial-cluster-token'] ?? 'etcd-cluster';
-  const stacked = members.filter(({ running }) => running.isControlPlane);
-  const isStacked = stacked.length > 0;
-  if (isStacked && stacked.length < members.length)
-    throw new AdoptionError([
-      t`Only ${formatList(stacked.map(({ listed }) => listed.name))} belongs to a Kubernetes control plane; a profile cannot mix member types.`,
-    ]);
-  const images = [...new Set(members.map(({ running }) => running.image))];
-  // kubeadm upgrades one member after another.
-  if (images.length > 1 && !isStacked)
-    throw new AdoptionError([
-      t`The members run different images: ${formatList(images.map((image) => image ?? t`none`))}.`,
-    ]);
-  const [image] = images;
-  const version = (image === undefined ? undefined : parseImageVersion(image)) ?? members[0]?.running.version ?? '';
-  const names = collectServerNames(members, all);
-  const vault = readVaultSettings(members.map(({ running }) => running));
+  assertNamesFit(allMembers);
+  const runningMembers = members.map(({ running }) => running);
+  const usesDnsNames = allMembers.some((member) => isIP(getPeerHost(member)) === 0);
+  const common = pickCommonSettings(runningMembers, allMembers);
+  const isStacked = isStackedCluster(members);
+  const image = pickImage(runningMembers, isStacked);
+  const serverNames = collectServerNames(members, allMembers);
+  const vault = readVaultSettings(runningMembers);
   const certificates = {
     ...vault?.certificates,
-    // kubeadm makes the CA and all certificates with one kind of key. Certificates that fit stay.
+    // kubeadm uses one key algorithm for the CA and all certificates. With the same one in the profile, they need no replacement.
     ...(ca && image !== undefined && { keyAlgorithm: ca.keyAlgorithm }),
-    ...(names.extraSans.length > 0 && { extraSans: names.extraSans }),
+    ...(serverNames.extraSans.length > 0 && { extraSans: serverNames.extraSans }),
   };
-  const { extraArgs, dropped } = collectExtraArgs(members.map(({ running }) => running));
-  const program = image === undefined ? pickProgram(members) : undefined;
-  const snapshots = members.map(({ running }) => running.snapshots).find((each) => each !== undefined);
-  const notify = members.map(({ running }) => running.notify).find((each) => each !== undefined);
+  const { extraArgs, dropped } = collectExtraArgs(runningMembers);
+  const source = describeEtcdSource(members, image, isStacked);
+  const snapshots = runningMembers.find((each) => each.snapshots !== undefined)?.snapshots;
+  const notify = runningMembers.find((each) => each.notify !== undefined)?.notify;
   return {
     file: {
       schemaVersion: SCHEMA_VERSION,
       name: UNNAMED,
-      ...(isStacked ? { topology: 'stacked' as const } : image !== undefined && { runtime: 'static-pod' as const }),
-      addressing: byName.length > 0 ? 'dns' : 'ip',
-      hosts: all.map((member, index) => {
-        const { running } = member;
-        const own = {
-          clientPort: running ? getClientPort(running) : clientPort,
-          peerPort: getPeerPort(member),
-          metricsUrl: running ? getMetricsUrl(running) : metricsUrl,
-          dataDir: running?.dataDir ?? dataDir,
-          walDir: running ? running.walDir : walDir,
-        };
-        return {
-          name: member.listed.name,
-          address: member.address,
-          ...(byName.length > 0 && { dnsNames: [peerHosts[index] ?? ''] }),
-          ssh: member.ssh,
-          ...(own.clientPort !== clientPort && { clientPort: own.clientPort }),
-          ...(own.peerPort !== peerPort && { peerPort: own.peerPort }),
-          ...(own.metricsUrl !== metricsUrl && { metricsUrl: own.metricsUrl }),
-          ...(own.dataDir !== dataDir && { dataDir: own.dataDir }),
-          ...(own.walDir !== walDir && { walDir: own.walDir ?? posix.join(own.dataDir, 'member/wal') }),
-        };
-      }),
-      etcd: {
-        install: 'present',
-        ...(program !== undefined && { program }),
-        // kubeadm decides them in a control plane.
-        ...(image !== undefined && !isStacked && { version, ...(image !== getEtcdImage(version) && { image }) }),
-        dataDir,
-        ...(walDir !== undefined && { walDir }),
-        ...(clientPort !== 2379 && { clientPort }),
-        ...(peerPort !== 2380 && { peerPort }),
-        ...(metricsUrl !== undefined && { metricsUrl }),
-        ...(TOKEN.test(token) && { token }),
-        ...(members.every(({ running }) => running.clientUrls.every(isHttp)) && { plainHttp: true }),
-        ...(Object.keys(extraArgs).length > 0 && { extraArgs }),
-      },
+      ...describeRuntime(isStacked, image),
+      addressing: usesDnsNames ? 'dns' : 'ip',
+      hosts: allMembers.map((member) => buildHost(member, common, usesDnsNames)),
+      etcd: { install: 'present', ...source, ...buildEtcdSettings(runningMembers, common, extraArgs) },
       ...(ca && { ca: vault?.ca ?? ca.settings }),
       ...(Object.keys(certificates).length > 0 && { certificates }),
       ...(snapshots && { snapshots }),
       ...(notify && { notify }),
     },
-    dropped: [...dropped, ...names.dropped],
+    dropped: [...dropped, ...serverNames.dropped],
     ...(vault?.vaultCa !== undefined && { vaultCa: vault.vaultCa }),
   };
 }
 
+function pickCommonSettings(runningMembers: readonly RunningMember[], allMembers: readonly Member[]): CommonSettings {
+  return {
+    clientPort: pickCommon(runningMembers.map(getClientPort)) ?? 2379,
+    peerPort: pickCommon(allMembers.map(getPeerPort)) ?? 2380,
+    dataDir: pickCommon(runningMembers.map(({ dataDir }) => dataDir)) ?? '',
+    walDir: pickCommon(runningMembers.map(({ walDir }) => walDir)),
+    metricsUrl: pickCommon(runningMembers.map(getMetricsUrl)),
+  };
+}
+
+/**
+ * Whether the members belong to a Kubernetes control plane.
+ * @throws AdoptionError if only some of them do
+ */
+function isStackedCluster(members: readonly FoundMember[]): boolean {
+  const stackedMembers = members.filter(({ running }) => running.isControlPlane);
+  if (stackedMembers.length === 0) return false;
+  if (stackedMembers.length === members.length) return true;
+  throw new AdoptionError([
+    t`Only ${formatList(stackedMembers.map(({ listed }) => listed.name))} belongs to a Kubernetes control plane; a profile cannot mix member types.`,
+  ]);
+}
+
+/**
+ * @returns the image of the static pods; undefined for members that run as services
+ * @throws AdoptionError if the members differ
+ */
+function pickImage(runningMembers: readonly RunningMember[], isStacked: boolean): string | undefined {
+  const images = [...new Set(runningMembers.map(({ image }) => image))];
+  // A control plane may have several images, because kubeadm upgrades one member after another.
+  if (images.length > 1 && !isStacked)
+    throw new AdoptionError([
+      t`The members run different images: ${formatList(images.map((image) => image ?? t`none`))}.`,
+    ]);
+  return images[0];
+}
+
+function describeRuntime(isStacked: boolean, image: string | undefined): Pick<ProfileFile, 'topology' | 'runtime'> {
+  if (isStacked) return { topology: 'stacked' };
+  return image === undefined ? {} : { runtime: 'static-pod' };
+}
+
+/**
+ * Names the binary or the image that the members run, unless it is the default.
+ * @throws AdoptionError
+ */
+function describeEtcdSource(members: readonly FoundMember[], image: string | undefined, isStacked: boolean) {
+  if (image === undefined) {
+    const program = pickProgram(members);
+    return program === undefined ? {} : { program };
+  }
+  // In a control plane, kubeadm decides the version and the image.
+  if (isStacked) return {};
+  const version = parseImageVersion(image) ?? members[0]?.running.version ?? '';
+  return image === getEtcdImage(version) ? { version } : { version, image };
+}
+
+/** The host's entry in the profile. It has only the settings in which the member differs from the common ones. */
+function buildHost(member: Member, common: CommonSettings, usesDnsNames: boolean): ProfileFile['hosts'][number] {
+  const { running } = member;
+  const peerPort = getPeerPort(member);
+  // Of a member that could not be read, only the peer port is known.
+  const { clientPort, metricsUrl, dataDir, walDir } = running ? pickCommonSettings([running], [member]) : common;
+  return {
+    name: member.listed.name,
+    address: member.address,
+    ...(usesDnsNames && { dnsNames: [getPeerHost(member)] }),
+    ssh: member.ssh,
+    ...(clientPort !== common.clientPort && { clientPort }),
+    ...(peerPort !== common.peerPort && { peerPort }),
+    ...(metricsUrl !== common.metricsUrl && { metricsUrl }),
+    ...(dataDir !== common.dataDir && { dataDir }),
+    ...(walDir !== common.walDir && { walDir: walDir ?? posix.join(dataDir, 'member/wal') }),
+  };
+}
+
+/** The settings under `etcd`, without those that have their default value. */
+function buildEtcdSettings(
+  runningMembers: readonly RunningMember[],
+  { dataDir, walDir, clientPort, peerPort, metricsUrl }: CommonSettings,
+  extraArgs: Record<string, string>,
+): ProfileFile['etcd'] {
+  const token = runningMembers[0]?.settings['initial-cluster-token'] ?? 'etcd-cluster';
+  const usesPlainHttp = runningMembers.every(({ clientUrls }) => clientUrls.every(isHttp));
+  return {
+    dataDir,
+    ...(walDir !== undefined && { walDir }),
+    ...(clientPort !== 2379 && { clientPort }),
+    ...(peerPort !== 2380 && { peerPort }),
+    ...(metricsUrl !== undefined && { metricsUrl }),
+    ...(VALID_TOKEN.test(token) && { token }),
+    ...(usesPlainHttp && { plainHttp: true }),
+    ...(Object.keys(extraArgs).length > 0 && { extraArgs }),
+  };
+}
+
 /** @throws AdoptionError for member names and peer URLs that a profile cannot express */
-function assertNamesFit(all: readonly FailedMember[]): void {
-  const problems = all.flatMap(({ listed }) => [
+function assertNamesFit(members: readonly FailedMember[]): void {
+  const problems = members.flatMap(({ listed }) => [
     ...(MEMBER_NAME.test(listed.name)
       ? []
       : [t`The member name "${listed.name}" contains characters other than letters, digits, "-", "_" and ".".`]),
@@ -137,21 +196,26 @@ function assertNamesFit(all: readonly FailedMember[]): void {
       ? []
       : [t`${listed.name} has ${listed.peerUrls.length} peer URLs; a profile allows only one per member.`]),
   ]);
-  const twins = all.filter(({ listed }, index) => all.findIndex((each) => each.listed.name === listed.name) < index);
-  if (twins.length > 0)
+  const duplicates = members.filter(
+    ({ listed }, index) => members.findIndex((each) => each.listed.name === listed.name) < index,
+  );
+  if (duplicates.length > 0)
     problems.push(
-      t`Several members are named "${twins[0]?.listed.name}". First give each a unique --name and restart it.`,
+      t`Several members are named "${duplicates[0]?.listed.name}". First give each a unique --name and restart it.`,
     );
-  const peerHosts = all.map(({ listed }) => getHost(listed.peerUrls[0]));
-  const byName = peerHosts.filter((each) => isIP(each) === 0);
-  if (byName.length > 0 && byName.length < peerHosts.length)
+  const peerHosts = members.map(getPeerHost);
+  const dnsNames = peerHosts.filter((each) => isIP(each) === 0);
+  if (dnsNames.length > 0 && dnsNames.length < peerHosts.length)
     problems.push(
-      t`Some members use DNS names (${formatList(byName)}) and others use IP addresses. A profile cannot mix the two.`,
+      t`Some members use DNS names (${formatList(dnsNames)}) and others use IP addresses. A profile cannot mix the two.`,
     );
   if (problems.length > 0) throw new AdoptionError(problems);
 }
 
-/** @param folder where the CAs' certificates will be stored on this machine */
+/**
+ * Gives the profile its name, and replaces the placeholders for CA files with their paths.
+ * @param folder the cluster's state folder on this computer
+ */
 export const nameProfile = (file: ProfileFile, name: string, folder: string): ProfileFile => ({
   ...file,
   name,
@@ -163,18 +227,22 @@ export const nameProfile = (file: ProfileFile, name: string, folder: string): Pr
   }),
 });
 
+const getPeerHost = ({ listed }: FailedMember): string => getHost(listed.peerUrls[0]);
 const getClientPort = ({ clientUrls }: RunningMember): number => getPort(new URL(clientUrls[0] ?? 'http://x:2379'));
 const getPeerPort = ({ listed }: FailedMember): number => getPort(new URL(listed.peerUrls[0] ?? 'http://x:2380'));
 const getMetricsUrl = ({ settings }: RunningMember): string | undefined =>
   settings['listen-metrics-urls']?.split(',')[0] || undefined;
 
-/** The value that most members have; of two equally common the first. */
+/** The most frequent value; in a tie, the first one. `undefined` wins only if all values are, because `sort` puts it last. */
 function pickCommon<T>(values: readonly T[]): T | undefined {
   const count = (value: T) => values.filter((each) => each === value).length;
   return [...values].sort((a, b) => count(b) - count(a))[0];
 }
 
-/** Absent where every host's first etcd on the path is the one that runs. @throws AdoptionError */
+/**
+ * @returns the path of the binary that all members run; undefined if each runs the etcd that its host's PATH finds
+ * @throws AdoptionError if the members run different binaries
+ */
 function pickProgram(members: readonly FoundMember[]): string | undefined {
   const programs = [...new Set(members.map(({ running }) => running.program))];
   if (members.every(({ running }) => running.program === running.facts.etcd?.path)) return undefined;
@@ -184,12 +252,15 @@ function pickProgram(members: readonly FoundMember[]): string | undefined {
   ]);
 }
 
-/** Flags that all members have with the same value and a profile may set. The others are set by the wizard, or reported. */
+/**
+ * Builds `etcd.extraArgs` from the flags that a profile may set there. A flag whose value differs between members is left out
+ * and reported.
+ */
 function collectExtraArgs(members: readonly RunningMember[]): Pick<BuiltProfile, 'dropped'> & {
   extraArgs: Record<string, string>;
 } {
   const flags = [...new Set(members.flatMap(({ settings }) => Object.keys(settings)))];
-  const allowed = flags.filter(
+  const allowedFlags = flags.filter(
     (flag) =>
       checkExtraArgs({ [flag]: '' }).length === 0 &&
       members.every(({ version }) => version === '' || findFlagProblem(flag, version) === undefined),
@@ -197,9 +268,9 @@ function collectExtraArgs(members: readonly RunningMember[]): Pick<BuiltProfile,
   const isCommon = (flag: string) => new Set(members.map(({ settings }) => settings[flag])).size === 1;
   return {
     extraArgs: withoutDefaultCompaction(
-      Object.fromEntries(allowed.filter(isCommon).map((flag) => [flag, members[0]?.settings[flag] ?? ''])),
+      Object.fromEntries(allowedFlags.filter(isCommon).map((flag) => [flag, members[0]?.settings[flag] ?? ''])),
     ),
-    dropped: allowed
+    dropped: allowedFlags
       .filter((flag) => !isCommon(flag))
       .map((flag) => t`--${flag} is omitted: it differs between members, and a profile has one value for all of them.`),
   };

@@ -24,16 +24,20 @@ import { CONTROL_PLANE, type FailedMember, type RunningMember, readRunningMember
 import type { RenewalFiles } from './vault-settings.ts';
 
 export interface LoginOptions {
-  /** At least one member; the others are found in the cluster's own list and logged in to in the same way. */
+  /**
+   * The SSH logins that the user named. One member is enough: the others come from the member list, and get the first login's
+   * user and port.
+   */
   hosts: readonly { host: string; user?: string; port?: number }[];
   /** Opens one connection for each host; an unreachable host is its error. */
   connect(hosts: readonly ConnectHost[]): Promise<Map<string, Transport | WizardError>>;
-  /** Addresses of a name, as this machine resolves it. */
+  /** Resolves a DNS name on this computer. */
   resolve(name: string): Promise<string[]>;
   signal: AbortSignal;
 }
 
 type Login = LoginOptions['hosts'][number];
+/** A host with an open SSH connection, and the etcd that was found on it. */
 export interface Connected {
   login: Login;
   transport: Transport;
@@ -42,6 +46,11 @@ export interface Connected {
 
 export const getHost = (url = ''): string => (URL.canParse(url) ? stripBrackets(new URL(url).hostname) : '');
 
+/**
+ * Connects to each host and inspects its etcd.
+ * @param opened collects the connections, for the caller to close
+ * @throws WizardError for a host that cannot be reached; AdoptionError for an etcd that cannot be adopted
+ */
 export async function connectAll(
   options: LoginOptions,
   logins: readonly Login[],
@@ -61,15 +70,16 @@ export async function connectAll(
         options,
       );
       const running = readRunningMember(report, login.host);
+      // The settings name the certificate files, so reading those takes a second request.
       const pki = listPkiFiles(running.settings);
-      const timers = [SNAPSHOTS.settings, NOTIFY.settings, RENEWAL.settings, ...Object.values(RENEWAL_FILES)];
-      const asked = { ...pki, files: [...pki.files, ...timers], publicKeys: true };
-      const { files } = await gatherFacts(transport, asked, options);
+      const timerFiles = [SNAPSHOTS.settings, NOTIFY.settings, RENEWAL.settings, ...Object.values(RENEWAL_FILES)];
+      const questions = { ...pki, files: [...pki.files, ...timerFiles], publicKeys: true };
+      const { files } = await gatherFacts(transport, questions, options);
       const snapshots = readSnapshotSettings(files[SNAPSHOTS.settings]?.content);
       const renewal = await readRenewalFiles(transport, files, options);
       const copySecrets = files[SNAPSHOTS.settings] && (await readCopySecrets(transport, options));
-      const timed = { snapshots, notify: readNotifySettings(files[NOTIFY.settings]?.content), copySecrets };
-      return { login, transport, running: { ...running, files, ...timed, ...(renewal && { renewal }) } };
+      const jobSettings = { snapshots, notify: readNotifySettings(files[NOTIFY.settings]?.content), copySecrets };
+      return { login, transport, running: { ...running, files, ...jobSettings, ...(renewal && { renewal }) } };
     }),
   );
 }
@@ -79,6 +89,7 @@ const RENEWAL_FILES = {
   ca: posix.join(RENEWAL.folder, 'vault-ca.pem'),
 };
 
+/** @returns undefined unless the host renews its own certificates from Vault */
 async function readRenewalFiles(
   transport: Transport,
   files: RunningMember['files'],
@@ -86,7 +97,7 @@ async function readRenewalFiles(
 ): Promise<RenewalFiles | undefined> {
   const settings = files[RENEWAL.settings]?.content;
   if (settings === undefined) return undefined;
-  // The secret beside it stays on the host.
+  // Only the role ID is read. The secret ID in the same file stays on the host.
   const script = `sed -n 's/.*"role_id":"\\([^"]*\\)".*/\\1/p' "$1"`;
   const found = await transport.exec(script, {
     args: [LOGIN_FILE],
@@ -102,30 +113,38 @@ async function readRenewalFiles(
   };
 }
 
-/** The etcd that Debian's package starts has the host's name, which a member often has, too. */
+/**
+ * Whether a host of a cluster that etcd-wizard built runs only the default etcd of Debian's package. That etcd is named after
+ * the host, as the member often was, so it is recognized by its peer URL on localhost.
+ */
 export const isReinstalled = ({ running }: Connected, [first]: readonly Connected[]): boolean =>
   first?.running.builtAs !== undefined && running.peerUrls.every((url) => getHost(url) === 'localhost');
 
-/** Logs in to a member that the user did not name, in the same way as to the first one. */
+/**
+ * Logs in to a member that the user did not name, in the same way as to the first one.
+ * @returns a FailedMember if its host cannot be read and the member does not serve
+ * @throws WizardError or AdoptionError if a member that serves cannot be read
+ */
 export async function connectOther(
   options: LoginOptions,
-  given: readonly Connected[],
+  connectedHosts: readonly Connected[],
   member: EtcdMember,
   credentials: TlsCredentials,
   opened: Transport[],
 ): Promise<Connected | FailedMember> {
   const host = getHost(member.peerUrls[0]);
-  const login = { ...given[0]?.login, host };
+  const login = { ...connectedHosts[0]?.login, host };
   try {
     const [connected] = await connectAll(options, [login], opened);
     if (connected === undefined) throw new WizardError('connect', t`${host} is not connected.`);
-    if (isReinstalled(connected, given)) throw new AdoptionError([t`${host} runs only the package’s default etcd.`]);
+    if (isReinstalled(connected, connectedHosts))
+      throw new AdoptionError([t`${host} runs only the package’s default etcd.`]);
     return connected;
   } catch (thrown) {
     const error = asWizardError(thrown);
     if (error.code === 'interrupted') throw thrown;
     const [address] = isIP(host) === 0 ? await options.resolve(host) : [host];
-    if (address !== undefined && member.name !== '' && !(await isServing(given, member, credentials))) {
+    if (address !== undefined && member.name !== '' && !(await isServing(connectedHosts, member, credentials))) {
       const { host: _host, ...ssh } = login;
       const isBlank = thrown instanceof AdoptionError;
       return { listed: member, address, ssh, isBlank, reason: isBlank ? thrown.message : error.message };
@@ -145,7 +164,7 @@ export async function connectOther(
   }
 }
 
-/** Asked from the host of another member. */
+/** Asks the member through the first connected host, because this computer may have no route to it. */
 async function isServing(
   [other]: readonly Connected[],
   { clientUrls }: EtcdMember,
@@ -168,25 +187,26 @@ async function isServing(
   return answers.includes(true);
 }
 
-/** Members answer on the URLs that they advertise, or listen on, as their host reaches them. */
+const replaceWildcardHost = (url: string): string =>
+  url.replace('//0.0.0.0', '//127.0.0.1').replace('//[::]', '//[::1]');
+
+/** Reads the member list from the first member that answers. Each client URL is dialed from the member's own host. */
 export async function listMembers(members: readonly Connected[], credentials: TlsCredentials): Promise<EtcdMember[]> {
-  let last: Error | undefined;
+  let lastError: Error | undefined;
   for (const { running, transport } of members)
-    for (const url of running.clientUrls.map((each) =>
-      each.replace('//0.0.0.0', '//127.0.0.1').replace('//[::]', '//[::1]'),
-    )) {
+    for (const url of running.clientUrls.map(replaceWildcardHost)) {
       const client = new EndpointClient(url, credentials, { dial: dialFrom(transport, url) });
       try {
         return (await client.members()).members;
       } catch (thrown) {
         if (!(thrown instanceof EndpointError || thrown instanceof DialError)) throw thrown;
-        last = thrown;
+        lastError = thrown;
       } finally {
         client.close();
       }
     }
   throw new WizardError('quorum', t`No member returned the member list.`, {
-    why: last && `${last.message}.`,
+    why: lastError && `${lastError.message}.`,
     next: [t`Start the cluster with its existing setup, then run the same command again.`],
   });
 }

@@ -1,4 +1,7 @@
-/** Finds the CAs that a running cluster trusts, and their keys: named by the user, or beside the certificates on members. */
+/**
+ * Finds the CAs that an existing cluster trusts, and their private keys. A key is either in a file that the user names with
+ * `--ca-key`, or next to the CA's certificate on a member's host.
+ */
 
 import type { KeyObject } from 'node:crypto';
 import { resolve } from 'node:path';
@@ -22,22 +25,25 @@ import { listKeyPaths, readCertificates, TRUST_FLAGS } from './pki-files.ts';
 import type { RunningMember } from './running-member.ts';
 
 export interface FoundCa {
-  /** What members trust on each port, the CA that signs first; for peers absent if it is the same. */
+  /**
+   * PEM of the CAs that the members trust for clients and for peers, the signing CA first. `peer` is absent if both are the
+   * same.
+   */
   trusted: { client: string; peer?: string };
-  /** Of the CA's own key, if a profile can have that kind; else the default. */
+  /** The algorithm of the client CA's key, or the default if profiles do not support it. */
   keyAlgorithm: KeyAlgorithm;
   /** Signs client certificates; absent without the CA's key. */
   authority?: CertificateAuthority;
-  /** For the profile; `existing.host` is the member that has the key. */
+  /** The profile's `ca` section. Its `existing.host` is the member that has the key. */
   settings: NonNullable<ProfileFile['ca']>;
-  /** Of separate CAs, to keep on this machine. */
+  /** PEM of the keys that this computer stores. Empty unless clients and peers have separate CAs. */
   keys: Partial<Record<Anchor, string>>;
   /** Names of CAs whose key was not found. */
   keyless: string[];
 }
 
 export interface CaOptions {
-  /** Files of keys on this machine. */
+  /** The files on this computer that `--ca-key` names. */
   keyFiles: readonly string[];
   /** Prompts for the passphrase of a key. */
   ask: AskPassphrase;
@@ -46,7 +52,10 @@ export interface CaOptions {
   now(): number;
 }
 
-/** Stands for the CA's certificate on this machine, until the profile has a name. */
+/**
+ * A placeholder for the path of the CA's certificate on this computer. The path depends on the profile's name, which is chosen
+ * later.
+ */
 export const CA_HERE = 'ca.pem';
 
 const KEY_ALGORITHMS: readonly KeyAlgorithm[] = ['ecdsa-p256', 'ecdsa-p384', 'rsa-2048', 'rsa-3072', 'rsa-4096'];
@@ -55,9 +64,10 @@ const KEY_ALGORITHMS: readonly KeyAlgorithm[] = ['ecdsa-p256', 'ecdsa-p384', 'rs
 interface TrustedCa {
   certificate: Certificate;
   certFile: string;
-  /** All of its file. */
+  /** The whole content of `certFile`, which may hold several CAs. */
   text: string;
   host: string;
+  /** Where the key is. `host` is absent for a file on this computer. */
   key?: { path: string; host?: string };
 }
 
@@ -72,7 +82,7 @@ interface OpenedKey {
 /**
  * @param hosts connected members by name
  * @returns undefined for a cluster without TLS
- * @throws AdoptionError if it has no CA; WizardError for an unusable key
+ * @throws AdoptionError if the members use TLS without a trusted CA; WizardError for an unusable key
  */
 export async function findCa(
   members: readonly RunningMember[],
@@ -80,28 +90,38 @@ export async function findCa(
   options: CaOptions,
 ): Promise<FoundCa | undefined> {
   if (!members.some(({ settings }) => usesTls(settings))) return undefined;
-  const own: OpenedKey[] = [];
+  const userKeys: OpenedKey[] = [];
   for (const path of options.keyFiles)
-    own.push(await openKey({ path: resolve(expandHome(path, options.environment.HOME)) }, hosts, options));
-  const forClients = listTrusted(members, own, 'client');
-  const forPeers = listTrusted(members, own, 'peer');
-  const [client, peer] = [forClients ?? forPeers, forPeers ?? forClients];
+    userKeys.push(await openKey({ path: resolve(expandHome(path, options.environment.HOME)) }, hosts, options));
+  const forClients = listTrusted(members, userKeys, 'client');
+  const forPeers = listTrusted(members, userKeys, 'peer');
+  // Members that name a CA for only one port get the same CA for the other.
+  const client = forClients ?? forPeers;
+  const peer = forPeers ?? forClients;
   if (client === undefined || peer === undefined)
     throw new AdoptionError([
       t`The members use TLS but have no trusted CA (--trusted-ca-file). Set one first so that etcd can verify its clients.`,
     ]);
-  const all = [...client, ...peer];
-  const unused = own.find(({ publicKey }) => all.every(({ certificate }) => certificate.info.publicKey !== publicKey));
-  if (unused)
-    throw new WizardError('bad-input', t`${cleanLine(unused.path)} is not the key of a CA that the members trust.`, {
+  const allCas = [...client, ...peer];
+  const unusedKey = userKeys.find(({ publicKey }) =>
+    allCas.every(({ certificate }) => certificate.info.publicKey !== publicKey),
+  );
+  if (unusedKey)
+    throw new WizardError('bad-input', t`${cleanLine(unusedKey.path)} is not the key of a CA that the members trust.`, {
       next: [t`Specify the correct key file:`, 'etcd-wizard adopt … --ca-key FILE'],
     });
 
-  const open = async ([{ key }]: TrustedCas) =>
-    key && (own.find(({ path }) => key.host === undefined && path === key.path) ?? openKey(key, hosts, options));
+  const openSigningKey = async ([{ key }]: TrustedCas) => {
+    if (key === undefined) return undefined;
+    const userKey = userKeys.find(({ path }) => key.host === undefined && path === key.path);
+    return userKey ?? openKey(key, hosts, options);
+  };
   const isShared = listFingerprints(client) === listFingerprints(peer);
-  const clientKey = await open(client);
-  const peerKey = isShared ? clientKey : await open(peer);
+  const clientKey = await openSigningKey(client);
+  const peerKey = isShared ? clientKey : await openSigningKey(peer);
+  const keyless: string[] = [];
+  if (!clientKey) keyless.push(formatName(client));
+  if (!isShared && !peerKey) keyless.push(formatName(peer));
   const [{ certificate }] = client;
   const signer = clientKey && { certificate, chain: [], key: clientKey.key };
   return {
@@ -112,7 +132,7 @@ export async function findCa(
       ? { source: 'existing', existing: locateCa(client[0]) }
       : { source: 'self-signed', peers: 'separate' },
     keys: isShared ? {} : { client: formatKey(clientKey), peer: formatKey(peerKey) },
-    keyless: [...(clientKey ? [] : [formatName(client)]), ...(isShared || peerKey ? [] : [formatName(peer)])],
+    keyless,
   };
 }
 
@@ -122,31 +142,36 @@ const usesTls = (settings: Readonly<Record<string, string>>): boolean =>
 
 type TrustedCas = [TrustedCa, ...TrustedCa[]];
 
-/** The CAs that any member trusts on a port: first the one that can sign, of several the one that is valid longest. */
+/**
+ * Lists each CA that any member trusts on the client or peer port, once. CAs whose key was found come first, and among those the
+ * one that is valid longest.
+ */
 function listTrusted(
   members: readonly RunningMember[],
-  own: readonly OpenedKey[],
+  userKeys: readonly OpenedKey[],
   anchor: Anchor,
 ): TrustedCas | undefined {
-  const found = members.flatMap(({ name, settings, files }) => {
+  const cas = members.flatMap(({ name, settings, files }) => {
     const certFile = settings[TRUST_FLAGS[anchor]] ?? '';
     return readCertificates(files, certFile).map((certificate): TrustedCa => {
-      const isKey = ({ publicKey }: { publicKey?: string }) => publicKey === certificate.info.publicKey;
-      const here = own.find(isKey)?.path;
-      const there = listKeyPaths(certFile).find((path) => isKey(files[path] ?? {}));
-      const key = here !== undefined ? { path: here } : there !== undefined ? { path: there, host: name } : undefined;
+      const isItsKey = ({ publicKey }: { publicKey?: string }) => publicKey === certificate.info.publicKey;
+      const localPath = userKeys.find(isItsKey)?.path;
+      const hostPath = listKeyPaths(certFile).find((path) => isItsKey(files[path] ?? {}));
+      let key: TrustedCa['key'];
+      if (localPath !== undefined) key = { path: localPath };
+      else if (hostPath !== undefined) key = { path: hostPath, host: name };
       return { certificate, certFile, text: files[certFile]?.content ?? '', host: name, ...(key && { key }) };
     });
   });
   const rank = ({ key, certificate }: TrustedCa) => (key ? certificate.info.notAfter : 0);
-  const sorted = found.sort((a, b) => rank(b) - rank(a));
-  const isFirst = ({ certificate: { info } }: TrustedCa, index: number) =>
+  const sorted = cas.sort((a, b) => rank(b) - rank(a));
+  const isFirstOccurrence = ({ certificate: { info } }: TrustedCa, index: number) =>
     sorted.findIndex(({ certificate }) => certificate.info.fingerprint === info.fingerprint) === index;
-  const [first, ...others] = sorted.filter(isFirst);
+  const [first, ...others] = sorted.filter(isFirstOccurrence);
   return first && [first, ...others];
 }
 
-/** For `ca.existing`. Without a key, an external CA signs requests. */
+/** Builds the profile's `ca.existing`. Without a `keyFile`, the wizard writes CSRs for an external CA to sign. */
 const locateCa = ({ certFile, host, key }: TrustedCa) =>
   key?.host === undefined
     ? { certFile: CA_HERE, ...(key && { keyFile: key.path }) }
@@ -160,14 +185,17 @@ const listFingerprints = (cas: TrustedCas): string =>
     .sort()
     .join();
 
-/** As it is in the file of a member if that has just this: another text would replace it, and restart members. */
+/**
+ * The CAs as PEM. If a member's file has exactly these CAs, its text is kept: any other text would make a replay rewrite the
+ * file and restart the members.
+ */
 function formatTrusted(cas: TrustedCas): string {
   const wanted = toCertificatePem(...cas.map(({ certificate }) => certificate));
   const same = cas.find(({ text }) => toCertificatePem(...parseCertificates(text)) === wanted);
   return same?.text ?? wanted;
 }
 
-/** Under the same passphrase as before. */
+/** Exports the key as PEM. A key that had a passphrase is encrypted with it again. */
 function formatKey(opened: OpenedKey | undefined): string | undefined {
   const pem = opened && exportPrivateKey(opened.key);
   return pem && opened?.passphrase ? encryptKey(pem, opened.passphrase) : pem;
@@ -181,12 +209,12 @@ async function openKey(
 ): Promise<OpenedKey> {
   const file: CaFile = { field: 'keyFile', isUnsaved: true, ...place };
   try {
-    const [stored] = readPkiFile(await readCaFile(file, { transports, environment, signal })).keys;
-    if (stored === undefined) throw new WizardError('bad-input', t`The file contains no private key.`);
+    const [storedKey] = readPkiFile(await readCaFile(file, { transports, environment, signal })).keys;
+    if (storedKey === undefined) throw new WizardError('bad-input', t`The file contains no private key.`);
     let passphrase: string | undefined;
-    const key = await createUnlock(ask)(file, stored.encrypted ? 'key' : 'plain', (typed) => {
+    const key = await createUnlock(ask)(file, storedKey.encrypted ? 'key' : 'plain', (typed) => {
       passphrase = typed;
-      return stored.open(typed);
+      return storedKey.open(typed);
     });
     return { path: place.path, key, publicKey: derivePublicKey(key), ...(passphrase !== undefined && { passphrase }) };
   } catch (thrown) {

@@ -12,7 +12,7 @@ import type { RunningMember } from './running-member.ts';
 /**
  * @param hosts connected members by name
  * @param trusted PEM of the CAs that members trust for clients
- * @returns undefined if no member has one. Its key is a secret
+ * @returns the certificate and its private key; undefined if no member has a usable pair
  * @throws WizardError if the key cannot be read any more, as when its host is lost meanwhile
  */
 export async function findClient(
@@ -24,13 +24,13 @@ export async function findClient(
   const cas = inspectCertificates(trusted);
   for (const { name, settings, files } of members) {
     const pair = listClientPairs(settings).find(({ cert, key }) => {
-      const [info, ...sent] = readCertificates(files, cert).map((each) => each.info);
+      const [leaf, ...intermediates] = readCertificates(files, cert).map((each) => each.info);
       return (
-        info !== undefined &&
-        files[key]?.publicKey === info.publicKey &&
-        info.notAfter > options.now() &&
-        (info.extendedKeyUsage ?? ['clientAuth']).includes('clientAuth') &&
-        cas.some((ca) => chainsTo(info, ca, sent))
+        leaf !== undefined &&
+        files[key]?.publicKey === leaf.publicKey &&
+        leaf.notAfter > options.now() &&
+        (leaf.extendedKeyUsage ?? ['clientAuth']).includes('clientAuth') &&
+        cas.some((ca) => chainsTo(leaf, ca, intermediates))
       );
     });
     if (pair === undefined) continue;

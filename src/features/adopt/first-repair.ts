@@ -1,4 +1,7 @@
-/** What a recovered cluster needs before anything else works. */
+/**
+ * Chooses the first repair for a recovered cluster: one that etcd-wizard built, and whose profile was just rebuilt from its
+ * hosts. Such a cluster may be broken, and need a rescue, a new CA or the doctor before a replay can work.
+ */
 import type { FirstRepair } from '../../../components/services.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -8,6 +11,7 @@ import type { Profile } from '../../profile/schema.ts';
 import type { AdoptedCluster } from './adopt.ts';
 import { readCertificates, TRUST_FLAGS } from './pki-files.ts';
 
+/** Whether some member has a file, named by one of these flags, in which every certificate has expired. */
 function hasExpired({ members }: AdoptedCluster, flags: readonly string[], now: number): boolean {
   return members.some(({ running: { files, settings } }) =>
     flags.some((flag) => {
@@ -25,9 +29,9 @@ export function findFirstRepair(cluster: AdoptedCluster, profile: Profile, now: 
       kind: 'rescue',
       text: t`Most members are missing. If their hosts are gone for good, a rescue rebuilds the cluster from the data that is left.`,
     };
-  const needsNoKey = signsAfterLogin(profile);
-  const canSign = needsNoKey || cluster.ca.keyless.length === 0;
-  const isExpired = hasExpired(cluster, ['cert-file', 'peer-cert-file'], now);
+  const usesVault = signsAfterLogin(profile);
+  const canSign = usesVault || cluster.ca.keyless.length === 0;
+  const hasExpiredCertificates = hasExpired(cluster, ['cert-file', 'peer-cert-file'], now);
   const replaceCa = (reason: string, isKeyUseful = true): FirstRepair => ({
     kind: 'new-ca',
     toSelfSigned: !hasOwnAuthority(profile),
@@ -37,16 +41,18 @@ export function findFirstRepair(cluster: AdoptedCluster, profile: Profile, now: 
       ...(isKeyUseful ? [t`If you have a copy of the key, recover with it instead (--ca-key).`] : []),
     ].join(' '),
   });
-  if (!needsNoKey && hasExpired(cluster, Object.values(TRUST_FLAGS), now))
+  if (!usesVault && hasExpired(cluster, Object.values(TRUST_FLAGS), now))
     return replaceCa(t`The CA has expired.`, false);
-  if (!canSign && (isExpired || cluster.client === undefined))
+  if (!canSign && (hasExpiredCertificates || cluster.client === undefined))
     return replaceCa(t`The certificates have expired, and the CA’s key is not on the hosts.`);
-  const blank = cluster.failed.flatMap(({ listed, isBlank }) => (isBlank ? listed.name : []));
-  if (!canSign && blank.length > 0)
-    return replaceCa(t`Replacing ${formatList(blank)} requires the CA’s key, which is not on the hosts.`);
-  if (isExpired) return { kind: 'doctor', text: t`The certificates have expired. The doctor renews them.` };
-  const stopped = cluster.members.flatMap(({ listed, running }) => (running.isStopped ? listed.name : []));
-  if (stopped.length > 0) return { kind: 'doctor', text: t`etcd is not running on ${formatList(stopped)}.` };
+  const reinstalledMembers = cluster.failed.flatMap(({ listed, isBlank }) => (isBlank ? listed.name : []));
+  if (!canSign && reinstalledMembers.length > 0)
+    return replaceCa(t`Replacing ${formatList(reinstalledMembers)} requires the CA’s key, which is not on the hosts.`);
+  if (hasExpiredCertificates)
+    return { kind: 'doctor', text: t`The certificates have expired. The doctor renews them.` };
+  const stoppedMembers = cluster.members.flatMap(({ listed, running }) => (running.isStopped ? listed.name : []));
+  if (stoppedMembers.length > 0)
+    return { kind: 'doctor', text: t`etcd is not running on ${formatList(stoppedMembers)}.` };
   if (cluster.isListUnconfirmed) return { kind: 'doctor', text: t`No member is responding.` };
   return undefined;
 }

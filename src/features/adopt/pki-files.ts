@@ -1,4 +1,4 @@
-/** Certificates, keys and CAs of a running member: their possible paths. Pure. */
+/** Guesses where a member's host keeps certificates and keys, from etcd's flags and the file names of common guides. Pure. */
 import { posix } from 'node:path';
 import type { FileFact } from '../../base/facts.ts';
 import { type Certificate, parseCertificates } from '../../pki/certificate.ts';
@@ -22,25 +22,28 @@ export const listKeyPaths = (certificate: string): string[] => {
   ];
 };
 
-/** Clients' own pairs first, as how-tos and kubeadm name them; then the member's, which may be good for clients, too. */
+/**
+ * Lists the certificate and key files that may work as a client's, best first. Clients' own files, as guides and kubeadm name
+ * them, come before the member's, which may also allow client authentication.
+ */
 export function listClientPairs(settings: Settings): Pair[] {
   const folder = posix.dirname(settings['trusted-ca-file'] || settings['cert-file'] || '/etc/etcd/ssl/ca.pem');
-  const beside = (cert: string, key: string) => ({ cert: posix.join(folder, cert), key: posix.join(folder, key) });
-  const flags = (prefix: string) => ({
+  const inCaFolder = (cert: string, key: string) => ({ cert: posix.join(folder, cert), key: posix.join(folder, key) });
+  const fromFlags = (prefix: string) => ({
     cert: settings[`${prefix}cert-file`] ?? '',
     key: settings[`${prefix}key-file`] ?? '',
   });
   return [
     ...['client', 'etcd-client', 'root', 'admin'].flatMap((name) => [
-      beside(`${name}.pem`, `${name}-key.pem`),
-      beside(`${name}.crt`, `${name}.key`),
+      inCaFolder(`${name}.pem`, `${name}-key.pem`),
+      inCaFolder(`${name}.crt`, `${name}.key`),
     ]),
-    ...['healthcheck-client', '../apiserver-etcd-client'].map((name) => beside(`${name}.crt`, `${name}.key`)),
-    ...['client-', '', 'peer-'].map(flags),
+    ...['healthcheck-client', '../apiserver-etcd-client'].map((name) => inCaFolder(`${name}.crt`, `${name}.key`)),
+    ...['client-', '', 'peer-'].map(fromFlags),
   ].filter(({ cert, key }) => cert.startsWith('/') && key.startsWith('/'));
 }
 
-/** What has to be read of a member. Of keys only the public part is. */
+/** The files to read on a member's host. Of `secrets`, only the public key leaves the host. */
 export function listPkiFiles(settings: Settings): { files: string[]; secrets: string[] } {
   const trusted = Object.values(TRUST_FLAGS).flatMap((flag) => settings[flag] || []);
   const pairs = listClientPairs(settings);

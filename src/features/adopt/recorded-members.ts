@@ -11,7 +11,10 @@ const toListed = (name: string, peerUrl: string): EtcdMember => ({
   isLearner: false,
 });
 
-/** Clusters from before the record have the list in each member's configuration. The newest one knows of later members. */
+/**
+ * Takes the members from the hosts' record of the applied profile. Clusters from older releases have no record. Their members
+ * come from `initial-cluster` in the newest configuration file, which also lists members that joined later.
+ */
 export function listRecordedMembers(members: readonly RunningMember[], record: FoundRecord | undefined): EtcdMember[] {
   if (record?.isAgreed) return listMembers(record.profile).map(({ name, peerUrl }) => toListed(name, peerUrl));
   const [newest] = members.toSorted((a, b) => (b.builtAs?.writtenAt ?? 0) - (a.builtAs?.writtenAt ?? 0));

@@ -1,4 +1,7 @@
-/** Completes a recovered profile with what no file of etcd shows: clients, their limits, connected programs and more. */
+/**
+ * Completes the profile of a recovered cluster from the record of the last applied profile, which its hosts keep. The record has
+ * what etcd's own files do not show, such as clients, their access limits and connected programs.
+ */
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { FoundRecord } from '../../plan/applied/record.ts';
@@ -7,46 +10,63 @@ import { parseProfile } from '../../profile/parse.ts';
 import type { ProfileFile } from '../../profile/schema.ts';
 import { listReach } from '../profile/reach.ts';
 
-/** The hosts show these themselves, and a release that does not update the record may have changed them. */
-const MEASURED =
-  /^(?:snapshots|notify(?!\.language)|addressing|hosts\.[^.]+(?:$|\.address)|etcd\.(?:token|extraArgs|\w+Port))/;
-/** They depend on the keys and logins that this computer has. */
-const SIGNER = /^ca\.(?:source|existing|vault)/;
-const SOURCE = /^etcd\.(?:version|archives|install|program|image)/;
+/** Fields that were read from the hosts directly. The record may be outdated here, because older releases do not update it. */
+const MEASURED_FIELDS = [
+  /^snapshots/,
+  /^notify(?!\.language)/,
+  /^addressing/,
+  /^hosts\.[^.]+(?:$|\.address)/,
+  /^etcd\.(?:token|extraArgs|\w+Port)/,
+];
+/** Fields that say how to reach the CA. They depend on the keys and logins that this computer has. */
+const CA_ACCESS_FIELD = /^ca\.(?:source|existing|vault)/;
+/** Fields that say where etcd comes from. They are outdated if etcd was upgraded after the record was written. */
+const ETCD_SOURCE_FIELD = /^etcd\.(?:version|archives|install|program|image)/;
 
-/** @returns `notes`: what is missing, and what the record adds that the user should check */
+/**
+ * @param measured the profile as it was built from etcd's files
+ * @param version the etcd version that the members run
+ * @returns `notes`: what is missing, and what the record adds that the user should check
+ */
 export function addRecordedSettings(
-  read: ProfileFile,
+  measured: ProfileFile,
   record: FoundRecord | undefined,
   version: string,
 ): { file: ProfileFile; notes: string[] } {
   const incomplete = {
-    file: read,
+    file: measured,
     notes: [
       t`Not recovered: clients and their limits, connected programs, zones, and certificate validity. Add them to the profile before a replay or a CA rotation.`,
     ],
   };
-  const parsed = parseProfile(read);
+  const parsed = parseProfile(measured);
   if (!record?.isAgreed || !parsed.ok) return incomplete;
   const isUpgraded = (record.profile.etcd.version ?? version) !== version;
-  const fields = listDifferences(parsed.profile, record.profile).map(({ path }) => ({ path, name: path.join('.') }));
-  const missing = fields.filter(({ name }) => SIGNER.test(name) || (isUpgraded && SOURCE.test(name)));
-  // The one certificate that this computer gets is root's.
-  const taken = fields.filter(
-    (field) => !missing.includes(field) && !MEASURED.test(field.name) && field.name !== 'certificates.clients.root',
+  const differences = listDifferences(parsed.profile, record.profile).map(({ path }) => ({
+    path,
+    name: path.join('.'),
+  }));
+  const lostFields = differences.filter(
+    ({ name }) => CA_ACCESS_FIELD.test(name) || (isUpgraded && ETCD_SOURCE_FIELD.test(name)),
   );
+  const recoveredFields = differences
+    .filter((field) => !lostFields.includes(field))
+    .filter(({ name }) => !MEASURED_FIELDS.some((pattern) => pattern.test(name)))
+    // The client "root" has to stay as it is, because this computer gets only its certificate.
+    .filter(({ name }) => name !== 'certificates.clients.root');
   const { certificates, consumers } = parsed.profile;
-  const base = { ...read, certificates: { ...read.certificates, clients: certificates.clients }, consumers };
+  const base = { ...measured, certificates: { ...measured.certificates, clients: certificates.clients }, consumers };
   const file = copyFields<ProfileFile>(
     base,
-    withOwnSsh(record.profile, read),
-    taken.map(({ path }) => path),
+    withOwnSsh(record.profile, measured),
+    recoveredFields.map(({ path }) => path),
   );
-  const whole = parseProfile(file);
-  if (!whole.ok) return incomplete;
-  const known = listReach({ profile: parsed.profile, path: '' });
-  const added = listReach({ profile: whole.profile, path: '' }).filter((line) => !known.includes(line));
-  const notes = added.map((line) => t`From the members’ record: ${line.trim()}`);
-  if (missing.length > 0) notes.push(t`Not recovered: ${formatList(missing)}.`);
+  const completed = parseProfile(file);
+  if (!completed.ok) return incomplete;
+  // The record comes from the hosts, so the user is shown everything that it adds to what the profile would access.
+  const reachBefore = listReach({ profile: parsed.profile, path: '' });
+  const addedReach = listReach({ profile: completed.profile, path: '' }).filter((line) => !reachBefore.includes(line));
+  const notes = addedReach.map((line) => t`From the members’ record: ${line.trim()}`);
+  if (lostFields.length > 0) notes.push(t`Not recovered: ${formatList(lostFields)}.`);
   return { file, notes };
 }

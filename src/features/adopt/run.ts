@@ -30,7 +30,7 @@ export async function runAdopt(
 ): Promise<number> {
   const io = await loadSecretFiles(given, options);
   if (wanted !== undefined) await assertNameFree(io, wanted);
-  const cluster = await readAloud(io, hosts, options);
+  const cluster = await readWithProgress(io, hosts, options);
   const name = wanted ?? cluster.name;
   const path = await cluster.save(name);
   if (io.flags.json) {
@@ -47,7 +47,7 @@ export async function runAdopt(
 
 function listNextSteps({ repair, failed, isRecovered }: RunningCluster, name: string): string[] {
   if (repair) return ['', t`To repair the cluster; it shows the plan first:`, `  ${formatRepairCommand(repair, name)}`];
-  // Its host may only be switched off.
+  // The host of a missing member may only be switched off, so a diagnosis comes before a replacement.
   if (isRecovered && failed.length > 0) return ['', t`Check the missing members:`, `  etcd-wizard doctor ${name}`];
   return [
     ...failed.flatMap((member) => [
@@ -66,7 +66,7 @@ export async function adoptWithPrompts(io: CommandIo, prompter: Prompter): Promi
   const typed = await prompter.text(t`Any cluster host, such as pi@10.0.11.1 (< to go back)> `);
   const hosts = splitLogins(typed);
   if (hosts.length === 0 || typed === '<') return;
-  const cluster = await readAloud(io, hosts, { caKey: [] });
+  const cluster = await readWithProgress(io, hosts, { caKey: [] });
   printMembers(io, cluster, 'Found');
   printText(io, [...cluster.about, ...cluster.changes]);
   const name = await prompter.text(t`Profile name [${cluster.name}], < to go back> `);
@@ -75,7 +75,7 @@ export async function adoptWithPrompts(io: CommandIo, prompter: Prompter): Promi
   if (cluster.repair) printText(io, listNextSteps(cluster, name || cluster.name));
 }
 
-const readAloud = async (
+const readWithProgress = async (
   io: CommandIo,
   hosts: readonly string[],
   options: Omit<AdoptCommandOptions, 'name'>,

@@ -1,4 +1,6 @@
-/** Reads the one etcd of a host, with its effective settings, from the host's discovery. */
+/**
+ * Describes the etcd on one host for an adoption, with its effective settings, and refuses setups that the wizard cannot manage.
+ */
 
 import { posix } from 'node:path';
 import type { HostFacts } from '../../base/facts.ts';
@@ -23,18 +25,18 @@ export interface RunningMember {
   builtAs?: { cluster: string; writtenAt?: number | undefined };
   /** Only a member that etcd-wizard built is read while it is stopped. */
   isStopped?: true;
-  /** By flag, defaults left out. */
+  /** Values by flag name, without etcd's defaults. */
   settings: Record<string, string>;
   /** systemd unit or OpenRC service, without suffix; `kubelet` for a static pod. */
   service: string;
-  /** Of a static pod. */
+  /** The container image, if the member is a static pod. */
   image?: string;
-  /** It is the etcd of a Kubernetes, whose manifest kubeadm writes. */
+  /** The member belongs to a Kubernetes control plane, so kubeadm writes its manifest. */
   isControlPlane: boolean;
   dataDir: string;
   /** The write-ahead log, if it has a directory of its own. */
   walDir?: string;
-  /** Its program as it was started. */
+  /** The path of the etcd binary. */
   program: string;
   version: string;
   clientUrls: string[];
@@ -42,20 +44,21 @@ export interface RunningMember {
   facts: HostFacts;
   /** Its certificates and CAs, and the public part of keys beside them; empty until they are read. */
   files: HostFacts['files'];
-  /** What an earlier profile asked for. */
+  /** The backup schedule and the alerts that etcd-wizard has set up on the host, if any. */
   snapshots?: ProfileFile['snapshots'];
   notify?: ProfileFile['notify'];
-  /** What opens the copies of its snapshots elsewhere. */
+  /** The password and login for the off-site copies of its snapshots. */
   copySecrets?: CopySecrets;
-  /** Of a host that renews its certificates at Vault. */
+  /** Set if the host renews its own certificates from Vault. */
   renewal?: RenewalFiles;
 }
 
+/** A listed member whose host was read. */
 export interface FoundMember extends FailedMember {
   running: RunningMember;
 }
 
-/** All that the others know of a member that does not serve. */
+/** What the member list and the SSH login tell about a member. Nothing more is known of one whose host cannot be read. */
 export interface FailedMember {
   listed: EtcdMember;
   /** The host's address that etcd listens on. */
@@ -70,8 +73,8 @@ export interface FailedMember {
 /** @throws AdoptionError with everything that keeps this etcd from being adopted */
 export function readRunningMember(report: HostReport, host: string): RunningMember {
   const { facts } = report;
-  const found = parseDiscovery(report);
-  const { member, others } = chooseEtcd(found, { name: '' });
+  const discovery = parseDiscovery(report);
+  const { member, others } = chooseEtcd(discovery, { name: '' });
   const { process, manager } = member ?? {};
   const owner = manager?.kind === 'k0s' ? 'k0s' : manager?.rancher && RANCHER_TITLES[manager.rancher.program];
   if (owner !== undefined)
@@ -81,10 +84,10 @@ export function readRunningMember(report: HostReport, host: string): RunningMemb
   const builtAs = findAuthor(facts);
   if (member === undefined || (process === undefined && builtAs === undefined))
     throw new AdoptionError([t`etcd is not running on ${host}. Start it with its existing setup first.`]);
-  const more = others.filter((each) => each.process !== undefined);
-  if (more.length > 0)
+  const otherRunning = others.filter((each) => each.process !== undefined);
+  if (otherRunning.length > 0)
     throw new AdoptionError([
-      t`Several etcd instances are running on ${host}: ${formatList([member, ...more].map(({ label }) => label))}.`,
+      t`Several etcd instances are running on ${host}: ${formatList([member, ...otherRunning].map(({ label }) => label))}.`,
     ]);
   const settings = Object.fromEntries(
     member.effective.settings
@@ -94,7 +97,7 @@ export function readRunningMember(report: HostReport, host: string): RunningMemb
   const program = findProgram(member, facts);
   const problems = [...listProblems(member, settings, program)].map((problem) => `${host}: ${problem}`);
   if (problems.length > 0) throw new AdoptionError(problems);
-  const list = (flag: string) =>
+  const listUrls = (flag: string) =>
     getSetting(member, flag)
       .split(',')
       .map((url) => url.trim())
@@ -111,14 +114,15 @@ export function readRunningMember(report: HostReport, host: string): RunningMemb
     ...(settings['wal-dir'] && { walDir: member.locate(settings['wal-dir']).path }),
     program,
     version: process?.version ?? facts.etcd?.version ?? '',
-    clientUrls: [...new Set([...list('advertise-client-urls'), ...list('listen-client-urls')])],
-    peerUrls: list('initial-advertise-peer-urls'),
+    clientUrls: [...new Set([...listUrls('advertise-client-urls'), ...listUrls('listen-client-urls')])],
+    peerUrls: listUrls('initial-advertise-peer-urls'),
     isControlPlane: isStaticPod(member) && facts.files[CONTROL_PLANE] !== undefined,
     facts,
     files: {},
   };
 }
 
+/** Reads the cluster's name from the header that etcd-wizard writes into a configuration file. */
 function findAuthor({ files }: HostFacts): RunningMember['builtAs'] {
   for (const path of CONFIGURATIONS) {
     const cluster = readClusterName(files[path]?.content ?? '');
@@ -132,10 +136,8 @@ function findProgram({ process, manager }: EtcdInstance, facts: HostFacts): stri
     const started = manager?.launch.command.find(({ value }) => /^\/.*\/etcd$/.test(value));
     return started?.value ?? facts.etcd?.path ?? '';
   }
-  const {
-    argv: [argument = ''],
-  } = process;
-  return argument.startsWith('/') ? argument : (process.exe ?? '');
+  const command = process.argv[0] ?? '';
+  return command.startsWith('/') ? command : (process.exe ?? '');
 }
 
 function* listProblems(etcd: EtcdInstance, settings: Record<string, string>, program: string): Generator<string> {
@@ -149,18 +151,20 @@ function* listProblems(etcd: EtcdInstance, settings: Record<string, string>, pro
   else if (!isInitName(manager?.kind))
     yield t`etcd was not started by its own systemd unit or OpenRC service. Run it as a service, then adopt it.`;
   if (process?.isEnvironmentHidden) yield t`only root can read its settings. Allow this user to run sudo.`;
-  // The new unit hides home folders from etcd, and runs it as a user of its own.
+  // After a replay, etcd runs under its own account, in a unit that hides home folders.
   if (/^\/(root|home|run\/user|tmp|var\/tmp)\//.test(program))
     yield t`its binary is ${program}, which a service cannot run safely. Move it to /usr/local/bin and restart it from there.`;
 }
 
 const isStaticPod = ({ manager }: EtcdInstance): boolean => manager?.kind === 'static-pod';
 
-/** Its host runs a Kubernetes control plane. */
+/** A host with this manifest runs a Kubernetes control plane. */
 export const CONTROL_PLANE = posix.join(MANIFESTS, 'kube-apiserver.yaml');
 const KUBEADM_PKI = '/etc/kubernetes/pki/etcd/';
 
-/** Static pods can be adopted in kubeadm's layout, as it has them in a control plane and in its guide for an external etcd. */
+/**
+ * A static pod can be adopted only in kubeadm's layout, which both a control plane and kubeadm's guide for an external etcd use.
+ */
 function* listPodProblems(
   { manager, process, locate }: EtcdInstance,
   settings: Record<string, string>,
@@ -170,6 +174,7 @@ function* listPodProblems(
   for (const folder of [process?.dataDir ?? '', settings['wal-dir'] ?? ''])
     if (locate(folder).path !== folder && folder !== '')
       yield t`its data is in ${locate(folder).path} on the host but in ${folder} in the container. The paths must match.`;
-  const elsewhere = ['cert-file', 'trusted-ca-file'].filter((flag) => !settings[flag]?.startsWith(KUBEADM_PKI));
-  if (elsewhere.length > 0) yield t`it has no certificates in ${KUBEADM_PKI.slice(0, -1)}, where kubeadm keeps them.`;
+  const misplacedFiles = ['cert-file', 'trusted-ca-file'].filter((flag) => !settings[flag]?.startsWith(KUBEADM_PKI));
+  if (misplacedFiles.length > 0)
+    yield t`it has no certificates in ${KUBEADM_PKI.slice(0, -1)}, where kubeadm keeps them.`;
 }

@@ -1,4 +1,4 @@
-/** Names by which clients may reach members, beyond those that a profile has of each host. Pure. */
+/** Finds the SANs of an adopted cluster's server certificates that belong under `certificates.extraSans` in its profile. Pure. */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -8,35 +8,38 @@ import { readCertificates } from './pki-files.ts';
 import type { FailedMember, FoundMember } from './running-member.ts';
 
 /**
- * Further names in the members' server certificates, such as that of a load balancer. New certificates need them, too.
- * @returns those that a profile can have, and a sentence for the others
+ * Collects the SANs that are not a member's own name or address, such as a load balancer's. New certificates need them, too.
+ * @param members those whose hosts were read
+ * @param allMembers also those whose hosts could not be read
+ * @returns `extraSans`: the names that a profile can have; `dropped`: a sentence about the others, if there are any
  */
 export function collectServerNames(
   members: readonly FoundMember[],
-  all: readonly FailedMember[],
+  allMembers: readonly FailedMember[],
 ): { extraSans: string[]; dropped: string[] } {
-  const hosts = all.flatMap(({ listed, address }) => [
+  const memberHosts = allMembers.flatMap(({ listed, address }) => [
     listed.name.toLowerCase(),
     address,
     ...listed.peerUrls.concat(listed.clientUrls).flatMap((url) => (URL.canParse(url) ? new URL(url).hostname : [])),
   ]);
-  const known = new Set(hosts.map((each) => each.replace(/^\[|\]$/g, '')));
-  const found = members.map(({ running: { settings, files } }) => {
+  const memberNames = new Set(memberHosts.map((each) => each.replace(/^\[|\]$/g, '')));
+  const extraNamesByMember = members.map(({ running: { settings, files } }) => {
     const [server] = readCertificates(files, settings['cert-file']);
     const names = (server?.info.dnsNames ?? [])
       .map((name) => name.toLowerCase())
       .filter((name) => name !== 'localhost');
     const addresses = (server?.info.ipAddresses ?? []).map(normalizeIp).filter((each) => !isLoopback(each));
-    return [...names, ...addresses].filter((name) => !known.has(name));
+    return [...names, ...addresses].filter((name) => !memberNames.has(name));
   });
-  const extra = [...new Set(found.flat())];
-  // A name that a control plane's certificate lacks would have it replaced.
-  const isPartial = (name: string) =>
-    members.some(({ running }) => running.isControlPlane) && !found.every((names) => names.includes(name));
-  const extraSans = extra.filter((name) => isCertificateName(name) && !isPartial(name));
-  const lost = extra.filter((name) => !extraSans.includes(name));
+  const extraNames = [...new Set(extraNamesByMember.flat())];
+  // In a control plane, a name is kept only if every member has it. Otherwise a replay would replace kubeadm's certificates.
+  const isControlPlane = members.some(({ running }) => running.isControlPlane);
+  const isOnAllMembers = (name: string) => extraNamesByMember.every((names) => names.includes(name));
+  const extraSans = extraNames.filter((name) => isCertificateName(name) && (!isControlPlane || isOnAllMembers(name)));
+  const droppedNames = extraNames.filter((name) => !extraSans.includes(name));
   return {
     extraSans,
-    dropped: lost.length === 0 ? [] : [t`New server certificates are not valid for ${formatList(lost)}.`],
+    dropped:
+      droppedNames.length === 0 ? [] : [t`New server certificates are not valid for ${formatList(droppedNames)}.`],
   };
 }

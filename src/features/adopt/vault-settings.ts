@@ -1,31 +1,41 @@
-/** Reads back how hosts get their certificates from Vault, from the files by which they renew them. Pure. */
+/**
+ * Rebuilds `ca.vault` for a recovered profile. Hosts that renew their own certificates from Vault have these settings in the
+ * files that `ca/vault/host-renewal.ts` renders. Pure.
+ */
 import querystring from 'node:querystring';
 import { KEYS } from '../../ca/vault/host-renewal.ts';
 import { parseEnvironmentFile } from '../../etcd/environment-file.ts';
 import type { KeyAlgorithm, ProfileFile } from '../../profile/schema.ts';
 
 export interface RenewalFiles {
+  /** The job's environment file: Vault's address, the login path and the validity in seconds. */
   settings: string;
+  /** A line for each certificate, with fields separated by "|". They include its name, its signing path and its key options. */
   pairs: string;
-  /** Of Vault's own certificate; absent: the host's CAs. */
+  /** The CA of Vault's server certificate. Absent if the host's system CAs are used. */
   caPem?: string | undefined;
-  /** Of the host's AppRole; empty for a user. */
+  /** The role ID of the host's AppRole; empty if the host logs in with a username. */
   roleId: string;
 }
 
-/** Stands for that CA on this machine, until the profile has a name. */
+/** A placeholder for the path of `caPem` on this computer. The path depends on the profile's name, which is chosen later. */
 export const VAULT_CA_HERE = 'vault-ca.pem';
 
 const DAY_S = 86_400;
 
-/** @returns undefined if the host has no such files, or others */
+/** `auth/MOUNT/login` for an AppRole, `auth/MOUNT/login/USERNAME` for a user. */
+const LOGIN_PATH = /^auth\/(.+?)\/login(?:\/(.+))?$/;
+
+/** @returns undefined if the files lack a setting */
 function readRenewal({ settings, pairs, roleId }: RenewalFiles) {
   const { host, base = '', namespace = '', login = '', validity } = parseEnvironmentFile(settings);
-  const [, authMount, username = ''] = /^auth\/(.+?)\/login(?:\/(.+))?$/.exec(querystring.unescape(login)) ?? [];
-  const signed = pairs.split('\n').map((line) => line.split('|'));
-  const [mount, server] = splitSignPath(signed, 'server');
-  const [[, peer], [, client]] = [splitSignPath(signed, 'peer'), splitSignPath(signed, 'client')];
-  const algorithm = Object.entries(KEYS).find(([, options]) => options === signed[0]?.[3])?.[0] as KeyAlgorithm;
+  const [, authMount, username = ''] = LOGIN_PATH.exec(querystring.unescape(login)) ?? [];
+  const rows = pairs.split('\n').map((line) => line.split('|'));
+  const [mount, server] = splitSignPath(rows, 'server');
+  const [, peer] = splitSignPath(rows, 'peer');
+  const [, client] = splitSignPath(rows, 'client');
+  const keyOptions = rows[0]?.[3];
+  const algorithm = Object.entries(KEYS).find(([, options]) => options === keyOptions)?.[0] as KeyAlgorithm;
   const validityDays = Number(validity) / DAY_S;
   const isComplete = host && authMount && (username || roleId) && algorithm && Number.isInteger(validityDays);
   if (!(isComplete && mount && server && peer && client)) return undefined;
@@ -33,25 +43,30 @@ function readRenewal({ settings, pairs, roleId }: RenewalFiles) {
   return { address: `https://${host}${base}`, namespace, templates, algorithm, validityDays };
 }
 
+/** Splits the path `MOUNT/sign/ROLE` of the named certificate into its mount and its role. */
 const splitSignPath = (pairs: readonly (readonly string[])[], name: string): string[] =>
   pairs.find(([file]) => file === name)?.[1]?.split('/sign/') ?? [];
 
-/** @param hosts by member; those that do not renew their certificates are left out */
+/** @returns undefined if none of the hosts renews its own certificates */
 export function readVaultSettings(
   hosts: readonly { name: string; renewal?: RenewalFiles | undefined }[],
 ): (Pick<ProfileFile, 'ca' | 'certificates'> & { vaultCa: string | undefined }) | undefined {
-  const found = hosts.flatMap(({ name, renewal }) => {
-    const read = renewal && readRenewal(renewal);
-    return read ? [{ name, ...read, caPem: renewal.caPem }] : [];
+  const renewingHosts = hosts.flatMap(({ name, renewal }) => {
+    const settings = renewal && readRenewal(renewal);
+    return settings ? [{ name, ...settings, caPem: renewal.caPem }] : [];
   });
-  const [first] = found;
+  const [first] = renewingHosts;
   if (first === undefined) return undefined;
-  /** With `{host}` where the hosts differ. Of a single host it is the last mention, because the cluster may have the same name. */
-  const read = (field: keyof typeof first.templates): string => {
+  /** Turns the first host's value back into the profile's, in which `{host}` stands for each host's name. */
+  const readTemplate = (field: keyof typeof first.templates): string => {
     const value = first.templates[field];
     const parts = value.split(first.name);
-    if (found.length === 1 && parts.length > 1) return `${parts.slice(0, -1).join(first.name)}{host}${parts.at(-1)}`;
-    return found.every(({ templates }) => templates[field] === value) ? value : parts.join('{host}');
+    // A single host has nothing to compare with. Only the last mention of its name counts, because the cluster may have the same
+    // name.
+    if (renewingHosts.length === 1 && parts.length > 1)
+      return `${parts.slice(0, -1).join(first.name)}{host}${parts.at(-1)}`;
+    const isSameOnAll = renewingHosts.every(({ templates }) => templates[field] === value);
+    return isSameOnAll ? value : parts.join('{host}');
   };
   const auth = first.templates.username === '' ? 'approle' : 'userpass';
   return {
@@ -62,10 +77,10 @@ export function readVaultSettings(
         ...(first.caPem !== undefined && { caFile: VAULT_CA_HERE }),
         ...(first.namespace !== '' && { namespace: first.namespace }),
         auth,
-        ...(read('authMount') !== auth && { authMount: read('authMount') }),
-        ...(auth === 'approle' ? { roleId: read('roleId') } : { username: read('username') }),
-        mount: read('mount'),
-        roles: { server: read('server'), peer: read('peer'), client: read('client') },
+        ...(readTemplate('authMount') !== auth && { authMount: readTemplate('authMount') }),
+        ...(auth === 'approle' ? { roleId: readTemplate('roleId') } : { username: readTemplate('username') }),
+        mount: readTemplate('mount'),
+        roles: { server: readTemplate('server'), peer: readTemplate('peer'), client: readTemplate('client') },
         renewOnHosts: true,
       },
     },
