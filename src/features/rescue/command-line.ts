@@ -2,7 +2,11 @@ import { formatRetry } from '../../base/retry.ts';
 import { formatRescueCommand } from '../../plan/recovery.ts';
 import type { Rescue, RescueOptions } from './context.ts';
 
-/** The user's command with these hosts left out. @param more flags to add */
+/**
+ * The `rescue` command that an error recommends, with the flags that the user gave.
+ * @param gone the hosts to name with `--without`
+ * @param more flags to add
+ */
 export function formatCommand(
   { reference, options }: Rescue,
   gone: readonly string[],

@@ -1,4 +1,4 @@
-/** What every step of a rescue works with. */
+/** The flags of `rescue`, and the context that all of its steps share. */
 
 import type { CommandIo } from '../../frontends/io.ts';
 import type { RunContext } from '../../plan/interaction.ts';
@@ -8,23 +8,25 @@ import type { AccessOptions } from '../../runner/connect-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 
 export interface RescueOptions extends AccessOptions {
+  /** Hosts that are gone for good. */
   without?: string[];
+  /** The cluster's name. It confirms a rescue although most members may still have their data. */
   over?: string;
   otherCluster?: boolean;
   newCa?: boolean;
   takeOver?: string[];
   dryRun?: boolean;
-  /** A person reads the plan. Default: in a terminal, without --yes. */
+  /** Whether the user reads the plan before it runs. Default: in a terminal without --yes, and in a dry run. */
   asks?: boolean;
 }
 
 export interface Rescue {
   io: CommandIo;
-  /** With the settings that were last applied. */
+  /** The profile with the settings that were last applied, which the surviving members still have. */
   loaded: LoadedProfile;
   /** The profile with its edits. The rescue restores the data into this profile's data directories. */
   wanted: Profile;
-  /** The profile as the user typed it. */
+  /** The profile's name or path, as the user typed it. */
   reference: string;
   options: RescueOptions;
   state: ClusterState;

@@ -1,4 +1,7 @@
-/** Finds a rescue that was interrupted after it began to stop members. Their data may already lie aside. */
+/**
+ * Finds a rescue that was interrupted after it began to stop members. Their data may already have been moved aside, so the next
+ * run continues from the record in this computer's state.
+ */
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -18,13 +21,14 @@ export interface Interrupted extends RescueRecord {
   startsOver?: boolean;
 }
 
-/** Release 1.4.0 recorded only the command. */
+/** Release 1.4.0 wrote no `rescue` field, so its records are recognized by their command. */
 const isRescue = ({ rescue, command }: RestoreRecord): boolean =>
   rescue !== undefined || command.startsWith('etcd-wizard rescue ');
 
 /** @throws WizardError `preflight` during an ordinary restore */
 export async function findInterrupted(rescue: Rescue): Promise<Interrupted | undefined> {
   const { restore } = await rescue.state.read();
+  // `exchanges` is set when the first member stops. Before that, the run has changed no data.
   if (!restore?.exchanges) return undefined;
   if (restore.rescue) return { ...restore.rescue, begunAt: restore.begunAt };
   const migrated = isRescue(restore) ? await migrateRecord(rescue, restore) : undefined;
@@ -34,14 +38,21 @@ export async function findInterrupted(rescue: Rescue): Promise<Interrupted | und
   });
 }
 
-/** Lets the other commands repair the cluster again. A rescue whose data is already in use is finished by a replay. */
+/**
+ * Deletes the record of an unfinished rescue, which keeps other commands from repairing the cluster. The record stays if the
+ * members already run with the rescued data, because a replay finishes that rescue.
+ */
 export async function dropRecord({ state, options }: Rescue): Promise<void> {
   const { restore, resolved } = await state.read();
   if (restore === undefined || !isRescue(restore) || options.dryRun) return;
-  if (restore.exchanges || restore.token !== resolved?.token) await state.saveRestore(undefined);
+  const isDataInUse = !restore.exchanges && restore.token === resolved?.token;
+  if (!isDataInUse) await state.saveRestore(undefined);
 }
 
-/** Release 1.4.0 kept the lost hosts in its command, the survivor in the snapshot's name, and a damaged log in a file beside it. */
+/**
+ * Rebuilds the record of a rescue that release 1.4.0 began. That release kept the lost hosts in its command, the survivor in the
+ * snapshot's name, and the reason for an unusable write-ahead log in a file next to the snapshot.
+ */
 async function migrateRecord(
   { io, loaded: { profile } }: Rescue,
   { command, begunAt }: RestoreRecord,

@@ -1,4 +1,10 @@
-/** Reads the data of the hosts that `--without` names. One of them may be up after all, and have the newest data. */
+/**
+ * Reads the data of the hosts that a rescue leaves out with `--without`. One of them may be up after all, and have the newest
+ * data.
+ *
+ * Guard: data is read before it is set aside. Every rescue adds these readings to those of `withLosses` in engine/losses.ts, so
+ * that its plan can show what would be lost.
+ */
 
 import { WizardError } from '../../base/errors.ts';
 import { readDatabase, toUnread } from '../../engine/read-database.ts';

@@ -1,4 +1,4 @@
-/** What a rescue's plan says in addition to a restore's. Pure. */
+/** The warnings about lost hosts and lost writes that a rescue adds to the plan of its restore. Pure. */
 
 import { basename } from 'node:path';
 import { formatList } from '../../base/format.ts';
@@ -8,7 +8,7 @@ import type { Salvage } from './salvage.ts';
 
 export function describeLosses({ record, answering, findings }: Salvage): Findings {
   const { gone, survivor, file, survivorRevision, logProblem } = record;
-  const unread = [
+  const unreadReasons = [
     ...(record.unread ?? []),
     ...(answering.length > 0 ? [t`etcd may be running on ${formatList(answering)}.`] : []),
   ];
@@ -23,6 +23,7 @@ export function describeLosses({ record, answering, findings }: Salvage): Findin
         why: '',
         isLoss: true,
       }),
+    // `survivorRevision` is set only if a backup is newer than the survivor's data, and is restored instead.
     survivorRevision === undefined
       ? warn('last-writes', [], {
           what: t`Writes that ${survivor} had not recorded as committed are lost.`,
@@ -40,10 +41,10 @@ export function describeLosses({ record, answering, findings }: Salvage): Findin
         why: t`Reason: ${logProblem}`,
         isLoss: true,
       }),
-    unread.length > 0 &&
+    unreadReasons.length > 0 &&
       warn('data-unread', [], {
         what: t`Another member’s data could not be read, and may be newer.`,
-        why: unread.join(' '),
+        why: unreadReasons.join(' '),
         isLoss: true,
       }),
     findings,

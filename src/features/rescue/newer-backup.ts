@@ -1,4 +1,8 @@
-/** Looks for a backup that is further ahead than the survivor, which may have been down for a while unnoticed. */
+/**
+ * Looks for a backup that is newer than the surviving member's data. That member may have been down for a while unnoticed.
+ *
+ * Guard: a rescue takes the newest data. Every rescue passes here, through salvage.ts.
+ */
 
 import { rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
@@ -18,17 +22,17 @@ import type { Rescue } from './context.ts';
 type Content = Pick<SnapshotContent, 'revision' | 'members'>;
 
 export interface BackupSearch {
-  /** The path of the backup that is furthest ahead, if any is. */
+  /** The path of the backup with the highest revision, if one is ahead of the survivor. */
   file: string | undefined;
-  /** Backups that may be ahead, but are not used. */
+  /** Warnings about backups that may be ahead, but are not used. */
   findings: Findings;
 }
 
-/** @param own the survivor's data @throws WizardError `interrupted` */
+/** @throws WizardError `interrupted` */
 export async function findNewerBackup(
   rescue: Rescue,
   opened: ReadonlyMap<string, Transport>,
-  own: Content,
+  survivorData: Content,
 ): Promise<BackupSearch> {
   const { loaded, options, state, run } = rescue;
   const { profile } = loaded;
@@ -44,22 +48,22 @@ export async function findNewerBackup(
       report: (text) => run.emit({ type: 'note', text, transient: true }),
     });
 
-  let best: { file?: string; revision: number } = { revision: own.revision };
-  const unused: { backup: Backup; why: string }[] = [];
+  let best: { file?: string; revision: number } = { revision: survivorData.revision };
+  const rejectedBackups: { backup: Backup; why: string }[] = [];
   let skipsDownloads = false;
   for (const backup of backups) {
-    // The name only says which files are worth opening. Their content decides.
+    // The revision in a name only says which files are worth opening. Their content decides.
     const isRemote = backup.path === undefined;
     if (backup.revision <= best.revision || (isRemote && skipsDownloads)) continue;
     try {
       const file = resolve(backup.path ?? (await download(backup.name)));
       const content = await inspectSnapshotFile(file);
-      if (hasSameHistory(content, own, token)) {
+      if (hasSameHistory(content, survivorData, token)) {
         if (content.revision > best.revision) best = { file, revision: content.revision };
         continue;
       }
-      unused.push({ backup, why: t`It seems to be from before a restore, or from another cluster.` });
-      // Backups come newest first, so the remaining ones there are from before that restore, too.
+      rejectedBackups.push({ backup, why: t`It seems to be from before a restore, or from another cluster.` });
+      // Backups come newest first, so the remaining remote ones are from before that restore, too.
       if (isRemote) {
         skipsDownloads = true;
         await rm(file);
@@ -67,27 +71,30 @@ export async function findNewerBackup(
     } catch (thrown) {
       const error = asWizardError(thrown);
       if (error.code === 'interrupted') throw error;
-      unused.push({ backup, why: formatError(error) });
+      rejectedBackups.push({ backup, why: formatError(error) });
     }
   }
   const errors = [...hosts, copies].flatMap((place) => place?.error ?? []);
-  const doubtful = unused.find(({ backup }) => backup.revision > best.revision);
+  const rejectedNewer = rejectedBackups.find(({ backup }) => backup.revision > best.revision);
   return {
     file: best.file,
     findings: [
-      doubtful && warnOfUnused(rescue, doubtful.backup, doubtful.why),
+      rejectedNewer && warnOfUnused(rescue, rejectedNewer.backup, rejectedNewer.why),
       errors.length > 0 && warnOfUnlisted(errors),
     ],
   };
 }
 
 /**
- * Revisions are comparable only between two restores. Each restore has a new token, from which its members' IDs are derived. Plain IDs
- * are the second choice, because a restore with etcd 3.4 leaves the earlier members in the database.
+ * Whether no restore lies between the backup and the survivor's data. Only then can their revisions be compared.
+ *
+ * Each restore has a new cluster token, from which its members' IDs are derived. Comparing the IDs themselves is only the
+ * fallback, because a restore with etcd 3.4 leaves the earlier members in the database.
  */
-function hasSameHistory(backup: Content, own: Content, token: string | undefined): boolean {
-  const hasFounder = hasKnownMember(own.members, { ids: [], token });
-  return hasKnownMember(backup.members, { ids: hasFounder ? [] : own.members.map(({ id }) => id), token });
+function hasSameHistory(backup: Content, survivorData: Content, token: string | undefined): boolean {
+  const hasIdFromToken = hasKnownMember(survivorData.members, { ids: [], token });
+  const ids = hasIdFromToken ? [] : survivorData.members.map(({ id }) => id);
+  return hasKnownMember(backup.members, { ids, token });
 }
 
 const formatError = ({ headline, why }: WizardError): string => [headline, why].filter(Boolean).join(' ');

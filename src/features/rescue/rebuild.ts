@@ -1,4 +1,7 @@
-/** The restore that a rescue runs: on fewer hosts, and with a new CA if the old one can sign nothing. */
+/**
+ * Builds the second half of a rescue: a restore of the salvaged data on the remaining hosts. The restore also removes the lost
+ * hosts from the profile, and creates a new CA if the old one can no longer sign.
+ */
 
 import { t } from '../../base/language.ts';
 import type { Operation } from '../../engine/options.ts';
@@ -38,8 +41,9 @@ export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: C
   const dropHosts = (before: ProfileFile): ProfileFile => {
     const hosts = before.hosts.filter((host) => !gone.includes(host.name));
     const after = followMembers(before, { ...withoutCaHost(before, gone), hosts });
-    // By default a cluster uses names if all its hosts have one.
-    return readProfile(writeProfile(after), '').profile.addressing === addressing ? after : { ...after, addressing };
+    // Addressing defaults to DNS names if all hosts have one, so removing a host without a name could switch it.
+    const keepsAddressing = readProfile(writeProfile(after), '').profile.addressing === addressing;
+    return keepsAddressing ? after : { ...after, addressing };
   };
   const restore = createRestore(await prepareRequest(rescue, rebuild));
   const losses = describeLosses(rebuild.salvage);
@@ -58,19 +62,19 @@ export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: C
     },
   };
   const { profile } = readProfile(writeProfile(dropHosts(loaded.file)), t`${name} with this change`);
-  const usual: RestoreRun = {
+  const request: RestoreRun = {
     profile: { ...loaded, profile },
     profileName: reference,
     takeOver: options.takeOver?.filter((host) => !gone.includes(host)) ?? [],
     operation,
     ...(gone.length > 0 && { edit: { apply: dropHosts, when: 'verified' } }),
   };
-  const chosen = await withChosenCa(usual, rescue);
-  if (chosen) return chosen;
-  return (await needsNewCa(usual, converge, run)) ? withNewCa(usual, rescue, { keepsParent: true }) : usual;
+  const requestWithChosenCa = await withChosenCa(request, rescue);
+  if (requestWithChosenCa) return requestWithChosenCa;
+  return (await needsNewCa(request, converge, run)) ? withNewCa(request, rescue, { keepsParent: true }) : request;
 }
 
-/** If the host with the CA's files is gone, they can only be on this computer. */
+/** Removes `ca.existing.host` if that host is gone. The CA's files are then looked for on this computer. */
 function withoutCaHost(file: ProfileFile, gone: readonly string[]): ProfileFile {
   if (file.ca?.existing === undefined) return file;
   const { host = '', ...existing } = file.ca.existing;
@@ -81,7 +85,7 @@ async function prepareRequest(rescue: Rescue, { salvage, interrupted }: Rebuild)
   const { io, loaded, reference, options } = rescue;
   const { profile, file } = loaded;
   const { record } = salvage;
-  // The choice of the data has already checked whose it is.
+  // salvage.ts has already checked that the data is this cluster's, so `otherCluster` skips the restore's own check.
   const prepared = await prepareRestore(io, loaded, reference, { ...options, file: record.file, otherCluster: true });
   const leftOut = profile.hosts
     .filter(({ name }) => record.gone.includes(name))
@@ -102,9 +106,13 @@ async function prepareRequest(rescue: Rescue, { salvage, interrupted }: Rebuild)
   };
 }
 
-/** The plan stops with these if a certificate is due and nothing can sign it. A CA that only differs from the profile's is not replaced. */
+/**
+ * Findings that stop a plan because a certificate is due and nothing can sign it. A CA that only differs from the profile's is
+ * not replaced.
+ */
 const CANNOT_SIGN = ['ca-key-missing', 'ca-elsewhere', 'ca-expired', 'rotation-cannot-sign'];
 
+/** Finds out with a silent dry run whether the CA can sign what the restore needs. */
 async function needsNewCa(request: ConvergeRequest, converge: Converge, run: RunContext): Promise<boolean> {
   let planned: Plan | undefined;
   const emit: RunContext['emit'] = (event) => {

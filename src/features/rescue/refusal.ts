@@ -1,4 +1,7 @@
-/** Why a cluster needs no rescue, and the repair that it needs instead. */
+/**
+ * The error for a cluster that needs no rescue, because it has a quorum or can regain one. The error lists the repair to run
+ * instead.
+ */
 
 import { WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
@@ -13,6 +16,7 @@ import type { Runtime } from '../../runtimes/types.ts';
 import { formatCommand } from './command-line.ts';
 import type { Rescue } from './context.ts';
 
+/** The inherited `members` are those that have the quorum, or could form it. */
 interface Situation extends RescueDecision {
   transports: ReadonlyMap<string, Transport>;
   gone: string[];
@@ -27,22 +31,22 @@ interface Situation extends RescueDecision {
 export function createRefusal(rescue: Rescue, situation: Situation): WizardError {
   const { name } = rescue.loaded.profile;
   const { verdict, members, gone } = situation;
-  const missing = members.filter((host) => gone.includes(host));
+  const missingMembers = members.filter((host) => gone.includes(host));
   const repair = listRepairSteps(rescue, situation);
   if (verdict === 'has-quorum')
     return new WizardError('preflight', t`${name} has quorum, so it needs no rescue.`, {
       why:
-        missing.length > 0
-          ? t`A rescue would leave out ${formatList(missing)}, where etcd is serving clients.`
+        missingMembers.length > 0
+          ? t`A rescue would leave out ${formatList(missingMembers)}, where etcd is serving clients.`
           : undefined,
       next: repair,
     });
   const what =
-    missing.length > 0
+    missingMembers.length > 0
       ? t`${formatList(members)} may still form a quorum, so no write needs to be lost.`
       : t`${formatList(members)} can still form a quorum, so no write needs to be lost.`;
   return new WizardError('preflight', what, {
-    why: missing.length > 0 ? t`etcd may be running on ${formatList(missing)}.` : undefined,
+    why: missingMembers.length > 0 ? t`etcd may be running on ${formatList(missingMembers)}.` : undefined,
     next: [...repair, t`If their data is damaged:`, formatCommand(rescue, gone, { over: name })],
   });
 }
@@ -50,19 +54,21 @@ export function createRefusal(rescue: Rescue, situation: Situation): WizardError
 function listRepairSteps(rescue: Rescue, situation: Situation): string[] {
   const { verdict, members, intact, changed, outOfReach } = situation;
   const profileArg = quote(rescue.reference);
-  // The wizard's own repairs have to see the quorum.
-  const hidden = members.filter((host) => outOfReach.includes(host));
-  const stopped = verdict === 'has-quorum' ? intact.filter((host) => !members.includes(host)) : intact;
-  if (hidden.length > 0 && changed.length === 0 && stopped.length > 0)
+  // The wizard's own repairs work only if this computer can reach the quorum. Otherwise the user starts the members by hand.
+  const unreachableMembers = members.filter((host) => outOfReach.includes(host));
+  const stoppedMembers = verdict === 'has-quorum' ? intact.filter((host) => !members.includes(host)) : intact;
+  if (unreachableMembers.length > 0 && changed.length === 0 && stoppedMembers.length > 0)
     return [
-      t`Only the other hosts can reach ${formatList(hidden)}. Start etcd on ${formatList(stopped)}, so that it rejoins:`,
-      ...formatOnHosts(rescue, situation, stopped, listStartCommands),
+      t`Only the other hosts can reach ${formatList(unreachableMembers)}. Start etcd on ${formatList(stoppedMembers)}, so that it rejoins:`,
+      ...formatOnHosts(rescue, situation, stoppedMembers, listStartCommands),
     ];
-  const first =
-    hidden.length > 0 ? [t`First connect this computer to a network that reaches ${formatList(hidden)}.`] : [];
-  if (changed.length === 0) return [...first, t`Repair the members:`, `etcd-wizard doctor ${profileArg} --fix`];
+  const networkAdvice =
+    unreachableMembers.length > 0
+      ? [t`First connect this computer to a network that reaches ${formatList(unreachableMembers)}.`]
+      : [];
+  if (changed.length === 0) return [...networkAdvice, t`Repair the members:`, `etcd-wizard doctor ${profileArg} --fix`];
   return [
-    ...first,
+    ...networkAdvice,
     t`The interrupted rescue has already set aside the data on ${formatList(changed)}. Stop etcd there, and let it join again:`,
     // A member that has started with the rescued data is a cluster of its own, which would answer in place of the real one.
     ...formatOnHosts(rescue, situation, changed, (runtime, layout) => runtime.listStopCommands(layout)),
@@ -70,7 +76,7 @@ function listRepairSteps(rescue: Rescue, situation: Situation): string[] {
   ];
 }
 
-/** An interrupted rescue has also disabled the service. */
+/** Also enables the service, which an interrupted rescue may have disabled. */
 function listStartCommands(runtime: Runtime, layout: Layout): string[] {
   const start = runtime.listStartCommands(layout, false);
   if (runtime.hasAgent || layout.serviceName === undefined) return start;

@@ -1,4 +1,6 @@
-/** `rescue`: saves the data that is left, and restores it on the hosts that are left. */
+/**
+ * `rescue`: saves the newest data that is left as a snapshot (salvage.ts), and restores it on the remaining hosts (rebuild.ts).
+ */
 
 import { rm } from 'node:fs/promises';
 import { WizardError } from '../../base/errors.ts';
@@ -39,18 +41,21 @@ export async function buildRequest(
   };
 }
 
-/** `--dry-run`. The plan depends on the data, so a copy of it is read, and deleted afterward. @returns as `plan` */
+/**
+ * `rescue --dry-run`. The plan depends on the data, so a copy of the data is read, and deleted afterward.
+ * @returns the exit code, as for `plan`
+ */
 export async function planRescue(given: CommandIo, reference: string, options: RescueOptions): Promise<number> {
   const io = await loadSecretFiles(given, options);
   const loaded = await openProfile(io, reference);
   const state = await checkOptions(io, loaded, options);
   const run = { interaction: await createInteraction(io), emit: () => undefined, signal: io.signal };
-  const present = await withPresentLayout(loaded, state);
-  const rescue = { io, loaded: present, wanted: loaded.profile, reference, options, state, run };
+  const appliedProfile = await withPresentLayout(loaded, state);
+  const rescue = { io, loaded: appliedProfile, wanted: loaded.profile, reference, options, state, run };
   const interrupted = await findInterrupted(rescue);
   const salvage = await salvageData(rescue, interrupted);
   try {
-    const converge: Converge = (request, by) => convergeOverSsh(io, request, options, by);
+    const converge: Converge = (request, context) => convergeOverSsh(io, request, options, context);
     return await planRequest(io, await buildRebuild(rescue, { salvage, interrupted }, converge), options);
   } finally {
     if (salvage.isNewFile) await rm(salvage.record.file);
@@ -65,16 +70,16 @@ async function checkOptions(io: CommandIo, { profile }: LoadedProfile, options: 
     throw new WizardError('usage', t`--over specifies ${over}, but the cluster is named ${name}.`);
   const state = new ClusterState(io.paths.state, name);
   // An interrupted run may have removed its lost hosts from the profile already.
-  const known = [...hosts, ...(await readLostHosts(state))];
-  const unknown = [...without, ...takeOver].find((host) => known.every((each) => each.name !== host));
-  if (unknown !== undefined)
-    throw new WizardError('usage', t`The profile has no host ${unknown}.`, {
+  const knownHosts = [...hosts, ...(await readLostHosts(state))];
+  const unknownHost = [...without, ...takeOver].find((host) => knownHosts.every((each) => each.name !== host));
+  if (unknownHost !== undefined)
+    throw new WizardError('usage', t`The profile has no host ${unknownHost}.`, {
       next: [t`Its hosts: ${formatList(hosts)}.`],
     });
   return state;
 }
 
-/** The survivors have the ports and folders that were last applied, whatever was edited since. */
+/** The profile with the ports and folders that were last applied. The survivors still use those, whatever was edited since. */
 async function withPresentLayout(loaded: LoadedProfile, state: ClusterState): Promise<LoadedProfile> {
   if (!loaded.stored) return loaded;
   const { applied } = await readUnappliedEdits(loaded.profile, state, isAddress);
@@ -85,7 +90,8 @@ async function rescueCluster(rescue: Rescue, converge: Converge): Promise<RunEnd
   const interrupted = await findInterrupted(rescue);
   const salvage = await salvageData(rescue, interrupted);
   const { gone, survivor, survivorRevision, file } = salvage.record;
-  // Hosts may have come back while the data was read, or while the plan was on the screen.
+  // The need for a rescue is checked again after the confirmation: hosts may have come back while the data was read, or while
+  // the plan was on the screen.
   let refusal: unknown;
   const begin: Rebuild['begin'] = async (_context, transports) => {
     await assertRescueNeeded(rescue, transports, interrupted).catch((thrown: unknown) => {
@@ -95,15 +101,16 @@ async function rescueCluster(rescue: Rescue, converge: Converge): Promise<RunEnd
   };
   const request = await buildRebuild(rescue, { salvage, interrupted, begin }, converge);
   const { outcome, summary, plan } = await convergeWithOffer(request, rescue, converge).catch((thrown: unknown) => {
-    // The engine would add the advice to run the rescue again.
+    // A refusal is passed on unchanged, because the engine adds the advice to run the rescue again.
     throw refusal ?? thrown;
   });
-  const place = survivorRevision === undefined ? t`The data from ${survivor} is saved in:` : t`The newest data is in:`;
-  const saved = [place, `  ${file}`];
-  if (outcome === 'declined') return { outcome, summary: [...summary, ...saved] };
+  const heading =
+    survivorRevision === undefined ? t`The data from ${survivor} is saved in:` : t`The newest data is in:`;
+  const snapshotLines = [heading, `  ${file}`];
+  if (outcome === 'declined') return { outcome, summary: [...summary, ...snapshotLines] };
   return {
     outcome: 'healthy',
-    summary: [...summary, ...listNextSteps(plan), ...saved, ...listFollowUps(rescue, gone)],
+    summary: [...summary, ...listNextSteps(plan), ...snapshotLines, ...listFollowUps(rescue, gone)],
   };
 }
 

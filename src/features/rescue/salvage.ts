@@ -1,4 +1,9 @@
-/** Chooses the data that a rescue restores: the furthest of the survivors' disks and the known backups. */
+/**
+ * The first half of a rescue: chooses the data to restore, and saves it as a snapshot on this computer.
+ *
+ * Guard: a rescue takes the newest data. Every rescue compares the disks of the surviving members (snapshots/disk/furthest.ts)
+ * and the known backups (newer-backup.ts) here.
+ */
 
 import { rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -30,7 +35,7 @@ export interface Salvage {
   record: RescueRecord;
   /** Hosts that are left out, although their etcd may be running. */
   answering: string[];
-  /** Doubts about backups. */
+  /** Warnings about backups that may be newer, but are not used. */
   findings: Findings;
   /** This run has written the snapshot. */
   isNewFile: boolean;
@@ -51,10 +56,12 @@ export async function salvageData(rescue: Rescue, interrupted: Interrupted | und
     const survey = await surveyHosts(rescue, opened, interrupted);
     const transports = pickOpen(opened);
     if (interrupted === undefined) return readSurvivors(rescue, survey, { transports, sources: transports });
-    // Until a survivor's data is moved aside, it may get newer than the snapshot. So may data that release 1.4.0 has put in place.
+    // An interrupted rescue has saved a snapshot already. The survivors are read again if their data is still in place, because
+    // it may have become newer since. So is data that release 1.4.0 has put in place (`startsOver`).
     const { survivors, startsOver } = interrupted;
     const isUntouched = survivors.every((name) => !survey.changed.includes(name));
-    if ((isUntouched || startsOver) && survivors.every((name) => survey.withData.includes(name))) {
+    const allHaveData = survivors.every((name) => survey.withData.includes(name));
+    if ((isUntouched || startsOver) && allHaveData) {
       const sources = new Map([...transports].filter(([name]) => survivors.includes(name)));
       return readSurvivors(rescue, { ...survey, withData: survivors }, { transports, sources });
     }
@@ -62,19 +69,27 @@ export async function salvageData(rescue: Rescue, interrupted: Interrupted | und
   });
 }
 
+/** Continues an interrupted rescue with the snapshot that it saved, unless a newer backup has turned up. */
 async function reuseSnapshot(
   rescue: Rescue,
   { gone, answering }: Survey,
   transports: Transports,
-  { begunAt: _begunAt, startsOver: _startsOver, ...earlier }: Interrupted,
+  { begunAt: _begunAt, startsOver: _startsOver, ...earlierRecord }: Interrupted,
 ): Promise<Salvage> {
-  const content = await readSnapshotFile(earlier.file);
+  const content = await readSnapshotFile(earlierRecord.file);
   const { file, findings } = await findNewerBackup(rescue, transports, content);
-  const newer = file !== undefined && { file, survivorRevision: earlier.survivorRevision ?? content.revision };
-  return { record: { ...earlier, gone, ...newer }, answering, findings, isNewFile: false };
+  const newerBackup = file !== undefined && {
+    file,
+    survivorRevision: earlierRecord.survivorRevision ?? content.revision,
+  };
+  return { record: { ...earlierRecord, gone, ...newerBackup }, answering, findings, isNewFile: false };
 }
 
-/** @param sources the hosts whose data is read */
+/**
+ * Takes a snapshot from the survivor with the newest data, and prefers a backup that is newer still.
+ * @param transports all reachable hosts, which are searched for backups
+ * @param sources the hosts whose data is read
+ */
 async function readSurvivors(
   rescue: Rescue,
   { gone, withData, answering }: Survey,
@@ -82,22 +97,22 @@ async function readSurvivors(
 ): Promise<Salvage> {
   const { io, loaded, reference, options, state, run } = rescue;
   const profile = { ...loaded.profile, hosts: loaded.profile.hosts.filter(({ name }) => sources.has(name)) };
-  const from = { ...run, profile, profileName: reference, state };
+  const snapshotRun = { ...run, profile, profileName: reference, state };
   const folder = getRescueFolder(io, profile.name);
-  const saved = await captureSnapshot(from, sources, { folder, folderOption: 'XDG_STATE_HOME' });
+  const saved = await captureSnapshot(snapshotRun, sources, { folder, folderOption: 'XDG_STATE_HOME' });
   const { member: survivor, logProblem, unread } = saved;
   const record = { gone, survivors: withData, survivor, unread };
   try {
     await assertOwnData(rescue, saved, gone, sources);
     const { file: backup, findings } = await findNewerBackup(rescue, transports, saved);
     if (backup !== undefined) {
-      const ahead = { file: backup, survivorRevision: saved.revision };
-      return { record: { ...record, ...ahead }, answering, findings, isNewFile: false };
+      const newerBackup = { file: backup, survivorRevision: saved.revision };
+      return { record: { ...record, ...newerBackup }, answering, findings, isNewFile: false };
     }
     // Named like a scheduled backup, so that the list of backups shows whose data it is.
     const file = join(folder, basename(saved.file).replace(profile.name, `${profile.name}-${survivor}`));
     await rename(saved.file, file);
-    if (!options.dryRun) await recordSnapshot(from, { ...saved, file });
+    if (!options.dryRun) await recordSnapshot(snapshotRun, { ...saved, file });
     return { record: { ...record, file, logProblem }, answering, findings, isNewFile: true };
   } finally {
     // Left here, a copy that is not used would be listed as the cluster's latest backup.
@@ -105,7 +120,10 @@ async function readSurvivors(
   }
 }
 
-/** A restore gives the members new IDs. They follow from the token in the members' record, which a pull would get. */
+/**
+ * Whether another computer has restored the cluster since this profile was saved. A restore gives the members new IDs, which
+ * follow from the cluster token in the hosts' record.
+ */
 async function isRestoredSince(
   { loaded, state, run }: Rescue,
   saved: SavedSnapshot,
@@ -117,6 +135,7 @@ async function isRestoredSince(
   return record !== undefined && !isOfOtherCluster(saved, record.profile, await state.read());
 }
 
+/** @throws WizardError `bad-input` if the member IDs in the data are not this cluster's, unless `--other-cluster` was given */
 async function assertOwnData(
   rescue: Rescue,
   saved: SavedSnapshot,

@@ -1,3 +1,4 @@
+## Reports which etcd data this host has, for survey.ts.
 ## $1 the member's data directory. Prints `data` if it has a database, and `aside STAMP` for each directory that a restore moved aside.
 ## $2 the data directory that the rescue restores into. Prints `restored` if that is another one, and has a database.
 [ ! -f "$1/member/snap/db" ] || echo data

@@ -1,4 +1,7 @@
-/** Decides which hosts a rescue has, and whether the cluster needs one. Changes nothing on them. */
+/**
+ * The first step of a rescue: finds out which hosts are left, which of them have data, and whether the cluster needs a rescue at
+ * all. Changes nothing on the hosts.
+ */
 
 import { WizardError } from '../../base/errors.ts';
 import { formatList, formatStamp } from '../../base/format.ts';
@@ -29,6 +32,7 @@ import SURVEY from './survey.sh';
 type Transports = ReadonlyMap<string, Transport>;
 
 export interface Survey {
+  /** The hosts that take no part, because they cannot be reached or were left out. */
   gone: string[];
   /** The reachable hosts that have a database. */
   withData: string[];
@@ -40,7 +44,7 @@ export interface Survey {
 
 /**
  * @param opened every host that is not left out by a flag or an earlier run
- * @throws WizardError if a rescue is the wrong thing to do, or needs the user's word
+ * @throws WizardError if a rescue is the wrong repair, or if it would leave out a host without the user's consent
  */
 export async function surveyHosts(
   rescue: Rescue,
@@ -52,7 +56,8 @@ export async function surveyHosts(
   const errors = new Map(
     [...opened].filter((entry): entry is [string, WizardError] => entry[1] instanceof WizardError),
   );
-  const silent = toUnreachableHosts(errors).flatMap(({ host, what, isWithheld }) => {
+  const unreachableHosts = toUnreachableHosts(errors).flatMap(({ host, what, isWithheld }) => {
+    // The wizard does not log in to a withheld host, such as a stolen one. That case is reported below.
     if (isWithheld) return [];
     // A host that refuses the login is not gone, and may have the newest data.
     if (what !== undefined) throw errors.get(host);
@@ -66,19 +71,21 @@ export async function surveyHosts(
     });
   const survey = await assertRescueNeeded(rescue, transports, interrupted);
   if (survey.withData.length === 0 && interrupted === undefined) throw await createNoDataError(rescue, transports);
-  if (!asks && silent.length > 0)
-    throw new WizardError('preflight', t`${formatList(silent)} cannot be reached.`, {
+  if (!asks && unreachableHosts.length > 0)
+    throw new WizardError('preflight', t`${formatList(unreachableHosts)} cannot be reached.`, {
       why: t`If these hosts are only off, turn them on: no data is lost that way.`,
       next: [
         t`If they are gone for good, go on without them:`,
         formatCommand(rescue, survey.gone),
-        adviseNewAddresses(silent.length),
-        formatMoveCommand(quote(reference), listNewAddresses(silent)),
+        adviseNewAddresses(unreachableHosts.length),
+        formatMoveCommand(quote(reference), listNewAddresses(unreachableHosts)),
       ],
     });
-  const refusal = [...errors.values()].find(({ code }) => code === 'host-withheld');
-  if (!asks && refusal)
-    throw refusal.extend({ next: [t`To go on without it:`, formatCommand(rescue, survey.gone), ...refusal.next] });
+  const withheldError = [...errors.values()].find(({ code }) => code === 'host-withheld');
+  if (!asks && withheldError)
+    throw withheldError.extend({
+      next: [t`To go on without it:`, formatCommand(rescue, survey.gone), ...withheldError.next],
+    });
   return survey;
 }
 
@@ -109,7 +116,9 @@ export const pickOpen = (opened: ReadonlyMap<string, Transport | WizardError>): 
   new Map([...opened].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError)));
 
 /**
- * The guard of every rescue, new or resumed. A refusal also ends an interrupted rescue, whose record blocks all repairs.
+ * Guard: only a cluster that cannot regain its quorum is rescued. Every rescue, new or resumed, passes here before its plan and
+ * again after the confirmation. `decideOnRescue` makes the decision, as it does for the doctor.
+ * A refusal also ends an interrupted rescue, whose record would block all other repairs.
  * @param transports the hosts that take part
  * @throws WizardError `preflight`
  */
@@ -126,12 +135,14 @@ export async function assertRescueNeeded(
   const intact = withData.filter((host) => !changed.includes(host));
   const decision = await inspectMembers(rescue, transports, { gone, intact, changed });
   const { verdict, members } = decision;
-  if (verdict === 'needed' || (verdict === 'may-form-quorum' && rescue.options.over !== undefined))
+  const isConfirmed = verdict === 'may-form-quorum' && rescue.options.over !== undefined;
+  if (verdict === 'needed' || isConfirmed)
     return { gone, withData, changed, answering: gone.filter((host) => members.includes(host)) };
   await dropRecord(rescue);
   throw createRefusal(rescue, { ...decision, transports, gone, intact, changed });
 }
 
+/** Runs survey.sh on each host: whether it has a database, and whether the interrupted rescue has changed it. */
 function inspectDisks({ loaded, wanted, run }: Rescue, transports: Transports, interrupted?: Interrupted) {
   const disks = [...transports].map(async ([host, transport]) => {
     const args = [loaded.profile, wanted].map((each) => getLayout(each, { name: host, init: transport.init }).dataDir);
@@ -139,15 +150,19 @@ function inspectDisks({ loaded, wanted, run }: Rescue, transports: Transports, i
     const lines = splitLines((await transport.exec(SURVEY, options)).stdout);
     const hasData = lines.includes('data');
     if (interrupted === undefined) return { host, hasData, isChanged: false };
-    // Stamps sort by time, and come from this computer's clock.
-    const begun = `aside ${formatStamp(interrupted.begunAt)}`;
-    const isMoved = lines.some((line) => line.startsWith('aside ') && line >= begun);
-    return { host, hasData, isChanged: isMoved || lines.includes('restored') || !interrupted.survivors.includes(host) };
+    // A directory that was moved aside has a timestamp from this computer's clock in its name. These sort as text.
+    const lineAtStart = `aside ${formatStamp(interrupted.begunAt)}`;
+    const isMovedAside = lines.some((line) => line.startsWith('aside ') && line >= lineAtStart);
+    const wasSurvivor = interrupted.survivors.includes(host);
+    return { host, hasData, isChanged: isMovedAside || lines.includes('restored') || !wasSurvivor };
   });
   return Promise.all(disks);
 }
 
-/** Asks the members from this computer, and the missing ones from each remaining host as well. */
+/**
+ * Collects the evidence for `decideOnRescue`. It asks the members from this computer, and dials the missing ones from each
+ * remaining host as well.
+ */
 async function inspectMembers(
   { loaded: { profile }, state, run: { signal } }: Rescue,
   transports: Transports,
@@ -155,27 +170,29 @@ async function inspectMembers(
 ): Promise<RescueDecision & { outOfReach: string[] }> {
   const members = listMembers(profile);
   const access = await readMemberAccess(profile, state);
-  const asked = members.filter(({ name }) => !changed.includes(name));
-  const missing = members.filter(({ name }) => gone.includes(name));
+  const unchangedMembers = members.filter(({ name }) => !changed.includes(name));
+  const missingMembers = members.filter(({ name }) => gone.includes(name));
   const [health, dials] = await Promise.all([
-    access && sampleCluster({ members: asked, ...access, transports }),
-    gatherDials({ members: missing, credentials: access?.credentials ?? {}, via: transports, signal }),
+    access && sampleCluster({ members: unchangedMembers, ...access, transports }),
+    gatherDials({ members: missingMembers, credentials: access?.credentials ?? {}, via: transports, signal }),
   ]);
-  const describe = ({ name }: { name: string }): MemberEvidence => {
+  const toEvidence = ({ name }: { name: string }): MemberEvidence => {
     const sample = health?.members.find((each) => each.name === name)?.sample;
     const evidence = { name, sample, settings: [], unknownSettings: [], files: {}, addresses: [] };
     if (gone.includes(name)) return { ...evidence, sshError: 'connect' };
-    // A running member may have its data open under another name.
+    // A member that serves counts as intact even without a data directory, which may have been renamed while it runs.
     return intact.includes(name) || sample?.quorumRead ? evidence : { ...evidence, isReinstalled: true };
   };
-  const rest = { lookups: [], lines: [], gaps: [] };
+  const noOtherEvidence = { lookups: [], lines: [], gaps: [] };
   const decision = decideOnRescue({
     source: 'profile',
     at: Date.now(),
-    members: members.map(describe),
+    members: members.map(toEvidence),
     dials,
-    ...rest,
+    ...noOtherEvidence,
   });
-  const direct = dials.filter((dial) => dial.from === 'controller' && dial.port === 'client' && hasReachedTls(dial));
-  return { ...decision, outOfReach: gone.filter((host) => direct.every(({ to }) => to !== host)) };
+  const directDials = dials.filter(
+    (dial) => dial.from === 'controller' && dial.port === 'client' && hasReachedTls(dial),
+  );
+  return { ...decision, outOfReach: gone.filter((host) => directDials.every(({ to }) => to !== host)) };
 }
