@@ -1,4 +1,4 @@
-/** The profile after a change of its members. Pure. */
+/** Computes the profile's list of hosts after `member add`, `remove`, `replace` or `update`. Pure. */
 
 import { WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
@@ -14,9 +14,9 @@ type FileHost = ProfileFile['hosts'][number];
 
 export interface Change {
   verb: Verb;
-  /** Absent: the hosts stay as the profile has them. */
+  /** The member to change. Absent for an update that only applies the profile's addresses. */
   name: string | undefined;
-  /** Also as user@address:port. */
+  /** The host's address, optionally as user@address:port. */
   address?: string;
   /** New addresses of several hosts, by name. */
   addresses?: Readonly<Record<string, string>>;
@@ -27,39 +27,39 @@ export interface Change {
   lost?: FileHost | undefined;
 }
 
-/** @throws WizardError `bad-input` if the profile has no such host, or not enough is known of a new one */
+/** @throws WizardError `bad-input` if the profile has no such host, or if a new host has no address or one that is taken */
 export function editHosts(hosts: readonly FileHost[], change: Change, profileArg: string): FileHost[] {
   const { verb, name, newName = name, addresses = {} } = change;
-  const unknown = Object.keys(addresses).find((each) => hosts.every((host) => host.name !== each));
-  if (unknown !== undefined) throw createUnknownHostError(hosts, unknown);
+  const unknownName = Object.keys(addresses).find((each) => hosts.every((host) => host.name !== each));
+  if (unknownName !== undefined) throw createUnknownHostError(hosts, unknownName);
   if (Object.keys(addresses).length > 0)
-    // They may exchange their addresses; the profile's own check finds those given twice.
+    // Hosts may exchange their addresses, so each is built without the others. The profile's validation rejects duplicates.
     return hosts.map((host) => {
       const address = addresses[host.name];
-      return address === undefined ? host : describeHost([], host, host.name, { ...change, address }, profileArg);
+      return address === undefined ? host : buildHostEntry([], host, host.name, { ...change, address }, profileArg);
     });
   if (name === undefined || newName === undefined) return [...hosts];
-  const present = hosts.find((host) => host.name === name);
-  if (verb === 'remove') return hosts.filter((host) => host !== present);
+  const existingHost = hosts.find((host) => host.name === name);
+  if (verb === 'remove') return hosts.filter((host) => host !== existingHost);
   if (verb === 'add') {
-    const added = describeHost(hosts, present ?? change.lost, name, change, profileArg);
-    if (present === undefined) return [...hosts, added];
-    if (added.address === present.address) return [...hosts];
+    const addedHost = buildHostEntry(hosts, existingHost ?? change.lost, name, change, profileArg);
+    if (existingHost === undefined) return [...hosts, addedHost];
+    if (addedHost.address === existingHost.address) return [...hosts];
     throw new WizardError(
       'bad-input',
-      t`${name} has the address ${present.address} in the profile, not ${added.address}.`,
+      t`${name} has the address ${existingHost.address} in the profile, not ${addedHost.address}.`,
       {
         next: [
           t`To move an existing member to another host:`,
-          `etcd-wizard member replace ${profileArg} ${quote(name)} --address ${quote(added.address)}`,
+          `etcd-wizard member replace ${profileArg} ${quote(name)} --address ${quote(addedHost.address)}`,
         ],
       },
     );
   }
-  // An interrupted run has renamed it in the profile already.
-  const former = present ?? hosts.find((host) => host.name === newName);
+  // An interrupted run may have given the host its new name in the profile already.
+  const former = existingHost ?? hosts.find((host) => host.name === newName);
   if (former === undefined) throw createUnknownHostError(hosts, name);
-  return hosts.map((host) => (host === former ? describeHost(hosts, former, newName, change, profileArg) : host));
+  return hosts.map((host) => (host === former ? buildHostEntry(hosts, former, newName, change, profileArg) : host));
 }
 
 const createUnknownHostError = (hosts: readonly FileHost[], name: string): WizardError =>
@@ -67,8 +67,11 @@ const createUnknownHostError = (hosts: readonly FileHost[], name: string): Wizar
     next: [t`Its hosts: ${formatList(hosts.map((host) => host.name))}.`],
   });
 
-/** @param former the host as the profile has it; of another machine only what is not bound to the old one stays */
-function describeHost(
+/**
+ * @param former the host's present entry, if it has one. If the member moves to another machine, the SSH host and port are
+ * dropped.
+ */
+function buildHostEntry(
   hosts: readonly FileHost[],
   former: FileHost | undefined,
   name: string,
@@ -84,19 +87,21 @@ function describeHost(
     });
   const others = hosts.filter((host) => host !== former);
   const typed = address === undefined ? undefined : parseAddress(name, address);
-  const isSame = former !== undefined && typed === undefined;
-  const shared = former?.ssh ?? (isSame ? undefined : others.at(-1)?.ssh) ?? {};
-  const { host: _host, port: _port, ...login } = shared;
-  // IPv6 has several ways to write an address; that of the profile stays.
+  // An IPv6 address can be written in several ways. If it is the same address, the profile's spelling stays.
   const newAddress = typed && !isSameAddress(typed.address, former?.address) ? typed.address : (former?.address ?? '');
-  const isOther = verb !== 'update' && newAddress !== former?.address;
-  const ssh = { ...(isOther ? login : shared), ...details?.ssh, ...typed?.ssh };
-  const { dnsNames: formerNames, ssh: _ssh, ...kept } = former ?? {};
-  const dnsNames =
-    dnsName === undefined ? (name === former?.name ? formerNames : undefined) : (details?.dnsNames ?? [dnsName]);
+
+  // A host that gets an address, and has no SSH settings in the profile, inherits those of the last other host.
+  const inheritedSsh = former?.ssh ?? (typed && others.at(-1)?.ssh) ?? {};
+  const { host: _host, port: _port, ...portableSsh } = inheritedSsh;
+  const isOtherMachine = verb !== 'update' && newAddress !== former?.address;
+  const ssh = { ...(isOtherMachine ? portableSsh : inheritedSsh), ...details?.ssh, ...typed?.ssh };
+
+  const { dnsNames: formerNames, ssh: _ssh, ...otherSettings } = former ?? {};
+  const keptNames = name === former?.name ? formerNames : undefined;
+  const dnsNames = dnsName === undefined ? keptNames : (details?.dnsNames ?? [dnsName]);
   assertFree(others, name, newAddress, profileArg);
   return {
-    ...kept,
+    ...otherSettings,
     name,
     address: newAddress,
     ...(dnsNames && { dnsNames }),
@@ -107,12 +112,10 @@ function describeHost(
 
 const isSameAddress = (one: string, other = ''): boolean => normalizeIp(one) === normalizeIp(other);
 
-/** Hosts may share an address if the profile gives them other ports, which no option of `member` does. */
+/** Rejects a name or address that another host has. A host with its own peer port may share its address. */
 function assertFree(others: readonly FileHost[], name: string, address: string, profileArg: string): void {
-  const [sameName, sameAddress] = [
-    others.find((host) => host.name === name),
-    others.find((host) => isSameAddress(host.address, address) && host.peerPort === undefined),
-  ];
+  const sameName = others.find((host) => host.name === name);
+  const sameAddress = others.find((host) => isSameAddress(host.address, address) && host.peerPort === undefined);
   if (sameName === undefined && sameAddress === undefined) return;
   const taken = sameName ?? sameAddress;
   throw new WizardError(
@@ -130,7 +133,7 @@ function assertFree(others: readonly FileHost[], name: string, address: string, 
   );
 }
 
-/** By the rules of the wizard's question. */
+/** Parses `--address` by the same rules as the hosts that are typed during setup. */
 function parseAddress(name: string, address: string): Pick<FileHost, 'ssh'> & { address: string } {
   const { hosts, failed } = parseHosts(`${name}=${address}`, []);
   const [host] = hosts;

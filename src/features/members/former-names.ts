@@ -1,4 +1,8 @@
-/** Members that never found each other by name need those names once more, to agree on their IP addresses. Pure. */
+/**
+ * Helps `member update` switch a cluster without quorum from DNS names to IP addresses. Changing a peer URL takes a quorum, so
+ * the members first have to find each other by their former names. If those do not resolve, they are written to /etc/hosts.
+ * Pure.
+ */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -10,9 +14,11 @@ import type { ClusterView, HostView } from '../../plan/view.ts';
 import { isMulticastName } from '../../profile/names.ts';
 import { planNames } from '../replay/write-names.ts';
 
+/** The host part of the peer URL in the member's current configuration. */
 const getFormerHost = ({ current }: HostView): string =>
   listUrlHosts(current?.ETCD_INITIAL_ADVERTISE_PEER_URLS?.split(','))[0] ?? '';
 
+/** The former host as one of the profile's DNS names; undefined if it is an address, or the profile has dropped it. */
 const findFormerName = (view: HostView): string | undefined =>
   view.host.dnsNames.find((name) => name.toLowerCase() === getFormerHost(view));
 
@@ -24,7 +30,7 @@ export function planFormerNames(cluster: ClusterView, view: HostView): Action[] 
   return !cluster.serves && cluster.hosts.some(isUnresolved) ? planNames(cluster, view) : [];
 }
 
-/** Only the profile's names can be written. */
+/** Warns of a former multicast DNS name that the profile has dropped, because only the profile's names can be written. */
 export function checkFormerNames({ serves, hosts }: ClusterView): Findings {
   const dropped = hosts.filter((view) => isMulticastName(getFormerHost(view)) && findFormerName(view) === undefined);
   if (serves || dropped.length === 0) return [];

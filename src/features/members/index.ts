@@ -8,7 +8,7 @@ import type { Feature } from '../../runner/feature.ts';
 import { defineMemberCommands } from './command.ts';
 import { membersOperation } from './operations.ts';
 
-/** `member update` with `--address NAME=IP` only. */
+/** Lets the app run a printed `member update` command with a key, if its only flags are `--address NAME=IP`. */
 function toUpdateStep(args: readonly string[]): AppStep | undefined {
   const pairs = args.filter((each) => each !== '--address').map((each) => each.split('='));
   if (pairs.some(({ length }) => length !== 2)) return undefined;

@@ -1,4 +1,9 @@
-/** The steps by which hosts join a running cluster. etcd takes one learner at a time. Pure. */
+/**
+ * Orders the steps by which hosts join a running cluster: each is added as a learner, starts, and is promoted. Pure.
+ *
+ * Guard: one learner joins at a time, because etcd accepts no more. Every `member add` and `member replace` passes here.
+ * `listPeers` in plan/member-files.ts keeps later hosts out of a learner's first configuration.
+ */
 
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
@@ -11,31 +16,37 @@ import { getRound, isStart, toRound } from '../../plan/rounds.ts';
 import type { Action, FileChange } from '../../plan/types.ts';
 import { type ClusterView, type HostView, isRunning } from '../../plan/view.ts';
 
-/** A newcomer starts between its announcement and its promotion; other members restart after the last promotion. */
+/**
+ * Moves the plan's actions into rounds (plan/rounds.ts). A new member starts between its addition and its promotion. Existing
+ * members restart only after the last promotion, because the cluster may have no member to spare until then.
+ */
 export function arrangeJoins(cluster: ClusterView, joining: readonly HostView[], actions: Action[]): Action[] {
-  const pending = joining.filter((view) => !hasVote(cluster, view) || !isRunning(view));
-  const starts = actions.filter((action) => isStart(action) && pending.some(({ name }) => name === action.host));
-  // Until the promotions, the cluster may have no member to spare.
-  const restarted = actions.filter((action) => isStart(action) && !starts.includes(action)).map(({ host }) => host);
-  const postponed = actions.filter((action) => restarted.includes(action.host) && getRound(action) === 1);
-  // Users are set up once all members run their final version.
-  const last = actions.filter((action) => postponed.length > 0 && getRound(action) === 3);
-  // The last host starts in round 2 and is promoted in round 3, which other steps rely on. Earlier ones come between rounds 1 and 2.
-  const getTurn = (index: number) => (index < pending.length ? 1 + (index + 1) / pending.length : 3);
-  const joins = pending.flatMap((view, index) => {
-    const start = starts.filter(({ host }) => host === view.name);
+  const newcomers = joining.filter((view) => !hasVote(cluster, view) || !isRunning(view));
+  const firstStarts = actions.filter((action) => isStart(action) && newcomers.some(({ name }) => name === action.host));
+  const restartedHosts = actions
+    .filter((action) => isStart(action) && !firstStarts.includes(action))
+    .map(({ host }) => host);
+  const postponedActions = actions.filter((action) => restartedHosts.includes(action.host) && getRound(action) === 1);
+  // Round 3 sets up etcd's users. That has to follow the postponed restarts, after which all members run their final version.
+  const finalActions = actions.filter((action) => postponedActions.length > 0 && getRound(action) === 3);
+  // The last host starts in round 2 and is promoted in round 3, which other steps rely on. Earlier hosts get fractional rounds
+  // between 1 and 2.
+  const getJoinRound = (index: number) => (index < newcomers.length ? 1 + (index + 1) / newcomers.length : 3);
+  const joinActions = newcomers.flatMap((view, index) => {
+    const start = firstStarts.filter(({ host }) => host === view.name);
     return [
-      ...toRound(getTurn(index), [...planAnnouncement(cluster, view), ...start]),
-      // Within a round, steps without a start come first.
-      ...toRound(getTurn(index + 1), planPromotion(cluster, view)),
+      ...toRound(getJoinRound(index), [...planAnnouncement(cluster, view), ...start]),
+      // The promotion shares its round with the next host's start. It comes first there, like all steps without a start.
+      ...toRound(getJoinRound(index + 1), planPromotion(cluster, view)),
     ];
   });
+  const movedActions = [...firstStarts, ...postponedActions, ...finalActions];
   return [
-    ...toRound(LAST_ROUND, last),
-    ...actions.filter((action) => ![...starts, ...postponed, ...last].includes(action)),
-    ...joins,
-    ...pending.flatMap((view) => planWholeList(cluster, view)),
-    ...toRound(3, postponed),
+    ...toRound(LAST_ROUND, finalActions),
+    ...actions.filter((action) => !movedActions.includes(action)),
+    ...joinActions,
+    ...newcomers.flatMap((view) => planWholeList(cluster, view)),
+    ...toRound(3, postponedActions),
   ];
 }
 
@@ -68,12 +79,18 @@ function planPromotion(cluster: ClusterView, view: HostView): Action[] {
 function planWholeList(cluster: ClusterView, view: HostView): Action[] {
   if (view.runtime.hasAgent) return [];
   const { input } = cluster;
-  const afterward = { ...cluster, input: { ...input, allowed: { ...input.allowed, joining: undefined } } };
-  const [first] = renderMemberFiles(cluster, view).files;
-  const [final] = renderMemberFiles(afterward, view).files;
-  if (first === undefined || final === undefined || first.text === final.text) return [];
-  const { path, text, owned } = final;
-  const file: FileChange = { path, content: { kind: 'text', text }, ...owned, change: 'replace', before: first.text };
+  const clusterAfterJoins = { ...cluster, input: { ...input, allowed: { ...input.allowed, joining: undefined } } };
+  const [firstConfig] = renderMemberFiles(cluster, view).files;
+  const [finalConfig] = renderMemberFiles(clusterAfterJoins, view).files;
+  if (firstConfig === undefined || finalConfig === undefined || firstConfig.text === finalConfig.text) return [];
+  const { path, text, owned } = finalConfig;
+  const file: FileChange = {
+    path,
+    content: { kind: 'text', text },
+    ...owned,
+    change: 'replace',
+    before: firstConfig.text,
+  };
   const actions = buildFilesAction(view, { files: [file], reasons: [t`more members have joined since its start`] });
   return actions.map((action) => ({ ...action, id: `${action.id}:members`, round: 3 }));
 }

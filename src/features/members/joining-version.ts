@@ -11,7 +11,10 @@ import { type Findings, stop } from '../../plan/finding.ts';
 import { formatUpgradeCommand, toUpgradeTarget } from '../../plan/upgrade-command.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
 
-/** The member that leaves does not count: without it, etcd raises the cluster's version to that of the others. */
+/**
+ * Stops the plan if a joining host has an older minor version than the others. A member that leaves does not count: without it,
+ * etcd raises the cluster's version to that of the others.
+ */
 export function checkJoiningVersion(cluster: ClusterView, command: string): Findings {
   const joining = cluster.hosts.filter(({ name }) => cluster.input.allowed.joining?.includes(name));
   return joining.map((view) => checkVersion(cluster, view, command));
@@ -24,34 +27,35 @@ function checkVersion(cluster: ClusterView, joining: HostView, command: string):
   const versions = hosts.filter((view) => view !== joining && !view.newcomer).map(getPresentVersion);
   if (canJoin(version, versions, input.observed?.storageVersion)) return [];
   const [oldest = ''] = versions.filter((each) => each !== undefined).sort(compareVersions);
-  const needed = getMinorVersion(oldest);
+  const neededVersion = getMinorVersion(oldest);
   return stop(MEMBER_TOO_OLD, [name], {
-    what: t`${name} cannot join with etcd ${version}: the other members run ${needed}.`,
+    what: t`${name} cannot join with etcd ${version}: the other members run ${neededVersion}.`,
     why: t`etcd does not join a cluster that has a newer minor version.`,
     remedy: [
-      t`Install etcd ${needed} on ${name}, for example by upgrading its operating system, then run:`,
+      t`Install etcd ${neededVersion} on ${name}, for example by upgrading its operating system, then run:`,
       command,
       ...adviseRelease(cluster, joining, findNewestPatch(oldest) ?? oldest),
     ],
   });
 }
 
+/** The commands that switch the cluster to the official release, and then add the host again. */
 function adviseRelease(cluster: ClusterView, joining: HostView, version: string): string[] {
   const { input, leaving, profileArg } = cluster;
   const upgrade = formatUpgradeCommand(toUpgradeTarget(cluster), version);
   if (upgrade === undefined) return [];
   const { name, host, member } = joining;
-  // An upgrade needs every host of the profile to be a working member.
+  // An upgrade needs every host of the profile to be a working member, so one that is leaving or half added is removed first.
   const hasBegun = input.state.operations?.some(({ members }) => members.includes(name));
   const isListed = findListed(input.observed?.members ?? [], member) !== undefined;
-  const removed = leaving?.name || (hasBegun || isListed ? name : undefined);
+  const memberToRemove = leaving?.name || (hasBegun || isListed ? name : undefined);
   const { user, port } = host.ssh;
   const address = port === undefined ? host.address : `${formatUrlHost(host.address)}:${port}`;
   const flags = ['--address', user === undefined ? address : `${user}@${address}`];
   if (host.dnsNames[0] !== undefined) flags.push('--dns-name', host.dnsNames[0]);
   return [
     t`Or switch the cluster to the official etcd release, which runs on every host:`,
-    ...(removed === undefined ? [] : [`etcd-wizard member remove ${profileArg} ${quote(removed)}`]),
+    ...(memberToRemove === undefined ? [] : [`etcd-wizard member remove ${profileArg} ${quote(memberToRemove)}`]),
     upgrade,
     `etcd-wizard member add ${profileArg} ${quoteAll([name, ...flags])}`,
   ];

@@ -1,3 +1,5 @@
+/** The Members page of the plain-text menu: lists the members, and adds new ones. */
+
 import { renderMemberTable, sampleHealth } from '../../../components/features/members/table.ts';
 import { toText } from '../../../components/lines.ts';
 import { cleanLine } from '../../base/clean.ts';
@@ -20,7 +22,7 @@ import { applyHostnames } from '../../wizard/member-names.ts';
 import type { HostAnswer } from '../../wizard/types.ts';
 import { membersOperation } from './operations.ts';
 
-/** Roles are shown if the cluster answers without prompts. */
+/** Prints the member table. It has the members' roles only if the cluster can be reached without a prompt. */
 export async function showMembers({ io, services }: MenuTools, name: string): Promise<void> {
   const [{ profile }, check] = await Promise.all([
     services.loadProfile(name),
@@ -35,7 +37,7 @@ export async function showMembers({ io, services }: MenuTools, name: string): Pr
 }
 
 export function listMemberEntries(tools: MenuTools, name: string): PlainMenuEntry[] {
-  // Piped answers expect no further menu.
+  // Scripts that pipe answers into the menu do not expect this submenu.
   if (!tools.io.interactive) return [];
   return [{ label: t`Add members`, name: 'add', detail: t`shows the plan first`, run: () => addMembers(tools, name) }];
 }
@@ -47,7 +49,7 @@ async function addMembers(tools: MenuTools, name: string): Promise<void> {
   if (first !== undefined) await membersOperation.perform(tools.io, name, { verb: 'add', ...first, more });
 }
 
-/** @returns none if the user goes back */
+/** @returns the new hosts; an empty list if the user goes back */
 async function askHosts({ prompter, services }: MenuTools, profile: Profile): Promise<HostAnswer[]> {
   prompter.printText(
     t`Type one host per line, such as ${getHostExample(profile)}. Press Enter when done; < goes back.`,
@@ -57,14 +59,14 @@ async function askHosts({ prompter, services }: MenuTools, profile: Profile): Pr
     const typed = await prompter.text(t`host ${hosts.length + 1}> `);
     if (typed === BACK) return [];
     if (typed === '') return hosts.slice(profile.hosts.length);
-    const read = await readJoiningHosts(typed, hosts, services);
-    const problem = read.ok ? describeMissingName(profile, read.value) : read.message;
+    const parsed = await readJoiningHosts(typed, hosts, services);
+    const problem = parsed.ok ? describeMissingName(profile, parsed.value) : parsed.message;
     if (problem !== undefined) prompter.printText(`✗ ${problem}`);
-    else if (read.ok) hosts.push(...read.value);
+    else if (parsed.ok) hosts.push(...parsed.value);
   }
 }
 
-/** Logs in to the hosts that were given without a name, to read their own. */
+/** Names each host that the user gave without a name after its hostname, which takes an SSH login. */
 async function nameHosts({ io, services }: MenuTools, profile: Profile, hosts: readonly HostAnswer[]) {
   const interaction = await createInteraction(io);
   const readHostname = async (host: HostAnswer) => {

@@ -1,4 +1,7 @@
-/** Steps of a move, with or without a quorum. Pure. */
+/**
+ * Steps that `member update` uses to move a member to a new peer URL, with a quorum (update.ts) or without one (reunite.ts).
+ * Pure.
+ */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -12,7 +15,11 @@ import { isStart } from '../../plan/rounds.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
 
-/** @param id absent if no member answers yet */
+/**
+ * Changes the member's peer URL in the cluster's member list.
+ * @param before its present peer URLs
+ * @param id its member ID; absent if no member answers yet
+ */
 export const planUpdate = ({ name, member }: HostView, before: readonly string[], id?: string): Action[] =>
   planAction('member-update', name, {
     title: t`change its peer URL in the cluster to ${member.peerUrl}`,
@@ -26,36 +33,40 @@ export const planUpdate = ({ name, member }: HostView, before: readonly string[]
     round: 2,
   });
 
-/** Splits a host's actions into those that can come before its turn, with its certificates, and its configuration and restart. */
+/**
+ * Splits a host's actions in two. Members move one at a time, but may need their new certificates before any of them moves.
+ * @returns `early`: the certificates and other preparations; `atTurn`: the configuration and the restart, for when this member
+ * moves
+ */
 export function splitActions({ layout }: HostView, actions: readonly Action[]): { early: Action[]; atTurn: Action[] } {
   const early = actions.filter((action) => action.kind !== 'files' && !isStart(action));
   const starts = actions.filter(isStart);
-  const action = actions.find((each) => each.kind === 'files');
-  if (action === undefined) return { early, atTurn: starts };
-  const texts = action.files.filter(({ content }) => content.kind === 'text');
-  const certificates = action.files.filter((file) => !texts.includes(file));
-  if (texts.length === 0) return { early: [...early, action], atTurn: starts };
-  const id = `${action.id}:moved`;
-  if (certificates.length === 0) return { early, atTurn: [{ ...action, id }, ...starts] };
-  const { versioned, whileStopped, ...rest } = action;
+  const filesAction = actions.find((each) => each.kind === 'files');
+  if (filesAction === undefined) return { early, atTurn: starts };
+  const configFiles = filesAction.files.filter(({ content }) => content.kind === 'text');
+  const certificateFiles = filesAction.files.filter((file) => !configFiles.includes(file));
+  if (configFiles.length === 0) return { early: [...early, filesAction], atTurn: starts };
+  const id = `${filesAction.id}:moved`;
+  if (certificateFiles.length === 0) return { early, atTurn: [{ ...filesAction, id }, ...starts] };
+  const { versioned, whileStopped, ...configAction } = filesAction;
   const write = (what: string) => t`write ${what}`;
   return {
     early: [
       ...early,
       {
-        ...action,
+        ...filesAction,
         title: write(t`certificates and keys in ${layout.certificateRoot}`),
-        files: certificates,
+        files: certificateFiles,
         enable: false,
       },
     ],
     atTurn: [
       {
-        ...rest,
+        ...configAction,
         id,
-        title: write(texts.map(({ path }) => path).join(', ')),
+        title: write(configFiles.map(({ path }) => path).join(', ')),
         why: t`It still has the old peer URL.`,
-        files: texts,
+        files: configFiles,
         leaves: [],
         folders: [],
       },
@@ -64,16 +75,20 @@ export function splitActions({ layout }: HostView, actions: readonly Action[]): 
   };
 }
 
+/** Whether the member has to be stopped while its files are written. */
 export const stopsForFiles = (actions: readonly Action[]): boolean =>
   actions.some((action) => action.kind === 'files' && action.whileStopped);
 
-/** An external CA is not asked twice: its certificates keep the old addresses until they are renewed. */
+/**
+ * During a move, certificates have both the old and the new address. This reissues them without the old one at the end. An
+ * external CA is not asked twice: its certificates keep the old address until they are renewed.
+ */
 export function planFinalCertificates(cluster: ClusterView, view: HostView): Action[] {
-  const kept = listKeptAddresses(cluster, view);
-  if (kept.length === 0 || hasExternalCa(cluster.input)) return [];
+  const oldAddresses = listKeptAddresses(cluster, view);
+  if (oldAddresses.length === 0 || hasExternalCa(cluster.input)) return [];
   const renewal: ClusterView = { ...cluster, input: { ...cluster.input, allowed: { renews: 'all' } } };
   const text = {
-    title: t`remove ${formatList(kept)} from its certificates`,
+    title: t`remove ${formatList(oldAddresses)} from its certificates`,
     why: t`All members have their new addresses.`,
   };
   return planHostActions(renewal, view, undefined).map((action) => ({

@@ -1,4 +1,4 @@
-/** The operations that change a cluster's members. */
+/** The two engine operations behind `member`: one adds, removes or replaces members, and one changes their addresses. */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -16,14 +16,14 @@ import { MEMBER_STEPS, setOldAddress } from './steps.ts';
 import { swapMembers } from './swap-step.ts';
 import { MEMBER_UPDATE } from './update.ts';
 
-/** Its own settings, or a program that is to run on it. */
+/** Whether a profile edit changes this member's own settings, or adds the member to the hosts of a connected program. */
 function isOfMember(edit: Difference, name: string): boolean {
   if (ownFields(['hosts', name])(edit)) return true;
-  const lists = (members: unknown) => Array.isArray(members) && members.includes(name);
-  return ownFields('consumers.*.members')(edit) && lists(edit.to) && !lists(edit.from);
+  const listsMember = (members: unknown) => Array.isArray(members) && members.includes(name);
+  return ownFields('consumers.*.members')(edit) && listsMember(edit.to) && !listsMember(edit.from);
 }
 
-/** A member leaves or is replaced, or members join. */
+/** The operation for `member add`, `member remove` and `member replace`. */
 export function createMemberChange(request: MemberChange): Operation {
   const { command, leaves, joins, leavingId, retires, formerUrls, skipped, isMidMove } = request;
   return {
@@ -52,13 +52,14 @@ export function createMemberChange(request: MemberChange): Operation {
       return createMemberChange({ ...continueChange(request, operations), ...(isMoving && { isMidMove: true }) });
     },
     async settle(run, transports) {
-      const { hosts, ...decided } = await settleMembers(run, request, transports);
+      // With the hosts connected, the run can decide which member leaves and which hosts take part.
+      const { hosts, ...decisions } = await settleMembers(run, request, transports);
       // Members that have not moved yet may lack the profile's names in their certificates.
       const addressing = isMidMove ? 'ip' : run.profile.addressing;
       return {
         ...run,
         profile: { ...run.profile, hosts, addressing },
-        operation: createMemberChange({ ...request, ...decided }),
+        operation: createMemberChange({ ...request, ...decisions }),
       };
     },
     steps: MEMBER_STEPS,
@@ -75,17 +76,17 @@ export function createMemberChange(request: MemberChange): Operation {
   };
 }
 
-function describeChange(cluster: string, left: string | undefined, joins: readonly string[] = []): string {
+function describeChange(cluster: string, leftMember: string | undefined, joins: readonly string[] = []): string {
   if (joins.length > 1) return t`${formatList(joins)} have joined ${cluster}.`;
-  const [joined] = joins;
-  if (joined === undefined) return t`${left} was removed from ${cluster}.`;
-  if (left === undefined) return t`${joined} joined ${cluster}.`;
-  return left === joined
-    ? t`${joined} rejoined ${cluster} as a new member.`
-    : t`${joined} replaced ${left} in ${cluster}.`;
+  const [joinedMember] = joins;
+  if (joinedMember === undefined) return t`${leftMember} was removed from ${cluster}.`;
+  if (leftMember === undefined) return t`${joinedMember} joined ${cluster}.`;
+  return leftMember === joinedMember
+    ? t`${joinedMember} rejoined ${cluster} as a new member.`
+    : t`${joinedMember} replaced ${leftMember} in ${cluster}.`;
 }
 
-/** Members keep their data and get the peer URLs of the profile. */
+/** The operation for `member update`. Members keep their data and get the peer URLs of the profile. */
 export const createMemberUpdate = (request: Pick<MemberChange, 'command' | 'formerUrls' | 'skipped'>): Operation => ({
   command: request.command,
   owns: isAddress,
@@ -102,7 +103,7 @@ export const createMemberUpdate = (request: Pick<MemberChange, 'command' | 'form
     const outsiders = await listOutsiders(run, transports);
     if (outsiders.length === 0) return run;
     const hosts = run.profile.hosts.filter(({ name }) => !outsiders.includes(name));
-    // The cluster lists a member without a name until its first start.
+    // The empty name skips a member that has never started, which the cluster lists without a name.
     const operation = createMemberUpdate({ ...request, skipped: [...outsiders, ''] });
     return { ...run, profile: { ...run.profile, hosts }, operation };
   },
@@ -111,14 +112,14 @@ export const createMemberUpdate = (request: Pick<MemberChange, 'command' | 'form
 });
 
 /**
- * The change as its first run decided it. The profile has the new hosts by now, so that the same command could no longer determine which
- * member leaves, and on which host etcd is taken down.
+ * Adds the decisions of an interrupted run of the same command to the request. That run has already put the new hosts into the
+ * profile, so the command alone could no longer determine which member leaves, and on which host etcd is taken down.
  */
 export function continueChange<T extends { command: string }>(
   request: T,
   operations: readonly UnfinishedOperation[],
 ): T & Partial<UnfinishedOperation['decided'] & { continues: true }> {
-  const wanted = dropConsents(request.command);
-  const begun = operations.find(({ command }) => dropConsents(command) === wanted);
-  return begun === undefined ? request : { ...request, ...begun.decided, continues: true };
+  const bareCommand = dropConsents(request.command);
+  const interruptedRun = operations.find(({ command }) => dropConsents(command) === bareCommand);
+  return interruptedRun === undefined ? request : { ...request, ...interruptedRun.decided, continues: true };
 }

@@ -1,6 +1,6 @@
 /**
- * The steps by which members leave or join a running cluster, around the usual steps of their hosts. A newcomer is a learner first:
- * it has no vote, so a slow or broken one cannot stop the cluster. Pure.
+ * Plans `member add`, `member remove` and `member replace`: adds the membership steps and their checks to the hosts' usual
+ * actions. A new member joins as a learner. It has no vote then, so a slow or broken one cannot stop the cluster. Pure.
  */
 
 import { formatList, formatTolerance } from '../../base/format.ts';
@@ -29,7 +29,7 @@ import { listDataFolders } from '../../runtimes/layout.ts';
 import { arrangeJoins } from './join-steps.ts';
 import { checkJoiningVersion } from './joining-version.ts';
 
-/** As asked for by `member`; the profile has been changed accordingly. */
+/** A change of members, as the `member` command asks for it. The run's profile already has the resulting hosts. */
 export interface MemberChange {
   /** Runs this change again. */
   command: string;
@@ -41,12 +41,13 @@ export interface MemberChange {
   retires?: ProfileHost;
   /** Client URLs of the cluster as the profile had them before. */
   formerUrls: string[];
-  /** The user wants it although the present release of etcd has a known fault with such changes. */
+  /** `--despite-faults`: go on although this etcd version has a known bug with membership changes. */
   acceptsFaults?: boolean;
-  /** An earlier run has begun it, and decided who leaves. */
+  /** An interrupted run has begun this change, and decided which member leaves. */
   continues?: true;
-  /** Decimal; absent if no member leaves, or before that is decided. */
+  /** The decimal ID of the member that leaves. Absent if none leaves, or until settle.ts has decided. */
   leavingId?: string;
+  /** The member that leaves still serves requests. */
   leavingServes?: boolean;
   /** Members that are off and have nothing to do with the change. */
   skipped?: string[];
@@ -63,11 +64,11 @@ export const planMemberChange = (change: MemberChange): OperationPlan => ({
   ],
   arrange: (cluster, actions) => ({
     actions: arrange(cluster, change, actions),
-    findings: flattenFindings(describe(cluster, change)),
+    findings: flattenFindings(describeChange(cluster, change)),
   }),
 });
 
-/** The removal comes first. */
+/** Orders the actions: the removal, then the shutdown of the former host, then the joins. */
 function arrange(cluster: ClusterView, change: MemberChange, actions: Action[]): Action[] {
   const removal = planRemoval(cluster);
   const joining = (change.joins ?? []).flatMap((name) => cluster.hosts.filter((view) => view.name === name));
@@ -89,35 +90,22 @@ const planRemoval = ({ leaving }: ClusterView): Action[] =>
         round: 0,
       });
 
-/** The arithmetic of the quorum, before and after. */
-function describe({ input: { observed, retired }, leaving }: ClusterView, change: MemberChange): Findings {
+/** Describes the change, with the quorum before and after it, and warns of hosts that are off and of a needless replacement. */
+function describeChange({ input: { observed, retired }, leaving }: ClusterView, change: MemberChange): Findings {
   if (observed === undefined) return [];
   const { retires, skipped } = change;
   const voters = observed.members.filter(({ name, isLearner }) => !isLearner && name !== '').map(({ name }) => name);
-  const pending = change.joins?.filter((name) => leaving !== undefined || !voters.includes(name));
-  // An earlier run was interrupted after they got their votes.
-  if (pending?.length === 0) return [];
-  const joins = pending && formatList(pending);
-  const names = pending ?? [leaving?.name ?? ''];
-  const [name] = names;
-  const left = voters.filter((each) => !pending?.includes(each)).length;
-  const after = left + (pending?.length ?? 0);
-  const [what, why] =
-    joins === undefined
-      ? [t`${name || t`A member`} leaves; the other members keep running.`, t`Afterward, ${describeQuorum(after)}.`]
-      : leaving === undefined
-        ? [
-            names.length > 1
-              ? t`${joins} join one after another.`
-              : t`${joins} joins as a learner and is promoted once it has caught up.`,
-            t`Until then, as now, ${describeQuorum(left)}; afterward, ${describeQuorum(after)}.`,
-          ]
-        : [
-            t`${leaving.name || t`A member`} leaves, and ${joins} joins as a new member.`,
-            t`During the change, ${describeQuorum(left)}; afterward, ${describeQuorum(after)}.`,
-          ];
+  const newcomers = change.joins?.filter((name) => leaving !== undefined || !voters.includes(name));
+  // An earlier run was interrupted after all new members were promoted.
+  if (newcomers?.length === 0) return [];
+  const names = newcomers ?? [leaving?.name ?? ''];
+  const stayingCount = voters.filter((each) => !newcomers?.includes(each)).length;
+  const isRemoval = newcomers === undefined;
   return [
-    note('member-change', names, { what, why, ...(joins === undefined && { isLoss: true }) }),
+    note('member-change', names, {
+      ...summarizeChange(leaving?.name, newcomers, stayingCount),
+      ...(isRemoval && { isLoss: true }),
+    }),
     retires !== undefined &&
       retired === undefined &&
       warn('former-host-off', [retires], {
@@ -130,7 +118,7 @@ function describe({ input: { observed, retired }, leaving }: ClusterView, change
         why: t`${leaving?.name || t`The member`} can still be removed.`,
       }),
     leaving !== undefined &&
-      joins !== undefined &&
+      !isRemoval &&
       change.leavingServes &&
       warn('replaces-healthy', names, {
         what: t`${leaving.name} is working but will be replaced anyway.`,
@@ -140,62 +128,107 @@ function describe({ input: { observed, retired }, leaving }: ClusterView, change
   ];
 }
 
+/**
+ * @param leavingName undefined if no member leaves; empty for one that has never started
+ * @param newcomers undefined for a removal
+ * @param stayingCount the number of voting members that stay
+ */
+function summarizeChange(
+  leavingName: string | undefined,
+  newcomers: readonly string[] | undefined,
+  stayingCount: number,
+): { what: string; why: string } {
+  const quorumDuring = describeQuorum(stayingCount);
+  const quorumAfter = describeQuorum(stayingCount + (newcomers?.length ?? 0));
+  if (newcomers === undefined)
+    return {
+      what: t`${leavingName || t`A member`} leaves; the other members keep running.`,
+      why: t`Afterward, ${quorumAfter}.`,
+    };
+  const names = formatList(newcomers);
+  if (leavingName !== undefined)
+    return {
+      what: t`${leavingName || t`A member`} leaves, and ${names} joins as a new member.`,
+      why: t`During the change, ${quorumDuring}; afterward, ${quorumAfter}.`,
+    };
+  return {
+    what:
+      newcomers.length > 1
+        ? t`${names} join one after another.`
+        : t`${names} joins as a learner and is promoted once it has caught up.`,
+    why: t`Until then, as now, ${quorumDuring}; afterward, ${quorumAfter}.`,
+  };
+}
+
 /** "quorum is 2 of 3 (tolerates 1 failure)" */
 export function describeQuorum(members: number): string {
   const needed = getQuorum(members);
   return t`quorum is ${needed} of ${members} (${formatTolerance(members - needed)})`;
 }
 
-/** Follows the name of a host whose successor has the same. */
-export const BEFORE = t` (old)`;
+/** Added to the name of a replaced host if the new host has the same name. */
+export const OLD_HOST_SUFFIX = t` (old)`;
 
-/** Nothing for a host that could not be reached, or has another cluster's configuration by now. */
+/**
+ * Stops etcd on the host of the member that leaves, and moves its data aside. A host that could not be reached, or that has
+ * another cluster's configuration by now, is left alone.
+ */
 function planRetirement({ input }: ClusterView): Action[] {
   const { retired, profile, stamp, state } = input;
   if (retired === undefined) return [];
   const { host, facts } = retired;
   const layout = getLayout(profile, { name: host.name, init: facts.init });
   // An interrupted run may have taken a pod's manifest out already.
-  const text = (facts.files[layout.confFile] ?? facts.files[layout.waitingFile ?? ''])?.content;
-  const author = text === undefined ? undefined : readClusterName(text);
+  const configText = (facts.files[layout.confFile] ?? facts.files[layout.waitingFile ?? ''])?.content;
+  const configCluster = configText === undefined ? undefined : readClusterName(configText);
   const { name } = host;
-  const data = listDataFolders(layout);
-  const hasData = data.some((path) => facts.dataDirs[path]?.exists && !facts.dataDirs[path].empty);
+  const dataFolders = listDataFolders(layout);
+  const hasData = dataFolders.some((path) => facts.dataDirs[path]?.exists && !facts.dataDirs[path].empty);
   // An adopted member that still runs as it was built has data of this cluster, and no configuration.
-  const adopted = author === undefined && hasData ? state.adopted?.[name.replace(BEFORE, '')] : undefined;
-  if (author !== profile.name && !adopted) return [];
+  const adopted =
+    configCluster === undefined && hasData ? state.adopted?.[name.replace(OLD_HOST_SUFFIX, '')] : undefined;
+  if (configCluster !== profile.name && !adopted) return [];
   const serviceName = adopted?.service ?? layout.serviceName;
   const hasConfiguration = !adopted || getRuntime(layout).hasAgent;
   return [
     ...planMemberStop(name, { ...layout, serviceName }, facts.init, t`stop etcd permanently`),
     ...planJobRemovals(input, { name, facts }, t`It is no longer a member.`),
     ...planGuardRemoval({ name, facts }, t`It is no longer a member.`),
-    // The configuration last: by it the next run knows that the host was this cluster's.
-    ...[...data, ...(hasConfiguration ? [layout.waitingFile ?? layout.confFile] : [])].flatMap((from) =>
+    // The configuration is moved last, because a resumed run recognizes the host as this cluster's by it.
+    ...[...dataFolders, ...(hasConfiguration ? [layout.waitingFile ?? layout.confFile] : [])].flatMap((from) =>
       planMoveAside(name, layout, from, stamp),
     ),
   ];
 }
 
-/** Members that still run as they were built. */
+/**
+ * Checks for adopted members that have had no replay yet. A new member cannot join those that talk to their peers without TLS.
+ */
 function checkAdopted(cluster: ClusterView, { joins, leavingServes }: MemberChange): Findings {
   const { input, leaving, profileArg } = cluster;
-  const isOpen = input.observed?.members.some(({ peerUrls }) => peerUrls.some(isHttp));
-  if (joins === undefined || !isOpen)
+  const hasPlainPeers = input.observed?.members.some(({ peerUrls }) => peerUrls.some(isHttp));
+  if (joins === undefined || !hasPlainPeers)
     return noteKept(
       listAdopted(cluster),
       t`Only the membership change is applied now. The rest is applied on the next replay.`,
     );
-  // A replay inspects every host.
-  const before = leaving &&
+  // A replay inspects every host, so a member that is down has to be removed before it.
+  const removalSteps = leaving &&
     !leavingServes && [
       t`Remove ${leaving.name} first, run a replay, then add the new member:`,
       `etcd-wizard member remove ${profileArg} ${quote(leaving.name)}`,
     ];
-  return stopForAdopted(cluster, t`They communicate without TLS, which a new member cannot do.`, before || undefined);
+  return stopForAdopted(
+    cluster,
+    t`They communicate without TLS, which a new member cannot do.`,
+    removalSteps || undefined,
+  );
 }
 
-/** kubeadm makes certificates, manifest and member when a node joins its control plane. */
+/**
+ * Stops the plan for a Kubernetes control plane. There, kubeadm creates the certificates, the manifest and the member when a
+ * node joins.
+ */
 export function checkControlPlane({ hosts, leaving, profileArg }: ClusterView): Findings {
   const views = hosts.filter(({ isControlPlane }) => isControlPlane);
   if (views.length === 0) return [];
@@ -211,33 +244,36 @@ export function checkControlPlane({ hosts, leaving, profileArg }: ClusterView): 
   });
 }
 
-/** Members that have joined as learners can keep others from starting later, when one of them leaves. */
+/**
+ * Stops the plan for an etcd version with the known fault `promoted-learners`, which can keep members from starting after later
+ * membership changes.
+ */
 function checkRelease(cluster: ClusterView, change: MemberChange): Findings {
   const { input, leaving, hosts } = cluster;
   const { observed } = input;
   if (change.acceptsFaults) return [];
-  // An earlier run was interrupted: what is left is harmless.
+  // If all new members are listed already, an interrupted run has added them, and the remaining steps are harmless.
   const isListed = (name: string) => observed?.members.some((member) => member.name === name);
   if (leaving === undefined && change.joins?.every(isListed)) return [];
   const versions = hosts.flatMap((view) => getPresentVersion(view) ?? []);
-  const [faulty] = versions.filter((version) => findFault(version) !== undefined);
-  if (faulty === undefined) return [];
-  const better = findNewestPatch(faulty) ?? faulty;
+  const [faultyVersion] = versions.filter((version) => findFault(version) !== undefined);
+  if (faultyVersion === undefined) return [];
+  const fixedVersion = findNewestPatch(faultyVersion) ?? faultyVersion;
   const target = toUpgradeTarget(cluster, leaving?.name);
-  const upgrade = formatUpgradeCommand(target, better);
+  const upgrade = formatUpgradeCommand(target, fixedVersion);
   return stop(
     'release-breaks-members',
-    hosts.filter((view) => getPresentVersion(view) === faulty),
+    hosts.filter((view) => getPresentVersion(view) === faultyVersion),
     {
-      what: `etcd ${faulty}: ${findFault(faulty)?.harm}`,
+      what: `etcd ${faultyVersion}: ${findFault(faultyVersion)?.harm}`,
       why: t`Everything works at first. Then each member fails on its next start, until quorum is lost.`,
       remedy: [
         ...(upgrade === undefined
           ? [
               adviseSystemUpgrade(target) ??
-                t`First upgrade every member to etcd ${better}, using the method that installed etcd on these hosts.`,
+                t`First upgrade every member to etcd ${fixedVersion}, using the method that installed etcd on these hosts.`,
             ]
-          : [t`Upgrade to ${better} first:`, upgrade]),
+          : [t`Upgrade to ${fixedVersion} first:`, upgrade]),
         t`Or change the members anyway, and upgrade before any of them restarts:`,
         formatRetry(change.command, { '--despite-faults': true }),
       ],

@@ -1,4 +1,4 @@
-/** The hosts among the arguments of `member add`. */
+/** Parses the host arguments of `member add`: a member's name, or `[NAME=][USER@]HOST` with an address or a DNS name. */
 
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -9,21 +9,21 @@ import { type JoiningHost, readJoiningHosts, toJoiningHost } from '../../wizard/
 import type { HostAnswer } from '../../wizard/types.ts';
 
 interface Context {
-  /** Those of the profile. */
+  /** The hosts that the profile has. */
   hosts: readonly HostAnswer[];
-  /** Names of the hosts that a rescue removed from it. */
+  /** The names of the hosts that a rescue removed from the profile. */
   lost: readonly string[];
   lookups: HostLookups;
 }
 
 /** @throws WizardError `usage` */
 export async function readHostArguments(words: readonly string[], context: Context): Promise<JoiningHost[]> {
-  const known = [...context.hosts];
+  const knownHosts = [...context.hosts];
   const joining: JoiningHost[] = [];
   for (const word of words) {
-    const hosts = await readWord(word, { ...context, hosts: known });
+    const hosts = await readWord(word, { ...context, hosts: knownHosts });
     joining.push(...(hosts?.map(toJoiningHost) ?? [{ member: word }]));
-    known.push(...(hosts ?? []));
+    knownHosts.push(...(hosts ?? []));
   }
   return joining;
 }
@@ -32,29 +32,30 @@ export async function readHostArguments(words: readonly string[], context: Conte
 async function readWord(word: string, { hosts, lost, lookups }: Context): Promise<HostAnswer[] | undefined> {
   if (MEMBER_NAME.test(word) && !word.includes('.')) return undefined;
   if (lost.includes(word) || hosts.some(({ name }) => name === word)) return undefined;
-  const alone = await readJoiningHosts(word, [], lookups);
-  if (!alone.ok) throw createHostError(alone.message);
-  const [first, ...rest] = alone.value;
+  // Parsed without the other hosts, the word cannot conflict with any of them.
+  const parsedAlone = await readJoiningHosts(word, [], lookups);
+  if (!parsedAlone.ok) throw createHostError(parsedAlone.message);
+  const [first, ...rest] = parsedAlone.value;
   const name = /^([^\s=]+)=/.exec(word)?.[1];
-  // The wizard would take a member's name with dots for a DNS name.
+  // In NAME=HOST, the parser would take a NAME with dots for a DNS name. Only DNS names after the "=" count.
   if (name !== undefined && first !== undefined && rest.length === 0) {
-    const isGiven = (dnsName: string) => word.slice(name.length).includes(dnsName);
-    return [{ ...first, name, dnsNames: first.dnsNames.filter(isGiven) }];
+    const isAfterName = (dnsName: string) => word.slice(name.length).includes(dnsName);
+    return [{ ...first, name, dnsNames: first.dnsNames.filter(isAfterName) }];
   }
-  // An interrupted run has put its hosts into the profile already.
-  const others = hosts.filter((host) => !findAt(alone.value, host));
-  const beside = await readJoiningHosts(word, others, lookups);
-  if (!beside.ok) throw createHostError(beside.message);
-  return beside.value.map((host) => ({ ...host, name: findAt(hosts, host)?.name ?? host.name }));
+  // An interrupted run may have put this host into the profile already. That entry is no conflict, and its name stays.
+  const otherHosts = hosts.filter((host) => !findAtSameAddress(parsedAlone.value, host));
+  const parsed = await readJoiningHosts(word, otherHosts, lookups);
+  if (!parsed.ok) throw createHostError(parsed.message);
+  return parsed.value.map((host) => ({ ...host, name: findAtSameAddress(hosts, host)?.name ?? host.name }));
 }
 
-const findAt = (hosts: readonly HostAnswer[], { address }: HostAnswer): HostAnswer | undefined =>
+const findAtSameAddress = (hosts: readonly HostAnswer[], { address }: HostAnswer): HostAnswer | undefined =>
   hosts.find((host) => normalizeIp(host.address) === normalizeIp(address));
 
 const createHostError = (message: string): WizardError =>
   new WizardError('usage', message, { next: [t`List the flags:`, 'etcd-wizard member add --help'] });
 
-/** `readHostArguments` reads the result as the same host, without a lookup. */
+/** Formats a host for a printed command. `readHostArguments` reads the result as the same host, without a DNS lookup. */
 export function formatHostArgument({ member, address, dnsName, details }: JoiningHost): string {
   if (address === undefined) return member;
   const zone = /^[\w.-]+$/.test(details?.zone ?? '') ? [`zone=${details?.zone}`] : [];

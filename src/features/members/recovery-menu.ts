@@ -1,4 +1,4 @@
-/** The ways of recovery in the plain-text menu. */
+/** The plain-text menu that offers recoveries, such as a replacement or a rescue, when lost hosts block a replay. */
 
 import { offerRecovery, type RecoveryChoice } from '../../../components/features/members/recovery-choices.ts';
 import { cleanLine } from '../../base/clean.ts';
@@ -13,7 +13,7 @@ import { membersOperation } from './operations.ts';
 import { startEmpty } from './start-empty.ts';
 
 /** @returns false if the user went back, so that the choices still apply */
-async function follow(tools: MenuTools, name: string, choice: RecoveryChoice): Promise<boolean> {
+async function runChoice(tools: MenuTools, name: string, choice: RecoveryChoice): Promise<boolean> {
   const { io, prompter } = tools;
   if (choice.id === 'update') {
     const addresses = { ...choice.addresses };
@@ -44,7 +44,10 @@ async function follow(tools: MenuTools, name: string, choice: RecoveryChoice): P
   return true;
 }
 
-/** @param retry checks the cluster again @param close called when the offer is out of date */
+/**
+ * @param retry checks the cluster again
+ * @param close called after a recovery has run, so that its choices are no longer offered
+ */
 export function listRecoveryEntries(
   tools: MenuTools,
   name: string,
@@ -58,11 +61,14 @@ export function listRecoveryEntries(
     label: choice.title,
     name: choice.key,
     detail: choice.detail,
-    run: choice.id === 'retry' ? retry : async () => (await follow(tools, name, choice)) && close(),
+    run: choice.id === 'retry' ? retry : async () => (await runChoice(tools, name, choice)) && close(),
   }));
 }
 
-/** Replays the profile. If lost hosts block that, the ways of recovery replace the error. */
+/**
+ * Replays the profile. If lost hosts block the replay, the user gets recoveries to choose from instead of the error.
+ * @returns a function that lists the recoveries that still apply
+ */
 export async function replayOrRecover(tools: MenuTools, name: string): Promise<() => PlainMenuEntry[]> {
   const { io, prompter } = tools;
   let recovery: Recovery | undefined;
@@ -72,7 +78,7 @@ export async function replayOrRecover(tools: MenuTools, name: string): Promise<(
   const retry = async () => {
     close();
     await replayWithPrompts(io, prompter, name).catch((thrown: unknown) => {
-      // Piped answers expect no further menu.
+      // Scripts that pipe answers into the menu do not expect another one.
       if (io.interactive) recovery = findRecovery(thrown);
       if (recovery === undefined) throw thrown;
     });

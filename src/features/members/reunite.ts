@@ -1,9 +1,13 @@
 /**
- * The way back for members that are up but cannot find each other, since their hosts got other addresses all at once (a new router).
- * Peer URLs can only be changed with a quorum. So each host gets its old address in addition, the members are started as they were, and
- * then get their new addresses one after another. etcd accepts a peer only if its certificate has the address that it dials from: a host
- * dials the others from its old address until its member has its new certificate. No other connection changes. A host that still
- * has its old address, as after plugging in a cable, gets certificates with both addresses instead.
+ * Plans `member update` for members that are up but cannot find each other, because all hosts got new addresses at once, as with
+ * a new router. This is called a reunion. Pure.
+ *
+ * Changing a peer URL takes a quorum. So each host temporarily gets its old address in addition, the members start with their
+ * old settings, and then they move to their new addresses one at a time.
+ *
+ * etcd accepts a peer only if its certificate has the address that it dials from. A host therefore dials the other members from
+ * its old address until its member has its new certificate. No other connection changes. A host that still has its old address,
+ * as after plugging in a cable, gets certificates with both addresses instead.
  */
 
 import { isIP } from 'node:net';
@@ -21,19 +25,22 @@ import type { ClusterView, HostView } from '../../plan/view.ts';
 import { planUpdate, splitActions, stopsForFiles } from './move-steps.ts';
 import { listDisplaced } from './swap.ts';
 
+/** Whether an earlier run has added temporary addresses or routes on the host, and not removed them yet. */
 const hasOldAddresses = ({ facts }: HostView): boolean => facts.files[OLD_ADDRESSES_FILE] !== undefined;
 
-/** The address by which the others know the member, if its host has another one now. Names keep leading to it. */
+/** The IP address by which the others know the member, if its host has another one now. A peer URL with a DNS name has none. */
 function findFormerAddress({ current, hasStarted, host }: HostView): string | undefined {
   const url = current?.ETCD_INITIAL_ADVERTISE_PEER_URLS ?? '';
-  const address = hasStarted && URL.canParse(url) ? new URL(url).hostname.replace(/^\[|\]$/g, '') : '';
-  return isIP(address) === 0 || normalizeIp(address) === normalizeIp(host.address) ? undefined : normalizeIp(address);
+  if (!hasStarted || !URL.canParse(url)) return undefined;
+  const address = new URL(url).hostname.replace(/^\[|\]$/g, '');
+  if (isIP(address) === 0 || normalizeIp(address) === normalizeIp(host.address)) return undefined;
+  return normalizeIp(address);
 }
 
 const getFormerUrls = ({ current, member }: HostView): string[] =>
   (current?.ETCD_INITIAL_ADVERTISE_PEER_URLS ?? member.peerUrl).split(',');
 
-/** True until all members have their new peer URLs, if they had no quorum without the old ones. */
+/** Whether the members need their old addresses for a quorum. Once a reunion has begun, this stays true until all have moved. */
 export function needsReunion(cluster: ClusterView): boolean {
   const { serves, hosts } = cluster;
   if (serves && !hosts.some(hasOldAddresses)) return false;
@@ -41,7 +48,7 @@ export function needsReunion(cluster: ClusterView): boolean {
   return hosts.some((view) => view.hasStarted && !getFormerUrls(view).includes(view.member.peerUrl));
 }
 
-/** By host, if it has lost its address and can borrow it. */
+/** By host name: the old address that the host no longer has, and can get back temporarily because no other member has it. */
 const listLostAddresses = (cluster: ClusterView): Map<string, string> =>
   new Map(
     cluster.hosts.flatMap((view) => {
@@ -51,34 +58,43 @@ const listLostAddresses = (cluster: ClusterView): Map<string, string> =>
     }),
   );
 
+/**
+ * The steps of one host in a reunion.
+ * @param actions what a replay would do on it
+ */
 export function planReunion(cluster: ClusterView, view: HostView, actions: readonly Action[]): Action[] {
-  const former = listLostAddresses(cluster);
+  const lostAddresses = listLostAddresses(cluster);
   const { name, host, facts, member, layout } = view;
   const { observed } = cluster.input;
-  const own = former.get(name);
+  const oldAddress = lostAddresses.get(name);
   const displaced = listDisplaced(cluster);
   const device = facts.addresses.find(({ address }) => normalizeIp(address) === normalizeIp(host.address))?.interface;
   const peers = cluster.hosts.flatMap((each) => {
-    const [before, now] = [displaced.includes(each) ? undefined : findFormerAddress(each), each.host.address];
-    return each.name === name ? [] : [{ before: before ?? now, now }];
+    if (each.name === name) return [];
+    const now = each.host.address;
+    const before = displaced.includes(each) ? undefined : findFormerAddress(each);
+    return [{ before: before ?? now, now }];
   });
   const routes = { device: device ?? '', peers };
-  const lend = planAction('old-address', name, {
+  const addOldAddresses = planAction('old-address', name, {
     title: t`temporarily add the old addresses`,
     why: t`The members know each other by these addresses. They are removed at the end, or automatically after an hour.`,
     commands: [
-      ...(own === undefined ? [] : [`ip address add ${own} dev ${device}`]),
-      ...peers.map(({ before }) => `ip route add ${before} dev ${device} src ${own ?? host.address}`),
+      ...(oldAddress === undefined ? [] : [`ip address add ${oldAddress} dev ${device}`]),
+      ...peers.map(({ before }) => `ip route add ${before} dev ${device} src ${oldAddress ?? host.address}`),
     ],
     ...routes,
-    source: own ?? host.address,
-    ...(own !== undefined && { own }),
+    source: oldAddress ?? host.address,
+    ...(oldAddress !== undefined && { own: oldAddress }),
   });
-  const lent = former.size > 0 ? lend : [];
-  // Without a quorum, the swap starts all members.
+  const addressActions = lostAddresses.size > 0 ? addOldAddresses : [];
+  // Another member has this one's old address (swap.ts). Without a quorum, the swap step starts all members itself.
   if (displaced.includes(view))
-    return [...lent, ...(cluster.serves ? toRound(2, actions) : actions.filter((action) => !isStart(action)))];
-  const start = planAction('restart', name, {
+    return [
+      ...addressActions,
+      ...(cluster.serves ? toRound(2, actions) : actions.filter((action) => !isStart(action))),
+    ];
+  const startWithOldSettings = planAction('restart', name, {
     id: `restart:${name}:before`,
     title: t`start the member with its old settings, along with the others`,
     why: t`Changing member addresses requires quorum.`,
@@ -86,20 +102,20 @@ export function planReunion(cluster: ClusterView, view: HostView, actions: reado
     wasRunning: false,
   });
   const listed = observed && findListed(observed.members, member);
-  const before = listed?.peerUrls ?? getFormerUrls(view);
-  const needsBoth = listKeptAddresses(cluster, view).length > 0 && !(cluster.serves && stopsForFiles(actions));
-  const { early, atTurn } = needsBoth ? splitActions(view, actions) : { early: [], atTurn: actions };
+  const listedUrls = listed?.peerUrls ?? getFormerUrls(view);
+  const keepsBothAddresses = listKeptAddresses(cluster, view).length > 0 && !(cluster.serves && stopsForFiles(actions));
+  const { early, atTurn } = keepsBothAddresses ? splitActions(view, actions) : { early: [], atTurn: actions };
   const isRestarted =
     !getFormerUrls(view).includes(member.peerUrl) || actions.some((action) => action.kind === 'restart');
-  const change: Action[] = [
-    ...(before.includes(member.peerUrl) ? [] : planUpdate(view, before, listed?.id)),
-    ...(own === undefined
+  const moveActions: Action[] = [
+    ...(listedUrls.includes(member.peerUrl) ? [] : planUpdate(view, listedUrls, listed?.id)),
+    ...(oldAddress === undefined
       ? []
       : planAction('old-address', name, {
           id: `old-address:${name}:change`,
-          title: t`stop the member and remove its old address ${own}`,
+          title: t`stop the member and remove its old address ${oldAddress}`,
           why: t`It is then reached at its new address.`,
-          commands: [...view.runtime.listStopCommands(view.layout), `ip address del ${own} dev ${device}`],
+          commands: [...view.runtime.listStopCommands(view.layout), `ip address del ${oldAddress} dev ${device}`],
           ...routes,
           stops: true,
           source: host.address,
@@ -114,10 +130,11 @@ export function planReunion(cluster: ClusterView, view: HostView, actions: reado
           wasRunning: true,
         })),
   ];
-  return [...lent, ...early, ...(cluster.serves || displaced.length > 0 ? [] : start), ...toRound(2, change)];
+  const firstStart = cluster.serves || displaced.length > 0 ? [] : startWithOldSettings;
+  return [...addressActions, ...early, ...firstStart, ...toRound(2, moveActions)];
 }
 
-/** Also after an interrupted run that had changed all members already. */
+/** Removes the temporary addresses at the end, including those of an interrupted run that had already moved all members. */
 export function planOldAddressRemoval(cluster: ClusterView): Action[] {
   const usesOldAddresses = needsReunion(cluster) && listLostAddresses(cluster).size > 0;
   return cluster.hosts.flatMap((view) =>
@@ -137,14 +154,14 @@ export function planOldAddressRemoval(cluster: ClusterView): Action[] {
 }
 
 export function checkReunion(cluster: ClusterView): Findings {
-  const former = listLostAddresses(cluster);
-  if (!needsReunion(cluster) || former.size === 0) return [];
+  const lostAddresses = listLostAddresses(cluster);
+  if (!needsReunion(cluster) || lostAddresses.size === 0) return [];
   const { hosts, input } = cluster;
   const changes = hosts.flatMap(({ name, host }) =>
-    former.has(name) ? [t`${name} moved from ${former.get(name)} to ${host.address}`] : [],
+    lostAddresses.has(name) ? [t`${name} moved from ${lostAddresses.get(name)} to ${host.address}`] : [],
   );
   const what = t`The members of ${input.profile.name} still have their data but cannot find each other: ${formatList(changes)}.`;
-  return note('members-scattered', [...former.keys()], {
+  return note('members-scattered', [...lostAddresses.keys()], {
     what,
     why: t`Each host also gets its old address for a few minutes, unless another device has taken it. The members then reconnect and switch to their new addresses one at a time. All data is kept.`,
   });

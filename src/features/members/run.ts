@@ -1,4 +1,7 @@
-/** `member add`, `member remove`, `member replace` and `member update`. */
+/**
+ * Turns the arguments of `member add`, `remove`, `replace` and `update` into an edited profile and the operation that applies
+ * it.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../base/errors.ts';
@@ -24,20 +27,20 @@ import { readUnappliedEdits } from '../../state/unapplied-edits.ts';
 import type { HostDetails, JoiningHost } from '../../wizard/joining-hosts.ts';
 import { type Change, editHosts, type Verb } from './edit.ts';
 import { createMemberChange, createMemberUpdate } from './operation.ts';
-import { BEFORE } from './plan.ts';
+import { OLD_HOST_SUFFIX } from './plan.ts';
 import { formatHostArgument, readHostArguments } from './read-hosts.ts';
 
 export interface MemberOptions {
   verb: Verb;
-  /** Absent: the hosts stay as the profile has them. */
+  /** The member to change. Absent for an update that only applies the profile's addresses. */
   member: string | undefined;
-  /** Also as user@address:port; `update` takes several. */
+  /** The host's address, optionally as user@address:port. `update` takes several. */
   address?: string | string[] | undefined;
   /** New addresses by member name, in place of `address`. */
   addresses?: Record<string, string>;
   dnsName?: string;
   details?: HostDetails | undefined;
-  /** Of the new member. */
+  /** For `replace`: the name of the new member. */
   name?: string;
   takeOver?: string[];
   despiteFaults?: boolean;
@@ -47,7 +50,11 @@ export interface MemberOptions {
   hosts?: readonly string[];
 }
 
-/** A plain address belongs to the named member; others name theirs: `pi1=10.0.12.1`. @throws WizardError `usage` */
+/**
+ * Reads the values of `--address`. A plain address belongs to the named member. Otherwise each value names its own, as in
+ * `pi1=10.0.12.1`.
+ * @throws WizardError `usage`
+ */
 function readAddresses(name: string | undefined, given: readonly string[]): Pick<Change, 'address' | 'addresses'> {
   if (name !== undefined && given.every((each) => !each.includes('='))) return { address: given.at(-1) };
   const pairs = given.map((each): [string, string] => {
@@ -67,14 +74,17 @@ export async function buildRequest(
   reference: string,
   options: MemberOptions,
 ): Promise<OperationRequest> {
-  const [word, ...rest] = options.hosts ?? [];
-  if (word === undefined) return buildChange(io, loaded, reference, options);
+  const [firstHost, ...otherHosts] = options.hosts ?? [];
+  if (firstHost === undefined) return buildChange(io, loaded, reference, options);
   const { address, dnsName } = options;
-  const lost = await readLostHosts(new ClusterState(io.paths.state, loaded.profile.name));
-  const words = [address === undefined || word.includes('=') ? word : `${word}=${address}`, ...rest];
+  const lostHosts = await readLostHosts(new ClusterState(io.paths.state, loaded.profile.name));
+  const words = [
+    address === undefined || firstHost.includes('=') ? firstHost : `${firstHost}=${address}`,
+    ...otherHosts,
+  ];
   const [first, ...more] = await readHostArguments(words, {
     hosts: loaded.profile.hosts,
-    lost: lost.map(({ name }) => name),
+    lost: lostHosts.map(({ name }) => name),
     lookups: createWizardLookups(io),
   });
   return buildChange(io, loaded, reference, { ...options, ...first, dnsName: dnsName ?? first?.dnsName, more });
@@ -82,7 +92,7 @@ export async function buildRequest(
 
 const listClientUrls = ({ profile }: LoadedProfile): string[] => listMembers(profile).map(({ clientUrl }) => clientUrl);
 
-/** The profile as it will be, and the members that leave and join. */
+/** Edits and validates the profile in memory, and determines which members leave and join. */
 async function buildChange(
   io: CommandIo,
   loaded: LoadedProfile,
@@ -95,7 +105,7 @@ async function buildChange(
     dnsName,
     details,
     more = [],
-    name: other,
+    name: replacementName,
     takeOver = [],
     despiteFaults: acceptsFaults,
   }: MemberOptions,
@@ -111,20 +121,22 @@ async function buildChange(
     ...(addresses ? { addresses } : readAddresses(member, [address].flat())),
     dnsName,
     details,
-    newName: verb === 'replace' ? other : undefined,
+    newName: verb === 'replace' ? replacementName : undefined,
   };
   const { name = '', newName = name } = change;
-  const further = more.map(({ member: name, ...place }): Change => ({ verb, name, lost: findLost(name), ...place }));
+  const furtherChanges = more.map(
+    ({ member: name, ...place }): Change => ({ verb, name, lost: findLost(name), ...place }),
+  );
   const profileArg = quote(reference);
-  const folders = verb === 'replace' ? await readNewFolders(loaded, state) : {};
+  const newFolders = verb === 'replace' ? await readNewFolders(loaded, state) : {};
   const edit = (file: ProfileFile): ProfileFile => {
-    const edited = [change, ...further].reduce((hosts, each) => editHosts(hosts, each, profileArg), file.hosts);
-    const hosts = edited.map((host) => (host.name === newName ? { ...folders, ...host } : host));
+    const edited = [change, ...furtherChanges].reduce((hosts, each) => editHosts(hosts, each, profileArg), file.hosts);
+    const hosts = edited.map((host) => (host.name === newName ? { ...newFolders, ...host } : host));
     return followMembers(file, { ...file, hosts }, [name, newName]);
   };
   const file = edit(loaded.file);
   let former = loaded.profile.hosts.find((host) => host.name === name);
-  // The user may have deleted its line already.
+  // The user may have deleted the host from the profile already. The last applied profile still has its login.
   if (former === undefined && verb === 'remove') {
     const applied = await readLastApplied(state);
     former = applied?.profile.hosts.find((host) => host.name === name);
@@ -134,8 +146,9 @@ async function buildChange(
       why: t`Removing it would destroy the cluster.`,
       next: [t`Add another member first:`, `etcd-wizard member add ${profileArg} NAME --address IP`],
     });
-  const unnamed = file.hosts.find(({ dnsNames = [] }) => dnsNames.length === 0);
-  if (unnamed && loaded.profile.addressing === 'dns') throw createNameError(loaded.profile, unnamed.name, verb);
+  const hostWithoutDnsName = file.hosts.find(({ dnsNames = [] }) => dnsNames.length === 0);
+  if (hostWithoutDnsName && loaded.profile.addressing === 'dns')
+    throw createNameError(loaded.profile, hostWithoutDnsName.name, verb);
   const { profile } = readProfile(writeProfile(file), t`${loaded.profile.name} with this change`);
   if (profile.addressing !== loaded.profile.addressing) throw createNameError(loaded.profile, newName, verb);
   if (!loaded.stored && !isDeepStrictEqual(file, loaded.file))
@@ -173,7 +186,10 @@ async function buildChange(
   };
 }
 
-/** A replay never moves data, and advises replacing one member after another. Each gets the new folders as its own setting. */
+/**
+ * The edited data folders that the profile has not applied yet. A replay never moves data, and advises replacing one member
+ * after another instead. Each replacement gets the new folders as its own host setting.
+ */
 async function readNewFolders({ profile }: LoadedProfile, state: ClusterState) {
   const { fields } = await readUnappliedEdits(profile, state);
   const { dataDir, walDir } = profile.etcd;
@@ -183,13 +199,18 @@ async function readNewFolders({ profile }: LoadedProfile, state: ClusterState) {
   };
 }
 
-/** The former host, unless the newcomer uses it. It may have the newcomer's name. */
+/**
+ * The host on which etcd is shut down: the former one, unless the new member runs on it. It gets a suffix if its name is reused.
+ */
 function findRetiring(former: ProfileHost, { hosts }: Profile, verb: Verb): ProfileHost | undefined {
   if (verb === 'add' || hosts.some(({ address }) => address === former.address)) return undefined;
-  return hosts.some(({ name }) => name === former.name) ? { ...former, name: former.name + BEFORE } : former;
+  return hosts.some(({ name }) => name === former.name) ? { ...former, name: former.name + OLD_HOST_SUFFIX } : former;
 }
 
-/** By default a cluster uses names if all hosts have one. A host without would change the addresses of all others. */
+/**
+ * By default, a cluster uses DNS names if all hosts have one. Adding a host without one would change the peer URLs of all
+ * others.
+ */
 function createNameError(before: Profile, name: string, verb: Verb): WizardError {
   const advice =
     verb === 'add'
@@ -199,6 +220,7 @@ function createNameError(before: Profile, name: string, verb: Verb): WizardError
   return new WizardError('bad-input', what, { next: [advice] });
 }
 
+/** The arguments of the command that repeats this change. */
 function listArguments(change: Change, more: readonly JoiningHost[]): string[] {
   const { verb, name, address, addresses = {}, dnsName, details, newName } = change;
   if (verb === 'add' && (more.length > 0 || details !== undefined))

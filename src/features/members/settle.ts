@@ -1,4 +1,7 @@
-/** Prepares a change of the cluster's members: who leaves, whether the quorum allows it, and which hosts take part. */
+/**
+ * Decides a membership change against the live member list, before it is planned: which member leaves, whether the quorum allows
+ * that, and which hosts take part.
+ */
 
 import { isIP } from 'node:net';
 import { WizardError } from '../../base/errors.ts';
@@ -24,7 +27,7 @@ import type { MemberChange } from './plan.ts';
 import { describeQuorum } from './plan.ts';
 
 /**
- * @returns the hosts that take part: no other host that is not a member yet, and for a removal none that is down
+ * @returns `hosts`: the members and the hosts that join. A removal leaves out members that are down, as `skipped`.
  * @throws WizardError `quorum` if the cluster would lose its quorum, or has none
  */
 export async function settleMembers(
@@ -41,24 +44,28 @@ export async function settleMembers(
   if (!leaving && !request.joins && !request.retires && !request.continues)
     throw createUnknownMemberError(options, request, observed);
   assertQuorumStays(options, request, observed, leaving);
-  const members = observed.members.filter((each) => each !== leaving);
-  const taking = listMembers(profile).filter(
-    (member) => request.joins?.includes(member.name) || findListed(members, member) !== undefined,
+  const stayingMembers = observed.members.filter((each) => each !== leaving);
+  const participants = listMembers(profile).filter(
+    (member) => request.joins?.includes(member.name) || findListed(stayingMembers, member) !== undefined,
   );
-  const takesPart = ({ name }: { name: string }) => transports.has(name) && observed.serving.includes(name);
-  const skipped = request.joins === undefined ? taking.flatMap((each) => (takesPart(each) ? [] : [each.name])) : [];
+  const isUp = ({ name }: { name: string }) => transports.has(name) && observed.serving.includes(name);
+  const isRemoval = request.joins === undefined;
+  const skipped = isRemoval ? participants.filter((each) => !isUp(each)).map(({ name }) => name) : [];
   const hosts = profile.hosts.filter(
-    ({ name }) => taking.some((member) => member.name === name) && !skipped.includes(name),
+    ({ name }) => participants.some((member) => member.name === name) && !skipped.includes(name),
   );
   return {
-    hosts: request.isMidMove ? hosts.map((host) => toPresentAddress(host, members)) : hosts,
-    ...(request.joins && { joins: orderJoins(request.joins, taking, members) }),
+    hosts: request.isMidMove ? hosts.map((host) => toPresentAddress(host, stayingMembers)) : hosts,
+    ...(request.joins && { joins: orderJoins(request.joins, participants, stayingMembers) }),
     ...(skipped.length > 0 && { skipped }),
     ...(leaving && { leavingId: leaving.id, leavingServes: observed.serving.includes(leaving.name) }),
   };
 }
 
-/** A learner of an interrupted run has to finish before the next host can begin. */
+/**
+ * Sorts the joining hosts: voters, then learners, then the rest. A learner from an interrupted run has to be promoted before the
+ * next host can be added.
+ */
 function orderJoins(joins: readonly string[], hosts: readonly Member[], members: readonly EtcdMember[]): string[] {
   const rank = (name: string) => {
     const listed = findListed(members, hosts.find((host) => host.name === name) ?? { name });
@@ -71,20 +78,23 @@ function orderJoins(joins: readonly string[], hosts: readonly Member[], members:
 async function observe(
   { profile, state, signal }: ConvergeOptions,
   transports: ReadonlyMap<string, Transport>,
-  moves: boolean,
+  isMoving: boolean,
 ): Promise<ObservedCluster | undefined> {
-  return observeMembers(profile, { ...(await requireMemberAccess(profile, state)), transports, signal }, moves);
+  return observeMembers(profile, { ...(await requireMemberAccess(profile, state)), transports, signal }, isMoving);
 }
 
-/** A member publishes its client URL when it starts, so that is where it listens. */
+/**
+ * During an unfinished address change, a member may not be at the profile's address yet. It listens at the client URL that it
+ * published at its last start.
+ */
 function toPresentAddress(host: ProfileHost, members: readonly EtcdMember[]): ProfileHost {
   const [address = ''] = listUrlHosts(findListed(members, host)?.clientUrls);
   return isIP(address) === 0 ? host : { ...host, address };
 }
 
 /**
- * Hosts that an unfinished change of members has left outside the cluster. A move goes on without them, since that change cannot be
- * finished before the others find each other again.
+ * Lists the hosts that an unfinished membership change has left outside the cluster. `member update` goes on without them,
+ * because that change cannot be finished before the other members find each other again.
  */
 export async function listOutsiders(
   options: ConvergeOptions,
@@ -92,15 +102,17 @@ export async function listOutsiders(
 ): Promise<string[]> {
   const changes = (await options.state.operations.read()).filter(({ kind }) => kind === 'members');
   const names = options.profile.hosts.map(({ name }) => name);
-  const changing = names.filter((name) => changes.some(({ members }) => members.includes(name)));
-  if (changing.length === 0) return [];
+  const changingHosts = names.filter((name) => changes.some(({ members }) => members.includes(name)));
+  if (changingHosts.length === 0) return [];
   const observed = await observe(options, transports, true);
-  return changing.filter((name) => !observed?.members.some((member) => member.name === name));
+  return changingHosts.filter((name) => !observed?.members.some((member) => member.name === name));
 }
 
 /**
- * A successor of the same name that has not been promoted yet is not the one that leaves: an earlier run was interrupted. A learner at
- * another address is, since its host died while it joined.
+ * Finds the member that leaves, by its identity or its hexadecimal ID.
+ *
+ * An unpromoted member at the successor's peer URL is the successor itself, added by an interrupted run, so it stays. A learner
+ * at another address does leave: its host died while it joined.
  */
 export function findLeaving(
   { leaves, joins }: Pick<MemberChange, 'leaves' | 'joins'>,
@@ -108,10 +120,10 @@ export function findLeaving(
   profile: Profile,
 ): EtcdMember | undefined {
   if (leaves === undefined) return undefined;
-  const found = findListed(members, leaves) ?? members.find(({ id }) => formatMemberId(id) === leaves.name);
+  const candidate = findListed(members, leaves) ?? members.find(({ id }) => formatMemberId(id) === leaves.name);
   const successor = listMembers(profile).find(({ name }) => joins?.includes(name));
-  const isJoining = found?.isLearner || found?.name === '';
-  return isJoining && successor && found.peerUrls.includes(successor.peerUrl) ? undefined : found;
+  const isJoining = candidate?.isLearner || candidate?.name === '';
+  return isJoining && successor && candidate.peerUrls.includes(successor.peerUrl) ? undefined : candidate;
 }
 
 const createUnknownMemberError = (
@@ -134,22 +146,26 @@ function createQuorumError(
   });
 }
 
+/**
+ * @throws WizardError `quorum` if the change would lose the quorum or the last member, or if etcd would not accept a new member
+ * now
+ */
 function assertQuorumStays(
   { profile, profileName }: ConvergeOptions,
   { joins }: MemberChange,
   { members, serving }: ObservedCluster,
   leaving: EtcdMember | undefined,
 ): void {
-  const others = members.filter((each) => each !== leaving && !each.isLearner && !joins?.includes(each.name));
-  const silent = others.filter(({ name }) => !serving.includes(name));
-  const names = formatList(silent.map(({ name, id }) => name || formatMemberId(id)));
+  const otherVoters = members.filter((each) => each !== leaving && !each.isLearner && !joins?.includes(each.name));
+  const downVoters = otherVoters.filter(({ name }) => !serving.includes(name));
+  const downNames = formatList(downVoters.map(({ name, id }) => name || formatMemberId(id)));
   const fail = (what: string, why: string, next: string[]) => {
     throw new WizardError('quorum', what, { step: 'membership', why, next });
   };
   const learner = members.find((each) => each.isLearner && each !== leaving);
-  const known = learner && listMembers(profile).find(({ peerUrl }) => learner.peerUrls.includes(peerUrl))?.name;
-  if (learner !== undefined && joins !== undefined && !joins.includes(learner.name || (known ?? ''))) {
-    const name = learner.name || known || formatMemberId(learner.id);
+  const learnerHost = learner && listMembers(profile).find(({ peerUrl }) => learner.peerUrls.includes(peerUrl))?.name;
+  if (learner !== undefined && joins !== undefined && !joins.includes(learner.name || (learnerHost ?? ''))) {
+    const name = learner.name || learnerHost || formatMemberId(learner.id);
     fail(
       t`${formatList(joins)} cannot join now: ${name} has not finished joining.`,
       t`Only one member can join at a time. Another run may be adding it; if its host has failed, you can remove it.`,
@@ -157,7 +173,7 @@ function assertQuorumStays(
     );
   }
   const bringUp = [t`Bring up the other members first:`, `etcd-wizard health ${quote(profileName)}`];
-  if (leaving !== undefined && others.length === 0)
+  if (leaving !== undefined && otherVoters.length === 0)
     fail(
       t`${leaving.name} is the only member of ${profile.name}.`,
       joins === undefined ? t`Removing it would destroy the cluster.` : t`Removing it would lose the data.`,
@@ -166,15 +182,15 @@ function assertQuorumStays(
         `etcd-wizard member add ${quote(profileName)} NAME --address IP`,
       ],
     );
-  if (leaving !== undefined && others.length - silent.length < getQuorum(others.length))
+  if (leaving !== undefined && otherVoters.length - downVoters.length < getQuorum(otherVoters.length))
     fail(
       t`Without ${leaving.name || t`this member`}, ${profile.name} would lose quorum.`,
-      t`Afterward, ${describeQuorum(others.length)}, but ${names} ${pluralize(silent.length, t`does`, t`do`)} not serve requests.`,
+      t`Afterward, ${describeQuorum(otherVoters.length)}, but ${downNames} ${pluralize(downVoters.length, t`does`, t`do`)} not serve requests.`,
       bringUp,
     );
-  if (joins !== undefined && silent.length > 0)
+  if (joins !== undefined && downVoters.length > 0)
     fail(
-      t`${formatList(joins)} cannot join now: ${names} ${pluralize(silent.length, t`does`, t`do`)} not serve requests.`,
+      t`${formatList(joins)} cannot join now: ${downNames} ${pluralize(downVoters.length, t`does`, t`do`)} not serve requests.`,
       t`A new member can join only while all other members are serving. etcd itself enforces this before 3.5.30 and 3.6.11.`,
       [
         ...bringUp,

@@ -1,4 +1,7 @@
-/** The actions by which a member leaves or joins, through the cluster's API. */
+/**
+ * Runs the membership actions of a plan: adds, promotes and removes members through etcd's API, and sets a host's temporary
+ * addresses.
+ */
 
 import { t } from '../../base/language.ts';
 import { getTransport } from '../../engine/apply/context.ts';
@@ -25,7 +28,10 @@ async function removeMember(context: ApplyContext, action: ActionOf<'member-remo
   );
 }
 
-/** Without a leader writes wait for an election, a second or more; a leader that names its successor is followed at once. */
+/**
+ * If the leaving member is the leader, it hands over to a follower first. Otherwise writes would wait a second or more for an
+ * election.
+ */
 async function handLeadershipOver(
   context: ApplyContext,
   { host, memberId }: ActionOf<'member-remove'>,
@@ -61,28 +67,31 @@ export const MEMBER_STEPS: Operation['steps'] = {
 /** Longer than TimeoutStopSec of the unit. */
 const STOP_MS = 90_000;
 
+function explainAddressFailure(output: string, oldAddress: string): string {
+  if (output.includes('@taken')) return t`Another device is responding at ${oldAddress}.`;
+  if (output.includes('@apart')) return t`A router between the members has no route to their old addresses.`;
+  return t`Even root cannot change this host’s addresses, as in some containers.`;
+}
+
+/** Adds or removes the temporary addresses and routes of a reunion (reunite.ts). */
 export async function setOldAddress(
   context: ApplyContext,
   { host, device, own = '', source, peers, stops }: ActionOf<'old-address'>,
 ): Promise<void> {
-  const isChanged = context.touched.has(host);
+  const wasTouched = context.touched.has(host);
   if (stops) await context.service.stop(getTransport(context, host), { timeoutMs: STOP_MS, signal: context.signal });
   await runScript(context, host, SCRIPT, {
     args: [OLD_ADDRESSES_FILE, device, own, source, ...peers.map(({ before, now }) => `${before},${now}`)],
     step: t`old address`,
     what: t`the old addresses cannot be used during the change`,
-    explain: (output) =>
-      output.includes('@taken')
-        ? t`Another device is responding at ${own}.`
-        : output.includes('@apart')
-          ? t`A router between the members has no route to their old addresses.`
-          : t`Even root cannot change this host’s addresses, as in some containers.`,
+    explain: (output) => explainAddressFailure(output, own),
     next: [
       t`No data is lost. Restore the hosts’ old addresses in the router’s DHCP settings or in their network configuration, and put them back in the profile.`,
       t`The cluster will then work as before. After that, move one host at a time.`,
     ],
   }).catch((thrown: unknown) => {
-    if (!isChanged) context.touched.delete(host);
+    // The script undoes its own changes when it fails.
+    if (!wasTouched) context.touched.delete(host);
     throw thrown;
   });
 }

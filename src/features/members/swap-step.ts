@@ -1,4 +1,4 @@
-/** Changes the peer URLs of members that have each other's addresses. */
+/** Runs the action `member-swap` (swap.ts): changes the peer URLs of members whose old address now belongs to another member. */
 
 import { t } from '../../base/language.ts';
 import { changeThroughApi } from '../../engine/apply/members.ts';
@@ -17,31 +17,37 @@ type Swap = ActionOf<'member-swap'>;
 /** Members on slow disks take long to start. */
 const QUORUM_MS = 180_000;
 
-/** etcd refuses a URL that another member has. That member keeps its old address, by which an interrupted run finds it. */
+/**
+ * etcd refuses a peer URL that another member has, so that member is first moved to port 1. It keeps its old address, by which
+ * an interrupted run finds it.
+ */
 const toUnusedPort = (url: string): string => url.replace(/:\d+$/, ':1');
 
 async function updateUrls(client: EndpointClient, wanted: Swap['members']): Promise<void> {
   for (const { name, peerUrl } of wanted) {
     const { members } = await client.members();
-    const own = findListed(members, { name });
-    if (own === undefined) throw new EndpointError('etcd', 'etcd', t`the cluster has no member ${name}`);
+    const member = findListed(members, { name });
+    if (member === undefined) throw new EndpointError('etcd', 'etcd', t`the cluster has no member ${name}`);
     const holder = members.find(({ peerUrls }) => peerUrls.includes(peerUrl));
-    if (holder === own) continue;
-    if (own.isLearner && cannotMoveLearner((await client.status()).version))
+    if (holder === member) continue;
+    if (member.isLearner && cannotMoveLearner((await client.status()).version))
       throw new EndpointError('etcd', 'etcd', t`it is still a learner, and this etcd version would never promote it`);
     if (holder) await client.updateMember(holder.id, [toUnusedPort(peerUrl)]);
-    await client.updateMember(own.id, [peerUrl]);
+    await client.updateMember(member.id, [peerUrl]);
   }
 }
 
-/** A member that cannot reach the leader finishes its start only after the change, so both run at once. */
+/**
+ * Restarts the members and changes their URLs at the same time, because a member that cannot reach the leader finishes its start
+ * only after the change. If either fails, the other is aborted.
+ */
 export async function swapMembers(context: ApplyContext, action: Swap): Promise<void> {
-  const failed = new AbortController();
-  const both = { ...context, signal: AbortSignal.any([context.signal, failed.signal]) };
+  const abortOnFailure = new AbortController();
+  const sharedContext = { ...context, signal: AbortSignal.any([context.signal, abortOnFailure.signal]) };
   const starts = action.starts
     .flatMap((host) => planAction('restart', host, { title: '', why: '', wasRunning: false }))
     .filter(isStart);
-  const before = await rememberMembers(context, starts);
+  const statesBefore = await rememberMembers(context, starts);
   const change = {
     step: 'member update',
     code: 'quorum' as const,
@@ -51,11 +57,11 @@ export async function swapMembers(context: ApplyContext, action: Swap): Promise<
   };
   try {
     await Promise.all([
-      starts.length > 0 && startTogether(both, starts, (_context, _start, work) => work(), before),
-      changeThroughApi(both, action, change, (client) => updateUrls(client, action.members)),
+      starts.length > 0 && startTogether(sharedContext, starts, (_context, _start, work) => work(), statesBefore),
+      changeThroughApi(sharedContext, action, change, (client) => updateUrls(client, action.members)),
     ]);
   } catch (thrown) {
-    failed.abort();
+    abortOnFailure.abort();
     throw thrown;
   }
 }

@@ -1,7 +1,9 @@
 /**
- * Members whose old address now belongs to another member's host. They cannot borrow it, so they start at their new addresses at once.
- * etcd needs a connection in only one direction: they dial the members that are still at their registered addresses, and that gives
- * the quorum for changing their peer URLs. Pure.
+ * Plans `member update` for displaced members: those whose old address now belongs to another member's host, as after a DHCP
+ * reshuffle. They cannot get that address back temporarily, so they start at their new addresses at once. Pure.
+ *
+ * etcd needs a connection in only one direction. The displaced members dial those that are still at their registered addresses,
+ * and that gives the quorum for changing their peer URLs.
  */
 
 import { formatList } from '../../base/format.ts';
@@ -23,7 +25,7 @@ declare module '../../plan/types.ts' {
 }
 
 /** The member's registered address, and the host that has it now. */
-function findTaken(cluster: ClusterView, view: HostView): { address: string; by: string } | undefined {
+function findTakenAddress(cluster: ClusterView, view: HostView): { address: string; by: string } | undefined {
   const urls = findEntry(cluster, view)?.peerUrls ?? view.current?.ETCD_INITIAL_ADVERTISE_PEER_URLS?.split(',');
   const [address] = listUrlHosts(urls);
   if (!view.hasStarted || address === undefined || address === normalizeIp(view.host.address)) return undefined;
@@ -32,7 +34,7 @@ function findTaken(cluster: ClusterView, view: HostView): { address: string; by:
 }
 
 export const listDisplaced = (cluster: ClusterView): HostView[] =>
-  cluster.hosts.filter((view) => findTaken(cluster, view) !== undefined);
+  cluster.hosts.filter((view) => findTakenAddress(cluster, view) !== undefined);
 
 export function planSwap(cluster: ClusterView): Action[] {
   const displaced = listDisplaced(cluster);
@@ -54,23 +56,26 @@ export function planSwap(cluster: ClusterView): Action[] {
   });
 }
 
-/** Older releases act on messages that were meant for another member, votes included (etcd pull requests 17813 and 17814). */
+/**
+ * Whether the member ignores messages meant for another member. Older releases act on them, votes included (etcd pull requests
+ * 17813 and 17814).
+ */
 function checksRecipient({ version = '3.4.0' }: HostView): boolean {
   return compareVersions(version, version.startsWith('3.4.') ? '3.4.32' : '3.5.14') >= 0;
 }
 
 export function checkSwap(cluster: ClusterView): Findings {
   const displaced = listDisplaced(cluster);
-  const hasAnchor = displaced.length < cluster.hosts.length;
-  if (displaced.length === 0 || cluster.serves || (hasAnchor && displaced.every(checksRecipient))) return [];
-  const taken = displaced.map((view) => ({ name: view.name, ...findTaken(cluster, view) }));
+  const hasUndisplacedMember = displaced.length < cluster.hosts.length;
+  if (displaced.length === 0 || cluster.serves || (hasUndisplacedMember && displaced.every(checksRecipient))) return [];
+  const taken = displaced.map((view) => ({ name: view.name, ...findTakenAddress(cluster, view) }));
   const changes = taken.map(({ name, address, by }) => t`${by} now has ${address}, which belonged to ${name}`);
   return stop(
     'addresses-exchanged',
     taken.flatMap(({ by }) => by ?? []),
     {
       what: t`The members of ${cluster.input.profile.name} still have their data but cannot find each other: ${formatList(changes)}.`,
-      why: hasAnchor
+      why: hasUndisplacedMember
         ? t`Before etcd 3.4.32 and 3.5.14, members at each other’s addresses accept each other’s messages, which can damage data.`
         : t`At least one member needs its old address during the change, but all of them are taken.`,
       remedy: [

@@ -1,6 +1,9 @@
 /**
- * The steps by which a member gets another peer URL and keeps its data: its host has another address, or the members change from
- * addresses to names. The URL in the cluster's own list changes first, so that the others find the member when it starts again. Pure.
+ * Plans `member update`, which gives members new peer URLs and keeps their data: a host has another address, or the cluster
+ * switches between addresses and DNS names. The URL in the member list changes first, so that the others find the member when it
+ * restarts. Pure.
+ *
+ * reunite.ts covers a cluster that has lost its quorum through the change, and swap.ts members that have each other's addresses.
  */
 
 import { formatAlternatives, formatList } from '../../base/format.ts';
@@ -22,8 +25,8 @@ import { checkControlPlane } from './plan.ts';
 import { checkReunion, needsReunion, planOldAddressRemoval, planReunion } from './reunite.ts';
 import { checkSwap, listDisplaced, planSwap } from './swap.ts';
 
-/** The member as the cluster lists it, if its peer URL there is another one. */
-function findMoved(cluster: ClusterView, view: HostView): EtcdMember | undefined {
+/** The member's entry in the member list, if that still has its old peer URL. */
+function findOutdatedEntry(cluster: ClusterView, view: HostView): EtcdMember | undefined {
   const entry = findEntry(cluster, view);
   return entry && hasOldPeerUrl(entry, view) ? entry : undefined;
 }
@@ -31,12 +34,12 @@ function findMoved(cluster: ClusterView, view: HostView): EtcdMember | undefined
 const hasMovingMember = (cluster: ClusterView): boolean => cluster.hosts.some((view) => isMoving(cluster, view));
 
 /**
- * Certificates come in the first round, since hosts may dial from their new addresses already. The rest follows host by host, together
- * with any restarts that other members need.
+ * The steps of one host, unless a reunion is needed. Certificates come in round 1, because hosts may already dial from their new
+ * addresses. The rest follows in round 2, host by host, together with any restarts that other members need.
  */
 function planMove(cluster: ClusterView, view: HostView, actions: Action[]): Action[] {
   if (listDisplaced(cluster).includes(view)) return toRound(2, actions);
-  const listed = findMoved(cluster, view);
+  const listed = findOutdatedEntry(cluster, view);
   const takesTurn = cluster.serves && hasMovingMember(cluster) && actions.some(isStart);
   if (listed === undefined && !takesTurn) return actions;
   const update = listed ? planUpdate(view, listed.peerUrls, listed.id) : [];
@@ -47,8 +50,8 @@ function planMove(cluster: ClusterView, view: HostView, actions: Action[]): Acti
 }
 
 /**
- * Certificates that do not match the old configuration are written together with the new one. They lack an address that the host has lost,
- * and any old DNS name, for which the CA may have stopped signing.
+ * Whether the new certificates lack a name or address of the old configuration: an address that the host has lost, or an old DNS
+ * name, for which the CA may have stopped signing. Such certificates are written only together with the new configuration.
  */
 function dropsOldHost(cluster: ClusterView, view: HostView, actions: readonly Action[]): boolean {
   const names = listOldHosts(cluster, view);
@@ -56,23 +59,28 @@ function dropsOldHost(cluster: ClusterView, view: HostView, actions: readonly Ac
   return leaves.some((leaf) => leaf.role !== 'client' && names.some((name) => !isValidForHost(leaf, name)));
 }
 
-/** Jobs keep their own round, in which all members run. */
+/**
+ * Rearranges only the member's own actions, those of round 1. Scheduled jobs keep their later round, in which all members run.
+ */
 function arrangeHost(cluster: ClusterView, view: HostView, actions: Action[]): Action[] {
-  const plan = needsReunion(cluster) ? planReunion : planMove;
-  const own = actions.filter((action) => getRound(action) === 1);
+  const planMember = needsReunion(cluster) ? planReunion : planMove;
+  const memberActions = actions.filter((action) => getRound(action) === 1);
   return [
     ...planFormerNames(cluster, view),
-    ...plan(cluster, view, own),
+    ...planMember(cluster, view, memberActions),
     ...planFinalCertificates(cluster, view),
-    ...actions.filter((action) => !own.includes(action)),
+    ...actions.filter((action) => !memberActions.includes(action)),
   ];
 }
 
-/** After members that are down comes one that an interrupted run left at its old address: the others already dial the new one. */
+/**
+ * Sorts the actions by host. Members that are down move first. Next comes one that an interrupted run left at its old address,
+ * because the others already dial the new one. The rest follow.
+ */
 function orderTurns(cluster: ClusterView, actions: readonly Action[]): Action[] {
   const rank = (view: HostView) => {
     if (!cluster.input.observed?.serving.includes(view.name)) return 0;
-    return isMoving(cluster, view) && findMoved(cluster, view) === undefined ? 1 : 2;
+    return isMoving(cluster, view) && findOutdatedEntry(cluster, view) === undefined ? 1 : 2;
   };
   const ranks = new Map(cluster.hosts.map((view) => [view.name, rank(view)]));
   return actions.toSorted((a, b) => (ranks.get(a.host) ?? 0) - (ranks.get(b.host) ?? 0));
@@ -97,14 +105,14 @@ export const MEMBER_UPDATE: OperationPlan = {
 };
 
 function checkLearners(cluster: ClusterView): Findings {
-  const waiting = cluster.hosts.filter(
-    (view) => findMoved(cluster, view)?.isLearner && cannotMoveLearner(view.version),
+  const stuckLearners = cluster.hosts.filter(
+    (view) => findOutdatedEntry(cluster, view)?.isLearner && cannotMoveLearner(view.version),
   );
-  const [first] = waiting;
+  const [first] = stuckLearners;
   if (first === undefined) return [];
   const name = quote(first.name);
-  return stop('learner-moves', waiting, {
-    what: t`${formatList(waiting, t`has`, t`have`)} not been promoted yet and cannot change address in this etcd version.`,
+  return stop('learner-moves', stuckLearners, {
+    what: t`${formatList(stuckLearners, t`has`, t`have`)} not been promoted yet and cannot change address in this etcd version.`,
     why: t`etcd would never promote it to a voting member. This is fixed in ${formatAlternatives(['3.5.31', '3.6.12'])}.`,
     remedy: [
       t`Let it finish joining at its previous address:`,

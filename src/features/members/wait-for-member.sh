@@ -1,6 +1,11 @@
-## $1 file that lists what was added, $2 device, $3 the host's own old address or nothing, $4 source of connections to the peers, then for
-## each peer `OLD,PRESENT`. While the host has its old address, it dials its peers from that one, which its certificate has. The kernel
-## removes the address after an hour, and with it the routes that use it. A failure leaves nothing behind.
+## Gives a host its old address back temporarily, with routes to the other members' old addresses (reunite.ts).
+##
+## $1 the file that records how to undo the changes, $2 the network device, $3 the host's old address or nothing, $4 the source
+## address for connections to the peers, then `OLD,PRESENT` for each peer. With neither $3 nor peers, it only undoes earlier
+## changes.
+##
+## While the host has its old address, it dials its peers from that one, which its certificate has. The kernel removes the
+## address after an hour, and with it the routes that use it. A failure leaves nothing behind.
 file=$1 device=$2 own=$3 source=$4
 shift 4
 case $source in *:*) bits=128 flags=nodad ;; *) bits=32 flags= ;; esac
