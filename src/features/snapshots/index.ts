@@ -5,7 +5,7 @@ import type { Feature } from '../../runner/feature.ts';
 import { defineSnapshotCommands } from './command.ts';
 import { operations } from './operations.ts';
 
-const CHOOSE = { title: t`choose a backup to restore`, key: 'b' };
+const CHOOSE_BACKUP_STEP = { title: t`choose a backup to restore`, key: 'b' };
 
 export const snapshots: Feature = {
   commands: { snapshot: defineSnapshotCommands },
@@ -27,8 +27,8 @@ export const snapshots: Feature = {
       detail: t`recover the data from a backup`,
       isOnPage: true,
       steps: {
-        'snapshot list': (args) => (args.length === 0 ? CHOOSE : undefined),
-        'snapshot restore': (args) => (args.join(' ') === 'FILE' ? CHOOSE : undefined),
+        'snapshot list': (args) => (args.length === 0 ? CHOOSE_BACKUP_STEP : undefined),
+        'snapshot restore': (args) => (args.join(' ') === 'FILE' ? CHOOSE_BACKUP_STEP : undefined),
       },
       plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).restoreWithPrompts(tools, name) }),
     },

@@ -1,4 +1,7 @@
-/** `snapshot save --with-state` for the app. */
+/**
+ * Saves a recovery kit from the app, as `snapshot save --with-state` does: a snapshot, and next to it the encrypted profile, CA
+ * and client certificates.
+ */
 import { dirname } from 'node:path';
 import type { OperationOf } from '../../../components/operations.ts';
 import { t } from '../../base/language.ts';

@@ -46,7 +46,7 @@ export async function listSnapshots(given: CommandIo, reference: string, options
   return copies?.error !== undefined || hosts.some(({ isUnread }) => isUnread) ? EXIT.unknown : EXIT.ok;
 }
 
-/** Scripts rely on its exit code, so it also follows a list of older backups. */
+/** Scripts rely on this error's exit code, so it is thrown even if older backups were listed. */
 const createUnscheduledError = (cluster: string, reference: string): WizardError =>
   new WizardError('bad-input', t`${cluster} has no scheduled backups.`, {
     next: [t`To schedule a daily snapshot on each host:`, `etcd-wizard snapshot schedule ${quote(reference)}`],

@@ -14,7 +14,10 @@ import type { MenuTools } from '../../runner/feature.ts';
 import { BACK, chooseOrType } from '../../runner/menu-prompts.ts';
 import { scheduleOperation } from './operations.ts';
 
-/** No key is shown so: a backslash always begins `\\xff`. */
+/**
+ * The value of the menu choice "all deleted keys". No key can have it, because a backslash in a shown key always begins an
+ * escape such as `\\xff`.
+ */
 const ALL_DELETED = '\\deleted';
 
 export async function printBackupStatus({ services, prompter }: MenuTools, name: string): Promise<void> {
@@ -54,7 +57,7 @@ export async function restoreWithPrompts(tools: MenuTools, name: string): Promis
   if (file !== undefined) await (await import('./restore/run.ts')).restoreFromFile(tools.io, name, file, {});
 }
 
-/** Opens folder after folder of a snapshot, until the user chooses a key, or all that was deleted in a folder. */
+/** Lets the user browse a snapshot's keys by prefix, like folders, and restores one key or all deleted keys of a folder. */
 async function restoreKeysWithPrompts(tools: MenuTools, name: string): Promise<void> {
   const { io, services, prompter } = tools;
   const file = await chooseBackup(tools, name);
@@ -62,9 +65,9 @@ async function restoreKeysWithPrompts(tools: MenuTools, name: string): Promise<v
   const snapshot = await services.openSnapshot(name, file, await getAccess(tools));
   if (snapshot.problem !== undefined) prompter.printText(snapshot.problem);
   const { runRestoreKeys } = await import('./keys/run.ts');
-  const open = [''];
+  const openPrefixes = [''];
   for (;;) {
-    const { prefix, rows, others } = listRows(snapshot, open.at(-1) ?? '');
+    const { prefix, rows, others } = listRows(snapshot, openPrefixes.at(-1) ?? '');
     prompter.print('', prefix === '' ? t`All keys` : formatKey(prefix));
     if (rows.length === 0) prompter.print(t`It contains no keys.`);
     const choices = rows.map(({ title, detail, entry }) => ({
@@ -77,21 +80,23 @@ async function restoreKeysWithPrompts(tools: MenuTools, name: string): Promise<v
     const question = t`Restore which one? Number or key prefix, < to go back`;
     const typed = await prompter.choose(question, choices, BACK, true);
     if (typed === BACK) {
-      open.pop();
-      if (open.length === 0) return;
+      openPrefixes.pop();
+      if (openPrefixes.length === 0) return;
       continue;
     }
     const entry = rows.find((row) => row.entry !== undefined && formatKey(row.entry.name) === typed)?.entry;
-    if (typed !== ALL_DELETED && (entry === undefined || entry.isFolder)) open.push(parseKey(typed));
-    else {
-      const chosen = entry ? { key: [typed], prefix: [] } : { key: [], prefix: [formatKey(prefix)], deleted: true };
-      await runRestoreKeys(io, name, file, chosen);
-      return;
+    const isPrefix = typed !== ALL_DELETED && (entry === undefined || entry.isFolder);
+    if (isPrefix) {
+      openPrefixes.push(parseKey(typed));
+      continue;
     }
+    const chosen = entry ? { key: [typed], prefix: [] } : { key: [], prefix: [formatKey(prefix)], deleted: true };
+    await runRestoreKeys(io, name, file, chosen);
+    return;
   }
 }
 
-/** Runs `snapshot schedule --copy-to` with a place that is typed. */
+/** Asks for a destination, and runs `snapshot schedule --copy-to` with it. */
 async function copyWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
   const to = (await services.loadProfile(name)).profile.snapshots?.copies?.to;
   if (to !== undefined) prompter.printText(t`The hosts copy their snapshots to ${to}. Enter "none" to stop.`);

@@ -1,4 +1,4 @@
-/** What the app's backup pages start. */
+/** The operations that the app's backup pages start. Each loads its code only when it runs. */
 import { basename } from 'node:path';
 import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';

@@ -1,4 +1,4 @@
-/** Snapshots that the app proposes to restore. */
+/** For the app and the plain-text menu: lists the backups to choose from for a restore, and opens one to browse its keys. */
 
 import { resolve } from 'node:path';
 import type { BackupList, HostAccess, OpenedSnapshot, Proposal } from '../../../components/operations.ts';
@@ -36,7 +36,10 @@ export async function listSnapshots(io: CommandIo, name: string, access: HostAcc
   };
 }
 
-/** Piped answers choose by position, so their list stays that of 1.0: local files, then off-site copies. */
+/**
+ * Scripts that pipe answers into the menu choose by position, so they get the list of release 1.0: local files, then off-site
+ * copies.
+ */
 const selectForPipe = (backups: readonly Backup[]): Backup[] => [
   ...backups.filter(({ path, origin }) => path !== undefined && origin !== 'kit' && origin !== 'rescue'),
   ...backups.filter(({ path, isOffSite }) => path === undefined && isOffSite),
@@ -54,7 +57,10 @@ function toProposals(backups: readonly Backup[]): Proposal[] {
   return backups.map(({ name, path }, index) => ({ value: path ?? name, text: rows[index] ?? name }));
 }
 
-/** @throws WizardError for a file that is no snapshot */
+/**
+ * Reads a snapshot's keys, and compares them with the cluster if it answers.
+ * @throws WizardError for a file that is not a snapshot
+ */
 export async function openSnapshot(
   given: CommandIo,
   name: string,
@@ -68,7 +74,7 @@ export async function openSnapshot(
     reference: name,
     options: {},
     questions: access.interaction,
-    // The page shows that it is at work.
+    // The page has its own progress indicator.
     report: () => undefined,
   });
   const path = resolve(expandHome(found, io.environment.HOME || undefined));

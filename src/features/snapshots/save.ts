@@ -1,4 +1,7 @@
-/** `snapshot save`. */
+/**
+ * `snapshot save`: saves a verified snapshot in a folder, and describes it. With `--with-state`, or if the user accepts the
+ * offer, it adds the profile and the keys to make a recovery kit.
+ */
 
 import { resolve } from 'node:path';
 import { EXIT, WizardError } from '../../base/errors.ts';
@@ -40,23 +43,24 @@ export async function saveToFile(
   const io = await loadSecretFiles(given, options);
   const loaded = await openProfile(io, reference);
   const { askPassphrase, PASSPHRASE_UNUSED, writePacked } = await import('../profile/pack.ts');
-  const ask = () => askPassphrase(io, options.passphraseFile, true);
-  // Asked before the snapshot, which may take long.
-  let passphrase = options.withState ? await ask() : undefined;
-  let snapshot = '';
+  const askKitPassphrase = () => askPassphrase(io, options.passphraseFile, true);
+  // The passphrase is asked for before the snapshot, which may take long.
+  let passphrase = options.withState ? await askKitPassphrase() : undefined;
+  let snapshotFile = '';
   await runWithFrontend(io, loaded.profile.name, async (run) => {
     const { saved, ...end } = await saveInto(io, reference, options, run);
-    snapshot = saved.file;
+    snapshotFile = saved.file;
     return end;
   });
-  if (
-    passphrase === undefined &&
-    canAsk(io) &&
-    (await confirmAction(io, t`Add these to the snapshot, protected by a passphrase, to make a recovery kit?`))
-  )
-    passphrase = await ask();
+  if (passphrase === undefined && canAsk(io)) {
+    const wantsKit = await confirmAction(
+      io,
+      t`Add these to the snapshot, protected by a passphrase, to make a recovery kit?`,
+    );
+    if (wantsKit) passphrase = await askKitPassphrase();
+  }
   if (passphrase !== undefined) {
-    await writePacked(io, loaded, toKitPack(snapshot), passphrase);
+    await writePacked(io, loaded, toKitPack(snapshotFile), passphrase);
     io.err(`${t`Recovery kit saved.`} ${KIT_ADVICE}`);
   } else if (options.passphraseFile !== undefined) io.err(PASSPHRASE_UNUSED);
   return EXIT.ok;
@@ -82,15 +86,18 @@ export async function saveInto(
     // A host that cannot be reached may still answer on its client port.
     const reached = [...opened].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError));
     const { takeSnapshot } = await import('./file/take.ts');
-    const from = { profile, profileName: reference, state, emit, signal };
-    return takeSnapshot(from, new Map(reached), { folder, folderOption: '--to' });
+    const snapshotRun = { profile, profileName: reference, state, emit, signal };
+    return takeSnapshot(snapshotRun, new Map(reached), { folder, folderOption: '--to' });
   });
-  const unsaved = options.withState ? undefined : { profile: path, state: state.folder };
-  const summary = [t`Snapshot saved.`, ...describeSaved(saved, unsaved)];
+  const unsavedPaths = options.withState ? undefined : { profile: path, state: state.folder };
+  const summary = [t`Snapshot saved.`, ...describeSaved(saved, unsavedPaths)];
   return { outcome: 'saved', saved, summary };
 }
 
-/** @param places what else a restore may need @returns lines, with commands and paths indented by two blanks */
+/**
+ * @param places the profile and the state folder, which a restore may need too; absent if a kit includes them
+ * @returns lines for the summary, with paths indented by two spaces
+ */
 export function describeSaved(saved: SavedSnapshot, places?: { profile: string; state: string }): string[] {
   const { file, bytes, revision, at, member, check } = saved;
   return [

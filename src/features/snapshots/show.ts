@@ -1,4 +1,7 @@
-/** `snapshot show`: the keys in a snapshot, like a folder, and what became of them. */
+/**
+ * `snapshot show`: lists a snapshot's keys by prefix, like folders. With `--compare`, it also shows which have been deleted or
+ * changed in the cluster since.
+ */
 import { basename, resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
@@ -25,25 +28,28 @@ import { openKeys } from './keys/open.ts';
 import type { KeySource } from './keys/snapshot-keys.ts';
 
 export interface ShowOptions extends CopyReadOptions {
-  /** A profile. */
+  /** The profile of the cluster to compare with. */
   compare?: string;
 }
 
-/** Lines of text; `--json` has all. */
+/** Limits for the text output. `--json` has no limit. */
 const MOST_ROWS = 500;
 const MOST_CHANGES = 20;
 
-/** @returns 0 @throws WizardError `bad-input` for a file that is no snapshot, and if no key begins so */
+/**
+ * @returns 0
+ * @throws WizardError `bad-input` for a file that is not a snapshot, and if no key has the prefix
+ */
 export async function showSnapshot(
   given: CommandIo,
   file: string,
-  begins: string | undefined,
+  typedPrefix: string | undefined,
   options: ShowOptions,
 ): Promise<number> {
   const { compare } = options;
   const io = await loadSecretFiles(given, options);
   const path = resolve(expandHome(await locateFile(io, file, options), io.environment.HOME || undefined));
-  const prefix = parseKey(begins ?? '');
+  const prefix = parseKey(typedPrefix ?? '');
   const { source: snapshot, revision } = await openKeys(path, { prefix, signal: io.signal });
   try {
     if (snapshot.table.size === 0 && prefix !== '')
@@ -76,7 +82,10 @@ export async function showSnapshot(
   }
 }
 
-/** A backup's name begins with its cluster's. One that is not saved here must be named with --compare. */
+/**
+ * Downloads the file if it names a backup elsewhere. The cluster is the one of `--compare`, or else the saved one with whose
+ * name the backup's begins.
+ */
 async function locateFile(io: CommandIo, file: string, options: ShowOptions): Promise<string> {
   if (!isBackupName(file)) return file;
   const reference = options.compare ?? (await findSavedCluster(io, file));
@@ -139,16 +148,16 @@ function formatComparison(
   const names = [...changes.keys()].sort();
   const deleted = names.filter((name) => changes.get(name) === 'deleted');
   const changed = names.filter((name) => changes.get(name) === 'changed');
-  const list = (title: string, some: readonly string[]): string[] => [
-    ...(some.length > 0 ? [title] : []),
-    ...some.slice(0, MOST_CHANGES).map((name) => `  ${abbreviateKey(name)}`),
-    ...(some.length > MOST_CHANGES ? [t`  and ${some.length - MOST_CHANGES} more; use --json to list all.`] : []),
+  const listKeys = (title: string, keys: readonly string[]): string[] => [
+    ...(keys.length > 0 ? [title] : []),
+    ...keys.slice(0, MOST_CHANGES).map((name) => `  ${abbreviateKey(name)}`),
+    ...(keys.length > MOST_CHANGES ? [t`  and ${keys.length - MOST_CHANGES} more; use --json to list all.`] : []),
   ];
   return [
     '',
     t`Since then in ${profile}: ${formatCount(deleted.length, 'key')} deleted, ${changed.length} changed, ${added} new.`,
-    ...list(t`Deleted:`, deleted),
-    ...list(t`Changed:`, changed),
+    ...listKeys(t`Deleted:`, deleted),
+    ...listKeys(t`Changed:`, changed),
     ...(deleted.length > 0
       ? [
           t`To restore the deleted keys:`,

@@ -1,4 +1,7 @@
-/** Turns the name of a backup into a file on this computer. */
+/**
+ * Turns a name from `snapshot list` into a file on this computer, downloading it from a host or the off-site copies if
+ * necessary.
+ */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
@@ -19,7 +22,10 @@ interface FetchRequest extends BackupRequest {
   report?: (text: string) => void;
 }
 
-/** It is not a file in the current folder, but may be a backup elsewhere. */
+/**
+ * Whether the argument looks like a snapshot's name, but is not a file in the current folder. It may then name a backup
+ * elsewhere.
+ */
 export const isBackupName = (file: string): boolean =>
   parseSnapshotName(file) !== undefined && !existsSync(resolve(file));
 
@@ -41,7 +47,7 @@ export async function fetchBackup(io: CommandIo, file: string, request: FetchReq
       if (await source()) return resolve(file);
     } catch (thrown) {
       const failure = asWizardError(thrown);
-      // `state`: this computer cannot store it, wherever it comes from.
+      // The code `state` means that this computer cannot store the file, so no other source would help.
       if (failure.code === 'interrupted' || failure.code === 'state' || options.from !== undefined) throw failure;
       failures.push(failure);
     }
@@ -49,7 +55,10 @@ export async function fetchBackup(io: CommandIo, file: string, request: FetchReq
   throw createFetchError(file, request, failures);
 }
 
-/** In the order of likelihood. Each returns false if it does not have the backup. */
+/**
+ * Lists a download function for each place that may have the backup, the most likely first. Each returns false if its place does
+ * not have it.
+ */
 function listSources(io: CommandIo, name: string, request: FetchRequest): (() => Promise<boolean>)[] {
   const { profile, options, questions } = request;
   const fromCopies = () => downloadCopy(io, name, request).then(() => true);
@@ -61,12 +70,12 @@ function listSources(io: CommandIo, name: string, request: FetchRequest): (() =>
       return transport !== undefined && downloadFromHost(transport, profile, name, io.signal);
     });
   const hosts = name.startsWith(`${profile.name}-`) ? profile.hosts : [];
-  const hasTaken = (host: ProfileHost) => parseSnapshotName(name)?.cluster === `${profile.name}-${host.name}`;
+  const hasTakenSnapshot = (host: ProfileHost) => parseSnapshotName(name)?.cluster === `${profile.name}-${host.name}`;
   return [
-    ...hosts.filter(hasTaken).map(fromHost),
+    ...hosts.filter(hasTakenSnapshot).map(fromHost),
     ...(profile.snapshots?.copies ? [fromCopies] : []),
     // Hosts may share a network disk, or have the disk of a former member.
-    ...hosts.filter((host) => !hasTaken(host)).map(fromHost),
+    ...hosts.filter((host) => !hasTakenSnapshot(host)).map(fromHost),
   ];
 }
 
@@ -75,9 +84,9 @@ function createFetchError(name: string, { profile, reference }: FetchRequest, fa
   const [first] = failures;
   if (first === undefined)
     return new WizardError('bad-input', t`${name} is not in this folder or on any host.`, { next: list });
-  // Later failures are of hosts that were unlikely to have it.
+  // Only the first two failures are shown. Later ones come from hosts that were unlikely to have the backup.
   const reasons = failures.slice(0, 2).map(({ headline, why }) => [headline, why].filter(Boolean).join(' '));
-  // Without scheduled backups it is most likely a file in another folder.
+  // Without scheduled backups, the user most likely meant a file in another folder.
   return new WizardError(profile.snapshots ? first.code : 'bad-input', t`${name} cannot be downloaded.`, {
     why: reasons.join('\n'),
     next: [...first.next, ...list],

@@ -15,7 +15,7 @@ import { type HostBackups, listOnHost } from './on-hosts.ts';
 
 export const getRescueFolder = ({ paths }: CommandIo, cluster: string): string => join(paths.state, cluster, 'rescued');
 
-/** Milliseconds. restic retries for minutes, which would hold back the other backups. */
+/** A time limit for listing the off-site copies. restic retries for minutes, which would hold back the other backups. */
 export const COPIES_MS = 30_000;
 
 /** One snapshot, with all places that have it. */
@@ -27,12 +27,13 @@ export interface Backup {
   bytes?: number;
   hosts: string[];
   isOffSite?: true;
-  /** On this computer. */
+  /** Its path on this computer, if it is there. */
   path?: string;
-  /** Why it is there, unless it is in the current folder. */
+  /** What saved it on this computer. Absent for a file in the current folder. */
   origin?: 'upgrade' | 'kit' | 'rescue' | undefined;
 }
 
+/** A backup as one place reports it. */
 type Sighting = Partial<Backup> & { name: string };
 
 interface Copies {
@@ -81,7 +82,7 @@ async function findCopies(io: CommandIo, request: BackupRequest, limitMs: number
   }
 }
 
-/** A later sighting has the path that is shown. */
+/** The current folder comes last, because `mergeBackups` keeps the last path of a backup that is in several folders. */
 export async function listLocalBackups(io: CommandIo, profile: Profile): Promise<Sighting[]> {
   const kits = (await listKitFolders(io)).map((folder) => listFolder(folder, profile, 'kit'));
   const found = await Promise.all([

@@ -1,4 +1,5 @@
-## Arguments: the folder of a cluster's snapshots, and the name of the one to print. Without a name it lists all: size, then name.
+## Lists the scheduled backups on this host, or prints one of them.
+## $1 the folder of the cluster's snapshots, $2 the name of the one to print. With an empty name it prints `SIZE ./NAME` for each.
 set -u
 LC_ALL=C; export LC_ALL
 fail() { printf '%s\n' "$1" >&2; exit 1; }

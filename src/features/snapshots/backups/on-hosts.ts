@@ -20,10 +20,11 @@ export const HOST_BACKUPS = fillScript(template, { MISSING });
 export interface HostBackups {
   host: string;
   files: { name: string; bytes: number }[];
-  /** As its timer reports it. */
+  /** The newest snapshot, as the host's timer reports it. */
   newest?: HostSnapshot | undefined;
-  /** Why it has no recent snapshot, or why it could not be asked. */
+  /** Why the host has no recent snapshot, or why it could not be asked. */
   problem?: string | undefined;
+  /** Nothing could be read on the host, not even its timer's result. */
   isUnread?: true;
   /** Why `files` may be incomplete. */
   error?: WizardError;
@@ -32,7 +33,11 @@ export interface HostBackups {
 /** Turning backups off keeps the snapshots, so the default directory is searched then. */
 const getSettings = (profile: Profile) => profile.snapshots ?? snapshots.parse({});
 
-/** @returns undefined if the host does not have it */
+/**
+ * Runs host-backups.sh.
+ * @param name of the snapshot to print; empty to list all
+ * @returns undefined if the folder or the snapshot does not exist
+ */
 async function runScript(transport: Transport, profile: Profile, name: string, options: ExecOptions) {
   const { code, stdout, stderr } = await transport.exec(HOST_BACKUPS, {
     ...options,
@@ -76,7 +81,8 @@ export async function listOnHost(
     const error = asWizardError(thrown);
     if (error.code === 'interrupted') throw error;
     if (timer === undefined) return { host, files: [], problem: error.message, isUnread: true, error };
-    // Every user can read which one is the newest.
+    // Listing the folder has failed, which takes root. The timer's result, which every user can read, still names the newest
+    // snapshot.
     const { newest } = timer;
     return { host, ...timer, files: newest ? [{ name: posix.basename(newest.path), bytes: newest.bytes }] : [], error };
   }

@@ -1,4 +1,7 @@
-/** What the hosts need to copy snapshots elsewhere: made or asked for here, and kept in the state folder. */
+/**
+ * Provides the secrets that hosts need for off-site copies of their snapshots: restic's password, and an SSH key or an S3 key
+ * for the destination. They are generated or asked for on this computer, and kept in its state folder.
+ */
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
@@ -24,24 +27,31 @@ export interface CopyAccessOptions extends AccessOptions {
 
 interface Request {
   profile: Profile;
+  /** The destination, as the profile has it. */
   to: string;
-  /** Its name in ~/.ssh/config. */
+  /** The destination's name in the user's ~/.ssh/config, if it was typed that way. */
   alias?: string | undefined;
-  /** The hosts may have been set up for copies before. */
+  /** The profile had scheduled backups before, so the hosts may already have secrets for copies. */
   isKnown: boolean;
   options: CopyAccessOptions;
 }
 
 export interface CopyAccess {
-  /** For the hosts. */
+  /** The secrets that the hosts get. */
   secrets: CopySecrets;
-  /** Has the password. */
+  /** The file on this computer that has restic's password, once `grant` has run. */
   file: string;
-  /** Once the plan is accepted: keeps the secrets here, and lets the hosts log in. @throws WizardError */
+  /**
+   * Call it once the plan is accepted. Saves the secrets on this computer, and authorizes the hosts' key at an SSH destination.
+   * @throws WizardError
+   */
   grant(): Promise<void>;
 }
 
-/** A connection to the place stays open meanwhile. @throws WizardError */
+/**
+ * Runs `work` with the secrets, reusing existing ones. The connection to an SSH destination stays open meanwhile, for `grant`.
+ * @throws WizardError
+ */
 export async function withCopyAccess<T>(
   io: CommandIo,
   request: Request,
@@ -50,36 +60,39 @@ export async function withCopyAccess<T>(
 ): Promise<T> {
   const { profile, to, isKnown, options } = request;
   const { copies } = new ClusterState(io.paths.state, profile.name);
-  const before = (await copies.read()) ?? (isKnown ? await readFromHosts(io, request, run) : undefined);
+  const existingSecrets = (await copies.read()) ?? (isKnown ? await readFromHosts(io, request, run) : undefined);
   const password = options.copyPasswordFile
     ? await readSecretFile(options.copyPasswordFile)
-    : (before?.password?.trim() ?? createPassword());
+    : (existingSecrets?.password?.trim() ?? createPassword());
   registerSecret(password);
-  const known = { ...before, password: `${password}\n` };
+  const withPassword = { ...existingSecrets, password: `${password}\n` };
   const file = `${copies.folder}/password`;
   const place = parseCopyPlace(to);
   if (place?.kind === 'ssh')
-    return withLogin(io, request, place, before, run, ({ secrets, allow }) => {
-      const all = { ...known, ...secrets };
+    return withLogin(io, request, place, existingSecrets, run, ({ secrets, allow }) => {
+      const allSecrets = { ...withPassword, ...secrets };
       const grant = async () => {
-        await copies.save(all);
+        await copies.save(allSecrets);
         await allow();
       };
-      return work({ secrets: all, file, grant });
+      return work({ secrets: allSecrets, file, grant });
     });
-  const needsKey = place?.kind === 's3' && (before?.s3 === undefined || options.copyLoginFile !== undefined);
-  const secrets = needsKey ? { ...known, s3: await askForKey(options, to, run) } : known;
+  const needsKey = place?.kind === 's3' && (existingSecrets?.s3 === undefined || options.copyLoginFile !== undefined);
+  const secrets = needsKey ? { ...withPassword, s3: await askForKey(options, to, run) } : withPassword;
   return work({ secrets, file, grant: () => copies.save(secrets) });
 }
 
-/** To be written on paper: without letters that look alike. 125 bits. */
+/** Five groups of five characters, 125 bits. The user may write it on paper, so it has no characters that look alike. */
 const createPassword = (): string =>
   [...randomBytes(25)]
     .map((byte) => 'abcdefghijkmnpqrstuvwxyz23456789'[byte % 32])
     .join('')
     .replace(/(.{5})(?=.)/g, '$1-');
 
-/** A new password would lock the copies that are there already. */
+/**
+ * Gets the existing secrets from the first host that has them. A new password could not open the existing copies.
+ * @throws WizardError if no host has them and one could not be reached
+ */
 async function readFromHosts(
   io: CommandIo,
   { profile, options }: Request,
@@ -91,26 +104,26 @@ async function readFromHosts(
       const secrets = await readCopySecrets(transport, { signal });
       if (secrets !== undefined) return secrets;
     }
-    const missing = [...opened.values()].find((each) => each instanceof WizardError);
-    if (missing instanceof WizardError) throw missing;
+    const unreachable = [...opened.values()].find((each) => each instanceof WizardError);
+    if (unreachable instanceof WizardError) throw unreachable;
     return undefined;
   });
 }
 
-/** Makes a key of its own for the hosts, which is limited to SFTP. */
+/** Connects to the SSH destination, and creates a key for the hosts unless they have one. That key is limited to SFTP. */
 async function withLogin<T>(
   io: CommandIo,
   { profile, alias, options }: Request,
   { user, host, port }: Extract<CopyPlace, { kind: 'ssh' }>,
-  before: CopySecrets | undefined,
+  existingSecrets: CopySecrets | undefined,
   { interaction, emit, signal }: RunContext,
   work: (login: { secrets: CopySecrets; allow: () => Promise<void> }) => Promise<T>,
 ): Promise<T> {
   const comment = `${profile.name}@etcd-wizard`;
-  const pair = before?.['ssh-key'] === undefined ? await createLoginKeyPair(comment) : undefined;
-  const privateKey = pair?.private ?? before?.['ssh-key'] ?? '';
+  const newPair = existingSecrets?.['ssh-key'] === undefined ? await createLoginKeyPair(comment) : undefined;
+  const privateKey = newPair?.private ?? existingSecrets?.['ssh-key'] ?? '';
   registerSecret(privateKey);
-  const publicKey = `restrict,command="internal-sftp" ${pair?.public ?? (await formatAuthorizedKey(privateKey, comment))}`;
+  const publicKey = `restrict,command="internal-sftp" ${newPair?.public ?? (await formatAuthorizedKey(privateKey, comment))}`;
   const ssh = { host: alias ?? host, user, port };
   const connect = buildConnectOptions(io, interaction, signal, options);
   return withTransports([{ name: ssh.host, address: host, ssh }], connect, async (opened) => {
@@ -123,8 +136,8 @@ async function withLogin<T>(
     const allow = () =>
       allowLoginKey(transport, { publicKey }, signal).catch((thrown: unknown) => {
         const note = [t`Add this line to authorized_keys on that server, then run the same command again:`, publicKey];
-        // The user may have done so.
-        if (pair === undefined) return emit({ type: 'note', text: note.join(' ') });
+        // The key is from an earlier run, so the user may already have added it by hand.
+        if (newPair === undefined) return emit({ type: 'note', text: note.join(' ') });
         const { message, why } = asWizardError(thrown);
         throw new WizardError('state', t`The authorized keys on ${host} cannot be changed from this computer.`, {
           why: why ?? message,
@@ -138,7 +151,10 @@ async function withLogin<T>(
   });
 }
 
-/** Keys that the user has accepted, under the name by which the hosts know it. */
+/**
+ * Builds the hosts' known_hosts file: the destination's host keys that the user has accepted on this computer, under the name by
+ * which the hosts reach it.
+ */
 async function listHostKeys(
   io: CommandIo,
   ssh: { host: string; user: string; port: number },
@@ -149,13 +165,16 @@ async function listHostKeys(
   const files = [...target.knownHostsFiles, io.paths.knownHosts];
   const texts = await Promise.all(files.map((file) => readFile(file, 'utf8').catch(() => '')));
   const entries = texts.flatMap((text, index) => parseKnownHosts(text, files[index] ?? ''));
-  const mine = dropReplaced(entries, formatKnownHostsName(target.knownHostsHost, target.knownHostsPort)).filter(
+  const acceptedKeys = dropReplaced(entries, formatKnownHostsName(target.knownHostsHost, target.knownHostsPort)).filter(
     (entry) => entry.marker === undefined && names.some((name) => coversName(entry.names, name)),
   );
-  const lines = mine.map(({ type, key }) => `${formatKnownHostsName(host, port)} ${type} ${key.toString('base64')}\n`);
+  const lines = acceptedKeys.map(
+    ({ type, key }) => `${formatKnownHostsName(host, port)} ${type} ${key.toString('base64')}\n`,
+  );
   return [...new Set(lines)].join('');
 }
 
+/** @returns the S3 access key as two lines: its ID and its secret */
 async function askForKey(
   { copyLoginFile }: CopyAccessOptions,
   to: string,

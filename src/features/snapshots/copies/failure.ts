@@ -1,17 +1,21 @@
-/** Checks that the hosts copy their snapshots out of the cluster. Pure, and light: the health pane loads it. */
+/**
+ * Evaluates whether the hosts make off-site copies of their snapshots, from the result files that copies.sh writes. Pure, and
+ * with few imports, because the health pane loads it.
+ */
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { GRACE } from '../../../etcd/host-timers.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
 import { getSnapshotInterval, type SnapshotSettings } from '../../../profile/snapshots-schema.ts';
 
-/** What a host reported last. */
+/** The result of a host's last attempt to copy. */
 export interface CopyResult {
+  /** `unready`: the setup has not succeeded yet. `absent`: the destination is a disk that this host does not have. */
   state: 'ok' | 'failed' | 'unready' | 'absent';
   /** Epoch milliseconds by the host's clock. */
   at: number;
   text: string;
-  /** Of the newest data that any host has copied, as this host knows. */
+  /** When the newest copy's snapshot was taken, as far as this host knows. Any host may have made that copy. */
   newest?: number;
 }
 
@@ -35,32 +39,32 @@ export const findNewestCopy = (results: Iterable<CopyResult>): number | undefine
   );
 
 /**
- * One host copies for all.
+ * One host copies for all, so another host's failure counts only if the newest copy is late.
  * @param results by host
- * @param hosts how many there are: one that does not answer may have the disk
+ * @param hostCount the number of hosts in the cluster. One without a result may have the destination disk.
  * @returns why there is no recent copy, in sentences; undefined if all is well
  */
 export function findCopyFailure(
   results: ReadonlyMap<string, CopyResult>,
   settings: Pick<SnapshotSettings, 'every' | 'copies'>,
   now: number,
-  hosts: number,
+  hostCount: number,
 ): string | undefined {
   const to = settings.copies?.to ?? '';
-  const all = [...results.values()];
-  if (all.length === 0) return t`Not set up yet; apply the settings (replay).`;
-  if (all.every(({ state }) => state === 'absent'))
-    return all.length < hosts ? undefined : t`No host has a separate disk mounted at ${to}.`;
-  const newest = findNewestCopy(all);
+  const allResults = [...results.values()];
+  if (allResults.length === 0) return t`Not set up yet; apply the settings (replay).`;
+  if (allResults.every(({ state }) => state === 'absent'))
+    return allResults.length < hostCount ? undefined : t`No host has a separate disk mounted at ${to}.`;
+  const newest = findNewestCopy(allResults);
   const interval = getSnapshotInterval(settings) * 1000;
   const failures = [...results].filter(
     ([, { state, at }]) => ['failed', 'unready'].includes(state) && at > (newest ?? 0),
   );
   const isLate = (limit: number) => newest === undefined || now > newest + limit + GRACE.copy * 1000;
-  const [first] = failures;
-  if (first !== undefined && isLate(interval)) {
-    const hosts = failures.map(([host]) => host);
-    return t`${formatList(hosts)}: ${first[1].text}`;
+  const [firstFailure] = failures;
+  if (firstFailure !== undefined && isLate(interval)) {
+    const failedHosts = failures.map(([host]) => host);
+    return t`${formatList(failedHosts)}: ${firstFailure[1].text}`;
   }
   return newest !== undefined && isLate(2 * interval)
     ? t`The latest copy contains data from ${formatMoment(new Date(newest))}.`

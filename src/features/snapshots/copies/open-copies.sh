@@ -1,5 +1,8 @@
-## `copies SECONDS WHAT…` runs restic on the repository `copy_repository`. `secrets` is a folder with `password`, and for SSH with `ssh-key`
-## and `known_hosts`, for S3 with `s3`: a line each for the key's id and the key. Without a cache, which a host's timer has no place for.
+## Functions that run restic on the off-site copies, for copies.sh and read-copies.sh.
+##
+## `copies SECONDS ARGUMENT…` runs restic with a time limit on the repository `$copy_repository`. It uses no cache, because a
+## host's timer has no place for one. `$secrets` is a folder with the file `password`. For SSH it also has `ssh-key` and
+## `known_hosts`, and for S3 the file `s3`, with the key's ID and its secret on a line each.
 ssh='ssh -F none -i ssh-key -o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=yes'
 ssh="$ssh -o UserKnownHostsFile=known_hosts -o GlobalKnownHostsFile=none -o ConnectTimeout=20 -o ServerAliveInterval=15"
 ssh="$ssh -o ServerAliveCountMax=4 -p $copy_port $copy_login -s sftp"

@@ -1,4 +1,4 @@
-/** Reads where copies go to, as a user types it. */
+/** Parses and checks the destination of off-site copies, as the user types it after `--copy-to` or `--from`. */
 
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
@@ -6,24 +6,27 @@ import { resolveTarget } from '../../../hosts/ssh-target.ts';
 import { parseCopyPlace } from '../../../profile/copies-schema.ts';
 import type { Profile } from '../../../profile/schema.ts';
 
-/** `[USER@]HOST:/FOLDER`, as for scp, or the same as an address. */
-const FORMS = [
+/** The two ways to write an SSH destination. Both capture the user, the host, the port and the folder. */
+const SSH_FORMS = [
+  // [USER@]HOST:/FOLDER, as for scp. The empty group stands for the port.
   /^(?:([^@/:]+)@)?([^@/:]+|\[[0-9a-f:]+\]):()(\/(?!\/).*)$/,
+  // ssh://[USER@]HOST[:PORT]/FOLDER, or the same with sftp://.
   /^(?:sftp|ssh):\/\/(?:([^@/:]+)@)?([^@/:]+|\[[0-9a-f:]+\])(?::(\d+))?(\/.*)$/,
 ];
 
 /**
- * Hosts do not have the user's ~/.ssh/config, so its names become those that they can use.
- * @returns as the profile has it; what is no login for SSH stays
+ * Turns an SSH destination into a complete ssh:// URL, because the hosts do not have the user's ~/.ssh/config. Any other
+ * destination only loses its trailing slashes.
+ * @returns `to`: the destination for the profile; `alias`: the SSH host as it was typed
  */
 export async function resolveCopyPlace(
   typed: string,
   environment: NodeJS.ProcessEnv,
 ): Promise<{ to: string; alias?: string }> {
   const text = typed.length > 1 ? typed.replace(/\/+$/, '') : typed;
-  const found = FORMS.map((form) => form.exec(text)).find(Boolean);
-  if (!found || /^s3$/i.test(found[2] ?? '')) return { to: text };
-  const [, user, name = '', port, folder] = found;
+  const match = SSH_FORMS.map((form) => form.exec(text)).find(Boolean);
+  if (!match || /^s3$/i.test(match[2] ?? '')) return { to: text };
+  const [, user, name = '', port, folder] = match;
   const alias = name.replace(/^\[|\]$/g, '');
   const target = await resolveTarget(alias, alias, { user, port: port ? Number(port) : undefined }, { environment });
   if (target.jump.length > 0)
@@ -40,7 +43,7 @@ export async function resolveCopyPlace(
 }
 
 /**
- * SFTP opens all files of an account, `authorized_keys` included, so a host that was broken into could take it over.
+ * SFTP opens all files of an account, `authorized_keys` included, so an intruder on one host could take the account over.
  * @throws WizardError `usage` for root, and for the accounts with which the user administers the hosts
  */
 export async function checkCopyAccount({ hosts, snapshots }: Profile, environment: NodeJS.ProcessEnv): Promise<void> {

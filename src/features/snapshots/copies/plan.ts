@@ -1,4 +1,7 @@
-/** Plans the copies of snapshots outside of the cluster, which the hosts' timer for snapshots makes. */
+/**
+ * The part of the backup job's plan that concerns off-site copies: which secrets a host needs, whether it is set up, and whether
+ * copying works. Pure.
+ */
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { sha256 } from '../../../base/sha256.ts';
@@ -9,45 +12,44 @@ import type { ClusterView, HostView } from '../../../plan/view.ts';
 import { parseCopyPlace } from '../../../profile/copies-schema.ts';
 import { findCopyFailure, readCopyResult } from './failure.ts';
 
-/** Saves, and copies the newest snapshot. */
+/** The script on the hosts that takes a snapshot and then copies the newest one. */
 export const COPY_FILE = posix.join(SNAPSHOTS.folder, 'copy.sh');
 export const COPY_SECRET_FILES = COPY_SECRETS.map((name) => posix.join(COPIES.folder, name));
 
-/** @returns those that this place needs */
+/** @returns only the secrets that this kind of destination needs */
 export function pickCopySecrets(to: string, all: CopySecrets): CopySecrets {
-  const more: readonly string[] = { disk: [], ssh: ['ssh-key', 'known_hosts'], s3: ['s3'] }[
-    parseCopyPlace(to)?.kind ?? 'disk'
-  ];
-  return Object.fromEntries(Object.entries(all).filter(([name]) => name === 'password' || more.includes(name)));
+  const namesByKind: Record<string, readonly string[]> = { disk: [], ssh: ['ssh-key', 'known_hosts'], s3: ['s3'] };
+  const loginNames = namesByKind[parseCopyPlace(to)?.kind ?? 'disk'] ?? [];
+  return Object.fromEntries(Object.entries(all).filter(([name]) => name === 'password' || loginNames.includes(name)));
 }
 
 /** @returns SHA-256 by path on the hosts */
 export const hashCopySecrets = (secrets: CopySecrets): Record<string, string> =>
   Object.fromEntries(Object.entries(secrets).map(([name, text]) => [posix.join(COPIES.folder, name), sha256(text)]));
 
-/** A new host gets it from another one. */
+/** Whether this computer or any host has the secrets. That is enough, because a new host can get them from another one. */
 export const knowsCopySecrets = (
-  known: object | undefined,
+  localSecrets: object | undefined,
   facts: readonly { files: Readonly<Record<string, unknown>> }[],
 ): boolean =>
-  known !== undefined || facts.some(({ files }) => COPY_SECRET_FILES.some((path) => files[path] !== undefined));
+  localSecrets !== undefined || facts.some(({ files }) => COPY_SECRET_FILES.some((path) => files[path] !== undefined));
 
-/** Why the host has to be set up for copies: a sentence; undefined if it is. */
+/** @returns a sentence that says why the host has to be set up for copies; undefined if it is set up, or cannot be */
 export function explainMissingCopies({ input }: ClusterView, { facts }: Pick<HostView, 'facts'>): string | undefined {
   const { profile, copySecrets } = input;
   if (!profile.snapshots?.copies || !knowsCopySecrets(copySecrets, input.facts)) return undefined;
   const result = readCopyResult(facts.files[COPIES.result]?.content);
   if (result?.state === 'unready') return t`The last attempt failed. ${result.text}`;
-  const isSame =
+  const hasRightSecrets =
     copySecrets === undefined
       ? facts.files[COPY_SECRET_FILES[0] ?? ''] !== undefined
       : Object.entries(copySecrets).every(([path, sum]) => facts.files[path]?.sha256 === sum);
-  return result === undefined || !isSame
+  return result === undefined || !hasRightSecrets
     ? t`Off-site copies are enabled in the profile (snapshots.copies).`
     : undefined;
 }
 
-/** The cluster works, so these are warnings. */
+/** Reports missing secrets and failed copies. These are only warnings, because the cluster works. */
 export const checkHostCopies: Check = ({ input, hosts, profileArg }) => {
   const { snapshots } = input.profile;
   if (!snapshots?.copies) return [];

@@ -1,3 +1,4 @@
+## Lists the off-site copies, or prints one of them. READ_COPIES in scripts.ts describes the arguments.
 set -u
 umask 077
 LC_ALL=C; export LC_ALL

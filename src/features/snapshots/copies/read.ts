@@ -1,4 +1,7 @@
-/** Reads copies of snapshots: with restic on this computer, which also works once all hosts are gone, else through a host. */
+/**
+ * Lists and downloads the off-site copies of snapshots. It uses restic on this computer if possible, which also works once all
+ * hosts are gone. Otherwise it runs restic on one of the hosts.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
@@ -18,7 +21,7 @@ import { resolveCopyPlace } from './place.ts';
 import { READ_COPIES, READ_COPIES_ON_HOST } from './scripts.ts';
 
 export interface CopyReadOptions extends AccessOptions {
-  /** Where the copies are now, such as a disk that was carried to this computer. Default: as the profile says. */
+  /** `--from`: where the copies are now, such as a disk that was carried to this computer. Default: the profile's destination. */
   from?: string;
 }
 
@@ -32,7 +35,7 @@ export interface BackupRequest {
   opened?: Opened;
 }
 
-/** Milliseconds; the script has a limit of its own. */
+/** A little longer than the script's own limit of 120 seconds. */
 const LIST_MS = 150_000;
 /** On the user's computer restic may come from Homebrew. */
 const LOCAL_PATH = 'PATH=$PATH:/usr/local/bin:/opt/homebrew/bin';
@@ -44,14 +47,18 @@ export async function listCopies(io: CommandIo, request: BackupRequest): Promise
   return names.filter((name) => parseSnapshotName(name) !== undefined).reverse();
 }
 
-/** Saves it in the current folder. @throws WizardError */
+/**
+ * Saves the named copy in the current folder.
+ * @throws WizardError
+ */
 export async function downloadCopy(io: CommandIo, name: string, request: BackupRequest): Promise<void> {
   await readCopies(io, request, name, (run) => download(name, (options) => run(options).then(() => true)));
 }
 
 /**
- * @param name of a copy, or empty
- * @param attempt called for one machine after another, until it succeeds
+ * Runs read-copies.sh on this computer, or else on one host after another until it succeeds.
+ * @param name of the copy to print; empty to list all
+ * @param attempt makes one attempt, with a function that runs the script on the machine whose turn it is
  */
 async function readCopies<T>(
   io: CommandIo,
@@ -72,14 +79,14 @@ async function readCopies<T>(
   const { login, port } = describeSshLogin(to);
   const read = async (
     transport: Transport,
-    secrets: string,
+    secretsFolder: string,
     privileged: boolean,
-    more: ExecOptions,
+    execOptions: ExecOptions,
   ): Promise<Buffer> => {
     const script = privileged ? READ_COPIES_ON_HOST : `${LOCAL_PATH}\n${READ_COPIES}`;
     const { code, stdout, stderr } = await transport.exec(script, {
-      ...more,
-      args: [secrets, repository, login, port, name],
+      ...execOptions,
+      args: [secretsFolder, repository, login, port, name],
       privileged,
       signal: io.signal,
       label: t`read the off-site copies`,
@@ -89,29 +96,32 @@ async function readCopies<T>(
       why: t`${transport.label}: ${stderr.toString().trim().split('\n').at(-1)}`,
     });
   };
-  const here = createLocalTransport(t`this computer`);
+  const localTransport = createLocalTransport(t`this computer`);
   const { folder } = new ClusterState(io.paths.state, profile.name).copies;
-  const isHere = place.kind !== 'disk' || existsSync(join(to, profile.name));
-  const canRead = isHere && !isWindows() && existsSync(join(folder, 'password')) && (await hasRestic(here));
-  if (canRead) return attempt((more) => read(here, folder, false, more));
+  const isReachableLocally = place.kind !== 'disk' || existsSync(join(to, profile.name));
+  const canReadLocally =
+    isReachableLocally && !isWindows() && existsSync(join(folder, 'password')) && (await hasRestic(localTransport));
+  if (canReadLocally) return attempt((execOptions) => read(localTransport, folder, false, execOptions));
   const readThroughHosts = async (transports: Opened): Promise<T> => {
     const failures: WizardError[] = [];
     for (const transport of transports.values()) {
       try {
         if (transport instanceof WizardError) throw transport;
-        return await attempt((more) => read(transport, COPIES.folder, true, more));
+        return await attempt((execOptions) => read(transport, COPIES.folder, true, execOptions));
       } catch (thrown) {
         const failure = asWizardError(thrown);
         if (failure.code === 'interrupted' || failure.code === 'state') throw failure;
         failures.push(failure);
       }
     }
-    const [first = new WizardError('remote', t`The copies in ${to} cannot be read.`)] = failures;
-    throw new WizardError(first.code, t`The copies in ${to} cannot be read.`, {
+    const [firstFailure = new WizardError('remote', t`The copies in ${to} cannot be read.`)] = failures;
+    throw new WizardError(firstFailure.code, t`The copies in ${to} cannot be read.`, {
       why: failures.map(({ message, why }) => why ?? message).join('\n'),
       next: [
-        ...first.next,
-        ...(isHere ? [t`Install restic on this computer and the same command will read the copies directly.`] : []),
+        ...firstFailure.next,
+        ...(isReachableLocally
+          ? [t`Install restic on this computer and the same command will read the copies directly.`]
+          : []),
       ],
     });
   };

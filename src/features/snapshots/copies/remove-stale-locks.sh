@@ -1,3 +1,4 @@
+## A function for copies.sh that removes restic's repository locks once they are older than any running restic would leave them.
 ## `remove_stale_locks` succeeds if it removed the locks of runs that were killed. `restic unlock` alone would also remove the live lock of
 ## another host with the same host name, so it runs only if every lock is old.
 remove_stale_locks() {

@@ -1,4 +1,4 @@
-/** Copies of snapshots outside of the cluster, which restic encrypts. */
+/** The shell scripts that write and read off-site copies of snapshots with restic, with their placeholders filled in. */
 
 import { fillScript } from '../../../base/fill-script.ts';
 import { COPIES, SNAPSHOTS } from '../../../etcd/host-timers.ts';
@@ -6,16 +6,16 @@ import { FIXED_PATH } from '../../../hosts/scripts/path.ts';
 import copyTemplate from './copies.sh';
 import readCopiesTemplate from './read-copies.sh';
 
-/** By this tag only its own copies are listed and deleted. */
+/** restic's tag on every copy. Snapshots without it in the same repository are neither listed nor deleted. */
 const TAG = 'etcd-wizard';
 
 /**
- * Reads the copies. Arguments: folder of secrets, repository, login and port for SSH, and the name of a copy, which is then printed. Without
- * a name it lists all. The caller sets PATH: it also runs on the user's computer.
+ * Lists the copies, or prints one. Its arguments are the folder of secrets, the repository, the SSH login, the SSH port and the
+ * name of the copy. With an empty name it lists all. It sets no PATH, because it also runs on the user's computer.
  */
 export const READ_COPIES = fillScript(readCopiesTemplate, { TAG });
 
-/** Stages in memory, so that it also works on a host whose disk is full or read-only. */
+/** Keeps its temporary files in /run, so that it also works on a host whose disk is full or read-only. */
 export const READ_COPIES_ON_HOST = `${FIXED_PATH}
 TMPDIR=/run; export TMPDIR
 ${READ_COPIES}`;
@@ -24,10 +24,10 @@ ${READ_COPIES}`;
 const STALE_LOCK_S = 2 * 60 * 60;
 
 /**
- * Started by the timer in place of `save.sh`, which it runs first. Its last result stays in `copied`, which every user of the host can read:
- * - `copies:`, then `ok`, `failed`, `unready` until `begin` has succeeded, or `absent` on a host without the disk; seconds since 1970, and a
- *   sentence
- * - `copied:`, the time and name of the newest copy, by any host, that this host has read back
+ * `copy.sh`. With off-site copies, the timer starts it instead of `save.sh`, which it runs first. It keeps its last result in
+ * the file `copied`, which every user of the host can read:
+ * - `copies: STATE SECONDS SENTENCE`, with the states of `CopyResult` in failure.ts
+ * - `copied: SECONDS NAME`, for the newest copy that this host has read back, whichever host made it
  */
 export const COPY_SCRIPT = fillScript(copyTemplate, {
   SNAPSHOTS_FOLDER: SNAPSHOTS.folder,

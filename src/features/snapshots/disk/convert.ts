@@ -1,4 +1,8 @@
-/** Turns data that was copied from a member's disk into a snapshot in the current folder. */
+/**
+ * Lets `snapshot restore` take a data directory or `db` file that was copied from a member's disk, by converting it into a
+ * snapshot in the current folder. A lone database only gets a checksum. With a write-ahead log, etcd on a host applies the log
+ * first.
+ */
 
 import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
@@ -37,12 +41,12 @@ export interface Conversion {
 export async function convertCopiedData(data: CopiedData, conversion: Conversion): Promise<string | undefined> {
   const { io, loaded, reference, options, run } = conversion;
   const { profile } = loaded;
-  const stored = await readFileContent(data.database).catch((thrown: unknown) => {
+  const databaseContent = await readFileContent(data.database).catch((thrown: unknown) => {
     throw explainSnapshotError(data.database, thrown);
   });
-  // The snapshot is named after this cluster, so it would be listed as one of its backups.
+  // The check comes before the conversion: the snapshot is named after this cluster, and would be listed as one of its backups.
   if (!options.otherCluster)
-    await assertOwnData(stored, {
+    await assertOwnData(databaseContent, {
       profile,
       state: new ClusterState(io.paths.state, profile.name),
       path: data.database,
@@ -89,7 +93,9 @@ async function addChecksum(database: string, path: string): Promise<Taken> {
   }
 }
 
-/** On a host, because it has the cluster's own version of etcd. */
+/**
+ * Uploads the data to the first host that can read it. A host does this work because it has the cluster's own version of etcd.
+ */
 async function applyLog(data: CopiedData, conversion: Conversion): Promise<Taken | undefined> {
   const { io, loaded, options, run } = conversion;
   if (!options.dryRun && !(await installEtcd(data, conversion))) return undefined;
@@ -105,9 +111,12 @@ async function applyLog(data: CopiedData, conversion: Conversion): Promise<Taken
         try {
           if (transport instanceof WizardError) throw transport;
           run.emit({ type: 'waiting', host, reason: t`reading a copy of the data` });
-          return await (
-            await openDisk({ transport, profile, upload }, { folder: resolve(), folderOption: 'cd' }, run.signal)
-          ).save();
+          const disk = await openDisk(
+            { transport, profile, upload },
+            { folder: resolve(), folderOption: 'cd' },
+            run.signal,
+          );
+          return await disk.save();
         } catch (thrown) {
           if (thrown instanceof CopiedFileError) throw thrown;
           reasons.push(explainUnread(host, thrown));
@@ -123,23 +132,28 @@ async function applyLog(data: CopiedData, conversion: Conversion): Promise<Taken
 
 const INSTALLS: readonly Action['kind'][] = ['install-package', 'send-archive', 'switch-etcd'];
 
-/** Applies only the first steps of a restore, which leave members and data alone. @returns false if the user declines */
+/**
+ * Installs etcd on hosts that lack it. It plans a restore, but applies only the installation steps, which leave members and data
+ * alone.
+ * @returns false if the user declines
+ */
 async function installEtcd(
   { path }: CopiedData,
   { io, loaded, reference, options, run }: Conversion,
 ): Promise<boolean> {
   const command = formatRestoreCommand(reference, path, options);
+  // Only a plan with installations is marked `unfinished`. Any other plan is declined below without a question.
   const arrange = (_cluster: unknown, actions: Action[]) => {
     const installs = actions.filter(({ kind }) => INSTALLS.includes(kind));
     return installs.length > 0 ? { actions: installs, unfinished: true as const } : { actions };
   };
   const allowed = { newToken: `${loaded.profile.name}-restore`, takeOverCommand: command };
-  const isShown = ({ unfinished, findings }: Plan) =>
+  const isWorthShowing = ({ unfinished, findings }: Plan) =>
     unfinished || findings.some(({ severity }) => severity === 'stop');
   let isAccepted = true;
-  const onlyInstalls: RunContext = {
+  const installRun: RunContext = {
     ...run,
-    emit: (event) => (event.type !== 'plan' || isShown(event.plan) ? run.emit(event) : undefined),
+    emit: (event) => (event.type !== 'plan' || isWorthShowing(event.plan) ? run.emit(event) : undefined),
     interaction: {
       ...run.interaction,
       async acceptPlan(plan, changed) {
@@ -150,7 +164,7 @@ async function installEtcd(
   };
   const operation = { command, allowed, hasOwnRecord: true as const, plan: { arrange } };
   const request = { profile: loaded, profileName: reference, takeOver: options.takeOver ?? [], operation };
-  const { watched, isCause } = watchCa(onlyInstalls);
+  const { watched, isCause } = watchCa(installRun);
   try {
     await convergeOverSsh(io, request, options, watched);
   } catch (thrown) {

@@ -1,4 +1,7 @@
-/** A member's data directory, or its `db` file, that was copied to this computer, as from a dead host's card. */
+/**
+ * Recognizes a member's data directory or `db` file that was copied to this computer, as from a dead host's SD card, and lists
+ * its files for a restore.
+ */
 
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -18,17 +21,17 @@ interface CopiedFile {
 }
 
 export interface CopiedData {
-  /** What the user named. */
+  /** The path that the user named. */
   path: string;
   database: string;
-  /** With its log and etcd's other files, by their names in a data directory. Empty if there is no log. */
+  /** The database, its write-ahead log and etcd's other files, named as in a data directory. Empty if there is no log. */
   files: CopiedFile[];
 }
 
 export const describeRestoreWithoutLog = (): string =>
   t`To go on without its log, copy only the file member/snap/db to another folder, and restore that.`;
 
-/** The fault is on this computer, so no other host can help. */
+/** A copied file cannot be read on this computer, so trying another host would not help. */
 export class CopiedFileError extends WizardError {
   constructor(path: string, why: string) {
     const next = basename(path) === 'db' ? [] : [describeRestoreWithoutLog()];
@@ -86,7 +89,7 @@ async function findFile(path: string) {
 }
 
 /**
- * @param path the file, the folder `member`, the data directory, or the root of the card
+ * @param path the `db` file, the folder `member`, the data directory, or the root of the host's file system
  * @returns undefined for anything else, such as a snapshot
  */
 export async function findCopiedData(path: string, profile: Profile): Promise<CopiedData | undefined> {
@@ -94,30 +97,33 @@ export async function findCopiedData(path: string, profile: Profile): Promise<Co
   if (stats?.isFile()) {
     if (!isDatabaseSize(stats.size)) return undefined;
     // Under another name it may be a snapshot that was cut off, which the usual check reports.
-    return basename(path) === 'db' ? describe(path, path, []) : undefined;
+    return basename(path) === 'db' ? listDataFiles(path, path, []) : undefined;
   }
   if (!stats?.isDirectory()) return undefined;
   const layouts = profile.hosts.map(({ name }) => getLayout(profile, { name }));
-  const logs = layouts.flatMap(({ walDir }) => (walDir === undefined ? [] : join(path, walDir)));
+  const walFolders = layouts.flatMap(({ walDir }) => (walDir === undefined ? [] : join(path, walDir)));
   for (const folder of ['.', 'member', ...layouts.map(({ dataDir }) => join(dataDir, 'member'))]) {
     const database = join(path, folder, 'snap', 'db');
-    if (await findFile(database)) return describe(path, database, logs);
+    if (await findFile(database)) return listDataFiles(path, database, walFolders);
   }
   return undefined;
 }
 
-async function describe(path: string, database: string, logs: readonly string[]): Promise<CopiedData> {
-  const list = async (folder: string, as: string, pattern: RegExp) => {
+const WAL_FILE = /^[\da-f-]+\.wal$/;
+/** The files of `member/snap`: the database and Raft's snapshots. */
+const SNAP_FILE = /^(?:db|[\da-f-]+\.snap(?:\.db)?)$/;
+
+/** @param walFolders where the write-ahead log may be, if it is not next to the database */
+async function listDataFiles(path: string, database: string, walFolders: readonly string[]): Promise<CopiedData> {
+  const listFiles = async (folder: string, subfolder: 'wal' | 'snap', pattern: RegExp) => {
     const names = (await listFolder(folder)).filter((name) => pattern.test(name));
-    const paths = names.map((name) => ({ name: `member/${as}/${name}`, path: join(folder, name) }));
-    return Promise.all(paths.map(async (each) => ({ ...each, size: await readSize(each.path) })));
+    const files = names.map((name) => ({ name: `member/${subfolder}/${name}`, path: join(folder, name) }));
+    return Promise.all(files.map(async (each) => ({ ...each, size: await readSize(each.path) })));
   };
-  const folder = dirname(database);
-  const all = await Promise.all([join(folder, '../wal'), ...logs].map((each) => list(each, 'wal', /^[\da-f-]+\.wal$/)));
-  const log = all.find(({ length }) => length > 0);
-  return {
-    path,
-    database,
-    files: log ? [...log, ...(await list(folder, 'snap', /^(?:db|[\da-f-]+\.snap(?:\.db)?)$/))] : [],
-  };
+  const snapFolder = dirname(database);
+  const candidates = [join(snapFolder, '../wal'), ...walFolders];
+  const filesByFolder = await Promise.all(candidates.map((folder) => listFiles(folder, 'wal', WAL_FILE)));
+  const walFiles = filesByFolder.find(({ length }) => length > 0);
+  if (walFiles === undefined) return { path, database, files: [] };
+  return { path, database, files: [...walFiles, ...(await listFiles(snapFolder, 'snap', SNAP_FILE))] };
 }

@@ -1,4 +1,8 @@
-/** Finds the most recent data among members that do not answer. */
+/**
+ * Finds the newest data among members that do not answer, by running etcd on a copy of each one's data directory.
+ *
+ * Guard: a rescue takes the newest data. Every rescue passes here, as does a `snapshot save` without a quorum.
+ */
 
 import { t } from '../../../base/language.ts';
 import type { Transport } from '../../../hosts/transport.ts';
@@ -9,7 +13,7 @@ import { explainUnread, NoDataError, NoSpaceError, type OpenDisk, openDisk } fro
 
 interface DiskSearch extends Omit<Target, 'expectedBytes'> {
   profile: Profile;
-  /** Of the cluster since its last restore, if known. */
+  /** The cluster token since the last restore, if this computer knows it. */
   token: string | undefined;
   signal: AbortSignal;
 }
@@ -26,7 +30,10 @@ function classifyProblem(thrown: unknown): UnreadDisk['problem'] {
   return thrown instanceof NoSpaceError ? 'no-space' : 'unreadable';
 }
 
-/** @returns the disk that is furthest ahead, still open, and those that could not be read */
+/**
+ * Ranks the disks: those with the current cluster token first, then by revision, then by Raft index.
+ * @returns `disk`: the best one, still open; `unread`: those that could not be read
+ */
 export async function openFurthestDisk(
   transports: readonly Transport[],
   search: DiskSearch,
@@ -54,12 +61,16 @@ export async function openFurthestDisk(
     });
     return { disk: best?.disk, unread };
   } catch (thrown) {
+    // `explainUnread` throws for an interruption, and for an error on this computer.
     await best?.disk.close();
     throw thrown;
   }
 }
 
-/** A host that was away during a restore has the data from before it, often at a higher revision. */
+/**
+ * Whether the member's configuration has the current cluster token. A host that was away during a restore has the data from
+ * before it, often at a higher revision.
+ */
 async function hasToken(transport: Transport, { profile, token, signal }: DiskSearch): Promise<boolean> {
   if (token === undefined) return true;
   const { confFile } = getLayout(profile, { name: transport.host, init: transport.init });

@@ -1,5 +1,6 @@
-## Runs etcd on a copy of a member's data, in the folder `box` of the present one. With --force-new-cluster it applies every entry that its
-## log marks as committed, and needs no other member. It has no network, and only root of this machine can reach it.
+## Functions for read-disk.sh that run etcd on a copy of a member's data, in the subfolder `box` of the current folder.
+## With --force-new-cluster, etcd applies every entry that its log marks as committed, and needs no other member. It has no
+## network, and only root of this machine can reach it.
 ##
 ## It needs `fail MESSAGE`, the functions of find-tools.sh and enter.sh, and the variables of read-login.sh.
 member=

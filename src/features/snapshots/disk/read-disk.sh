@@ -1,7 +1,10 @@
-## Takes a snapshot from a data directory. $1 the member's name, $2 its data directory, $3 the folder of its log if that lies apart, $4 the
-## folder of etcd's programs if known, $5 kilobytes of an uploaded directory, then folders to work in.
+## Takes a snapshot from a copy of a member's data directory, for read-disk.ts.
 ##
-## Input: the login of read-login.sh. Then, with $5, a tar archive of `member/`; without, the line `send` if the snapshot is wanted.
+## $1 the member's name, $2 its data directory, $3 the folder of its write-ahead log if that is a separate one, $4 the folder of
+## etcd's programs if known, $5 the size in kB of an uploaded directory to use instead, then the folders that it may work in.
+##
+## Standard input has the certificate and key for read-login.sh. With $5, a tar archive of `member/` follows. Without $5, the
+## line `send` follows if the snapshot is wanted.
 ## Standard output is the snapshot alone. Standard error has `@status JSON`, `@hash 0 JSON`, and on a failure `@! REASON`.
 ## With `@without-log REASON`, the log was unusable, and the output is the database without a checksum.
 ## Exits: 72 there is no data, 73 there is no room for a copy.

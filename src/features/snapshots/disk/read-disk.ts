@@ -1,4 +1,7 @@
-/** Takes a snapshot from a data directory, with etcd's own programs and a copy. The member need not run. */
+/**
+ * Takes a snapshot from a member's data directory, whether or not the member runs. read-disk.sh starts a temporary etcd on a
+ * copy of the data, reports its revision, and waits. The caller can so compare several disks before it downloads one.
+ */
 
 import { createHash } from 'node:crypto';
 import { closeSync, fsyncSync, openSync, writeFileSync } from 'node:fs';
@@ -17,14 +20,15 @@ import { chooseCopyPath, createWriteError, type Taken, type Target } from '../fi
 import { inspectSnapshotFile } from '../file/read.ts';
 import READ_DISK from './read-disk.sh';
 
-/** Gigabytes from the SD card of a Pi. */
+/** Long enough to read gigabytes from a Raspberry Pi's SD card. */
 const READ_MS = 3 * 60 * 60_000;
+/** Exit codes and an output marker of read-disk.sh. */
 const NO_DATA = 72;
 const NO_SPACE = 73;
 const WITHOUT_LOG = '@without-log ';
 const MAX_REASON_LENGTH = 200;
 
-/** A reinstalled host, as opposed to one whose data cannot be read. */
+/** The host has no data at all, as after a reinstallation. */
 export class NoDataError extends WizardError {}
 
 /** The host has no room for a copy of its data. */
@@ -57,7 +61,10 @@ function parseStatus(line: string): Status | undefined {
   return { revision: header.revision, raftIndex: Number(raftIndex), version: cleanLine(String(version)) };
 }
 
-/** The script reports its own sentence, or a line of etcd's log as text or JSON. */
+/**
+ * Why etcd could not use the write-ahead log, if so. The script reports its own sentence, or a line of etcd's output as text or
+ * JSON.
+ */
 function findLogProblem(lines: readonly string[]): string | undefined {
   const line = lines.find((each) => each.startsWith(WITHOUT_LOG))?.slice(WITHOUT_LOG.length);
   if (line === undefined) return undefined;
@@ -77,7 +84,10 @@ function listDiskArguments(profile: Profile, { host: name, init }: Transport): [
   return [name, dataDir, walDir, program === undefined ? '' : posix.dirname(program)];
 }
 
-/** @throws WizardError `unsupported` with the reason why this disk cannot be used; `interrupted` */
+/**
+ * Starts read-disk.sh, and returns once it has reported the revision of the data.
+ * @throws WizardError `unsupported` with the reason why this disk cannot be used; `interrupted`
+ */
 export async function openDisk(
   source: DiskSource,
   target: Omit<Target, 'expectedBytes'>,
@@ -88,24 +98,26 @@ export async function openDisk(
   const path = await chooseCopyPath({ ...target, expectedBytes: 0 });
   const hash = createHash('sha256');
   let handle: number | undefined;
-  let decide: (isWanted: boolean) => void = () => undefined;
-  const decision = new Promise<boolean>((resolve) => (decide = resolve));
-  let report: (status: Status) => void = () => undefined;
-  const reported = new Promise<Status>((resolve) => (report = resolve));
+  // The script's input waits for the caller's decision, `save` or `close`.
+  let setIsWanted: (isWanted: boolean) => void = () => undefined;
+  const isWanted = new Promise<boolean>((resolve) => (setIsWanted = resolve));
+  let setStatus: (status: Status) => void = () => undefined;
+  const reportedStatus = new Promise<Status>((resolve) => (setStatus = resolve));
   const args = listDiskArguments(profile, transport);
+  const [, dataDir] = args;
   const isLocal = transport.kind === 'local';
-  const folders = ['/var/tmp', isLocal ? target.folder : posix.dirname(args[1])];
-  const running = transport
+  const folders = ['/var/tmp', isLocal ? target.folder : posix.dirname(dataDir)];
+  const scriptRun = transport
     .exec(READ_DISK, {
       args: [...args, upload ? String(Math.ceil(upload.bytes / 1024)) : '', ...folders],
       async *input() {
         yield login;
         if (upload) yield* upload.open();
-        else if (await decision) yield Buffer.from('send\n');
+        else if (await isWanted) yield Buffer.from('send\n');
       },
       onLine(line, stream) {
         const status = stream === 'stderr' ? parseStatus(line) : undefined;
-        if (status) report(status);
+        if (status) setStatus(status);
       },
       onData(bytes) {
         try {
@@ -123,13 +135,13 @@ export async function openDisk(
       label: t`read a copy of the data`,
     })
     .finally(() => {
-      decide(false);
+      setIsWanted(false);
       if (handle === undefined) return;
       fsyncSync(handle);
       closeSync(handle);
     });
   const finish = async (): Promise<string[]> => {
-    const { code, stderr } = await running;
+    const { code, stderr } = await scriptRun;
     const lines = splitLines(stderr);
     if (code === 0) return lines;
     if (code === NO_DATA) throw new NoDataError('unsupported', t`it has no data`);
@@ -139,11 +151,11 @@ export async function openDisk(
     throw new WizardError('unsupported', reason, { evidence });
   };
   const close = async () => {
-    decide(false);
-    await running.catch(() => undefined);
+    setIsWanted(false);
+    await scriptRun.catch(() => undefined);
     await rm(path, { force: true });
   };
-  const status = await Promise.race([reported, finish().then(() => undefined)]);
+  const status = await Promise.race([reportedStatus, finish().then(() => undefined)]);
   if (status === undefined) throw new WizardError('unsupported', t`the check ended early`);
   return {
     ...status,
@@ -151,9 +163,10 @@ export async function openDisk(
     close,
     async save() {
       try {
-        decide(true);
+        setIsWanted(true);
         const lines = await finish();
         const logProblem = findLogProblem(lines);
+        // Without the log, the script sends a bare database. Its SHA-256 at the end makes it a snapshot.
         if (logProblem !== undefined) await appendFile(path, hash.digest());
         const hashes = lines.flatMap((line) => parseHash(line.slice(1)));
         const { bytes, checksum, ...content } = await inspectSnapshotFile(path);
@@ -166,7 +179,10 @@ export async function openDisk(
   };
 }
 
-/** One host that cannot be read does not hide the others. @throws WizardError `interrupted`, `no-terminal`, `state` */
+/**
+ * Turns a host's error into a sentence, so that the other hosts can still be tried.
+ * @throws WizardError `interrupted`, `no-terminal`, `state` and `bug`, which are not the host's fault
+ */
 export function explainUnread(host: string, thrown: unknown): string {
   const error = asWizardError(thrown);
   if (['interrupted', 'no-terminal', 'state', 'bug'].includes(error.code)) throw error;

@@ -1,4 +1,4 @@
-## The same for a snapshot on the host: its path is the first argument.
+## Runs snapshot-check.sh on a snapshot that is already on this host. $1 is its path; the other arguments are passed on.
 . ./read-login.sh
 [ -r "$1" ] || { printf '%s\n' "@! $1 is not there"; exit 70; }
 exec <"$1"

@@ -18,11 +18,11 @@ import { CHECK_SNAPSHOT } from './snapshot-check.ts';
 
 export interface CheckPlace {
   transport: Transport;
-  /** Folders that may hold the member for that time, the preferred one first. */
+  /** Folders in which the temporary member may keep its data, the preferred one first. */
   folders: string[];
-  /** Of the member there, if any: its container may have etcd's tools. */
+  /** The data directory of the real member on that machine, if any. It identifies the container that may have etcd's tools. */
   dataDir?: string;
-  /** Only root of a host may read the cluster's data. */
+  /** Runs the check as root. On a host, no other account may read the cluster's data. */
   privileged: boolean;
 }
 
@@ -33,13 +33,13 @@ export interface Check {
 }
 
 interface CheckOptions {
-  /** A file of this machine or of the host, or what opens a stream of the snapshot. */
+  /** The snapshot: a file on this computer, a file on the host, or a function that opens a stream of it. */
   source: { path: string } | { hostPath: string } | { open(report: (sent: number) => void): AsyncIterable<Buffer> };
   bytes: number;
-  /** Of the member from which it was taken. */
+  /** The etcd version of the member from which the snapshot was taken. */
   version: string;
   revision: number;
-  /** Checksums of the cluster's data at about that time. */
+  /** etcd's HashKV values of the cluster's data, from about the time of the snapshot. */
   hashes: readonly KeysHash[];
   signal: AbortSignal;
   onProgress: (place: Pick<Transport, 'kind' | 'host'>, share: number) => void;
@@ -49,9 +49,9 @@ interface CheckOptions {
 
 /** etcd reserves this much for the log of a new member. */
 const LOG_BYTES = 2 * 64 * 2 ** 20;
-/** The file, what is made from it, and a quarter as the reserve of whatever else writes there. */
-const FACTOR = 2.25;
-/** Gigabytes to the SD card of a Pi. */
+/** Space needed for each byte of the snapshot: the file, the restored data, and a quarter in reserve for other programs. */
+const SPACE_FACTOR = 2.25;
+/** Long enough to write gigabytes to a Raspberry Pi's SD card. */
 const CHECK_MS = 3 * 60 * 60_000;
 
 /**
@@ -76,7 +76,7 @@ export async function checkSnapshot(places: readonly CheckPlace[], options: Chec
 
 const describePlace = ({ kind, host }: Transport): string => (kind === 'local' ? t`this computer` : host);
 
-const countNeeded = ({ bytes }: CheckOptions): number => bytes * FACTOR + LOG_BYTES;
+const countNeededBytes = ({ bytes }: CheckOptions): number => bytes * SPACE_FACTOR + LOG_BYTES;
 
 /** @throws WizardError `unsupported` without tools or free space */
 async function findFolder(
@@ -84,22 +84,22 @@ async function findFolder(
   options: CheckOptions,
 ): Promise<string> {
   const { code, stdout } = await transport.exec(PROBE_TOOLS, {
-    args: [String(Math.ceil(countNeeded(options) / 1024)), dataDir, ...folders],
+    args: [String(Math.ceil(countNeededBytes(options) / 1024)), dataDir, ...folders],
     privileged,
     signal: options.signal,
     label: t`find the etcd tools`,
   });
   const lines = splitLines(stdout);
-  const get = (field: string) => lines.find((line) => line.startsWith(`${field} `))?.slice(field.length + 1);
-  const [version, folder] = [get('version'), get('folder')];
+  const readField = (field: string) => lines.find((line) => line.startsWith(`${field} `))?.slice(field.length + 1);
+  const [version, folder] = [readField('version'), readField('folder')];
   if (code !== 0 || version === undefined)
-    throw new WizardError('unsupported', get('missing') ?? t`the etcd tools are missing.`);
+    throw new WizardError('unsupported', readField('missing') ?? t`the etcd tools are missing.`);
   if (getMinorVersion(version) !== getMinorVersion(options.version))
     throw new WizardError('unsupported', t`its tools are from etcd ${version}, not ${options.version}.`);
   if (folder === undefined)
     throw new WizardError(
       'unsupported',
-      t`less than ${formatBytes(countNeeded(options))} is free in ${formatList([...new Set(folders)])}.`,
+      t`less than ${formatBytes(countNeededBytes(options))} is free in ${formatList([...new Set(folders)])}.`,
     );
   return folder;
 }
@@ -115,7 +115,10 @@ export async function createRootLogin(): Promise<Buffer> {
   return Buffer.from(`${certificatePem.trim()}\n\n${keyPem.trim()}\n\n`);
 }
 
-/** @returns nothing if etcd denies it, or has compacted that revision @throws EndpointError */
+/**
+ * @returns the member's HashKV value; an empty list if etcd denies the request, or has compacted that revision
+ * @throws EndpointError
+ */
 export async function readHash(client: EndpointClient, revision?: number): Promise<KeysHash[]> {
   try {
     return [await client.hashKeys(revision)];
@@ -126,7 +129,7 @@ export async function readHash(client: EndpointClient, revision?: number): Promi
 }
 
 /**
- * Restores it into a temporary member, which is removed again.
+ * Restores the snapshot into a temporary member, which is removed again.
  * @returns checksums of the restored data, the last one at its last revision
  * @throws WizardError `proof` if etcd cannot restore it, `unsupported` without tools or free space
  */
@@ -136,14 +139,16 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
   const name = describePlace(transport);
   const folder = await findFolder(place, options);
   const onSent = (sent: number) => onProgress(transport, sent / bytes);
+  // Revision 0 asks for the latest one.
   const revisions = [...new Set([...hashes.map((each) => each.revision), revision, 0])];
-  const isThere = 'hostPath' in source;
+  const isOnHost = 'hostPath' in source;
   const login = await createRootLogin();
-  const { code, stdout, stderr } = await transport.exec(isThere ? CHECK_HOST_SNAPSHOT : CHECK_SNAPSHOT, {
-    args: [...(isThere ? [source.hostPath] : []), folder, dataDir, ...revisions.map(String)],
+  const { code, stdout, stderr } = await transport.exec(isOnHost ? CHECK_HOST_SNAPSHOT : CHECK_SNAPSHOT, {
+    args: [...(isOnHost ? [source.hostPath] : []), folder, dataDir, ...revisions.map(String)],
     async *input() {
       yield login;
-      if (!isThere) yield* 'path' in source ? readFileParts(source.path, onSent) : source.open(onSent);
+      if (isOnHost) return;
+      yield* 'path' in source ? readFileParts(source.path, onSent) : source.open(onSent);
     },
     privileged,
     timeoutMs: CHECK_MS,
@@ -158,11 +163,11 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
     throw new WizardError('unsupported', t`the restored member did not report a checksum.`, { evidence });
   }
   const reason = lines.find((line) => line.startsWith('@! '))?.slice(3) ?? t`the check ended early`;
-  // It says nothing about the file.
+  // A full disk says nothing about the snapshot, so another machine may still verify it.
   if (/no space left|quota exceeded/i.test(evidence.join(' ')))
     throw new WizardError(
       'unsupported',
-      t`its disk filled up during the check: ${formatBytes(countNeeded(options))} is needed in ${folder}.`,
+      t`its disk filled up during the check: ${formatBytes(countNeededBytes(options))} is needed in ${folder}.`,
     );
   throw new WizardError('proof', t`The snapshot could not be verified on ${name}: ${reason}.`, {
     evidence,
@@ -174,15 +179,15 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
 
 /** `hash REVISION [{"HashKV":{…}}]`, as `etcdctl endpoint hashkv -w json` prints it. */
 export function parseHash(line: string): KeysHash[] {
-  const [, asked, json] = /^hash (\d+) (.*)$/.exec(line) ?? [];
-  if (asked === undefined || json === undefined) return [];
+  const [, askedRevision, json] = /^hash (\d+) (.*)$/.exec(line) ?? [];
+  if (askedRevision === undefined || json === undefined) return [];
   try {
     const [{ HashKV }] = JSON.parse(json) as [
       { HashKV: { header: { revision: number }; hash: number; compact_revision?: number } },
     ];
     return [
       {
-        revision: Number(asked) || HashKV.header.revision,
+        revision: Number(askedRevision) || HashKV.header.revision,
         hash: HashKV.hash,
         compacted: Math.max(0, HashKV.compact_revision ?? 0),
       },

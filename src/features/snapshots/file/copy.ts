@@ -1,4 +1,7 @@
-/** Copies a member's data into a file on this machine: over its client port, with little memory however large it is. */
+/**
+ * Streams a snapshot from a member's client port into a hidden file on this computer, and later gives the file its name. Memory
+ * use does not depend on the snapshot's size.
+ */
 
 import { createHash, randomBytes } from 'node:crypto';
 import { chmod, mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promises';
@@ -11,11 +14,12 @@ import { CHECKSUM_BYTES, type KeysHash, type SnapshotContent } from '../../../et
 import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
 import { formatBytes } from '../../../terminal/units.ts';
 
-/** Without a byte for this long the member is given up. It reads its disk meanwhile, which on an SD card may stall. */
+/** How long a member may send nothing. It reads its disk meanwhile, and an SD card may stall. */
 const IDLE_MS = 60_000;
-/** Followed by the id of this process, and a random part. */
-const UNFINISHED = '.etcd-wizard-snapshot.';
+/** The prefix of a file that has no final name yet. The ID of the writing process and a random part follow. */
+const UNFINISHED_PREFIX = '.etcd-wizard-snapshot.';
 
+/** A snapshot that has arrived, but has no final name yet. */
 export interface Copy {
   /** A hidden file in the folder. */
   path: string;
@@ -24,6 +28,7 @@ export interface Copy {
   checksum: string;
 }
 
+/** A copy, with what is needed to verify it. */
 export interface Taken {
   copy: Copy;
   content: SnapshotContent;
@@ -34,7 +39,7 @@ export interface Taken {
 }
 
 export interface Target {
-  /** Where the file goes; made if it is not there. */
+  /** Where the file goes. The folder is created if necessary. */
   folder: string;
   /** The option that names another folder, for messages. */
   folderOption: string;
@@ -57,28 +62,28 @@ export async function copySnapshot(client: EndpointClient, options: CopyOptions)
   });
   try {
     const hash = createHash('sha256');
-    // The last bytes are the checksum of all others. Which ones they are shows only at the end.
-    let held = Buffer.alloc(0);
+    // A snapshot ends with the SHA-256 of all bytes before it. Any part may be the last, so its tail is held back from the hash.
+    let tail = Buffer.alloc(0);
     let bytes = 0;
     for await (const part of client.snapshot({ idleMs: IDLE_MS, signal })) {
       await handle.writeFile(part.bytes).catch((cause: unknown) => {
         throw createWriteError(options, cause);
       });
       bytes += part.bytes.length;
-      const known = Buffer.concat([held, part.bytes]);
-      const end = Math.max(0, known.length - CHECKSUM_BYTES);
-      hash.update(known.subarray(0, end));
-      held = known.subarray(end);
+      const unhashed = Buffer.concat([tail, part.bytes]);
+      const end = Math.max(0, unhashed.length - CHECKSUM_BYTES);
+      hash.update(unhashed.subarray(0, end));
+      tail = unhashed.subarray(end);
       onProgress(bytes, bytes / Math.max(1, bytes + part.remaining));
     }
-    if (held.length < CHECKSUM_BYTES || !hash.copy().digest().equals(held))
+    if (tail.length < CHECKSUM_BYTES || !hash.copy().digest().equals(tail))
       throw new WizardError('proof', t`The snapshot is incomplete: its checksum does not match.`, {
         why: t`The ${formatBytes(bytes)} received so far was deleted.`,
       });
     await handle.sync().catch((cause: unknown) => {
       throw createWriteError(options, cause);
     });
-    return { path, bytes, checksum: hash.update(held).digest('hex') };
+    return { path, bytes, checksum: hash.update(tail).digest('hex') };
   } catch (thrown) {
     await rm(path, { force: true });
     throw thrown;
@@ -90,10 +95,13 @@ export async function copySnapshot(client: EndpointClient, options: CopyOptions)
 /** A hidden file that a later run removes if this one is killed. @throws WizardError `state` */
 export async function chooseCopyPath(target: Target): Promise<string> {
   await prepareFolder(target);
-  return join(target.folder, `${UNFINISHED}${process.pid}.${randomBytes(4).toString('hex')}`);
+  return join(target.folder, `${UNFINISHED_PREFIX}${process.pid}.${randomBytes(4).toString('hex')}`);
 }
 
-/** Gives the file its name at last. It replaces only a file with the same content. @throws WizardError `state` */
+/**
+ * Renames the copy to its final name. That name includes the checksum, so only an identical file can be replaced.
+ * @throws WizardError `state`
+ */
 export async function publishCopy({ path }: Copy, name: string, target: Target): Promise<string> {
   const file = join(target.folder, name);
   try {
@@ -106,13 +114,13 @@ export async function publishCopy({ path }: Copy, name: string, target: Target):
   }
 }
 
-/** Removes what killed runs have left, and stops early if the disk is too small. */
+/** Creates the folder, removes the files that killed runs have left in it, and fails early if the disk is too small. */
 async function prepareFolder(target: Target): Promise<void> {
   const { folder, expectedBytes } = target;
   try {
     await mkdir(folder, { recursive: true, mode: 0o700 });
     for (const name of await readdir(folder))
-      if (name.startsWith(UNFINISHED) && !isAlive(Number.parseInt(name.slice(UNFINISHED.length), 10)))
+      if (name.startsWith(UNFINISHED_PREFIX) && !isAlive(Number.parseInt(name.slice(UNFINISHED_PREFIX.length), 10)))
         await rm(join(folder, name), { force: true });
     const { bavail, bsize } = await statfs(folder);
     if (bavail * bsize < expectedBytes)

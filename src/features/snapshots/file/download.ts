@@ -17,32 +17,33 @@ export async function download(
   name: string,
   receive: (options: ExecOptions, getChecksum: () => string) => Promise<boolean>,
 ): Promise<boolean> {
-  const part = resolve(`${name}.part`);
-  const handle = write(() => {
-    rmSync(part, { force: true });
+  const partialFile = resolve(`${name}.part`);
+  const handle = withWriteError(() => {
+    rmSync(partialFile, { force: true });
     // The file has all secrets of the cluster.
-    return openSync(part, 'wx', 0o600);
+    return openSync(partialFile, 'wx', 0o600);
   });
   const hash = createHash('sha256');
   const onData = (bytes: Buffer) => {
     hash.update(bytes);
-    write(() => writeFileSync(handle, bytes));
+    withWriteError(() => writeFileSync(handle, bytes));
   };
   try {
     try {
       if (!(await receive({ onData, timeoutMs: DOWNLOAD_MS }, () => hash.digest('hex')))) return false;
-      write(() => fsyncSync(handle));
+      withWriteError(() => fsyncSync(handle));
     } finally {
       closeSync(handle);
     }
-    write(() => renameSync(part, resolve(name)));
+    withWriteError(() => renameSync(partialFile, resolve(name)));
     return true;
   } finally {
-    rmSync(part, { force: true });
+    rmSync(partialFile, { force: true });
   }
 }
 
-function write<T>(work: () => T): T {
+/** Runs a file operation, and explains its failure to the user. */
+function withWriteError<T>(work: () => T): T {
   try {
     return work();
   } catch (cause) {

@@ -1,4 +1,10 @@
-/** Tells a cluster's own data from another cluster's, by the member IDs in it. */
+/**
+ * Tells a cluster's own data from another cluster's, by the member IDs in it. Member names do not count, because a rebuilt
+ * cluster has the same ones.
+ *
+ * Guard: the data is this cluster's. The restore of a snapshot or of a copied data directory passes `assertOwnData`. A rescue,
+ * and the recording of a snapshot's member IDs, pass `isOfOtherCluster`.
+ */
 
 import { WizardError } from '../../../base/errors.ts';
 import { formatList } from '../../../base/format.ts';
@@ -18,7 +24,7 @@ interface DataFile {
   profile: Profile;
   state: ClusterState;
   path: string;
-  /** Restores it. */
+  /** The command that restores this file. */
   command: string;
 }
 
@@ -26,21 +32,25 @@ interface DataFile {
 export const getToken = (profile: Profile, { resolved }: ControllerState): string | undefined =>
   profile.etcd.token ?? resolved?.token;
 
+/** Whether a member of the data has an ID that this computer has recorded, or that follows from the cluster token. */
 const isRecorded = ({ members }: Content, profile: Profile, known: ControllerState): boolean =>
   hasKnownMember(members, { ids: known.memberIds ?? [], token: getToken(profile, known) });
 
-/** For data from a member's own host. A computer that has never recorded the members cannot tell, and trusts the host. */
+/** Checks data from a member's own host. A computer that has never recorded the member IDs cannot tell, and trusts the host. */
 export const isOfOtherCluster = (content: Content, profile: Profile, known: ControllerState): boolean =>
   (known.memberIds ?? []).length > 0 && !isRecorded(content, profile, known);
 
-/** For a file that the user names. @throws WizardError `bad-input` */
+/**
+ * Checks a file that the user names.
+ * @throws WizardError `bad-input` if it is another cluster's
+ */
 export async function assertOwnData(content: Content, { profile, state, path, command }: DataFile): Promise<void> {
   const known = await state.read();
   if (known.bootstrappedAt === undefined || isRecorded(content, profile, known)) return;
-  // Older state folders have no member IDs.
+  // Older state folders have no member IDs, so the running cluster is asked for them.
   const { members } = content;
-  const present = await askCluster(profile, state, (client) => client.members());
-  const ids = present?.members.map(({ id }) => formatMemberId(id)) ?? [];
+  const liveCluster = await askCluster(profile, state, (client) => client.members());
+  const ids = liveCluster?.members.map(({ id }) => formatMemberId(id)) ?? [];
   if (hasKnownMember(members, { ids, token: undefined })) return;
   throw new WizardError(
     'bad-input',
@@ -52,7 +62,10 @@ export async function assertOwnData(content: Content, { profile, state, path, co
   );
 }
 
-/** @returns undefined without an answer */
+/**
+ * Sends one request to the cluster.
+ * @returns undefined if this computer has no client certificate, or no member answers
+ */
 export async function askCluster<T>(
   profile: Profile,
   state: ClusterState,

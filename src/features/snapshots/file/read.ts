@@ -1,4 +1,4 @@
-/** Checks a snapshot file before anything is done with it. */
+/** Reads a snapshot file on this computer: checks its size and checksum, and reads its revision and members. */
 
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -20,15 +20,16 @@ export interface SnapshotFile extends SnapshotContent {
   checksum: string;
 }
 
-/** Quick, since it leaves out the checksum. @throws WizardError `bad-input` for a file that is cut off or no snapshot */
+/**
+ * Quick, because it does not verify the checksum.
+ * @throws WizardError `bad-input` for a file that is cut off or is not a snapshot
+ */
 export async function readSnapshotFile(path: string): Promise<Omit<SnapshotFile, 'checksum'>> {
   try {
     const stats = await stat(path);
-    const problem = stats.isFile()
-      ? findSizeProblem(stats.size)
-      : stats.isDirectory()
-        ? t`It is a directory.`
-        : t`It is not a regular file.`;
+    if (stats.isDirectory()) throw createError(path, t`It is a directory.`);
+    if (!stats.isFile()) throw createError(path, t`It is not a regular file.`);
+    const problem = findSizeProblem(stats.size);
     if (problem !== undefined) throw createError(path, problem);
     return { ...(await readFileContent(path)), bytes: stats.size };
   } catch (thrown) {
@@ -36,19 +37,23 @@ export async function readSnapshotFile(path: string): Promise<Omit<SnapshotFile,
   }
 }
 
-/** @throws WizardError `bad-input` for a file that is cut off, damaged or no snapshot */
+/**
+ * Reads the whole file, to verify its checksum.
+ * @throws WizardError `bad-input` for a file that is cut off, damaged or not a snapshot
+ */
 export async function inspectSnapshotFile(path: string): Promise<SnapshotFile> {
   const content = await readSnapshotFile(path);
   try {
     const hash = createHash('sha256');
-    let held = Buffer.alloc(0);
+    // A snapshot ends with the SHA-256 of all bytes before it. Any part may be the last, so its tail is held back from the hash.
+    let tail = Buffer.alloc(0);
     for await (const part of readFileParts(path, () => undefined)) {
-      const known = Buffer.concat([held, part]);
-      hash.update(known.subarray(0, -CHECKSUM_BYTES));
-      held = known.subarray(-CHECKSUM_BYTES);
+      const unhashed = Buffer.concat([tail, part]);
+      hash.update(unhashed.subarray(0, -CHECKSUM_BYTES));
+      tail = unhashed.subarray(-CHECKSUM_BYTES);
     }
-    if (!hash.copy().digest().equals(held)) throw createError(path, t`It is corrupt: its checksum does not match.`);
-    return { ...content, checksum: hash.update(held).digest('hex') };
+    if (!hash.copy().digest().equals(tail)) throw createError(path, t`It is corrupt: its checksum does not match.`);
+    return { ...content, checksum: hash.update(tail).digest('hex') };
   } catch (thrown) {
     throw explainSnapshotError(path, thrown);
   }
@@ -62,10 +67,11 @@ const createError = (path: string, why: string | undefined, cause?: unknown): Wi
   });
 
 /** @returns a WizardError `bad-input` */
-export const explainSnapshotError = (path: string, thrown: unknown): WizardError =>
-  thrown instanceof WizardError
-    ? thrown
-    : createError(path, thrown instanceof BoltError ? thrown.message : explainFileError(thrown).why, thrown);
+export function explainSnapshotError(path: string, thrown: unknown): WizardError {
+  if (thrown instanceof WizardError) return thrown;
+  const why = thrown instanceof BoltError ? thrown.message : explainFileError(thrown).why;
+  return createError(path, why, thrown);
+}
 
 /** @throws BoltError */
 export async function readFileContent(path: string): Promise<SnapshotContent> {

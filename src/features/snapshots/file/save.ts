@@ -1,4 +1,7 @@
-/** Takes a snapshot from one member, verifies it, and gives the file its name. */
+/**
+ * Takes a snapshot from the best member, verifies it by restoring it into a temporary member, and gives the file its name.
+ * Without a quorum, it also reads the disks of members that do not answer.
+ */
 
 import { rm } from 'node:fs/promises';
 import { posix } from 'node:path';
@@ -32,8 +35,9 @@ export interface SaveOptions {
   profileName: string;
   /** Absent if this computer has no client certificate. */
   credentials: TlsCredentials | undefined;
+  /** The members serve clients without TLS. */
   plain: boolean;
-  /** As the members' configuration has it. */
+  /** The cluster token since the last restore, if this computer knows it. */
   token?: string | undefined;
   transports: ReadonlyMap<string, Transport>;
   folder: string;
@@ -48,20 +52,21 @@ export interface SavedSnapshot extends Pick<Taken, 'logProblem'> {
   bytes: number;
   checksum: string;
   revision: number;
-  /** All changes that were acknowledged before this moment are in it. */
+  /** The snapshot has all changes that were acknowledged before this moment. */
   at: Date;
   members: SnapshotContent['members'];
   member: string;
   /** Without a quorum other members may know of later changes. */
   hasQuorum: boolean;
-  /** The member did not answer, so it comes from a copy of its data directory. */
+  /** The member did not answer, so the snapshot comes from a copy of its data directory. */
   isFromDisk: boolean;
   /** Why the data of other members, which may be newer, could not be read. */
   unread?: string[] | undefined;
+  /** The result of the test restore, or the reasons why no machine could run it. */
   check: Check | string[];
 }
 
-/** The rest of the time is for the verification. */
+/** Parts of the progress bar: the download, then the upload for the test restore. The rest is the test restore itself. */
 const COPY_SHARE = 0.5;
 const SEND_SHARE = 0.3;
 
@@ -99,18 +104,24 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
     const fileName = formatSnapshotName(profile.name, at, content.revision, copy.checksum);
     const file = await publishCopy(copy, fileName, place);
     const { bytes, checksum } = copy;
-    const { revision, members: held } = content;
+    const { revision, members: snapshotMembers } = content;
     const source = { member: name, hasQuorum, isFromDisk, logProblem, unread };
-    return { file, bytes, checksum, revision, at, members: held, ...source, check };
+    return { file, bytes, checksum, revision, at, members: snapshotMembers, ...source, check };
   } catch (thrown) {
     await rm(copy.path, { force: true });
     throw thrown;
   }
 }
 
-/** Followers first: the leader has the most to do. Without a quorum the one with the most data. */
+/**
+ * Chooses the member that sends the snapshot. Followers come first, because the leader has the most to do. Without a quorum, the
+ * member with the most applied entries wins.
+ */
 export const chooseSource = (members: readonly MemberHealth[]): MemberHealth | undefined => {
-  const rank = ({ role, sample }: MemberHealth) => (sample.quorumRead ? (role === 'leader' ? 1 : 2) : 0);
+  const rank = ({ role, sample }: MemberHealth) => {
+    if (!sample.quorumRead) return 0;
+    return role === 'leader' ? 1 : 2;
+  };
   return members
     .filter(({ up, role }) => up && role !== 'learner')
     .toSorted((a, b) => rank(b) - rank(a) || (b.sample.raftAppliedIndex ?? 0) - (a.sample.raftAppliedIndex ?? 0))[0];
@@ -118,7 +129,10 @@ export const chooseSource = (members: readonly MemberHealth[]): MemberHealth | u
 
 type Source = Pick<SavedSnapshot, 'hasQuorum' | 'isFromDisk' | 'unread'> & { name: string; version: string };
 
-/** A member that starts without a quorum answers no client, and may still have the newest data. */
+/**
+ * Takes the snapshot from a member with a quorum, or else from the newest of all data. That includes the disks of silent
+ * members: one that starts without a quorum answers no client, and may still have the newest data.
+ */
 async function takeFromBest(
   options: SaveOptions,
   target: Parameters<typeof withLinks>[0] | undefined,
@@ -127,23 +141,23 @@ async function takeFromBest(
 ): Promise<Taken & Source> {
   const { transports, token } = options;
   const source = chooseSource(members);
-  const served = source && target && (await takeFromMember(options, target, source, report));
-  if (served?.hasQuorum) return served;
-  // A learner answers, but refuses to send a snapshot.
+  const fromMember = source && target && (await takeFromMember(options, target, source, report));
+  if (fromMember?.hasQuorum) return fromMember;
+  // A learner counts as silent: it answers, but refuses to send a snapshot.
   const isSilent = ({ host }: Transport) =>
     !members.some(({ name, up, role }) => name === host && up && role !== 'learner');
-  const silent = [...transports.values()].filter(isSilent);
-  for (const { host } of silent) report(host, t`reading a copy of the data`, 0);
-  let best = served;
+  const silentHosts = [...transports.values()].filter(isSilent);
+  for (const { host } of silentHosts) report(host, t`reading a copy of the data`, 0);
+  let best = fromMember;
   try {
-    const { disk, unread } = await openFurthestDisk(silent, { ...options, token });
-    if (disk !== undefined && disk.revision > (served?.content.revision ?? -1))
+    const { disk, unread } = await openFurthestDisk(silentHosts, { ...options, token });
+    if (disk !== undefined && disk.revision > (fromMember?.content.revision ?? -1))
       best = { ...(await disk.save()), name: disk.host, version: disk.version, hasQuorum: false, isFromDisk: true };
     else await disk?.close();
     if (best === undefined) throw createSilentError(options, members, unread);
     return { ...best, unread: unread.filter(({ problem }) => problem !== 'no-data').map(({ reason }) => reason) };
   } finally {
-    if (served && (best !== served || options.signal.aborted)) await rm(served.copy.path, { force: true });
+    if (fromMember && (best !== fromMember || options.signal.aborted)) await rm(fromMember.copy.path, { force: true });
   }
 }
 
@@ -166,7 +180,7 @@ async function takeFromMember(
       onProgress: (received, share) => report(name, t`${formatBytes(received)} of data received`, share * COPY_SHARE),
     });
   }).catch((thrown: unknown) => {
-    throw explain(thrown, options, name);
+    throw explainTransferError(thrown, options, name);
   });
   return { ...taken, name, version: sample.version ?? '', hasQuorum: sample.quorumRead === true, isFromDisk: false };
 }
@@ -185,7 +199,10 @@ async function copyWithHashes(client: EndpointClient, options: Parameters<typeof
   }
 }
 
-/** This machine needs no second transfer. Of the hosts the leader comes last. */
+/**
+ * The machines to try for the test restore. This computer comes first, because it needs no second transfer. The leader's host
+ * comes last.
+ */
 function listPlaces(
   { profile, transports, folder }: SaveOptions,
   members: readonly MemberHealth[],
@@ -204,7 +221,10 @@ function listPlaces(
   ];
 }
 
-/** Reports each tenth, and each new reason. */
+/**
+ * Emits progress only for another host, another activity, or the next 5 %. The amount at the start of a reason does not count as
+ * a change.
+ */
 function createReporter(emit: Emit) {
   let last = '';
   return (host: string, reason: string, share: number) => {
@@ -230,7 +250,7 @@ function createSilentError(
 function adviseOnUnreadDisks(unread: readonly UnreadDisk[], profileArg: string): string[] {
   const full = unread.flatMap(({ host, problem }) => (problem === 'no-space' ? host : []));
   if (full.length > 0) return [t`Free up that much space on ${formatList(full)}, then run the same command again.`];
-  // The doctor would only lead back to these disks.
+  // The doctor is not recommended for damaged disks, because it would only lead back to them.
   if (unread.some(({ problem }) => problem !== 'no-data'))
     return [
       t`If the data is damaged, restore a backup. To list the backups:`,
@@ -245,7 +265,7 @@ const createDifferenceError = ({ profileName }: SaveOptions, member: string): Wi
     next: [t`Diagnose the problem:`, `etcd-wizard doctor ${quote(profileName)}`],
   });
 
-function explain(thrown: unknown, { signal, profileName }: SaveOptions, member: string): unknown {
+function explainTransferError(thrown: unknown, { signal, profileName }: SaveOptions, member: string): unknown {
   if (signal.aborted) return new WizardError('interrupted', t`Interrupted; nothing was saved.`, { cause: thrown });
   if (thrown instanceof BoltError)
     return new WizardError('proof', t`The data sent by ${member} is not an etcd database.`, { why: thrown.message });

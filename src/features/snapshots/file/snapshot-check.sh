@@ -1,8 +1,9 @@
-## $1 folder, $2 the member's data directory, then revisions. Prints `hash REVISION JSON` for each revision that the restored member has;
-## 0 is its last one. It listens on sockets in a folder of its own only, and that folder goes with the script.
+## Restores the snapshot on standard input into a temporary member, and prints `hash REVISION JSON` for each revision that it has.
+## $1 the folder to work in, $2 the real member's data directory, then the revisions; 0 stands for the latest.
+## The temporary member listens only on sockets in its own folder, which is deleted at the end.
 ##
-## With users enabled, etcd reports checksums to root alone. So the member trusts one self-signed certificate with that name, which is
-## also its server certificate.
+## With authentication on, etcd reports checksums only to its user root. So the member trusts one self-signed certificate with
+## that name, which is also its server certificate.
 set -u
 umask 077
 LC_ALL=C; export LC_ALL

@@ -1,4 +1,7 @@
-/** Restores a snapshot into a throwaway member, which can be reached by root of that machine alone, and reads its checksums. */
+/**
+ * The script that restores a snapshot into a temporary member and prints its checksums. Only root of that machine can reach the
+ * member.
+ */
 
 import READ_LOGIN from './read-login.sh';
 import CHECK from './snapshot-check.sh';

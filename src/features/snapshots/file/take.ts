@@ -10,7 +10,10 @@ import { type SavedSnapshot, type SaveOptions, saveSnapshot } from './save.ts';
 type SnapshotRun = Pick<ConvergeOptions, 'profile' | 'profileName' | 'state' | 'emit' | 'signal'>;
 type Place = Pick<SaveOptions, 'folder' | 'folderOption'>;
 
-/** Saves the data into a folder, records whose it is, and reports the file. @throws WizardError */
+/**
+ * Saves a snapshot into a folder, records its member IDs, and reports the file.
+ * @throws WizardError
+ */
 export async function takeSnapshot(
   run: SnapshotRun,
   transports: ReadonlyMap<string, Transport>,
@@ -29,17 +32,19 @@ export async function captureSnapshot(
 ): Promise<SavedSnapshot> {
   const { profile, state } = run;
   const { credentials, plain = false } = (await readMemberAccess(profile, state)) ?? {};
-  // Without a client certificate, only the disks of a known cluster are left.
+  // A cluster that is set up can be saved from its disks without a client certificate. For any other, the missing certificate is
+  // the error.
   const known = await state.read();
   if (known.bootstrappedAt === undefined) await requireMemberAccess(profile, state);
   return saveSnapshot({ ...run, credentials, plain, token: getToken(profile, known), ...place, transports });
 }
 
+/** Records the snapshot's member IDs as this cluster's, and emits the `snapshot` event. */
 export async function recordSnapshot(
   { profile, state, emit }: Pick<SnapshotRun, 'profile' | 'state' | 'emit'>,
   saved: SavedSnapshot,
 ): Promise<void> {
-  // A lone member's directory may hold anything. Recorded, another cluster's data would pass as this one's from then on.
+  // Without a quorum, the data may be another cluster's. Once recorded, its IDs would pass as this cluster's.
   if (saved.hasQuorum || !isOfOtherCluster(saved, profile, await state.read()))
     await state.saveMemberIds(saved.members.map(({ id }) => id));
   emit({

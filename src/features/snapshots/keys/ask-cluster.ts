@@ -1,3 +1,5 @@
+/** Sends the requests of `snapshot show` and `snapshot restore-keys` to the cluster, and explains a failure to the user. */
+
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
@@ -7,8 +9,8 @@ import { askWithQuorum } from '../../../health/wait.ts';
 import type { NamedTarget } from '../../../runner/saved-target.ts';
 
 /**
- * Asks one member after another, until one has answered everything.
- * @param change for writes, which are repeated until etcd has answered
+ * Runs `ask` on one member after another, until it succeeds.
+ * @param change set for writes, which are repeated until etcd has answered
  * @throws WizardError `quorum`
  */
 export async function askCluster<T>(

@@ -1,4 +1,4 @@
-/** The keys that are to come back from a snapshot, and what the cluster has in their place. */
+/** Selects the keys that `snapshot restore-keys` is asked to restore, and compares each with its current value in the cluster. */
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { unlessAborted } from '../../../base/parallel.ts';
@@ -9,23 +9,24 @@ import { type KubernetesObject, parseObject } from './kubernetes.ts';
 import { forEachAtOnce, readPresent, splitIntoPages, trackProgress } from './pages.ts';
 import type { KeySource, StoredValue } from './snapshot-keys.ts';
 
-/** Names are as in memory (etcd/key-text.ts). */
+/** The user's selection. Keys and prefixes are latin1 strings, one character for each byte (etcd/key-text.ts). */
 export interface Choice {
   keys: readonly string[];
   /** '' for all keys. */
   prefixes: readonly string[];
-  /** Leaves those alone that exist. */
+  /** `--deleted`: keys that still exist are left alone. */
   onlyDeleted: boolean;
-  /** Also keys whose lease has ended. */
+  /** `--without-lease`: keys are restored without their lease, even if it has expired. */
   withoutLease: boolean;
 }
 
 export interface ChosenKey {
   name: string;
-  /** same: nothing to do. ended: it belonged to a lease that the cluster no longer has. */
+  /** How the cluster's key differs from the snapshot's. `ended`: it differs, but its lease has expired, so it is not restored. */
   state: 'same' | 'deleted' | 'changed' | 'ended';
-  /** Of the cluster's key; 0 if it has none. */
+  /** The key's revision in the cluster; 0 if it does not exist there. */
   revision: number;
+  /** Set if the snapshot's value is a Kubernetes object. */
   object?: KubernetesObject;
   /** Its value is encrypted by Kubernetes. */
   isEncrypted?: true;
@@ -33,7 +34,11 @@ export interface ChosenKey {
 
 export type KeysClient = Pick<KeyClient, 'read' | 'readRange' | 'replace' | 'put' | 'hasLease'>;
 
-/** @returns sorted names @throws WizardError `bad-input` for what the snapshot does not have */
+/**
+ * @param show the command that lists the snapshot's keys
+ * @returns the selected names, sorted
+ * @throws WizardError `bad-input` for a key or prefix that the snapshot does not have
+ */
 export function chooseNames({ table }: Pick<KeySource, 'table'>, { keys, prefixes }: Choice, show: string): string[] {
   const missing = [
     ...keys.filter((key) => !table.has(key)),
@@ -48,7 +53,11 @@ export function chooseNames({ table }: Pick<KeySource, 'table'>, { keys, prefixe
   return [...names].sort();
 }
 
-/** @param names sorted, as the result is @throws EndpointError; WizardError; the signal's reason */
+/**
+ * Compares the keys with the cluster's, a page at a time.
+ * @param names sorted; the result has the same order
+ * @throws EndpointError; WizardError; the signal's reason
+ */
 export async function inspectKeys(
   source: KeySource,
   client: KeysClient,
@@ -57,11 +66,11 @@ export async function inspectKeys(
   { emit, signal }: Pick<RunContext, 'emit' | 'signal'>,
 ): Promise<ChosenKey[]> {
   const leases = new Map<string, Promise<boolean>>();
-  const hasEnded = async (lease: string): Promise<boolean> => {
+  const hasLeaseEnded = async (lease: string): Promise<boolean> => {
     if (lease === '0' || withoutLease) return false;
-    const isThere = leases.get(lease) ?? client.hasLease(lease);
-    leases.set(lease, isThere);
-    return !(await isThere);
+    const exists = leases.get(lease) ?? client.hasLease(lease);
+    leases.set(lease, exists);
+    return !(await exists);
   };
   const chosen: ChosenKey[] = [];
   const report = trackProgress(emit, 'compared', names.length);
@@ -73,16 +82,18 @@ export async function inspectKeys(
     const present = await unlessAborted(readPresent(client, page), signal);
     const inspected: ChosenKey[] = [];
     await forEachAtOnce(page, signal, async ({ name }) => {
-      const [before, now] = [await source.read(name), present.get(name)];
-      const state = now === undefined ? 'deleted' : isSame(before, now) ? 'same' : 'changed';
+      const stored = await source.read(name);
+      const current = present.get(name);
+      const state = compareValues(stored, current);
       if (onlyDeleted && state === 'changed') return;
-      const object = parseObject(before.value);
+      const object = parseObject(stored.value);
+      const isEnded = state !== 'same' && (await hasLeaseEnded(stored.lease));
       inspected.push({
         name,
-        state: state !== 'same' && (await hasEnded(before.lease)) ? 'ended' : state,
-        revision: now?.revision ?? 0,
+        state: isEnded ? 'ended' : state,
+        revision: current?.revision ?? 0,
         ...(object && { object }),
-        ...(before.value.toString('latin1', 0, 8) === 'k8s:enc:' && { isEncrypted: true }),
+        ...(stored.value.toString('latin1', 0, 8) === 'k8s:enc:' && { isEncrypted: true }),
       });
     });
     chosen.push(...inspected.sort(byName));
@@ -90,6 +101,11 @@ export async function inspectKeys(
     report(done);
   }
   return chosen;
+}
+
+function compareValues(stored: StoredValue, current: PresentKey | undefined): 'same' | 'deleted' | 'changed' {
+  if (current === undefined) return 'deleted';
+  return isSame(stored, current) ? 'same' : 'changed';
 }
 
 const byName = (a: { name: string }, b: { name: string }): number => (a.name < b.name ? -1 : 1);

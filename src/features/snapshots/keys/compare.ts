@@ -1,4 +1,6 @@
-/** What became of a snapshot's keys in the cluster. */
+/**
+ * Finds the keys that were deleted, changed or added in the cluster since a snapshot, for `snapshot show --compare` and the app.
+ */
 
 import type { Change } from '../../../etcd/key-folder.ts';
 import { toKeyRange } from '../../../etcd/key-range.ts';
@@ -7,19 +9,18 @@ import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
 import type { KeySource } from './snapshot-keys.ts';
 
 export interface Comparison {
-  /** Of keys that are not as in the snapshot. */
+  /** By key, for those that were deleted or changed. */
   changes: ReadonlyMap<string, Change>;
-  /** Keys that the snapshot does not have. */
+  /** How many of the cluster's keys the snapshot does not have. */
   added: number;
 }
 
 type Client = Pick<EndpointClient, 'listKeys' | 'read'>;
 
 const PAGE_KEYS = 1000;
-/** Values that are asked for at once. */
-const AT_ONCE = 32;
-/** So many values in a row prove that both have the same history. */
-const PROOF = 64;
+const PARALLEL_READS = 32;
+/** This many equal values in a row show that the cluster went on from the snapshot's history. */
+const SAMPLE_SIZE = 64;
 
 /**
  * Reads the names of all keys, but few values: a key with the same revision is the same, as long as the cluster went on from this
@@ -35,9 +36,9 @@ export async function compareKeys(
 ): Promise<Comparison> {
   const { table } = snapshot;
   const changes = new Map<string, Change>();
-  const left = new Set(table.keys());
-  const alike: string[] = [];
-  const doubtful: string[] = [];
+  const unlistedKeys = new Set(table.keys());
+  const sameRevision: string[] = [];
+  const otherRevision: string[] = [];
   let added = 0;
   const range = toKeyRange(toBytes(prefix));
   for (let from: Buffer | undefined = range.key; from !== undefined; ) {
@@ -45,23 +46,28 @@ export async function compareKeys(
     const page: Awaited<ReturnType<Client['listKeys']>> = await client.listKeys(from, PAGE_KEYS, range.end);
     for (const { key, revision } of page.keys) {
       const name = key.toString('latin1');
-      if (!left.delete(name)) added += 1;
-      else if (table.get(name)?.revision === revision) alike.push(name);
-      else doubtful.push(name);
+      if (!unlistedKeys.delete(name)) added += 1;
+      else if (table.get(name)?.revision === revision) sameRevision.push(name);
+      else otherRevision.push(name);
     }
     from = page.next;
   }
-  for (const name of left) changes.set(name, 'deleted');
+  for (const name of unlistedKeys) changes.set(name, 'deleted');
+  /**
+   * Records the changes among these keys.
+   * @returns true if there are none
+   */
   const compareValues = async (names: readonly string[]): Promise<boolean> => {
     signal.throwIfAborted();
     const found = await Promise.all(names.map((name) => compareKey(snapshot, client, name)));
     for (const [index, change] of found.entries()) if (change) changes.set(names[index] ?? '', change);
     return found.every((change) => change === undefined);
   };
-  for (const names of split(doubtful, AT_ONCE)) await compareValues(names);
-  // After a restore, and in another cluster, a revision may have come again with another value. The latest ones show it.
-  alike.sort((a, b) => (table.get(b)?.revision ?? 0) - (table.get(a)?.revision ?? 0));
-  for (const names of split(alike, PROOF)) if (await compareValues(names)) break;
+  for (const names of split(otherRevision, PARALLEL_READS)) await compareValues(names);
+  // After a restore, or in another cluster, the same revision may have another value. The latest revisions would show that
+  // first, so values are compared from there until a whole sample matches.
+  sameRevision.sort((a, b) => (table.get(b)?.revision ?? 0) - (table.get(a)?.revision ?? 0));
+  for (const names of split(sameRevision, SAMPLE_SIZE)) if (await compareValues(names)) break;
   return { changes, added };
 }
 

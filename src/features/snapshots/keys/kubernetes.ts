@@ -9,19 +9,19 @@ interface Owner {
 }
 
 export interface KubernetesObject extends Owner {
-  /** '' for those of the whole cluster. */
+  /** Empty for a cluster-scoped object. */
   namespace: string;
   owners: Owner[];
 }
 
-/** Before a runtime.Unknown (k8s.io/apimachinery, pkg/runtime/generated.proto). */
+/** The prefix of a value in protobuf. A runtime.Unknown follows (k8s.io/apimachinery, pkg/runtime/generated.proto). */
 const PROTOBUF = Buffer.from('k8s\0');
 
-/** @returns undefined for anything else, also for encrypted values */
+/** @returns undefined if the value is not a Kubernetes object, or is encrypted */
 export function parseObject(value: Buffer): KubernetesObject | undefined {
   try {
     if (value.subarray(0, PROTOBUF.length).equals(PROTOBUF)) return readProtobuf(value.subarray(PROTOBUF.length));
-    // Custom resources.
+    // Custom resources are stored as JSON, which begins with "{".
     return value[0] === 0x7b ? readJson(JSON.parse(value.toString())) : undefined;
   } catch {
     return undefined;

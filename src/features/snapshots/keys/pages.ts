@@ -1,4 +1,4 @@
-/** Many keys at once: in pages of bounded size, with reports of the progress. */
+/** Helpers for `snapshot restore-keys` to handle many keys: pages of bounded size, parallel requests and progress reports. */
 import { t } from '../../../base/language.ts';
 import type { KeyTable } from '../../../etcd/key-folder.ts';
 import { toBytes } from '../../../etcd/key-text.ts';
@@ -7,10 +7,9 @@ import type { KeyClient, PresentKey } from '../../../etcd-client/key-client.ts';
 import type { Emit } from '../../../plan/events.ts';
 
 const PAGE_KEYS = 1000;
-/** Well below etcd's limit of 1.5 MiB for a request, which also has each name a second time. */
+/** Well below etcd's limit of 1.5 MiB for a request, because a conditional write has each name twice. */
 const PAGE_BYTES = 1 << 19;
-/** Requests under way. */
-const AT_ONCE = 32;
+const PARALLEL_REQUESTS = 32;
 
 /** Splits keys by their number and by their size in the snapshot. */
 export function* splitIntoPages<T extends { name: string }>(keys: Iterable<T>, table: KeyTable): Generator<T[], void> {
@@ -32,7 +31,7 @@ export function* splitIntoPages<T extends { name: string }>(keys: Iterable<T>, t
  * Reads the cluster's values of one page. The range ends at the page's last key, because etcd walks its whole index for a range,
  * whatever the limit.
  * @param keys sorted by name
- * @returns those that exist
+ * @returns the keys that exist in the cluster, by name
  * @throws EndpointError
  */
 export async function readPresent(
@@ -43,15 +42,15 @@ export async function readPresent(
   const end = toBytes(`${keys.at(-1)?.name}\0`);
   const present = new Map<string, PresentKey>();
   let limit = keys.length;
-  for (let from = keys[0]; from !== undefined; ) {
+  for (let nextKey = keys[0]; nextKey !== undefined; ) {
     try {
-      const page = await client.readRange(toBytes(from.name), end, limit);
-      let last = from.name;
-      for (const { key, ...found } of page.keys) {
-        last = key.toString('latin1');
-        if (wanted.has(last)) present.set(last, found);
+      const page = await client.readRange(toBytes(nextKey.name), end, limit);
+      let lastName = nextKey.name;
+      for (const { key, ...value } of page.keys) {
+        lastName = key.toString('latin1');
+        if (wanted.has(lastName)) present.set(lastName, value);
       }
-      from = page.hasMore ? keys.find(({ name }) => name > last) : undefined;
+      nextKey = page.hasMore ? keys.find(({ name }) => name > lastName) : undefined;
     } catch (thrown) {
       // The cluster's values may be much larger than the snapshot's.
       if (!(thrown instanceof EndpointError) || thrown.code !== 'ERR_TOO_LARGE' || limit === 1) throw thrown;
@@ -61,15 +60,18 @@ export async function readPresent(
   return present;
 }
 
-/** @throws the first error; the signal's reason */
+/**
+ * Runs `work` on the items in parallel batches.
+ * @throws the first error; the signal's reason
+ */
 export async function forEachAtOnce<T>(
   items: readonly T[],
   signal: AbortSignal,
   work: (item: T) => Promise<void>,
 ): Promise<void> {
-  for (let at = 0; at < items.length; at += AT_ONCE) {
+  for (let at = 0; at < items.length; at += PARALLEL_REQUESTS) {
     signal.throwIfAborted();
-    await Promise.all(items.slice(at, at + AT_ONCE).map(work));
+    await Promise.all(items.slice(at, at + PARALLEL_REQUESTS).map(work));
   }
 }
 
@@ -79,7 +81,10 @@ const PROGRESS = {
   written: (done: number, total: number) => t`${done} of ${total} keys written`,
 };
 
-/** @returns takes the number of keys done, and reports every 5 % of more than one page */
+/**
+ * @returns a function that takes the number of keys done, and emits progress every 5 %. It is silent if all keys fit into one
+ * page.
+ */
 export function trackProgress(emit: Emit, step: keyof typeof PROGRESS, total: number): (done: number) => void {
   let reported = 0;
   return (done) => {

@@ -1,4 +1,4 @@
-/** What is written to bring keys back. Pure. */
+/** Builds the plan that `snapshot restore-keys` shows: save the values that will be overwritten, then write the keys. Pure. */
 import { formatCount } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quote, quoteAll } from '../../../base/quote.ts';
@@ -14,13 +14,13 @@ export interface KeysPlanInput {
   cluster: string;
   chosen: readonly ChosenKey[];
   owners: readonly MissingOwner[];
-  /** Where the present values are saved that are overwritten. */
+  /** The file in which the overwritten values are saved. */
   replacedFile: string;
-  /** Keys that must not come back. */
+  /** Selected keys that are never restored, because their old values would harm a program such as Patroni. */
   skipped?: readonly string[];
 }
 
-/** The details of an action name so many keys. */
+/** The most `etcdctl put` commands that an action's details list. */
 const MOST_COMMANDS = 1000;
 
 /** "Deployment default/web" or the name of the key. */
@@ -28,10 +28,12 @@ const describe = ({ name, object }: ChosenKey): string => (object ? formatObject
 const describeSome = (keys: readonly ChosenKey[]): string => formatSomeKeys(keys, describe);
 
 export function planKeys({ cluster, chosen, owners, replacedFile, skipped = [] }: KeysPlanInput): Plan {
-  const having = (state: ChosenKey['state']) => chosen.filter((key) => key.state === state);
-  const [deleted, changed, ended] = [having('deleted'), having('changed'), having('ended')];
+  const selectByState = (state: ChosenKey['state']) => chosen.filter((key) => key.state === state);
+  const deleted = selectByState('deleted');
+  const changed = selectByState('changed');
+  const ended = selectByState('ended');
   const written = [...deleted, ...changed];
-  const parts = [
+  const reasons = [
     ...(deleted.length > 0 ? [t`${deleted.length} no longer in the cluster: ${describeSome(deleted)}.`] : []),
     ...(changed.length > 0 ? [t`${changed.length} overwriting newer values: ${describeSome(changed)}.`] : []),
   ];
@@ -59,7 +61,7 @@ export function planKeys({ cluster, chosen, owners, replacedFile, skipped = [] }
             id: 'write',
             column: 'restore',
             title: t`restore ${formatCount(written.length, 'key')} from the snapshot: ${describeSome(written)}`,
-            why: parts.join(' '),
+            why: reasons.join(' '),
             commands: written.slice(0, MOST_COMMANDS).map(({ name }) => quoteAll(['etcdctl', 'put', formatKey(name)])),
           })),
     ],

@@ -1,16 +1,22 @@
-/** The keys in a snapshot by which known programs recognize their data. */
+/**
+ * Reads the keys in a snapshot that belong to known programs, such as Kubernetes and Patroni. Each program's `data` in
+ * handoff/connect/ says which keys those are.
+ */
 import type { ProgramKeys } from '../../handoff/connect/program.ts';
 import { PROGRAMS } from '../../handoff/connect/programs.ts';
 import type { KeySource } from './snapshot-keys.ts';
 
 export const PROGRAM_DATA = Object.values(PROGRAMS).flatMap(({ data }) => data ?? []);
 
-/** Enough to recognize a value. */
+/** Only the start of each value is kept, which is enough to recognize a program. */
 const VALUE_BYTES = 512;
 
 export const isProgramKey = (name: string): boolean => PROGRAM_DATA.some(({ keys }) => keys.test(name));
 
-/** @returns `stale`: the keys that must not come back @throws WizardError `bad-input` for a damaged file */
+/**
+ * @returns `stale`: the keys whose old values would harm their program, so they are never restored
+ * @throws WizardError `bad-input` for a damaged file
+ */
 export async function readProgramKeys(source: KeySource): Promise<{ keys: ProgramKeys; stale: string[] }> {
   const keys = new Map<string, string>();
   for (const name of source.table.keys())

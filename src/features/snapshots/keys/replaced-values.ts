@@ -1,4 +1,7 @@
-/** Values that were overwritten, in a file of their own: a line of JSON a key, with the fields of `etcdctl get -w json`. */
+/**
+ * Writes and reads the undo file of `snapshot restore-keys`, which has the values that a run overwrote. It has one line of JSON
+ * for each key, with the fields of `etcdctl get -w json`.
+ */
 import { createReadStream } from 'node:fs';
 import { mkdir, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -13,11 +16,14 @@ import type { PresentKey } from '../../../etcd-client/key-client.ts';
 import { explainSnapshotError } from '../file/read.ts';
 import type { KeySource, StoredValue } from './snapshot-keys.ts';
 
-/** Adds to the file. It is on the disk once the returned function has ended. @throws WizardError `state` */
+/**
+ * Opens the file for appending. The values are safely on disk once `close` has finished.
+ * @throws WizardError `state`
+ */
 export async function openReplacedValues(
   path: string,
 ): Promise<{ add(keys: ReadonlyMap<string, PresentKey>): Promise<void>; close(): Promise<void> }> {
-  const explain = (cause: unknown): never => {
+  const throwWriteError = (cause: unknown): never => {
     throw new WizardError('state', t`The current values cannot be saved to ${path}.`, {
       why: `${(cause as Error).message}.`,
       next: [t`Fix the problem and run the same command again. Nothing was overwritten.`],
@@ -26,27 +32,31 @@ export async function openReplacedValues(
   };
   const handle = await mkdir(dirname(path), { recursive: true, mode: 0o700 })
     .then(() => open(path, 'a', 0o600))
-    .catch(explain);
+    .catch(throwWriteError);
   return {
     add: async (keys) => {
       const lines = [...keys].map(([name, { value, revision, lease }]) => {
         const fields = { key: toBytes(name).toString('base64'), value: value.toString('base64') };
         return `${JSON.stringify({ ...fields, mod_revision: revision, lease })}\n`;
       });
-      await handle.appendFile(lines.join('')).catch(explain);
+      await handle.appendFile(lines.join('')).catch(throwWriteError);
     },
     close: () =>
       handle
         .sync()
-        .catch(explain)
+        .catch(throwWriteError)
         .finally(() => handle.close()),
   };
 }
 
-/** @param prefix of the keys that count @throws WizardError `bad-input` */
+/**
+ * Indexes the file's keys. Their values are read on demand.
+ * @param prefix only keys with this prefix are indexed
+ * @throws WizardError `bad-input`
+ */
 export async function readReplacedValues(path: string, prefix: string): Promise<KeySource> {
   const table = new Map<string, StoredKey>();
-  const lengths = new Map<string, number>();
+  const lineLengths = new Map<string, number>();
   const parse = (line: string): StoredValue & { name: string; revision: number } => {
     const parsed: unknown = JSON.parse(line);
     const { key, value = '', mod_revision: revision = 0, lease = '0' } = isObject(parsed) ? parsed : {};
@@ -60,7 +70,7 @@ export async function readReplacedValues(path: string, prefix: string): Promise<
       const { name, value, revision } = parse(line);
       if (name.startsWith(prefix)) {
         table.set(name, { revision, bytes: name.length + value.length, place });
-        lengths.set(name, line.length);
+        lineLengths.set(name, line.length);
       }
       place += line.length + 1;
     }
@@ -68,7 +78,7 @@ export async function readReplacedValues(path: string, prefix: string): Promise<
     return {
       table,
       read: async (name) => {
-        const buffer = Buffer.alloc(lengths.get(name) ?? 0);
+        const buffer = Buffer.alloc(lineLengths.get(name) ?? 0);
         await handle.read({ buffer, position: table.get(name)?.place ?? 0 });
         return parse(buffer.toString('latin1'));
       },

@@ -1,4 +1,7 @@
-/** Brings chosen keys of a snapshot back into a running cluster. What is written already is left out, so it may be cut off. */
+/**
+ * The steps of `snapshot restore-keys`: compare the selected keys with the cluster, confirm the plan, and write them. Keys that
+ * already match are left out, so an interrupted run can simply be repeated.
+ */
 import { WizardError, withResumeCommand } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
@@ -16,15 +19,18 @@ export interface KeysResult {
   summary: string[];
 }
 
-/** @throws WizardError `bad-input` for keys that the file does not have, `quorum` */
+/**
+ * @returns the plan, and as `written` the keys that it will write
+ * @throws WizardError `bad-input` for keys that the file does not have, `quorum`
+ */
 export async function readKeysPlan(
   { source, cluster, ask, choice, replacedFile, commands }: KeysRequest,
   run: Pick<RunContext, 'emit' | 'signal'>,
 ): Promise<{ plan: Plan; written: ChosenKey[] }> {
-  const wanted = chooseNames(source, choice, commands.show);
-  const stale = new Set((await readProgramKeys(source)).stale);
-  const names = wanted.filter((name) => !stale.has(name));
-  const skipped = wanted.filter((name) => stale.has(name));
+  const selectedNames = chooseNames(source, choice, commands.show);
+  const staleNames = new Set((await readProgramKeys(source)).stale);
+  const names = selectedNames.filter((name) => !staleNames.has(name));
+  const skipped = selectedNames.filter((name) => staleNames.has(name));
   if (names.length === 0) {
     const { what, why } = describeSkipped(skipped);
     throw new WizardError('bad-input', what, { why });
@@ -32,8 +38,8 @@ export async function readKeysPlan(
   return ask(async (client) => {
     const chosen = await inspectKeys(source, client, names, choice, run);
     const written = chosen.filter(({ state }) => state === 'deleted' || state === 'changed');
-    const staying = chosen.filter(({ state }) => state !== 'ended');
-    const owners = written.length > 0 ? await findMissingOwners(source, client, staying, run.signal) : [];
+    const keysAfterRun = chosen.filter(({ state }) => state !== 'ended');
+    const owners = written.length > 0 ? await findMissingOwners(source, client, keysAfterRun, run.signal) : [];
     return { plan: planKeys({ cluster, chosen, owners, replacedFile, skipped }), written };
   });
 }

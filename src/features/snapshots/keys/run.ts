@@ -1,4 +1,4 @@
-/** `snapshot restore-keys`: brings chosen keys of a snapshot back into a running cluster. */
+/** The command `snapshot restore-keys`, and the same for the app: opens the snapshot and the cluster for restore.ts. */
 import { basename, join, resolve } from 'node:path';
 import { cleanLine } from '../../../base/clean.ts';
 import { EXIT, WizardError } from '../../../base/errors.ts';
@@ -30,24 +30,32 @@ export interface RestoreKeysOptions extends CopyReadOptions {
   dryRun?: boolean;
 }
 
-/** @returns 0; with `--dry-run` as `plan` @throws WizardError */
+/**
+ * @returns the exit code: 0, or with `--dry-run` as for `plan`
+ * @throws WizardError
+ */
 export async function runRestoreKeys(
   given: CommandIo,
   reference: string,
-  named: string,
+  fileArgument: string,
   options: RestoreKeysOptions,
 ): Promise<number> {
   if (options.key.length + options.prefix.length === 0)
     throw new WizardError('usage', t`Which keys do you want to restore?`, {
       next: [
         t`List the available keys:`,
-        quoteAll(['etcd-wizard', 'snapshot', 'show', named, '--compare', reference]),
+        quoteAll(['etcd-wizard', 'snapshot', 'show', fileArgument, '--compare', reference]),
         t`Then select them with --key or --prefix.`,
       ],
     });
   const io = await loadSecretFiles(given, options);
   const { profile } = await openProfile(io, reference);
-  const file = await fetchBackup(io, named, { profile, reference, options, questions: await createInteraction(io) });
+  const file = await fetchBackup(io, fileArgument, {
+    profile,
+    reference,
+    options,
+    questions: await createInteraction(io),
+  });
   // Reading gigabytes takes a while.
   if (!io.flags.json) io.err(t`Checking ${cleanLine(basename(file))}`);
   return withKeys(io, reference, file, options, async (request) => {
@@ -74,6 +82,7 @@ export const restoreKeysSaved = (
   run: RunContext,
 ): Promise<RunEnd> => withKeys(io, name, file, options, (request) => restoreTracked(io, request, run));
 
+/** Records the run in the journal, so that an interrupted one is offered for resuming. */
 const restoreTracked = (io: CommandIo, request: KeysRequest, run: RunContext): Promise<RunEnd> =>
   new ClusterState(io.paths.state, request.cluster).operations.track(
     { kind: 'keys', command: request.commands.again },
@@ -81,6 +90,7 @@ const restoreTracked = (io: CommandIo, request: KeysRequest, run: RunContext): P
     (by) => restoreKeys(request, by),
   );
 
+/** Opens the file and the connection to the cluster, runs `work`, and closes both. */
 async function withKeys<T>(
   io: CommandIo,
   reference: string,
@@ -99,18 +109,18 @@ async function withKeys<T>(
   const { source } = await openKeys(path, { isVerified: true, signal: io.signal });
   const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
   const replacedFile = join(new ClusterState(io.paths.state, profile.name).folder, 'replaced-keys', `${time}.json`);
-  const command = (from: string, ...words: string[]) =>
+  const formatCommand = (from: string, ...words: string[]) =>
     quoteAll(['etcd-wizard', 'snapshot', 'restore-keys', reference, from, ...words]);
   const commands = {
     show: quoteAll(['etcd-wizard', 'snapshot', 'show', path]),
-    again: command(
+    again: formatCommand(
       path,
       ...options.key.flatMap((key) => ['--key', key]),
       ...options.prefix.flatMap((prefix) => ['--prefix', prefix]),
       ...(options.deleted ? ['--deleted'] : []),
       ...(options.withoutLease ? ['--without-lease'] : []),
     ),
-    undo: command(replacedFile, '--prefix', ''),
+    undo: formatCommand(replacedFile, '--prefix', ''),
   };
   try {
     return await withSavedTarget(io, profile, reference, (target) =>

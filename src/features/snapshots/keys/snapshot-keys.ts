@@ -10,7 +10,7 @@ import { explainSnapshotError } from '../file/read.ts';
 
 export interface StoredValue {
   value: Buffer;
-  /** Decimal; "0" without one. */
+  /** The lease ID in decimal; "0" without a lease. */
   lease: string;
 }
 
@@ -22,13 +22,17 @@ export interface KeySource {
   close(): Promise<void>;
 }
 
-type Wanted = string | ((name: string) => boolean);
+/** A key prefix, or a function that selects keys. */
+type KeyFilter = string | ((name: string) => boolean);
 type OnName = (name: string, position: number) => void;
 
 const BUCKET = 'key';
-/** About 200 bytes of memory each. */
+/** Each key takes about 200 bytes of memory. */
 const MOST_KEYS = 5_000_000;
-/** Of a revision as a key: main part, "_", part within the transaction; then "t" if the key was deleted. */
+/**
+ * etcd stores each version of a key under its revision: 8 bytes, "_", and 8 bytes for the position in the transaction. A
+ * deletion has a "t" after that.
+ */
 const REVISION_BYTES = 17;
 
 export class SnapshotKeys implements KeySource {
@@ -45,12 +49,12 @@ export class SnapshotKeys implements KeySource {
   }
 
   /**
-   * The caller closes it.
-   * @param wanted the keys that count, or their prefix
+   * Indexes the file's keys. The caller closes the result.
+   * @param wanted the keys to index, or their prefix
    * @param onName gets the position of a key's name in the file, for each of its revisions
    * @throws WizardError `bad-input` for a damaged file; the signal's reason
    */
-  static async open(path: string, wanted: Wanted, signal: AbortSignal, onName?: OnName): Promise<SnapshotKeys> {
+  static async open(path: string, wanted: KeyFilter, signal: AbortSignal, onName?: OnName): Promise<SnapshotKeys> {
     const handle = await open(path, 'r').catch((thrown: unknown) => {
       throw explainSnapshotError(path, thrown);
     });
@@ -72,13 +76,17 @@ export class SnapshotKeys implements KeySource {
     const { place = 0, bytes = 0 } = this.table.get(name) ?? {};
     try {
       const fields = parseEntry(this.#readAt(place, bytes));
+      // Fields 5 and 6 of etcd's KeyValue are the value and the lease.
       return { value: fields.bytes(5), lease: fields.id(6) };
     } catch (thrown) {
       throw explainSnapshotError(this.#path, thrown);
     }
   }
 
-  /** Only the entry, and synchronously: with a million keys, a buffer for each page keeps the garbage collector busy for minutes. */
+  /**
+   * Reads only the entry, and synchronously. With a million keys, a buffer for each page would keep the garbage collector busy
+   * for minutes.
+   */
   #readAt(position: number, length: number): Buffer {
     const buffer = Buffer.allocUnsafe(length);
     if (readSync(this.#handle.fd, buffer, { position }) < length)
@@ -102,35 +110,43 @@ export class SnapshotKeys implements KeySource {
   }
 }
 
-async function readTable(file: BoltFile, wanted: Wanted, onName?: OnName): Promise<KeyTable> {
+/** Scans all revisions in the file, and keeps the latest one of each key that was not deleted. */
+async function readTable(file: BoltFile, wanted: KeyFilter, onName?: OnName): Promise<KeyTable> {
+  const isWanted = typeof wanted === 'string' ? (name: string) => name.startsWith(wanted) : wanted;
   const table = new Map<string, StoredKey>();
-  const deleted: string[] = [];
+  const deletedNames: string[] = [];
+  const addRevision = (name: string, revisionKey: Buffer, bytes: number, place: number) => {
+    const revision = Number(revisionKey.readBigUInt64BE(0));
+    const latest = table.get(name);
+    if (latest !== undefined && latest.revision >= revision) return;
+    // A deletion stays in the table with a size of 0 until the end, because the key may be created again.
+    const isDeletion = revisionKey.length > REVISION_BYTES;
+    if (isDeletion) deletedNames.push(name);
+    table.set(name, { revision, bytes: isDeletion ? 0 : bytes, place });
+    if (table.size > MOST_KEYS)
+      throw new WizardError('unsupported', t`There are more than ${MOST_KEYS} keys.`, {
+        next: [t`Specify a prefix for the keys you need.`],
+      });
+  };
   for await (const { entries } of file.scan(BUCKET)) {
-    for (const entry of entries) {
-      const { key, value } = entry;
+    for (const { key, value, offset } of entries) {
       // A restore that raised the revision has left an empty entry.
       if (value.length === 0) continue;
       const name = readName(value);
-      if (!(typeof wanted === 'string' ? name.startsWith(wanted) : wanted(name))) continue;
-      // After the field's tag and length.
-      onName?.(name, entry.offset + value.indexOf(name, 2, 'latin1'));
-      const revision = Number(key.readBigUInt64BE(0));
-      const known = table.get(name);
-      if (known !== undefined && known.revision >= revision) continue;
-      const isDeleted = key.length > REVISION_BYTES;
-      if (isDeleted) deleted.push(name);
-      table.set(name, { revision, bytes: isDeleted ? 0 : value.length, place: entry.offset });
-      if (table.size > MOST_KEYS)
-        throw new WizardError('unsupported', t`There are more than ${MOST_KEYS} keys.`, {
-          next: [t`Specify a prefix for the keys you need.`],
-        });
+      if (!isWanted(name)) continue;
+      // The search for the name starts after the field's tag and length.
+      onName?.(name, offset + value.indexOf(name, 2, 'latin1'));
+      addRevision(name, key, value.length, offset);
     }
   }
-  for (const name of deleted) if (table.get(name)?.bytes === 0) table.delete(name);
+  for (const name of deletedNames) if (table.get(name)?.bytes === 0) table.delete(name);
   return table;
 }
 
-/** The first field of a KeyValue, without reading the others. */
+/**
+ * Reads the key's name, which is field 1 of etcd's KeyValue. A name of less than 128 bytes is read without parsing the other
+ * fields.
+ */
 function readName(value: Buffer): string {
   const [tag, length = 0] = value;
   if (tag === 0x0a && length < 0x80 && value.length >= 2 + length) return value.toString('latin1', 2, 2 + length);

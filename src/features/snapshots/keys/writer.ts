@@ -1,4 +1,7 @@
-/** Writes the keys of a plan. Each write is conditional, so it is safe to repeat and never overwrites a value that the plan has not seen. */
+/**
+ * Applies the plan of `snapshot restore-keys`. Each write is conditional on the key's revision, so it is safe to repeat and
+ * never overwrites a value that the plan has not seen.
+ */
 import { WizardError } from '../../../base/errors.ts';
 import { formatCount } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
@@ -19,18 +22,19 @@ import type { KeySource } from './snapshot-keys.ts';
 export interface KeysRequest {
   source: KeySource;
   cluster: string;
-  /** Has a member do it, and another one if that fails. */
+  /** Runs `work` with one member's client, and with another member's if that fails. */
   ask<T>(work: (client: KeysClient) => Promise<T>, change?: ChangeOptions): Promise<T>;
   choice: Choice;
+  /** The file in which the overwritten values are saved. */
   replacedFile: string;
-  /** Shows what the file has; does the same again; brings back what this run overwrites. */
+  /** For messages. `show` lists the file's keys, `again` repeats this run, and `undo` restores the values that it overwrites. */
   commands: { show: string; again: string; undo: string };
 }
 
 type Write = Replacement & { name: string };
 
 const TOO_LARGE = /too large|larger than max/;
-/** Refusals that a part of the keys may get past. */
+/** Refusals of a whole transaction that may not apply to each half of it. */
 const DIVISIBLE = /too many operations|lease not found/;
 
 export class KeysWriter {
@@ -50,12 +54,13 @@ export class KeysWriter {
   async carryOut({ actions }: Plan): Promise<void> {
     for (const action of actions)
       await performAction(action, this.#run, async () => {
-        await (action.id === 'keep' ? this.#request.ask((client) => this.#keep(client)) : this.#writeAll());
+        if (action.id === 'keep') await this.#request.ask((client) => this.#saveCurrentValues(client));
+        else await this.#writeAll();
         return undefined;
       });
   }
 
-  async #keep(client: KeysClient): Promise<void> {
+  async #saveCurrentValues(client: KeysClient): Promise<void> {
     const { emit, signal } = this.#run;
     const changed = this.#keys.filter(({ state }) => state === 'changed');
     const report = trackProgress(emit, 'saved', changed.length);
@@ -83,8 +88,8 @@ export class KeysWriter {
     const groups = arrangeByOwner(this.#keys);
     const writeRemaining = async (client: KeysClient) => {
       for (const group of groups) {
-        const left = group.filter(({ name }) => !this.#written.has(name) && !this.#refused.has(name));
-        for (const page of splitIntoPages(left, this.#request.source.table)) {
+        const remainingKeys = group.filter(({ name }) => !this.#written.has(name) && !this.#refused.has(name));
+        for (const page of splitIntoPages(remainingKeys, this.#request.source.table)) {
           await this.#writePage(client, page);
           report(this.#done);
         }
@@ -92,12 +97,12 @@ export class KeysWriter {
     };
     const onRetry = (reason: string) => emit({ type: 'waiting', host: 'controller', reason });
     for (;;) {
-      const before = this.#done;
+      const doneBefore = this.#done;
       try {
         return await this.#request.ask(writeRemaining, { signal, onRetry });
       } catch (thrown) {
         if (!(thrown instanceof WizardError && thrown.code === 'quorum')) throw thrown;
-        if (this.#done === before) throw this.#createError(thrown.why ?? thrown.message);
+        if (this.#done === doneBefore) throw this.#createError(thrown.why ?? thrown.message);
       }
     }
   }
@@ -108,7 +113,8 @@ export class KeysWriter {
       const { value, lease } = await source.read(name);
       return { name, key: toBytes(name), value, lease: choice.withoutLease ? '0' : lease, revision };
     };
-    // Kubernetes resumes watches by revision, and would miss objects that share one.
+    // Each Kubernetes object gets a transaction of its own. Kubernetes resumes watches by revision, and would miss objects that
+    // share one.
     const isObject = ({ object, isEncrypted }: ChosenKey) => object !== undefined || isEncrypted === true;
     const batches = [page.filter((key) => !isObject(key)), ...page.filter(isObject).map((key) => [key])];
     await forEachAtOnce(batches, this.#run.signal, async (batch) => {
@@ -116,6 +122,7 @@ export class KeysWriter {
     });
   }
 
+  /** Writes the keys in one transaction. If etcd refuses it for its size or for a lease, each half is tried separately. */
   async #write(client: KeysClient, writes: readonly Write[]): Promise<void> {
     this.#run.signal.throwIfAborted();
     try {
@@ -145,7 +152,8 @@ export class KeysWriter {
   }
 
   describeWritten(): string {
-    const [{ size }, { length }] = [this.#written, this.#keys];
+    const { size } = this.#written;
+    const { length } = this.#keys;
     return size === 1 ? t`Restored 1 key of ${length}.` : t`Restored ${formatCount(size, 'key')} of ${length}.`;
   }
 
@@ -175,7 +183,10 @@ export class KeysWriter {
   }
 }
 
-/** For a value that fits etcd's request limit only without a transaction around it. The condition is checked just before instead. */
+/**
+ * Writes a value that fits etcd's request limit only without a transaction around it. The key's revision is checked just before
+ * instead.
+ */
 async function putLargeValue(client: KeysClient, { key, value, lease, revision }: Write): Promise<boolean[]> {
   if (((await client.read(key))?.revision ?? 0) !== revision) return [false];
   await client.put(key, value, lease);

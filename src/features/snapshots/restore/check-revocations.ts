@@ -1,4 +1,7 @@
-/** What a restore's plan says about revoked certificates. Pure. */
+/**
+ * Checks the certificate revocations that a restore would take over from its snapshot (revocations.ts), and warns of them in the
+ * plan. Pure.
+ */
 
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
@@ -14,7 +17,7 @@ import { type ClusterView, getTrustedCas, tryInspect } from '../../../plan/view.
 export interface SnapshotRevocations {
   /** Revoked certificates in the snapshot that this computer has no record of. */
   added: RevokedCertificate[];
-  /** How many entries are unusable. */
+  /** How many of the snapshot's entries are invalid, for another CA, or over the limit. */
   ignored: number;
 }
 
@@ -27,7 +30,7 @@ export function checkRevocations(
   command: string,
 ): Findings {
   const why = t`A snapshot keeps its revocations in the key ${REVOKED_KEY}, which any client with write access can change.`;
-  const skip = [
+  const skipAdvice = [
     t`To restore without the snapshot’s revocations:`,
     formatRetry(command, { '--skip-revocations': true }),
   ];
@@ -35,13 +38,13 @@ export function checkRevocations(
     return stop('revocations-unusable', [], {
       what: t`The certificate revocation list would make etcd reject every client.`,
       why,
-      remedy: skip,
+      remedy: skipAdvice,
     });
-  const onHosts = new Set(cluster.hosts.flatMap(({ layout, facts }) => listRefusedSerials(layout, facts)));
-  const serials = added.map(({ serial }) => serial).filter((serial) => !onHosts.has(serial));
+  const revokedOnHosts = new Set(cluster.hosts.flatMap(({ layout, facts }) => listRefusedSerials(layout, facts)));
+  const serials = added.map(({ serial }) => serial).filter((serial) => !revokedOnHosts.has(serial));
   const { clients, names } = nameCertificates(cluster, serials);
   const { profile, clientPlaces: places = [] } = cluster.input;
-  const exports = listClientUpdates({ profile, profileArg: cluster.profileArg, places }, clients);
+  const updateCommands = listClientUpdates({ profile, profileArg: cluster.profileArg, places }, clients);
   return [
     ignored > 0 &&
       warn('snapshot-revocations-ignored', [], {
@@ -53,15 +56,20 @@ export function checkRevocations(
         what: t`The restore revokes certificates that only the snapshot lists as revoked: ${formatList(names)}.`,
         why,
         remedy: [
-          ...skip,
-          ...(exports.length > 0 ? [t`Otherwise, give each client its new certificate afterward:`, ...exports] : []),
+          ...skipAdvice,
+          ...(updateCommands.length > 0
+            ? [t`Otherwise, give each client its new certificate afterward:`, ...updateCommands]
+            : []),
         ],
         isLoss: true,
       }),
   ];
 }
 
-/** Reads the list back while the members still run. An external CA may not be known before the plan. */
+/**
+ * Whether the new CRL would be unreadable, or would revoke a trusted CA. It is checked here, while the members still run,
+ * because an external CA may not be known before the plan.
+ */
 function locksOutClients(cluster: ClusterView, added: readonly RevokedCertificate[]): boolean {
   const { revoked } = getRevocations(cluster);
   if (revoked.length === 0) return false;

@@ -10,38 +10,48 @@ import { type Findings, stop, warn } from '../../../plan/finding.ts';
 import { adviseSystemUpgrade, toUpgradeTarget } from '../../../plan/upgrade-command.ts';
 import type { ClusterView } from '../../../plan/view.ts';
 
-/** Earlier versions ignore the storage version, and leave it in the data. */
+/** The first etcd version that refuses data with a newer storage version. Earlier ones ignore it, and leave it in the data. */
 const FIRST_TO_CHECK = '3.6';
 
 /**
- * Covers hosts that already have the snapshot's data, too: 1.0.0 began such restores, which cannot finish.
- * @param needed the snapshot's storage version @param command runs this restore again
+ * Also checks hosts that already have the snapshot's data, because release 1.0.0 began such restores, which cannot finish.
+ * @param snapshotVersion the snapshot's storage version
+ * @param command runs this restore again
  */
-export function checkStorageVersion(cluster: ClusterView, needed: string | undefined, command: string): Findings {
-  if (needed === undefined || compareVersions(needed, FIRST_TO_CHECK) <= 0) return [];
-  const older = cluster.hosts.filter(({ version }) => version !== undefined && compareVersions(version, needed) < 0);
-  if (older.length === 0) return [];
-  const versions = unique(older.flatMap(({ version }) => version ?? []));
-  const what = t`The snapshot is from etcd ${needed}, but ${formatList(older)} would run etcd ${formatList(versions)}.`;
+export function checkStorageVersion(
+  cluster: ClusterView,
+  snapshotVersion: string | undefined,
+  command: string,
+): Findings {
+  if (snapshotVersion === undefined || compareVersions(snapshotVersion, FIRST_TO_CHECK) <= 0) return [];
+  const olderHosts = cluster.hosts.filter(
+    ({ version }) => version !== undefined && compareVersions(version, snapshotVersion) < 0,
+  );
+  if (olderHosts.length === 0) return [];
+  const versions = unique(olderHosts.flatMap(({ version }) => version ?? []));
+  const what = t`The snapshot is from etcd ${snapshotVersion}, but ${formatList(olderHosts)} would run etcd ${formatList(versions)}.`;
   const remedy = [
-    ...listProfileChanges(cluster, findNewestPatch(needed) ?? `${needed}.0`),
+    ...listProfileChanges(cluster, findNewestPatch(snapshotVersion) ?? `${snapshotVersion}.0`),
     t`Then restore again, which also installs that version:`,
     command,
   ];
   if (versions.some((version) => compareVersions(version, FIRST_TO_CHECK) >= 0))
-    return stop(SNAPSHOT_TOO_NEW, older, {
+    return stop(SNAPSHOT_TOO_NEW, olderHosts, {
       what,
       why: t`etcd refuses to start with data from a newer minor version.`,
       remedy,
     });
-  return warn('snapshot-blocks-upgrade', older, {
+  return warn('snapshot-blocks-upgrade', olderHosts, {
     what,
     why: t`This version can use the data, but a later upgrade to etcd ${FIRST_TO_CHECK} will fail.`,
     remedy,
   });
 }
 
-/** Unlike `upgrade`, this also works on empty hosts and during an unfinished restore. */
+/**
+ * How to get a newer etcd by editing the profile. Unlike `upgrade`, that also works on empty hosts and during an unfinished
+ * restore.
+ */
 function listProfileChanges(cluster: ClusterView, version: string): string[] {
   const { hosts, input, profileArg } = cluster;
   const advice = adviseSystemUpgrade(toUpgradeTarget(cluster));

@@ -1,4 +1,7 @@
-/** Adds a new CA to a restore or a rescue. All members start together anyway, so the old CA is not needed. */
+/**
+ * Combines a restore or a rescue with the switch to a new CA, for when the old CA is lost. All members restart together anyway,
+ * so the usual phases of a rotation, which need the old CA, are not necessary.
+ */
 
 import type { Operation } from '../../../engine/options.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
@@ -17,7 +20,7 @@ export interface CaContext {
   run: RunContext;
 }
 
-/** A rotation in progress to a CA whose key is on this computer. */
+/** The unfinished CA rotation, if the key of its new CA is on this computer. */
 async function findOwnRotation({ profile: { profile } }: RestoreRun, { io }: CaContext) {
   const rotation = await new ClusterState(io.paths.state, profile.name).cas.rotation();
   return rotation?.cas.client?.to.keyFile === undefined ? undefined : rotation;
@@ -30,8 +33,8 @@ export async function withChosenCa(request: RestoreRun, context: CaContext): Pro
 }
 
 /**
- * The new CA exists in memory only, until the plan is applied.
- * @param how `keepsParent`: an intermediate is replaced by another one; otherwise the new CA is self-signed
+ * Adds the steps of `certs rotate-ca --lost` to the restore. The new CA exists only in memory until the plan is applied.
+ * @param how `keepsParent`: an intermediate CA is replaced by another one from the same parent, instead of a self-signed CA
  */
 export async function withNewCa(
   request: RestoreRun,
@@ -42,18 +45,19 @@ export async function withNewCa(
   const { profile: loaded, operation: restore } = request;
   const { askNewCa } = await import('../../certs/new-ca.ts');
   const { preparePhase } = await import('../../certs/rotate-ca/run.ts');
-  const continues = (await findOwnRotation(request, context)) !== undefined;
+  const continuesRotation = (await findOwnRotation(request, context)) !== undefined;
   const keepsSource =
-    continues || !dependsOnOutsideCa(loaded.profile) || (keepsParent && hasOwnAuthority(loaded.profile));
+    continuesRotation || !dependsOnOutsideCa(loaded.profile) || (keepsParent && hasOwnAuthority(loaded.profile));
   const ca = keepsSource ? undefined : await askNewCa(io, loaded.file, { caSource: 'self-signed' });
-  const change = { ca, loss: 'lost', abandonsRotation: !continues } as const;
+  const change = { ca, loss: 'lost', abandonsRotation: !continuesRotation } as const;
   const phase = await preparePhase(io, request.profileName, change, { ...run, access: options });
   const operation: Operation = {
     ...restore,
     owns: (edit) => [restore, phase.operation].some((each) => each?.owns?.(edit)),
     steps: {
       ...restore.steps,
-      // Not earlier: after etcd's installation, the user may still decline the second plan.
+      // The profile gets the new CA only in this step. Earlier would be too soon: if etcd is installed first, the user may still
+      // decline the second plan.
       async 'rotate-ca'(...args) {
         if (ca) await new ProfileStore(io.paths.config).record(loaded, (file) => ({ ...file, ca }));
         return phase.operation?.steps?.['rotate-ca']?.(...args);

@@ -1,4 +1,10 @@
-/** Offers a new CA if a restore or a rescue cannot get certificates. Only the user knows whether the CA is gone or merely unplugged. */
+/**
+ * Offers a new CA if a restore or a rescue cannot get certificates. Only the user knows whether the CA is gone for good, or only
+ * unavailable for now.
+ *
+ * Guard: an unavailable CA is replaced only after the user has typed the cluster's name, or passed `--new-ca`. Every restore and
+ * rescue passes `convergeWithOffer`.
+ */
 
 import { asWizardError, type ErrorCode, type WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
@@ -11,12 +17,16 @@ import type { Plan } from '../../../plan/types.ts';
 import type { Converge } from '../../../runner/run.ts';
 import { type CaContext, type RestoreRun, withNewCa } from './new-ca.ts';
 
-/** Beginnings of finding ids. Hosts that trust another CA than this computer are a different problem. */
+/**
+ * Prefixes of the finding IDs that mean that the CA cannot sign. Hosts that trust another CA than this computer are a different
+ * problem.
+ */
 const CA_UNAVAILABLE = [
   ...['vault-', 'ca-file-', 'ca-key-', 'ca-host', 'ca-passphrase', 'ca-expired', 'ca-missing', 'ca-elsewhere'],
   ...['ca-replaced', 'ca-source-changed', 'rotation-cannot-sign'],
 ];
 
+/** The errors with which a prompt for the CA's secret ends if it gets no usable answer. */
 const UNANSWERED: readonly ErrorCode[] = ['no-terminal', 'authentication'];
 
 const OFFER = t`If the CA is gone for good, restore with a new, self-signed CA. Every client then needs new files.`;
@@ -27,7 +37,10 @@ function isStoppedByCa({ findings }: Plan): boolean {
   return stops.length > 0 && stops.every(({ id }) => CA_UNAVAILABLE.some((start) => id.startsWith(start)));
 }
 
-/** On a terminal, the error only refers to the plan above it. */
+/**
+ * Adds the `--new-ca` command to the plan's last stop. It belongs in the plan, because on a terminal the error only refers to
+ * the plan above it.
+ */
 function withAdvice(plan: Plan, command: string): Plan {
   if (!isStoppedByCa(plan)) return plan;
   const last = plan.findings.findLast(({ severity }) => severity === 'stop');
@@ -37,7 +50,10 @@ function withAdvice(plan: Plan, command: string): Plan {
   return { ...plan, findings };
 }
 
-/** @returns the run, and a test of whether the CA is the cause of its error */
+/**
+ * Observes a run's plans and prompts.
+ * @returns `watched`: the context to run with; `isCause`: whether an unavailable CA has caused that run's error
+ */
 export function watchCa(run: RunContext): { watched: RunContext; isCause(error: WizardError): boolean } {
   let isStopped = false;
   let lacksSecret = false;
@@ -46,7 +62,8 @@ export function watchCa(run: RunContext): { watched: RunContext; isCause(error: 
     run.emit(event);
   };
   const secret: RunContext['interaction']['secret'] = async (question) => {
-    // Without a terminal, the prompt throws: also when it asks again, because the secret of a file was rejected.
+    // The flag stays set if the prompt throws. Without a terminal it does, also when it asks again because a secret from a file
+    // was rejected.
     lacksSecret = question.kind === 'ca-passphrase' || question.kind.startsWith('vault-');
     const answer = await run.interaction.secret(question);
     if (answer !== undefined) lacksSecret = false;
@@ -62,7 +79,10 @@ export function watchCa(run: RunContext): { watched: RunContext; isCause(error: 
   };
 }
 
-/** @throws WizardError of the run; if the CA is its cause, with the command that creates a new one */
+/**
+ * Runs the restore. If it fails for lack of the CA, and the user accepts a new one, runs it again with that.
+ * @throws WizardError of the run; if the CA is its cause, with the command that creates a new one
+ */
 export async function convergeWithOffer(
   request: RestoreRun,
   context: CaContext,
@@ -71,7 +91,7 @@ export async function convergeWithOffer(
   const { run, options } = context;
   if (options.newCa) return converge(request, run);
   const command = formatRetry(request.operation.command ?? '', { '--new-ca': true });
-  const isAccepted = async (reason: string) =>
+  const acceptsNewCa = async (reason: string) =>
     run.interaction.readsPlans && run.interaction.typeName(request.profile.profile.name, `${reason} ${OFFER}`);
   const emit: RunContext['emit'] = (event) =>
     run.emit(event.type === 'plan' ? { ...event, plan: withAdvice(event.plan, command) } : event);
@@ -79,17 +99,17 @@ export async function convergeWithOffer(
   try {
     const result = await converge(request, watched);
     const declinesRequests = result.outcome === 'declined' && result.plan.waiting !== undefined;
-    if (!declinesRequests || !(await isAccepted(t`The restore needs signatures from your CA.`))) return result;
+    if (!declinesRequests || !(await acceptsNewCa(t`The restore needs signatures from your CA.`))) return result;
   } catch (thrown) {
     const error = asWizardError(thrown);
     if (!isCause(error)) throw thrown;
     const reason = error.code === 'no-terminal' ? t`The restore needs signatures from your CA.` : error.message;
-    // A rotation needs members with data, so the restore makes the new CA itself.
-    const rotation = [true, false].flatMap((isRotating) =>
+    // The error's advice to rotate the CA is dropped, because a rotation needs members with data.
+    const rotationAdvice = [true, false].flatMap((isRotating) =>
       adviseOnLostPassphrase(request.profile.profile.name, isRotating),
     );
-    const next = [...error.next.filter((line) => !rotation.includes(line)), ADVICE, command];
-    if (!(await isAccepted(reason))) throw error.extend({ next });
+    const next = [...error.next.filter((line) => !rotationAdvice.includes(line)), ADVICE, command];
+    if (!(await acceptsNewCa(reason))) throw error.extend({ next });
   }
   return converge(await withNewCa({ ...request, operation: { ...request.operation, command } }, context), run);
 }

@@ -1,4 +1,7 @@
-/** The operation that restores a snapshot. */
+/**
+ * The engine operation that restores a snapshot: which profile edits it applies, its two steps on the hosts, and the record by
+ * which an interrupted restore is resumed. plan.ts arranges the steps.
+ */
 
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
@@ -34,14 +37,20 @@ export interface RestoreRequest extends RestoreInput, RestoreRecord, Upload {
 /** etcd raises its alarm before the database has quite reached the quota. */
 const NEARLY_FULL = 0.9;
 
-/** A larger quota, if the restored cluster could not write under the present one. */
+/**
+ * Whether the edit raises the quota, and the restored data would nearly fill the old one.
+ * @param bytes the snapshot's size
+ */
 function isNeededQuota(edit: Difference, bytes: number): boolean {
   if (!ownFields(['etcd', 'extraArgs', QUOTA_FLAG])(edit)) return false;
   const toBytes = (value: unknown) => getQuota({ [QUOTA_FLAG]: value }) ?? Number.POSITIVE_INFINITY;
   return toBytes(edit.to) > toBytes(edit.from) && bytes > toBytes(edit.from) * NEARLY_FULL;
 }
 
-/** A restore replaces the users in the snapshot. A new client waits for a replay, because the CA may be unable to sign now. */
+/**
+ * Whether the edit removes a client or changes its access. A restore applies these, because it sets up etcd's users again. A new
+ * client waits for a replay, because the CA may be unable to sign now.
+ */
 function changesUser(edit: Difference): boolean {
   const isRemoval = ownFields('certificates.clients.*')(edit) && edit.path.length === 3 && edit.to === undefined;
   return isRemoval || ownFields('certificates.clients.*.access')(edit);
@@ -99,6 +108,7 @@ async function commit(
 /** Long enough to write gigabytes to a Pi's SD card. */
 const RESTORE_MS = 3 * 60 * 60_000;
 
+/** Turns the script's line `@! REASON` into a sentence. */
 const explain = (output: string): string | undefined => {
   const reason = /^@! (.*)$/m.exec(output)?.[1];
   const isFull = /no space left/i.test(output);

@@ -1,4 +1,6 @@
-## $1 the folder of the new data, $2 the data directory, $3 the folder of the log if it lies apart. Both may exist, but empty.
+## Moves the data that restore-data.sh has prepared into the data directory, while the member is stopped.
+## $1 the folder of the new data, $2 the data directory, $3 the folder of the write-ahead log if that is a separate one. $2 and
+## $3 may exist, but must have no member's data.
 set -u
 work=$1 data=$2 log=$3
 fail() { printf '%s\n' "@! $1" >&2; exit 70; }

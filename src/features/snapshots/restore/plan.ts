@@ -1,6 +1,9 @@
 /**
  * Adds a restore's steps to a replay's plan. Each host restores the snapshot beside its current data while the cluster still runs.
  * Only then do the members stop and swap the two directories. Pure.
+ *
+ * Guard: lost hosts can form a second cluster. Every restore and rescue passes `planRestore`, which warns if the hosts that are
+ * left out have a quorum among themselves.
  */
 
 import { posix } from 'node:path';
@@ -25,7 +28,7 @@ import type { RevisionUse } from '../../handoff/connect/program.ts';
 import { checkRevocations, type SnapshotRevocations } from './check-revocations.ts';
 import { checkStorageVersion } from './check-version.ts';
 
-/** Steps that leave a running member alone. Without etcd's tools nothing can be restored. */
+/** Steps that run before the members stop. They leave a running member alone, and provide etcd's tools for the restore. */
 const BEFORE_STOP: readonly ActionKind[] = ['install-package', 'send-archive', 'switch-etcd', 'ensure-user'];
 
 export interface RestoreInput {
@@ -33,15 +36,15 @@ export interface RestoreInput {
   file: string;
   /** The snapshot's latest revision. */
   revision: number;
-  /** What the data on the hosts is compared with. */
+  /** Identifies the snapshot's data. The hosts' data is compared with it, to show what the restore loses. */
   point?: RestorePoint;
   /** When it was taken, epoch milliseconds; absent if the file name does not have it. */
   at?: number;
-  /** Identifies the new cluster, and its data on each host. */
+  /** The new cluster token. It also marks the restored data on each host. */
   token: string;
-  /** Set if a program needs revisions that it has not seen before. */
+  /** Set if a program, such as Kubernetes, must not see a revision twice. The restore then bumps the revision. */
   revisionUse?: RevisionUse | undefined;
-  /** What the programs in the snapshot will see. */
+  /** What the restore means for the programs that have data in the snapshot. */
   programFindings?: Findings;
   /** The snapshot contains etcd users that limit clients. */
   limitsClients?: true;
@@ -57,7 +60,7 @@ export interface RestoreInput {
   formerSize?: number;
   /** The user has typed the cluster's name, so its present data may be replaced. */
   isConfirmed: boolean;
-  /** The running cluster's revision. */
+  /** The cluster's current revision; absent if it does not answer. */
   present?: number;
   /** Runs this restore again. */
   command: string;
@@ -67,7 +70,7 @@ export const planRestore = (restore: RestoreInput): OperationPlan => ({
   restored: restore.point && { ...restore.point, isCompared: restore.present !== undefined },
   check: (cluster) => [
     checkStorageVersion(cluster, restore.storageVersion, restore.command),
-    describe(cluster, restore),
+    describeRestore(cluster, restore),
     warnOfSecondCluster(restore),
     warnOfSignatures(cluster, restore),
     restore.revocations && checkRevocations(cluster, restore.revocations, restore.command),
@@ -77,14 +80,15 @@ export const planRestore = (restore: RestoreInput): OperationPlan => ({
 
 function arrange(cluster: ClusterView, restore: RestoreInput, actions: Action[]): Action[] {
   const { stamp } = cluster.input;
-  const isFirst = ({ kind }: Action) => BEFORE_STOP.includes(kind);
-  const replaced = cluster.hosts.filter(({ newcomer }) => newcomer);
+  const isBeforeStop = ({ kind }: Action) => BEFORE_STOP.includes(kind);
+  // A restore treats every member as a newcomer, except those that an interrupted run has finished.
+  const replacedHosts = cluster.hosts.filter(({ newcomer }) => newcomer);
   return [
-    ...actions.filter(isFirst).map((action) => ({ ...action, round: 0 })),
-    ...replaced.flatMap((view) => planData(cluster, view, restore)),
+    ...actions.filter(isBeforeStop).map((action) => ({ ...action, round: 0 })),
+    ...replacedHosts.flatMap((view) => planData(cluster, view, restore)),
     ...actions.flatMap((action) => {
-      if (isFirst(action)) return [];
-      const view = replaced.find(({ name }) => name === action.host);
+      if (isBeforeStop(action)) return [];
+      const view = replacedHosts.find(({ name }) => name === action.host);
       if (view === undefined) return [action];
       if (action.id === `stop-member:${action.host}`)
         return [{ ...action, title: t`stop etcd`, why: t`Its data will be replaced.` }];
@@ -95,7 +99,7 @@ function arrange(cluster: ClusterView, restore: RestoreInput, actions: Action[])
   ];
 }
 
-/** A rename in the same folder takes no time and no space. */
+/** Moves the old data next to its directory instead of into the backup folder. That rename takes no time and no space. */
 function moveBeside(action: Extract<Action, { kind: 'move-aside' }>, stamp: string): Action {
   const to = `${action.from}.before-${stamp}`;
   return {
@@ -106,6 +110,7 @@ function moveBeside(action: Extract<Action, { kind: 'move-aside' }>, stamp: stri
   };
 }
 
+/** Restores the snapshot next to the host's current data, unless an interrupted run has already done so. */
 function planData({ input: { profile } }: ClusterView, view: HostView, restore: RestoreInput): Action[] {
   const { name, layout, facts, member, version = '' } = view;
   const folder = getRestoreFolder(layout);
@@ -117,7 +122,7 @@ function planData({ input: { profile } }: ClusterView, view: HostView, restore: 
     ...['--initial-cluster', members.join(',')],
     ...['--initial-cluster-token', restore.token],
     ...['--initial-advertise-peer-urls', member.peerUrl],
-    ...(isBumped ? ['--bump-revision', String(BUMP), '--mark-compacted'] : []),
+    ...(isBumped ? ['--bump-revision', String(REVISION_BUMP), '--mark-compacted'] : []),
   ];
   const data = posix.join(folder, 'data');
   return planAction('snapshot-restore', name, {
@@ -131,8 +136,8 @@ function planData({ input: { profile } }: ClusterView, view: HostView, restore: 
   });
 }
 
-/** Above all revisions that a client may have seen: etcd's own advice (op-guide/recovery.md). */
-const BUMP = 1_000_000_000;
+/** Puts the revision above all that a client may have seen. The value is etcd's own advice (op-guide/recovery.md). */
+const REVISION_BUMP = 1_000_000_000;
 
 function planExchange({ name, layout }: HostView): Action[] {
   const folder = getRestoreFolder(layout);
@@ -147,18 +152,17 @@ function planExchange({ name, layout }: HostView): Action[] {
   });
 }
 
-function describe(cluster: ClusterView, restore: RestoreInput): Findings {
-  const replaced = cluster.hosts.filter(({ newcomer }) => newcomer);
-  if (replaced.length === 0) return [];
+function describeRestore(cluster: ClusterView, restore: RestoreInput): Findings {
+  const replacedHosts = cluster.hosts.filter(({ newcomer }) => newcomer);
+  if (replacedHosts.length === 0) return [];
   const { input, serves } = cluster;
-  const { revision, at, present, revisionUse, isConfirmed, command } = restore;
+  const { revision, at, present, isConfirmed, command } = restore;
   const moment = at === undefined ? '' : `, ${formatMoment(new Date(at))}`;
-  const later = present !== undefined && present > revision ? present - revision : undefined;
-  const old = replaced.filter(({ version = '' }) => !canBumpRevision(version));
+  const lostRevisions = present !== undefined && present > revision ? present - revision : undefined;
   return [
     serves &&
       !isConfirmed &&
-      stop('cluster-serves', replaced, {
+      stop('cluster-serves', replacedHosts, {
         what: t`The cluster is working, and a restore would replace its data.`,
         why: t`Every change after revision ${revision}${moment} would be lost.`,
         remedy: [
@@ -166,35 +170,43 @@ function describe(cluster: ClusterView, restore: RestoreInput): Findings {
           formatRetry(command, { '--over': input.profile.name }),
         ],
       }),
-    (serves ? warn : note)('snapshot-restore', replaced, {
+    (serves ? warn : note)('snapshot-restore', replacedHosts, {
       what: t`All members are restored to revision ${revision}${moment}.`,
-      why: t`Every change acknowledged after that is lost${later === undefined ? '' : t`: ${formatCount(later, 'revision')} so far`}. The current data is moved aside on each host, not deleted.`,
+      why: t`Every change acknowledged after that is lost${lostRevisions === undefined ? '' : t`: ${formatCount(lostRevisions, 'revision')} so far`}. The current data is moved aside on each host, not deleted.`,
       // The rescue of a cluster that is down says more exactly what is lost.
       ...((serves || restore.rescue === undefined) && { isLoss: true }),
     }),
     restore.programFindings,
-    revisionUse === undefined &&
-      note('watchers-miss-changes', replaced, {
-        what: t`Revisions after ${revision} will be reused, so a program that watches keys can miss new changes without an error.`,
-        why: '',
-        remedy: [t`Restart the programs that watch keys.`],
-      }),
-    revisionUse &&
-      (old.length === 0
-        ? note('revision-bump', replaced, {
-            what: t`Revisions continue from ${BUMP + revision}, and all earlier ones are marked as compacted.`,
-            why: t`${revisionUse.program} remembers the revisions it has seen. If they were reused with different content, its controllers would act on stale data.`,
-            remedy: [revisionUse.restart],
-          })
-        : warn('revision-repeats', old, {
-            what: t`etcd on ${formatList(old)} is too old to bump the revision, so revisions that ${revisionUse.program} has seen will be reused.`,
-            why: t`Its controllers would act on stale data until they are restarted.`,
-            remedy: [revisionUse.restart],
-          })),
+    describeRevisions(replacedHosts, restore),
   ];
 }
 
-/** An offline CA that is gone causes no error: the restore would wait forever. */
+/** What the restore's revision numbers mean for programs that watch keys. */
+function describeRevisions(replacedHosts: readonly HostView[], { revision, revisionUse }: RestoreInput): Findings {
+  if (revisionUse === undefined)
+    return note('watchers-miss-changes', replacedHosts, {
+      what: t`Revisions after ${revision} will be reused, so a program that watches keys can miss new changes without an error.`,
+      why: '',
+      remedy: [t`Restart the programs that watch keys.`],
+    });
+  const hostsWithoutBump = replacedHosts.filter(({ version = '' }) => !canBumpRevision(version));
+  if (hostsWithoutBump.length > 0)
+    return warn('revision-repeats', hostsWithoutBump, {
+      what: t`etcd on ${formatList(hostsWithoutBump)} is too old to bump the revision, so revisions that ${revisionUse.program} has seen will be reused.`,
+      why: t`Its controllers would act on stale data until they are restarted.`,
+      remedy: [revisionUse.restart],
+    });
+  return note('revision-bump', replacedHosts, {
+    what: t`Revisions continue from ${REVISION_BUMP + revision}, and all earlier ones are marked as compacted.`,
+    why: t`${revisionUse.program} remembers the revisions it has seen. If they were reused with different content, its controllers would act on stale data.`,
+    remedy: [revisionUse.restart],
+  });
+}
+
+/**
+ * An external CA that is gone causes no error, and the restore would wait for its signatures forever. So the plan names the way
+ * out.
+ */
 function warnOfSignatures(cluster: ClusterView, { command }: RestoreInput): Findings {
   if (planRequests(cluster)?.waiting === undefined) return [];
   return warn('restore-needs-signatures', [], {

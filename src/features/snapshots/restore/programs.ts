@@ -1,7 +1,11 @@
 /**
- * Prepares a snapshot for the programs that will read it. Deleting a stale key after the start would be too late, so it is renamed in
- * the uploaded copy: its last "/" becomes "~". etcd orders its file by revision and rebuilds its index of names at startup, so that one
- * byte is the whole change, and every member gets the same data.
+ * Prepares a snapshot for the programs that will read the restored data. Some old keys do harm, such as Patroni's leader key.
+ *
+ * Deleting such a key after the start would be too late, so it is renamed in the uploaded copy: its last "/" becomes "~". etcd
+ * orders its file by revision and rebuilds its index of names at startup, so that one byte is the whole change, and every member
+ * gets the same data.
+ *
+ * Guard: programs survive older data. Every restore and rescue passes `prepareSnapshot`.
  */
 import { createHash } from 'node:crypto';
 import { t } from '../../../base/language.ts';
@@ -21,7 +25,7 @@ export interface Upload {
 }
 
 interface PreparedSnapshot extends Pick<Upload, 'renames'> {
-  /** Of the uploaded copy. */
+  /** The SHA-256 of the uploaded copy, which differs from the file's if keys are renamed. */
   checksum: string;
   programKeys: ProgramKeys;
   programFindings: Findings;
@@ -34,16 +38,16 @@ export async function prepareSnapshot(
   profile: Profile,
   signal: AbortSignal,
 ): Promise<PreparedSnapshot> {
-  const slashes = new Map<string, number[]>();
+  const slashPositions = new Map<string, number[]>();
   const source = await SnapshotKeys.open(file.path, isProgramKey, signal, (name, position) => {
-    const positions = slashes.get(name) ?? [];
+    const positions = slashPositions.get(name) ?? [];
     positions.push(position + name.lastIndexOf('/'));
-    slashes.set(name, positions);
+    slashPositions.set(name, positions);
   });
   try {
     const { keys, stale } = await readProgramKeys(source);
-    const renames = stale.flatMap((name) => slashes.get(name) ?? []).sort((one, other) => one - other);
-    const leases = note('leases-return', [], {
+    const renames = stale.flatMap((name) => slashPositions.get(name) ?? []).sort((one, other) => one - other);
+    const leaseNote = note('leases-return', [], {
       what: t`Keys with leases, such as old locks, come back until their leases expire.`,
       why: '',
     });
@@ -53,7 +57,7 @@ export async function prepareSnapshot(
       programKeys: keys,
       programFindings: [
         PROGRAM_DATA.map((data) => data.describeRestore?.(keys)),
-        (await source.countLeases()) > 0 && leases,
+        (await source.countLeases()) > 0 && leaseNote,
       ],
       revisionUse: PROGRAM_DATA.map((data) => data.describeRevisions?.(keys, profile)).find(Boolean),
     };
@@ -68,7 +72,7 @@ async function computeChecksum(upload: Upload, signal: AbortSignal): Promise<str
   return hash.digest('hex');
 }
 
-/** The snapshot with its renamed keys, and with a new checksum at its end. The file stays as it is. */
+/** Streams the snapshot with its stale keys renamed, and with a new checksum at its end. The file itself is not changed. */
 export async function* readUpload(
   { path, bytes, renames = [] }: Upload,
   report: (sent: number) => void,
@@ -76,11 +80,15 @@ export async function* readUpload(
   if (renames.length === 0) return yield* readFileParts(path, report);
   const hash = createHash('sha256');
   let start = 0;
-  let next = 0;
-  for await (const read of readFileParts(path, report)) {
-    const part = read.subarray(0, bytes - CHECKSUM_BYTES - start);
+  let nextRename = 0;
+  for await (const chunk of readFileParts(path, report)) {
+    // The old checksum at the end of the file is cut off.
+    const part = chunk.subarray(0, bytes - CHECKSUM_BYTES - start);
     const end = start + part.length;
-    for (; (renames[next] ?? end) < end; next += 1) part.write('~', (renames[next] ?? 0) - start);
+    while ((renames[nextRename] ?? end) < end) {
+      part.write('~', (renames[nextRename] ?? 0) - start);
+      nextRename += 1;
+    }
     hash.update(part);
     start = end;
     if (part.length > 0) yield part;

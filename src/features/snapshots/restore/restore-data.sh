@@ -1,5 +1,6 @@
-## $1 folder, $2 token, $3 SHA-256 of the snapshot, $4 its size in kB, $5 the data directory, then flags of etcd's tool. The snapshot comes on standard input.
-## The file `ready` with the token shows that the data is complete.
+## Restores the snapshot on standard input into a new folder, while the member still runs. place-data.sh puts the result in place.
+## $1 the folder, $2 the new cluster token, $3 the snapshot's SHA-256, $4 its size in kB, $5 the member's data directory, then
+## the flags for `snapshot restore`. At the end it writes the token to the file `ready`, which shows that the data is complete.
 set -u
 LC_ALL=C; export LC_ALL
 . ../../../hosts/scripts/find-tools.sh

@@ -1,4 +1,7 @@
-/** Reads the revoked certificates that a snapshot carries. They may be newer than the recovery kit's, but any client could have written them. */
+/**
+ * Reads the list of revoked certificates that a snapshot has in one of its keys, for a restore. The list may be newer than this
+ * computer's, as with an old recovery kit. Any client could have written it, so its entries are checked.
+ */
 
 import { uniqueBy } from '../../../base/unique.ts';
 import { inspectCertificates } from '../../../pki/certificate.ts';
@@ -9,7 +12,7 @@ import { parseRevokedKey } from '../../../state/revoked-key.ts';
 import { SnapshotKeys } from '../keys/snapshot-keys.ts';
 import type { SnapshotRevocations } from './check-revocations.ts';
 
-/** A snapshot cannot grow the list beyond this. etcd reads it at every handshake, and it has to fit into one key. */
+/** A snapshot cannot grow the CRL beyond this. etcd reads it at every handshake, and it has to fit into one key. */
 const MAX_REVOKED = 1000;
 
 /** @throws WizardError `bad-input` */
@@ -19,11 +22,11 @@ export async function readRevocations(
   signal: AbortSignal,
 ): Promise<SnapshotRevocations> {
   const { entries, invalid } = parseRevokedKey(await readValue(path, signal));
-  const recorded = new Set(known.resolved?.revoked?.map(({ serial }) => serial));
-  const unknown = entries.filter(({ serial }) => !recorded.has(serial));
-  const usable = uniqueBy(keepClients(unknown, known), ({ serial }) => serial);
-  const added = usable.slice(0, Math.max(0, MAX_REVOKED - recorded.size));
-  return { added, ignored: invalid + unknown.length - added.length };
+  const recordedSerials = new Set(known.resolved?.revoked?.map(({ serial }) => serial));
+  const newEntries = entries.filter(({ serial }) => !recordedSerials.has(serial));
+  const usableEntries = uniqueBy(keepClients(newEntries, known), ({ serial }) => serial);
+  const added = usableEntries.slice(0, Math.max(0, MAX_REVOKED - recordedSerials.size));
+  return { added, ignored: invalid + newEntries.length - added.length };
 }
 
 async function readValue(path: string, signal: AbortSignal): Promise<string | undefined> {
@@ -38,19 +41,22 @@ async function readValue(path: string, signal: AbortSignal): Promise<string | un
 const inspectAll = (pems: readonly (string | undefined)[]) =>
   pems.flatMap((pem = '') => inspectChain({ inspect: inspectCertificates }, pem));
 
-/** Keeps what `certs revoke` could have written: no member's certificate, and no CA, which would lock out all of its clients. */
+/**
+ * Keeps only the entries that `certs revoke` could have written for one of this cluster's CAs. That excludes members'
+ * certificates, and CAs, whose revocation would lock out all of their clients.
+ */
 function keepClients(entries: RevokedCertificate[], { ca, issued, formerCas = [] }: ControllerState) {
   if (ca.client === undefined) return entries;
-  const ofMembers = Object.entries(issued).filter(([id]) => /\/(?:server|peer)$/.test(id));
-  const spared = inspectAll([
+  const memberCertificates = Object.entries(issued).filter(([id]) => /\/(?:server|peer)$/.test(id));
+  const protectedSerials = inspectAll([
     ...Object.values(ca).flatMap(({ certificatePem, chainPem }) => [certificatePem, chainPem]),
-    ...ofMembers.map(([, { certificatePem }]) => certificatePem),
+    ...memberCertificates.map(([, { certificatePem }]) => certificatePem),
   ]).map(({ serial }) => serial);
-  const trusted = inspectAll([ca.client.certificatePem]).map(identifyAuthority);
-  const own = [...trusted, ...inspectAll(formerCas).map(identifyAuthority)];
-  const kept = entries.filter(
-    ({ serial, authorities }) => !spared.includes(serial) && authorities.some((id) => own.includes(id)),
+  const trustedCaIds = inspectAll([ca.client.certificatePem]).map(identifyAuthority);
+  const ownCaIds = [...trustedCaIds, ...inspectAll(formerCas).map(identifyAuthority)];
+  const clientEntries = entries.filter(
+    ({ serial, authorities }) => !protectedSerials.includes(serial) && authorities.some((id) => ownCaIds.includes(id)),
   );
-  // With other CAs, an entry would count as revoked without reaching the members' lists.
-  return kept.map((each) => ({ ...each, authorities: trusted }));
+  // Each entry is assigned to the trusted CAs. Under a former CA, it would count as revoked without reaching the members' CRLs.
+  return clientEntries.map((each) => ({ ...each, authorities: trustedCaIds }));
 }

@@ -1,4 +1,7 @@
-/** `snapshot restore`. */
+/**
+ * `snapshot restore`: gets the file, checks that it is a snapshot of this cluster, and runs the restore (operation.ts). A rescue
+ * and the app use the same steps.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { basename, resolve } from 'node:path';
@@ -40,14 +43,17 @@ export interface RestoreOptions extends CopyReadOptions, RestoreConsents {
   dryRun?: boolean;
 }
 
-/** @returns as `replay`, with `--dry-run` as `plan`. @throws WizardError */
+/**
+ * @returns the exit code, as for `replay`, or with `--dry-run` as for `plan`
+ * @throws WizardError
+ */
 export async function restoreFromFile(
   given: CommandIo,
   reference: string,
-  named: string | undefined,
+  fileArgument: string | undefined,
   options: RestoreOptions,
 ): Promise<number> {
-  if (named === undefined)
+  if (fileArgument === undefined)
     throw new WizardError('usage', t`Which snapshot do you want to restore?`, {
       why: t`A restore replaces every member’s data from a single file.`,
       next: [
@@ -60,11 +66,16 @@ export async function restoreFromFile(
   const io = await loadSecretFiles(given, options);
   const loaded = await openProfile(io, reference);
   const { profile } = loaded;
-  let file = await fetchBackup(io, named, { profile, reference, options, questions: await createInteraction(io) });
-  const data = await findCopiedData(locate(io, file), profile);
-  if (data !== undefined) {
+  let file = await fetchBackup(io, fileArgument, {
+    profile,
+    reference,
+    options,
+    questions: await createInteraction(io),
+  });
+  const copiedData = await findCopiedData(resolvePath(io, file), profile);
+  if (copiedData !== undefined) {
     const { outcome } = await runWithFrontend(io, profile.name, async (run) => {
-      const converted = await convertCopiedData(data, { io, loaded, reference, options, run });
+      const converted = await convertCopiedData(copiedData, { io, loaded, reference, options, run });
       if (converted === undefined) return DECLINED;
       file = converted;
       return { outcome: 'saved', summary: [t`Snapshot saved.`] };
@@ -80,7 +91,7 @@ export async function restoreFromFile(
 }
 
 /**
- * @param options.asks asks for the cluster's name before it overwrites a running cluster. Otherwise the plan stops there.
+ * @param options.asks whether to ask for the cluster's name before replacing a working cluster's data. Otherwise the plan stops.
  * @throws WizardError `bad-input` for a file that is no snapshot, or one of another cluster
  */
 export async function buildRequest(
@@ -108,7 +119,11 @@ export async function buildRequest(
   };
 }
 
-/** Checks the file, and continues an interrupted restore of it. @throws WizardError as {@link buildRequest} */
+/**
+ * Checks the file, and reads what the restore needs from it. An interrupted restore of the same file keeps its token, so that
+ * finished hosts are not restored again.
+ * @throws WizardError as {@link buildRequest}
+ */
 export async function prepareRestore(
   io: CommandIo,
   loaded: LoadedProfile,
@@ -125,31 +140,31 @@ export async function prepareRestore(
       next: [t`Remove the "token" line under etcd from the file, then run the same command again.`],
     });
   const opened = await openSnapshot(io, loaded, reference, file, options, inspectSnapshotFile);
-  const { path, command, found, state, known } = opened;
-  const prepared = await prepareSnapshot({ ...found, path }, profile, io.signal);
-  // A restore that 1.1.0 began has another checksum if keys are renamed. It then starts over, which is safe.
+  const { path, command, found: snapshot, state, known } = opened;
+  const prepared = await prepareSnapshot({ ...snapshot, path }, profile, io.signal);
+  // If keys are renamed, a restore that release 1.1.0 began has another checksum. It then starts over, which is safe.
   const interrupted = known.restore?.checksum === prepared.checksum ? known.restore : undefined;
   const at = parseSnapshotName(basename(path))?.at.getTime();
   return {
     file: basename(path),
     path,
-    bytes: found.bytes,
-    memberIds: found.members.map(({ id }) => id),
+    bytes: snapshot.bytes,
+    memberIds: snapshot.members.map(({ id }) => id),
     ...prepared,
-    revision: found.revision,
-    point: toRestorePoint(found),
-    storageVersion: found.storageVersion,
+    revision: snapshot.revision,
+    point: toRestorePoint(snapshot),
+    storageVersion: snapshot.storageVersion,
     ...(at !== undefined && { at }),
     token: interrupted?.token ?? createToken(profile),
     begunAt: interrupted?.begunAt ?? Date.now(),
     ...(!options.skipRevocations && { revocations: await readRevocations(path, known, io.signal) }),
-    ...(found.limitsClients && { limitsClients: true }),
+    ...(snapshot.limitsClients && { limitsClients: true }),
     // An interrupted restore, of any snapshot, may have moved the data aside.
     ...(known.restore?.exchanges && { exchanges: true }),
-    leftOut: options.otherCluster ? [] : listLeftOut(found, profile),
-    formerSize: unique(found.members.map(({ name }) => name)).length,
+    leftOut: options.otherCluster ? [] : listLeftOut(snapshot, profile),
+    formerSize: unique(snapshot.members.map(({ name }) => name)).length,
     isConfirmed: over !== undefined || interrupted !== undefined,
-    ...(interrupted === undefined && (await readPresent(profile, state))),
+    ...(interrupted === undefined && (await readCurrentRevision(profile, state))),
     command,
   };
 }
@@ -159,11 +174,14 @@ export const createToken = ({ name }: Profile): string => `${name}-${randomBytes
 /** The quick checks that the app runs before it starts a restore. @throws WizardError as a restore does */
 export async function checkSnapshot(io: CommandIo, name: string, file: string): Promise<void> {
   const loaded = await openProfile(io, name);
-  if (await findCopiedData(locate(io, file), loaded.profile)) return;
+  if (await findCopiedData(resolvePath(io, file), loaded.profile)) return;
   await openSnapshot(io, loaded, name, file, {}, readSnapshotFile);
 }
 
-/** For the app. @returns the path of a snapshot; undefined if the user declines to install etcd */
+/**
+ * For the app: converts a copied data directory into a snapshot. Any other path is returned as it is.
+ * @returns undefined if the user declines to install etcd
+ */
 export async function toSnapshot(
   io: CommandIo,
   name: string,
@@ -171,11 +189,11 @@ export async function toSnapshot(
   run: RunContext,
 ): Promise<string | undefined> {
   const loaded = await openProfile(io, name);
-  const data = await findCopiedData(locate(io, file), loaded.profile);
+  const data = await findCopiedData(resolvePath(io, file), loaded.profile);
   return data ? convertCopiedData(data, { io, loaded, reference: name, options: {}, run }) : file;
 }
 
-const locate = ({ environment }: CommandIo, file: string): string =>
+const resolvePath = ({ environment }: CommandIo, file: string): string =>
   resolve(expandHome(file, environment.HOME || undefined));
 
 /** @throws WizardError `bad-input` for a file that is no snapshot, or one of another cluster */
@@ -187,7 +205,7 @@ async function openSnapshot<File extends SnapshotContent>(
   options: RestoreOptions,
   read: (path: string) => Promise<File>,
 ) {
-  const path = locate(io, file);
+  const path = resolvePath(io, file);
   const found = await read(path);
   const state = new ClusterState(io.paths.state, profile.name);
   const command = formatRestoreCommand(reference, path, options);
@@ -196,7 +214,7 @@ async function openSnapshot<File extends SnapshotContent>(
 }
 
 /** Whether the cluster is serving, and its revision, by a direct connection. The plan checks again through the hosts. */
-async function readPresent(
+async function readCurrentRevision(
   profile: Profile,
   state: ClusterState,
 ): Promise<Pick<RestoreRequest, 'isServing' | 'present'>> {
@@ -219,15 +237,17 @@ function listLeftOut(content: SnapshotContent, { hosts }: Profile): LostHost[] {
 
 const RESTART_FINDINGS = ['revision-bump', 'revision-repeats', 'watchers-miss-changes'];
 
+/** Repeats the plan's advice that still matters after the restore, for the summary. */
 export function listNextSteps({ actions, findings }: Plan): string[] {
   const lines: string[] = [];
-  const split = findings.find(({ id }) => id === 'second-cluster');
-  if (split !== undefined) lines.push(`▲ ${split.what} ${split.why}`, ...split.remedy);
-  const [, ...exports] = findings.find(({ id }) => id === 'rotation-at-once')?.remedy ?? [];
-  if (exports.length > 0)
+  const secondCluster = findings.find(({ id }) => id === 'second-cluster');
+  if (secondCluster !== undefined) lines.push(`▲ ${secondCluster.what} ${secondCluster.why}`, ...secondCluster.remedy);
+  // The first line of that remedy is its introduction.
+  const [, ...exportCommands] = findings.find(({ id }) => id === 'rotation-at-once')?.remedy ?? [];
+  if (exportCommands.length > 0)
     lines.push(
       t`Clients on other machines are rejected until you give them their new files:`,
-      ...exports.map((each) => `  ${each}`),
+      ...exportCommands.map((each) => `  ${each}`),
     );
   if (actions.some(({ kind }) => kind === 'move-aside'))
     lines.push(

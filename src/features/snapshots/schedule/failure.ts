@@ -1,4 +1,7 @@
-/** Checks that a host saves snapshots on schedule. Pure, and light: the health pane loads it. */
+/**
+ * Evaluates whether a host takes its scheduled snapshots, from its timer's result file. Pure, and with few imports, because the
+ * health pane loads it.
+ */
 import { t } from '../../../base/language.ts';
 import { GRACE } from '../../../etcd/host-timers.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
@@ -19,7 +22,7 @@ export function readHostSnapshot(result = ''): HostSnapshot | undefined {
   return path === undefined ? undefined : { at: Number(seconds) * 1000, bytes: Number(bytes), path };
 }
 
-/** @returns why there is no recent snapshot, a sentence; undefined if all is well, also before the first one is due */
+/** @returns a sentence that says why there is no recent snapshot; undefined if all is well, also before the first one is due */
 export function findSnapshotFailure(
   result: string | undefined,
   settings: Pick<SnapshotSettings, 'every'>,
@@ -29,7 +32,7 @@ export function findSnapshotFailure(
   if (last === undefined) return t`Not set up yet; apply the settings (replay).`;
   if (last.state !== 'ok') return last.text;
   const { at } = readHostSnapshot(result) ?? last;
-  return now > at + (2 * getSnapshotInterval(settings) + GRACE.snapshot) * 1000
-    ? t`Its timer has not run since ${formatMoment(new Date(at))}.`
-    : undefined;
+  const allowedAgeMs = (2 * getSnapshotInterval(settings) + GRACE.snapshot) * 1000;
+  if (now > at + allowedAgeMs) return t`Its timer has not run since ${formatMoment(new Date(at))}.`;
+  return undefined;
 }

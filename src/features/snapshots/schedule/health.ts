@@ -1,4 +1,4 @@
-/** Whether the hosts save and copy snapshots, for the health report. */
+/** The health report's check of scheduled backups: reads each host's result files, and reports failures and the latest successes. */
 
 import { formatRelativeTime } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';

@@ -1,4 +1,7 @@
-/** The files by which a host saves its member's data. Pure. */
+/**
+ * Renders the files of the scheduled backup job for each host: its settings, its scripts, and the timer or cron entry that
+ * starts them. Pure.
+ */
 import { posix } from 'node:path';
 import type { HostFacts } from '../../../base/facts.ts';
 import { quote } from '../../../base/quote.ts';
@@ -19,20 +22,23 @@ import { SNAPSHOT_SCRIPT } from './script.ts';
 
 type Facts = Pick<HostFacts, 'host' | 'init' | 'package' | 'files'>;
 
-/** Without copies if neither this computer nor a host has their password. @returns by member name */
+/**
+ * Leaves out the off-site copies if neither this computer nor a host has their password.
+ * @returns the files by member name
+ */
 export const renderHostSnapshots = (
   profile: Profile,
   snapshots: SnapshotSettings,
   facts: readonly Facts[],
   copySecrets?: CopySecrets,
 ): Record<string, HostTimerFiles> => {
-  const { copies, ...others } = snapshots;
-  const settings = copies && knowsCopySecrets(copySecrets, facts) ? snapshots : others;
+  const { copies, ...withoutCopies } = snapshots;
+  const settings = copies && knowsCopySecrets(copySecrets, facts) ? snapshots : withoutCopies;
   return Object.fromEntries(
-    // By their addresses, which do not depend on DNS.
+    // Each host reaches its member by IP address, so that backups do not depend on DNS.
     listMembers({ ...profile, addressing: 'ip' }).flatMap(({ name, clientUrl }) => {
-      const found = facts.find(({ host }) => host === name);
-      return found ? [[name, renderFiles(profile, settings, clientUrl, found)]] : [];
+      const hostFacts = facts.find(({ host }) => host === name);
+      return hostFacts ? [[name, renderFiles(profile, settings, clientUrl, hostFacts)]] : [];
     }),
   );
 };
@@ -46,24 +52,26 @@ function renderFiles(
   const { copies } = snapshots;
   const { trust, certificates, dataDir } = getLayout(profile, { name: host, init });
   const every = getSnapshotInterval(snapshots);
-  const chance = Number.parseInt(sha256(host).slice(0, 8), 16);
+  // This number spreads the hosts' schedules. It looks random, but is the same in every run.
+  const hostHash = Number.parseInt(sha256(host).slice(0, 8), 16);
   const settings = {
     folder: getSnapshotFolder(profile.name, snapshots),
     prefix: `${profile.name}-${host}`,
     every,
-    // Whole hours, as the timer counts. It spreads the hosts, so that the newest snapshot of the cluster is younger than each host's.
-    offset: (chance % (every / 3600)) * 3600,
+    // The offset is in whole hours, because the timer runs hourly. With the hosts spread out, the cluster's newest snapshot is
+    // more recent.
+    offset: (hostHash % (every / 3600)) * 3600,
     keep: snapshots.keep,
-    // The script knows the usual places.
+    // The script also searches the usual folders for etcd's programs.
     programs: posix.dirname(profile.etcd.program ?? '/usr/local/bin/etcd'),
-    // Static pods have etcd's programs in the member's container only.
+    // The data directory identifies the member's container. A static pod has etcd's programs only there.
     data: dataDir,
     endpoint,
     ca: trust.client,
     ...certificates.client,
     ...(copies && describeCopies(profile.name, copies)),
   };
-  const disk = copies && parseCopyPlace(copies.to)?.kind === 'disk' ? [copies.to] : [];
+  const copyDisk = copies && parseCopyPlace(copies.to)?.kind === 'disk' ? [copies.to] : [];
   const header = renderHeader(profile.name);
   const starter = renderStarter(SNAPSHOTS, {
     header,
@@ -74,8 +82,9 @@ function renderFiles(
     timerDescription: 'Save the data of this host’s etcd member when it is time',
     delayReason: 'The hosts of a cluster do not save theirs in the same moment.',
     limits: {
-      writes: [settings.folder, ...disk],
-      // Programs that others can replace run under an account of their own, in a mount namespace.
+      writes: [settings.folder, ...copyDisk],
+      // The script runs programs that other accounts could replace under a separate account, in a mount namespace. That needs
+      // these.
       capabilities: [
         'CAP_CHOWN',
         'CAP_DAC_OVERRIDE',
@@ -87,7 +96,7 @@ function renderFiles(
         'CAP_SYS_PTRACE',
       ],
     },
-    delay: chance % 1800,
+    delay: hostHash % 1800,
   });
   const lines = Object.entries(settings).map(([key, value]) => `${key}=${quote(String(value))}`);
   return {
@@ -101,13 +110,16 @@ function renderFiles(
   };
 }
 
-/** Once copies have ended. Their password stays: this may be the last place that has it. */
+/**
+ * The command that deletes the destination's login after copies were turned off. Their password stays, because this may be the
+ * last place that has it.
+ */
 const forgetLogin = (present: HostFacts['files']): string[] =>
   /^copy_to=/m.test(present[SNAPSHOTS.settings]?.content ?? '')
     ? [`rm -f ${['ssh-key', 's3'].map((name) => posix.join(COPIES.folder, name)).join(' ')}`]
     : [];
 
-/** Variables of the host's script. */
+/** The settings for copies.sh, by variable name. */
 export function describeCopies(cluster: string, { to, keep }: CopySettings): Record<string, string | number> {
   const { login, port } = describeSshLogin(to);
   return {

@@ -1,4 +1,7 @@
-/** The job by which hosts save snapshots, and copy them out of the cluster. */
+/**
+ * Sets up the scheduled backup job on the hosts: installs its files and secrets, and runs the first snapshot and the first
+ * off-site copy. plan.ts decides which hosts need that.
+ */
 import { posix } from 'node:path';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
@@ -16,7 +19,7 @@ import { SNAPSHOT_PLAN } from './plan.ts';
 
 declare module '../../../engine/options.ts' {
   interface JobSecrets {
-    /** For copies of snapshots. Absent: only the hosts may have them. */
+    /** The secrets for off-site copies. Absent if this computer lacks them; the hosts may still have them. */
     copySecrets?: CopySecrets;
   }
 }
@@ -42,23 +45,26 @@ export const snapshotJob: HostJob = {
   steps: { 'host-snapshots': setUpHostSnapshots },
 };
 
-/** A small database is saved and copied at once. */
+/** Installs the job and runs it once. A small database is saved and copied at once; a large one waits for the timer. */
 export async function setUpHostSnapshots(context: ApplyContext, action: ActionOf<'host-snapshots'>): Promise<void> {
   const { host, files } = action;
-  const copies = files.some(({ path }) => path === COPY_FILE);
+  const hasCopies = files.some(({ path }) => path === COPY_FILE);
   await setUpTimer(context, SNAPSHOTS, action, {
     folderMode: 0o755,
-    ...(copies && { secretFolder: COPIES.folder }),
-    secrets: copies ? await listCopyFiles(context, host) : [],
+    ...(hasCopies && { secretFolder: COPIES.folder }),
+    secrets: hasCopies ? await listCopyFiles(context, host) : [],
     script: 'save.sh first',
     step: t`set up scheduled backups`,
     what: t`it cannot back up its member automatically`,
     next: t`The cluster is up. Fix the cause and run the same command again, or remove "snapshots" from the profile.`,
   });
-  if (copies) await runSerially(context, () => beginCopies(context, host));
+  if (hasCopies) await runSerially(context, () => beginCopies(context, host));
 }
 
-/** Includes an empty result file, because the last result may be about another destination. */
+/**
+ * The secret files for off-site copies, from this computer or another host. An empty result file is added, because the last
+ * result may be about another destination.
+ */
 async function listCopyFiles(context: ApplyContext, host: string): Promise<RemoteFile[]> {
   const { profile, signal } = context;
   const secrets =
@@ -96,18 +102,20 @@ async function beginCopies(context: ApplyContext, host: string): Promise<void> {
     ),
   );
   // Only the last host to be set up sees the results of all.
-  const isWhole = results.length === profile.hosts.length;
-  if (isWhole && results.every(({ stdout }) => readCopyResult(stdout.toString())?.state === 'absent'))
+  const hasAllResults = results.length === profile.hosts.length;
+  if (hasAllResults && results.every(({ stdout }) => readCopyResult(stdout.toString())?.state === 'absent'))
     throw new WizardError('remote', t`No host has a separate disk mounted at ${to}, so nothing is copied.`, {
       next: [t`Mount the disk on one of them, then run on that host:`, `sudo ${COPY_FILE} begin`],
     });
 }
 
-const TURNS = new WeakMap<ApplyContext, Promise<void>>();
-/** Two hosts that initialize the repository at once would corrupt it. */
+/** The last piece of work that each run has queued. */
+const QUEUES = new WeakMap<ApplyContext, Promise<void>>();
+
+/** Runs the hosts' work one after another. Two hosts that initialize restic's repository at once would corrupt it. */
 function runSerially(context: ApplyContext, work: () => Promise<void>): Promise<void> {
-  const done = (TURNS.get(context) ?? Promise.resolve()).then(work);
-  TURNS.set(
+  const done = (QUEUES.get(context) ?? Promise.resolve()).then(work);
+  QUEUES.set(
     context,
     done.catch(() => undefined),
   );

@@ -1,4 +1,7 @@
-/** Plans the job by which hosts save snapshots. */
+/**
+ * Plans the scheduled backup job for every run: installs or updates it on hosts whose files differ from the profile, removes it
+ * if backups are off, and warns of failed backups. Pure.
+ */
 
 import { posix } from 'node:path';
 import { formatList } from '../../../base/format.ts';
@@ -42,7 +45,9 @@ declare module '../../../plan/input.ts' {
 
 export const SAVE_SCRIPT = posix.join(SNAPSHOTS.folder, 'save.sh');
 
-/** When the job ends everywhere, the hosts may be the last place that has the password of the copies. */
+/**
+ * @param keepsPassword set if backups end on all hosts, which may be the last place that has the password of the off-site copies
+ */
 function planRemoval(host: JobHost, why: string, keepsPassword: boolean): Action[] {
   const settings = host.facts.files[SNAPSHOTS.settings]?.content ?? '';
   const folder = /^folder=(.*)$/m.exec(settings)?.[1];
@@ -62,43 +67,53 @@ function planRemoval(host: JobHost, why: string, keepsPassword: boolean): Action
   });
 }
 
-/** The first snapshot is taken at once. */
+/** Sets up or updates the job on one host. That also takes the first snapshot. */
 function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
   const { profile, hostSnapshots, copySecrets } = cluster.input;
   const { name, facts, layout } = view;
   const { snapshots } = profile;
   if (layout.kind === 'embedded') return [];
   if (snapshots === undefined) return planRemoval(view, t`The profile does not enable them.`, true);
-  const wanted = hostSnapshots?.[name];
-  const stale = wanted ? listStaleFiles(facts, wanted) : [];
-  const last = readLastResult(facts.files[SNAPSHOTS.result]?.content);
-  const copies = explainMissingCopies(cluster, view);
-  const isDone = stale.length === 0 && isSetUp(last) && !isTimerOff(facts, SNAPSHOTS) && copies === undefined;
-  if (wanted === undefined || isDone) return [];
+  const wantedFiles = hostSnapshots?.[name];
+  const staleFiles = wantedFiles ? listStaleFiles(facts, wantedFiles) : [];
+  const lastResult = readLastResult(facts.files[SNAPSHOTS.result]?.content);
+  const copiesReason = explainMissingCopies(cluster, view);
+  const isUpToDate =
+    staleFiles.length === 0 && isSetUp(lastResult) && !isTimerOff(facts, SNAPSHOTS) && copiesReason === undefined;
+  if (wantedFiles === undefined || isUpToDate) return [];
   const copiedTo = knowsCopySecrets(copySecrets, cluster.input.facts) ? snapshots.copies?.to : undefined;
   const period = snapshots.every === '1d' ? t`every day` : t`every ${snapshots.every}`;
   return planAction('host-snapshots', name, {
     title: t`take a snapshot ${period}, saved in ${getSnapshotFolder(profile.name, snapshots)}${copiedTo === undefined ? '' : t`, with a copy in ${copiedTo}`}`,
-    why:
-      last?.state === 'unready'
-        ? t`The last attempt failed. ${last.text}`
-        : stale.length > 0 || !isSetUp(last)
-          ? (explainUpdate(stale, last) ?? t`Enabled in the profile (snapshots).`)
-          : (copies ?? t`Its timer is stopped or disabled.`),
+    why: explainSetup(staleFiles, lastResult, copiesReason),
     details: [
       t`Each host keeps the newest ${snapshots.keep}.`,
       ...(snapshots.copies && copiedTo !== undefined
         ? [t`The newest ${snapshots.copies.keep} off-site copies are kept.`]
         : []),
     ],
-    commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
-    files: wanted.files,
-    start: wanted.start,
+    commands: [
+      ...(staleFiles.length > 0 ? [`# ${formatList(staleFiles.map(({ path }) => path))}`] : []),
+      ...wantedFiles.start,
+    ],
+    files: wantedFiles.files,
+    start: wantedFiles.start,
     round: LAST_ROUND,
   });
 }
 
-/** The cluster works, so this is a warning. A host without the timer gets it by this plan. */
+function explainSetup(
+  staleFiles: ReturnType<typeof listStaleFiles>,
+  lastResult: ReturnType<typeof readLastResult>,
+  copiesReason: string | undefined,
+): string {
+  if (lastResult?.state === 'unready') return t`The last attempt failed. ${lastResult.text}`;
+  if (staleFiles.length > 0 || !isSetUp(lastResult))
+    return explainUpdate(staleFiles, lastResult) ?? t`Enabled in the profile (snapshots).`;
+  return copiesReason ?? t`Its timer is stopped or disabled.`;
+}
+
+/** A failed backup is only a warning, because the cluster works. A host without the timer needs none: this plan sets it up. */
 const checkHostSnapshots: Check = ({ input: { profile, now }, hosts }) =>
   hosts.flatMap(({ name, facts }) => {
     const result = facts.files[SNAPSHOTS.result]?.content;
@@ -127,7 +142,7 @@ export const SNAPSHOT_PLAN: JobPlan = {
     secrets: snapshots?.copies ? COPY_SECRET_FILES : [],
   }),
   listTools({ snapshots }, action) {
-    // Without their password a host gets no copies.
+    // A host gets no copy script if the password is missing, and then needs no restic.
     const lacksCopies = action?.kind === 'host-snapshots' && !action.files.some(({ path }) => path === COPY_FILE);
     if (!snapshots?.copies || lacksCopies) return [];
     return parseCopyPlace(snapshots.copies.to)?.kind === 'ssh' ? ['restic', 'ssh'] : ['restic'];

@@ -1,4 +1,7 @@
-/** `snapshot schedule`: writes into the profile how often hosts save the data, and replays it. */
+/**
+ * `snapshot schedule`: writes the backup schedule and the destination of off-site copies into the profile, and applies only
+ * those fields.
+ */
 
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
@@ -18,7 +21,7 @@ export interface ScheduleOptions extends CopyAccessOptions {
   every?: string;
   keep?: string;
   directory?: string;
-  /** `none` ends the copies. */
+  /** The destination of off-site copies. `none` turns them off. */
   copyTo?: string;
   keepCopies?: string;
   off?: boolean;
@@ -49,7 +52,7 @@ export async function buildRequest(
   if (to !== undefined && to !== loaded.file.snapshots?.copies?.to) await checkCopyAccount(profile, io.environment);
   const headline = describeSchedule(profile.snapshots, to);
   const resume = formatResume(reference, options);
-  const scheduling = {
+  const baseOperation = {
     owns: ownFields('snapshots'),
     resume,
     allowed: {},
@@ -57,7 +60,7 @@ export async function buildRequest(
     unchangedHeadline: headline,
   };
   const request: OperationRequest = {
-    operation: scheduling,
+    operation: baseOperation,
     profile: { ...loaded, profile },
     profileName: reference,
     edit: { apply, when: 'planned' },
@@ -65,29 +68,32 @@ export async function buildRequest(
     ...(options.dryRun && { copySecrets: { password: '' } }),
     async around(converge, run) {
       const { copies } = profile.snapshots ?? {};
-      const isSet = ({ outcome }: RunEnd) => outcome !== 'declined' && profile.snapshots !== undefined;
-      const next = [t`To list the backups:`, `  etcd-wizard snapshot list ${quote(reference)}`];
+      const areBackupsOn = ({ outcome }: RunEnd) => outcome !== 'declined' && profile.snapshots !== undefined;
+      const listHint = [t`To list the backups:`, `  etcd-wizard snapshot list ${quote(reference)}`];
       const asksForCopies = to !== undefined || options.copyLoginFile || options.copyPasswordFile;
       if (copies === undefined || !asksForCopies) {
         const end = await converge(request, run);
-        return { outcome: end.outcome, summary: [...end.summary, ...(isSet(end) ? next : [])] };
+        return { outcome: end.outcome, summary: [...end.summary, ...(areBackupsOn(end) ? listHint : [])] };
       }
       const isKnown = loaded.file.snapshots !== undefined;
       const place = { profile, to: copies.to, alias, isKnown, options };
-      return withCopyAccess(io, place, run, async ({ secrets, file: password, grant }) => {
-        const operation = { ...scheduling, begin: grant };
+      return withCopyAccess(io, place, run, async ({ secrets, file: passwordFile, grant }) => {
+        const operation = { ...baseOperation, begin: grant };
         const end = await converge({ ...request, copySecrets: secrets, operation }, run);
-        // The place may have lost the hosts' key.
+        // A run without changes never calls `begin`, but the destination may have lost the hosts' key.
         if (end.outcome === 'nothing-to-do') await grant();
-        const hint = [...next, PASSWORD_HINT, `  cat ${quote(password)}`];
-        return { outcome: end.outcome, summary: [...end.summary, ...(isSet(end) ? hint : [])] };
+        const hint = [...listHint, PASSWORD_HINT, `  cat ${quote(passwordFile)}`];
+        return { outcome: end.outcome, summary: [...end.summary, ...(areBackupsOn(end) ? hint : [])] };
       });
     },
   };
   return request;
 }
 
-/** The destination and secrets of the copies are saved before any host changes, and need not be asked for again. */
+/**
+ * The command that resumes an interrupted run. It has no flags for copies, because their destination and secrets are saved
+ * before any host changes.
+ */
 function formatResume(reference: string, { every, keep, directory, off }: ScheduleOptions): string {
   const values = Object.entries({ every, keep, directory });
   const flags = values.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, value]));
@@ -109,18 +115,19 @@ const toFlag = (field: string): string => FLAGS[field] ?? field.replace(/^snapsh
 
 const PASSWORD_HINT = t`The copies cannot be read without their password. Store it off-site too, with your other passwords:`;
 
+/** The profile with these flags applied. Settings without a flag stay as they are. */
 export function withSchedule(
   file: ProfileFile,
   { every, keep, directory, copyTo, keepCopies, off }: ScheduleOptions,
 ): ProfileFile {
-  const { snapshots: before = { every: '1d', keep: 7 }, ...rest } = file;
+  const { snapshots: schedule = { every: '1d', keep: 7 }, ...rest } = file;
   if (off) return rest;
-  const { copies, ...saved } = before;
+  const { copies, ...otherSettings } = schedule;
   const to = copyTo ?? copies?.to;
   return {
     ...rest,
     snapshots: {
-      ...saved,
+      ...otherSettings,
       ...(every !== undefined && { every }),
       ...(keep !== undefined && { keep: Number(keep) }),
       ...(directory !== undefined && { directory }),

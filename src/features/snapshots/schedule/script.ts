@@ -1,4 +1,4 @@
-/** Snapshots that a host takes of its own member. */
+/** `save.sh`, the script by which a host takes scheduled snapshots of its own member, with its placeholders filled in. */
 
 import { fillScript } from '../../../base/fill-script.ts';
 import { SNAPSHOTS } from '../../../etcd/host-timers.ts';
@@ -6,12 +6,12 @@ import { FIXED_PATH } from '../../../hosts/scripts/path.ts';
 import snapshotTemplate from './snapshot-timer.sh';
 
 /**
- * Reads shell variables from `settings` in its folder. Its last result stays in `last`, which every user of the host can read:
- * - `ok`, `failed` or, after a first run that failed, `unready`; seconds since 1970, and a sentence
- * - `saved`, seconds since 1970, bytes and path of the newest good snapshot
+ * The timer starts it every hour, and it takes a snapshot if one is due. With the argument `first`, it also creates the folder and
+ * checks the requirements. With `now`, it does not wait until a snapshot is due.
  *
- * The timer starts it every hour. With the argument `first` it also makes the folder and checks whether everything is there, with `now`
- * it does not wait until a snapshot is due.
+ * It reads shell variables from the file `settings` in its folder. It keeps its last result in `last`, which every user can read:
+ * - `STATE SECONDS SENTENCE`, where the state is `ok`, `failed`, or `unready` after a first run that failed
+ * - `saved SECONDS BYTES PATH`, for the newest good snapshot
  */
 export const SNAPSHOT_SCRIPT = fillScript(snapshotTemplate, {
   SNAPSHOTS_FOLDER: SNAPSHOTS.folder,

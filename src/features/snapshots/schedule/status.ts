@@ -13,7 +13,7 @@ export async function readLastBackup(io: CommandIo, name: string): Promise<Backu
   if (profile.snapshots === undefined) return [];
   const tunnels = new SshTunnels(io, profile);
   const check = createSnapshotCheck(profile, profile.snapshots, tunnels);
-  // A host that is off would delay the answer until its connection times out.
+  // Closing is not awaited: a host that is off would delay the answer until its connection times out.
   const { successes = [], failures = [], warnings = [], unchecked } = await check().finally(() => void tunnels.close());
   const facts: BackupFact[] = [
     ...successes.map(({ field, at }): BackupFact => {
