@@ -1,4 +1,4 @@
-/** Certificates of a saved cluster, for its page in the app. */
+/** The services behind the app's certificate page: lists a saved cluster's certificates, and saves a calendar reminder. */
 
 import type { AppServices, CertificateFacts, SaveResult } from '../../../components/services.ts';
 import { WizardError } from '../../base/errors.ts';
@@ -14,6 +14,7 @@ import { ClusterState } from '../../state/cluster.ts';
 import { readCertificateTable } from './list.ts';
 import { writeReminder } from './reminder.ts';
 
+/** @returns by client name, the folder on this computer to which its files were exported */
 export async function findClientFolders(io: CommandIo, name: string): Promise<Map<string, string>> {
   const { profile } = await openProfile(io, name);
   const folders = listFolders(await new ClusterState(io.paths.state, profile.name).readClientPlaces());
@@ -23,31 +24,35 @@ export async function findClientFolders(io: CommandIo, name: string): Promise<Ma
 export async function listCertificates(
   io: CommandIo,
   name: string,
-  look: Parameters<AppServices['listCertificates']>[1],
+  hostAccess: Parameters<AppServices['listCertificates']>[1],
 ): Promise<CertificateFacts> {
   const { profile } = await openProfile(io, name);
-  const { rows, failed, rotation } = await readCertificateTable(io, profile, look);
+  const { rows, failed, rotation } = await readCertificateTable(io, profile, hostAccess);
   return {
     rows,
-    inspectedAt: look && Date.now(),
+    inspectedAt: hostAccess && Date.now(),
     rotation: rotation && formatRotation(rotation),
     failed: failed.map(({ host, error }) => ({ host, what: error.message })),
     pendingRequests: await formatRequestProgress(new ClusterState(io.paths.state, profile.name)),
   };
 }
 
-/** @throws WizardError `state` if some certificates are not known: they may expire first, as those of an adopted cluster */
+/**
+ * @param checkedRows the table as the hosts have reported it, if the page has checked them
+ * @throws WizardError `state` if this computer has no record of some certificates, as for an adopted cluster. Those may expire
+ * first.
+ */
 export async function saveReminder(
   io: CommandIo,
   name: string,
   file: string,
   replace: boolean,
-  known?: readonly ExpiryRow[],
+  checkedRows?: readonly ExpiryRow[],
 ): Promise<SaveResult> {
   const { profile } = await openProfile(io, name);
-  const rows = known ?? (await readCertificateTable(io, profile)).rows;
-  const isUnknown = rows.some(({ state, recorded }) => state === 'missing' && recorded);
-  if (isUnknown && rows.some(({ notAfter }) => notAfter !== undefined))
+  const rows = checkedRows ?? (await readCertificateTable(io, profile)).rows;
+  const hasUnrecorded = rows.some(({ state, recorded }) => state === 'missing' && recorded);
+  if (hasUnrecorded && rows.some(({ notAfter }) => notAfter !== undefined))
     throw new WizardError('state', t`Check the hosts first: this computer has no record of some certificates.`, {
       why: t`They may expire before the others.`,
       next: [t`To check them and write the file:`, `etcd-wizard certs list ${quote(name)} --ics ${quotePath(file)}`],
@@ -60,10 +65,10 @@ async function formatRequestProgress(state: ClusterState): Promise<string | unde
   const { requests = {} } = await state.read();
   if (Object.keys(requests).length === 0) return undefined;
   const { readSignedCertificates } = await import('../../engine/signed-certificates.ts');
-  const open = Object.entries((await readSignedCertificates(state, Date.now())).requests);
-  if (open.length === 0) return undefined;
-  const missing = open.flatMap(([id, { certificatePem }]) => (certificatePem === undefined ? [id] : []));
-  return missing.length === 0
-    ? t`All ${open.length} certificates from the external CA have arrived; a replay installs them`
-    : formatMissing({ missing, total: open.length });
+  const openRequests = Object.entries((await readSignedCertificates(state, Date.now())).requests);
+  if (openRequests.length === 0) return undefined;
+  const missingIds = openRequests.flatMap(([id, { certificatePem }]) => (certificatePem === undefined ? [id] : []));
+  return missingIds.length === 0
+    ? t`All ${openRequests.length} certificates from the external CA have arrived; a replay installs them`
+    : formatMissing({ missing: missingIds, total: openRequests.length });
 }

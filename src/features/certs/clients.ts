@@ -1,4 +1,7 @@
-/** Client certificates in other hands: copies, and certificates that were replaced here and are still valid elsewhere. */
+/**
+ * The second table of `certs list`: client certificates that may be in use on other machines. Those were exported or installed,
+ * or were replaced on this computer but are still valid.
+ */
 
 import { formatDaysLeft } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -10,11 +13,11 @@ import type { ClusterState } from '../../state/cluster.ts';
 export interface ClientRow {
   client: string;
   fingerprint: string;
-  /** Common name of the CA that signed it, else its whole name. */
+  /** The common name of the CA that signed it, or that CA's whole subject if it has none. */
   issuer: string;
   /** Members trust the CA that signed it. */
   isCurrentCa: boolean;
-  /** This machine has no newer one. */
+  /** This computer has not replaced it with a newer one. */
   isCurrent: boolean;
   /** Every member refuses it. */
   isRevoked: boolean;
@@ -23,12 +26,12 @@ export interface ClientRow {
   /** ISO 8601. */
   notAfter: string;
   daysLeft: number;
-  /** Where this machine put copies. */
+  /** Where this computer has exported or installed it. */
   copies: { to: string; at: string }[];
 }
 
 /**
- * Every client certificate that this machine issued, by name and age.
+ * Lists every client certificate that this computer has issued, sorted by client and expiry.
  * @param refused by member: the serial numbers that it refuses; undefined if its host could not be read
  */
 export async function listIssuedClients(
@@ -36,17 +39,17 @@ export async function listIssuedClients(
   now: number,
   refused: ReadonlyMap<string, readonly string[] | undefined> = new Map(),
 ): Promise<ClientRow[]> {
-  const [issued, { ca, clients, issued: members, resolved, operations = [] }] = await Promise.all([
+  const [issued, { ca, clients, issued: memberCertificates, resolved, operations = [] }] = await Promise.all([
     state.clientLog.read(),
     state.read(),
   ]);
-  const current = new Set(
-    [...Object.values(clients), ...Object.values(members).map(({ certificatePem }) => certificatePem)].map(
+  const currentFingerprints = new Set(
+    [...Object.values(clients), ...Object.values(memberCertificates).map(({ certificatePem }) => certificatePem)].map(
       getFingerprint,
     ),
   );
-  // Two while a CA is being replaced.
-  const trusted = ca.client
+  // Members trust two CAs while one is being replaced.
+  const trustedKeyIds = ca.client
     ? inspectCertificates(ca.client.certificatePem).map(({ subjectKeyId }) => subjectKeyId)
     : [];
   const checkRevocation = (row: IssuedClient): Pick<ClientRow, 'isRevoked' | 'acceptedBy'> => {
@@ -54,22 +57,23 @@ export async function listIssuedClients(
       (each) => each.fingerprint === row.fingerprint || each.serial === row.serial,
     );
     const serial = record?.serial ?? row.serial ?? '';
-    // Another computer may have revoked it.
-    if (!record && ![...refused.values()].some((serials) => serials?.includes(serial))) return { isRevoked: false };
+    // Without a record here, another computer may still have revoked it.
+    const isRefusedByMember = [...refused.values()].some((serials) => serials?.includes(serial));
+    if (!record && !isRefusedByMember) return { isRevoked: false };
     // Members drop the certificates of an earlier CA from their lists, since they refuse them anyway.
-    if (row.issuerKeyId !== undefined && !trusted.includes(row.issuerKeyId)) return { isRevoked: true };
-    const isPending = operations.some(({ decided }) => decided.client === row.client);
-    const acceptedBy = [...refused].flatMap(([member, serials]) =>
-      (serials ? !serials.includes(serial) : isPending) ? [member] : [],
-    );
+    if (row.issuerKeyId !== undefined && !trustedKeyIds.includes(row.issuerKeyId)) return { isRevoked: true };
+    // A member that could not be read counts as accepting it only while the revocation is unfinished.
+    const isUnfinished = operations.some(({ decided }) => decided.client === row.client);
+    const accepts = (serials: readonly string[] | undefined) => (serials ? !serials.includes(serial) : isUnfinished);
+    const acceptedBy = [...refused].filter(([, serials]) => accepts(serials)).map(([member]) => member);
     return acceptedBy.length > 0 ? { isRevoked: false, acceptedBy } : { isRevoked: true };
   };
   return issued
     .map(({ issuer, issuerKeyId, notAfter, ...row }) => ({
       ...row,
-      issuer: /(?:^|, ?|\/)CN ?= ?([^,]+)/.exec(issuer)?.[1] ?? issuer,
-      isCurrentCa: trusted.includes(issuerKeyId),
-      isCurrent: current.has(row.fingerprint),
+      issuer: findCommonName(issuer) ?? issuer,
+      isCurrentCa: trustedKeyIds.includes(issuerKeyId),
+      isCurrent: currentFingerprints.has(row.fingerprint),
       ...checkRevocation({ ...row, issuer, issuerKeyId, notAfter }),
       notAfter: new Date(notAfter).toISOString(),
       daysLeft: countDaysLeft(notAfter, now),
@@ -77,11 +81,14 @@ export async function listIssuedClients(
     .toSorted((a, b) => a.client.localeCompare(b.client) || a.daysLeft - b.daysLeft);
 }
 
+/** Reads the CN of a subject such as "O=x, CN=y" or "/O=x/CN=y". */
+const findCommonName = (subject: string): string | undefined => /(?:^|, ?|\/)CN ?= ?([^,]+)/.exec(subject)?.[1];
+
 function getFingerprint(pem: string): string | undefined {
   try {
     return inspectCertificate(pem).fingerprint;
   } catch {
-    // The table of certificates reports a damaged one.
+    // The first table of `certs list` reports a damaged certificate.
     return undefined;
   }
 }
@@ -92,7 +99,7 @@ function formatState({ acceptedBy, isRevoked, isCurrent }: Pick<ClientRow, 'acce
   return isCurrent ? t`current` : t`replaced`;
 }
 
-/** @returns a table of what may be in use elsewhere; empty if there is nothing */
+/** @returns table rows for the unexpired certificates that were copied or replaced; empty if there are none */
 export function formatIssuedClients(rows: readonly ClientRow[]): string[][] {
   const elsewhere = rows.filter(
     ({ copies, isCurrent, daysLeft }) => daysLeft >= 0 && (copies.length > 0 || !isCurrent),

@@ -1,4 +1,7 @@
-/** launchd, which starts a user's jobs on macOS. cron needs "Full Disk Access" there, and has no SSH agent. */
+/**
+ * Installs the renewal timer as a launchd agent on macOS. cron is not used there, because it needs "Full Disk Access" and has no
+ * SSH agent.
+ */
 
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -12,13 +15,13 @@ import { writeAtomic } from '../../state/files.ts';
 import { getUnitName, renderLaunchAgent, type TimerJob } from './render/renewal-timer.ts';
 import type { Run, Scheduler } from './scheduler-types.ts';
 
-/** macOS lets a terminal read these, but no background job. */
-const PROTECTED = ['Desktop', 'Documents', 'Downloads', 'Library/Mobile Documents', 'Library/CloudStorage'];
+/** Folders below the home folder that macOS lets a terminal read, but no background job. */
+const PROTECTED_FOLDERS = ['Desktop', 'Documents', 'Downloads', 'Library/Mobile Documents', 'Library/CloudStorage'];
 
 /** @throws WizardError `install` */
 function assertReadable({ command, environment }: TimerJob, home: string): void {
   const paths = [...command, ...Object.values(environment)];
-  const folder = PROTECTED.map((name) => join(home, name)).find((each) =>
+  const folder = PROTECTED_FOLDERS.map((name) => join(home, name)).find((each) =>
     paths.some((path) => `${path}/`.startsWith(`${each}/`)),
   );
   if (folder === undefined) return;
@@ -31,7 +34,7 @@ function assertReadable({ command, environment }: TimerJob, home: string): void 
   );
 }
 
-/** @param sshAgent of the login session */
+/** @param sshAgent the socket of the login session's SSH agent, which launchd's jobs can use */
 export function createLaunchdScheduler(
   { environment }: Pick<CommandIo, 'environment'>,
   sshAgent: string | undefined,

@@ -1,4 +1,7 @@
-/** `certs list`: every certificate and when it expires. Reads only. */
+/**
+ * `certs list`: shows every certificate of a cluster and when it expires. It can also write a calendar reminder and metrics for
+ * Prometheus. Nothing on the hosts changes.
+ */
 
 import { resolve } from 'node:path';
 import { formatCertificate } from '../../base/certificate-name.ts';
@@ -31,7 +34,7 @@ import { getLayout } from '../../runtimes/index.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { writeAtomic } from '../../state/files.ts';
 import { readProgress } from '../../state/progress.ts';
-import { formatIssuedClients, listIssuedClients } from './clients.ts';
+import { type ClientRow, formatIssuedClients, listIssuedClients } from './clients.ts';
 import { writeReminder } from './reminder.ts';
 import { renderTextfile } from './render/textfile.ts';
 
@@ -68,71 +71,94 @@ export async function listCertificates(
 ): Promise<number> {
   const io = await loadSecretFiles(given, access);
   const { profile } = await openProfile(io, name);
-  const by: HostAccess = { interaction: await createInteraction(io), signal: io.signal, access };
-  const { rows, failed, renewalFailures, rotation, refused } = await readCertificateTable(io, profile, by);
+  const hostAccess: HostAccess = { interaction: await createInteraction(io), signal: io.signal, access };
+  const table = await readCertificateTable(io, profile, hostAccess);
+  const { rows, failed } = table;
   const state = new ClusterState(io.paths.state, profile.name);
-  const clients = await listIssuedClients(state, Date.now(), refused);
-  const lacksKey = hasOwnAuthority(profile) && (await state.cas.read('client'))?.hasKey === false;
-  const { known, running } = await readProgress(state, quote(name), io.features?.journalKinds);
-  // A rotation has a fuller description of its own.
-  const unfinished = listUnfinished({ ...known, rotation: undefined }, quote(name), io.features?.journalKinds);
+  const clients = await listIssuedClients(state, Date.now(), table.refused);
+  const lacksCaKey = hasOwnAuthority(profile) && (await state.cas.read('client'))?.hasKey === false;
   const isRevoking = clients.some(({ acceptedBy }) => acceptedBy);
-  if (isRevoking && unfinished.length === 0)
-    unfinished.push({
-      what: t`Some members still accept a revoked certificate.`,
-      command: `etcd-wizard replay ${quote(name)}`,
-    });
+  const progress = await readOperations(io, state, quote(name), isRevoking);
   const reminder = ics === undefined ? undefined : await writeReminder(io, { name, profile, rows, file: ics });
   if (reminder && 'existing' in reminder)
     throw new WizardError('bad-input', t`${reminder.existing} already exists and is not a reminder.`, {
       next: [t`Choose another file.`],
     });
   if (textfile !== undefined) await writeTextfile(textfile, profile.name, rows);
-  if (io.flags.json)
-    io.out(
-      formatJsonLine({
-        ...toJson(rows, failed),
-        ...(renewsOnHosts(profile) && { renewalFailures }),
-        ...(rotation && { rotation }),
-        clients,
-        ...(unfinished.length > 0 && { unfinished }),
-        running,
-        reminder: reminder && { file: reminder.files[0], date: reminder.date },
-      }),
-    );
-  else {
-    for (const line of formatTable([HEAD, ...rows.map(formatRow)])) io.out(line);
-    const elsewhere = formatIssuedClients(clients).map((row) => row.map(cleanLine));
-    if (elsewhere.length > 0) {
-      io.out(t`\nExported client certificates; a replaced certificate stays valid until it expires or is revoked:`);
-      for (const line of formatTable([CLIENT_HEAD, ...elsewhere])) io.out(line);
-    }
-    for (const { host, error } of failed)
-      io.err(cleanLine(t`${host} could not be checked; showing the recorded certificates: ${error.message}`));
-    for (const { host, why } of renewalFailures)
-      io.err(cleanLine(t`${host} could not renew its certificates automatically. ${why}`));
-    for (const line of describeProgress({ running, unfinished })) io.err(cleanLine(line));
-    for (const line of listNextSteps(rows, quote(name), lacksKey)) io.err(line);
-    if (rotation && !running) {
-      const places = await state.readClientPlaces();
-      for (const line of describeRotation({ profile, profileArg: quote(name), places }, rotation)) io.err(line);
-    }
-    if (reminder)
-      io.err(
-        cleanLine(t`Saved a reminder for ${reminder.date} to ${reminder.files[0]}. Open it in your calendar app.`),
-      );
-  }
+  const report = { ...table, ...progress, profile, clients, lacksCaKey, reminder };
+  if (io.flags.json) printJson(io, report);
+  else await printText(io, report, state, quote(name));
   return getExitCode(rows, failed.length) || (isRevoking ? EXIT.changes : EXIT.ok);
+}
+
+interface Report extends CertificateTable, Awaited<ReturnType<typeof readOperations>> {
+  profile: Profile;
+  clients: ClientRow[];
+  /** The cluster has its own CA, but this computer does not have the key. */
+  lacksCaKey: boolean;
+  /** The calendar file that was written. */
+  reminder: { files: [string]; date: string } | undefined;
+}
+
+/** The operation that is running on this computer, and those that have not finished. */
+async function readOperations(io: CommandIo, state: ClusterState, profileArg: string, isRevoking: boolean) {
+  const { known, running } = await readProgress(state, profileArg, io.features?.journalKinds);
+  // A rotation is left out here, because it gets a fuller description of its own.
+  const unfinished = listUnfinished({ ...known, rotation: undefined }, profileArg, io.features?.journalKinds);
+  if (isRevoking && unfinished.length === 0)
+    unfinished.push({
+      what: t`Some members still accept a revoked certificate.`,
+      command: `etcd-wizard replay ${profileArg}`,
+    });
+  return { running, unfinished };
+}
+
+function printJson(io: CommandIo, report: Report): void {
+  const { profile, rows, failed, renewalFailures, rotation, clients, unfinished, running, reminder } = report;
+  io.out(
+    formatJsonLine({
+      ...toJson(rows, failed),
+      ...(renewsOnHosts(profile) && { renewalFailures }),
+      ...(rotation && { rotation }),
+      clients,
+      ...(unfinished.length > 0 && { unfinished }),
+      running,
+      reminder: reminder && { file: reminder.files[0], date: reminder.date },
+    }),
+  );
+}
+
+/** Prints the tables on standard output, and problems and next steps on standard error. */
+async function printText(io: CommandIo, report: Report, state: ClusterState, profileArg: string): Promise<void> {
+  const { profile, rows, failed, renewalFailures, rotation, clients, unfinished, running, reminder } = report;
+  for (const line of formatTable([HEAD, ...rows.map(formatRow)])) io.out(line);
+  const clientRows = formatIssuedClients(clients).map((row) => row.map(cleanLine));
+  if (clientRows.length > 0) {
+    io.out(t`\nExported client certificates; a replaced certificate stays valid until it expires or is revoked:`);
+    for (const line of formatTable([CLIENT_HEAD, ...clientRows])) io.out(line);
+  }
+  for (const { host, error } of failed)
+    io.err(cleanLine(t`${host} could not be checked; showing the recorded certificates: ${error.message}`));
+  for (const { host, why } of renewalFailures)
+    io.err(cleanLine(t`${host} could not renew its certificates automatically. ${why}`));
+  for (const line of describeProgress({ running, unfinished })) io.err(cleanLine(line));
+  for (const line of listNextSteps(rows, profileArg, report.lacksCaKey)) io.err(line);
+  if (rotation && !running) {
+    const places = await state.readClientPlaces();
+    for (const line of describeRotation({ profile, profileArg, places }, rotation)) io.err(line);
+  }
+  if (reminder)
+    io.err(cleanLine(t`Saved a reminder for ${reminder.date} to ${reminder.files[0]}. Open it in your calendar app.`));
 }
 
 /**
  * Every certificate of a cluster. Reads certificates only, no keys, and does not contact etcd.
- * @param by absent: contacts no host and uses the certificates recorded on this machine
+ * @param hostAccess without it, no host is contacted, and the table has the certificates that this computer has recorded
  */
 export async function readCertificateTable(
   io: CommandIo,
   profile: Profile,
-  by?: HostAccess,
+  hostAccess?: HostAccess,
 ): Promise<CertificateTable> {
   const state = await new ClusterState(io.paths.state, profile.name).read();
   const questions = listFactQuestions(profile, undefined, undefined, await io.features?.loadJobs());
@@ -142,11 +168,15 @@ export async function readCertificateTable(
     try {
       if (transport instanceof WizardError) throw transport;
       const { gatherFacts } = await import('../../hosts/facts.ts');
-      const found = await gatherFacts(transport, { files: questions.get(host)?.files ?? [] }, { signal: by?.signal });
+      const hostFacts = await gatherFacts(
+        transport,
+        { files: questions.get(host)?.files ?? [] },
+        { signal: hostAccess?.signal },
+      );
       // Without root, protected files would seem to be missing.
-      if (found.privilege === 'none')
-        throw new WizardError('privilege', t`${found.user} cannot become root on this host.`, { host });
-      facts.push(found);
+      if (hostFacts.privilege === 'none')
+        throw new WizardError('privilege', t`${hostFacts.user} cannot become root on this host.`, { host });
+      facts.push(hostFacts);
     } catch (thrown) {
       const error = asWizardError(thrown);
       // A missing terminal and an interruption are not failures of the host.
@@ -154,8 +184,8 @@ export async function readCertificateTable(
       failed.push({ host, error });
     }
   };
-  if (by !== undefined) {
-    const options = buildConnectOptions(io, by.interaction, by.signal, by.access);
+  if (hostAccess !== undefined) {
+    const options = buildConnectOptions(io, hostAccess.interaction, hostAccess.signal, hostAccess.access);
     await withTransports(profile.hosts, options, (opened) => Promise.all([...opened].map(gather)));
   }
   const { inspectCertificates } = await import('../../pki/certificate.ts');
@@ -172,8 +202,8 @@ export async function readCertificateTable(
   const { phase, since, verified } = state.rotation ?? {};
   const refused = new Map(
     profile.hosts.map(({ name }) => {
-      const found = facts.find(({ host }) => host === name);
-      return [name, found && listRefusedSerials(getLayout(profile, { name, init: found.init }), found)];
+      const hostFacts = facts.find(({ host }) => host === name);
+      return [name, hostFacts && listRefusedSerials(getLayout(profile, { name, init: hostFacts.init }), hostFacts)];
     }),
   );
   return { rows, failed, renewalFailures, refused, ...(phase && since && { rotation: { phase, since, verified } }) };
@@ -218,7 +248,7 @@ function formatRow({
 
 /** @param lacksKey the cluster's own CA cannot sign on this computer */
 function listNextSteps(rows: readonly ExpiryRow[], profileArg: string, lacksKey: boolean): string[] {
-  const issue = lacksKey
+  const issueSteps = lacksKey
     ? [
         t`Clients keep their files. Without the CA’s key, this computer can issue new ones only after a new CA:`,
         `etcd-wizard certs rotate-ca ${profileArg} --lost`,
@@ -226,21 +256,22 @@ function listNextSteps(rows: readonly ExpiryRow[], profileArg: string, lacksKey:
     : [t`To issue the missing certificates:`, `etcd-wizard replay ${profileArg}`];
   const isCa = ({ certificate }: ExpiryRow) => certificate.endsWith('CA');
   const leaves = rows.filter((row) => !isCa(row));
-  const old = ({ state }: ExpiryRow) => state === 'due' || state === 'expired';
+  const isDueOrExpired = ({ state }: ExpiryRow) => state === 'due' || state === 'expired';
   return [
-    ...(leaves.some(old) ? [t`To renew those that are due:`, `etcd-wizard certs renew ${profileArg}`] : []),
-    ...(rows.filter(isCa).some(old)
+    ...(leaves.some(isDueOrExpired) ? [t`To renew those that are due:`, `etcd-wizard certs renew ${profileArg}`] : []),
+    ...(rows.filter(isCa).some(isDueOrExpired)
       ? [
           t`A CA expires soon. Replacing it requires a period in which both CAs are trusted:`,
           `etcd-wizard certs rotate-ca ${profileArg}`,
         ]
       : []),
-    ...(leaves.some(({ state, recorded }) => state === 'missing' && recorded === undefined) ? issue : []),
+    ...(leaves.some(({ state, recorded }) => state === 'missing' && recorded === undefined) ? issueSteps : []),
   ];
 }
 
 function getExitCode(rows: readonly ExpiryRow[], failed: number): number {
   const has = (...states: ExpiryRow['state'][]) =>
+    // A certificate that is only missing from this computer's records may well be on its host.
     rows.some(({ state, recorded }) => states.includes(state) && !(recorded && state === 'missing'));
   if (has('expired', 'missing', 'unreadable')) return EXIT.failed;
   if (failed > 0) return EXIT.unknown;

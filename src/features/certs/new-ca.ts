@@ -1,4 +1,7 @@
-/** `certs rotate-ca --to`: the profile's new `ca` section, from flags and, in a terminal, from prompts. */
+/**
+ * Builds the profile's new `ca` section for `certs rotate-ca --to`, with the setup wizard's questions about the CA. Flags answer
+ * them, and a terminal is asked for the rest.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
@@ -26,25 +29,28 @@ export async function askNewCa(
   const lookups = createWizardLookups(io);
   const context = await lookups.loadWizardContext();
   const answers = new Map(Object.entries(given));
-  for (let asked = ''; ; ) {
+  let askedId = '';
+  for (;;) {
     const filled = await answerCaQuestions(file, context, Object.fromEntries(answers), lookups);
     const problems = filled.problems.filter(({ where }) => answers.has(where));
-    const typed = problems.find(({ where }) => where === asked);
-    if (problems.length > 0 && typed === undefined) throw createFlagError(problems);
-    if (typed) answers.delete(asked);
-    const question = CA_QUESTIONS.find(({ id }) => id === (typed ? asked : filled.open[0]?.id));
+    // An invalid answer to the last prompt is asked for again. An invalid flag is an error.
+    const typingError = problems.find(({ where }) => where === askedId);
+    if (problems.length > 0 && typingError === undefined) throw createFlagError(problems);
+    if (typingError) answers.delete(askedId);
+    const nextId = typingError ? askedId : filled.open[0]?.id;
+    const question = CA_QUESTIONS.find(({ id }) => id === nextId);
     if (question === undefined) return buildCaSection(file, filled);
     if (!io.interactive || io.flags.yes || io.flags.json)
       throw new WizardError('no-terminal', question.title, {
         why: filled.open[0]?.why,
         next: [t`Pass it with --${toFlagName(question.id)}.`],
       });
-    asked = question.id;
+    askedId = question.id;
     const prompter = createPrompter(io);
     try {
-      if (typed) prompter.printText(`✗ ${typed.expected}`);
+      if (typingError) prompter.printText(`✗ ${typingError.expected}`);
       else prompter.printText(`${question.title}  (${question.hint(filled.state.answers)})`);
-      answers.set(asked, await prompter.text('> '));
+      answers.set(askedId, await prompter.text('> '));
     } finally {
       prompter.close();
     }
@@ -52,7 +58,7 @@ export async function askNewCa(
 }
 
 /**
- * For a change that has begun: the flags of its first phase may be repeated.
+ * Checks the flags of a rotation that has already begun. The user may repeat those of its first phase.
  * @throws WizardError `bad-input` for flags that describe another CA
  */
 export function assertSameCa(
@@ -72,7 +78,7 @@ export function assertSameCa(
   });
 }
 
-/** No answer is a secret: those come from files and prompts. */
+/** The answers as flags for a printed command. None is a secret, because secrets come from files and prompts. */
 export const toCaFlags = (given: Readonly<Record<string, string>>): Flags =>
   Object.fromEntries(
     Object.entries(given).map(([id, value]) => [

@@ -1,4 +1,4 @@
-/** Writes a reminder for the user's calendar. */
+/** Writes the calendar file that reminds the user of the first certificate to expire, for `certs list --ics` and the app. */
 
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
@@ -19,11 +19,14 @@ interface ReminderRequest {
   profile: Profile;
   rows: readonly ExpiryRow[];
   file: string;
-  /** Also another file; an older reminder is always replaced. */
+  /** Overwrites any file at that path. An older reminder is overwritten in any case. */
   replace?: boolean;
 }
 
-/** @throws WizardError `state` if no certificate is known */
+/**
+ * @returns the file and the reminder's date, or as `existing` the path of another file that is in the way
+ * @throws WizardError `state` if no certificate is known
+ */
 export async function writeReminder(
   io: Pick<CommandIo, 'paths'>,
   { name, profile, rows, file, replace = false }: ReminderRequest,
@@ -41,9 +44,9 @@ export async function writeReminder(
       next: [t`Run a replay to issue them:`, `etcd-wizard replay ${quote(name)}`],
     });
   const path = resolve(file);
-  const present = await readIfExists(path);
-  if (present !== undefined && !replace && !isReminder(present)) return { existing: path };
-  // Nothing in it is secret, and it may be meant for others, too.
+  const existingText = await readIfExists(path);
+  if (existingText !== undefined && !replace && !isReminder(existingText)) return { existing: path };
+  // The file has no secrets, and the user may want to share it.
   await writeAtomic(path, reminder.ics, 0o644);
   return { files: [path], date: formatDay(reminder.at) };
 }

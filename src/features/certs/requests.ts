@@ -20,12 +20,12 @@ import { getRequestFile, getUsages } from '../../state/requests/readme.ts';
 /** @returns 0 */
 export async function showRequests(io: CommandIo, name: string): Promise<number> {
   const state = await openClusterState(io, name);
-  const answered = await readSignedCertificates(state, Date.now());
+  const signed = await readSignedCertificates(state, Date.now());
   if (io.flags.json) {
-    io.out(formatJsonLine(toJson(state, answered)));
+    io.out(formatJsonLine(toJson(state, signed)));
     return EXIT.ok;
   }
-  const records = Object.entries(answered.requests);
+  const records = Object.entries(signed.requests);
   if (records.length === 0) {
     io.out(t`No open certificate signing requests.`);
     return EXIT.ok;
@@ -39,7 +39,7 @@ export async function showRequests(io: CommandIo, name: string): Promise<number>
   ]);
   for (const row of formatTable([['request', 'for', 'certificate', 'names', 'usages'], ...rows]))
     io.out(cleanLine(row));
-  reportProgress(io, name, state, answered);
+  reportProgress(io, name, state, signed);
   return EXIT.ok;
 }
 
@@ -58,38 +58,43 @@ export async function importCertificates(io: CommandIo, name: string, paths: rea
     });
   }
   const files = await Promise.all(paths.map(async (path) => ({ path, bytes: await readCertificateFile(path) })));
-  // Checked first, so that no private key is copied.
-  const withKey = files.map(({ path, bytes }) => parseCaResponse(path, bytes)).filter(({ privateKey }) => privateKey);
-  const sealed = withKey.find(({ problem }) => problem !== undefined);
-  if (sealed !== undefined)
-    throw new WizardError('bad-input', t`${cleanLine(sealed.name)} cannot be used.`, {
-      why: sealed.problem?.replace(/\bFILE\b/g, () => quotePath(cleanLine(sealed.name))),
+  // The files are checked before they are copied, so that no private key ends up in the request folder.
+  const filesWithKey = files
+    .map(({ path, bytes }) => parseCaResponse(path, bytes))
+    .filter(({ privateKey }) => privateKey);
+  const unreadableFile = filesWithKey.find(({ problem }) => problem !== undefined);
+  if (unreadableFile !== undefined)
+    throw new WizardError('bad-input', t`${cleanLine(unreadableFile.name)} cannot be used.`, {
+      why: unreadableFile.problem?.replace(/\bFILE\b/g, () => quotePath(cleanLine(unreadableFile.name))),
     });
-  if (withKey.length > 0) {
+  if (filesWithKey.length > 0) {
     throw new WizardError(
       'bad-input',
-      t`Found a private key in ${withKey.map((each) => cleanLine(each.name)).join(', ')}.`,
+      t`Found a private key in ${filesWithKey.map((each) => cleanLine(each.name)).join(', ')}.`,
       {
         why: t`The keys for these CSRs never left their hosts, so this key belongs to something else. Nothing was imported.`,
         next: [t`Pass a file that contains only the certificates, without the key.`],
       },
     );
   }
-  const names = new Map<string, string>();
-  for (const { path, bytes } of files) names.set(await state.requests.add(path, bytes), path);
-  const answered = await readSignedCertificates(state, Date.now());
-  const refused = answered.refused.filter(({ file }) => names.has(file));
-  // Every later run would report an unusable file again.
-  for (const { file } of refused) if (!answered.used.includes(file)) await state.requests.remove(file);
-  if (io.flags.json) io.out(formatJsonLine(toJson(state, answered)));
+  const pathsByFile = new Map<string, string>();
+  for (const { path, bytes } of files) pathsByFile.set(await state.requests.add(path, bytes), path);
+  const signed = await readSignedCertificates(state, Date.now());
+  const refused = signed.refused.filter(({ file }) => pathsByFile.has(file));
+  // An unusable file is deleted, or every later run would report it again.
+  for (const { file } of refused) if (!signed.used.includes(file)) await state.requests.remove(file);
+  if (io.flags.json) io.out(formatJsonLine(toJson(state, signed)));
   else
-    reportProgress(io, name, state, { ...answered, refused: answered.refused.filter(({ file }) => !names.has(file)) });
+    reportProgress(io, name, state, {
+      ...signed,
+      refused: signed.refused.filter(({ file }) => !pathsByFile.has(file)),
+    });
   if (refused.length === 0) return EXIT.ok;
   throw new WizardError(
     'bad-input',
     refused.length === 1 ? t`One certificate cannot be used.` : t`${refused.length} certificates cannot be used.`,
     {
-      why: refused.map(({ file, text }) => `${cleanLine(names.get(file) ?? file)}: ${text}`).join('\n'),
+      why: refused.map(({ file, text }) => `${cleanLine(pathsByFile.get(file) ?? file)}: ${text}`).join('\n'),
       next: [
         t`List open CSRs and returned certificates:`,
         `etcd-wizard certs requests ${quote(name)}`,
@@ -120,9 +125,9 @@ async function openClusterState(io: CommandIo, name: string): Promise<ClusterSta
 const listMissing = ({ requests }: Pick<SignedCertificates, 'requests'>): string[] =>
   Object.entries(requests).flatMap(([id, { certificatePem }]) => (certificatePem === undefined ? [id] : []));
 
-const toJson = (state: ClusterState, answered: SignedCertificates) => ({
+const toJson = (state: ClusterState, signed: SignedCertificates) => ({
   folder: state.requests.folder,
-  requests: Object.entries(answered.requests).map(([id, { spec, certificatePem }]) => ({
+  requests: Object.entries(signed.requests).map(([id, { spec, certificatePem }]) => ({
     id,
     file: getRequestFile(spec),
     commonName: spec.commonName,
@@ -132,19 +137,19 @@ const toJson = (state: ClusterState, answered: SignedCertificates) => ({
     validityDays: spec.validityDays,
     state: certificatePem === undefined ? 'missing' : 'here',
   })),
-  refused: answered.refused,
-  notes: answered.notes,
-  missing: listMissing(answered),
+  refused: signed.refused,
+  notes: signed.notes,
+  missing: listMissing(signed),
 });
 
-function reportProgress(io: CommandIo, name: string, state: ClusterState, answered: SignedCertificates): void {
-  for (const { file, text } of answered.refused) io.err(cleanLine(`${file}: ${text}`));
-  for (const { leaf, text } of answered.notes) io.err(cleanLine(`${leaf}: ${text}.`));
-  const missing = listMissing(answered);
-  const total = Object.keys(answered.requests).length;
+function reportProgress(io: CommandIo, name: string, state: ClusterState, signed: SignedCertificates): void {
+  for (const { file, text } of signed.refused) io.err(cleanLine(`${file}: ${text}`));
+  for (const { leaf, text } of signed.notes) io.err(cleanLine(`${leaf}: ${text}.`));
+  const missing = listMissing(signed);
+  const total = Object.keys(signed.requests).length;
   const { folder } = state.requests;
-  const commands = listResumeCommands(Object.values(answered.requests), quote(name)).map((command) => `  ${command}`);
-  const words =
+  const commands = listResumeCommands(Object.values(signed.requests), quote(name)).map((command) => `  ${command}`);
+  const lines =
     missing.length === 0
       ? [t`All ${total} certificates have arrived. Next:`, ...commands]
       : [
@@ -155,7 +160,7 @@ function reportProgress(io: CommandIo, name: string, state: ClusterState, answer
           t`Then:`,
           ...commands,
         ];
-  for (const line of words) io.out(cleanLine(line));
+  for (const line of lines) io.out(cleanLine(line));
 }
 
 async function readCertificateFile(path: string): Promise<Buffer> {

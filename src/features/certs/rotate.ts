@@ -1,4 +1,7 @@
-/** The command `certs rotate-ca`. */
+/**
+ * The entry points of `certs rotate-ca`, for the command line and the app. They choose the new CA and take the precautions after
+ * a theft. rotate-ca/run.ts runs the phases.
+ */
 import type { OperationOf } from '../../../components/operations.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
@@ -21,7 +24,7 @@ import { buildRequest, type NewCa, preparePhase } from './rotate-ca/run.ts';
 import { withThiefWarning } from './theft/access.ts';
 
 export interface RotateOptions extends AccessOptions {
-  /** Answers to the wizard's questions about the new CA; empty: it is what the profile's `ca` section says. */
+  /** Answers to the wizard's questions about the new CA. Without any, the profile's `ca` section describes it. */
   given?: Readonly<Record<string, string>>;
   stolen?: boolean;
   lost?: boolean;
@@ -29,10 +32,10 @@ export interface RotateOptions extends AccessOptions {
   dryRun?: boolean;
 }
 
-/** The new CA's key is only on this computer. */
+/** After `--lost`, the new CA's key is only on this computer, so the user needs a new kit. */
 const adviseKit = (name: string): string[] => ['', t`Save a new recovery kit:`, `  ${formatKitCommand(quote(name))}`];
 
-/** @returns 0, with `--dry-run` as `plan` */
+/** @returns the exit code: 0, or with `--dry-run` as for `plan` */
 export async function rotateCa(given: CommandIo, name: string, options: RotateOptions): Promise<number> {
   const io = await loadSecretFiles(given, options);
   const loaded = await openProfile(io, name);
@@ -47,34 +50,37 @@ export async function rotateCa(given: CommandIo, name: string, options: RotateOp
 interface Target {
   name: string;
   loaded: LoadedProfile;
+  /** The unfinished rotation, if there is one. */
   current: Rotation | undefined;
 }
 
 /**
- * `--stolen` starts over, because the thief may also have the new CA of a rotation in progress. One that switches to an external
- * CA at once still finishes, since signing can take days, unless the user gives it up for a self-signed CA.
+ * Whether this run finishes the rotation of an earlier theft. Repeating `--stolen` normally starts over, because the thief may
+ * also have that rotation's new CA. The exception is a switch to an external CA, since signing can take days. It is finished,
+ * unless the user gives it up for a self-signed CA.
  */
 function isTheftContinued({ loaded, current }: Target, { stolen, given }: RotateOptions): boolean {
   if (!stolen) return current?.stolen === true;
   return current?.atOnce === true && !hasOwnAuthority(loaded.profile) && given?.caSource !== 'self-signed';
 }
 
-/** Asks before the screen of the run opens, and only once for all phases. */
+/** Decides on the new CA, once for all phases. Any prompts come before the run's screen opens. */
 async function chooseNewCa(io: CommandIo, target: Target, options: RotateOptions): Promise<NewCa> {
   const { name, loaded, current } = target;
   const continuesTheft = isTheftContinued(target, options);
   const wanted: NewCa = { continuesTheft, isLost: options.lost, allPhases: options.allPhases };
   if (options.stolen || continuesTheft) wanted.loss = 'stolen';
   else if (options.lost) wanted.loss = 'lost';
-  const isOn = current !== undefined && (!options.stolen || continuesTheft);
+  const continuesRotation = current !== undefined && (!options.stolen || continuesTheft);
   let { given: answers = {} } = options;
-  if (options.stolen && !isOn && Object.keys(answers).length === 0) {
+  if (options.stolen && !continuesRotation && Object.keys(answers).length === 0) {
     const { wantsSelfSigned } = await import('./theft/run.ts');
     if (await wantsSelfSigned(io, loaded.profile)) answers = { caSource: 'self-signed' };
   }
   if (Object.keys(answers).length === 0) return wanted;
   const { askNewCa, assertSameCa, toCaFlags } = await import('./new-ca.ts');
-  if (!isOn) return { ...wanted, ca: await askNewCa(io, loaded.file, answers), caFlags: toCaFlags(answers) };
+  if (!continuesRotation)
+    return { ...wanted, ca: await askNewCa(io, loaded.file, answers), caFlags: toCaFlags(answers) };
   assertSameCa(loaded, formatCommands(name, wanted).withoutCa, answers);
   return wanted;
 }
@@ -93,7 +99,7 @@ async function runRotation(given: CommandIo, target: Target, options: RotateOpti
     io = precautions.io;
     wanted.advice = precautions.advice;
   } else if (options.lost) wanted.advice = adviseKit(name);
-  // Plain text keeps a phase's result above the next plan, which asks whether to continue.
+  // Only plain text goes on to the next phase, because it keeps one phase's result visible above the next plan.
   const isPlain = io.appRun === undefined && !(await canUseInk(io));
   const goesOn = options.allPhases === true || (canAsk(io) && isPlain);
   return runRequest(io, await buildRequest(io, loaded, name, { ...options, ...wanted, goesOn }), options);

@@ -82,21 +82,25 @@ export async function writeBundle(io: CommandIo, name: string, options: ExportOp
       : undefined;
   await fetchMissingRoot(profile, state, io.signal);
   const programCa = await buildProgramCa(state, caPem);
-  const at = (file: string) => join(resolve(options.out), file);
-  const paths = { ca: at('ca.pem'), cert: at(`${client.commonName}.pem`), key: at(`${client.commonName}-key.pem`) };
+  const inOutFolder = (file: string) => join(resolve(options.out), file);
+  const paths = {
+    ca: inOutFolder('ca.pem'),
+    cert: inOutFolder(`${client.commonName}.pem`),
+    key: inOutFolder(`${client.commonName}-key.pem`),
+  };
   const files: { path: string; mode: number; content?: string | Buffer }[] = [
     { path: paths.ca, mode: 0o644, content: programCa.pem },
     { path: paths.cert, mode: 0o644, content: certPem },
     { path: paths.key, mode: 0o600, content: keyPem },
   ];
-  const p12 = { path: at(`${client.commonName}.p12`), mode: 0o600, content: undefined as Buffer | undefined };
+  const p12 = { path: inOutFolder(`${client.commonName}.p12`), mode: 0o600, content: undefined as Buffer | undefined };
   if (options.p12 || options.p12PasswordFile !== undefined) files.push(p12);
   // A .p12 differs each time it is written, so any existing one counts.
   for (const { path, content } of options.force ? [] : files) {
-    const before = await readIfExists(path);
-    // An earlier export without the root is completed, not in the way.
-    if (path === paths.ca && before === caPem) continue;
-    if (before !== undefined && before !== content) return { existing: path };
+    const existingText = await readIfExists(path);
+    // An earlier export whose ca.pem lacks the root CA is overwritten without --force.
+    if (path === paths.ca && existingText === caPem) continue;
+    if (existingText !== undefined && existingText !== content) return { existing: path };
   }
   if (files.includes(p12)) {
     const { writePkcs12 } = await import('../../pki/pkcs12-writer.ts');
@@ -136,7 +140,7 @@ export async function renewCertificates(
   const code = await replayOperation.run(io, name, { ...options, renew: all ? 'all' : 'due' });
   if (options.dryRun) return code;
   await (await import('./textfile.ts')).updateTextfile(io, name, options);
-  // The crontab line that a plan suggests for short-lived certificates runs this.
+  // A run with --yes may be automatic renewal: for short-lived certificates, a plan suggests a crontab line with this command.
   if (io.flags.yes) {
     const { recordSuccess } = await import('./auto-renewal/record.ts');
     await recordSuccess(new ClusterState(io.paths.state, (await openProfile(io, name)).profile.name), io);

@@ -1,6 +1,6 @@
 import type { TimerJob } from './render/renewal-timer.ts';
 
-/** What starts jobs of the user on this computer. */
+/** A service on this computer that can start the renewal timer. */
 export interface Scheduler {
   kind: 'systemd' | 'cron' | 'launchd' | 'task-scheduler';
   /** Socket of the SSH agent that its jobs can use. */
@@ -10,7 +10,7 @@ export interface Scheduler {
   install(job: TimerJob): Promise<void>;
   /** @returns false if there was no such job */
   remove(cluster: string): Promise<boolean>;
-  /** How to see what it did, and when it does nothing. */
+  /** Lines for the user: where the timer's log is, and when the timer does not run. */
   advise(cluster: string): string[];
 }
 

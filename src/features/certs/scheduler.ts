@@ -1,4 +1,7 @@
-/** What starts jobs of the user on this computer: systemd or else cron, launchd on macOS, the Task Scheduler on Windows. */
+/**
+ * Finds the scheduler for the renewal timer on this computer: the Task Scheduler on Windows, launchd on macOS, and otherwise
+ * systemd or cron. The last two are implemented here.
+ */
 
 import { isUtf8 } from 'node:buffer';
 import { existsSync } from 'node:fs';
@@ -21,7 +24,7 @@ import {
 import type { Run, Scheduler } from './scheduler-types.ts';
 import { createTaskScheduler } from './task-scheduler.ts';
 
-/** @returns undefined on a computer with neither */
+/** @returns undefined if this computer has neither systemd user services nor cron */
 export async function findScheduler(io: Pick<CommandIo, 'environment' | 'signal'>): Promise<Scheduler | undefined> {
   if (isWindows()) return createTaskScheduler();
   const { exec } = createLocalTransport(t`this computer`);
@@ -29,49 +32,49 @@ export async function findScheduler(io: Pick<CommandIo, 'environment' | 'signal'
     const { code, stdout, stderr } = await exec(script, { input: Buffer.from(input), signal: io.signal });
     return { code, output: stdout.toString(), error: stderr.toString().trim() };
   };
-  const must = async (script: string, input?: string) => {
+  const runOrThrow = async (script: string, input?: string) => {
     const { code, error } = await run(script, input);
     if (code !== 0) throw new WizardError('install', t`Command failed: ${script}`, { why: error });
   };
   if (process.platform === 'darwin') {
     const agent = (await run('launchctl getenv SSH_AUTH_SOCK')).output.trim();
-    return createLaunchdScheduler(io, agent || undefined, must);
+    return createLaunchdScheduler(io, agent || undefined, runOrThrow);
   }
   const systemd = await run('systemctl --user show-environment');
   if (systemd.code === 0) {
-    // The user's systemd may have started before the shell set its variables.
+    // The folder comes from systemd's own environment, which may lack variables that the shell has set.
     const config = /^XDG_CONFIG_HOME=(\/.*)$/m.exec(systemd.output)?.[1] ?? join(io.environment.HOME ?? '', '.config');
     const sshAgent = /^SSH_AUTH_SOCK=(\/.*)$/m.exec(systemd.output)?.[1];
-    return { ...createSystemdScheduler(join(config, 'systemd/user'), io.environment.USER ?? '', must), sshAgent };
+    return { ...createSystemdScheduler(join(config, 'systemd/user'), io.environment.USER ?? '', runOrThrow), sshAgent };
   }
   const cron = await run('command -v crontab');
   if (cron.code !== 0) return undefined;
   const readTable = async () => {
     const { code, stdout, stderr } = await exec('LC_ALL=C crontab -l', { signal: io.signal });
     const error = stderr.toString().trim();
-    // Without a table crontab fails, too. After any other failure, writing would delete the user's jobs.
+    // `crontab -l` also fails if the user has no crontab yet. After any other failure, writing would delete the user's jobs.
     const isKnown = code === 0 || /no crontab|no such file/i.test(error);
     if (isKnown && isUtf8(stdout)) return stdout.toString();
     throw new WizardError('install', t`Your crontab could not be read, so it was not changed.`, {
       why: isKnown ? t`It is not valid UTF-8.` : error,
     });
   };
-  return createCronScheduler(readTable, must);
+  return createCronScheduler(readTable, runOrThrow);
 }
 
 function createSystemdScheduler(folder: string, user: string, run: Run): Scheduler {
-  const list = (job: TimerJob) =>
+  const listUnitFiles = (job: TimerJob) =>
     Object.entries(renderTimerUnits(job)).map(([name, text]) => ({ path: join(folder, name), text }));
   const start = (cluster: string) => `systemctl --user enable --now ${getUnitName(cluster)}.timer`;
   const reload = 'systemctl --user daemon-reload';
   return {
     kind: 'systemd',
     preview: (job) => [
-      ...list(job).flatMap(({ path, text }) => [`${path}:`, ...text.trimEnd().split('\n').map(indent), '']),
+      ...listUnitFiles(job).flatMap(({ path, text }) => [`${path}:`, ...text.trimEnd().split('\n').map(indent), '']),
       ...[reload, start(job.cluster)].map(indent),
     ],
     async install(job) {
-      for (const { path, text } of list(job)) await writeAtomic(path, text, 0o644);
+      for (const { path, text } of listUnitFiles(job)) await writeAtomic(path, text, 0o644);
       await run(reload);
       await run(start(job.cluster));
     },

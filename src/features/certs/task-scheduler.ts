@@ -1,4 +1,4 @@
-/** Windows' Task Scheduler. */
+/** Installs and removes the renewal timer in Windows' Task Scheduler. */
 
 import { spawnSync } from 'node:child_process';
 import { rm } from 'node:fs/promises';
@@ -10,7 +10,10 @@ import { writeAtomic } from '../../state/files.ts';
 import { getUnitName, renderTask } from './render/renewal-timer.ts';
 import type { Scheduler } from './scheduler-types.ts';
 
-/** @returns why it failed */
+/**
+ * Runs schtasks.
+ * @returns why it failed; undefined if it succeeded
+ */
 function run(...args: string[]): string | undefined {
   const { status, stderr, error } = spawnSync('schtasks', args, { encoding: 'utf8', timeout: 30_000 });
   return status === 0 ? undefined : (error?.message ?? (stderr.trim() || t`No reason was given.`));

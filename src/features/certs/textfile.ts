@@ -1,4 +1,4 @@
-/** The dates for Prometheus' node_exporter after a renewal. */
+/** `certs renew --textfile`: rewrites the expiry metrics for Prometheus' node_exporter after a renewal. */
 
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
@@ -21,7 +21,7 @@ export async function updateTextfile(
   if (textfile === undefined) return;
   const io = await loadSecretFiles(given, access);
   const { profile } = await openProfile(io, name);
-  const by = { interaction: await createInteraction(io), signal: io.signal, access };
-  const { rows } = await readCertificateTable(io, profile, renewsOnHosts(profile) ? by : undefined);
+  const hostAccess = { interaction: await createInteraction(io), signal: io.signal, access };
+  const { rows } = await readCertificateTable(io, profile, renewsOnHosts(profile) ? hostAccess : undefined);
   await writeTextfile(textfile, profile.name, rows);
 }

@@ -31,7 +31,11 @@ const FILE_FLAGS = [
   ['textfile', '--textfile'],
 ] as const;
 
-/** Shows what is written, and asks. @returns 0, also if declined. @throws WizardError if it could not work without prompts */
+/**
+ * Shows the timer's files, and installs or removes it.
+ * @returns 0, also if the user declines
+ * @throws WizardError if a renewal could not work without prompts
+ */
 export async function setUpTimer(
   io: CommandIo,
   name: string,
@@ -65,7 +69,10 @@ export async function setUpTimer(
   return EXIT.ok;
 }
 
-/** For a user who chose it in the wizard or the app. Never rejects. */
+/**
+ * Installs the timer without a confirmation, because the user has chosen it in the wizard or the app. Never rejects: a problem
+ * is part of the result.
+ */
 export async function setUpChosenTimer(io: CommandIo, name: string, access: AccessOptions = {}): Promise<TimerSetup> {
   try {
     const prepared = await prepareTimer(io, name, { ...(await readTimerOptions(io, name)), ...access });
@@ -75,17 +82,17 @@ export async function setUpChosenTimer(io: CommandIo, name: string, access: Acce
   } catch (thrown) {
     const { message, next, cause } = asWizardError(thrown);
     const command = `etcd-wizard certs renew ${quote(name)} --timer`;
-    // The CA wraps the error to add its advice for a lost passphrase.
-    const missing = [thrown, cause].find((error) => error instanceof TimerPasswordError);
-    if (missing !== undefined) {
+    // The error may be only the cause of the thrown one, because the CA wraps it to add its advice for a lost passphrase.
+    const passwordError = [thrown, cause].find((error) => error instanceof TimerPasswordError);
+    if (passwordError !== undefined) {
       const problem = t`Auto-renewal was not set up: a timer cannot type a password. ${message}`;
       const lines = [
         problem,
         t`Instead, have the hosts alert you before the certificates expire:`,
         `  etcd-wizard notify ${quote(name)}`,
-        ...(missing.flag === undefined
+        ...(passwordError.flag === undefined
           ? [t`To see how a timer can work without it:`, `  ${command}`]
-          : [t`Or keep the password in a file that only you can read:`, `  ${command} ${missing.flag}`]),
+          : [t`Or keep the password in a file that only you can read:`, `  ${command} ${passwordError.flag}`]),
       ];
       return { lines, problem };
     }
@@ -95,7 +102,7 @@ export async function setUpChosenTimer(io: CommandIo, name: string, access: Acce
   }
 }
 
-/** The app has no flags, and setting a timer up again must not take its files away. */
+/** The file options of the installed timer. The app has no flags, and setting a timer up again must not lose them. */
 async function readTimerOptions(io: CommandIo, name: string): Promise<TextfileOptions> {
   const { flags = [] } = (await findInstalledTimer(io, name)) ?? {};
   const given = FILE_FLAGS.filter(([, flag]) => flags.includes(flag));
@@ -135,12 +142,12 @@ async function prepareTimer(io: CommandIo, name: string, access: TextfileOptions
     });
   const loaded = await openProfile(io, name);
   const unreachable = await checkUnattended(io, { name, loaded, access }, scheduler.sshAgent);
-  assertWholePaths(loaded.profile);
+  assertAbsolutePaths(loaded.profile);
   return { scheduler, unreachable, job: createJob(io, name, loaded.profile.name, access) };
 }
 
-/** @throws WizardError for files that only a run in the current folder finds */
-function assertWholePaths({ ca: { existing, vault }, hosts }: LoadedProfile['profile']): void {
+/** @throws WizardError for relative paths in the profile, which the timer would not find from its own working directory */
+function assertAbsolutePaths({ ca: { existing, vault }, hosts }: LoadedProfile['profile']): void {
   const local = existing?.host === undefined ? existing : undefined;
   const keys = hosts.map(({ ssh }) => ssh.identityFile);
   const paths = new Set([local?.certFile, local?.keyFile, local?.chainFile, vault?.caFile, ...keys]);
@@ -155,10 +162,10 @@ function assertWholePaths({ ca: { existing, vault }, hosts }: LoadedProfile['pro
     });
 }
 
-/** Uses the same program and files, whichever scheduler starts it. */
+/** The timer's command and environment. They lead to the same program and files as now, whichever scheduler starts it. */
 function createJob(io: CommandIo, name: string, cluster: string, access: TextfileOptions): TimerJob {
   const profile = isPath(name) ? resolve(name) : name;
-  const needed = /^(XDG_(CONFIG|STATE|CACHE)_HOME|VAULT_(ADDR|CACERT|NAMESPACE))$/;
+  const inheritedVariable = /^(XDG_(CONFIG|STATE|CACHE)_HOME|VAULT_(ADDR|CACERT|NAMESPACE))$/;
   return {
     cluster,
     command: [
@@ -167,7 +174,9 @@ function createJob(io: CommandIo, name: string, cluster: string, access: Textfil
       ...FILE_FLAGS.flatMap(([option, flag]) => (access[option] === undefined ? [] : [flag, resolve(access[option])])),
     ],
     environment: Object.fromEntries(
-      Object.entries(io.environment).flatMap(([key, value]) => (value && needed.test(key) ? [[key, value]] : [])),
+      Object.entries(io.environment).flatMap(([key, value]) =>
+        value && inheritedVariable.test(key) ? [[key, value]] : [],
+      ),
     ),
     removal: `etcd-wizard certs renew ${quote(profile)} --timer --remove`,
   };
@@ -183,8 +192,9 @@ async function checkUnattended(given: CommandIo, target: LoginTarget, sshAgent: 
   const connect = (agent: string | undefined) =>
     tryHostLogins({ ...io, environment: { ...io.environment, SSH_AUTH_SOCK: agent } }, target);
   const unreachable = await connect(sshAgent).catch(async (error: unknown) => {
-    const { SSH_AUTH_SOCK: own } = io.environment;
-    const needsAgent = own && own !== sshAgent && (await connect(own).catch(() => undefined));
+    // If the login works with this shell's SSH agent, the missing agent is the real problem.
+    const { SSH_AUTH_SOCK: shellAgent } = io.environment;
+    const needsAgent = shellAgent && shellAgent !== sshAgent && (await connect(shellAgent).catch(() => undefined));
     if (!needsAgent) throw error;
     throw new WizardError('authentication', t`The timer would not be able to log in to the hosts.`, {
       why: t`Your key is in this shell’s SSH agent, which a timer cannot use.`,

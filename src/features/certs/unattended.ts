@@ -28,11 +28,11 @@ import { readCertificateTable } from './list.ts';
 import { createRenewal } from './renew/operation.ts';
 import { type TextfileOptions, updateTextfile } from './textfile.ts';
 
-/** Days before the end of a CA from which on each run fails: only its replacement helps then. */
+/** Every run fails once the CA has only this many days left, because only its replacement helps then. */
 const CA_DAYS = 30;
 
-/** Findings that need the user. Nobody reads the plan, so they are printed. */
-const PRINTED = ['client-outdated', 'client-restart', 'ca-ends-early', 'short-lived'];
+/** Findings that need the user's attention. They are printed, because an unattended run shows no plan. */
+const PRINTED_FINDINGS = ['client-outdated', 'client-restart', 'ca-ends-early', 'short-lived'];
 
 type TimerRun = LoginTarget & { access: TextfileOptions };
 
@@ -44,7 +44,7 @@ export async function renewUnattended(given: CommandIo, name: string, access: Te
     const io = await loadSecretFiles({ ...given, interactive: false, flags }, access);
     const target = { name, loaded: await openProfile(io, name), access };
     const isSetUp = await renewIfDue(io, target);
-    // A shell has an SSH agent and variables that the timer lacks.
+    // The logins are tested only in a timer's run. A shell has an SSH agent and variables that the timer lacks.
     if (state && isSetUp && !isByHand(given)) await tryLoginsIfDue(io, target, state);
   } catch (thrown) {
     if (state) await updateTimerRecord(state, { lastRun: { at: Date.now(), failure: toFailure(thrown) } });
@@ -54,7 +54,7 @@ export async function renewUnattended(given: CommandIo, name: string, access: Te
   return EXIT.ok;
 }
 
-/** A saved profile that has become invalid still has its folder, where the run can record that. */
+/** The state folder in which the run records its result. It is found even if the saved profile has become invalid. */
 async function findState(io: CommandIo, name: string): Promise<ClusterState | undefined> {
   const loaded = await openProfile(io, name).catch(() => undefined);
   if (loaded !== undefined) return new ClusterState(io.paths.state, loaded.profile.name);
@@ -69,7 +69,7 @@ async function renewIfDue(io: CommandIo, { name, loaded: profile, access }: Time
   const records = new ClusterState(io.paths.state, cluster);
   const known = await records.read();
   const leaves = rows.filter((row) => !isCa(row));
-  // The timer may be older than the cluster.
+  // The timer may have been installed before the cluster was set up.
   const isNew = known.bootstrappedAt === undefined && leaves.every(({ state }) => state === 'missing');
   // The records of this machine decide whether the hosts are contacted at all. They may be off while nothing is due.
   const isOutdated = (row: ExpiryRow) => row.state !== 'fine' || isOfFormerCa(row, known);
@@ -84,7 +84,7 @@ async function renewIfDue(io: CommandIo, { name, loaded: profile, access }: Time
   return !isNew;
 }
 
-/** True for a host that was skipped when the CA was replaced. */
+/** Whether only a former CA has signed the certificate, as on a host that was skipped when the CA was replaced. */
 function isOfFormerCa({ info }: ExpiryRow, { ca, formerCas = [] }: ControllerState): boolean {
   if (info === undefined) return false;
   const hasSigned = (pem: string) =>
@@ -112,23 +112,22 @@ async function renewDue(io: CommandIo, name: string, access: AccessOptions): Pro
     const request = { profile: await openProfile(io, name), profileName: name, operation, dryRun, isUnattended: true };
     return (await convergeOverSsh(io, request, access, { interaction, emit, signal: io.signal })).plan;
   };
-  // Without changes a run would end with a verification of the cluster, which is the task of `health`.
+  // A dry run comes first. Without changes, a real run would still verify the cluster, which is the task of `health`.
   const plan = await converge(true);
   const { actions, waiting, findings } = plan;
   for (const { id, what, remedy } of findings)
-    if (PRINTED.includes(id)) for (const line of [what, ...remedy]) io.err(cleanLine(line));
+    if (PRINTED_FINDINGS.includes(id)) for (const line of [what, ...remedy]) io.err(cleanLine(line));
   return actions.length > 0 || waiting ? converge(false) : plan;
 }
 
-/** Members, and clients as "the client root". */
+/** The names of the renewed members, and the renewed clients as "the client root". */
 const listRenewed = ({ actions }: Plan): string[] =>
-  actions.flatMap((action) =>
-    action.kind === 'files'
-      ? [action.host]
-      : action.kind === 'issue-client' || action.kind === 'import-client'
-        ? [t`the client ${action.leaf.commonName}`]
-        : [],
-  );
+  actions.flatMap((action) => {
+    if (action.kind === 'files') return [action.host];
+    if (action.kind === 'issue-client' || action.kind === 'import-client')
+      return [t`the client ${action.leaf.commonName}`];
+    return [];
+  });
 
 function assertCaLasts(rows: readonly ExpiryRow[], cluster: string, profileArg: string): void {
   const [first] = rows

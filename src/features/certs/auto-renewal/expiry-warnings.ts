@@ -1,4 +1,6 @@
-/** Warns of certificates that nothing will renew in time, each with the command that does. Pure. */
+/**
+ * The health report's warnings about certificates that nothing will renew in time, each with the command that solves it. Pure.
+ */
 
 import { formatCertificate } from '../../../base/certificate-name.ts';
 import { formatRelativeTime, formatSome } from '../../../base/format.ts';
@@ -17,11 +19,13 @@ export interface ExpiryEvidence {
   profile: Profile;
   /** Quoted, for commands. */
   profileArg: string;
-  /** This computer's records. */
+  /** The certificates as this computer has recorded them. */
   rows: readonly ExpiryRow[];
+  /** The latest check of each endpoint, with the certificate that it presented. */
   samples: readonly Sample[];
+  /** The state of the renewal timer on this computer. */
   timer: RenewalStatus['state'];
-  /** A person takes each request to the CA, so no timer can renew. */
+  /** The user takes each CSR to an external CA, so no timer can renew. */
   isManual: boolean;
   /** The CA is being replaced, which has a warning of its own. */
   isRotating: boolean;
@@ -33,23 +37,24 @@ interface Leaf {
   info: CertificateInfo;
 }
 
-/** Enough to notice for a user who checks once a quarter. */
+/** Long enough for a user who checks only once a quarter. */
 const WARNING_MS = 90 * DAY_MS;
-/** A working timer has had several runs by then. */
+/** How long a certificate may be due before the timer counts as failing. A working timer has had several runs by then. */
 const OVERDUE_MS = 2 * DAY_MS;
 
 export function listExpiryWarnings(evidence: ExpiryEvidence): string[] {
   const { rows, profileArg, isRotating, now } = evidence;
   const caEnd = Math.min(...rows.flatMap((row) => (isCa(row) && row.notAfter) || []));
   if (isRotating || caEnd - now > WARNING_MS) return warnOfLeaves(listLeaves(evidence), evidence);
-  const [when, command] = [formatRelativeTime(caEnd, now), nameProgram(`etcd-wizard certs rotate-ca ${profileArg}`)];
-  // A renewal does not extend those that end with the CA.
-  const earlier = listLeaves(evidence).filter(({ info }) => info.notAfter < caEnd - DAY_MS && caEnd > now);
+  const when = formatRelativeTime(caEnd, now);
+  const command = nameProgram(`etcd-wizard certs rotate-ca ${profileArg}`);
+  // A renewal helps only certificates that end before the CA does.
+  const renewableLeaves = listLeaves(evidence).filter(({ info }) => info.notAfter < caEnd - DAY_MS && caEnd > now);
   return [
     caEnd < now
       ? t`the CA expired ${when}. To replace it: ${command}`
       : t`the CA expires ${when}, and all certificates with it. To replace it: ${command}`,
-    ...warnOfLeaves(earlier, evidence),
+    ...warnOfLeaves(renewableLeaves, evidence),
   ];
 }
 
@@ -68,7 +73,7 @@ function listLeaves({ profile, rows, samples }: ExpiryEvidence): Leaf[] {
     const server = recorded.find(({ certificate }) => certificate === 'server')?.info;
     // The certificate of an unverified server may belong to anything.
     const presented = samples.find(({ endpoint, tls }) => endpoint.name === name && tls === 'verified')?.chain[0];
-    // Another computer may have renewed them since.
+    // Another computer may have renewed the member's certificates since this one recorded them.
     const isOutdated = server !== undefined && isReplacedByHost(server, presented);
     const known = isOutdated ? [] : recorded.map(({ info }) => info);
     return [presented, ...known].flatMap((info) => (info ? { owner: name, info } : []));
@@ -79,21 +84,21 @@ function listLeaves({ profile, rows, samples }: ExpiryEvidence): Leaf[] {
 function warnOfLeaves(leaves: readonly Leaf[], evidence: ExpiryEvidence): string[] {
   const { profile, profileArg, timer, isManual, now } = evidence;
   const hasTimer = !isManual && (timer === 'on' || timer === 'pending');
-  const near = leaves.filter(({ info }) =>
-    hasTimer ? now > Math.min(getDueTime(info) + OVERDUE_MS, info.notAfter) : info.notAfter - now <= WARNING_MS,
-  );
-  const due = near.filter(({ info }) => isRenewalDue(info, now));
+  const isOverdue = ({ info }: Leaf) => now > Math.min(getDueTime(info) + OVERDUE_MS, info.notAfter);
+  const expiresSoon = ({ info }: Leaf) => info.notAfter - now <= WARNING_MS;
+  const endingLeaves = leaves.filter(hasTimer ? isOverdue : expiresSoon);
+  const dueLeaves = endingLeaves.filter(({ info }) => isRenewalDue(info, now));
   const renew = nameProgram(`etcd-wizard certs renew ${profileArg}`);
-  if (due.length > 0) {
-    const expiry = describeExpiry(due, now);
+  if (dueLeaves.length > 0) {
+    const expiry = describeExpiry(dueLeaves, now);
     if (hasTimer) return [t`${expiry}, and auto-renewal has not renewed them. To renew them: ${renew}`];
     return [t`${expiry}, and nothing renews them automatically. To renew them: ${renew}`];
   }
-  // Short-lived certificates are never far from their end. Alerts will report it in time.
-  if (near.length === 0 || profile.notify !== undefined) return [];
-  const expiry = describeExpiry(near, now);
+  // None is due yet, as is usual for short-lived certificates. If alerts are on, they will report the expiry in time.
+  if (endingLeaves.length === 0 || profile.notify !== undefined) return [];
+  const expiry = describeExpiry(endingLeaves, now);
   if (isManual) return [t`${expiry}, and nothing renews them automatically. To renew them: ${`${renew} --all`}`];
-  // The warning about a broken timer has the command.
+  // A timer that exists but is broken has its own warning, with the command.
   if (timer !== 'off') return [];
   return [t`${expiry}, and nothing renews them automatically. To schedule it: ${`${renew} --timer`}`];
 }

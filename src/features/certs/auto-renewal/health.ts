@@ -12,7 +12,10 @@ import { evaluateTimer, type TimerEvidence } from './timer-status.ts';
 
 type Access = Omit<HealthAccess, 'connections'>;
 
-/** Reading the timer may start a program. Setting it up or removing it changes the record, which is seen sooner. */
+/**
+ * How long the installed timer is cached, because reading it may start a program. Setting it up or removing it changes the
+ * record, which ends the caching early.
+ */
 const READ_TIMER_MS = 10 * 60_000;
 
 export function createRenewalCheck(access: Access): FeatureCheck {
@@ -45,18 +48,18 @@ export function createRenewalCheck(access: Access): FeatureCheck {
 }
 
 function createTimerReader({ io, profile, state }: Access): () => Promise<TimerEvidence> {
-  let last: (TimerEvidence & { at: number }) | undefined;
+  let cached: (TimerEvidence & { at: number }) | undefined;
   return async () => {
     const record = await readTimerRecord(state);
     const at = performance.now();
-    if (last && at - last.at < READ_TIMER_MS && last.record.since === record.since) return { ...last, record };
+    if (cached && at - cached.at < READ_TIMER_MS && cached.record.since === record.since) return { ...cached, record };
     const timer = await findInstalledTimer(io, profile.name);
     if (timer !== undefined && record.since === undefined) {
       // Earlier releases recorded no runs, so the wait for one begins now.
       record.since = Date.now();
       await updateTimerRecord(state, { since: record.since });
     }
-    last = { at, record, timer, missingProgram: timer && (await findMissingProgram(io, timer, record)) };
-    return last;
+    cached = { at, record, timer, missingProgram: timer && (await findMissingProgram(io, timer, record)) };
+    return cached;
   };
 }

@@ -1,4 +1,7 @@
-/** Reads the timer that this computer has for a cluster, from any release. Fast enough for every health report. */
+/**
+ * Reads the renewal timer that is installed on this computer for a cluster, whichever release wrote it, and checks that its
+ * program still exists. Fast enough for every health report.
+ */
 
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -31,7 +34,10 @@ export interface InstalledTimer {
 
 const TIMEOUT_MS = 5000;
 
-/** @returns its output; undefined if it is missing or fails */
+/**
+ * Runs a program.
+ * @returns its output; undefined if it is missing or fails
+ */
 function run({ environment }: TimerIo, [program = '', ...args]: readonly string[]): Promise<string | undefined> {
   const options = { env: buildChildEnvironment(environment), timeout: TIMEOUT_MS, windowsHide: true };
   return new Promise((resolve) => {
@@ -60,7 +66,7 @@ async function readCommand(io: TimerIo, cluster: string): Promise<string[] | und
     const plist = await readIfExists(join(home, 'Library/LaunchAgents', `${name}.plist`));
     return plist === undefined ? undefined : parseLaunchAgentCommand(plist);
   }
-  // Files, because systemctl does not reach the user's systemd from every shell.
+  // The unit files are read directly, because systemctl does not reach the user's systemd from every shell.
   for (const config of [join(home, '.config'), io.environment.XDG_CONFIG_HOME]) {
     const unit = config && join(config, 'systemd/user', name);
     if (unit && existsSync(`${unit}.timer`)) return parseUnitCommand((await readIfExists(`${unit}.service`)) ?? '');
@@ -68,7 +74,10 @@ async function readCommand(io: TimerIo, cluster: string): Promise<string[] | und
   return parseCrontabCommand((await run(io, ['crontab', '-l'])) ?? '', cluster);
 }
 
-/** schtasks prints in the console's code page, which garbles other letters. */
+/**
+ * Whether a word is the path of a missing file. A garbled path does not count: schtasks prints in the console's code page, not
+ * in UTF-8.
+ */
 const isMissing = (word: string): boolean => isAbsolute(word) && !word.includes('\ufffd') && !existsSync(word);
 
 /** @returns the file without which the timer cannot start; undefined if it can */
@@ -77,13 +86,14 @@ export async function findMissingProgram(
   { program }: InstalledTimer,
   { program: lastUsed }: TimerRecord,
 ): Promise<string | undefined> {
-  const missing = program.find(isMissing);
+  const missingFile = program.find(isMissing);
   const launcher = getLauncherPath(io);
-  if (missing === undefined || missing === launcher || !program.includes(launcher)) return missing;
-  // The launcher's search starts Node several times, so the result of its last one is preferred.
+  if (missingFile === undefined || missingFile === launcher || !program.includes(launcher)) return missingFile;
+  // Node or the program has moved, but the launcher may find another. Its search starts Node several times, so it is skipped if
+  // the files of the last successful run still exist.
   if (lastUsed !== undefined && !lastUsed.some(isMissing)) return undefined;
   const command = ['/bin/sh', ...program.slice(program.indexOf(launcher)), '--version'];
   // A timer does not have the PATH of this shell.
-  const found = await run({ ...io, environment: { ...io.environment, PATH: '/usr/bin:/bin' } }, command);
-  return found === undefined ? missing : undefined;
+  const versionOutput = await run({ ...io, environment: { ...io.environment, PATH: '/usr/bin:/bin' } }, command);
+  return versionOutput === undefined ? missingFile : undefined;
 }

@@ -1,4 +1,7 @@
-/** The script through which a timer starts this program, so that it keeps working when Node is replaced. */
+/**
+ * Installs start-timer.sh, through which the renewal timer starts this program. The script looks for another Node if an update
+ * has removed the one that the timer names.
+ */
 
 import { join } from 'node:path';
 import { isWindows } from '../../../base/system.ts';
@@ -8,10 +11,13 @@ import SCRIPT from './start-timer.sh';
 
 type LauncherIo = Pick<CommandIo, 'paths' | 'program'>;
 
-/** Outside the cluster's folder, which importing a pack can move aside. */
+/** The script is outside the cluster's folder, because importing a pack can move that folder aside. */
 export const getLauncherPath = ({ paths }: Pick<CommandIo, 'paths'>): string => join(paths.state, 'start-timer.sh');
 
-/** The single executable contains its Node, and Windows has no shell for the script. */
+/**
+ * Only a program that is started as `node FILE` needs it. The single executable contains its Node, and Windows has no shell for
+ * the script.
+ */
 const needsLauncher = ({ program }: LauncherIo): boolean => program.length === 2 && !isWindows();
 
 /** The words before the arguments in a timer's command. */

@@ -1,4 +1,7 @@
-/** Tries the logins to the hosts and the CA that a renewal without prompts needs. Changes nothing. */
+/**
+ * Tests whether the renewal timer can log in to the hosts and the CA without a prompt: when it is set up, and then once a month.
+ * Nothing on the hosts changes.
+ */
 
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
@@ -44,7 +47,10 @@ export class TimerPasswordError extends WizardError {
   }
 }
 
-/** Answers from files and the environment. The usual error would advise a terminal, where a timer asks nothing either. */
+/**
+ * Answers prompts only from files and the environment. A missing secret gets its own error, because the usual one advises a
+ * terminal, which does not help a timer.
+ */
 export async function createTimerInteraction(io: CommandIo, name: string): Promise<Interaction> {
   const interaction = await createInteraction({ ...io, interactive: false });
   return {
@@ -58,10 +64,13 @@ export async function createTimerInteraction(io: CommandIo, name: string): Promi
   };
 }
 
-/** @returns hosts that do not answer or get no login @throws WizardError if one refuses the login or sudo */
+/**
+ * @returns the hosts that do not answer, or that the wizard must not log in to
+ * @throws WizardError if a host refuses the login or sudo
+ */
 export async function tryHostLogins(io: CommandIo, { name, loaded, access }: LoginTarget): Promise<string[]> {
-  const by = { interaction: await createTimerInteraction(io, name), signal: io.signal, access };
-  const { failed } = await readCertificateTable(io, loaded.profile, by);
+  const hostAccess = { interaction: await createTimerInteraction(io, name), signal: io.signal, access };
+  const { failed } = await readCertificateTable(io, loaded.profile, hostAccess);
   const refused = failed.find(({ error }) => !['connect', 'timeout', 'host-withheld'].includes(error.code));
   if (refused) throw refused.error;
   return failed.map(({ host }) => host);
@@ -83,10 +92,13 @@ export async function tryCaLogin(io: CommandIo, { name, loaded: { file, profile 
 }
 
 const INTERVAL_MS = 30 * DAY_MS;
-/** Not with every run: refused logins can lock an account. */
+/** A failed test is repeated daily and not with every run, because refused logins can lock an account. */
 const RETRY_MS = DAY_MS;
 
-/** A renewal may be years away, and a changed password would stay hidden until then. Only records the result. */
+/**
+ * Tests the logins once a month, and records the result for the health report. The next renewal may be years away, and a changed
+ * password would stay hidden until then.
+ */
 export async function tryLoginsIfDue(io: CommandIo, target: LoginTarget, state: ClusterState): Promise<void> {
   const { logins: last } = await readTimerRecord(state);
   const at = Date.now();
@@ -94,10 +106,11 @@ export async function tryLoginsIfDue(io: CommandIo, target: LoginTarget, state: 
   // The clock may have been set back.
   if (last !== undefined && Math.abs(at - last.at) < interval) return;
   try {
-    const hosts = await tryHostLogins(io, target);
+    const unreachableHosts = await tryHostLogins(io, target);
     // Away from the cluster's network, the CA may be out of reach, too.
-    if (hosts.length < target.loaded.profile.hosts.length) await tryCaLogin(io, target);
-    const unreachable = hosts.length > 0 ? { hosts, since: last?.unreachable?.since ?? at } : undefined;
+    if (unreachableHosts.length < target.loaded.profile.hosts.length) await tryCaLogin(io, target);
+    const unreachable =
+      unreachableHosts.length > 0 ? { hosts: unreachableHosts, since: last?.unreachable?.since ?? at } : undefined;
     await updateTimerRecord(state, { logins: { at, unreachable } });
   } catch (thrown) {
     if (!io.signal.aborted) await updateTimerRecord(state, { logins: { at, failure: toFailure(thrown) } });

@@ -1,3 +1,8 @@
+/**
+ * Sets up the job by which hosts renew their own certificates from Vault (`ca.vault.renewOnHosts`). plan.ts decides which hosts
+ * need that.
+ */
+
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { findOriginalOrCopy } from '../../../ca/packed-copies.ts';
@@ -31,7 +36,7 @@ export const renewalJob: HostJob = {
   steps: { 'host-renewal': setUpHostRenewal },
 };
 
-/** Writes root's files with the host's login, starts the timer, and has the host log in once. */
+/** Writes the job's files and the host's Vault login, starts the timer, and has the host log in once as a test. */
 export async function setUpHostRenewal(context: ApplyContext, action: ActionOf<'host-renewal'>): Promise<void> {
   const login = await context.source.getHostLogin?.(action.host);
   if (login === undefined) throw new WizardError('bug', t`${context.profile.name} has no logins for its hosts.`);

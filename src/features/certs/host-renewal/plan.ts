@@ -1,4 +1,6 @@
-/** Plans the job by which hosts renew their certificates from Vault. */
+/**
+ * Plans the job by which hosts renew their own certificates from Vault, and warns of failed renewals and rejected logins. Pure.
+ */
 
 import { posix } from 'node:path';
 import { formatList } from '../../../base/format.ts';
@@ -34,10 +36,10 @@ declare module '../../../plan/input.ts' {
   }
 }
 
-const at = (file: string): string => posix.join(RENEWAL.folder, file);
+const inJobFolder = (file: string): string => posix.join(RENEWAL.folder, file);
 /** The body of the login request: the host's secret. */
-export const LOGIN_FILE = at('login');
-export const VAULT_CA_FILE = at('vault-ca.pem');
+export const LOGIN_FILE = inJobFolder('login');
+export const VAULT_CA_FILE = inJobFolder('vault-ca.pem');
 
 const planRemoval = (host: JobHost, why: string): Action[] =>
   planTimerRemoval(RENEWAL, host, {
@@ -46,32 +48,40 @@ const planRemoval = (host: JobHost, why: string): Action[] =>
     why,
   });
 
-/** Files that differ, and the login if it is missing, was refused or never tried. In a second round: the cluster does not wait for it. */
+/**
+ * Sets up the job if its files differ, its timer is off, or its login is missing, rejected or untested. This runs in round 2, so
+ * that the members' start does not wait for it.
+ */
 function planHostRenewal({ input }: ClusterView, view: HostView): Action[] {
   const { name, facts } = view;
-  const wanted = input.hostRenewals?.[name];
-  if (wanted === undefined) return planRemoval(view, t`The profile does not enable it.`);
-  const stale = listStaleFiles(facts, wanted);
-  const last = readLastResult(facts.files[RENEWAL.result]?.content);
-  const hasFailed = last?.state === 'failed' && last.text.includes('refuses the login');
-  // Without a better secret there is only a warning, so that other work can go on.
-  const isRefused = hasFailed || (input.hostLogins?.[name] === 'refused' && !input.withoutLogin?.includes(name));
-  const needsLogin = facts.files[LOGIN_FILE] === undefined || last === undefined || isRefused;
-  if (stale.length === 0 && !needsLogin && !isTimerOff(facts, RENEWAL)) return [];
+  const wantedFiles = input.hostRenewals?.[name];
+  if (wantedFiles === undefined) return planRemoval(view, t`The profile does not enable it.`);
+  const staleFiles = listStaleFiles(facts, wantedFiles);
+  const lastResult = readLastResult(facts.files[RENEWAL.result]?.content);
+  const hostReportsRefusal = lastResult?.state === 'failed' && lastResult.text.includes('refuses the login');
+  // A rejected login is replaced only if this computer has a new secret for the host. Otherwise it is only a warning, so that
+  // other work can go on.
+  const isRefused =
+    hostReportsRefusal || (input.hostLogins?.[name] === 'refused' && !input.withoutLogin?.includes(name));
+  const needsLogin = facts.files[LOGIN_FILE] === undefined || lastResult === undefined || isRefused;
+  if (staleFiles.length === 0 && !needsLogin && !isTimerOff(facts, RENEWAL)) return [];
   return planAction('host-renewal', name, {
     title: t`renew certificates automatically, using the host’s own Vault login`,
     why: isRefused
       ? t`Vault rejected the existing login.`
-      : (explainUpdate(stale, last) ??
+      : (explainUpdate(staleFiles, lastResult) ??
         t`Enabled in the profile (ca.vault.renewOnHosts). The login can sign only for this host, and only root can read it.`),
-    commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
-    files: wanted.files,
-    start: wanted.start,
+    commands: [
+      ...(staleFiles.length > 0 ? [`# ${formatList(staleFiles.map(({ path }) => path))}`] : []),
+      ...wantedFiles.start,
+    ],
+    files: wantedFiles.files,
+    start: wantedFiles.start,
     round: 2,
   });
 }
 
-/** The old certificates are still in use, so this is a warning. */
+/** A failed renewal is only a warning, because the old certificates are still in use. */
 const checkHostRenewals: Check = ({ input, hosts, profileArg }) =>
   hosts.flatMap(({ name, facts, layout }) => {
     const certificates = Object.values(layout.certificates).flatMap(
@@ -87,8 +97,9 @@ const checkHostRenewals: Check = ({ input, hosts, profileArg }) =>
   });
 
 const checkHostLogins: Check = ({ input: { hostLogins = {}, withoutLogin = [] }, hosts, profileArg }) => {
-  const select = (state: LoginState) => hosts.map(({ name }) => name).filter((name) => hostLogins[name] === state);
-  const [refused, limited, unknown] = [select('refused'), select('limited'), select('unknown')];
+  const listHostsWith = (state: LoginState) =>
+    hosts.map(({ name }) => name).filter((name) => hostLogins[name] === state);
+  const [refused, limited, unknown] = [listHostsWith('refused'), listHostsWith('limited'), listHostsWith('unknown')];
   const flags = refused.filter((name) => withoutLogin.includes(name)).map((name) => `--new-credentials ${quote(name)}`);
   const noteUntested = (names: string[], why: string) =>
     note('host-login-untested', names, { what: t`The Vault login on ${formatList(names)} was not tested.`, why });
@@ -123,7 +134,7 @@ export const RENEWAL_PLAN: JobPlan = {
   listFiles: () => ({
     files: [
       RENEWAL.settings,
-      ...['pairs', 'vault-ca.pem', 'renew.sh'].map(at),
+      ...['pairs', 'vault-ca.pem', 'renew.sh'].map(inJobFolder),
       RENEWAL.result,
       ...Object.values(RENEWAL.starters),
     ],

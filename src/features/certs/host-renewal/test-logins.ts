@@ -1,4 +1,7 @@
-/** Finds out whether Vault still accepts the logins that the hosts have. */
+/**
+ * Tests whether Vault still accepts each host's login for automatic renewal, by reading it from the host and trying it from this
+ * computer.
+ */
 
 import { WizardError } from '../../../base/errors.ts';
 import type { HostFacts } from '../../../base/facts.ts';
@@ -11,7 +14,10 @@ import { listStaleFiles } from '../../../plan/host-timers.ts';
 import type { LoginState } from '../../../plan/input.ts';
 import { LOGIN_FILE, VAULT_CA_FILE } from './plan.ts';
 
-/** @param wanted the job's files by host @returns by host, for those that have a login */
+/**
+ * @param wanted the job's files by host, as the profile has them
+ * @returns the login's state by host, for those that were tested
+ */
 export async function testHostLogins(
   { source, transports }: JobAccess,
   hosts: readonly HostFacts[],
@@ -22,7 +28,8 @@ export async function testHostLogins(
   const test = async (facts: HostFacts) => {
     const [transport, files] = [transports.get(facts.host), wanted[facts.host]];
     if (!transport || !files || facts.files[LOGIN_FILE] === undefined || !source.access) return;
-    // The secret goes only to the server to which the host sends it, whatever the profile says.
+    // The secret may go only to the server to which the host itself sends it. If the profile's Vault settings differ from the
+    // host's, it is not tested.
     if (listStaleFiles(facts, files).some(({ path }) => path === RENEWAL.settings || path === VAULT_CA_FILE)) return;
     const login = await readLogin(transport, signal);
     states[facts.host] = login === undefined ? 'unknown' : await source.access.testHostLogin(facts.host, login);

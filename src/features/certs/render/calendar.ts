@@ -1,4 +1,4 @@
-/** A calendar file (RFC 5545) that reminds of the first certificate to expire. Pure. */
+/** Renders a calendar file (RFC 5545) with one event, shortly before a cluster's first certificate expires. Pure. */
 
 import { createHash } from 'node:crypto';
 import { cleanLine } from '../../../base/clean.ts';
@@ -14,7 +14,7 @@ const MAX_LINE_BYTES = 75;
 const HEAD = ['BEGIN:VCALENDAR', 'VERSION:2.0', 'PRODID:-//etcd-wizard//certificates//EN'];
 
 export interface Reminder {
-  /** Epoch milliseconds of the day of the entry. */
+  /** The day of the event, in epoch milliseconds. */
   at: number;
   /** Epoch milliseconds at which the first certificate ends. */
   notAfter: number;
@@ -23,9 +23,9 @@ export interface Reminder {
 
 export interface ReminderInput {
   cluster: string;
-  /** Stays the same for the life of the cluster: another entry with it replaces this one. */
+  /** Stays the same for the life of the cluster. The event's UID comes from it, so that a newer file replaces the event. */
   identity: string;
-  /** As in commands: quoted. */
+  /** The profile's name or path, quoted for commands. */
   profileArg: string;
   /** The computer on which the command is typed. */
   machine: string;
@@ -36,13 +36,14 @@ export interface ReminderInput {
 /** @returns undefined if no certificate is known */
 export function renderReminder(rows: readonly ExpiryRow[], input: ReminderInput): Reminder | undefined {
   const isCa = ({ certificate }: ExpiryRow) => certificate.endsWith('CA');
-  // Certificates are cut to the life of their CA, in whole days: if both end together, a renewal alone would not help.
+  // A certificate never outlives its CA, so both may end on about the same day. The CA then counts as first, because a renewal
+  // would not help.
   const rank = (row: ExpiryRow) => (row.notAfter ?? Number.POSITIVE_INFINITY) - (isCa(row) ? 2 * DAY_MS : 0);
   const [first] = rows.toSorted((a, b) => rank(a) - rank(b));
   if (first?.info === undefined) return undefined;
   const { cluster, identity, profileArg, machine, now } = input;
   const { notAfter } = first.info;
-  // Certificates of a few weeks are not due a month before their end.
+  // The event is a month before the expiry, but not before the renewal is due, which is later for short-lived certificates.
   const at = Math.max(notAfter - 30 * DAY_MS, getDueTime(first.info), now);
   const end = formatDay(notAfter);
   const command = `etcd-wizard certs ${isCa(first) ? 'rotate-ca' : 'renew'} ${profileArg}`;
@@ -52,7 +53,7 @@ export function renderReminder(rows: readonly ExpiryRow[], input: ReminderInput)
     'BEGIN:VEVENT',
     `UID:${uid}@etcd-wizard`,
     `DTSTAMP:${formatInstant(now)}`,
-    // Calendars keep the entry with the higher number. Minutes fit into its 31 bits.
+    // Calendars keep the version with the higher sequence number. The time in minutes fits into its 31 bits.
     `SEQUENCE:${Math.floor(now / 60_000)}`,
     `DTSTART;VALUE=DATE:${formatDate(at)}`,
     `SUMMARY:${escapeText(t`Renew the certificates for etcd cluster ${cluster}`)}`,
@@ -67,7 +68,7 @@ export function renderReminder(rows: readonly ExpiryRow[], input: ReminderInput)
     'BEGIN:VALARM',
     'ACTION:DISPLAY',
     `DESCRIPTION:${escapeText(t`Certificates for etcd cluster ${cluster} expire on ${end}`)}`,
-    // The entry has no hour, so this is 9 o'clock wherever the user is.
+    // The event lasts all day, so this alarm is at 9 o'clock in the user's time zone.
     'TRIGGER:PT9H',
     'END:VALARM',
     'END:VEVENT',
@@ -82,18 +83,18 @@ export const isReminder = (text: string): boolean => text.startsWith(HEAD.join('
 const formatInstant = (at: number): string => `${new Date(at).toISOString().slice(0, 19).replace(/[-:]/g, '')}Z`;
 const formatDate = (at: number): string => formatInstant(at).slice(0, 8);
 
-/** Values of the type TEXT (RFC 5545, 3.3.11). Texts from outside hold no line breaks or controls afterwards. */
+/** Escapes a value of the type TEXT (RFC 5545, 3.3.11). Line breaks and control characters inside a line are removed. */
 const escapeText = (...lines: string[]): string =>
   lines.map((line) => cleanLine(line).replace(/[\\;,]/g, '\\$&')).join('\\n');
 
-/** Folds between characters, never inside one. */
+/** Folds a long line between characters, never inside one. */
 function fold(line: string): string {
   const rows = [''];
   let bytes = 0;
   for (const character of line) {
     const size = Buffer.byteLength(character);
     if (bytes + size > MAX_LINE_BYTES) {
-      // The blank that marks a continuation counts.
+      // The space that marks a continuation counts toward the limit.
       rows.push(' ');
       bytes = 1;
     }

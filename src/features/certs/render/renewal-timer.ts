@@ -1,4 +1,7 @@
-/** What makes the user's computer run `certs renew --due`: for systemd, cron, launchd and Windows' Task Scheduler. Pure. */
+/**
+ * Renders the timer that runs `certs renew --due` on the user's computer, for systemd, cron, launchd and Windows' Task
+ * Scheduler, and parses its command back from each format. Pure.
+ */
 import { quoteAll, quoteUnitWord } from '../../../base/quote.ts';
 import { splitShellWords } from '../../../base/shell-words.ts';
 
@@ -8,11 +11,14 @@ export interface TimerJob {
   command: readonly string[];
   /** Variables that the program needs to find the same files as now. */
   environment: Readonly<Record<string, string>>;
-  /** Takes the timer away again. */
+  /** The command that removes the timer. */
   removal: string;
 }
 
-/** A renewal begins when a third of a certificate's life is left: this is often enough for those that live for a day. */
+/**
+ * The interval between runs. A renewal is due when a third of a certificate's life is left, so this is enough even for a one-day
+ * certificate.
+ */
 const HOURS = 6;
 
 export const getUnitName = (cluster: string): string => `etcd-wizard-renew-${cluster}`;
@@ -24,7 +30,7 @@ export function renderTimerUnits({ cluster, command, environment, removal }: Tim
   const variables = Object.entries(environment).map(
     ([key, value]) => `Environment=${quoteUnitWord(`${key}=${value}`)}\n`,
   );
-  // "$" names a variable in commands only.
+  // systemd expands "$" in commands, but not in Environment=. Each one becomes "$$".
   const words = command.map((word) => quoteUnitWord(word).replaceAll('$', '$$$$'));
   return {
     [`${name}.service`]: `${head}\n[Service]\n${variables.join('')}ExecStart=${words.join(' ')}\n`,
@@ -44,12 +50,12 @@ WantedBy=timers.target
 
 const getMark = (cluster: string): string => `# etcd-wizard: certificates of ${cluster}`;
 
-/** The user's table with this job, which replaces an older one. Cron makes up for no missed run, but the next one is near. */
+/** The user's crontab with this job, which replaces an older one. Cron does not repeat a missed run, but the next one is near. */
 export function addToCrontab(table: string, { cluster, command, environment }: TimerJob): string {
   const variables = Object.entries(environment).map(([key, value]) => `${key}=${value}`);
   const line = quoteAll([...(variables.length > 0 ? ['env', ...variables] : []), ...command]);
-  // Cron takes an unescaped "%" for the end of the line.
   const others = removeFromCrontab(table, cluster).replace(/([^\n])$/, '$1\n');
+  // Cron takes an unescaped "%" for the end of the line.
   return `${others}17 */${HOURS} * * * ${line.replaceAll('%', '\\%')} ${getMark(cluster)}\n`;
 }
 
@@ -92,10 +98,10 @@ ${times.map((time) => `    ${time}`).join('\n')}
 `;
 }
 
-/** As programs of Windows split their command line. No path there has a quote. */
+/** Quotes an argument for a Windows command line. Quotes need no escaping, because no path there has one. */
 const quoteArgument = (word: string): string => (/[\s&]/.test(word) ? `"${word}"` : word);
 
-/** A task for `schtasks /Create /XML`. The variables of the user are in effect there, too. */
+/** A task for `schtasks /Create /XML`. It needs no environment, because tasks get the user's variables. */
 export function renderTask({ cluster, command: [program = '', ...words] }: TimerJob): string {
   return `<?xml version="1.0" encoding="UTF-16"?>
 <Task version="1.2" xmlns="http://schemas.microsoft.com/windows/2004/02/mit/task">
@@ -135,6 +141,7 @@ export const parseUnitCommand = (unit: string): string[] =>
 export function parseCrontabCommand(table: string, cluster: string): string[] | undefined {
   const line = table.split('\n').find((each) => each.endsWith(getMark(cluster)) && !/^\s*#/.test(each));
   if (line === undefined) return undefined;
+  // The schedule is a keyword such as "@daily", or five fields.
   return splitWords(line.replace(/^\s*(?:@\w+|(?:\S+\s+){5})/, '').replaceAll('\\%', '%'));
 }
 

@@ -1,4 +1,7 @@
-/** A renewal needs existing members with the cluster's trusted CA. Anything else takes a replay. */
+/**
+ * The operation behind `certs renew`. It only replaces the certificates of existing members that trust the cluster's CA. For any
+ * other host, its plan stops and recommends a replay.
+ */
 
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
@@ -16,33 +19,33 @@ import { type Owns, ownFields } from '../../../profile/owned-fields.ts';
 
 const check: Check = (cluster) => {
   const { input, hosts, anchors, profileArg } = cluster;
-  const missing = hosts.filter(
-    (view) =>
-      anchors.some((anchor) => view.facts.files[view.layout.trust[anchor]] === undefined) ||
-      checkHostCertificates(cluster, view).every(({ found }) => found === undefined),
-  );
-  // A host that was away when the CA was replaced gets the new one. Any other file needs the user's attention.
+  const lacksCaFile = ({ facts, layout }: HostView) =>
+    anchors.some((anchor) => facts.files[layout.trust[anchor]] === undefined);
+  const lacksCertificates = (view: HostView) =>
+    checkHostCertificates(cluster, view).every(({ found }) => found === undefined);
+  const unpreparedHosts = hosts.filter((view) => lacksCaFile(view) || lacksCertificates(view));
+  // A host that was away when the CA was replaced gets the new one. Any other CA file needs the user's attention.
   const hasOtherCa = (view: HostView) =>
     anchors.some((anchor) => hasTrustedCa(cluster, view, anchor) === false) && !missedNewCa(cluster, view);
-  const drifted = hosts.filter((view) => !missing.includes(view) && hasOtherCa(view));
+  const hostsWithOtherCa = hosts.filter((view) => !unpreparedHosts.includes(view) && hasOtherCa(view));
   return [
     stopForAdopted(cluster, t`Certificates can be renewed once all members use this cluster’s configuration.`),
-    missing.length > 0 &&
-      stop('nothing-to-renew', missing, {
-        what: t`${formatList(missing, t`has`, t`have`)} no certificates to renew for ${input.profile.name}.`,
+    unpreparedHosts.length > 0 &&
+      stop('nothing-to-renew', unpreparedHosts, {
+        what: t`${formatList(unpreparedHosts, t`has`, t`have`)} no certificates to renew for ${input.profile.name}.`,
         why: t`Renewal only replaces existing certificates; it does not create members or change trusted CAs.`,
         remedy: [t`Apply the profile to the hosts:`, `etcd-wizard replay ${profileArg}`],
       }),
-    drifted.length > 0 &&
-      stop('renew-other-trust', drifted, {
-        what: t`The trusted CA file on ${formatList(drifted)} does not match this cluster’s.`,
+    hostsWithOtherCa.length > 0 &&
+      stop('renew-other-trust', hostsWithOtherCa, {
+        what: t`The trusted CA file on ${formatList(hostsWithOtherCa)} does not match this cluster’s.`,
         why: t`Renewal does not change trusted CAs.`,
         remedy: [t`Fix the file first:`, `etcd-wizard replay ${profileArg}`],
       }),
   ];
 };
 
-/** Exported client files are copies that still hold the old certificate. */
+/** The commands that update exported client files, which still have the old certificate. */
 function listRenewalSteps({ actions }: Plan, clients: ClusterClients): string[] {
   const renewed = actions.flatMap((action) =>
     action.kind === 'issue-client' || action.kind === 'import-client' ? [action.leaf.commonName] : [],
@@ -59,7 +62,7 @@ function listRenewalSteps({ actions }: Plan, clients: ClusterClients): string[] 
 const isCertificateSetting = ownFields('certificates.keyAlgorithm', 'certificates.validityDays');
 const isNameList = ownFields('certificates.extraSans', 'hosts.*.dnsNames');
 
-/** A renewal may run unattended, so it removes no name that a client may use. */
+/** Whether an edit only adds DNS names or SANs. A renewal may run unattended, so it removes no name that a client may use. */
 const addsNames: Owns = (edit) => {
   const { from = [], to } = edit;
   return isNameList(edit) && Array.isArray(from) && Array.isArray(to) && from.every((name) => to.includes(name));
@@ -71,7 +74,7 @@ export const createRenewal = (profileName: string, renews: 'due' | 'all'): Opera
   allowed: { renews },
   plan: { check },
   resume: formatOwnCommand(['certs', 'renew', profileName], { '--all': renews === 'all' }),
-  // With --all, members that already have their signed certificates would get new requests.
+  // After an external CA has signed, the run resumes without --all, which would request new certificates again.
   afterSigning: formatOwnCommand(['certs', 'renew', profileName]),
   journal: { kind: 'renewal' },
   beginsAnew: renews === 'all',

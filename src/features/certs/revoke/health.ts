@@ -1,4 +1,7 @@
-/** Whether new snapshots would carry the right revocations, for the health report. */
+/**
+ * A health check for clusters with revoked certificates. The list of revocations is also stored in an etcd key, so that
+ * snapshots carry it. This check warns if that key differs from this computer's records.
+ */
 
 import { t } from '../../../base/language.ts';
 import { nameProgram } from '../../../base/program-name.ts';
@@ -10,10 +13,10 @@ import type { Profile } from '../../../profile/schema.ts';
 import { type ClusterState, readMemberAccess } from '../../../state/cluster.ts';
 import { matchesRevoked } from '../../../state/revoked-key.ts';
 
-/** Each check opens connections of its own. */
+/** The check runs only this often, because it opens connections of its own. */
 const INTERVAL_MS = 60_000;
 
-/** Only the first sample waits for the answer. */
+/** Only the first call waits for the answer. Later calls return the last result, and refresh it in the background. */
 export function createRevokedKeyCheck(profile: Profile, state: ClusterState): FeatureCheck {
   let last: FeatureHealth | undefined;
   let dueAt = 0;

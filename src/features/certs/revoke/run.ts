@@ -1,4 +1,7 @@
-/** `certs revoke`: from then on members refuse every certificate that a client has had. */
+/**
+ * `certs revoke`: adds every known certificate of a client to the members' revocation list (CRL). The client gets a new
+ * certificate, or with `--remove` leaves the profile.
+ */
 
 import { readFile } from 'node:fs/promises';
 import { isAbsolute, join, resolve } from 'node:path';
@@ -7,7 +10,7 @@ import { formatCount, formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
 import { formatOwnCommand, formatRetry } from '../../../base/retry.ts';
-import { unique } from '../../../base/unique.ts';
+import { unique, uniqueBy } from '../../../base/unique.ts';
 import { readRecord } from '../../../engine/applied-record.ts';
 import type { Operation } from '../../../engine/options.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
@@ -17,11 +20,11 @@ import { toPem } from '../../../pki/pem.ts';
 import { readPkiFile } from '../../../pki/pki-file.ts';
 import type { CertificateInfo } from '../../../pki/types.ts';
 import { listClientUpdates } from '../../../plan/client-places.ts';
-import type { ControllerState } from '../../../plan/controller-state.ts';
+import type { ControllerState, RevokedCertificate } from '../../../plan/controller-state.ts';
 import { identifyAuthority } from '../../../plan/revocation.ts';
 import { readProfile } from '../../../profile/read.ts';
 import { writeProfile } from '../../../profile/rewrite.ts';
-import type { ProfileFile } from '../../../profile/schema.ts';
+import type { Profile, ProfileFile } from '../../../profile/schema.ts';
 import type { LoadedProfile } from '../../../profile/store.ts';
 import type { ConvergeRequest } from '../../../runner/converge.ts';
 import { createOwnFileError } from '../../../runner/profile-edit.ts';
@@ -32,9 +35,9 @@ import { expandHome } from '../../../state/paths.ts';
 
 export interface RevokeOptions {
   client: string;
-  /** Files of certificates that this machine does not know. */
+  /** Files with further certificates of the client, which this computer has no record of. */
   certificate?: string[];
-  /** Takes the client out of the profile; else it gets a new certificate. */
+  /** Removes the client from the profile, instead of issuing it a new certificate. */
   remove?: boolean;
   dryRun?: boolean;
 }
@@ -47,7 +50,7 @@ export async function buildRequest(
   { client, certificate: files = [], remove = false, dryRun }: RevokeOptions,
 ): Promise<OperationRequest> {
   const state = new ClusterState(io.paths.state, loaded.profile.name);
-  const [known, log, given, count] = await Promise.all([
+  const [known, clientLog, givenCertificates, issuedCount] = await Promise.all([
     state.read(),
     state.clientLog.read(),
     readGiven(files),
@@ -57,70 +60,66 @@ export async function buildRequest(
     '--certificate': files.map((file) => resolve(expandHome(file))),
     '--remove': remove,
   });
-  assertRevocable(loaded, known, given);
-  const issued = log.filter((each) => each.client === client);
-  const found = [...given, ...(await findCertificates(client, known, issued))];
+  assertRevocable(loaded, known, givenCertificates);
+  const loggedCertificates = clientLog.filter((each) => each.client === client);
+  const knownCertificates = [...givenCertificates, ...(await findCertificates(client, known, loggedCertificates))];
   const { revoked = [] } = known.resolved ?? {};
-  const isUnknown = found.length + issued.length === 0 && revoked.every((each) => each.client !== client);
-  if (isUnknown && known.bootstrappedAt === undefined) throw createUnknownError(loaded, command, client, log);
-  // A run that continues an interrupted one spares the replacement certificate, unless that has left this machine.
-  const continues =
+  const isUnknown =
+    knownCertificates.length + loggedCertificates.length === 0 && revoked.every((each) => each.client !== client);
+  if (isUnknown && known.bootstrappedAt === undefined) throw createUnknownError(loaded, command, client, clientLog);
+  // An interrupted run may have issued the replacement certificate. A resumed run spares it, unless it has left this computer.
+  const isResumed =
     known.operations?.some(({ decided }) => decided.client === client) === true ||
     Object.values(known.requests ?? {}).some(({ resume }) => resume === command);
-  const exposed = [...given, ...issued.filter(({ copies }) => copies.length > 0)].map((each) => each.fingerprint);
-  const chosen = found.filter(
-    ({ serial, fingerprint }, index) =>
-      revoked.every((each) => each.serial !== serial) &&
-      (!continues || exposed.includes(fingerprint)) &&
-      found.findIndex((each) => each.serial === serial) === index,
-  );
-  const trusted = known.ca.client ? inspectCertificates(known.ca.client.certificatePem) : [];
+  const exposedFingerprints = [
+    ...givenCertificates,
+    ...loggedCertificates.filter(({ copies }) => copies.length > 0),
+  ].map((each) => each.fingerprint);
+  const toRevoke = uniqueBy(knownCertificates, ({ serial }) => serial)
+    .filter(({ serial }) => revoked.every((each) => each.serial !== serial))
+    .filter(({ fingerprint }) => !isResumed || exposedFingerprints.includes(fingerprint));
+  const trustedCas = known.ca.client ? inspectCertificates(known.ca.client.certificatePem) : [];
   const at = Date.now();
-  const certificates = chosen.map(({ serial, fingerprint }) => ({
+  const certificates = toRevoke.map(({ serial, fingerprint }) => ({
     serial,
     fingerprint,
     client,
     at,
-    authorities: trusted.map(identifyAuthority),
+    authorities: trustedCas.map(identifyAuthority),
   }));
-  const bundle = await state.clients.read(client);
-  const isChosen = bundle && chosen.some(({ serial }) => serial === inspectCertificate(bundle.certPem).serial);
-  const nameless = issued.filter(
-    ({ fingerprint, notAfter }) =>
-      notAfter > at && [...found, ...revoked].every((each) => each.fingerprint !== fingerprint),
+  const currentFiles = await state.clients.read(client);
+  const revokesCurrent =
+    currentFiles && toRevoke.some(({ serial }) => serial === inspectCertificate(currentFiles.certPem).serial);
+  const unrevocableCount = countUnrevocable(
+    client,
+    { knownCertificates, loggedCertificates, revoked, issuedCount },
+    at,
   );
-  const unrecorded =
-    count -
-    new Set([...found, ...issued, ...revoked.filter((each) => each.client === client)].map((each) => each.fingerprint))
-      .size;
-  const notes = [
-    ...noteUnknown(nameless.length + Math.max(0, unrecorded), name, client),
-    ...(chosen.length > 0 || continues || isUnknown
-      ? []
-      : [t`All known certificates of ${client} are already revoked.`]),
-  ];
+  const notes = noteUnrevocable(unrevocableCount, name, client);
+  if (toRevoke.length === 0 && !isResumed && !isUnknown)
+    notes.push(t`All known certificates of ${client} are already revoked.`);
   if (dryRun) for (const text of notes) io.err(text);
   const operation: Operation = {
     command,
     allowed: {},
     journal: { kind: 'revocation', decided: { client } },
     headline: () => t`The revocation for ${client} is in effect.`,
-    async open(present) {
-      present.revocation = { certificates };
+    async open(runState) {
+      runState.revocation = { certificates };
       return operation;
     },
     async settle(run, members) {
-      // Other computers may have issued more.
+      // The members' record also lists certificates that other computers have issued.
       const recorded = await listRecorded(members, client, known, run.signal);
-      if (isUnknown && recorded.length === 0) throw createUnknownError(loaded, command, client, log);
-      const isNew = ({ serial }: Found) =>
-        [...found, ...revoked, ...certificates].every((each) => each.serial !== serial);
+      if (isUnknown && recorded.length === 0) throw createUnknownError(loaded, command, client, clientLog);
+      const isNew = ({ serial }: CertificateId) =>
+        [...knownCertificates, ...revoked, ...certificates].every((each) => each.serial !== serial);
       for (const { serial, fingerprint } of recorded.filter(isNew))
-        certificates.push({ serial, fingerprint, client, at, authorities: trusted.map(identifyAuthority) });
+        certificates.push({ serial, fingerprint, client, at, authorities: trustedCas.map(identifyAuthority) });
       return run;
     },
-    // The run replaces this key, and whichever run finishes the job needs it to verify that members refuse it.
-    begin: async ({ state }) => (isChosen ? state.clients.saveRevoked(bundle) : undefined),
+    // The run replaces the client's key. It is kept, because this run or a resumed one needs it to verify that members refuse it.
+    begin: async ({ state }) => (revokesCurrent ? state.clients.saveRevoked(currentFiles) : undefined),
   };
   const request: ConvergeRequest = {
     ...withoutClient(loaded, command, client, remove),
@@ -132,35 +131,62 @@ export async function buildRequest(
     async around(converge, run) {
       for (const text of notes) run.emit({ type: 'note', text });
       const { outcome, summary } = await converge(request, run);
-      const stays = request.profile.profile.certificates.clients.some(({ commonName }) => commonName === client);
-      if (outcome === 'declined' || !stays) return { outcome, summary };
-      const places = await state.readClientPlaces();
-      const updates = listClientUpdates({ profile: request.profile.profile, profileArg: quote(name), places }, [
-        client,
-      ]);
-      if (updates.length === 0) return { outcome, summary };
+      if (outcome === 'declined') return { outcome, summary };
       return {
         outcome,
-        summary: [
-          ...summary,
-          '',
-          t`If ${client} is still in use, give it its new certificate, but only on hosts that you trust:`,
-          ...updates.map((update) => `  ${update}`),
-        ],
+        summary: [...summary, ...(await listUpdateSteps(request.profile.profile, state, name, client))],
       };
     },
   };
 }
 
-type Found = Pick<CertificateInfo, 'serial' | 'fingerprint'>;
+/** The commands that install the client's new certificate where its files are. None if the client has left the profile. */
+async function listUpdateSteps(profile: Profile, state: ClusterState, name: string, client: string): Promise<string[]> {
+  if (profile.certificates.clients.every(({ commonName }) => commonName !== client)) return [];
+  const places = await state.readClientPlaces();
+  const updates = listClientUpdates({ profile, profileArg: quote(name), places }, [client]);
+  if (updates.length === 0) return [];
+  return [
+    '',
+    t`If ${client} is still in use, give it its new certificate, but only on hosts that you trust:`,
+    ...updates.map((update) => `  ${update}`),
+  ];
+}
 
-/** The record is untrusted. Revoking a CA's serial number would lock out all of its clients. */
+interface ClientRecords {
+  /** The client's certificates whose serial number is known. */
+  knownCertificates: readonly CertificateId[];
+  loggedCertificates: readonly IssuedClient[];
+  /** The revoked certificates of all clients. */
+  revoked: readonly RevokedCertificate[];
+  /** How many certificates this computer has issued to the client. */
+  issuedCount: number;
+}
+
+/** Counts the certificates that cannot be revoked without their files: release 0.1 logged no serial numbers, or no entry at all. */
+function countUnrevocable(client: string, records: ClientRecords, now: number): number {
+  const { knownCertificates, loggedCertificates, revoked, issuedCount } = records;
+  const withSerial = new Set([...knownCertificates, ...revoked].map(({ fingerprint }) => fingerprint));
+  const withoutSerial = loggedCertificates.filter(
+    ({ fingerprint, notAfter }) => notAfter > now && !withSerial.has(fingerprint),
+  );
+  const recorded = [...knownCertificates, ...loggedCertificates, ...revoked.filter((each) => each.client === client)];
+  const unrecordedCount = issuedCount - new Set(recorded.map(({ fingerprint }) => fingerprint)).size;
+  return withoutSerial.length + Math.max(0, unrecordedCount);
+}
+
+type CertificateId = Pick<CertificateInfo, 'serial' | 'fingerprint'>;
+
+/**
+ * The client's certificates in the members' record. That record is untrusted, so a CA's serial number is left out: revoking it
+ * would lock out all clients of that CA.
+ */
 async function listRecorded(
   members: ReadonlyMap<string, Transport>,
   client: string,
   { ca }: ControllerState,
   signal: AbortSignal,
-): Promise<Found[]> {
+): Promise<CertificateId[]> {
   const record = await readRecord(members, signal);
   if (!record?.isAgreed) return [];
   const cas = Object.values(ca).flatMap(({ certificatePem, chainPem = '' }) =>
@@ -169,29 +195,32 @@ async function listRecorded(
   return record.clients.filter((each) => each.client === client && cas.every(({ serial }) => serial !== each.serial));
 }
 
-/** Records of 0.1 have no serial numbers: those are read from the certificates that are still here. */
+/**
+ * The client's certificates in this computer's log and files. The log of release 0.1 has no serial numbers, so the files that
+ * are still here are read as well.
+ */
 async function findCertificates(
   client: string,
   { clients, issued }: ControllerState,
   log: readonly IssuedClient[],
-): Promise<Found[]> {
-  const copies = log.flatMap((each) =>
+): Promise<CertificateId[]> {
+  const exportedPaths = log.flatMap((each) =>
     each.copies.flatMap(({ to }) => (isAbsolute(to) ? join(to, `${client}.pem`) : [])),
   );
-  const texts = await Promise.all(unique(copies).map((path) => readFile(path, 'utf8').catch(() => '')));
-  const ofHosts = Object.entries(issued).flatMap(([id, { certificatePem }]) =>
+  const exportedPems = await Promise.all(unique(exportedPaths).map((path) => readFile(path, 'utf8').catch(() => '')));
+  const hostPems = Object.entries(issued).flatMap(([id, { certificatePem }]) =>
     /\/(?:client|apiserver)$/.test(id) ? certificatePem : [],
   );
-  const present = [clients[client] ?? '', ...ofHosts, ...texts].flatMap((pem) => {
+  const certificates = [clients[client] ?? '', ...hostPems, ...exportedPems].flatMap((pem) => {
     try {
       return inspectCertificates(pem).slice(0, 1);
     } catch {
-      // Moved, replaced or damaged since.
+      // The file was moved, replaced or damaged since its export.
       return [];
     }
   });
   return [
-    ...present.filter(({ commonName, organization }) => (commonName ?? organization) === client),
+    ...certificates.filter(({ commonName, organization }) => (commonName ?? organization) === client),
     ...log.flatMap(({ serial, fingerprint }) => (serial === undefined ? [] : { serial, fingerprint })),
   ];
 }
@@ -209,21 +238,27 @@ async function readGiven(files: readonly string[]): Promise<CertificateInfo[]> {
   return Promise.all(files.map(read));
 }
 
-/** @throws WizardError where the list would not work, or would keep members from each other */
+/** @throws WizardError for a cluster that kubeadm manages, and for the certificate of a member or a CA */
 function assertRevocable({ profile }: LoadedProfile, known: ControllerState, given: readonly CertificateInfo[]): void {
   if (Object.values(known.adopted ?? {}).some(({ isControlPlane }) => isControlPlane))
     throw new WizardError('unsupported', t`The wizard cannot revoke certificates for ${profile.name}.`, {
       why: t`kubeadm manages its members’ settings, including the certificate revocation list.`,
       next: [t`To invalidate all old certificates, create a new CA for this etcd with kubeadm.`],
     });
-  const ofMembers = Object.entries(known.issued).flatMap(([id, { certificatePem }]) =>
+  const memberCertificates = Object.entries(known.issued).flatMap(([id, { certificatePem }]) =>
     /\/(?:server|peer)$/.test(id) ? [{ id, fingerprint: inspectCertificate(certificatePem).fingerprint }] : [],
   );
-  const own = ofMembers.find(({ fingerprint }) => given.some((each) => each.fingerprint === fingerprint));
-  if (own)
-    throw new WizardError('bad-input', t`This is a member certificate (${own.id}), not a client certificate.`, {
-      why: t`Revoking it would make the other members reject that member.`,
-    });
+  const memberCertificate = memberCertificates.find(({ fingerprint }) =>
+    given.some((each) => each.fingerprint === fingerprint),
+  );
+  if (memberCertificate)
+    throw new WizardError(
+      'bad-input',
+      t`This is a member certificate (${memberCertificate.id}), not a client certificate.`,
+      {
+        why: t`Revoking it would make the other members reject that member.`,
+      },
+    );
   if (given.some(({ isCa }) => isCa))
     throw new WizardError('bad-input', t`This is a CA certificate, not a client certificate.`, {
       next: [
@@ -249,15 +284,15 @@ function createUnknownError(
   });
 }
 
-/** @param count of certificates that 0.1 issued and replaced */
-const noteUnknown = (count: number, name: string, client: string): string[] =>
+/** @param count how many certificates release 0.1 issued and replaced */
+const noteUnrevocable = (count: number, name: string, client: string): string[] =>
   count === 0
     ? []
     : [
         t`${formatCount(count, 'older certificate')} of ${client} cannot be revoked by name because etcd-wizard 0.1 did not record serial numbers. If you have the certificate file, pass it with --certificate. Otherwise, only a new CA invalidates it: etcd-wizard certs rotate-ca ${quote(name)}`,
       ];
 
-/** The profile as it will be. */
+/** The run's profile and its edit. The client is removed only with `--remove`, or if the user has already deleted it. */
 function withoutClient(
   loaded: LoadedProfile,
   command: string,

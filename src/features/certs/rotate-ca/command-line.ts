@@ -1,8 +1,10 @@
+/** Formats the `certs rotate-ca` commands that errors and next steps print. */
+
 import { type Flags, formatOwnCommand, formatRetry } from '../../../base/retry.ts';
 
 export interface RotateFlags {
   loss?: 'stolen' | 'lost' | undefined;
-  /** `--lost` beside `--stolen`. */
+  /** `--lost` was given. It can be combined with `--stolen`, and `loss` is then 'stolen'. */
   isLost?: boolean | undefined;
   /** Continues even if clients are not ready for the next phase. */
   allPhases?: boolean | undefined;
@@ -11,8 +13,12 @@ export interface RotateFlags {
 }
 
 export interface RotateCommands {
+  /** The command with all of the user's flags. */
   given: string;
-  /** For a retry with another CA, and for later runs, which find the new CA in the profile. */
+  /**
+   * The command without the flags that describe the new CA: for a retry with another CA, and for later runs, which find the new
+   * CA in the profile.
+   */
   withoutCa: string;
 }
 

@@ -1,4 +1,7 @@
-/** Prepares a rotation: the new CA, and what is known of the old one. Nothing is written before the plan is accepted. */
+/**
+ * Prepares the first phase of a CA rotation: creates the new CA, or checks an external one, and builds the rotation's record.
+ * Nothing is written before the plan is accepted.
+ */
 
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
@@ -20,7 +23,7 @@ import type { RotateCommands } from './command-line.ts';
 import type { RotationStep } from './phases.ts';
 
 export interface FirstPhaseOptions {
-  /** Already has the new `ca` section. */
+  /** The profile with the new `ca` section. */
   profile: Profile;
   /** The `ca` section before it was changed, where that is known. */
   former: Profile['ca'] | undefined;
@@ -31,9 +34,9 @@ export interface FirstPhaseOptions {
   source: CaSource;
   /** Encrypts the keys of new CAs. */
   passphrase?: string | undefined;
-  /** stolen: someone else has the old CA's key. lost: this machine has neither the old CA nor a client certificate of it. */
+  /** `stolen`: a thief has the old CA's key. `lost`: this computer has neither the old CA nor a client certificate from it. */
   loss?: 'stolen' | 'lost' | undefined;
-  /** Also lost, after a theft. */
+  /** `--lost` was given, possibly together with `--stolen`. */
   isLost?: boolean | undefined;
   commands: RotateCommands;
   now: number;
@@ -48,24 +51,23 @@ interface NewCa {
 
 /** @throws WizardError `preflight` for a CA that cannot sign, `bad-input` if it is the current CA, `state` if the current CA is unknown */
 export async function createFirstStep(options: FirstPhaseOptions): Promise<RotationStep> {
-  const { profile, state, former, loss, now } = options;
+  const { profile, state, loss, now } = options;
   assertKnown(options);
-  const { cas: next, ...rest } = await (hasOwnAuthority(profile) ? mintCas(options) : adoptCa(options));
+  const { cas: newCas, ...keysAndClient } = await (hasOwnAuthority(profile)
+    ? createOwnCas(options)
+    : inspectExternalCa(options));
   const cas: Rotation['cas'] = {};
   for (const anchor of ['client', 'peer'] as const) {
-    const to = next[anchor];
+    const to = newCas[anchor];
     if (to) cas[anchor] = { from: getPresentCa(state.ca, anchor, profile), to };
   }
-  const ownSigner = state.ca.client?.hasKey ? toOwnSource(profile.ca) : undefined;
-  // The key of an adopted cluster's CA may be lost.
-  const isKeyless = state.adopted !== undefined && former?.existing?.keyFile === undefined;
-  const signer = ownSigner ?? (former && !hasOwnAuthority({ ca: former }) && !isKeyless ? former : undefined);
-  // An overlap protects nothing once a CA has expired, because the members already refuse each other.
-  const atOnce =
-    loss !== undefined ||
-    [state.ca.client, state.ca.peer].some(
-      (ca) => ca && getValidity(inspectCertificate(ca.certificatePem), now) === 'expired',
-    );
+  const signer = findOldSigner(options);
+  // The phases overlap both CAs to avoid downtime. That protects nothing once a CA has expired, because the members already
+  // refuse each other.
+  const hasExpiredCa = [state.ca.client, state.ca.peer].some(
+    (ca) => ca && getValidity(inspectCertificate(ca.certificatePem), now) === 'expired',
+  );
+  const atOnce = loss !== undefined || hasExpiredCa;
   const rotation: Rotation = {
     phase: atOnce ? 'removal' : 'trust',
     since: now,
@@ -74,7 +76,16 @@ export async function createFirstStep(options: FirstPhaseOptions): Promise<Rotat
     ...(atOnce && { atOnce }),
     ...(loss === 'stolen' && { stolen: true }),
   };
-  return { rotation, begins: true, ...rest };
+  return { rotation, begins: true, ...keysAndClient };
+}
+
+/** The `ca` section with which the old CA can still sign until the new one takes over; undefined if it cannot. */
+function findOldSigner({ profile, state, former }: FirstPhaseOptions): Profile['ca'] | undefined {
+  if (state.ca.client?.hasKey) return toOwnSource(profile.ca);
+  if (former === undefined || hasOwnAuthority({ ca: former })) return undefined;
+  // The key of an adopted cluster's CA may be lost.
+  const isKeyless = state.adopted !== undefined && former.existing?.keyFile === undefined;
+  return isKeyless ? undefined : former;
 }
 
 const toOwnSource = (ca: Profile['ca']): Profile['ca'] => {
@@ -82,8 +93,8 @@ const toOwnSource = (ca: Profile['ca']): Profile['ca'] => {
   return { ...rest, source: 'self-signed' };
 };
 
-async function mintCas({ profile, source, passphrase: given, now }: FirstPhaseOptions): Promise<NewCa> {
-  const passphrase = given ?? (await source.offerPassphrase?.());
+async function createOwnCas({ profile, source, passphrase: givenPassphrase, now }: FirstPhaseOptions): Promise<NewCa> {
+  const passphrase = givenPassphrase ?? (await source.offerPassphrase?.());
   const { encryptKey } = await import('../../../pki/private-key.ts');
   const anchors: Anchor[] = profile.ca.peers === 'same' ? ['client'] : ['client', 'peer'];
   const minted = new Map<Anchor, CaMaterials>();
@@ -106,14 +117,19 @@ async function mintCas({ profile, source, passphrase: given, now }: FirstPhaseOp
         passphrase === undefined ? keyPem : encryptKey(keyPem, passphrase),
       ]),
     ),
-    ...(await issueProbe(profile, minted.get('client'), now)),
+    ...(await issueTestClient(profile, minted.get('client'), now)),
   };
 }
 
 const findClient = (profile: Profile): LeafSpec | undefined =>
   listLeafSpecs(profile).find(({ host }) => host === undefined);
 
-async function issueProbe(profile: Profile, ca: CaMaterials | undefined, now: number): Promise<Pick<NewCa, 'client'>> {
+/** Issues a client certificate from the new CA, by which the run can test which members already trust it. */
+async function issueTestClient(
+  profile: Profile,
+  ca: CaMaterials | undefined,
+  now: number,
+): Promise<Pick<NewCa, 'client'>> {
   const spec = findClient(profile);
   if (spec === undefined || ca === undefined) return {};
   const [{ openCa }, { issueLeaf }] = await Promise.all([import('../../../pki/ca.ts'), import('../../../pki/leaf.ts')]);
@@ -121,7 +137,14 @@ async function issueProbe(profile: Profile, ca: CaMaterials | undefined, now: nu
 }
 
 /** Checks that an external CA can sign every certificate, before any member is made to trust it. */
-async function adoptCa({ profile, state, source, loss, stolen = [], commands }: FirstPhaseOptions): Promise<NewCa> {
+async function inspectExternalCa({
+  profile,
+  state,
+  source,
+  loss,
+  stolen = [],
+  commands,
+}: FirstPhaseOptions): Promise<NewCa> {
   const specs = listLeafSpecs(profile);
   // Logins that this computer lacks are no obstacle: the rotation's plan provides them.
   await source.access?.plan(specs, []);
@@ -132,12 +155,15 @@ async function adoptCa({ profile, state, source, loss, stolen = [], commands }: 
   if (certificatePem === undefined) throw new WizardError('bug', t`${name} has no certificate.`);
   if (stolen.length > 0) assertUnrelated(name, certificatePem, stolen.join('\n'));
   if (loss === 'stolen') {
-    const rotated = Object.values(state.rotation?.cas ?? {}).flatMap(({ from, to }) => [from, to]);
-    const old = [...Object.values(state.ca), ...rotated].flatMap((ca) => [ca.certificatePem, ca.chainPem ?? '']);
-    assertUnrelated(name, certificatePem, old.join('\n'));
+    const rotatingCas = Object.values(state.rotation?.cas ?? {}).flatMap(({ from, to }) => [from, to]);
+    const oldPems = [...Object.values(state.ca), ...rotatingCas].flatMap((ca) => [
+      ca.certificatePem,
+      ca.chainPem ?? '',
+    ]);
+    assertUnrelated(name, certificatePem, oldPems.join('\n'));
   }
-  const present = state.ca.client ? inspectCertificates(state.ca.client.certificatePem) : [];
-  if (present.some(({ fingerprint }) => fingerprint === inspectCertificate(certificatePem).fingerprint))
+  const currentCas = state.ca.client ? inspectCertificates(state.ca.client.certificatePem) : [];
+  if (currentCas.some(({ fingerprint }) => fingerprint === inspectCertificate(certificatePem).fingerprint))
     throw new WizardError('bad-input', t`${profile.name} already uses this CA: ${name}.`, {
       why: t`It is set in the profile (ca), and the members trust it.`,
       next: [
@@ -168,12 +194,12 @@ function assertKnown({ profile: { name }, state, loss, isLost, commands }: First
 
 /** The CA that an anchor rotates away from. If client and peer CAs are being merged, that is both of them. */
 function getPresentCa({ client, peer }: ControllerState['ca'], anchor: Anchor, { ca: { peers } }: Profile): CaPart {
-  const own = anchor === 'peer' && peer ? peer : client;
-  if (own === undefined) return { certificatePem: '' };
-  const others = peers === 'same' && peer ? [peer.certificatePem] : [];
+  const oldCa = anchor === 'peer' && peer ? peer : client;
+  if (oldCa === undefined) return { certificatePem: '' };
+  const mergedPems = peers === 'same' && peer ? [peer.certificatePem] : [];
   return {
-    certificatePem: joinPem([own.certificatePem, ...others]),
-    ...(own.chainPem && { chainPem: own.chainPem }),
-    ...(own.hasKey && { keyFile: getKeyFile(own === peer ? 'peer' : 'client') }),
+    certificatePem: joinPem([oldCa.certificatePem, ...mergedPems]),
+    ...(oldCa.chainPem && { chainPem: oldCa.chainPem }),
+    ...(oldCa.hasKey && { keyFile: getKeyFile(oldCa === peer ? 'peer' : 'client') }),
   };
 }

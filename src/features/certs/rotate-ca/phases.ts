@@ -1,4 +1,7 @@
-/** The operation for one phase of a CA rotation. */
+/**
+ * The engine operation for one phase of a CA rotation. In `trust`, members trust both CAs. In `certificates`, they get
+ * certificates from the new CA. In `removal`, they stop trusting the old one.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../../base/errors.ts';
@@ -50,7 +53,8 @@ export const createPhase = (
       if (step.begins) state.cas.next = step.rotation;
       return operation;
     },
-    // Skipped hosts are recorded before any key changes, so that no later run gives them new keys unasked.
+    // After a theft, hosts that were not reached are recorded before any key changes, so that no later run gives them new keys
+    // unasked.
     async begin({ state, profile }, reached) {
       const missing = profile.hosts.map(({ name }) => name).filter((name) => !reached.has(name));
       if (clients.distrustsClients) await state.saveWithheld((hosts) => [...hosts, ...missing]);
@@ -78,7 +82,12 @@ export function getNextStep(rotation: Rotation, now: number, isGivenUp = false):
   return { rotation: { ...rest, phase: next, since: now }, begins: true, before: rotation };
 }
 
-/** Begins a phase on this machine. @throws WizardError `state` if another run has begun or ended one since this one was planned */
+/**
+ * Records on this computer that a phase begins.
+ *
+ * Guard: no key from before a theft is signed. Every `--stolen` passes here, which archives the open CSRs.
+ * @throws WizardError `state` if another run has begun or ended a phase since this one was planned
+ */
 export async function beginPhase(
   { state, profile, profileName }: Pick<ConvergeOptions, 'state' | 'profile' | 'profileName'>,
   { rotation, before, keys, client }: RotationStep,
@@ -91,12 +100,12 @@ export async function beginPhase(
   if (before === undefined || keys) await state.clients.deleteProbe();
   // This phase replaces the client certificate, so the old one is kept for members that do not trust the new CA yet.
   const replacesClient = rotation.phase === 'certificates' || (rotation.atOnce && before?.phase !== 'certificates');
-  const former = replacesClient ? await readClientCredentials(profile, state) : undefined;
+  const oldClient = replacesClient ? await readClientCredentials(profile, state) : undefined;
   if (client && !rotation.atOnce) await state.clients.saveProbe(client);
-  if (former) await state.clients.saveProbe({ certificatePem: former.certPem, keyPem: former.keyPem });
+  if (oldClient) await state.clients.saveProbe({ certificatePem: oldClient.certPem, keyPem: oldClient.keyPem });
   if (before && !isDeepStrictEqual(before.cas, rotation.cas)) await state.cas.abandon(before);
   if (rotation.stolen) {
-    // The thief may have their keys, so no later run may use them.
+    // The thief may have the keys of open CSRs, so no later run may use them.
     const ids = Object.keys(await state.requests.read());
     await state.requests.archive(ids, { stamp: formatStamp(rotation.since), profileArg: quote(profileName) });
   }

@@ -1,4 +1,7 @@
-/** Replaces the CA of a running cluster, one phase per run unless the user continues. */
+/**
+ * Runs a CA rotation: prepares each phase (first-phase.ts, phases.ts), applies it, and lists what the user has to do next. A run
+ * applies one phase, unless the user continues with the next.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { getErrorCode } from '../../../base/errors.ts';
@@ -27,7 +30,7 @@ import { formatCommands, type RotateFlags } from './command-line.ts';
 import { createPhase, getNextStep, type RotationStep } from './phases.ts';
 
 export interface NewCa extends RotateFlags {
-  /** Written to the profile in the first phase. */
+  /** The new `ca` section, which the first phase writes to the profile. */
   ca?: ProfileFile['ca'];
   /** Finishes the rotation that a theft has begun, instead of starting over. */
   continuesTheft?: boolean;
@@ -64,38 +67,42 @@ export async function rotate(
   const { goesOn = true, allPhases, loss, advice = [] } = options;
   const isStolen = loss === 'stolen';
   const command = formatCommands(name, options).withoutCa;
-  for (let done: RunEnd | undefined; ; ) {
+  let lastResult: RunEnd | undefined;
+  for (;;) {
     const request = await preparePhase(io, name, options, { ...run, access: options });
     const { outcome, summary, skipped, plan, applied } = await converge(request, run).catch((thrown: unknown) => {
       throw isStolen && getErrorCode(thrown) === 'waiting' ? withSelfSigned(thrown, command) : thrown;
     });
     // Declining a later phase keeps the result of the earlier ones.
-    if (outcome === 'declined') return done ?? { outcome, summary: isStolen ? [...summary, STILL_IN] : summary };
+    if (outcome === 'declined') return lastResult ?? { outcome, summary: isStolen ? [...summary, STILL_IN] : summary };
     const { rotation } = request.step;
     const { ca } = request.profile.profile;
-    const from = rotation.cas.client?.from;
-    const wasExternal = Boolean(from?.certificatePem) && (from?.keyFile === undefined || from.chainPem !== undefined);
-    const remaining = isStolen ? listRemainingAccess({ ca, wasExternal, skipped, command }) : [];
+    const remainingAccess = isStolen
+      ? listRemainingAccess({ ca, wasExternal: wasExternalCa(request.step), skipped, command })
+      : [];
     const places = await openState(io, request.profile).readClientPlaces();
     const clients = { profile: applied ?? request.profile.profile, profileArg: quote(name), places };
     const steps = listStepsAfter(clients, rotation);
-    // One passphrase has opened the parent's key and encrypts the new one, which may have had its own.
+    // The same passphrase has opened the parent CA's key and encrypts the new key. The old intermediate may have had another one.
     const sharesPassphrase = io.secrets.caPassphrase && hasParentCa({ ca }) && (await hasEncryptedKey(request.step));
     if (sharesPassphrase)
       steps.push(
         '',
         t`The new intermediate CA’s key gets the passphrase that you passed. Use that one for renewals from now on.`,
       );
-    done = {
-      outcome,
-      skipped,
-      summary: [...summary, ...steps, ...remaining, ...advice],
-    };
+    lastResult = { outcome, skipped, summary: [...summary, ...steps, ...remainingAccess, ...advice] };
     // The next phase would lock these clients out, so the user deals with them first.
     const waitsForClients = plan.findings.some(({ id }) => id === 'client-restart' || id === 'client-outdated');
-    if (!goesOn || (waitsForClients && !allPhases) || rotation.phase === 'removal') return done;
-    run.emit({ type: 'note', text: done.summary.join('\n') });
+    if (!goesOn || (waitsForClients && !allPhases) || rotation.phase === 'removal') return lastResult;
+    run.emit({ type: 'note', text: lastResult.summary.join('\n') });
   }
+}
+
+/** Whether the old CA also exists outside this cluster: this computer did not have its key, or it had a parent. */
+function wasExternalCa({ rotation }: RotationStep): boolean {
+  const oldCa = rotation.cas.client?.from;
+  if (!oldCa?.certificatePem) return false;
+  return oldCa.keyFile === undefined || oldCa.chainPem !== undefined;
 }
 
 async function hasEncryptedKey({ keys = {} }: RotationStep): Promise<boolean> {
@@ -105,17 +112,20 @@ async function hasEncryptedKey({ keys = {} }: RotationStep): Promise<boolean> {
 
 const openState = (io: CommandIo, { profile }: LoadedProfile) => new ClusterState(io.paths.state, profile.name);
 
-/** The request of the next phase. The new CA exists in memory only. */
+/**
+ * Builds the request for the next phase of the current rotation, or for the first phase of a new one. A new CA exists only in
+ * memory until the plan is applied.
+ */
 export async function preparePhase(
   io: CommandIo,
   name: string,
   options: RotateOptions,
-  by: CaAccess,
+  caAccess: CaAccess,
 ): Promise<ConvergeRequest & { step: RotationStep }> {
   const { ca, loss, isLost, allPhases, continuesTheft } = options;
-  const before = await openProfile(io, name);
-  const state = openState(io, before);
-  const current = await state.cas.rotation();
+  const loaded = await openProfile(io, name);
+  const state = openState(io, loaded);
+  const currentRotation = await state.cas.rotation();
   const commands = formatCommands(name, options);
   const isStolen = loss === 'stolen';
   const createOperation = (step: RotationStep): Operation =>
@@ -125,29 +135,30 @@ export async function preparePhase(
       distrustsClients: isStolen,
       waitsForClients: !isStolen && !allPhases && !step.rotation.atOnce,
     });
-  if (current && !options.abandonsRotation && (!isStolen || continuesTheft)) {
-    const step = getNextStep(current, Date.now(), loss !== undefined);
-    return { profile: before, profileName: name, step, operation: createOperation(step) };
+  // A new theft starts over, because the thief may also have the new CA of the rotation in progress.
+  if (currentRotation && !options.abandonsRotation && (!isStolen || continuesTheft)) {
+    const step = getNextStep(currentRotation, Date.now(), loss !== undefined);
+    return { profile: loaded, profileName: name, step, operation: createOperation(step) };
   }
   const { profile } = ca
-    ? readProfile(writeProfile({ ...before.file, ca }), t`${before.profile.name} with this CA`)
-    : before;
-  if (ca && !before.stored)
-    throw createOwnFileError(before, [
+    ? readProfile(writeProfile({ ...loaded.file, ca }), t`${loaded.profile.name} with this CA`)
+    : loaded;
+  if (ca && !loaded.stored)
+    throw createOwnFileError(loaded, [
       t`Add this to the file, then run the command again without --to:`,
       `ca: ${JSON.stringify(ca)}`,
     ]);
   const known = await state.read();
-  const stolen = await state.cas.stolen();
-  const passphrase = hasOwnAuthority(profile) ? await readNewPassphrase(io, state, profile.name, by) : undefined;
+  const stolenCas = await state.cas.stolen();
+  const passphrase = hasOwnAuthority(profile) ? await readNewPassphrase(io, state, profile.name, caAccess) : undefined;
   const { createFirstStep } = await import('./first-phase.ts');
-  const first = await withCaSource(io, { profile, state: withoutCa(state), reference: name }, by, (source) =>
+  const firstStep = await withCaSource(io, { profile, state: withoutCa(state), reference: name }, caAccess, (source) =>
     createFirstStep({
       profile,
       // If an interrupted run has already saved the new `ca` section, the old CA's source is unknown.
-      former: ca && !isDeepStrictEqual(ca, before.file.ca) ? before.profile.ca : undefined,
+      former: ca && !isDeepStrictEqual(ca, loaded.file.ca) ? loaded.profile.ca : undefined,
       state: known,
-      stolen,
+      stolen: stolenCas,
       source,
       passphrase,
       loss,
@@ -156,12 +167,12 @@ export async function preparePhase(
       now: Date.now(),
     }),
   ).catch((thrown: unknown) => {
-    const isOfCa = dependsOnOutsideCa(profile) && !['state', 'interrupted'].includes(getErrorCode(thrown));
-    throw isStolen && isOfCa ? withSelfSigned(thrown, commands.withoutCa) : thrown;
+    const isCausedByCa = dependsOnOutsideCa(profile) && !['state', 'interrupted'].includes(getErrorCode(thrown));
+    throw isStolen && isCausedByCa ? withSelfSigned(thrown, commands.withoutCa) : thrown;
   });
-  const step = current ? { ...first, before: current } : first;
+  const step = currentRotation ? { ...firstStep, before: currentRotation } : firstStep;
   return {
-    profile: { ...before, profile },
+    profile: { ...loaded, profile },
     profileName: name,
     step,
     operation: createOperation(step),

@@ -1,4 +1,7 @@
-/** Whether a new CA shuts the thief out, and what to say while it does not. */
+/**
+ * The warnings of `certs rotate-ca --stolen` about a thief who still has access: while the rotation is unfinished, and
+ * afterward.
+ */
 
 import { asWizardError, type WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
@@ -12,13 +15,16 @@ import type { Profile } from '../../../profile/schema.ts';
 
 export const STILL_IN = t`The thief still has access until the CA is replaced on every member.`;
 
-/** A self-signed CA needs no login, signature or parent key, so it is always available. @param command without a new CA */
+/**
+ * A self-signed CA needs no login, signature or parent key, so it is always available.
+ * @param command the rotation's command without `--to`
+ */
 const adviseSelfSigned = (command: string): [text: string, command: string] => [
   t`To shut the thief out now, switch to a new self-signed CA:`,
   formatRetry(command, { '--to': 'self-signed' }),
 ];
 
-/** For a new CA that is refused, cannot sign, or has not signed yet. */
+/** Adds the self-signed alternative to the error of a new CA that is refused, cannot sign, or has not signed yet. */
 export function withSelfSigned(thrown: unknown, command: string): WizardError {
   const error = asWizardError(thrown);
   const [text, retry] = adviseSelfSigned(command);
@@ -31,6 +37,7 @@ export function withThiefWarning(thrown: unknown): WizardError {
   return error.extend({ why: STILL_IN, partial: error.partial, cause: error.cause });
 }
 
+/** Warns in a plan that has to wait for an external CA's signatures. */
 export const warnOfWaiting =
   (command: string): Check =>
   (cluster) =>
@@ -50,7 +57,7 @@ interface Result {
   command: string;
 }
 
-/** The ways back in that a finished rotation leaves. */
+/** Lists the ways in which the thief could still get in after the rotation has finished. */
 export function listRemainingAccess({ ca, wasExternal, skipped, command }: Result): string[] {
   const lines: string[] = [];
   if (skipped) lines.push('', t`▲ The thief’s certificates still work on the skipped members: ${skipped.join(', ')}.`);

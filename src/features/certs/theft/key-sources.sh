@@ -1,4 +1,5 @@
-## Prints sshd's settings for where it finds keys. "sshd -T" follows every Include, and only the files show Match blocks.
+## Prints sshd's AuthorizedKeysFile and AuthorizedKeysCommand settings. It reads both "sshd -T", which follows every Include, and
+## the files, which alone show Match blocks.
 {
   sshd -T
   cat /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf

@@ -1,4 +1,7 @@
-/** How to log in with a key again after the stolen one is gone. */
+/**
+ * After a stolen SSH key was removed, this computer may be left with only a password. This lists the commands that give it a new
+ * key.
+ */
 
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -14,28 +17,34 @@ import type { ProfileHost } from '../../../profile/schema.ts';
 
 const KEY_TYPES: Readonly<Record<string, string>> = { id_ecdsa: 'ecdsa', id_rsa: 'rsa' };
 
-/** @returns nothing if this computer has another key for all of these hosts */
+/**
+ * @param stolen the stolen public key, in base64
+ * @returns nothing if this computer has another key for all of these hosts
+ */
 export async function adviseOnNewKey(io: CommandIo, hosts: readonly ProfileHost[], stolen: string): Promise<string[]> {
-  const names: string[] = [];
-  const creations: string[] = [];
-  const copies: string[] = [];
+  const passwordHosts: string[] = [];
+  const keygenCommands: string[] = [];
+  const copyCommands: string[] = [];
   for (const { name, address, ssh } of hosts) {
     const target = await resolveTarget(name, address, ssh, io);
-    // A login tries a password only after all keys have failed.
+    // A login tries a password only after all keys have failed. So a host that has accepted no password has accepted a key.
     if (!io.secrets.accepted?.secrets.has(formatPasswordId(target))) continue;
     const { path, isNew } = await chooseKeyFile(target, stolen);
-    names.push(name);
-    if (isNew) creations.push(`ssh-keygen -t ${KEY_TYPES[basename(path)] ?? 'ed25519'} -f ${quote(path)}`);
-    copies.push(formatKeyCopy(path, target.port, `${target.user}@${ssh.host ?? address}`, ssh.jump));
+    passwordHosts.push(name);
+    if (isNew) keygenCommands.push(`ssh-keygen -t ${KEY_TYPES[basename(path)] ?? 'ed25519'} -f ${quote(path)}`);
+    copyCommands.push(formatKeyCopy(path, target.port, `${target.user}@${ssh.host ?? address}`, ssh.jump));
   }
-  if (names.length === 0) return [];
+  if (passwordHosts.length === 0) return [];
   return [
-    t`This computer now logs in to ${formatList(names)} only with a password, which a timer cannot type. Add a new key:`,
-    ...[...unique(creations), ...copies].map((command) => `  ${command}`),
+    t`This computer now logs in to ${formatList(passwordHosts)} only with a password, which a timer cannot type. Add a new key:`,
+    ...[...unique(keygenCommands), ...copyCommands].map((command) => `  ${command}`),
   ];
 }
 
-/** One of the files that a login tries. The stolen key is overwritten last, because other machines may still require it. */
+/**
+ * Chooses one of the key files that a login tries: the first that is free or has another key. Overwriting the stolen key is the
+ * last resort, because other machines may still require it.
+ */
 async function chooseKeyFile({ identityFiles }: SshTarget, stolen: string): Promise<{ path: string; isNew: boolean }> {
   const paths = identityFiles.map(({ path }) => path);
   for (const path of paths) {

@@ -1,5 +1,5 @@
-## Runs the script $1 with the further arguments as every local account that lists the key $2.
-## As that account, because its owner could make the file a link to another one.
+## Runs remove-key.sh, whose text is $1, for every local account that lists the public key $2. $2 and $3 are its arguments.
+## It runs as that account and not as root, because the account could have made its file a link to another one.
 set -u
 script=$1 status=0; shift
 while IFS=: read -r user _ _ _ _ home _; do

@@ -1,4 +1,5 @@
-## Takes the public key $1 (its base64 text) out of the present user's two default key files. Each previous file stays beside it, with the ending $2.
+## Removes the public key $1 (its base64 text) from the current user's two default authorized_keys files. Each changed file is
+## kept as FILE.$2, for restore-key.sh.
 set -eu
 umask 077
 cd

@@ -1,4 +1,4 @@
-## Puts back the files that remove-key.sh has kept with the ending $1.
+## Undoes remove-key.sh: puts back the authorized_keys files that it has kept with the suffix $1.
 set -eu
 cd
 for file in .ssh/authorized_keys .ssh/authorized_keys2; do

@@ -1,4 +1,7 @@
-/** `--stolen`: a new CA does not stop a thief who can log in, or who has a member. These steps come before it. */
+/**
+ * The precautions that `certs rotate-ca --stolen` takes before it replaces the CA. A new CA does not stop a thief who can log in
+ * to the hosts, or who has a member. So this asks what was stolen, and removes that SSH key or that member.
+ */
 
 import { cleanLine } from '../../../base/clean.ts';
 import { asWizardError } from '../../../base/errors.ts';
@@ -27,13 +30,16 @@ interface Theft {
 }
 
 interface Precautions {
-  /** For the rest of the command. It keeps away from a host that the user has chosen. */
+  /** For the rest of the command. If the user has named a stolen host, this makes no connection to it. */
   io: CommandIo;
   /** What is left to do, for the result. */
   advice: string[];
 }
 
-/** The wizard cannot replace an external CA, and `--yes` alone never gives one up. */
+/**
+ * Asks whether to give up an external CA, which the wizard cannot replace, for a self-signed one. `--yes` alone never gives one
+ * up.
+ */
 export async function wantsSelfSigned(io: CommandIo, profile: Profile): Promise<boolean> {
   if (hasOwnAuthority(profile) || !canAsk(io)) return false;
   const chosen = await choose(io, t`Only a new CA shuts the thief out. Which one?`, [
@@ -51,7 +57,10 @@ export async function wantsSelfSigned(io: CommandIo, profile: Profile): Promise<
   return chosen === 'self-signed';
 }
 
-/** Without a terminal it changes nothing. @param wasAsked an earlier run has taken these steps */
+/**
+ * Asks what was stolen, and takes the precautions for that. If it cannot ask, it changes nothing and only returns advice.
+ * @param wasAsked an earlier run has taken these steps
+ */
 export async function shutOutThief(
   given: CommandIo,
   reference: string,
@@ -59,7 +68,8 @@ export async function shutOutThief(
   wasAsked = false,
 ): Promise<Precautions> {
   const { profile } = await openProfile(given, reference);
-  const stolen = canAsk(given) && !wasAsked ? await choose<Stolen>(given, t`What was stolen?`, KINDS) : undefined;
+  const stolen =
+    canAsk(given) && !wasAsked ? await choose<Stolen>(given, t`What was stolen?`, STOLEN_CHOICES) : undefined;
   const { io, advice } = await takePrecautions({ io: given, profile, reference, access }, stolen);
   const secrets = listSecrets(profile, stolen, quote(reference));
   return { io, advice: [...(advice.length > 0 ? ['', ...advice] : []), '', ...secrets] };
@@ -68,7 +78,7 @@ export async function shutOutThief(
 async function takePrecautions(theft: Theft, stolen: Stolen | undefined): Promise<Precautions> {
   const { io, reference } = theft;
   if (stolen === 'host') return removeHost(theft);
-  if (stolen === 'computer') return { io, advice: await closeLogin(theft) };
+  if (stolen === 'computer') return { io, advice: await removeStolenKey(theft) };
   if (stolen === 'kit') return { io, advice: [] };
   const advice = [
     ...adviseOnKey(theft, t`If a computer was stolen, its SSH key still opens the hosts.`),
@@ -78,13 +88,13 @@ async function takePrecautions(theft: Theft, stolen: Stolen | undefined): Promis
   return { io, advice };
 }
 
-const KINDS: PromptChoice[] = [
+const STOLEN_CHOICES: PromptChoice[] = [
   { value: 'computer', label: t`A computer`, detail: t`with the CA and an SSH key for the hosts` },
   { value: 'host', label: t`A host`, detail: t`or its disk, or someone became root on it` },
   { value: 'kit', label: t`A recovery kit`, detail: t`or a copy of the CA’s key` },
 ];
 
-/** No answer is safe enough to be the default. */
+/** Asks until the user chooses, because no answer is safe enough to be the default. */
 const choose = <Value extends string>(
   io: CommandIo,
   question: string,
@@ -110,7 +120,7 @@ const adviseOnHost = ({ reference }: Theft, host: string): string[] => [
   `  etcd-wizard member remove ${quote(reference)} ${host}`,
 ];
 
-async function closeLogin(theft: Theft): Promise<string[]> {
+async function removeStolenKey(theft: Theft): Promise<string[]> {
   const { io, profile, access } = theft;
   const keys = await listLoginKeys(io, profile, access);
   const choices = keys.map(({ fingerprint, comment }) => ({
@@ -178,7 +188,7 @@ async function removeHost(theft: Theft): Promise<Precautions> {
   } catch (thrown) {
     const { code, message } = asWizardError(thrown);
     if (code === 'interrupted' || code === 'bug') throw thrown;
-    // The new CA keeps it out all the same.
+    // The rotation goes on, because the new CA keeps the stolen member out anyway.
     io.err(cleanLine(message));
   }
   return { io, advice: adviseOnHost(theft, chosen) };

@@ -1,4 +1,7 @@
-/** The secrets that a new CA does not change. docs/security.md has the same in its table. */
+/**
+ * Lists the other secrets that a thief may have, which a new CA does not change. The table in docs/security.md has the same
+ * list.
+ */
 
 import { t } from '../../../base/language.ts';
 import { hasParentCa, signsAfterLogin } from '../../../profile/authority.ts';
@@ -8,7 +11,7 @@ import { formatKitCommand } from '../../../state/last-pack.ts';
 
 export type Stolen = 'computer' | 'host' | 'kit';
 
-/** @param stolen undefined if nobody could be asked */
+/** @param stolen undefined if the user could not be asked */
 export function listSecrets(
   { notify, snapshots, ca, consumers, topology }: Profile,
   stolen: Stolen | undefined,
@@ -27,7 +30,7 @@ export function listSecrets(
       t`Kubernetes’ CA and service account keys in /etc/kubernetes/pki, if the thief could read a control plane host`,
     kinds.includes('k3s') && t`K3s’s token`,
     signsAfterLogin({ ca }) && t`the logins to Vault`,
-    // No host has that key.
+    // A stolen host does not give away an intermediate CA's key, which is never on a host.
     stolen !== 'host' &&
       hasParentCa({ ca }) &&
       t`the old intermediate CAs, whose keys were on the computer and in its kits: what they sign is still trusted wherever your root CA is. Revoke them with your CA; if your programs do not check revocations, replace the root CA`,

@@ -25,8 +25,13 @@ export interface LoginKey {
   comment: string;
 }
 
+/** A line of authorized_keys that is no comment: any options, the key type, then the key and its comment, which are captured. */
 const KEY_LINE = /^(?!\s*#).*?(?:^|\s)(?:ssh|ecdsa|sk)-[\w@.-]+[ \t]+(AAAA[A-Za-z0-9+/=]+)(.*)$/gm;
 
+/**
+ * Connects to the hosts, and runs `work` for one after another, with its connection or its error.
+ * @param excludedKey a public key that the logins must not use
+ */
 async function withHosts<T>(
   io: CommandIo,
   hosts: readonly ProfileHost[],
@@ -65,7 +70,7 @@ export async function listLoginKeys(io: CommandIo, { hosts }: Profile, access: A
 
 export interface KeyRemoval {
   host: ProfileHost;
-  /** From the account that this computer logs in to. */
+  /** The key was removed from the account that this computer logs in to. */
   isRemoved: boolean;
   /** Why the key may still open the host. */
   problem?: string;
@@ -73,14 +78,14 @@ export interface KeyRemoval {
   otherSources?: string[];
 }
 
-/** Removes the key where a login without it works. */
+/** Removes the key from each host on which this computer can log in without it. */
 export function removeLoginKey(
   io: CommandIo,
   { hosts }: Profile,
   access: AccessOptions,
   { blob }: LoginKey,
 ): Promise<KeyRemoval[]> {
-  const ending = `before-${formatStamp(Date.now())}`;
+  const backupSuffix = `before-${formatStamp(Date.now())}`;
   const hasOtherLogin = async (host: ProfileHost): Promise<boolean> => {
     const withoutKey = { ...access, excludedKey: blob };
     const [isOpen] = await withHosts(io, [host], withoutKey, async (opened) => !(opened instanceof WizardError));
@@ -96,15 +101,15 @@ export function removeLoginKey(
     const onlyLogin = t`This computer has no other login to ${name}, so the key stays. Add a new key first, with ssh-keygen and ssh-copy-id.`;
     if (!(await hasOtherLogin(host))) return keepKey(onlyLogin);
     const label = t`remove the SSH key`;
-    if ((await opened.exec(REMOVE_KEY, { args: [blob, ending], label })).code !== 0)
+    if ((await opened.exec(REMOVE_KEY, { args: [blob, backupSuffix], label })).code !== 0)
       return keepKey(t`The key could not be removed on ${name}.`);
     // The ssh program cannot be told to skip a key, so check again. The first connection stays open to put the key back.
     if (!(await hasOtherLogin(host).catch(() => false))) {
-      await opened.exec(RESTORE_KEY, { args: [ending], label });
+      await opened.exec(RESTORE_KEY, { args: [backupSuffix], label });
       return keepKey(onlyLogin);
     }
     // The same key often opens root's account, too.
-    const options = { args: [REMOVE_KEY, blob, ending], label, privileged: true };
+    const options = { args: [REMOVE_KEY, blob, backupSuffix], label, privileged: true };
     const result = await opened.exec(REMOVE_KEY_EVERYWHERE, options).catch(() => undefined);
     if (result?.code !== 0)
       return { host, isRemoved: true, problem: t`The key may still open other accounts on ${name}.` };
@@ -112,6 +117,7 @@ export function removeLoginKey(
   });
 }
 
+/** The values of sshd's settings that need no warning: "none", and the two default files, which remove-key.sh has searched. */
 const SEARCHED = /^(?:none|(?:%h\/|~\/)?\.ssh\/authorized_keys2?)$/;
 
 async function listOtherSources(transport: Transport): Promise<string[]> {
