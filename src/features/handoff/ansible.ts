@@ -1,4 +1,4 @@
-/** `handoff ansible`: writes a folder with which Ansible can keep the cluster. */
+/** `handoff ansible`: writes an Ansible project that can maintain the cluster in its current state, in place of the wizard. */
 import { join, resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
@@ -54,7 +54,7 @@ export async function exportAnsible(given: CommandIo, name: string, options: Ans
   return EXIT.ok;
 }
 
-/** Why the play does not fit a runtime. */
+/** By runtime: why the playbook cannot manage a host with it; undefined if it can. */
 const UNSUPPORTED: Record<Layout['kind'], ((name: string) => string) | undefined> = {
   systemd: undefined,
   embedded: undefined,
@@ -76,7 +76,10 @@ function assertSupported({ hosts }: ClusterView, profileArg: string): void {
   });
 }
 
-/** Inspects the hosts as `plan` does. */
+/**
+ * Inspects the hosts as `plan` does.
+ * @throws WizardError `state` if a replay would change anything, or a CA rotation is unfinished
+ */
 async function readCluster(io: CommandIo, name: string, access: AccessOptions): Promise<ClusterView> {
   let cluster: ClusterView | undefined;
   let plan: Plan | undefined;
@@ -106,7 +109,10 @@ async function readCluster(io: CommandIo, name: string, access: AccessOptions): 
   });
 }
 
-/** Ansible can sign with the wizard's own CAs. It sends no intermediate certificates. */
+/**
+ * The files of the CAs with which Ansible can renew certificates. Those are only the wizard's own self-signed CAs, because the
+ * playbook installs no intermediate certificates. Empty unless all CAs qualify.
+ */
 async function findCas(io: CommandIo, { input, anchors }: ClusterView): Promise<CaPaths> {
   const { cas } = new ClusterState(io.paths.state, input.profile.name);
   const found = await Promise.all(

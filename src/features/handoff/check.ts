@@ -1,4 +1,4 @@
-/** Finds the client files that a hand-off names, and tests them against the members. */
+/** Finds the CA, certificate and key that the settings of a `handoff` command refer to, and tests them against every member. */
 
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
@@ -25,7 +25,7 @@ import { SshTunnels } from '../../runner/ssh-tunnels.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { adviseOnMissingClient } from '../../state/missing-client.ts';
 
-/** Each kind uses a subset. */
+/** The flags of `handoff KIND`. Each kind accepts only some of them. */
 export interface HandoffOptions extends AccessOptions {
   format: string;
   client?: string;
@@ -33,7 +33,7 @@ export interface HandoffOptions extends AccessOptions {
   check: boolean;
   install?: boolean;
   hosts?: string;
-  /** Hosts, or all of them. */
+  /** The hosts to disconnect; true for all of the program's hosts. */
   disconnect?: string | true;
   podNetworkCidr?: string | undefined;
   controlPlaneEndpoint?: string | undefined;
@@ -45,13 +45,14 @@ export interface HandoffOptions extends AccessOptions {
   remove?: boolean;
 }
 
+/** A client's three files on this computer: the CA, its certificate and its key. */
 export interface Bundle {
   client: string;
-  /** The paths once the files exist. */
+  /** Their paths, whether or not the files exist. */
   files: ClientFiles;
   /** Absent if the files do not exist. */
   credentials?: Required<TlsCredentials>;
-  /** Why they do not exist, as a sentence, and what makes them. */
+  /** For missing files: a sentence that says so, and in `next` the commands that create them. */
   why: string;
   next: string[];
 }
@@ -66,27 +67,29 @@ export async function findBundle(
   profile: Profile,
   profileArg: string,
   kind: HandoffKind,
-  { client: named, bundle: folder }: HandoffOptions,
+  { client: namedClient, bundle: folder }: HandoffOptions,
 ): Promise<Bundle> {
   const state = new ClusterState(io.paths.state, profile.name);
-  const known = listClientsByRights(profile).map(({ commonName }) => commonName);
-  if (named !== undefined && !known.includes(named)) {
-    throw new WizardError('bad-input', t`${profile.name} has no client "${named}".`, {
-      why: t`Its clients: ${known.join(', ') || t`none`}.`,
+  const clientNames = listClientsByRights(profile).map(({ commonName }) => commonName);
+  if (namedClient !== undefined && !clientNames.includes(namedClient)) {
+    throw new WizardError('bad-input', t`${profile.name} has no client "${namedClient}".`, {
+      why: t`Its clients: ${clientNames.join(', ') || t`none`}.`,
       next: [t`Add it under certificates.clients in the profile, run a replay, then run this again.`],
     });
   }
-  // File names of `certs export`.
-  const filesOf = (client: string): ClientFiles => {
+  // The folder of --bundle has the file names that `certs export` writes.
+  const getFiles = (client: string): ClientFiles => {
     if (folder === undefined) return state.clients.paths(client);
     const at = (name: string) => join(resolve(folder), name);
     return { ca: at('ca.pem'), cert: at(`${client}.pem`), key: at(`${client}-key.pem`) };
   };
-  const own = kind === 'etcdctl' || kind === 'dns' ? undefined : OWN_CLIENT[kind];
-  const wanted = named !== undefined ? [named] : own && known.includes(own) ? [own, ...known] : known;
-  const found = wanted.find((each) => existsSync(filesOf(each).cert));
-  const client = found ?? wanted[0] ?? 'root';
-  const files = filesOf(client);
+  const ownClient = kind === 'etcdctl' || kind === 'dns' ? undefined : OWN_CLIENT[kind];
+  let candidates = clientNames;
+  if (namedClient !== undefined) candidates = [namedClient];
+  else if (ownClient && clientNames.includes(ownClient)) candidates = [ownClient, ...clientNames];
+  const found = candidates.find((each) => existsSync(getFiles(each).cert));
+  const client = found ?? candidates[0] ?? 'root';
+  const files = getFiles(client);
   return {
     client,
     files,
@@ -107,7 +110,10 @@ async function readFiles(profile: Profile, { ca, cert, key }: ClientFiles): Prom
   return { caPem: dropKeys(caPem), certPem: dropKeys(certPem), keyPem };
 }
 
-/** This machine keeps a client's key and certificate in one file. On hosts, other users may read the certificate's file. */
+/**
+ * Removes private keys from PEM. This computer keeps a client's key and certificate in one file, but on hosts, other users may
+ * read the certificate's file.
+ */
 const dropKeys = (pem: string): string =>
   pem.replaceAll(/-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?-----END \1-----\s*/gs, '');
 
@@ -117,13 +123,15 @@ export interface CheckResult {
   problems: { name: string; error: string }[];
   /** Members reached only through their host's SSH connection. */
   viaSsh: string[];
-  /** Of the oldest member that answered. */
+  /** The lowest etcd version among the members that answered. */
   version?: string;
-  /** Names in the endpoints that this machine cannot resolve: the hosts know them, so that the check goes through SSH. */
+  /**
+   * Endpoint names that this computer cannot resolve. The check may still pass through SSH, because the hosts can resolve them.
+   */
   unknownNames?: string[];
 }
 
-/** How members are dialled: from this machine or a host, and the fallback without a direct route. */
+/** How members are dialed: `from` a host instead of this computer, and by a `fallback` if there is no direct route. */
 export interface MemberDialers {
   from?: (url: string) => Dial;
   fallback?: (member: Member) => Dial;
@@ -176,7 +184,7 @@ export async function checkMetrics(profile: Profile, from?: (url: string) => Dia
   return { total, answered: total - problems.flat().length, problems: problems.flat(), viaSsh: [] };
 }
 
-/** @param place where it was checked from */
+/** @param place the machine from which the metrics were read */
 export const formatMetricsCheck = (place: string, { answered, total, problems }: CheckResult): string[] => [
   t`Checked from ${place}: ${answered} of ${total} members serve metrics.`,
   ...problems.map(({ name, error }) => `  ${name}: ${error}`),

@@ -59,13 +59,15 @@ export function defineHandoffCommands(handoff: CliCommand): void {
     .examples(...Object.values(KINDS).map(({ lines }) => lines[0] ?? ''));
   for (const kind of HANDOFFS) {
     const { description, install, lines } = KINDS[kind];
-    const usual = kind === 'etcdctl' && isPowerShell() ? 'powershell' : FORMATS[kind][0];
+    const defaultFormat = kind === 'etcdctl' && isPowerShell() ? 'powershell' : FORMATS[kind][0];
     const command = handoff
       .command(kind)
       .profileArgument()
       .description(description)
       .accessOptions()
-      .addOption(handoff.createOption('--format <format>', 'output format').choices(FORMATS[kind]).default(usual))
+      .addOption(
+        handoff.createOption('--format <format>', 'output format').choices(FORMATS[kind]).default(defaultFormat),
+      )
       .examples(...lines)
       .runs(async (io, profile: string, options: HandoffOptions) =>
         (await import('./run.ts')).runHandoff(io, kind, profile, options),

@@ -1,4 +1,7 @@
-/** `handoff k3s|kubeadm|patroni|prometheus --install`: copies the client's files to the hosts under `consumers` in the profile. */
+/**
+ * Installs a client's files on hosts outside of a run, for `handoff KIND --install` and `handoff program --host`.
+ * `planConsumerFiles` also compares the files of connected programs in every run (connect/inspect.ts).
+ */
 
 import { dirname } from 'node:path/posix';
 import { cleanLine } from '../../base/clean.ts';
@@ -29,7 +32,7 @@ import { buildProgramCa, fetchMissingRoot, formatProgramCa, type ProgramCa } fro
 import { getInstallPlace, type InstallPlace, listConnectSteps } from './render/places.ts';
 
 export interface InstallResult {
-  /** Hosts, by address. */
+  /** The addresses of the hosts whose files were written. */
   changed: string[] | 'declined';
   /** Every host reaches every member. Also true if the user declined. */
   ok: boolean;
@@ -58,7 +61,7 @@ export function locateConsumer(
 
 /**
  * Copies the files after confirmation, then dials every member from each host with them.
- * @param given bundle: absent if the program needs no certificate; kind: the program, for the record of copies
+ * @param given `bundle` is absent if the program needs no certificate; `kind` names the program in the log of copies
  * @returns also the members that failed the check from some host
  */
 export async function installFiles(
@@ -122,15 +125,19 @@ export async function installFiles(
 interface WantedFiles extends ConsumerFiles {
   client: (Required<TlsCredentials> & { name: string }) | undefined;
   settings: readonly SettingsFile[];
-  /** To include in the facts. */
+  /** Services whose state the facts should include. */
   services?: string[];
-  /** For printed commands. */
+  /** The host's SSH login, for printed commands. */
   login?: HostLogin;
-  /** Asked if another etcd's CA is in the way. */
+  /** Asked if the CA file on the host is another etcd's. True lets it be replaced. */
   mayReplace?(): Promise<boolean>;
 }
 
-/** @throws WizardError `preflight` without the program's account, or if another etcd's CA is in the way */
+/**
+ * Compares a program's CA, certificate, key and settings on one host with the wanted ones.
+ * @returns the files and folders to write, and a description of the changes
+ * @throws WizardError `preflight` without the program's account, or if another etcd's CA is in the way
+ */
 export async function planConsumerFiles(
   io: CommandIo,
   transport: Transport,
@@ -139,14 +146,14 @@ export async function planConsumerFiles(
   const state = new ClusterState(io.paths.state, profile.name);
   const { files, modes, owner, group, account } = place;
   const root = { owner: 'root', group: 'root' };
-  const readable = settings.filter(({ isSecret }) => !isSecret);
+  const publicSettings = settings.filter(({ isSecret }) => !isSecret);
   const folders = client ? [...place.folders] : [];
-  for (const path of unique(readable.map((each) => dirname(each.path))))
+  for (const path of unique(publicSettings.map((each) => dirname(each.path))))
     if (folders.every((each) => each.path !== path)) folders.push({ path, mode: 0o755, ...root });
   if (client && account !== undefined) await assertAccount(io, transport, account);
   const ca: ProgramCa =
     client && place.needsRoot ? await buildProgramCa(state, client.caPem) : { pem: client?.caPem ?? '' };
-  const wanted = [
+  const wantedFiles = [
     ...(client ? listFiles(place, { ...client, caPem: ca.pem }).slice(0, isCaOnly ? 1 : undefined) : []),
     ...settings.map(({ path, content, isSecret, mode = 0o644 }) => ({
       path,
@@ -154,15 +161,20 @@ export async function planConsumerFiles(
       ...(isSecret ? { mode: modes.key, owner, group } : { mode, ...root }),
     })),
   ];
-  const paths = [files.ca, files.cert, ...[...folders, ...readable].map(({ path }) => path)];
+  const paths = [files.ca, files.cert, ...[...folders, ...publicSettings].map(({ path }) => path)];
   const facts = await gatherFileFacts(io, transport, {
     files: paths.filter((path) => path !== files.key),
     secrets: [files.key, ...settings.filter(({ isSecret }) => isSecret).map(({ path }) => path)],
     services,
   });
-  const before = facts.files[files.ca]?.content;
-  // A control plane with its own etcd keeps that CA at the same path.
-  if (client && before !== undefined && !(await isOwnCa(state, client.caPem, before)) && !(await mayReplace?.())) {
+  const installedCa = facts.files[files.ca]?.content;
+  // The file may be another etcd's: a control plane with its own etcd keeps that CA at the same path.
+  if (
+    client &&
+    installedCa !== undefined &&
+    !(await isOwnCa(state, client.caPem, installedCa)) &&
+    !(await mayReplace?.())
+  ) {
     const commands = toRootCommands(facts, [
       `openssl x509 -in ${files.ca} -noout -subject -dates`,
       `mv -i ${files.ca} ${files.ca}.old`,
@@ -176,24 +188,24 @@ export async function planConsumerFiles(
       ],
     });
   }
-  const open = wanted.filter((file) => !isInstalled(facts, file, sha256(file.content)));
-  const changes = open.flatMap(({ path, mode }) => {
-    const text = readable.find((each) => each.path === path)?.content.trimEnd();
+  const changedFiles = wantedFiles.filter((file) => !isInstalled(facts, file, sha256(file.content)));
+  const changes = changedFiles.flatMap(({ path, mode }) => {
+    const text = publicSettings.find((each) => each.path === path)?.content.trimEnd();
     if (text === undefined) return t`${path} (client ${client?.name}, ${mode.toString(8)} ${owner}:${group})`;
     return [`${path}:`, ...text.split('\n').map((line) => `+ ${line}`)];
   });
-  const writesCa = open.some(({ path }) => path === files.ca);
+  const writesCa = changedFiles.some(({ path }) => path === files.ca);
   return {
     facts,
     changes: writesCa ? [...changes, ...formatProgramCa(ca)] : changes,
     caFinding: writesCa ? ca.finding : undefined,
     // Existing folders keep their owner and mode.
     folders: folders.filter(({ path }) => facts.files[path] === undefined),
-    files: open,
+    files: changedFiles,
   };
 }
 
-/** The CA comes first. */
+/** The CA file, then the certificate and the key, which share one file for some programs. */
 function listFiles({ files, modes, owner, group }: InstallPlace, { caPem, certPem, keyPem }: Required<TlsCredentials>) {
   const file = (path: string, text: string, mode: number) => ({ path, content: Buffer.from(text), mode, owner, group });
   const pair =
@@ -211,14 +223,21 @@ async function listRecordedCas({ cas, clientLog, installedClients }: ClusterStat
   return [...installed, ...replaced.flatMap((pem) => listFingerprints(pem)), ...issuers];
 }
 
-/** Whether a file has only CAs of this cluster, present or past, and those above them. Another etcd's CA beside them would be lost. */
-async function isOwnCa(state: ClusterState, caPem: string, found: string): Promise<boolean> {
-  const own = [...listFingerprints(caPem), ...(await listRecordedCas(state))];
+/**
+ * Whether a CA file has only CAs of this cluster, present or past, and their parents.
+ *
+ * Guard: a client's CA file is replaced only if this computer's records name its CAs, because another etcd's CA in it would be
+ * lost. Every installation and update of a program's files passes here.
+ */
+async function isOwnCa(state: ClusterState, caPem: string, installedPem: string): Promise<boolean> {
+  const ownIds = [...listFingerprints(caPem), ...(await listRecordedCas(state))];
   try {
-    const all = parseCertificates(found);
-    const ours = all.filter(({ info }) => own.includes(info.fingerprint) || own.includes(info.subjectKeyId ?? ''));
-    const chains = ours.flatMap((ca) => [ca, ...orderChain(ca, all, Date.now()).chain]);
-    return all.every(({ info }) => chains.some((each) => each.info.fingerprint === info.fingerprint));
+    const installedCas = parseCertificates(installedPem);
+    const ownCas = installedCas.filter(
+      ({ info }) => ownIds.includes(info.fingerprint) || ownIds.includes(info.subjectKeyId ?? ''),
+    );
+    const chains = ownCas.flatMap((ca) => [ca, ...orderChain(ca, installedCas, Date.now()).chain]);
+    return installedCas.every(({ info }) => chains.some((each) => each.info.fingerprint === info.fingerprint));
   } catch {
     return false;
   }

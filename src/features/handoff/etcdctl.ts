@@ -24,9 +24,12 @@ import { gatherFileFacts, type Install, installOnHosts, isInstalled } from './in
 import { BUNDLE, bundleFolders, isOurScript, PROFILE_SCRIPT, renderProfileScript } from './render/etcdctl.ts';
 import testTemplate from './test-etcdctl.sh';
 
-/** $1: login name. Prints its group; fails for an unknown account. */
+/** $1 is a login name. Prints its group, and fails for an unknown account. */
 const GROUP_SCRIPT = 'id -gn -- "$1" 2>/dev/null';
-/** $1: login name, empty for root. Exit code 4: etcdctl is not installed; 71: another account can replace it, and its path is printed. */
+/**
+ * $1 is a login name, or empty for root. Exits with 4 if etcdctl is not installed. Exits with 71 and prints its path if an
+ * account other than root can replace it.
+ */
 const TEST_SCRIPT = fillScript(testTemplate, { PROFILE_SCRIPT });
 
 interface Account {
@@ -98,6 +101,10 @@ interface WantedFiles {
   sent: SentClient | undefined;
 }
 
+/**
+ * Compares the login script on one member, and with `user` that user's client files, with the wanted ones.
+ * @returns the files and folders to write, and a description of the changes
+ */
 export async function planEtcdctlFiles(
   io: CommandIo,
   transport: Transport,
@@ -105,16 +112,23 @@ export async function planEtcdctlFiles(
 ): Promise<Install & { facts: HostFacts }> {
   const layout = getLayout(profile, { name: transport.host });
   const account = user === undefined ? undefined : await findAccount(io, transport, user);
-  const own = { ca: layout.trust.client, ...layout.certificates.client };
+  const hostFiles = { ca: layout.trust.client, ...layout.certificates.client };
   const folders = account ? bundleFolders(profile.name, account.name) : [];
-  const at = (name: string): string => posix.join(folders.at(-1) ?? '/', name);
+  const inUserFolder = (name: string): string => posix.join(folders.at(-1) ?? '/', name);
   const facts = await gatherFileFacts(io, transport, {
-    files: [PROFILE_SCRIPT, own.ca, own.cert, ...folders, at(BUNDLE.ca), at(BUNDLE.cert)],
-    secrets: [own.key, ...(account ? [at(BUNDLE.key)] : [])],
+    files: [
+      PROFILE_SCRIPT,
+      hostFiles.ca,
+      hostFiles.cert,
+      ...folders,
+      inUserFolder(BUNDLE.ca),
+      inUserFolder(BUNDLE.cert),
+    ],
+    secrets: [hostFiles.key, ...(account ? [inUserFolder(BUNDLE.key)] : [])],
     etcdctl: true,
   });
   const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
-  const script = renderProfileScript(profile.name, { endpoints, version: facts.etcdctl?.version }, own);
+  const script = renderProfileScript(profile.name, { endpoints, version: facts.etcdctl?.version }, hostFiles);
   const install: Install & Pick<FileBundle, 'folders'> & { facts: HostFacts } = {
     facts,
     changes: [],
@@ -124,41 +138,50 @@ export async function planEtcdctlFiles(
   const root = { owner: 'root', group: 'root' };
   const file = { path: PROFILE_SCRIPT, content: Buffer.from(script), mode: 0o644, ...root };
   if (!isInstalled(facts, file, sha256(file.content))) {
-    const old = facts.files[PROFILE_SCRIPT];
-    const isOthers = old !== undefined && !isOurScript(old.content ?? '');
+    const installedScript = facts.files[PROFILE_SCRIPT];
+    const isForeignScript = installedScript !== undefined && !isOurScript(installedScript.content ?? '');
     install.changes.push(
-      `${PROFILE_SCRIPT}${isOthers ? t`: replaces a file not written by etcd-wizard; backup in ${backup}` : ''}`,
+      `${PROFILE_SCRIPT}${isForeignScript ? t`: replaces a file not written by etcd-wizard; backup in ${backup}` : ''}`,
     );
     install.files.push(file);
   }
   if (account === undefined) return install;
-  const files = listBundleFiles(sent, { host: transport.host, cluster: profile.name }, layout, facts, account, at);
+  const files = listBundleFiles(
+    sent,
+    { host: transport.host, cluster: profile.name },
+    layout,
+    facts,
+    account,
+    inUserFolder,
+  );
   if (files.every(({ file: each, sha256 }) => isInstalled(facts, each, sha256))) return install;
   install.changes.push(
     t`${folders.at(-1)}/: ${sent ? t`the client ${sent.client}` : t`a copy of the host’s own client certificate`}, readable only by ${account.name}`,
   );
   install.folders = folders.map((path) => ({ path, mode: 0o755, ...root }));
+  // Of the folders, only the innermost one is closed to other users.
   Object.assign(install.folders.at(-1) ?? {}, { mode: 0o750, group: account.group });
   install.files.push(...files.map((each) => each.file));
   return install;
 }
 
+/** The user's three files: those of the client that this computer sends, or else copies of the host's own. */
 function listBundleFiles(
   sent: SentClient | undefined,
   { host, cluster }: { host: string; cluster: string },
   layout: Layout,
   facts: HostFacts,
   account: Account,
-  at: (name: string) => string,
+  inUserFolder: (name: string) => string,
 ): { file: RemoteFile; sha256: string }[] {
-  const own = { owner: account.name, group: account.group, mode: 0o600 };
-  const text = (name: string, pem: string) => ({
-    file: { path: at(name), content: Buffer.from(pem), ...own },
+  const ownership = { owner: account.name, group: account.group, mode: 0o600 };
+  const toFile = (name: string, pem: string) => ({
+    file: { path: inUserFolder(name), content: Buffer.from(pem), ...ownership },
     sha256: sha256(pem),
   });
   if (sent?.credentials) {
     const { caPem, certPem, keyPem } = sent.credentials;
-    return [text(BUNDLE.ca, caPem), text(BUNDLE.cert, certPem), text(BUNDLE.key, keyPem)];
+    return [toFile(BUNDLE.ca, caPem), toFile(BUNDLE.cert, certPem), toFile(BUNDLE.key, keyPem)];
   }
   const pair = layout.certificates.client;
   const [ca, cert, key] = [layout.trust.client, pair.cert, pair.key].map((path) => facts.files[path]);
@@ -170,13 +193,17 @@ function listBundleFiles(
     });
   }
   // Files of a versioned folder are links; their targets are copied.
-  const real = (path: string): string =>
+  const resolveLink = (path: string): string =>
     layout.versionedFolder ? posix.join(posix.dirname(path), '.current', posix.basename(path)) : path;
   return [
-    text(BUNDLE.ca, ca.content),
-    text(BUNDLE.cert, cert.content),
+    toFile(BUNDLE.ca, ca.content),
+    toFile(BUNDLE.cert, cert.content),
     {
-      file: { path: at(BUNDLE.key), content: { copyOf: real(pair.key), sha256: key.sha256 }, ...own },
+      file: {
+        path: inUserFolder(BUNDLE.key),
+        content: { copyOf: resolveLink(pair.key), sha256: key.sha256 },
+        ...ownership,
+      },
       sha256: key.sha256,
     },
   ];
@@ -198,7 +225,7 @@ async function findAccount(io: CommandIo, transport: Transport, name: string): P
 
 /** Runs etcdctl as that user with the environment of a login shell. @returns the error, if any */
 async function testEtcdctl(io: CommandIo, transport: Transport, user?: string): Promise<string[]> {
-  const who = user ?? 'root';
+  const account = user ?? 'root';
   const options = {
     args: [user ?? ''],
     privileged: true,
@@ -217,11 +244,11 @@ async function testEtcdctl(io: CommandIo, transport: Transport, user?: string): 
     return [];
   }
   if (code === 0) {
-    io.err(t`${transport.host}: checked, "etcdctl endpoint health" works as ${who}.`);
+    io.err(t`${transport.host}: checked, "etcdctl endpoint health" works as ${account}.`);
     return [];
   }
-  const said = stdout.toString().trim().split('\n').slice(-8);
-  io.err(t`${transport.host}: "etcdctl endpoint health" fails as ${who}:`);
-  for (const line of said) io.err(cleanLine(`  ${line}`));
-  return [`${transport.host}: ${said.join(' ')}`];
+  const lastLines = stdout.toString().trim().split('\n').slice(-8);
+  io.err(t`${transport.host}: "etcdctl endpoint health" fails as ${account}:`);
+  for (const line of lastLines) io.err(cleanLine(`  ${line}`));
+  return [`${transport.host}: ${lastLines.join(' ')}`];
 }

@@ -23,15 +23,16 @@ export async function installHosts(io: CommandIo, profile: Profile, options: Han
     return EXIT.ok;
   }
   const wanted = options.remove ? { ...profile, hosts: [] } : profile;
-  let gathering: Promise<HostFacts[]> | undefined;
+  let allFacts: Promise<HostFacts[]> | undefined;
   const { changed, problems } = await installOnHosts(io, profile, {
     hosts: profile.hosts,
     access: options,
     question: options.remove ? t`Remove the block?` : t`Write the block?`,
     areMembers: true,
     async plan({ host }, backup, all) {
-      gathering ??= Promise.all(all.map((transport) => gatherFileFacts(io, transport, { files: [ETC_HOSTS] })));
-      const members = await gathering;
+      // Each host's edit depends on the addresses of all members, so their facts are gathered once for all.
+      allFacts ??= Promise.all(all.map((transport) => gatherFileFacts(io, transport, { files: [ETC_HOSTS] })));
+      const members = await allFacts;
       const edits = members.flatMap((facts) => (facts.host === host ? editHostsFiles(wanted, facts, members) : []));
       return toInstall(edits, backup);
     },

@@ -1,4 +1,7 @@
-/** Installs files of a hand-off on hosts: connects, shows the changes, confirms, locks, writes and verifies. */
+/**
+ * The common steps of `handoff --install` and `--install-hosts`: connect to the hosts, show the changes, confirm, lock, write
+ * and verify.
+ */
 
 import { hostname } from 'node:os';
 import { cleanLine } from '../../base/clean.ts';
@@ -26,7 +29,7 @@ export interface Install extends Pick<FileBundle, 'files'> {
   folders?: FileBundle['folders'];
 }
 
-/** How the user is asked, if not on the command line. */
+/** Prompts for a caller that does not ask on the command line, such as the app. */
 export interface InstallPrompts {
   interaction: Interaction;
   confirm(question: string): Promise<boolean>;
@@ -37,7 +40,7 @@ export interface Installation {
   hosts: readonly ConnectHost[];
   access: AccessOptions;
   question: string;
-  /** Members are locked as in a replay. */
+  /** The hosts are members, so they are locked as in a replay. */
   areMembers: boolean;
   /** @param backup folder on the host for replaced files @param all the transports of all hosts */
   plan(transport: Transport, backup: string, all: readonly Transport[]): Promise<Install>;
@@ -46,7 +49,7 @@ export interface Installation {
 }
 
 /**
- * Connects to all hosts, or to none, and applies the confirmed changes to them in parallel.
+ * Applies the confirmed changes to the hosts in parallel. Nothing is written unless all hosts can be reached.
  * @returns the changed hosts, or `declined`
  * @throws WizardError of the first failed host, after all were tried
  */
@@ -66,17 +69,17 @@ export async function installOnHosts(
     const installs = await Promise.all(
       transports.map(async (transport) => ({ transport, ...(await plan(transport, backupFolder, transports)) })),
     );
-    for (const alike of groupBy(installs, ({ changes }) => changes.join('\n')).values()) {
-      const { changes = [] } = alike[0] ?? {};
-      const names = alike.map(({ transport }) => transport.host).join(', ');
+    for (const sameChanges of groupBy(installs, ({ changes }) => changes.join('\n')).values()) {
+      const { changes = [] } = sameChanges[0] ?? {};
+      const names = sameChanges.map(({ transport }) => transport.host).join(', ');
       io.err(cleanLine(`${names}:${changes.length === 0 ? t` nothing to do` : ''}`));
       for (const change of changes) io.err(cleanLine(`  ${change}`));
     }
-    const open = installs.filter(({ changes }) => changes.length > 0);
-    if (open.length > 0 && !(await confirm(question))) return { changed: 'declined', problems: [] };
-    const wanted = new Map(open.map(({ transport }) => [transport.host, transport]));
-    const put = (signal: AbortSignal, transports: ReadonlyMap<string, Transport>) =>
-      forEachHost(open, async ({ transport, files, folders = [] }) => {
+    const pendingInstalls = installs.filter(({ changes }) => changes.length > 0);
+    if (pendingInstalls.length > 0 && !(await confirm(question))) return { changed: 'declined', problems: [] };
+    const pendingTransports = new Map(pendingInstalls.map(({ transport }) => [transport.host, transport]));
+    const writeFiles = (signal: AbortSignal, transports: ReadonlyMap<string, Transport>) =>
+      forEachHost(pendingInstalls, async ({ transport, files, folders = [] }) => {
         await putBundle(
           transports.get(transport.host) ?? transport,
           { files, folders, versioned: [], backupFolder },
@@ -84,21 +87,21 @@ export async function installOnHosts(
         );
         io.err(cleanLine(`✓ ${transport.host}`));
       });
-    if (areMembers && open.length > 0)
+    if (areMembers && pendingInstalls.length > 0)
       await withLocks(
         {
           profile,
-          transports: wanted,
+          transports: pendingTransports,
           lockOwner: `${io.who.user}@${hostname()} (pid ${io.who.pid})`,
           runId: () => createRunId(io.paths.state, hostname(), io.who.pid),
           emit: () => undefined,
           signal: io.signal,
         },
-        put,
+        writeFiles,
       );
-    else await put(io.signal, wanted);
+    else await writeFiles(io.signal, pendingTransports);
     return {
-      changed: open.map(({ transport }) => transport.host),
+      changed: pendingInstalls.map(({ transport }) => transport.host),
       problems: (await Promise.all(transports.map(verify))).flat(),
     };
   });

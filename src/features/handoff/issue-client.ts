@@ -1,4 +1,7 @@
-/** Gives a program a client certificate of its own, which can be revoked without locking anyone else out. */
+/**
+ * Adds one client to a cluster as part of other work, for `handoff program` and the doctor. With a certificate of its own, a
+ * program can be revoked without locking out any other.
+ */
 
 import type { DoctorJob } from '../../../components/features/doctor/services.ts';
 import { t } from '../../base/language.ts';
@@ -21,7 +24,11 @@ import { readUnappliedEdits } from '../../state/unapplied-edits.ts';
 import { settingsOperation } from '../replay/operations.ts';
 import { planClient } from './plan-client.ts';
 
-/** Otherwise a new client needs a decision of the user: its rights, a Vault role, or a signature from elsewhere. */
+/**
+ * Whether a client can be added without a decision of the user, such as its rights, a Vault role, or a signature from an
+ * external CA.
+ * @param getsLogin a Vault login that can sign for the client is available
+ */
 export const canIssue = ({ profile, stored }: LoadedProfile, getsLogin: boolean): boolean =>
   stored &&
   !hasLimitedClients(profile) &&
@@ -33,7 +40,11 @@ export type PlanJob = Pick<DoctorJob, 'interaction' | 'signal' | 'confirm' | 'co
   report?: Emit;
 };
 
-/** Runs an operation as part of other work. @param question follows the plan in plain text @returns false if it was declined */
+/**
+ * Runs an operation as part of other work.
+ * @param question asked after the plan, in plain text
+ * @returns false if the plan was declined
+ */
 export async function runInJob(
   io: CommandIo,
   request: OperationRequest,
@@ -51,8 +62,11 @@ export async function runInJob(
 
 type Client = Profile['certificates']['clients'][number];
 
-/** Any other client needs an etcd user, a signature from elsewhere, or a cluster that is set up first. */
-async function isOrdinary(io: CommandIo, profile: Profile, client: Client): Promise<boolean> {
+/**
+ * Whether the client needs nothing but a certificate. Any other needs an etcd user, a signature from an external CA, or a
+ * cluster that is set up first.
+ */
+async function needsOnlyCertificate(io: CommandIo, profile: Profile, client: Client): Promise<boolean> {
   const state = new ClusterState(io.paths.state, profile.name);
   const [known, { applied }] = await Promise.all([state.read(), readUnappliedEdits(profile, state)]);
   if (known.bootstrappedAt === undefined || known.ca.client === undefined) return false;
@@ -77,7 +91,7 @@ export async function issueClient(
   };
   const request = await settingsOperation.build(io, name, { apply });
   const owns = ownFields(['certificates', 'clients', commonName]);
-  const operation: Operation = (await isOrdinary(io, loaded.profile, client))
+  const operation: Operation = (await needsOnlyCertificate(io, loaded.profile, client))
     ? { owns, allowed: { postpones: true }, hasOwnRecord: true, plan: planClient(commonName) }
     : { owns, allowed: {} };
   return runInJob(

@@ -63,7 +63,7 @@ export async function renderMemberFile(
       t`The wizard has already set up ${member} as kubeadm would with this file. Use it for reference, or to continue without the wizard.`,
       t`On that host, this rewrites the manifest and restarts the member:`,
       '  sudo kubeadm init phase etcd local --config kubeadmcfg.yaml',
-      // Since kubernetes#135701 it writes --feature-gates for every version.
+      // Since kubernetes#135701, kubeadm writes --feature-gates for every etcd version.
       ...(compareVersions(version, '3.6.0') < 0
         ? [t`Use only kubeadm older than 1.36: newer versions write flags that keep etcd ${version} from starting.`]
         : []),

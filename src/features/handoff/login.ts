@@ -1,4 +1,7 @@
-/** The password by which a client logs in to etcd. If the state folder was lost, a new one is made, which etcd's user lacks. */
+/**
+ * Detects that etcd's user for a client, such as Patroni, has another password than this computer. That happens if the state
+ * folder was lost, because a new password is then generated.
+ */
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { listMembers } from '../../etcd/members.ts';
@@ -10,7 +13,10 @@ import { askWithQuorum } from '../../health/wait.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { ClusterState, readMemberAccess } from '../../state/cluster.ts';
 
-/** @returns undefined if etcd has no such user, or has it with the password of this computer */
+/**
+ * @returns a function that gives the etcd user this computer's password; undefined if etcd has no such user, already has that
+ * password, or cannot be asked
+ */
 export async function findOtherLogin(
   io: CommandIo,
   profile: Profile,

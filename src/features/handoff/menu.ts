@@ -16,14 +16,14 @@ import { BACK, saveWithPrompts } from '../../runner/menu-prompts.ts';
 import { askEndpoint } from './connect/ask-endpoint.ts';
 import { connectOperation } from './connect/operation.ts';
 
-/** Answers that come through a pipe choose by number or name, so both stay, also those of the forms below. */
+/** Scripts that pipe answers into the menu choose by number or name, so neither may change, here or in the menu of formats. */
 export const listHandoffEntries = (tools: MenuTools, name: string): PlainMenuEntry[] => [
   ...HANDOFFS.map((kind) => ({
     label: kind,
     detail: HANDOFF_TARGETS.find((target) => target.kind === kind)?.detail,
     menu: buildFormatsMenu(tools, name, kind),
   })),
-  // In a pipe, it would take the number of "back".
+  // A script does not get these two entries, which would take the number of "back".
   ...(tools.io.interactive ? [buildConnectEntry(tools, name), buildDisconnectEntry(tools, name)] : []),
 ];
 
@@ -54,10 +54,10 @@ function buildConnectMenu({ io, services, prompter }: MenuTools, name: string): 
   const connect = async (program: ClientKind) => {
     const { profile } = await services.loadProfile(name);
     const known = listConsumerHosts(profile, program);
-    const usual = (known.length > 0 ? known : profile.hosts).map((host) => host.name).join(',');
-    const typed = (await prompter.text(`${t`Hosts (members or user@host) [${usual}]`}: `)).trim();
+    const defaultHosts = (known.length > 0 ? known : profile.hosts).map((host) => host.name).join(',');
+    const typed = (await prompter.text(`${t`Hosts (members or user@host) [${defaultHosts}]`}: `)).trim();
     if (typed === BACK) return;
-    const hosts = typed || usual;
+    const hosts = typed || defaultHosts;
     const controlPlaneEndpoint = program === 'kubeadm' ? await askEndpoint(prompter, profile, hosts) : undefined;
     if (controlPlaneEndpoint !== BACK) await connectOperation.run(io, name, { program, hosts, controlPlaneEndpoint });
   };
@@ -84,7 +84,7 @@ function buildConnectMenu({ io, services, prompter }: MenuTools, name: string): 
   };
 }
 
-/** Prints a form; the last one printed can be saved to a file. */
+/** Prints the settings in the chosen format. The last ones printed can be saved to a file. */
 function buildFormatsMenu({ io, services, prompter }: MenuTools, name: string, kind: HandoffKind): Menu {
   let printed: string | undefined;
   const print = async (format: string) => {

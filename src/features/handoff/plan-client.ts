@@ -1,4 +1,7 @@
-/** Plans an ordinary new client. It needs only a certificate, so no member changes and no host has to answer. Pure. */
+/**
+ * The plan for a new client that needs nothing but a certificate. It replaces the replay's plan, so no member changes and no
+ * host has to answer. Pure.
+ */
 
 import { planClients } from '../../plan/client-actions.ts';
 import { flattenFindings } from '../../plan/finding.ts';
@@ -16,14 +19,14 @@ export const planClient = (commonName: string): OperationPlan => ({
     const findings = flattenFindings(CHECKS.map((check) => check(cluster)));
     if (findings.some(({ severity }) => severity === 'stop')) return { findings, actions: [] };
     const actions = planClients(cluster).filter(({ id }) => id === `issue-client:${commonName}`);
-    const serving = cluster.hosts.map(({ name }) => name).filter((name) => observed?.serving.includes(name));
-    const absent = profile.hosts.map(({ name }) => name).filter((name) => !serving.includes(name));
+    const servingHosts = cluster.hosts.map(({ name }) => name).filter((name) => observed?.serving.includes(name));
+    const absentHosts = profile.hosts.map(({ name }) => name).filter((name) => !servingHosts.includes(name));
     const keyAlgorithms = { ...state.resolved?.keyAlgorithms, ...authority?.keyAlgorithms };
     return {
       findings,
       actions,
       resolved: { versions: {}, ...state.resolved, token: cluster.token, keyAlgorithms },
-      ...(absent.length > 0 && { skipped: { hosts: absent, expectsQuorum: serving.length > 0 } }),
+      ...(absentHosts.length > 0 && { skipped: { hosts: absentHosts, expectsQuorum: servingHosts.length > 0 } }),
     };
   },
 });

@@ -1,6 +1,6 @@
 /**
- * The CA file of a program that needs a root. Members trust only the CA that signs for etcd, and Go accepts such an intermediate CA
- * as the end of a chain. Node.js, Python and most other users of OpenSSL do not.
+ * Builds the CA file for programs that need the chain up to a root CA. Members trust only the CA that signs for etcd, which may
+ * be an intermediate. Go accepts that as the end of a chain, but Node.js, Python and most other users of OpenSSL do not.
  */
 
 import { formatList } from '../../base/format.ts';
@@ -27,19 +27,22 @@ export interface ProgramCa {
 export async function buildProgramCa(state: ClusterState, caPem: string): Promise<ProgramCa> {
   const trusted = parseChain(caPem);
   if (trusted.every(isRoot)) return { pem: caPem };
-  const known = await readKnownCas(state);
-  const chains = trusted.filter((ca) => !isRoot(ca)).map((ca) => ({ ca, ...orderChain(ca, known, Date.now()) }));
+  const knownCas = await readKnownCas(state);
+  const chains = trusted.filter((ca) => !isRoot(ca)).map((ca) => ({ ca, ...orderChain(ca, knownCas, Date.now()) }));
   // A chain without its root would widen the trust and still be rejected.
-  const above = chains.filter(({ missing }) => missing === undefined).flatMap(({ chain }) => chain);
-  const added = above.filter(({ info }) => !trusted.some((ca) => ca.info.fingerprint === info.fingerprint));
-  const pem = added.length === 0 ? caPem : joinPem([caPem, ...added.map((each) => toCertificatePem(each))]);
+  const parentCas = chains.filter(({ missing }) => missing === undefined).flatMap(({ chain }) => chain);
+  const addedCas = parentCas.filter(({ info }) => !trusted.some((ca) => ca.info.fingerprint === info.fingerprint));
+  const pem = addedCas.length === 0 ? caPem : joinPem([caPem, ...addedCas.map((each) => toCertificatePem(each))]);
   const rootless = chains.find(({ missing }) => missing !== undefined);
-  return { pem, finding: rootless ? warnOfMissingRoot(state, rootless.ca) : describeTrust(above.filter(isRoot)) };
+  return { pem, finding: rootless ? warnOfMissingRoot(state, rootless.ca) : describeTrust(parentCas.filter(isRoot)) };
 }
 
 const isRoot = ({ info }: Certificate): boolean => info.selfSigned;
 
-/** The user may have added to the file, so its content counts only as far as the signatures match. */
+/**
+ * The possible parents of the cluster's CAs. The user may have added to the chain file, so callers use a certificate only if the
+ * signatures match.
+ */
 async function readKnownCas({ cas }: ClusterState): Promise<Certificate[]> {
   const { from, to } = (await cas.rotation())?.cas.client ?? {};
   const stored = await readIfExists(cas.path('client', 'chain'));

@@ -45,7 +45,11 @@ interface Context {
   job: PlanJob;
 }
 
-/** @returns undefined if a plan was declined @throws WizardError */
+/**
+ * Adds the client if it is new, and writes its files on this computer or on a host.
+ * @returns undefined if a plan was declined
+ * @throws WizardError
+ */
 export async function connectProgram(
   io: CommandIo,
   name: string,
@@ -79,7 +83,7 @@ export async function connectProgram(
   return { ...files, endpoints, notes: [...files.notes, ...listNotes(profile, client)], ...caFacts };
 }
 
-/** Its folder is absolute, because it may be resumed from another directory. */
+/** The command that resumes this request. Its folder is absolute, because it may be run from another directory. */
 const formatCommand = (io: CommandIo, name: string, { client, prefix, host, out }: ProgramRequest): string =>
   formatOwnCommand(['handoff', 'program', name], {
     '--client': client,
@@ -88,7 +92,10 @@ const formatCommand = (io: CommandIo, name: string, { client, prefix, host, out 
     '--out': !host && resolve(expandHome(out || `./etcd-${client}`, io.environment.HOME)),
   });
 
-/** An earlier run was interrupted, or waits for a signature. A client whose renewal waits can still get its files. */
+/**
+ * Whether an earlier run for this client was interrupted, or waits for a signature. A client that only waits for a renewal does
+ * not count, because it can still get its files.
+ */
 async function isUnfinished(state: ClusterState, client: string, command: string): Promise<boolean> {
   const { requests = {}, clients, operations = [] } = await state.read();
   if (requests[`client/${client}`] !== undefined && clients[client] === undefined) return true;
@@ -98,21 +105,25 @@ async function isUnfinished(state: ClusterState, client: string, command: string
   );
 }
 
-/** A client that exists keeps its rights, because other programs may use it. */
+/**
+ * Makes sure that the client exists and has a certificate. An existing client keeps its rights, because other programs may use
+ * it.
+ * @returns false if the plan was declined
+ */
 async function addClient(io: CommandIo, loaded: LoadedProfile, request: ProgramRequest, context: Context) {
   const { client, prefix } = request;
   const command = formatCommand(io, loaded.profile.name, request);
-  const known = loaded.profile.certificates.clients.find(({ commonName }) => commonName === client);
-  if (known !== undefined && !hasOtherRights(loaded.profile.certificates.clients, request)) {
-    // The user may have listed it without a replay.
+  const existingClient = loaded.profile.certificates.clients.find(({ commonName }) => commonName === client);
+  if (existingClient !== undefined && !hasOtherRights(loaded.profile.certificates.clients, request)) {
+    // The user may have added the client to the profile without a replay.
     const state = new ClusterState(io.paths.state, loaded.profile.name);
     const { fields } = await readUnappliedEdits(loaded.profile, state);
     const field = `certificates.clients.${client}`;
     const isPending = fields.includes(field) || (Boolean(prefix) && fields.includes(`${field}.access`));
-    const isDue = isPending || (await isUnfinished(state, client, command));
-    return isDue && loaded.stored ? issueClient(io, loaded, known, context, command) : true;
+    const needsRun = isPending || (await isUnfinished(state, client, command));
+    return needsRun && loaded.stored ? issueClient(io, loaded, existingClient, context, command) : true;
   }
-  if (known !== undefined)
+  if (existingClient !== undefined)
     throw new WizardError('bad-input', t`The client "${client}" exists, with other rights.`, {
       next: [t`Choose another name, or set its access under certificates.clients in the profile.`],
     });
@@ -169,7 +180,10 @@ async function installOnHost(io: CommandIo, installation: Installation, { access
   return { files: place.files, notes, host: host.name, testCommand: formatOnHost(host, [command]) };
 }
 
-/** A member that fails for this computer's own client, too, says nothing about the new files. At least one has to accept them. */
+/**
+ * Whether these members are down for this computer's own client, too. Their failure then says nothing about the new files. False
+ * if all members failed, because at least one has to accept them.
+ */
 async function areDown(io: CommandIo, profile: Profile, names: readonly string[]): Promise<boolean> {
   const credentials = await readClientCredentials(profile, new ClusterState(io.paths.state, profile.name));
   if (credentials === undefined || names.length === profile.hosts.length) return false;

@@ -1,4 +1,4 @@
-/** The questions of `handoff program`, when the app resumes it on its run screen. */
+/** Adapts the questions of `handoff program` to the app's run screen, on which the app resumes an interrupted command. */
 
 import { planAction } from '../../plan/action.ts';
 import type { RunContext } from '../../plan/interaction.ts';

@@ -1,4 +1,7 @@
-/** `handoff`: configuration on standard output, notes on standard error. */
+/**
+ * `handoff KIND`: prints a client program's settings on standard output, and notes on standard error. With `--install`,
+ * `--hosts` or `--disconnect`, it passes on to the module that changes the hosts.
+ */
 
 import { clean, cleanLine } from '../../base/clean.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
@@ -84,7 +87,7 @@ export async function runHandoff(
     const state = new ClusterState(io.paths.state, profile.name);
     const before = await state.installedClients.read();
     for (const { name: host } of consumer.hosts) {
-      // Settings that this format does not write stay as they were.
+      // The record keeps its endpoints if this format writes no file that names them.
       const kept = before.find((each) => each.kind === kind && each.host === host)?.endpoints;
       const endpoints = settings && format !== 'alerts' ? listEndpoints(profile) : kept;
       await recordInstall(state, { kind, host, endpoints }, bundle?.credentials?.certPem);
@@ -140,10 +143,10 @@ function printHandoff(io: CommandIo, kind: HandoffKind, { format }: HandoffOptio
   }
   if (warning) io.err(`▲ ${cleanLine(warning.text)}`);
   if (content !== '') io.out(clean(content), 'as-is');
-  // Not on a terminal, so a shell probably evaluates it, as the notes would advise.
-  const isRead = kind === 'etcdctl' && format === 'env' && !io.stdout.isTTY;
-  const after = isRead ? [t`Once your shell has loaded this, try:`, '  etcdctl member list'] : notes;
-  for (const line of [...(installed ? [] : checkNotes), ...after]) io.err(cleanLine(line));
+  // If these variables do not go to a terminal, a shell is probably evaluating them already, so the advice to do so is left out.
+  const isEvaluated = kind === 'etcdctl' && format === 'env' && !io.stdout.isTTY;
+  const instructions = isEvaluated ? [t`Once your shell has loaded this, try:`, '  etcdctl member list'] : notes;
+  for (const line of [...(installed ? [] : checkNotes), ...instructions]) io.err(cleanLine(line));
   return EXIT.ok;
 }
 
@@ -170,15 +173,15 @@ async function renderHandoff(
   if (kind === 'patroni') assertPatroniCanConnect(profile, profileArg);
   const bundle = await findBundle(io, profile, profileArg, kind, options);
   const { client, files, credentials } = bundle;
-  const isPlain = kind === 'prometheus' && hasPlainMetrics(profile);
-  const checkFrom = () =>
-    isPlain ? checkMetrics(profile) : credentials && checkFromController(io, profile, credentials);
-  const checked = check ? await checkFrom() : undefined;
+  const needsNoCertificate = kind === 'prometheus' && hasPlainMetrics(profile);
+  const runCheck = () =>
+    needsNoCertificate ? checkMetrics(profile) : credentials && checkFromController(io, profile, credentials);
+  const checked = check ? await runCheck() : undefined;
   const state = new ClusterState(io.paths.state, profile.name);
   const { resolved } = await state.read();
   const hasLogin =
     kind === 'patroni' && profile.certificates.clients.some((each) => each.commonName === client && each.anonymous);
-  const recorded = Object.values(resolved?.versions ?? {}).sort(compareVersions)[0];
+  const recordedVersion = Object.values(resolved?.versions ?? {}).sort(compareVersions)[0];
   const listKeys = async (prefix: string) => credentials && listKeysAsClient(io, profile, credentials, prefix);
   const rendered = (RENDER[kind] as (input: HandoffInput) => Rendered)({
     profile,
@@ -187,7 +190,7 @@ async function renderHandoff(
     endpoints: listMembers(profile).map(({ clientUrl }) => clientUrl),
     client,
     files,
-    version: checked?.version ?? recorded,
+    version: checked?.version ?? recordedVersion,
     packageOnlyHosts: resolved?.packageOnlyHosts,
     ...(hasLogin && {
       password: { text: await state.clients.readPassword(client), path: state.clients.getPasswordPath(client) },
@@ -195,7 +198,7 @@ async function renderHandoff(
     isInstalled: install,
     hasKubernetesData: kind === 'kubeadm' && checked?.answered ? await hasKubernetesData({ listKeys }) : undefined,
   });
-  if (isPlain) return { ...rendered, checked, checkNotes: checked && formatMetricsCheck(t`here`, checked) };
+  if (needsNoCertificate) return { ...rendered, checked, checkNotes: checked && formatMetricsCheck(t`here`, checked) };
   return { ...rendered, bundle, checked, checkNotes: check ? formatCheck(bundle, profileArg, checked) : [] };
 }
 
@@ -217,6 +220,7 @@ function formatCheck({ client, why, next }: Bundle, profileArg: string, checked?
   ];
 }
 
+/** Runs `--hosts`. For kubeadm, it first asks for the control plane's address, if it can and none was given. */
 async function connect(io: CommandIo, name: string, options: HandoffOptions & ConnectOptions): Promise<number> {
   const { program, hosts, dryRun } = options;
   if (program !== 'kubeadm' || options.controlPlaneEndpoint !== undefined || dryRun || !canAsk(io))

@@ -1,3 +1,4 @@
+## Runs "etcdctl endpoint health" with the installed login script, as the user $1, or as root if $1 is empty.
 . ../../hosts/scripts/locate.sh
 . ../../hosts/scripts/root-only.sh
 

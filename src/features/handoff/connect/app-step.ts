@@ -2,8 +2,9 @@
 import type { AppStep } from '../../../../components/actions.ts';
 import { t } from '../../../base/language.ts';
 
-export function toKubeadmStep([first, hosts, flag, value, ...rest]: readonly string[]): AppStep | undefined {
-  if (first !== '--hosts' || hosts === undefined || rest.length > 0) return undefined;
+/** Takes the command's flags: `--hosts LIST`, and at most one more with its value. Returns undefined for any other command. */
+export function toKubeadmStep([firstFlag, hosts, flag, value, ...rest]: readonly string[]): AppStep | undefined {
+  if (firstFlag !== '--hosts' || hosts === undefined || rest.length > 0) return undefined;
   const build = (title: string, settings = {}): AppStep => ({
     title,
     operation: { kind: 'connect', program: 'kubeadm', hosts, ...settings },
@@ -12,6 +13,6 @@ export function toKubeadmStep([first, hosts, flag, value, ...rest]: readonly str
   if (flag === undefined) return build(t`connect kubeadm on ${hosts}`);
   if (flag === '--control-plane-endpoint')
     return build(t`reach Kubernetes at ${value}`, { controlPlaneEndpoint: value });
-  // The pod network stays a command, because the user may need another range.
+  // A command with --pod-network-cidr gets no key, because the user may need another range than the printed one.
   return undefined;
 }

@@ -1,6 +1,7 @@
+## Reports when a program's CA file was written and when the program started, for ca-readers.ts.
 ## $1 the CA file, $2 the name of the process, $3 its systemd unit, if any.
-## Prints the clock, the file's time and the age of the process in clock ticks, then the file's certificates.
-## Ticks count from boot, so the age stays right when the clock jumps, as a Raspberry Pi's does.
+## Prints one line with the current time, the file's time and the age of the process in clock ticks, or "stopped". The file's
+## certificates follow. Ticks count from boot, so the age stays right when the clock jumps, as a Raspberry Pi's does.
 
 [ -f "$1" ] || exit 0
 started() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f 20; }

@@ -1,4 +1,8 @@
-/** Measures whether programs that read their CA file only at startup have been restarted since it gained a CA. */
+/**
+ * Some programs, such as kube-apiserver and K3s, read their CA file only at startup. They are called CA readers here. During a
+ * CA rotation, each needs a restart after its file has gained the new CA. This module measures on a host whether that restart
+ * has happened, by comparing the start time of the process with the time of the file.
+ */
 import { formatList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
@@ -14,6 +18,7 @@ import { type Copy, tryInspect } from './copies.ts';
 import type { CaReader } from './program.ts';
 import { PROGRAMS } from './programs.ts';
 
+/** A CA reader on one host. */
 export interface ReaderPlace {
   kind: ClientKind;
   host: ClientHost;
@@ -21,10 +26,11 @@ export interface ReaderPlace {
   reader: CaReader;
 }
 
+/** The result of measuring one place. */
 export interface Reading {
   place: ReaderPlace;
   seen: ClientProcess;
-  /** To paste on this computer. */
+  /** The command that restarts the program, to paste on this computer. */
   restart: string;
 }
 
@@ -33,6 +39,7 @@ const TICK_MS = 10;
 /** A clock that is further off may have jumped since the file was written. */
 const MAX_SKEW_MS = 60_000;
 
+/** Lists the hosts with a CA reader: those with installed files, and members on which it uses the member's own CA file. */
 export function listReaderPlaces(profile: Profile, copies: readonly Copy[]): ReaderPlace[] {
   return (Object.keys(PROGRAMS) as ClientKind[]).flatMap((kind) => {
     const { caReader: reader, listBuiltIn } = PROGRAMS[kind];
@@ -49,12 +56,17 @@ export function listReaderPlaces(profile: Profile, copies: readonly Copy[]): Rea
 export const findRecord = (records: readonly ClientProcess[], { kind, host }: ReaderPlace): ClientProcess | undefined =>
   records.find((each) => each.kind === kind && each.host === host.name);
 
+/** Whether the program needs a restart, or may need one. */
 export const isPending = (seen: ClientProcess | undefined): boolean =>
   seen?.status === 'stale' || seen?.status === 'unknown';
 
 interface MeasureOptions {
+  /** The last reading of this place. */
   before: ClientProcess | undefined;
-  /** If the file has a CA that `before` lacks, its last write added it. Otherwise that write may have only removed an old CA. */
+  /**
+   * Set if a rotation is in progress, so that a CA that `before` lacks came with the file's last write. Otherwise that write may
+   * only have removed an old CA.
+   */
   isRecent: boolean;
   signal: AbortSignal;
 }
@@ -70,15 +82,17 @@ export async function measureReader(
   const label = t`inspect the client`;
   const { stdout } = await transport.exec(SCRIPT, { args, privileged: true, signal, timeoutMs: 30_000, label });
   const [times = '', ...pem] = stdout.toString().split('\n');
-  const [clock = 0, written = 0, ticks = Number.NaN] = times.split(' ').map(Number.parseFloat);
+  const [hostSeconds = 0, writtenSeconds = 0, ticks = Number.NaN] = times.split(' ').map(Number.parseFloat);
   const certificates = tryInspect(pem.join('\n'));
-  if (certificates.length === 0 || !Number.isFinite(clock + written)) return undefined;
+  if (certificates.length === 0 || !Number.isFinite(hostSeconds + writtenSeconds)) return undefined;
 
   const cas = certificates.map(({ fingerprint }) => fingerprint);
-  let gainedAt = written * 1000;
+  // The file gained its newest CA at its last write, or earlier. If it has no CA that is new since the last reading, that
+  // reading's time stands. Outside a rotation, the newest CA's start date is the best guess.
+  let gainedAt = writtenSeconds * 1000;
   if (before && cas.every((each) => before.cas.includes(each))) gainedAt = Math.min(gainedAt, before.gainedAt);
   else if (!isRecent) gainedAt = Math.min(gainedAt, Math.max(...certificates.map(({ notBefore }) => notBefore)));
-  const status = Number.isNaN(ticks) ? 'stopped' : compareStart(ticks * TICK_MS, clock * 1000, gainedAt);
+  const status = Number.isNaN(ticks) ? 'stopped' : compareStart(ticks * TICK_MS, hostSeconds * 1000, gainedAt);
   const commands = toRootCommands(transport, [reader.restart(transport.init ?? 'systemd')]);
   return {
     place,
@@ -87,12 +101,16 @@ export async function measureReader(
   };
 }
 
+/**
+ * Whether the process started after its file gained the CA. If the host's clock is far off, both clocks have to give the same
+ * answer.
+ */
 function compareStart(ageMs: number, hostNow: number, gainedAt: number): ClientProcess['status'] {
-  const judge = (now: number) => (now - ageMs >= gainedAt ? 'current' : 'stale');
-  if (Math.abs(hostNow - Date.now()) <= MAX_SKEW_MS) return judge(hostNow);
-  // The host has booted since, and its clock is not set yet.
-  if (hostNow < gainedAt) return judge(Date.now());
-  return judge(hostNow) === judge(Date.now()) ? judge(hostNow) : 'unknown';
+  const evaluateAt = (now: number) => (now - ageMs >= gainedAt ? 'current' : 'stale');
+  if (Math.abs(hostNow - Date.now()) <= MAX_SKEW_MS) return evaluateAt(hostNow);
+  // The host has booted since the file was written, and its clock is not set yet.
+  if (hostNow < gainedAt) return evaluateAt(Date.now());
+  return evaluateAt(hostNow) === evaluateAt(Date.now()) ? evaluateAt(hostNow) : 'unknown';
 }
 
 export function describePending(places: readonly ReaderPlace[], status: ClientProcess['status']): string {

@@ -1,4 +1,7 @@
-/** Connections to the hosts of clients. Members have the run's own. */
+/**
+ * The SSH connections to the hosts on which connected programs run. A member's host reuses the run's connection; other hosts get
+ * their own.
+ */
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { uniqueBy } from '../../../base/unique.ts';
@@ -7,16 +10,20 @@ import type { Transport } from '../../../hosts/transport.ts';
 import type { Emit } from '../../../plan/events.ts';
 import type { ClientHost } from '../../../profile/consumers.ts';
 
-/** Shorter than for members, since the run goes on without the host. */
+/** The connection timeout. It is shorter than for members, because the run goes on without the host. */
 const READY_MS = 8000;
 
 export class ClientConnections {
+  /** The run's connections to the members, by name. The caller sets and closes them. */
   members: ReadonlyMap<string, Transport> = new Map();
   readonly #connect: ConnectOptions;
   readonly #borrowed: readonly ClientHost[];
   readonly #opened = new Map<string, Transport | WizardError>();
 
-  /** @param borrowed hosts that the caller connects to, and gives in `members` if it has reached them */
+  /**
+   * @param borrowed hosts that this class never connects to. The caller puts their connections into `members`, if it has reached
+   * them.
+   */
   constructor(connect: ConnectOptions, borrowed: readonly ClientHost[]) {
     this.#connect = connect;
     this.#borrowed = borrowed;

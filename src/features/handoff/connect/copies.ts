@@ -1,4 +1,7 @@
-/** The installed copies of a cluster's client files, and their state by this computer's records. */
+/**
+ * A copy is one client's files on one host: the CA, a certificate, its key and the program's settings. This module lists a
+ * cluster's copies from the profile and this computer's records, and tells which are outdated. It contacts no host.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { quoteAll } from '../../../base/quote.ts';
 import { listMembers } from '../../../etcd/members.ts';
@@ -17,14 +20,18 @@ import { hasPlainMetrics } from '../render/prometheus.ts';
 export interface Copy {
   kind: ClientKind;
   host: ClientHost;
-  /** The profile asks for it, with settings. Otherwise `--install` made it, and only its existing files are updated. */
+  /**
+   * The profile lists the host under `consumers`, so runs maintain all of its files. Otherwise `--install` made the copy, and
+   * only its existing files are updated.
+   */
   isConnected: boolean;
-  /** Absent if the program needs no certificate from this computer. */
+  /** The name of the client certificate. Absent if the program needs no certificate from this computer. */
   client: string | undefined;
-  /** etcdctl uses a copy of the member's own client certificate. */
+  /** This is etcdctl with a copy of the member's own client certificate. */
   isHostsOwn: boolean;
+  /** What this computer last installed there; absent if nothing. */
   record: InstalledClient | undefined;
-  /** Its host may be the reason for the revocation, so it gets a new certificate only on request. */
+  /** Its certificate was revoked. The host may be the reason for that, so it gets a new certificate only on request. */
   isRevoked: boolean;
 }
 
@@ -32,22 +39,25 @@ export const listEndpoints = (profile: Profile): string[] => listMembers(profile
 
 /** @throws WizardError `state` for damaged records */
 export async function listCopies(profile: Profile, state: ClusterState): Promise<Copy[]> {
-  const [saved, log] = await Promise.all([state.installedClients.read(), state.clientLog.read()]);
-  const older = readReleasedCopies(log, profile).filter((each) => !saved.some((one) => isSamePlace(one, each)));
-  const records = [...saved, ...older].filter(({ isGone }) => !isGone);
+  const [savedRecords, log] = await Promise.all([state.installedClients.read(), state.clientLog.read()]);
+  const legacyRecords = readLegacyRecords(log, profile).filter(
+    (each) => !savedRecords.some((one) => isSamePlace(one, each)),
+  );
+  const records = [...savedRecords, ...legacyRecords].filter(({ isGone }) => !isGone);
   const connected = listConnected(profile);
   if (records.length === 0 && connected.length === 0) return [];
   const known = await state.read();
   const isRevoked = ({ isRevoked: wasRevoked, certificate }: InstalledClient): boolean => {
+    if (wasRevoked) return true;
     const issued = log.find(({ fingerprint }) => fingerprint === certificate?.fingerprint);
-    if (wasRevoked || issued === undefined) return wasRevoked === true;
+    if (issued === undefined) return false;
     const revoked = known.resolved?.revoked ?? [];
     return revoked.some(({ serial, fingerprint }) => serial === issued.serial || fingerprint === issued.fingerprint);
   };
   const copies: Copy[] = connected.flatMap(({ kind, client }) => {
-    const own = records.filter((each) => each.kind === kind && each.user === undefined);
+    const programRecords = records.filter((each) => each.kind === kind && each.user === undefined);
     return listConsumerHosts(profile, kind).map((host) => {
-      const record = own.find((each) => each.host === host.name);
+      const record = programRecords.find((each) => each.host === host.name);
       return {
         kind,
         host,
@@ -55,22 +65,28 @@ export async function listCopies(profile: Profile, state: ClusterState): Promise
         client: needsCertificate(profile, kind, host) ? client : undefined,
         isHostsOwn: false,
         record,
-        // A former member has its record under its old name.
-        isRevoked: record ? isRevoked(record) : own.some(isRevoked),
+        // A host without a record may be a former member, whose record is under its old name. So any revoked copy of the program
+        // counts.
+        isRevoked: record ? isRevoked(record) : programRecords.some(isRevoked),
       };
     });
   });
+  // The remaining records are copies from `--install`. `user` is set for those of etcdctl.
   for (const record of records) {
     const { kind, user, certificate } = record;
     const hosts = user === undefined ? listConsumerHosts(profile, kind) : profile.hosts;
     const host = hosts.find(({ name }) => name === record.host);
     if (host === undefined || (kind === 'etcdctl' && user === undefined)) continue;
-    const isTakenOver = copies.some((each) => each.isConnected && each.kind === kind && each.host.name === host.name);
-    if (isTakenOver && (user === undefined || user === (host.ssh.user ?? user))) continue;
+    const isConnectedSince = copies.some(
+      (each) => each.isConnected && each.kind === kind && each.host.name === host.name,
+    );
+    const isForLoginUser = user === undefined || user === (host.ssh.user ?? user);
+    if (isConnectedSince && isForLoginUser) continue;
     const client = certificate?.client;
     const isListed = profile.certificates.clients.some(({ commonName }) => commonName === client);
     const hostsOwn = describeCertificate(known.issued[`${host.name}/client`]?.certificatePem);
     const isHostsOwn = user !== undefined && !isListed && hostsOwn?.client === client;
+    // A client that has left the profile gets no more updates.
     if (client !== undefined && !isListed && !isHostsOwn) continue;
     copies.push({ kind, host, isConnected: false, client, isHostsOwn, record, isRevoked: isRevoked(record) });
   }
@@ -85,20 +101,23 @@ export function needsCertificate(profile: Profile, kind: ClientKind, host: Clien
 }
 
 /** "k3s on 10.0.40.1" and "pi on pi1", in the languages of 1.0. */
-const RELEASED_FORMS = [
+const LEGACY_FORMS = [
   /^(?<who>\S+) (?:on|sur) (?<host>\S+)$/,
   /^(?<who>\S+) \((?<host>\S+)\)$/,
   /^(?<host>\S+) 上的 (?<who>\S+)$/,
 ];
 
-/** Releases up to 1.0 recorded a copy only in words, in the log of issued certificates. */
-function readReleasedCopies(log: readonly IssuedClient[], profile: Profile): InstalledClient[] {
+/**
+ * Releases up to 1.0 recorded a copy only as translated text, in the log of issued certificates. This turns that text into
+ * records.
+ */
+function readLegacyRecords(log: readonly IssuedClient[], profile: Profile): InstalledClient[] {
   const entries = log.flatMap(({ client, fingerprint, notAfter, copies }) =>
     copies.map((copy) => ({ ...copy, certificate: { client, fingerprint, notAfter } })),
   );
   const latest = new Map<string, InstalledClient>();
   for (const { to, certificate } of entries.toSorted((one, other) => one.at.localeCompare(other.at))) {
-    const { who = '', host = '' } = RELEASED_FORMS.map((form) => form.exec(to)?.groups).find(Boolean) ?? {};
+    const { who = '', host = '' } = LEGACY_FORMS.map((form) => form.exec(to)?.groups).find(Boolean) ?? {};
     const key = `${who} ${host}`;
     if (Object.hasOwn(OWN_CLIENT, who)) latest.set(key, { kind: who as ClientKind, host, certificate });
     else if (LOGIN_NAME.test(who) && profile.hosts.some(({ name }) => name === host))
@@ -107,7 +126,10 @@ function readReleasedCopies(log: readonly IssuedClient[], profile: Profile): Ins
   return [...latest.values()];
 }
 
-/** Files on hosts and in a damaged state folder may hold anything. */
+/**
+ * Parses the certificates in PEM. Invalid text gives an empty list, because files on hosts and in a damaged state folder may
+ * hold anything.
+ */
 export function tryInspect(pem: string | undefined) {
   try {
     return inspectCertificates(pem ?? '');
@@ -137,7 +159,10 @@ export function findCurrentCertificate({ client, host, isHostsOwn }: Copy, known
   return client === undefined ? undefined : known.clients[client];
 }
 
-/** @param cas from {@link listClientCas} */
+/**
+ * Whether the copy's record differs from the current endpoints, certificate or CAs.
+ * @param cas from {@link listClientCas}
+ */
 export function isOutdated(copy: Copy, profile: Profile, known: ControllerState, cas: readonly string[]): boolean {
   const { record, client } = copy;
   if (record === undefined) return true;
@@ -145,11 +170,12 @@ export function isOutdated(copy: Copy, profile: Profile, known: ControllerState,
   if (client === undefined) return false;
   const current = describeCertificate(findCurrentCertificate(copy, known));
   if (record.certificate?.fingerprint !== current?.fingerprint) return true;
+  // Older records do not list their CAs.
   if (record.cas === undefined) return known.rotation !== undefined;
   return !isDeepStrictEqual(record.cas, cas);
 }
 
-/** A host was off when its files changed. */
+/** Whether a copy still waits for an update, as when its host was off while its files changed. */
 export async function hasOutdatedCopies(profile: Profile, state: ClusterState): Promise<boolean> {
   const [copies, known, cas] = await Promise.all([listCopies(profile, state), state.read(), listClientCas(state)]);
   return copies.some((copy) => copy.record !== undefined && !copy.isRevoked && isOutdated(copy, profile, known, cas));

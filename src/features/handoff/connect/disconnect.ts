@@ -1,4 +1,7 @@
-/** `handoff KIND --disconnect`. It needs only the program's hosts, so it also works while the cluster is down or gone. */
+/**
+ * `handoff KIND --disconnect`: moves a program's etcd files aside on its hosts, and removes those hosts from the profile. It
+ * needs only the program's hosts, so it also works while the cluster is down or gone.
+ */
 import { WizardError, withResumeCommand } from '../../../base/errors.ts';
 import { formatList, formatStamp } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
@@ -35,7 +38,7 @@ interface DisconnectOptions extends AccessOptions {
   dryRun?: boolean;
 }
 
-/** @returns 0; with `--dry-run` as `plan` */
+/** @returns the exit code: 0, or with `--dry-run` as for `plan` */
 export const runDisconnect = (io: CommandIo, name: string, options: DisconnectOptions): Promise<number> =>
   runStandalone(io, name, options, disconnect);
 
@@ -50,18 +53,18 @@ export async function disconnect(
   const title = CLIENT_TITLES[kind];
   const loaded = await openProfile(io, name);
   const { profile } = loaded;
-  const listed = listConsumerHosts(profile, kind);
-  const named = options.hosts === undefined ? listed : readHosts(profile, options.hosts);
-  const hosts = named.map((host) => listed.find(({ address }) => address === host.address) ?? host);
+  const profileHosts = listConsumerHosts(profile, kind);
+  const namedHosts = options.hosts === undefined ? profileHosts : readHosts(profile, options.hosts);
+  const hosts = namedHosts.map((host) => profileHosts.find(({ address }) => address === host.address) ?? host);
   if (hosts.length === 0)
     throw new WizardError('usage', t`The profile lists no ${kind} hosts.`, {
       next: [t`To remove files from a host anyway, name it after --disconnect.`],
     });
-  const staying = listed.filter((host) => !hosts.includes(host));
-  const isListed = staying.length < listed.length;
+  const stayingHosts = profileHosts.filter((host) => !hosts.includes(host));
+  const changesProfile = stayingHosts.length < profileHosts.length;
   const edit = (file: ProfileFile) => withoutHosts(file, kind, hosts);
   const command = formatDisconnectCommand({ profile, profileName: name }, kind, hosts);
-  if (isListed && !loaded.stored)
+  if (changesProfile && !loaded.stored)
     throw createOwnFileError(loaded, [t`Remove these hosts under consumers in the file, then run:`, command]);
 
   const state = new ClusterState(io.paths.state, profile.name);
@@ -71,10 +74,14 @@ export async function disconnect(
   const connected = listConnected(profile).find((each) => each.kind === kind);
   const client = connected?.client ?? records[0]?.certificate?.client ?? getOwnClient(kind);
   const copies = hosts.flatMap((host): Copy[] => {
-    const own = records.filter((record) => record.host === host.name);
+    const hostRecords = records.filter((record) => record.host === host.name);
     const copy = { kind, host, isConnected: true, isHostsOwn: false, isRevoked: false };
-    const used = needsCertificate(profile, kind, host) ? client : undefined;
-    return (own.length > 0 ? own : [undefined]).map((record) => ({ ...copy, client: used, record }));
+    const usedClient = needsCertificate(profile, kind, host) ? client : undefined;
+    return (hostRecords.length > 0 ? hostRecords : [undefined]).map((record) => ({
+      ...copy,
+      client: usedClient,
+      record,
+    }));
   });
   const connect = buildConnectOptions(io, run.interaction, run.signal, options);
   const disconnector = new Disconnector(
@@ -84,24 +91,26 @@ export async function disconnect(
   );
   try {
     const plan = await disconnector.extendPlan(run, createEmptyPlan(profile.name), new Map());
-    const edits = isListed ? planProfileEdit(title, hosts) : [];
+    const edits = changesProfile ? planProfileEdit(title, hosts) : [];
     plan.actions.push(...edits);
     run.emit({ type: 'plan', plan });
     if (plan.actions.length === 0)
       return { outcome: 'nothing-to-do', summary: [t`Nothing was changed.`, ...(await disconnector.conclude())] };
     if (!(await run.interaction.acceptPlan(plan, false))) return DECLINED;
     await disconnector.apply(run, plan, formatStamp(Date.now()), new Set());
-    // A revocation is remembered, in case the host returns to the profile.
+    // The record of a revoked copy stays, in case the host returns to the profile.
     await state.installedClients.save(
       records.filter(({ isRevoked }) => !isRevoked).map((each) => ({ ...each, isGone: true })),
     );
     for (const action of edits)
       await performAction(action, run, async () => {
         await new ProfileStore(io.paths.config).record(loaded, edit);
-        const { profile: after } = await openProfile(io, name);
-        const change = { state, profile: after, path: ['consumers', kind], version: io.version };
-        // If no member can be reached, the next replay records it.
-        await withMembers(after, connect, run, (members) => recordField(members, change, run)).catch(() => undefined);
+        const { profile: editedProfile } = await openProfile(io, name);
+        const change = { state, profile: editedProfile, path: ['consumers', kind], version: io.version };
+        // The members' record of the profile is updated too. If no member can be reached, the next replay does that.
+        await withMembers(editedProfile, connect, run, (members) => recordField(members, change, run)).catch(
+          () => undefined,
+        );
         return undefined;
       });
 
@@ -110,10 +119,10 @@ export async function disconnect(
       ? t`${title} is disconnected, but some of its files remain.`
       : t`${title} is disconnected on ${formatList(hosts)}.`;
     const summary = [headline, ...(await disconnector.conclude())];
-    const isValid =
+    const leavesValidCertificate =
       copies.some((copy) => copy.client !== undefined) && (await state.read()).bootstrappedAt !== undefined;
-    if (isValid && profile.certificates.clients.some(({ commonName }) => commonName === client))
-      summary.push('', ...offerRevocation(name, client, staying));
+    if (leavesValidCertificate && profile.certificates.clients.some(({ commonName }) => commonName === client))
+      summary.push('', ...offerRevocation(name, client, stayingHosts));
     return { outcome: 'saved', summary };
   } catch (thrown) {
     throw withResumeCommand(thrown, command);

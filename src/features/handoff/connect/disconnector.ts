@@ -35,16 +35,17 @@ interface Step {
 const STEP_MS = 120_000;
 
 export class Disconnector implements ClientUpdater {
-  /** About hosts that keep their files. */
+  /** Warnings about hosts on which the files stay, because they could not be reached or changed. */
   warnings: PreflightFinding[] = [];
   readonly #run: ClientAccess;
   readonly #copies: readonly Copy[];
   readonly #connections: ClientConnections;
   readonly #done: Inspection[] = [];
   #steps: Step[] = [];
+  /** True for a disconnect, false for an uninstall. */
   #clusterStays = false;
 
-  /** @param borrowed hosts whose connections `extendPlan` gets */
+  /** @param borrowed hosts that the caller connects to itself, and passes to `extendPlan` */
   constructor(run: ClientAccess, copies: readonly Copy[], borrowed: readonly ClientHost[] = run.profile.hosts) {
     this.#run = run;
     this.#copies = copies;
@@ -75,7 +76,7 @@ export class Disconnector implements ClientUpdater {
   }
 
   async #planStep(copy: Copy): Promise<Step[]> {
-    // The client's current certificate does not matter, and may be gone.
+    // `isReissued` skips reading the client's current certificate, which does not matter here and may be gone.
     const on = await inspectCopy(this.#run, copy, this.#connections.get(copy.host), { isReissued: true });
     const { files, stop, why = '' } = PROGRAMS[copy.kind].planDisconnect?.(on, on.ownFiles) ?? { files: on.ownFiles };
     if (files.length === 0) return [];
@@ -93,7 +94,10 @@ export class Disconnector implements ClientUpdater {
     return actions.map((action) => ({ on, action, files }));
   }
 
-  /** @returns the reason */
+  /**
+   * Adds a warning that the copy's files stay.
+   * @returns the reason
+   */
   #warn({ kind, host }: Copy, thrown: unknown): string {
     const why = asWizardError(thrown).withoutHost;
     this.warnings.push(

@@ -1,4 +1,7 @@
-/** What the doctor cannot see in files and handshakes: running programs that lack the cluster's new CA. */
+/**
+ * The doctor's check of connected programs during and after a CA rotation. It finds what certificate files and handshakes do not
+ * show: a program that has not been restarted since it got the new CA, or whose files were never updated.
+ */
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import type { Diagnosis, Finding } from '../../../doctor/types.ts';
@@ -28,7 +31,10 @@ interface Cluster {
   signal: AbortSignal;
 }
 
-/** Logs in to the hosts of clients only during a rotation, or if the last run left a warning. */
+/**
+ * For the doctor of a saved cluster. It logs in to the programs' hosts only during a rotation, or if the last run left a restart
+ * pending.
+ */
 export async function diagnosePrograms(
   cluster: Cluster,
   connect: ConnectOptions,
@@ -46,12 +52,10 @@ export async function diagnosePrograms(
   try {
     await connections.open(places.map(({ host }) => host));
     const { findings, gaps } = await measure(cluster, places, ({ host }) => connections.get(host));
-    const current = await listClientCas(state);
-    const lacking = copies.filter(
-      ({ record, client, isRevoked }) =>
-        client && !isRevoked && current.some((each) => record?.cas?.includes(each) === false),
-    );
-    return { findings: [...findings, ...lacking.map((copy) => describeOutdated(profile, copy))], gaps };
+    const currentCas = await listClientCas(state);
+    const lacksCurrentCa = ({ record }: Copy) => currentCas.some((ca) => record?.cas?.includes(ca) === false);
+    const outdatedCopies = copies.filter((copy) => copy.client && !copy.isRevoked && lacksCurrentCa(copy));
+    return { findings: [...findings, ...outdatedCopies.map((copy) => describeOutdated(profile, copy))], gaps };
   } finally {
     await connections.close();
   }
@@ -72,6 +76,7 @@ export async function diagnoseProgram(
   return measure(cluster, places, () => transport);
 }
 
+/** Checks each place for a pending restart, and saves the readings for the health report. */
 async function measure(
   { state, signal }: Cluster,
   places: readonly ReaderPlace[],

@@ -11,7 +11,7 @@ import type { Copy } from './copies.ts';
 import type { ClusterEvent } from './program.ts';
 import { PROGRAMS } from './programs.ts';
 
-/** The warnings by which a plan declares an outage. */
+/** The IDs of the findings by which a plan declares an outage. */
 const OUTAGES = ['restart-outage', 'rotation-at-once', 'drill-outage'];
 
 export function findEvent({ restores }: Operation, { removal, actions, findings }: Plan): ClusterEvent | undefined {

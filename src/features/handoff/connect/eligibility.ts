@@ -1,12 +1,17 @@
-/** Which copies a run is asked to connect, and which get no new files. */
+/** Decides for one run which copies of client files (copies.ts) the user has asked to connect, and which get no new files. */
 import type { ConvergeOptions } from '../../../engine/options.ts';
 import type { Profile, ProfileHost } from '../../../profile/schema.ts';
 import type { Copy } from './copies.ts';
 
+/** Whether the profile connects the program with a client that `certificates.clients` does not list. */
 export const isUnlisted = ({ certificates }: Profile, { client, isConnected }: Copy): boolean =>
   isConnected && client !== undefined && certificates.clients.every(({ commonName }) => commonName !== client);
 
-/** @param members those that the run has reached */
+/**
+ * Whether the copy gets no new certificate, because its host may be compromised. That holds after a revocation, and after a
+ * theft for every host that is not a member. Connecting the program again overrides it.
+ * @param members the members that the run has reached
+ */
 export function isWithheld(options: ConvergeOptions, members: readonly ProfileHost[], copy: Copy): boolean {
   if (isRequested(options, copy)) return false;
   if (copy.isRevoked) return true;
@@ -14,5 +19,6 @@ export function isWithheld(options: ConvergeOptions, members: readonly ProfileHo
   return options.operation.distrustsClients === true && copy.client !== undefined && !isMember;
 }
 
+/** Whether this run is `handoff KIND --hosts` for the copy's program. */
 export const isRequested = ({ operation }: ConvergeOptions, { kind, isConnected }: Copy): boolean =>
   isConnected && operation.connects?.kind === kind;

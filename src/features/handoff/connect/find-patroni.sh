@@ -1,4 +1,6 @@
-## Prints each Patroni configuration, and what runs with it. Arguments: every HOST:PORT that leads to a member.
+## Describes each Patroni instance on this host, for patroni-instances.ts. The arguments are every HOST:PORT that leads to a
+## member.
+## Prints `config<tab>FILE` for each configuration file, then lines of `KEY FILE<tab>VALUE` about it.
 
 say() { printf '%s %s\t%s\n' "$1" "$file" "$2"; }
 setting() { sed -n "s/^$1: *[\"']*\([^\"' ]*\).*/\1/p" "$file" | tr -d '\r' | head -n 1; }

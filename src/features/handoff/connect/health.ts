@@ -1,4 +1,7 @@
-/** Installed copies in the health report, by this computer's records. */
+/**
+ * The health report's warnings about client files on hosts: outdated, revoked or expiring copies, and programs that still need a
+ * restart. It reads only this computer's records.
+ */
 import { formatDaysLeft, formatList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
@@ -20,10 +23,10 @@ export async function checkCopies(profile: Profile, state: ClusterState): Promis
   if (copies.length === 0) return { warnings };
   const [known, cas] = await Promise.all([state.read(), listClientCas(state)]);
   const outdated = copies.filter((copy) => copy.isRevoked || isOutdated(copy, profile, known, cas));
-  for (const same of groupBy(outdated, ({ kind, isRevoked }) => `${kind} ${isRevoked}`).values()) {
-    const [first] = same;
+  for (const group of groupBy(outdated, ({ kind, isRevoked }) => `${kind} ${isRevoked}`).values()) {
+    const [first] = group;
     if (first === undefined) continue;
-    const place = t`${CLIENT_TITLES[first.kind]} on ${formatList(same.map(({ host }) => host))}`;
+    const place = t`${CLIENT_TITLES[first.kind]} on ${formatList(group.map(({ host }) => host))}`;
     const replay = `etcd-wizard replay ${profile.name}`;
     const command = nameProgram(first.isRevoked ? formatInstallCommand(first, profile, profile.name) : replay);
     warnings.push(
@@ -38,7 +41,7 @@ export async function checkCopies(profile: Profile, state: ClusterState): Promis
   return { warnings, clientExpiry };
 }
 
-/** From what the last run or doctor saw, so that the dashboard needs no SSH for it. */
+/** Uses the readings of the last run or doctor, so that the health report needs no SSH. */
 async function listPendingRestarts(profile: Profile, state: ClusterState, copies: readonly Copy[]): Promise<string[]> {
   const records = await readClientProcesses(state);
   if (records.length === 0) return [];

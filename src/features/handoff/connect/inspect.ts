@@ -1,4 +1,6 @@
-/** Compares a copy on its host with what it should be. Changes nothing. */
+/**
+ * Inspects one copy of a client's files (copies.ts) on its host, and determines which files have to be written. Changes nothing.
+ */
 
 import { posix } from 'node:path';
 import { WizardError } from '../../../base/errors.ts';
@@ -11,7 +13,7 @@ import type { RemoteFile, Transport } from '../../../hosts/transport.ts';
 import type { CertificateInfo, TlsCredentials } from '../../../pki/types.ts';
 import type { PreflightFinding } from '../../../plan/finding.ts';
 import { chainsTo } from '../../../plan/leaves.ts';
-import type { ClientFiles } from '../../../profile/handoffs.ts';
+import type { ClientFiles, SettingsFile } from '../../../profile/handoffs.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { planConsumerFiles } from '../consumers.ts';
@@ -26,91 +28,91 @@ import { PROGRAMS } from './programs.ts';
 export interface Inspection extends ProgramHost {
   copy: Copy;
   transport: Transport;
+  /** The files and folders that have to be written. */
   install: Pick<Install, 'files' | 'folders'>;
-  /** What the program trusts with the CA file that it gets. */
+  /** A note about the root CA in the file that the program gets, or a warning that it is missing. */
   caFinding: PreflightFinding | undefined;
-  /** From the program's `listHostFiles`. */
+  /** Files that only this host gets, from the program's `listHostFiles`. */
   hostFiles?: RemoteFile[] | undefined;
   /** The certificate that the host has now, if it is this client's and from this cluster's CA. */
   certificate: CertificateInfo | undefined;
+  /** The host has a CA file, and it gains a CA. */
   hasNewCa: boolean;
+  /** The host has the program's settings file, and it changes. */
   hasNewSettings: boolean;
-  /** Its files on the host that this cluster has put there. */
+  /** The paths of the files on the host that this cluster has put there. */
   ownFiles: string[];
   /** An installed file names the endpoints. */
   hasSettings: boolean;
   /** The user has removed a copy of `--install`, or put another client's certificate in its place. */
   isGone: boolean;
-  /** An earlier release connected it, and this run leaves it without the scripts that printed commands use. */
+  /** An earlier release connected the program without its helper scripts, and this run does not add them. */
   lacksHelpers: boolean;
 }
 
-/**
- * @param isReissued the plan replaces its certificate, so the content is not known yet
- * @param replacesLeftovers those of an earlier cluster on the same hosts
- * @param needsHelpers also if nothing else changes
- * @param revoked serial numbers
- * @throws WizardError if the host fails, or has files that must not be replaced
- */
+interface InspectOptions {
+  /** The plan replaces the client's certificate, so its content is not known yet. */
+  isReissued?: boolean;
+  /** Files that an earlier cluster on the same hosts has left may be replaced. */
+  replacesLeftovers?: boolean;
+  /** Missing helper scripts are installed even if nothing else changes. */
+  needsHelpers?: boolean;
+  /** The serial numbers of revoked certificates. */
+  revoked?: readonly string[];
+}
+
+/** @throws WizardError if the host fails, or has files that must not be replaced */
 export async function inspectCopy(
   run: ClientAccess,
   copy: Copy,
   transport: Transport,
-  { isReissued = false, replacesLeftovers = false, needsHelpers = false, revoked = [] as readonly string[] } = {},
+  { isReissued = false, replacesLeftovers = false, needsHelpers = false, revoked = [] }: InspectOptions = {},
 ): Promise<Inspection> {
-  const { io, profile, state } = run;
+  const { profile, state } = run;
   const { kind, host, isConnected } = copy;
   const user = kind === 'etcdctl' ? (copy.record?.user ?? getLoginUser(transport)) : undefined;
   const paths = getPaths(profile, copy, user);
   const input = await buildInput(run, copy, paths);
   const credentials = await readCredentials(state, copy, isReissued);
   const settings = PROGRAMS[kind].listSettings(input);
-  const main = settings[0]?.path ?? PROFILE_SCRIPT;
+  const settingsPath = settings[0]?.path ?? PROFILE_SCRIPT;
   let isLeftover = false;
   const mayReplace = async () => {
-    isLeftover = replacesLeftovers && (await namesMember(run, transport, PROGRAMS[kind].settingsPattern ?? main));
+    isLeftover =
+      replacesLeftovers && (await namesMember(run, transport, PROGRAMS[kind].settingsPattern ?? settingsPath));
     return isLeftover;
   };
-  const planning: ReturnType<typeof planConsumerFiles> =
-    kind === 'etcdctl'
-      ? planEtcdctlFiles(io, transport, { profile, user, sent: credentials && { client: input.client, credentials } })
-      : planConsumerFiles(io, transport, {
-          profile,
-          place: getInstallPlace(kind, profile.name),
-          client: credentials && { name: input.client, ...credentials },
-          settings,
-          services: [kind],
-          login: host,
-          mayReplace,
-        });
-  const [planned, found] = await Promise.all([planning, runScript(run, copy, transport)]);
-  const { facts, files: differing, folders } = planned;
-  const hadSettings = facts.files[main] !== undefined;
+  const [planned, found] = await Promise.all([
+    compareFiles(run, copy, transport, { user, client: input.client, credentials, settings, mayReplace }),
+    runScript(run, copy, transport),
+  ]);
+  const { facts, folders } = planned;
+  const exists = (path: string) => facts.files[path] !== undefined;
+  const hadSettings = exists(settingsPath);
   if (kind === 'etcdctl' && hadSettings)
-    await assertOwnScript(profile, transport, facts.files[main]?.content, mayReplace);
-  const present = describeCertificate(facts.files[paths.cert]?.content);
-  const certificate = findOwnCertificate(facts.files[paths.cert]?.content, copy, credentials?.caPem);
-  const [ours] = tryInspect(credentials?.certPem);
-  // Another computer has issued it. This one has an older certificate, or none after `profile recover`.
-  const isNewer =
-    certificate && facts.files[paths.key] && !isReissued && certificate.notBefore > (ours?.notBefore ?? 0);
-  const keepsPair = isNewer && !revoked.includes(certificate.serial);
-  if (credentials && !ours && !isReissued && !keepsPair)
+    await assertOwnScript(profile, transport, facts.files[settingsPath]?.content, mayReplace);
+
+  const installedPem = facts.files[paths.cert]?.content;
+  const certificate = findOwnCertificate(installedPem, copy, credentials?.caPem);
+  const [localCertificate] = tryInspect(credentials?.certPem);
+  const keepsPair = !isReissued && exists(paths.key) && isBetterCertificate(certificate, localCertificate, revoked);
+  if (credentials && !localCertificate && !isReissued && !keepsPair)
     throw new WizardError('state', t`This computer has no client certificate for ${copy.client}.`);
-  const outdated = differing.filter(({ path }) => !keepsPair || (path !== paths.cert && path !== paths.key));
-  const helpers = settings.filter(({ isHelper, path }) => isHelper && facts.files[path] === undefined);
-  const lacksHelpers = !needsHelpers && helpers.length > 0 && helpers.length === outdated.length;
-  const files = lacksHelpers ? [] : outdated;
-  const isGone = !isConnected && (copy.client === undefined ? !hadSettings : present?.client !== copy.client);
-  const existing = isGone ? [] : files.filter(({ path }) => facts.files[path] !== undefined);
-  const trusted = listFingerprints(facts.files[paths.ca]?.content);
-  // A disconnect may leave the settings in place.
-  const hasCa = copy.client === undefined || facts.files[paths.ca] !== undefined;
-  // The CA goes last: by it, an interrupted disconnect still knows whose files these are.
-  const certificates = copy.client === undefined ? [] : [paths.key, paths.cert, paths.ca];
-  const ownFiles = unique([main, ...settings.map(({ path }) => path), ...certificates]);
+  const outdatedFiles = planned.files.filter(({ path }) => !keepsPair || (path !== paths.cert && path !== paths.key));
+
+  // Missing helper scripts alone are no reason to change a host.
+  const missingHelpers = settings.filter(({ isHelper, path }) => isHelper && !exists(path));
+  const lacksHelpers = !needsHelpers && missingHelpers.length > 0 && missingHelpers.length === outdatedFiles.length;
+  const files = lacksHelpers ? [] : outdatedFiles;
+
+  const isGone = !isConnected && isRemovedByUser(copy, installedPem, hadSettings);
+  const existingFiles = isGone ? [] : files.filter(({ path }) => exists(path));
+  // A disconnect may leave the settings in place, so the CA file has to be there as well.
+  const wasConnected = hadSettings && (copy.client === undefined || exists(paths.ca));
+  // The CA comes last, because an interrupted disconnect recognizes the files as this cluster's by it.
+  const tlsPaths = copy.client === undefined ? [] : [paths.key, paths.cert, paths.ca];
   return {
-    ownFiles: ownFiles.filter((path) => facts.files[path] !== undefined),
+    ownFiles: unique([settingsPath, ...settings.map(({ path }) => path), ...tlsPaths]).filter(exists),
     certificate,
     copy,
     host,
@@ -119,17 +121,75 @@ export async function inspectCopy(
     found,
     input,
     user,
-    install: isConnected ? { files, folders } : { files: existing },
-    isNew: isConnected && (!hadSettings || !hasCa || isLeftover),
+    install: isConnected ? { files, folders } : { files: existingFiles },
+    isNew: isConnected && (!wasConnected || isLeftover),
     isGone,
     lacksHelpers,
     caFinding: isGone ? undefined : planned.caFinding,
     hasSettings: isConnected || hadSettings,
-    hasNewCa: trusted.length > 0 && listFingerprints(credentials?.caPem).some((each) => !trusted.includes(each)),
-    hasNewSettings: hadSettings && files.some(({ path }) => path === main),
+    hasNewCa: gainsCa(facts.files[paths.ca]?.content, credentials?.caPem),
+    hasNewSettings: hadSettings && files.some(({ path }) => path === settingsPath),
   };
 }
 
+interface WantedFiles {
+  /** The account that uses etcdctl. */
+  user: string | undefined;
+  client: string;
+  credentials: Required<TlsCredentials> | undefined;
+  settings: readonly SettingsFile[];
+  /** Asked if the files of another etcd are in the way. */
+  mayReplace(): Promise<boolean>;
+}
+
+/**
+ * Reads the copy's files on its host.
+ * @returns the host's facts, and the files that differ from the wanted ones
+ */
+function compareFiles(
+  { io, profile }: ClientAccess,
+  { kind, host }: Copy,
+  transport: Transport,
+  { user, client, credentials, settings, mayReplace }: WantedFiles,
+): ReturnType<typeof planConsumerFiles> {
+  if (kind === 'etcdctl')
+    return planEtcdctlFiles(io, transport, { profile, user, sent: credentials && { client, credentials } });
+  return planConsumerFiles(io, transport, {
+    profile,
+    place: getInstallPlace(kind, profile.name),
+    client: credentials && { name: client, ...credentials },
+    settings,
+    services: [kind],
+    login: host,
+    mayReplace,
+  });
+}
+
+/**
+ * Whether the host's certificate should stay, because another computer has issued it. This computer then has an older one, or
+ * none after `profile recover`.
+ */
+function isBetterCertificate(
+  installed: CertificateInfo | undefined,
+  local: CertificateInfo | undefined,
+  revoked: readonly string[],
+): boolean {
+  if (installed === undefined || revoked.includes(installed.serial)) return false;
+  return installed.notBefore > (local?.notBefore ?? 0);
+}
+
+/** A copy is recognized by its client's certificate, or by its settings if it needs no certificate. */
+function isRemovedByUser({ client }: Copy, installedPem: string | undefined, hasSettings: boolean): boolean {
+  if (client === undefined) return !hasSettings;
+  return describeCertificate(installedPem)?.client !== client;
+}
+
+function gainsCa(installedPem: string | undefined, wantedPem: string | undefined): boolean {
+  const installedCas = listFingerprints(installedPem);
+  return installedCas.length > 0 && listFingerprints(wantedPem).some((ca) => !installedCas.includes(ca));
+}
+
+/** @returns the installed certificate if it is this client's, has not expired, and comes from the cluster's signing CA */
 function findOwnCertificate(
   pem: string | undefined,
   { client }: Copy,
@@ -143,7 +203,7 @@ function findOwnCertificate(
   return ca && chainsTo(leaf, ca, chain) ? leaf : undefined;
 }
 
-/** The profile may leave the user to ~/.ssh/config. */
+/** Reads the user from the connection's label, because the profile may leave the user to ~/.ssh/config. */
 const getLoginUser = ({ label }: Transport): string => label.slice(0, label.lastIndexOf('@'));
 
 function getPaths({ name }: Profile, { kind }: Copy, user = ''): ClientFiles {
@@ -177,10 +237,14 @@ async function readCredentials(
 ): Promise<Required<TlsCredentials> | undefined> {
   if (client === undefined || (isHostsOwn && !isReissued)) return undefined;
   const credentials = isReissued ? undefined : await state.clients.read(client);
-  // Empty text differs from any installed file.
+  // Empty text stands for a certificate that is not known yet. It differs from any installed file.
   return credentials ?? { caPem: (await state.cas.readForClients()) ?? '', certPem: '', keyPem: '' };
 }
 
+/**
+ * Runs the program's own inspection script.
+ * @returns the values that it printed, by key
+ */
 async function runScript({ io, profile }: ClientAccess, { kind, host }: Copy, transport: Transport) {
   const found = new Map<string, string[]>();
   const { script, listArguments } = PROGRAMS[kind];
@@ -198,7 +262,10 @@ async function runScript({ io, profile }: ClientAccess, { kind, host }: Copy, tr
   return found;
 }
 
-/** This cluster now has an address of the etcd that those settings were for, so that etcd is gone. */
+/**
+ * Whether a settings file that matches the shell pattern names one of this cluster's endpoints. If the file is another etcd's,
+ * that etcd is gone, because this cluster has its address now.
+ */
 async function namesMember({ io, profile }: ClientAccess, transport: Transport, pattern: string): Promise<boolean> {
   const endpoints = profile.hosts.flatMap(({ address, dnsNames, clientPort = profile.etcd.clientPort }) =>
     [address.includes(':') ? `[${address}]` : address, ...dnsNames].map((host) => `${host}:${clientPort}`),

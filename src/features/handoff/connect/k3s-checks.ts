@@ -1,4 +1,7 @@
-/** What K3s needs of its hosts, and the installations that connecting would damage. */
+/**
+ * The checks before K3s is connected: what K3s needs on its hosts, and existing installations whose data connecting would hide.
+ * The keys of `found` are those that k3s.sh prints.
+ */
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
@@ -19,33 +22,33 @@ const SERVICE_NETWORK = '10.43.0.0/16';
 export const isInstalled = ({ facts, found }: ProgramHost): boolean =>
   facts.services.k3s?.exists === true || found.has('service');
 
-export const checkK3s = (each: ProgramHost, all: readonly ProgramHost[]): Findings => [
-  checkData(each),
-  checkNodeName(each, all),
-  checkAccess(each),
-  each.facts.memoryCgroup === false &&
-    warn('memory-cgroup', [each.host], {
-      what: t`The memory cgroup is disabled in the kernel on ${each.host.name}.`,
+export const checkK3s = (server: ProgramHost, all: readonly ProgramHost[]): Findings => [
+  checkData(server),
+  checkNodeName(server, all),
+  checkAccess(server),
+  server.facts.memoryCgroup === false &&
+    warn('memory-cgroup', [server.host], {
+      what: t`The memory cgroup is disabled in the kernel on ${server.host.name}.`,
       why: t`K3s does not start without it.`,
-      remedy: trim(listCgroupSteps([each])),
+      remedy: trim(listCgroupSteps([server])),
     }),
-  lacksCurl(each) &&
-    warn('k3s-needs-curl', [each.host], {
-      what: t`curl is not installed on ${each.host.name}.`,
+  lacksCurl(server) &&
+    warn('k3s-needs-curl', [server.host], {
+      what: t`curl is not installed on ${server.host.name}.`,
       why: t`It downloads the K3s installer.`,
-      remedy: trim(listCurlSteps([each])),
+      remedy: trim(listCurlSteps([server])),
     }),
-  isFiltered(each) &&
-    warn('k3s-ports-closed', [each.host], {
-      what: t`The firewall on ${each.host.name} has no rules for the ports of K3s.`,
+  hasClosedPorts(server) &&
+    warn('k3s-ports-closed', [server.host], {
+      what: t`The firewall on ${server.host.name} has no rules for the ports of K3s.`,
       why: t`Unless a broader rule allows them, its nodes cannot reach each other.`,
-      remedy: trim(listFirewallSteps([each], all)),
+      remedy: trim(listFirewallSteps([server], all)),
     }),
-  (each.found.get('same') ?? [])
+  (server.found.get('same') ?? [])
     .filter((file) => /\.service$|init\.d/.test(file))
     .map((file) =>
-      warn('k3s-flags-override', [each.host], {
-        what: t`${file} on ${each.host.name} sets the datastore with flags.`,
+      warn('k3s-flags-override', [server.host], {
+        what: t`${file} on ${server.host.name} sets the datastore with flags.`,
         why: t`Flags override the drop-in file, so K3s will not follow changes of the endpoints.`,
         remedy: [t`Remove the --datastore flags from that file.`],
       }),
@@ -56,14 +59,17 @@ export const checkK3s = (each: ProgramHost, all: readonly ProgramHost[]): Findin
 export const listPreparations = (hosts: readonly ProgramHost[]): string[] => [
   ...listCgroupSteps(hosts.filter(({ facts }) => facts.memoryCgroup === false)),
   ...listCurlSteps(hosts.filter(lacksCurl)),
-  ...listFirewallSteps(hosts.filter(isFiltered), hosts),
+  ...listFirewallSteps(hosts.filter(hasClosedPorts), hosts),
 ];
 
 const trim = (lines: readonly string[]): string[] => lines.map((line) => line.trim());
-const lacksCurl = (each: ProgramHost): boolean => each.found.has('missing') && !isInstalled(each);
-const isFiltered = ({ facts, found }: ProgramHost): boolean => facts.firewall !== undefined && found.has('closed');
+const lacksCurl = (server: ProgramHost): boolean => server.found.has('missing') && !isInstalled(server);
+const hasClosedPorts = ({ facts, found }: ProgramHost): boolean => facts.firewall !== undefined && found.has('closed');
 
-/** Any K3s that has run has data somewhere, so only one that is known to use this etcd may get our settings. */
+/**
+ * Stops on a host whose K3s has its data elsewhere. Any K3s that has run has data somewhere, so it gets the settings only if it
+ * is known to use this etcd.
+ */
 function checkData({ host, found, facts, isNew }: ProgramHost): Findings {
   const find = (key: string) => found.get(key)?.[0];
   const remedy = [t`Choose other hosts. To start over on this one, back up your workloads and uninstall K3s first.`];
@@ -96,27 +102,33 @@ function checkData({ host, found, facts, isNew }: ProgramHost): Findings {
 const getNodeName = ({ found, facts }: ProgramHost): string =>
   (found.get('nodename')?.at(-1) || facts.hostname).toLowerCase();
 
-/** Raspberry Pis often share a hostname. One keeps it: a node that has run, or else the first. */
-function chooseNodeName(each: ProgramHost, all: readonly ProgramHost[]): string | undefined {
-  const same = all.filter((other) => !other.found.has('nodeid') && getNodeName(other) === getNodeName(each));
-  const owner = same.find((other) => other.found.has('ran')) ?? same[0];
-  if (owner === each || !same.includes(each)) return undefined;
-  const own = each.host.name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
-  return /^[a-z]/.test(own) && all.every((other) => getNodeName(other) !== own) ? own : `node-${own}`;
+/**
+ * K3s rejects two nodes of the same name, and Raspberry Pis often share a hostname. One host keeps the name: a node that has
+ * run, or else the first.
+ * @returns another name for this host; undefined if it needs none
+ */
+function chooseNodeName(server: ProgramHost, all: readonly ProgramHost[]): string | undefined {
+  // With --with-node-id, K3s makes the name unique by itself.
+  const namesakes = all.filter((other) => !other.found.has('nodeid') && getNodeName(other) === getNodeName(server));
+  const keeper = namesakes.find((other) => other.found.has('ran')) ?? namesakes[0];
+  if (keeper === server || !namesakes.includes(server)) return undefined;
+  const name = server.host.name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
+  const isUsable = /^[a-z]/.test(name) && all.every((other) => getNodeName(other) !== name);
+  return isUsable ? name : `node-${name}`;
 }
 
-export function listNodeNameFile(each: ProgramHost, all: readonly ProgramHost[]): RemoteFile[] {
-  const name = chooseNodeName(each, all);
+export function listNodeNameFile(server: ProgramHost, all: readonly ProgramHost[]): RemoteFile[] {
+  const name = chooseNodeName(server, all);
   if (name === undefined) return [];
   const content = Buffer.from(`node-name: "${name}"\n`);
   return [{ path: `${DROP_INS}/95-node-name.yaml`, content, mode: 0o644, owner: 'root', group: 'root' }];
 }
 
-function checkNodeName(each: ProgramHost, all: readonly ProgramHost[]): Findings {
-  const name = chooseNodeName(each, all);
+function checkNodeName(server: ProgramHost, all: readonly ProgramHost[]): Findings {
+  const name = chooseNodeName(server, all);
   if (name === undefined) return [];
-  return warn('k3s-same-hostname', [each.host], {
-    what: t`${each.host.name} gets the node name "${name}", because another host is also called "${cleanLine(getNodeName(each))}".`,
+  return warn('k3s-same-hostname', [server.host], {
+    what: t`${server.host.name} gets the node name "${name}", because another host is also called "${cleanLine(getNodeName(server))}".`,
     why: t`K3s rejects a second node with the same name.`,
   });
 }
@@ -138,22 +150,23 @@ function checkAccess({ input: { profile, client } }: ProgramHost): Findings {
 
 function listCgroupSteps(hosts: readonly ProgramHost[]): string[] {
   if (hosts.length === 0) return [];
-  const steps = hosts.map((each) => {
-    const [file] = each.found.get('cmdline') ?? [];
-    if (file === undefined) return t`${each.host.name}: add "${CGROUP_FLAGS}" to the kernel command line and reboot.`;
+  const steps = hosts.map((server) => {
+    const [file] = server.found.get('cmdline') ?? [];
+    if (file === undefined) return t`${server.host.name}: add "${CGROUP_FLAGS}" to the kernel command line and reboot.`;
+    // The command appends the flags to the line with "root=", unless they are already there.
     const append = `sed -i "/cgroup_enable=memory/b;s/.*root=[[:print:]]*/& ${CGROUP_FLAGS}/" ${quote(file)}`;
-    return `  ${formatAsRoot(each, append, 'reboot')}`;
+    return `  ${formatAsRoot(server, append, 'reboot')}`;
   });
   return [t`Enable the memory cgroup first. This reboots the host, so wait for each one to come back:`, ...steps];
 }
 
 function listCurlSteps(hosts: readonly ProgramHost[]): string[] {
   if (hosts.length === 0) return [];
-  const commands = hosts.map((each) => {
-    const { manager } = each.facts.package;
+  const commands = hosts.map((server) => {
+    const { manager } = server.facts.package;
     const { install = 'apt-get install' } = getEtcdPackages(manager) ?? {};
     const update = install.includes('apt-get') ? ['apt-get update'] : [];
-    return `  ${formatAsRoot(each, ...update, `${install} curl`)}`;
+    return `  ${formatAsRoot(server, ...update, `${install} curl`)}`;
   });
   return [t`Install curl:`, ...commands];
 }

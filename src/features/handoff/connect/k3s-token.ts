@@ -1,4 +1,7 @@
-/** All K3s servers share one token, which encrypts their CA keys in etcd. A backup is useless without it. */
+/**
+ * Manages the token that all K3s servers share. It encrypts their CA keys in etcd, so a backup is useless without it. The wizard
+ * finds the token that fits the data, or creates one, gives it to new servers, and keeps it on this computer for recovery kits.
+ */
 import { t } from '../../../base/language.ts';
 import { parseJson } from '../../../base/objects.ts';
 import { quoteAll } from '../../../base/quote.ts';
@@ -15,45 +18,55 @@ export const BOOTSTRAP = '/bootstrap/';
 /** A server stores the token as K10<CA hash>::<user>:<password>. Only the password counts. */
 const getPassword = (token = ''): string => token.replace(/^K10[^:]*::[^:]*:/, '');
 
-/** K3s names its key after the token (pkg/cluster/encrypt.go). */
-const opens = (keys: readonly string[], token: string): boolean =>
+/** Whether the token decrypts K3s's data. K3s names its bootstrap key after a hash of the token (pkg/cluster/encrypt.go). */
+const opensData = (keys: readonly string[], token: string): boolean =>
   keys.includes(`${BOOTSTRAP}${sha256(getPassword(token)).slice(0, 12)}`);
 
-/** @param source `token`: a server has started with it. `configured`: in the user's files. `dropin`: in ours. */
+/**
+ * @param source `token`: a server has started with it. `configured`: it is in the user's files. `dropin`: it is in the wizard's
+ * drop-in file.
+ */
 const listTokens = (hosts: readonly ProgramHost[], source: 'token' | 'configured' | 'dropin'): string[] =>
   hosts
     .flatMap(({ found }) => found.get(source) ?? [])
     .map((text) => (source === 'dropin' ? String(parseJson(text) ?? text) : text))
     .filter((token) => /^[\x21-\x7e]{1,300}$/.test(token));
 
-/** Our drop-in overrides the user's settings, so it must follow a rotated token. */
+/**
+ * Whether the host needs the wizard's drop-in file written. That file overrides the user's settings, so it has to follow a
+ * rotated token.
+ */
 function needsFile(host: ProgramHost, token: string | undefined): boolean {
-  const [ours] = listTokens([host], 'dropin');
-  if (ours === undefined && host.found.has('hastoken')) return false;
-  const present = ours ?? listTokens([host], 'token')[0];
-  return present === undefined ? host.isNew : getPassword(present) !== getPassword(token);
+  const [dropInToken] = listTokens([host], 'dropin');
+  if (dropInToken === undefined && host.found.has('hastoken')) return false;
+  const currentToken = dropInToken ?? listTokens([host], 'token')[0];
+  return currentToken === undefined ? host.isNew : getPassword(currentToken) !== getPassword(token);
 }
 
+/**
+ * Chooses the token, and the hosts that get it. One that opens the data in etcd wins, then a host's, then this computer's.
+ * Without any, a new one is created.
+ */
 export async function planToken(hosts: readonly ProgramHost[], access: SecretAccess): Promise<SecretPlan> {
   const { clients } = access.state;
-  const [stored, keys] = await Promise.all([clients.listPasswords(K3S_TOKEN), access.listKeys(BOOTSTRAP)]);
-  const onHosts = (['token', 'dropin', 'configured'] as const).flatMap((source) => listTokens(hosts, source));
-  const nothing = { path: TOKEN_DROP_IN, hosts: [], findings: [], save: async () => ({ lines: [] }) };
-  const proved = [...onHosts, ...stored].find((each) => opens(keys ?? [], each));
-  if (keys?.length && proved === undefined) return { ...nothing, findings: warnOfUnknownToken(hosts, access) };
-  // The user keeps it in a file that is not read here, and no server has started yet.
-  if (proved === undefined && onHosts.length === 0 && hosts.some(({ found }) => found.has('hastoken'))) {
+  const [storedTokens, keys] = await Promise.all([clients.listPasswords(K3S_TOKEN), access.listKeys(BOOTSTRAP)]);
+  const hostTokens = (['token', 'dropin', 'configured'] as const).flatMap((source) => listTokens(hosts, source));
+  const emptyPlan = { path: TOKEN_DROP_IN, hosts: [], findings: [], save: async () => ({ lines: [] }) };
+  const verifiedToken = [...hostTokens, ...storedTokens].find((each) => opensData(keys ?? [], each));
+  if (keys?.length && verifiedToken === undefined) return { ...emptyPlan, findings: warnOfUnknownToken(hosts, access) };
+  // The user keeps the token in a file that k3s.sh does not read, and no server has started yet.
+  if (verifiedToken === undefined && hostTokens.length === 0 && hosts.some(({ found }) => found.has('hastoken'))) {
     const lines = hosts.every(({ found }) => found.has('hastoken')) ? [] : [t`Give all K3s servers the same token.`];
-    return { ...nothing, save: async () => ({ lines }) };
+    return { ...emptyPlan, save: async () => ({ lines }) };
   }
-  const token = proved ?? onHosts[0] ?? stored[0];
-  // Only etcd can say which of two servers has the right token.
-  const receivers = hosts.filter((each) => (each.isNew || proved !== undefined) && needsFile(each, token));
+  const token = verifiedToken ?? hostTokens[0] ?? storedTokens[0];
+  // A connected server's token is replaced only by a verified one, because only etcd can say which of two servers is right.
+  const receivers = hosts.filter((each) => (each.isNew || verifiedToken !== undefined) && needsFile(each, token));
   return {
-    ...nothing,
+    ...emptyPlan,
     hosts: receivers.map(({ host }) => host.name),
     async save() {
-      const isChanged = token !== undefined && getPassword(token) !== getPassword(stored[0]);
+      const isChanged = token !== undefined && getPassword(token) !== getPassword(storedTokens[0]);
       if (isChanged) await clients.replacePassword(K3S_TOKEN, token);
       const lines = isChanged
         ? [t`Saved the token that K3s uses. Save a new recovery kit:`, `  ${formatKitCommand(access.profileArg)}`]
@@ -65,13 +78,16 @@ export async function planToken(hosts: readonly ProgramHost[], access: SecretAcc
   };
 }
 
-/** `k3s token rotate` rewrites cred/passwd, and K3s does not start with a file that is newer than its copy in etcd. */
+/**
+ * After a restore from before a token rotation, the user has to move cred/passwd aside. `k3s token rotate` has rewritten it, and
+ * K3s does not start with a file that is newer than its copy in etcd.
+ */
 export function listStepsForOlderToken(hosts: readonly ProgramHost[], keys: readonly string[]): string[] {
   if (!keys.some((key) => key.startsWith(BOOTSTRAP))) return [];
   const commands = hosts.flatMap((host) => {
     const [token] = listTokens([host], 'token');
     const [path] = host.found.get('passwd') ?? [];
-    if (token === undefined || !path?.startsWith('/') || opens(keys, token)) return [];
+    if (token === undefined || !path?.startsWith('/') || opensData(keys, token)) return [];
     return `  ${formatAsRoot(host, quoteAll(['mv', path, `${path}.before-restore`]))}`;
   });
   if (commands.length === 0) return [];
@@ -95,11 +111,15 @@ const warnOfUnknownToken = (hosts: readonly ProgramHost[], { profileArg }: Secre
     },
   );
 
+/**
+ * For an export of the state.
+ * @returns warnings if this computer lacks the token that opens K3s's data
+ */
 export async function checkToken(access: SecretAccess): Promise<string[]> {
   const [stored, keys] = await Promise.all([access.state.clients.listPasswords(K3S_TOKEN), access.listKeys(BOOTSTRAP)]);
   if (keys === undefined)
     return [`▲ ${t`The cluster did not respond, so the K3s token in this export was not checked.`}`];
-  if (keys.length === 0 || stored.some((token) => opens(keys, token))) return [];
+  if (keys.length === 0 || stored.some((token) => opensData(keys, token))) return [];
   return [
     `▲ ${t`This export lacks the token that K3s uses, so K3s could not use a restored backup. To add it:`}`,
     `  etcd-wizard replay ${access.profileArg}`,

@@ -1,5 +1,15 @@
-## Reports what K3s has on this host. Arguments: the members' endpoints as HOST:PORT.
-## It prints no datastore URL, because that may have a password.
+## Reports what K3s has on this host, as lines of `KEY<tab>VALUE`. The arguments are the members' endpoints as HOST:PORT.
+## It prints no datastore URL, because that may have a password. The keys:
+##   same, other        a file that sets this etcd, or another datastore
+##   sqlite, embedded   K3s's own data on this host
+##   ran                a sign that K3s has started before
+##   agent, service     the file of an agent's service, or the name of a server's service
+##   hastoken           a file of the user that sets a token; `configured` has its value
+##   token, dropin      the token that a server has started with, and the one in the wizard's drop-in file
+##   passwd             the server's password file
+##   nodename, nodeid   the settings node-name and with-node-id
+##   missing, closed    a missing tool, and a port of K3s without a firewall rule
+##   cmdline            the file with a Raspberry Pi's kernel command line
 
 say() { printf '%s\t%s\n' "$1" "$2"; }
 has() { printf '%s\n' "$text" | grep -qE -e "$1"; }
@@ -52,7 +62,7 @@ for file in "$config" "$config".d/*.yaml "$config".d/*.yml /etc/rancher/k3s/k3s*
   [ -z "$ran" ] || say ran "$file"
 done
 
-## K3s writes the first at its first start, wherever its data is.
+## K3s writes the first of these files at its first start, wherever its data is.
 for file in /etc/rancher/node/password "$data/server/token" "$data/agent/kubelet.kubeconfig"; do
   [ ! -f "$file" ] || say ran "$file"
 done

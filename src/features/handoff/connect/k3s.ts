@@ -28,12 +28,12 @@ export const k3s: Program = {
   planSecret: planToken,
   checkSecret: checkToken,
   listNextSteps(hosts) {
-    const open = hosts.filter((each) => each.isNew || !isRunning(each));
-    if (open.length === 0) return listPreparations(hosts);
+    const hostsToStart = hosts.filter((each) => each.isNew || !isRunning(each));
+    if (hostsToStart.length === 0) return listPreparations(hosts);
     return [
       ...listPreparations(hosts),
-      open.every(isInstalled) ? t`Start K3s, one host at a time:` : t`Install K3s, one host at a time:`,
-      ...open.map((each) => `  ${formatStart(each)}`),
+      hostsToStart.every(isInstalled) ? t`Start K3s, one host at a time:` : t`Install K3s, one host at a time:`,
+      ...hostsToStart.map((each) => `  ${formatStart(each)}`),
     ];
   },
   describeUpdate(changed) {
@@ -52,12 +52,12 @@ export const k3s: Program = {
     return [...listStepsForOlderToken(hosts, [...keys.keys()]), ...lines];
   },
   planDisconnect(each, files) {
-    const all = each.found.has('dropin') ? [TOKEN_DROP_IN, ...files] : files;
-    if (!isInstalled(each) && !each.found.has('ran')) return { files: all };
-    // 1.1.0 also wrote these files where K3s has a datastore of its own, or is an agent.
-    if (each.found.has('agent') || each.found.has('embedded')) return { files: all };
+    const allFiles = each.found.has('dropin') ? [TOKEN_DROP_IN, ...files] : files;
+    if (!isInstalled(each) && !each.found.has('ran')) return { files: allFiles };
+    // Release 1.1.0 also wrote these files where K3s is an agent, or has a datastore of its own. That K3s keeps running.
+    if (each.found.has('agent') || each.found.has('embedded')) return { files: allFiles };
     return {
-      files: all.filter((path) => path !== DROP_IN),
+      files: allFiles.filter((path) => path !== DROP_IN),
       stop: isInstalled(each) ? getInit(each.facts.init).disable(getService(each)) : undefined,
       why: t`${DROP_IN} stays, so that K3s cannot start on an empty SQLite database.`,
     };

@@ -1,4 +1,7 @@
-/** What a run knows about kubeadm's control plane hosts. */
+/**
+ * Small helpers for kubeadm's control plane hosts and their shared address (controlPlaneEndpoint). The keys of `found` are those
+ * that kubeadm.sh prints.
+ */
 import { quoteAll } from '../../../base/quote.ts';
 import type { ClientHost } from '../../../profile/consumers.ts';
 import { hostAndPort } from '../../../profile/fields.ts';
@@ -6,6 +9,7 @@ import type { ProgramHost, ProgramInput, ProgramState } from './program.ts';
 
 export const getConfigFile = ({ profile }: ProgramInput): string => `/etc/kubernetes/etcd-${profile.name}.yaml`;
 
+/** Whether the host already runs a control plane. */
 export const hasJoined = ({ found }: ProgramHost): boolean => found.has('joined');
 
 export const withPort = (endpoint: string): string => (/:\d+$/.test(endpoint) ? endpoint : `${endpoint}:6443`);
@@ -21,10 +25,12 @@ export function isAddressOf({ host, input }: ProgramHost, endpoint = ''): boolea
 export const readAddress = ({ found }: ProgramHost): string | undefined =>
   hostAndPort.safeParse(found.get('address')?.[0]).data;
 
+/** The missing host whose IP address is the shared address. Without that host, the Kubernetes API cannot be reached. */
 export function findMissingHolder({ missing }: ProgramState, endpoint = ''): ClientHost | undefined {
   return missing.find(({ address }) => address === withoutPort(endpoint));
 }
 
+/** The `handoff kubeadm --hosts` command for these hosts. */
 export function formatConnect({ profileArg }: ProgramInput, hosts: readonly ClientHost[], ...flags: string[]): string {
   const names = hosts.map(({ name }) => name).join(',');
   return `etcd-wizard handoff kubeadm ${profileArg} ${quoteAll(['--hosts', names, ...flags])}`;

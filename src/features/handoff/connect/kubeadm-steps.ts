@@ -1,4 +1,7 @@
-/** The commands that create kubeadm's control plane, or add hosts to it. */
+/**
+ * The commands that the user runs after connecting kubeadm: `kubeadm init` for a new control plane, and the join for further
+ * hosts.
+ */
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { formatOnHost, toRootCommands } from '../../../hosts/service-commands.ts';
@@ -17,26 +20,31 @@ const FLANNEL_NETWORK = '10.244.0.0/16';
 
 export function listKubeadmSteps(hosts: readonly ProgramHost[], state?: ProgramState): string[] {
   const { all = hosts, unreached = [], hasData } = state ?? {};
-  const joining = hosts.filter((each) => !hasJoined(each));
-  const [next] = joining;
-  if (next === undefined) return [];
-  const { input } = next;
+  const joiningHosts = hosts.filter((each) => !hasJoined(each));
+  const [firstJoining] = joiningHosts;
+  if (firstJoining === undefined) return [];
+  const { input } = firstJoining;
   const address = findControlPlaneEndpoint(input.profile);
-  const joined = all.find(hasJoined);
-  // The command that moves the address prints the join.
-  if (joined && state && findMissingHolder(state, address)) return [];
-  if (joined) return [...listAddressNotes(all, address), ...listJoinSteps(joined, joining), ...listCheck(joined)];
+  const controlPlaneHost = all.find(hasJoined);
+  // The shared address is on a missing host and has to move first. The command that moves it prints the join.
+  if (controlPlaneHost && state && findMissingHolder(state, address)) return [];
+  if (controlPlaneHost)
+    return [
+      ...listAddressNotes(all, address),
+      ...listJoinSteps(controlPlaneHost, joiningHosts),
+      ...listCheck(controlPlaneHost),
+    ];
 
-  const first = all.find((each) => isAddressOf(each, address)) ?? next;
-  const init = formatInit({ file: getConfigFile(input), flags: formatIgnored([first]), hasData });
-  if (init === undefined) return listStepsWithoutHost(next, joining, unreached, hasData);
-  const others = all.filter((each) => each !== first);
+  const initHost = all.find((each) => isAddressOf(each, address)) ?? firstJoining;
+  const init = formatInit({ file: getConfigFile(input), flags: formatIgnored([initHost]), hasData });
+  if (init === undefined) return listStepsWithoutHost(firstJoining, joiningHosts, unreached, hasData);
+  const others = all.filter((each) => each !== initHost);
   return [
     ...listNetworkSteps(input),
     t`Create the Kubernetes cluster (kubeadm 1.31 or later):`,
-    `  ${formatAsRoot(first, init)}`,
-    ...(others.length > 0 && address !== undefined ? listJoinSteps(first, others) : []),
-    ...listCheck(first),
+    `  ${formatAsRoot(initHost, init)}`,
+    ...(others.length > 0 && address !== undefined ? listJoinSteps(initHost, others) : []),
+    ...listCheck(initHost),
     t`Nodes stay NotReady until you install a network add-on.`,
     t`Back up /etc/kubernetes afterward. Snapshots and recovery kits do not include Kubernetes’ own keys.`,
   ];
@@ -47,7 +55,7 @@ const listCheck = (host: ProgramHost): string[] => [
   `  ${formatAsRoot(host, 'kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes')}`,
 ];
 
-/** kubeadm refuses its own --pod-network-cidr beside --config. */
+/** Advises setting the pod network in the profile, because kubeadm refuses its own --pod-network-cidr together with --config. */
 function listNetworkSteps(input: ProgramInput): string[] {
   if (findPodSubnet(input.profile) !== undefined) return [];
   return [
@@ -75,6 +83,7 @@ function listAddressNotes(all: readonly ProgramHost[], address: string | undefin
   return [t`A host can join only while the Kubernetes API responds at ${address}.`];
 }
 
+/** The flag that lets kubeadm run on a host whose etcd member is a static pod, with a space before it; empty for other hosts. */
 function formatIgnored(hosts: readonly ProgramHost[]): string {
   const hasPod = ({ host, input: { profile } }: ProgramHost) =>
     usesStaticPods(profile) && profile.hosts.some(({ address }) => address === host.address);
@@ -112,7 +121,7 @@ const listDirectJoinCommands: typeof listJoinCommands = ({ file, flags }, sudo) 
     `${sudo}install -m 600 /etc/kubernetes/admin.conf ${ADMIN_COPY}`,
     `${sudo}sed -i "s|https://.*|$api|" ${ADMIN_COPY}`,
     `key=$(${sudo}kubeadm init phase upload-certs --upload-certs --config ${file} --kubeconfig ${ADMIN_COPY} | tail -n 1)`,
-    // Only a name in capitals is not redacted as a secret.
+    // The variable is in capitals, because the output would redact "token=…" as a secret.
     `TOKEN=$(${sudo}kubeadm token create --kubeconfig ${ADMIN_COPY})`,
     `${sudo}rm ${ADMIN_COPY}`,
     `conf=$(printf "${discovery}" | base64 -w 0)`,

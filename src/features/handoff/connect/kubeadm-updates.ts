@@ -49,7 +49,10 @@ export function listKubeadmUpdates(state: ProgramState): string[] {
   ];
 }
 
-/** New hosts get these steps anyway. */
+/**
+ * After a restore with Kubernetes' data, where no host runs a control plane. New hosts get these steps from `listNextSteps`
+ * anyway.
+ */
 function listStepsWithoutControlPlane(state: ProgramState): string[] {
   if (!state.isRestored || !state.hasData || state.all.some(({ isNew }) => isNew)) return [];
   return listKubeadmSteps(state.all, state);
@@ -58,14 +61,20 @@ function listStepsWithoutControlPlane(state: ProgramState): string[] {
 const formatScript = (host: ProgramHost, steps: readonly string[]): string =>
   `  ${formatAsRoot(host, `sh ${getScriptFile(host.input)} ${steps.join(' ')}`)}`;
 
-/** An API server that uses another etcd, or kubeadm's own on loopback, must keep it. */
+/**
+ * Whether the API server uses this cluster, but not exactly its current endpoints.
+ *
+ * Guard: an API server that uses another etcd, or kubeadm's own on loopback, keeps it. Every result that inspects a connected
+ * kubeadm passes here.
+ */
 function hasOldEndpoints({ found, input }: ProgramHost, { hasData }: ProgramState): boolean {
   const [text = ''] = found.get('endpoints') ?? [];
   if (text === '' || /\/\/(?:127\.0\.0\.1:|localhost:|\[::1\])/.test(text)) return false;
-  const used = text.split(',');
-  const current = used.filter((url) => input.endpoints.includes(url));
-  if (current.length === 0) return hasData === true;
-  return current.length < Math.max(used.length, input.endpoints.length);
+  const usedEndpoints = text.split(',');
+  const validEndpoints = usedEndpoints.filter((url) => input.endpoints.includes(url));
+  // With no endpoint in common, all members may have been replaced. Only Kubernetes' data in this cluster shows that.
+  if (validEndpoints.length === 0) return hasData === true;
+  return validEndpoints.length < Math.max(usedEndpoints.length, input.endpoints.length);
 }
 
 function listEtcdSteps(joined: readonly ProgramHost[], state: ProgramState): string[] {
@@ -90,50 +99,59 @@ function lacksSharedAddress({ facts, input }: ProgramHost): boolean {
 }
 
 function listAddressSteps(input: ProgramInput, joined: readonly ProgramHost[], state: ProgramState): string[] {
-  const wanted = findWantedAddress(input);
-  if (wanted === undefined || findMissingHolder(state, wanted)) return [];
-  const getUsed = (host: ProgramHost) => withPort(readAddress(host) ?? wanted);
-  const outdated = joined.filter((host) => getUsed(host) !== wanted || lacksSharedAddress(host));
-  if (outdated.length === 0) return [];
+  const profileAddress = findWantedAddress(input);
+  if (profileAddress === undefined || findMissingHolder(state, profileAddress)) return [];
+  const getUsedAddress = (host: ProgramHost) => withPort(readAddress(host) ?? profileAddress);
+  const outdatedHosts = joined.filter((host) => getUsedAddress(host) !== profileAddress || lacksSharedAddress(host));
+  if (outdatedHosts.length === 0) return [];
   const steps = [
-    t`Set the address of Kubernetes to ${wanted}:`,
-    ...outdated.map((host) => formatScript(host, ['address'])),
+    t`Set the address of Kubernetes to ${profileAddress}:`,
+    ...outdatedHosts.map((host) => formatScript(host, ['address'])),
   ];
-  const used = outdated.map(getUsed).find((address) => address !== wanted);
-  if (used === undefined) return steps;
+  const usedAddress = outdatedHosts.map(getUsedAddress).find((address) => address !== profileAddress);
+  if (usedAddress === undefined) return steps;
   // The user may have given kubeadm that address on purpose.
   if (!state.isRequested) {
     const hosts = listConsumerHosts(input.profile, 'kubeadm');
     return [
-      t`Kubernetes is reached at ${used}, but the profile has ${wanted}. Choose one:`,
-      ...[used, wanted].map((address) => `  ${formatConnect(input, hosts, '--control-plane-endpoint', address)}`),
+      t`Kubernetes is reached at ${usedAddress}, but the profile has ${profileAddress}. Choose one:`,
+      ...[usedAddress, profileAddress].map(
+        (address) => `  ${formatConnect(input, hosts, '--control-plane-endpoint', address)}`,
+      ),
     ];
   }
   return [
-    t`Kubernetes is still reached at ${used}. To keep that address instead, connect kubeadm with --control-plane-endpoint ${used}.`,
+    t`Kubernetes is still reached at ${usedAddress}. To keep that address instead, connect kubeadm with --control-plane-endpoint ${usedAddress}.`,
     ...steps,
     t`Then run this on each worker node:`,
-    `  sudo sed -i.old "s|server: .*|server: https://${wanted}|" /etc/kubernetes/kubelet.conf && sudo systemctl restart kubelet`,
+    `  sudo sed -i.old "s|server: .*|server: https://${profileAddress}|" /etc/kubernetes/kubelet.conf && sudo systemctl restart kubelet`,
     t`Run this wherever you use a copy of admin.conf, such as ~/.kube/config:`,
-    `  kubectl config set-cluster kubernetes --server ${quote(`https://${wanted}`)}`,
+    `  kubectl config set-cluster kubernetes --server ${quote(`https://${profileAddress}`)}`,
   ];
 }
 
-/** Only the user knows whether a host that does not respond will return. */
+/**
+ * The commands that run Kubernetes without its missing hosts. They are only printed, because only the user knows whether a host
+ * will return.
+ */
 function listMissingHostSteps(survivor: ProgramHost, state: ProgramState): string[] {
   const { input } = survivor;
   const { all, missing, isRestored, isMemberChange } = state;
   const address = findWantedAddress(input);
-  const listed = listConsumerHosts(input.profile, 'kubeadm');
-  const staying = listed.filter((host) => missing.every((each) => each.address !== host.address));
-  const holder = findMissingHolder(state, address);
-  const moved = toApiAddress(survivor.host.address);
-  const move = `  ${formatConnect(input, staying, '--control-plane-endpoint', moved)}`;
-  const goOn = t`To run Kubernetes without ${formatList(missing.map((host) => host.address))} from now on:`;
-  if (holder)
-    return [t`kubectl and the nodes reach Kubernetes at ${address}, so they fail without that host.`, goOn, move];
-  if (staying.length === listed.length || !(isRestored || isMemberChange)) return [];
-  const steps = [goOn, `  ${formatConnect(input, staying)}`];
+  const profileHosts = listConsumerHosts(input.profile, 'kubeadm');
+  const stayingHosts = profileHosts.filter((host) => missing.every((each) => each.address !== host.address));
+  const addressHolder = findMissingHolder(state, address);
+  const newAddress = toApiAddress(survivor.host.address);
+  const moveCommand = `  ${formatConnect(input, stayingHosts, '--control-plane-endpoint', newAddress)}`;
+  const heading = t`To run Kubernetes without ${formatList(missing.map((host) => host.address))} from now on:`;
+  if (addressHolder)
+    return [
+      t`kubectl and the nodes reach Kubernetes at ${address}, so they fail without that host.`,
+      heading,
+      moveCommand,
+    ];
+  if (stayingHosts.length === profileHosts.length || !(isRestored || isMemberChange)) return [];
+  const steps = [heading, `  ${formatConnect(input, stayingHosts)}`];
   if (address === undefined || all.some((host) => isAddressOf(host, address))) return steps;
   return [
     t`Make sure that ${address} leads to a remaining control plane host, such as ${survivor.host.address}.`,
@@ -141,6 +159,7 @@ function listMissingHostSteps(survivor: ProgramHost, state: ProgramState): strin
   ];
 }
 
+/** After a membership change in a stacked cluster, offers to run the control plane on members that have none. */
 function listIdleMemberSteps(input: ProgramInput, { isMemberChange, missing }: ProgramState): string[] {
   const { profile } = input;
   if (profile.topology !== 'stacked' || !isMemberChange || missing.length > 0) return [];

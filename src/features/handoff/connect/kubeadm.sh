@@ -1,4 +1,5 @@
-## Prints what the control plane on this host uses now.
+## Prints what the control plane on this host uses now, as lines of `KEY<tab>VALUE`: etcd's endpoints, the pod network and the
+## API's address. It prints nothing on a host without a control plane.
 
 manifests=/etc/kubernetes/manifests
 [ -e "$manifests/kube-apiserver.yaml" ] || exit 0

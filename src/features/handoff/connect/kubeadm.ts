@@ -1,4 +1,7 @@
-/** Connects the control plane that kubeadm creates. */
+/**
+ * kubeadm as a connected program (program.ts): the files that its control plane hosts get, and the checks before connecting and
+ * uninstalling.
+ */
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { type Findings, stop, warn } from '../../../plan/finding.ts';
@@ -21,7 +24,7 @@ export const kubeadm: Program = {
   settingsPattern: '/etc/kubernetes/etcd-*.yaml',
   effects: KUBERNETES_EFFECTS,
   data: KUBERNETES_DATA,
-  // The kubelet starts it again.
+  // Killing the API server restarts it, because the kubelet starts it again.
   caReader: { title: 'kube-apiserver', process: 'kube-apiserver', restart: () => 'pkill -x kube-apiserver' },
   listBuiltIn(profile) {
     if (profile.topology !== 'stacked') return [];
@@ -80,11 +83,11 @@ function checkPodNetwork({ profile }: ProgramInput, all: readonly ProgramHost[])
 function checkSharedAddress({ profile }: ProgramInput, all: readonly ProgramHost[]): Findings {
   if (all.length < 2 || all.some(hasJoined)) return [];
   const address = findControlPlaneEndpoint(profile);
-  const only = all.find((each) => isAddressOf(each, address));
-  if (address !== undefined && only === undefined) return [];
+  const addressHolder = all.find((each) => isAddressOf(each, address));
+  if (address !== undefined && addressHolder === undefined) return [];
   return warn('control-plane-address', [], {
-    what: only
-      ? t`Kubernetes is reached through ${only.host.name}, so its API is down whenever that host is.`
+    what: addressHolder
+      ? t`Kubernetes is reached through ${addressHolder.host.name}, so its API is down whenever that host is.`
       : t`Without a shared address, no second control plane host can join.`,
     why: t`The address is hard to change after "kubeadm init".`,
     remedy: [t`To use a load balancer or a DNS name, connect kubeadm with --control-plane-endpoint.`],

@@ -1,4 +1,7 @@
-/** What kubeadm and K3s have in common. */
+/**
+ * What kubeadm and K3s share as connected programs: how to recognize Kubernetes' data in etcd, and what an outage, a restore or
+ * a removal means for it.
+ */
 import { t } from '../../../base/language.ts';
 import { isConnected, listConsumerKinds } from '../../../profile/consumers.ts';
 import { usesStaticPods } from '../../../profile/kubeadm.ts';

@@ -1,4 +1,7 @@
-/** What the user has to do for each program after a run. */
+/**
+ * Collects the commands that the user has to run for each connected program after a run, such as a start or a restart, for the
+ * run's summary.
+ */
 import { uniqueBy } from '../../../base/unique.ts';
 import type { ConvergeOptions } from '../../../engine/options.ts';
 import type { ClientAccess } from '../../../frontends/io.ts';
@@ -19,22 +22,22 @@ export async function listProgramSteps(
   const lines: string[] = [];
   for (const { kind, program, hosts } of groupByProgram(inspections)) {
     const unreached = listUnreached(kind);
-    const present = [...run.profile.hosts, ...hosts.map(({ host }) => host)];
-    const absent = uniqueBy(formerHost ? [...unreached, formerHost] : unreached, ({ address }) => address);
+    const presentHosts = [...run.profile.hosts, ...hosts.map(({ host }) => host)];
+    const absentHosts = uniqueBy(formerHost ? [...unreached, formerHost] : unreached, ({ address }) => address);
     const state: ProgramState = {
       all: hosts,
       unreached,
-      missing: absent.filter((host) => present.every(({ address }) => address !== host.address)),
+      missing: absentHosts.filter((host) => presentHosts.every(({ address }) => address !== host.address)),
       hasData: await program.hasData?.(createSecretAccess(run, 'cluster')),
       isRequested: hosts.some(({ copy }) => isRequested(options, copy)),
       isRestored: restores !== undefined,
       isMemberChange: formerUrls !== undefined,
     };
-    const [first, ...rest] = hosts.filter(({ isNew, copy }) => isNew || isRequested(options, copy));
+    const [firstToStart, ...othersToStart] = hosts.filter(({ isNew, copy }) => isNew || isRequested(options, copy));
     const steps: string[] = [];
     const canUpdate = hosts.every(({ copy, lacksHelpers }) => copy.isConnected && !lacksHelpers);
     if (program.listUpdates && canUpdate) steps.push(...program.listUpdates(state));
-    if (first) steps.push(...program.listNextSteps([first, ...rest], state));
+    if (firstToStart) steps.push(...program.listNextSteps([firstToStart, ...othersToStart], state));
     if (restores && program.listStepsAfterRestore) steps.push(...program.listStepsAfterRestore(hosts, restores));
     if (steps.length > 0) lines.push('', ...steps);
   }

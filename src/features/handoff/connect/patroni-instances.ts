@@ -11,7 +11,7 @@ export interface PatroniInstance {
   service: string;
   scope: string;
   name: string;
-  /** It connects to this cluster, with any certificate. Another instance on the host may use another store. */
+  /** It connects to this cluster, with any certificate. Another instance on the same host may use another store. */
   isOurs: boolean;
   /** Its configuration names the CA file that the wizard installs. */
   usesOurFiles: boolean;
@@ -19,9 +19,11 @@ export interface PatroniInstance {
   endpoints: number;
   isRunning: boolean;
   isPostgresRunning: boolean;
-  /** By its data directory, so also a former primary that has not rejoined yet. */
+  /** Its data directory is a primary's. That includes a former primary that has not rejoined yet. */
   isPrimary: boolean;
-  /** Undefined without a readable data directory. */
+  /**
+   * PostgreSQL's newest timeline on this node; every promotion starts a higher one. Undefined without a readable data directory.
+   */
   timeline: number | undefined;
 }
 
@@ -41,7 +43,7 @@ function readInstance(on: ProgramHost, file: string): PatroniInstance {
     service,
     scope: read('scope'),
     name: read('name'),
-    // It discovers members, so it stays connected after all the listed ones were replaced.
+    // Patroni discovers members, so it stays connected even after all endpoints in its configuration were replaced.
     isOurs: endpoints > 0 || usesOurFiles,
     usesOurFiles,
     endpoints,
@@ -61,7 +63,10 @@ export const sortLatestFirst = (instances: readonly PatroniInstance[]): PatroniI
 export const formatService = ({ on, service }: PatroniInstance, verb: 'start' | 'stop'): string =>
   formatAsRoot(on, on.facts.init === 'openrc' ? `rc-service ${service} ${verb}` : `systemctl ${verb} ${service}`);
 
-/** A hand-written configuration may use any name in the members' certificates, not only the advertised one. */
+/**
+ * Every HOST:PORT that leads from this host to a member. A hand-written configuration may use any name in the members'
+ * certificates, not only the advertised one.
+ */
 export function listMemberAddresses({ hosts, etcd, certificates }: Profile, from: ClientHost): string[] {
   const addresses = hosts.flatMap(({ address, dnsNames, clientPort = etcd.clientPort }) => {
     const loopback = address === from.address ? ['localhost', '127.0.0.1', '::1'] : [];

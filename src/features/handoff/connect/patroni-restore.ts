@@ -1,6 +1,7 @@
 /**
  * Keeps a restore from promoting a stale PostgreSQL. A node that finds its own name in the leader key promotes itself, and the others
- * are rewound to match it. Without that key, each node first compares its WAL position with those of the listed members (ha.py).
+ * are rewound to match it. Without that key, each node first compares its WAL position with those of the listed members (Patroni's
+ * ha.py). So a restore sets that key aside, and checks that the nodes with the newest rows can take part in the election.
  */
 import { cleanLine } from '../../../base/clean.ts';
 import { formatList, formatSome } from '../../../base/format.ts';
@@ -13,12 +14,16 @@ import { formatService, listInstances, type PatroniInstance, sortLatestFirst } f
 import type { ProgramData, ProgramHost, ProgramKeys } from './program.ts';
 
 /**
- * `sync` and `failsafe` limit who may lead, `failover` repeats a switchover, and `status` and `optime/leader` hold old WAL positions.
- * `members/` must stay: it tells a stale node whom to ask.
+ * The keys of a Patroni cluster whose old values must not come back. Besides `leader`, `sync` and `failsafe` limit which node may
+ * lead, `failover` repeats a switchover, and `status` and `optime/leader` hold old WAL positions.
+ * `members/` must stay, because it tells a stale node which others to ask.
  */
 const STALE = ['leader', 'sync', 'failover', 'failsafe', 'status', 'optime/leader'];
 
-/** The namespace is configurable, so a cluster is recognized by PostgreSQL's system identifier or a member's record. */
+/**
+ * The key prefix of each Patroni cluster in a snapshot. Its namespace is configurable, so a cluster is recognized by a value:
+ * PostgreSQL's system identifier, or a member's record.
+ */
 function listScopes(keys: ProgramKeys): string[] {
   const scopes = [...keys].flatMap(([name, value]) => {
     if (/^\d{15,20}$/.test(value)) return /^(.*)\/initialize$/.exec(name)?.[1] ?? [];
@@ -63,17 +68,17 @@ export function checkRestore(
   const takesPart = ({ scope, name, isRunning, isPostgresRunning }: PatroniInstance) =>
     isRunning && isPostgresRunning && [...keys.keys()].some((key) => key.endsWith(`/${scope}/members/${name}`));
   return listClusters(hosts).map((nodes) => {
-    const running = nodes.filter(({ isRunning }) => isRunning);
-    const latest = nodes.filter(({ timeline }) => timeline === undefined || timeline === nodes[0]?.timeline);
-    const absent = latest.filter((node) => !takesPart(node) && running.some((other) => other !== node));
-    const names = [...absent.map(({ on }) => on.host), ...unreached];
-    if (running.length === 0 || names.length === 0) return [];
-    return stop('patroni-unsafe', names, {
-      what: t`Patroni could elect a leader without ${formatList(names)}, which may have the newest rows.`,
+    const runningNodes = nodes.filter(({ isRunning }) => isRunning);
+    const latestNodes = nodes.filter(({ timeline }) => timeline === undefined || timeline === nodes[0]?.timeline);
+    const absentNodes = latestNodes.filter((node) => !takesPart(node) && runningNodes.some((other) => other !== node));
+    const absentHosts = [...absentNodes.map(({ on }) => on.host), ...unreached];
+    if (runningNodes.length === 0 || absentHosts.length === 0) return [];
+    return stop('patroni-unsafe', absentHosts, {
+      what: t`Patroni could elect a leader without ${formatList(absentHosts)}, which may have the newest rows.`,
       why: t`A node takes part only if Patroni and PostgreSQL are running on it, and the snapshot lists it.`,
       remedy: [
         t`Stop Patroni in this order, which also stops PostgreSQL. Then restore; the result shows how to start it again:`,
-        ...running.toReversed().map((node) => formatService(node, 'stop')),
+        ...runningNodes.toReversed().map((node) => formatService(node, 'stop')),
       ],
     });
   });

@@ -1,4 +1,7 @@
-/** Connects Patroni. It reloads its certificates and discovers members by itself, and each restart of a primary is a failover. */
+/**
+ * Patroni as a connected program (program.ts). The printed commands avoid restarts where they can, because each restart of a
+ * primary is a failover. Patroni reloads its certificates and discovers members by itself.
+ */
 import { fillScript } from '../../../base/fill-script.ts';
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
@@ -21,16 +24,21 @@ import { formatAsRoot, type Program, type ProgramInput, restartService } from '.
 import USE_ETCD from './use-etcd.sh';
 
 const getSection = ({ profile }: ProgramInput): string => `/etc/patroni/etcd-${profile.name}/etcd3.yml`;
-/** Root runs it, and /etc/patroni may belong to postgres. */
+/**
+ * The script that use-etcd.sh is installed as. It is outside /etc/patroni, which may belong to postgres, because root runs it.
+ */
 const getScript = ({ profile }: ProgramInput): string => `/usr/local/sbin/patroni-use-${profile.name}`;
 
-/** Patroni has no drop-in folder, and its file is the user's. The user runs this command to change it. */
+/**
+ * The command that puts the etcd3 section into Patroni's configuration. The user runs it, because that file is the user's and
+ * Patroni has no drop-in folder.
+ */
 const formatSwitch = ({ on, file }: PatroniInstance, ...more: string[]): string =>
   formatAsRoot(on, quoteAll([getScript(on.input), file]), ...more);
 
 const formatRestart = (each: PatroniInstance): string => formatSwitch(each, restartService(each.on, each.service));
 
-/** None of its endpoints is left, or it cannot be made to reload its password. */
+/** A running Patroni needs a restart if none of its endpoints is left, or if it has a password and no systemd to reload it. */
 const needsRestart = ({ on, isRunning, endpoints }: PatroniInstance): boolean =>
   isRunning && (endpoints === 0 || (on.input.password !== undefined && on.facts.init !== 'systemd'));
 
@@ -42,14 +50,17 @@ function formatUpdate(each: PatroniInstance): string {
 
 const isConnected = ({ isRunning, endpoints }: PatroniInstance): boolean => isRunning && endpoints > 0;
 
-/** @param connected replicas first */
+/**
+ * The commands for instances that already use this cluster, but not yet the wizard's files.
+ * @param connected sorted with the replicas first
+ */
 function listSwitchSteps(connected: readonly PatroniInstance[]): string[] {
-  const open = connected.filter(({ usesOurFiles, on }) => !usesOurFiles || on.isNew);
-  if (open.length === 0) return [];
-  const keepsOwnFiles = open.some((each) => !each.usesOurFiles && !needsRestart(each));
+  const instancesToSwitch = connected.filter(({ usesOurFiles, on }) => !usesOurFiles || on.isNew);
+  if (instancesToSwitch.length === 0) return [];
+  const keepsOwnFiles = instancesToSwitch.some((each) => !each.usesOurFiles && !needsRestart(each));
   return [
     t`Patroni already uses this cluster. Update its etcd3 section (a backup is kept), replicas first:`,
-    ...open.map((each) => `  ${formatUpdate(each)}`),
+    ...instancesToSwitch.map((each) => `  ${formatUpdate(each)}`),
     ...(keepsOwnFiles ? [t`Keep its current certificate files: it uses them until its next restart.`] : []),
   ];
 }
@@ -100,7 +111,7 @@ export const patroni: Program = {
   },
   listNextSteps(hosts) {
     const instances = sortLatestFirst(listInstances(hosts));
-    const open = instances.filter((each) => !isConnected(each));
+    const unconnectedInstances = instances.filter((each) => !isConnected(each));
     const lines = hosts
       .filter(({ found }) => !found.has('config'))
       .map(
@@ -109,12 +120,12 @@ export const patroni: Program = {
       );
     lines.push(...adviseOnFailsafe(hosts[0].input));
     const updates = listSwitchSteps(instances.filter(isConnected).reverse());
-    if (open.length === 0) return [...updates, ...lines];
+    if (unconnectedInstances.length === 0) return [...updates, ...lines];
     return [
       ...updates,
       t`If Patroni already runs with another store, stop it on all hosts first, and begin with the primary.`,
       t`Put the etcd3 section into Patroni’s configuration (a backup is kept) and start it:`,
-      ...open.map((each) => `  ${formatRestart(each)}`),
+      ...unconnectedInstances.map((each) => `  ${formatRestart(each)}`),
       ...lines,
     ];
   },

@@ -1,4 +1,7 @@
-/** What the installed copies add to a plan. */
+/**
+ * Builds the actions and warnings that the copies of client files (copies.ts) add to a run's plan. updater.ts decides which of
+ * them apply.
+ */
 
 import type { WizardError } from '../../../base/errors.ts';
 import { formatMode } from '../../../base/file-mode.ts';
@@ -17,6 +20,7 @@ import type { Inspection } from './inspect.ts';
 import type { SecretPlan } from './program.ts';
 import { PROGRAMS } from './programs.ts';
 
+/** Whether the plan issues a new certificate for this copy. */
 export function isReissued({ actions }: Plan, { client, host, isHostsOwn }: Copy): boolean {
   return actions.some((action) => {
     if (isHostsOwn) return action.kind === 'rotate-ca' || (action.host === host.name && issuesCertificates(action));
@@ -27,23 +31,24 @@ export function isReissued({ actions }: Plan, { client, host, isHostsOwn }: Copy
 export const getActionId = ({ kind, host, record }: Copy): string =>
   ['client-files', kind, host.name, record?.user].filter(Boolean).join(':');
 
+/** The action that writes one copy's files; none if it is up to date. */
 export function planFiles(
   { copy, install, input, isNew, hostFiles = [] }: Inspection,
   secret: SecretPlan | undefined,
 ): Action[] {
-  const tokens = secret?.hosts.includes(copy.host.name)
+  const secretFiles = secret?.hosts.includes(copy.host.name)
     ? [{ path: secret.path, mode: 0o600, owner: 'root', group: 'root' }]
     : [];
-  const files = [...install.files, ...hostFiles, ...tokens];
+  const files = [...install.files, ...hostFiles, ...secretFiles];
   if (files.length === 0) return [];
-  const has = (path: string) => files.some((file) => file.path === path);
+  const writes = (path: string) => files.some((file) => file.path === path);
   const hasSettings =
     hostFiles.length > 0 || install.files.some(({ path }) => !Object.values(input.files).includes(path));
   const parts = formatList([
-    ...(has(input.files.ca) ? [t`CA`] : []),
-    ...(has(input.files.cert) || has(input.files.key) ? [t`certificate`] : []),
+    ...(writes(input.files.ca) ? [t`CA`] : []),
+    ...(writes(input.files.cert) || writes(input.files.key) ? [t`certificate`] : []),
     ...(hasSettings ? [t`settings`] : []),
-    ...(tokens.length > 0 ? [t`shared token`] : []),
+    ...(secretFiles.length > 0 ? [t`shared token`] : []),
   ]);
   const program = CLIENT_TITLES[copy.kind];
   return planAction('client-files', copy.host.name, {
@@ -63,7 +68,10 @@ export function describeUpdates(all: readonly Inspection[]): PreflightFinding[] 
   return flattenFindings(groupByProgram(changed).map(({ program, hosts }) => program.describeUpdate?.(hosts)));
 }
 
-/** @param former the host of a member that leaves */
+/**
+ * Warns that a leaving member's host stays a client, if a program is connected there.
+ * @param former the host of the member that leaves
+ */
 export async function warnOfFormerMember(
   run: ClientAccess,
   copies: readonly Copy[],
@@ -83,7 +91,10 @@ export async function warnOfFormerMember(
   );
 }
 
-/** Names other hosts by their logins, because the profile may not have them by then. */
+/**
+ * Names hosts that are not members by their SSH logins, because the profile may no longer have them when the user runs the
+ * command.
+ */
 export function formatDisconnectCommand(
   { profile, profileName }: Pick<ClientAccess, 'profile' | 'profileName'>,
   kind: ClientKind,
@@ -105,7 +116,10 @@ export const warnOfUnlistedClient = ({ profile, profileName }: ClientAccess, cop
     remedy: [t`Add it to the profile, or run:`, formatInstallCommand(copy, profile, profileName)],
   });
 
-/** A host that is off only has to return. Any other error has to be resolved first, or the replay would end in the same way. */
+/**
+ * Warns of a copy that cannot be updated now. A host that is off only has to return. Any other error has to be resolved first,
+ * or the replay would end in the same way.
+ */
 export function warnOutdated(
   { profileName }: ClientAccess,
   { kind, host }: Copy,
@@ -123,11 +137,11 @@ export function warnOutdated(
 
 export function warnRevoked({ profile, profileName }: ClientAccess, copies: readonly Copy[]): PreflightFinding[] {
   const groups = groupBy(copies, (copy) => formatInstallCommand(copy, profile, profileName));
-  return [...groups].flatMap(([command, same]) => {
-    const hosts = same.map(({ host }) => host);
-    if (same[0] === undefined) return [];
+  return [...groups].flatMap(([command, group]) => {
+    const hosts = group.map(({ host }) => host);
+    if (group[0] === undefined) return [];
     return warn('client-revoked', hosts, {
-      what: t`${CLIENT_TITLES[same[0].kind]} on ${formatList(hosts)} has a revoked certificate.`,
+      what: t`${CLIENT_TITLES[group[0].kind]} on ${formatList(hosts)} has a revoked certificate.`,
       why: t`A new one is not installed automatically, in case the host is compromised.`,
       remedy: [t`If you trust these hosts, install it:`, command],
     });

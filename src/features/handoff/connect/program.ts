@@ -1,4 +1,8 @@
-/** What the wizard knows about a program that uses the cluster. Restores, rotations and uninstalls ask only this interface. */
+/**
+ * The interface that each supported client program implements, such as K3s or Patroni: its files, its checks, and the commands
+ * that the user runs for it. Restores, CA rotations and uninstalls know a program only through it. programs.ts has the
+ * implementations.
+ */
 import type { HostFacts, InitSystem } from '../../../base/facts.ts';
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
@@ -28,16 +32,19 @@ export interface ProgramHost {
   isNew: boolean;
 }
 
-/** What a run has seen of the program as a whole. */
+/** What a run knows about the program on all of its hosts. */
 export interface ProgramState {
   /** The user has asked to connect it. */
   isRequested?: boolean;
   /** Every host that was inspected. */
   all: readonly ProgramHost[];
+  /** The program's hosts that could not be inspected. */
   unreached: readonly ClientHost[];
-  /** Hosts that may be gone for good: its unreached ones that are not members, and that of a member that has just left. */
+  /** Hosts that may be gone for good: unreached ones that are not members, and that of a member that has just left. */
   missing: readonly ClientHost[];
+  /** This run has restored a snapshot. */
   isRestored: boolean;
+  /** This run has changed the members or their addresses. */
   isMemberChange: boolean;
   /** The answer of the program's `hasData`. */
   hasData: boolean | undefined;
@@ -49,11 +56,11 @@ export type ClusterEvent = 'outage' | 'restore' | 'removal';
 /** Keys of a snapshot, with the start of each value. */
 export type ProgramKeys = ReadonlyMap<string, string>;
 
-/** Recognizes a program in a snapshot, also if it was never connected from here. */
+/** Recognizes a program's data in a snapshot, even if this computer never connected the program. */
 export interface ProgramData {
-  /** The keys that the methods need. */
+  /** Matches the keys that the methods below need. Only those are read from a snapshot. */
   keys: RegExp;
-  /** Keys that do harm if an older value comes back. Each name has a slash. */
+  /** Keys that do harm if an older value comes back. Each name needs a slash, which a restore replaces to set the key aside. */
   listStaleKeys?(keys: ProgramKeys): string[];
   describeRestore?(keys: ProgramKeys): Findings;
   /** Set if the program acts on stale data when revisions are reused. */
@@ -79,7 +86,10 @@ export interface CaReader {
 export interface SecretAccess {
   state: ClusterState;
   profileArg: string;
-  /** Names in the data that the program will find; undefined if the cluster cannot be asked. */
+  /**
+   * Lists key names in the data that the program will use: the cluster's, or a snapshot's during a restore. Undefined if the
+   * cluster cannot be asked.
+   */
   listKeys(prefix: string): Promise<string[] | undefined>;
 }
 
@@ -94,23 +104,29 @@ export interface SecretPlan {
 }
 
 export interface Program {
-  /** Prints lines of `KEY<tab>VALUE`. Its arguments are the endpoints as HOST:PORT. */
+  /**
+   * A shell script that inspects a host, and prints lines of `KEY<tab>VALUE`. By default, its arguments are the endpoints as
+   * HOST:PORT.
+   */
   script?: string;
-  /** Replaces those arguments. */
+  /** Other arguments for `script`. */
   listArguments?(profile: Profile, host: ClientHost): string[];
-  /** Files of our own. The first one names the endpoints. */
+  /** The files that the wizard writes besides the certificates. The first one names the endpoints. */
   listSettings(input: ProgramInput): SettingsFile[];
-  /** A shell pattern for that first file, if clusters of other names share the program's CA file. */
+  /** A shell pattern that matches that first file for any cluster name. It is needed if all clusters use the same CA file. */
   settingsPattern?: string;
   /** Runs before the settings are first written. @param all every host of the program that was reached */
   check?(host: ProgramHost, all: readonly ProgramHost[]): Findings;
   /** Settings that one host gets once, when it is connected. */
   listHostFiles?(host: ProgramHost, all: readonly ProgramHost[]): RemoteFile[];
-  /** Ids of its warnings that keep it from starting. */
+  /** The IDs of those warnings after which the program cannot start yet. */
   requirements?: readonly string[];
   /** What the user does to make the program use the settings. Commands are indented. */
   listNextSteps(hosts: readonly [ProgramHost, ...ProgramHost[]], state?: ProgramState): string[];
-  /** What the user does so that the connected program follows the cluster. Every run asks, before the next steps. */
+  /**
+   * What the user does so that the connected program follows a change of the cluster. Every run prints these before the next
+   * steps.
+   */
   listUpdates?(state: ProgramState): string[];
   /** Whether etcd holds its data; undefined if etcd cannot be asked. */
   hasData?(access: SecretAccess): Promise<boolean | undefined>;
@@ -118,16 +134,24 @@ export interface Program {
   describeUpdate?(hosts: readonly ProgramHost[]): Findings;
   /** What happens to the program, in whole sentences. Without `disconnect`, `removal` also applies to a disconnect. */
   effects: Partial<Record<ClusterEvent | 'disconnect', string>>;
+  /** Set if the program reads its CA file only at startup. */
   caReader?: CaReader;
-  /** Members on which it may run with the member's own files, without being connected. */
+  /** The members on which the program may run with the member's own files, without being connected. */
   listBuiltIn?(profile: Profile): { host: ClientHost; caFile: string }[];
   data?: ProgramData;
-  /** @param unreached its other hosts, which could not be inspected */
+  /**
+   * Stops a restore that would harm the program.
+   * @param unreached its other hosts, which could not be inspected
+   */
   checkRestore?(hosts: readonly ProgramHost[], unreached: readonly ClientHost[], keys: ProgramKeys): Findings;
   listStepsAfterRestore?(hosts: readonly ProgramHost[], keys: ProgramKeys): string[];
-  /** Stops an uninstall of members that the program has made its own. */
+  /** Stops an uninstall of members that belong to the program, such as a Kubernetes control plane's. */
   checkRemoval?(members: readonly HostView[]): Findings;
-  /** Default: all of our files are moved aside, and nothing is stopped. @param files ours that exist */
+  /**
+   * Which files a disconnect moves aside, and the commands that stop the program first. By default, all files move and nothing
+   * stops.
+   * @param files the wizard's files that exist on the host
+   */
   planDisconnect?(host: ProgramHost, files: string[]): { files: string[]; stop?: string[]; why?: string };
   listStepsAfterDisconnect?(hosts: readonly ProgramHost[]): string[];
   planSecret?(hosts: readonly ProgramHost[], access: SecretAccess): Promise<SecretPlan>;

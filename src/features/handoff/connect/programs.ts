@@ -1,3 +1,8 @@
+/**
+ * The client programs that the wizard can connect, by kind. program.ts describes their interface; the two simple ones are
+ * defined here.
+ */
+
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { formatOnHost } from '../../../hosts/service-commands.ts';
@@ -9,7 +14,7 @@ import { kubeadm } from './kubeadm.ts';
 import { patroni } from './patroni.ts';
 import { formatAsRoot, type Program, restartService } from './program.ts';
 
-/** Its login script is part of its files. */
+/** etcdctl lists no settings, because handoff/etcdctl.ts plans its login script together with its certificate. */
 const etcdctl: Program = {
   listSettings: () => [],
   effects: {},
@@ -29,7 +34,7 @@ const etcdctl: Program = {
     }),
 };
 
-/** It reloads the file of targets and all three TLS files by itself. */
+/** Prometheus needs no restart after an update, because it reloads the file of targets and all three TLS files by itself. */
 const prometheus: Program = {
   effects: {
     outage: t`It reports the members as down until they are back.`,

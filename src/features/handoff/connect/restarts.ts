@@ -1,4 +1,7 @@
-/** Follows, through one run, the programs that need a restart to read a new CA. */
+/**
+ * Tracks through one run which programs need a restart to read a new CA (ca-readers.ts). It measures them before the plan and
+ * after the files are written, and warns or stops if a phase of a rotation would lock one out.
+ */
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
 import { formatRetry } from '../../../base/retry.ts';
@@ -24,11 +27,14 @@ export class Restarts {
     return this.#readings.filter(({ seen }) => seen.status !== 'stopped').map(({ place }) => place);
   }
 
-  /** @param isAffected the plan changes CAs or stops the cluster; otherwise only earlier warnings are checked */
-  async measure(options: ConvergeOptions, all: readonly ReaderPlace[], isAffected: boolean): Promise<void> {
+  /**
+   * @param isAffected the plan changes CAs or stops the cluster, so all places are measured. Otherwise only those with a pending
+   * restart are.
+   */
+  async measure(options: ConvergeOptions, allPlaces: readonly ReaderPlace[], isAffected: boolean): Promise<void> {
     const { state, signal } = options;
     const records = await readClientProcesses(state);
-    const places = all.filter((place) => isAffected || isPending(findRecord(records, place)));
+    const places = allPlaces.filter((place) => isAffected || isPending(findRecord(records, place)));
     const isRecent = (await state.cas.stored()) !== undefined;
     await this.#connections.open(
       places.map(({ host }) => host),
@@ -47,7 +53,7 @@ export class Restarts {
     this.#readings = (await Promise.all(measuring)).filter((each) => each !== undefined);
   }
 
-  /** After the files were written. A host that fails now keeps its earlier reading. */
+  /** Measures again after the files were written. A host that fails now keeps its earlier reading. */
   async measureAgain({ signal }: ConvergeOptions): Promise<void> {
     const measuring = this.#readings.map(async (reading) => {
       const { place, seen: before } = reading;
@@ -66,39 +72,41 @@ export class Restarts {
     );
   }
 
-  /** @param getsCa this plan adds a CA to the program's file */
+  /** @param getsCa whether this plan adds a CA to the program's file at that place */
   async planFindings(
     options: ConvergeOptions,
     known: ControllerState,
     getsCa: (place: ReaderPlace) => boolean,
   ): Promise<PreflightFinding[]> {
     const { rotation, beginsPhase } = known;
-    const wanted = rotation ? await listClientCas(options.state) : [];
-    const gaining = this.#readings.filter(
-      ({ place, seen }) => seen.status !== 'stopped' && (getsCa(place) || wanted.some((ca) => !seen.cas.includes(ca))),
+    const wantedCas = rotation ? await listClientCas(options.state) : [];
+    const gainingCa = this.#readings.filter(
+      ({ place, seen }) =>
+        seen.status !== 'stopped' && (getsCa(place) || wantedCas.some((ca) => !seen.cas.includes(ca))),
     );
-    const findings = [...groupBy(gaining, ({ place }) => place.reader.title)].map(([title, same]) =>
+    const findings = [...groupBy(gainingCa, ({ place }) => place.reader.title)].map(([title, group]) =>
       warnOfRestart(
         title,
-        same.map(({ place }) => place.host),
-        same.map(({ restart }) => restart),
+        group.map(({ place }) => place.host),
+        group.map(({ restart }) => restart),
       ),
     );
-    const others = this.#readings.filter((each) => !gaining.includes(each));
+    const otherReadings = this.#readings.filter((each) => !gainingCa.includes(each));
+    // Every phase after `trust` locks out a program that has only the old CA.
     const locksOut = beginsPhase && rotation?.phase !== 'trust';
-    if (!locksOut) return [...findings, ...warnOfPending(others)];
+    if (!locksOut) return [...findings, ...warnOfPending(otherReadings)];
 
     const { waitsForClients, command } = options.operation;
     const why = t`This phase locks out a program that does not have the new CA.`;
-    for (const { title, hosts, commands, isCertain } of groupPending(others)) {
-      const isHeld = waitsForClients && isCertain;
+    for (const { title, hosts, commands, isCertain } of groupPending(otherReadings)) {
+      const stopsPlan = waitsForClients && isCertain;
       const remedy = [t`Restart it on one host at a time:`, ...commands];
-      if (isHeld)
+      if (stopsPlan)
         remedy.push(
           t`Or, to finish the rotation without waiting for it:`,
           formatRetry(command ?? '', { '--all-phases': true }),
         );
-      findings.push((isHeld ? stop : warn)('client-restart-due', hosts, { what: `${title}.`, why, remedy }));
+      findings.push((stopsPlan ? stop : warn)('client-restart-due', hosts, { what: `${title}.`, why, remedy }));
     }
     for (const { reader, host } of this.#unreached) {
       const what = t`Could not check whether ${reader.title} on ${host.name} has the new CA.`;

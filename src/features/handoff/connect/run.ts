@@ -1,4 +1,7 @@
-/** `handoff KIND --hosts`: saves a program's hosts in the profile, and replays it. */
+/**
+ * `handoff KIND --hosts`: saves a program's hosts in the profile, with a new client if it needs one, and applies only those
+ * fields. updater.ts then installs the files, as in every run.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../../base/errors.ts';
@@ -55,49 +58,50 @@ export async function buildRequest(
   reference: string,
   {
     program: kind,
-    hosts: list,
-    client: named,
+    hosts: hostList,
+    client: namedClient,
     check = true,
     controlPlaneEndpoint: endpoint,
     podNetworkCidr,
   }: ConnectOptions,
 ): Promise<OperationRequest> {
-  const before = loaded.profile;
-  const hosts = readHosts(before, list);
-  if (kind === 'patroni' && hosts.length > 0) assertPatroniCanConnect(before, quote(reference));
-  const client = named ?? listConnected(before).find((each) => each.kind === kind)?.client ?? getOwnClient(kind);
-  const isKnown = before.certificates.clients.some(({ commonName }) => commonName === client);
+  const currentProfile = loaded.profile;
+  const hosts = readHosts(currentProfile, hostList);
+  if (kind === 'patroni' && hosts.length > 0) assertPatroniCanConnect(currentProfile, quote(reference));
+  const client =
+    namedClient ?? listConnected(currentProfile).find((each) => each.kind === kind)?.client ?? getOwnClient(kind);
+  const isExistingClient = currentProfile.certificates.clients.some(({ commonName }) => commonName === client);
   // A mistyped name must not become a new client with full access.
-  if (named !== undefined && !isKnown)
-    throw new WizardError('bad-input', t`${before.name} has no client "${named}".`, {
+  if (namedClient !== undefined && !isExistingClient)
+    throw new WizardError('bad-input', t`${currentProfile.name} has no client "${namedClient}".`, {
       next: [t`Add it under certificates.clients in the profile, run a replay, then run this again.`],
     });
-  const isAdded = !isKnown && hosts.some((host) => needsCertificate(before, kind, host));
+  const addsClient = !isExistingClient && hosts.some((host) => needsCertificate(currentProfile, kind, host));
   const controlPlaneEndpoint = kind === 'kubeadm' ? chooseEndpoint(loaded, hosts, endpoint) : undefined;
-  const podSubnet = kind === 'kubeadm' ? choosePodSubnet(before, podNetworkCidr) : undefined;
+  const podSubnet = kind === 'kubeadm' ? choosePodSubnet(currentProfile, podNetworkCidr) : undefined;
   const apply = (file: ProfileFile) => {
     const connected = withConsumer(file, kind, hosts, { client, controlPlaneEndpoint, podSubnet });
-    return isAdded ? withClient(connected, before, kind, client) : connected;
+    return addsClient ? withClient(connected, currentProfile, kind, client) : connected;
   };
   const file = apply(loaded.file);
   const profile = parseChangedProfile(file, t`These hosts cannot be used.`, () => '--hosts');
-  if (!loaded.stored && !isDeepStrictEqual(profile, before))
+  if (!loaded.stored && !isDeepStrictEqual(profile, currentProfile))
     throw createOwnFileError(loaded, [
       t`Set these fields in the file, then run the same command again:`,
       `consumers: ${JSON.stringify(file.consumers)}`,
-      ...(isAdded ? [`certificates: ${JSON.stringify(file.certificates)}`] : []),
+      ...(addsClient ? [`certificates: ${JSON.stringify(file.certificates)}`] : []),
     ]);
   if (kind !== 'etcdctl' && hosts.length > 0 && getInstallPlace(kind, profile.name).needsRoot)
     await fetchMissingRoot(profile, new ClusterState(io.paths.state, profile.name), io.signal);
   const title = CLIENT_TITLES[kind];
   const headline =
     hosts.length > 0 ? t`${title} connected to ${profile.name}.` : t`${title} is no longer kept up to date.`;
-  const dropped = listConsumerHosts(before, kind).filter((old) =>
+  const droppedHosts = listConsumerHosts(currentProfile, kind).filter((old) =>
     hosts.every(({ address }) => address !== old.address),
   );
   const flags = {
-    '--hosts': list,
-    '--client': named,
+    '--hosts': hostList,
+    '--client': namedClient,
     '--no-check': !check,
     '--control-plane-endpoint': endpoint,
     '--pod-network-cidr': podNetworkCidr,
@@ -107,35 +111,40 @@ export async function buildRequest(
       ? t`${title} has its files, but needs the steps below before it can run.`
       : headline;
   // Without a certificate, Prometheus depends on the profile's open metrics port.
-  const usesOpenPort = kind === 'prometheus' && hosts.some((host) => !needsCertificate(before, kind, host));
-  const metrics = usesOpenPort ? ['etcd.metricsUrl', 'hosts.*.metricsUrl'] : [];
+  const usesOpenPort = kind === 'prometheus' && hosts.some((host) => !needsCertificate(currentProfile, kind, host));
+  const metricsFields = usesOpenPort ? ['etcd.metricsUrl', 'hosts.*.metricsUrl'] : [];
   return {
     profile: { ...loaded, profile },
     profileName: reference,
     edit: { apply, when: 'planned' },
     operation: {
-      owns: ownFields(['consumers', kind], ['certificates', 'clients', client], ...metrics),
+      owns: ownFields(['consumers', kind], ['certificates', 'clients', client], ...metricsFields),
       allowed: {},
       command: formatOwnCommand(['handoff', kind, reference], flags),
       connects: { kind, verifies: check && hosts.length > 0 },
-      plan: { check: () => isAdded && (hasLimitedClients(profile) || kind === 'prometheus') && warnOfRights(client) },
+      plan: {
+        check: () => addsClient && (hasLimitedClients(profile) || kind === 'prometheus') && warnOfRights(client),
+      },
       headline: describeResult,
       unchangedHeadline: describeResult,
       async conclude() {
-        if (dropped.length === 0 || !isKnown) return [];
+        if (droppedHosts.length === 0 || !isExistingClient) return [];
         return [
           '',
-          t`The files on ${formatList(dropped)} stay there and remain valid. To revoke their certificate:`,
+          t`The files on ${formatList(droppedHosts)} stay there and remain valid. To revoke their certificate:`,
           `  ${quoteAll(['etcd-wizard', 'certs', 'revoke', reference, client])}`,
           t`To move them aside:`,
-          `  ${formatDisconnectCommand({ profile, profileName: reference }, kind, dropped)}`,
+          `  ${formatDisconnectCommand({ profile, profileName: reference }, kind, droppedHosts)}`,
         ];
       },
     },
   };
 }
 
-/** Without a shared address, kubeadm lets no second control plane host join. The user's own file gets no default. */
+/**
+ * Chooses kubeadm's controlPlaneEndpoint. Several hosts get a default, because kubeadm lets no second control plane host join
+ * without one. A profile in the user's own file gets none, because the wizard does not edit it.
+ */
 function chooseEndpoint(
   { profile, stored }: LoadedProfile,
   hosts: readonly ClientHost[],
@@ -164,6 +173,10 @@ const warnOfRights = (client: string) =>
     why: t`To limit it, set its access under certificates.clients in the profile.`,
   });
 
+/**
+ * Parses the value of `--hosts`: members' names and SSH logins, or "none".
+ * @throws WizardError `usage`
+ */
 export function readHosts(profile: Profile, list: string): ClientHost[] {
   if (list === NO_HOSTS) return [];
   const words = list.split(/[\s,]+/).filter((word) => word !== '');
@@ -179,14 +192,14 @@ function readHost(profile: Profile, word: string): ClientHost {
   } catch {
     throw refuseHost(profile, word);
   }
-  const { host: address, ...given } = login;
+  const { host: address, ...typedSsh } = login;
   if (!hostOrIp.safeParse(address).success) throw refuseHost(profile, word);
   const member = profile.hosts.find((each) => [each.name, each.address, ...each.dnsNames].includes(address));
   if (member) return member;
-  const known = listClientHosts(profile).find((each) => each.address === address);
-  // Like a new member, it is reached with the user, key and jump host of the others.
-  const { host: _host, port: _port, ...shared } = profile.hosts.at(-1)?.ssh ?? {};
-  return { name: address, address, ssh: { ...(known?.ssh ?? shared), ...given } };
+  const knownHost = listClientHosts(profile).find((each) => each.address === address);
+  // Like a new member, a new client's host gets the SSH user, key and jump host of the last member.
+  const { host: _host, port: _port, ...memberSsh } = profile.hosts.at(-1)?.ssh ?? {};
+  return { name: address, address, ssh: { ...(knownHost?.ssh ?? memberSsh), ...typedSsh } };
 }
 
 const refuseHost = ({ hosts }: Profile, word: string): WizardError =>
@@ -194,10 +207,11 @@ const refuseHost = ({ hosts }: Profile, word: string): WizardError =>
     why: t`Expected a member, such as ${hosts[0]?.name}, or user@host.`,
   });
 
+/** The profile with the program's entry under `consumers` replaced. Without hosts, the entry is only the program's name. */
 function withConsumer(
   file: ProfileFile,
   kind: ClientKind,
-  all: readonly ClientHost[],
+  allHosts: readonly ClientHost[],
   {
     client,
     controlPlaneEndpoint,
@@ -205,8 +219,8 @@ function withConsumer(
   }: Record<'client' | 'controlPlaneEndpoint' | 'podSubnet', string | undefined>,
 ): ProfileFile {
   const isMember = ({ name }: ClientHost) => file.hosts.some((host) => host.name === name);
-  const members = all.filter(isMember).map(({ name }) => name);
-  const hosts = all.filter((host) => !isMember(host)).map(({ address, ssh }) => ({ address, ssh }));
+  const members = allHosts.filter(isMember).map(({ name }) => name);
+  const hosts = allHosts.filter((host) => !isMember(host)).map(({ address, ssh }) => ({ address, ssh }));
   const connected = {
     kind,
     connected: true,
@@ -217,10 +231,10 @@ function withConsumer(
     ...(hosts.length > 0 && { hosts }),
   };
   const { consumers = ['etcdctl'] } = file;
-  const isOwn = (each: (typeof consumers)[number]) => (typeof each === 'string' ? each : each.kind) === kind;
-  const index = consumers.findIndex(isOwn);
-  const others = consumers.filter((each) => !isOwn(each));
-  const entry = all.length > 0 ? connected : kind;
+  const isThisProgram = (each: (typeof consumers)[number]) => (typeof each === 'string' ? each : each.kind) === kind;
+  const index = consumers.findIndex(isThisProgram);
+  const others = consumers.filter((each) => !isThisProgram(each));
+  const entry = allHosts.length > 0 ? connected : kind;
   return { ...file, consumers: others.toSpliced(index < 0 ? others.length : index, 0, entry) };
 }
 

@@ -1,4 +1,7 @@
-/** Lets programs check their shared secrets against the cluster's data. */
+/**
+ * Gives connected programs read access to key names in etcd, so that they can check a secret against their data, as K3s does
+ * with its token.
+ */
 import { quote } from '../../../base/quote.ts';
 import { listMembers } from '../../../etcd/members.ts';
 import type { ClientAccess, CommandIo } from '../../../frontends/io.ts';
@@ -14,7 +17,7 @@ type Run = Pick<ClientAccess, 'io' | 'profile' | 'profileName' | 'state'>;
 
 const MAX_KEYS = 100;
 
-/** @param data the running cluster, a snapshot that is about to replace it, or neither */
+/** @param data where keys are listed: in the running cluster, in a snapshot that is about to replace it, or nowhere */
 export const createSecretAccess = (run: Run, data: 'cluster' | ProgramKeys | undefined): SecretAccess => ({
   state: run.state,
   profileArg: quote(run.profileName),
@@ -29,7 +32,10 @@ async function listClusterKeys({ io, profile, profileName }: Run, prefix: string
   return withSavedTarget(io, profile, profileName, (target) => readKeys(target, prefix));
 }
 
-/** An exported bundle also works on a computer without the cluster's state. @returns undefined if the cluster cannot be asked */
+/**
+ * Lists keys with the given credentials, so that an exported bundle also works on a computer without the cluster's state.
+ * @returns undefined if the cluster cannot be asked
+ */
 export async function listKeysAsClient(
   io: CommandIo,
   profile: Profile,
@@ -52,7 +58,10 @@ async function readKeys(target: ClusterTarget, prefix: string): Promise<string[]
   return keys.map(({ key }) => key.toString('latin1'));
 }
 
-/** @returns warnings about what a pack of this computer's state lacks */
+/**
+ * For an export of this computer's state.
+ * @returns warnings if it lacks a secret that a connected program needs
+ */
 export async function checkPackedSecrets(io: CommandIo, profile: Profile, profileName: string): Promise<string[]> {
   const state = new ClusterState(io.paths.state, profile.name);
   const access = createSecretAccess({ io, profile, profileName, state }, 'cluster');

@@ -1,7 +1,10 @@
-/** Keeps the installed copies up to date as part of every run. A client's host never blocks work on the cluster. */
+/**
+ * Keeps the copies of client files (copies.ts) up to date as part of every run. The engine calls `extendPlan`, `begin`, `apply`
+ * and `conclude` in that order. A client's host that fails only causes a warning, unless the user has asked to connect it.
+ */
 
 import { cleanLine } from '../../../base/clean.ts';
-import { asWizardError, WizardError } from '../../../base/errors.ts';
+import { asWizardError, type WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { uniqueBy } from '../../../base/unique.ts';
 import type { ClientUpdater, ConvergeOptions } from '../../../engine/options.ts';
@@ -10,39 +13,28 @@ import { toSummary } from '../../../engine/summary.ts';
 import type { ClientAccess } from '../../../frontends/io.ts';
 import { putBundle } from '../../../hosts/bundle.ts';
 import type { RemoteFile, Transport } from '../../../hosts/transport.ts';
-import type { ControllerState } from '../../../plan/controller-state.ts';
 import { flattenFindings, type PreflightFinding } from '../../../plan/finding.ts';
 import type { Plan } from '../../../plan/types.ts';
 import type { ClientHost, ClientKind } from '../../../profile/consumers.ts';
 import type { InstalledClient } from '../../../state/installed-clients.ts';
 import { listReaderPlaces, type ReaderPlace } from './ca-readers.ts';
 import { ClientConnections } from './connections.ts';
-import {
-  type Copy,
-  describeCertificate,
-  findCurrentCertificate,
-  isOutdated,
-  listClientCas,
-  listEndpoints,
-} from './copies.ts';
+import { type Copy, describeCertificate, findCurrentCertificate, listClientCas, listEndpoints } from './copies.ts';
 import { describeEffects, findEvent } from './effects.ts';
-import { isRequested, isUnlisted, isWithheld } from './eligibility.ts';
+import { isRequested, isWithheld } from './eligibility.ts';
 import { type Inspection, inspectCopy } from './inspect.ts';
+import { inspectCopies, isStop, listRevokedSerials } from './inspect-copies.ts';
 import { listProgramSteps } from './next-steps.ts';
 import {
   describeUpdates,
   getActionId,
   groupByProgram,
-  isReissued,
   planFiles,
-  stopConnecting,
   warnOfFormerMember,
-  warnOfUnlistedClient,
   warnOutdated,
   warnRevoked,
 } from './plan.ts';
 import type { ClusterEvent, ProgramKeys, SecretPlan } from './program.ts';
-import { PROGRAMS } from './programs.ts';
 import { Restarts } from './restarts.ts';
 import { createSecretAccess } from './secrets.ts';
 
@@ -50,9 +42,9 @@ declare module '../../../engine/options.ts' {
   interface Operation {
     /** The user asks to connect this program, so its problems stop the run. */
     connects?: { kind: ClientKind; verifies: boolean };
-    /** It replaces all data with a snapshot that has these keys of known programs. */
+    /** The operation replaces all data with a snapshot, which has these keys of known programs. */
     restores?: ProgramKeys;
-    /** It stops if it would lock out a program that has not read the new CA. */
+    /** The operation stops if it would lock out a program that has not read the new CA. */
     waitsForClients?: boolean;
     /** Keys were stolen, so hosts that are not members get no new ones until they are connected again. */
     distrustsClients?: boolean;
@@ -65,12 +57,16 @@ export class CopyUpdater implements ClientUpdater {
   readonly #connections: ClientConnections;
   readonly #restarts: Restarts;
   readonly #secrets = new Map<ClientKind, SecretPlan>();
+  /** The last plan that was extended, and the result. The same actions do not cause another inspection. */
   #last: { given: Plan; plan: Plan } | undefined;
+  /** The copies that this run updates, or has found up to date. */
   #inspections: Inspection[] = [];
+  /** The copies that get no new files, because their hosts may be compromised. */
   #revoked: Copy[] = [];
-  /** Repeated in the summary. */
+  /** Warnings for the plan, which the summary repeats. */
   #warnings: PreflightFinding[] = [];
   #notes: string[] = [];
+  /** The first error on a host that the user asked to connect. It fails the run at the end. */
   #failure: WizardError | undefined;
 
   constructor(run: ClientAccess, copies: readonly Copy[]) {
@@ -96,31 +92,36 @@ export class CopyUpdater implements ClientUpdater {
       return { ...plan, findings: [...plan.findings, ...this.#describeEffects(event)] };
     }
     const known = await state.read();
-    const reached = profile.hosts.filter(({ name }) => !plan.skipped?.hosts.includes(name));
-    this.#revoked = this.#copies.filter((copy) => isWithheld(options, reached, copy));
-    const trusted = this.#copies.filter((copy) => !this.#revoked.includes(copy));
-    this.#warnings = await warnOfFormerMember(this.#run, trusted, operation.formerHost);
-    const findings = await this.#inspectAll(options, plan, trusted, known);
+    const reachedMembers = profile.hosts.filter(({ name }) => !plan.skipped?.hosts.includes(name));
+    this.#revoked = this.#copies.filter((copy) => isWithheld(options, reachedMembers, copy));
+    const trustedCopies = this.#copies.filter((copy) => !this.#revoked.includes(copy));
+    this.#warnings = await warnOfFormerMember(this.#run, trustedCopies, operation.formerHost);
+    const { findings, warnings, inspections, revoked } = await inspectCopies(
+      { run: this.#run, connections: this.#connections, options, plan, known },
+      trustedCopies,
+    );
+    this.#inspections = inspections;
+    this.#revoked.push(...revoked);
+    this.#warnings.push(...warnings);
     this.#warnings.unshift(...warnRevoked(this.#run, this.#revoked));
-    const all = this.#inspections;
-    this.#warnings.push(...uniqueBy(flattenFindings(all.map(({ caFinding }) => caFinding)), ({ id }) => id));
+    this.#warnings.push(...uniqueBy(flattenFindings(inspections.map(({ caFinding }) => caFinding)), ({ id }) => id));
     await this.#planSecrets(options, plan);
 
-    const gaining = all.filter(({ hasNewCa, isNew }) => hasNewCa && !isNew);
-    const isAffected = event !== undefined || known.rotation !== undefined || gaining.length > 0;
-    await this.#restarts.measure(options, listReaderPlaces(profile, trusted), isAffected);
+    const gainingCa = inspections.filter(({ hasNewCa, isNew }) => hasNewCa && !isNew);
+    const isAffected = event !== undefined || known.rotation !== undefined || gainingCa.length > 0;
+    await this.#restarts.measure(options, listReaderPlaces(profile, trustedCopies), isAffected);
     const getsCa = ({ kind, host }: ReaderPlace) =>
-      gaining.some(({ copy }) => copy.kind === kind && copy.host.name === host.name);
+      gainingCa.some(({ copy }) => copy.kind === kind && copy.host.name === host.name);
     findings.push(...(await this.#restarts.planFindings(options, known, getsCa)));
     if (event === 'restore') findings.push(...this.#checkRestore(operation.restores));
 
     if (findings.some(isStop)) return { ...plan, actions: [], findings: [...plan.findings, ...findings] };
     return {
       ...plan,
-      actions: [...plan.actions, ...all.flatMap((each) => planFiles(each, this.#secrets.get(each.copy.kind)))],
+      actions: [...plan.actions, ...inspections.flatMap((each) => planFiles(each, this.#secrets.get(each.copy.kind)))],
       findings: [
         ...findings,
-        ...describeUpdates(all),
+        ...describeUpdates(inspections),
         ...this.#warnings,
         ...plan.findings,
         ...this.#describeEffects(event),
@@ -130,68 +131,6 @@ export class CopyUpdater implements ClientUpdater {
 
   #describeEffects(event: ClusterEvent | undefined): PreflightFinding[] {
     return describeEffects(event, [...this.#copies.filter(({ isRevoked }) => !isRevoked), ...this.#restarts.running]);
-  }
-
-  async #inspectAll(
-    options: ConvergeOptions,
-    plan: Plan,
-    trusted: readonly Copy[],
-    known: ControllerState,
-  ): Promise<PreflightFinding[]> {
-    const run = this.#run;
-    const { connects, restores, formerUrls } = options.operation;
-    const isAsked = (copy: Copy) => isRequested(options, copy);
-    const cas = await listClientCas(run.state);
-    const isDue = (copy: Copy) => isReissued(plan, copy) || isOutdated(copy, run.profile, known, cas);
-    const copies = trusted.filter((copy) => copy.isConnected || isDue(copy) || restores);
-    await this.#connections.open(
-      copies.map(({ host }) => host),
-      options.emit,
-      connects !== undefined,
-    );
-    const revoked = listRevokedSerials(plan);
-    const log = revoked.length > 0 ? await run.state.clientLog.read() : [];
-    const inspect = async (copy: Copy) =>
-      inspectCopy(run, copy, this.#connections.get(copy.host), {
-        isReissued: isReissued(plan, copy),
-        revoked,
-        replacesLeftovers: isAsked(copy),
-        needsHelpers: isAsked(copy) || restores !== undefined || formerUrls !== undefined,
-      });
-    const results = await Promise.all(
-      copies.map(async (copy) => ({ copy, result: await inspect(copy).catch(asWizardError) })),
-    );
-    options.signal.throwIfAborted();
-    const reached = results.flatMap(({ result }) => (result instanceof WizardError ? [] : result));
-    const findings: PreflightFinding[] = [];
-    this.#inspections = [];
-    for (const { copy, result } of results) {
-      if (result instanceof WizardError) {
-        if (isAsked(copy) && copy.record === undefined) findings.push(stopConnecting(copy, result));
-        else if (isUnlisted(run.profile, copy) && this.#connections.has(copy.host))
-          this.#warnings.push(warnOfUnlistedClient(run, copy));
-        else if (isDue(copy)) this.#warnings.push(warnOutdated(run, copy, result));
-        else if (isAsked(copy)) this.#warnings.push({ ...stopConnecting(copy, result), severity: 'warn' });
-        continue;
-      }
-      // Only the members know what another computer has revoked.
-      const last =
-        result.certificate ?? log.find(({ fingerprint }) => fingerprint === copy.record?.certificate?.fingerprint);
-      if (revoked.includes(last?.serial ?? '') && !isAsked(copy)) {
-        this.#revoked.push(copy);
-        continue;
-      }
-      if (plan.keepsSettings && (result.isNew || result.hasNewSettings)) continue;
-      const same = reached.filter((each) => each.copy.kind === copy.kind);
-      const found = flattenFindings((result.isNew || isAsked(copy)) && PROGRAMS[copy.kind].check?.(result, same));
-      if (result.isNew || isAsked(copy)) result.hostFiles = PROGRAMS[copy.kind].listHostFiles?.(result, same);
-      const blocker = found.find(isStop);
-      if (blocker && !isAsked(copy)) this.#warnings.push({ ...blocker, severity: 'warn', isUnmet: true });
-      else findings.push(...found);
-      if (!blocker) this.#inspections.push(result);
-    }
-    // Each host reports what concerns the program as a whole.
-    return uniqueBy(findings, ({ what, hosts }) => `${what} ${hosts}`);
   }
 
   async #planSecrets({ operation }: ConvergeOptions, plan: Plan): Promise<void> {
@@ -220,7 +159,7 @@ export class CopyUpdater implements ClientUpdater {
     return this.#copies.filter((copy) => copy.kind === kind && !reached.includes(copy)).map(({ host }) => host);
   }
 
-  /** A replay that finishes an interrupted run must withhold the same keys. */
+  /** Records the withheld copies as revoked, because a replay that finishes an interrupted run must withhold the same keys. */
   async begin(): Promise<void> {
     const records = this.#revoked.map(({ kind, host, record }) => ({
       kind,
@@ -250,18 +189,18 @@ export class CopyUpdater implements ClientUpdater {
       const { copy, transport } = each;
       const revoked = listRevokedSerials(plan);
       const wanted = { replacesLeftovers: isRequested(options, copy), needsHelpers: true, revoked };
-      // The certificates that the plan named exist now.
+      // The copy is inspected again, because its new certificate did not exist when the plan was made.
       const { files, folders = [] } = (await inspectCopy(this.#run, copy, transport, wanted)).install;
       files.unshift(...(each.hostFiles ?? []));
       const secret = secrets.get(copy.kind);
-      // Before the settings, whose presence marks the host as connected.
+      // The secret is written before the settings, whose presence marks the host as connected.
       if (secret && this.#secrets.get(copy.kind)?.hosts.includes(copy.host.name)) files.unshift(secret);
       touched.add(each.host.name);
       const bundle = { files, folders, versioned: [], backupFolder };
       await putBundle(each.transport, bundle, { privileged: true, signal: options.signal });
       return undefined;
     };
-    // One at a time, since several programs may share a host.
+    // The copies are written one at a time, because several programs may share a host.
     for (const each of all) {
       const action = plan.actions.find(({ id }) => id === getActionId(each.copy));
       if (action === undefined) continue;
@@ -271,7 +210,10 @@ export class CopyUpdater implements ClientUpdater {
     await this.#record(options);
   }
 
-  /** @returns the reason */
+  /**
+   * Turns the failure of one copy into a warning.
+   * @returns the reason
+   */
   #skip(options: ConvergeOptions, each: Inspection, thrown: unknown): string {
     const error = asWizardError(thrown);
     if (options.signal.aborted) throw error;
@@ -281,6 +223,7 @@ export class CopyUpdater implements ClientUpdater {
     return error.withoutHost;
   }
 
+  /** Records what each copy has now, so that later runs and the health report can tell when it is outdated. */
   async #record(options: ConvergeOptions): Promise<void> {
     const { profile, state } = this.#run;
     const [known, cas] = await Promise.all([state.read(), listClientCas(state)]);
@@ -308,6 +251,7 @@ export class CopyUpdater implements ClientUpdater {
   }
 
   async conclude(options: ConvergeOptions, plan: Plan): Promise<string[]> {
+    // The engine calls neither `begin` nor `apply` for a plan without actions.
     if (plan.actions.length === 0) {
       await this.begin();
       await this.#saveSecrets();
@@ -316,11 +260,11 @@ export class CopyUpdater implements ClientUpdater {
     if (this.#failure) throw this.#failure;
     const { connects } = options.operation;
     const all = this.#inspections;
-    const asked = all.filter(({ copy }) => isRequested(options, copy));
+    const requestedInspections = all.filter(({ copy }) => isRequested(options, copy));
     const lines: string[] = [];
     if (connects?.verifies) {
       const { verifyClients } = await import('./verify.ts');
-      lines.push(await verifyClients(this.#run, asked, this.#connections.members));
+      lines.push(await verifyClients(this.#run, requestedInspections, this.#connections.members));
     }
     // New settings and a new CA need only one restart.
     const restarts = uniqueBy([...describeUpdates(all), ...this.#restarts.listWarnings()], ({ remedy }) => `${remedy}`);
@@ -333,7 +277,3 @@ export class CopyUpdater implements ClientUpdater {
     return this.#connections.close();
   }
 }
-
-const listRevokedSerials = ({ resolved }: Plan): string[] => resolved.revoked?.map(({ serial }) => serial) ?? [];
-
-const isStop = ({ severity }: PreflightFinding): boolean => severity === 'stop';

@@ -42,12 +42,12 @@ export async function verifyClients(run: ClientAccess, all: readonly Inspection[
 /** @returns what could not be checked */
 async function verifyClient(
   { io, profile, state }: ClientAccess,
-  each: Inspection,
+  inspection: Inspection,
   members: Members,
 ): Promise<string[]> {
   const { signal } = io;
-  const { copy, transport } = each;
-  const fail = (why: string[], next: string[] = []) =>
+  const { copy, transport } = inspection;
+  const createError = (why: string[], next: string[] = []) =>
     new WizardError('proof', t`${CLIENT_TITLES[copy.kind]} has its files, but cannot connect.`, {
       host: transport.host,
       why: why.join(' '),
@@ -55,34 +55,34 @@ async function verifyClient(
     });
   if (copy.kind === 'prometheus' && copy.client === undefined) {
     const { problems } = await checkMetrics(profile, (url) => dialFrom(transport, url));
-    if (problems.length > 0) throw fail(problems.map(({ name, error }) => `${name}: ${error}`));
+    if (problems.length > 0) throw createError(problems.map(({ name, error }) => `${name}: ${error}`));
     return [];
   }
-  const { path: file, content } = getSettings(each);
+  const { path: file, content } = getSettings(inspection);
   const { host } = await openRemoteHost(transport, signal);
   const [config] = (await readClient(host, content, { fileName: file, environment: {} })).configs;
   if (config === undefined) throw new WizardError('bug', t`No etcd endpoint was found in ${file ?? copy.kind}.`);
   const caPem = (await state.cas.read('client'))?.certificatePem;
   const cluster = { name: profile.name, members: listMembers(profile), caPem };
   // The program may have no unit yet.
-  const user = copy.kind === 'etcdctl' ? each.user : (getInstallPlace(copy.kind, profile.name).account ?? 'root');
+  const user = copy.kind === 'etcdctl' ? inspection.user : (getInstallPlace(copy.kind, profile.name).account ?? 'root');
   const prober = new Prober(host, signal, (url) => isMemberServing(io, profile, url));
   const test = await testClient({ host, config, file, cluster, user, signal, prober });
   const { findings, gaps, client } = diagnoseClient([test], []);
-  const [first] = findings;
-  if (first === undefined) return gaps;
+  const [firstFinding] = findings;
+  if (firstFinding === undefined) return gaps;
   // The files are in place, and only etcd's administrator can add the user.
   if (test.probes.length > 0 && test.probes.every(({ access }) => access === 'no-user' || access === 'no-role'))
-    return [`${first.title}.`];
+    return [`${firstFinding.title}.`];
   const isBlocked = client?.checks.some(({ id, state }) => id === 'tcp' && state === 'failed');
   const rules = isBlocked ? await listFirewallSteps(profile, members, signal) : [];
-  throw fail(
-    [`${first.title}.`, ...first.evidence],
-    rules.length > 0 ? rules : [...first.fix.words, ...first.fix.commands],
+  throw createError(
+    [`${firstFinding.title}.`, ...firstFinding.evidence],
+    rules.length > 0 ? rules : [...firstFinding.fix.words, ...firstFinding.fix.commands],
   );
 }
 
-/** The members' rules name single addresses, so a new client needs one more. */
+/** The commands that open the members' firewalls. Their rules name single addresses, so a new client needs one more. */
 async function listFirewallSteps(profile: Profile, members: Members, signal: AbortSignal): Promise<string[]> {
   const facts = await Promise.all([...members.values()].map((member) => gatherFacts(member, {}, { signal })));
   const advice = facts.flatMap((each) => adviseOnFirewall(profile, each) ?? []);
@@ -91,7 +91,10 @@ async function listFirewallSteps(profile: Profile, members: Members, signal: Abo
   return [t`Open etcd’s ports to the other members and to clients:`, ...advice.map(({ command }) => command), ...notes];
 }
 
-/** etcdctl's login script has conditions, and Prometheus' job is not in a file yet. */
+/**
+ * The settings to test. Those of etcdctl and Prometheus are rendered for the test: etcdctl's login script has conditions, and
+ * Prometheus' job is not in a file yet.
+ */
 function getSettings({ copy: { kind }, input }: Inspection): { path?: string; content: string } {
   if (kind === 'prometheus') return renderPrometheus({ ...input, format: 'scrape' });
   return (

@@ -1,4 +1,7 @@
-/** The members' names as records of what answers for DNS at home. Only hosts with names have any. */
+/**
+ * Renders the members' DNS names as records for `handoff dns`: for /etc/hosts, RouterOS, dnsmasq, Unbound or BIND. Hosts without
+ * a name get none.
+ */
 
 import { isIP, isIPv6 } from 'node:net';
 import { t } from '../../../base/language.ts';
@@ -18,11 +21,11 @@ interface RecordInput {
   hosts: readonly NamedHost[];
   cluster: string;
   profileArg: string;
-  /** Also address → first name. */
+  /** Adds reverse records, from each address to the host's first name. */
   ptr: boolean;
 }
 
-/** The records, where they go, and what a format does with reverse names. */
+/** By format: the records, and notes on where they go. */
 const WRITERS: Record<HandoffInput<'dns'>['format'], (input: RecordInput) => { records: string[]; notes: string[] }> = {
   hosts: ({ hosts, profileArg, ptr }) => ({
     records: listHostsLines(hosts),
@@ -34,7 +37,7 @@ const WRITERS: Record<HandoffInput<'dns'>['format'], (input: RecordInput) => { r
   }),
 
   routeros: ({ hosts, cluster, ptr }) => ({
-    // RouterOS answers A by default; anything else is named (/ip/dns/static). A comment finds them again.
+    // RouterOS creates A records by default, so only AAAA needs a type. The comment lets the user find the records again.
     records: hosts.flatMap(({ address, dnsNames }) =>
       dnsNames.map(
         (name) =>
@@ -54,7 +57,7 @@ const WRITERS: Record<HandoffInput<'dns'>['format'], (input: RecordInput) => { r
   }),
 
   dnsmasq: ({ hosts, cluster, ptr }) => ({
-    // host-record has the reverse of its first name in it.
+    // A host-record also gives dnsmasq the reverse record for its first name.
     records: hosts.map(({ address, dnsNames }) => `host-record=${[...dnsNames, address].join(',')}`),
     notes: [
       t`Save to a file such as /etc/dnsmasq.d/etcd-${cluster}.conf, then restart dnsmasq.`,
@@ -77,7 +80,7 @@ const WRITERS: Record<HandoffInput<'dns'>['format'], (input: RecordInput) => { r
     ],
   }),
 
-  // Whole names with a dot at their end, so that the lines are right in any zone file that is for them.
+  // The names are absolute, with a final dot, so that they are right whatever the zone's origin is.
   bind: ({ hosts, ptr }) => ({
     records: [
       ...hosts.flatMap(({ address, dnsNames }) => dnsNames.map((name) => `${name}. IN ${typeOf(address)} ${address}`)),
@@ -105,21 +108,21 @@ export function renderDns({
       content: '',
       notes: [t`No records needed: the hosts of ${cluster} have no DNS names, so members are reached by IP address.`],
     };
-  const nameless = all.filter((host) => !hosts.includes(host)).map(({ name }) => name);
-  const forAll = certificates.extraSans.filter((each) => isIP(each) === 0 && !each.startsWith('*'));
+  const hostsWithoutNames = all.filter((host) => !hosts.includes(host)).map(({ name }) => name);
+  const sharedNames = certificates.extraSans.filter((each) => isIP(each) === 0 && !each.startsWith('*'));
   const { records, notes } = WRITERS[format]({ hosts, cluster, profileArg, ptr });
   return {
     content: records.join('\n'),
     notes: [
-      ...(nameless.length > 0 ? [t`No DNS names, so no records: ${nameless.join(', ')}.`] : []),
+      ...(hostsWithoutNames.length > 0 ? [t`No DNS names, so no records: ${hostsWithoutNames.join(', ')}.`] : []),
       ...(addressing === 'ip'
         ? [
             t`Members advertise IP addresses, so etcd itself works without these records; the certificates are also valid for the names.`,
           ]
         : []),
-      ...(forAll.length > 0
+      ...(sharedNames.length > 0
         ? [
-            t`Every member’s certificate is also valid for ${forAll.join(', ')}: add a record for each member’s address.`,
+            t`Every member’s certificate is also valid for ${sharedNames.join(', ')}: add a record for each member’s address.`,
           ]
         : []),
       ...notes,

@@ -1,4 +1,4 @@
-/** etcdctl's settings for daily use: as lines for a shell, as a script for /etc/profile.d, as one command. */
+/** Renders etcdctl's settings for `handoff etcdctl`: as variables for a shell, as a script for /etc/profile.d, or as flags. */
 
 import { t } from '../../../base/language.ts';
 import { quote, quoteAll } from '../../../base/quote.ts';
@@ -38,32 +38,32 @@ export function renderEtcdctl(input: HandoffInput<'etcdctl'>): Rendered {
 type EtcdctlInput = Pick<HandoffInput, 'endpoints' | 'version'>;
 
 /**
- * Folders of a user's own bundle on a host, the outermost first. They are root's: root that writes into a folder of another's
- * can be led elsewhere by its owner, and root may not write into a home on NFS at all.
+ * The folders of a user's client files on a host, the outermost first. They belong to root and are not in the user's home: a
+ * user could redirect root's writes with a link, and root may be unable to write to a home on NFS.
  */
 export const bundleFolders = (cluster: string, user: string): [string, string, string] => {
-  const all = '/etc/etcd-wizard';
-  return [all, `${all}/${cluster}`, `${all}/${cluster}/${user}`];
+  const root = '/etc/etcd-wizard';
+  return [root, `${root}/${cluster}`, `${root}/${cluster}/${user}`];
 };
 export const BUNDLE = { ca: 'ca.pem', cert: 'client.pem', key: 'client-key.pem' } as const;
 /** Read by every login shell, of dash and busybox too. */
 export const PROFILE_SCRIPT = '/etc/profile.d/etcdctl.sh';
 const WRITTEN_BY = 'Written by etcd-wizard';
 
-/** This program wrote the script, so it may be replaced without asking. */
+/** Whether etcd-wizard wrote the script. Only then may it be replaced without asking. */
 export const isOurScript = (text: string): boolean => text.includes(WRITTEN_BY);
 
 /**
  * etcdctl 3.3 speaks version 2 of the API by default and needs ETCDCTL_API. 3.4 and later speak version 3; etcdctl 3.6 prints a
  * warning about the variable at every call.
  */
-function apiLines(version: string | undefined): string[] {
+function listApiLines(version: string | undefined): string[] {
   return version !== undefined && compareVersions(version, '3.6.0') >= 0 ? [] : ['export ETCDCTL_API=3'];
 }
 
 function renderPowerShell({ endpoints, version }: EtcdctlInput, files: ClientFiles): string {
   const variables = {
-    ...(apiLines(version).length > 0 && { API: '3' }),
+    ...(listApiLines(version).length > 0 && { API: '3' }),
     ENDPOINTS: endpoints.join(','),
     CACERT: files.ca,
     CERT: files.cert,
@@ -75,10 +75,10 @@ function renderPowerShell({ endpoints, version }: EtcdctlInput, files: ClientFil
 }
 
 /**
- * The table is for the commands that have one. ETCDCTL_WRITE_OUT=table would be for all of them, and `get` and `put` then
- * end with an error (etcdctl's printer.go: "table not supported as output format").
+ * A shell function that prints tables only for the commands that support them. With ETCDCTL_WRITE_OUT=table, `get` and `put`
+ * would fail (etcdctl's printer.go: "table not supported as output format").
  */
-const TABLES = `# Tables where etcdctl has them; "etcdctl … -w simple" is as it was.
+const TABLE_FUNCTION = `# Tables where etcdctl has them; "etcdctl … -w simple" is as it was.
 etcdctl() {
   case "\${1-} \${2-}" in
     'member list' | 'endpoint health' | 'endpoint status' | 'endpoint hashkv') set -- --write-out=table "$@" ;;
@@ -89,12 +89,12 @@ etcdctl() {
 /** Lines for a POSIX shell, for `eval` or a file that is sourced. */
 export function renderEtcdctlEnvironment({ endpoints, version }: EtcdctlInput, files: ClientFiles): string {
   return [
-    ...apiLines(version),
+    ...listApiLines(version),
     `export ETCDCTL_ENDPOINTS=${quote(endpoints.join(','))}`,
     `export ETCDCTL_CACERT=${quote(files.ca)}`,
     `export ETCDCTL_CERT=${quote(files.cert)}`,
     `export ETCDCTL_KEY=${quote(files.key)}`,
-    TABLES,
+    TABLE_FUNCTION,
   ].join('\n');
 }
 
@@ -111,17 +111,17 @@ export function renderTestCommand(endpoints: readonly string[], files: ClientFil
 }
 
 /**
- * The same script for every user of a host: with the user's own bundle, else with the host's own pair where it may be read
- * (root), else it sets nothing, since settings without certificates only mislead.
+ * The login script for every user of a host. It uses the user's own client files if there are any, and else the host's own, which
+ * only root can read. Otherwise it sets no variables, because endpoints without certificates would only mislead.
  * @param cluster its name, [a-z0-9-]
  * @param host paths of the host's own client certificate and key
  */
 export function renderProfileScript(cluster: string, { endpoints, version }: EtcdctlInput, host: ClientFiles): string {
-  const [, , own] = bundleFolders(cluster, '$(id -un)');
-  const settings = [...apiLines(version), `export ETCDCTL_ENDPOINTS=${quote(endpoints.join(','))}`];
+  const [, , userFolder] = bundleFolders(cluster, '$(id -un)');
+  const settings = [...listApiLines(version), `export ETCDCTL_ENDPOINTS=${quote(endpoints.join(','))}`];
   return `# etcdctl for the etcd cluster ${cluster}. ${WRITTEN_BY}, which replaces this file:
 #   etcd-wizard handoff etcdctl ${cluster} --install
-etcd_wizard_own="${own}"
+etcd_wizard_own="${userFolder}"
 if [ -r "$etcd_wizard_own/${BUNDLE.key}" ]; then
   export ETCDCTL_CACERT="$etcd_wizard_own/${BUNDLE.ca}"
   export ETCDCTL_CERT="$etcd_wizard_own/${BUNDLE.cert}"
@@ -137,6 +137,6 @@ if [ -n "$etcd_wizard_own" ]; then
 ${settings.map((line) => `  ${line}`).join('\n')}
 fi
 unset etcd_wizard_own
-${TABLES}
+${TABLE_FUNCTION}
 `;
 }

@@ -14,26 +14,27 @@ import { listHostsLines } from './dns.ts';
 
 type NamedHost = Pick<ProfileHost, 'name' | 'address' | 'dnsNames'>;
 
-const begin = (cluster: string): string => `# BEGIN etcd-wizard ${cluster}`;
-const end = (cluster: string): string => `# END etcd-wizard ${cluster}`;
-/** Followed by the line as it was, which comes back when the block is removed. */
-const replaced = (cluster: string): string => `# etcd-wizard ${cluster} replaced: `;
+const getBeginMark = (cluster: string): string => `# BEGIN etcd-wizard ${cluster}`;
+const getEndMark = (cluster: string): string => `# END etcd-wizard ${cluster}`;
+/** Marks a line from which names were removed. The original line follows the mark, and comes back when the block is removed. */
+const getReplacedMark = (cluster: string): string => `# etcd-wizard ${cluster} replaced: `;
 
 /** The block for all members, empty when none has a name. */
 export function renderHostsBlock(cluster: string, hosts: readonly NamedHost[]): string {
   const lines = listHostsLines(hosts);
-  return lines.length === 0 ? '' : [begin(cluster), ...lines, end(cluster), ''].join('\n');
+  return lines.length === 0 ? '' : [getBeginMark(cluster), ...lines, getEndMark(cluster), ''].join('\n');
 }
 
 /**
- * @param block as {@link renderHostsBlock} gives it; empty takes the block away
- * @returns the whole file with exactly this block in it, at its old place, else at the end; undefined when the marks in the
- *   file do not match, so that the block's extent is unknown
+ * @param block from {@link renderHostsBlock}; an empty one removes the block
+ * @returns the whole file with exactly this block, at its old place or else at the end; undefined if the marks in the file do not
+ *   match, so that the block's extent is unknown
  */
 export function replaceHostsBlock(text: string, cluster: string, block: string): string | undefined {
   const lines = text.split('\n');
-  const at = (mark: string): number[] => lines.flatMap((line, index) => (line.trimEnd() === mark ? [index] : []));
-  const [starts, ends] = [at(begin(cluster)), at(end(cluster))];
+  const findMarks = (mark: string): number[] =>
+    lines.flatMap((line, index) => (line.trimEnd() === mark ? [index] : []));
+  const [starts, ends] = [findMarks(getBeginMark(cluster)), findMarks(getEndMark(cluster))];
   const [from, to] = [starts[0], ends[0]];
   if (from === undefined && to === undefined) {
     if (block === '') return text;
@@ -64,7 +65,7 @@ export function editHostsFiles(
 ): HostsEdit[] {
   const block = renderHostsBlock(cluster, hosts);
   const allowed = listAllowedAddresses(hosts, members);
-  // cloud-init can take its FQDN from a line of the block.
+  // cloud-init's template has the placeholder {{fqdn}}, which it may fill with one of the block's names for this host.
   const qualified = [...allowed.keys()].filter((name) => name.startsWith(`${getShortHostname(facts)}.`));
   const isWrong = (word: string, address: string) =>
     [...expandName(word, facts), ...(word === '{{fqdn}}' ? qualified : [])].some(
@@ -77,14 +78,15 @@ export function editHostsFiles(
     const withBlock = replaceHostsBlock(before, cluster, block);
     if (withBlock === undefined) throw createMarksError(path, facts.host);
     const lines = withBlock.split('\n');
-    // With other names, other lines conflict.
-    const original = block !== '' && withBlock === before ? lines : lines.map((line) => restoreLine(line, cluster));
-    const text = original.map((line) => removeNames(line, cluster, isWrong)).join('\n');
+    // A changed block may conflict with other lines than before, so the lines that were edited earlier are restored first.
+    const isBlockUnchanged = block !== '' && withBlock === before;
+    const originalLines = isBlockUnchanged ? lines : lines.map((line) => restoreLine(line, cluster));
+    const text = originalLines.map((line) => removeNames(line, cluster, isWrong)).join('\n');
     return text === before ? [] : [{ path, text, before, mode, owner, group }];
   });
 }
 
-/** By lowercase name. Several members can share a name. */
+/** The addresses that each DNS name may have, by lowercase name. Several members can share a name. */
 function listAllowedAddresses(hosts: readonly NamedHost[], members: readonly HostFacts[]): Map<string, string[]> {
   const allowed = new Map<string, string[]>();
   for (const { name, address, dnsNames } of hosts) {
@@ -100,12 +102,12 @@ function removeNames(line: string, cluster: string, isWrong: (name: string, addr
   const { address = '', names = [] } = parseHostsLine(line) ?? {};
   const kept = names.filter((name) => !isWrong(name, address));
   if (kept.length === names.length) return line;
-  return [...(kept.length > 0 ? [address, ...kept] : []), `${replaced(cluster)}${line}`].join(' ');
+  return [...(kept.length > 0 ? [address, ...kept] : []), `${getReplacedMark(cluster)}${line}`].join(' ');
 }
 
 function restoreLine(line: string, cluster: string): string {
-  const at = line.lastIndexOf(replaced(cluster));
-  return at < 0 ? line : line.slice(at + replaced(cluster).length);
+  const at = line.lastIndexOf(getReplacedMark(cluster));
+  return at < 0 ? line : line.slice(at + getReplacedMark(cluster).length);
 }
 
 /** A missing file counts as empty. */

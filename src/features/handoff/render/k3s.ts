@@ -1,4 +1,7 @@
-/** K3s with this etcd as its datastore, as flags, environment or configuration file. */
+/**
+ * Renders the settings that make K3s use this etcd as its datastore, for `handoff k3s`: as config.yaml, environment variables or
+ * flags.
+ */
 
 import { stringify } from 'yaml';
 import { t } from '../../../base/language.ts';
@@ -15,13 +18,13 @@ export function renderK3s(input: HandoffInput<'k3s'>): Rendered {
     'datastore-keyfile': files.key,
   };
   const entries = Object.entries(settings);
-  const [content, place] = {
+  const [content, instruction] = {
     config: [
       stringify(settings, { lineWidth: 0 }).trimEnd(),
       t`On every K3s server, add this to /etc/rancher/k3s/config.yaml (root, 0600) before K3s starts.`,
     ],
-    // Read alike by systemd's EnvironmentFile and by a shell. The installer, which is the way to upgrade too, writes the service's
-    // environment file again from the shell's variables: without these K3s starts on an empty database.
+    // Both systemd's EnvironmentFile and a shell can read this format. K3s's installer, which also upgrades it, rewrites the
+    // service's environment file from the shell's variables. Without these, K3s would start on an empty database.
     env: [
       entries.map(([name, value]) => `K3S_${name.toUpperCase().replaceAll('-', '_')}='${value}'`).join('\n'),
       t`On every K3s server, save this as /etc/rancher/k3s/etcd.env. Run "set -a; . /etc/rancher/k3s/etcd.env" before every run of the K3s installer, including upgrades, or K3s starts with no data. --format config avoids this step.`,
@@ -34,7 +37,7 @@ export function renderK3s(input: HandoffInput<'k3s'>): Rendered {
   return {
     content,
     notes: [
-      place,
+      instruction,
       t`This is for a new K3s. Existing data in SQLite or embedded etcd is not moved.`,
       t`Use the same --token on all servers and do not set --server (K3S_URL): they find each other through this etcd.`,
       t`On a Raspberry Pi, add "cgroup_memory=1 cgroup_enable=memory" to the single line in /boot/firmware/cmdline.txt.`,

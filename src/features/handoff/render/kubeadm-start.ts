@@ -1,4 +1,4 @@
-/** Whether a control plane host gets `kubeadm init` or the join. */
+/** Formats the `kubeadm init` and `kubeadm join` commands that the wizard prints for control plane hosts. */
 
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
@@ -7,35 +7,43 @@ import { MANIFESTS } from '../../../runtimes/static-pod/layout.ts';
 const MANIFEST = posix.join(MANIFESTS, 'etcd.yaml');
 
 /**
- * What kubeadm's preflight/checks.go reports on the host of a static pod member: with etcd.external it skips etcd's ports and data
- * directory, but checks every manifest.
+ * Ignores the errors that kubeadm's preflight checks (preflight/checks.go) report on a host whose member is a static pod: its
+ * manifest exists, and the kubelet's port is in use. With etcd.external, kubeadm skips etcd's ports and data directory by
+ * itself.
  */
 export const IGNORE_STATIC_POD = `--ignore-preflight-errors=FileAvailable-${MANIFEST.replaceAll('/', '-')},Port-10250`;
 
 interface KubeadmStart {
-  /** The ClusterConfiguration. */
+  /** The path of the ClusterConfiguration. */
   file: string;
-  /** Each with a space before it. */
+  /** Further flags, each with a space before it. */
   flags: string;
   /** Whether etcd holds Kubernetes' data. Absent if it was not asked, or did not answer. */
   hasData?: boolean | undefined;
 }
 
 /**
- * A second init gives a running cluster another CA, and overwrites its configuration.
+ * Guard: `kubeadm init` needs an etcd without Kubernetes' data. A second init would give a running cluster another CA, and
+ * overwrite its configuration. `handoff kubeadm` passes here, as does every run that connects a new host.
  * @returns undefined unless etcd is known to hold no Kubernetes cluster
  */
 export const formatInit = ({ file, flags, hasData }: KubeadmStart): string | undefined =>
   hasData === false ? `kubeadm init --config ${file} --upload-certs${flags}` : undefined;
 
-/** The join command that `kubeadm init` prints expires after two hours, and installs the etcd certificates of that time. */
+/**
+ * Commands that print a fresh join command. The one from `kubeadm init` expires after two hours, and installs the etcd
+ * certificates of that time.
+ */
 export const listJoinCommands = ({ file, flags }: KubeadmStart, sudo: string): string[] => [
   `key=$(${sudo}kubeadm init phase upload-certs --upload-certs --config ${file} | tail -n 1)`,
   `join=$(${sudo}kubeadm token create --print-join-command)`,
   `echo ${sudo}$join --control-plane --certificate-key $key${flags}`,
 ];
 
-/** In place of the init, if no control plane host is known. @param again the command that asks etcd again */
+/**
+ * The notes to print if `formatInit` gives no command and no control plane host is known.
+ * @param again the command that checks etcd again
+ */
 export function listJoinNotes(start: KubeadmStart, again: string): string[] {
   const join = [
     t`To add a host, run this on a control plane host that has ${start.file}, and paste its output on the new one:`,

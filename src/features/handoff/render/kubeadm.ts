@@ -1,4 +1,7 @@
-/** An etcd outside of kubeadm's hands: its configuration, the API server's flags, and what kubeadm wants of the etcd. */
+/**
+ * Renders the settings that make kubeadm use this cluster as an external etcd, for `handoff kubeadm`, with notes on kubeadm's
+ * minimum version and on `kubeadm reset`.
+ */
 
 import { stringify } from 'yaml';
 import { t } from '../../../base/language.ts';
@@ -26,15 +29,17 @@ export function renderKubeadm(input: HandoffInput<'kubeadm'>): Rendered {
   const { profile, format, endpoints } = input;
   const layout = getLayout(profile, profile.hosts[0] ?? { name: '' });
   const isStacked = profile.topology === 'stacked';
-  const own = isStacked && layout.certificates.apiserver;
-  const { ca, cert, key } = own ? { ca: layout.trust.client, ...own } : getInstallPlace('kubeadm', profile.name).files;
-  const copies = isStacked
+  const memberPair = isStacked && layout.certificates.apiserver;
+  const { ca, cert, key } = memberPair
+    ? { ca: layout.trust.client, ...memberPair }
+    : getInstallPlace('kubeadm', profile.name).files;
+  const fileNotes = isStacked
     ? [t`The three files are already on every host in this cluster.`]
     : listFileNotes('kubeadm', input);
   if (format === 'apiserver') {
     const flags = { servers: endpoints.join(','), cafile: ca, certfile: cert, keyfile: key };
     const lines = Object.entries(flags).map(([name, value]) => `--etcd-${name}=${value}`);
-    return { content: lines.join('\n'), notes: copies };
+    return { content: lines.join('\n'), notes: fileNotes };
   }
   const podSubnet = findPodSubnet(profile);
   // The two versions have the same fields here.
@@ -58,9 +63,9 @@ export function renderKubeadm(input: HandoffInput<'kubeadm'>): Rendered {
       ...(podSubnet
         ? []
         : [t`If your network add-on needs a pod network, add it: ${'networking: { podSubnet: 10.244.0.0/16 }'}`]),
-      // Nor does "check-expiration" list them (phases/certs/renewal/manager.go).
+      // "kubeadm certs check-expiration" does not list these certificates either (phases/certs/renewal/manager.go).
       t`"kubeadm certs renew" skips the certificates for an external etcd. To renew them: etcd-wizard certs renew ${input.profileArg}`,
-      ...copies,
+      ...fileNotes,
       ...(isStacked ? listStackedNotes(input) : []),
       ...listStartNotes(input),
       ...listResetNotes(input),
@@ -72,10 +77,10 @@ export function renderKubeadm(input: HandoffInput<'kubeadm'>): Rendered {
 function checkKubeadmMinimum(input: HandoffInput): Pick<Rendered, 'notes' | 'warning'> {
   const { version } = input;
   const { first, latest } = KUBEADM_MINIMUM;
-  const wanted = t`kubeadm requires a minimum version for an external etcd: ${first} in Kubernetes 1.31.0, ${latest} in later versions.`;
-  if (version === undefined) return { notes: [`${wanted} ${t`This cluster’s version is unknown.`}`] };
+  const requirement = t`kubeadm requires a minimum version for an external etcd: ${first} in Kubernetes 1.31.0, ${latest} in later versions.`;
+  if (version === undefined) return { notes: [`${requirement} ${t`This cluster’s version is unknown.`}`] };
   if (compareVersions(version, latest) >= 0)
-    return { notes: [`${wanted} ${t`This cluster runs ${version}, which is new enough.`}`] };
+    return { notes: [`${requirement} ${t`This cluster runs ${version}, which is new enough.`}`] };
   const isUpgradable = formatUpgradeCommand(input, latest) !== undefined;
   return {
     warning: {
@@ -83,7 +88,7 @@ function checkKubeadmMinimum(input: HandoffInput): Pick<Rendered, 'notes' | 'war
       isUpgradable,
     },
     notes: [
-      `${wanted} ${t`It rejects older versions with this error:`}`,
+      `${requirement} ${t`It rejects older versions with this error:`}`,
       '  "[ERROR ExternalEtcdVersion]: this version of kubeadm only supports external etcd version >= …"',
       t`A distribution’s package revision (the "-4" in 3.5.16-4) does not count. Use a newer etcd, or a kubeadm that accepts this version.`,
     ],
@@ -117,7 +122,8 @@ const listStackedNotes = ({ profile, profileArg }: HandoffInput): string[] => [
 export function listResetCommands({ confFile, waitingFile }: Layout): string[] {
   const reset = 'kubeadm reset --skip-phases=remove-etcd-member';
   if (waitingFile === undefined) return [reset];
-  // The reset deletes the manifest, by which the next run knows whose data this is. A stopped member's is already aside.
+  // The reset deletes the manifest, by which the next run recognizes the data as this cluster's, so a copy is kept. A stopped
+  // member's manifest is already there.
   return [`sh -c "test -e ${confFile} || exit 0; install -D -m 600 ${confFile} ${waitingFile}"`, reset];
 }
 

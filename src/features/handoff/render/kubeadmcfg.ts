@@ -1,6 +1,6 @@
 /**
- * kubeadm's own file for one member, as its documentation for an etcd of static pods has it (guide "Set up a High
- * Availability etcd Cluster with kubeadm"): what `kubeadm init phase certs etcd-…` and `kubeadm init phase etcd local` read.
+ * Renders kubeadmcfg.yaml for one member that is a static pod, as in kubeadm's guide "Set up a High Availability etcd Cluster
+ * with kubeadm". `kubeadm init phase certs etcd-…` and `kubeadm init phase etcd local` read this file.
  */
 import { isIP } from 'node:net';
 import { posix } from 'node:path';
@@ -34,12 +34,13 @@ export function renderKubeadmcfg(
   if (host === undefined) throw new RangeError(`${hostName} is not a host of ${profile.name}`);
   const { directory, extraSans } = profile.certificates;
   const settings = buildMemberSettings(profile, host, { ...running, layout: getLayout(profile, host) });
-  // A missing flag would be lost when kubeadm writes the manifest, such as one that restricts clients.
-  const own = new Map(kubeadmSets(profile, running.version));
-  const flags = settings.filter(([flag, value]) => own.get(flag) !== value);
+  // The file lists every flag that kubeadm would not set itself. A missing one would be lost when kubeadm writes the manifest,
+  // even if it restricts clients.
+  const kubeadmFlags = new Map(listKubeadmFlags(profile, running.version));
+  const flags = settings.filter(([flag, value]) => kubeadmFlags.get(flag) !== value);
   const apiVersion = `kubeadm.k8s.io/${api}`;
   const names = [host.address, ...host.dnsNames];
-  const taken = (sans: readonly string[]) => sans.filter((each) => !isRefusedName(each)).map(lowerCase);
+  const toValidSans = (sans: readonly string[]) => sans.filter((each) => !isRefusedName(each)).map(lowerCase);
   const documents = [
     {
       apiVersion,
@@ -53,11 +54,11 @@ export function renderKubeadmcfg(
       ...(directory !== KUBEADM_PKI && { certificatesDir: directory }),
       etcd: {
         local: {
-          ...imageOf(profile, running.version),
+          ...describeImage(profile, running.version),
           dataDir: profile.etcd.dataDir,
-          serverCertSANs: taken([...names, ...extraSans]),
-          peerCertSANs: taken(names),
-          // Since v1beta4 a list, because a flag may be given more than once.
+          serverCertSANs: toValidSans([...names, ...extraSans]),
+          peerCertSANs: toValidSans(names),
+          // v1beta4 takes a list, because a flag may be given more than once.
           extraArgs: api === 'v1beta4' ? flags.map(([name, value]) => ({ name, value })) : Object.fromEntries(flags),
         },
       },
@@ -66,7 +67,10 @@ export function renderKubeadmcfg(
   return documents.map((each) => `---\n${stringify(each, { lineWidth: 0 })}`).join('');
 }
 
-/** What of one member kubeadm refuses: its name as that of a node, and names in its certificates (validation.go of its API). */
+/**
+ * Checks a member's names against kubeadm's validation (validation.go of its API).
+ * @returns `node`: kubeadm refuses its name as a node name; `sans`: the SANs that kubeadm refuses
+ */
 export function findRefusedNames(profile: Profile, hostName: string): { node: boolean; sans: string[] } {
   const names = profile.hosts.find(({ name }) => name === hostName)?.dnsNames ?? [];
   return { node: isRefusedName(hostName), sans: [...names, ...profile.certificates.extraSans].filter(isRefusedName) };
@@ -74,7 +78,7 @@ export function findRefusedNames(profile: Profile, hostName: string): { node: bo
 
 const lowerCase = (text: string): string => text.toLowerCase();
 
-/** Neither an address nor a name by RFC 1123, one wildcard label in front allowed; kubeadm has names in lower case. */
+/** kubeadm accepts IP addresses and lowercase names by RFC 1123, with at most one wildcard label in front. */
 const isRefusedName = (name: string): boolean =>
   isIP(name) === 0 &&
   !name
@@ -84,7 +88,10 @@ const isRefusedName = (name: string): boolean =>
     .every((label) => /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/.test(label));
 
 /** Flags that kubeadm sets by default, or from other fields of the file: its getEtcdCommand (phases/etcd/local.go). */
-function kubeadmSets({ etcd, certificates }: Profile, version: string): (readonly [flag: string, value: string])[] {
+function listKubeadmFlags(
+  { etcd, certificates }: Profile,
+  version: string,
+): (readonly [flag: string, value: string])[] {
   const file = (name: string) => posix.join(certificates.directory, 'etcd', name);
   return [
     ['data-dir', etcd.dataDir],
@@ -100,8 +107,8 @@ function kubeadmSets({ etcd, certificates }: Profile, version: string): (readonl
   ];
 }
 
-/** kubeadm joins repository, "/etcd:" and tag itself; images of another name are not possible. */
-function imageOf({ etcd }: Profile, version: string): { imageRepository?: string; imageTag?: string } {
+/** kubeadm builds the image's name as REPOSITORY/etcd:TAG. An image with another name cannot be expressed, and is left out. */
+function describeImage({ etcd }: Profile, version: string): { imageRepository?: string; imageTag?: string } {
   const [, imageRepository, imageTag] = /^(.+)\/etcd:([^/:@]+)$/.exec(etcd.image ?? getEtcdImage(version)) ?? [];
   return imageRepository === undefined || imageTag === undefined ? {} : { imageRepository, imageTag };
 }

@@ -1,4 +1,6 @@
-/** Patroni with this etcd as the place where its PostgreSQL cluster keeps the leader. */
+/**
+ * Renders the `etcd3` section that makes Patroni use this cluster as its store, for `handoff patroni`, with notes for the user.
+ */
 
 import { stringify } from 'yaml';
 import { WizardError } from '../../../base/errors.ts';
@@ -26,7 +28,7 @@ export function renderPatroni(input: HandoffInput<'patroni'>): Rendered {
     cacert: ca,
     cert,
     key,
-    // Without etcd's users it changes nothing.
+    // The login has no effect while etcd's authentication is off.
     ...(password && { username: client }),
   };
   const render = (section: object) => stringify({ etcd3: section }, { lineWidth: 0 });
@@ -39,11 +41,12 @@ export function renderPatroni(input: HandoffInput<'patroni'>): Rendered {
       t`On Debian, edit /etc/patroni/VERSION-NAME.yml after pg_createconfig_patroni has created it: that tool fails if dcs.yml contains paths.`,
       t`Patroni uses these hosts to discover the members’ advertised addresses and then connects to those, so all of them must be reachable.`,
       t`Patroni writes constantly and never compacts old revisions. Members set up by etcd-wizard compact them automatically after an hour; others need --auto-compaction-retention=1h.`,
-      // On by default, except in 3.4 with a configuration file.
+      // Patroni needs etcd's gRPC gateway. It is on by default, except in etcd 3.4 with a configuration file.
       ...(version?.startsWith('3.4.')
         ? [t`Members under OpenRC run etcd 3.4, so they need "enable-grpc-gateway: true" under etcd.extraArgs.`]
         : []),
-      // The gateway answers 400 to them then. Patroni keeps its connections, with the old certificate, until it restarts.
+      // With authentication on, the gateway rejects certificates that have a common name. Patroni keeps its connections, with
+      // the old certificate, until it restarts.
       ...(password
         ? [
             isInstalled

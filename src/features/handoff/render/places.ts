@@ -1,4 +1,7 @@
-/** Paths, owners and modes of a consumer's three files. */
+/**
+ * Where a client program's CA, certificate and key go on its hosts, with their owners and modes, and the notes on how to install
+ * them.
+ */
 
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
@@ -9,7 +12,7 @@ import type { Profile } from '../../../profile/schema.ts';
 export interface InstallPlace {
   files: ClientFiles;
   folders: { path: string; mode: number; owner: string; group: string }[];
-  /** certificate: also for the CA file. */
+  /** The CA file gets the certificate's mode. */
   modes: { certificate: number; key: number };
   owner: string;
   group: string;
@@ -31,7 +34,7 @@ export function getInstallPlace(kind: ConsumerKind, cluster: string): InstallPla
     return {
       files: { ca: `${folder}/etcd/ca.crt`, cert: `${pair}.crt`, key: `${pair}.key` },
       folders,
-      // As members have them in kubeadm's layout (CIS 1.1.20).
+      // The members' files have these modes in kubeadm's layout, too (CIS 1.1.20).
       modes: { certificate: 0o600, key: 0o600 },
       ...ROOT,
     };
@@ -41,7 +44,7 @@ export function getInstallPlace(kind: ConsumerKind, cluster: string): InstallPla
     cert: `${path}/client.pem`,
     key: `${path}/client-key.pem`,
   });
-  // Ours to choose; K3s reads them as root when it starts.
+  // K3s prescribes no path, and reads the files as root when it starts.
   if (kind === 'k3s') {
     const path = '/etc/rancher/k3s/etcd';
     return { files: filesIn(path), folders: [{ path, mode: 0o700, ...ROOT }], modes, ...ROOT };
@@ -61,7 +64,7 @@ export function getInstallPlace(kind: ConsumerKind, cluster: string): InstallPla
 }
 
 /**
- * For a program without a hand-off of its own.
+ * The place for a program that the wizard does not know, as with `handoff program --host`.
  * @param reader the user or group that reads the key; default: root
  * @param isCombined the program takes certificate and key from one file
  */

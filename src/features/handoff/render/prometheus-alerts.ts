@@ -3,7 +3,7 @@
 interface Alert {
   name: string;
   severity: 'warning' | 'critical';
-  /** How long it has to last. */
+  /** How long the condition has to hold before the alert fires. */
   for: string;
   expr: string;
   summary: string;
@@ -30,28 +30,28 @@ export const listAlerts = (cluster: string, job: string): Alert[] => [
 ];
 
 function listMemberAlerts(job: string): Alert[] {
-  const of = (metric: string, more = '') => `${metric}{job="${job}"${more}}`;
-  const p99 = (metric: string) => `histogram_quantile(0.99, rate(${of(`${metric}_bucket`)}[5m]))`;
-  const calls = (more?: string) => `sum by (job, grpc_method) (rate(${of('grpc_server_handled_total', more)}[5m]))`;
+  const select = (metric: string, more = '') => `${metric}{job="${job}"${more}}`;
+  const p99 = (metric: string) => `histogram_quantile(0.99, rate(${select(`${metric}_bucket`)}[5m]))`;
+  const calls = (more?: string) => `sum by (job, grpc_method) (rate(${select('grpc_server_handled_total', more)}[5m]))`;
   const failedCalls = `100 * ${calls(`, grpc_code=~"${SERVER_ERRORS}"`)} / ${calls()}`;
-  const [used, size] = [of('etcd_mvcc_db_total_size_in_use_in_bytes'), of('etcd_mvcc_db_total_size_in_bytes')];
+  const [used, size] = [select('etcd_mvcc_db_total_size_in_use_in_bytes'), select('etcd_mvcc_db_total_size_in_bytes')];
   const member = '{{ $labels.instance }}';
   return [
-    alert('etcdMembersDown', 'warning', 20, `${of('up')} == 0`, `${member} is down`),
+    alert('etcdMembersDown', 'warning', 20, `${select('up')} == 0`, `${member} is down`),
     alert(
       'etcdInsufficientMembers',
       'critical',
       3,
-      // Also right for targets with more labels, which make a cluster of each member in etcd's own expression.
-      `sum by (job) (${of('up')}) < (count by (job) (${of('up')}) + 1) / 2`,
+      // Summing by job also works if targets have more labels. etcd's own expression would then take each member for a cluster.
+      `sum by (job) (${select('up')}) < (count by (job) (${select('up')}) + 1) / 2`,
       'Too few members are up for a quorum',
     ),
-    alert('etcdNoLeader', 'critical', 1, `${of('etcd_server_has_leader')} == 0`, `${member} has no leader`),
+    alert('etcdNoLeader', 'critical', 1, `${select('etcd_server_has_leader')} == 0`, `${member} has no leader`),
     alert(
       'etcdHighNumberOfLeaderChanges',
       'warning',
       5,
-      `max by (job) (increase(${of('etcd_server_leader_changes_seen_total')}[15m])) >= 4`,
+      `max by (job) (increase(${select('etcd_server_leader_changes_seen_total')}[15m])) >= 4`,
       'The leader changed {{ $value }} times in 15 minutes',
     ),
     alert(
@@ -86,14 +86,14 @@ function listMemberAlerts(job: string): Alert[] {
       'etcdHighNumberOfFailedProposals',
       'warning',
       15,
-      `rate(${of('etcd_server_proposals_failed_total')}[15m]) > 5`,
+      `rate(${select('etcd_server_proposals_failed_total')}[15m]) > 5`,
       `Writes through ${member} fail`,
     ),
     alert(
       'etcdDatabaseQuotaLowSpace',
       'critical',
       10,
-      `100 * ${size} / ${of('etcd_server_quota_backend_bytes')} > 95`,
+      `100 * ${size} / ${select('etcd_server_quota_backend_bytes')} > 95`,
       `The database of ${member} is nearly full`,
     ),
     alert(

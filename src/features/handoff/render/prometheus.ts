@@ -1,4 +1,7 @@
-/** Prometheus: etcd's metrics from where they are served to others, else from the client port with a client certificate. */
+/**
+ * Renders Prometheus' scrape job, targets and alert rules, for `handoff prometheus`. It scrapes the members' metrics port if
+ * other machines can reach that, and otherwise the client port with a client certificate.
+ */
 
 import { stringify } from 'yaml';
 import { t } from '../../../base/language.ts';
@@ -14,10 +17,10 @@ const toYaml = (value: unknown) => stringify(value, { lineWidth: 0 }).trimEnd();
 
 export function renderPrometheus(input: HandoffInput<'prometheus'>): Rendered {
   const { profile, profileArg, format } = input;
-  // etcd's own dashboards and alerts find it by the "etcd" in its name.
+  // etcd's own dashboards and alerts find the job by the "etcd" in its name.
   const name = `etcd-${profile.name}`;
   if (format === 'alerts') return renderAlerts(profile, profileArg, name);
-  const { isOwn, scheme, groups } = findTargets(profile);
+  const { usesMetricsPort, scheme, groups } = findTargets(profile);
   const targetsFile = `/etc/prometheus/file_sd/etcd-${profile.name}.yml`;
   const { folders, files } = getInstallPlace('prometheus', profile.name);
   const notes =
@@ -28,7 +31,7 @@ export function renderPrometheus(input: HandoffInput<'prometheus'>): Rendered {
           ...folders.map(({ path }) => `  sudo rm -r ${path}`),
         ]
       : [
-          isOwn
+          usesMetricsPort
             ? t`Metrics are scraped over https from etcd’s metrics listener (metricsUrl).`
             : t`Metrics are scraped from the client port because these members’ metricsUrl is reachable only locally.`,
           t`This certificate also grants access to all data. To scrape without one, add this to the profile, run a replay, then run this again:`,
@@ -83,19 +86,20 @@ function renderAlerts({ name: cluster }: Profile, profileArg: string, job: strin
   };
 }
 
-/** The metrics' own port if it is for others on all members, by the same scheme; else the client port. */
+/** Uses the metrics port if all members open it to other machines with the same scheme. Otherwise uses the client port. */
 function findTargets(profile: Profile) {
   const open = listOpenMetrics(profile);
   const scheme = open[0]?.scheme ?? 'https';
   const members = listMembers(profile);
-  const isOwn = open.length === members.length && open.every((each) => each.scheme === scheme);
-  const targets = isOwn
+  const usesMetricsPort = open.length === members.length && open.every((each) => each.scheme === scheme);
+  const targets = usesMetricsPort
     ? open
     : members.map(({ name, clientUrl }) => ({ name, target: clientUrl.replace('https://', '') }));
   return {
-    isOwn,
-    scheme: isOwn ? scheme : 'https',
-    // Any other label would make a cluster of each member for etcd's own alerts, which sum without `instance` only.
+    usesMetricsPort,
+    scheme: usesMetricsPort ? scheme : 'https',
+    // `instance` has to be the only label. etcd's own alerts sum over it, and any other label would make each member a cluster
+    // of its own.
     groups: targets.map(({ name, target }) => ({ targets: [target], labels: { instance: name } })),
   };
 }

@@ -1,4 +1,7 @@
-/** The parts of the exported folder that are the same for every cluster. */
+/**
+ * The files of `handoff ansible` that are the same for every cluster: Ansible's configuration, the playbooks and the role's
+ * tasks.
+ */
 
 export const CONFIGURATION = `[defaults]
 inventory = inventory.yml
@@ -78,7 +81,7 @@ const REVOCATIONS = `- name: Keep the list of revoked certificates
 
 `;
 
-/** @param hasRevocations members have a list of revoked certificates; without it they refuse everybody */
+/** @param hasRevocations the members are configured with a CRL, and reject every connection if its file is missing */
 export const renderTasks = (hasRevocations: boolean): string => `---
 # A member that starts without its data would not find back into the cluster.
 - name: Look for the member's data
@@ -174,7 +177,7 @@ ${hasRevocations ? REVOCATIONS : ''}# The folder has links, so that all files be
   timeout: 300
 `;
 
-/** systemd reports a member as started when it has joined a quorum. */
+/** The restart waits for the member, because systemd reports it as started only once it has joined a quorum. */
 export const HANDLERS = `---
 - name: Restart etcd
   ansible.builtin.systemd:

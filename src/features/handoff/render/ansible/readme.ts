@@ -1,4 +1,7 @@
-/** The page that explains the exported folder. */
+/**
+ * The README of the folder that `handoff ansible` writes.
+ * @param renews the folder has renew.yml, so Ansible can renew certificates
+ */
 export const renderReadme = (cluster: string, profileArg: string, renews: boolean): string => `# ${cluster}
 
 The etcd cluster ${cluster}, written by \`etcd-wizard handoff ansible\`. On the cluster as it was then, the play changes nothing:

@@ -1,4 +1,7 @@
-/** A cluster that stands as an Ansible inventory, play and role. Keys are only named. */
+/**
+ * Renders a running cluster as an Ansible project, for `handoff ansible`: inventory, variables, playbooks and role. The project
+ * has paths of private keys, but never their content. Pure.
+ */
 import { posix } from 'node:path';
 import { Document, Scalar, visit } from 'yaml';
 import { formatMode } from '../../../../base/file-mode.ts';
@@ -15,21 +18,22 @@ import { CONFIGURATION, HANDLERS, PLAYBOOK, RENEWAL, RENEWAL_TASKS, renderTasks 
 import { renderReadme } from './readme.ts';
 import { createTemplate, hasJinja } from './template.ts';
 
-/** Files of a CA on this machine. */
+/** The paths of the CAs' files on this computer. */
 export type CaPaths = Partial<Record<Anchor, { certificate: string; key: string }>>;
 
 const ROLE = 'roles/etcd';
 type Variables = Record<string, unknown>;
 
 /**
- * @param cluster with nothing to do; systemd runs all members, and their certificates are in a versioned folder
- * @param caPaths of CAs that Ansible may sign with; empty if others renew the certificates
+ * @param cluster matches its profile; systemd runs all members, and their certificates are in a versioned folder
+ * @param caPaths the CAs that Ansible may sign with; empty if the wizard or the hosts renew the certificates
  * @returns contents by path in the folder
  */
 export function renderAnsible(cluster: ClusterView, caPaths: CaPaths): Record<string, string | Buffer> {
   const { hosts } = cluster;
   const { profile } = cluster.input;
   const texts = hosts.map((view) => renderMemberFiles(cluster, view).files.map(({ text }) => text));
+  // Each member's first file is its etcd.conf, and the second its systemd unit.
   const [settings, unit] = [0, 1].map((index) => createTemplate(texts.map((files) => files[index] ?? '')));
   const renews = Object.keys(caPaths).length > 0;
   const variables = hosts.map((view) => ({
@@ -49,36 +53,41 @@ export function renderAnsible(cluster: ClusterView, caPaths: CaPaths): Record<st
       },
     ]),
   );
-  const [first] = hosts;
-  const trusted = first ? listTrusted(first.layout) : [];
-  const revocations = first?.facts.files[first.layout.revocations]?.base64;
-  const isListed = revocations !== undefined && getRevocations(cluster).ports.length > 0;
-  const { keyAlgorithm, validityDays } = profile.certificates;
+  const [firstHost] = hosts;
+  const trustedCaFiles = firstHost ? listTrusted(firstHost.layout) : [];
+  const revocations = firstHost?.facts.files[firstHost.layout.revocations]?.base64;
+  const hasRevocations = revocations !== undefined && getRevocations(cluster).ports.length > 0;
   return {
     'README.md': renderReadme(profile.name, cluster.profileArg, renews),
     'ansible.cfg': CONFIGURATION,
     'inventory.yml': `---\n${toYaml({ etcd_members: { hosts: inventory } })}`,
     'playbook.yml': PLAYBOOK,
-    'group_vars/etcd_members.yml': `---\n${toYaml(common)}${
-      renews
-        ? `\n# For renew.yml. The CAs' files are on this computer; keys stay out of this folder.\n${toYaml({
-            etcd_cas: caPaths,
-            etcd_key: describeKey(keyAlgorithm),
-            etcd_certificate_lifetime: `+${validityDays}d`,
-            etcd_renew_before: `+${validityDays * 8}h`,
-          })}`
-        : ''
-    }`,
-    [`${ROLE}/tasks/main.yml`]: renderTasks(isListed),
+    'group_vars/etcd_members.yml': `---\n${toYaml(common)}${renews ? renderRenewalVariables(cluster, caPaths) : ''}`,
+    [`${ROLE}/tasks/main.yml`]: renderTasks(hasRevocations),
     [`${ROLE}/handlers/main.yml`]: HANDLERS,
     [`${ROLE}/templates/etcd.conf.j2`]: settings?.text ?? '',
     [`${ROLE}/templates/etcd.service.j2`]: unit?.text ?? '',
     ...Object.fromEntries(
-      trusted.map((path) => [`${ROLE}/files/${posix.basename(path)}`, first?.facts.files[path]?.content ?? '']),
+      trustedCaFiles.map((path) => [
+        `${ROLE}/files/${posix.basename(path)}`,
+        firstHost?.facts.files[path]?.content ?? '',
+      ]),
     ),
-    ...(isListed && { [`${ROLE}/files/revoked.crl`]: Buffer.from(revocations, 'base64') }),
+    ...(hasRevocations && { [`${ROLE}/files/revoked.crl`]: Buffer.from(revocations, 'base64') }),
     ...(renews && { 'renew.yml': RENEWAL, [`${ROLE}/tasks/renew.yml`]: RENEWAL_TASKS }),
   };
+}
+
+function renderRenewalVariables({ input }: ClusterView, caPaths: CaPaths): string {
+  const { keyAlgorithm, validityDays } = input.profile.certificates;
+  const variables = {
+    etcd_cas: caPaths,
+    etcd_key: describeKey(keyAlgorithm),
+    etcd_certificate_lifetime: `+${validityDays}d`,
+    // A third of the lifetime, in hours.
+    etcd_renew_before: `+${validityDays * 8}h`,
+  };
+  return `\n# For renew.yml. The CAs' files are on this computer; keys stay out of this folder.\n${toYaml(variables)}`;
 }
 
 /** How Ansible reaches the host. What the profile leaves out comes from ~/.ssh/config here, too. */
@@ -107,7 +116,7 @@ const listVariables = ({ layout }: HostView): Variables => ({
   ),
 });
 
-/** As `issueLeaf` makes it. */
+/** Describes a certificate for renew.yml, with the same names and usages that `issueLeaf` gives it. */
 const describeLeaf = ({ role, anchor, commonName, dnsNames, ipAddresses }: LeafSpec): Variables => {
   const names = [...dnsNames.map((name) => `DNS:${name}`), ...ipAddresses.map((address) => `IP:${address}`)];
   return {
@@ -135,7 +144,10 @@ function splitCommon(hosts: readonly Variables[]): { common: Variables; own: Var
   return { common: pick(hosts[0] ?? {}, true), own: hosts.map((each) => pick(each, false)) };
 }
 
-/** Ansible reads YAML 1.1, where `no` and `0640` are no texts, and takes a text with braces for an expression unless told otherwise. */
+/**
+ * Ansible reads YAML 1.1, where strings such as `no` and `0640` need quotes. A string with Jinja's braces is tagged `!unsafe`,
+ * or Ansible would evaluate it.
+ */
 function toYaml(value: unknown): string {
   const document = new Document(value, { version: '1.1' });
   visit(document, {

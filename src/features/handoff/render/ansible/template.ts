@@ -5,15 +5,19 @@ export type Values = Record<string, string>;
 export interface Template {
   /** For Ansible's template module. */
   text: string;
-  /** By host, in the order of the texts. */
+  /** The template's variables for each host, in the order of the texts. */
   values: Values[];
 }
 
-/** Settings, each with the comments above it: `ETCD_NAME="pi1"`, `ExecStart=/usr/bin/etcd`. */
+/**
+ * Matches one setting, such as `ETCD_NAME="pi1"` or `ExecStart=/usr/bin/etcd`. It captures the other lines above it, its name,
+ * its quote, if any, and its value.
+ */
 const SETTINGS = /((?:(?![A-Za-z_]+=).*\n)*)([A-Za-z_]+)=("?)(.*)\3\n/gy;
 
 interface Setting {
   name: string;
+  /** The comments and other lines above the setting. */
   before: string;
   quote: string;
   value: string;
@@ -55,19 +59,20 @@ export function createTemplate(texts: readonly string[]): Template {
   }
   const values: Values[] = texts.map(() => ({}));
   const lines = names.map((name) => {
-    const found = hosts.map(({ settings }) => settings.get(name));
-    const [first] = found.filter((each) => each !== undefined);
+    const settingByHost = hosts.map(({ settings }) => settings.get(name));
+    const [first] = settingByHost.filter((each) => each !== undefined);
     if (first === undefined) return '';
     const { before, quote } = first;
     const start = `${escapeJinja(before)}${name}=${quote}`;
-    if (found.every((each) => each?.value === first.value)) return `${start}${escapeJinja(first.value)}${quote}\n`;
+    if (settingByHost.every((each) => each?.value === first.value))
+      return `${start}${escapeJinja(first.value)}${quote}\n`;
     const variable = toVariable(name);
-    found.forEach((each, index) => {
-      const own = values[index];
-      if (each && own) own[variable] = each.value;
+    settingByHost.forEach((each, index) => {
+      const hostValues = values[index];
+      if (each && hostValues) hostValues[variable] = each.value;
     });
     const line = `${start}{{ ${variable} }}${quote}\n`;
-    return found.includes(undefined) ? `{% if ${variable} is defined %}\n${line}{% endif %}\n` : line;
+    return settingByHost.includes(undefined) ? `{% if ${variable} is defined %}\n${line}{% endif %}\n` : line;
   });
   return { text: lines.join('') + escapeJinja(hosts[0]?.rest ?? ''), values };
 }

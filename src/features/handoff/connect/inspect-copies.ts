@@ -1,0 +1,132 @@
+/**
+ * Inspects the copies of client files (copies.ts) that a run may have to update, and decides for each whether the run updates it,
+ * only warns of it, or stops. updater.ts builds the plan from the result.
+ */
+
+import { asWizardError, WizardError } from '../../../base/errors.ts';
+import { uniqueBy } from '../../../base/unique.ts';
+import type { ConvergeOptions } from '../../../engine/options.ts';
+import type { ClientAccess } from '../../../frontends/io.ts';
+import type { ControllerState } from '../../../plan/controller-state.ts';
+import { flattenFindings, type PreflightFinding } from '../../../plan/finding.ts';
+import type { Plan } from '../../../plan/types.ts';
+import type { IssuedClient } from '../../../state/client-log.ts';
+import type { ClientConnections } from './connections.ts';
+import { type Copy, isOutdated, listClientCas } from './copies.ts';
+import { isRequested, isUnlisted } from './eligibility.ts';
+import { type Inspection, inspectCopy } from './inspect.ts';
+import { isReissued, stopConnecting, warnOfUnlistedClient, warnOutdated } from './plan.ts';
+import { PROGRAMS } from './programs.ts';
+
+interface Context {
+  run: ClientAccess;
+  connections: ClientConnections;
+  options: ConvergeOptions;
+  plan: Plan;
+  known: ControllerState;
+}
+
+/** What the inspection of one or more copies adds to the run. */
+interface Outcome {
+  /** The copies that the run updates, or has found up to date. */
+  inspections: Inspection[];
+  /** The copies whose installed certificate turns out to be revoked. They get no new files. */
+  revoked: Copy[];
+  /** Findings for the plan only. A stop among them ends the run. */
+  findings: PreflightFinding[];
+  /** Warnings for the plan, which the summary repeats. */
+  warnings: PreflightFinding[];
+}
+
+export const listRevokedSerials = ({ resolved }: Plan): string[] => resolved.revoked?.map(({ serial }) => serial) ?? [];
+
+export const isStop = ({ severity }: PreflightFinding): boolean => severity === 'stop';
+
+/** Connected copies are inspected in every run. Those from `--install` are inspected only if they are outdated, or in a restore. */
+export async function inspectCopies(context: Context, trustedCopies: readonly Copy[]): Promise<Outcome> {
+  const { run, connections, options, plan, known } = context;
+  const { connects, restores, formerUrls } = options.operation;
+  const cas = await listClientCas(run.state);
+  const needsUpdate = (copy: Copy) => isReissued(plan, copy) || isOutdated(copy, run.profile, known, cas);
+  const copies = trustedCopies.filter((copy) => copy.isConnected || needsUpdate(copy) || restores);
+  const hosts = copies.map(({ host }) => host);
+  await connections.open(hosts, options.emit, connects !== undefined);
+  const revokedSerials = listRevokedSerials(plan);
+  const clientLog = revokedSerials.length > 0 ? await run.state.clientLog.read() : [];
+  const inspect = async (copy: Copy) =>
+    inspectCopy(run, copy, connections.get(copy.host), {
+      isReissued: isReissued(plan, copy),
+      revoked: revokedSerials,
+      replacesLeftovers: isRequested(options, copy),
+      needsHelpers: isRequested(options, copy) || restores !== undefined || formerUrls !== undefined,
+    });
+  const results = await Promise.all(
+    copies.map(async (copy) => ({ copy, result: await inspect(copy).catch(asWizardError) })),
+  );
+  options.signal.throwIfAborted();
+
+  const allInspections = results.flatMap(({ result }) => (result instanceof WizardError ? [] : result));
+  const outcomes = results.map(({ copy, result }): Partial<Outcome> => {
+    if (result instanceof WizardError) return classifyFailure(context, copy, result, needsUpdate(copy));
+    // The plan's revocations include those that only the members knew of, because another computer made them.
+    const isRevoked = revokedSerials.includes(findInstalledSerial(result, clientLog) ?? '');
+    if (isRevoked && !isRequested(options, copy)) return { revoked: [copy] };
+    return classifyInspection(context, result, allInspections);
+  });
+  const findings = outcomes.flatMap((each) => each.findings ?? []);
+  return {
+    inspections: outcomes.flatMap((each) => each.inspections ?? []),
+    revoked: outcomes.flatMap((each) => each.revoked ?? []),
+    // A finding about the program as a whole comes from each of its hosts.
+    findings: uniqueBy(findings, ({ what, hosts }) => `${what} ${hosts}`),
+    warnings: outcomes.flatMap((each) => each.warnings ?? []),
+  };
+}
+
+/** The serial number of the certificate on the host, or else of the one that this computer last installed there. */
+function findInstalledSerial(
+  { certificate, copy }: Inspection,
+  clientLog: readonly IssuedClient[],
+): string | undefined {
+  if (certificate !== undefined) return certificate.serial;
+  return clientLog.find(({ fingerprint }) => fingerprint === copy.record?.certificate?.fingerprint)?.serial;
+}
+
+/** A copy that could not be inspected stops the run only if the user is connecting its host for the first time. */
+function classifyFailure(
+  { run, connections, options }: Context,
+  copy: Copy,
+  error: WizardError,
+  needsUpdate: boolean,
+): Partial<Outcome> {
+  const isAskedFor = isRequested(options, copy);
+  if (isAskedFor && copy.record === undefined) return { findings: [stopConnecting(copy, error)] };
+  if (isUnlisted(run.profile, copy) && connections.has(copy.host))
+    return { warnings: [warnOfUnlistedClient(run, copy)] };
+  if (needsUpdate) return { warnings: [warnOutdated(run, copy, error)] };
+  if (isAskedFor) return { warnings: [{ ...stopConnecting(copy, error), severity: 'warn' }] };
+  return {};
+}
+
+/** Runs the program's own checks on a host that is new, or that the user asks to connect, and sets its `hostFiles`. */
+function classifyInspection(
+  { options, plan }: Context,
+  inspection: Inspection,
+  allInspections: readonly Inspection[],
+): Partial<Outcome> {
+  const { copy, isNew, hasNewSettings } = inspection;
+  // This run leaves unapplied edits of the settings that clients have as they are, so it writes no settings.
+  if (plan.keepsSettings && (isNew || hasNewSettings)) return {};
+  const isAskedFor = isRequested(options, copy);
+  if (!isNew && !isAskedFor) return { inspections: [inspection] };
+
+  const program = PROGRAMS[copy.kind];
+  const programHosts = allInspections.filter((each) => each.copy.kind === copy.kind);
+  const findings = flattenFindings(program.check?.(inspection, programHosts));
+  inspection.hostFiles = program.listHostFiles?.(inspection, programHosts);
+  const blocker = findings.find(isStop);
+  if (blocker === undefined) return { findings, inspections: [inspection] };
+  if (isAskedFor) return { findings };
+  // A run for another purpose goes on without this host.
+  return { warnings: [{ ...blocker, severity: 'warn', isUnmet: true }] };
+}
