@@ -6,7 +6,7 @@ import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { buildMemberEvidence } from '../../doctor/gather/member-evidence.ts';
 import type { GatherRequest } from '../../doctor/gather/request.ts';
-import { hasCrashed } from '../../doctor/repair/plan/restart-steps.ts';
+import { hasCrashed } from '../../doctor/repair/plan/restart-order.ts';
 import type { HostCluster } from '../../hosts/discovery/clusters.ts';
 import { getSetting } from '../../hosts/discovery/instances.ts';
 import { formatDoctorCommand } from './format-command.ts';

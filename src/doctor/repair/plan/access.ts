@@ -1,4 +1,7 @@
-/** Lets etcd's user read all of its files. It gets copies of those that belong to another program. */
+/**
+ * Plans the commands that let etcd's user read its TLS files and enter their folders. A file that belongs to another
+ * program is copied for etcd instead, so that its owner and mode stay as they are.
+ */
 
 import { posix } from 'node:path';
 import { groupBy } from '../../../base/group.ts';
@@ -17,14 +20,16 @@ import {
 import { getServiceUser, HOME, isForeignFile, isOtherAccount } from './ownership.ts';
 import { toWord } from './shell.ts';
 
-/** As a shell word. */
+/** The group that etcd runs with, as a shell word. */
 function getServiceGroup(member: MemberEvidence): string {
   if (member.container !== undefined) return toWord(member.container.user?.split(':')[1] ?? '0');
   const group = member.directives?.findLast(({ key }) => key === 'Group')?.value;
   return group ? toWord(group) : `$(id -g ${toWord(getServiceUser(member))})`;
 }
 
-/** Opening the file or its folder would change it for another program, too. */
+/**
+ * Whether etcd needs its own copy of a file that it cannot read, because granting access would affect another program.
+ */
 export function needsCopy(member: MemberEvidence, file: FileEvidence | undefined): boolean {
   if (file?.blockedBy === undefined) return false;
   const { path, group, mode } = file.blockedBy;
@@ -38,30 +43,35 @@ export function planAccess(change: MemberChange, cluster: Cluster): void {
   if (Object.values(member.files).some(({ blockedBy }) => blockedBy)) change.faults.add('access');
   planCopies(change, cluster);
   const commands: string[] = [];
-  const opened: string[] = [];
-  const used = Object.values(files);
+  const openedPaths: string[] = [];
+  const usedFiles = Object.values(files);
   // A new file is created beside the present ones, so their folders have to be open, too.
-  const hasNewFile = used.some(({ exists }) => !exists);
+  const hasNewFile = usedFiles.some(({ exists }) => !exists);
   const siblings = hasNewFile ? Object.values(member.files).filter((file) => !isForeignFile(member, file)) : [];
-  for (const file of [...used, ...siblings]) {
+  for (const file of [...usedFiles, ...siblings]) {
     if (file.blockedBy === undefined) continue;
     const folders = listClosedFolders(file, file.blockedBy.path);
     if (folders.length > 0) assertNoOtherKey(change, file.blockedBy);
     for (const folder of folders) {
       commands.push(`chgrp ${getServiceGroup(member)} ${toWord(folder)}`, `chmod u+x,g+x,g-w ${toWord(folder)}`);
-      opened.push(folder);
+      openedPaths.push(folder);
     }
-    const ofFile = used.includes(file) ? openFile(file, member) : [];
-    commands.push(...ofFile);
-    if (ofFile.length > 0) opened.push(file.path);
+    const fileCommands = usedFiles.includes(file) ? openFile(file, member) : [];
+    commands.push(...fileCommands);
+    if (fileCommands.length > 0) openedPaths.push(file.path);
   }
   change.commands.push(...unique(commands));
-  change.opened.push(...unique(opened));
-  if (opened.length === 0) return;
-  change.summary.push({ text: t`Give the user ${getServiceUser(member)} access to ${unique(opened).join(', ')}.` });
+  change.opened.push(...unique(openedPaths));
+  if (openedPaths.length === 0) return;
+  change.summary.push({
+    text: t`Give the user ${getServiceUser(member)} access to ${unique(openedPaths).join(', ')}.`,
+  });
 }
 
-/** A certificate and its key move together: otherwise, the next renewal of the original pair would leave etcd with half of it. */
+/**
+ * Copies the files that etcd must not be given access to. A certificate and its key move together: otherwise, the next
+ * renewal of the original pair would leave etcd with half of it.
+ */
 function planCopies(change: MemberChange, cluster: Cluster): void {
   const { member, files, ports } = change;
   const roles = (Object.keys(files) as FileRole[]).filter((role) => needsCopy(member, files[role]));
@@ -70,7 +80,8 @@ function planCopies(change: MemberChange, cluster: Cluster): void {
     const hasMoved = files[certificate]?.exists === false && original?.exists === true;
     if (!hasMoved && !roles.includes(certificate) && !roles.includes(key)) continue;
     roles.push(...[certificate, key].filter((role) => files[role]?.exists));
-    if (original !== undefined && [original, member.files[key]].some((file) => file && isForeignFile(member, file)))
+    const isForeignPair = [original, member.files[key]].some((file) => file && isForeignFile(member, file));
+    if (original !== undefined && isForeignPair)
       change.losses.push({
         id: 'renewal-detached',
         what: t`Later renewals of ${original.path} will not reach etcd.`,
@@ -89,7 +100,10 @@ function planCopies(change: MemberChange, cluster: Cluster): void {
   }
 }
 
-/** Copies are no way out here: they go beside the member's files, and the folder often has its settings, too. */
+/**
+ * Refuses to open a folder that may hold another private key. Copies would not help here: they go beside the member's
+ * files, and the folder often holds its settings, too.
+ */
 function assertNoOtherKey(
   { member, files }: MemberChange,
   { path, keys }: NonNullable<FileEvidence['blockedBy']>,
@@ -99,21 +113,23 @@ function assertNoOtherKey(
     throw new HarmfulRepairError(
       t`${path} on ${member.name} could not be searched completely for keys. Check it, and give the user ${user} access yourself.`,
     );
-  const own = Object.values(files).flatMap((file) => [file.path, file.target]);
-  const other = keys.find((key) => !own.includes(key));
-  if (other === undefined) return;
+  const ownPaths = Object.values(files).flatMap((file) => [file.path, file.target]);
+  const otherKey = keys.find((key) => !ownPaths.includes(key));
+  if (otherKey === undefined) return;
   throw new HarmfulRepairError(
-    t`Opening ${path} on ${member.name} could expose the key in ${other}. Move that file, or give it to root with mode 600, and run the doctor again.`,
+    t`Opening ${path} on ${member.name} could expose the key in ${otherKey}. Move that file, or give it to root with mode 600, and run the doctor again.`,
   );
 }
 
-/** The access test stops at the first closed folder, so those below it may be closed too. */
-function listClosedFolders({ path, target = path }: FileEvidence, first: string): string[] {
+/**
+ * The folders from `firstClosed` down to the file. The access test stops at the first closed one, so all may be closed.
+ */
+function listClosedFolders({ path, target = path }: FileEvidence, firstClosed: string): string[] {
   const folders: string[] = [];
   for (const start of [path, target]) {
     for (
       let folder = posix.dirname(start);
-      `${folder}/`.startsWith(`${first}/`) && folder !== '/';
+      `${folder}/`.startsWith(`${firstClosed}/`) && folder !== '/';
       folder = posix.dirname(folder)
     )
       folders.unshift(folder);
@@ -121,13 +137,14 @@ function listClosedFolders({ path, target = path }: FileEvidence, first: string)
   return folders;
 }
 
+/** The commands that make one file readable for etcd's user. */
 function openFile({ path, owner, mode = 0 }: FileEvidence, member: MemberEvidence): string[] {
   const user = getServiceUser(member);
   const file = toWord(path);
-  const readable = (mode & 0o400) === 0 ? [`chmod u+r ${file}`] : [];
-  if (owner === user) return readable;
+  const allowOwner = (mode & 0o400) === 0 ? [`chmod u+r ${file}`] : [];
+  if (owner === user) return allowOwner;
   if ((mode & 0o004) !== 0) return [];
-  // Only root keeps its access after losing a file.
-  if (owner === 'root') return [`chown ${toWord(user)} ${file}`, ...readable];
+  // Only root can still read a file that it no longer owns, so a file of any other owner is shared through its group.
+  if (owner === 'root') return [`chown ${toWord(user)} ${file}`, ...allowOwner];
   return [`chgrp ${getServiceGroup(member)} ${file}`, `chmod g+r ${file}`];
 }

@@ -1,6 +1,7 @@
 /**
- * Decides which CA a cluster is meant to use, from the members' own files. This computer's files may be another cluster's, so they
- * only choose among the members' CAs where the members disagree.
+ * Decides which CA a cluster is meant to use for its peers, servers and clients. The members' files vote: a file counts
+ * for a CA if it contains that CA, or a certificate from it. The client files on this computer may be another
+ * cluster's, so they count only where the members' files do not decide.
  */
 
 import { groupBy } from '../../../base/group.ts';
@@ -19,15 +20,30 @@ import {
 import type { Cluster } from './change.ts';
 import { findMisplaced } from './misplaced.ts';
 
-/** A cluster may have a separate CA for each. Undefined: none is known, as with a public CA. */
+/** The CA for each purpose, since a cluster may have separate ones. Undefined: none is known, as with a public CA. */
 export type Authorities = Record<'peers' | 'servers' | 'clients', StoredCertificate | undefined>;
 
-/** The certificates of one file for each member. */
+/** For each member, the certificates in one of its files, such as its peer CA file. */
 type Files = readonly (readonly StoredCertificate[])[];
 
-/** Members without such a file have no vote. */
+/** Whether `count` is more than half of the members that have such a file. */
 export const isMajority = (count: number, files: Files): boolean =>
   count > files.filter(({ length }) => length > 0).length / 2;
+
+/** The support for one CA. The first three fields count the members' files for that purpose. */
+interface Ballot {
+  ca: StoredCertificate;
+  peers: number;
+  servers: number;
+  clients: number;
+  total: number;
+  /** The members' certificates that it signed. They are in effect, whereas a CA file may be waiting for a restart. */
+  inEffect: number;
+  /** 1 if the CA file given to the doctor contains it, otherwise 0. */
+  trustedByClient: number;
+  /** 1 if it signed the client certificate given to the doctor, otherwise 0. */
+  signedClient: number;
+}
 
 export function chooseAuthorities({ evidence, now }: Cluster): Authorities {
   const cas = uniqueBy(listCas(evidence), ({ info }) => info.fingerprint);
@@ -39,54 +55,63 @@ export function chooseAuthorities({ evidence, now }: Cluster): Authorities {
   const ownCas = readCertificates(evidence.client?.ca, CLIENT);
   const ownChain = readCertificates(evidence.client?.certificate, CLIENT);
 
-  const ballots = cas.flatMap((ca) => {
-    const trusting = (files: Files) => files.filter((all) => hasCa(all, ca)).length;
-    const signed = (chains: Files) => chains.filter(([leaf]) => leaf && findChain(leaf, [ca], cas)).length;
-    const servers = signed(read('server-cert'));
-    const peers = trusting(read('peer-ca')) + signed(read('peer-cert'));
-    const clients = trusting(read('client-ca'));
-    const all = peers + servers + clients;
-    // Certificates are in effect, whereas a CA file may be waiting for a restart.
-    const inEffect = servers + signed(read('peer-cert'));
-    return all > 0
-      ? { ca, peers, servers, clients, all, inEffect, own: trusting([ownCas]), issued: signed([ownChain]) }
-      : [];
+  const ballots = cas.flatMap((ca): Ballot | [] => {
+    const countTrusting = (files: Files) => files.filter((all) => hasCa(all, ca)).length;
+    const countSigned = (chains: Files) => chains.filter(([leaf]) => leaf && findChain(leaf, [ca], cas)).length;
+    const servers = countSigned(read('server-cert'));
+    const peers = countTrusting(read('peer-ca')) + countSigned(read('peer-cert'));
+    const clients = countTrusting(read('client-ca'));
+    const total = peers + servers + clients;
+    if (total === 0) return [];
+    return {
+      ca,
+      peers,
+      servers,
+      clients,
+      total,
+      inEffect: servers + countSigned(read('peer-cert')),
+      trustedByClient: countTrusting([ownCas]),
+      signedClient: countSigned([ownChain]),
+    };
   });
-  type Ballot = (typeof ballots)[number];
 
-  const elect = (count: (ballot: Ballot) => number): StoredCertificate | undefined =>
+  /** The CA with the most votes. The other comparisons break ties. */
+  const elect = (countVotes: (ballot: Ballot) => number): StoredCertificate | undefined =>
     ballots
-      .filter((ballot) => count(ballot) > 0)
+      .filter((ballot) => countVotes(ballot) > 0)
       .toSorted(
         (a, b) =>
-          count(b) - count(a) ||
-          b.all - a.all ||
+          countVotes(b) - countVotes(a) ||
+          b.total - a.total ||
           b.inEffect - a.inEffect ||
-          b.own - a.own ||
+          b.trustedByClient - a.trustedByClient ||
           Number(isValid(b.ca, now)) - Number(isValid(a.ca, now)) ||
           Number(b.ca.info.selfSigned) - Number(a.ca.info.selfSigned),
       )[0]?.ca;
-  const common = elect(({ all }) => all);
+  const mostUsedCa = elect(({ total }) => total);
   const hasPeerCertificates = read('peer-cert').some((chain) => chain.length > 0);
 
   const chooseServerCa = (): StoredCertificate | undefined => {
-    const agreed = elect(({ servers }) => (isMajority(servers, read('server-cert')) ? servers : 0));
-    if (agreed !== undefined) return agreed;
-    if (!hasCommonIssuer(read('server-cert'))) return elect(({ servers, own }) => servers + own);
-    // Clients find that issuer elsewhere, such as among the public CAs. Naming a CA's key is the request to leave it.
-    return elect(({ ca, own }) => (listKeyCopies(evidence, ca).some(({ isGiven }) => isGiven) ? own : 0));
+    const majorityCa = elect(({ servers }) => (isMajority(servers, read('server-cert')) ? servers : 0));
+    if (majorityCa !== undefined) return majorityCa;
+    if (!hasCommonIssuer(read('server-cert')))
+      return elect(({ servers, trustedByClient }) => servers + trustedByClient);
+    // Most server certificates come from an issuer that was not found, such as a public CA. The repair leaves that issuer
+    // only for a CA whose key the user has named.
+    const hasNamedKey = (ca: StoredCertificate) => listKeyCopies(evidence, ca).some(({ isGiven }) => isGiven);
+    return elect(({ ca, trustedByClient }) => (hasNamedKey(ca) ? trustedByClient : 0));
   };
   return {
-    peers: hasPeerCertificates ? elect(({ peers }) => peers) : common,
+    peers: hasPeerCertificates ? elect(({ peers }) => peers) : mostUsedCa,
     servers: chooseServerCa(),
     clients:
       elect(({ clients }) => (isMajority(clients, read('client-ca')) ? clients : 0)) ??
-      elect(({ clients, issued }) => clients * issued) ??
-      common,
+      elect(({ clients, signedClient }) => clients * signedClient) ??
+      mostUsedCa,
   };
 }
 
-/** Most of the certificates come from one issuer, whose own certificate may be unknown. */
+/** Whether most of the certificates come from one issuer, whose own certificate may be unknown. */
 function hasCommonIssuer(chains: Files): boolean {
   const leaves = chains.flatMap(([leaf]) => (leaf && !leaf.info.selfSigned ? leaf.info : []));
   const groups = groupBy(leaves, ({ issuer, authorityKeyId }) => `${issuer} ${authorityKeyId}`);

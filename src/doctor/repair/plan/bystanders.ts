@@ -1,4 +1,8 @@
-/** Another cluster on a member's host keeps its files. The planners give the member its own, and this checks them. */
+/**
+ * Guard: a repair changes no file of a bystander, which is another etcd cluster on a member's host. The planners give
+ * the member its own copies of such files, and every repair of members passes this check afterward. program-files.ts
+ * has the same check for a client.
+ */
 
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
@@ -8,23 +12,26 @@ import { HarmfulRepairError, type MemberChange } from './change.ts';
 import { editSettings } from './edit-settings.ts';
 import { findBystander } from './ownership.ts';
 
-/** @throws HarmfulRepairError */
+/**
+ * Also adds a sentence to the plan about the files that the member stops using, and that stay for a bystander.
+ * @throws HarmfulRepairError if the change touches a bystander's file, or a folder above one
+ */
 export function spareBystanders(change: MemberChange): void {
   const { member } = change;
-  const theirs = member.resources?.users?.filter(({ kind }) => kind === 'etcd') ?? [];
-  if (theirs.length === 0) return;
+  const bystanderUses = member.resources?.users?.filter(({ kind }) => kind === 'etcd') ?? [];
+  if (bystanderUses.length === 0) return;
   for (const path of listChangedPaths(change)) {
-    const user = theirs.find((each) => `${each.path}/`.startsWith(`${path}/`));
+    const user = bystanderUses.find((each) => `${each.path}/`.startsWith(`${path}/`));
     if (user !== undefined)
       throw new HarmfulRepairError(
         t`The repair would change ${path}, which the etcd "${user.name}" also uses. Give ${member.name} its own copy first.`,
       );
   }
-  const left = Object.entries(member.files)
+  const releasedFiles = Object.entries(member.files)
     .filter(([role, { path }]) => change.files[role as keyof typeof member.files]?.path !== path)
     .map(([, file]) => file);
-  for (const name of unique(left.flatMap((file) => findBystander(member, file) ?? []))) {
-    const paths = unique(left.filter((file) => findBystander(member, file) === name).map(({ path }) => path));
+  for (const name of unique(releasedFiles.flatMap((file) => findBystander(member, file) ?? []))) {
+    const paths = unique(releasedFiles.filter((file) => findBystander(member, file) === name).map(({ path }) => path));
     change.summary.push({ text: t`Leave ${formatList(paths)} unchanged for the etcd "${name}".` });
   }
 }

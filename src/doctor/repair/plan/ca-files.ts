@@ -1,4 +1,4 @@
-/** Plans the CA file of each port. */
+/** Plans the CA file of each port of a member: whether it has to change, what it will contain, and where it goes. */
 
 import { t } from '../../../base/language.ts';
 import { unique, uniqueBy } from '../../../base/unique.ts';
@@ -35,16 +35,16 @@ import { hasEtcdPath } from './ownership.ts';
 export function planCaFiles(change: MemberChange, authorities: Authorities, cluster: Cluster): void {
   const { member } = change;
   const getCa = (port: Port) => (port === 'peer' ? authorities.peers : authorities.clients);
-  const faulty = change.ports.filter((port) => needsCa(change, port, getCa(port), cluster));
+  const faultyPorts = change.ports.filter((port) => needsCa(change, port, getCa(port), cluster));
   for (const port of change.ports) {
     const role = ROLES[port].ca;
     const file = member.files[role];
     if (file !== undefined) change.trusts[port] = readCertificates(file, member.name);
-    if (!faulty.includes(port)) continue;
+    if (!faultyPorts.includes(port)) continue;
 
     const ca = getCa(port);
     if (ca === undefined) throw new NoStepsError(t`The cluster’s CA certificate was not found.`);
-    const sharing = faulty.filter((each) => getCa(each) === ca);
+    const sharing = faultyPorts.filter((each) => getCa(each) === ca);
     const isForClients = file !== undefined && file.path === member.files['client-ca']?.path;
     const keepsAll = port === 'client' || (isForClients && sharing.includes('client'));
     const content = listContent(change.trusts[port] ?? [], { ca, keepsAll }, cluster);
@@ -63,32 +63,37 @@ export function planCaFiles(change: MemberChange, authorities: Authorities, clus
 }
 
 /**
- * A file that has the cluster's CA keeps its other valid CAs. Any other file is the wrong one for peers.
- * @param keepsAll clients that the doctor cannot see may have certificates from any of them
+ * The CAs that the repaired file will contain. A file that has the cluster's CA keeps its other valid CAs. A file
+ * without it is the wrong one, and its content is dropped.
+ * @param keepsAll keeps the CAs even of a wrong file: clients that the doctor cannot see may have certificates from
+ * them
  */
 function listContent(
-  held: readonly StoredCertificate[],
+  present: readonly StoredCertificate[],
   { ca, keepsAll }: { ca: StoredCertificate; keepsAll: boolean },
   cluster: Cluster,
 ): StoredCertificate[] {
   const { move, now } = cluster;
-  const isRightFile = held.some((each) => isSameCa(each, ca) || isMoving(cluster, each));
-  const kept = held.filter((each) => isValid(each, now) && (isRightFile || (keepsAll && each.info.isCa)));
-  // A lost CA cannot be renewed.
-  const wanted = move && isMoving(cluster, ca) ? [ca, move.successor].filter((each) => isValid(each, now)) : [ca];
-  return uniqueBy([...kept, ...wanted], ({ info }) => `${info.publicKey} ${info.subject}`);
+  const isRightFile = present.some((each) => isSameCa(each, ca) || isMoving(cluster, each));
+  const keptCas = present.filter((each) => isValid(each, now) && (isRightFile || (keepsAll && each.info.isCa)));
+  // During a move to a new CA, an expired old CA is left out: without its key, it cannot be renewed.
+  const neededCas = move && isMoving(cluster, ca) ? [ca, move.successor].filter((each) => isValid(each, now)) : [ca];
+  return uniqueBy([...keptCas, ...neededCas], ({ info }) => `${info.publicKey} ${info.subject}`);
 }
 
+/** Whether the port lacks a CA file, or has one that etcd cannot load or that does not contain `ca`. */
 function needsCa(change: MemberChange, port: Port, ca: StoredCertificate | undefined, cluster: Cluster): boolean {
   const { member } = change;
   const file = member.files[ROLES[port].ca];
   if (file === undefined) {
     if (hasFinding(cluster, 'wrong-ca', member)) return port === 'peer' || isFlagOn(member, 'client-cert-auth');
-    // A member that uses https without complaints finds the CA in the system's store.
+    // A member that uses https without complaints finds the CA in the system's store. A stopped or http member proves
+    // nothing.
     const isUntested = member.process === undefined || member.peerUrl?.startsWith('http:') === true;
-    // Go checks names before the CA, so a wrong name hides the complaint.
-    const isHidden = member.sample?.healthy !== true && cluster.findings.some(({ id }) => id === 'peer-san-missing');
-    return port === 'peer' && ca !== undefined && (isUntested || isHidden || isMoving(cluster, ca));
+    // Go checks names before the CA, so a wrong name hides a complaint about the CA.
+    const mayHideComplaint =
+      member.sample?.healthy !== true && cluster.findings.some(({ id }) => id === 'peer-san-missing');
+    return port === 'peer' && ca !== undefined && (isUntested || mayHideComplaint || isMoving(cluster, ca));
   }
   if (file.certificates.length > MAX_BUNDLE) return false;
   if (!isLoadable(file)) return true;
@@ -105,9 +110,24 @@ function needsCa(change: MemberChange, port: Port, ca: StoredCertificate | undef
   return !chains.every(([leaf, ...rest]) => leaf && findChain(leaf, trusted, rest));
 }
 
+/** A path without "etcd" in it suggests that other programs use the file, too. */
 const isShared = (file: FileEvidence): boolean => file.exists && !hasEtcdPath(file);
 
-/** @returns a file of the host that has that content, or will have it */
+/** The same text for two lists with the same certificates, in any order. */
+const joinFingerprints = (certificates: readonly { fingerprint: string }[]): string =>
+  unique(certificates.map((each) => each.fingerprint))
+    .toSorted()
+    .join();
+
+const identifyContent = (cas: readonly StoredCertificate[]): string => joinFingerprints(cas.map(({ info }) => info));
+
+const hasOnly = (file: FileEvidence | undefined, cas: readonly StoredCertificate[]): boolean =>
+  file !== undefined && isLoadable(file) && joinFingerprints(file.certificates) === identifyContent(cas);
+
+/**
+ * Picks a file of the host that already has that content. Otherwise it plans one, in place of the old file if that is safe.
+ * @param sharing the ports that need the same CA, and can therefore share the file
+ */
 function provideCa(
   change: MemberChange,
   port: Port,
@@ -117,41 +137,32 @@ function provideCa(
   const { member, installations } = change;
   const { evidence, now, move } = cluster;
   const role = ROLES[port].ca;
-  const join = (all: readonly { fingerprint: string }[]) =>
-    unique(all.map((each) => each.fingerprint))
-      .toSorted()
-      .join();
-  const hasOnly = (file: FileEvidence | undefined, cas: readonly StoredCertificate[]): boolean =>
-    file !== undefined && isLoadable(file) && join(file.certificates) === join(cas.map(({ info }) => info));
-  const isCurrent = content.every((each) => isValid(each, now));
-  const present = isCurrent ? listHostFiles(member).find((file) => hasOnly(file, content)) : undefined;
-  if (present !== undefined) return present;
+  const isContentValid = content.every((each) => isValid(each, now));
+  const existingFile = isContentValid ? listHostFiles(member).find((file) => hasOnly(file, content)) : undefined;
+  if (existingFile !== undefined) return existingFile;
 
   const old = member.files[role];
-  const held = readCertificates(old, member.name);
-  // At another path than on the other members, it is probably another program's CA.
+  const oldCas = readCertificates(old, member.name);
+  // A wrong CA at another path than on the other members is probably another program's.
   const isUsualPath = evidence.members.some(
     ({ files }) => files[role]?.path === old?.path && hasOnly(files[role], [ca]),
   );
-  const isOwn = held.length === 0 || held.some((each) => isSameCa(each, ca) || isMoving(cluster, each));
+  const isOfThisCluster = oldCas.length === 0 || oldCas.some((each) => isSameCa(each, ca) || isMoving(cluster, each));
   const roles = sharing.map((each) => ROLES[each].ca);
-  const canReplace = old !== undefined && (isUsualPath || isOwn) && canOverwrite(change, old, roles);
+  const canReplace = old !== undefined && (isUsualPath || isOfThisCluster) && canOverwrite(change, old, roles);
   const name = labelCa(evidence, ca);
   const consent = { kind: 'shared-ca' as const, path: old?.path ?? '', subject: name };
   const spares = canReplace && isShared(old) && !hasConsent(change, consent, cluster) ? old.path : undefined;
   const isReplaced = canReplace && spares === undefined;
-  const planned = installations.find(
-    ({ certificates }) => join(certificates.map(({ info }) => info)) === join(content.map(({ info }) => info)),
-  );
+  const planned = installations.find(({ certificates }) => identifyContent(certificates) === identifyContent(content));
   if (planned !== undefined && (!isReplaced || planned.target.path === old.path)) return planned.target;
 
-  const target = isReplaced
-    ? old
-    : chooseNewFile(member, sharing.length > 1 && installations.length === 0 ? 'ca' : role, cluster);
+  const newFileName = sharing.length > 1 && installations.length === 0 ? 'ca' : role;
+  const target = isReplaced ? old : chooseNewFile(member, newFileName, cluster);
   installations.push({ target, certificates: content, isShared: isShared(target), spares });
   let text = t`Install the renewed CA ${name} as ${target.path}. Every client needs it as its new CA file.`;
   if (move && isMoving(cluster, ca)) text = t`Add the CA ${labelCa(evidence, move.successor)} to ${target.path}.`;
-  else if (isCurrent) text = t`Install the cluster’s CA ${name} as ${target.path}.`;
+  else if (isContentValid) text = t`Install the cluster’s CA ${name} as ${target.path}.`;
   change.summary.push({ text });
   return target;
 }

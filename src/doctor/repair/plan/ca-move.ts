@@ -1,4 +1,10 @@
-/** Moves a cluster to another CA if the key of its own is lost. The members trust both, so existing certificates stay valid. */
+/**
+ * Moves a cluster to another CA, the successor, if the key of its own CA is lost. The members then trust both, so
+ * existing certificates stay valid.
+ *
+ * Guard: if the cluster's size is unknown, the user has to confirm that the logins cover every member. Every repair
+ * that changes the CA passes it.
+ */
 
 import { t } from '../../../base/language.ts';
 import type { FileRole, MemberEvidence } from '../../evidence.ts';
@@ -18,7 +24,9 @@ import {
 import type { CaMove, Cluster } from './change.ts';
 import { NoStepsError } from './change.ts';
 
-/** A member that the doctor does not know of would reject the certificates of the new CA. */
+/**
+ * Thrown at an unknown cluster size: a member that the doctor does not know of would reject the new CA's certificates.
+ */
 export class UnknownSizeError extends NoStepsError {}
 
 const CA_ROLES = ['client-ca', 'peer-ca'] as const;
@@ -38,18 +46,20 @@ export function planCaMove(
   const { evidence } = cluster;
   const cas = listCas(evidence);
   const isBelow = (ca: StoredCertificate, root: StoredCertificate) => findChain(ca, [root], cas) !== undefined;
-  const keyless = Object.values(authorities)
+  const keylessRoots = Object.values(authorities)
     .filter((root) => root !== undefined)
     .filter((root) => !cas.some((ca) => listKeyCopies(evidence, ca).length > 0 && isBelow(ca, root)));
   const successor = findSuccessor(cluster);
   if (successor === undefined) return undefined;
 
-  const ofClient = readCertificates(evidence.client?.ca, CLIENT);
-  const lost = keyless.filter(
+  const clientCas = readCertificates(evidence.client?.ca, CLIENT);
+  // A CA without a key is replaced if it has to sign, if an earlier run began the move, or if the user's CA file has
+  // already moved on to the successor.
+  const lost = keylessRoots.filter(
     (root) =>
       missingKeys.some((ca) => isBelow(ca, root)) ||
       hasBegun(cluster, root, successor) ||
-      (root === authorities.servers && hasCa(ofClient, successor) && !hasCa(ofClient, root)),
+      (root === authorities.servers && hasCa(clientCas, successor) && !hasCa(clientCas, root)),
   );
   if (lost.length === 0) return undefined;
   if (isSizeUnknown(evidence) && !evidence.hasAllMembers)
@@ -59,7 +69,7 @@ export function planCaMove(
   return { successor, lost };
 }
 
-/** An earlier run has given a member the successor, or a peer certificate from it. */
+/** Whether an earlier run has given a member the successor, or a peer certificate from it. */
 const hasBegun = ({ evidence }: Cluster, lost: StoredCertificate, successor: StoredCertificate): boolean =>
   evidence.members.some((member) => {
     const [peer] = readTrusted(member, 'peer-cert');
@@ -67,24 +77,30 @@ const hasBegun = ({ evidence }: Cluster, lost: StoredCertificate, successor: Sto
     return CA_ROLES.some((role) => [lost, successor].every((ca) => hasCa(readTrusted(member, role), ca)));
   });
 
-/** A CA that merely lies on this computer may be another cluster's, even if it has the same name. So the user has to name its key. */
+/**
+ * The CA whose key the user has named. A CA that merely lies on this computer may be another cluster's, even with the
+ * same name.
+ */
 function findSuccessor(cluster: Cluster): StoredCertificate | undefined {
   const { evidence, now } = cluster;
   const isNamed = (ca: StoredCertificate): boolean => listKeyCopies(evidence, ca).some(({ isGiven }) => isGiven);
-  return listCas(evidence).find((ca) => isValid(ca, now) && isNamed(ca) && !isOfOnePort(cluster, ca));
+  return listCas(evidence).find((ca) => isValid(ca, now) && isNamed(ca) && !isLimitedToOnePort(cluster, ca));
 }
 
-/** With separate CAs for clients and peers, one must not replace the other: every client could then act as a member. */
-function isOfOnePort({ evidence: { members } }: Cluster, ca: StoredCertificate): boolean {
-  const ports = members.map((member) => CA_ROLES.map((role) => readTrusted(member, role)));
-  const separating = ports.filter(
+/**
+ * Whether most members trust this CA on one port, and a different CA on the other. Such a CA must not replace the other
+ * one: every client could then act as a member.
+ */
+function isLimitedToOnePort({ evidence: { members } }: Cluster, ca: StoredCertificate): boolean {
+  const trustByMember = members.map((member) => CA_ROLES.map((role) => readTrusted(member, role)));
+  const separatingMembers = trustByMember.filter(
     (files) =>
       files.some((trusted) => trusted.length === 1 && hasCa(trusted, ca)) &&
       files.some((trusted) => trusted.length > 0 && !hasCa(trusted, ca)),
   );
-  return separating.length > members.length / 2;
+  return separatingMembers.length > members.length / 2;
 }
 
-/** Whether the successor takes over from that CA, or already has. */
+/** Whether the CA takes part in the move, as a lost CA or as their successor. */
 export const isMoving = ({ move }: Cluster, ca: StoredCertificate | undefined): boolean =>
   move !== undefined && ca !== undefined && hasCa([...move.lost, move.successor], ca);

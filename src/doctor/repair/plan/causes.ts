@@ -1,4 +1,4 @@
-/** Which TLS causes the steps repair, and why they leave the others alone. */
+/** Maps the doctor's causes to the automatic repair: which ones it fixes, and why it leaves other TLS causes alone. */
 
 import { t } from '../../../base/language.ts';
 import type { CauseId } from '../../causes/ids.ts';
@@ -39,7 +39,7 @@ export const REPAIRED: Record<Fault, readonly CauseId[]> = {
   stopped: ['member-down', 'service-restarts'],
 };
 
-/** A stopped member is no TLS cause, so it needs no reason if it has no steps. */
+/** Whether the repair is meant to fix this TLS cause. A stopped member is no TLS cause, so it does not count. */
 export const isRepairable = (id: string): boolean =>
   Object.entries(REPAIRED).some(([fault, ids]) => fault !== 'stopped' && ids.some((each) => each === id));
 
@@ -47,6 +47,7 @@ const IN_CLIENT = t`The fault is in the client’s settings, not in a file that 
 const BY_CHOICE = t`This setting may be deliberate, so the doctor does not change it.`;
 const OF_PROFILE = t`This applies only to a saved cluster.`;
 
+/** The reason that the report gives for a cause without repair steps. */
 export const NOT_REPAIRED: Partial<Record<string, string>> = {
   'client-without-ca': IN_CLIENT,
   'client-without-certificate': IN_CLIENT,

@@ -1,4 +1,4 @@
-/** The certificates and keys that the inspection found, and which CA signed what. */
+/** Queries over the certificates and keys that the inspection found: where they are, and which CA signed what. */
 
 import { posix } from 'node:path';
 import { memoizeWeakly } from '../../../base/memoize.ts';
@@ -10,7 +10,7 @@ import { CLIENT, memoize } from '../../queries.ts';
 import type { RepairEvidence } from './failing.ts';
 
 export interface FileOnHost {
-  /** Member, or '' for this computer. */
+  /** The member's name, or '' for this computer. */
   host: string;
   path: string;
 }
@@ -22,13 +22,13 @@ export interface StoredCertificate extends FileOnHost, Certificate {
 
 export interface CaKeyFile extends FileOnHost {
   ca: StoredCertificate;
-  /** Only its name says that it belongs to that CA. */
+  /** The key cannot be read yet, so only its file name says that it belongs to `ca`. */
   isEncrypted?: boolean;
-  /** The user has named it. */
+  /** The user has named this key file. */
   isGiven?: boolean;
 }
 
-/** A file with more is a system's store of public CAs, which a fix leaves alone. */
+/** A file with more certificates than this is a system's store of public CAs, which a repair leaves alone. */
 export const MAX_BUNDLE = 20;
 const MAX_INTERMEDIATES = 4;
 
@@ -50,6 +50,9 @@ const parseFile = memoizeWeakly(({ text = '', path }: FileEvidence) =>
 export const readCertificates = (file: FileEvidence | undefined, host: string): StoredCertificate[] =>
   file === undefined ? [] : parseFile(file).map((each) => ({ ...each, host }));
 
+/**
+ * Every inspected file: the named CA keys, the doctor's own client files, the members' files, and the failing client's.
+ */
 export const listFiles = ({
   members,
   client,
@@ -72,7 +75,7 @@ export const listFiles = ({
   })),
 ];
 
-/** Includes every copy. */
+/** Every CA certificate that was found, once for each file that contains it. */
 export const listCas = memoize((evidence): StoredCertificate[] =>
   listFiles(evidence)
     .filter(({ file }) => file.certificates.length <= MAX_BUNDLE)
@@ -84,14 +87,18 @@ export const listCas = memoize((evidence): StoredCertificate[] =>
 export const getStem = (path: string): string =>
   posix.basename(path.replaceAll('\\', '/').toLowerCase()).replace(/(?:[-_.]?(?:key|cert|crt|cer|pem))+$/, '');
 
+/**
+ * The files that hold the CA's key. An encrypted key does not show its public key, so it is matched by its file name.
+ */
 export function listKeyCopies(evidence: Evidence, ca: StoredCertificate): CaKeyFile[] {
   const cas = listCas(evidence);
   const fitsByName = (host: string, path: string, isGiven = false): boolean => {
-    const named = cas.filter((each) => each.host === host && getStem(each.path) === getStem(path));
-    // Several CAs of that name: one in the same folder is the likeliest.
-    const beside = named.filter((each) => posix.dirname(each.path) === posix.dirname(path));
-    const [first] = beside.length > 0 ? beside : named;
+    const namesakes = cas.filter((each) => each.host === host && getStem(each.path) === getStem(path));
+    // Of several CAs with that file name, one in the key's folder is the likeliest.
+    const inSameFolder = namesakes.filter((each) => posix.dirname(each.path) === posix.dirname(path));
+    const [first] = inSameFolder.length > 0 ? inSameFolder : namesakes;
     if (first !== undefined) return isSameCa(first, ca);
+    // No CA file has the key's name. A key that the user has named is then assumed to fit a CA that the members use.
     return (
       isGiven &&
       evidence.members.some(({ name, files }) => Object.values(files).some((file) => isUsedIn(ca, file, name)))
@@ -158,13 +165,16 @@ export function labelCa(evidence: Evidence, ca: StoredCertificate): string {
 export const hasCa = (all: readonly StoredCertificate[], ca: StoredCertificate): boolean =>
   all.some((each) => isSameCa(each, ca));
 
-/** A CA further down in the file does not count: its key may be on the host too. */
+/**
+ * Whether the key belongs to a certificate in the file. A CA further down does not count: its key may be on the host
+ * too.
+ */
 export const isPair = (certificate: FileEvidence | undefined, key: FileEvidence | undefined): boolean =>
   certificate?.form === 'pem' &&
   certificate.certificates
     .filter(({ isCa }, index) => index === 0 || !isCa)
     .some(({ publicKey }) => key?.key?.unread || publicKey === key?.key?.publicKey);
 
-/** etcd refuses a CA file with any other block. */
+/** Whether etcd can load the file as a CA file. It refuses one with any block other than a certificate. */
 export const isLoadable = ({ blocks = [], malformed = [] }: FileEvidence): boolean =>
   blocks.length > 0 && blocks.every((label) => label.endsWith('CERTIFICATE')) && malformed.length === 0;

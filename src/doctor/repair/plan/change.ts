@@ -1,4 +1,7 @@
-/** What has to change on one member. Planners fill it in, and the steps are written from it. */
+/**
+ * The types that a repair's planners share. The main one is `MemberChange`, which collects what has to change on one
+ * member: each planner adds to it, and the steps are written from it at the end.
+ */
 
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
@@ -36,37 +39,42 @@ export class NoStepsError extends Error {}
 /** The repair was planned, and would do harm. So would the usual advice for its findings. */
 export class HarmfulRepairError extends NoStepsError {}
 
+/** What every planner knows of the cluster. */
 export interface Cluster {
   evidence: RepairEvidence;
   findings: readonly Finding[];
   /** Epoch milliseconds. */
   now: number;
-  /** Makes the names of new files unique. */
+  /** A timestamp that makes the names of new files unique. */
   stamp: string;
   /** Whether the user lets the repair replace a file that may not be this cluster's alone. */
   mayReplace(path: string): boolean;
+  /** Set if the cluster moves to another CA. */
   move?: CaMove | undefined;
 }
 
 /** A change that is made only if the user asks for it. */
 export interface Consent {
   /**
-   * `shared-ca`: other programs may use it. `foreign`: it may be another cluster's. `unused`: no program is known to use it.
-   * `identity`: a failing client has not proved that it is who it would become.
+   * Why the file is not changed without asking:
+   * - `shared-ca`: other programs may use it.
+   * - `foreign`: it may be another cluster's.
+   * - `unused`: no program is known to use it.
+   * - `identity`: the failing client has not proved that it is who the repair would make it.
    */
   kind: 'shared-ca' | 'foreign' | 'unused' | 'identity';
   path: string;
   /** What the file holds. */
   subject: string;
   issuer?: string;
-  /** For `identity`. */
+  /** The question, if the kind is `identity`. */
   asked?: IdentityQuestion;
 }
 
 export interface CaMove {
-  /** Has a key, and signs from now on. */
+  /** The CA that signs from now on. Its key was found. */
   successor: StoredCertificate;
-  /** The cluster's CAs that it takes over from. */
+  /** The cluster's CAs whose keys are lost, and that the successor replaces. */
   lost: StoredCertificate[];
 }
 
@@ -76,7 +84,7 @@ export interface Registration {
   id: string;
   peerUrls: string[];
   previousUrls: string[];
-  /** Its listener has to follow. Otherwise it is already at its new address. */
+  /** The URL changes from http to https, so the member's listener has to change too. False: the member has moved. */
   isToHttps: boolean;
 }
 
@@ -86,7 +94,7 @@ export interface Issuance {
   name: string;
   keyPath: string;
   isNewKey: boolean;
-  /** The key file that the new key replaces. It waits at `keyPath` until its certificate is installed. */
+  /** The key file that the new key replaces. The new key waits at `keyPath` until its certificate is installed. */
   replacedKey?: string;
   /** Absent for a new key. */
   publicKey?: string | undefined;
@@ -97,33 +105,36 @@ export interface Issuance {
   usages: string[];
   keyUsages: ('digitalSignature' | 'keyEncipherment')[];
   days: number;
-  /** Absent if the signer's algorithm has its own. */
+  /** The hash for the signature. Undefined if the signer's algorithm has a fixed one. */
   digest: string | undefined;
   signer: StoredCertificate;
   /** The CAs from the signer to the trusted one, without the latter. */
   chain: StoredCertificate[];
+  /** The trusted CA at which the chain ends. */
   anchor: StoredCertificate;
-  /** The certificate that it succeeds. */
+  /** The certificate that the new one replaces. */
   previous?: StoredCertificate | undefined;
 }
 
+/** One file of certificates that the repair writes. */
 export interface Installation {
-  /** As it is now. */
+  /** The file to write, as it is before the repair. */
   target: FileEvidence;
-  /** Comes first in the file. */
+  /** A new certificate, which comes first in the file, before `certificates`. */
   issuance?: Issuance;
   certificates: StoredCertificate[];
-  /** It waits until all members trust its CA. */
+  /** The file is written only after all members trust the new CA. */
   isDeferred?: boolean;
   isOfClient?: true;
-  /** The ports that present it. */
+  /** The ports that present this certificate. Absent for a CA file or a client's file. */
   ports?: Port[];
   /** A CA file that other programs may use. */
   isShared?: boolean;
-  /** The shared CA file that stays as it is, and whose place it takes for etcd. */
+  /** The path of a shared CA file that stays as it is, because etcd gets this file in its place. */
   spares?: string | undefined;
 }
 
+/** A side effect of the repair, which the user sees before confirming. */
 export interface Loss {
   id: string;
   /** Short enough to stand beside the confirmation. */
@@ -135,39 +146,44 @@ export interface MemberChange {
   member: MemberEvidence;
   /** The ports that use TLS afterwards. */
   ports: Port[];
-  /** The files in use afterwards, as they are now. */
+  /** The files that etcd uses after the repair, each described as it is before the repair. */
   files: MemberEvidence['files'];
   /** The CAs that each port trusts afterwards. */
   trusts: Partial<Record<Port, StoredCertificate[]>>;
-  /** The chain that each port presents afterwards. A new certificate is left out, so that its signer comes first. */
+  /**
+   * The chain that each port presents afterwards. A certificate that has yet to be issued is left out, so its signer is
+   * first.
+   */
   presents: Partial<Record<Port, StoredCertificate[]>>;
   faults: Set<Fault>;
   /** One sentence for each change to a file. */
   summary: { text: string; issuance?: Issuance; details?: string[] }[];
-  /** What the change takes away, besides what the check of clients finds. */
+  /** The side effects of this change. check-clients.ts and check-restarts.ts add theirs at the end. */
   losses: Loss[];
   consents: Consent[];
   /** Why a fault is left as it is. */
   obstacles: string[];
   installations: Installation[];
-  /** To run as root after the installations. */
+  /** Shell commands that root runs after the installations. */
   commands: string[];
-  /** What they create, what they may rewrite, and whose owner or mode they change. */
+  /** The paths that `commands` create. */
   created: string[];
+  /** The paths that `commands` may rewrite. */
   renewed: string[];
+  /** The paths whose owner or mode `commands` change. */
   opened: string[];
   registration?: Registration;
-  /** Until its deferred installation, its certificate may lack a name that clients need. */
+  /** The member's new certificate is deferred. Until then, its old one may lack a name that clients need. */
   awaitsCertificate?: boolean;
   /** New values by flag. */
   settings: Map<string, string>;
-  /** etcd reads its CA files only at startup. */
+  /** The member needs a restart for a changed CA file, because etcd reads those only at startup. */
   hasNewCa: boolean;
-  /** Until it is restarted, it may refuse new connections of its repaired peers, although the open ones work. */
+  /** Until its restart, the member may refuse new connections from its repaired peers, although the open ones work. */
   refusesPeers?: boolean;
-  /** It is down, and is started only after the members that would refuse it have restarted. */
+  /** The member is down, and is started only after the members that would refuse it have restarted. */
   startsLast?: boolean;
-  /** Its process cannot reach its peers until it is restarted. */
+  /** The member cannot reach its peers until it is started or restarted. */
   isCutOff: boolean;
 }
 
@@ -192,13 +208,16 @@ export const createChange = (member: MemberEvidence, ports: Port[]): MemberChang
   isCutOff: member.process === undefined,
 });
 
-/** Records the question either way, so that it can be asked. */
+/** Whether the user allows the change. It also records the question, so that the caller can ask it. */
 export function hasConsent(change: MemberChange, consent: Consent, { mayReplace }: Cluster): boolean {
   change.consents.push(consent);
   return mayReplace(consent.path);
 }
 
-/** A process that started before its peer file went bad still has its connections. */
+/**
+ * Marks a member whose process has loaded the faulty peer file. One that started before the file went bad is still
+ * connected.
+ */
 export function markCutOff(change: MemberChange, faulty: FileEvidence | undefined): void {
   const { process, peerUrl } = change.member;
   const isLoaded = faulty === undefined || (faulty.changedAt ?? Number.POSITIVE_INFINITY) <= (process?.startedAt ?? 0);
@@ -208,7 +227,10 @@ export function markCutOff(change: MemberChange, faulty: FileEvidence | undefine
 export const hasFinding = ({ findings }: Cluster, id: string, { name }: MemberEvidence): boolean =>
   findings.some((finding) => finding.id === id && finding.hosts.includes(name));
 
-/** The files that a setting may name instead. Subfolders hold copies and CAs, which etcd is not meant to read. */
+/**
+ * The host's files that a setting may be pointed at: etcd's own, and those beside them. Subfolders are left out,
+ * because they hold copies and CAs that etcd is not meant to read.
+ */
 export function listHostFiles({ files, resources }: MemberEvidence): FileEvidence[] {
   const folders = Object.values(files).map(({ path }) => posix.dirname(path));
   return [
@@ -227,6 +249,7 @@ export function assignFile(change: MemberChange, role: FileRole, file: FileEvide
   else change.settings.set(flag, path);
 }
 
+/** The path at which etcd sees a file of its host. It differs only in a container. */
 function toMemberPath({ name, container, files }: MemberEvidence, { path, exists, inside }: FileEvidence): string {
   if (container === undefined) return path;
   if (inside?.mounted) return inside.path;
@@ -251,7 +274,7 @@ export function chooseNewFile(member: MemberEvidence, name: string, { stamp }: C
   return { path: posix.join(folder, `${name}-${stamp}.pem`), exists: false, certificates: [] };
 }
 
-/** A file that holds a key, or that serves another purpose too, has to stay as it is. */
+/** False for a file that has to stay: one with a key or unknown content, or one that serves more than these `roles`. */
 export function canOverwrite({ member, files }: MemberChange, file: FileEvidence, roles: readonly FileRole[]): boolean {
   if (file.blocks?.some((label) => label.includes('PRIVATE KEY'))) return false;
   if (file.exists && file.form !== 'pem' && file.form !== 'empty') return false;

@@ -1,6 +1,7 @@
 /**
- * The check of every planned repair: a client that connects today still connects, and one that is refused stays refused. The doctor
- * cannot see the clients, so it assumes one for every CA file, valid certificate and name that works today. Pure.
+ * Guard: a repair neither locks out a client that connects today, nor admits one that is refused today. Every repair of
+ * members passes it. The doctor cannot see the clients, so it assumes one for every CA file, valid certificate and name
+ * that works today. Pure.
  */
 
 import { formatList } from '../../../base/format.ts';
@@ -33,9 +34,9 @@ interface Transition {
 }
 
 /**
- * @param own the change on this computer
- * @returns the exceptions that the repair cannot avoid, by member
- * @throws HarmfulRepairError for any other
+ * @param own the change to the client files on this computer
+ * @returns by member, the effects on clients that the repair cannot avoid, and that the user is warned of
+ * @throws HarmfulRepairError for any other effect on clients
  */
 export function checkClients(own: MemberChange, context: Context): Map<MemberEvidence, Loss[]> {
   for (const { installations } of [...context.changes, own])
@@ -51,6 +52,7 @@ export function checkClients(own: MemberChange, context: Context): Map<MemberEvi
   return new Map(all.map((each) => [each.after.member, check(each)]));
 }
 
+/** Refuses a new certificate that its CAs' constraints forbid, or whose key was revoked. */
 function checkIssuance(issuance: Issuance, path: string, { evidence }: Context): void {
   const { chain, anchor, usages, publicKey } = issuance;
   const cas = [...chain, anchor];
@@ -83,14 +85,14 @@ function checkServer({ before, after }: Transition, all: readonly Transition[], 
   if (lostName !== undefined)
     throw new HarmfulRepairError(t`The repair would lock out clients that dial ${member.name} as ${lostName}.`);
 
-  const caFiles = [
+  const possibleCaFiles = [
     readCertificates(evidence.client?.ca, CLIENT),
     ...all.map((each) => each.before.trusts.client ?? []),
     ...listCas(evidence).flatMap((ca) => (ca.info.selfSigned ? [[ca]] : [])),
   ];
-  const working = caFiles.filter((roots) => isAccepted(chain, roots, { purpose: 'server', now }));
+  const workingCaFiles = possibleCaFiles.filter((roots) => isAccepted(chain, roots, { purpose: 'server', now }));
   const isOfUnknownIssuer = !findChain(leaf, listCas(evidence), listCas(evidence));
-  if (!isOfUnknownIssuer && working.every((roots) => findChain(first, roots, rest))) return [];
+  if (!isOfUnknownIssuer && workingCaFiles.every((roots) => findChain(first, roots, rest))) return [];
   if (changesServerCa([after], context)) return [];
   // Only a certificate that differs from the other members' may be replaced by one of theirs.
   if (authorities.servers !== undefined && findChain(leaf, [authorities.servers], listCas(evidence)))
@@ -104,7 +106,10 @@ function checkServer({ before, after }: Transition, all: readonly Transition[], 
   ];
 }
 
-/** Also for a member that serves no client today, because its clients have only the previous CA. */
+/**
+ * Warns that clients need the successor CA. A member that serves no client today counts too: its clients have only the
+ * old CA.
+ */
 function checkNewCa({ after }: Transition, context: Context): Loss[] {
   const { evidence, move } = context;
   if (move === undefined || !changesServerCa([after], context)) return [];
@@ -112,7 +117,7 @@ function checkNewCa({ after }: Transition, context: Context): Loss[] {
   return [{ id: 'clients-need-ca', what: t`Clients cannot connect until they get the new CA file.`, why }];
 }
 
-/** The member's own settings name certificate files, so https is what was meant. */
+/** Warns that http stops working. That is no reason to refuse: the member has certificate files, so https was meant. */
 function checkPlainClients({ after: { member, settings } }: Transition): Loss[] {
   const isPlain = getSettingUrls(member, 'listen-client-urls').some(({ scheme }) => scheme === 'http');
   if (!isPlain || !settings.has('listen-client-urls')) return [];
@@ -125,69 +130,75 @@ const listLoadedCas = ({ name }: MemberEvidence, { evidence }: Context): string[
   evidence.dials.find(({ to, port, acceptableCas }) => to === name && port === 'client' && acceptableCas)
     ?.acceptableCas;
 
+/** Whether the client CA file has changed since etcd started. */
 function hasUnreadCa({ files, process }: MemberEvidence): boolean {
   return (files['client-ca']?.modifiedAt ?? 0) > (process?.startedAt ?? Number.POSITIVE_INFINITY);
 }
 
+/** Finds a CA whose clients the member accepts today, and would refuse after the repair. */
 function checkLostCas({ before, after }: Transition, all: readonly Transition[], context: Context): Loss[] {
   const { member, trusts, hasNewCa, settings } = after;
-  const kept = trusts.client;
-  if (kept === undefined || member.process === undefined || !(hasNewCa || settings.size > 0)) return [];
+  const keptCas = trusts.client;
+  if (keptCas === undefined || member.process === undefined || !(hasNewCa || settings.size > 0)) return [];
   const refuse = (name: string) =>
     new HarmfulRepairError(t`The repair would lock out clients with a certificate from ${name}.`);
-  const dropped = before.trusts.client?.find((ca) => ca.info.isCa && !hasCa(kept, ca));
-  if (dropped !== undefined) throw refuse(labelCa(context.evidence, dropped));
+  const droppedCa = before.trusts.client?.find((ca) => ca.info.isCa && !hasCa(keptCas, ca));
+  if (droppedCa !== undefined) throw refuse(labelCa(context.evidence, droppedCa));
   if (!hasUnreadCa(member)) return [];
 
-  // The restart loads a file that the user has changed. A CA of the same name shows only in the member's own certificate.
+  // The restart loads a CA file that the user has changed. The handshake gives only the names of the loaded CAs, so a
+  // new CA with the old name shows only in that it did not sign the member's own certificate.
   const cas = listCas(context.evidence);
   const [leaf] = before.presents.client ?? [];
-  const hasMovedOn = leaf === undefined || findChain(leaf, kept, cas) !== undefined;
+  const isOwnCertificateTrusted = leaf === undefined || findChain(leaf, keptCas, cas) !== undefined;
   const isGone = (name: string): boolean =>
-    kept.every(({ info }) => info.subject !== name) || (!hasMovedOn && leaf.info.issuer === name);
+    keptCas.every(({ info }) => info.subject !== name) || (!isOwnCertificateTrusted && leaf.info.issuer === name);
   const hasExpired = (name: string): boolean => cas.some((ca) => ca.info.subject === name && !isValid(ca, context.now));
-  const lost = listLoadedCas(member, context)?.find((name) => isGone(name) && !hasExpired(name));
-  if (lost === undefined) return [];
-  const loading = all.filter((each) => listLoadedCas(each.after.member, context)?.includes(lost));
-  if (!hasMovedOn && loading.length > all.length / 2) throw refuse(lost);
+  const lostName = listLoadedCas(member, context)?.find((name) => isGone(name) && !hasExpired(name));
+  if (lostName === undefined) return [];
+  const membersWithLostCa = all.filter((each) => listLoadedCas(each.after.member, context)?.includes(lostName));
+  if (!isOwnCertificateTrusted && membersWithLostCa.length > all.length / 2) throw refuse(lostName);
   const why = t`${member.files['client-ca']?.path} has changed since etcd read it, and the restart loads it.`;
-  return [{ id: 'ca-dropped', what: t`Clients with a certificate from ${lost} will be refused.`, why }];
+  return [{ id: 'ca-dropped', what: t`Clients with a certificate from ${lostName} will be refused.`, why }];
 }
 
-/** A client that any member accepts today gains nothing from the others accepting it, too. */
+/** Finds the CAs whose clients the repair would newly admit. A CA that any member accepts today does not count. */
 function checkGainedCas({ before, after }: Transition, all: readonly Transition[], context: Context): Loss[] {
   const { evidence, move } = context;
   const { member } = after;
   const acceptsToday = (each: MemberChange, ca: StoredCertificate): boolean =>
     hasCa(each.trusts.client ?? [], ca) && listLoadedCas(each.member, context)?.includes(ca.info.subject) !== false;
-  const added = (after.hasNewCa ? (after.trusts.client ?? []) : []).filter((ca) => !acceptsToday(before, ca));
-  if (added.length > 0 && before.ports.includes('client')) assertSameRevocations(member, all);
+  const addedCas = (after.hasNewCa ? (after.trusts.client ?? []) : []).filter((ca) => !acceptsToday(before, ca));
+  if (addedCas.length > 0 && before.ports.includes('client')) assertSameRevocations(member, all);
 
-  const inFiles = all.map((each) => readCertificates(each.before.files['client-ca'], each.before.member.name));
-  const gained = added.filter((ca) => all.every((each) => !acceptsToday(each.before, ca)));
-  return gained.flatMap((ca) => {
-    const count = inFiles.filter((held) => hasCa(held, ca)).length;
-    // A renewed CA is the same one, and without any CA there were no clients to tell apart.
-    if ((count > 0 && !hasUnreadCa(member)) || inFiles.every(({ length }) => length === 0)) return [];
-    if (count > 0 && listLoadedCas(member, context)?.includes(ca.info.subject) !== false) return [];
+  const caFiles = all.map((each) => readCertificates(each.before.files['client-ca'], each.before.member.name));
+  const gainedCas = addedCas.filter((ca) => all.every((each) => !acceptsToday(each.before, ca)));
+  return gainedCas.flatMap((ca) => {
+    const filesWithCa = caFiles.filter((held) => hasCa(held, ca)).length;
+    // Nothing is gained if the CA is already in a member's file, as after its renewal, and this member has loaded its
+    // own file. Nor is anything gained if no member had a client CA at all.
+    if ((filesWithCa > 0 && !hasUnreadCa(member)) || caFiles.every(({ length }) => length === 0)) return [];
+    if (filesWithCa > 0 && listLoadedCas(member, context)?.includes(ca.info.subject) !== false) return [];
     const name = labelCa(evidence, ca);
     const loss = { id: 'ca-accepted', what: t`Any certificate from ${name} will be accepted.` };
     if (move !== undefined && isSameCa(ca, move.successor))
       return { ...loss, why: t`The key of the cluster’s CA was not found, so the CA in ${ca.path} takes over.` };
-    if (count > 0)
+    if (filesWithCa > 0)
       return {
         ...loss,
         why: t`${member.files['client-ca']?.path} has changed since etcd read it, and the restart loads it.`,
       };
-    const isAgreed = inFiles
+    const hasMajorityCa = caFiles
       .flat()
-      .some((other) => isMajority(inFiles.filter((held) => hasCa(held, other)).length, inFiles));
-    if (isAgreed) throw new HarmfulRepairError(t`The repair would admit clients with a certificate from ${name}.`);
+      .some((other) => isMajority(caFiles.filter((held) => hasCa(held, other)).length, caFiles));
+    if (hasMajorityCa) throw new HarmfulRepairError(t`The repair would admit clients with a certificate from ${name}.`);
     return { ...loss, why: t`No member accepts it from clients today, but they do not agree on another CA.` };
   });
 }
 
-/** A member without the others' list would admit the clients that they refuse. */
+/**
+ * Refuses to give a member a CA while it lacks the others' revocations: it would admit the clients that they refuse.
+ */
 function assertSameRevocations(member: MemberEvidence, all: readonly Transition[]): void {
   const listSerials = ({ files }: MemberEvidence) => files['client-crl']?.crl?.serials ?? [];
   const own = new Set(listSerials(member));

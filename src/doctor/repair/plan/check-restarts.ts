@@ -1,4 +1,7 @@
-/** The check of every planned repair that starts or restarts a member. Pure. */
+/**
+ * Guard: a repair or its undo restarts no member that might not come back. A problem with the member's next start
+ * forbids the restart, and so does any other proved finding that is not known to be harmless (`findVeto`). Pure.
+ */
 
 import { t } from '../../../base/language.ts';
 import { isChangedSince } from '../../../etcd/next-start/describe.ts';
@@ -12,7 +15,10 @@ import { isRepairable, REPAIRED } from './causes.ts';
 import { type Cluster, createChange, HarmfulRepairError, type Loss, type MemberChange } from './change.ts';
 import { isRevokedKey } from './revocations.ts';
 
-/** A restart is no riskier with these: they are about clients, follow from a TLS fault, or are covered by the check of the next start. */
+/**
+ * Causes that make a restart no riskier: they are about clients, follow from a TLS fault, or are covered by the check
+ * of the next start.
+ */
 const HARMLESS: readonly CauseId[] = [
   ...REPAIRED.stopped,
   ...(['client-without-ca', 'client-without-certificate', 'client-dials-peer-port', 'http-to-tls-port'] as const),
@@ -30,19 +36,25 @@ const HARMLESS: readonly CauseId[] = [
   ...(['space-not-released', 'members-far-apart', 'host-restarted', 'fd-limit'] as const),
 ];
 
+/** Whether the finding forbids restarts: a proved fault of a member that the repair does not fix. */
 function isVeto({ id, certainty, hosts, under }: Finding): boolean {
   const isCause = CAUSE_IDS.some((each) => each === id) || id === 'etcd-crashed';
   if (certainty !== 'proved' || !isCause || (hosts.length === 1 && hosts[0] === CLIENT)) return false;
   return !isRepairable(id) && !isRepairable(under ?? '') && !HARMLESS.some((each) => each === id);
 }
 
-/** Keys that etcd ignores in its configuration file do no harm if every member has the settings that they name afterward. */
-function isRemoved({ id, hosts }: Finding, changes: readonly MemberChange[]): boolean {
+/**
+ * Whether the repair ends a finding about ignored keys in etcd's configuration file, by setting what those keys meant.
+ */
+function isEndedByRepair({ id, hosts }: Finding, changes: readonly MemberChange[]): boolean {
   if (id !== 'config-file-invalid' || hosts.length === 0) return false;
   return hosts.every((host) => changes.some((change) => change.member.name === host && setsIgnoredKeys(change)));
 }
 
-/** A key that is left out may have been meant to keep clients out, or to name the data. */
+/**
+ * Whether all guarded settings that the ignored keys name are set afterward. They may keep clients out, or locate the
+ * data.
+ */
 function setsIgnoredKeys({ member, settings, files }: MemberChange): boolean {
   const flags = member.unknownSettings
     .map(({ name }) => name.slice(name.lastIndexOf('.') + 1).replaceAll('_', '-'))
@@ -62,8 +74,8 @@ function findVeto({ evidence, findings }: Cluster, restarted: readonly MemberCha
   const changes = evidence.members.map(
     (member) => restarted.find((each) => each.member === member) ?? createChange(member, []),
   );
-  const removed = findings.filter((each) => isRemoved(each, changes));
-  const remains = (finding: Finding) => !removed.some((each) => each === finding || each.id === finding.under);
+  const endedFindings = findings.filter((each) => isEndedByRepair(each, changes));
+  const remains = (finding: Finding) => !endedFindings.some((each) => each === finding || each.id === finding.under);
   return findings.filter(remains).find(isVeto);
 }
 
@@ -103,6 +115,7 @@ const listStartChanges = (evidence: Evidence, member: MemberEvidence): Loss[] =>
     why: t`This repair starts etcd that way. If you did not intend that, correct it first.`,
   }));
 
+/** Warnings about what a start will do, and the doctor cannot check. */
 function listUncertainties({ process, dataDir, configFile }: MemberEvidence): Loss[] {
   if (process === undefined && dataDir?.hasWal === false)
     return [

@@ -1,4 +1,8 @@
-/** Plans the files of clients: those given to the doctor, and expired ones in etcd's folders. */
+/**
+ * Plans the repair of client files that are found along with the members: the CA file and certificate given to the
+ * doctor ("own"), and expired client certificates in etcd's folders. The client of `doctor --client` is planned in
+ * program.ts.
+ */
 
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
@@ -25,6 +29,7 @@ import { type Context, completeChain, listDefects, type Requirements } from './r
 import { hasUnknownRevocations, isRevokedKey } from './revocations.ts';
 import { toFileName } from './shell.ts';
 
+/** Stands in for a member in the change to this computer's files. */
 export const THIS_COMPUTER: MemberEvidence = {
   name: CLIENT,
   settings: [],
@@ -51,54 +56,62 @@ export function planOwnClient(context: Context): { change: MemberChange; isSound
 const isReplaceable = (change: MemberChange, file: FileEvidence): boolean =>
   file.exists && file.unreadable === undefined && canOverwrite(change, file, []);
 
-/** Valid CAs stay in the file, which other clusters may use too. */
+/**
+ * Adds the CAs that the repaired members need to the doctor's CA file. Valid CAs stay, since other clusters may use the
+ * file.
+ * @returns whether the file will work
+ */
 function planOwnCa(change: MemberChange, context: Context): boolean {
   const { evidence, changes, authorities, move, now } = context;
   const file = evidence.client?.ca;
   if (file === undefined) return false;
-  const held = readCertificates(file, CLIENT);
-  const trusted = held.filter((each) => isValid(each, now));
-  const added: StoredCertificate[] = [];
+  const presentCas = readCertificates(file, CLIENT);
+  const validCas = presentCas.filter((each) => isValid(each, now));
+  const addedCas: StoredCertificate[] = [];
   for (const { presents } of changes) {
     const [first, ...rest] = presents.client ?? [];
-    if (first === undefined || findChain(first, [...trusted, ...added], rest)) continue;
+    if (first === undefined || findChain(first, [...validCas, ...addedCas], rest)) continue;
     const root = [authorities.servers, move?.successor].find((each) => each && findChain(first, [each], rest));
     if (root === undefined) {
       change.obstacles.push(t`The members’ certificates come from ${first.info.issuer}. Add that CA to ${file.path}.`);
       return false;
     }
-    added.push(root);
+    addedCas.push(root);
   }
-  if (added.length === 0) return true;
-  if (held.length > MAX_BUNDLE || !isReplaceable(change, file)) return false;
-  const [first] = held;
-  const isOurs = [...Object.values(authorities), move?.successor].some((ca) => ca && hasCa(held, ca));
-  if (first !== undefined && !isOurs) {
+  if (addedCas.length === 0) return true;
+  if (presentCas.length > MAX_BUNDLE || !isReplaceable(change, file)) return false;
+  const [first] = presentCas;
+  const isOfThisCluster = [...Object.values(authorities), move?.successor].some((ca) => ca && hasCa(presentCas, ca));
+  if (first !== undefined && !isOfThisCluster) {
     const consent = { kind: 'foreign' as const, path: file.path, subject: labelCa(evidence, first) };
     if (!hasConsent(change, consent, context)) return false;
   }
 
-  change.installations.push({ target: file, certificates: [...trusted, ...added] });
+  change.installations.push({ target: file, certificates: [...validCas, ...addedCas] });
   change.faults.add('trust');
-  if (trusted.length < held.length) change.faults.add('dates');
-  if (held.length === 0) change.faults.add('file');
-  for (const ca of added) change.summary.push({ text: t`Add the CA ${labelCa(evidence, ca)} to ${file.path}.` });
+  if (validCas.length < presentCas.length) change.faults.add('dates');
+  if (presentCas.length === 0) change.faults.add('file');
+  for (const ca of addedCas) change.summary.push({ text: t`Add the CA ${labelCa(evidence, ca)} to ${file.path}.` });
   return true;
 }
 
+/**
+ * Completes the chain of the doctor's client certificate, or reissues it.
+ * @returns whether it will work
+ */
 function planOwnCertificate(change: MemberChange, context: Context): boolean {
   const { evidence, move, now } = context;
   const { certificate: file, key } = evidence.client ?? {};
   const requirements = listRequirements(context);
   if (requirements.verifiers.length === 0) return true;
   const [leaf, ...rest] = readCertificates(file, CLIENT);
-  // With another key, the certificate may be right and the key's path wrong.
+  // If the key does not match, the certificate may be right and the key's path wrong, so nothing is reissued.
   if (file === undefined || leaf === undefined || leaf.info.publicKey !== key?.key?.publicKey) return false;
   const faults = listDefects(leaf, requirements, now);
   if (completeChain(leaf, requirements, rest) === undefined) faults.push('trust');
   if (faults.length === 0) return true;
   if ((leaf.info.isCa && !leaf.info.selfSigned) || !isReplaceable(change, file)) return false;
-  // The user has given a CA's own pair.
+  // The user has given a CA's own certificate and key, which must not be replaced.
   if (requirements.verifiers.flat().some(({ info }) => info.publicKey === leaf.info.publicKey)) return false;
   if (mayBeRevoked(leaf, evidence)) {
     change.obstacles.push(t`${file.path} may be revoked, so its key is not signed again. Use another certificate.`);
@@ -111,8 +124,8 @@ function planOwnCertificate(change: MemberChange, context: Context): boolean {
     requirements,
     cas.filter((each) => isValid(each, now)),
   );
-  const isOurs = completeChain(leaf, requirements, [...rest, ...cas]) ?? findChain(leaf, move?.lost ?? [], cas);
-  if (isOurs === undefined) {
+  const chainInCluster = completeChain(leaf, requirements, [...rest, ...cas]) ?? findChain(leaf, move?.lost ?? [], cas);
+  if (chainInCluster === undefined) {
     const { subject, issuer } = leaf.info;
     const ca = cas.find((each) => isIssuedBy(leaf, each));
     const consent = { kind: 'foreign' as const, path: file.path, subject, issuer: ca ? labelCa(evidence, ca) : issuer };
@@ -144,24 +157,25 @@ interface ClientPair {
 export function listExpiredClients(evidence: Evidence, member: MemberEvidence, now: number): ClientPair[] {
   const { name, files, resources } = member;
   const nearby = resources?.nearby ?? [];
-  const all = [...Object.values(files), ...nearby].flatMap((file) => readCertificates(file, name));
+  const hostCertificates = [...Object.values(files), ...nearby].flatMap((file) => readCertificates(file, name));
   const trusted = readCertificates(files['client-ca'], name);
-  const inUse = Object.values(files).flatMap(({ path, target }) => [path, target]);
+  const memberPaths = Object.values(files).flatMap(({ path, target }) => [path, target]);
   const pairs = nearby.flatMap((file) => {
     const [leaf] = readCertificates(file, name);
-    if (leaf === undefined || leaf.info.isCa || leaf.info.notAfter > now || inUse.includes(file.path)) return [];
+    if (leaf === undefined || leaf.info.isCa || leaf.info.notAfter > now || memberPaths.includes(file.path)) return [];
     const { publicKey, subject, extendedKeyUsage } = leaf.info;
-    const key = nearby.find((each) => each.key?.publicKey === publicKey && !inUse.includes(each.path));
+    const key = nearby.find((each) => each.key?.publicKey === publicKey && !memberPaths.includes(each.path));
     if (key === undefined || extendedKeyUsage?.includes('clientAuth') === false) return [];
     if (mayBeRevoked(leaf, evidence) || findBystander(member, file) !== undefined) return [];
-    if (all.some((each) => each.info.subject === subject && isValid(each, now))) return [];
-    return findChain(leaf, trusted, all) === undefined || isCopy(file) ? [] : { file, key, leaf };
+    if (hostCertificates.some((each) => each.info.subject === subject && isValid(each, now))) return [];
+    return findChain(leaf, trusted, hostCertificates) === undefined || isCopy(file) ? [] : { file, key, leaf };
   });
   return uniqueBy(pairs, ({ file }) => file.target ?? file.path);
 }
 
 const isCopy = ({ path }: FileEvidence): boolean => /\b(?:old|bak|backups?|orig)\b/i.test(path.replaceAll('_', '-'));
 
+/** Reissues the expired client certificates in a member's folders. */
 export function planHostClients(change: MemberChange, context: Context): void {
   const { member } = change;
   const { evidence, authorities, now } = context;
@@ -174,9 +188,9 @@ export function planHostClients(change: MemberChange, context: Context): void {
     if (!authorities.clients || !findChain(pair.leaf, [authorities.clients], listCas(evidence))) continue;
     const { signer } = chooseSigner(pair.leaf, listRequirements(context), context);
     const canSign = listKeyCopies(evidence, signer).length > 0 || isMoving(context, authorities.clients);
-    // A missing key for these must not hold up the repair of other faults.
+    // A missing CA key for these optional certificates must not hold up the repair of other faults.
     if (!canSign && context.findings.length > 0) continue;
-    // It may have been left to expire on purpose.
+    // A certificate that no program uses may have been left to expire on purpose.
     const consent = { kind: 'unused' as const, path: pair.file.path, subject: pair.leaf.info.subject };
     if (listUsers(member, pair.file).length === 0 && !hasConsent(change, consent, context)) continue;
     reissue(change, { ...pair, name: `${toFileName(context, member.name)}-client-${index + 1}` }, context);

@@ -1,4 +1,7 @@
-/** A member that Compose starts gets its settings from the user: the doctor prints the lines, and the command that applies them. */
+/**
+ * The doctor does not edit Compose files. If a member that Compose starts needs other settings, the repair is split: it
+ * first installs the files, and then shows the lines to change and the command that recreates the container.
+ */
 
 import { cleanLine } from '../../../base/clean.ts';
 import { formatList } from '../../../base/format.ts';
@@ -17,7 +20,7 @@ import { type MemberChange, NoStepsError, ROLES } from './change.ts';
 import { PLAIN_VALUE } from './edit-settings.ts';
 import { asRoot, toWord } from './shell.ts';
 
-/** All that is left of the repair is for the user to do. */
+/** Thrown if all that is left of the repair is the user's edit of a Compose file. `fix` has the instructions. */
 export class ComposeEditsError extends NoStepsError {
   readonly fix: SelectedFix;
   readonly members: readonly string[];
@@ -31,7 +34,7 @@ export class ComposeEditsError extends NoStepsError {
 const needsEdits = ({ member, settings }: MemberChange): boolean =>
   settings.size > 0 && member.container?.compose !== undefined;
 
-/** A port needs no files if its auto-tls variable only lacks a value. */
+/** Turns on auto-tls for a port whose Compose file names that variable without a value. Such a port needs no files. */
 export function planUnsetVariables(change: MemberChange): void {
   const { member } = change;
   change.ports = change.ports.filter((port) => {
@@ -45,7 +48,10 @@ export function planUnsetVariables(change: MemberChange): void {
   });
 }
 
-/** Nothing reads these files yet, and the next diagnosis prefers them to the broken ones. */
+/**
+ * Whether the files can be installed before the user's edits: no running etcd reads them, and the next diagnosis will
+ * use them.
+ */
 function canInstallAhead({ member, installations, commands }: MemberChange): boolean {
   const isBroken = (port: keyof typeof ROLES) =>
     !isPair(member.files[ROLES[port].certificate], member.files[ROLES[port].key]);
@@ -60,19 +66,19 @@ function canInstallAhead({ member, installations, commands }: MemberChange): boo
  * @throws ComposeEditsError if only the edits are left
  */
 export function separateComposeEdits(changes: readonly MemberChange[], evidence: Evidence): MemberChange[] | undefined {
-  const edited = changes.filter(needsEdits);
-  if (edited.length === 0 || changes.some(({ registration }) => registration !== undefined)) return undefined;
-  // Each host has its own file, and its members' turn. Stopped members come first, so that there is a quorum to keep.
-  const next = edited.find(({ member }) => member.process === undefined) ?? edited[0];
-  const onHost = edited.filter(({ member }) => member.host === next?.member.host);
+  const needingEdits = changes.filter(needsEdits);
+  if (needingEdits.length === 0 || changes.some(({ registration }) => registration !== undefined)) return undefined;
+  // The user edits one host's Compose file at a time. Stopped members come first, so that there is a quorum to keep.
+  const next = needingEdits.find(({ member }) => member.process === undefined) ?? needingEdits[0];
+  const onHost = needingEdits.filter(({ member }) => member.host === next?.member.host);
   const edits = listEdits(onHost);
   if (edits === undefined) return undefined;
   if (changes.every(({ installations, commands }) => installations.length + commands.length === 0)) {
-    const names = edited.map(({ member }) => member.name);
+    const names = needingEdits.map(({ member }) => member.name);
     throw new ComposeEditsError(describeEdits(onHost, edits, changes, evidence), names);
   }
   if (!changes.every(canInstallAhead)) return undefined;
-  edited[0]?.summary.push({ text: t`Then show the lines to change in the Compose file.` });
+  needingEdits[0]?.summary.push({ text: t`Then show the lines to change in the Compose file.` });
   return changes.map((change) => ({ ...change, settings: new Map(), hasNewCa: false, losses: [] }));
 }
 
@@ -91,7 +97,10 @@ function formatRecreation(member: MemberEvidence): string {
   return formatOnHost(login, [owner === undefined ? asRoot(member, up) : `sudo -iu ${toWord(owner)} ${up}`], facts);
 }
 
-/** @param onHost those whose files are edited now @param all of every member */
+/**
+ * @param onHost the members whose Compose file is edited now
+ * @param all the changes of all members
+ */
 function describeEdits(
   onHost: readonly MemberChange[],
   edits: Edit[],
@@ -123,7 +132,7 @@ function describeEdits(
   return { words, commands: [], edits, restart: recreated.map(formatRecreation).join(' &&\n') };
 }
 
-/** The file's other switches without a value are named too, although this fault does not need them. */
+/** Names both auto-tls variables if they lack a value, even if this fault needs only one of them. */
 function describeUnsetVariables({ member }: MemberChange): string[] {
   const unset = ['auto-tls', 'peer-auto-tls'].flatMap((flag) => findUnsetVariable(member, flag) ?? []);
   const names = unset.filter(({ value }) => value === '').map(({ name, line }) => `${name} (${t`line ${line}`})`);

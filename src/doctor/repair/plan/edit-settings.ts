@@ -1,4 +1,7 @@
-/** Commands that change settings in the files that really set them. */
+/**
+ * Builds the sed commands that change a member's settings in the files that set them: a unit, an environment file, a
+ * YAML configuration or a pod manifest. If a setting cannot be edited safely, the repair has no steps.
+ */
 
 import { posix } from 'node:path';
 import { groupBy } from '../../../base/group.ts';
@@ -15,12 +18,15 @@ interface SedEdit {
   expression: string;
 }
 
-/** Needs no quoting in a unit, an environment file, YAML or a sed replacement. */
+/** A value that needs no quoting in a unit, an environment file, YAML or a sed replacement. */
 export const PLAIN_VALUE = /^[\w@+=:,./[\]-]+$/;
 /** A new setting goes before the first of these that the member has. */
 const ANCHORS = ['listen-client-urls', 'advertise-client-urls', 'listen-peer-urls'];
 
-/** A dot may stay: it also matches itself. */
+/**
+ * Escapes text for a sed pattern. A dot needs no escape, since it also matches itself; one stands in for the delimiter
+ * "|".
+ */
 const toPattern = (text: string): string => text.replace(/[\\[*^$]/g, '\\$&').replaceAll('|', '.');
 const toReplacement = (text: string): string => text.replace(/[\\&|]/g, '\\$&');
 
@@ -37,7 +43,7 @@ export function editSettings(
   settings: ReadonlyMap<string, string>,
   earlier: ReadonlyMap<string, string> = new Map(),
 ): SettingEdits {
-  // Its command line is in no file that the doctor knows.
+  // A member that was started by hand has its settings on a command line, not in a file.
   if (member.manualStart && !member.configFile) return { sentences: [], commands: [], paths: [] };
   const sections = new Set<string>();
   const edits = [...settings].map(([flag, value]) => {
@@ -63,33 +69,40 @@ function editFile(member: MemberEvidence, path: string, edits: readonly SedEdit[
   const sed = `sed -i ${edits.map(({ expression }) => `-e ${toWord(expression)}`).join(' ')}`;
   // sed would replace a link with a file.
   if (member.manager?.kind !== 'static-pod') return [`${sed} "$(${asRoot(member, `readlink -f ${toWord(path)}`)})"`];
-  // The kubelet would run a copy beside the manifest, or sed's temporary file, as the same pod.
+  // The draft lies outside the manifests folder, where the kubelet would run it, or sed's temporary file, as the same
+  // pod.
   const outside = posix.join(path, '../..', posix.basename(path));
   const draft = toWord(`${outside}.edited`);
   return [`cp -p ${toWord(path)} ${draft}`, `${sed} ${draft}`, `mv ${draft} ${toWord(path)}`];
 }
 
+/** @param written the value that an earlier step has put in the place of the inspected one */
 function replaceValue(member: MemberEvidence, flag: string, value: string, written?: string): SedEdit | undefined {
   const place = member.resources?.places[flag];
   const setting = findSetting(member, flag);
   if (place === undefined) return undefined;
-  // The value continues after a space or on the next line.
+  // If the text in the file is not the effective value and has no variable, it continues after a space or on the next
+  // line.
   if (place.value !== (setting?.value ?? '') && !/[$%]/.test(place.value)) return undefined;
   const { path, name, separator, quote, lead = '' } = place;
   if (setting?.kind === 'config-file') {
     const range = lead === '' ? '' : `/^${getSection(flag)}:/,/^[a-z]/ `;
     return { path, expression: `${range}s|^${lead}${name}:.*|${lead}${name}: ${value}|` };
   }
+  // The value comes from a command substitution.
   if (/\$\(|`/.test(place.value)) return undefined;
   const old = `${name}${separator}${written ?? place.value}${quote}`;
-  // Without an end, the pattern would match again in a second run.
+  // An empty value must match up to the next space. Otherwise, a second run would insert the new value again.
   const end = place.value === '' && quote === '' ? '[^ ]*' : '';
   return { path, expression: `s|${toPattern(old)}${end}|${toReplacement(`${name}${separator}${value}${quote}`)}|` };
 }
 
 const getSection = (flag: string): string => `${flag.startsWith('peer-') ? 'peer' : 'client'}-transport-security`;
 
-/** In the middle of a line, a new flag would land inside the quotes of "--flag=value". */
+/**
+ * Whether a new setting can go before this one. In the middle of a line, it would land inside the quotes of
+ * "--flag=value".
+ */
 const canPrecede = (place: SettingPlace | undefined): boolean =>
   place !== undefined && (place.lead !== undefined || place.separator.endsWith(place.quote));
 
@@ -105,21 +118,27 @@ function addSetting(member: MemberEvidence, flag: string, value: string, section
 
   const { path } = anchor;
   if (anchor.lead !== '') return undefined;
+  // In a YAML configuration, TLS files belong in a transport-security section, and all other settings at the top level.
   if (!flag.endsWith('-file')) return addBefore(anchor, `${flag}: ${value}`, member);
   const section = getSection(flag);
   const line = `${flag.replace(/^peer-/, '')}: ${value}`;
   const [, sibling] = Object.entries(places).find(([each, { lead }]) => lead && getSection(each) === section) ?? [];
   if (sibling !== undefined) return { path, expression: `s|^${section}:.*|&\\n${sibling.lead}${line}|` };
-  // A section in flow style has settings, but no places.
+  // The section exists in flow style ({…}) if it has settings whose lines were not found. It cannot be edited then.
   const isInSection = (each: string) =>
     /(?:(?:cert|key|ca)-file|cert-auth|auto-tls)$/.test(each) && getSection(each) === section;
   if (member.settings.some((each) => each.kind === 'config-file' && isInSection(each.flag))) return undefined;
   const header = sections.has(section) ? '' : `\\n${section}:`;
+  sections.add(section);
   // Lines are appended in order, so two new sections would get each other's keys.
-  if (sections.add(section).size > 1) return undefined;
+  if (sections.size > 1) return undefined;
   return { path, expression: `$ s|$|${header}\\n  ${line}|` };
 }
 
+/**
+ * Inserts a setting before an existing one: on a line of its own, or within a command line. `lead` is what starts that
+ * line.
+ */
 function addBefore(
   { path, lead, name }: SettingPlace,
   setting: string,

@@ -1,4 +1,4 @@
-/** The evidence of a repair that starts from a failing client. */
+/** The extra evidence for a repair that starts from a failing client (`doctor --client`), and two queries over it. */
 
 import { t } from '../../../base/language.ts';
 import type { ClientFixes } from '../../client/fixes.ts';
@@ -7,9 +7,12 @@ import type { Evidence, RepairHost } from '../../evidence.ts';
 
 export interface FailingClient extends ClientFixes {
   host: RepairHost;
-  /** The account that may write into each existing file. Undefined if the repair runs as the user, without root. */
+  /**
+   * By path, the account that may write into each existing file. Undefined if the repair runs as the user, without
+   * root.
+   */
   writers: ReadonlyMap<string, string> | undefined;
-  /** The user lets the repair restart it. */
+  /** The user lets the repair restart the client. */
   mayRestart?: boolean | undefined;
 }
 
@@ -23,7 +26,11 @@ export type RepairEvidence = Evidence & {
   stampedAt?: number;
 };
 
-/** A certificate without a Common Name is no identity, so the client has to log in. @returns undefined if it needs no login, or has one */
+/**
+ * The instructions for a client that gets a certificate without a Common Name. That names no etcd user, so the client
+ * has to log in.
+ * @returns undefined if it needs no login, or has one
+ */
 export function findLoginSteps({ failing }: RepairEvidence) {
   const fix = failing?.fixes.find(({ needs, test }) => needs.isAnonymous && !test.config.hasLogin);
   if (fix === undefined) return undefined;

@@ -19,10 +19,12 @@ export type Prepared = Installation & { parts: string[] };
 type Time = 'first' | 'restart' | 'deferred';
 
 export interface FileSteps {
-  /** Sign and check the certificates. They change nothing. */
+  /** The steps that sign and check the certificates. They change nothing that etcd uses. */
   preparation: Step[];
   listPrepared(change: MemberChange): Prepared[];
-  /** Call it in the order of the steps. */
+  /**
+   * The step that installs a member's files that are due at that time, if any are. Call it in the order of the steps.
+   */
   install(time: Time, change: MemberChange): Step[];
 }
 
@@ -54,18 +56,21 @@ export function planFileSteps(
     listPrepared: (change) => prepared.get(change) ?? [],
     install(time, change) {
       const identify = ({ target }: Prepared) => identifyFile(change.member, target.path);
-      const due = (prepared.get(change) ?? []).filter((each) => getTime(each, change) === time);
-      const files = due.filter((each) => !change.member.sharesHost || !installed.has(identify(each)));
+      const dueFiles = (prepared.get(change) ?? []).filter((each) => getTime(each, change) === time);
+      // A file that several members on one host use is installed only once.
+      const files = dueFiles.filter((each) => !change.member.sharesHost || !installed.has(identify(each)));
       for (const each of files) installed.add(identify(each));
-      const own = time === 'first' ? change : { ...change, commands: [], created: [], opened: [], renewed: [] };
-      if (files.length + own.commands.length === 0) return [];
+      // The change's commands run only with the first installation.
+      const withDueCommands =
+        time === 'first' ? change : { ...change, commands: [], created: [], opened: [], renewed: [] };
+      if (files.length + withDueCommands.commands.length === 0) return [];
       const record = records.get(change);
-      return [record ? installOnHost(own, files, record, cluster) : installHere(files, cluster)];
+      return [record ? installOnHost(withDueCommands, files, record, cluster) : installHere(files, cluster)];
     },
   };
 }
 
-/** @returns the task that joins the parts of each file, and the results */
+/** @returns the task that joins the parts of each file, and the name of the resulting work file for each */
 export function assemble(
   host: string,
   files: readonly Prepared[],
@@ -81,7 +86,7 @@ export function assemble(
   const results = files.map(({ parts }) => {
     const paths = parts.map((part) => inFolder(cluster, host, part));
     task.reads.push(...parts);
-    // A failed step leaves an empty file.
+    // A failed signing step leaves an empty file, which must not be installed.
     task.commands.push(...paths.map((path) => `test -s ${path}`));
     if (parts.length === 1) return parts.join();
     const file = `chain-${parts[0]}`;
@@ -93,7 +98,9 @@ export function assemble(
   return { task, results };
 }
 
-/** Tests the member afterward, and puts its files back if anything fails. */
+/**
+ * The step that installs a member's files. It tests the member afterward, and puts the files back if anything fails.
+ */
 function installOnHost(change: MemberChange, files: readonly Prepared[], record: HostRecord, cluster: Cluster): Step {
   const { member, commands, created, opened, renewed, summary } = change;
   const host = member.name;
@@ -126,14 +133,19 @@ function installOnHost(change: MemberChange, files: readonly Prepared[], record:
   return { host, text: sentences.join(' '), tasks, undo: [undo] };
 }
 
-/** Commands for root. The key is written into the existing file, like a certificate. */
+/**
+ * Root's commands that move a new key into place. It is written into the existing file, which keeps its owner and mode.
+ */
 function replaceKey(issuance: Issuance | undefined): string[] {
   if (issuance?.replacedKey === undefined) return [];
   const { keyPath, replacedKey } = issuance;
   return [`sh -c ${toWord(`cat ${quote(keyPath)} >${quote(replacedKey)}`)}`, `rm ${toWord(keyPath)}`];
 }
 
-/** The client's files. This computer may be a Mac, whose stat has other options. */
+/**
+ * Installs the client files on this computer. It may be a Mac, whose stat has other options, so `HostRecord` is not
+ * used.
+ */
 function installHere(files: readonly Prepared[], cluster: Cluster): Step {
   const { task, results } = assemble(CLIENT, files, cluster);
   const backups: FileUndo[] = [];

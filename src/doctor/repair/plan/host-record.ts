@@ -1,6 +1,7 @@
 /**
- * Makes the steps that change a host safe to run at any time. Each checks the state that it was made for, and leaves a script on the
- * host that undoes it. That script also shows the next step that this one has run.
+ * Wraps each step that changes a host, so that it is safe to run at any time. The step first checks that the files are
+ * still as the plan expects. It then saves them, and leaves a numbered undo script on the host. That script is also how
+ * the next step knows that this one has run.
  */
 
 import { posix } from 'node:path';
@@ -15,14 +16,17 @@ import { type HostUndo, OUTDATED, type Task } from './task.ts';
 
 export const locateBackups = ({ stamp }: Pick<Cluster, 'stamp'>): string => `/var/backups/etcd-fix-${stamp}`;
 
-/** @param conditions shell commands */
+/**
+ * A command that fails with the status `OUTDATED` unless all conditions hold.
+ * @param conditions shell commands
+ */
 export function requireState(conditions: readonly string[]): string {
   const message = t`This step was already run, is out of order, or is outdated. It changed nothing. Run the doctor again.`;
   return `{ ${conditions.join(' &&\n    ')} ||\n    { echo ${toWord(message)}; (exit ${OUTDATED}); }; }`;
 }
 
 /**
- * An interrupted run may not have come to that script, or it has already run.
+ * A command that runs an undo script if it exists. It is missing if its step was never reached, or was already undone.
  * @param argument `keep` leaves the files that the step created, which a running member may still use
  */
 export const runUndoScript = (member: MemberEvidence, path: string, argument = ''): string =>
@@ -32,7 +36,7 @@ export const runUndoScript = (member: MemberEvidence, path: string, argument = '
 interface Targets {
   replaced?: readonly string[];
   created?: readonly string[];
-  /** Another program rewrites those of them that exist. */
+  /** Files that another program, such as kubeadm, rewrites if they exist. */
   renewed?: readonly string[];
   /** Files and folders of which only the owner or mode changes. */
   opened?: readonly string[];
@@ -66,15 +70,16 @@ export function createHostRecords(changes: readonly MemberChange[], cluster: Clu
   return records;
 }
 
+/** Tracks the steps that change one member's host. */
 export class HostRecord {
   readonly #sequence: HostSequence;
   readonly #change: MemberChange;
   readonly #folder: string;
   readonly #inspectedAt: number;
   /** The number of this member's latest step on its host. */
-  #steps = 0;
-  /** The first step since the last restart. */
-  #first = 1;
+  #latestStep = 0;
+  /** The earliest step that a failure takes back: the first since the member's last restart. */
+  #firstUndoStep = 1;
   #created: string[] = [];
 
   constructor(change: MemberChange, cluster: Cluster, sequence: HostSequence = { changes: [change], steps: 0 }) {
@@ -84,30 +89,30 @@ export class HostRecord {
     this.#inspectedAt = cluster.evidence.at;
   }
 
-  /** Call it in the order of the steps. */
+  /** Starts the next step, and returns the commands to run around it. Call it in the order of the steps. */
   guard(targets: Targets): GuardedStep {
     this.#sequence.steps += 1;
     // Steps are undone in reverse order, so those before another member's step cannot be taken back with this one.
-    if (this.#sequence.steps > this.#steps + 1) {
-      this.#first = this.#sequence.steps;
+    if (this.#sequence.steps > this.#latestStep + 1) {
+      this.#firstUndoStep = this.#sequence.steps;
       this.#created = [];
     }
-    this.#steps = this.#sequence.steps;
+    this.#latestStep = this.#sequence.steps;
     this.#created = [...this.#created, ...(targets.created ?? [])];
     const host = this.#change.member.name;
     const scripts: string[] = [];
-    for (let step = this.#steps; step >= this.#first; step--) scripts.push(this.#locateScript(step));
+    for (let step = this.#latestStep; step >= this.#firstUndoStep; step--) scripts.push(this.#locateScript(step));
     return {
       before: [...this.#checkState(), ...this.#save(targets)],
-      after: [...this.#recordResult(targets), this.#asRoot(`touch ${this.#locateScript(this.#steps)}`)],
+      after: [...this.#recordResult(targets), this.#asRoot(`touch ${this.#locateScript(this.#latestStep)}`)],
       putBack: { host, commands: scripts.map((path) => runUndoScript(this.#change.member, path)) },
-      undo: { id: `${this.#first} ${host}`, host, scripts, created: this.#created },
+      undo: { id: `${this.#firstUndoStep} ${host}`, host, scripts, created: this.#created },
     };
   }
 
-  /** From now on, the member has served with the changes so far, so a failed step keeps them. */
+  /** Call it after a restart. The member has then served with the changes so far, so a later failure keeps them. */
   markRestarted(): void {
-    this.#first = this.#steps + 1;
+    this.#firstUndoStep = this.#latestStep + 1;
     this.#created = [];
   }
 
@@ -119,14 +124,14 @@ export class HostRecord {
     return `${this.#folder}/undo-${step}.sh`;
   }
 
-  /** etcd's files and settings are as the inspection, or the previous step, has left them. */
+  /** Commands that check that etcd's files and settings are as the inspection, or the previous step, has left them. */
   #checkState(): string[] {
     const files = uniqueBy(this.#sequence.changes.flatMap(listWatchedFiles), ({ path }) => path);
-    const conditions = [this.#asRoot(`test ! -e ${this.#locateScript(this.#steps)}`)];
+    const conditions = [this.#asRoot(`test ! -e ${this.#locateScript(this.#latestStep)}`)];
     const { manager, clock } = this.#change.member;
-    // Its time changes with a new drop-in.
+    // The modification time of the drop-in folder changes with each new drop-in.
     const dropIns = manager?.kind === 'systemd' ? [toWord(`/etc/systemd/system/${manager.name}.service.d`)] : [];
-    if (this.#steps === 1) {
+    if (this.#latestStep === 1) {
       const times = files.flatMap(({ modifiedAt }) => (modifiedAt === undefined ? [] : modifiedAt / 1000));
       conditions.push(`test "$(${this.#asRoot('stat -Lc %Y "$@"')} 2>/dev/null | xargs)" = "${times.join(' ')}"`);
       const inspectedAt = (this.#inspectedAt + (clock?.skewMs ?? 0) + (clock?.errorMs ?? 0)) / 1000;
@@ -134,23 +139,26 @@ export class HostRecord {
         ...dropIns.map((path) => `test -z "$(find ${path} -maxdepth 0 -newermt @${inspectedAt} 2>/dev/null)"`),
       );
     } else {
-      const previous = this.#locateScript(this.#steps - 1);
+      const previous = this.#locateScript(this.#latestStep - 1);
       const findNewer = this.#asRoot(`find -L ${['"$@"', ...dropIns].join(' ')} -maxdepth 0 -newer ${previous}`);
       conditions.push(this.#asRoot(`test -e ${previous}`), `test -z "$(${findNewer} 2>/dev/null)"`);
     }
     return [`set -- ${files.map(({ path }) => toWord(path)).join(' ')}`, requireState(conditions)];
   }
 
+  /**
+   * Commands that back up the targets, and write the undo script. `lines` are that script, in which $0 is its own path.
+   */
   #save({ replaced = [], created = [], renewed = [], opened = [], writers }: Targets): string[] {
-    const script = this.#locateScript(this.#steps);
+    const script = this.#locateScript(this.#latestStep);
     const locateCopy = (path: string): string =>
-      `${this.#folder}/${this.#steps}.${[...replaced, ...created].indexOf(path) + 1}-${posix.basename(path)}`;
-    const archive = `${this.#folder}/${this.#steps}.tar`;
+      `${this.#folder}/${this.#latestStep}.${[...replaced, ...created].indexOf(path) + 1}-${posix.basename(path)}`;
+    const archive = `${this.#folder}/${this.#latestStep}.tar`;
     const lines = [
       'set -e',
-      // It refuses to overwrite a later change.
+      // The undo refuses to overwrite a change that was made after the repair.
       'test ! -s $0.sum || sha256sum -c $0.sum >/dev/null',
-      // Without its copy, a file would be emptied.
+      // The undo stops if a backup is missing, because it would empty that file.
       ...replaced.map((path) => `ls ${quote(locateCopy(path))} >/dev/null`),
       'rm -f $0.sum $0.modes',
       // Writing into the file keeps its owner, a link to it, and a container's mount of it.
@@ -183,7 +191,10 @@ export class HostRecord {
     ];
   }
 
-  /** The undo hands the copy back to the account, so it must hold nothing that only root can read. */
+  /**
+   * Backs up a file with the rights of `account`. The undo hands the copy to that account, so it must hold nothing that
+   * only root can read.
+   */
   #copy(path: string, copy: string, account = 'root'): string[] {
     const [from, to] = [toWord(path), toWord(copy)];
     if (account === 'root') return [this.#asRoot(`cp -aH ${from} ${to}`)];
@@ -193,14 +204,18 @@ export class HostRecord {
     ];
   }
 
-  /** An undo compares the files with this. sha256sum skips folders and missing files. */
+  /**
+   * Records the checksums and modes after the step, so that an undo notices later changes. sha256sum skips folders and
+   * missing files.
+   */
   #recordResult({ replaced = [], created = [], renewed = [], opened = [] }: Targets): string[] {
     const record = (command: string, paths: readonly string[], ending: string): string[] => {
-      const save = this.#asRoot(`tee ${this.#locateScript(this.#steps)}.${ending}`);
+      const save = this.#asRoot(`tee ${this.#locateScript(this.#latestStep)}.${ending}`);
       const words = paths.map(toWord).join(' ');
       return paths.length === 0 ? [] : [`${this.#asRoot(`${command} ${words}`)} 2>/dev/null | ${save} >/dev/null`];
     };
-    // The previous files may not fit TLS files that are newer than the repair. A revocation list fits any.
+    // The member's other TLS files are recorded too: if one changes later, the previous files may not fit it. A
+    // revocation list fits any.
     const related = [this.#change.member.files, this.#change.files]
       .flatMap((files) => Object.entries(files))
       .flatMap(([role, { path, inside }]) => (role.endsWith('-crl') || inside?.mounted === false ? [] : path));
@@ -211,7 +226,7 @@ export class HostRecord {
   }
 }
 
-/** A file that is missing has no time. A new key is left out, because an earlier step creates it. */
+/** The files whose modification times a step checks. A new key is left out, because an earlier step creates it. */
 function listWatchedFiles({ member, installations }: MemberChange): { path: string; modifiedAt?: number }[] {
   const newKeys = installations.flatMap(({ issuance }) => (issuance?.isNewKey ? issuance.keyPath : []));
   const files = [...Object.values(member.files), ...installations.map(({ target }) => target)].filter(

@@ -29,7 +29,10 @@ export const CA_DAYS = 3650;
 
 export const countDays = ({ info }: StoredCertificate): number => Math.round((info.notAfter - info.notBefore) / DAY_MS);
 
-/** The previous lifetime. A member gets a year at least if it has run out, since nothing renewed it in time. */
+/**
+ * The new certificate gets the previous one's lifetime, but does not outlive its CA. A member whose certificate has run
+ * out gets at least a year, since nothing renewed it in time.
+ */
 function chooseDays({ previous, ports }: Subject, signer: StoredCertificate, now: number): number {
   const getDaysLeft = ({ info }: StoredCertificate): number => (info.notAfter - now) / DAY_MS;
   let days = previous === undefined ? 365 : Math.max(Math.min(countDays(previous), CA_DAYS), getDaysLeft(previous));
@@ -44,7 +47,7 @@ interface Subject {
   /** Its file name in the work folder. */
   name: string;
   member: MemberEvidence;
-  /** None for a client. */
+  /** The ports that will present it. Empty for a client's certificate. */
   ports: readonly Port[];
   key: FileEvidence;
   isNewKey: boolean;
@@ -60,10 +63,10 @@ export function describeCertificate(subject: Subject, requirements: Requirements
   const [commonName = member.name] = readAllowed(subject, 'peer-cert-allowed-cn');
   // Node prints one attribute per line, with backslash escapes that openssl also reads.
   const attributes = (isForeign ? undefined : previous)?.x509.subject?.split('\n') ?? [`CN=${commonName}`];
-  const possible = ports.length > 0 ? ['serverAuth', 'clientAuth'] : ['clientAuth'];
-  const isKept = (usage: string): boolean => {
+  const defaultUsages = ports.length > 0 ? ['serverAuth', 'clientAuth'] : ['clientAuth'];
+  const hadUsage = (usage: string): boolean => {
     const before = previous?.info.extendedKeyUsage;
-    return before ? before.includes(usage) || before.includes('anyExtendedKeyUsage') : possible.includes(usage);
+    return before ? before.includes(usage) || before.includes('anyExtendedKeyUsage') : defaultUsages.includes(usage);
   };
   const isRsa = isNewKey || key.key?.algorithm?.startsWith('rsa') === true;
   return {
@@ -73,7 +76,7 @@ export function describeCertificate(subject: Subject, requirements: Requirements
     publicKey: isNewKey ? undefined : key.key?.publicKey,
     subject: attributes.map((each) => `/${each.replaceAll('/', '\\/').replaceAll(' + ', '/')}`).join(''),
     names: listNames(subject, requirements, [...chain, anchor], context),
-    usages: ['serverAuth', 'clientAuth'].filter((usage) => isKept(usage) || requirements.usages.includes(usage)),
+    usages: ['serverAuth', 'clientAuth'].filter((usage) => hadUsage(usage) || requirements.usages.includes(usage)),
     keyUsages: isRsa ? ['digitalSignature', 'keyEncipherment'] : ['digitalSignature'],
     days: chooseDays(subject, signer, context.now),
     digest: chooseDigest(signer),
@@ -93,9 +96,11 @@ export function chooseDigest({ publicKey }: StoredCertificate): string | undefin
   }
 }
 
+/** The first name in a peer allow list such as --peer-cert-allowed-cn, which a new peer certificate has to carry. */
 const readAllowed = ({ member, ports }: Subject, flag: string): string[] =>
   ports.includes('peer') ? splitList(getSettingValue(member, flag)).slice(0, 1) : [];
 
+/** The SANs: those of the previous certificate, plus the required and useful names that it lacks. */
 function listNames(
   subject: Subject,
   { names, usefulNames }: Requirements,
@@ -103,20 +108,21 @@ function listNames(
   { evidence }: Context,
 ): string[] {
   const { member, previous, isForeign } = subject;
-  const before = previous ? listHostNames(previous) : [];
-  // A load balancer's name still leads to this member.
-  const kept = isForeign ? before.filter((name) => !isOfOtherHost(name, member, evidence)) : before;
-  const useful = [...usefulNames];
-  if (previous === undefined || isForeign)
-    useful.push(member.name, 'localhost', '127.0.0.1', ...readAllowed(subject, 'peer-cert-allowed-hostname'));
-  if ((previous === undefined || isForeign) && subject.ports.includes('client')) useful.push(...listOuterNames(member));
-  const added = [...names, ...useful.filter((name) => isPermitted(name, cas))].filter(
-    (name) => !isValidForHost(toNames(kept), name),
+  const previousNames = previous ? listHostNames(previous) : [];
+  // Another member's certificate passes on only the names that are not that member's, such as a load balancer's.
+  const keptNames = isForeign ? previousNames.filter((name) => !isOfOtherHost(name, member, evidence)) : previousNames;
+  const optionalNames = [...usefulNames];
+  if (previous === undefined || isForeign) {
+    optionalNames.push(member.name, 'localhost', '127.0.0.1', ...readAllowed(subject, 'peer-cert-allowed-hostname'));
+    if (subject.ports.includes('client')) optionalNames.push(...listOuterNames(member));
+  }
+  const addedNames = [...names, ...optionalNames.filter((name) => isPermitted(name, cas))].filter(
+    (name) => !isValidForHost(toNames(keptNames), name),
   );
-  const others = isForeign ? [] : (previous?.x509.subjectAltName?.split(', ') ?? []);
+  const previousSans = isForeign ? [] : (previous?.x509.subjectAltName?.split(', ') ?? []);
   return [
-    ...unique([...kept, ...added]).map((name) => `${isIpAddress(name) ? 'IP' : 'DNS'}:${name}`),
-    ...others.filter((each) => /^(?:URI|email):/.test(each)),
+    ...unique([...keptNames, ...addedNames]).map((name) => `${isIpAddress(name) ? 'IP' : 'DNS'}:${name}`),
+    ...previousSans.filter((each) => /^(?:URI|email):/.test(each)),
   ].filter((each) => PLAIN_SAN.test(each));
 }
 
@@ -137,20 +143,22 @@ export function chooseSigner(
   const leaves = evidence.members.flatMap(({ name, files }) =>
     [files['server-cert'], files['peer-cert']].flatMap((file) => readCertificates(file, name).slice(0, 1)),
   );
-  const inUse = cas.filter((ca) => leaves.some((leaf) => isIssuedBy(leaf, ca)));
+  const casInUse = cas.filter((ca) => leaves.some((leaf) => isIssuedBy(leaf, ca)));
   if (authority === undefined || isOfUnknownCa) throw new NoStepsError(t`The cluster’s CA certificate was not found.`);
   const listAccepted = (signers: StoredCertificate[], roots: StoredCertificate[][]) =>
     signers.flatMap((signer) => {
-      const above = completeChain(signer, { ...requirements, verifiers: roots }, cas);
-      if (above === undefined) return [];
-      const anchors = roots.flat().filter((root) => findChain(signer, [root], above));
+      const intermediates = completeChain(signer, { ...requirements, verifiers: roots }, cas);
+      if (intermediates === undefined) return [];
+      const anchors = roots.flat().filter((root) => findChain(signer, [root], intermediates));
       const anchor = anchors.find((each) => isValid(each, now)) ?? anchors[0] ?? signer;
-      return { signer, chain: signer.info.selfSigned ? [] : [signer, ...above], anchor };
+      return { signer, chain: signer.info.selfSigned ? [] : [signer, ...intermediates], anchor };
     });
-  const usual = listAccepted([...inUse, authority, ...cas], [...verifiers, [authority]]);
-  // Halfway through a change of CA, everything trusts a second one.
-  const others = verifiers.length > 0 ? listAccepted(inUse, verifiers) : [];
-  const chosen = [...usual, ...others].find(({ signer }) => listKeyCopies(evidence, signer).length > 0) ?? usual[0];
+  const usualSigners = listAccepted([...casInUse, authority, ...cas], [...verifiers, [authority]]);
+  // Halfway through a change of CA, all verifiers also trust a second CA, which may sign as well.
+  const otherSigners = verifiers.length > 0 ? listAccepted(casInUse, verifiers) : [];
+  const chosen =
+    [...usualSigners, ...otherSigners].find(({ signer }) => listKeyCopies(evidence, signer).length > 0) ??
+    usualSigners[0];
   if (chosen === undefined) throw new NoStepsError(t`The cluster’s CA certificate was not found.`);
   return chosen;
 }

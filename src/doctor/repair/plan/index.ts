@@ -1,4 +1,7 @@
-/** Attaches the steps of a repair to the findings that it fixes, or the reason why there are none. */
+/**
+ * The entry point from the diagnosis. It plans a repair, and attaches its steps to the findings that they fix. The
+ * other TLS findings get the reason why they have no steps.
+ */
 
 import { cleanLine } from '../../../base/clean.ts';
 import { formatList } from '../../../base/format.ts';
@@ -18,19 +21,19 @@ import { attachComposeEdits, ComposeEditsError } from './compose-edits.ts';
 import { listLostFiles, MissingFilesError } from './misplaced.ts';
 import { listUsers } from './ownership.ts';
 import { listOpenConsents, planRepair, type Repair } from './repair.ts';
-import { hasCrashed } from './restart-steps.ts';
+import { hasCrashed } from './restart-order.ts';
 import { formatSteps } from './shell.ts';
 import { addWorkingCommand } from './working-command.ts';
 
 const isSure = ({ certainty }: Finding): boolean => certainty !== 'possible';
 
-/** Replaces the catalog's general advice. If it cannot, it adds the reason. */
+/** Replaces the catalog's general advice with exact steps. Where it cannot, it adds the reason. */
 export function addFixSteps(diagnosis: Diagnosis, evidence: Evidence): Diagnosis {
   if (evidence.members.every(({ resources }) => resources === undefined)) return diagnosis;
-  let { findings } = diagnosis;
-  let reason: string | undefined;
   const isCrash = ({ id, under }: Finding) =>
     id === 'member-down' && under === undefined && evidence.members.some(hasCrashed);
+  let { findings } = diagnosis;
+  let reason: string | undefined;
   if (findings.some((each) => isSure(each) && (isRepairable(each.id) || isCrash(each)))) {
     try {
       const repair = planRepair(evidence, findings);
@@ -39,19 +42,27 @@ export function addFixSteps(diagnosis: Diagnosis, evidence: Evidence): Diagnosis
     } catch (error) {
       if (!(error instanceof NoStepsError)) throw error;
       reason = cleanLine(error.message);
-      if (error instanceof ComposeEditsError) findings = attachComposeEdits(findings, error);
-      if (error instanceof MissingFilesError)
-        findings = findings.map((each) => nameMissingFiles(each, evidence, cleanLine(error.message)));
-      if (error instanceof HarmfulRepairError)
-        findings = findings.map((each) => warnFirst(each, cleanLine(error.message)));
-      const replaces = listOpenConsents(evidence, findings).map(({ path }) => cleanLine(path));
-      findings = findings.map((each) =>
-        replaces.length > 0 && isRepairable(each.id) ? { ...each, fix: { ...each.fix, replaces } } : each,
-      );
+      findings = addOpenConsents(attachRefusal(findings, error, evidence), evidence);
     }
   }
   findings = findings.map((each) => explainNoSteps(each, reason ?? explainUnplanned(each, evidence)));
   return addWorkingCommand({ ...diagnosis, findings }, evidence);
+}
+
+/** Some reasons for having no steps change the advice of the findings. */
+function attachRefusal(findings: Finding[], error: NoStepsError, evidence: Evidence): Finding[] {
+  const reason = cleanLine(error.message);
+  if (error instanceof ComposeEditsError) return attachComposeEdits(findings, error);
+  if (error instanceof MissingFilesError) return findings.map((each) => nameMissingFiles(each, evidence, reason));
+  if (error instanceof HarmfulRepairError) return findings.map((each) => warnFirst(each, reason));
+  return findings;
+}
+
+/** Names the files that a repair would replace if the user agreed, so that `--fix` can ask. */
+function addOpenConsents(findings: Finding[], evidence: Evidence): Finding[] {
+  const replaces = listOpenConsents(evidence, findings).map(({ path }) => cleanLine(path));
+  if (replaces.length === 0) return findings;
+  return findings.map((each) => (isRepairable(each.id) ? { ...each, fix: { ...each.fix, replaces } } : each));
 }
 
 function nameMissingFiles(finding: Finding, { members }: Evidence, reason: string): Finding {
@@ -61,7 +72,7 @@ function nameMissingFiles(finding: Finding, { members }: Evidence, reason: strin
   return { ...finding, fix: { ...finding.fix, words, commands: [], noSteps: reason, needsFolder: true } };
 }
 
-/** The short report shows only the first instruction. */
+/** Puts the warning before the usual advice, because the short report shows only the first instruction. */
 function warnFirst(finding: Finding, reason: string): Finding {
   const { id, fix } = finding;
   if (!isRepairable(id) || !isSure(finding)) return finding;
@@ -100,49 +111,53 @@ function attachRepair(findings: readonly Finding[], repair: Repair): Finding[] {
 
 const FOREIGN_CAUSES: readonly string[] = [...REPAIRED.trust, ...REPAIRED.dates];
 
-/** The members agree with each other, so the files that the doctor was given are the odd ones out. */
+/**
+ * If the members agree on their CA and the doctor's own client files come from another, the findings blame those files.
+ */
 function blameOwnFiles(findings: readonly Finding[], { changes, cluster }: Repair): Finding[] {
-  const foreign = changes
+  const foreignFiles = changes
     .flatMap(({ consents }) => consents)
     .filter(({ kind, path }) => kind === 'foreign' && !cluster.mayReplace(path));
-  const isAboutThem = (each: Finding) =>
+  const isAboutOwnFiles = (each: Finding) =>
     isSure(each) && FOREIGN_CAUSES.includes(each.id) && !each.fix.steps && !each.fix.partOf;
-  const first = findings.find(isAboutThem);
-  if (foreign.length === 0 || first === undefined) return [...findings];
-  const replaces = foreign.map(({ path }) => cleanLine(path));
+  const first = findings.find(isAboutOwnFiles);
+  if (foreignFiles.length === 0 || first === undefined) return [...findings];
+  const replaces = foreignFiles.map(({ path }) => cleanLine(path));
   const files = formatList(replaces);
   const verdict = t`The members agree on their CA. These files come from another CA: ${files}.`;
   const words = [
     t`Use this cluster’s own client files. Yours may belong to another cluster, so --fix asks before it replaces them.`,
   ];
-  const blamed = {
+  const blame = {
     title: t`The client’s files belong to another CA`,
     hosts: [CLIENT],
     evidence: [verdict, ...first.evidence],
   };
   return findings.map((each) => {
-    if (!isAboutThem(each)) return each;
+    if (!isAboutOwnFiles(each)) return each;
     const fix = { words, commands: [], replaces, isOfOtherCluster: true as const };
     return each === first
-      ? { ...each, ...blamed, fix }
+      ? { ...each, ...blame, fix }
       : { ...each, hosts: [CLIENT], under: each.under ?? first.id, fix };
   });
 }
 
 const isOfMembers = ({ hosts }: Finding): boolean => hosts.length !== 1 || hosts[0] !== CLIENT;
 
+/** The members on which the repair fixes this finding. */
 function listRepaired({ id }: Finding, { changes }: Repair): string[] {
   const repairs = ({ faults }: MemberChange) =>
     [...faults].some((fault) => REPAIRED[fault].some((each) => each === id));
   return changes.filter(repairs).map(({ member }) => cleanLine(member.name));
 }
 
-/** @param first gets the steps; the others refer to it */
+/** @param first the finding that gets the steps; the others refer to it */
 function attach(finding: Finding, first: Finding, repair: Repair, steps: FixStep[]): Finding {
   const { words, isClientSound } = repair;
   const { by } = finding.fix;
   const blamesClient = finding.hosts.includes(CLIENT);
-  // A client that rejects every member looks like the odd one out.
+  // A client that rejects every member gets the blame at first. If its files are sound, the finding is about the
+  // members.
   const hosts = blamesClient && isClientSound ? listRepaired(finding, repair) : finding.hosts;
   const rest = blamesClient && !isClientSound ? [t`The client’s own files need a separate fix.`] : [];
   if (finding !== first)
@@ -155,7 +170,7 @@ function attach(finding: Finding, first: Finding, repair: Repair, steps: FixStep
   return { ...finding, hosts, fix: { by, words: [...words, ...rest], commands, steps } };
 }
 
-/** No handshake of the doctor uses these files, and no program may either, so they are no finding. */
+/** Warnings for expired client certificates on the members' hosts. They are no findings, because they may be unused. */
 export const warnOfExpiredClients = (evidence: Evidence): string[] =>
   evidence.members.flatMap((member) =>
     listExpiredClients(evidence, member, getTrueTime(evidence))

@@ -1,4 +1,7 @@
-/** Plans the certificate and key of each port. Files that are already on the host come before new ones. */
+/**
+ * Plans the certificate and key of each port of a member. It prefers files that are already on the host. Otherwise it
+ * completes the certificate's chain, or reissues the certificate.
+ */
 
 import { posix } from 'node:path';
 import { formatList, formatSome } from '../../../base/format.ts';
@@ -46,9 +49,10 @@ import { toFileName } from './shell.ts';
 export function planKeyPairs(change: MemberChange, context: Context): void {
   const { files } = change;
   for (const port of change.ports) findPairOnHost(change, port, context);
+  // Ports that use the same two files are planned together.
   const namePair = (port: Port): string => {
     const certificate = files[ROLES[port].certificate];
-    // Another cluster's certificate is not replaced, so a port that it suits can keep it.
+    // Another cluster's certificate is not replaced, so each port decides by itself whether it can keep it.
     if (certificate === undefined || findBystander(change.member, certificate) !== undefined) return port;
     return `${certificate.path}\n${files[ROLES[port].key]?.path}`;
   };
@@ -56,7 +60,7 @@ export function planKeyPairs(change: MemberChange, context: Context): void {
     if (!planMisplacedPair(change, ports, context)) planPair(change, ports, context);
 }
 
-/** A setting may name the wrong file, or none, while the right one is beside it. */
+/** Points the port at a matching pair on the host, if its settings name the wrong file or none. */
 function findPairOnHost(change: MemberChange, port: Port, context: Context): void {
   const { member, files } = change;
   const roles = ROLES[port];
@@ -66,35 +70,39 @@ function findPairOnHost(change: MemberChange, port: Port, context: Context): voi
   // With half a pair, etcd runs only until it has joined its cluster.
   if ((certificate === undefined) !== (key === undefined)) change.isCutOff = true;
 
-  const all = listHostFiles(member);
-  const pairs = all
+  const hostFiles = listHostFiles(member);
+  const pairs = hostFiles
     .filter((each) => readCertificates(each, member.name)[0]?.info.isCa === false)
     .flatMap((each) =>
-      all.filter((other) => !other.key?.unread && isPair(each, other)).map((other) => [each, other] as const),
+      hostFiles.filter((other) => !other.key?.unread && isPair(each, other)).map((other) => [each, other] as const),
     );
   const requirements = listRequirements(change, [port], context);
-  const fitting = pairs.filter(([each]) => {
+  const soundPairs = pairs.filter(([each]) => {
     const [leaf] = readCertificates(each, member.name);
     return leaf !== undefined && listDefects(leaf, requirements, context.now).length === 0;
   });
-  const word = port === 'peer' ? 'peer' : 'server';
+  const usualName = port === 'peer' ? 'peer' : 'server';
   const found =
     pairs.find(([each]) => each.path === certificate?.path) ??
     pairs.find(([, each]) => each.path === key?.path) ??
-    fitting.find(([{ path }]) => posix.basename(path).includes(word));
+    soundPairs.find(([{ path }]) => posix.basename(path).includes(usualName));
   if (found === undefined) return;
   assignFile(change, roles.certificate, found[0]);
   assignFile(change, roles.key, found[1]);
 }
 
-/** @param ports those that share the pair */
+/**
+ * Checks one pair, and repairs what is wrong with it.
+ * @param ports those that share the pair
+ */
 function planPair(change: MemberChange, ports: Port[], context: Context): void {
   const { member, files } = change;
   const { now, evidence } = context;
   const roles = ROLES[ports[0] ?? 'client'];
   const [file, key] = [files[roles.certificate], files[roles.key]];
-  const held = readCertificates(file, member.name);
-  const leaf = held.find(({ info }) => !info.isCa) ?? held.find(({ info }) => info.publicKey === key?.key?.publicKey);
+  const inFile = readCertificates(file, member.name);
+  const leaf =
+    inFile.find(({ info }) => !info.isCa) ?? inFile.find(({ info }) => info.publicKey === key?.key?.publicKey);
   if (leaf === undefined) {
     reissue(change, { ports, leaf, faults: ['file'] }, context);
     return;
@@ -106,7 +114,7 @@ function planPair(change: MemberChange, ports: Port[], context: Context): void {
     change.obstacles.push(
       t`The CA’s name constraints do not permit ${forbidden}. Use one of these names: ${formatSome(listHostNames(leaf))}.`,
     );
-  const cas = [...held, ...listCas(evidence)].filter((each) => each.info.isCa && isValid(each, now));
+  const cas = [...inFile, ...listCas(evidence)].filter((each) => each.info.isCa && isValid(each, now));
   const chain = completeChain(leaf, requirements, cas);
   const faults = listDefects(leaf, requirements, now);
   const isWeak = hasFinding(context, 'weak-signature', member) && /sha-?1|md5/i.test(leaf.info.signatureAlgorithm);
@@ -117,10 +125,10 @@ function planPair(change: MemberChange, ports: Port[], context: Context): void {
     return;
   }
 
-  const isComplete = held[0] === leaf && chain.every((each) => held.includes(each));
-  for (const port of ports) change.presents[port] = isComplete ? held : [leaf, ...chain];
+  const isComplete = inFile[0] === leaf && chain.every((each) => inFile.includes(each));
+  for (const port of ports) change.presents[port] = isComplete ? inFile : [leaf, ...chain];
   if (isComplete) return;
-  change.faults.add(held[0] === leaf ? 'trust' : 'file');
+  change.faults.add(inFile[0] === leaf ? 'trust' : 'file');
   const path = install(change, { ports, certificates: [leaf, ...chain] }, context);
   change.summary.push({ text: t`Put the certificate, followed by its intermediate CAs, in ${path}.` });
 }
@@ -134,14 +142,14 @@ function reissue(
   const port = ports[0] ?? 'client';
   const kind = port === 'peer' ? 'peer' : 'server';
   const requirements = listRequirements(change, ports, context);
-  // Neither a CA's identity nor another member's may be carried over, and neither may their keys.
+  // The certificate may be another member's or a CA's. Neither its identity nor its key may be carried over.
   const isForeign =
     leaf !== undefined && faults.includes('name') && (isOfOtherMember(leaf, change, context) || isBareCa(leaf));
 
   let key = files[ROLES[port].key];
   const isCaKey = listCas(context.evidence).some((ca) => isBareCa(ca) && ca.info.publicKey === key?.key?.publicKey);
-  const isShared = isForeign && key?.key?.publicKey === leaf.info.publicKey;
-  const isNewKey = key?.key?.publicKey === undefined || isUnsupportedKey(key) || isShared || isCaKey;
+  const isForeignKey = isForeign && key?.key?.publicKey === leaf.info.publicKey;
+  const isNewKey = key?.key?.publicKey === undefined || isUnsupportedKey(key) || isForeignKey || isCaKey;
   const replacesKey = isNewKey && key?.exists === true && canReplacePair(change, ports, context);
   if (key !== undefined && replacesKey) key = withoutKey(key);
   else if (key === undefined || (isNewKey && key.exists)) key = chooseNewFile(member, `${kind}-key`, context);
@@ -169,17 +177,20 @@ function reissue(
 
   if (replacesKey) change.summary.push({ text: t`Replace the key ${key.path}.` });
   else if (isNewKey) change.summary.push({ text: t`Create the key ${key.path}.` });
-  const added = listIssuedNames(issuance).filter((each) => leaf === undefined || !isValidForHost(leaf.info, each));
+  const addedNames = listIssuedNames(issuance).filter((each) => leaf === undefined || !isValidForHost(leaf.info, each));
   let text = t`Reissue ${path} from the CA ${labelCa(context.evidence, signer)}.`;
-  if (faults.includes('name')) text = t`Reissue ${path} with ${added.join(', ')} in its SANs.`;
+  if (faults.includes('name')) text = t`Reissue ${path} with ${addedNames.join(', ')} in its SANs.`;
   else if (faults.includes('usage')) text = t`Reissue ${path} with ${formatList(issuance.usages)}.`;
   change.summary.push({ text, issuance });
 }
 
-/** Later checks must not judge the new key by the one that the file holds now. */
+/** Drops what is known of the file's present key, so that later checks do not take it for the new one. */
 const withoutKey = ({ key: _, ...file }: FileEvidence): FileEvidence => file;
 
-/** Clients trust a certificate from an ACME client through a public CA, which no private one can replace. */
+/**
+ * Refuses to replace a certificate from an ACME client: clients trust it through a public CA, which no private one can
+ * replace.
+ */
 function assertPrivateIssuer(
   { member }: MemberChange,
   { port, leaf }: { port: Port; leaf: StoredCertificate | undefined },
@@ -194,7 +205,10 @@ function assertPrivateIssuer(
   );
 }
 
-/** The other members would reject a certificate from a new CA, while they still accept the present one. */
+/**
+ * Whether a peer certificate from the new CA has to wait until the others trust that CA. It can, if the present one
+ * works.
+ */
 function mustWaitForTrust(
   change: MemberChange,
   { ports, leaf, signer }: { ports: Port[]; leaf: StoredCertificate | undefined; signer: StoredCertificate },
@@ -210,6 +224,7 @@ function mustWaitForTrust(
   return listDefects(leaf, requirements, now).length === 0 && completeChain(leaf, requirements, held) !== undefined;
 }
 
+/** A CA certificate without SANs, which was never meant to be a member's. */
 const isBareCa = ({ info }: StoredCertificate): boolean =>
   info.isCa && info.dnsNames.length + info.ipAddresses.length === 0;
 
@@ -220,11 +235,16 @@ function isOfOtherMember({ info, path }: StoredCertificate, { member }: MemberCh
   return owners.length === 1 && !owners.some(isShared);
 }
 
-/** The clients of another program that uses the same certificate may not trust that CA. */
+/**
+ * Whether the new certificate comes from another CA, which the clients of another program with this file may not trust.
+ */
 const changesCa = (issuance: Issuance | undefined, { evidence }: Context): boolean =>
   issuance?.previous !== undefined && !findChain(issuance.previous, [issuance.anchor], listCas(evidence));
 
-/** @returns the path of the certificate file */
+/**
+ * Plans the certificate file: in place if that is safe, otherwise under a new name.
+ * @returns its path
+ */
 function install(
   change: MemberChange,
   { ports, ...content }: { ports: Port[] } & Pick<Installation, 'issuance' | 'certificates' | 'isDeferred'>,
@@ -234,7 +254,8 @@ function install(
   const roles = ports.map((port) => ROLES[port].certificate);
   const { certificate, key } = ROLES[ports[0] ?? 'client'];
   const old = files[certificate];
-  // A running etcd would load the new certificate with the old key, and a later renewal of the old pair would split it.
+  // If the key gets a new path, so does the certificate. A running etcd would otherwise load the new certificate with
+  // the old key, and a later renewal of the old pair would split it.
   const hasOtherKey = files[key]?.path !== member.files[key]?.path;
   const isKeyMoving =
     (hasOtherKey && (member.process !== undefined || !files[key]?.exists)) || needsCopy(member, files[key]);
@@ -248,7 +269,7 @@ function install(
   const target = isReplaced ? old : chooseNewFile(member, certificate, context);
   for (const role of roles) assignFile(change, role, target);
   if (!isReplaced && ports.includes('peer')) markCutOff(change, member.files['peer-cert']);
-  // Until its restart, it presents the certificate that stays in place for another cluster.
+  // The old certificate stays in place for another cluster, and the member presents it until its restart.
   const isCopy = old !== undefined && findBystander(member, old) !== undefined;
   if (isCopy && ports.includes('peer') && isRejectedByPeers(change, context)) change.refusesPeers = true;
   change.installations.push({ ...content, target, ports });

@@ -1,3 +1,8 @@
+/**
+ * On a kubeadm node whose only fault is expired certificates, the repair runs "kubeadm certs renew all" instead of
+ * signing.
+ */
+
 import { t } from '../../../base/language.ts';
 import { listKeyCopies } from './certificates.ts';
 import type { Cluster, MemberChange } from './change.ts';
@@ -15,9 +20,9 @@ const RENEWED_FILES = [
 ].map((path) => `/etc/kubernetes/${path}`);
 
 /**
- * kubeadm's certificates expire together, the API server's included, so it should renew them all. It also replaces their keys, which
- * rules out other changes to the same files.
- * @returns whether kubeadm takes over
+ * kubeadm's certificates expire together, the API server's included, so it should renew them all. It also replaces
+ * their keys, so it is used only if the files need no other change.
+ * @returns whether the change now uses kubeadm
  */
 export function preferKubeadm(change: MemberChange, { evidence }: Cluster): boolean {
   const { member, faults, installations } = change;
@@ -31,7 +36,8 @@ export function preferKubeadm(change: MemberChange, { evidence }: Cluster): bool
   const hasRevokedFile = member.resources?.nearby.some(
     ({ path, certificates: [first] }) => RENEWED_FILES.includes(path) && isRevokedKey(evidence, first?.publicKey),
   );
-  if (kubeadm === undefined || hasRevokedFile || !canRenew || faults.size !== 1 || !faults.has('dates')) return false;
+  const hasOnlyExpired = faults.size === 1 && faults.has('dates');
+  if (kubeadm === undefined || hasRevokedFile || !canRenew || !hasOnlyExpired) return false;
   change.installations = [];
   change.renewed.push(...RENEWED_FILES);
   change.commands.push(`${toWord(kubeadm)} certs renew all`);

@@ -1,4 +1,7 @@
-/** A member that was started by hand is neither stopped nor started by a repair. Its user gets the corrected command. */
+/**
+ * The steps for members that were started by hand. A repair neither stops nor starts them: it changes their files, and
+ * shows the user the corrected start command.
+ */
 
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
@@ -12,13 +15,13 @@ import type { MemberChange } from './change.ts';
 import { editSettings } from './edit-settings.ts';
 import type { FileSteps } from './file-steps.ts';
 import type { HostRecord } from './host-record.ts';
-import { compareTurns } from './restart-steps.ts';
+import { compareTurns } from './restart-order.ts';
 import { asAccount, asRoot } from './shell.ts';
 import type { Step } from './task.ts';
 
 /**
- * Whether all starts can be left to the user. That is not so if a step has to follow one of them.
- * @param restarted those of the changes that need a start
+ * Whether all starts are left to the user. They are not if a step has to follow a start, such as a member update.
+ * @param restarted the changes whose member needs a start or restart
  */
 export const leavesStarts = (changes: readonly MemberChange[], restarted: readonly MemberChange[]): boolean =>
   restarted.length > 0 &&
@@ -56,7 +59,7 @@ function describeStart({ member, settings }: MemberChange, all: readonly MemberC
     return { host: name, text, tasks: [], manualStart: { summary: text, command: undefined } };
   }
   const line = formatStartCommand(member, settings);
-  // A line with a placeholder for its secret would not start etcd.
+  // A line with a secret or control characters is not shown. With a placeholder instead, it would not start etcd.
   const isPrintable = !hasSecret(line) && cleanLine(line) === line;
   const sentences = [
     correction,
@@ -69,13 +72,13 @@ function describeStart({ member, settings }: MemberChange, all: readonly MemberC
   return { host: name, text, tasks: [], manualStart: { summary, command: isPrintable ? line : undefined } };
 }
 
-/** It is built from the parsed settings, so nothing else of a pasted text can get into it. */
+/** The command is built from the parsed settings, so nothing else of a pasted text can get into it. */
 function formatStartCommand(member: MemberEvidence, changes: ReadonlyMap<string, string>): string {
   const { program = 'etcd', user = 'root', directory, arch } = member.manualStart ?? {};
   const settings = applyChanges(member, changes);
   const variables = [
     ...(arch === undefined ? [] : [`ETCD_UNSUPPORTED_ARCH=${quote(arch)}`]),
-    // etcd refuses a flag if the user's shell still exports its variable.
+    // A variable stays a variable, because etcd refuses a flag if the user's shell still exports its variable.
     ...settings
       .filter(({ kind }) => kind === 'environment')
       .map(({ flag, value }) => `${toVariableName(flag)}=${quote(value)}`),
@@ -85,12 +88,12 @@ function formatStartCommand(member: MemberEvidence, changes: ReadonlyMap<string,
   const cd = directory !== undefined && hasRelativePath(member) ? `cd ${quote(directory)} && ` : '';
   if (user === member.facts?.user) return `${cd}${command}`;
   if (member.facts?.privilege === 'root') return asAccount(user, `${cd}${command}`);
-  // The login may not be able to enter another account's folder.
+  // "cd" runs as etcd's account, because the login may not be able to enter its folder.
   const whole = cd === '' ? command : `sh -c ${quote(`${cd}exec ${command}`)}`;
   return asRoot(member, user === 'root' ? whole : `-u ${quote(user)} ${whole}`);
 }
 
-/** The default data directory is relative, too. */
+/** Whether the command depends on its working directory. The default data directory is a relative path, too. */
 function hasRelativePath({ manualStart, settings }: MemberEvidence): boolean {
   const paths = settings.filter(({ flag }) => /-(?:file|dir)$|^(?:log-outputs|auth-token)$/.test(flag));
   return /^[^/]+\//.test(manualStart?.program ?? '') || paths.some(({ value }) => /^[^/]/.test(value));
@@ -99,7 +102,7 @@ function hasRelativePath({ manualStart, settings }: MemberEvidence): boolean {
 type Setting = Pick<EffectiveSetting, 'flag' | 'value' | 'kind'>;
 
 function applyChanges({ settings, configFile }: MemberEvidence, changes: ReadonlyMap<string, string>): Setting[] {
-  // etcd ignores all other flags then, and a step edits the file.
+  // With a configuration file, etcd ignores all other flags. An earlier step edits that file.
   if (configFile !== undefined) return settings.filter(({ flag }) => flag === 'config-file');
   const given = settings.filter(({ kind }) => kind !== 'default');
   const added = [...changes].filter(([flag]) => given.every((each) => each.flag !== flag));

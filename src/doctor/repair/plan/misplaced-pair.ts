@@ -1,4 +1,7 @@
-/** Copies a misplaced certificate and key to their configured paths. The originals stay: another program may use them. */
+/**
+ * Repairs a missing certificate or key that was found in another folder of the host, by copying it to its configured
+ * path. The original stays, because another program may use it.
+ */
 
 import { t } from '../../../base/language.ts';
 import { isPair, readCertificates } from './certificates.ts';
@@ -9,25 +12,28 @@ import { type Context, completeChain, listDefects, listRequirements } from './re
 import { isRevokedKey } from './revocations.ts';
 import { toWord } from './shell.ts';
 
-/** @param ports those that share the pair @returns false if no misplaced pair suits the cluster as it is */
+/**
+ * @param ports those that share the pair
+ * @returns false if no misplaced pair would work without being reissued
+ */
 export function planMisplacedPair(change: MemberChange, ports: readonly Port[], context: Context): boolean {
   const { member, files } = change;
   const roles = ROLES[ports[0] ?? 'client'];
-  const found = findMisplaced(member);
+  const misplacedFiles = findMisplaced(member);
   const copies = [roles.certificate, roles.key].flatMap((role) => {
-    const [from, to] = [found[role], files[role]];
+    const [from, to] = [misplacedFiles[role], files[role]];
     return from && to?.exists === false ? { from: from.path, to: to.path } : [];
   });
-  const [certificate, key] = [roles.certificate, roles.key].map((role) => found[role] ?? files[role]);
-  const held = readCertificates(certificate, member.name);
-  const [leaf] = held;
+  const [certificate, key] = [roles.certificate, roles.key].map((role) => misplacedFiles[role] ?? files[role]);
+  const chain = readCertificates(certificate, member.name);
+  const [leaf] = chain;
   if (copies.length === 0 || leaf === undefined || !isPair(certificate, key)) return false;
   const requirements = listRequirements(change, ports, context);
   if (listDefects(leaf, requirements, context.now).length > 0) return false;
-  if (completeChain(leaf, requirements, held) === undefined) return false;
+  if (completeChain(leaf, requirements, chain) === undefined) return false;
   if (isRevokedKey(context.evidence, leaf.info.publicKey)) return false;
 
-  for (const port of ports) change.presents[port] = held;
+  for (const port of ports) change.presents[port] = chain;
   for (const { from, to } of copies) {
     if (change.created.includes(to)) continue;
     const mode = from === key?.path ? 600 : 644;

@@ -1,4 +1,9 @@
-/** A member's configured files may be missing because they are in another folder. */
+/**
+ * Finds a member's missing files among the files of the same name in other folders of its host.
+ *
+ * Guard: such files are used only if a port's certificate, key and CA belong together. Every repair of members passes
+ * it.
+ */
 
 import { posix } from 'node:path';
 import { formatList } from '../../../base/format.ts';
@@ -8,16 +13,16 @@ import type { Evidence, FileEvidence, MemberEvidence } from '../../evidence.ts';
 import { findChain, isPair, readCertificates } from './certificates.ts';
 import { NoStepsError, ROLES } from './change.ts';
 
-/** Nothing shows the cluster's CA until these files are found. */
+/** Thrown if the cluster's CA cannot be determined until the missing files are found. */
 export class MissingFilesError extends NoStepsError {}
 
-/** A broken link belongs to whatever maintains it. */
+/** A broken link does not count as missing: it belongs to whatever maintains it. */
 const isMissing = (file: FileEvidence | undefined): boolean =>
   file?.exists === false && file.target === undefined && file.inside?.mounted !== false;
 
 /**
- * A name proves nothing: beside kubeadm's folder for etcd lies the ca.crt of Kubernetes. So a port's files have to fit together.
- * @returns what takes the place of each missing file
+ * A file's name proves nothing: the ca.crt of Kubernetes lies just beside kubeadm's folder for etcd.
+ * @returns by role, the file that can take the place of each missing one
  */
 export function findMisplaced({ name, files, resources }: MemberEvidence): MemberEvidence['files'] {
   const listChoices = (file: FileEvidence | undefined): (FileEvidence | undefined)[] => {
@@ -28,17 +33,17 @@ export function findMisplaced({ name, files, resources }: MemberEvidence): Membe
     const [leaf, ...rest] = readCertificates(certificate, name);
     return ca === undefined || (leaf !== undefined && findChain(leaf, readCertificates(ca, name), rest) !== undefined);
   };
-  const found: MemberEvidence['files'] = {};
+  const replacements: MemberEvidence['files'] = {};
   for (const roles of Object.values(ROLES)) {
-    const [fitting] = listChoices(files[roles.certificate]).flatMap((certificate) => {
+    const [matchingSet] = listChoices(files[roles.certificate]).flatMap((certificate) => {
       const key = listChoices(files[roles.key]).find((each) => isPair(certificate, each));
       const cas = listChoices(files[roles.ca]).filter((each) => isTrusted(certificate, each));
       return key === undefined ? [] : cas.map((ca) => ({ certificate, key, ca }));
     });
     for (const part of ['certificate', 'key', 'ca'] as const)
-      if (fitting !== undefined && isMissing(files[roles[part]])) found[roles[part]] = fitting[part];
+      if (matchingSet !== undefined && isMissing(files[roles[part]])) replacements[roles[part]] = matchingSet[part];
   }
-  return found;
+  return replacements;
 }
 
 /** @returns the paths that are missing, and whose files were not found elsewhere */

@@ -1,4 +1,4 @@
-/** The names and addresses in certificates. */
+/** Helpers for the DNS names and IP addresses (SANs) of the certificates that a repair checks or issues. */
 
 import { findConstraintViolation } from '../../../pki/name-constraints.ts';
 import type { Evidence, MemberEvidence } from '../../evidence.ts';
@@ -16,7 +16,7 @@ export const toNames = (names: readonly string[]): { dnsNames: string[]; ipAddre
   ipAddresses: names.filter(isIpAddress),
 });
 
-/** Go rejects the whole certificate for one name outside a CA's constraints, whichever name the client dials. */
+/** Whether the CAs' name constraints permit the name. One forbidden name makes Go reject the whole certificate. */
 export function isPermitted(name: string, cas: readonly StoredCertificate[]): boolean {
   const certificate = { info: toNames([name]), rawSan: Buffer.alloc(0) };
   return cas.every(
@@ -24,7 +24,7 @@ export function isPermitted(name: string, cas: readonly StoredCertificate[]): bo
   );
 }
 
-/** The name leads to another member, and not to this one. */
+/** Whether the name leads to another member, and not to this one. */
 export function isOfOtherHost(name: string, member: MemberEvidence, { members }: Evidence): boolean {
   const leadsTo = (each: MemberEvidence): boolean => {
     const urls = ['advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((flag) => getSettingUrls(each, flag));
@@ -37,7 +37,7 @@ export function isOfOtherHost(name: string, member: MemberEvidence, { members }:
 
 const CONTAINER_INTERFACE = /^(?:docker|br-|podman|cni|veth)/;
 
-/** How clients reach a member through a published port or a wildcard listener, which its settings do not say. */
+/** The host's own names and addresses, if clients reach the member through a published port or a wildcard listener. */
 export function listOuterNames(member: MemberEvidence): string[] {
   const { container, facts, login } = member;
   const isOnEveryAddress = getSettingUrls(member, 'listen-client-urls').some(({ host, port }) =>

@@ -1,4 +1,10 @@
-/** Whether a member's certificate and key can be replaced in place. Installers such as kubeadm rely on their names. */
+/**
+ * Decides whether a member's certificate and key can be replaced in place. That is preferred, because installers such
+ * as kubeadm rely on their file names.
+ *
+ * Guard: a key is replaced in place only if nothing else needs it (`canReplacePair`). Every repair of members passes
+ * it.
+ */
 
 import { posix } from 'node:path';
 import type { FileEvidence, FileRole, MemberEvidence } from '../../evidence.ts';
@@ -33,17 +39,18 @@ export function canReplacePair(change: MemberChange, ports: readonly Port[], clu
 const holdsOnlyKey = ({ form, blocks = [] }: FileEvidence): boolean =>
   form === 'empty' || (form === 'pem' && blocks.every((label) => /PRIVATE KEY|EC PARAMETERS/.test(label)));
 
+/** Whether the file belongs to this member alone, and not to another program or member. */
 function isOwnFile(member: MemberEvidence, file: FileEvidence, { evidence }: Cluster): boolean {
   if (isForeignFile(member, file) || needsCopy(member, file)) return false;
   const others = evidence.members.filter((other) => other !== member);
   const isUsedBy = (other: MemberEvidence) =>
     areOnOneHost(other, member) && Object.values(other.files).some(({ path }) => path === file.path);
-  // Some installers give each host the files of all members.
+  // Some installers give each host the files of all members, so a file named after another member is that member's.
   const isNamedAfter = ({ name }: MemberEvidence) => posix.basename(file.path).includes(name);
   return !others.some(isUsedBy) && (isNamedAfter(member) || !others.some(isNamedAfter));
 }
 
-/** The key is a CA's, or also belongs to another valid certificate on the host. */
+/** Whether the key is a CA's, or also belongs to another valid certificate on the host. */
 function isNeededElsewhere(
   member: MemberEvidence,
   { certificate, key }: { certificate: FileEvidence; key: FileEvidence },

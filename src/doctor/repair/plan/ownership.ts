@@ -1,4 +1,4 @@
-/** Whose a file is: etcd's own, or also another program's. */
+/** Tells whether a file on a member's host belongs to etcd alone, or also to another program. */
 
 import { posix } from 'node:path';
 import type { FileEvidence, FileUser, MemberEvidence } from '../../evidence.ts';
@@ -12,13 +12,19 @@ export function getServiceUser({ container, process, notRunning }: MemberEvidenc
   return process?.user ?? notRunning?.user ?? 'root';
 }
 
-/** etcd's own files have its name in their path. /etc/kubernetes/ssl/ca.pem, for one, is also the API server's. */
+/**
+ * Whether the path suggests that the file is etcd's alone. /etc/kubernetes/ssl/ca.pem, for one, is also the API
+ * server's.
+ */
 export const hasEtcdPath = ({ path, target = path }: FileEvidence): boolean => /etcd/i.test(target);
 
-/** A link to a file of another name, as an ACME client maintains it. */
+/**
+ * Whether the file is a link to one of another name. That is how an ACME client such as certbot maintains its files.
+ */
 export const isRenewedElsewhere = ({ path, target = path }: FileEvidence): boolean =>
   posix.basename(target) !== posix.basename(path);
 
+/** The other programs on the host that are known to use the file. */
 export const listUsers = ({ resources }: MemberEvidence, { path, target }: FileEvidence): FileUser[] =>
   resources?.users?.filter((each) => each.path === path || each.path === target) ?? [];
 
@@ -26,11 +32,11 @@ export const listUsers = ({ resources }: MemberEvidence, { path, target }: FileE
 export const findBystander = (member: MemberEvidence, file: FileEvidence | undefined): string | undefined =>
   file && listUsers(member, file).find(({ kind }) => kind === 'etcd')?.name;
 
-/** An account that is neither etcd's nor an administrator's belongs to another program. Its group has the same name. */
+/** Whether a user or group name is neither etcd's nor an administrator's, and so belongs to another program. */
 export const isOtherAccount = (member: MemberEvidence, name: string | undefined): boolean =>
   name !== undefined && !['root', 'etcd', 'UNKNOWN', getServiceUser(member), member.facts?.user].includes(name);
 
-/** Another program relies on the file's owner and mode, or replaces it. */
+/** Whether another program relies on the file's owner and mode, or replaces the file. */
 export function isForeignFile(member: MemberEvidence, file: FileEvidence): boolean {
   const { path, target = path, owner, group, mode = 0 } = file;
   if (findBystander(member, file) !== undefined) return true;

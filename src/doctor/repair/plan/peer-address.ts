@@ -5,17 +5,17 @@ import { listMovedMembers } from '../../checks/moved-peers.ts';
 import { type Cluster, type MemberChange, NoStepsError } from './change.ts';
 
 export function planPeerAddress(change: MemberChange, { evidence }: Cluster): void {
-  const moved = listMovedMembers(evidence);
-  const own = moved.find(({ member }) => member === change.member);
-  if (own === undefined || !/^[\da-f]{1,16}$/.test(own.id)) return;
+  const movedMembers = listMovedMembers(evidence);
+  const move = movedMembers.find(({ member }) => member === change.member);
+  if (move === undefined || !/^[\da-f]{1,16}$/.test(move.id)) return;
   const { length } = evidence.members;
-  if (length > 1 && moved.length >= length / 2)
+  if (length > 1 && movedMembers.length >= length / 2)
     throw new NoStepsError(t`Half of the members or more have a new address, so the member list cannot be changed.`);
 
   change.registration = {
-    id: own.id,
-    peerUrls: own.newUrls.map(({ url }) => url),
-    previousUrls: own.oldUrls.map(({ url }) => url),
+    id: move.id,
+    peerUrls: move.newUrls.map(({ url }) => url),
+    previousUrls: move.oldUrls.map(({ url }) => url),
     isToHttps: false,
   };
   change.faults.add('address');

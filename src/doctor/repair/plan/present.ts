@@ -1,4 +1,7 @@
-/** A member as it is before the repair, in the form in which the planners describe it afterward. */
+/**
+ * Describes a member as it is before the repair. The description is a `MemberChange` without changes, so that the same
+ * code can examine the member before and after.
+ */
 
 import { findListed } from '../../../etcd/members.ts';
 import { toCertificatePem } from '../../../pki/certificate.ts';
@@ -11,7 +14,9 @@ import { type Cluster, createChange, type MemberChange, type Port, ROLES } from 
 const listensWithTls = (member: MemberEvidence, port: Port): boolean =>
   getSettingUrls(member, `listen-${port}-urls`).some(({ scheme }) => scheme === 'https');
 
-/** It has only what works: valid CAs from a file that etcd can load, and a certificate whose key is there. */
+/**
+ * The result has only what works today: valid CAs from a file that etcd can load, and a valid certificate with its key.
+ */
 export function describePresent(member: MemberEvidence, { now }: Cluster): MemberChange {
   const { name, files } = member;
   const present = createChange(
@@ -30,7 +35,7 @@ export function describePresent(member: MemberEvidence, { now }: Cluster): Membe
   return present;
 }
 
-/** By Go's rules. */
+/** Whether Go would accept the chain with these roots. */
 export function isAccepted(
   chain: readonly StoredCertificate[] | undefined,
   roots: readonly StoredCertificate[] | undefined,
@@ -47,12 +52,13 @@ export const isLearner = (evidence: Evidence, member: MemberEvidence): boolean |
 const isUsable = ({ exists, blockedBy }: FileEvidence): boolean => exists && blockedBy === undefined;
 
 /**
- * Open connections outlast faults that a restart does not.
+ * Tells an undo whether it may restart members. A running cluster does not show that, because open connections outlast
+ * faults that a restart does not.
  * @returns until when every member could restart with its present files and rejoin; undefined if one could not even now
  */
 export function findRejoinDeadline(changes: readonly MemberChange[], cluster: Cluster): number | undefined {
   const { now } = cluster;
-  const all = changes.map(({ member }) => describePresent(member, cluster));
+  const members = changes.map(({ member }) => describePresent(member, cluster));
   const canStart = ({ member, ports, presents, trusts }: MemberChange): boolean =>
     member.process !== undefined &&
     Object.values(member.files).every(isUsable) &&
@@ -67,8 +73,8 @@ export function findRejoinDeadline(changes: readonly MemberChange[], cluster: Cl
     isCutOff ||
     registration?.isToHttps === false ||
     installations.some(({ ports, isDeferred }) => ports?.includes('peer') && !isDeferred);
-  if (changes.some(hasPeerFault) || !all.every(canStart)) return undefined;
-  if (!all.every((from) => all.every((to) => from === to || canReach(from, to)))) return undefined;
-  const certificates = all.flatMap(({ presents, trusts }) => [...(presents.peer ?? []), ...(trusts.peer ?? [])]);
+  if (changes.some(hasPeerFault) || !members.every(canStart)) return undefined;
+  if (!members.every((from) => members.every((to) => from === to || canReach(from, to)))) return undefined;
+  const certificates = members.flatMap(({ presents, trusts }) => [...(presents.peer ?? []), ...(trusts.peer ?? [])]);
   return Math.min(Number.MAX_SAFE_INTEGER, ...certificates.map(({ info }) => info.notAfter));
 }

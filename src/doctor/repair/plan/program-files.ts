@@ -1,4 +1,10 @@
-/** The CA file, certificate and key that a failing client gets. New files are preferred, because other programs may use the present ones. */
+/**
+ * Plans the CA file, certificate and key of a failing client (`doctor --client`). New files are preferred, because
+ * other programs may use the present ones.
+ *
+ * Guard: a pasted command's files and another cluster's files do not change (`isWritable`), and no CA goes into a file
+ * with a leaf certificate or a key (`provideCa`). Every repair of a client passes it.
+ */
 
 import { t } from '../../../base/language.ts';
 import { uniqueBy } from '../../../base/unique.ts';
@@ -27,7 +33,7 @@ import {
   readCertificates,
   type StoredCertificate,
 } from './certificates.ts';
-import { canOverwrite, hasConsent, type MemberChange } from './change.ts';
+import { canOverwrite, hasConsent, type Issuance, type MemberChange } from './change.ts';
 import { getWriter } from './failing.ts';
 import { describeCertificate } from './identity.ts';
 import { findBystander, isRenewedElsewhere } from './ownership.ts';
@@ -37,11 +43,11 @@ import { hasUnknownRevocations, isRevokedKey } from './revocations.ts';
 export interface NewKey {
   /** The name of its issuance. */
   name: string;
-  /** Where it is created. */
+  /** The path at which the key is created. */
   path: string;
-  /** The file that gets it afterward, if that is another one. */
+  /** The file that the key ends up in, if that is not `path`. */
   into?: FileEvidence;
-  /** It follows the certificate in that file. */
+  /** The key is appended to the certificate in `into`. */
   isAppended?: true;
 }
 
@@ -50,12 +56,17 @@ type Change = MemberChange & { keys: NewKey[]; identities: Identity[] };
 /** `present`: the files that the settings name are repaired. `new`: the settings have to name others. */
 type Place = 'present' | 'new';
 
-/** A certificate that proves nothing does not choose the lifetime of its successor either. */
+/**
+ * The longest lifetime for a client that has not proved its identity. Its old certificate must not choose a longer one.
+ */
 const UNPROVED_DAYS = 365;
 
 const toNewFile = (path = ''): FileEvidence => ({ path, exists: false, certificates: [] });
 
-/** The handshake is no source of trust: it only picks among the CAs in the user's and the members' files. */
+/**
+ * The CAs that the client needs for this server. The handshake is no source of trust: it only picks among the CAs that
+ * were found in the user's and the members' files.
+ */
 function listServerCas({ port }: Probe, { evidence, now }: Context): StoredCertificate[] {
   // A member that is down presents nothing.
   if (!port.chainPem) return [];
@@ -75,39 +86,45 @@ function listServerCas({ port }: Probe, { evidence, now }: Context): StoredCerti
   return [];
 }
 
-/** @returns undefined if the CA is not known */
+/**
+ * Plans a CA file with which the client trusts all members.
+ * @returns undefined if the CA was not found
+ */
 export function provideCa(change: Change, fix: ClientFix, context: Context): Place | undefined {
   const { evidence, changes, authorities, move } = context;
   const { test } = fix;
-  const presented = test.probes.flatMap((probe) => listServerCas(probe, context));
+  const presentCas = test.probes.flatMap((probe) => listServerCas(probe, context));
   // A member may get a certificate from another CA in the same repair.
-  const planned = changes.flatMap(({ presents: { client: [first, ...rest] = [] } }) =>
+  const futureCas = changes.flatMap(({ presents: { client: [first, ...rest] = [] } }) =>
     [authorities.servers, move?.successor].flatMap((ca) => (ca && first && findChain(first, [ca], rest) ? ca : [])),
   );
-  const needed = uniqueBy([...presented, ...planned], ({ info }) => info.fingerprint);
-  if (needed.length === 0) {
+  const neededCas = uniqueBy([...presentCas, ...futureCas], ({ info }) => info.fingerprint);
+  if (neededCas.length === 0) {
     change.obstacles.push(t`The certificate of etcd’s CA was not found.`);
     return undefined;
   }
-  const names = needed.map((each) => labelCa(evidence, each)).join(', ');
+  const names = neededCas.map((each) => labelCa(evidence, each)).join(', ');
   const file = test.files.ca;
-  const held = readCertificates(file, change.member.name);
+  const inFile = readCertificates(file, change.member.name);
   const isOnlyFix = Object.keys(fix.change).length === 1;
-  // Another program may use such a file as its own certificate.
-  const isCaFile = file?.key === undefined && held.length <= MAX_BUNDLE && held.every(({ info }) => info.isCa);
+  // A file with a leaf certificate or a key may be another program's own, so no CA is added to it.
+  const isCaFile = file?.key === undefined && inFile.length <= MAX_BUNDLE && inFile.every(({ info }) => info.isCa);
   if (file && isOnlyFix && isCaFile && mayUsePresent(change, test, file, context)) {
-    const kept = held.filter((each) => isValid(each, context.now) && !hasCa(needed, each));
-    change.installations.push({ target: file, certificates: [...kept, ...needed], isOfClient: true });
+    const otherCas = inFile.filter((each) => isValid(each, context.now) && !hasCa(neededCas, each));
+    change.installations.push({ target: file, certificates: [...otherCas, ...neededCas], isOfClient: true });
     change.summary.push({ text: t`Add the CA ${names} to ${file.path}.` });
     return 'present';
   }
   const target = toNewFile(fix.change.ca);
-  change.installations.push({ target, certificates: needed, isOfClient: true });
+  change.installations.push({ target, certificates: neededCas, isOfClient: true });
   change.summary.push({ text: t`Write the CA ${names} to ${target.path}.` });
   return 'new';
 }
 
-/** The settings chose this path. Outside the user's home folder, it has to hold a certificate or key of the client. */
+/**
+ * Whether the repair may write to a path that the client's settings name. The settings can name any file, so outside
+ * the user's home folder it has to hold a certificate or key already.
+ */
 function isWritable(test: ClientTest, file: FileEvidence, { evidence }: Context): boolean {
   if (file.exists && isPastedCommand(test)) return false;
   const { place } = test;
@@ -126,7 +143,10 @@ function isWritable(test: ClientTest, file: FileEvidence, { evidence }: Context)
 const isReplaceable = (change: Change, test: ClientTest, file: FileEvidence, context: Context): boolean =>
   canOverwrite(change, file, []) && isWritable(test, file, context);
 
-/** Settings that cannot be edited go on naming this file. */
+/**
+ * Whether to replace the content of the file that the settings name. That is done only if the settings cannot be
+ * edited.
+ */
 function mayUsePresent(change: Change, test: ClientTest, file: FileEvidence, context: Context): boolean {
   if (context.evidence.failing?.isEditable || !isReplaceable(change, test, file, context)) return false;
   const [held] = readCertificates(file, change.member.name);
@@ -135,25 +155,25 @@ function mayUsePresent(change: Change, test: ClientTest, file: FileEvidence, con
   return hasConsent(change, { kind: 'foreign', path: file.path, subject, issuer }, context);
 }
 
-/** Without the members' files, the handshake names the CAs whose clients etcd accepts. */
+/** The CAs whose clients etcd accepts, as the handshake names them. It is used if the members' files are not known. */
 function listClientCas(probe: Probe, context: Context): StoredCertificate[] {
-  const ofServer = listServerCas(probe, context);
+  const serverCas = listServerCas(probe, context);
   const { acceptableCas = [], chain } = probe.port;
-  if (acceptableCas.length === 0) return ofServer;
+  if (acceptableCas.length === 0) return serverCas;
   // A CA with the name of the server's issuer, but another key, belongs to another cluster.
   const isLookalike = (ca: StoredCertificate) =>
-    chain.some(({ issuer }) => issuer === ca.info.subject) && !hasCa(ofServer, ca);
+    chain.some(({ issuer }) => issuer === ca.info.subject) && !hasCa(serverCas, ca);
   return listCas(context.evidence).filter((ca) => acceptableCas.includes(ca.info.subject) && !isLookalike(ca));
 }
 
 function listRequirements(probe: Probe, context: Context): Requirements | undefined {
-  const ofMembers = context.changes.flatMap(({ trusts }) => (trusts.client?.length ? [trusts.client] : []));
-  const verifiers = ofMembers.length > 0 ? ofMembers : [listClientCas(probe, context)];
-  const authority = ofMembers.length > 0 ? context.authorities.clients : verifiers[0]?.[0];
+  const memberCas = context.changes.flatMap(({ trusts }) => (trusts.client?.length ? [trusts.client] : []));
+  const verifiers = memberCas.length > 0 ? memberCas : [listClientCas(probe, context)];
+  const authority = memberCas.length > 0 ? context.authorities.clients : verifiers[0]?.[0];
   return authority && { names: [], usefulNames: [], usages: ['clientAuth'], verifiers, authority };
 }
 
-/** Nothing else relies on its key: not a member, a CA or another certificate. */
+/** Whether the client's key fits this certificate, and no member, CA or other valid certificate relies on it. */
 function hasOwnKey(test: ClientTest, { info }: StoredCertificate): boolean {
   const { key, certificate } = test.files;
   if (key === undefined || !key.exists || hasReservedKey(test, key) || isRenewedElsewhere(key)) return false;
@@ -163,6 +183,7 @@ function hasOwnKey(test: ClientTest, { info }: StoredCertificate): boolean {
   return publicKey === info.publicKey && !isShared;
 }
 
+/** @returns why the client may not be who its certificate says; undefined if there is no such doubt */
 function checkIdentity(
   test: ClientTest,
   [leaf, ...rest]: readonly StoredCertificate[],
@@ -178,7 +199,58 @@ function checkIdentity(
   return findDoubt(test, { isOfCluster, isRevoked: isListRead ? false : undefined });
 }
 
-/** @returns undefined if no certificate can be issued */
+/** What a new certificate may take over from the client's present one. */
+interface Predecessor {
+  /** The certificate whose subject is kept. */
+  previous: StoredCertificate | undefined;
+  /** The client has proved that it is that subject. */
+  isProved: boolean;
+  /** The certificate is proved, has its own key, and is only outside its dates. It also keeps its names and usages. */
+  isRenewal: boolean;
+}
+
+function examinePredecessor(
+  { test, needs }: ClientFix,
+  leaf: StoredCertificate | undefined,
+  doubt: IdentityDoubt | undefined,
+  now: number,
+): Predecessor {
+  const { key } = test.files;
+  const isUsable = leaf && !leaf.info.isCa && !needs.isAnonymous && !(key && hasReservedKey(test, key));
+  const previous = isUsable ? leaf : undefined;
+  const isProved = previous !== undefined && doubt === undefined;
+  const isRenewal = isProved && !isValid(previous, now) && hasOwnKey(test, previous);
+  return { previous, isProved, isRenewal };
+}
+
+/** Takes out of a new certificate what the client has no claim to. */
+function restrictIssuance(issuance: Issuance, { test, needs }: ClientFix, predecessor: Predecessor): void {
+  if (!predecessor.isRenewal) Object.assign(issuance, { names: [], usages: ['clientAuth'] });
+  // With authentication enabled, the Common Name is the user, and etcd's JSON gateway accepts none.
+  if (predecessor.previous === undefined)
+    issuance.subject = `/${needs.isAnonymous ? 'O' : 'CN'}=${nameNewClient(test)}`;
+  if (!predecessor.isProved) issuance.days = Math.min(issuance.days, UNPROVED_DAYS);
+}
+
+/** Decides where the new certificate goes, and whether it gets a new key. */
+function placePair(change: Change, fix: ClientFix, isRenewal: boolean, context: Context) {
+  const { test } = fix;
+  const { certificate: file, key } = test.files;
+  const isOnlyFix = fix.change.ca === undefined && fix.change.scheme === undefined;
+  // A renewal with the same key admits every account that can read that key.
+  const canKeepKey = isOnlyFix && isRenewal && !isExposed(key);
+  const keepsKey = canKeepKey && file !== undefined && isReplaceable(change, test, file, context);
+  const isInPlace = keepsKey || (isOnlyFix && mayReplacePair(change, test, context));
+
+  const target = isInPlace && file ? file : toNewFile(fix.change.certificate);
+  const name = `client-${change.installations.length + 1}`;
+  const replacedKey = isInPlace ? key : undefined;
+  const newKey = keepsKey ? undefined : placeKey(name, target, replacedKey, fix, context);
+  const keyFile = newKey ? toNewFile(newKey.path) : (key ?? target);
+  return { name, target, newKey, keyFile, isInPlace };
+}
+
+/** Plans a new certificate for the client, with a new key if it needs one. @returns undefined if none can be issued */
 export function providePair(change: Change, fix: ClientFix, context: Context): Place | undefined {
   const { test, probe, needs } = fix;
   const requirements = probe && listRequirements(probe, context);
@@ -187,36 +259,22 @@ export function providePair(change: Change, fix: ClientFix, context: Context): P
     return undefined;
   }
   const { certificate: file, key } = test.files;
-  const held = readCertificates(file, change.member.name);
-  const [leaf] = held;
-  // etcd has just accepted the certificate that an anonymous one replaces.
-  const doubt = needs.isAnonymous ? undefined : checkIdentity(test, held, requirements, context);
+  const chain = readCertificates(file, change.member.name);
+  const [leaf] = chain;
+  // An anonymous certificate replaces one that etcd has just accepted, so there is nothing to doubt.
+  const doubt = needs.isAnonymous ? undefined : checkIdentity(test, chain, requirements, context);
   if (doubt === 'revoked') {
     change.identities.push({ name: nameSubject(leaf?.info), doubt });
     change.obstacles.push(t`${(file ?? key)?.path} was revoked, so the doctor issues no certificate in its place.`);
     return undefined;
   }
-  const isUsable = leaf && !leaf.info.isCa && !needs.isAnonymous && !(key && hasReservedKey(test, key));
-  const previous = isUsable ? leaf : undefined;
-  const isProved = previous !== undefined && doubt === undefined;
-  const isRenewal = isProved && !isValid(previous, context.now) && hasOwnKey(test, previous);
-  const isOnlyFix = fix.change.ca === undefined && fix.change.scheme === undefined;
-  // A renewal admits every account that can read the key.
-  const isKeyPrivate = !isExposed(key);
-  const keepsKey =
-    isOnlyFix && isRenewal && isKeyPrivate && file !== undefined && isReplaceable(change, test, file, context);
-  const isPresent = keepsKey || (isOnlyFix && mayReplacePair(change, test, context));
 
-  const target = isPresent && file ? file : toNewFile(fix.change.certificate);
-  const name = `client-${change.installations.length + 1}`;
-  const newKey = keepsKey ? undefined : placeKey(name, target, isPresent ? key : undefined, fix, context);
-  const keyFile = newKey ? toNewFile(newKey.path) : (key ?? target);
-  const subject = { name, member: change.member, ports: [], key: keyFile, isNewKey: !keepsKey, previous };
+  const predecessor = examinePredecessor(fix, leaf, doubt, context.now);
+  const { previous, isProved, isRenewal } = predecessor;
+  const { name, target, newKey, keyFile, isInPlace } = placePair(change, fix, isRenewal, context);
+  const subject = { name, member: change.member, ports: [], key: keyFile, isNewKey: newKey !== undefined, previous };
   const issuance = describeCertificate(subject, requirements, context);
-  if (!isRenewal) Object.assign(issuance, { names: [], usages: ['clientAuth'] });
-  // With authentication enabled, the Common Name is the user, and etcd's JSON gateway accepts none.
-  if (previous === undefined) issuance.subject = `/${needs.isAnonymous ? 'O' : 'CN'}=${nameNewClient(test)}`;
-  if (!isProved) issuance.days = Math.min(issuance.days, UNPROVED_DAYS);
+  restrictIssuance(issuance, fix, predecessor);
   if (!isProved && !needs.isAnonymous)
     change.identities.push({ name: previous ? nameSubject(previous.info) : nameNewClient(test), doubt, file });
 
@@ -228,14 +286,14 @@ export function providePair(change: Change, fix: ClientFix, context: Context): P
   change.summary.push({ text, issuance });
   if (newKey && !newKey.isAppended)
     change.summary.push({ text: t`Create the key ${newKey.into?.path ?? newKey.path}.` });
-  return isPresent ? 'present' : 'new';
+  return isInPlace ? 'present' : 'new';
 }
 
 function mayReplacePair(change: Change, test: ClientTest, context: Context): boolean {
   const { certificate, key } = test.files;
   if (certificate === undefined || key === undefined) return false;
   if (hasReservedKey(test, key) || isRenewedElsewhere(key) || key.certificates.length > 0) return false;
-  // The new key would get the mode of the present one.
+  // The new key would get the mode of the present one, which every account can read.
   if (isExposed(key) && test.place.home === undefined) return false;
   if ((key.exists && !canReadKey(test)) || !isWritable(test, key, context)) return false;
   return mayUsePresent(change, test, certificate, context);

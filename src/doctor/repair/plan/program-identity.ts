@@ -1,4 +1,7 @@
-/** Every way in which the repair of a client can change who it is to etcd: a new certificate, another pair, or access to a key. */
+/**
+ * Finds out whether a client's repair changes who the client is to etcd, and builds the question and the warning for
+ * that. Besides a new certificate, another client's pair or new access to a key changes it, too.
+ */
 
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
@@ -14,14 +17,19 @@ import {
 } from '../../client/identity.ts';
 import type { Consent, Loss, MemberChange } from './change.ts';
 
-/** For a fix that signs nothing. @returns undefined if the client stays who it is */
+/**
+ * The identity that the client gains from a fix that signs nothing.
+ * @returns undefined if the client stays who it is
+ */
 export function findGainedIdentity(fix: ClientFix): Identity | undefined {
   const { certificate: file } = fix.test.files;
   if (!opensKey(fix)) return findBorrowedIdentity(fix);
   return { name: nameSubject(file?.certificates[0]), doubt: 'keyless', file };
 }
 
-/** A folder may guard keys that are readable by themselves, and a copy of a key is the account's own. */
+/**
+ * Whether the fix may give the client a key that it cannot read now: by opening a key or a folder, or by copying a key.
+ */
 function opensKey({ test, opened, commands, change }: ClientFix): boolean {
   const publicFiles = Object.values(test.files).filter(({ key }) => key === undefined);
   const isPublic = (path: string) => publicFiles.some((file) => (file.target ?? file.path) === path);
@@ -29,13 +37,14 @@ function opensKey({ test, opened, commands, change }: ClientFix): boolean {
   return commands.length > 0 && (change.key ?? change.certificate) !== undefined && !canReadKey(test);
 }
 
+/** The identity of a nearby certificate that the fix switches the client to, unless that is the client's own. */
 export function findBorrowedIdentity({ test, change, isInstalled }: ClientFix): Identity | undefined {
-  const own = Object.values(test.files);
+  const configuredFiles = Object.values(test.files);
   const file = test.nearby.find(({ path }) => path === change.certificate);
   const [leaf] = file?.certificates ?? [];
   if (isInstalled || file === undefined || leaf === undefined || isOwnPair(test, file)) return undefined;
-  const isNamed = own.some(({ path, key }) => path === file.path || key?.publicKey === leaf.publicKey);
-  return isNamed ? undefined : { name: nameSubject(leaf), doubt: 'borrowed', file };
+  const isConfigured = configuredFiles.some(({ path, key }) => path === file.path || key?.publicKey === leaf.publicKey);
+  return isConfigured ? undefined : { name: nameSubject(leaf), doubt: 'borrowed', file };
 }
 
 /** @returns undefined if the user need not be asked */
@@ -46,7 +55,7 @@ export function describeConsent(
   const asked = buildIdentityQuestion(test, identities);
   if (asked === undefined) return undefined;
   const { path } = asked;
-  // One answer covers both, since --replace knows only the file.
+  // If the same file also needs consent to be replaced, one answer covers both, since --replace names only the file.
   if (consents.some((each) => each.path === path)) asked.facts.push(cleanLine(t`${path} and its key are replaced.`));
   return { kind: 'identity', path, subject: identities.at(-1)?.name ?? '', asked };
 }

@@ -15,7 +15,7 @@ wait_until_loaded() {
     sleep 1
   done
 }
-## Its log level may hide the confirmation, but not a refusal.
+## Whether the log shows no failed reload. The log level may hide the confirmation, but not a refusal.
 is_quiet() { [ -n "$CONFIRMATION" ] && ! read_log | grep -qi "error.*reload"; }
 since=$(date +%s)
 old_processes=$(list_processes)

@@ -1,4 +1,10 @@
-/** Makes a repaired client load its files, and keeps whatever else it serves running. */
+/**
+ * Plans how a repaired client loads its changed files: by a reload, a restart or a start of its service.
+ *
+ * Guard: a client that ran before the repair still runs after it. The program's configuration test comes first, and if
+ * the service does not stay up, its previous files are put back. Every repair of a client passes it; program-undo.sh
+ * does the same for the undo.
+ */
 
 import { fillScript } from '../../../base/fill-script.ts';
 import { t } from '../../../base/language.ts';
@@ -22,7 +28,7 @@ import { locateTestMark } from './program-undo.ts';
 import { toWord } from './shell.ts';
 import { type HostUndo, type Step, UNCONFIRMED } from './task.ts';
 
-/** What the restart needs of a client's change. */
+/** The part of a client's change that this file needs. program.ts has the whole type. */
 interface ProgramChange extends Pick<MemberChange, 'member' | 'losses'> {
   title: string;
   edits: readonly FileEdits[];
@@ -32,7 +38,7 @@ interface ProgramChange extends Pick<MemberChange, 'member' | 'losses'> {
 
 const listEdited = ({ edits }: ProgramChange): string[] => edits.map(({ path }) => path);
 
-/** Sets the change's restart command, and what it interrupts. */
+/** Sets the change's restart command, and warns of the outage if the repair will run a restart. */
 export function planRestart(change: ProgramChange, { test, mayRestart }: FailingClient): void {
   const { name, reload, restartEffect = '' } = test.config.program;
   if (reload !== 'restart' || change.left.length > 0) return;
@@ -53,7 +59,10 @@ function findLoading(change: ProgramChange | undefined, { failing }: RepairEvide
 const describeReload = (title: string): string =>
   t`${title} keeps running while it reloads, and also loads any other changes to its files.`;
 
-/** A note for the plan. @returns false if its steps and warnings say it all */
+/**
+ * The plan's note on how the client loads the changes.
+ * @returns false if the steps and warnings already say it
+ */
 export function describeLoading(change: ProgramChange | undefined, evidence: RepairEvidence): string | false {
   const { failing } = evidence;
   if (change === undefined || failing === undefined) return false;
@@ -64,7 +73,10 @@ export function describeLoading(change: ProgramChange | undefined, evidence: Rep
   return reason !== undefined && `${t`${change.title} is not restarted.`} ${reason}`;
 }
 
-/** @returns undefined if there is nothing to ask */
+/**
+ * The question whether the repair may restart the client.
+ * @returns undefined if there is nothing to ask
+ */
 export function describeRestartQuestion(change: ProgramChange | undefined, evidence: RepairEvidence) {
   const loading = findLoading(change, evidence);
   if (change === undefined || loading === undefined) return undefined;
@@ -89,8 +101,9 @@ export function describeRestartQuestion(change: ProgramChange | undefined, evide
 const say = (message: string): string => `echo ${toWord(message)}`;
 
 /**
- * Makes the commands that change a client's files fail if its configuration test passes before them, and not after.
- * @param undo of that step
+ * Wraps the commands that change a client's files, so that they fail if its configuration test passes before them and
+ * not after.
+ * @param undo of the step that runs these commands
  */
 export function withConfigTest(changes: readonly string[], undo: HostUndo, { failing }: RepairEvidence): string[] {
   const { test, sudo } = failing?.test.service ?? {};
@@ -105,7 +118,10 @@ export function withConfigTest(changes: readonly string[], undo: HostUndo, { fai
   ];
 }
 
-/** @param undo of the step that changed its files, if there is one */
+/**
+ * The step that reloads, restarts or starts the client.
+ * @param undo of the step that changed its files, if there is one
+ */
 export function listProgramRestart(change: ProgramChange, undo: readonly HostUndo[], evidence: RepairEvidence): Step[] {
   const loading = findLoading(change, evidence);
   if (loading === undefined || !evidence.failing?.mayRestart) return [];
@@ -120,8 +136,8 @@ export function listProgramRestart(change: ProgramChange, undo: readonly HostUnd
       : t`${name} keeps running with its previous settings, because its configuration test fails.`;
   const { daemon } = evidence.failing.test.config.program;
   const commands = [
-    // Its owner may have stopped it since the diagnosis.
-    requireState([formatIsWanted(service)]),
+    // The user may have stopped the service since the diagnosis.
+    requireState([formatNotStoppedCheck(service)]),
     ...(test === undefined ? [] : [`{ ${sudo}${test} || { ${say(refusal)}; false; }; }`]),
     formatLoading(loading, daemon, putBack),
   ];
@@ -133,7 +149,8 @@ export function listProgramRestart(change: ProgramChange, undo: readonly HostUnd
   return [{ host: member.name, text, tasks: [{ host: member.name, commands }], isOfProgram: true }];
 }
 
-function formatIsWanted({ init, name }: ClientService): string {
+/** A command that succeeds unless the service has been stopped. */
+function formatNotStoppedCheck({ init, name }: ClientService): string {
   if (init === 'openrc') return `test -e ${toWord(`/run/openrc/started/${name}`)}`;
   return `test "$(systemctl is-active ${toWord(name)})" != inactive`;
 }
@@ -144,25 +161,27 @@ function adviseLog({ init, name, sudo }: ClientService, daemon: ClientDaemon | u
   return init === 'systemd' ? t`See its log: ${command}` : t`See its log.`;
 }
 
-/** Runs one of the scripts as root. program-service.sh describes their variables. */
+/**
+ * The command that runs program-reload.sh or program-start.sh as root. program-service.sh describes their variables.
+ */
 function formatLoading(loading: Loading, daemon: ClientDaemon | undefined, putBack: readonly string[]): string {
   const { service, kind } = loading;
   const { init, name, pidFile = '', sudo } = service;
-  // Root itself may not be allowed to use sudo or doas.
+  // The script already runs as root, which may not be allowed to use sudo or doas.
   const withoutSudo = (command: string) => command.slice(sudo.length);
   const load = loading.commands.map(withoutSudo).join(' && ');
-  const reloading = {
+  const reloadVariables = {
     RELOAD: load,
     CONFIRMATION: typeof daemon?.reloadSign === 'object' ? daemon.reloadSign.message : '',
     RESTART: withoutSudo(formatServiceCommand(service, 'restart')),
     SAY_UNCONFIRMED: t`${name} is still running, but did not confirm that it has loaded the changes.`,
   };
-  const starting = { RESTART: load, SAY_EXITED: t`${name} did not stay running.` };
+  const startVariables = { RESTART: load, SAY_EXITED: t`${name} did not stay running.` };
   const variables = {
     INIT: init,
     SERVICE: name,
     PID_FILE: pidFile,
-    ...(kind === 'reload' ? reloading : starting),
+    ...(kind === 'reload' ? reloadVariables : startVariables),
     SAY_BACK: t`${name} did not stay running, so its previous files were put back. It runs again.`,
     SAY_DOWN: t`${name} is not running. It does not start with its previous files either.`,
     SAY_STUCK: t`${name} is not running, and its previous files could not be put back.`,

@@ -23,7 +23,7 @@ put_back() {
   ## A script that is missing has already run.
   for script; do [ ! -e "$script" ] || sh "$script" || return; done
 }
-## For a program that ran before the repair, and does not now.
+## Puts the previous files back and restarts the program. It ran before the repair, and does not now.
 go_back() {
   if ! put_back "$@"; then say "$SAY_STUCK"
   elif restart; then say "$SAY_BACK"

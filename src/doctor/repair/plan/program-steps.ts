@@ -35,7 +35,7 @@ function installOnHost(change: ProgramChange, files: readonly Prepared[], cluste
   const host = member.name;
   const targets = [...files.map(({ target }) => target), ...keys.flatMap(({ into }) => into ?? [])];
   const listPaths = (exists: boolean) => targets.flatMap((each) => (each.exists === exists ? each.path : []));
-  // The host may also be a member's, whose steps have their own folder.
+  // The backups get a folder of their own, because the same host may also have a member's steps.
   const record = new HostRecord(change, { ...cluster, stamp: `${cluster.stamp}-client` });
   const { before, after, putBack, undo } = record.guard({
     replaced: unique([...listPaths(true), ...edits.map(({ path }) => path)]),
@@ -44,30 +44,33 @@ function installOnHost(change: ProgramChange, files: readonly Prepared[], cluste
     writers: cluster.evidence.failing?.writers,
   });
   const { task, results } = assemble(host, files, cluster);
-  const root = (command: string) => asRoot(member, / >| && /.test(command) ? `sh -c ${toWord(command)}` : command);
+  // A redirection or a chain of commands needs a shell that runs as root, too.
+  const inRootShell = (command: string) =>
+    asRoot(member, / >| && /.test(command) ? `sh -c ${toWord(command)}` : command);
   const installs = files.map(({ target }, index) => {
     const [from, to] = [inFolder(cluster, host, results[index] ?? ''), toWord(target.path)];
     if (target.exists) return `${runOn(target.path, 'tee', change, cluster)} <${from} >/dev/null`;
     const hasKey = keys.some(({ into }) => into === target);
-    return asRoot(
-      member,
-      `install -D ${hasKey ? `-o ${toWord(getServiceUser(member))} -m 600` : '-m 644'} ${from} ${to}`,
-    );
+    const access = hasKey ? `-o ${toWord(getServiceUser(member))} -m 600` : '-m 644';
+    return asRoot(member, `install -D ${access} ${from} ${to}`);
   });
-  const moves = keys.flatMap(({ path, into, isAppended }) => {
+  const keyMoves = keys.flatMap(({ path, into, isAppended }) => {
     if (into === undefined) return [];
     const [from, to] = [toWord(path), toWord(into.path)];
-    if (isAppended) return [root(`cat ${from} >>${to}`), root(`rm ${from}`)];
-    if (!into.exists) return root(`mv ${from} ${to}`);
-    return [`${root(`cat ${from}`)} | ${runOn(into.path, 'tee', change, cluster)} >/dev/null`, root(`rm ${from}`)];
+    if (isAppended) return [inRootShell(`cat ${from} >>${to}`), inRootShell(`rm ${from}`)];
+    if (!into.exists) return inRootShell(`mv ${from} ${to}`);
+    return [
+      `${inRootShell(`cat ${from}`)} | ${runOn(into.path, 'tee', change, cluster)} >/dev/null`,
+      inRootShell(`rm ${from}`),
+    ];
   });
-  const edited = [...groupBy(edits, ({ path }) => path).values()];
-  const conditions = edited
+  const editsByFile = [...groupBy(edits, ({ path }) => path).values()];
+  const conditions = editsByFile
     .flatMap(([first]) => (first ? listConditions(first) : []))
     .map((each) => asRoot(member, each));
   task.commands.push(...(conditions.length > 0 ? [requireState(conditions)] : []), ...before);
-  const rewrites = edited.flatMap((rounds) => rewrite(rounds, change, cluster));
-  const writes = [...installs, ...moves, ...commands.map(root), ...rewrites];
+  const rewrites = editsByFile.flatMap((rounds) => rewrite(rounds, change, cluster));
+  const writes = [...installs, ...keyMoves, ...commands.map(inRootShell), ...rewrites];
   const changes = [...withConfigTest(writes, undo, cluster.evidence), ...after];
   const report = { host, commands: [`echo ${toWord(t`The previous files of ${host} were put back.`)}`] };
   return { tasks: [task, ...withFallback([{ host, commands: changes }], [putBack, report])], undo: [undo] };
@@ -84,7 +87,7 @@ const toPattern = (text: string): string =>
     .replaceAll('\t', '\\t');
 const toReplacement = (text: string): string => text.replace(/[\\&|]/g, '\\$&').replaceAll('\t', '\\t');
 
-/** The file is still the one that was read. */
+/** Commands that check that the file is still the one that was read: it has as many lines, and the texts to replace. */
 const listConditions = ({ path, edits, lineCount }: FileEdits): string[] => [
   `sed -n ${toWord('$=')} ${toWord(path)} | grep -qx ${lineCount}`,
   ...edits.flatMap(({ line, old }) =>
@@ -92,18 +95,23 @@ const listConditions = ({ path, edits, lineCount }: FileEdits): string[] => [
   ),
 ];
 
+/** The sed expression for one edit. An edit without `old` adds a line after `line`, where 0 is the top of the file. */
 function toExpression({ line, old, text }: Edit, { isCrlf }: FileEdits): string {
   if (old !== undefined) return `${line}s|${toPattern(old)}|${toReplacement(text)}|`;
   const row = `${toReplacement(text)}${isCrlf ? '\\r' : ''}`;
   return line === 0 ? `1s|^|${row}\\n|` : `${line}s|$|\\n${row}|`;
 }
 
-/** Writing into the file keeps its owner, mode and mounts. The draft lies elsewhere, because a kubelet would run one beside a manifest. */
+/**
+ * Edits a file with sed, through a draft in the work folder: a kubelet would run a draft beside a manifest. Writing the
+ * result into the file keeps its owner, mode and mounts.
+ * @param rounds the edits of successive fixes, each based on the result of the one before
+ */
 function rewrite(rounds: readonly FileEdits[], change: ProgramChange, cluster: Cluster): string[] {
   const path = rounds[0]?.path ?? '';
   const draft = inFolder(cluster, change.member.name, 'settings.edited');
   const filters = rounds.map((round) => {
-    // Each of these goes in front of the previous one.
+    // Each line added at the top goes in front of the previous one, so these edits run in reverse.
     const top = round.edits.filter(({ line }) => line === 0).toReversed();
     const ordered = [...round.edits.filter(({ line }) => line > 0), ...top];
     return `sed ${ordered.map((edit) => `-e ${toWord(toExpression(edit, round))}`).join(' ')}`;
@@ -115,7 +123,10 @@ function rewrite(rounds: readonly FileEdits[], change: ProgramChange, cluster: C
   ];
 }
 
-/** The user's own files. This computer may have no shell, so these steps are only run, and never printed. */
+/**
+ * Installs the files of a client on this computer. It may have no shell, so the step has operations instead of
+ * commands.
+ */
 function installHere(change: ProgramChange, files: readonly Prepared[], cluster: Cluster): Installing {
   const { task, results } = assemble(CLIENT, files, cluster);
   const operations: Operation[] = [];

@@ -6,7 +6,7 @@ shift 3
 run_scripts() { for script; do sh "$script" || return; done; }
 if [ ! -e "$mark" ] || ! sh -c "$config_test" >/dev/null 2>&1; then run_scripts "$@"; exit; fi
 
-## An undo script removes its checksums and renames itself.
+## The undo may have to be taken back. Each undo script removes its checksums and renames itself, so copies go into SCRIPT.redo.
 oldest_first=
 for script; do
   oldest_first="$script $oldest_first"
@@ -17,7 +17,8 @@ remove_drafts() { for script; do rm -r "$script.redo"; done; }
 run_scripts "$@" || exit
 if sh -c "$config_test"; then remove_drafts "$@"; exit; fi
 
-## The undo has kept the repair's files beside its own copies. The same script writes them back, and so does that with the same rights.
+## The previous files fail the test, so the repair is redone. Each undo script has kept the repair's files as COPY.undone.
+## An edited copy of the script writes those back, and so uses the same accounts as the undo did.
 for script in $oldest_first; do
   folder=${script%/*} redo=$script.redo
   for copy in "$folder"/[0-9]*; do

@@ -11,11 +11,14 @@ interface RepairedProgram {
   service?: { test?: string | undefined } | undefined;
 }
 
-/** This file exists if the configuration test passed before the first of these steps. @param scripts latest first */
+/**
+ * The path of the file that marks that the configuration test passed before the repair.
+ * @param scripts the undo scripts, latest first
+ */
 export const locateTestMark = (scripts: readonly string[]): string =>
   `${posix.dirname(scripts.at(-1) ?? '')}/config-test-passed`;
 
-/** @param scripts those that have yet to run, latest first */
+/** @param scripts the undo scripts that have yet to run, latest first */
 export function listUndoCommands({ title, service }: RepairedProgram, scripts: readonly string[]): string[] {
   if (service?.test === undefined) return scripts.map((path) => `sudo sh ${toWord(path)}`);
   const refusal = t`The previous files fail the configuration test of ${title}, so the repair stays in place. Correct that first.`;

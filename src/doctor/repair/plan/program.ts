@@ -1,4 +1,9 @@
-/** Plans the repair of the failing client of `doctor --client`: its files, its settings and its restart. */
+/**
+ * Plans the repair of the failing client of `doctor --client`: its files, its settings and its restart. The code calls
+ * that client the "program".
+ *
+ * Guard: the client gets an identity only if it has proved to be that, or the user agrees (`planProgram`).
+ */
 
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
@@ -18,15 +23,17 @@ export interface ProgramChange extends MemberChange {
   /** For sentences: "Patroni". */
   title: string;
   keys: NewKey[];
-  /** Who it becomes, unless it has proved to be that already. The last one stays. */
+  /**
+   * The identities that the repair gives the client, and that it has not proved to have. The last one is the final one.
+   */
   identities: Identity[];
-  /** In order. */
+  /** The edits of its settings, in the order in which they are made. */
   edits: FileEdits[];
   /** The fixes whose settings the user has to change, because the doctor cannot. */
   left: ClientFix[];
   /** The first fix whose edits are not safe to make, and all that build on it. */
   withheld: ClientFix[];
-  /** The command that makes it load the changes, if it needs one and that is known. */
+  /** The command that makes the client load the changes, if it needs one and that is known. */
   restart: string | undefined;
 }
 
@@ -55,7 +62,7 @@ function startChange(failing: FailingClient): ProgramChange {
 export function hasWork({ test, fixes, memberFaults, isEditable, isStale }: ClientFixes): boolean {
   if (isStale || fixes.some(changesFiles)) return true;
   if (test.cluster === undefined && memberFaults.some(({ id }) => isRepairable(id))) return true;
-  // The later edits build on the first.
+  // Only the first fix with edits decides, because the later edits build on it.
   const first = fixes.find(({ files }) => files.length > 0);
   return isEditable && first !== undefined && !first.warnings?.length;
 }
@@ -67,14 +74,16 @@ export function planProgram(context: Context): ProgramChange | undefined {
   const { reload } = config.program;
   const change = startChange(failing);
   for (const fix of failing.fixes) {
-    const rest = planFiles(change, fix, context);
-    // The later edits build on this one.
-    if (rest === undefined) break;
-    // They also count the lines that it would have added. The next plan has them.
-    if (rest !== fix && fix.files.some(({ edits }) => edits.some(({ old }) => old === undefined))) break;
-    planSettings(change, rest, failing);
+    const remainingFix = planFiles(change, fix, context);
+    // The later fixes build on this one, so they cannot be planned either.
+    if (remainingFix === undefined) break;
+    // This fix's edits were dropped, but the line numbers of later edits count the lines that it would have added.
+    // Those edits wait for the next plan.
+    const addsLines = fix.files.some(({ edits }) => edits.some(({ old }) => old === undefined));
+    if (remainingFix !== fix && addsLines) break;
+    planSettings(change, remainingFix, failing);
   }
-  // A client that stays out keeps all of its settings, which may be right for another cluster.
+  // A revoked client stays locked out, so it keeps all of its settings, which may be right for another cluster.
   if (change.identities.some(({ doubt }) => doubt === 'revoked'))
     return { ...startChange(failing), obstacles: change.obstacles };
   const consent = describeConsent(failing.test, change);
@@ -92,7 +101,10 @@ export function planProgram(context: Context): ProgramChange | undefined {
   return change;
 }
 
-/** @returns the fix without the settings that can stay as they are; undefined if its files cannot be provided */
+/**
+ * Plans the files that one fix needs.
+ * @returns the fix, without its edits if the files are repaired in place; undefined if they cannot be provided
+ */
 function planFiles(change: ProgramChange, fix: ClientFix, context: Context): ClientFix | undefined {
   const { ca, certificate } = fix.needs;
   const places = [ca && provideCa(change, fix, context), certificate && providePair(change, fix, context)];
@@ -115,7 +127,10 @@ function planFiles(change: ProgramChange, fix: ClientFix, context: Context): Cli
   return places.includes('present') ? { ...fix, files: [], change: {} } : fix;
 }
 
-/** root runs the commands, and would follow a link that another account has put in a file's place meanwhile. */
+/**
+ * Whether root can run the fix's commands. It would follow a link that another account has put in a file's place
+ * meanwhile.
+ */
 function isSafeForRoot(change: ProgramChange, { test, opened, change: files }: ClientFix, context: Context): boolean {
   const copied = Object.keys(files).length > 0 ? Object.values(test.files).filter(({ exists }) => exists) : [];
   const exposed = [...opened, ...copied.map(({ path }) => path)].find(
@@ -128,6 +143,7 @@ function isSafeForRoot(change: ProgramChange, { test, opened, change: files }: C
 const explainExposed = (path: string): string =>
   t`Another account can replace ${path} with a link, so the doctor does not touch it as root. Make that change yourself.`;
 
+/** Adds the fix's edits to the change, or leaves them to the user if they cannot be made safely. */
 function planSettings(change: ProgramChange, fix: ClientFix, failing: FailingClient): void {
   if (fix.files.length === 0 && Object.keys(fix.change).length === 0) return;
   if (!failing.isEditable || fix.files.length === 0) {

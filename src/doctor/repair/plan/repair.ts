@@ -1,6 +1,10 @@
 /**
- * Plans one repair for all TLS faults of a cluster without a profile. It compares what each member has with what the handshakes need,
- * so it also repairs a fault that another one hides.
+ * Plans one repair for all TLS faults of a cluster without a profile. It compares what each member has with what the
+ * handshakes need, so it also repairs a fault that another one hides. The planners fill in one `MemberChange` for each
+ * member (`planChanges`), the guards check the result, and `writeSteps` turns it into commands.
+ *
+ * Guard: members are changed only if every member that the cluster lists was inspected (see ../../membership.ts), and
+ * K3s and RKE2 are left alone. Every repair without a profile passes it.
  */
 
 import { cleanLine } from '../../../base/clean.ts';
@@ -36,7 +40,8 @@ import { describePresent } from './present.ts';
 import { type ProgramChange, planProgram } from './program.ts';
 import { listProgramSteps } from './program-steps.ts';
 import { markRefusingMembers } from './refusals.ts';
-import { countMembers, listRestarted, listRestartSteps } from './restart-steps.ts';
+import { countMembers, listRestarted } from './restart-order.ts';
+import { listRestartSteps } from './restart-steps.ts';
 import { planSchemes, startChange } from './schemes.ts';
 import { canRestart } from './service-commands.ts';
 import { mergeSharedFiles } from './shared-files.ts';
@@ -47,12 +52,12 @@ import { mergeSteps, type Step } from './task.ts';
 
 export interface Repair {
   cluster: Cluster;
-  /** What changes, and what that takes away. */
+  /** Sentences about what changes, and about the side effects. */
   words: string[];
-  /** What it takes away, the worst first. */
+  /** The side effects, the worst first. */
   losses: HostLoss[];
   steps: Step[];
-  /** Of each member, and last of this computer. */
+  /** The change of each member, followed by that of this computer. */
   changes: readonly MemberChange[];
   /** The files given to the doctor will work with the repaired members. */
   isClientSound: boolean;
@@ -73,27 +78,34 @@ export const describeCluster = (evidence: RepairEvidence, findings: readonly Fin
 });
 
 /**
- * @param mayReplace default: the files that the user has named
+ * @param mayReplace whether a file that needs consent may be replaced; by default, only those that the user has named
  * @throws NoStepsError
  */
-export function planRepair(all: Evidence, given: readonly Finding[], mayReplace?: Cluster['mayReplace']): Repair {
-  const evidence = { ...all, members: all.members.filter((member) => !hasNoEtcd(member)) };
-  const unmoved = { ...describeCluster(evidence, given), ...(mayReplace && { mayReplace }) };
-  const alone = planProgramAlone(unmoved);
-  if (alone !== undefined) return alone;
-  checkKind(unmoved);
+export function planRepair(
+  fullEvidence: Evidence,
+  findings: readonly Finding[],
+  mayReplace?: Cluster['mayReplace'],
+): Repair {
+  const evidence = { ...fullEvidence, members: fullEvidence.members.filter((member) => !hasNoEtcd(member)) };
+  const cluster = { ...describeCluster(evidence, findings), ...(mayReplace && { mayReplace }) };
+  const programRepair = planProgramAlone(cluster);
+  if (programRepair !== undefined) return programRepair;
+  assertRepairable(cluster);
   const isComplete =
     evidence.members.length > 0 &&
-    evidence.members.length >= countMembers(unmoved) &&
+    evidence.members.length >= countMembers(cluster) &&
     evidence.members.every(isInspected);
-  if (isComplete) return planMembers(unmoved);
-  const commands = planCommandsAlone(unmoved);
-  if (commands !== undefined) return commands;
+  if (isComplete) return planMembers(cluster);
+  const startCommands = planCommandsAlone(cluster);
+  if (startCommands !== undefined) return startCommands;
   // Both the right CA and a safe restart depend on the other members.
   throw new NoStepsError(t`Every member’s host has to be inspected with root access (--ssh), and not all were.`);
 }
 
-/** The corrected command of a member that does not start changes nothing, and puts no quorum at risk. */
+/**
+ * A repair that only prints the corrected start commands of stopped members. It changes nothing, so it needs no other
+ * member.
+ */
 function planCommandsAlone(cluster: Cluster): Repair | undefined {
   const members = cluster.evidence.members.filter((each) => isInspected(each) && each.manualStart && !each.process);
   if (members.length === 0) return undefined;
@@ -101,29 +113,29 @@ function planCommandsAlone(cluster: Cluster): Repair | undefined {
   return repair.steps.length > 0 && repair.steps.every(({ manualStart }) => manualStart) ? repair : undefined;
 }
 
-function planMembers(unmoved: Cluster): Repair {
-  checkMembers(unmoved);
-  const authorities = chooseAuthorities(unmoved);
-  const first = planWithPresentFiles(unmoved, authorities);
-  const move = planCaMove(unmoved, authorities, first.missingKeys);
-  const cluster = { ...unmoved, move };
-  const planned = move ? planChanges(cluster, authorities) : first;
+function planMembers(withoutMove: Cluster): Repair {
+  assertSupportedMembers(withoutMove);
+  const authorities = chooseAuthorities(withoutMove);
+  // The first plan shows which CA keys are missing. If the cluster has to move to another CA, it is planned again.
+  const firstPlan = planWithPresentFiles(withoutMove, authorities);
+  const move = planCaMove(withoutMove, authorities, firstPlan.missingKeys);
+  const cluster = { ...withoutMove, move };
+  const planned = move ? planChanges(cluster, authorities) : firstPlan;
   const { members, own } = planned;
+
   const restarted = listRestarted(members, cluster);
-  const checked = [
-    checkRestarts(
-      members.filter((each) => restarted.includes(each) || each.registration?.isToHttps),
-      cluster,
-    ),
-    checkClients(own, { ...cluster, authorities, changes: members }),
-  ];
-  for (const { member, losses } of members) losses.push(...checked.flatMap((each) => each.get(member) ?? []));
-  const ahead = separateComposeEdits(members, cluster.evidence);
-  return ahead
-    ? writeSteps({ ...planned, members: ahead }, undefined, cluster)
-    : writeSteps(planned, restarted, cluster);
+  const interrupted = members.filter((each) => restarted.includes(each) || each.registration?.isToHttps);
+  const restartLosses = checkRestarts(interrupted, cluster);
+  const clientLosses = checkClients(own, { ...cluster, authorities, changes: members });
+  for (const { member, losses } of members)
+    losses.push(...(restartLosses.get(member) ?? []), ...(clientLosses.get(member) ?? []));
+
+  const beforeComposeEdits = separateComposeEdits(members, cluster.evidence);
+  if (beforeComposeEdits) return writeSteps({ ...planned, members: beforeComposeEdits }, undefined, cluster);
+  return writeSteps(planned, restarted, cluster);
 }
 
+/** Like `planChanges`, but if that fails with no known CA while files are missing, the error names those files. */
 function planWithPresentFiles(cluster: Cluster, authorities: Authorities): Planned {
   try {
     return planChanges(cluster, authorities);
@@ -136,7 +148,7 @@ function planWithPresentFiles(cluster: Cluster, authorities: Authorities): Plann
 
 type Planned = ReturnType<typeof planChanges>;
 
-/** @param restarted absent: the steps only provide files that no member uses yet */
+/** @param restarted undefined if the steps only provide files that no member uses yet */
 function writeSteps(planned: Planned, restarted: readonly MemberChange[] | undefined, cluster: Cluster): Repair {
   const { members, own, program, isClientSound, missingKeys } = planned;
   const changes = [...members, own];
@@ -150,19 +162,23 @@ function writeSteps(planned: Planned, restarted: readonly MemberChange[] | undef
       : listRestartSteps({ changes: members, restarted: stopping, records, files, cluster });
   const restarts = restarted ? listRestarts(restarted) : [];
   const snapshot = restarts.some((step) => step.restarts) ? planSnapshot(members, cluster) : undefined;
-  const ofProgram = program ? listProgramSteps(program, files.listPrepared(program), cluster) : [];
-  const all = [...files.preparation, ...(snapshot ? [snapshot] : []), ...installs, ...restarts, ...ofProgram];
-  const steps = mergeSteps(all).map((step) => ({ ...step, text: cleanLine(step.text) }));
+  const programSteps = program ? listProgramSteps(program, files.listPrepared(program), cluster) : [];
+  const allSteps = [...files.preparation, ...(snapshot ? [snapshot] : []), ...installs, ...restarts, ...programSteps];
+  const steps = mergeSteps(allSteps).map((step) => ({ ...step, text: cleanLine(step.text) }));
   const losses = [
     ...listLosses(changes, steps, cluster),
     ...(program?.losses ?? []).map((loss) => ({ ...loss, hosts: [] })),
   ];
-  const sentences = [...summarize(changes, steps), ...ofProgram.map(({ text }) => text)];
+  const sentences = [...summarize(changes, steps), ...programSteps.map(({ text }) => text)];
   const words = [...sentences, ...losses.map(({ what }) => what)].map(cleanLine);
   return { cluster, words, losses, steps, changes, isClientSound, missingKeys, program };
 }
 
-/** Members stay as they are unless the client fails because of them, or the user has asked for another CA. */
+/**
+ * A repair of the failing client alone.
+ * @returns undefined if the members have to change too: the client fails because of them, or the cluster moves to
+ * another CA
+ */
 function planProgramAlone(cluster: Cluster): Repair | undefined {
   const { evidence } = cluster;
   if (evidence.failing === undefined) return undefined;
@@ -172,7 +188,7 @@ function planProgramAlone(cluster: Cluster): Repair | undefined {
   const authorities = chooseAuthorities(cluster);
   const changes = inspected.map((member) => describePresent(member, cluster));
   const program = planProgram({ ...cluster, authorities, changes });
-  if (program !== undefined) checkOwner(program, evidence);
+  if (program !== undefined) assertNoRancherFiles(program, evidence);
   const missingKeys = listMissingKeys(program ? [program] : [], cluster);
   if (isComplete && planCaMove(cluster, authorities, missingKeys) !== undefined) return undefined;
   const own = createChange(THIS_COMPUTER, []);
@@ -186,7 +202,8 @@ function listMissingKeys(changes: readonly MemberChange[], { evidence, now }: Cl
 
 /** The changes that a repair would make only if the user asks for them, and has not yet. */
 export function listOpenConsents(evidence: Evidence, findings: readonly Finding[]): HostConsent[] {
-  // Without the user's consent there may be no repair at all, as if etcd's settings cannot be edited.
+  // Without consent, there may be no repair at all, for example if etcd's settings cannot be edited. The second try
+  // assumes it.
   for (const mayReplace of [undefined, () => true]) {
     try {
       const { changes, program } = planRepair(evidence, findings, mayReplace);
@@ -207,7 +224,7 @@ const isInspected = (member: MemberEvidence): boolean =>
   hasKnownSettings(member) &&
   Object.values(member.files).every(({ unreadable }) => unreadable === undefined);
 
-function checkKind(cluster: Cluster): void {
+function assertRepairable(cluster: Cluster): void {
   const { members } = cluster.evidence;
   const manager = members.find((each) => each.manager?.kind === 'k3s')?.manager;
   if (manager !== undefined)
@@ -215,15 +232,15 @@ function checkKind(cluster: Cluster): void {
   if (cluster.findings.some(({ id }) => id === 'clock-wrong')) throw new NoStepsError(NOT_REPAIRED['clock-wrong']);
 }
 
-/** A client may borrow the files of K3s or RKE2. */
-function checkOwner({ installations, opened }: ProgramChange, { members }: Evidence): void {
+/** A client may borrow the files of K3s or RKE2, which its repair must not change. */
+function assertNoRancherFiles({ installations, opened }: ProgramChange, { members }: Evidence): void {
   const paths = [...installations.map(({ target }) => target.path), ...opened];
   for (const rancher of members.flatMap(({ manager }) => manager?.rancher ?? []))
     if (paths.some((path) => `${path}/`.startsWith(`${rancher.dataDir}/server/`)))
       throw new NoStepsError(explainOwnership(rancher));
 }
 
-function checkMembers({ evidence: { members } }: Cluster): void {
+function assertSupportedMembers({ evidence: { members } }: Cluster): void {
   if (!members.every((one) => members.every((other) => isSameCluster(one, other))))
     throw new NoStepsError(t`The members belong to different clusters.`);
   if (members.some((member) => getSettingValue(member, 'peer-client-cert-file') !== ''))
@@ -234,7 +251,7 @@ function planChanges(cluster: Cluster, authorities: Authorities) {
   const { evidence } = cluster;
   const members = evidence.members.map((member) => startChange(member, cluster));
   const withOldCa = detectOutdatedCa(evidence).flatMap(({ hosts = [] }) => hosts);
-  // Certificates have to fit the CA files as they will be.
+  // The CA files of all members are planned first, because the certificates have to fit them.
   for (const change of members) {
     planUnsetVariables(change);
     planCaFiles(change, authorities, cluster);
@@ -259,17 +276,18 @@ function planChanges(cluster: Cluster, authorities: Authorities) {
 }
 
 /**
- * etcd reads its CA files only at startup. A renewed or regenerated CA has the old name, so a handshake may not show which one it has.
- * @param isProved a handshake does show the old one
+ * Plans the restart of a member that may still run with an old CA: etcd reads its CA files only at startup. A renewed
+ * or regenerated CA has the old name, so a handshake may not show which one the member has.
+ * @param isProved a handshake does show the old CA
  */
 function planReload(change: MemberChange, isProved: boolean, { findings, move }: Cluster): void {
   const { files, process, sample } = change.member;
   const { startedAt = Number.POSITIVE_INFINITY } = process ?? {};
-  const isUnread = (file: FileEvidence | undefined): boolean => (file?.modifiedAt ?? 0) > startedAt;
+  const isChangedSinceStart = (file: FileEvidence | undefined): boolean => (file?.modifiedAt ?? 0) > startedAt;
   const causes: string[] = [...REPAIRED.trust, ...REPAIRED.dates];
   const isSuspect = move !== undefined || (canRestart(change.member) && findings.some(({ id }) => causes.includes(id)));
-  if (!isProved && !(isSuspect && [files['client-ca'], files['peer-ca']].some(isUnread))) return;
+  if (!isProved && !(isSuspect && [files['client-ca'], files['peer-ca']].some(isChangedSinceStart))) return;
   change.hasNewCa = true;
   change.faults.add('trust').add('dates').add('outdated-ca');
-  if (isUnread(files['peer-ca']) && (isProved || sample?.healthy !== true)) change.refusesPeers = true;
+  if (isChangedSinceStart(files['peer-ca']) && (isProved || sample?.healthy !== true)) change.refusesPeers = true;
 }

@@ -1,4 +1,7 @@
-/** Commands that ask a repaired member, with whichever client and certificate are at hand. */
+/**
+ * Builds the curl and etcdctl commands with which a repair talks to a member: health checks, state, snapshots and
+ * member updates. It uses whichever tool and client certificate the host has, or else this computer's.
+ */
 
 import { t } from '../../../base/language.ts';
 import { formatUrlHost } from '../../../etcd/members.ts';
@@ -36,22 +39,23 @@ export function needsPassword(member: MemberEvidence, { evidence }: Cluster): bo
 interface Client {
   host: string;
   tool: 'etcdctl' | 'curl';
-  /** With its TLS options. */
+  /** The tool with its TLS options. */
   command: string;
   url: string;
 }
 
-/** curl comes first on a host: /health needs no etcd user. */
+/** The ways to ask a member, best first. curl comes first on its host, because /health needs no etcd user. */
 function listClients(change: MemberChange, cluster: Cluster): Client[] {
   const { member, ports } = change;
   const { curl, etcdctl } = member.resources?.tools ?? {};
   const hasTls = ports.includes('client');
   const url = (member.clientUrl ?? '').replace(/^http:/, hasTls ? 'https:' : 'http:');
   const clients: Client[] = [];
-  const own = hasTls ? findHostOptions(change, cluster) : '';
-  if (own !== undefined && (hasTls || url.startsWith('http:'))) {
+  const tlsOptions = hasTls ? findHostOptions(change, cluster) : '';
+  if (tlsOptions !== undefined && (hasTls || url.startsWith('http:'))) {
     const base = { host: member.name, url: chooseUrl(change, url) };
-    // The host asks its own member, whose present certificate may lack that name.
+    // Verification is skipped while the member's certificate may still lack this name. The host only asks its own
+    // member.
     const [insecure, skipVerify] = change.awaitsCertificate ? [' -k', ' --insecure-skip-tls-verify'] : ['', ''];
     const route = formatCurlRoute(change, base.url);
     const httpUrl = chooseHttpUrl(change, base.url);
@@ -60,10 +64,14 @@ function listClients(change: MemberChange, cluster: Cluster): Client[] {
         ...base,
         url: httpUrl,
         tool: 'curl',
-        command: asRoot(member, `${CURL}${route}${insecure}${own}`),
+        command: asRoot(member, `${CURL}${route}${insecure}${tlsOptions}`),
       });
     if (etcdctl && route === '')
-      clients.push({ ...base, tool: 'etcdctl', command: asRoot(member, `${toWord(etcdctl)}${skipVerify}${own}`) });
+      clients.push({
+        ...base,
+        tool: 'etcdctl',
+        command: asRoot(member, `${toWord(etcdctl)}${skipVerify}${tlsOptions}`),
+      });
   }
   const { ca, certificate, key } = cluster.evidence.client ?? {};
   if (ca !== undefined && !change.awaitsCertificate)
@@ -71,35 +79,40 @@ function listClients(change: MemberChange, cluster: Cluster): Client[] {
   return clients;
 }
 
-/** With --listen-client-http-urls, the client port serves only gRPC. @returns undefined if curl has no URL that it can verify */
+/**
+ * The URL for curl. With --listen-client-http-urls, the client port serves only gRPC.
+ * @returns undefined if curl has no URL that it can verify
+ */
 function chooseHttpUrl({ member, presents }: MemberChange, url: string): string | undefined {
-  const apart = getSettingUrls(member, 'listen-client-http-urls');
-  if (apart.length === 0) return url;
+  const httpUrls = getSettingUrls(member, 'listen-client-http-urls');
+  if (httpUrls.length === 0) return url;
   if (member.container?.network) return undefined;
   const [leaf] = presents.client ?? [];
-  const own = parseUrl(url)?.host ?? '';
-  const found = apart
-    .map((each) => (isWildcardAddress(each.host) ? { ...each, host: own } : each))
+  const clientHost = parseUrl(url)?.host ?? '';
+  const found = httpUrls
+    .map((each) => (isWildcardAddress(each.host) ? { ...each, host: clientHost } : each))
     .find(({ scheme, host }) => scheme === 'http' || (leaf && isValidForHost(leaf.info, host)));
   return found && `${found.scheme}://${formatUrlHost(found.host)}:${found.port}`;
 }
 
-/** The host does not know a container's names. etcdctl has no such option. */
+/** curl's option that routes the URL to a container, whose names the host does not know. etcdctl has no such option. */
 function formatCurlRoute({ member }: MemberChange, url: string): string {
   const address = formatContainerAddress(member, url);
   return address === undefined ? '' : ` --connect-to ::${address}:`;
 }
 
-/** The user may dial a name that the member's certificate does not have yet. */
+/** A URL that the member's certificate is valid for. The user may dial a name that it does not have yet. */
 function chooseUrl({ member, presents }: MemberChange, dialed: string): string {
   const [first] = presents.client ?? [];
   const fits = (url: string) => first && isValidForHost(first.info, parseUrl(url)?.host ?? '');
   if (first === undefined || first.info.isCa || fits(dialed)) return dialed;
-  const own = ['advertise-client-urls', 'listen-client-urls'].flatMap((flag) => getSettingUrls(member, flag));
-  return own.find(({ scheme, url }) => scheme === 'https' && fits(url))?.url ?? dialed;
+  const configuredUrls = ['advertise-client-urls', 'listen-client-urls'].flatMap((flag) =>
+    getSettingUrls(member, flag),
+  );
+  return configuredUrls.find(({ scheme, url }) => scheme === 'https' && fits(url))?.url ?? dialed;
 }
 
-/** curl and etcdctl have the same ones. */
+/** The options for a CA file, a certificate and a key, in that order. curl and etcdctl name them alike. */
 function formatOptions(...files: (Pick<FileEvidence, 'path'> | undefined)[]): string {
   return files
     .map((file, index) => (file ? ` ${['--cacert', '--cert', '--key'][index]} ${toWord(file.path)}` : ''))
@@ -111,7 +124,11 @@ function findHostOptions(change: MemberChange, cluster: Cluster, isForUser = fal
   return files && formatOptions(...files);
 }
 
-/** @returns undefined if the host lacks the server's CA, or a certificate that its client port accepts */
+/**
+ * The files with which a client on the member's host connects once the change is made.
+ * @param isForUser they are shown to the user, so a client's pair is preferred to the member's own
+ * @returns undefined if the host lacks the server's CA, or a certificate that its client port accepts
+ */
 export function findHostFiles(
   change: MemberChange,
   { evidence, now }: Cluster,
@@ -120,13 +137,16 @@ export function findHostFiles(
   const { member, files, trusts, presents, ports, installations } = change;
   const isInstalled = (file: FileEvidence | undefined) =>
     installations.some(({ target }) => target.path === file?.path);
-  const untouched = listHostFiles(member)
+  const unchangedFiles = listHostFiles(member)
     .filter((file) => !isInstalled(file))
     .map((file) => ({ file, held: readCertificates(file, member.name) }))
     .filter(({ held }) => held.every((each) => isValid(each, now)) && !isRevokedKey(evidence, held[0]?.info.publicKey));
 
   const [server, ...intermediates] = presents.client ?? [];
-  const caFiles = [...ports.map((port) => ({ file: files[ROLES[port].ca], held: trusts[port] ?? [] })), ...untouched];
+  const caFiles = [
+    ...ports.map((port) => ({ file: files[ROLES[port].ca], held: trusts[port] ?? [] })),
+    ...unchangedFiles,
+  ];
   const ca = caFiles.find(({ held }) => server && held[0]?.info.isCa && findChain(server, held, intermediates))?.file;
   if (ca === undefined) return undefined;
   if (trusts.client === undefined) return [ca];
@@ -138,43 +158,48 @@ export function findHostFiles(
       key: files[ROLES[port].key],
       held: presents[port] ?? [],
     })),
-    ...untouched
+    ...unchangedFiles
       .filter(({ held }) => !held[0]?.info.isCa)
       .map((each) => ({ ...each, key: findKey(each.held[0]?.info.publicKey) })),
   ];
-  const allowed = splitList(getSettingValue(member, 'client-cert-allowed-hostname'));
-  // A user should borrow a member's own key only if there is no client's.
-  const accepted = (isForUser ? pairs.toReversed() : pairs).find(({ file, key, held: [first, ...rest] }) => {
+  const allowedNames = splitList(getSettingValue(member, 'client-cert-allowed-hostname'));
+  // The member's own pairs come first in the list, and a user should borrow one only if there is no client's.
+  const acceptedPair = (isForUser ? pairs.toReversed() : pairs).find(({ file, key, held: [first, ...rest] }) => {
     const issued = installations.find(({ target }) => target.path === file?.path)?.issuance;
     const usages = issued?.usages ?? first?.info.extendedKeyUsage;
     if (key === undefined || first === undefined || usages?.includes('clientAuth') === false) return false;
-    if (!issued && allowed.length > 0 && !allowed.some((name) => isValidForHost(first.info, name))) return false;
+    if (!issued && allowedNames.length > 0 && !allowedNames.some((name) => isValidForHost(first.info, name)))
+      return false;
     return findChain(first, trusts.client ?? [], rest) !== undefined;
   });
-  return accepted && [ca, accepted.file, accepted.key];
+  return acceptedPair && [ca, acceptedPair.file, acceptedPair.key];
 }
 
 /** A shell command that runs the check until it passes, or fails after that time. */
 export const retry = (check: string, seconds: number): string =>
   `(end=$(($(date +%s) + ${seconds})); until ${check}; do\n    test $(date +%s) -lt $end || exit 1; sleep 1; done)`;
 
-/** A learner fails etcd's health check, so it only has to follow a leader. Without the member list, any member may be one. */
+/**
+ * A command that succeeds if the member is healthy. A learner fails etcd's health check, so it only has to follow a
+ * leader.
+ * @param learner undefined if the member list is not known, in which case either result counts
+ */
 function formatHealthCheck({ tool, command, url }: Client, learner: boolean | undefined): string {
   const isCurl = tool === 'curl';
   const ask = (path: string, request: string) =>
     `${command} ${isCurl ? toWord(`${url}${path}`) : `--endpoints ${toWord(url)} ${request}`}`;
   const request = ask('/health', 'endpoint health');
-  // etcdctl fails without an etcd user. Its second run shows why an unhealthy member failed.
+  // Without an etcd user, etcdctl fails with a denial, which counts as healthy. The second run prints any other error.
   const health = isCurl ? request : `{ ${request} 2>&1 | grep -qE "is healthy|${DENIAL}" || ${request}; }`;
   if (learner === false) return health;
   const status = ask('/metrics', 'endpoint status -w json');
   if (learner && isCurl) return `${status} | grep -q "^etcd_server_has_leader 1"`;
   // Newer releases deny the status, too. A learner answers at all only after it has joined.
   if (learner) return `${status} 2>&1 | grep -qE "leader.:[1-9]|${DENIAL}"`;
-  const follows = isCurl
+  const isFollowingLearner = isCurl
     ? 'grep -cE "^etcd_server_(has_leader|is_learner) 1" | grep -qx 2'
     : 'grep "isLearner.:true" | grep -q "leader.:[1-9]"';
-  return `{ ${health} || ${status} | ${follows}; }`;
+  return `{ ${health} || ${status} | ${isFollowingLearner}; }`;
 }
 
 const findHostClient = (change: MemberChange, cluster: Cluster): Client | undefined =>
@@ -229,7 +254,7 @@ export function waitUntilHealthy(change: MemberChange, seconds: number, cluster:
   return { host: client.host, commands: [retry(check, seconds)], operations };
 }
 
-/** Commands for the member's host, for each of its clients. `status` and `members` print JSON. */
+/** For each client on the member's host, the commands that ask for its state. `status` and `members` print JSON. */
 export function listStateRequests(change: MemberChange, cluster: Cluster) {
   const clients = listClients(change, cluster).filter(({ host }) => host !== CLIENT);
   return clients.map((client) => {
@@ -246,7 +271,7 @@ export function listStateRequests(change: MemberChange, cluster: Cluster) {
   });
 }
 
-/** Seconds. Above what a full database takes on an SD card. */
+/** Seconds to wait for a snapshot: more than a full database takes on an SD card. */
 const SNAPSHOT_WAIT = 300;
 
 /** @returns commands for the member's host; undefined if it has no client that the member gives a snapshot */
@@ -259,20 +284,24 @@ export function saveSnapshot(change: MemberChange, path: string, cluster: Cluste
   const { tool, command, url } = client;
   if (tool === 'etcdctl') {
     const etcdctl = `${command} --endpoints ${toWord(url)}`;
-    // "snapshot save" would wait forever for a connection.
+    // The status request fails fast, whereas "snapshot save" would wait forever for a connection.
     return [`${etcdctl} endpoint status`, `${etcdctl} --command-timeout ${SNAPSHOT_WAIT}s snapshot save ${path}`];
   }
   const part = `${path}.part`;
   const download = `${command} -m ${SNAPSHOT_WAIT} ${toWord(`${url}/v3/maintenance/snapshot`)} -d {}`;
   return [
+    // The gateway streams the snapshot as JSON lines, each with a base64 "blob".
     `${download} | sed -n "s/.*blob.: *.\\([A-Za-z0-9+\\/=]*\\).*/\\1/p" | base64 -d | ${asRoot(member, `tee ${part}`)} >/dev/null`,
-    // A complete snapshot is whole pages and a SHA-256.
+    // A complete snapshot consists of whole pages and a SHA-256 of 32 bytes.
     `test $(($(${asRoot(member, `stat -c %s ${part}`)}) % 512)) = 32`,
     asRoot(member, `mv ${part} ${path}`),
   ];
 }
 
-/** @param change of the member that is asked */
+/**
+ * The task that changes a member's peer URLs in the member list.
+ * @param change of the member that gets the request
+ */
 export function updatePeerUrls(change: MemberChange, { id, peerUrls }: Registration, cluster: Cluster): Task {
   const update = `member update ${id} --peer-urls ${toWord(peerUrls.join(','))}`;
   if (needsPassword(change.member, cluster))

@@ -1,4 +1,7 @@
-/** What a member's certificate has to meet, and where the present one falls short. */
+/**
+ * Lists what a member's certificate has to meet (names, usages, a trusted issuer), and where the present one falls
+ * short.
+ */
 
 import { unique } from '../../../base/unique.ts';
 import { isValidForHost } from '../../../pki/hostname.ts';
@@ -24,36 +27,39 @@ import { isPermitted } from './names.ts';
 import { listRegistrations } from './schemes.ts';
 
 export interface Requirements {
+  /** The SANs that it must have. */
   names: string[];
-  /** Needed too, but outside the CA's name constraints. */
+  /** Names that it needs too, but that the CA's name constraints forbid. */
   forbiddenNames?: string[];
-  /** Added to a new certificate, but no reason to issue one. */
+  /** Names that a new certificate gets, but whose absence is no reason to issue one. */
   usefulNames: string[];
   usages: string[];
-  /** The CAs of each side that verifies it. */
+  /** For each party that verifies the certificate, the CAs that it trusts. */
   verifiers: StoredCertificate[][];
-  /** Signs a new certificate, directly or through an intermediate. */
+  /** The CA that signs a new certificate, directly or through an intermediate. */
   authority: StoredCertificate | undefined;
 }
 
 export interface Context extends Cluster {
   authorities: Authorities;
-  /** Of all members, with their CA files planned. */
+  /** The changes of all members, with their CA files already planned. */
   changes: readonly MemberChange[];
 }
 
 /** @param ports those that share the certificate */
 export function listRequirements(change: MemberChange, ports: readonly Port[], context: Context): Requirements {
-  const all = ports.map((port) => (port === 'peer' ? ofPeerPort : ofClientPort)(change, context));
-  const wanted = unique(all.flatMap(({ names }) => names)).filter((name) => !isWildcardAddress(name));
-  const authority = all.findLast((each) => each.authority)?.authority;
+  const byPort = ports.map((port) =>
+    (port === 'peer' ? listPeerRequirements : listServerRequirements)(change, context),
+  );
+  const neededNames = unique(byPort.flatMap(({ names }) => names)).filter((name) => !isWildcardAddress(name));
+  const authority = byPort.findLast((each) => each.authority)?.authority;
   const cas = listIssuingCas(change, ports, authority, context);
   return {
-    names: wanted.filter((name) => isPermitted(name, cas)),
-    forbiddenNames: wanted.filter((name) => !isPermitted(name, cas)),
-    usefulNames: all.flatMap(({ usefulNames }) => usefulNames).filter((name) => !isWildcardAddress(name)),
-    usages: all.flatMap(({ usages }) => usages),
-    verifiers: all.flatMap(({ verifiers }) => verifiers),
+    names: neededNames.filter((name) => isPermitted(name, cas)),
+    forbiddenNames: neededNames.filter((name) => !isPermitted(name, cas)),
+    usefulNames: byPort.flatMap(({ usefulNames }) => usefulNames).filter((name) => !isWildcardAddress(name)),
+    usages: byPort.flatMap(({ usages }) => usages),
+    verifiers: byPort.flatMap(({ verifiers }) => verifiers),
     authority,
   };
 }
@@ -70,20 +76,20 @@ function listIssuingCas(
   return [authority, ...leaves.flatMap((leaf) => findChain(leaf, [authority], listCas(context.evidence)) ?? [])];
 }
 
-function ofClientPort({ member }: MemberChange, context: Context): Requirements {
+function listServerRequirements({ member }: MemberChange, context: Context): Requirements {
   const { evidence, authorities } = context;
   const { servers } = authorities;
   const urls = ['advertise-client-urls', 'listen-client-urls'].flatMap((flag) => getSettingUrls(member, flag));
   const faults = listClientComplaints(member, evidence);
   const gateway = 'server-without-client-auth';
   const hasFailingGateway = hasFinding(context, gateway, member) || faults.some(({ id }) => id === gateway);
-  const dialed = faults.flatMap(({ probe }) => probe.endpoint.name ?? []);
-  const ofClient = readCertificates(evidence.client?.ca, CLIENT);
-  const trusted = evidence.client?.ca ? ofClient : listCommonServerCas(evidence);
-  const accepted = [...listServerCas(ofClient, context), ...trusted];
+  const dialedNames = faults.flatMap(({ probe }) => probe.endpoint.name ?? []);
+  const clientCas = readCertificates(evidence.client?.ca, CLIENT);
+  const trusted = evidence.client?.ca ? clientCas : listCommonServerCas(evidence);
+  const accepted = [...listServerCas(clientCas, context), ...trusted];
   const isLost = (ca: StoredCertificate) => isMoving(context, ca) && !isValid(ca, context.now);
   return {
-    names: [...getClientUrls(evidence, member).map(({ host }) => host), ...dialed],
+    names: [...getClientUrls(evidence, member).map(({ host }) => host), ...dialedNames],
     usefulNames: urls.map(({ host }) => host),
     usages: hasFailingGateway ? ['serverAuth', 'clientAuth'] : ['serverAuth'],
     verifiers: servers === undefined ? [] : [accepted.filter((ca) => !isLost(ca))],
@@ -97,25 +103,28 @@ function listClientComplaints({ files }: MemberEvidence, { failing }: RepairEvid
   return failing?.memberFaults.filter(({ probe }) => own && probe.port.chain[0]?.fingerprint === own) ?? [];
 }
 
-/** A client that trusts only the successor shows that the user's clients have already moved. */
-function listServerCas(ofClient: readonly StoredCertificate[], context: Context): StoredCertificate[] {
+/**
+ * The CAs that clients are expected to trust. A client file with the successor shows that they have already moved to
+ * it.
+ */
+function listServerCas(clientCas: readonly StoredCertificate[], context: Context): StoredCertificate[] {
   const { move, authorities } = context;
   if (authorities.servers === undefined) return [];
   if (move === undefined || !isMoving(context, authorities.servers)) return [authorities.servers];
-  const hasMoved = ofClient.some((each) => isSameCa(each, move.successor));
+  const hasMoved = clientCas.some((each) => isSameCa(each, move.successor));
   return hasMoved ? [move.successor] : [authorities.servers, move.successor];
 }
 
-function ofPeerPort(change: MemberChange, context: Context): Requirements {
+function listPeerRequirements(change: MemberChange, context: Context): Requirements {
   const { evidence, authorities, changes } = context;
   const { member, files, registration } = change;
   const others = changes.filter((each) => each.member !== member);
   const verifiers = others.flatMap(({ trusts }) => (trusts.peer ? [trusts.peer] : []));
-  const dialed = others.flatMap((other) => getPeerUrls(other.member, member)).map(({ host }) => host);
+  const dialedNames = others.flatMap((other) => getPeerUrls(other.member, member)).map(({ host }) => host);
   const isChecked = verifiers.length > 0 && files['peer-cert'] === member.files['peer-cert'];
   return {
     names: [
-      ...dialed,
+      ...dialedNames,
       ...(others.length > 0 ? listRegisteredHosts(member, context) : []),
       ...(registration?.peerUrls ?? []).flatMap((url) => parseUrl(url)?.host ?? []),
       ...(isChecked ? listRejectedSources(evidence, member) : []),
@@ -133,7 +142,9 @@ function ofPeerPort(change: MemberChange, context: Context): Requirements {
   };
 }
 
-/** The members dial what their data says, which may differ from the URLs that they advertise now. */
+/**
+ * This member's hosts in the member list. Its peers dial those, which may differ from the URLs that it advertises now.
+ */
 function listRegisteredHosts(member: MemberEvidence, cluster: Cluster): string[] {
   const initial = cluster.evidence.members
     .flatMap(parseInitialCluster)
@@ -145,7 +156,10 @@ function listRegisteredHosts(member: MemberEvidence, cluster: Cluster): string[]
     .filter((host) => isOwn(host) && !isLoopback(host));
 }
 
-/** Its own addresses that a peer misses in its certificate. Any other address comes from NAT, and may change. */
+/**
+ * The member's own addresses that a peer's log reports as missing from its certificate. Any other comes from NAT, and
+ * may change.
+ */
 function listLoggedSources({ addresses, container }: MemberEvidence, { lines }: Evidence): string[] {
   // A container that is being stopped logs this about every peer, because it can no longer look up their names.
   if (container?.routes !== undefined) return [];
@@ -170,7 +184,7 @@ export function completeChain(
   return longest;
 }
 
-/** Faults that only a new certificate repairs, apart from its issuer. */
+/** The faults that only a new certificate repairs. `completeChain` checks the issuer. */
 export function listDefects(leaf: StoredCertificate, { names, usages }: Requirements, now: number): Fault[] {
   const { extendedKeyUsage: allowed = usages } = leaf.info;
   const faults: Fault[] = [];

@@ -1,99 +1,27 @@
-/** The steps that change settings and restart members, in an order that keeps the quorum. */
+/**
+ * Builds the steps that change settings and restart members, one at a time. Before each restart, the steps check the
+ * other members, and after it they wait for the restarted one wherever a quorum can form. restart-order.ts chooses the
+ * members and their order.
+ */
 
 import { t } from '../../../base/language.ts';
-import { getQuorum } from '../../../etcd/members.ts';
 import { evaluateQuorum } from '../../checks/quorum.ts';
-import type { MemberEvidence } from '../../evidence.ts';
-import { findMembership } from '../../membership.ts';
-import { CLIENT, getMemberList, getSettingValue, parseInitialCluster } from '../../queries.ts';
+import { CLIENT, getSettingValue } from '../../queries.ts';
 import type { Cluster, MemberChange, Registration } from './change.ts';
 import { editSettings, type SettingEdits } from './edit-settings.ts';
 import type { FileSteps } from './file-steps.ts';
 import type { HostRecord } from './host-record.ts';
-import { isLearner } from './present.ts';
 import { updatePeerUrls, waitUntilHealthy } from './requests.ts';
+import { compareTurns, isOut, isSplit, listVoters, mayHaveQuorum, rankHealth } from './restart-order.ts';
 import { withScheme } from './schemes.ts';
 import { canRestart, checkReadable, checkRunning, listRestartCommands, listStartCommands } from './service-commands.ts';
 import { asRoot, toWord } from './shell.ts';
 import { type HostUndo, type Step, type Task, withFallback } from './task.ts';
 
-/** Seconds. A large database on an SD card, or the kubelet, can take that long. */
+/** Seconds to wait for a started member. A large database on an SD card, or the kubelet, can take that long. */
 export const START_WAIT = 120;
-/** For a member that has been healthy; it covers an election. */
+/** Seconds to wait for a member that was healthy before. That covers an election. */
 export const CHECK_WAIT = 20;
-
-/** Only systemd has an exit code. A static pod should always run, and the kubelet waits up to five minutes between starts. */
-export function hasCrashed({ process, notRunning, manager }: Partial<MemberEvidence>): boolean {
-  if (process !== undefined || notRunning === undefined) return false;
-  const hasFailed = Boolean(notRunning.exitCode) || /crashed|failed|auto-restart/.test(notRunning.said);
-  return hasFailed || manager?.kind === 'static-pod';
-}
-
-/** A member that was stopped on purpose, and has no fault, is started only if the others need it for their quorum. */
-export function listRestarted(changes: readonly MemberChange[], cluster: Cluster): MemberChange[] {
-  if (changes.every(({ faults }) => faults.size === 0)) return [];
-  const isNeeded = ({ member, settings, hasNewCa, faults }: MemberChange): boolean => {
-    if (settings.size > 0 || hasNewCa) return true;
-    return member.process === undefined && (faults.size > 0 || (hasCrashed(member) && canRestart(member)));
-  };
-  const voters = listVoters(changes, cluster);
-  const up = voters.filter((each) => each.member.process !== undefined || isNeeded(each));
-  const interrupts = changes.some((each) => each.registration || (isNeeded(each) && each.member.process !== undefined));
-  const lacksQuorum = up.length - Number(interrupts) < getQuorum(voters.length);
-  const isSpare = (each: MemberChange) =>
-    lacksQuorum && voters.includes(each) && !up.includes(each) && canRestart(each.member);
-  return changes.filter((each) => isNeeded(each) || isSpare(each));
-}
-
-export const listVoters = (changes: readonly MemberChange[], { evidence }: Cluster): MemberChange[] =>
-  changes.filter(({ member }) => isLearner(evidence, member) !== true);
-
-const isOut = ({ member, isCutOff }: MemberChange): boolean => isCutOff && member.sample?.healthy !== true;
-
-/** The higher, the more certain it is that the member is part of a quorum. */
-function rankHealth(change: MemberChange): number {
-  if (change.member.process === undefined) return 0;
-  if (isOut(change)) return 1;
-  return change.member.sample?.healthy === true ? 3 : 2;
-}
-
-/** Members that are down come first, since they add to the quorum, unless that quorum would refuse them. */
-export const compareTurns = (a: MemberChange, b: MemberChange): number =>
-  Number(a.startsLast === true) - Number(b.startsLast === true) || rankHealth(a) - rankHealth(b);
-
-export function countMembers({ evidence }: Cluster): number {
-  const configured = evidence.members.map(
-    (member) => new Set(parseInitialCluster(member).map(({ name }) => name)).size,
-  );
-  const { source, listed } = findMembership(evidence);
-  const sizes = source === 'settings' ? configured : [listed.length];
-  return getMemberList(evidence).length || Math.max(evidence.members.length, ...sizes);
-}
-
-/** A restarted member then finds no quorum that accepts it, so the first restarts cannot be awaited. */
-const isSplit = (changes: readonly MemberChange[]): boolean =>
-  changes.length > 2 && changes.filter(({ refusesPeers }) => refusesPeers).length >= changes.length / 2;
-
-/** Until the members that start last have joined, the quorum needs all of the others. */
-function lacksSpareMember(voters: readonly MemberChange[]): boolean {
-  const early = voters.filter(({ startsLast }) => !startsLast);
-  return early.length < voters.length && early.length <= getQuorum(voters.length);
-}
-
-/** The restart of a member that refuses an unhealthy peer cannot wait for that peer. */
-export const mayRestartEarly = (changes: readonly MemberChange[]): boolean =>
-  isSplit(changes) ||
-  lacksSpareMember(changes) ||
-  changes.some(
-    (one) =>
-      one.refusesPeers &&
-      one.member.sample?.healthy === true &&
-      changes.some(({ member }) => member.sample?.healthy === false),
-  );
-
-/** Whether there may be a quorum to lose. */
-export const mayHaveQuorum = (changes: readonly MemberChange[], { evidence }: Cluster): boolean =>
-  evaluateQuorum(evidence).hasQuorum ?? changes.filter(isOut).length < changes.length / 2;
 
 interface RolloutInput {
   changes: readonly MemberChange[];
@@ -114,9 +42,10 @@ export function listRestartSteps(input: RolloutInput): Step[] {
   return rollout.steps;
 }
 
+/** Walks through the restarts in order, and tracks the state that each member will be in at that point. */
 class Rollout {
   readonly steps: Step[] = [];
-  /** Without the members that stay stopped. */
+  /** The changes of all members, except those that stay stopped. */
   readonly #changes: readonly MemberChange[];
   readonly #voters: readonly MemberChange[];
   readonly #records: ReadonlyMap<MemberChange, HostRecord>;
@@ -145,8 +74,8 @@ class Rollout {
     const { hasQuorum } = evaluateQuorum(this.#cluster.evidence);
     for (const change of this.#pending) {
       const { member, settings } = change;
-      // It may be part of a quorum, which the others then have to keep.
-      const mayServe = member.process !== undefined && this.#canForm();
+      // A running member may be part of a quorum, which the others have to keep while it restarts.
+      const mayServe = member.process !== undefined && this.#canFormQuorum();
       if (mayServe) this.confirm((each) => !this.#mayBeRefused(each));
       this.#pending.delete(change);
       this.steps.push(...this.#files.install('restart', change));
@@ -157,6 +86,7 @@ class Rollout {
     }
   }
 
+  /** Installs the certificates that had to wait until all members trust the new CA. */
   addDeferred(): void {
     const steps = this.#changes.flatMap((change) => this.#files.install('deferred', change));
     if (steps.length === 0) return;
@@ -175,10 +105,10 @@ class Rollout {
     const { peerUrls, previousUrls, isToHttps } = registration;
     const others = this.#changes.filter((each) => each !== change && (isToHttps || !each.registration));
     this.confirm((each) => others.includes(each) || (each === change && (isToHttps || others.length === 0)));
-    // Only the others can be asked once they dial a URL at which the member does not listen.
-    const through = others[0] ?? change;
-    const update = updatePeerUrls(isToHttps ? change : through, { ...registration, peerUrls }, this.#cluster);
-    const revert = updatePeerUrls(through, { ...registration, peerUrls: previousUrls }, this.#cluster);
+    // The request goes to another member if the cluster dials a URL at which this one does not listen.
+    const askedMember = others[0] ?? change;
+    const update = updatePeerUrls(isToHttps ? change : askedMember, { ...registration, peerUrls }, this.#cluster);
+    const revert = updatePeerUrls(askedMember, { ...registration, peerUrls: previousUrls }, this.#cluster);
     const text = t`Change the peer URL of ${member.name} to ${peerUrls.join(',')}.`;
     if (isToHttps) {
       const edits = editSettings(member, listHttpsSettings(change), settings);
@@ -196,6 +126,7 @@ class Rollout {
     this.#unconfirmed.add(change);
   }
 
+  /** Adds a wait for each wanted member that is unconfirmed, and has no restart ahead. */
   confirm(isWanted: (change: MemberChange) => boolean): void {
     for (const change of [...this.#unconfirmed].filter((each) => !this.#pending.has(each) && isWanted(each))) {
       const { name } = change.member;
@@ -208,7 +139,8 @@ class Rollout {
     }
   }
 
-  #canForm(): boolean {
+  /** Whether a quorum can form while the pending members have yet to be restarted. */
+  #canFormQuorum(): boolean {
     const isAbsent = (each: MemberChange): boolean => this.#pending.has(each) || !this.#changes.includes(each);
     const pending = this.#voters.filter(isAbsent);
     const { length } = this.#voters;
@@ -219,21 +151,21 @@ class Rollout {
   }
 
   /**
-   * A member that the leader refuses cannot serve, even if most members accept it. Any member may be the leader by then.
-   * @param restarting it is no longer pending
+   * Whether a member that has yet to restart may refuse this one. One is enough, because it may be the leader by then.
+   * @param restarting the member whose restart is being planned, which is no longer in `#pending`
    */
   #mayBeRefused(change: MemberChange, restarting?: MemberChange): boolean {
     return [...this.#pending, restarting].some((other) => other !== change && other?.refusesPeers);
   }
 
-  /** The refusal is not certain. If the member does return, the next restart then costs no quorum. */
+  /** Gives a member that may be refused some time to rejoin. If it does, the next restart costs no quorum. */
   #allowTime(change: MemberChange): Task[] {
     if (!isSplit(this.#voters) || !mayHaveQuorum(this.#voters, this.#cluster)) return [];
     // The old process may still answer at first.
     return [{ host: change.member.name, commands: ['sleep 3', this.#tryWaiting(change)] }];
   }
 
-  /** A command for the member's host that does not fail. */
+  /** A command for the member's host that waits a while for its health, and never fails. */
   #tryWaiting(change: MemberChange): string {
     const wait = waitUntilHealthy(change, CHECK_WAIT, this.#cluster);
     return wait?.host === change.member.name ? `{ ${wait.commands} || true; }` : `sleep ${CHECK_WAIT}`;
@@ -257,7 +189,7 @@ class Rollout {
           return waitUntilHealthy(change, CHECK_WAIT, this.#cluster) ?? [];
         return { host: member.name, commands: [this.#tryWaiting(change), demand(checkRunning(member))] };
       }
-      // Its new files and settings are not in effect yet, so a request would prove nothing.
+      // This member has yet to restart with its new files and settings, so only its process is checked.
       if (member.process === undefined || rankHealth(change) < 2) return [];
       if (member.process.restarts && member.sample?.healthy !== true) return [];
       return { host: member.name, commands: [demand(`test -d /proc/${member.process.pid}`)] };
@@ -267,7 +199,7 @@ class Rollout {
   #restart(change: MemberChange, edits: SettingEdits, { checks, hasServed, update }: RestartOptions): void {
     const { member } = change;
     const host = member.name;
-    const canStart = this.#canForm() && !(isOut(change) && this.#mayBeRefused(change));
+    const canStart = this.#canFormQuorum() && !(isOut(change) && this.#mayBeRefused(change));
     const record = this.#getRecord(change);
     const { before, after, putBack: restore, undo } = record.guard({ replaced: edits.paths });
     record.markRestarted();
@@ -308,15 +240,18 @@ function describeStart({ member }: MemberChange, isAwaited: boolean): string {
 }
 
 interface RestartOptions {
-  /** Come before any change. */
+  /** The tasks that run before any change. */
   checks: Task[];
-  /** Its files are put back if it does not return. */
+  /** The member served before the restart, so its files are put back if it does not return. */
   hasServed: boolean;
   /** A change to the member list that has to precede the restart. */
   update?: { task: Task; revert: Task; registration: Registration };
 }
 
-/** etcd ignores the last two once it has data, but they have to agree if the member is ever rebuilt. */
+/**
+ * The settings for a peer port with https. etcd ignores the two `initial-…` ones once it has data, but a rebuild needs
+ * them.
+ */
 function listHttpsSettings({ member }: MemberChange): Map<string, string> {
   const settings = new Map([['listen-peer-urls', withScheme(member, 'listen-peer-urls', 'https')]]);
   for (const flag of ['initial-advertise-peer-urls', 'initial-cluster']) {

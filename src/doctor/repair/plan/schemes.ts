@@ -1,4 +1,7 @@
-/** Plans the change from http to https. Members dial the peer URLs in the cluster's data, whatever their settings say. */
+/**
+ * Decides which ports of a member use TLS, and plans the change from http to https. The peer port needs care: members
+ * dial the peer URLs in the member list, whatever their settings say.
+ */
 
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
@@ -20,13 +23,17 @@ interface Entry {
 const listensWith = (member: MemberEvidence, port: Port, scheme: string): boolean =>
   listOutside(member, `listen-${port}-urls`).some((url) => url.scheme === scheme);
 
+/** Whether the port has certificate files, but listens without TLS. */
 const hasUnusedFiles = (member: MemberEvidence, port: Port, cluster: Cluster): boolean =>
   hasFinding(cluster, 'tls-off-despite-files', member) &&
   getSettingValue(member, port === 'peer' ? 'peer-cert-file' : 'cert-file') !== '' &&
   !listensWith(member, port, 'https') &&
   !(port === 'peer' && hasIdlePlainPeerPort(cluster.evidence, member));
 
-/** Files that only an idle peer port names have no use, so they must not keep a repair from replacing them in place. */
+/**
+ * Creates a member's change. A plain peer port that no other member dials does not use its files, so they are dropped
+ * where the client port shares them. Otherwise they would keep the repair from replacing those files in place.
+ */
 export function startChange(member: MemberEvidence, cluster: Cluster): MemberChange {
   const change = createChange(member, listTlsPorts(member, cluster));
   if (change.ports.includes('peer') || !hasIdlePlainPeerPort(cluster.evidence, member)) return change;
@@ -46,12 +53,15 @@ function listTlsPorts(member: MemberEvidence, cluster: Cluster): Port[] {
   return ports.filter((port) => !hasAutoTls(member, port));
 }
 
-/** Otherwise the settings can be trusted more than a log. A stopped member hides its scheme. */
+/** Whether the member list may have other schemes than the settings. A stopped member hides its scheme. */
 const hasMixedSchemes = ({ findings, evidence }: Cluster): boolean =>
   findings.some(({ id }) => id === 'peer-http-https-mix') ||
   evidence.members.some((member) => member.process === undefined || listensWith(member, 'peer', 'http'));
 
-/** Without a quorum or a client certificate, the peer ports or the logs still tell which URLs the members dial. */
+/**
+ * The entries of the member list. If it cannot be requested, the peer ports or the logs still tell which URLs the
+ * members dial.
+ */
 export function listRegistrations({ evidence }: Cluster): Entry[] {
   const listed = getMemberList(evidence).map((each) => ({ ...each, id: formatMemberId(each.id) }));
   if (listed.length > 0) return listed;
@@ -67,7 +77,7 @@ function findRegistration(member: MemberEvidence, cluster: Cluster): Entry | und
   const own = parseUrl(member.peerUrl ?? '');
   const isOwn = (url: string): boolean => parseUrl(url)?.host === own?.host && parseUrl(url)?.port === own?.port;
   const entries = listRegistrations(cluster).filter(({ peerUrls }) => peerUrls.some(isOwn));
-  // A member that was down may have missed a change.
+  // A member that was down may have missed a change, so the entry counts only if all sources agree.
   return unique(entries.map(({ id, peerUrls }) => `${id} ${peerUrls}`)).length === 1 ? entries[0] : undefined;
 }
 
@@ -77,7 +87,10 @@ export function withScheme(member: MemberEvidence, flag: string, scheme: string)
     .join(',');
 }
 
-/** Makes the member listen as the others dial it, which restores the quorum that "member update" then needs for https. */
+/**
+ * Turns on https for clients. The peer port first listens as the others dial it, which restores the quorum. With that,
+ * a later "member update" moves it to https.
+ */
 export function planSchemes(change: MemberChange, cluster: Cluster): void {
   const { member, settings, ports, faults } = change;
   if (ports.includes('client') && !listensWith(member, 'client', 'https')) {
@@ -96,13 +109,13 @@ export function planSchemes(change: MemberChange, cluster: Cluster): void {
     if (listensWith(member, 'peer', 'https') && !hasFinding(cluster, 'peer-http-https-mix', member)) return;
     throw new NoStepsError(t`The cluster’s member list could not be read.`);
   }
-  const dialed = registration.peerUrls.some(isHttp) ? 'http' : 'https';
-  if (!listensWith(member, 'peer', dialed)) {
-    settings.set('listen-peer-urls', withScheme(member, 'listen-peer-urls', dialed));
+  const dialedScheme = registration.peerUrls.some(isHttp) ? 'http' : 'https';
+  if (!listensWith(member, 'peer', dialedScheme)) {
+    settings.set('listen-peer-urls', withScheme(member, 'listen-peer-urls', dialedScheme));
     faults.add('scheme');
     change.isCutOff = true;
   }
-  if (dialed === 'https') return;
+  if (dialedScheme === 'https') return;
   faults.add('scheme');
   const { id, peerUrls } = registration;
   change.registration = { id, peerUrls: peerUrls.map(toHttps), previousUrls: peerUrls, isToHttps: true };

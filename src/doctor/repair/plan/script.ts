@@ -1,4 +1,6 @@
-/** Writes steps as one shell script, which logs in once per host. */
+/**
+ * Writes a repair's steps as one shell script that the user can save and run. The script logs in only once per host.
+ */
 
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
@@ -7,7 +9,10 @@ import { CLIENT } from '../../queries.ts';
 import type { Repair } from './repair.ts';
 import { formatSteps } from './shell.ts';
 
-/** The temporary folder of macOS is too long for the path of a socket. */
+/**
+ * Makes all ssh calls to a host share one connection. The sockets are in /tmp, because the path of macOS's own
+ * temporary folder is too long.
+ */
 const SHARED_CONNECTIONS = `sockets=$(mktemp -d /tmp/etcd-fix.XXXXXX) || exit
 ssh() { command ssh -o ControlMaster=auto -o ControlPath="$sockets/%C" -o ControlPersist=600 "$@"; }
 trap 'for each in "$sockets"/*; do command ssh -q -O exit -S "$each" host 2>/dev/null; done; rm -rf "$sockets"' EXIT`;
@@ -15,7 +20,8 @@ trap 'for each in "$sockets"/*; do command ssh -q -O exit -S "$each" host 2>/dev
 /** @param folder relative paths on this computer start there */
 export function formatRepairScript(repair: Repair, folder: string): string {
   const { cluster, missingKeys, words } = repair;
-  // The script cannot pause for the user to set a variable.
+  // The first steps ask the user to set a variable for each missing CA key. A script cannot pause for that, so they
+  // become comments.
   const steps = repair.steps.slice(missingKeys.length);
   const comments = [...words, ...repair.steps.slice(0, missingKeys.length).map(({ text }) => text)];
   const parts = formatSteps(steps, cluster).map(({ host, text, command, hostCommand = '' }, index) => {

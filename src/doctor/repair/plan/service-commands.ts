@@ -1,4 +1,7 @@
-/** Commands that restart a member, under whatever starts it. */
+/**
+ * Commands that start, stop, restart and check a member, for whatever manages it: systemd, OpenRC, Docker or the
+ * kubelet.
+ */
 
 import { t } from '../../../base/language.ts';
 import { uniqueBy } from '../../../base/unique.ts';
@@ -16,7 +19,7 @@ const END_BACKOFF = 'systemctl restart kubelet';
 export const asOwnRoot = (member: MemberEvidence, command: string): string =>
   command.replace(/^sudo (?!-)/, asRoot(member, ''));
 
-/** Empty for a static pod, which the kubelet would start again. */
+/** The commands that stop a member. A static pod has none, because the kubelet would start it again. */
 export function listStopCommands(member: MemberEvidence): string[] {
   const { stop } = describeService(member);
   return stop === '' || member.manager?.kind === 'static-pod' ? [] : [asOwnRoot(member, stop)];
@@ -48,7 +51,7 @@ export function listRestartCommands(member: MemberEvidence, edits: readonly stri
   ];
 }
 
-/** A stopped member may start by itself once its files are repaired, and then be needed for the quorum. So this stops nothing. */
+/** Starts a stopped member without stopping anything: once its files are repaired, it may have started by itself. */
 export function listStartCommands(member: MemberEvidence): string[] {
   const restart = listRestartCommands(member, [], false);
   const { start, unit } = describeService(member);
@@ -65,7 +68,9 @@ export function listStartCommands(member: MemberEvidence): string[] {
   }
 }
 
-/** For root. Any etcd process will do only if the host has no other member. */
+/**
+ * A command for root that succeeds if the member runs. Any etcd process will do only if the host has no other member.
+ */
 export function checkRunning({ sharesHost, manager, container, process }: MemberEvidence): string {
   if (!sharesHost) return 'pidof etcd >/dev/null';
   if (container?.tool !== undefined) {
@@ -97,14 +102,17 @@ function restartPod(member: MemberEvidence, edits: readonly string[]): string[] 
   return ['old=$(pgrep -x etcd || true)', ...stop, wait, ...(edits.length > 0 ? [] : [asRoot(member, END_BACKOFF)])];
 }
 
-/** Empty if etcd can read any file, or sees other paths than its host. */
+/**
+ * A command that fails unless etcd's user can read all its files. There is none if etcd can read any file, or runs in a
+ * container.
+ */
 export function checkReadable({ member, files }: MemberChange): string[] {
   const { name: user, ids, groups } = member.resources?.reader ?? {};
   if (user === undefined || member.container !== undefined) return [];
   const [uid, gid] = ids?.split(' ') ?? [];
   const withGroups = groups ? `--groups=${toWord(groups)}` : '--init-groups';
-  // Only setpriv can take the process's own groups, and BusyBox's cannot change the user.
-  // It opens the file, because the "test -r" of uutils ignores supplementary groups and ACLs.
+  // setpriv is preferred, because only it can take the process's own groups. BusyBox's setpriv cannot change the user,
+  // hence su. Both open the file, because the "test -r" of uutils ignores supplementary groups and ACLs.
   const read =
     uid !== undefined && gid !== undefined && member.facts?.init === 'systemd'
       ? `setpriv --reuid=${toWord(uid)} --regid=${toWord(gid)} ${withGroups} cat "$file" >/dev/null`

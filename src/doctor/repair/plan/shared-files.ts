@@ -1,4 +1,7 @@
-/** Members on one host may use the same file. It is written once, with what all of them need. */
+/**
+ * Guard: a file that several members on one host use is written once, with what all of them need (`mergeSharedFiles`).
+ * Every repair of members passes it.
+ */
 
 import { formatList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/group.ts';
@@ -18,11 +21,14 @@ interface Use {
 export const areOnOneHost = (one: MemberEvidence, other: MemberEvidence): boolean =>
   one === other || (one.sharesHost === true && one.host === other.host);
 
-/** The same for every member that uses the file. */
+/** A key for a file on a host, which is the same for every member there. */
 export const identifyFile = (member: MemberEvidence, path: string): string =>
   `${member.sharesHost ? member.host : member.name}\n${path}`;
 
-/** What has to be the same for all members. Names and usages add up. */
+/**
+ * The part of a file's content that has to be the same for all members. Their names and usages may differ, and are
+ * combined.
+ */
 const describeContent = ({ issuance, certificates, isDeferred = false }: Installation): string =>
   [
     issuance?.keyPath,
@@ -39,21 +45,21 @@ export function mergeSharedFiles(changes: readonly MemberChange[]): void {
 }
 
 function merge(first: Use, others: readonly Use[]): void {
-  const all = [first, ...others];
+  const uses = [first, ...others];
   const { path } = first.installation.target;
-  const names = formatList(all.map(({ change }) => change.member.name));
+  const names = formatList(uses.map(({ change }) => change.member.name));
   if (others.some(({ installation }) => describeContent(installation) !== describeContent(first.installation)))
     throw new NoStepsError(t`${names} share ${path}, but need different content in it.`);
-  const issuances = all.flatMap(({ installation }) => installation.issuance ?? []);
-  const [own] = issuances;
-  if (own === undefined) return;
+  const issuances = uses.flatMap(({ installation }) => installation.issuance ?? []);
+  const [firstIssuance] = issuances;
+  if (firstIssuance === undefined) return;
 
   const issuance = {
-    ...own,
+    ...firstIssuance,
     names: unique(issuances.flatMap((each) => each.names)),
     usages: unique(issuances.flatMap((each) => each.usages)),
   };
-  const entry = first.change.summary.find((each) => each.issuance === own);
+  const entry = first.change.summary.find((each) => each.issuance === firstIssuance);
   if (entry !== undefined) {
     entry.text = describeAddedNames(issuance, path) ?? entry.text;
     entry.issuance = issuance;
@@ -62,7 +68,7 @@ function merge(first: Use, others: readonly Use[]): void {
     change.summary.push({ text: t`Get the new ${path} together with ${first.change.member.name}.` });
   for (const { change, installation } of others)
     change.summary = change.summary.filter((each) => each.issuance !== installation.issuance);
-  for (const { installation } of all) installation.issuance = issuance;
+  for (const { installation } of uses) installation.issuance = issuance;
 }
 
 function describeAddedNames(issuance: Issuance, path: string): string | undefined {

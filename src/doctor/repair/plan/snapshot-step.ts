@@ -1,4 +1,7 @@
-/** Saves the data before a repair restarts members, where a member can provide it. */
+/**
+ * Plans the step that saves a snapshot before a repair restarts members. The healthiest member that can provide one is
+ * used.
+ */
 
 import { t } from '../../../base/language.ts';
 import type { Cluster, MemberChange } from './change.ts';
@@ -11,10 +14,10 @@ import type { Step } from './task.ts';
 /** Kilobytes that stay free, since the backups may be on etcd's own disk. */
 const RESERVE_KB = 262_144;
 
-const rank = ({ member: { sample } }: MemberChange): number =>
+const rankHealth = ({ member: { sample } }: MemberChange): number =>
   Number(sample?.healthy === true) + Number(sample?.quorumRead === true);
 
-/** For a plan that starts a member without a snapshot. */
+/** The plan's note if a member is started or restarted without a snapshot. */
 export const explainNoSnapshot = (cluster: Cluster): string =>
   cluster.evidence.members.some((member) => needsPassword(member, cluster))
     ? t`No snapshot can be saved first: that needs the password of etcd’s root user. To have one, run "etcdctl --user root snapshot save FILE" before you go on.`
@@ -28,20 +31,21 @@ export function planSnapshot(changes: readonly MemberChange[], cluster: Cluster)
     cluster.evidence.dials.some(
       ({ to, port, stage, chain }) => to === member.name && port === 'client' && (chain.length > 0 || stage === 'ok'),
     );
-  for (const { member } of changes.filter(isAnswering).toSorted((a, b) => rank(b) - rank(a))) {
+  for (const { member } of changes.filter(isAnswering).toSorted((a, b) => rankHealth(b) - rankHealth(a))) {
     const save = saveSnapshot(describePresent(member, cluster), path, cluster);
     if (save === undefined) continue;
-    const needed = Math.ceil((member.dataDir?.dbBytes ?? 0) / 512) + RESERVE_KB;
+    // Twice the size of the database, in kilobytes, plus the reserve.
+    const neededKb = Math.ceil((member.dataDir?.dbBytes ?? 0) / 512) + RESERVE_KB;
     const commands = [
       asRoot(member, `mkdir -p -m 700 ${folder}`),
-      `test $(${asRoot(member, `df -Pk ${folder}`)} | tail -n 1 | xargs | cut -d " " -f 4) -gt ${needed}`,
+      `test $(${asRoot(member, `df -Pk ${folder}`)} | tail -n 1 | xargs | cut -d " " -f 4) -gt ${neededKb}`,
       ...save,
     ];
-    const once = `{ ${asRoot(member, `test -s ${path}`)} || { ${commands.join(' &&\n    ')}; }; }`;
+    const saveOnce = `{ ${asRoot(member, `test -s ${path}`)} || { ${commands.join(' &&\n    ')}; }; }`;
     return {
       host: member.name,
       text: t`Save a snapshot as ${path}.`,
-      tasks: [{ host: member.name, commands: [once] }],
+      tasks: [{ host: member.name, commands: [saveOnce] }],
       snapshot: path,
     };
   }

@@ -1,18 +1,23 @@
-/** Plans the start of a member that has exited because of a file. */
+/**
+ * Plans for a member that has exited because of a file: a broken auto-tls pair is moved aside, and a member whose files
+ * are right by now is simply started.
+ */
 
 import { t } from '../../../base/language.ts';
 import { getFileState, listBrokenAutoTlsFiles } from '../../checks/files.ts';
 import type { FileRole } from '../../evidence.ts';
 import { REPAIRED } from './causes.ts';
 import type { Cluster, MemberChange } from './change.ts';
-import { hasCrashed } from './restart-steps.ts';
+import { hasCrashed } from './restart-order.ts';
 import { canRestart } from './service-commands.ts';
 import { toWord } from './shell.ts';
 
 /** The faults at which etcd exits. */
 const STOPPING = ['file', 'access', 'stopped'] as const;
 
-/** No other party trusts an auto-tls certificate, so a new pair is as good as the old one. */
+/**
+ * Lets etcd generate a new auto-tls pair. No other party trusts such a certificate, so a new one is as good as the old.
+ */
 export function planAutoTls(change: MemberChange, { stamp }: Cluster): void {
   const files = listBrokenAutoTlsFiles(change.member).filter(({ inside }) => inside?.mounted !== false);
   if (files.length === 0) return;
@@ -23,27 +28,31 @@ export function planAutoTls(change: MemberChange, { stamp }: Cluster): void {
   change.summary.push({ text: t`Move ${paths.join(', ')} aside, so that etcd generates a new pair.` });
 }
 
-/** An interrupted repair leaves a member whose files are right, and whose log still has the fault that stopped it. */
+/**
+ * Starts a crashed member in which no planner found a fault. An interrupted repair leaves one behind: its files are
+ * right, but its log still has the fault that stopped it.
+ */
 export function planStart(change: MemberChange, { findings }: Cluster): void {
   const { member, faults } = change;
   if (faults.size > 0 || !hasCrashed(member) || !canRestart(member)) return;
-  const roots = findings.filter(({ hosts, under }) => under === undefined && hosts.includes(member.name));
-  // If another cause keeps it down, these findings are below that one.
-  const kinds = STOPPING.filter((kind) => roots.some(({ id }) => REPAIRED[kind].some((each) => each === id)));
+  const rootCauses = findings.filter(({ hosts, under }) => under === undefined && hosts.includes(member.name));
+  // If another cause keeps the member down, the findings about its files are listed under that one, and do not count
+  // here.
+  const kinds = STOPPING.filter((kind) => rootCauses.some(({ id }) => REPAIRED[kind].some((each) => each === id)));
   if (kinds.length === 0) return;
   const roles = Object.keys(member.files) as FileRole[];
-  const doubtful = roles
+  const unconfirmedFiles = roles
     .filter((role) => getFileState(member, role) !== 'good')
     .map((role) => member.files[role]?.path);
-  if (doubtful.length > 0 && kinds.some((kind) => kind !== 'stopped')) {
+  if (unconfirmedFiles.length > 0 && kinds.some((kind) => kind !== 'stopped')) {
     change.obstacles.push(
-      t`etcd has stopped because of a file, and these could not be confirmed: ${doubtful.join(', ')}.`,
+      t`etcd has stopped because of a file, and these could not be confirmed: ${unconfirmedFiles.join(', ')}.`,
     );
     return;
   }
   for (const kind of kinds) faults.add(kind);
   const text =
-    doubtful.length === 0
+    unconfirmedFiles.length === 0
       ? t`Its TLS files look correct, so starting it may be enough.`
       : t`Starting it may be enough, but not all of its TLS files were examined.`;
   change.summary.push({ text });

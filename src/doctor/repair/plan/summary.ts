@@ -1,4 +1,7 @@
-/** What a repair changes, and what that takes away. */
+/**
+ * Puts a planned repair into sentences: what changes on each member, and the side effects (losses) that the user has to
+ * accept.
+ */
 
 import { cleanLine } from '../../../base/clean.ts';
 import { formatList } from '../../../base/format.ts';
@@ -10,7 +13,7 @@ import { CLIENT } from '../../queries.ts';
 import { isSameCa } from './certificates.ts';
 import type { Cluster, Loss, MemberChange } from './change.ts';
 import { editSettings } from './edit-settings.ts';
-import { listVoters, mayHaveQuorum, mayRestartEarly } from './restart-steps.ts';
+import { listVoters, mayHaveQuorum, mayRestartEarly } from './restart-order.ts';
 import type { Step } from './task.ts';
 
 export type HostLoss = Loss & { hosts: string[] };
@@ -24,11 +27,11 @@ export function summarize(changes: readonly MemberChange[], steps: readonly Step
   const words = [...groupBy(members, describe)]
     .filter(([text]) => text !== '')
     .map(([text, alike]) => t`On ${formatList(alike.map(({ member }) => member.name).toSorted())}: ${text}`);
-  const own = changes
+  const localText = changes
     .filter((each) => !members.includes(each))
     .map(describe)
     .join('');
-  if (own !== '') words.push(t`On this computer: ${own}`);
+  if (localText !== '') words.push(t`On this computer: ${localText}`);
 
   const { started, restarted } = listStarts(changes, steps);
   if (started.length > 0) words.push(t`Start etcd on ${formatList(started)}.`);
@@ -51,22 +54,25 @@ export function listEntries({ member, summary, settings, registration }: MemberC
   return [...uniqueBy(summary, ({ text }) => text), ...sentences.map((text) => ({ text }))];
 }
 
-/** Those that keep clients out come first. */
+/** The losses that are listed first, in this order. */
 const WORST = ['starts-empty', 'clients-need-ca', 'ca-dropped', 'http-closed', 'issuer-changed', 'restart-outage'];
 
+/** Equal losses of several members become one, which names its hosts unless it affects them all. */
 export function listLosses(changes: readonly MemberChange[], steps: readonly Step[], cluster: Cluster): HostLoss[] {
-  const own = changes.flatMap(({ member, losses, installations }) => {
+  const memberLosses = changes.flatMap(({ member, losses, installations }) => {
     const shared = installations.filter(({ isShared }) => isShared).map(({ target }) => describeShared(target.path));
     return [...losses, ...shared].map((loss) => ({ ...loss, hosts: [member.name] }));
   });
-  const all = [...groupBy([...own, ...listOutages(changes, steps, cluster)], ({ what }) => what).values()];
+  const equalLosses = [
+    ...groupBy([...memberLosses, ...listOutages(changes, steps, cluster)], ({ what }) => what).values(),
+  ];
   const rank = ({ id }: Loss): number => (WORST.includes(id) ? WORST.indexOf(id) : WORST.length);
-  return all
+  return equalLosses
     .flatMap(([first, ...others]) => {
       if (first === undefined) return [];
       const hosts = unique([first, ...others].flatMap((each) => each.hosts)).toSorted();
-      const isOfSome = hosts.length < changes.length - 1 && !hosts.includes(CLIENT) && first.id !== 'restart-outage';
-      const what = cleanLine(isOfSome ? `${formatList(hosts)}: ${first.what}` : first.what);
+      const namesHosts = hosts.length < changes.length - 1 && !hosts.includes(CLIENT) && first.id !== 'restart-outage';
+      const what = cleanLine(namesHosts ? `${formatList(hosts)}: ${first.what}` : first.what);
       return { id: first.id, hosts, what, why: cleanLine(first.why) };
     })
     .toSorted((a, b) => rank(a) - rank(b));
@@ -93,6 +99,6 @@ function listOutages(changes: readonly MemberChange[], steps: readonly Step[], c
   return [{ id, hosts, what, why: t`It is back once most members have loaded the CA.` }];
 }
 
-/** A member will present a certificate from the successor to its clients. */
+/** Whether a member will present a certificate from the successor CA to its clients. */
 export const changesServerCa = (members: readonly MemberChange[], { move }: Cluster): boolean =>
   members.some(({ presents: { client: [first] = [] } }) => first && move && isSameCa(first, move.successor));

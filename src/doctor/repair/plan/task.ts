@@ -1,10 +1,15 @@
-/** The steps of a repair. The same list is printed, saved as a script, or run. */
+/**
+ * The types of a repair's steps, and functions that merge them. A step is what the user sees or pastes as one unit. It
+ * consists of tasks, each of which runs on one machine. The same steps are printed, saved as a script, or run.
+ */
 
 import type { FileEdits } from '../../client/fixes.ts';
 import type { CaKeyFile, StoredCertificate } from './certificates.ts';
 import type { Issuance, Registration } from './change.ts';
 
-/** What a command on this computer does, for a run that has neither a shell nor openssl. `file` is a work file. */
+/**
+ * The equivalent in Node of a command on this computer, which may have no shell or openssl. `file` names a work file.
+ */
 export type Operation =
   | { kind: 'text'; file: string; text: string }
   | { kind: 'join'; file: string; parts: string[] }
@@ -27,28 +32,31 @@ export interface Task {
   /** '' is this computer. */
   host: string;
   commands: string[];
-  /** Only for this computer. */
+  /** What a run does in place of `commands`, if the host is this computer. */
   operations?: Operation[];
-  /** Files in the work folder. */
+  /** The files in the work folder that the task reads, and those that it writes. */
   reads?: string[];
   writes?: string[];
   /** The CA key that it signs with. */
   caKey?: CaKeyFile;
-  /** Runs if the task fails, which it then still does. */
+  /** Tasks that run if this one fails. It still counts as failed. */
   onFailure?: Task[];
 }
 
-/** What takes back a host's changes since its previous restart. It replaces an earlier one with the same id. Plain data. */
+/**
+ * How to take back a host's changes since its previous restart. It replaces an earlier one with the same id, and is
+ * saved as JSON.
+ */
 export interface HostUndo {
   id: string;
   /** Member name. */
   host: string;
-  /** On the host, latest first. */
+  /** The paths of the undo scripts on the host, latest first. */
   scripts: string[];
   created: string[];
   /** The member was restarted with these changes. */
   isLoaded?: true;
-  /** They include its manifest, so the kubelet restarts it when they are taken back. */
+  /** The changes include the member's manifest, so the kubelet restarts it when they are taken back. */
   editsManifest?: true;
   registration?: Registration;
 }
@@ -71,15 +79,15 @@ export interface Step {
   restarts?: boolean;
   /** The user starts etcd on that host. Without `command`, the line cannot be shown. */
   manualStart?: { summary: string; command: string | undefined };
-  /** Where it saves a snapshot. The repair goes on if that fails. */
+  /** The path at which the step saves a snapshot. The repair goes on if that fails. */
   snapshot?: string;
-  /** It changes the failing client, not a member. */
+  /** The step changes the failing client, not a member. */
   isOfProgram?: true;
 }
 
 /** The exit status of a step that found another state than the one it was made for (EX_TEMPFAIL). */
 export const OUTDATED = 75;
-/** That of a client's reload, if the program goes on running and logs neither success nor failure. */
+/** The exit status of a client's reload if the program goes on running, and logs neither success nor failure. */
 export const UNCONFIRMED = 76;
 
 const canMerge = (one: Task, other: Task): boolean =>
@@ -88,7 +96,7 @@ const canMerge = (one: Task, other: Task): boolean =>
   other.onFailure === undefined &&
   (one.caKey === undefined || other.caKey === undefined || one.caKey.path === other.caKey.path);
 
-/** One login, and one sudo password, for consecutive tasks on a host. */
+/** Joins consecutive tasks on a host, so that they need only one login and one sudo password. */
 function mergeTasks(tasks: readonly Task[]): Task[] {
   const merged: Task[] = [];
   for (const task of tasks) {
@@ -127,7 +135,10 @@ export function mergeSteps(steps: readonly Step[]): Step[] {
   return merged.map((step) => ({ ...step, tasks: mergeTasks(step.tasks) }));
 }
 
-/** On a single host, the fallback is part of the commands, so that it also runs if the connection is lost. */
+/**
+ * Runs `fallback` if a task fails. On the same host it becomes part of the commands, so that it also runs if the
+ * connection is lost.
+ */
 export function withFallback(tasks: readonly Task[], fallback: readonly Task[]): Task[] {
   return mergeTasks(tasks).map((task) => {
     if (fallback.some(({ host }) => host !== task.host)) return { ...task, onFailure: mergeTasks(fallback) };

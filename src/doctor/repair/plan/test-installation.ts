@@ -1,4 +1,8 @@
-/** Commands that test a running member right after its certificates are replaced, which etcd uses from the next handshake on. */
+/**
+ * Commands that test a running member right after its certificates are replaced. That needs no restart, because etcd
+ * reads them at each handshake. The member has to present the new certificate, and to serve a client that it served
+ * before.
+ */
 
 import { t } from '../../../base/language.ts';
 import { formatUrlHost } from '../../../etcd/members.ts';
@@ -8,30 +12,30 @@ import { askAsClient, retry } from './requests.ts';
 import { formatContainerAddress } from './service-commands.ts';
 import { asRoot, toWord } from './shell.ts';
 
-/** Seconds. It covers an election. */
+/** Seconds for which a test is retried. That covers an election. */
 const TEST_WAIT = 20;
 
-/** @returns `before` runs ahead of the change, in the same shell */
+/** @returns the commands to run before and after the change, in the same shell */
 export function testInstallation(
   change: MemberChange,
   installations: readonly Installation[],
   cluster: Cluster,
 ): { before: string[]; after: string[] } {
   const { member, ports, renewed, opened, hasNewCa, settings } = change;
-  const isLive = (port: Port): boolean =>
+  const getsCertificateInPlace = (port: Port): boolean =>
     renewed.length > 0 ||
     installations.some(({ target }) => target.path === member.files[ROLES[port].certificate]?.path);
-  const live = member.process === undefined ? [] : ports.filter(isLive);
+  const changedPorts = member.process === undefined ? [] : ports.filter(getsCertificateInPlace);
   const demand = (check: string, message: string) =>
     `{ ${retry(check, TEST_WAIT)} || { echo ${toWord(message)}; false; }; }`;
-  const after = live.flatMap((port) => {
+  const after = changedPorts.flatMap((port) => {
     const check = checkPresented(change, port, cluster);
     return check === undefined ? [] : demand(check, t`etcd does not present the new certificate.`);
   });
 
-  // The files of a member that has yet to restart fit together only afterward.
+  // A member that still needs a restart is not asked, because its files fit together only afterward.
   const isInEffect = (!hasNewCa && settings.size === 0) || installations.some(({ isDeferred }) => isDeferred);
-  const isAffected = live.length > 0 || (member.process !== undefined && opened.length > 0);
+  const isAffected = changedPorts.length > 0 || (member.process !== undefined && opened.length > 0);
   const ask = isAffected && isInEffect ? askAsClient(change, cluster) : undefined;
   if (ask === undefined) return { before: [], after };
   return {
@@ -40,18 +44,22 @@ export function testInstallation(
   };
 }
 
-/** Undefined for a port that did not answer the doctor either, as while the member waits for its first quorum. */
+/**
+ * A command that succeeds if the port presents the certificate in its file.
+ * @returns undefined if the port did not present that file to the doctor either, as while the member waits for its
+ * first quorum
+ */
 function checkPresented({ member }: MemberChange, port: Port, { evidence }: Cluster): string | undefined {
   const dial = evidence.dials.find((each) => each.to === member.name && each.port === port && each.chain.length > 0);
   const file = member.files[ROLES[port].certificate];
   const listening = getSettingUrls(member, `listen-${port}-urls`).find(({ scheme }) => scheme === 'https');
   const url = member.container?.network ? parseUrl(dial?.url ?? '') : listening;
   // A proxy or an outdated mount presents another certificate, whatever the file has.
-  const isOwn = dial?.chain[0]?.fingerprint === file?.certificates[0]?.fingerprint;
-  if (dial === undefined || file === undefined || url === undefined || !isOwn) return undefined;
-  const inner = formatContainerAddress(member, url.url);
+  const presentsFile = dial?.chain[0]?.fingerprint === file?.certificates[0]?.fingerprint;
+  if (dial === undefined || file === undefined || url === undefined || !presentsFile) return undefined;
+  const containerAddress = formatContainerAddress(member, url.url);
   const host = formatUrlHost(isWildcardAddress(url.host) ? '127.0.0.1' : url.host);
-  const address = inner === undefined ? toWord(`${host}:${url.port}`) : `${inner}:${url.port}`;
+  const address = containerAddress === undefined ? toWord(`${host}:${url.port}`) : `${containerAddress}:${url.port}`;
   const print = 'openssl x509 -noout -fingerprint';
   const presented = `timeout 5 openssl s_client -connect ${address} </dev/null 2>/dev/null | ${print} 2>/dev/null`;
   return `test "$(${presented})" = "$(${asRoot(member, `${print} -in ${toWord(file.path)}`)})"`;

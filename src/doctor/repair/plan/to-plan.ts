@@ -1,4 +1,4 @@
-/** Presents a repair as the plan of any other run, so that the same screens show it. */
+/** Converts a repair into the `Plan` type of the engine's runs, so that the same screens can show it. */
 
 import { cleanLine } from '../../../base/clean.ts';
 import { formatCount, formatList } from '../../../base/format.ts';
@@ -36,7 +36,7 @@ interface PlanParts {
   notes: readonly PreflightFinding[];
 }
 
-/** The steps of a plan are phrases. */
+/** Turns a sentence into the title of an action, which starts in lowercase and has no period. */
 const toTitle = (sentence: string): string =>
   `${sentence.charAt(0).toLowerCase()}${sentence.slice(1)}`.replace(/[.。]$/, '');
 
@@ -71,36 +71,25 @@ export function toPlan(repair: Repair, newCa: string | undefined): Plan {
       .filter((step) => step.host === host && Boolean(step.restarts) === restarts)
       .filter(({ snapshot, isOfProgram }) => snapshot === undefined && !isOfProgram)
       .flatMap(({ tasks }) => tasks.filter((task) => task.host === host).flatMap(({ commands }) => commands));
+  const entries: PlanEntry[] = [];
+  if (newCa !== undefined) {
+    const text = t`Create a new CA in ${newCa}.`;
+    entries.push({ host: CLIENT, text, details: [t`Keep that folder safe: its key signs for this cluster.`] });
+  }
+  for (const { host, text, tasks } of steps.filter(({ snapshot }) => snapshot))
+    entries.push({ host, text, commands: tasks.flatMap(({ commands }) => commands) });
+  for (const change of changes) {
+    const host = change.member.name;
+    for (const { text, issuance } of listEntries(change)) {
+      const details = issuance ? [describeIssuance(issuance, cluster)] : [];
+      entries.push({ host, text, details, commands: listCommands(host, false) });
+    }
+  }
   const { started, restarted } = listStarts(changes, steps);
-  const entries: PlanEntry[] = [
-    ...(newCa === undefined
-      ? []
-      : [
-          {
-            host: CLIENT,
-            text: t`Create a new CA in ${newCa}.`,
-            details: [t`Keep that folder safe: its key signs for this cluster.`],
-          },
-        ]),
-    ...steps
-      .filter(({ snapshot }) => snapshot)
-      .map(({ host, text, tasks }) => ({ host, text, commands: tasks.flatMap(({ commands }) => commands) })),
-    ...changes.flatMap((change) =>
-      listEntries(change).map(({ text, issuance }) => ({
-        host: change.member.name,
-        text,
-        details: issuance ? [describeIssuance(issuance, cluster)] : [],
-        commands: listCommands(change.member.name, false),
-      })),
-    ),
-    ...started.map((host) => ({ host, text: t`Start etcd.`, commands: listCommands(host, true) })),
-    ...restarted.map((host) => ({
-      host,
-      text: restarted.length > 1 ? t`Restart etcd, one member at a time.` : t`Restart etcd.`,
-      commands: listCommands(host, true),
-    })),
-    ...listProgramEntries(repair),
-  ];
+  for (const host of started) entries.push({ host, text: t`Start etcd.`, commands: listCommands(host, true) });
+  const restartText = restarted.length > 1 ? t`Restart etcd, one member at a time.` : t`Restart etcd.`;
+  for (const host of restarted) entries.push({ host, text: restartText, commands: listCommands(host, true) });
+  entries.push(...listProgramEntries(repair));
   return buildPlan(cluster.evidence, { entries, losses, notes: listNotes(repair) });
 }
 
@@ -109,6 +98,7 @@ function listProgramEntries({ program, steps, cluster }: Repair): PlanEntry[] {
     .filter(({ isOfProgram }) => isOfProgram)
     .flatMap(({ host, text, tasks, undo, files }) => {
       const commands = tasks.flatMap((task) => task.commands);
+      // The restart has nothing to undo, and is one entry. The installation gets an entry for each file.
       if (undo === undefined && files === undefined) return { host, text, commands };
       return (program?.summary ?? []).map(({ text, issuance, details = [] }) => ({
         host,
@@ -119,11 +109,14 @@ function listProgramEntries({ program, steps, cluster }: Repair): PlanEntry[] {
     });
 }
 
-/** Marks what the certificate gains over the one that it replaces. */
+/**
+ * One line about a new certificate. It marks the usages and the lifetime that it gains over the one that it replaces.
+ */
 function describeIssuance({ subject, signer, usages, days, previous }: Issuance, { evidence, now }: Cluster): string {
-  const { extendedKeyUsage: before = usages } = previous?.info ?? { extendedKeyUsage: [] };
-  const isGained = (usage: string): boolean => !before.includes(usage) && !before.includes('anyExtendedKeyUsage');
-  const marked = usages.map((usage) => (isGained(usage) ? t`${usage} (new)` : usage)).join(', ');
+  const { extendedKeyUsage: previousUsages = usages } = previous?.info ?? { extendedKeyUsage: [] };
+  const isGained = (usage: string): boolean =>
+    !previousUsages.includes(usage) && !previousUsages.includes('anyExtendedKeyUsage');
+  const usageList = usages.map((usage) => (isGained(usage) ? t`${usage} (new)` : usage)).join(', ');
   const date = new Date(now + days * DAY_MS).toISOString().slice(0, 10);
   const isLonger = previous !== undefined && days > countDays(previous) + 1;
   const end = isLonger ? t`${date} (longer than its previous ${formatCount(countDays(previous), 'day')})` : date;
@@ -131,20 +124,20 @@ function describeIssuance({ subject, signer, usages, days, previous }: Issuance,
     .slice(1)
     .replace(/(?<!\\)\//g, ', ')
     .replaceAll('\\', '');
-  return t`${name}; issuer ${labelCa(evidence, signer)}; ${marked}; expires ${end}`;
+  return t`${name}; issuer ${labelCa(evidence, signer)}; ${usageList}; expires ${end}`;
 }
 
 function listNotes({ cluster, changes, steps, program }: Repair): PreflightFinding[] {
   const { started, restarted } = listStarts(changes, steps);
   const affected = [...started, ...restarted];
-  const idle = cluster.evidence.members
+  const stoppedMembers = cluster.evidence.members
     .filter(({ facts }) => facts)
     .filter(({ name, process }) => process === undefined && !started.includes(name));
   const texts: Record<string, string | false> = {
     'no-restart': affected.length === 0 && t`No member is restarted.`,
     'client-loading': describeLoading(program, cluster.evidence),
     'no-snapshot': affected.length > 0 && steps.every(({ snapshot }) => !snapshot) && explainNoSnapshot(cluster),
-    'stays-stopped': idle.length > 0 && t`etcd stays stopped on ${formatList(idle)}.`,
+    'stays-stopped': stoppedMembers.length > 0 && t`etcd stays stopped on ${formatList(stoppedMembers)}.`,
     backups: steps.some(({ undo }) => undo?.length)
       ? t`Each host saves its previous files in ${locateBackups(cluster)}${changes.length === 1 ? '-client' : ''}.`
       : steps.some(({ files }) => files?.length) && t`The replaced files are kept as *.bak.`,

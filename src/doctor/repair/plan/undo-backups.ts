@@ -1,4 +1,7 @@
-/** Finds the backups that an undo needs, and that are no longer there. Pure. */
+/**
+ * Finds the backups that the undo of a repair needs, and that are no longer there. undo.ts does not restore a host that
+ * has certainly lost one. Pure.
+ */
 
 import { posix } from 'node:path';
 import { cleanLine } from '../../../base/clean.ts';
@@ -9,25 +12,25 @@ import { CLIENT } from '../../queries.ts';
 import { PROGRAM, type RepairRecord, type UndoState } from './undo-record.ts';
 
 export interface MissingBackup {
-  /** As among the states. */
+  /** The host's key in the map of undo states. */
   login: string;
-  /** For display. */
+  /** The host's name, for display. */
   host: string;
   /** A host's backup folder, or a file on this computer. */
   path: string;
-  /** Otherwise the repair may have stopped before it changed that host. */
+  /** False if the backups may never have existed, because the repair stopped before it changed that host. */
   isCertain: boolean;
 }
 
 /** @param states by login, and under '' for this computer */
 export function listMissingBackups(record: RepairRecord, states: ReadonlyMap<string, UndoState>): MissingBackup[] {
   const { stages, program } = record;
-  const ofProgram = program ? [{ login: PROGRAM, host: program.ssh, scripts: program.scripts }] : [];
-  const all = [...stages, ...ofProgram].flatMap(({ login, host, scripts }) =>
+  const programStages = program ? [{ login: PROGRAM, host: program.ssh, scripts: program.scripts }] : [];
+  const scriptsWithHost = [...stages, ...programStages].flatMap(({ login, host, scripts }) =>
     scripts.map((script) => ({ login, host, script, folder: posix.dirname(script) })),
   );
   const missing: MissingBackup[] = [];
-  for (const group of groupBy(all, ({ login, folder }) => `${login} ${folder}`).values()) {
+  for (const group of groupBy(scriptsWithHost, ({ login, folder }) => `${login} ${folder}`).values()) {
     const [first] = group;
     if (first === undefined) continue;
     const { login, host, folder: path } = first;
@@ -44,11 +47,16 @@ export function listMissingBackups(record: RepairRecord, states: ReadonlyMap<str
   return missing;
 }
 
-/** A record of 1.4.0 does not say how far the repair came. But each round has its own folder, and only its last stage can have failed. */
+/**
+ * The undo scripts whose steps ran to their end. A record of version 1.4.0 does not list them. But each round of a
+ * repair has its own folder, and only the last stage in a folder can have failed.
+ */
 function listFinished({ finished, stages }: RepairRecord, login: string): string[] {
   if (finished !== undefined) return finished[login] ?? [];
-  const last = uniqueBy(stages, ({ scripts: [script = ''] }) => posix.dirname(script));
-  return stages.filter((stage) => stage.login === login && !last.includes(stage)).flatMap(({ scripts }) => scripts);
+  const lastStages = uniqueBy(stages, ({ scripts: [script = ''] }) => posix.dirname(script));
+  return stages
+    .filter((stage) => stage.login === login && !lastStages.includes(stage))
+    .flatMap(({ scripts }) => scripts);
 }
 
 export function describeMissingBackup({ host, path, isCertain }: MissingBackup): { what: string; why: string } {

@@ -8,11 +8,14 @@ import { describePresent, findRejoinDeadline } from './present.ts';
 import type { Repair } from './repair.ts';
 import { formatHostCheck } from './requests.ts';
 
-/** Stands for the failing client's host among the logins. No login has a space. */
+/**
+ * The key for the failing client's host, where hosts are keyed by login. It cannot clash, because no login has a space.
+ */
 export const PROGRAM = 'the client';
 
 const texts = z.array(z.string());
 
+/** One host's changes between two restarts. It is the saved form of `HostUndo` in task.ts. */
 const stage = z.object({
   id: z.string(),
   /** The label of the host's connection. A member's name may differ between two diagnoses. */
@@ -25,6 +28,7 @@ const stage = z.object({
   registration: z.object({ id: z.string(), peerUrls: texts, previousUrls: texts, isToHttps: z.boolean() }).optional(),
 });
 
+/** A member as it was before the repair. */
 const formerMember = z.object({
   login: z.string(),
   /** Absent up to 1.4.0. */
@@ -90,10 +94,11 @@ export const repairRecordSchema = z.object({
 export type RepairRecord = z.infer<typeof repairRecordSchema>;
 export type Stage = z.infer<typeof stage>;
 
-/** The login identifies a member, unless several share their host. */
+/** Whether a saved entry is about this member. The login identifies a member, unless several share their host. */
 export const isRecordOf = (member: MemberEvidence, { login, host }: { login: string; host?: string | undefined }) =>
   member.host === login && (!member.sharesHost || host === undefined || member.name === host);
 
+/** Identifies a member in the record's `stale` list. */
 export const toStaleKey = ({ host = '', name, sharesHost }: MemberEvidence): string =>
   sharesHost ? `${host} ${name}` : host;
 
@@ -131,7 +136,9 @@ export function startRecord({ cluster, changes }: Repair, target: RepairRecord['
   };
 }
 
-/** The access that a client gains by this round, which an undo does not revoke. */
+/**
+ * The certificates that the failing client gets in this round. An undo removes their files, but does not revoke them.
+ */
 export function listGrants({ cluster: { evidence, now }, program: change }: Repair) {
   const issued = (change?.installations ?? []).flatMap(({ issuance }) => {
     if (!issuance?.isNewKey) return [];

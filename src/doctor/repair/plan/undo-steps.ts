@@ -1,4 +1,7 @@
-/** The steps of an undo. They retrace the repair, but restart members only after all hosts have their previous files. */
+/**
+ * Builds the single steps of an undo: putting back files on a host or this computer, and restarting a member. undo.ts
+ * orders them.
+ */
 
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
@@ -16,7 +19,10 @@ import { asRoot, toWord } from './shell.ts';
 import type { Step, Task } from './task.ts';
 import { isRecordOf, type RepairRecord, type Stage } from './undo-record.ts';
 
-/** Its files cannot be put back under a running member: the kubelet, or the other members, would notice. */
+/**
+ * Whether a stage can be undone only together with a restart. The kubelet reacts to a manifest, and the other members
+ * to a peer URL.
+ */
 export const needsRestartAtOnce = ({ editsManifest, registration }: Stage): boolean =>
   editsManifest === true || registration?.isToHttps === true;
 
@@ -31,7 +37,10 @@ export class UndoSteps {
     this.#cluster = cluster;
   }
 
-  /** @param isInUse the running process may still read the files that the repair created */
+  /**
+   * Puts back a member's files without restarting it.
+   * @param isInUse the running process may still read the files that the repair created, so they stay
+   */
   restore(member: MemberEvidence, stage: Stage, isInUse: boolean): Step {
     const commands = stage.scripts.map((path) => runUndoScript(member, path, isInUse ? 'keep' : ''));
     const isSafeToLoad = listStartProblems(this.#cluster.evidence, member).length === 0;
@@ -40,7 +49,7 @@ export class UndoSteps {
     return { host: member.name, text: t`Put back the previous files.`, tasks: [{ host: member.name, commands }] };
   }
 
-  /** @param scripts those of the failing client's host that have yet to run */
+  /** @param scripts the undo scripts on the failing client's host that have yet to run */
   restoreProgram(scripts: readonly string[]): Step[] {
     const { program } = this.#record;
     if (program === undefined || scripts.length === 0) return [];
@@ -59,7 +68,7 @@ export class UndoSteps {
 
   /**
    * @param stage is undone as part of the restart
-   * @param unused their created files are moved aside afterward
+   * @param unused the stages whose created files are moved aside once the member is healthy
    * @throws NoStepsError
    */
   restart(member: MemberEvidence, stage: Stage | undefined, unused: readonly Stage[]): Step {
@@ -86,7 +95,10 @@ export class UndoSteps {
     return { host, text: stage ? `${t`Put back the previous files.`} ${restart}` : restart, tasks, restarts: true };
   }
 
-  /** The member may have the repair's files or its previous ones by then, so a client for either will do. */
+  /**
+   * Waits until a member is healthy. It may have the repair's files or its previous ones by then, so the checks for
+   * both are tried.
+   */
   #wait(member: MemberEvidence, seconds: number): Task {
     const { check, healthyUrl } = this.#record.members.find((each) => isRecordOf(member, each)) ?? {};
     if (check !== undefined) {

@@ -1,4 +1,10 @@
-/** Plans the undo of a repair. Like the repair, it restarts only members that will come back. Pure. */
+/**
+ * Plans the undo of a repair, from this computer's record and the state of each host. It puts back the previous files
+ * first, and then restarts the members that run with the repair's settings, if they will come back. Pure.
+ *
+ * Guard: a host is restored only if it has all its backups (undo-backups.ts), and nothing is if a file has changed
+ * since the repair. `doctor --undo` and the app pass it.
+ */
 
 import { posix } from 'node:path';
 import { cleanLine } from '../../../base/clean.ts';
@@ -28,7 +34,7 @@ export interface Undo {
   plan: Plan;
   /** Members that run with the repair's settings until they are restarted. */
   stale: MemberEvidence[];
-  /** Why they are not restarted. */
+  /** Why the stale members are not restarted. */
   obstacle: string | undefined;
   /** The hosts that could not be checked, as the repair named them. */
   unreached: string[];
@@ -52,9 +58,9 @@ export function planUndo(record: RepairRecord, cluster: Cluster, states: Readonl
   if (record.program?.scripts.length && !states.has(PROGRAM)) unreached.push(programHost);
   const missing = listMissingBackups(record, states);
   // Some of a host's previous files might not fit the repair's other ones, so it gets all of them back or none.
-  const lost = missing.filter(({ isCertain }) => isCertain);
+  const lostBackups = missing.filter(({ isCertain }) => isCertain);
   const listPending = (login: string): string[] =>
-    lost.some((each) => each.login === login) ? [] : (states.get(login)?.pending ?? []);
+    lostBackups.some((each) => each.login === login) ? [] : (states.get(login)?.pending ?? []);
   const pending = record.stages.flatMap((stage) => {
     // Any member on the host can put files back, and the undo restarts none while one is missing.
     const member =
@@ -69,24 +75,26 @@ export function planUndo(record: RepairRecord, cluster: Cluster, states: Readonl
   const files = record.files.filter(({ backup }) => listPending(CLIENT).includes(backup));
 
   const builder = new UndoSteps(record, cluster);
-  const ofProgram = builder.restoreProgram(listPending(PROGRAM));
+  const programSteps = builder.restoreProgram(listPending(PROGRAM));
   const listStages = (member: MemberEvidence): Stage[] => record.stages.filter((stage) => isRecordOf(member, stage));
   const build = (mayRestart: boolean): Step[] => {
-    // A manifest that is put back restarts its member, unless an earlier stage has yet to be loaded.
-    const last = (member: MemberEvidence) =>
+    const findFinalStage = (member: MemberEvidence) =>
       pending.findLast((each) => each.member === member && each.stage.isLoaded)?.stage;
-    const isLoadedAtOnce = (member: MemberEvidence) =>
-      [last(member)].some((stage) => stage && needsRestartAtOnce(stage));
+    // A member needs no further restart if the last stage that is undone restarts it anyway.
+    const isRestartedByUndo = (member: MemberEvidence) => {
+      const stage = findFinalStage(member);
+      return stage !== undefined && needsRestartAtOnce(stage);
+    };
     const restores = pending.map(({ member, stage }) => {
       if (!needsRestartAtOnce(stage)) return builder.restore(member, stage, stale.includes(member));
-      return builder.restart(member, stage, stage === last(member) ? [stage] : []);
+      return builder.restart(member, stage, stage === findFinalStage(member) ? [stage] : []);
     });
-    const rest = mayRestart ? stale.filter((member) => !isLoadedAtOnce(member)) : [];
+    const toRestart = mayRestart ? stale.filter((member) => !isRestartedByUndo(member)) : [];
     return [
-      ...ofProgram,
+      ...programSteps,
       ...restores,
       ...builder.restoreHere(files),
-      ...rest.map((each) => builder.restart(each, undefined, listStages(each))),
+      ...toRestart.map((each) => builder.restart(each, undefined, listStages(each))),
     ];
   };
 
@@ -94,9 +102,9 @@ export function planUndo(record: RepairRecord, cluster: Cluster, states: Readonl
   const obstacle = hasRestarts
     ? findObstacle(record, { cluster, stale, unreached, missing }, () => build(true))
     : undefined;
-  const urgent = pending.find(({ stage }) => needsRestartAtOnce(stage));
-  if (obstacle !== undefined && urgent !== undefined)
-    throw new NoStepsError(t`The undo has to restart ${urgent.member.name}, which is not safe. ${obstacle}`);
+  const needingRestart = pending.find(({ stage }) => needsRestartAtOnce(stage));
+  if (obstacle !== undefined && needingRestart !== undefined)
+    throw new NoStepsError(t`The undo has to restart ${needingRestart.member.name}, which is not safe. ${obstacle}`);
   const steps = build(obstacle === undefined).map((step) => ({ ...step, text: cleanLine(step.text) }));
   const undo = { cluster, steps, stale, obstacle: obstacle && cleanLine(obstacle), unreached, missing };
   return { ...undo, plan: toUndoPlan(undo, pending) };
@@ -112,22 +120,25 @@ function assertUnchanged(states: ReadonlyMap<string, UndoState>, getName: (login
   );
 }
 
-/** @returns why no member may be restarted */
+/**
+ * @param build builds the steps with their restarts, to see whether that throws
+ * @returns why no member may be restarted
+ */
 function findObstacle(
-  { rejoinsUntil = 0, members: former }: RepairRecord,
+  { rejoinsUntil = 0, members: formerMembers }: RepairRecord,
   { cluster, stale, unreached, missing }: Pick<Undo, 'cluster' | 'stale' | 'unreached' | 'missing'>,
   build: () => unknown,
 ): string | undefined {
   if (rejoinsUntil <= cluster.now) return t`With the previous files, a member might not start or rejoin.`;
   const { members } = cluster.evidence;
-  const removed = former.filter((each) => !members.some((member) => isRecordOf(member, each)));
+  const removed = formerMembers.filter((each) => !members.some((member) => isRecordOf(member, each)));
   const down = members.filter(({ process }) => process === undefined).map(({ name }) => name);
   down.push(...removed.flatMap(({ host }) => (host === undefined || down.includes(host) ? [] : host)));
   if (unreached.length + down.length > 0)
     return t`Not every member is known to run: ${formatList(unreached.length > 0 ? unreached : down)}.`;
-  const keeping = missing.find(({ login, isCertain }) => isCertain && login !== CLIENT && login !== PROGRAM);
-  if (keeping !== undefined)
-    return t`${keeping.host} keeps the repair’s files, so a member with its previous ones might not rejoin.`;
+  const unrestorable = missing.find(({ login, isCertain }) => isCertain && login !== CLIENT && login !== PROGRAM);
+  if (unrestorable !== undefined)
+    return t`${unrestorable.host} keeps the repair’s files, so a member with its previous ones might not rejoin.`;
   const [problem] = stale.flatMap((member) => listStartProblems(cluster.evidence, member));
   if (problem !== undefined) return problem.text;
   try {

@@ -1,4 +1,8 @@
-/** The tasks that produce certificates in the work folder. They change nothing that etcd uses, and keys are used where they are. */
+/**
+ * Builds the steps that produce a repair's certificates in a work folder, before anything is installed. They run in
+ * four phases: prepare keys and requests, renew expired CAs, sign, and verify. They change nothing that etcd uses, and
+ * a private key never leaves its machine.
+ */
 
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
@@ -22,9 +26,10 @@ import type { Operation, Step, Task } from './task.ts';
 
 const PHASES = ['prepare', 'renew', 'sign', 'verify'] as const;
 type Phase = (typeof PHASES)[number];
+/** A step that is still collecting its commands. */
 type Draft = Task & Required<Pick<Task, 'operations' | 'reads' | 'writes'>> & { phase: Phase; sentences: string[] };
 
-/** A serial file would be written beside the CA. */
+/** A random serial number. With -CAcreateserial, openssl would write a serial file beside the CA. */
 const RANDOM_SERIAL = '-set_serial 0x$(openssl rand -hex 16)';
 
 /** How far the signer's clock may be ahead of this computer's. */
@@ -35,6 +40,10 @@ const formatDigest = (digest: string | undefined): string => (digest === undefin
 /** Go accepts a country such as "USA" and long names, which openssl refuses to write. */
 const isRefusedByOpenssl = (attribute: string): boolean => /^C=(?!..$)|^(?:CN|O|OU)=.{65}/.test(attribute);
 
+/**
+ * The command for a signing request. A subject that openssl refuses is copied from the old certificate, or else
+ * shortened.
+ */
 function formatRequestCommand({ keyPath, isNewKey, subject, previous }: Issuance, host: string): string {
   const attributes = subject.split(/(?<!\\)\//);
   const key = toWord(keyPath);
@@ -45,15 +54,17 @@ function formatRequestCommand({ keyPath, isNewKey, subject, previous }: Issuance
   return `openssl req -new -utf8 -key ${key} -subj ${toWord(accepted || '/')}`;
 }
 
-/** Stays on a host as long as its next step has all of its input, so that there are fewer steps to paste. */
+/**
+ * Orders the steps so that they stay on one host as long as its next step has its input. Such steps are merged later.
+ */
 function orderByHost(drafts: readonly Draft[]): Draft[] {
-  const open = [...drafts];
+  const remaining = [...drafts];
   const ordered: Draft[] = [];
   const isReady = (step: Draft): boolean =>
-    open.every((other) => other === step || !other.writes.some((file) => step.reads.includes(file)));
-  while (open.length > 0) {
-    const next = open.find(({ host }) => host === ordered.at(-1)?.host);
-    ordered.push(...open.splice(next !== undefined && isReady(next) ? open.indexOf(next) : 0, 1));
+    remaining.every((other) => other === step || !other.writes.some((file) => step.reads.includes(file)));
+  while (remaining.length > 0) {
+    const next = remaining.find(({ host }) => host === ordered.at(-1)?.host);
+    ordered.push(...remaining.splice(next !== undefined && isReady(next) ? remaining.indexOf(next) : 0, 1));
   }
   return ordered;
 }
@@ -62,7 +73,7 @@ function orderByHost(drafts: readonly Draft[]): Draft[] {
 export class WorkFiles {
   readonly #cluster: Cluster;
   readonly #drafts: Draft[] = [];
-  /** CAs whose key was not found, by public key. */
+  /** By public key, the step that asks the user for each CA key that was not found. */
   readonly #keyVariables = new Map<string, Step & { variable: string }>();
 
   constructor(cluster: Cluster) {
@@ -84,11 +95,11 @@ export class WorkFiles {
     if (isValid(certificate, this.#cluster.now)) return this.#copy(certificate, host);
     const name = nameCertificate(certificate);
     if (!certificate.info.selfSigned) throw new NoStepsError(t`The CA "${name}" has to be renewed by its issuer.`);
-    const { step, key, word } = this.#openWithKey('renew', certificate, CLIENT);
+    const { step, key, word } = this.#getStepWithKey('renew', certificate, CLIENT);
     const old = this.#copy(certificate, step.host);
     const file = `renewed-${old}`;
     let options = `-days ${CA_DAYS}${formatDigest(chooseDigest(certificate))}`;
-    // Newer releases of openssl turn it into version 3, which is a CA only if it says so.
+    // Newer releases of openssl renew a version 1 certificate as version 3, which is a CA only if it says so.
     if (certificate.version < 3)
       options += ` -extfile ${this.#writeLines(step, ['basicConstraints=critical,CA:TRUE'], `${old}.ext`)}`;
     const path = this.#read(step, old);
@@ -104,7 +115,7 @@ export class WorkFiles {
   issue(issuance: Issuance, member: MemberEvidence): string {
     const { name, names, usages, keyUsages, days, digest, signer } = issuance;
     const request = this.#request(issuance, member);
-    const { step, key, word } = this.#openWithKey('sign', signer, member.name);
+    const { step, key, word } = this.#getStepWithKey('sign', signer, member.name);
     const lines = [
       ...(names.length > 0 ? [`subjectAltName=${names.join(',')}`] : []),
       'basicConstraints=critical,CA:FALSE',
@@ -130,7 +141,7 @@ export class WorkFiles {
   #verify(file: string, issuance: Issuance): void {
     const anchor = this.provide(issuance.anchor, CLIENT);
     const chain = issuance.chain.map((each) => this.provide(each, CLIENT));
-    const step = this.#open('verify', CLIENT);
+    const step = this.#getStep('verify', CLIENT);
     const options = [
       `-CAfile ${this.#read(step, anchor)}`,
       ...chain.map((each) => `-untrusted ${this.#read(step, each)}`),
@@ -149,13 +160,13 @@ export class WorkFiles {
     const { name, keyPath, isNewKey } = issuance;
     if (member.files['server-key']?.key?.unread || member.files['peer-key']?.key?.unread)
       throw new NoStepsError(t`${member.name} has no openssl.`);
-    const step = this.#open('prepare', member.name);
+    const step = this.#getStep('prepare', member.name);
     const sudo = asRoot(member, '');
     const key = toWord(keyPath);
     const keyFile = isNewKey ? `${name}.key` : undefined;
     if (keyFile !== undefined) {
       step.sentences.push(t`Create the key ${keyPath}.`);
-      // Unlike genrsa, it always writes PKCS#8, which Java needs.
+      // Unlike genrsa, genpkey always writes PKCS#8, which Java needs.
       const generate = `${sudo}openssl genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 -out ${key}`;
       const create = `${generate} && ${sudo}chown ${toWord(getServiceUser(member))} ${key}`;
       step.commands.push(
@@ -169,7 +180,7 @@ export class WorkFiles {
     return this.#write(step, command, { kind: 'request', file: `${name}.csr`, issuance, keyFile });
   }
 
-  #open(phase: Phase, host: string, caKey?: CaKeyFile): Draft {
+  #getStep(phase: Phase, host: string, caKey?: CaKeyFile): Draft {
     const known = this.#drafts.find(
       (each) => each.phase === phase && each.host === host && each.caKey?.path === caKey?.path,
     );
@@ -183,12 +194,21 @@ export class WorkFiles {
     return asRoot(findHost(this.#cluster.evidence, host), command);
   }
 
+  /**
+   * Records that the step reads a work file.
+   * @returns its path in a command
+   */
   #read(step: Draft, file: string): string {
     step.reads.push(file);
     return inFolder(this.#cluster, step.host, file);
   }
 
-  /** @param result the file, or how this computer produces it @param isOnce a second run keeps the file */
+  /**
+   * Adds a command whose output becomes a work file.
+   * @param result the file's name, or the operation that produces it on this computer
+   * @param isOnce a second run keeps the file
+   * @returns the file's name
+   */
   #write(step: Draft, command: string, result: string | Extract<Operation, { file: string }>, isOnce = false): string {
     const file = typeof result === 'string' ? result : result.file;
     if (step.writes.includes(file)) return file;
@@ -205,12 +225,14 @@ export class WorkFiles {
     return this.#read(step, this.#write(step, command, { kind: 'text', file, text: lines.join('\n') }));
   }
 
-  /** Copies only that certificate, since its file may also hold a key or other CAs. */
+  /**
+   * Copies a certificate into a work file. It copies only that one, since its file may also hold a key or other CAs.
+   */
   #copy(certificate: StoredCertificate, host: string): string {
     const { fingerprint } = certificate.info;
     const copies = listCas(this.#cluster.evidence).filter(({ info }) => info.fingerprint === fingerprint);
     const source = copies.find((each) => each.host === host) ?? certificate;
-    const step = this.#open('prepare', source.host);
+    const step = this.#getStep('prepare', source.host);
     const path = toWord(source.path);
     const extract =
       source.position === 1
@@ -219,23 +241,30 @@ export class WorkFiles {
     const id = fingerprint.replaceAll(':', '').slice(-8).toLowerCase();
     const file = `${toFileName(this.#cluster, source.host)}-${id}.pem`;
     step.sentences.push(t`Copy the certificate "${nameCertificate(source)}".`);
-    // The source may hold another certificate once it has been replaced.
+    // A second run keeps the copy, because the source file may have been replaced by then.
     return this.#write(step, this.#asRoot(step, extract), { kind: 'text', file, text: toCertificatePem(source) }, true);
   }
 
-  /** @returns the step on a machine that has the CA's key, and that key, also as a shell word */
-  #openWithKey(phase: Phase, ca: StoredCertificate, preferred: string): { step: Draft; key: CaKeyFile; word: string } {
+  /**
+   * Finds a machine that has the CA's key. If none has, the user is asked to name the key in a shell variable.
+   * @returns the step on that machine, and the key, also as a shell word
+   */
+  #getStepWithKey(
+    phase: Phase,
+    ca: StoredCertificate,
+    preferred: string,
+  ): { step: Draft; key: CaKeyFile; word: string } {
     const copies = listKeyCopies(this.#cluster.evidence, ca);
     const unlocked = copies.filter(({ isEncrypted }) => !isEncrypted);
     const found = unlocked.find(({ host }) => host === preferred) ?? unlocked[0] ?? copies[0];
     if (found !== undefined)
-      return { step: this.#open(phase, found.host, found), key: found, word: toWord(found.path) };
+      return { step: this.#getStep(phase, found.host, found), key: found, word: toWord(found.path) };
 
     const { size } = this.#keyVariables;
     const { variable = size === 0 ? 'CA_KEY' : `CA_KEY_${size + 1}` } = this.#keyVariables.get(ca.info.publicKey) ?? {};
     const folder = locateFolder(this.#cluster);
     const text = t`The key of the CA "${nameCertificate(ca)}" was not found. Run the doctor again with --ca-key [HOST:]FILE, or with --fix if the key is lost. Or set ${variable}=/path/to/key in your shell; on an offline machine, copy ${folder} there and back.`;
     this.#keyVariables.set(ca.info.publicKey, { host: CLIENT, text, tasks: [], variable });
-    return { step: this.#open(phase, CLIENT), key: { host: CLIENT, path: '', ca }, word: `"\${${variable}:?}"` };
+    return { step: this.#getStep(phase, CLIENT), key: { host: CLIENT, path: '', ca }, word: `"\${${variable}:?}"` };
   }
 }

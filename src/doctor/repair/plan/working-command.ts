@@ -1,4 +1,7 @@
-/** Where the members are sound, their files show a failing client what works. */
+/**
+ * If only a client is at fault, this adds an etcdctl or curl command that works on a member's host, with the files
+ * there. The user can take the right settings from it.
+ */
 
 import { cleanLine } from '../../../base/clean.ts';
 import type { Evidence } from '../../evidence.ts';

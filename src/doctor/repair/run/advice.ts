@@ -1,4 +1,4 @@
-/** What to do about a member of a hand-built cluster that came back with other data or other members. */
+/** The advice for a member that came back from a repair's restart with other data, or with another member list. */
 
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
@@ -24,10 +24,14 @@ interface Situation {
   snapshot: SavedSnapshot | undefined;
 }
 
-function onHost(member: MemberEvidence, ...commands: string[]): string[] {
+/**
+ * Formats commands as one line for the member's host.
+ * @returns no line if one of them is not known
+ */
+function formatHostLine(member: MemberEvidence, ...commands: string[]): string[] {
   if (commands.includes('')) return [];
-  const own = commands.map((command) => asOwnRoot(member, command));
-  return [cleanLine(member.login ? formatOnHost(member.login, own, member.facts) : own.join(' && '))];
+  const rootCommands = commands.map((command) => asOwnRoot(member, command));
+  return [cleanLine(member.login ? formatOnHost(member.login, rootCommands, member.facts) : rootCommands.join(' && '))];
 }
 
 export function adviseOnDifference(
@@ -36,30 +40,31 @@ export function adviseOnDifference(
   { cluster, isAlone, snapshot }: Situation,
 ): string[] {
   const { settings, reload, start } = describeService(member);
-  const saved = snapshot
+  const snapshotHint = snapshot
     ? [t`A snapshot from before the repair is in ${cleanLine(snapshot.host)}:${snapshot.path}.`]
     : [];
   if (!hasOtherData(differences))
     return [
       t`Find what starts etcd with force-new-cluster, and remove that:`,
-      ...onHost(member, settings),
+      ...formatHostLine(member, settings),
       t`Then run the doctor again to see how to get the members back.`,
-      ...saved,
+      ...snapshotHint,
     ];
-  const startAgain = onHost(member, ...(reload ? [reload] : []), start);
-  const next = [
+  const startAgain = formatHostLine(member, ...(reload ? [reload] : []), start);
+  const firstSteps = [
     t`Find what gives etcd another data directory or empties it, and remove that:`,
-    ...onHost(member, settings),
+    ...formatHostLine(member, settings),
     t`If the data directory is intact, start etcd:`,
     ...startAgain,
   ];
-  if (!isAlone) return [...next, t`If it is not, run the doctor again to see how to replace the member.`, ...saved];
-  if (snapshot === undefined) return [...next, t`If it is not, restore a backup. This run saved no snapshot.`];
+  if (!isAlone)
+    return [...firstSteps, t`If it is not, run the doctor again to see how to replace the member.`, ...snapshotHint];
+  if (snapshot === undefined) return [...firstSteps, t`If it is not, restore a backup. This run saved no snapshot.`];
   const folder = `/var/lib/etcd-restored-${cluster.stamp}`;
   return [
-    ...next,
+    ...firstSteps,
     t`If it is not, restore the snapshot from before the repair:`,
-    ...onHost(member, ...listRestoreCommands(member, snapshot.path, folder)),
+    ...formatHostLine(member, ...listRestoreCommands(member, snapshot.path, folder)),
     t`Then set etcd’s data-dir to ${folder}, and start it:`,
     ...startAgain,
   ];

@@ -1,4 +1,7 @@
-/** Checks that each member that a repair or its undo restarts comes back as it was before the first step. */
+/**
+ * Guard: each member that a repair or its undo restarts comes back as itself, with the data and members that it had
+ * before the first step. Otherwise the run stops. `RepairRunner.run` passes it for every step.
+ */
 
 import { cleanLine } from '../../../base/clean.ts';
 import { WizardError } from '../../../base/errors.ts';
@@ -16,7 +19,7 @@ import {
 import type { MemberEvidence } from '../../evidence.ts';
 import { findMember } from '../../queries.ts';
 import type { Repair } from '../plan/repair.ts';
-import { countMembers } from '../plan/restart-steps.ts';
+import { countMembers } from '../plan/restart-order.ts';
 import { listStopCommands } from '../plan/service-commands.ts';
 import type { Step, Task } from '../plan/task.ts';
 import { adviseOnDifference, type SavedSnapshot } from './advice.ts';
@@ -38,6 +41,7 @@ export class RestartComparison {
   readonly #pending = new Set<string>();
   /** Members that were running, and could not be asked both before and after their restart. */
   readonly uncompared = new Set<string>();
+  /** The members' states before the first step. */
   #before: MemberState[] | undefined;
   #snapshot: SavedSnapshot | undefined;
 
@@ -46,7 +50,10 @@ export class RestartComparison {
     this.#members = members;
   }
 
-  /** Asks before the first step, because new certificates may lock every client out until the restart. */
+  /**
+   * Reads the members' states, once. It does so before the first step, because new certificates may lock every client
+   * out until the restart.
+   */
   async beforeStep(): Promise<void> {
     const { cluster, steps } = this.#repair;
     if (this.#before !== undefined || !steps.some(({ restarts }) => restarts)) return;
@@ -55,7 +62,10 @@ export class RestartComparison {
     this.#before = states.filter((state) => state !== undefined);
   }
 
-  /** @throws WizardError `partly-applied` */
+  /**
+   * Compares the restarted members that should answer by now.
+   * @throws WizardError `partly-applied`
+   */
   async afterStep(step: Step, { status }: TaskResult): Promise<void> {
     if (step.snapshot !== undefined && status === 0) this.#snapshot = { host: step.host, path: step.snapshot };
     const { steps, cluster } = this.#repair;
@@ -89,7 +99,10 @@ export class RestartComparison {
     });
   }
 
-  /** Writes that a member accepts into the wrong data are lost once the right data is back. @returns what was done */
+  /**
+   * Stops a member that runs with other data: writes into it are lost once the right data is back.
+   * @returns a sentence on the outcome
+   */
   async #reject(member: MemberEvidence, differences: readonly Difference[]): Promise<string> {
     if (!hasOtherData(differences)) return t`The run stopped there.`;
     const commands = listStopCommands(member);

@@ -13,9 +13,9 @@ import type { Transport } from '../../../hosts/transport.ts';
 import type { Task } from '../plan/task.ts';
 import TASK from './task.sh';
 
-/** Holds the process ID of a running task. */
+/** The file on the host that holds the process ID of a running task. */
 const RUNNING = '/run/etcd-wizard-fix.pid';
-/** Above a restart, the wait for the member, and the same again after its files were put back. */
+/** Longer than a restart, the wait for the member, and the same again after its files were put back. */
 const TASK_TIMEOUT_MS = 600_000;
 /** Lines of a failed task's output. */
 const SHOWN_LINES = 4;
@@ -42,7 +42,10 @@ const isWorthShowing = (line: string): boolean => line !== '' && !line.startsWit
 
 const encode = (content: string | Buffer = ''): string => Buffer.from(content).toString('base64');
 
-/** An interruption ends the wait, not the task. @throws WizardError if the connection fails */
+/**
+ * Runs the task through task.sh. An interruption ends only the wait, not the task.
+ * @throws WizardError if the connection fails
+ */
 export async function runHostTask(transport: Transport, task: Task, options: HostTaskOptions): Promise<TaskResult> {
   const { commands, reads = [], writes = [] } = task;
   const { folder, files, passphrase, signal } = options;
@@ -64,7 +67,7 @@ export async function runHostTask(transport: Transport, task: Task, options: Hos
       step: label,
       why: cleanLine(stderr.toString().trim().split('\n').at(-1) ?? ''),
     });
-  // By name, so that a host cannot replace the files of another.
+  // Only the expected files are taken, so that a host cannot replace the files of another.
   for (const { key, fields, data } of records) {
     const [name = ''] = fields;
     if (key === 'file' && writes.includes(name)) files.set(name, data);
@@ -74,7 +77,9 @@ export async function runHostTask(transport: Transport, task: Task, options: Hos
   return { status: Number(end.fields[0]), output: shown.slice(-SHOWN_LINES) };
 }
 
-/** A task of an interrupted run goes on by itself. A diagnosis meanwhile would see half of its changes. */
+/**
+ * Waits for a task of an interrupted run, which goes on by itself. A diagnosis meanwhile would see half of its changes.
+ */
 export async function waitForEarlierTask(transport: Transport, signal: AbortSignal): Promise<void> {
   const script = 'while pid=$(cat "$1" 2>/dev/null) && [ -n "$pid" ] && [ -d "/proc/$pid" ]; do sleep 1; done';
   await transport.exec(script, {

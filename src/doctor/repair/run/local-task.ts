@@ -1,4 +1,6 @@
-/** Runs a task of this computer, without a shell, openssl or etcdctl. */
+/**
+ * Runs a repair's task on this computer. Its operations are done in Node, so openssl and etcdctl need not be installed.
+ */
 
 import type { KeyObject } from 'node:crypto';
 import { constants } from 'node:fs';
@@ -120,9 +122,10 @@ async function editFile({
   let text: string | undefined = bytes.toString();
   if (!Buffer.from(text).equals(bytes))
     return { status: 1, output: [t`${path} is not in UTF-8, so it was not edited.`] };
-  const isSame = text.replace(/\n$/, '').split('\n').length === rounds[0]?.lineCount;
+  const hasSameLineCount = text.replace(/\n$/, '').split('\n').length === rounds[0]?.lineCount;
   for (const { edits } of rounds) text = text && applyEdits(text, edits);
-  if (!isSame || text === undefined) return { status: OUTDATED, output: [t`${path} has changed since the diagnosis.`] };
+  if (!hasSameLineCount || text === undefined)
+    return { status: OUTDATED, output: [t`${path} has changed since the diagnosis.`] };
   await copyFile(path, backup, constants.COPYFILE_EXCL);
   // Writing into the file keeps its owner, and a container's mount of it.
   await writeFile(path, text);

@@ -12,7 +12,7 @@ import { runHostTask } from './host-task.ts';
 const FILES = ['quorum', 'status', 'members'];
 
 /**
- * @param forms the member before and after the repair, since a client may work with only one of them
+ * @param forms the member before and after the repair, since its client files may work in only one of these states
  * @returns undefined if no client gets an answer
  * @throws WizardError if the connection fails
  */
@@ -25,7 +25,8 @@ export async function readStateOnHost(
   const [form] = forms;
   const attempts = forms
     .flatMap((each) => listStateRequests(each, cluster))
-    // The first request ends the attempt if the member does not answer. The status has to follow the quorum read.
+    // The first status request ends the attempt if the member does not answer. The saved status has to follow the
+    // quorum read.
     .map(({ health, status, members }) =>
       [status, `{ ! ${health} || echo yes >quorum; }`, `${status} >status`, `{ ${members} >members || true; }`].join(
         ' && ',
@@ -43,7 +44,10 @@ export async function readStateOnHost(
   return parseState(name, { hasQuorum: quorum !== '', status, members });
 }
 
-/** etcdctl prints IDs as numbers that JSON.parse would round, and the gateway prints them as strings. */
+/**
+ * Reads the JSON with patterns: etcdctl prints IDs as numbers that JSON.parse would round, and the gateway prints them
+ * as strings.
+ */
 function parseState(
   name: string,
   { hasQuorum, status, members }: { hasQuorum: boolean; status: string; members: string },

@@ -1,4 +1,7 @@
-/** Carries out the steps of a repair over the open connections. */
+/**
+ * Carries out the steps of a repair or its undo, on this computer and over the open connections. It passes the work
+ * files between the tasks, and checks after each restart that the member came back as itself (comparison.ts).
+ */
 
 import { readFile } from 'node:fs/promises';
 import { cleanLine } from '../../../base/clean.ts';
@@ -75,7 +78,9 @@ export class RepairRunner {
     return [...this.#comparison.uncompared];
   }
 
-  /** This computer may have no certificate that the member accepts, and its host may have no client. */
+  /**
+   * Tries from this computer, then on the host: the former may have no accepted certificate, and the latter no client.
+   */
   async #readState(member: MemberEvidence): Promise<MemberState | undefined> {
     const { cluster, changes = [] } = this.#repair;
     const { transports, signal } = this.#options;
@@ -87,7 +92,7 @@ export class RepairRunner {
       const forms = [describePresent(member, cluster), ...changes.filter((each) => each.member.name === name)];
       return transport && readStateOnHost(transport, forms, cluster, signal);
     };
-    // The step's own commands report a lost connection or an unreadable file.
+    // Errors are ignored here, because the step's own commands report a lost connection or an unreadable file.
     const state = (await fromHere().catch(() => undefined)) ?? (await onHost().catch(() => undefined));
     if (signal.aborted) throw createInterruptedError();
     return state;
@@ -141,7 +146,7 @@ export class RepairRunner {
   async #runTask(task: Task): Promise<TaskResult> {
     const { transports, signal } = this.#options;
     const { evidence, now: inspectedAt } = this.#repair.cluster;
-    // The user may have read the plan for a while.
+    // The cluster's time has moved on since the inspection, because the user may have read the plan for a while.
     const now = inspectedAt + Date.now() - evidence.at;
     try {
       signal.throwIfAborted();

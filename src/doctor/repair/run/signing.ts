@@ -1,4 +1,7 @@
-/** Does in this process what the printed steps do with openssl on this computer. */
+/**
+ * Creates signing requests, signs them and renews CAs in Node. A run uses this where the printed steps use openssl on
+ * this computer.
+ */
 
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { DAY_MS } from '../../../base/time.ts';
@@ -15,10 +18,10 @@ import type { StoredCertificate } from '../plan/certificates.ts';
 import type { Issuance } from '../plan/change.ts';
 import { CA_DAYS } from '../plan/identity.ts';
 
-/** Of GeneralName (RFC 5280, 4.2.1.6), by openssl's prefixes. */
+/** The ASN.1 tags of GeneralName (RFC 5280, 4.2.1.6), by openssl's prefixes. */
 const NAME_TAGS: Readonly<Record<string, number>> = { email: 1, dns: 2, uri: 6, ip: 7 };
 
-/** A subject without a previous certificate has one attribute. */
+/** The request has the previous certificate's subject. Without one, `subject` has a single attribute, CN or O. */
 export async function createRequest({ previous, subject }: Issuance, key: KeyObject): Promise<string> {
   const commonName = subject.slice(subject.indexOf('=') + 1);
   const rawSubject = previous?.rawSubject ?? buildName({ commonName, anonymous: subject.startsWith('/O=') });
@@ -60,6 +63,7 @@ function encodeNames(names: readonly string[]): Extension {
 /** Keeps the serial number and the extensions, to which the certificates that it has signed may refer. */
 export async function renewCa(ca: StoredCertificate, key: KeyObject, now: number): Promise<string> {
   const fields = readSequence(readSequence(ca.x509.raw)[0]);
+  // The tag [3] marks the list of extensions in a TBSCertificate.
   const list = fields.find(({ tag }) => tag === 0xa3);
   const extensions = (list ? readSequence(list.content) : []).map((extension) => {
     const [id, ...rest] = readSequence(extension);

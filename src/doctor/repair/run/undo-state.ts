@@ -1,4 +1,7 @@
-/** Compares the files of a repair with what it left behind. Changes nothing. */
+/**
+ * Finds out what is left to undo of a repair, on a host or on this computer, and which files have changed since.
+ * Changes nothing.
+ */
 
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
@@ -26,7 +29,7 @@ export async function readHostState(
     const [, state, aspect, path = ''] = /^(same|changed) (content|access) (.+)$/.exec(line) ?? [];
     return state === undefined ? [] : { state, aspect, path };
   });
-  // A later step may have changed the same file again.
+  // The scripts come latest first, and only a file's latest record counts: a later step may have changed it again.
   const latest = uniqueBy(verdicts, ({ aspect, path }) => `${aspect} ${path}`);
   const listScripts = (word: string) => scripts.filter((path) => lines.includes(`${word} ${path}`));
   return {
@@ -48,15 +51,15 @@ export async function readOwnState(files: RepairRecord['files']): Promise<UndoSt
   const state: Required<UndoState> = { pending: [], changed: [], absent: [], incomplete: [] };
   // The earliest backup of a file is the one from before the repair.
   for (const { path, backup, isNew } of uniqueBy(files.toReversed(), (each) => each.path)) {
-    const [present, previous] = await Promise.all([hashFile(path), hashFile(backup)]);
-    // An interrupted step has recorded no result.
-    const { sha256: recorded } = files.find((each) => each.path === path) ?? {};
-    const left = recorded ?? present;
-    const isAsRepaired = recorded !== undefined && present === recorded;
-    if (!isNew && previous === undefined && isAsRepaired) state.incomplete.push(backup);
-    if (isNew ? present === undefined : previous === undefined || present === previous) continue;
+    const [presentHash, backupHash] = await Promise.all([hashFile(path), hashFile(backup)]);
+    // An interrupted step has recorded no hash.
+    const { sha256: recordedHash } = files.find((each) => each.path === path) ?? {};
+    const isAsRepaired = recordedHash !== undefined && presentHash === recordedHash;
+    if (!isNew && backupHash === undefined && isAsRepaired) state.incomplete.push(backup);
+    const canUndo = isNew ? presentHash !== undefined : backupHash !== undefined && presentHash !== backupHash;
+    if (!canUndo) continue;
     state.pending.push(backup);
-    if (present !== left) state.changed.push(path);
+    if (recordedHash !== undefined && presentHash !== recordedHash) state.changed.push(path);
   }
   return state;
 }

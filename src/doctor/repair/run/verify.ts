@@ -23,7 +23,7 @@ export function findCertificateProblem({ now, ...files }: Signed, issuance: Issu
   const { usages, days, publicKey, digest } = issuance;
   const info = inspectCertificate(files.leaf);
   const at = now + CLOCK_TOLERANCE_S * 1000;
-  // A CA may allow only one of the usages.
+  // A CA may allow only one of the usages, so one that verifies is enough.
   const results = usages.map((usage) =>
     verifyLikeGo({ ...files, purpose: usage === 'serverAuth' ? 'server' : 'client', now: at }),
   );
