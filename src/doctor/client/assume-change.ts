@@ -2,7 +2,7 @@
 import { FILE_ROLES } from './evidence.ts';
 import type { ClientChange, ClientConfig } from './types.ts';
 
-/** Covers the files, which is enough to see what else the members require. */
+/** Only the file paths are changed. That is enough to see what else the members require. */
 export function assumeChange(config: ClientConfig, change: ClientChange): ClientConfig {
   const changed = { ...config };
   for (const role of FILE_ROLES) {

@@ -1,4 +1,7 @@
-/** Checks how etcd treats the client: its certificate, one real request, and the limits of its program. */
+/**
+ * The last checks of a client: the dates of the certificates, whether etcd accepts the client's certificate, the answer
+ * to one real request, and the limits of the program's TLS library. run-checks.ts has their order.
+ */
 
 import { isIP } from 'node:net';
 import { formatSome } from '../../base/format.ts';
@@ -31,18 +34,25 @@ import {
   provideCertificate,
 } from './find-files.ts';
 
-/** False once etcd has answered. Without a request, only the certificate can be checked. */
+/**
+ * Whether etcd may have refused the client's certificate: the port may ask for one, and no answer has proved otherwise.
+ */
 const mayBeRefused = ({ port, answer }: Probe): boolean =>
   port.asksCertificate !== false && port.plain === 'tls' && (answer === undefined || answer.kind === 'closed');
 
 export const checkDates: ClientCheck = (test, probe) => {
   if (!isSecure(probe)) return 'irrelevant';
-  const [own] = test.files.certificate?.certificates ?? [];
+  const [clientCertificate] = test.files.certificate?.certificates ?? [];
   const failure = findServerDateFault(test, probe);
-  if (failure !== undefined || own === undefined || !mayBeRefused(probe)) return failure;
+  if (failure !== undefined || clientCertificate === undefined || !mayBeRefused(probe)) return failure;
   const { program, certificate: setting } = test.config;
-  const found = describeDates(own, test.now, t`${program.name}’s certificate`, adviseRenewal(test, probe));
-  return found && { ...found, setting };
+  const dateFault = describeDates(
+    clientCertificate,
+    test.now,
+    t`${program.name}’s certificate`,
+    adviseRenewal(test, probe),
+  );
+  return dateFault && { ...dateFault, setting };
 };
 
 export const checkAccepted: ClientCheck = (test, probe) => {
@@ -57,24 +67,29 @@ export const checkAccepted: ClientCheck = (test, probe) => {
     if (failure !== undefined) return { setting: test.config.certificate, fix, ...failure };
     return 'skipped';
   }
-  const misplaced = ignored.filter(({ role }) => role === 'certificate' || role === 'key');
+  const ignoredSettings = ignored.filter(({ role }) => role === 'certificate' || role === 'key');
   return {
     id: 'client-without-certificate',
     title: t`${program.name} has no client certificate, but etcd requires one`,
     fact:
-      misplaced.length > 0
+      ignoredSettings.length > 0
         ? t`${program.name} ignores this setting as written.`
         : t`${formatProbeAddress(probe)} rejected a connection without one.`,
-    setting: misplaced[0]?.setting,
+    setting: ignoredSettings[0]?.setting,
     fix:
-      misplaced.length > 0 ? { words: t`Correct the setting.`, edits: misplaced.flatMap(({ edits }) => edits) } : fix,
+      ignoredSettings.length > 0
+        ? { words: t`Correct the setting.`, edits: ignoredSettings.flatMap(({ edits }) => edits) }
+        : fix,
   };
 };
 
 /** TLS alert "certificate expired" (RFC 8446, 6.2). */
 const EXPIRED = 45;
 
-/** etcd 3.4 sends the same alert for every reason, so the certificate decides first. */
+/**
+ * Finds out why etcd refuses a certificate. The certificate is examined first, because etcd 3.4 sends the same alert
+ * for every reason.
+ */
 function explainRefusal(
   test: ClientTest,
   probe: Probe,
@@ -92,11 +107,11 @@ function explainRefusal(
     };
   const issuer = shortenName(leaf.issuer);
   if (!isAcceptable(file, probe)) {
-    const link = listCaFiles(test).find(
+    const intermediateFile = listCaFiles(test).find(
       (each) => each.certificates.some(({ subject }) => subject === leaf.issuer) && isAcceptable(each, probe),
     );
     const isInChain = port.chain.slice(1).some(({ subject, selfSigned }) => subject === leaf.issuer && !selfSigned);
-    if (link !== undefined || isInChain)
+    if (intermediateFile !== undefined || isInChain)
       return {
         id: 'intermediate-missing',
         title: t`${name} does not send its intermediate CA`,
@@ -110,7 +125,7 @@ function explainRefusal(
       fact: t`It was signed by "${issuer}", but etcd accepts only ${accepted}.`,
     };
   }
-  // This needs no request, so it also works if the key may not be used.
+  // The saved cluster's record needs no request, so this also works if the doctor may not use the key.
   if (test.cluster?.revoked?.includes(leaf.serial))
     return {
       id: 'certificate-revoked',
@@ -144,7 +159,7 @@ function explainRefusal(
 }
 
 const REFUSES_COMMON_NAME = /CommonName of client/;
-/** The gateway checks the allowed name on its own member, which always fails. */
+/** With --client-cert-allowed-hostname, the JSON gateway is refused by its own member with this message. */
 const REJECTS_OWN_MEMBER = /client certificate authentication failed/;
 
 function explainLockedGateway({ config, cluster }: ClientTest): Failure {
@@ -163,7 +178,10 @@ function explainLockedGateway({ config, cluster }: ClientTest): Failure {
   };
 }
 
-/** The test sends neither the client's password nor its body, so their absence may be the only reason. */
+/**
+ * Explains a 4xx status. The test sends neither the client's password nor its body, so their absence may be the only
+ * reason.
+ */
 function explainRefusedRequest(
   { config }: ClientTest,
   probe: Probe,
@@ -188,11 +206,11 @@ export const checkRequest: ClientCheck = (test, probe) => {
   const { status, text } = 'status' in answer ? answer : { status: 0, text: '' };
   if (answer.kind === 'ok') return undefined;
   if (isDenied(probe)) return checkDenial(test, probe, text);
-  // checkLimits reports it.
+  // checkLimits reports this error.
   if (REFUSES_COMMON_NAME.test(text) && isSecure(probe)) return 'skipped';
   if (api === 'gateway' && REJECTS_OWN_MEMBER.test(text)) return explainLockedGateway(test);
   const address = formatProbeAddress(probe);
-  const ofServer = (id: CauseId, title: string, fact: string, words: string): Failure => ({
+  const blameServer = (id: CauseId, title: string, fact: string, words: string): Failure => ({
     id,
     title,
     fact,
@@ -203,7 +221,7 @@ export const checkRequest: ClientCheck = (test, probe) => {
   const [leaf] = port.chain;
   if (api === 'gateway' && status !== 404 && port.asksCertificate && leaf && !hasUsage(leaf, 'clientAuth'))
     return {
-      ...ofServer(
+      ...blameServer(
         'server-without-client-auth',
         t`etcd’s JSON gateway is failing, and ${program.name} depends on it`,
         t`The gateway connects to etcd with the server certificate, which lacks the clientAuth usage.`,
@@ -212,7 +230,7 @@ export const checkRequest: ClientCheck = (test, probe) => {
       certainty: 'proved',
     };
   if (status === 404 && (api === 'gateway' || path.startsWith('/v2')))
-    return ofServer(
+    return blameServer(
       'etcdctl-api-version',
       t`etcd does not serve the API that ${program.name} uses`,
       t`${address} returns 404 for ${api === 'gateway' ? '/v3' : path}.`,
@@ -239,7 +257,7 @@ export const checkRequest: ClientCheck = (test, probe) => {
     };
   if (api === 'http' && status >= 400 && status < 500) return explainRefusedRequest(test, probe, status, text);
   return {
-    ...ofServer(
+    ...blameServer(
       'majority-lost',
       t`The connection works, but etcd cannot serve the request`,
       text === '' ? t`${address} did not respond in time.` : t`etcd responds: ${text}`,
@@ -249,6 +267,7 @@ export const checkRequest: ClientCheck = (test, probe) => {
   };
 };
 
+/** Finds faults that only this program has, because its TLS library or its API is more limited than Go's client. */
 export const checkLimits: ClientCheck = (test, probe) => {
   const { config, files } = test;
   const { name, limits } = config.program;

@@ -1,4 +1,8 @@
-/** A request that etcd's users and roles deny is no success. It is a fault only if the client has no identity. */
+/**
+ * Guard: a request that etcd's users and roles deny is no success. Every check of a client passes `checkDenial`. The
+ * denial is reported as a fault only if the client has no login, or its user has no permissions; otherwise the check
+ * counts as skipped.
+ */
 
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
@@ -9,7 +13,7 @@ import { describeLoginSteps } from './login-steps.ts';
 
 const WANTS_LOGIN = /user name is empty/;
 const IS_DENIED = /permission denied|invalid auth token/;
-/** Of gRPC and of HTTP. Other failures, such as a 503, may quote the same words. */
+/** The statuses of a denial in gRPC (7, 16) and HTTP. Other failures, such as a 503, may quote the same words. */
 export const DENIED_STATUSES = [7, 16, 401, 403];
 
 export function isDenied({ answer }: Pick<Probe, 'answer'>): boolean {
@@ -17,7 +21,10 @@ export function isDenied({ answer }: Pick<Probe, 'answer'>): boolean {
   return WANTS_LOGIN.test(answer.text) || (DENIED_STATUSES.includes(answer.status) && IS_DENIED.test(answer.text));
 }
 
-/** etcd takes the Common Name for the user only over gRPC, and only from a client that does not log in. */
+/**
+ * The etcd user that the client's certificate names. etcd uses the Common Name only over gRPC, and only without a
+ * login.
+ */
 export function getCertificateUser(
   { config, files }: Pick<ClientTest, 'config' | 'files'>,
   port: Probe['port'],
@@ -29,11 +36,12 @@ export function getCertificateUser(
 /** @param text etcd's error */
 export function checkDenial(test: ClientTest, probe: Probe, text: string): ReturnType<ClientCheck> {
   const { hasLogin, usesNoKeys, program } = test.config;
+  // The user's role allows some key, so only the key of the test was wrong.
   if (typeof probe.access === 'object') return undefined;
   if (hasLogin || usesNoKeys || program.isProxy) return 'skipped';
   if (WANTS_LOGIN.test(text)) return describeMissingLogin(test, text);
   const { certificate } = test.files;
-  // Such a program may log in without the doctor seeing it, unless a repair has just chosen its identity.
+  // A guessed program may log in without the doctor seeing it, unless a repair has just chosen its identity.
   if (program.isGuessed && !(certificate && isOwnPair(test, certificate))) return 'skipped';
   const user = getCertificateUser(test, probe.port);
   if (user === undefined) return describeMissingLogin(test, text);
@@ -65,7 +73,7 @@ function describeMissingUser(user: string, exists: boolean): Failure {
   };
 }
 
-/** For a denial that is no fault. */
+/** The report's sentence about a denial that was not reported as a fault. */
 export const describeDenialGap = ({ config }: ClientTest): string =>
   config.hasLogin
     ? t`etcd requires a login, and the doctor never uses a client’s password.`

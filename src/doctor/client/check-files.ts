@@ -39,9 +39,10 @@ function checkEach(check: FileCheck, test: ClientTest, probe: Probe): ReturnType
   return undefined;
 }
 
+/** The fix for a wrong file: correct an ignored setting, or use the right file from nearby, or get a new one. */
 function replaceFile(test: ClientTest, probe: Probe, role: ClientFileRole): Remedy {
-  const misplaced = test.config.ignored.find((each) => each.role === role);
-  if (misplaced?.edits.length) return { words: t`Correct the setting.`, edits: misplaced.edits };
+  const ignoredSetting = test.config.ignored.find((each) => each.role === role);
+  if (ignoredSetting?.edits.length) return { words: t`Correct the setting.`, edits: ignoredSetting.edits };
   if (role === 'ca') return provideCa(test, probe);
   const { certificate } = test.files;
   const key = role === 'key' && certificate ? findKeyFile(test, certificate) : undefined;
@@ -74,7 +75,7 @@ const findUnreadable: FileCheck = (test, probe, role, file) => {
       certainty: test.account.isAssumed || test.account.basis === 'process' ? 'likely' : 'proved',
       fix: provideAccess(test, probe, role, file),
     };
-  // A folder has a description, and is reported as the wrong content.
+  // A folder in place of a file has `damage` set, and is reported later as the wrong content.
   if (file.unreadable === undefined || file.damage !== undefined) return undefined;
   return {
     id: 'file-unreadable',
@@ -84,31 +85,37 @@ const findUnreadable: FileCheck = (test, probe, role, file) => {
   };
 };
 
-/** A client's files usually have the same permissions, so one remedy covers all that it is allowed to read. */
+/**
+ * The fix for a file that the client cannot read. Its files usually have the same permissions, so one fix covers all of
+ * them.
+ */
 function provideAccess(test: ClientTest, probe: Probe, role: ClientFileRole, file: ClientFileEvidence): Remedy {
   const alternative = findAlternativeToAccess(test, probe, role, file);
   if (alternative !== undefined) return alternative;
-  const closed = FILE_ROLES.flatMap((each) => {
+  const unreadableFiles = FILE_ROLES.flatMap((each) => {
     const other = test.files[each];
     return other?.denied === undefined || findAlternativeToAccess(test, probe, each, other) ? [] : other;
   });
-  const guarded = closed.filter((each) => staysClosed(test, each));
-  if (guarded.length > 0)
+  const toCopy = unreadableFiles.filter((each) => staysClosed(test, each));
+  if (toCopy.length > 0)
     return {
-      words: t`Use copies that ${test.account.name} can read: opening ${guarded[0]?.blockedAt?.path} could expose other keys.`,
-      ...copyFiles(test, guarded),
+      words: t`Use copies that ${test.account.name} can read: opening ${toCopy[0]?.blockedAt?.path} could expose other keys.`,
+      ...copyFiles(test, toCopy),
     };
   const isLogin = test.account.basis === 'login';
   const words = isLogin ? t`Run it with sudo, or grant that user access.` : t`Grant that user access.`;
-  const opensKey = !file.key && closed.some(({ key }) => key);
+  const opensKey = !file.key && unreadableFiles.some(({ key }) => key);
   const note = opensKey ? [t`It cannot read its key either.`] : [];
-  const access = grantAccess(test, closed);
+  const access = grantAccess(test, unreadableFiles);
   const needsAcl = access.commands?.some((each) => each.startsWith(`${test.sudo}setfacl `));
   const hint = needsAcl ? [t`If setfacl is missing, install the package acl.`] : [];
   return { words: [...note, words, ...hint].join(' '), ...access };
 }
 
-/** The settings can name any file, so access is advised only to one that is meant for this client. */
+/**
+ * The settings can name any file, so access is advised only to one that is meant for this client.
+ * @returns another fix; undefined if granting access is right
+ */
 function findAlternativeToAccess(
   test: ClientTest,
   probe: Probe,
@@ -135,7 +142,10 @@ function findAlternativeToAccess(
   return undefined;
 }
 
-/** A closed folder may be all that protects another key, so it is opened only if it has the client's own files and nothing else. */
+/**
+ * Whether the file's folder has to stay closed. It may be all that protects another key, so it is opened only if it
+ * holds nothing but the client's own files.
+ */
 function staysClosed(test: ClientTest, file: ClientFileEvidence): boolean {
   if (!isBlockedAtFolder(file)) return false;
   const publicKey = test.files.certificate?.certificates[0]?.publicKey;
@@ -165,8 +175,8 @@ const findWrongContent: FileCheck = (test, probe, role, file) => {
     fact,
     fix,
   });
-  if (role === 'key' ? file.key !== undefined : file.certificates.length > 0)
-    return role === 'key' ? findUnusableKey(test, probe, file) : undefined;
+  if (role === 'key' && file.key !== undefined) return findUnusableKey(test, probe, file);
+  if (role !== 'key' && file.certificates.length > 0) return undefined;
   if (role === 'certificate' && file.key !== undefined && files.key?.certificates.length)
     return fail('wrong-file-content', t`${name} has its certificate and key swapped`, {
       words: t`Swap the two paths.`,
@@ -206,10 +216,17 @@ function findUnusableKey(test: ClientTest, probe: Probe, { key, path }: ClientFi
   };
 }
 
-function findSwappedCa({ config, files }: ClientTest): Failure | undefined {
+/** The role of the file that the CA setting names, if that file completes the client's pair. */
+function findRoleOfCaFile({ config, files }: ClientTest, ca: ClientFileEvidence): 'certificate' | 'key' | undefined {
+  if (isPair(ca, config.key ? files.key : ca)) return 'certificate';
+  return isPair(files.certificate, ca) ? 'key' : undefined;
+}
+
+function findSwappedCa(test: ClientTest): Failure | undefined {
+  const { config, files } = test;
   const { ca, certificate, key } = files;
   if (ca === undefined || isPair(certificate, key)) return undefined;
-  const role = isPair(ca, config.key ? key : ca) ? 'certificate' : isPair(certificate, ca) ? 'key' : undefined;
+  const role = findRoleOfCaFile(test, ca);
   const other = role && files[role];
   if (role === undefined || !other?.certificates[0]?.isCa) return undefined;
   return {

@@ -16,7 +16,10 @@ import {
 import { provideCa, provideCertificate } from './find-files.ts';
 import type { ClientChange } from './types.ts';
 
-/** Comes before the checks of the files, which would be compared with that server's certificate. */
+/**
+ * Finds an endpoint that is not etcd. This runs before the checks of the files, which would be compared with that
+ * server's certificate.
+ */
 export function checkIsEtcd(test: ClientTest, probe: Probe): Failure | undefined {
   const { endpoint, otherServer } = probe;
   if (otherServer === undefined) return undefined;
@@ -46,7 +49,7 @@ export function checkIsEtcd(test: ClientTest, probe: Probe): Failure | undefined
     fact: t`The client trusts the member on port ${port}, but not the server on this port.`,
     fix: {
       words: t`Use port ${port}. If you meant a proxy or a tunnel, use the CA file and certificate for that server.`,
-      // An edit could take a program off its proxy, or to another cluster.
+      // Only a pasted command gets the edit, because it could take a program off its proxy, or to another cluster.
       ...(isPastedCommand(test) && move),
     },
   };
@@ -71,7 +74,9 @@ export const checkTcp: ClientCheck = (test, probe) => {
   return { ...failure, id, certainty: 'likely', isOnServer: true, fix: fixServer(test, words) };
 };
 
-/** @returns nothing if the client dials an address at which etcd listens */
+/**
+ * The change that points the client at the etcd on its own host. It is empty if etcd listens where the client dials.
+ */
 export function moveToLocalMember({ endpoint, localMember }: Probe): ClientChange {
   if (localMember === undefined) return {};
   return { endpoint: { of: endpoint, host: getHost(localMember), port: parsePort(localMember) || undefined } };
@@ -90,17 +95,19 @@ function explainLocalMember(test: ClientTest, probe: Probe, url: string): Failur
   };
 }
 
-/** A client that was set up without TLS also needs the files for it. */
+/** The fix for a client that uses plain HTTP. One that was set up without TLS also needs the files for it. */
 function turnOnTls(test: ClientTest, probe: Probe): Remedy {
   const { ca, certificate, verifies, unread, ignored, program } = test.config;
   // A setting with a wrong name already points to a file. A later check corrects it, so no new file is needed.
   const isMisnamed = (role: 'ca' | 'certificate') =>
     ignored.some((each) => each.role === role && each.edits.length > 0);
-  const isBare = ca === undefined && certificate === undefined && !unread?.length;
-  const lacksCa = isBare || (program.limits.needsCaForTls && ca === undefined);
+  const hasNoTlsFiles = ca === undefined && certificate === undefined && !unread?.length;
+  const lacksCa = hasNoTlsFiles || (program.limits.needsCaForTls && ca === undefined);
   const parts = [
     ...(lacksCa && verifies && !isMisnamed('ca') ? [provideCa(test, probe)] : []),
-    ...(isBare && probe.port.asksCertificate && !isMisnamed('certificate') ? [provideCertificate(test, probe)] : []),
+    ...(hasNoTlsFiles && probe.port.asksCertificate && !isMisnamed('certificate')
+      ? [provideCertificate(test, probe)]
+      : []),
   ];
   // Files that already exist need no instructions.
   const words = parts.flatMap((part) => (part.needsFiles ? part.words : []));
@@ -180,17 +187,17 @@ export const checkClientPort: ClientCheck = (test, probe): Failure | undefined =
   // A peer port also serves /version, which may be all that a command asks for. A proxy passes on any request.
   const isProxy = test.config.api === 'http' && test.config.program.reload !== 'rerun';
   if (answer?.kind === 'ok' && !(isProxy && peers)) return undefined;
-  const known = findClientPort(test, probe);
-  // A peer port with its own CA rejects clients, so only the port number identifies it.
-  const isByNumber = answer?.kind !== 'error' && (known !== undefined || parsePort(endpoint.url) === 2380);
+  const clientPort = findClientPort(test, probe);
+  // A peer port with its own CA rejects clients before it answers, so only the port number identifies it.
+  const isByNumber = answer?.kind !== 'error' && (clientPort !== undefined || parsePort(endpoint.url) === 2380);
   if (peers === undefined && !isByNumber) return undefined;
   const address = formatProbeAddress(probe);
   return {
     id: 'client-dials-peer-port',
-    certainty: peers === undefined && known === undefined ? 'likely' : 'proved',
+    certainty: peers === undefined && clientPort === undefined ? 'likely' : 'proved',
     title: t`${test.config.program.name} connects to the peer port`,
     fact: t`${address} is for traffic between members, not for clients.`,
     setting: endpoint.setting,
-    fix: { words: t`Use the client port.`, change: { endpoint: { of: endpoint, port: known ?? 2379 } } },
+    fix: { words: t`Use the client port.`, change: { endpoint: { of: endpoint, port: clientPort ?? 2379 } } },
   };
 };

@@ -53,18 +53,18 @@ export const checkChain: ClientCheck = (test, probe) => {
   const { name } = test.config.program;
   const roots = getRoots(test, probe);
   const problems = roots === '' ? undefined : listChainProblems(test, probe, roots);
-  const unfit = problems?.find(({ code }) => code in CHAIN_CAUSES);
-  const id = unfit && CHAIN_CAUSES[unfit.code];
-  const isUnknown = problems?.some(({ code }) => code === 'unknown-authority') ?? true;
-  if (unfit && id && !(isUnknown && unfit.code === 'incompatible-usage'))
+  const chainFault = problems?.find(({ code }) => code in CHAIN_CAUSES);
+  const id = chainFault && CHAIN_CAUSES[chainFault.code];
+  const isUnknownAuthority = problems?.some(({ code }) => code === 'unknown-authority') ?? true;
+  if (chainFault && id && !(isUnknownAuthority && chainFault.code === 'incompatible-usage'))
     return {
       id,
       title: t`${name} rejects the server certificate`,
-      fact: unfit.message,
+      fact: chainFault.message,
       isOnServer: true,
       fix: fixServer(test, t`Issue a new server certificate for this member.`),
     };
-  if (!isUnknown) return undefined;
+  if (!isUnknownAuthority) return undefined;
   if (test.files.ca === undefined) return describeMissingCa(test, probe);
   const fix = provideCa(test, probe);
   const issuer = getServerIssuer(probe);
@@ -90,14 +90,14 @@ export const checkChain: ClientCheck = (test, probe) => {
 
 function describeMissingCa(test: ClientTest, probe: Probe): Failure {
   const { program, ignored } = test.config;
-  const misplaced = ignored.find(({ role }) => role === 'ca');
+  const ignoredSetting = ignored.find(({ role }) => role === 'ca');
   const failure = { id: 'client-without-ca' as const, title: t`${program.name} has no CA file for etcd` };
-  if (misplaced !== undefined)
+  if (ignoredSetting !== undefined)
     return {
       ...failure,
       fact: t`${program.name} ignores this setting as written.`,
-      setting: misplaced.setting,
-      fix: { words: t`Correct the setting.`, edits: misplaced.edits },
+      setting: ignoredSetting.setting,
+      fix: { words: t`Correct the setting.`, edits: ignoredSetting.edits },
     };
   return {
     ...failure,
@@ -119,7 +119,8 @@ function describeWrongCa(test: ClientTest, probe: Probe): Omit<Failure, 'fix'> {
 }
 
 /**
- * A missing intermediate and a wrong CA look the same in the handshake. The issuer's certificate distinguishes them.
+ * A missing intermediate and a wrong CA look the same in the handshake. This looks for the issuer's certificate, which
+ * tells them apart.
  */
 function findMissingIntermediate(test: ClientTest, probe: Probe): Failure | undefined {
   const { ca, certificate } = test.files;
@@ -130,11 +131,11 @@ function findMissingIntermediate(test: ClientTest, probe: Probe): Failure | unde
     fact: t`Its certificate was signed by "${issuer}", which is neither sent nor in this file.`,
     setting: test.config.ca,
   };
-  const link = listCaFiles(test).find(({ text }) => isTrusted(test, probe, ca?.text, text));
-  if (ca !== undefined && link !== undefined)
+  const intermediateFile = listCaFiles(test).find(({ text }) => isTrusted(test, probe, ca?.text, text));
+  if (ca !== undefined && intermediateFile !== undefined)
     return {
       ...failure,
-      fix: { words: t`Trust the whole chain.`, ...combineCas(test, ca, link, 'etcd-ca-chain.pem') },
+      fix: { words: t`Trust the whole chain.`, ...combineCas(test, ca, intermediateFile, 'etcd-ca-chain.pem') },
     };
   const isProved = [certificate?.text, test.cluster?.caPem].some((more) => isTrusted(test, probe, ca?.text, more));
   if (!isProved && (findCaFile(test, probe) !== undefined || !suggestsIntermediate(ca?.certificates ?? [], probe)))
@@ -143,21 +144,27 @@ function findMissingIntermediate(test: ClientTest, probe: Probe): Failure | unde
   return { ...failure, certainty: isProved ? 'proved' : 'likely', isOnServer: true, fix };
 }
 
-/** Without the issuer's certificate, the CAs that the port accepts from clients show which root the client has. */
+/**
+ * Guesses whether the server's issuer is an intermediate of a root that the client trusts. The hints are the issuer's
+ * name, and the CAs that the port accepts from clients.
+ */
 function suggestsIntermediate(trusted: readonly CertificateInfo[], { port }: Probe): boolean {
   const { acceptableCas = [], chain } = port;
   const [leaf] = chain;
   const roots = trusted.filter(({ isCa, pathLength }) => isCa && pathLength !== 0);
   if (leaf === undefined || chain.length > 1 || roots.length === 0) return false;
-  const isNamedSo = /intermediate|issuing|\bsub/i.test(leaf.issuer);
-  const others = acceptableCas.filter((name) => name !== leaf.issuer);
-  if (others.length === 0) return isNamedSo;
-  // Clusters with separate CAs usually say so in their names.
-  const hasRoot = roots.some(({ subject }) => others.includes(subject) && !/client|peer/i.test(subject));
-  return hasRoot && (isNamedSo || !acceptableCas.includes(leaf.issuer));
+  const hasIntermediateName = /intermediate|issuing|\bsub/i.test(leaf.issuer);
+  const otherAcceptedCas = acceptableCas.filter((name) => name !== leaf.issuer);
+  if (otherAcceptedCas.length === 0) return hasIntermediateName;
+  // A root with "client" or "peer" in its name is a separate CA, and not the one above the server's issuer.
+  const hasRoot = roots.some(({ subject }) => otherAcceptedCas.includes(subject) && !/client|peer/i.test(subject));
+  return hasRoot && (hasIntermediateName || !acceptableCas.includes(leaf.issuer));
 }
 
-/** @param owner completes "… has expired" */
+/**
+ * The failure for a certificate outside its dates.
+ * @param owner the subject of the sentence "… has expired"
+ */
 export function describeDates(info: CertificateInfo, now: number, owner: string, fix: Remedy): Failure | undefined {
   const validity = getValidity(info, now);
   if (validity === 'valid') return undefined;
@@ -190,8 +197,8 @@ export function findServerDateFault(test: ClientTest, probe: Probe): Failure | u
       ? t`Correct this clock if it is behind. Otherwise reissue the certificate.`
       : t`Renew this member’s server certificate.`;
   const renew = fixServer(test, words);
-  const own = describeDates(leaf, now, t`The server certificate`, renew);
-  if (own !== undefined && Math.abs(skewMs) > CLOCK_TOLERANCE_MS && getValidity(leaf, now + skewMs) === 'valid')
+  const leafFault = describeDates(leaf, now, t`The server certificate`, renew);
+  if (leafFault !== undefined && Math.abs(skewMs) > CLOCK_TOLERANCE_MS && getValidity(leaf, now + skewMs) === 'valid')
     return {
       id: 'clock-wrong',
       certainty: 'likely',
@@ -199,7 +206,7 @@ export function findServerDateFault(test: ClientTest, probe: Probe): Failure | u
       fact: t`It differs from etcd’s by ${formatDuration(Math.abs(skewMs))}, so the server certificate looks invalid.`,
       fix: { words: t`Synchronize the clock with NTP.` },
     };
-  if (own !== undefined) return { ...own, isOnServer: true };
+  if (leafFault !== undefined) return { ...leafFault, isOnServer: true };
   const roots = getRoots(test, probe);
   const problems = roots === '' ? [] : listChainProblems(test, probe, roots);
   if (!problems.some(({ code }) => code === 'ca-expired' || code === 'ca-not-yet-valid')) return undefined;
@@ -211,17 +218,19 @@ export function findServerDateFault(test: ClientTest, probe: Probe): Failure | u
     .find((each) => each !== undefined);
 }
 
-/** A name of the certificate that the client can use in place of its own. */
+/**
+ * The fix that makes the client use a name that is in the server's certificate: as its endpoint, or as its server name.
+ */
 export function provideName(test: ClientTest, { endpoint, alias, port, advertised }: Probe): Remedy | undefined {
   const { config } = test;
-  // The client would switch back to this advertised name.
+  // Another name would not help if the client gets this URL from the member list, and switches back to it.
   if (advertised?.includes(endpoint.url)) return undefined;
   const [dnsName] = port.chain[0]?.dnsNames.filter((name) => !name.includes('*')) ?? [];
   const words = t`Use a name that is in the certificate.`;
-  // One setting names all members, so it fits only if there is one.
   const isSettable = dnsName !== undefined && config.edit({ serverName: dnsName }).length > 0;
   const isDialed = config.serverName === undefined && endpoint.url.includes(endpoint.name ?? '');
   if (alias !== undefined && isDialed) return { words, change: { endpoint: { of: endpoint, host: alias } } };
+  // The server name setting applies to all endpoints, so every member's certificate has to have that name.
   const isShared = test.probes.every((each) => each.port.chain[0]?.dnsNames.includes(dnsName ?? '') ?? true);
   return isSettable && isShared ? { words, change: { serverName: dnsName } } : undefined;
 }

@@ -1,11 +1,12 @@
-/** Reads the command line of a process or a service. */
+/** Finds a known program and its arguments in the command line of a process or a service. */
 
 import { posix } from 'node:path';
 import type { CommandLine } from './types.ts';
 
-/** These run the command that follows them. */
+/** Programs that run the command that follows them. */
 const LAUNCHER = /^(?:(?:ba|da|a)?sh|exec|env|nice|ionice|python[\d.]*|hyperkube)$/;
-const OF_LAUNCHER = /^(?:-|\w+=|\d+$)/;
+/** A launcher's own argument: an option, a variable or a number. */
+const LAUNCHER_ARGUMENT = /^(?:-|\w+=|\d+$)/;
 /** nginx replaces its arguments with one title. */
 const MASTER_TITLE = /^nginx: master process /;
 
@@ -22,7 +23,7 @@ export function findCommand(
     const name = posix.basename(word);
     if (words[index - 1] === '-c' && /\s/.test(word)) return findCommand([word], executables, variables);
     if (executables.includes(name)) return { executable: word, args: words.slice(index + 1), variables };
-    if (!LAUNCHER.test(name) && !OF_LAUNCHER.test(word)) return undefined;
+    if (!LAUNCHER.test(name) && !LAUNCHER_ARGUMENT.test(word)) return undefined;
   }
   return undefined;
 }

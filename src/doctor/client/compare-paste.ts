@@ -1,4 +1,10 @@
-/** The doctor only imitates a client. If that fails at another step than the pasted error did, its advice may not apply. */
+/**
+ * Compares the doctor's test of a client with the error that the user has pasted. The doctor only imitates the client,
+ * so if its test fails at another stage, its advice may not apply.
+ *
+ * Guard: such a difference leads to a question, not to a plan. A client's first test after a paste passes
+ * `compareWithPaste`.
+ */
 
 import { CATALOGUE } from '../catalogue.ts';
 import type { CauseId } from '../causes/ids.ts';
@@ -37,29 +43,41 @@ const listStages = (faults: readonly { id: string }[]): Stage[] =>
     .filter((cause) => faults.some(({ id }) => id === cause.id))
     .flatMap(({ id, family }) => BY_CAUSE[id] ?? BY_FAMILY[family] ?? []);
 
-/** @returns undefined if they agree, or cannot be compared */
+/**
+ * @returns `absent` if the test connects, `different` if it fails at another stage; undefined if both agree, or cannot
+ * be compared
+ */
 export function compareWithPaste(pasted: string, tests: readonly ClientTest[]): Diagnosis['pastedError'] {
   const { evidence, diagnosis } = explainText(pasted);
-  // Pasted settings get findings too, although they show no error.
+  // Findings alone prove no error: pasted settings get them too.
   const errors = matchPatterns([...CATALOGUE.causes, ...CATALOGUE.symptoms], evidence.lines);
   if (errors.length === 0 || diagnosis.findings.length === 0) return undefined;
-  // The program does not know which server it has reached.
+  // The program does not know which server it has reached, so the comparison leaves out what the doctor found out about
+  // that.
   const outcomes = tests.flatMap((test) =>
     listOutcomes({ ...test, probes: test.probes.map((probe) => ({ ...probe, otherServer: undefined })) }),
   );
   const failures = outcomes.flatMap(({ failure }) => failure ?? []);
   if (failures.length === 0) return outcomes.some(isConnected) ? 'absent' : undefined;
 
-  const [theirs, ours] = [listStages(diagnosis.findings), listStages(failures)];
-  if (theirs.length === 0 || ours.length === 0 || ours.some((stage) => theirs.includes(stage))) return undefined;
+  const [pastedStages, testedStages] = [listStages(diagnosis.findings), listStages(failures)];
+  if (
+    pastedStages.length === 0 ||
+    testedStages.length === 0 ||
+    testedStages.some((stage) => pastedStages.includes(stage))
+  )
+    return undefined;
   // Many programs report every fault as a timeout.
-  const isVague = theirs.includes('network') && theirs.includes('tls');
+  const isVague = pastedStages.includes('network') && pastedStages.includes('tls');
   return isVague && findAssumedContext(tests) === undefined ? undefined : 'different';
 }
 
 const IN_HOME = /~|\$\{?HOME\b/;
 
-/** @returns the parts of the context that a test had to assume, if they can explain why it could not open a file */
+/**
+ * If a test could not open a file, the reason may be an account or a working folder that it had to assume.
+ * @returns those assumptions
+ */
 export function findAssumedContext(tests: readonly ClientTest[]): ClientShell | undefined {
   for (const test of tests) {
     const { account, config, folder, workingFolder } = test;

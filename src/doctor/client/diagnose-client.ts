@@ -5,10 +5,10 @@ import { capitalize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique, uniqueBy } from '../../base/unique.ts';
 import type { Cause } from '../causes/types.ts';
-import type { ClientSummary, Diagnosis, Finding, FixTrial } from '../types.ts';
+import type { ClientSummary, Diagnosis, Edit, Finding, FixTrial } from '../types.ts';
 import { describeDenialGap, isDenied } from './check-denial.ts';
 import { type ClientTest, FILE_ROLES } from './evidence.ts';
-import { formatProbeAddress, isRelative, type Remedy, ROLE_NAMES } from './failure.ts';
+import { type Failure, formatProbeAddress, isRelative, type Remedy, ROLE_NAMES } from './failure.ts';
 import { adviseRestart, formatRestart } from './restart.ts';
 import { CHECKS, type FailureGroup, groupFailures, listOutcomes, type Outcome } from './run-checks.ts';
 import type { Trial } from './trial.ts';
@@ -18,7 +18,8 @@ type Program = ClientConfig['program'];
 
 /**
  * @param tests one for each etcd connection in the client's configuration
- * @param trials of the fixes; an edit without one is not offered
+ * @param trials the results of trying each fix in memory, by the key of its failure group; an edit without one is not
+ * offered
  */
 export function diagnoseClient(
   tests: readonly [ClientTest, ...ClientTest[]],
@@ -33,7 +34,9 @@ export function diagnoseClient(
   const gaps = [...listGaps(tests, untested), ...suspicions.map((each) => cleanLine(t`Not confirmed: ${each}.`))];
   // Only the program itself can show that it uses its settings as the doctor assumes.
   const isGuessed = tests.some(({ config }) => config.program.isGuessed && config.endpoints.length > 0);
-  const verdict = failed.length > 0 ? 'fails' : gaps.length > 0 || isGuessed ? 'unchecked' : 'works';
+  const isUnchecked = gaps.length > 0 || isGuessed;
+  const verdictWithoutFailure = isUnchecked ? 'unchecked' : 'works';
+  const verdict = failed.length > 0 ? 'fails' : verdictWithoutFailure;
   const access = outcomes.map(({ probe }) => probe?.access).find((each) => typeof each === 'object');
   const limit = access && { allowedKey: cleanLine(access.reads) };
   return {
@@ -57,47 +60,61 @@ function createFinding(group: FailureGroup, causes: readonly Cause[], trial: Tri
   if (first === undefined) return [];
   const { test, failure } = first;
   const { setting, isOnServer } = failure;
-  const fix: Remedy = trial?.isHelpful === false ? withdrawEdits(failure.fix, trial.next) : failure.fix;
-  const { host, config } = test;
+  return [
+    {
+      id: failure.id,
+      title: toSentence(failure.title, test.config.program),
+      certainty: failure.certainty ?? 'proved',
+      hosts: isOnServer ? unique(group.map(({ probe }) => (probe ? formatProbeAddress(probe) : ''))) : [''],
+      ...((setting || !isOnServer) && { source: describeSource(test, failure) }),
+      evidence: unique(group.map((each) => toSentence(each.failure.fact, each.test.config.program))),
+      explanation: failure.explanation ?? causes.find(({ id }) => id === failure.id)?.explanation ?? '',
+      fix: describeFix(test, failure, trial),
+    },
+  ];
+}
+
+/** Where the setting stands that led to the failure. */
+function describeSource(test: ClientTest, { setting }: Failure): Finding['source'] {
+  const { host } = test;
   const file = setting?.file ?? test.file;
-  const tried = trial?.isHelpful ? trial.edits : [];
-  const hasSeveralFiles = file !== test.file || tried.some((edit) => edit.file !== undefined);
-  const edits = hasSeveralFiles ? tried.map((edit) => ({ ...edit, file: edit.file ?? test.file })) : tried;
-  const isChanged = !isOnServer && (fix.change ?? fix.edits ?? fix.commands) !== undefined;
-  const needsRestart = isChanged && config.program.reload === 'restart';
-  const warnings = trial?.isHelpful ? (trial.warnings ?? []) : [];
-  const edited = edits.map((edit) => edit.file);
-  const restart = needsRestart ? formatRestart(test, edited) : undefined;
-  const words = [
-    fix.words,
-    ...(edits.length === 0 && fix.change ? [describeChange(fix.change)] : []),
-    ...warnings,
-    ...(needsRestart && restart === undefined ? [adviseRestart(test)] : []),
-  ].join(' ');
-  const source = {
+  return {
     ...(host && { host }),
     ...(file && { file: cleanLine(file) }),
     ...(setting && { text: cleanLine(setting.text) }),
     ...(setting?.line && { line: setting.line }),
   };
-  return [
-    {
-      id: failure.id,
-      title: toSentence(failure.title, config.program),
-      certainty: failure.certainty ?? 'proved',
-      hosts: isOnServer ? unique(group.map(({ probe }) => (probe ? formatProbeAddress(probe) : ''))) : [''],
-      ...((setting || !isOnServer) && { source }),
-      evidence: unique(group.map((each) => toSentence(each.failure.fact, each.test.config.program))),
-      explanation: failure.explanation ?? causes.find(({ id }) => id === failure.id)?.explanation ?? '',
-      fix: {
-        words: [cleanLine(words)],
-        commands: [fix.commands, fix.installCommand, fix.adminCommands].flatMap((each) => each ?? []).map(cleanLine),
-        ...(warnings.length > 0 && { warnings }),
-        ...(trial?.isHelpful && { edits, trial: summarizeTrial(trial, config.program) }),
-        ...(restart && { restart }),
-      },
-    },
-  ];
+}
+
+/** The edits that helped in the trial. If more than the given file is involved, each edit names its file. */
+function listHelpfulEdits(test: ClientTest, { setting }: Failure, trial: Trial | undefined): Edit[] {
+  const edits = trial?.isHelpful ? trial.edits : [];
+  const file = setting?.file ?? test.file;
+  const hasSeveralFiles = file !== test.file || edits.some((edit) => edit.file !== undefined);
+  return hasSeveralFiles ? edits.map((edit) => ({ ...edit, file: edit.file ?? test.file })) : edits;
+}
+
+function describeFix(test: ClientTest, failure: Failure, trial: Trial | undefined): Finding['fix'] {
+  const { program } = test.config;
+  const fix: Remedy = trial?.isHelpful === false ? withdrawEdits(failure.fix, trial.next) : failure.fix;
+  const edits = listHelpfulEdits(test, failure, trial);
+  const warnings = trial?.isHelpful ? (trial.warnings ?? []) : [];
+  const changesClient = !failure.isOnServer && (fix.change ?? fix.edits ?? fix.commands) !== undefined;
+  const needsRestart = changesClient && program.reload === 'restart';
+  const editedFiles = edits.map((edit) => edit.file);
+  const restart = needsRestart ? formatRestart(test, editedFiles) : undefined;
+
+  const sentences = [fix.words];
+  if (edits.length === 0 && fix.change) sentences.push(describeChange(fix.change));
+  sentences.push(...warnings);
+  if (needsRestart && restart === undefined) sentences.push(adviseRestart(test));
+  return {
+    words: [cleanLine(sentences.join(' '))],
+    commands: [fix.commands, fix.installCommand, fix.adminCommands].flatMap((each) => each ?? []).map(cleanLine),
+    ...(warnings.length > 0 && { warnings }),
+    ...(trial?.isHelpful && { edits, trial: summarizeTrial(trial, program) }),
+    ...(restart && { restart }),
+  };
 }
 
 const summarizeTrial = ({ connected, endpoints, next }: FixTrial, program: Program): FixTrial => ({
@@ -106,17 +123,18 @@ const summarizeTrial = ({ connected, endpoints, next }: FixTrial, program: Progr
   ...(next && { next: toSentence(next, program) }),
 });
 
+/** A fix that did not help in its trial keeps only its words. */
 const withdrawEdits = ({ words }: Remedy, next: string | undefined): Remedy => ({
   words: next === undefined ? words : `${words} ${t`That alone is not enough: ${next}.`}`,
 });
 
-/** For source code and unknown formats, in which a new setting cannot be written out. */
+/** Says in words what to set, for source code and unknown formats, in which the doctor cannot write an edit. */
 function describeChange(change: ClientChange): string {
   const values = listValues(change);
   return t`Set: ${values.length > 0 ? values.join(', ') : `${change.scheme}://`}.`;
 }
 
-/** All of a change but its scheme, each value after its meaning. */
+/** The values of a change except its scheme, as phrases such as "port 2379". */
 export function listValues({ endpoint, serverName, ...files }: ClientChange): string[] {
   return [
     ...FILE_ROLES.flatMap((role) => (files[role] === undefined ? [] : `${ROLE_NAMES[role]} ${files[role]}`)),
@@ -126,7 +144,7 @@ export function listValues({ endpoint, serverName, ...files }: ClientChange): st
   ];
 }
 
-/** An unknown program has a common noun for a name. Real names, such as etcdctl, and paths keep their case. */
+/** Capitalizes a sentence that starts with "the client". Real names, such as etcdctl, and paths keep their case. */
 export const toSentence = (text: string, { id, name }: Program): string =>
   cleanLine(id === 'other' && text.startsWith(name) ? capitalize(text) : text);
 
@@ -138,19 +156,16 @@ function summarize(
   const settings = [
     ...endpoints.map(({ setting }) => ['endpoints', setting] as const),
     ...Object.entries({ scheme, ca, certificate, key, serverName }),
-  ].flatMap(([role, setting]) =>
-    setting
-      ? [
-          {
-            role,
-            name: cleanLine(setting.name),
-            value: cleanLine(setting.value),
-            line: setting.line,
-            ...(setting.file && { file: cleanLine(setting.file) }),
-          },
-        ]
-      : [],
-  );
+  ].flatMap(([role, setting]) => {
+    if (!setting) return [];
+    return {
+      role,
+      name: cleanLine(setting.name),
+      value: cleanLine(setting.value),
+      line: setting.line,
+      ...(setting.file && { file: cleanLine(setting.file) }),
+    };
+  });
   const hasRelativePath = [ca, certificate, key].some(isRelative);
   const getState = (id: string) => {
     if (outcomes.some(({ failure }) => failure?.check === id)) return 'failed';

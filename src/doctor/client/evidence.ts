@@ -1,4 +1,7 @@
-/** What was measured with a client's own settings, on its host. */
+/**
+ * The evidence about one client: what the doctor measured with the client's own settings, on its host. `ClientTest` is
+ * the main type, with one `Probe` for each endpoint.
+ */
 
 import type { InitName } from '../../base/facts.ts';
 import type { DialEvidence, FileEvidence } from '../evidence.ts';
@@ -14,7 +17,7 @@ export interface ClientFileEvidence extends FileEvidence {
   blockedAt?: { path: string; owner: string };
   /** The closed folder in `blockedAt` was listed, and has nothing but files that the client's settings name. */
   isInOwnFolder?: boolean;
-  /** It is not known whether the client may read it, so it is not used to connect. */
+  /** The doctor does not know whether the client may read this file, so it does not connect with it. */
   isWithheld?: true;
 }
 
@@ -97,6 +100,7 @@ export interface ClientService {
   sudo: string;
 }
 
+/** One etcd connection of a client: its settings, its files, and what happened when the doctor used them. */
 export interface ClientTest extends ClientContext {
   config: ClientConfig;
   /** Absent for this computer, and for settings that were pasted. */
@@ -105,7 +109,7 @@ export interface ClientTest extends ClientContext {
   /** The folder of its file. For pasted settings, the login's working folder. */
   folder: string;
   place: ClientPlace;
-  /** The clock of the client's host, epoch milliseconds. */
+  /** The time on the client's host, in epoch milliseconds. */
   now: number;
   /** What comes before a command that needs root there: "sudo ". */
   sudo: string;
@@ -115,7 +119,9 @@ export interface ClientTest extends ClientContext {
   pids?: number[] | undefined;
   launch?: ClientLaunch | undefined;
   shell?: ClientShell | undefined;
-  /** Set for a pasted command, which gets sudo instead of access for `account`. Empty if no edit can add it. */
+  /**
+   * Set for a pasted command, whose fix is to add sudo instead of giving `account` access. Empty if no edit can add it.
+   */
   sudoEdits?: Edit[] | undefined;
   /** It runs in a container, and the doctor cannot see all that it has there. */
   isInContainer: boolean;
@@ -133,23 +139,25 @@ export interface ClientTest extends ClientContext {
   cluster?: SavedTarget | undefined;
 }
 
+/** A cluster with a profile, to which the client connects. */
 export interface SavedTarget {
   name: string;
   members: { clientUrl: string; peerUrl: string }[];
   caPem?: string | undefined;
   /** The clients that are limited to key prefixes. With any, etcd has authentication on. */
   limitedClients?: string[];
-  /** Serial numbers. */
+  /** The serial numbers of its revoked certificates. */
   revoked?: string[] | undefined;
 }
 
+/** The test of one endpoint. */
 export interface Probe {
   endpoint: ClientEndpoint;
   /** What the port shows before it verifies a client. */
   port: DialEvidence;
   /** Nothing listens at the endpoint. The etcd on the client's host has this URL, and `port` shows that one. */
   localMember?: string;
-  /** To the client's own kind of request. Absent if it could not be sent. */
+  /** The answer to the client's own kind of request. Absent if that could not be sent. */
   answer?: Answer;
   /** What etcd says of the certificate's user. Asked only after a denied request. */
   access?: OwnAccess | undefined;

@@ -1,4 +1,7 @@
-/** What a check returns, and the parts that many fixes share. */
+/**
+ * The result types of a client's checks (`Failure`, with its `Remedy`), and small helpers that the checks and their
+ * fixes share.
+ */
 
 import { posix, sep, win32 } from 'node:path';
 import { t } from '../../base/language.ts';
@@ -9,6 +12,7 @@ import type { Certainty, Edit } from '../types.ts';
 import type { ClientFileEvidence, ClientFileRole, ClientTest, Probe } from './evidence.ts';
 import type { ClientChange, ClientConfig, ClientFile, ClientSetting } from './types.ts';
 
+/** How to fix a failure. */
 export interface Remedy {
   words: string;
   commands?: string[];
@@ -16,9 +20,9 @@ export interface Remedy {
   opened?: string[];
   /** A command of the wizard, which a repair does not run. */
   installCommand?: string;
-  /** For etcd's administrator. A repair does not run them either. */
+  /** Commands for etcd's administrator. A repair does not run them either. */
   adminCommands?: string[];
-  /** Of the client's settings. `edits` are used as they are. */
+  /** New values for the client's settings, from which edits are derived. If `edits` is set, those are used instead. */
   change?: ClientChange;
   edits?: Edit[];
   /** The user has to get the files in `change` first. */
@@ -34,7 +38,7 @@ export interface Failure {
   title: string;
   /** The deciding fact. */
   fact: string;
-  /** Default: that of the cause. */
+  /** Default: the explanation of the cause in the catalog. */
   explanation?: string;
   /** The setting that led here. */
   setting?: ClientSetting | undefined;
@@ -65,7 +69,10 @@ export const isRefused = ({ port }: Probe): boolean => port.stage === 'tcp' && /
 export const isUnread = (config: ClientConfig, ...roles: ClientFileRole[]): boolean =>
   roles.some((role) => config[role]?.isInContainer || config.unread?.some((each) => each.role === role));
 
-/** It is easier to type another line than to repair the files, which often belong to other programs. */
+/**
+ * Whether the client is a pasted etcdctl, curl or wget line. Its fix changes the line, not files that other programs
+ * may use.
+ */
 export const isPastedCommand = ({ file, config }: ClientTest): boolean =>
   file === undefined && config.program.isTool === true;
 
@@ -98,14 +105,14 @@ export function choosePath({ files, nearby, place }: ClientTest, name: string): 
   }
 }
 
-/** Unlike mkdir, it makes the folder readable whatever the umask is. */
+/** The command that creates the client's folder. Unlike mkdir, install makes it readable whatever the umask is. */
 export const createFolder = ({ sudo, place }: ClientTest): string => `${sudo}install -d ${quote(place.folder)}`;
 
-/** @returns no command if they are created by the account that needs them */
+/** The command that gives new files to the client's account. There is none if that account creates them itself. */
 export const handOver = ({ sudo, place }: ClientTest, paths: string[]): string[] =>
   place.home !== undefined || place.owner === 'root' ? [] : [`${sudo}${quoteAll(['chown', place.owner, ...paths])}`];
 
-/** A command with a redirection, which has to happen as root, too. */
+/** Wraps a command in a root shell, so that its redirection happens as root, too. */
 const runShell = ({ sudo }: ClientTest, script: string): string =>
   sudo === '' ? script : `${sudo}sh -c ${quote(script)}`;
 
@@ -118,7 +125,9 @@ export function combineCas(test: ClientTest, own: ClientFileEvidence, other: Cli
   return { commands, change: { ca }, plannedCa: { ...own, text: `${own.text}\n${other.text}`, certificates } };
 }
 
-/** Converts a file with openssl, into a copy. Only the client's account can read that of a key. */
+/**
+ * The fix that converts a file with openssl, into a copy. The copy of a key is readable only for the client's account.
+ */
 export function convertFile(test: ClientTest, role: ClientFileRole, suffix: string, openssl: string[]) {
   const from = test.files[role]?.path ?? '';
   const to = choosePath(test, `${posix.parse(from).name}${suffix}.pem`);
@@ -136,6 +145,6 @@ export function convertFile(test: ClientTest, role: ClientFileRole, suffix: stri
   return { commands: [...commands, append], change: { certificate: to } };
 }
 
-/** For a fault of etcd: the doctor can fix a saved cluster itself. */
+/** The fix for a fault on etcd's side. For a saved cluster, it adds the doctor's command, which can repair that. */
 export const fixServer = ({ cluster }: ClientTest, words: string): Remedy =>
   cluster === undefined ? { words } : { words, commands: [`etcd-wizard doctor ${quote(cluster.name)}`] };

@@ -41,13 +41,13 @@ export const findCaFile = (test: ClientTest, probe: Probe): ClientFileEvidence |
 export const getServerIssuer = ({ port }: Probe): string => shortenName(port.chain.at(-1)?.issuer ?? '');
 
 export function provideCa(test: ClientTest, probe: Probe): Remedy {
-  // One setting serves all endpoints, so the CA that most of them need wins.
-  const needed = test.probes.flatMap((each) => findCaFile(test, each) ?? []);
-  const count = ({ text }: ClientFileEvidence) =>
+  // One setting serves all endpoints, so the CA file that most of them need wins.
+  const candidates = test.probes.flatMap((each) => findCaFile(test, each) ?? []);
+  const countTrusted = ({ text }: ClientFileEvidence) =>
     test.probes.filter((each) => each.port.chainPem && isTrusted(test, each, text)).length;
-  const [found] = unique(needed).toSorted((a, b) => count(b) - count(a));
-  if (found !== undefined)
-    return { words: t`Use the CA that signed the server certificate.`, change: { ca: found.path } };
+  const [bestFile] = unique(candidates).toSorted((a, b) => countTrusted(b) - countTrusted(a));
+  if (bestFile !== undefined)
+    return { words: t`Use the CA that signed the server certificate.`, change: { ca: bestFile.path } };
   const ca = choosePath(test, 'etcd-ca.pem');
   const issuer = getServerIssuer(probe);
   return {
@@ -60,7 +60,7 @@ export function provideCa(test: ClientTest, probe: Probe): Remedy {
 const isOfServer = (leaf: CertificateInfo): boolean =>
   hasUsage(leaf, 'serverAuth') && leaf.dnsNames.length + leaf.ipAddresses.length > 0;
 
-/** The key of a CA or a member might work, but must never be given to a client. */
+/** Whether the file holds the key of a CA or a member. Such a key might work, but must never be given to a client. */
 export function hasReservedKey({ files, nearby, probes }: ClientTest, { key }: ClientFileEvidence): boolean {
   const stored = [...Object.values(files), ...nearby].flatMap(({ certificates }) => certificates);
   const reserved = [
@@ -99,35 +99,46 @@ function isFitForClient(test: ClientTest, probe: Probe, file: ClientFileEvidence
   return !isOfServer(leaf) && isValid && isAcceptable(file, probe) && !hasCaWithSameName(test, file);
 }
 
-/** An installer or an earlier repair made it for this very client. */
+/** Whether an installer or an earlier repair made the file for this very client. */
 export const isOwnPair = ({ config, place }: ClientTest, { path }: ClientFileEvidence): boolean =>
   isInside(place.folder, path) || path === config.program.ownFiles?.certificate;
 
+/** The settings for a certificate and its key. @returns undefined if the program cannot be pointed at that key */
+function toPairChange({ config }: ClientTest, certificate: ClientFileEvidence, key: ClientFileEvidence) {
+  if (!config.program.limits.readsKeyBesideCertificate) return { certificate: certificate.path, key: key.path };
+  // The program has no setting for the key, so it has to be in the certificate's file or beside it.
+  const isKeyFound = certificate.key || key.path === `${certificate.path}.key`;
+  return isKeyFound ? { certificate: certificate.path } : undefined;
+}
+
+/**
+ * The fix for a client without a working certificate: another pair from its folders, or else a new one.
+ * @param isAnonymous the certificate must have no Common Name
+ */
 export function provideCertificate(test: ClientTest, probe: Probe, { isAnonymous = false } = {}): Remedy {
-  const own = test.files.certificate?.certificates[0]?.fingerprint;
-  // The client keeps its identity if the certificate for its key is there.
+  const presentFingerprint = test.files.certificate?.certificates[0]?.fingerprint;
+  const presentName = basename(test.files.certificate?.path ?? '');
+  // The best candidate is a certificate for the client's present key, with which it keeps its identity.
   const fitsKey = ({ certificates }: ClientFileEvidence) =>
     Number(certificates[0]?.publicKey === test.files.key?.key?.publicKey);
   const isOwn = (file: ClientFileEvidence) => Number(isOwnPair(test, file));
-  const name = basename(test.files.certificate?.path ?? '');
-  const hasName = ({ path }: ClientFileEvidence) => Number(basename(path) === name);
+  const hasSameName = ({ path }: ClientFileEvidence) => Number(basename(path) === presentName);
   const candidates = listUsable(test).toSorted(
-    (a, b) => fitsKey(b) - fitsKey(a) || isOwn(b) - isOwn(a) || hasName(b) - hasName(a),
+    (a, b) => fitsKey(b) - fitsKey(a) || isOwn(b) - isOwn(a) || hasSameName(b) - hasSameName(a),
   );
   const [pair] = candidates.flatMap((file) => {
     const [leaf] = file.certificates;
-    const isOther = leaf?.fingerprint !== own && !(isAnonymous && leaf?.commonName);
-    const key = isOther && isFitForClient(test, probe, file) ? findKeyFile(test, file) : undefined;
-    // Some programs take the key from the certificate file, and have no setting for it.
-    if (key === undefined || !test.config.program.limits.readsKeyBesideCertificate)
-      return key ? [{ certificate: file.path, key: key.path }] : [];
-    return file.key || key.path === `${file.path}.key` ? [{ certificate: file.path }] : [];
+    if (leaf?.fingerprint === presentFingerprint || (isAnonymous && leaf?.commonName)) return [];
+    const key = isFitForClient(test, probe, file) ? findKeyFile(test, file) : undefined;
+    return (key && toPairChange(test, file, key)) ?? [];
   });
   if (pair !== undefined) return { words: t`Use the client certificate ${basename(pair.certificate)}.`, change: pair };
   return describeIssuing(test, probe, isAnonymous);
 }
 
-/** A client of this cluster keeps its identity, instead of taking another one's certificate. */
+/**
+ * Like `provideCertificate`, but a client of this cluster gets a new certificate instead of taking another client's.
+ */
 export function renewCertificate(test: ClientTest, probe: Probe): Remedy {
   const { certificate, key } = test.files;
   const fix = provideCertificate(test, probe);
@@ -137,7 +148,10 @@ export function renewCertificate(test: ClientTest, probe: Probe): Remedy {
   return isOwn ? fix : describeIssuing(test, probe, false);
 }
 
-/** A valid certificate with the same subject is most likely the renewed one. A name proves nothing, so only advice relies on it. */
+/**
+ * Like `renewCertificate`, but it accepts a nearby certificate with the same subject, which is most likely the renewed
+ * one. A name proves nothing, so only printed advice relies on that.
+ */
 export function adviseRenewal(test: ClientTest, probe: Probe): Remedy {
   const fix = provideCertificate(test, probe);
   const other = test.nearby.find(({ path }) => path === fix.change?.certificate);

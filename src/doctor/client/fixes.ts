@@ -1,4 +1,4 @@
-/** All that a failing client needs, in the form in which the repair's planner gets it. */
+/** The types in which the fixes for a failing client are handed to the repair's planner (../repair/plan/program.ts). */
 import type { Edit, FixTrial } from '../types.ts';
 import type { ClientTest, Probe } from './evidence.ts';
 import type { ClientChange } from './types.ts';
@@ -7,17 +7,17 @@ import type { ClientChange } from './types.ts';
 export interface FileEdits {
   /** '' for pasted settings. */
   path: string;
-  /** Those of one line from right to left, so that each can be made by itself. */
+  /** The edits within one line are ordered from right to left, so that each can be made by itself. */
   edits: Edit[];
   lineCount: number;
   isCrlf: boolean;
 }
 
 export interface ClientFix {
-  /** Of the finding that it corrects. */
+  /** The id and title of the finding that it corrects. */
   id: string;
   title: string;
-  /** With the earlier fixes applied. */
+  /** The client's test with the earlier fixes applied. */
   test: ClientTest;
   /** Absent for settings that name no endpoint. */
   probe: Probe | undefined;
@@ -26,7 +26,7 @@ export interface ClientFix {
   files: FileEdits[];
   /** Why the edits in `files` are left to the user. */
   warnings?: string[];
-  /** For the client's host. They create the files in `change`, or give access to `opened`. */
+  /** Commands for the client's host. They create the files in `change`, or give access to `opened`. */
   commands: string[];
   opened: string[];
   /** The files in `change` that the planner has to provide. */
@@ -40,18 +40,18 @@ export interface ClientFixes {
   test: ClientTest;
   /** In order: each one uncovers the next. */
   fixes: ClientFix[];
-  /** What only a member can correct. */
+  /** The faults that only a change to a member can correct. */
   memberFaults: { id: string; probe: Probe }[];
   /** False for pasted settings and source code. */
   isEditable: boolean;
-  /** With all fixes applied. Absent if the list has stopped early. */
+  /** The result of a test with all fixes applied. Absent if the list of fixes is incomplete. */
   trial?: FixTrial;
   /** For a pasted command: all of it with the fixes applied, if that is safe to print. */
   command?: string | undefined;
-  /** Its files work, but it has yet to load them. */
+  /** The client's files work, but its process has yet to load them. */
   isStale?: true;
 }
 
-/** It writes a file other than the settings, or gives access to one. */
+/** Whether the fix writes a file other than the settings, or gives access to one. */
 export const changesFiles = ({ needs, commands }: ClientFix): boolean =>
   needs.ca || needs.certificate || commands.length > 0;

@@ -7,7 +7,7 @@ import { type ClientFileEvidence, type ClientTest, FILE_ROLES } from './evidence
 import { choosePath, createFolder, handOver, isBlockedAtFolder, type Remedy } from './failure.ts';
 import type { ClientChange } from './types.ts';
 
-/** Paths that need the same command share it. */
+/** Opens each file, or the folder that blocks it. Paths that need the same command share one line. */
 export function grantAccess(
   { account, sudo }: ClientTest,
   files: readonly ClientFileEvidence[],
@@ -27,7 +27,7 @@ export function grantAccess(
 
 const COPY_NAMES = { ca: 'etcd-ca.pem', certificate: 'etcd-client.pem', key: 'etcd-client-key.pem' };
 
-/** The copies go into the client's own folder. Only its account can read that of a key. */
+/** Copies the files into the client's own folder. The copy of a key is readable only for the client's account. */
 export function copyFiles(test: ClientTest, files: readonly ClientFileEvidence[]): Pick<Remedy, 'commands' | 'change'> {
   const { config, sudo } = test;
   const change: ClientChange = {};
@@ -47,7 +47,10 @@ export function copyFiles(test: ClientTest, files: readonly ClientFileEvidence[]
   return { commands: [commands.join(' && ')], change };
 }
 
-/** Changes the group only where that takes access from no other service, and gives a key to no other. */
+/**
+ * Chooses among chgrp, chown and setfacl, so that no other service loses access, and none gains access to a key.
+ * @param owner "user:group" of the blocking file or folder
+ */
 function chooseCommands({ name, ids }: ClientTest['account'], file: ClientFileEvidence, owner: string): string[][] {
   const right = isBlockedAtFolder(file) ? 'x' : 'r';
   const isPublic = right === 'r' && file.key === undefined;

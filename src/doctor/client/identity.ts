@@ -1,4 +1,10 @@
-/** Who a client is to etcd. Anyone can write a name into a certificate or a path into settings, so neither proves it. */
+/**
+ * Decides whether a client has proved who it is to etcd. Anyone can write a name into a certificate or a path into
+ * settings, so only a certificate of the cluster together with its private key is proof.
+ *
+ * Guard: without that proof, the user has to agree before the client gets the identity (`findDoubt`,
+ * `buildIdentityQuestion`). `planProgram` and `installClientFiles` pass it.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { formatStamp } from '../../base/format.ts';
@@ -8,8 +14,13 @@ import type { ClientFileEvidence, ClientTest } from './evidence.ts';
 import { isPermitted } from './failure.ts';
 
 /**
- * Why a client may not be who its files say. `unchecked`: no revocation list was read.
- * `exposed`: every account can read its key. `borrowed`: the identity is not the one in its own certificate.
+ * Why a client may not be who its files say:
+ * - `foreign`: its certificate is from another CA.
+ * - `revoked`: its certificate was revoked.
+ * - `keyless`: it has no key for the certificate that it can read.
+ * - `exposed`: every account can read its key.
+ * - `unchecked`: no revocation list was read.
+ * - `borrowed`: the identity is not the one in its own certificate.
  */
 export type IdentityDoubt = 'foreign' | 'revoked' | 'keyless' | 'exposed' | 'unchecked' | 'borrowed';
 
@@ -24,9 +35,9 @@ export interface CertificateStanding {
 export interface Identity {
   /** The Common Name, which etcd takes as the user. */
   name: string;
-  /** The user has to agree to it. */
+  /** Set if the user has to agree to this identity. */
   doubt?: IdentityDoubt | undefined;
-  /** Of the certificate that the doubt is about. */
+  /** The file of the certificate that the doubt is about. */
   file?: ClientFileEvidence | undefined;
   /** A sentence about what it can do, if more is known than its name. */
   rights?: string | undefined;
@@ -51,7 +62,7 @@ export function holdsKey(test: ClientTest): boolean {
   return publicKey !== undefined && publicKey === key?.key?.publicKey && canReadKey(test);
 }
 
-/** Every account on the host may have a copy of such a key. */
+/** Whether the key is world-readable, so that every account on the host may have a copy. */
 export const isExposed = (key: ClientFileEvidence | undefined): boolean => ((key?.mode ?? 0) & 0o004) !== 0;
 
 /** @returns undefined if the client has proved that it is the subject of its certificate */
@@ -67,7 +78,10 @@ export function findDoubt(
   return isRevoked === undefined ? 'unchecked' : undefined;
 }
 
-/** The Common Name is etcd's user. With the time in it, no user has it yet. */
+/**
+ * The Common Name for a new client. etcd takes it as the user, so it has the time in it: no existing user has that
+ * name.
+ */
 export function nameNewClient({ config: { program }, now }: ClientTest): string {
   const time = formatStamp(now).slice(0, -1).replace('T', '-');
   return `${program.id === 'other' ? 'client' : program.id}-${time}`;

@@ -1,4 +1,4 @@
-/** The fix for a client that needs a new certificate. */
+/** The fix for a client that needs a new certificate: where the files go, and the openssl commands that issue it. */
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
 import type { ClientTest, Probe } from './evidence.ts';
@@ -15,14 +15,15 @@ export function describeIssuing(test: ClientTest, { port }: Probe, isAnonymous: 
   const certificate = choosePath(test, 'etcd-client.pem');
   const key = readsKeyBesideCertificate ? `${certificate}.key` : choosePath(test, 'etcd-client-key.pem');
   const fix = { words, change: { certificate, ...(!readsKeyBesideCertificate && { key }) }, needsFiles: true };
-  // `--fix` issues it, except for another account of this computer.
-  if (cluster !== undefined && !isAnonymous && (host !== undefined || account.ids === undefined)) return fix;
+  // For a saved cluster, `--fix` issues the certificate, unless it is for another account of this computer.
+  const isForOtherLocalAccount = host === undefined && account.ids !== undefined;
+  if (cluster !== undefined && !isAnonymous && !isForOtherLocalAccount) return fix;
 
   const signer = findSigner(test, issuer);
   const request = certificate.replace(/\.pem$/, '.csr');
   const subject = `/${isAnonymous ? 'O' : 'CN'}=${nameNewClient(test)}`;
-  const created = quoteAll(['-subj', subject, '-keyout', key, '-out', request]);
-  const signed = quoteAll([
+  const requestOptions = quoteAll(['-subj', subject, '-keyout', key, '-out', request]);
+  const signingOptions = quoteAll([
     '-in',
     request,
     '-CA',
@@ -34,15 +35,15 @@ export function describeIssuing(test: ClientTest, { port }: Probe, isAnonymous: 
   ]);
   const commands = [
     createFolder(test),
-    `${sudo}openssl req -newkey rsa:2048 -nodes ${created}`,
-    `echo extendedKeyUsage=clientAuth | ${sudo}openssl x509 -req -days 365 -extfile /dev/stdin -CAcreateserial ${signed}`,
+    `${sudo}openssl req -newkey rsa:2048 -nodes ${requestOptions}`,
+    `echo extendedKeyUsage=clientAuth | ${sudo}openssl x509 -req -days 365 -extfile /dev/stdin -CAcreateserial ${signingOptions}`,
     ...handOver(test, [key]),
   ];
   if (signer.key !== undefined) return { ...fix, commands };
   return { ...fix, commands, words: `${words} ${t`If the CA’s key is on another host, sign the request there.`}` };
 }
 
-/** The paths of the CA's certificate and key, as far as they are beside the client's files. */
+/** The paths of the CA's certificate and key, if they are beside the client's files. */
 function findSigner({ files, nearby }: ClientTest, issuer: string) {
   const all = [...Object.values(files), ...nearby];
   const ca = all.find(({ certificates: [first] }) => first?.isCa && first.subject === issuer);

@@ -3,6 +3,7 @@
 import { t } from '../../base/language.ts';
 import type { ClientProgram } from './types.ts';
 
+/** By program id: the names of its login settings, and the key prefix that it uses by default. */
 const LOGINS: Partial<Record<string, { user: string; password: string; prefix: string }>> = {
   patroni: { user: 'etcd3.username', password: 'etcd3.password', prefix: '/service/' },
 };

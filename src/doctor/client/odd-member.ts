@@ -1,10 +1,14 @@
-/** The same settings serve all endpoints. If they fail with only some, those members are at fault. */
+/**
+ * Moves the blame from the client to a member. A client uses the same settings for all endpoints, so if a check fails
+ * with only some of them, those members are probably at fault.
+ */
 import { isIP } from 'node:net';
 import { t } from '../../base/language.ts';
 import type { ClientTest, Probe } from './evidence.ts';
 import { combineCas, type Failure, fixServer, isSecure } from './failure.ts';
 import { findCaFile, getServerIssuer } from './find-files.ts';
 
+/** How the client's other endpoints fared. */
 interface Others {
   /** The endpoints that pass the same check. */
   passing: Probe[];
@@ -26,19 +30,14 @@ export function compareWithOthers(test: ClientTest, probe: Probe, failure: Check
 
 const isByAddress = ({ endpoint }: Probe): boolean => isIP(endpoint.name ?? '') !== 0;
 
+/** @returns undefined if the comparison adds nothing to the failure */
 function blameMember(test: ClientTest, probe: Probe, failure: CheckFailure, others: Others): Failure | undefined {
   const { passing, failing } = others;
-  const { check, id, certainty = 'proved' } = failure;
-  const [good] = passing;
-  if (good === undefined) return undefined;
+  const { check } = failure;
+  const [passingProbe] = passing;
+  if (passingProbe === undefined) return undefined;
   const isMinority = failing <= passing.length;
-  const blame = (words: string, more: Partial<Failure> = {}): Failure => ({
-    ...failure,
-    setting: undefined,
-    isOnServer: true,
-    fix: fixServer(test, words),
-    ...more,
-  });
+  const blame = (words: string) => toMemberFault(test, failure, words);
   if (check === 'protocol' && !failure.isOnServer && passing.some((each) => isSecure(each) === isSecure(probe)))
     return blame(t`Check the port, and that this member’s --listen-client-urls has the same scheme as the others.`);
   if (check === 'name' && isMinority && isByAddress(probe) && passing.every(isByAddress))
@@ -46,18 +45,39 @@ function blameMember(test: ClientTest, probe: Probe, failure: CheckFailure, othe
   const isAcceptedElsewhere = test.files.certificate && passing.some(({ port }) => port.asksCertificate);
   if (check === 'client-certificate' && !failure.isOnServer && isAcceptedElsewhere)
     return blame(t`Give all members the same --trusted-ca-file, and restart those that change.`);
-  if (check !== 'chain') return undefined;
+  return check === 'chain' ? compareChains(test, probe, failure, { passingProbe, isMinority }) : undefined;
+}
 
-  const [issuer, trusted] = [getServerIssuer(probe), getServerIssuer(good)];
-  const isSentByOthers = good.port.chain.length > 1 && good.port.chain[0]?.issuer === probe.port.chain.at(-1)?.issuer;
-  if (id === 'intermediate-missing' ? certainty === 'proved' || isSentByOthers : id === 'wrong-ca' && isSentByOthers)
-    return blame(t`Append the "${issuer}" certificate to the member’s --cert-file.`, {
+const toMemberFault = (test: ClientTest, failure: Failure, words: string): Failure => ({
+  ...failure,
+  setting: undefined,
+  isOnServer: true,
+  fix: fixServer(test, words),
+});
+
+/** Explains why the client trusts one member's chain and not this one: it lacks an intermediate, or has another CA. */
+function compareChains(
+  test: ClientTest,
+  probe: Probe,
+  failure: Failure,
+  { passingProbe, isMinority }: { passingProbe: Probe; isMinority: boolean },
+): Failure | undefined {
+  const { id, certainty = 'proved' } = failure;
+  const [issuer, trusted] = [getServerIssuer(probe), getServerIssuer(passingProbe)];
+  const passingChain = passingProbe.port.chain;
+  const isSentByOthers = passingChain.length > 1 && passingChain[0]?.issuer === probe.port.chain.at(-1)?.issuer;
+  const lacksIntermediate =
+    id === 'intermediate-missing' ? certainty === 'proved' || isSentByOthers : id === 'wrong-ca' && isSentByOthers;
+  if (lacksIntermediate)
+    return {
+      ...toMemberFault(test, failure, t`Append the "${issuer}" certificate to the member’s --cert-file.`),
       id: 'intermediate-missing',
       title: t`etcd does not send its intermediate CA`,
       fact: t`Its certificate was signed by "${issuer}", which it does not send.`,
-    });
+    };
   if (failure.isOnServer && id !== 'intermediate-missing') return undefined;
-  const mixed = {
+
+  const otherCa = {
     id: issuer === trusted ? 'ca-same-name-other-key' : 'wrong-ca',
     certainty: 'proved',
     fact:
@@ -66,14 +86,15 @@ function blameMember(test: ClientTest, probe: Probe, failure: CheckFailure, othe
         : t`The server certificate was signed by "${issuer}", not "${trusted}".`,
   } as const;
   if (isMinority)
-    return blame(t`Reissue this member’s server certificate from "${trusted}".`, {
-      ...mixed,
+    return {
+      ...toMemberFault(test, failure, t`Reissue this member’s server certificate from "${trusted}".`),
+      ...otherCa,
       title: t`This member’s certificate is from another CA`,
-    });
-  // The client trusts only the odd member. Switching to the other CA would lose that one.
+    };
+  // The client trusts only a minority of the members. Switching to the other CA would lose those, so it gets both.
   const title = t`The members’ certificates are from different CAs`;
-  const words = t`Trust both CAs until ${good.endpoint.url} has a certificate from "${issuer}".`;
-  const [own, other] = [test.files.ca, findCaFile(test, probe)];
-  const fix = { words, ...(own && other && combineCas(test, own, other, 'etcd-cas.pem')) };
-  return { ...mixed, title, setting: test.config.ca, fix };
+  const words = t`Trust both CAs until ${passingProbe.endpoint.url} has a certificate from "${issuer}".`;
+  const [presentFile, otherFile] = [test.files.ca, findCaFile(test, probe)];
+  const fix = { words, ...(presentFile && otherFile && combineCas(test, presentFile, otherFile, 'etcd-cas.pem')) };
+  return { ...otherCa, title, setting: test.config.ca, fix };
 }

@@ -1,18 +1,22 @@
-/** Finds and corrects the command in a pasted text. */
+/**
+ * Finds the user's command in pasted terminal text: an etcdctl, curl or wget line, or the line that starts a script.
+ */
 
 import type { Edit } from '../types.ts';
 import { isFreeOfSecrets } from './apply-edits.ts';
 
-/** Characters at the end of a paste that are searched. */
+/** The most characters of a paste that are searched. */
 const MAX_SEARCHED = 100_000;
-/** At the start of a line or after a shell prompt, with its continuation lines. */
+/**
+ * An etcdctl command at the start of a line or after a shell prompt, with sudo, variables and its continuation lines.
+ */
 const ETCDCTL_COMMAND =
   /(?:^|[$#%] )((?:sudo |[A-Z_]+=\S* )*(?:[\w./-]*\/)?etcdctl (?:-|(?:member|endpoint|get|put|del|snapshot|alarm)\b)(?:.*\\\n)*.*)/m;
 
 export const findEtcdctlCommand = (text: string): string | undefined =>
   ETCDCTL_COMMAND.exec(text.slice(-MAX_SEARCHED))?.[1];
 
-/** Unlike the error messages of these tools, a command has no colon after their name. */
+/** The same for etcdctl, curl or wget. Their error messages do not match, because those have a colon after the name. */
 const TOOL_COMMAND = /(?:^ *|[$#%] )((?:sudo |[A-Z_]+=\S* )*(?:[\w./-]*\/)?(?:etcdctl|curl|wget) (?:.*\\\r?\n)*.*)/m;
 
 function splitAtCommand(text: string) {
@@ -24,16 +28,22 @@ function splitAtCommand(text: string) {
 /** @returns the edit that puts sudo before the text's only command */
 export function addSudo(text: string): Edit[] {
   const { before = '', command = '' } = splitAtCommand(text) ?? {};
-  // The value of a variable may be a password.
+  // The edit shows only the first word, up to "=": the value of a variable may be a password.
   const old = /^[^= ]+[= ]/.exec(command)?.[0];
   return old === undefined ? [] : [{ line: before.split('\n').length, old, text: `sudo ${old}` }];
 }
 
 /** @returns the corrected command in one line; undefined if it may hold a secret, or other lines have changed too */
 export function formatCorrectedCommand(original: string, corrected: string): string | undefined {
-  const [was, is] = [original, corrected].map(splitAtCommand);
-  if (was === undefined || is === undefined || was.before !== is.before || was.after !== is.after) return undefined;
-  const line = is.command.replace(/ *\\\r?\n\s*/g, ' ').trim();
+  const [oldParts, newParts] = [original, corrected].map(splitAtCommand);
+  if (
+    oldParts === undefined ||
+    newParts === undefined ||
+    oldParts.before !== newParts.before ||
+    oldParts.after !== newParts.after
+  )
+    return undefined;
+  const line = newParts.command.replace(/ *\\\r?\n\s*/g, ' ').trim();
   return isFreeOfSecrets(line.replace(/["']/g, '')) ? line : undefined;
 }
 
@@ -50,6 +60,7 @@ export function findScriptCommand(text: string): string | undefined {
 /** @returns the script of a line like `python app.py`; undefined if its arguments may be etcd settings themselves */
 export function findScript(line: string): { file: string; hasSudo: boolean } | undefined {
   const text = line.trim();
+  // A second line, a URL or a port suggests settings instead of a command.
   if (/\n|:\/\/|:\d/.test(text)) return undefined;
   const words = [...text.matchAll(/"([^"]*)"|'([^']*)'|\S+/g)].map(
     ([word, double, single]) => double ?? single ?? word,
@@ -63,6 +74,8 @@ export function findScript(line: string): { file: string; hasSudo: boolean } | u
 /** @returns undefined unless the program is an interpreter that runs a file */
 export function findScriptArgument(program: string, args: readonly string[]): string | undefined {
   if (!INTERPRETER.test(program.replace(/.*\//, ''))) return undefined;
+  // The script is the first argument after common switches such as -u. Any other option, such as -c or -m, rules one
+  // out.
   const file = args.find((word) => !/^-[uexBO]+$/.test(word));
   return file && !file.startsWith('-') ? file : undefined;
 }

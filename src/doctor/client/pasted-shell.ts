@@ -5,10 +5,10 @@ import { readPrompt } from '../printed/split.ts';
 import type { ClientShell } from './evidence.ts';
 import { findScript } from './pasted-command.ts';
 
-/** Characters at the start of a paste that are searched. */
+/** The most characters at the start of a paste that are searched. */
 const MAX_SEARCHED = 100_000;
 const USER = /([a-z_][\w.-]{0,31})@/;
-/** Red Hat's prompt has only the last part of the path, which does not match. */
+/** The absolute or "~" path in a prompt. Red Hat's prompt has only the last part of the path, which does not match. */
 const FOLDER = /(?:^|[: ])((?:\/|~(?![\w.-]))[^\s#$%>\]]*)/;
 const TOOL = /(?:^|[ /])(?:etcdctl|curl|wget) /;
 
@@ -29,7 +29,7 @@ function runsFile(command: string, file: string): boolean {
 export function findPastedShell(text: string, script?: string): ClientShell | undefined {
   for (const row of text.slice(0, MAX_SEARCHED).split('\n')) {
     const line = row.trim();
-    // Without a name before it, "#" is a prompt only before a known program.
+    // readPrompt takes a bare "#" for a prompt only before a known program, so comments are skipped.
     const command = readPrompt(line)?.command ?? '';
     if (command === '' || command === line || command.startsWith('ssh ')) continue;
     const isClient = script === undefined ? TOOL.test(command) : runsFile(command, script);

@@ -1,4 +1,9 @@
-/** How a client loads changed files. Every restart that the doctor prints or runs is decided here. */
+/**
+ * Decides how a client loads its changed files: by a reload, a restart or a start of its service.
+ *
+ * Guard: a service is restarted only if it is the one service that uses the client's file (`chooseLoading`). Every
+ * restart of a client that the doctor prints or runs passes it.
+ */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -12,9 +17,9 @@ type Edited = readonly (string | undefined)[];
 
 export interface Loading {
   service: ClientService;
-  /** `start`: it has crashed. */
+  /** `start` is for a service that has crashed. */
   kind: 'reload' | 'restart' | 'start';
-  /** For the client's host, in order. They do not include the configuration test. */
+  /** The commands for the client's host, in order. They do not include the configuration test. */
   commands: string[];
 }
 
@@ -25,7 +30,7 @@ export const formatServiceCommand = ({ init, name, sudo }: ClientService, verb: 
 const listUnitReloads = ({ init, sudo }: ClientService, files: Edited): string[] =>
   init === 'systemd' && files.some(isUnitFile) ? [`${sudo}systemctl daemon-reload`] : [];
 
-/** For a service that is stopped. Only the user starts that. */
+/** The command that starts a stopped service. The doctor only prints it, and never runs it. */
 export const formatStart = (service: ClientService, file: string | undefined): string =>
   [...listUnitReloads(service, [file]), formatServiceCommand(service, 'start')].join(' && ');
 
@@ -67,7 +72,7 @@ export function explainNoRestart(client: Client): string | undefined {
   return t`${service.name} uses this file, and is stopped.`;
 }
 
-/** What to do in place of a command. */
+/** The advice for a client whose restart command is not known. */
 export function adviseRestart(client: Client): string {
   const { config, service } = client;
   const { name } = config.program;

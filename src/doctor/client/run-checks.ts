@@ -1,3 +1,10 @@
+/**
+ * Runs the checks of a client against each of its endpoints, in order, until one fails. The checks are pure: they only
+ * evaluate what the test has measured.
+ *
+ * Guard: what the doctor cannot see is no finding. Every failure passes `applyDoubts`.
+ */
+
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import type { Edit } from '../types.ts';
@@ -8,7 +15,6 @@ import { checkChain, checkName } from './check-server.ts';
 import { checkSettings } from './check-settings.ts';
 import type { ClientTest, Probe } from './evidence.ts';
 import { type ClientCheck, type Failure, fixServer, isLoopbackProbe } from './failure.ts';
-
 import { compareWithOthers } from './odd-member.ts';
 import type { ClientConfig } from './types.ts';
 
@@ -32,11 +38,12 @@ export const CHECKS: readonly { id: string; title: string; run: ClientCheck }[] 
   { id: 'limits', title: t`client limitations`, run: checkLimits },
 ];
 
+/** The result of the checks for one endpoint. */
 export interface Outcome {
   test: ClientTest;
   /** Absent for settings that name no endpoint. */
   probe: Probe | undefined;
-  /** Ids of checks. */
+  /** The ids of the checks that passed, and of those that do not apply. */
   passed: string[];
   irrelevant: string[];
   failure?: Failure & { check: string };
@@ -44,11 +51,17 @@ export interface Outcome {
   suspicion?: string;
 }
 
-/** A member that answers at its own address has the same fault for every client, wherever that runs. */
+/**
+ * Whether the failure is that of a member that answered at a non-loopback address. Every client would see it, wherever
+ * it runs.
+ */
 const isOfAnsweringMember = ({ isOnServer }: Failure, probe: Probe | undefined): boolean =>
   isOnServer === true && probe !== undefined && probe.port.chain.length > 0 && !isLoopbackProbe(probe);
 
-/** @returns undefined if something that the reader did not follow can explain the failure */
+/**
+ * Weakens or drops a failure if the settings have parts that the reader did not follow (see `Doubt`).
+ * @returns undefined if such a part can explain the failure
+ */
 function applyDoubts({ config }: ClientTest, failure: Failure, probe: Probe | undefined): Failure | undefined {
   const { doubts = [], ca, certificate, key } = config;
   if (doubts.includes('everything')) return undefined;
@@ -56,6 +69,8 @@ function applyDoubts({ config }: ClientTest, failure: Failure, probe: Probe | un
   if (doubts.includes('container') && !isInSettings && !isOfAnsweringMember(failure, probe)) return undefined;
   if (doubts.includes('access') && failure.id === 'file-unreadable') return undefined;
   if (!doubts.includes('additions')) return failure;
+  // The program may get more settings. A fault in a file that is named, or in the server, still stands, but without
+  // edits.
   const isOfNamedFile = [ca, certificate, key].some((file) => file !== undefined && file === failure.setting);
   if (failure.id === 'key-pair-incomplete' || !(isOfNamedFile || failure.isOnServer)) return undefined;
   const certainty = failure.certainty === 'possible' ? 'possible' : 'likely';
@@ -63,15 +78,18 @@ function applyDoubts({ config }: ClientTest, failure: Failure, probe: Probe | un
   return { ...failure, certainty, fix: change || edits ? { words } : failure.fix };
 }
 
+const checkWithoutEndpoint = (id: string, test: ClientTest): ReturnType<ClientCheck> =>
+  id === 'settings' ? checkSettings(test) : 'skipped';
+
 function runChecks(test: ClientTest, probe?: Probe): Outcome {
   const passed: string[] = [];
   const irrelevant: string[] = [];
   const { config } = test;
-  // The name of an unknown program also appears mid-sentence.
+  // An unknown program is called "the client" in lowercase, because its name also appears mid-sentence.
   const program = config.program.id === 'other' ? { ...config.program, name: t`the client` } : config.program;
   const named = { ...test, config: { ...config, program } };
   for (const { id, run } of CHECKS) {
-    const result = probe ? run(named, probe) : id === 'settings' ? checkSettings(named) : 'skipped';
+    const result = probe ? run(named, probe) : checkWithoutEndpoint(id, named);
     if (result === undefined) passed.push(id);
     else if (result === 'irrelevant') irrelevant.push(id);
     else if (result !== 'skipped') {
@@ -84,13 +102,17 @@ function runChecks(test: ClientTest, probe?: Probe): Outcome {
   return { test, probe, passed, irrelevant };
 }
 
+/** If the wizard wrote the setting of a faulty file, the fix is to let it install that file. */
 function adviseInstalling({ ca, certificate, key }: ClientConfig, failure: Failure): Failure {
   const installCommand = [ca, certificate, key].find((file) => file === failure.setting)?.installCommand;
   if (installCommand === undefined || failure.isOnServer) return failure;
   return { ...failure, fix: { words: t`Let the wizard install the files:`, installCommand } };
 }
 
-/** No setting of the client has this URL, so no edit can fix it. */
+/**
+ * Blames the member for a URL that the client got from the member list. No setting of the client has it, so no edit can
+ * fix it.
+ */
 function blameAdvertisedUrl(test: ClientTest, { endpoint }: Probe, { setting, ...failure }: Failure): Failure {
   const lacksFile = failure.fix.change?.ca !== undefined || failure.fix.change?.certificate !== undefined;
   if (lacksFile || (setting !== endpoint.setting && setting !== test.config.scheme)) return { ...failure, setting };
@@ -128,12 +150,12 @@ export type FailureGroup = readonly Required<Omit<Outcome, 'suspicion'>>[];
 export function groupFailures(outcomes: readonly Outcome[]): Map<string, FailureGroup> {
   const failed = outcomes
     .flatMap(({ failure, ...rest }) => (failure ? [{ ...rest, failure }] : []))
-    // A client tolerates a member that is down, but not a fault on the other members.
+    // TCP failures come last: a client tolerates a member that is down, but not a fault on the other members.
     .toSorted((a, b) => Number(a.failure.check === 'tcp') - Number(b.failure.check === 'tcp'));
   return groupBy(failed, ({ failure: { check, id, title } }) => `${check} ${check === 'settings' ? title : id}`);
 }
 
-/** Endpoints with the same fault often need the same edit. */
+/** The edits for a group, without duplicates: endpoints with the same fault often need the same edit. */
 export function mergeEdits(group: FailureGroup): Edit[] {
   const edits = group.flatMap(
     ({ test, failure: { fix } }) => fix.edits ?? (fix.change ? test.config.edit(fix.change) : []),

@@ -148,29 +148,32 @@ export interface ClientFault {
 }
 
 /**
- * What a construct that the reader does not follow can change.
- * access: which files the program may read. additions: it may get more settings. everything: their values, or whether it runs.
- * container: its files, its variables, and where an address leads.
+ * What a construct that the reader does not follow can change:
+ * - `access`: which files the program may read.
+ * - `additions`: the program may get more settings.
+ * - `container`: its files, its variables, and where an address leads.
+ * - `everything`: the values of its settings, or whether it runs.
  */
 export type Doubt = 'access' | 'additions' | 'container' | 'everything';
 
 /** A connection, command or container whose settings some edits change. */
 export interface Affected {
   id: string;
-  /** It is the connection that was asked. */
+  /** It is the connection for which the edits are meant. */
   isOwn: boolean;
-  /** For a list, in quotes and with its line. */
+  /** Its name for a list, in quotes and with its line. */
   name?: string;
   /** In place of a name, for what the doctor cannot see. */
   warning?: string;
 }
 
+/** One etcd connection of a client, as its settings describe it. */
 export interface ClientConfig {
   program: ClientProgram;
   /** Empty only if `faults` or `unchecked` says why. */
   endpoints: ClientEndpoint[];
   api: ClientApi;
-  /** Of the request for `http`: "/metrics". */
+  /** The path of the request, if the API is `http`: "/metrics". */
   path?: string;
   /** The setting that chooses http or https, where that is not part of the URLs. */
   scheme?: ClientSetting;
@@ -196,9 +199,9 @@ export interface ClientConfig {
   assumptions: string[];
   /** The most basic one first. With a fault, the other fields show what the author probably meant. */
   faults?: ClientFault[];
-  /** Sentences about what the doctor cannot see. They prevent the all-clear. */
+  /** Sentences about what the doctor cannot see. With any, the verdict is not that the client works. */
   unchecked?: string[];
-  /** Failures that these can explain are not findings. `unchecked` has the reasons. */
+  /** A failure that one of these can explain is not a finding. `unchecked` has the reasons. */
   doubts?: Doubt[];
   /** Variables that would change this connection, and that were not read. */
   unreadVariables?: string[];

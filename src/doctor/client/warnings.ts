@@ -1,4 +1,7 @@
-/** Says why edits of a client's settings must not be made without a look at the rest of its configuration. */
+/**
+ * The warnings that go with a fix's edits: that they also affect other connections, or that a container needs another
+ * mount.
+ */
 import { cleanLine } from '../../base/clean.ts';
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';

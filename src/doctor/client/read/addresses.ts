@@ -1,10 +1,13 @@
-/** The addresses in a setting, and changes to them that leave the rest of its text alone. */
+/**
+ * Parses the addresses in a client's setting, and changes their scheme, host or port without touching the rest of the
+ * text.
+ */
 import { type Field, type Scheme, type Source, type Splice, slice, type Value } from './source.ts';
 
 export interface ConfiguredAddress {
   field: Field;
   value: Value;
-  /** As written. */
+  /** The address as it is written. */
   item: string;
   scheme: Scheme | undefined;
   /** "user:password@", which must never be shown. */
@@ -16,18 +19,25 @@ export interface ConfiguredAddress {
 
 export type AddressChange = { scheme?: Scheme | '' | undefined; host?: string | undefined; port?: number | undefined };
 
+/** Groups: scheme, login, host, port. A path may follow. A scheme other than http or https does not match. */
 const ADDRESS = /^(?:(https?):\/\/|(?!\w+:\/\/))(.*@)?(\[[\da-f:.]+\]|\w[\w.-]*)(?::(\d{1,5}))?(?:[/?].*)?$/i;
 const MAX_ADDRESSES = 100;
+/** A Go template or a `$(…)`. It is replaced by "$_", because its spaces would split it into several items. */
+const TEMPLATE = /\{\{.{0,200}?\}\}|\$\(.{0,200}\)/g;
+/** A list in square brackets, as opposed to an IPv6 address. */
+const BRACKETED_LIST = /^\[(?![\da-f:.]+\])(.*)\]$/i;
 
-/** A password may contain commas, and a list may be in brackets. */
+/** Splits a list of addresses. */
 export function splitItems(text: string): string[] {
-  const list = text.slice(0, 9999).replace(/^\[(?![\da-f:.]+\])(.*)\]$/i, '$1');
-  return list.split(list.includes('@') ? /,\s*(?=https?:\/\/)/ : /[\s,;'"]+/).slice(0, MAX_ADDRESSES);
+  const list = text.slice(0, 9999).replace(BRACKETED_LIST, '$1');
+  // A password may contain commas, so a list with a login is split only before a scheme.
+  const separator = list.includes('@') ? /,\s*(?=https?:\/\/)/ : /[\s,;'"]+/;
+  return list.split(separator).slice(0, MAX_ADDRESSES);
 }
 
 export function listAddresses(field: Field): ConfiguredAddress[] {
   return field.values.slice(0, MAX_ADDRESSES).flatMap((value) => {
-    return splitItems(value.text.replace(/\{\{.{0,200}?\}\}|\$\(.{0,200}\)/g, '$$_')).flatMap((item) => {
+    return splitItems(value.text.replace(TEMPLATE, '$$_')).flatMap((item) => {
       const [, scheme, login = '', host, port] = ADDRESS.exec(item.slice(0, 999)) ?? [];
       if (host === undefined || !URL.canParse(`http://${host}:${port ?? 1}`)) return [];
       return {
@@ -54,7 +64,11 @@ export function formatAddress(address: ConfiguredAddress, change: AddressChange 
   );
 }
 
-/** @param addresses all addresses of one value */
+/**
+ * Changes each address where it stands, around its login. If one is not written literally, the whole value is replaced.
+ * @param addresses all addresses of one value
+ * @returns undefined if that would show a password or a query
+ */
 export function changeAddresses(
   source: Source,
   addresses: ConfiguredAddress[],
@@ -83,7 +97,7 @@ export function changeAddresses(
       );
     if (address === addresses.at(-1)) return splices;
   }
-  // The addresses come from a variable, or need quotes.
+  // The addresses come from a variable, or a new IPv6 address needs quotes.
   if (/[@?]/.test(value.text)) return undefined;
   const text = addresses
     .map((each) => formatAddress(each, changeOf(each)) + each.item.slice(formatAddress(each).length))
@@ -91,8 +105,9 @@ export function changeAddresses(
   return [replaceValue(source, field, value, text)];
 }
 
+/** The splice that gives a setting a new value. The user is shown the whole setting, unless that may hold a secret. */
 export function replaceValue(source: Source, field: Field, value: Value, text: string): Splice {
-  // etcdctl refuses a flag whose variable is set, so the variable has to change.
+  // The value comes from the environment. etcdctl refuses a flag whose variable is set, so the variable has to change.
   if (value.start < 0) return { after: -1, text: `export ${field.name}=${value.write(text)}` };
   const isShown = field.start <= value.start && value.end <= field.end && !/[\n@?]/.test(slice(source, field));
   return {

@@ -1,4 +1,7 @@
-/** Finds out what edits change: it applies them in memory, reads the files again, and compares what each consumer receives. */
+/**
+ * Finds out what else a fix's edits would change, such as another job that shares the setting. It applies them in
+ * memory, reads the files again, and compares what each consumer (see consumers.ts) receives before and after.
+ */
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { t } from '../../../base/language.ts';
@@ -20,13 +23,16 @@ import { readUnit } from './unit.ts';
 const listEditsOf = ({ start, path }: Source['part'], edits: readonly Edit[]): Edit[] =>
   edits.filter(({ file }) => (file === undefined ? start === 0 : file === path));
 
-/** @returns undefined if the edits do not fit */
+/**
+ * The source as it would be after the edits.
+ * @returns undefined if they do not fit
+ */
 function readEdited(source: Source, edits: readonly Edit[]): Source | undefined {
   const launcher = source.launcher ?? source;
   const files = new Map(launcher.files);
   const texts = source.parts.map((part) => {
-    const own = listEditsOf(part, edits);
-    const text = own.length === 0 ? slice(source, part) : applyEdits(slice(source, part), own);
+    const partEdits = listEditsOf(part, edits);
+    const text = partEdits.length === 0 ? slice(source, part) : applyEdits(slice(source, part), partEdits);
     if (part.path !== undefined) files.set(part.path, { text });
     return text;
   });
@@ -35,7 +41,10 @@ function readEdited(source: Source, edits: readonly Edit[]): Source | undefined 
   return launcher === source ? edited : listLaunchedFiles(edited).find(({ part }) => part.path === source.part.path);
 }
 
-/** Identifies consumers by the line that they have after the edits, and by their order in it. */
+/**
+ * Gives each consumer an id that is the same before and after the edits: the line that it has after them, and its order
+ * there.
+ */
 function identify(source: Source, consumers: Consumer[], edits: readonly Edit[]): Map<string, Consumer> {
   const counts = new Map<string, number>();
   const entries = consumers.map((consumer) => {
@@ -55,24 +64,30 @@ function describe(source: Source, id: string, { at, kind, name, warning, isOwn }
   return { id, isOwn, name: file === undefined ? t`"${name}" (line ${line})` : t`"${name}" (${file}, line ${line})` };
 }
 
-/** Nothing shows who else reads a file of variables, unless its name or place ties it to this client. */
+/**
+ * Warns of edits to a file of variables that other programs may read too. A file is exempt if its name or folder ties
+ * it to this client.
+ */
 function listForeignFiles(source: Source, edits: readonly Edit[]): Affected[] {
   const launcher = source.launcher ?? source;
   const { path = '' } = launcher.part;
   const unit = readUnit(launcher);
   const containers = listContainers(launcher);
   const { commands, variables } = readCommands(launcher);
-  const loaded = [...variables, ...[...containers, ...commands].flatMap((each) => each.variables)];
-  const isTied = (file: string) => {
+  const loadedVariables = [...variables, ...[...containers, ...commands].flatMap((each) => each.variables)];
+  const belongsToClient = (file: string) => {
     if (unit !== undefined) return file.includes(posix.basename(path).replace(/@?\.service$/, ''));
     return containers.length > 0 && !isShellFile(launcher) && file.startsWith(`${getFolder(launcher)}/`);
   };
+  const isEditedFurtherFile = (part: Source['part']) =>
+    part.start > 0 && part !== launcher.part && listEditsOf(part, edits).length > 0;
+  const isPartOfUnit = (part: Source['part']) => unit?.files.some((file) => file.part === part);
+  const holdsVariables = (part: Source['part']) =>
+    loadedVariables.some(({ start }) => contains(part, start)) || (isShellFile(launcher) && part !== source.part);
   return source.parts
-    .filter((part) => part.start > 0 && part !== launcher.part && listEditsOf(part, edits).length > 0)
-    .filter((part) => !unit?.files.some((file) => file.part === part) && !isTied(part.path ?? ''))
-    .filter(
-      (part) => loaded.some(({ start }) => contains(part, start)) || (isShellFile(launcher) && part !== source.part),
-    )
+    .filter(isEditedFurtherFile)
+    .filter((part) => !isPartOfUnit(part) && !belongsToClient(part.path ?? ''))
+    .filter(holdsVariables)
     .map(({ path: file = '' }) => ({
       id: file,
       isOwn: false,
@@ -80,7 +95,7 @@ function listForeignFiles(source: Source, edits: readonly Edit[]): Affected[] {
     }));
 }
 
-/** @param own the sections of one connection */
+/** @param own the sections that make up the connection for which the edits are meant */
 export function listAffected(own: readonly ConnectionSettings[], edits: readonly Edit[]): Affected[] {
   const source = own[0]?.source;
   if (source === undefined || edits.length === 0) return [];
@@ -91,17 +106,17 @@ export function listAffected(own: readonly ConnectionSettings[], edits: readonly
   const changed = [...before].filter(([id, { settings, mayVanish }]) =>
     after.has(id) ? !isDeepStrictEqual(after.get(id)?.settings, settings) : !mayVanish,
   );
-  const ofAnchors = source.parts.flatMap((part, index) => {
+  const anchorUsers = source.parts.flatMap((part, index) => {
     const editedPart = edited.parts[index];
     if (editedPart === undefined || listEditsOf(part, edits).length === 0) return [];
-    // The containers of a manifest are known by identity, so its source must not be copied.
+    // An existing source is reused where possible: containers are cached per source, and compared by identity.
     const open = (each: Source, wanted: Source['part']) =>
       [each, each.launcher].find((one) => one?.part === wanted) ?? { ...each, part: wanted };
     return listAnchorUsers(open(source, part), open(edited, editedPart), own);
   });
   return [
     ...changed.map(([id, consumer]) => describe(source, id, consumer)),
-    ...ofAnchors,
+    ...anchorUsers,
     ...listForeignFiles(source, edits),
   ];
 }

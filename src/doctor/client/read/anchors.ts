@@ -1,4 +1,7 @@
-/** Finds the places of a YAML file that an edit reaches through an anchor. */
+/**
+ * Finds out which places of a YAML file an edit changes through an anchor: a value is written once, and aliases use it
+ * elsewhere.
+ */
 import { groupBy } from '../../../base/group.ts';
 import type { Affected } from '../types.ts';
 import { nameContainer } from './consumers.ts';
@@ -11,11 +14,12 @@ import { getChild, readYaml, type YamlNode } from './yaml.ts';
 /** Bounds the work that aliases can cause. */
 const MAX_NODES = 50_000;
 
+/** A node at one position in the document, with aliases expanded. */
 interface Place {
   path: string;
-  /** Of its container, or else its top-level key. */
+  /** The name of its container, or else its top-level key. */
   name: string;
-  /** Jobs are compared as connections. */
+  /** It is in a Prometheus job. consumers.ts compares those, so they are skipped here. */
   isInJob: boolean;
   node: YamlNode;
 }
@@ -24,6 +28,7 @@ interface Place {
 function listPlaces(source: Source): Place[] | undefined {
   const containers = new Set(listContainers(source).map(({ node }) => node));
   const places = readYaml(source).roots.map((node, index) => ({ path: `${index}`, name: '', isInJob: false, node }));
+  // The loop also visits the places that it appends.
   for (const parent of places) {
     if (places.length > MAX_NODES) return undefined;
     for (const [index, node] of parent.node.children.entries()) {
@@ -40,6 +45,7 @@ function listPlaces(source: Source): Place[] | undefined {
   return places;
 }
 
+/** The paths of the places that belong to the connection for which the edit is meant. */
 function listOwnPaths(source: Source, places: readonly Place[], own: readonly ConnectionSettings[]): string[] {
   return own.flatMap(({ section, rules }) => {
     const container = listContainers(source).find((each) => each.container === section.container);
@@ -49,7 +55,7 @@ function listOwnPaths(source: Source, places: readonly Place[], own: readonly Co
   });
 }
 
-/** The values that the other version lacks, in groups that are written only once but used several times. */
+/** The values that differ in the other version and are used more than once, grouped by where they are written. */
 function listSharedChanges(places: readonly Place[], others: readonly Place[]): Place[][] {
   const values = new Map(others.map(({ path, node }) => [path, node.values[0]?.text]));
   const changed = places.filter(
@@ -58,15 +64,16 @@ function listSharedChanges(places: readonly Place[], others: readonly Place[]): 
   return [...groupBy(changed, ({ node }) => node.at).values()].filter((group) => group.length > 1);
 }
 
-/** @param before and `after` are the same file */
+/** @param before the file before the edits, and `after` the same file after them */
 export function listAnchorUsers(before: Source, after: Source, own: readonly ConnectionSettings[]): Affected[] {
+  // A file without an alias (`*name`) shares nothing.
   if (!/[\s[{,]\*[\w-]/.test(getOwnText(before))) return [];
   const [old, edited] = [listPlaces(before), listPlaces(after)];
   if (old === undefined || edited === undefined)
     return [{ id: 'aliases', isOwn: false, warning: describeUnknownUsers() }];
   const ownPaths = listOwnPaths(before, old, own);
   return [...listSharedChanges(old, edited), ...listSharedChanges(edited, old)].flatMap((group) => {
-    // The settings of an unknown program are read where they are written.
+    // An unknown program has no known paths, so the place where the value is written counts as its own.
     const written = ownPaths.length === 0 ? group.find(({ node }) => !node.alias && !node.isMerged) : undefined;
     const isOwn = (place: Place) =>
       place === written || ownPaths.some((path) => `${place.path}.`.startsWith(`${path}.`));

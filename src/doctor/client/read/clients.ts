@@ -1,22 +1,27 @@
-/** The table of clients. docs/diagnose-clients.md describes it for users. */
+/**
+ * The table of known client programs: where each keeps its etcd settings, and how it uses them. row.ts describes a row,
+ * and docs/diagnose-clients.md describes the table for users.
+ */
 
 import { t } from '../../../base/language.ts';
 import { listOptionValues } from '../command-line.ts';
 import type { CommandLine } from '../types.ts';
 import { variables } from './commands.ts';
+import { corefile } from './corefile.ts';
 import { guessed } from './guess.ts';
 import { KUBERNETES } from './kubernetes.ts';
 import { patroniFolder, scrapeJobs } from './layers.ts';
 import { invalid, replace } from './notes.ts';
 import { PROXIES } from './proxies.ts';
 import { type Client, GO, has, OPENSSL, spell, toVariable } from './row.ts';
-import { corefile } from './servers.ts';
 import type { Format, Rules } from './source.ts';
 import { checkCorefile } from './strict/directives.ts';
 import { checkPatroni, checkPrometheus } from './strict/yaml.ts';
 import { TOOLS } from './tools.ts';
-import { getText, yamlMaps } from './yaml.ts';
+import { getText } from './yaml.ts';
+import { yamlMaps } from './yaml-maps.ts';
 
+/** Wraps a format whose connections follow other rules than the rest of their row. */
 const withRules =
   (rules: Partial<Rules>, format: Format): Format =>
   (source) =>
@@ -61,7 +66,9 @@ const apisixSettings = (etcd: string): Rules['settings'] => ({
   ca: [APISIX_CA],
 });
 
-/** APISIX takes one CA file, or the word "system". */
+/**
+ * Wraps a format with APISIX's rule for its CA setting: one file, or the word "system". A list is reported as a fault.
+ */
 const readCaFile =
   (format: Format): Format =>
   (source) =>
@@ -86,7 +93,7 @@ const readCaFile =
       }),
     }));
 
-/** Distributions build it with another default. */
+/** Debian and other distributions build Prometheus with another default path. */
 function locatePrometheusConfig({ executable, args }: CommandLine): string {
   const usual = executable === '/usr/bin/prometheus' ? '/etc/prometheus/prometheus.yml' : 'prometheus.yml';
   return listOptionValues(args, '--config.file')[0] ?? usual;
@@ -296,7 +303,9 @@ export const CLIENTS: readonly Client[] = [
   ...TOOLS,
 ];
 
-/** Any program without a row. Most are written in Go. */
+/**
+ * The row for any program that is not in the table. It has Go's rules, because most such programs are written in Go.
+ */
 export const describeOtherClient = (): Client => ({
   program: { id: 'other', name: t`The client`, limits: {}, reload: 'restart', isGuessed: true },
   paths: [],

@@ -1,21 +1,17 @@
-/** Formats for programs that are configured with flags and variables. */
+/** Formats for programs that are configured with flags (`commandLines`) or with environment variables (`variables`). */
 
 import { t } from '../../../base/language.ts';
 import { quote, quoteUnitWord } from '../../../base/quote.ts';
 import { listContainers, usesContainer } from './containers.ts';
 import { readCommands } from './manifests.ts';
 import { unclear } from './notes.ts';
-import { ETCD_SERVER } from './passed.ts';
-import type { ShellCommand } from './shell.ts';
+import type { ShellCommand } from './shell-command.ts';
 import { readAssignments, readFlags, type Word } from './shell-syntax.ts';
 import {
   type Field,
   type Format,
-  findField,
-  findText,
   getLead,
   getLineSpan,
-  isPlainWord,
   MAX_CONNECTIONS,
   type Section,
   type SettingPair,
@@ -24,8 +20,9 @@ import {
   slice,
 } from './source.ts';
 import { readUnit } from './unit.ts';
-import { yamlMaps } from './yaml.ts';
+import { yamlMaps } from './yaml-maps.ts';
 
+/** The variables with that prefix in the user's own shell, as fields without a position in the text. */
 function readEnvironment({ environment = {} }: Source, prefix: string): Field[] {
   const place = { start: -1, end: -1 };
   return Object.entries(environment).flatMap(([key, text = '']) =>
@@ -33,11 +30,13 @@ function readEnvironment({ environment = {} }: Source, prefix: string): Field[] 
   );
 }
 
-interface Program {
-  /** The program's file name, or a flag that only this program has. */
+/** How to recognize a program's command line. */
+export interface Program {
+  /** Matches the program's file name, or a flag that only this program has. */
   word: RegExp;
-  /** Of the variables that it reads. */
+  /** The prefix of the variables that it reads. */
   prefix?: string;
+  /** Matches its flags that take no value. */
   switches?: RegExp;
   /** Adjusts the section; undefined drops it. */
   refine?(section: Section, words: Word[], source: Source): Section | undefined;
@@ -46,6 +45,40 @@ interface Program {
 /** Commands that name a program without running it. */
 export const MENTION = /^(?:echo|printf|which|type|hash|test|command -v|\[\[?) /;
 
+const NO_SWITCHES = /^$/;
+
+/** Whether the command runs through sudo without -E, which drops the caller's variables. */
+const dropsVariables = (wrappers: Word[]): boolean =>
+  wrappers.some(({ text }) => text === 'sudo') && !wrappers.some(({ text }) => /^(?:-E|--preserve-env)/.test(text));
+
+/** A list of flags without a program, as in the value of a variable. */
+const isFlagList = ({ words: [first] }: ShellCommand) => first?.text.startsWith('--') && !first.isItem;
+
+/** A variable among the arguments whose value is not known, and whose name suggests that it holds flags. */
+function findUnknownFlags(words: Word[]): Word | undefined {
+  return words.find(({ text }, index) => {
+    const isVariable = /^\$\{?[A-Za-z][\w[@\]]*\}?$/.test(text);
+    const isValueOfFlag = /^-[^=]*$/.test(words[index - 1]?.text ?? '');
+    return isVariable && !isValueOfFlag && /opt|arg|flag|tls|ssl|cert|auth|etcd/i.test(text);
+  });
+}
+
+/** Adds flags after the program's name, or before the flag by which the program was recognized. */
+function addFlags(command: ShellCommand, program: Program, anchor: Word, settings: SettingPair[]): Splice[] {
+  const isFlag = anchor.text.startsWith('-');
+  // curl and wget, which have no prefix, get a space: curl does not accept `=`.
+  const separator = isFlag || program.prefix !== undefined ? '=' : ' ';
+  const flags = settings.flatMap(([key, value]) => {
+    if (!anchor.isItem) return key + separator + anchor.write(value);
+    return separator === '=' ? `${key}=${value}` : [key, value];
+  });
+  // In a YAML list, new items follow their anchor, and must not separate a flag from its value in the next item.
+  const hasValueInNextItem = isFlag && anchor.isItem && !anchor.text.includes('=');
+  const nextItem = hasValueInNextItem ? command.words[command.words.lastIndexOf(anchor) + 1] : undefined;
+  return command.insert(flags, nextItem ?? anchor, isFlag ? 'before' : 'after');
+}
+
+/** Reads one command as a connection. Its anchor is the word by which the program was recognized. */
 function toSection(source: Source, command: ShellCommand, program: Program): Section | undefined {
   const index = command.words.findLastIndex(({ text }) => program.word.test(text));
   const anchor = command.words[index];
@@ -53,41 +86,31 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
   const isFlag = anchor.text.startsWith('-');
   const isMentioned = command.nesting !== 'substitution' && MENTION.test(command.statement?.words.join(' ') ?? '');
   if (source.isFile && !isFlag && isMentioned) return undefined;
-  const [before, words] = [command.words.slice(0, index), command.words.slice(isFlag ? 0 : index + 1)];
-  const isInContainer = usesContainer(before);
-  const isSudo =
-    before.some(({ text }) => text === 'sudo') && !before.some(({ text }) => /^(?:-E|--preserve-env)/.test(text));
-  const inherited =
-    program.prefix === undefined || (isSudo && !isInContainer)
-      ? []
-      : [
-          ...(isFlag || command.container || source.launch || readUnit(source)
-            ? []
-            : readEnvironment(source, program.prefix)),
-          ...command.variables,
-        ];
-  // Flags are often spread over several variables.
-  const isFragment = ({ words }: ShellCommand) => isFlag && words[0]?.text.startsWith('--') && !words[0].isItem;
-  const siblings = isFragment(command) ? readCommands(source).commands.filter(isFragment).slice(0, 50) : [];
-  const unknown = words.find(
-    ({ text }, at) =>
-      /^\$\{?[A-Za-z][\w[@\]]*\}?$/.test(text) &&
-      !/^-[^=]*$/.test(words[at - 1]?.text ?? '') &&
-      /opt|arg|flag|tls|ssl|cert|auth|etcd/i.test(text),
-  );
+  const wordsBefore = command.words.slice(0, index);
+  const words = command.words.slice(isFlag ? 0 : index + 1);
+  const isSudo = dropsVariables(wordsBefore);
+
+  const inheritedVariables: Field[] = [];
+  if (program.prefix !== undefined && (!isSudo || usesContainer(wordsBefore))) {
+    const hasOwnEnvironment = isFlag || command.container || source.launch || readUnit(source);
+    if (!hasOwnEnvironment) inheritedVariables.push(...readEnvironment(source, program.prefix));
+    inheritedVariables.push(...command.variables);
+  }
+  // Flags are often spread over several variables, so all such lists are read together.
+  const flagLists = isFlag && isFlagList(command) ? readCommands(source).commands.filter(isFlagList).slice(0, 50) : [];
+  const unknown = findUnknownFlags(words);
+  const unreadFile = program.prefix && !isSudo ? command.sourced : undefined;
   const section: Section = {
     start: anchor.start,
-    elsewhere: unknown
-      ? { ...unknown, key: '', name: unknown.text, values: [] }
-      : program.prefix && !isSudo
-        ? command.sourced
-        : undefined,
+    elsewhere: unknown ? { ...unknown, key: '', name: unknown.text, values: [] } : unreadFile,
     style: 'flag',
     fields: [
-      ...siblings.flatMap((each) => readFlags(source, each.words, /^$/)).filter(({ key }) => !program.word.test(key)),
-      ...inherited,
-      ...readAssignments(source, before),
-      ...readFlags(source, words, program.switches ?? /^$/),
+      ...flagLists
+        .flatMap((each) => readFlags(source, each.words, NO_SWITCHES))
+        .filter(({ key }) => !program.word.test(key)),
+      ...inheritedVariables,
+      ...readAssignments(source, wordsBefore),
+      ...readFlags(source, words, program.switches ?? NO_SWITCHES),
     ],
     container: command.container,
     launch: command,
@@ -95,23 +118,15 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
     notes: unknown
       ? [unclear(unknown.start, t`${unknown.text} has a value that is only known at run time.`, 'additions')]
       : [],
-    add: (settings) => {
-      // curl does not accept `=`.
-      const join = isFlag || program.prefix !== undefined ? '=' : ' ';
-      const added = settings.flatMap(([key, value]) =>
-        !anchor.isItem ? key + join + anchor.write(value) : join === '=' ? `${key}=${value}` : [key, value],
-      );
-      const isAlone = isFlag && !anchor.text.includes('=');
-      return command.insert(
-        added,
-        (isAlone && anchor.isItem && command.words[index + 1]) || anchor,
-        isFlag ? 'before' : 'after',
-      );
-    },
+    add: (settings) => addFlags(command, program, anchor, settings),
   };
   return program.refine ? program.refine(section, words, source) : section;
 }
 
+/**
+ * One section for each command that runs the program.
+ * @param marker a quick test that spares other texts the shell reader
+ */
 export const commandLines =
   (marker: RegExp, program: Program): Format =>
   (source) => {
@@ -133,8 +148,10 @@ function addVariables(source: Source, beside: Field, settings: SettingPair[]): S
   const write = ([key, value]: SettingPair) =>
     /^(?:Environment=|\s*- )/.test(lead) ? quoteUnitWord(`${key}=${value}`) : `${key}=${quote(value)}`;
   const prefix = /^\s*(?:export |ENV |Environment=|- )?/.exec(lead)?.[0] ?? '';
-  if (/^\s*(?:#.*)?$/.test(slice(source, { start: beside.end, end: line.end })) && (prefix === lead || prefix.trim()))
-    return [{ after: beside.end, text: settings.map((pair) => prefix + write(pair)).join('\n') }];
+  const endsLine = /^\s*(?:#.*)?$/.test(slice(source, { start: beside.end, end: line.end }));
+  const hasOwnLine = endsLine && (prefix === lead || prefix.trim() !== '');
+  if (hasOwnLine) return [{ after: beside.end, text: settings.map((pair) => prefix + write(pair)).join('\n') }];
+  // Within a command, the new variables go before the existing one. For Docker, each needs its own -e.
   const flag = /(?:-e|--env) +$/.exec(lead.slice(-20))?.[0] ?? '';
   const text = settings.map((pair) => `${write(pair)} ${flag}`).join('');
   return [
@@ -147,15 +164,18 @@ function addVariables(source: Source, beside: Field, settings: SettingPair[]): S
   ];
 }
 
-/** An environment file, `export` lines, a unit, assignments before a command, or a Compose service. */
+/**
+ * Reads the variables with a prefix from an environment file, `export` lines, a unit, assignments before a command, or
+ * a Compose service.
+ */
 export const variables =
   (prefix: string, refine: Program['refine'] = (section) => section): Format =>
   (source) => {
     if (!source.text.includes(prefix)) return [];
     const isOwn = ({ key }: Field) => key.startsWith(prefix);
-    const { commands, variables: set } = readCommands(source);
+    const { commands, variables: assigned } = readCommands(source);
     const containers = [...listContainers(source), ...commands.filter(({ words }) => usesContainer(words))];
-    const contained = containers.flatMap((each): Section | [] => {
+    const containerSections = containers.flatMap((each): Section | [] => {
       const fields = each.variables.filter(isOwn);
       const last = fields.at(-1);
       if (last === undefined) return [];
@@ -163,132 +183,17 @@ export const variables =
         ('node' in each && each.addVariables) || ((settings) => addVariables(source, last, settings));
       return refine({ start: last.start, style: 'variable', fields, add, launch: each }, [], source) ?? [];
     });
-    if (contained.length > 0) return contained;
+    if (containerSections.length > 0) return containerSections;
     const words = commands.flatMap((command) => command.words);
-    const fields = [...set, ...readAssignments(source, words)].filter(isOwn);
+    const fields = [...assigned, ...readAssignments(source, words)].filter(isOwn);
     const last = fields.at(-1);
     const isInContainer =
       /^[ \t]+environment:/m.test(source.text) || commands.some((each) => usesContainer(each.words));
     const container = isInContainer ? { mounts: [] } : undefined;
+    const add = (beside: Field) => (settings: SettingPair[]) => addVariables(source, beside, settings);
+    // Without a NAME=value anywhere, the variables may be the keys of a YAML map.
     const sections: Section[] = last
-      ? [
-          {
-            start: last.start,
-            style: 'variable',
-            fields,
-            container,
-            add: (settings) => addVariables(source, last, settings),
-          },
-        ]
+      ? [{ start: last.start, style: 'variable', fields, container, add: add(last) }]
       : yamlMaps(/:/, ({ children }) => children.some(isOwn) && { style: 'variable', container })(source);
     return sections.flatMap((section) => refine(section, [], source) ?? []);
-  };
-
-/** Flags of curl and wget whose value can look like an address. */
-const NOT_A_TARGET =
-  /^(?:-[a-zA-Z]*[uUxdHeoEbFTw]|--(?:[\w-]*(?:user|proxy|data|pass|password|header|referer|bearer|cert|key)(?:-(?:raw|binary|urlencode))?|resolve|connect-to|json))$/;
-
-/** A header that comes from a file or a variable may be the one with the token. */
-const TOKEN_HEADER = /^(?:(?:authorization|grpc-metadata-token):|[@$])/i;
-
-/** A client of the JSON gateway sends its password to get a token, and then sends that token in a header. */
-function sendsLogin(section: Section, words: Word[], path: string): boolean {
-  if (path.endsWith('/auth/authenticate') || findField(section, ['-K', '--config'])) return true;
-  return words.some(({ text }, index) => {
-    const attached = /^(?:--header=|-H)(.+)/.exec(text)?.[1];
-    if (attached !== undefined) return TOKEN_HEADER.test(attached);
-    return /^(?:--header|-[a-zA-Z]*H)$/.test(words[index - 1]?.text ?? '') && TOKEN_HEADER.test(text);
-  });
-}
-
-/** curl and wget take their URLs as arguments; the path decides the API. */
-export function readRequest(section: Section, words: Word[]): Section | undefined {
-  const targets = words.filter(
-    ({ text }, index) =>
-      /^(?:h[tps]{2,5}:\/\/|[\w.[\]:${}-]+:\d+(?:\/|$))/.test(text) && !NOT_A_TARGET.test(words[index - 1]?.text ?? ''),
-  );
-  const path = /^(?:\w+:\/\/)?(?:.*@)?[^/]*(\/[^?#]*)/.exec(targets[0]?.text ?? '')?.[1] ?? '/version';
-  const isGateway = /^\/v3(?:alpha|beta)?\//.test(path);
-  return {
-    ...section,
-    fields: [...section.fields, ...targets.map((word) => ({ ...word, key: 'URL', name: 'URL', values: [word] }))],
-    hasLogin: sendsLogin(section, words, path),
-    usesNoKeys: isGateway && !/^\/\w+\/(?:kv|watch)\b/.test(path),
-    // The check sends a GET, so only paths that answer one are kept.
-    rules: isGateway
-      ? { api: 'gateway' }
-      : { path: /^\/(?:(?:health|metrics|livez|readyz)\b.*|v2\/keys)/.exec(path)?.[0] ?? '/version' },
-    label: isGateway || path.startsWith('/v2/keys') || /:2379\b/.test(targets[0]?.text ?? '') ? 'etcd' : '',
-  };
-}
-
-/** curl has clustered switches (`-sk`), `--cert FILE:PASSWORD` and `--resolve`. */
-export function readCurl(section: Section, words: Word[], source: Source): Section | undefined {
-  const fields = section.fields.flatMap((field): Field[] => {
-    const [value] = field.values;
-    if (/^-[sSvLfiIgk46]*k[a-zA-Z]*$/.test(field.key) && value)
-      return [{ ...field, key: '-k', values: [{ ...value, text: 'true' }] }];
-    if (value === undefined || !/^(?:--cert|-E)$/.test(field.key) || !/(?<!^[A-Za-z]):/.test(value.text))
-      return [field];
-    const raw = slice(source, value);
-    const end = raw.includes(':') ? value.start + raw.indexOf(':') : value.end;
-    const reopened = (raw.includes(':') && /^(["'])[^"']*:/.exec(raw)?.[1]) || '';
-    const file = {
-      ...value,
-      end,
-      text: value.text.split(':')[0] ?? '',
-      write: (text: string) => (isPlainWord(text) ? reopened + text : value.write(text) + reopened),
-    };
-    return [
-      { ...field, end, values: [file] },
-      { ...field, key: '--pass' },
-    ];
-  });
-  const resolved = new Map<string, string>();
-  for (const { key, values } of fields) {
-    const [, name, address] =
-      (key === '--resolve' && /^\+?([^:]+:\d+):([\d.]+|\[[\da-f:]+\])(?:,|$)/.exec(values[0]?.text ?? '')) || [];
-    if (name && address) resolved.set(name, address);
-  }
-  return readRequest({ ...section, fields, resolved }, words);
-}
-
-const V3_COMMAND =
-  /^(?:get|put|del|txn|watch|lease|member|endpoint|alarm|auth|user|role|snapshot|defrag|compact(?:ion)?|move-leader|lock|elect|check)$/;
-const V2_COMMAND = /^(?:cluster-health|ls|mk|mkdir|rm|rmdir|set|setdir)$/;
-
-/** etcdctl has other flags for the v2 API. The word "etcdctl" in a sentence is no command. */
-export const readEtcdctl =
-  (v2: Section['rules']): NonNullable<Program['refine']> =>
-  (section, words, source) => {
-    const subcommand = words.find(({ text }) => V3_COMMAND.test(text) || V2_COMMAND.test(text));
-    const hasSettings = section.fields.some(
-      ({ key, start }) => start >= 0 && /^(?:--|ETCDCTL_)(?:endpoint|peers|ca|cert|key)/i.test(key),
-    );
-    const isOffline = subcommand?.text === 'snapshot' && !words.some(({ text }) => text === 'save');
-    // etcd's own unit may run etcdctl without settings.
-    if (isOffline || (!hasSettings && (!subcommand || source.knownOnly || ETCD_SERVER.test(source.text))))
-      return undefined;
-    const api = findText(section, ['ETCDCTL_API']);
-    const isV2 = api === '2' || (api === undefined && V2_COMMAND.test(subcommand?.text ?? ''));
-    // Without a file or --insecure-transport=false, etcdctl has no TLS configuration to turn verification off in.
-    const hasTls = findField(
-      section,
-      ['cacert', 'cert', 'key', 'insecure-transport'].flatMap((name) => [
-        `--${name}`,
-        `ETCDCTL_${name.toUpperCase().replace('-', '_')}`,
-      ]),
-    );
-    const fields = section.fields.filter(({ key }) => hasTls || !/skip.tls/i.test(key));
-    const isUnknown = section.elsewhere && !fields.some(({ key }) => /endpoint|peers/i.test(key));
-    const obstacle = isUnknown
-      ? t`The endpoints come from a variable or another file. Check the file that sets them.`
-      : undefined;
-    const assumptions =
-      fields.length < section.fields.length && !source.knownOnly
-        ? [t`Assuming etcdctl 3.5 or older, which skips verification only if a TLS file is set.`]
-        : [];
-    // "endpoint health" and "endpoint status" connect to each address separately.
-    const rules = isV2 && v2 ? v2 : { sharesScheme: !words.some(({ text }) => text === 'endpoint') };
-    return { ...section, fields, obstacle, assumptions, rules, isDynamic: isUnknown };
   };

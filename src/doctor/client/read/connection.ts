@@ -1,51 +1,35 @@
-/** Applies a row's rules to the settings of one connection. */
+/**
+ * Turns the fields of one connection (a `Section`) into what the program will really do: which URLs it dials, with
+ * which files and checks. The rules come from the program's row in the table of clients.
+ */
 
 import { t } from '../../../base/language.ts';
 import { FILE_ROLES } from '../evidence.ts';
-import type { ClientConfig, ClientEndpoint, ClientFile, ClientProgram, ClientSetting, ReadSettings } from '../types.ts';
-import { type ConfiguredAddress, changeAddresses, formatAddress, listAddresses } from './addresses.ts';
+import type { ClientConfig, ClientEndpoint, ClientFile, ClientProgram, ReadSettings } from '../types.ts';
+import { type ConfiguredAddress, formatAddress, listAddresses } from './addresses.ts';
 import { toUserId } from './containers.ts';
 import { findImageUser, listContainerAddresses } from './docker.ts';
-import { type ConnectionSettings, chooseKey, join, setValues } from './edit.ts';
+import { type ConnectionSettings, chooseKey } from './edit.ts';
 import { followMounts, getFolder, joinPath } from './files.ts';
+import { listIgnored } from './ignored.ts';
 import { reportNotes, unseen } from './notes.ts';
-import { guessRole } from './roles.ts';
 import {
-  type Field,
   findField,
   findText,
-  getLineSpan,
   isInline,
-  locate,
   type Rules,
   type Scheme,
   type Section,
   type Source,
-  slice,
-  toEdits,
   UNRESOLVED,
-  type Value,
 } from './source.ts';
 import { listNotes } from './strict/index.ts';
+import { toSetting } from './to-setting.ts';
 
 const isTrue = (text: string | undefined): boolean => /^(?:true|yes|on|1|required)$/i.test(text ?? '');
 const isFalse = (text: string | undefined): boolean => /^(?:false|no|off|0|none)$/i.test(text ?? '');
 
-function toSetting(source: Source, field: Field, value: Value | undefined, shown = value?.text ?? ''): ClientSetting {
-  const at = value?.start ?? field.start;
-  const isOneLine = field.start >= getLineSpan(source, at).start && field.end <= getLineSpan(source, at).end;
-  const raw = at < 0 || !isOneLine ? '' : slice(source, field);
-  // URLs can carry a password or a token.
-  const isSafe = raw !== '' && shown !== '' && raw.length < 999 && !/[@?]|passw|credentials /i.test(raw);
-  const separator = field.name.startsWith('-') || at < 0 ? '=' : ': ';
-  return {
-    name: field.name,
-    value: shown,
-    ...locate(source, at),
-    text: isSafe ? raw : shown ? field.name + separator + shown : field.name,
-  };
-}
-
+/** The addresses in the settings. Without any, one from the pasted error or the program's default is assumed. */
 function findAddresses(
   source: Source,
   section: Section,
@@ -59,15 +43,16 @@ function findAddresses(
     return { addresses: fields.flatMap(listAddresses), assumptions: [] };
   }
   // An excerpt often lacks the address, while the error below it has one.
-  const logged = source.knownOnly ? /\bhttps?:\/\/[\w.-]{1,253}:2379\b/.exec(source.text) : null;
-  const text = logged?.[0] ?? defaultEndpoint;
+  const loggedUrl = source.knownOnly ? /\bhttps?:\/\/[\w.-]{1,253}:2379\b/.exec(source.text) : null;
+  const text = loggedUrl?.[0] ?? defaultEndpoint;
   const key = chooseKey(section, keys) ?? '';
   if (text === undefined) return { addresses: [], assumptions: [] };
-  const place = { start: logged?.index ?? section.start, end: logged?.index ?? section.start };
+  const place = { start: loggedUrl?.index ?? section.start, end: loggedUrl?.index ?? section.start };
   const field = { ...place, key, name: key.split('.').at(-1) ?? '', values: [{ ...place, text, write: String }] };
   return { addresses: listAddresses(field), assumptions: [t`No endpoint is set, so ${text} was assumed.`] };
 }
 
+/** Where a path in the settings leads on the host. In a container, it is followed through the mounts. */
 function placeFile(
   source: Source,
   { container }: Section,
@@ -82,6 +67,9 @@ function placeFile(
   return onHost === undefined ? { path, isInContainer: true } : { path: onHost };
 }
 
+/**
+ * The CA file, certificate and key. One that is inline or has an unknown variable in its path is listed as `unread`.
+ */
 function readFiles(
   source: Source,
   section: Section,
@@ -114,86 +102,24 @@ function readFiles(
   return { unread: FILE_ROLES.map((role) => ({ role, setting: toSetting(source, elsewhere, undefined) })) };
 }
 
-/** Settings that look like one that is missing, and URLs where only hosts are allowed. */
-function listIgnored(connection: ConnectionSettings): ClientConfig['ignored'] {
-  const { source, section, rules, targets } = connection;
-  const known = new Set(Object.values(rules.settings).flat());
-  const ignored: ClientConfig['ignored'] = [];
-  for (const field of section.fields.filter(({ key }) => rules.misplaced?.test(key) && !known.has(key)).slice(0, 50)) {
-    const [value] = field.values;
-    const isFile =
-      /^[~.]?\/.*\/|\.(?:pem|crt|cer|key)$/.test(value?.text ?? '') && !/pass|secret|token/i.test(field.key);
-    const role =
-      /^(?:scheme|protocol)$/.test(field.name) && value?.text === 'https'
-        ? 'scheme'
-        : /^server_?name$/i.test(field.name)
-          ? 'serverName'
-          : isFile && guessRole(field.name);
-    if (
-      !role ||
-      !value ||
-      isInline(value.text) ||
-      findField(section, rules.settings[role]) ||
-      ignored.some((each) => each.role === role)
-    )
-      continue;
-    const key = rules.settings[role]?.find((each) =>
-      chooseKey(
-        {
-          ...section,
-          style: field.key.startsWith('-')
-            ? 'flag'
-            : field.key.includes('.') || section.style === 'key'
-              ? 'key'
-              : 'variable',
-        },
-        [each],
-      ),
-    );
-    if (key === undefined) continue;
-    const parent = field.key.slice(0, -field.name.length);
-    const start = field.start + slice(source, field).indexOf(field.name);
-    const isRenamed = field.start >= 0 && key.startsWith(parent) && !key.slice(parent.length).includes('.');
-    const isAlone =
-      slice(source, getLineSpan(source, field.start)).replace(/\s#.*/, '').trim() === slice(source, field);
-    const splices = isRenamed
-      ? [{ start, end: start + field.name.length, text: key.slice(parent.length), context: field }]
-      : join([
-          isAlone ? [{ start: field.start, end: field.end, text: '' }] : [],
-          setValues(connection, [[role, value.text]]),
-        ]);
-    ignored.push({ role, setting: toSetting(source, field, value), edits: toEdits(source, splices ?? []) });
-  }
-  const urls = targets.filter(
-    ({ address }) =>
-      address.scheme && rules.settings.hosts?.includes(address.field.key) && section.fields.includes(address.field),
-  );
-  if (urls[0]?.address.scheme !== undefined) {
-    const stripped = urls.map(({ address }) => changeAddresses(source, [address], () => ({ scheme: '' })));
-    const splices = join([
-      ...stripped,
-      urls[0].address.scheme === 'https' && rules.settings.scheme ? setValues(connection, [['scheme', 'https']]) : [],
-    ]);
-    ignored.push({ role: 'scheme', setting: urls[0].endpoint.setting, edits: toEdits(source, splices ?? []) });
-  }
-  return ignored;
-}
-
 const isVariable = (key: string): boolean => /^[A-Z\d]+_[A-Z\d_]+$/.test(key);
 
-/** A login has no effect on the connection. */
+/** The variables that would change the connection, and that the text does not set. Those for a login do not count. */
 function listUnreadVariables({ fields }: Section, { settings: { login: _, ...settings } }: Rules): string[] {
   const variables = Object.values(settings).flat().filter(isVariable);
   return variables.filter((variable) => fields.every(({ key }) => key !== variable));
 }
 
+/** etcd's usual ports, and those of local test clusters such as 12379 and 22379. */
 const ETCD_PORT = /:(?:[1-3]?23(?:79|8[01])|4001)$/;
 
-/** Proxies, Prometheus and curl also talk to other servers. */
+/**
+ * Picks the addresses that lead to etcd, for programs that also talk to other servers: proxies, Prometheus and curl.
+ */
 function selectEtcd(targets: ConnectionSettings['targets'], label = ''): ConnectionSettings['targets'] {
   const byPort = targets.filter(({ endpoint }) => ETCD_PORT.test(endpoint.url));
   if (byPort.length > 0) return byPort;
-  // Exporters often run on etcd's hosts, in a job that is named after them.
+  // A job named after etcd counts too, except for the ports of exporters and the kubelet on the same hosts.
   return targets.filter(({ endpoint: { url } }) => /etcd/i.test(label) && !/:(?:9[01]\d\d|10250)$/.test(url));
 }
 
@@ -201,6 +127,7 @@ function selectEtcd(targets: ConnectionSettings['targets'], label = ''): Connect
 const SERVICE_NAME = /^(?!localhost$)[\w-]+$|\.svc(?:\.|$)|\.docker\.internal$/;
 const LOOPBACK = /^(?:localhost$|127\.|\[::1\])/;
 
+/** A connection that was read, and that may or may not go to etcd. */
 export interface Candidate {
   config: ReadSettings;
   connection: ConnectionSettings;
@@ -208,45 +135,64 @@ export interface Candidate {
   isEtcd: boolean;
 }
 
-export function readConnection(source: Source, program: ClientProgram, row: Rules, section: Section): Candidate {
-  const rules = { ...row, ...section.rules };
-  const { settings } = rules;
-  const files = readFiles(source, section, rules);
-  const has = (role: (typeof FILE_ROLES)[number]) =>
-    role in files || files.unread?.some((each) => each.role === role) === true;
-  const getScheme: ConnectionSettings['getScheme'] = (scheme, added = {}) => {
-    const hasTlsSettings =
-      FILE_ROLES.some((role) => has(role) || added[role]) || isFalse(findText(section, settings.plain));
-    return (rules.usesTls?.({ scheme, hasCa: has('ca') || added.ca !== undefined, hasTlsSettings }) ??
-      scheme === 'https')
-      ? 'https'
-      : 'http';
+type Files = ReturnType<typeof readFiles>;
+type Targets = ConnectionSettings['targets'];
+
+const isFileSet = (files: Files, role: (typeof FILE_ROLES)[number]): boolean =>
+  role in files || files.unread?.some((each) => each.role === role) === true;
+
+/** The program's rule for whether it uses TLS, which may depend on the files that it has. */
+function createSchemeRule(section: Section, rules: Rules, files: Files): ConnectionSettings['getScheme'] {
+  return (scheme, added = {}) => {
+    const hasFiles = FILE_ROLES.some((role) => isFileSet(files, role) || added[role]);
+    const hasTlsSettings = hasFiles || isFalse(findText(section, rules.settings.plain));
+    const hasCa = isFileSet(files, 'ca') || added.ca !== undefined;
+    const usesTls = rules.usesTls?.({ scheme, hasCa, hasTlsSettings }) ?? scheme === 'https';
+    return usesTls ? 'https' : 'http';
   };
-  const [schemeField, nameField] = [findField(section, settings.scheme), findField(section, settings.serverName)];
-  const verify = findText(section, settings.verify);
-  const verifiesByDefault = rules.verifies === 'with-ca' ? has('ca') : (rules.verifies ?? true);
-  const verifies =
-    !isTrue(findText(section, settings.insecure)) && (verify === undefined ? verifiesByDefault : !isFalse(verify));
-  const { addresses, assumptions } = findAddresses(source, section, rules);
-  const written = /^https?$/i.exec(schemeField?.values[0]?.text ?? '')?.[0].toLowerCase() as Scheme | undefined;
-  const setPort =
-    Number(/^\d{1,4}$|^[1-5]\d{4}$|^6[0-4]\d{3}$/.exec(findText(section, settings.port) ?? '')?.[0]) || undefined;
-  const leader = rules.sharesScheme && rules.api === 'grpc' ? addresses[0] : undefined;
-  const all = addresses.map((address) => {
-    const scheme = getScheme((leader ?? address).scheme ?? written);
-    const port = address.port ?? setPort ?? (!rules.isGeneral ? 2379 : scheme === 'https' ? 443 : 80);
-    const name = nameField?.values[0]?.text ?? rules.expectedName ?? address.host.replace(/[[\]]/g, '');
+}
+
+function verifiesServer(section: Section, rules: Rules, files: Files): boolean {
+  if (isTrue(findText(section, rules.settings.insecure))) return false;
+  const verify = findText(section, rules.settings.verify);
+  if (verify !== undefined) return !isFalse(verify);
+  return rules.verifies === 'with-ca' ? isFileSet(files, 'ca') : (rules.verifies ?? true);
+}
+
+/** A number up to 64999. */
+const PORT = /^\d{1,4}$|^[1-5]\d{4}$|^6[0-4]\d{3}$/;
+
+function getDefaultPort({ isGeneral }: Rules, scheme: Scheme): number {
+  if (!isGeneral) return 2379;
+  return scheme === 'https' ? 443 : 80;
+}
+
+/** Completes each address with the scheme, port and server name that the program uses for it. */
+function listTargets(
+  { source, section, rules, getScheme }: Omit<ConnectionSettings, 'targets' | 'limits'>,
+  addresses: ConfiguredAddress[],
+  verifies: boolean,
+): Targets {
+  const { settings } = rules;
+  const schemeText = findText(section, settings.scheme) ?? '';
+  const schemeSetting = /^https?$/i.exec(schemeText)?.[0].toLowerCase() as Scheme | undefined;
+  const portSetting = Number(PORT.exec(findText(section, settings.port) ?? '')?.[0]) || undefined;
+  const decidingAddress = rules.sharesScheme && rules.api === 'grpc' ? addresses[0] : undefined;
+  return addresses.map((address) => {
+    const scheme = getScheme((decidingAddress ?? address).scheme ?? schemeSetting);
+    const port = address.port ?? portSetting ?? getDefaultPort(rules, scheme);
+    const name = findText(section, settings.serverName) ?? rules.expectedName ?? address.host.replace(/[[\]]/g, '');
     const url = formatAddress(address, { scheme, port, host: section.resolved?.get(`${address.host}:${port}`) });
     const setting = toSetting(source, address.field, address.value, formatAddress(address));
     const endpoint: ClientEndpoint = { url, ...(name && verifies && !UNRESOLVED.test(name) && { name }), setting };
     if (!section.fields.includes(address.field)) endpoint.isDefault = true;
     return { address, endpoint };
   });
-  const selected = rules.isGeneral ? selectEtcd(all, section.label) : all;
-  const targets = selected.length > 0 ? selected : all;
-  const connection = { source, section, rules, limits: program.limits, targets, getScheme };
-  const usesScheme = schemeField !== undefined && addresses.some(({ scheme }) => scheme === undefined);
-  const { folder, container } = section;
+}
+
+/** Which targets the doctor can test from the host. That is not all of them if the program's container has its own network. */
+function readNetwork({ source, section, targets }: ConnectionSettings) {
+  const { container } = section;
   // A pasted manifest may be an excerpt without its network settings, whereas a command is complete.
   const isIsolated = container?.hasOwnNetwork && (source.isFile || (container.networks && !source.knownOnly));
   const neighbors = isIsolated && container.networks ? listContainerAddresses(source, container.networks) : undefined;
@@ -254,39 +200,73 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
     source.isFile && isIsolated && SERVICE_NAME.test(host) && !neighbors?.has(host);
   const reachable = targets.filter(({ address }) => !section.obstacle && !isUnresolved(address.host));
   const dialsNeighbor = reachable.some(({ address }) => neighbors?.has(address.host));
+  const notes = targets
+    .filter(({ address: { host } }) => isUnresolved(host) || (isIsolated && LOOPBACK.test(host)))
+    .map(({ address: { host, value } }) =>
+      unseen(value.start, t`The container has its own network, in which ${host} could not be tested.`),
+    );
+  return { reachable, containerAddresses: dialsNeighbor ? neighbors : undefined, notes };
+}
+
+/** The account, working folder and network in which the program runs, as far as they are known. */
+function readContext(source: Source, section: Section): Partial<ReadSettings> {
+  const { folder, container } = section;
   const user = section.user ?? toUserId(findImageUser(source, container?.image));
-  const hasLogin =
-    section.hasLogin || findField(section, settings.login) || addresses.some(({ login }) => login !== '');
+  const context: Partial<ReadSettings> = {};
+  if (user && /^\w[\w.-]*(?::\w[\w.-]*)?$/.test(user)) context.user = user;
+  if (folder?.startsWith('/') && !container && !UNRESOLVED.test(folder)) context.workingFolder = folder;
+  if (container && container.hasOwnNetwork !== false) context.mayHaveOwnNetwork = true;
+  return context;
+}
+
+/** The facts about a connection that are either true or absent. */
+function readSwitches(section: Section, { settings }: Rules, addresses: ConfiguredAddress[]): Partial<ReadSettings> {
+  const switches: Partial<ReadSettings> = {};
+  if (settings.pinned && isFalse(findText(section, settings.pinned) ?? 'false')) switches.followsMembers = true;
+  if (findField(section, settings.passphrase)) switches.hasPassphrase = true;
+  if (section.hasLogin || findField(section, settings.login) || addresses.some(({ login }) => login !== ''))
+    switches.hasLogin = true;
+  if (section.usesNoKeys) switches.usesNoKeys = true;
+  return switches;
+}
+
+export function readConnection(source: Source, program: ClientProgram, row: Rules, section: Section): Candidate {
+  const rules = { ...row, ...section.rules };
+  const { settings } = rules;
+  const files = readFiles(source, section, rules);
+  const getScheme = createSchemeRule(section, rules, files);
+  const verifies = verifiesServer(section, rules, files);
+  const { addresses, assumptions } = findAddresses(source, section, rules);
+  const allTargets = listTargets({ source, section, rules, getScheme }, addresses, verifies);
+  const etcdTargets = rules.isGeneral ? selectEtcd(allTargets, section.label) : allTargets;
+  const targets = etcdTargets.length > 0 ? etcdTargets : allTargets;
+  const connection = { source, section, rules, limits: program.limits, targets, getScheme };
+  const { reachable, containerAddresses, notes: networkNotes } = readNetwork(connection);
+
+  const schemeField = findField(section, settings.scheme);
+  const nameField = findField(section, settings.serverName);
+  const usesSchemeField = schemeField !== undefined && addresses.some(({ scheme }) => scheme === undefined);
   const config: ReadSettings = {
     program,
     endpoints: [...new Map(reachable.map(({ endpoint }) => [endpoint.url, endpoint])).values()],
     api: rules.api,
     ...(rules.api === 'http' && { path: findText(section, settings.path)?.split('?')[0] ?? rules.path ?? '/version' }),
-    ...(usesScheme && { scheme: toSetting(source, schemeField, schemeField.values[0]) }),
+    ...(usesSchemeField && { scheme: toSetting(source, schemeField, schemeField.values[0]) }),
     ...files,
     ...(nameField && { serverName: toSetting(source, nameField, nameField.values[0]) }),
     verifies,
-    ...(settings.pinned && isFalse(findText(section, settings.pinned) ?? 'false') && { followsMembers: true }),
-    ...(findField(section, settings.passphrase) && { hasPassphrase: true }),
-    ...(hasLogin && { hasLogin: true }),
-    ...(section.usesNoKeys && { usesNoKeys: true }),
-    ...(user && /^\w[\w.-]*(?::\w[\w.-]*)?$/.test(user) && { user }),
-    ...(folder?.startsWith('/') && !container && !UNRESOLVED.test(folder) && { workingFolder: folder }),
-    ...(container && container.hasOwnNetwork !== false && { mayHaveOwnNetwork: true }),
-    ...(dialsNeighbor && { containerAddresses: neighbors }),
+    ...readSwitches(section, rules, addresses),
+    ...readContext(source, section),
+    ...(containerAddresses && { containerAddresses }),
     unreadVariables: listUnreadVariables(section, rules),
     loginVariables: settings.login?.filter(isVariable),
     ignored: listIgnored(connection),
     assumptions: [...(section.assumptions ?? []), ...assumptions],
   };
-  const internal = targets
-    .filter(({ address: { host } }) => isUnresolved(host) || (isIsolated && LOOPBACK.test(host)))
-    .map(({ address: { host, value } }) =>
-      unseen(value.start, t`The container has its own network, in which ${host} could not be tested.`),
-    );
+  const isMeantForEtcd = !rules.isGeneral || /etcd/i.test(section.label ?? '');
   return {
-    config: { ...config, ...reportNotes(source, program, [...listNotes(connection, config), ...internal]) },
+    config: { ...config, ...reportNotes(source, program, [...listNotes(connection, config), ...networkNotes]) },
     connection,
-    isEtcd: selected.length > 0 || (all.length === 0 && (!rules.isGeneral || /etcd/i.test(section.label ?? ''))),
+    isEtcd: etcdTargets.length > 0 || (allTargets.length === 0 && isMeantForEtcd),
   };
 }

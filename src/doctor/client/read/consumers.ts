@@ -1,4 +1,7 @@
-/** Everything in a client's files that receives settings: connections to any server, commands and containers. */
+/**
+ * Lists the consumers in a client's files: everything that receives settings, be it a connection to any server, a
+ * command or a container. affected.ts compares these lists before and after an edit, to see what else the edit changes.
+ */
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { formatAddress, listAddresses } from './addresses.ts';
@@ -8,7 +11,7 @@ import { listContainers } from './containers.ts';
 import type { ConnectionSettings } from './edit.ts';
 import { listSections } from './launch.ts';
 import { readCommands } from './manifests.ts';
-import type { ShellCommand } from './shell.ts';
+import type { ShellCommand } from './shell-command.ts';
 import { contains, type Field, findText, parseOnce, type Rules, type Section, type Source } from './source.ts';
 import { findCommand } from './strict/doubts.ts';
 import { isShellFile } from './strict/script.ts';
@@ -16,18 +19,21 @@ import { readUnit } from './unit.ts';
 import { getText, type YamlNode } from './yaml.ts';
 
 export interface Consumer {
-  /** With the line of `at`, it identifies the consumer before and after an edit. */
+  /** Together with the line of `at`, the kind identifies the consumer before and after an edit. */
   kind: string;
+  /** Its offset in the text. */
   at: number;
   name?: string;
   warning?: string;
   /** What it receives. It is only compared, and never shown. */
   settings: unknown;
+  /** It is the connection for which the edit is meant. */
   isOwn: boolean;
-  /** It may be missing after an edit of its own text, which is meant for it. */
+  /** The consumer may be gone from the list after an edit of its own text. That does not count as a change. */
   mayVanish?: true;
 }
 
+/** The sections that make up the connection for which the edit is meant. */
 type Own = readonly ConnectionSettings[];
 
 const toValues = (fields: readonly Field[]) => fields.map(({ key, values }) => [key, values.map(({ text }) => text)]);
@@ -39,28 +45,32 @@ const listAllSections = parseOnce((source) =>
   ),
 );
 
-/** Each address counts by itself, because one job can have targets that are not etcd. */
+/** The consumers of one section. Each address is one, because a job can have targets that are not etcd. */
 function listTargets(section: Section, { settings }: Rules, own: Own): Consumer[] {
   const { urls = [], hosts = [], ...roles } = settings;
   const fields = section.fields.filter(isReceived);
   const values = Object.values(roles).map((keys) => findText({ fields }, keys));
   const { start: at, container, label } = section;
-  // Containers can share their lines through an anchor. Each has its own `mount` function.
-  const self = own.find((each) => each.section.start === at && each.section.container?.mount === container?.mount);
-  const isOwn = self !== undefined;
-  const named = section.fields.filter(({ key }) => urls.includes(key) || hosts.includes(key));
+  // Containers can share their lines through an anchor, so they are told apart by their `mount` functions.
+  const ownConnection = own.find(
+    (each) => each.section.start === at && each.section.container?.mount === container?.mount,
+  );
+  const isOwn = ownConnection !== undefined;
+  const addressFields = section.fields.filter(({ key }) => urls.includes(key) || hosts.includes(key));
   // Only a general HTTP client can have other servers among its addresses.
-  const addresses = named.flatMap(listAddresses).map((address): Consumer => {
+  const addresses = addressFields.flatMap(listAddresses).map((address): Consumer => {
     const text = formatAddress(address);
-    const isEtcd = !self?.rules.isGeneral || self.targets.some((each) => formatAddress(each.address) === text);
+    const isEtcd =
+      !ownConnection?.rules.isGeneral || ownConnection.targets.some((each) => formatAddress(each.address) === text);
     const name = !isOwn && label && !section.words ? label : text;
     return { kind: 'address', at, name, settings: [text, values], isOwn: isOwn && isEtcd };
   });
-  const discovered = section.fields
+  // Prometheus finds further targets through service discovery, and they get the same settings.
+  const discoveries = section.fields
     .filter(({ key }) => /^(?!file_)\w+_sd_configs$/.test(key))
     .map(({ key }) => ({ kind: key, at, name: isOwn ? key : label || key, settings: values, isOwn: false }));
-  if (addresses.length > 0) return [...addresses, ...discovered];
-  return [{ kind: 'connection', at, name: label ?? '', settings: [toValues(named), values], isOwn }];
+  if (addresses.length > 0) return [...addresses, ...discoveries];
+  return [{ kind: 'connection', at, name: label ?? '', settings: [toValues(addressFields), values], isOwn }];
 }
 
 function listConnections(source: Source, own: Own): Consumer[] {
@@ -72,10 +82,11 @@ function listConnections(source: Source, own: Own): Consumer[] {
   );
 }
 
+/** Whether the connection was found by guessing, and not by a row of the table. */
 const isGuessed = ({ source, section, targets }: ConnectionSettings): boolean =>
   targets.length > 0 && listAllSections(source).every((each) => each.section.start !== section.start);
 
-/** What the readers know to exist, but cannot list. */
+/** Consumers that are known to share settings, but cannot be listed, such as the files that include this one. */
 function listUnseen(source: Source, own: Own): Consumer[] {
   const sections = own.some(isGuessed)
     ? listSections(source, describeOtherClient())
@@ -95,13 +106,16 @@ function listUnseen(source: Source, own: Own): Consumer[] {
 
 const SCRIPT = /^\.{1,2}\/|\.(?:sh|bash|py)$/;
 
-/** Another script inherits the exported variables, and may well run the same program. */
+/** Whether the command starts another script, which inherits the exported variables and may run the same program. */
 function runsScript({ words }: ShellCommand): boolean {
   const [first = '', second = ''] = words.map(({ text }) => text);
   return SCRIPT.test(first) || (/^(?:\S*\/)?(?:(?:ba|da)?sh|python3?|exec)$/.test(first) && SCRIPT.test(second));
 }
 
-/** A variable can hold the start of a command, which each use continues, perhaps with another address. */
+/**
+ * Whether the command is this connection, or another use of it. A variable can hold the start of a command, and each
+ * use counts unless it names another address.
+ */
 function repeatsConnection(command: ShellCommand, { section, targets }: ConnectionSettings): boolean {
   if (command === section.launch) return true;
   const isEtcd = (text: string) => targets.some(({ address }) => text.includes(formatAddress(address, { scheme: '' })));
@@ -109,7 +123,9 @@ function repeatsConnection(command: ShellCommand, { section, targets }: Connecti
   return !namesOther && command.words.some((word) => contains(word, section.start));
 }
 
-/** A command that is a connection counts as the client's own here, because `listConnections` compares it. */
+/**
+ * The shell commands. One that is a connection is marked as own here, because `listConnections` already compares it.
+ */
 function listCommands(source: Source, own: Own): Consumer[] {
   const hasCommand = own.some(({ section }) => section.words !== undefined);
   if (!hasCommand && !isShellFile(source) && readUnit(source) === undefined) return [];
@@ -135,7 +151,7 @@ function listCommands(source: Source, own: Own): Consumer[] {
 
 export const nameContainer = (node: YamlNode): string => node.key || (getText(node, 'name') ?? '');
 
-/** A container also receives the files that it mounts. */
+/** The containers, each with its variables and the content of the files that it mounts. */
 function listContainerSettings(source: Source, own: Own): Consumer[] {
   const files = source.parts.filter((part) => part !== source.part);
   const folder = posix.dirname(source.part.path ?? '');

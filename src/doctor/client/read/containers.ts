@@ -1,4 +1,7 @@
-/** Mounts, variables and the user of a container: in a pod, a Compose file or `docker run`. */
+/**
+ * Reads how a container is started (its mounts, variables, user and network) from a pod's manifest, a Compose file or a
+ * `docker run` command.
+ */
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
 import { getFolder, joinPath, openFiles } from './files.ts';
@@ -17,8 +20,10 @@ import {
   type Value,
 } from './source.ts';
 import { readEnvironmentFile } from './unit.ts';
-import { addYaml, getChild, getText, readYaml, type YamlNode } from './yaml.ts';
+import { getChild, getText, readYaml, type YamlNode } from './yaml.ts';
+import { addYaml } from './yaml-edit.ts';
 
+/** A container in a pod or a Compose file. */
 export interface ManifestContainer extends Launch {
   node: YamlNode;
   /** Absent if its variables are written as NAME=value. */
@@ -27,7 +32,7 @@ export interface ManifestContainer extends Launch {
   expand(value: Value): Value;
 }
 
-/** In a Makefile, a command may start with "@", "-" or "+". */
+/** The name of a container tool. In a Makefile, a command may start with "@", "-" or "+". */
 const CONTAINER_TOOL = /^[@+-]{0,3}(?:\S*\/)?(?:(?:docker|podman)(?:-compose)?|nerdctl|kubectl|crictl|oc)$/;
 /** `$(COMPOSE)`, which only make or the caller can fill in. */
 const UNKNOWN_TOOL = /^[@+-]{0,3}\$[\w({]/;
@@ -36,7 +41,7 @@ const UNKNOWN_TOOL = /^[@+-]{0,3}\$[\w({]/;
 function findContainerTool(words: readonly { text: string }[]): number {
   const known = words.findIndex(({ text }) => CONTAINER_TOOL.test(text));
   if (known >= 0) return known;
-  // After the client's own name, these words are only arguments.
+  // "exec" or "run" has to come before the client's own name. After it, they are only arguments.
   const next = words.find(({ text }) => /^(?:exec|run)$|(?:etcdctl|curl|wget)$/.test(text))?.text;
   return UNKNOWN_TOOL.test(words[0]?.text ?? '') && (next === 'exec' || next === 'run') ? 0 : -1;
 }
@@ -45,9 +50,13 @@ export const usesContainer = (words: readonly { text: string }[]): boolean => fi
 
 const listItems = (node: YamlNode | undefined, path: string): YamlNode[] => getChild(node, path)?.children ?? [];
 
-/** Any name but root belongs to the image's accounts, which the host does not have. */
+/**
+ * The numeric ID of a container's user. Any name but root belongs to the image's accounts, which the host does not
+ * have.
+ */
 export const toUserId = (user = ''): string | undefined => /^\d+(?=:|$)/.exec(user.replace(/^root(?=:|$)/, '0'))?.[0];
 
+/** A mount whose host path is unknown if its source is a named volume, or has an unknown variable. */
 function toMount(folder: string, from = '', inside = ''): ClientMount {
   const path = from.replace(/^\$(?:PWD\b|\{PWD\}|\(pwd\))/, '.');
   return { inside, host: /^[./]/.test(path) && !UNRESOLVED.test(path) ? joinPath(folder, path) : undefined };
@@ -71,6 +80,7 @@ function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): Manif
   const mount = (paths: string[]) => {
     // The pods of a template may run on hosts that do not have the files.
     if (/^kind: *["']?(?:Deployment|\w+Set|\w*Job)\b/m.test(source.text)) return undefined;
+    // New volumes are named etcd-client-N, with numbers that are not in use.
     const numbers = [...volumes.keys()].map((name) => Number(/^etcd-client-(\d{1,9})$/.exec(name ?? '')?.[1] ?? 0));
     const first = Math.max(volumes.size, ...numbers) + 1;
     const named = paths.map((path, index) => ({ name: `etcd-client-${first + index}`, path }));
@@ -85,14 +95,14 @@ function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): Manif
     const unknown = { ...item, values: [{ start: item.start, end: item.end, text: `\${${key}}`, write: String }] };
     return { ...(getChild(item, 'value') ?? unknown), key, name: key };
   });
-  const imported = getChild(node, 'envFrom');
-  if (imported) notes.push(unseen(imported.start, t`${imported.name} could not be read.`));
+  const envFrom = getChild(node, 'envFrom');
+  if (envFrom) notes.push(unseen(envFrom.start, t`${envFrom.name} could not be read.`));
   const hasOwnNetwork = getText(spec, 'hostNetwork') !== 'true';
   return {
     node,
     variables,
     notes,
-    elsewhere: imported,
+    elsewhere: envFrom,
     user: toUserId(getText(node, 'securityContext.runAsUser') ?? getText(spec, 'securityContext.runAsUser')),
     container: { mounts, mount, isPod: true, hasOwnNetwork, folder: getText(node, 'workingDir') },
     addVariables: (settings) => addYaml(source, node, { env: settings.map(([name, value]) => ({ name, value })) }),
@@ -103,7 +113,7 @@ function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): Manif
   };
 }
 
-/** A service lists its networks, or has them as the keys of a map. */
+/** The networks of a Compose service, which lists them or has them as the keys of a map. */
 function listNetworks(root: YamlNode, service: YamlNode): string[] {
   if (getChild(service, 'network_mode')) return [];
   const joined = getChild(service, 'networks');
@@ -118,6 +128,9 @@ function listNetworks(root: YamlNode, service: YamlNode): string[] {
   );
 }
 
+/** Compose's `${NAME}`, `${NAME:-default}` and `$NAME`, but not the escape `$$`. Groups: name, default, name. */
+const COMPOSE_VARIABLE = /(?<!\$)\$(?:\{(\w+)(?::?-([^}]{0,999}))?\}|(\w+))/g;
+
 function readService(source: Source, root: YamlNode, node: YamlNode): ManifestContainer {
   const notes: Note[] = [];
   const folder = getFolder(source);
@@ -125,10 +138,11 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
     openFiles(source, path, { at: node.start, ifMissing, notes }).flatMap((file) =>
       readEnvironmentFile(file, 'compose'),
     );
+  // The project's .env file supplies the variables of the Compose file itself.
   const fields = source.text.includes('$') ? readFile('.env', 'ignore') : [];
   const fill = (text = '') =>
     text.replace(
-      /(?<!\$)\$(?:\{(\w+)(?::?-([^}]{0,999}))?\}|(\w+))/g,
+      COMPOSE_VARIABLE,
       (whole, braced, fallback, plain) => findText({ fields }, [braced ?? plain]) ?? fallback ?? whole,
     );
   const expand = (value: Value) => ({ ...value, text: fill(value.text) });
@@ -137,7 +151,7 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
     const [from, inside] = fill(each.values[0]?.text).split(':');
     return toMount(folder, from, inside);
   });
-  const files = Object.entries({ secrets: '/run/secrets', configs: '/' }).flatMap(([kind, base]) =>
+  const secretsAndConfigs = Object.entries({ secrets: '/run/secrets', configs: '/' }).flatMap(([kind, base]) =>
     listItems(node, kind).map((each) => {
       const name = getText(each, 'source') ?? each.values[0]?.text ?? '';
       const file = getText(
@@ -150,12 +164,12 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
   const environment = getChild(node, 'environment');
   const isMap = environment?.kind === 'map';
   const items = environment?.values.map((value) => ({ ...value, isItem: true })) ?? [];
-  const own = isMap ? environment.children : readAssignments(source, items);
+  const ownVariables = isMap ? environment.children : readAssignments(source, items);
   const inherited = getChild(node, 'extends') ?? getChild(node, 'volumes_from');
   if (inherited) notes.push(unseen(inherited.start, t`${inherited.name} could not be read.`));
-  const overrides = source.part.path?.replace(/\.ya?ml$/, '.override.*') ?? '';
-  const others = overrides.endsWith('*') ? openFiles(source, overrides, { at: -1, notes }) : [];
-  const override = others
+  const overridePattern = source.part.path?.replace(/\.ya?ml$/, '.override.*') ?? '';
+  const overrideFiles = overridePattern.endsWith('*') ? openFiles(source, overridePattern, { at: -1, notes }) : [];
+  const override = overrideFiles
     .flatMap((file) => listItems(readYaml(file).roots[0], 'services'))
     .find(({ key }) => key === node.key);
   if (override) notes.push(unseen(override.start, t`The doctor does not merge this file.`));
@@ -170,11 +184,11 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
       ...listItems(node, 'env_file')
         .flatMap((each) => getText(each, 'path') ?? [])
         .flatMap((path) => readFile(fill(path), 'ignore')),
-      ...own.map((field) => ({ ...field, values: field.values.map(expand) })),
+      ...ownVariables.map((field) => ({ ...field, values: field.values.map(expand) })),
     ],
     user: toUserId(fill(getText(node, 'user'))),
     container: {
-      mounts: [...volumes, ...files],
+      mounts: [...volumes, ...secretsAndConfigs],
       ...(!inherited && !override && { mount }),
       hasOwnNetwork: getText(node, 'network_mode') !== 'host',
       networks: source.isFile ? { names: listNetworks(root, node), composeFolder: folder } : undefined,
@@ -201,6 +215,7 @@ export const listContainers = parseOnce((source): ManifestContainer[] => {
   ];
 });
 
+/** The options of `docker run` that take no value. */
 const SWITCHES =
   /^(?:-[ditPqT]+|--(?:rm|detach|interactive|tty|privileged|init|read-only|replace|no-\S+|publish-all|quiet))$/;
 
@@ -210,7 +225,7 @@ export function readContainerCommand(source: Source, command: Launch & { words: 
   if (tool < 0) return undefined;
   const verb = command.words.findIndex(({ text }, index) => index > tool && /^(?:run|create|exec)$/.test(text));
   const words = command.words.slice(Math.max(tool, verb) + 1);
-  // What follows the image belongs to the program.
+  // The image is the first word that is neither an option nor its value. What follows it belongs to the program.
   const image = words.findIndex(({ text }, index) => {
     const before = words[index - 1]?.text ?? '';
     return !/^[-$]/.test(text) && (!/^-[^=]*$/.test(before) || SWITCHES.test(before));
@@ -231,16 +246,16 @@ export function readContainerCommand(source: Source, command: Launch & { words: 
     ),
   ];
   const run = command.words[verb];
-  const isNew =
+  const createsContainer =
     run !== undefined &&
     /(?:docker|podman|nerdctl|container) (?:run|create)$/.test(`${command.words[verb - 1]?.text} ${run.text}`);
-  const hasAllMounts = isNew && !options.some(({ text }) => /^\$[^:]*$|^--volumes-from/.test(text));
-  const passed = list('-e', '--env');
+  const hasAllMounts = createsContainer && !options.some(({ text }) => /^\$[^:]*$|^--volumes-from/.test(text));
+  const passedVariables = list('-e', '--env');
   const networks = list('--network', '--net').map(({ text }) => text);
   const user = findText({ fields }, ['-u', '--user']);
-  const isDocker = isNew && command.words[tool]?.text.endsWith('docker') === true;
+  const isDocker = createsContainer && command.words[tool]?.text.endsWith('docker') === true;
   // Only the command that creates a container shows its mounts, variables and network.
-  if (run !== undefined && !isNew) {
+  if (run !== undefined && !createsContainer) {
     const fact = t`This command runs in a container. The doctor cannot see its files, variables and network.`;
     notes.unshift(unclear(run.start, fact, 'container'));
   }
@@ -250,8 +265,8 @@ export function readContainerCommand(source: Source, command: Launch & { words: 
       ...list('--env-file')
         .flatMap(({ text, start }) => openFiles(source, joinPath(folder, text), { at: start, notes }))
         .flatMap((file) => readEnvironmentFile(file, 'docker')),
-      ...command.variables.filter(({ key }) => passed.some(({ text }) => text === key)),
-      ...readAssignments(source, passed),
+      ...command.variables.filter(({ key }) => passedVariables.some(({ text }) => text === key)),
+      ...readAssignments(source, passedVariables),
     ],
     user: toUserId(user),
     container: {
@@ -259,7 +274,7 @@ export function readContainerCommand(source: Source, command: Launch & { words: 
       ...(hasAllMounts && {
         mount: (paths) => append(run, paths.map((path) => ` -v ${quote(`${path}:${path}:ro`)}`).join('')),
       }),
-      ...(isNew && { hasOwnNetwork: !networks.includes('host'), networks: { names: networks } }),
+      ...(createsContainer && { hasOwnNetwork: !networks.includes('host'), networks: { names: networks } }),
       image: isDocker && user === undefined ? words[image]?.text : undefined,
       folder: findText({ fields }, ['-w', '--workdir']),
     },

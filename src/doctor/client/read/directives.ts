@@ -1,4 +1,4 @@
-/** Files of directives and blocks: nginx.conf, haproxy.cfg and the Corefile. */
+/** Parses configuration files that consist of directives and blocks: nginx.conf, haproxy.cfg and the Corefile. */
 import { openFiles } from './files.ts';
 import {
   type Field,
@@ -23,6 +23,7 @@ export interface ConfigDirective extends Field {
   isFollowed?: boolean;
 }
 
+/** A comment, a string in either quotes, a word (which may contain `${VAR}` or `{$VAR}`), or a separator. */
 const TOKEN =
   /#.*|"(?:[^"\\\n]|\\.){0,4096}"|'[^'\n]{0,4096}'|(?:\$\{\w+\}|\{[$%]\w+%?\}|\\.|[^\s;{}]){1,4096}|[\n;{}]/g;
 /** Unbalanced braces in log lines must not make the chain of parents long. */
@@ -34,55 +35,91 @@ const MAX_INCLUDES = 200;
 /** nginx's own files, which have no settings for a connection. */
 const STOCK_FILE = /mime\.types$|(?:cgi|wsgi)_params$|\/modules/;
 
-/** All directives in order, with those of included files. A line break ends one, which keeps foreign lines out of it. */
-export const parseDirectives = parseOnce((source) => {
-  const all: ConfigDirective[] = [];
-  const notes: Note[] = [];
-  const root: ConfigDirective = { key: '', name: '', start: 0, end: 0, values: [], children: [] };
-  const blocks = [root];
-  let unmatchedAt: number | undefined;
-  let includes = 0;
-  const include = (directive: ConfigDirective, outer: Source[]) => {
-    const [path = ''] = getArguments(directive);
-    const snippet = root.children.find(({ key }) => key === `(${path})`);
-    if (snippet) directive.parent?.children.push(...snippet.children.slice(0, 50));
-    if (snippet || STOCK_FILE.test(path)) return;
-    const files = openFiles(source, path, { at: directive.start, notes });
-    directive.isFollowed = files.length > 0;
-    for (const file of files) if (!outer.some(({ part }) => part === file.part)) scan(file, outer);
-  };
-  const scan = (file: Source, outer: Source[]) => {
+/** Collects the directives of a file and of those that it includes. */
+class DirectiveParser {
+  readonly all: ConfigDirective[] = [];
+  readonly notes: Note[] = [];
+  readonly #source: Source;
+  readonly #root: ConfigDirective = { key: '', name: '', start: 0, end: 0, values: [], children: [] };
+  /** The blocks that are open, outermost first. */
+  readonly #blocks = [this.#root];
+  #strayBraceAt: number | undefined;
+  #includeCount = 0;
+
+  constructor(source: Source) {
+    this.#source = source;
+    this.#scan(source, []);
+  }
+
+  /** The offset of the first brace that closes nothing, or else of the innermost one that is never closed. */
+  findUnmatchedBrace(): number | undefined {
+    return this.#strayBraceAt ?? this.#blocks.at(-1)?.open;
+  }
+
+  /** @param includers the files that lead to this one, which must not be included again */
+  #scan(file: Source, includers: Source[]): void {
     let current: ConfigDirective | undefined;
     for (const { 0: token, index } of getOwnText(file).matchAll(TOKEN)) {
       const start = file.part.start + index;
-      const parent = blocks.at(-1) ?? root;
-      const last = parent.children.at(-1);
-      if (token.startsWith('#')) continue;
-      // nginx allows the value on the next line.
-      if (token === '\n' && current?.values.length === 0 && /^(?:proxy|grpc)_/.test(current.key)) continue;
-      if (token === ';' && last !== undefined) last.hasSemicolon = true;
-      if (token === '{' && last !== undefined && blocks.length < MAX_DEPTH)
-        blocks.push(Object.assign(last, { open: start }));
-      if (token === '}' && blocks.length === 1) unmatchedAt ??= start;
-      else if (token === '}') blocks.pop();
-      const end = start + token.length;
+      if (token.startsWith('#') || (token === '\n' && awaitsValue(current))) continue;
       if (/^[\n;{}]$/.test(token)) {
-        if (current && /^(?:include|import)$/.test(current.key) && includes++ < MAX_INCLUDES)
-          include(current, [...outer, file]);
+        this.#readSeparator(token, start);
+        if (current && /^(?:include|import)$/.test(current.key)) this.#include(current, [...includers, file]);
         current = undefined;
-      } else if (current === undefined) {
-        current = { key: token, name: token, start, end, values: [], children: [], parent };
-        parent.children.push(current);
-        all.push(current);
-      } else {
-        const text = token.replace(/^(["'])(.*)\1$/, '$2').replace(/\\(["\\ ])/g, '$1');
-        current.values.push({ start, end, text, write: writeWord } satisfies Value);
-        current.end = end;
-      }
+      } else if (current === undefined) current = this.#startDirective(token, start);
+      else addValue(current, token, start);
     }
-  };
-  scan(source, []);
-  return { all, notes, unmatchedAt: unmatchedAt ?? blocks.at(-1)?.open };
+  }
+
+  #startDirective(key: string, start: number): ConfigDirective {
+    const parent = this.#blocks.at(-1) ?? this.#root;
+    const directive = { key, name: key, start, end: start + key.length, values: [], children: [], parent };
+    parent.children.push(directive);
+    this.all.push(directive);
+    return directive;
+  }
+
+  #readSeparator(token: string, start: number): void {
+    const blocks = this.#blocks;
+    const last = (blocks.at(-1) ?? this.#root).children.at(-1);
+    if (token === ';' && last !== undefined) last.hasSemicolon = true;
+    if (token === '{' && last !== undefined && blocks.length < MAX_DEPTH) {
+      last.open = start;
+      blocks.push(last);
+    }
+    if (token !== '}') return;
+    if (blocks.length === 1) this.#strayBraceAt ??= start;
+    else blocks.pop();
+  }
+
+  #include(directive: ConfigDirective, includers: Source[]): void {
+    if (this.#includeCount++ >= MAX_INCLUDES) return;
+    const [path = ''] = getArguments(directive);
+    // A Corefile can also import a snippet, which it defines as "(name) { … }".
+    const snippet = this.#root.children.find(({ key }) => key === `(${path})`);
+    if (snippet) directive.parent?.children.push(...snippet.children.slice(0, 50));
+    if (snippet || STOCK_FILE.test(path)) return;
+    const files = openFiles(this.#source, path, { at: directive.start, notes: this.notes });
+    directive.isFollowed = files.length > 0;
+    for (const file of files) if (!includers.some(({ part }) => part === file.part)) this.#scan(file, includers);
+  }
+}
+
+/** nginx allows the value on the next line. This is recognized for the directives that matter to a connection. */
+const awaitsValue = (directive: ConfigDirective | undefined): boolean =>
+  directive?.values.length === 0 && /^(?:proxy|grpc)_/.test(directive.key);
+
+function addValue(directive: ConfigDirective, token: string, start: number): void {
+  const end = start + token.length;
+  const text = token.replace(/^(["'])(.*)\1$/, '$2').replace(/\\(["\\ ])/g, '$1');
+  directive.values.push({ start, end, text, write: writeWord } satisfies Value);
+  directive.end = end;
+}
+
+/** All directives in order, with those of included files. A line break ends a directive, so that a log line never joins one. */
+export const parseDirectives = parseOnce((source) => {
+  const parser = new DirectiveParser(source);
+  return { all: parser.all, notes: parser.notes, unmatchedAt: parser.findUnmatchedBrace() };
 });
 
 export const readDirectives = (source: Source): ConfigDirective[] => parseDirectives(source).all;

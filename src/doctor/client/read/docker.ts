@@ -1,4 +1,7 @@
-/** What the host's Docker adds to a container's settings: the names in its networks, and the account of its image. */
+/**
+ * Asks the host's Docker for what a container's settings do not show: the names in its networks, and the user of its
+ * image.
+ */
 
 import { isIP } from 'node:net';
 import type { ContainerNetworks, Source } from './source.ts';
@@ -19,7 +22,7 @@ export function listContainerAddresses(source: Source, { names, composeFolder }:
   const { project } = attachments.find(({ folder }) => folder === composeFolder) ?? {};
   // Compose puts the project's name before those of the networks that it creates.
   const joined = project === undefined ? names : [...names, ...names.map((name) => `${project}_${name}`)];
-  // Docker's default network has no names.
+  // Containers in Docker's default network, "bridge", cannot reach each other by name.
   const neighbors = attachments.filter(({ network }) => joined.includes(network) && network !== 'bridge');
   return new Map(neighbors.flatMap(({ address, names }) => names.filter(Boolean).map((name) => [name, address])));
 }

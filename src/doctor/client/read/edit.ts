@@ -1,4 +1,4 @@
-/** Turns a change into edits in the program's own syntax. */
+/** Turns a change of a client's settings, such as another CA file or port, into splices in the program's own syntax. */
 
 import { posix } from 'node:path';
 import { groupBy } from '../../../base/group.ts';
@@ -24,6 +24,7 @@ import {
   type Splice,
 } from './source.ts';
 
+/** One connection as it was read, with all that is needed to edit it. */
 export interface ConnectionSettings {
   source: Source;
   section: Section;
@@ -34,14 +35,22 @@ export interface ConnectionSettings {
   getScheme(written: Scheme | undefined, added?: ClientChange): Scheme;
 }
 
-const getStyle = (key: string): Section['style'] =>
-  key.startsWith('-') ? 'flag' : /^[A-Z\d]+_[A-Z\d_]+$/.test(key) ? 'variable' : 'key';
+function getStyle(key: string): Section['style'] {
+  if (key.startsWith('-')) return 'flag';
+  return /^[A-Z\d]+_[A-Z\d_]+$/.test(key) ? 'variable' : 'key';
+}
 
+/** Of a setting's names, the first that is written in the section's style: as a flag, a variable or a key. */
 export const chooseKey = ({ style }: Section, keys: readonly string[] = []): string | undefined =>
   keys.find((key) => getStyle(key) === style);
 
 type Values = [role: keyof Rules['settings'], value: string][];
 
+/**
+ * Replaces the values of existing settings, and adds the others.
+ * @param isNarrow overrides inherited settings instead of changing them
+ * @returns undefined if one of them cannot be set
+ */
 export function setValues(
   { source, section, rules }: Pick<ConnectionSettings, 'source' | 'section' | 'rules'>,
   values: Values,
@@ -72,10 +81,14 @@ export function setValues(
   ]);
 }
 
+/**
+ * Concatenates the parts of a change.
+ * @returns undefined if any part is impossible
+ */
 export const join = (parts: (Splice[] | undefined)[]): Splice[] | undefined =>
   parts.includes(undefined) ? undefined : parts.flatMap((part) => part ?? []);
 
-/** The paths as the program sees them. */
+/** The change's file paths as the program sees them. A key that the program finds by itself is left out. */
 function placeFiles({ section, rules, limits }: ConnectionSettings, change: ClientChange): Values {
   const { container } = section;
   const values: Values = [];
@@ -91,14 +104,16 @@ function placeFiles({ section, rules, limits }: ConnectionSettings, change: Clie
   return values;
 }
 
-/** It holds the files of one client. Any other folder may hold other secrets. */
+/**
+ * The folder that the wizard creates for one client. It can be mounted whole, whereas any other may hold other secrets.
+ */
 const CLIENT_FOLDER = /^\/etc\/etcd-clients\/[^/]+$/;
 
 /** The files of the change that its container cannot see yet, or their folder if that is the client's own. */
 export function listNewMounts({ source, section }: ConnectionSettings, change: ClientChange): string[] {
   const { container, fields } = section;
   if (container === undefined) return [];
-  // An excerpt may lack the mounts, but its program can read the folders that it names.
+  // A pasted excerpt may lack the mounts. A folder that its settings name is then assumed to be mounted.
   const showsAccess = (named: string, path: string) =>
     named === path || (source.knownOnly && posix.dirname(named) === posix.dirname(path));
   const paths = FILE_ROLES.flatMap((role) => change[role] ?? [])
@@ -121,6 +136,36 @@ export function planMounts(connection: ConnectionSettings, change: ClientChange)
 }
 
 /**
+ * Decides how one address changes. A part that the program takes from a separate setting, such as the port, is added to
+ * `values` instead.
+ * @returns undefined if the program cannot be made to use the new scheme
+ */
+function planAddress(
+  connection: ConnectionSettings,
+  { address, endpoint }: ConnectionSettings['targets'][number],
+  change: ClientChange,
+  values: Values,
+): AddressChange | undefined {
+  const { section } = connection;
+  const { settings } = connection.rules;
+  const { scheme, endpoint: moved } = change;
+  const addressChange: AddressChange = moved?.of.url === endpoint.url ? { host: moved.host, port: moved.port } : {};
+  if (addressChange.port !== undefined && address.port === undefined && findField(section, settings.port)) {
+    values.push(['port', String(addressChange.port)]);
+    addressChange.port = undefined;
+  }
+  if (scheme === undefined || endpoint.url.startsWith(`${scheme}:`)) return addressChange;
+
+  const isHostOnly = settings.hosts?.includes(address.field.key);
+  const writtenScheme = isHostOnly && !settings.scheme ? undefined : scheme;
+  if (connection.getScheme(writtenScheme, change) !== scheme) return undefined;
+  const hasSchemeInText = address.scheme && section.fields.includes(address.field);
+  if (!isHostOnly || hasSchemeInText) addressChange.scheme = scheme;
+  else if (settings.scheme && !values.some(([role]) => role === 'scheme')) values.unshift(['scheme', scheme]);
+  return addressChange;
+}
+
+/**
  * @param isNarrow overrides inherited settings instead of changing them
  * @returns undefined if the program has no setting for a part of the change
  */
@@ -131,34 +176,23 @@ export function planChange(
 ): Splice[] | undefined {
   const { source, section, rules, targets } = connection;
   const values = placeFiles(connection, change);
-  const { scheme, serverName, endpoint: moved } = change;
-  if (serverName !== undefined) values.push(['serverName', serverName]);
-  const changes = new Map<ConfiguredAddress, AddressChange>();
-  for (const { address, endpoint } of targets) {
-    const isMoved = moved?.of.url === endpoint.url;
-    const own: AddressChange = isMoved ? { host: moved.host, port: moved.port } : {};
-    const isHost = rules.settings.hosts?.includes(address.field.key);
-    if (own.port !== undefined && address.port === undefined && findField(section, rules.settings.port)) {
-      values.push(['port', String(own.port)]);
-      own.port = undefined;
-    }
-    if (scheme !== undefined && !endpoint.url.startsWith(`${scheme}:`)) {
-      if (connection.getScheme(isHost && !rules.settings.scheme ? undefined : scheme, change) !== scheme)
-        return undefined;
-      if (!isHost || (address.scheme && section.fields.includes(address.field))) own.scheme = scheme;
-      else if (rules.settings.scheme && !values.some(([role]) => role === 'scheme')) values.unshift(['scheme', scheme]);
-    }
-    changes.set(address, own);
+  if (change.serverName !== undefined) values.push(['serverName', change.serverName]);
+  const addressChanges = new Map<ConfiguredAddress, AddressChange>();
+  for (const target of targets) {
+    const addressChange = planAddress(connection, target, change, values);
+    if (addressChange === undefined) return undefined;
+    addressChanges.set(target.address, addressChange);
   }
-  const changeOf = (address: ConfiguredAddress) => changes.get(address) ?? {};
-  const addresses = [...groupBy(changes.keys(), ({ value }) => value).values()].map((group) => {
+
+  const changeOf = (address: ConfiguredAddress) => addressChanges.get(address) ?? {};
+  const addressSplices = [...groupBy(addressChanges.keys(), ({ value }) => value).values()].map((group) => {
     const [first] = group;
     if (first === undefined || section.fields.includes(first.field)) return changeAddresses(source, group, changeOf);
-    // The address is the program's default.
+    // The address is the program's default, so a change needs a new setting.
     const text = formatAddress(first, changeOf(first));
-    if (text !== formatAddress(first))
-      values.unshift([rules.settings.hosts?.includes(first.field.key) ? 'hosts' : 'urls', text]);
+    const role = rules.settings.hosts?.includes(first.field.key) ? 'hosts' : 'urls';
+    if (text !== formatAddress(first)) values.unshift([role, text]);
     return [];
   });
-  return join([...addresses, setValues(connection, values, isNarrow), planMounts(connection, change) ?? []]);
+  return join([...addressSplices, setValues(connection, values, isNarrow), planMounts(connection, change) ?? []]);
 }

@@ -1,4 +1,7 @@
-/** Opens the further files that a configuration names. */
+/**
+ * Opens the further files that a configuration names, such as includes. The readers do no I/O: they request a file, and
+ * find it among the source's parts once the caller has fetched it and reads again.
+ */
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { refused, unseen } from './notes.ts';
@@ -9,7 +12,10 @@ export const getFolder = ({ part }: Source): string => posix.dirname(part.path ?
 export const joinPath = (folder: string, path: string): string =>
   path.startsWith('/') ? posix.normalize(path) : posix.join(folder, path);
 
-/** Maps a path through the most specific mount. */
+/**
+ * Maps a path from the host into a container or back, through the most specific mount.
+ * @param from the side that `path` is on
+ */
 export function followMounts(
   mounts: readonly ClientMount[],
   path: string,
@@ -23,7 +29,7 @@ export function followMounts(
   return to && posix.join(to, path.slice(mount?.[from]?.length));
 }
 
-/** `*` is a wildcard in the last part of the path. */
+/** The files that match a path with `*` in its last part, without hidden ones. */
 function expandPattern(source: Source, pattern: string): string[] {
   const [start = '', ...rest] = pattern.split('*');
   if (rest.length === 0) return [pattern];
@@ -65,7 +71,7 @@ export function openFiles(source: Source, pattern: string, { at, ifMissing, note
   });
 }
 
-/** In the order of their names, in which programs merge them. */
+/** The YAML files of a folder, sorted by name: that is the order in which programs merge them. */
 export const openYamlFolder = (source: Source, folder: string, notes: Note[]): Source[] =>
   ['yaml', 'yml']
     .flatMap((ending) => openFiles(source, `${folder}/*.${ending}`, { at: -1, notes }))

@@ -1,15 +1,21 @@
-/** What a known client library adds to the guesses about source code. */
+/**
+ * Helps guess.ts with source code that uses a known client library: it finds settings whose values are computed, and
+ * adds keyword arguments to the library's call.
+ */
 
 import type { ClientFileRole } from '../evidence.ts';
 import { quoteLike } from './literals.ts';
 import type { Field, Section, Source, Splice, TextRange } from './source.ts';
 
 export interface Library {
-  /** Shows that the code uses it. */
+  /** Matches code that uses the library. */
   marker: RegExp;
   /** Its own names for the files, which show that one is set even where its path is computed. */
   names: Partial<Record<ClientFileRole | 'scheme', string>>;
-  /** Turns TLS on. Its groups are the setting's name and, if the files are set up elsewhere, a variable. */
+  /**
+   * Matches the setting that turns TLS on. Its groups are the setting's name and, if the files are set up elsewhere, a
+   * variable.
+   */
   tls?: RegExp;
   /** The call that takes these names as keyword arguments. */
   call?: RegExp;
@@ -17,6 +23,10 @@ export interface Library {
   isInTemplate?: true;
 }
 
+/**
+ * Adds settings as keyword arguments to the library's call.
+ * @returns undefined if that cannot be done safely
+ */
 export function addArguments(
   source: Source,
   { names, call }: Library,
@@ -41,7 +51,10 @@ export function addArguments(
   return splices;
 }
 
-/** A keyword may not be repeated, so `cert_key=None` has to be replaced. @param from the start of the call's arguments */
+/**
+ * Finds an argument such as `cert_key=None`, which has to be replaced because a keyword may not be repeated.
+ * @param from the start of the call's arguments
+ */
 function findEmptyArgument({ text }: Source, from: number, name: string): TextRange | undefined {
   const [list = ''] = /^(?:[^()]|\([^()]*\))*/.exec(text.slice(from, from + 2000)) ?? [];
   const found = new RegExp(`\\b${name}\\s*=\\s*(?:None\\b|""|'')`).exec(list);

@@ -1,4 +1,7 @@
-/** Reads any other format, source code included: finds values by their shape, and their roles by the names before them. */
+/**
+ * Reads the etcd settings of a program that has no row in the table, or of source code. It takes the values that look
+ * like addresses and paths (literals.ts), picks the endpoints, and guesses the role of each file from its name.
+ */
 
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
@@ -21,23 +24,25 @@ import {
 } from './source.ts';
 import { checkCode } from './strict/code.ts';
 
+/** The words of a literal's blocks and name, such as "storage etcd ca file". */
 const describe = (literal: Literal): string => `${literal.scope} ${splitName(literal.name)}`;
 const isAboutEtcd = (literal: Literal): boolean => describe(literal).includes('etcd');
 
+/** Picks the literals that are etcd's addresses. `choices` has the possible sets, the most certain first. */
 function findEndpoints(literals: Literal[], isCode: boolean): Literal[] {
   const usable = literals.filter((each) => !OTHER_SIDE.test(describe(each)));
   const addresses = usable.filter(({ text }) => ADDRESS.test(text));
   const hosts = usable.filter(({ name, text }) => /\bhost(?:s|name)?$/.test(splitName(name)) && !ADDRESS.test(text));
-  const ports = new Set(usable.filter(({ text }) => text === '2379').map(({ scope }) => scope));
-  const named = addresses.filter(
+  const scopesWithEtcdPort = new Set(usable.filter(({ text }) => text === '2379').map(({ scope }) => scope));
+  const etcdAddresses = addresses.filter(
     (each) =>
       /:23(?:79|80)\b/.test(each.text) ||
       (isAboutEtcd(each) && !/\b(?:api|metrics|proxy|image|download)\b/.test(splitName(each.name))),
   );
-  const lists = new Set(named.map(describe));
+  const etcdSettingNames = new Set(etcdAddresses.map(describe));
   const choices = [
-    addresses.filter((each) => lists.has(describe(each))),
-    hosts.filter((each) => isAboutEtcd(each) || ports.has(each.scope)),
+    addresses.filter((each) => etcdSettingNames.has(describe(each))),
+    hosts.filter((each) => isAboutEtcd(each) || scopesWithEtcdPort.has(each.scope)),
     usable.filter(isUnknownEndpoint),
     isCode ? addresses : [],
     isCode ? hosts : [],
@@ -47,7 +52,10 @@ function findEndpoints(literals: Literal[], isCode: boolean): Literal[] {
   return choices.find((choice) => choice.length > 0) ?? [];
 }
 
-/** A longer string may be only a message, so it counts only if no setting has an endpoint. */
+/**
+ * Drops the literals within longer strings, which may be only messages. Such a string counts only if no setting has an
+ * endpoint.
+ */
 function selectLiterals(all: Literal[], isCode: boolean): Literal[] {
   const settings = all.filter(({ within }) => within === undefined);
   if (findEndpoints(settings, isCode).length > 0) return settings;
@@ -58,10 +66,10 @@ function selectLiterals(all: Literal[], isCode: boolean): Literal[] {
 /** The settings that belong to the endpoint: those named after etcd, or else those in its block. */
 function listRelated(literals: Literal[], endpoint: Literal, isCode: boolean): Literal[] {
   const usable = literals.filter((each) => !OTHER_SIDE.test(describe(each)));
-  const named = usable.filter(isAboutEtcd);
-  if (isCode) return [...named, ...usable.filter((each) => !isAboutEtcd(each))];
+  const namedAfterEtcd = usable.filter(isAboutEtcd);
+  if (isCode) return [...namedAfterEtcd, ...usable.filter((each) => !isAboutEtcd(each))];
   if (isAboutEtcd(endpoint))
-    return [...named, ...usable.filter((each) => each.scope === endpoint.scope && each.text.includes('etcd'))];
+    return [...namedAfterEtcd, ...usable.filter((each) => each.scope === endpoint.scope && each.text.includes('etcd'))];
   const scope = endpoint.scope.replace(new RegExp(` ?${splitName(endpoint.name)}$`), '');
   return usable.filter(
     (each) =>
@@ -70,6 +78,7 @@ function listRelated(literals: Literal[], endpoint: Literal, isCode: boolean): L
   );
 }
 
+/** Gives each role its file. The setting's name decides first, then the file's content, then the file's name. */
 function assignFiles(source: Source, related: Literal[]): Map<ClientFileRole, Literal> {
   const files = related.filter(
     ({ text, name, isOpaque }) =>
@@ -96,6 +105,7 @@ function assignFiles(source: Source, related: Literal[]): Map<ClientFileRole, Li
   return roles;
 }
 
+/** Each entry is a role, a pattern for the setting's name in words, and a pattern for its value. */
 const OPTIONS: [keyof Rules['settings'], RegExp, RegExp][] = [
   ['port', /\bport$/, /^\d+$/],
   ['scheme', /\b(?:scheme|protocol)$/, /^https?$/],
@@ -106,10 +116,9 @@ const OPTIONS: [keyof Rules['settings'], RegExp, RegExp][] = [
 ];
 
 function describeGuess(source: Source, role: ClientFileRole, file: Literal): string {
-  const [name, line] = [
-    guessRole(file.name) || PAIR.test(file.name) ? file.name : posix.basename(file.text),
-    locate(source, file.start).line,
-  ];
+  const hasTellingName = guessRole(file.name) || PAIR.test(file.name);
+  const name = hasTellingName ? file.name : posix.basename(file.text);
+  const { line } = locate(source, file.start);
   if (role === 'ca') return t`Assuming ${name} (line ${line}) is the CA file.`;
   return role === 'key'
     ? t`Assuming ${name} (line ${line}) is the client key.`
@@ -126,7 +135,10 @@ function toSchemeField(toggle: Literal): Field {
   return { ...toggle, key: 'scheme', values };
 }
 
-/** Without a library, any program but etcd itself. */
+/**
+ * The format that guesses. With a library, it reads code that uses it. Without one, it reads any text but etcd's own
+ * settings.
+ */
 export const guessed =
   (library?: Library): Format =>
   (source) => {
@@ -144,7 +156,7 @@ export const guessed =
     return guessSection(source, listEffective(source));
   };
 
-/** A file that is not named after etcd may also serve the other addresses in its block. */
+/** The files that may also serve other addresses in the endpoint's block, because they are not named after etcd. */
 function listShared(related: Literal[], endpoints: Literal[], files: Literal[]): Literal[] {
   const hasOthers = related.some((each) => ADDRESS.test(each.text) && !endpoints.includes(each));
   return hasOthers ? files.filter((each) => !isAboutEtcd(each)) : [];

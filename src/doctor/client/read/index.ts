@@ -1,4 +1,7 @@
-/** Reads a client's etcd settings from its configuration file, command line or source code. */
+/**
+ * The entry point for reading a client's etcd settings from its configuration file, command line or source code. It
+ * tries the known programs (clients.ts) first, then libraries, then a guess. source.ts defines the terms.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '../../../base/group.ts';
@@ -15,18 +18,10 @@ import { join, listNewMounts, planChange, planMounts } from './edit.ts';
 import { listLaunchedFiles, listSections } from './launch.ts';
 import { reportNotes, unclear } from './notes.ts';
 import type { Client } from './row.ts';
-import {
-  createSource,
-  findField,
-  getOwnText,
-  locate,
-  type ReadOptions,
-  type Section,
-  type Source,
-  toEdits,
-} from './source.ts';
+import { createSource, findField, getOwnText, locate, type ReadOptions, type Section, type Source } from './source.ts';
 import { findCommand } from './strict/doubts.ts';
 import { describeInvalidYaml } from './strict/yaml.ts';
+import { toEdits } from './to-edits.ts';
 import { readYaml } from './yaml.ts';
 
 export { CLIENTS } from './clients.ts';
@@ -34,7 +29,10 @@ export { CLIENTS } from './clients.ts';
 /** Far more than any configuration. */
 const MAX_CHARACTERS = 512 * 1024;
 
-/** The host's service is not the one in a container. The kubelet restarts a static pod when its manifest changes. */
+/**
+ * The program as it runs here. In a container, the host's service is not its own, and the kubelet restarts a pod by
+ * itself.
+ */
 function describeProgram({ program }: Client, { container }: Section): ClientProgram {
   if (container?.mount === undefined) return program;
   const { service: _, ...contained } = program;
@@ -46,7 +44,10 @@ const readCandidates = (source: Source, client: Client): Candidate[] =>
     readConnection(source, describeProgram(client, section), client, section),
   );
 
-/** Shared settings are changed where they are, unless that affects something else. */
+/**
+ * Adds the methods that edit the connection. An inherited setting is changed where it is written, unless that affects
+ * something else: then it is overridden for this connection alone.
+ */
 function addEditing(config: ReadSettings, group: readonly Candidate[]): ClientConfig {
   const own = group.map(({ connection }) => connection);
   const plan = (change: ClientChange, isNarrow: boolean) => {
@@ -61,9 +62,9 @@ function addEditing(config: ReadSettings, group: readonly Candidate[]): ClientCo
   return {
     ...config,
     edit(change) {
-      const [direct, narrow] = [plan(change, false), plan(change, true)];
-      if (narrow.length === 0 || isDeepStrictEqual(direct, narrow)) return direct;
-      return affectsOthers(direct) ? narrow : direct;
+      const [directEdits, overridingEdits] = [plan(change, false), plan(change, true)];
+      if (overridingEdits.length === 0 || isDeepStrictEqual(directEdits, overridingEdits)) return directEdits;
+      return affectsOthers(directEdits) ? overridingEdits : directEdits;
     },
     listAffected: (edits) => listAffected(own, edits),
     listMissingMounts: (change) =>
@@ -71,15 +72,17 @@ function addEditing(config: ReadSettings, group: readonly Candidate[]): ClientCo
   };
 }
 
-/** Servers of one backend with the same TLS settings are one connection. */
+/** Merges the servers of one backend into one connection if their TLS settings are the same. */
 function mergeGroups(candidates: Candidate[]): ClientConfig[] {
-  return [...groupBy(candidates, ({ connection }) => connection.section.group ?? connection).values()]
-    .flatMap((group) => [
-      ...groupBy(group, ({ config: c }) =>
-        JSON.stringify([c.ca?.path, c.certificate?.path, c.scheme?.value, c.serverName?.value, c.verifies, c.api]),
-      ).values(),
-    ])
+  const describeTls = ({ config }: Candidate) => {
+    const { ca, certificate, scheme, serverName, verifies, api } = config;
+    return JSON.stringify([ca?.path, certificate?.path, scheme?.value, serverName?.value, verifies, api]);
+  };
+  const backends = [...groupBy(candidates, ({ connection }) => connection.section.group ?? connection).values()];
+  return backends
+    .flatMap((backend) => [...groupBy(backend, describeTls).values()])
     .map((group) => {
+      // The merged connection takes its settings from the server that has the most to report.
       const lead =
         group.find(({ config }) => config.faults) ?? group.find(({ config }) => config.unchecked) ?? group[0];
       const endpoints = group.flatMap(({ config }) => config.endpoints);
@@ -101,7 +104,7 @@ function explainObstacle(source: Source, { connection: { section, rules } }: Can
 
 export interface ClientProblem {
   line: number;
-  /** If it is not the given one. */
+  /** Set if the line is not in the file that the user gave. */
   file?: string;
   message: string;
 }
@@ -111,7 +114,10 @@ interface Reading {
   problem?: ClientProblem;
 }
 
-/** If all commands of a script have the same settings, it does not matter which of them run. */
+/**
+ * Adds a doubt to each command of a script that may not run. If all commands have the same settings, that does not
+ * matter.
+ */
 function markAlternatives(source: Source, candidates: Candidate[]): void {
   if (source.knownOnly) return;
   const settings = candidates.map(({ config: { endpoints, ca, certificate, key } }) =>
@@ -131,14 +137,21 @@ function markAlternatives(source: Source, candidates: Candidate[]): void {
   }
 }
 
-/** Connections that cannot be tested still count: with their faults, or as a gap of the others. */
+/**
+ * Builds the final list. A connection that cannot be tested is listed if it has faults, and its gaps go to the first
+ * one.
+ */
 function combine(source: Source, candidates: Candidate[]): ClientConfig[] {
   markAlternatives(source, candidates);
-  const others = candidates.filter((each) => !isUsable(each)).map((each) => addEditing(each.config, [each]));
+  const untestable = candidates.filter((each) => !isUsable(each)).map((each) => addEditing(each.config, [each]));
   const [first, ...rest] = mergeGroups(candidates.filter(isUsable));
-  if (first === undefined) return others.filter(({ faults, unchecked }) => faults ?? unchecked);
-  const unchecked = unique([first, ...others].flatMap((config) => config.unchecked ?? []));
-  return [{ ...first, ...(unchecked.length > 0 && { unchecked }) }, ...rest, ...others.filter(({ faults }) => faults)];
+  if (first === undefined) return untestable.filter(({ faults, unchecked }) => faults ?? unchecked);
+  const unchecked = unique([first, ...untestable].flatMap((config) => config.unchecked ?? []));
+  return [
+    { ...first, ...(unchecked.length > 0 && { unchecked }) },
+    ...rest,
+    ...untestable.filter(({ faults }) => faults),
+  ];
 }
 
 /** The faults of a program's file in which no connection was found. */
@@ -151,48 +164,52 @@ function readFaults(source: Source, { defaultEndpoint: _, ...client }: Client): 
 /** The connections to etcd, or the reason why the text of a recognized client yields none. */
 export function readClientText(text: string, options: ReadOptions = {}): Reading {
   const source = createSource(text.length > MAX_CHARACTERS ? '' : text, options);
+  // A unit or a Compose file may pass further configuration files to its programs.
   const files = source.isFile ? listLaunchedFiles(source) : [];
-  const given = files.find(({ part }) => part.start === 0);
-  if (given !== undefined) return readSource(given);
-  const own = readSource(source);
-  const launched = files.map(readSource).filter(({ configs }) => configs.length > 0 || own.configs.length === 0);
+  const givenFile = files.find(({ part }) => part.start === 0);
+  if (givenFile !== undefined) return readSource(givenFile);
+  const ownReading = readSource(source);
+  const launched = files.map(readSource).filter(({ configs }) => configs.length > 0 || ownReading.configs.length === 0);
   const configs = launched.flatMap((each) => each.configs);
-  if (configs.length === 0) return launched.find(({ problem }) => problem) ?? own;
+  if (configs.length === 0) return launched.find(({ problem }) => problem) ?? ownReading;
   // A program's variables have been read together with its file.
-  const others = own.configs.filter(
+  const otherPrograms = ownReading.configs.filter(
     ({ program }) => program.id !== 'other' && !configs.some((each) => each.program.id === program.id),
   );
-  return { configs: [...configs, ...others] };
+  return { configs: [...configs, ...otherPrograms] };
 }
 
+/** Reads one file. Each step is tried only if the more certain ones before it have found nothing. */
 function readSource(source: Source): Reading {
   const text = getOwnText(source);
   const read = (isLibrary: boolean) =>
     CLIENTS.filter((client) => isLibrary === (client.isLibrary ?? false)).flatMap((client) =>
       readCandidates(source, client),
     );
-  const known = read(false);
-  const certain = known.filter(({ isEtcd }) => isEtcd);
-  const configs = combine(source, [...certain, ...readOtherContainers(source, certain)]);
-  if (certain.some(isUsable)) return { configs };
+  const ofKnownPrograms = read(false);
+  const toEtcd = ofKnownPrograms.filter(({ isEtcd }) => isEtcd);
+  const configs = combine(source, [...toEtcd, ...readOtherContainers(source, toEtcd)]);
+  if (toEtcd.some(isUsable)) return { configs };
   const errorAt = CLIENTS.some(({ marker }) => marker?.test(text)) ? readYaml(source).errorAt : undefined;
   if (errorAt !== undefined)
     return { configs: [], problem: { ...locate(source, errorAt), message: describeInvalidYaml() } };
   if (source.isFile && configs.length > 0) return { configs };
-  if (certain[0] !== undefined) return { configs: [], problem: explainObstacle(source, certain[0]) };
+  if (toEtcd[0] !== undefined) return { configs: [], problem: explainObstacle(source, toEtcd[0]) };
   if (source.knownOnly) return { configs: [] };
-  // The user says that this is a client of etcd, which may listen on any port.
-  const usable = known.filter(isUsable);
+  // No port or name points to etcd. But the user says that this is a client of etcd, which may listen on any port.
+  const usable = ofKnownPrograms.filter(isUsable);
   const likely = usable.filter(({ config: { ca, certificate, program, endpoints } }) => {
-    const [hasFiles, hasOwnPort] = [Boolean(ca ?? certificate), !/:(?:80|443)$/.test(endpoints[0]?.url ?? '')];
-    return program.reload === 'rerun' ? hasFiles || (hasOwnPort && usable.length === 1) : hasFiles && hasOwnPort;
+    const hasFiles = Boolean(ca ?? certificate);
+    const hasOwnPort = !/:(?:80|443)$/.test(endpoints[0]?.url ?? '');
+    if (program.reload !== 'rerun') return hasFiles && hasOwnPort;
+    return hasFiles || (hasOwnPort && usable.length === 1);
   });
   for (const { config } of likely) config.assumptions.push(t`Assuming ${config.endpoints[0]?.url} is etcd.`);
   if (likely.length > 0) return { configs: mergeGroups(likely) };
   const owner = source.isFile ? CLIENTS.find(({ signature }) => signature?.test(text)) : undefined;
   if (owner !== undefined) return { configs: readFaults(source, owner) };
-  // A guess would take the program's other connections for etcd.
-  if (known.some(({ config }) => config.program.service !== undefined)) return { configs: [] };
+  // The file is a known service's. A guess would take its other connections for etcd.
+  if (ofKnownPrograms.some(({ config }) => config.program.service !== undefined)) return { configs: [] };
   const hasResult = (each: Candidate) => isUsable(each) || (source.isFile && each.config.unchecked !== undefined);
   const library = read(true).find(hasResult);
   return {
@@ -200,7 +217,10 @@ function readSource(source: Source): Reading {
   };
 }
 
-/** A manifest may have other clients beside a known one, such as etcd's own health check. */
+/**
+ * Guesses at the other containers of a manifest: a known client, such as etcd's own health check, may not be the only
+ * one.
+ */
 function readOtherContainers(source: Source, known: Candidate[]): Candidate[] {
   if (!source.isFile || known.length === 0 || listContainers(source).length < 2) return [];
   const taken = new Set([undefined, ...known.map(({ connection }) => connection.section.container)]);

@@ -1,4 +1,4 @@
-/** The rows of the programs that keep a Kubernetes cluster's state in etcd. */
+/** The rows of the table of clients (see row.ts) for the programs that keep a Kubernetes cluster's state in etcd. */
 
 import { listOptionValues } from '../command-line.ts';
 import { commandLines } from './commands.ts';
@@ -6,7 +6,7 @@ import { K3S_CONFIG, k3sSettings } from './layers.ts';
 import { type Client, GO, has, spell, toVariable } from './row.ts';
 import { checkApiServer } from './strict/flags.ts';
 import { checkKubeadm } from './strict/yaml.ts';
-import { yamlMaps } from './yaml.ts';
+import { yamlMaps } from './yaml-maps.ts';
 
 const KUBEADM_FILES = {
   ca: '/etc/kubernetes/pki/etcd/ca.crt',
@@ -37,7 +37,7 @@ export const KUBERNETES: Client[] = [
     marker: /^[ \t]*- +["']?--etcd-servers/m,
     formats: [
       commandLines(/--etcd-servers/, { word: /^--etcd-servers(?:=|$)/ }),
-      // Finds it if that flag is missing or misspelled.
+      // The second format finds the command if --etcd-servers is missing or misspelled.
       (source) =>
         source.isFile ? commandLines(/kube-apiserver/, { word: /^--etcd-(?:ca|cert)file(?:=|$)/ })(source) : [],
     ],

@@ -1,4 +1,7 @@
-/** The effective settings: what starts a program decides its account, folder, mounts, variables and files. */
+/**
+ * Connects a program's settings with what starts it: a command, a unit or a container. That launch decides the
+ * program's account, working folder, mounts and variables, and may name further configuration files.
+ */
 import { listContainers } from './containers.ts';
 import { followMounts, getFolder, joinPath, openFiles, openYamlFolder } from './files.ts';
 import { readCommands } from './manifests.ts';
@@ -8,13 +11,14 @@ import { readUnit } from './unit.ts';
 
 const CONFIG_FILE = /^[\w./@-]*(?:\.(?:ya?ml|toml|json|hcl|ini|conf|cfg|config|sh)|Corefile)$/;
 
+/** The command, container or unit that the text at this offset belongs to, the most specific first. */
 function findLaunch(source: Source, at: number): Launch | undefined {
   const { commands } = readCommands(source);
-  const sets = ({ variables }: Launch) => variables.some((field) => contains(field, at));
+  const setsVariable = ({ variables }: Launch) => variables.some((field) => contains(field, at));
   return (
     commands.findLast(({ words }) => words.some((word) => contains(word, at))) ??
-    listContainers(source).find((each) => contains(each.node, at) || sets(each)) ??
-    commands.findLast(sets) ??
+    listContainers(source).find((each) => contains(each.node, at) || setsVariable(each)) ??
+    commands.findLast(setsVariable) ??
     readUnit(source) ??
     source.launch
   );
@@ -49,23 +53,23 @@ export function listSections(source: Source, { formats }: Client): Section[] {
 export function listLaunchedFiles(source: Source): Source[] {
   const isUnit = readUnit(source) !== undefined;
   const commands = readCommands(source).commands.filter(({ container }) => isUnit || container);
-  const given = source.fileName ?? '';
-  const found = new Map<string | undefined, Source>();
+  const givenPath = source.fileName ?? '';
+  const filesByPath = new Map<string | undefined, Source>();
   for (const launch of [...listContainers(source), ...commands].slice(0, 200)) {
     const mounts = launch.container?.mounts;
     const words = 'words' in launch ? launch.words.map(({ text }) => text.replace(/^-[\w.-]+=/, '')) : [];
-    const named = words.flatMap((word) => (mounts ? (followMounts(mounts, word, 'inside') ?? []) : word));
-    const mounted = mounts?.flatMap(({ host }) => host ?? []) ?? [];
-    if (mounts && followMounts(mounts, given, 'host')) mounted.push(given);
-    const files = [...named, ...mounted]
+    const namedPaths = words.flatMap((word) => (mounts ? (followMounts(mounts, word, 'inside') ?? []) : word));
+    const mountedPaths = mounts?.flatMap(({ host }) => host ?? []) ?? [];
+    if (mounts && followMounts(mounts, givenPath, 'host')) mountedPaths.push(givenPath);
+    const files = [...namedPaths, ...mountedPaths]
       .filter((path) => CONFIG_FILE.test(path))
       .flatMap((path) => openFiles(source, joinPath(launch.folder ?? getFolder(source), path), { at: -1, notes: [] }));
-    // Patroni also takes a folder.
-    const folder = /patroni$/.test(words.at(-2) ?? '') && files.length === 0 ? named.at(-1) : undefined;
+    // Patroni also takes a folder as its argument, and merges the files in it.
+    const folder = /patroni$/.test(words.at(-2) ?? '') && files.length === 0 ? namedPaths.at(-1) : undefined;
     const [first] = folder === undefined ? [] : openYamlFolder(source, folder, []);
-    if (first) found.set(folder, { ...first, launcher: source, launch: { ...launch, mergesFolder: true } });
+    if (first) filesByPath.set(folder, { ...first, launcher: source, launch: { ...launch, mergesFolder: true } });
     for (const file of files)
-      if (file.part !== source.part) found.set(file.part.path, { ...file, launcher: source, launch });
+      if (file.part !== source.part) filesByPath.set(file.part.path, { ...file, launcher: source, launch });
   }
-  return [...found.values()];
+  return [...filesByPath.values()];
 }

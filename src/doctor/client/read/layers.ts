@@ -1,4 +1,4 @@
-/** Programs that put their settings together from several files. */
+/** Formats for the programs that put their settings together from several files: K3s, Patroni and Prometheus. */
 import { t } from '../../../base/language.ts';
 import { commandLines, variables } from './commands.ts';
 import { getFolder, openFiles, openYamlFolder } from './files.ts';
@@ -7,11 +7,15 @@ import { lost, unclear, unseen } from './notes.ts';
 import { readFlags } from './shell-syntax.ts';
 import { type Field, type Format, findText, getOwnText, type Note, type Section, type Source } from './source.ts';
 import { checkYaml } from './strict/yaml.ts';
-import { getChild, getText, readYaml, type YamlNode, yamlMaps } from './yaml.ts';
+import { getChild, getText, readYaml, type YamlNode } from './yaml.ts';
+import { yamlMaps } from './yaml-maps.ts';
 
 export const K3S_CONFIG = '/etc/rancher/k3s/config.yaml';
 
-/** A later file replaces a key. New settings go where the last of the `own` ones is. */
+/**
+ * Merges YAML files into one section, in which a later file replaces a key.
+ * @param own matches the etcd settings; new ones go into the last file that has any
+ */
 function mergeFiles(files: Source[], own: RegExp, notes: Note[]): Section | undefined {
   const sections = files.flatMap(yamlMaps(/:/, (map, file) => readYaml(file).roots.includes(map)));
   const last = sections.findLast(({ fields }) => fields.some(({ key }) => own.test(key)));
@@ -20,7 +24,7 @@ function mergeFiles(files: Source[], own: RegExp, notes: Note[]): Section | unde
   return last && { ...last, fields: [...fields.values()], notes };
 }
 
-/** K3s turns a list into repeats of a flag that has one value. */
+/** Reports a YAML list of endpoints. K3s turns a list into repeats of a flag, of which only the last counts. */
 function checkEndpointList(field: Field): Field {
   if (field.key !== 'datastore-endpoint' || field.values.length < 2) return field;
   const note = lost(field.start, t`K3s uses only the last item of this list.`);
@@ -30,39 +34,42 @@ function checkEndpointList(field: Field): Field {
 const k3sKeys = yamlMaps(/datastore-endpoint["']?:/, (map) => getChild(map, 'datastore-endpoint') !== undefined);
 const k3sFlags = commandLines(/--datastore-endpoint/, { word: /^--datastore-endpoint(?:=|$)/, prefix: 'K3S_' });
 
-/** Flags override config.yaml and its drop-ins, which override variables. */
+/** K3s's settings. Flags override config.yaml and its drop-ins, which override variables. */
 export const k3sSettings: Format = (source) => {
-  const direct =
+  const inThisFile =
     [k3sKeys, k3sFlags, variables('K3S_DATASTORE_')]
       .map((format) => format(source))
       .find((found) => found.length > 0) ?? [];
   const { path = '' } = source.part;
-  if (!source.isFile) return direct;
-  const isConfig =
+  if (!source.isFile) return inThisFile;
+  const isConfigFile =
     /\.ya?ml$/.test(path) && (/^datastore-/m.test(getOwnText(source)) || path.includes('/k3s/config.yaml'));
   const command = readCommands(source).commands.find(
     ({ words, container }) =>
       !container && words.some(({ text }, at) => /(?:^|\/)k3s$/.test(text) && words[at + 1]?.text === 'server'),
   );
-  if (!isConfig && command === undefined) return direct;
-  const given = command ? [...command.variables, ...readFlags(source, command.words, /^$/)] : [];
-  const main = isConfig
+  if (!isConfigFile && command === undefined) return inThisFile;
+  const fromCommand = command ? [...command.variables, ...readFlags(source, command.words, /^$/)] : [];
+  const configPath = isConfigFile
     ? path.replace(/(?<=\.ya?ml)\.d\/[^/]+$/, '')
-    : (findText({ fields: given }, ['--config', '-c', 'K3S_CONFIG_FILE']) ?? K3S_CONFIG);
+    : (findText({ fields: fromCommand }, ['--config', '-c', 'K3S_CONFIG_FILE']) ?? K3S_CONFIG);
   const notes: Note[] = [];
   const files = [
-    ...openFiles(source, main, { at: -1, ifMissing: 'ignore', notes }),
-    ...openYamlFolder(source, `${main}.d`, notes),
+    ...openFiles(source, configPath, { at: -1, ifMissing: 'ignore', notes }),
+    ...openYamlFolder(source, `${configPath}.d`, notes),
   ];
   const merged = mergeFiles(files, /^datastore-/, notes);
-  const section = merged ?? direct[0];
+  const section = merged ?? inThisFile[0];
   if (section === undefined) return [];
-  const others = direct[0]?.style === 'flag' || merged === undefined ? (direct[0]?.fields ?? []) : [];
-  const fields = [...given, ...others, ...(merged?.fields.map(checkEndpointList) ?? [])];
+  const unmergedFields = inThisFile[0]?.style === 'flag' || merged === undefined ? (inThisFile[0]?.fields ?? []) : [];
+  const fields = [...fromCommand, ...unmergedFields, ...(merged?.fields.map(checkEndpointList) ?? [])];
   return [{ ...section, notes, fields: [...new Map(fields.map((field) => [field.key, field])).values()] }];
 };
 
-/** Files side by side may also be separate instances, as on Debian. Then each has its own addresses. */
+/**
+ * Patroni's settings, if it merges all YAML files of a folder. Without a launch that shows that, it is a guess: files
+ * side by side may also be separate instances, as on Debian, each with its own scope and addresses.
+ */
 export const patroniFolder: Format = (source) => {
   const folder = getFolder(source);
   const isCertain = source.launch?.mergesFolder;
@@ -70,13 +77,14 @@ export const patroniFolder: Format = (source) => {
   if (!isCertain && (source.launch || !isPatroni || !/patroni|\.d$|\/conf\w*$/.test(folder))) return [];
   const notes: Note[] = [];
   const files = openYamlFolder(source, folder, notes);
-  const count = (...paths: string[]) =>
+  const countFilesWith = (...paths: string[]) =>
     files.filter((file) => paths.some((path) => getChild(readYaml(file).roots[0], path))).length;
-  const isSplit = count('etcd3') > 1 && count('etcd3.hosts', 'etcd3.host', 'etcd3.url', 'etcd3.proxy') === 1;
+  const isSplit =
+    countFilesWith('etcd3') > 1 && countFilesWith('etcd3.hosts', 'etcd3.host', 'etcd3.url', 'etcd3.proxy') === 1;
   const isLikely =
     files.length > 1 &&
     files.some(({ part }) => part === source.part) &&
-    count('scope') < 2 &&
+    countFilesWith('scope') < 2 &&
     (isSplit || folder.endsWith('.d'));
   const merged = isCertain || isLikely ? mergeFiles(files, /^etcd3\./, notes) : undefined;
   const assumptions = isCertain ? [] : [t`Assuming Patroni reads all files in ${folder}.`];
@@ -86,7 +94,7 @@ export const patroniFolder: Format = (source) => {
 /** Prometheus builds a target's URL from these labels. */
 const URL_LABEL = /^__(?:address|scheme|metrics_path)__$/;
 
-/** A computed label name can be any of them. */
+/** Whether a relabeling rule may drop a target or change its URL. A computed label name can be any label. */
 function mayChangeScrape(rule: YamlNode): boolean {
   const action = getText(rule, 'action')?.toLowerCase() ?? 'replace';
   if (/^(?:keep|drop)/.test(action)) return true;
@@ -112,7 +120,7 @@ const describeOverride = ({ start }: YamlNode): Note =>
     t`This can change whether and how a target is scraped. Prometheus shows the result on its Targets page.`,
   );
 
-/** A job that rewrites its addresses, such as a blackbox probe, does not dial its targets. */
+/** Describes a Prometheus job. One that rewrites its addresses, such as a blackbox probe, does not dial its targets. */
 function readScrapeJob(job: YamlNode, source: Source): Partial<Section> | false {
   const label = getText(job, 'job_name');
   if (label === undefined) return false;
@@ -138,6 +146,7 @@ function readScrapeJob(job: YamlNode, source: Source): Partial<Section> | false 
   };
 }
 
+/** Adds the targets from the files in a job's file_sd_configs. */
 function addTargetFiles(source: Source, section: Section): Section {
   const notes = [...(section.notes ?? [])];
   const files = section.fields
@@ -149,6 +158,7 @@ function addTargetFiles(source: Source, section: Section): Section {
   return { ...section, fields: [...section.fields, ...targets], notes: [...notes, ...files.flatMap(checkYaml)] };
 }
 
+/** One section for each Prometheus job, including those in scrape_config_files. */
 export const scrapeJobs: Format = (source) => {
   const named = source.text.includes('scrape_config_files')
     ? getChild(readYaml(source).roots[0], 'scrape_config_files')

@@ -1,20 +1,37 @@
-/** Finds addresses, paths and a few other values in any format by their shape, each with the name before it. */
+/**
+ * Scans text of any format for literals: values that look like an address, a path or a PEM block, and the values of a
+ * few well-known names such as "port". Each gets the name that stands before it, from which guess.ts infers its role.
+ */
 import { guessRole, splitName } from './roles.ts';
-import { type Field, isInline, isPlainWord, parseOnce, type Source } from './source.ts';
+import { type Field, isInline, isPlainWord, parseOnce, type Source, type TextRange } from './source.ts';
 
 export interface Literal extends Field {
   text: string;
   /** The names of the enclosing blocks, as lowercase words. */
   scope: string;
-  /** Inline PEM, or a part of a path that code puts together. */
+  /** The value is no usable path: it is inline PEM, or a part of a path that code puts together. */
   isOpaque: boolean;
   /** The start of the longer string that it is a part of, such as a template or a command line. */
   within?: number | undefined;
 }
 
-/** A comment, a string that is not a list of flags, a brace, the start of a YAML block, or a bare word. */
-const TOKEN =
-  /(?<!\S)(?:#|\/\/|;|\/?\*\s).*|(["'`])(?!-\w|--\w)((?:(?!\1| --?\w).){0,999})\1|(?<!\$)\{|\}|\|[-+]?$|(?:[\w+]{1,12}:\/\/)?(?:\[[\da-f]{0,4}:[\da-f]{0,4}:[\da-f:]{0,40}\]|\$\{\w{1,99}\}|[\w@%+$~./\\-]|:(?=[^\s@]{0,99}@|\d|\\)){1,999}/gim;
+const TOKEN_PARTS = [
+  // A comment.
+  /(?<!\S)(?:#|\/\/|;|\/?\*\s).*/,
+  // A string that is not a list of flags. Groups: the quotation mark, and the content.
+  /(["'`])(?!-\w|--\w)((?:(?!\1| --?\w).){0,999})\1/,
+  // A brace, or the start of a YAML block.
+  /(?<!\$)\{|\}|\|[-+]?$/,
+  // A bare word, which may have a scheme, an IPv6 address, a ${VARIABLE}, a login or a port.
+  /(?:[\w+]{1,12}:\/\/)?(?:\[[\da-f]{0,4}:[\da-f]{0,4}:[\da-f:]{0,40}\]|\$\{\w{1,99}\}|[\w@%+$~./\\-]|:(?=[^\s@]{0,99}@|\d|\\)){1,999}/,
+];
+const TOKEN = new RegExp(TOKEN_PARTS.map(({ source }) => source).join('|'), 'gim');
+const COMMENT = /^(?:#|\/\/|;|\/?\*\s)/;
+/** Words that can stand before a name, as in `export NAME` or `String name`. */
+const DECLARING_WORD = /^(?:export|ENV|const|let|var|mut|name|[A-Z][a-z]+)$/;
+/** The code before a string that is only a part of a path: `folder + `, or `join(folder, `. */
+const PATH_PREFIX = /[\w)] *[+/] *$|(?:join|resolve|File|get)\([^()]+, *$/i;
+/** A URL, or HOST:PORT. */
 export const ADDRESS = /^(?:https?:\/\/\S|(?:\[[\da-f:]+\]|[\w.-]+):\d{2,5}(?:$|[,;]))/i;
 /** A string with other words before an address or a port. */
 const LONGER_STRING = /[\s=(].*(?:https?:\/\/|\w:2379\b|\bport=)/;
@@ -31,7 +48,8 @@ export const SECRET = /pass(?:w|phrase|$)|pwd|token|secret(?:.?(?:access.?)?key)
 /** Blank lines, comments and log lines. */
 const SKIPPED = /^\s*(?:$|#|\/\/|;|\[?\d{4}[-/]\d\d[-/]\d\d|[IWEF]\d{4} |\w{3} +\d+ \d\d:|\{"level"|time=|Error: )/;
 
-interface Scanner {
+/** Where a line stands, and the list that receives its literals. */
+interface LineContext {
   source: Source;
   literals: Literal[];
   /** The names of the blocks that the line is in. */
@@ -41,66 +59,141 @@ interface Scanner {
   within?: number;
 }
 
+/** Quotes a new value with the same mark as the old one. */
 export function quoteLike(mark: string | undefined, text: string): string {
   if (mark === undefined) return isPlainWord(text) ? text : JSON.stringify(text);
   return mark + text.replaceAll('\\', '\\\\').replaceAll(mark, `\\${mark}`) + mark;
 }
 
-/** @returns the names that the line gives to the block below it */
-function scanLine(scanner: Scanner, row: string, offset: number): string[] {
-  const { source, literals, outer, inherited, within } = scanner;
-  const opensBlock = /[{[(]\s*$/.test(row.slice(-9));
-  const head: string[] = [];
-  const braces: string[] = [];
-  let [names, name, start, pair] = [[] as string[], inherited, -1, ''];
-  for (const { 0: token, 1: mark, 2: written = token, index } of row.matchAll(TOKEN)) {
-    const text = written.replace(BACKEND, '');
-    if (mark === undefined && /^(?:#|\/\/|;|\/?\*\s)/.test(token)) break;
-    if (token === '{' && braces.length < 9) braces.push(name);
-    if (token === '}') braces.pop();
-    const [at, end] = [offset + index, offset + index + token.length];
-    if (mark && !ADDRESS.test(text) && !isInline(text) && LONGER_STRING.test(text)) {
-      const inner = { ...scanner, outer: [...outer, ...braces], inherited: name, within: within ?? at };
-      if (!SECRET.test(name)) scanLine(inner, written, at + 1);
-      continue;
-    }
-    const [before, after] = [source.text.slice(Math.max(offset, at - 40), at), source.text.slice(end, end + 12)];
-    const isName = /^\s?(?:=|[:(](?!\/))/.test(after);
-    // client("host", 2379)
-    if (mark && /client\($/i.test(before) && /^, *(?:\d|port)/.test(after)) name = 'host';
-    else if (name === 'host' && names.length === 0 && /^\d+$/.test(token)) name = 'port';
-    const isWord =
-      WORD_SETTING.test(splitName(name)) &&
-      /^\w[\w.:-]*$/.test(text) &&
-      (names.length > 0 || /^(?:host|port)$/.test(name));
-    const isPem = isInline(text) || token.startsWith('|');
-    if (!isName && (isWord || isPem || [ADDRESS, CERTIFICATE_FILE, PATH].some((shape) => shape.test(text)))) {
-      // In `rootCertificate: fs.readFileSync("…")` the first name is the relevant one.
-      if (!isWord && !ADDRESS.test(text))
-        name = names.findLast((each) => guessRole(each) || PAIR.test(each)) ?? (pair || name);
-      const isNear =
-        start >= 0 && /^["']?[\w.-]+["']?[\s:=]*$/.test(source.text.slice(start, Math.min(at, start + 200)));
-      const isOpaque =
-        isPem || /(?<!\$)\{/.test(text) || /[\w)] *[+/] *$|(?:join|resolve|File|get)\([^()]+, *$/i.test(before);
-      const values = [
-        { start: at, end, text, write: (next: string) => quoteLike(mark, (BACKEND.exec(written)?.[0] ?? '') + next) },
-      ];
-      const scope = splitName([...outer, ...braces].join(' '));
-      if (!SECRET.test(name))
-        literals.push({ key: '', name, start: isNear ? start : at, end, values, text, scope, isOpaque, within });
-      [names, start, pair] = [[], -1, PAIR.test(name) ? name : ''];
-    } else if (/^(?!-$|value$)[\w$.-]{1,80}$/.test(text)) {
-      // A word after a name is its value, which may be a secret.
-      const isKeyword = /^(?:export|ENV|const|let|var|mut|name|[A-Z][a-z]+)$/.test(names.at(-1) ?? 'var');
-      if (!isName && !text.startsWith('-') && !opensBlock && (!isKeyword || (mark && names[0] !== 'name'))) continue;
-      [names, name, start] = [text.startsWith('-') ? [text] : [...names.slice(-5), text], text, at];
-      if (head.length < 4) head.push(text);
-    }
-  }
-  return head;
+interface Token extends TextRange {
+  /** Its quotation mark, if it is a string. */
+  mark: string | undefined;
+  /** Without the quotation marks. */
+  written: string;
+  /** Also without a back end's name in the scheme. */
+  text: string;
+  /** The few characters before and after it. */
+  before: string;
+  after: string;
 }
 
-/** Blocks are recognized by their indentation, by braces within a line, and by `[headers]`. */
+const isFollowedByAssignment = ({ after }: Token): boolean => /^\s?(?:=|[:(](?!\/))/.test(after);
+const isPem = ({ mark, written, text }: Token): boolean => isInline(text) || (!mark && written.startsWith('|'));
+const isLongerString = ({ mark, text }: Token): boolean =>
+  mark !== undefined && !ADDRESS.test(text) && !isInline(text) && LONGER_STRING.test(text);
+
+/** Reads one line from left to right. Each token is a value, a name for the next value, or neither. */
+class LineScanner {
+  /** The first names of the line, which name the block below it. */
+  readonly blockNames: string[] = [];
+  readonly #context: LineContext;
+  readonly #opensBlock: boolean;
+  /** The names of the braces that are open in this line. */
+  readonly #braces: string[] = [];
+  /** The names since the last value. */
+  #names: string[] = [];
+  /** The name that the next value gets, and its offset; -1 if it does not stand directly in front of that value. */
+  #name: string;
+  #nameStart = -1;
+  /** The name of a call that has just got its certificate, and may get its key next. */
+  #pairName = '';
+
+  constructor(context: LineContext, row: string, offset: number) {
+    this.#context = context;
+    this.#name = context.inherited;
+    this.#opensBlock = /[{[(]\s*$/.test(row.slice(-9));
+    const { source } = context;
+    for (const { 0: token, 1: mark, 2: written = token, index } of row.matchAll(TOKEN)) {
+      if (mark === undefined && COMMENT.test(token)) break;
+      if (token === '{' && this.#braces.length < 9) this.#braces.push(this.#name);
+      if (token === '}') this.#braces.pop();
+      const start = offset + index;
+      const end = start + token.length;
+      const before = source.text.slice(Math.max(offset, start - 40), start);
+      const after = source.text.slice(end, end + 12);
+      this.#read({ start, end, mark, written, text: written.replace(BACKEND, ''), before, after });
+    }
+  }
+
+  #read(token: Token): void {
+    const { text } = token;
+    if (isLongerString(token)) {
+      this.#scanString(token);
+      return;
+    }
+    this.#namePositionalArgument(token);
+    const isWord = this.#isWordValue(text);
+    const hasValueShape = isWord || isPem(token) || [ADDRESS, CERTIFICATE_FILE, PATH].some((shape) => shape.test(text));
+    if (hasValueShape && !isFollowedByAssignment(token)) this.#addValue(token, isWord);
+    else if (this.#canBeName(token)) this.#addName(token);
+  }
+
+  /** Scans the content of a string, such as a command line, like a line of its own. */
+  #scanString({ written, start }: Token): void {
+    if (SECRET.test(this.#name)) return;
+    const { outer, within = start } = this.#context;
+    const inner = { ...this.#context, outer: [...outer, ...this.#braces], inherited: this.#name, within };
+    scanLine(inner, written, start + 1);
+  }
+
+  /** In `client("kv1", 2379)`, the arguments are the host and the port. */
+  #namePositionalArgument({ mark, written, before, after }: Token): void {
+    if (mark && /client\($/i.test(before) && /^, *(?:\d|port)/.test(after)) this.#name = 'host';
+    else if (this.#name === 'host' && this.#names.length === 0 && !mark && /^\d+$/.test(written)) this.#name = 'port';
+  }
+
+  /** Whether the text is the value of a setting such as "host" or "scheme", which only its name identifies. */
+  #isWordValue(text: string): boolean {
+    const isNameUnused = this.#names.length > 0 || /^(?:host|port)$/.test(this.#name);
+    return isNameUnused && WORD_SETTING.test(splitName(this.#name)) && /^\w[\w.:-]*$/.test(text);
+  }
+
+  #addValue(token: Token, isWord: boolean): void {
+    const { source, literals, outer, within } = this.#context;
+    const { start, end, mark, written, text, before } = token;
+    if (!isWord && !ADDRESS.test(text)) {
+      // In `rootCertificate: fs.readFileSync("…")`, the name that tells the file's role is not the last one.
+      const nameWithRole = this.#names.findLast((each) => guessRole(each) || PAIR.test(each));
+      this.#name = nameWithRole ?? (this.#pairName || this.#name);
+    }
+    const name = this.#name;
+    const fromName = source.text.slice(this.#nameStart, Math.min(start, this.#nameStart + 200));
+    const followsName = this.#nameStart >= 0 && /^["']?[\w.-]+["']?[\s:=]*$/.test(fromName);
+    const isOpaque = isPem(token) || /(?<!\$)\{/.test(text) || PATH_PREFIX.test(before);
+    const write = (next: string) => quoteLike(mark, (BACKEND.exec(written)?.[0] ?? '') + next);
+    const values = [{ start, end, text, write }];
+    const scope = splitName([...outer, ...this.#braces].join(' '));
+    const fieldStart = followsName ? this.#nameStart : start;
+    if (!SECRET.test(name))
+      literals.push({ key: '', name, start: fieldStart, end, values, text, scope, isOpaque, within });
+    this.#names = [];
+    this.#nameStart = -1;
+    this.#pairName = PAIR.test(name) ? name : '';
+  }
+
+  /** A word that follows a name is usually that name's value. It may be a secret, so it must not become a name. */
+  #canBeName(token: Token): boolean {
+    const { mark, text } = token;
+    if (!/^(?!-$|value$)[\w$.-]{1,80}$/.test(text)) return false;
+    if (isFollowedByAssignment(token) || text.startsWith('-') || this.#opensBlock) return true;
+    const previous = this.#names.at(-1);
+    const isInNamePosition = previous === undefined || DECLARING_WORD.test(previous);
+    return isInNamePosition && (mark === undefined || this.#names[0] === 'name');
+  }
+
+  #addName({ text, start }: Token): void {
+    this.#names = text.startsWith('-') ? [text] : [...this.#names.slice(-5), text];
+    this.#name = text;
+    this.#nameStart = start;
+    if (this.blockNames.length < 4) this.blockNames.push(text);
+  }
+}
+
+/** @returns the names that the line gives to the block below it */
+const scanLine = (context: LineContext, row: string, offset: number): string[] =>
+  new LineScanner(context, row, offset).blockNames;
+
+/** All literals of a text. Blocks are recognized by their indentation, by braces within a line, and by `[headers]`. */
 export const listLiterals = parseOnce((source): Literal[] => {
   const literals: Literal[] = [];
   const blocks: { indent: number; names: string[] }[] = [];

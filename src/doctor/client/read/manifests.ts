@@ -1,9 +1,14 @@
-/** Commands in pods and Compose files, beside those in shell text. */
+/**
+ * Lists all commands of a text: those of its shell lines, and the argument lists of pods and Compose services. A
+ * command inside a container gets that container's mounts, variables and user.
+ */
 import { listContainers, type ManifestContainer, readContainerCommand } from './containers.ts';
-import { readShell, type ShellCommand } from './shell.ts';
+import { readShell } from './shell.ts';
+import type { ShellCommand } from './shell-command.ts';
 import { contains, getLead, getLine, parseOnce, type Source } from './source.ts';
 import { getChild, readYaml, writeYaml, type YamlNode } from './yaml.ts';
 
+/** Turns YAML lists of arguments, such as `command` and `args`, into one command. */
 function toCommand(source: Source, lists: YamlNode[]): ShellCommand {
   const insert: ShellCommand['insert'] = (added, anchor) => {
     const lead = getLead(source, anchor.start);
@@ -20,7 +25,7 @@ function toCommand(source: Source, lists: YamlNode[]): ShellCommand {
   };
 }
 
-/** Includes what a service merges from an anchor. */
+/** Whether the text at this offset belongs to the container. That includes what a service merges from an anchor. */
 function isPartOf({ node, variables }: ManifestContainer, at: number): boolean {
   const commands = ['entrypoint', 'command', 'healthcheck.test'].flatMap((key) => getChild(node, key) ?? []);
   return [node, ...variables, ...commands, ...commands.flatMap(({ values }) => values)].some((each) =>
@@ -34,36 +39,41 @@ function placeIn(around: ManifestContainer, command: ShellCommand): ShellCommand
   return { ...command, words, container, user, notes, elsewhere, variables: [...variables, ...command.variables] };
 }
 
+/** A flag as an item of a YAML or JSON list. */
+const FLAG_IN_LIST = /^[ \t]*(?:- +["']?--\w|"--\w)|, *["']--\w/m;
+
 export const readCommands = parseOnce((source) => {
   const shell = readShell(source);
   const commands = shell.commands.map((command) => ({ ...command, ...readContainerCommand(source, command) }));
   const containers = listContainers(source);
-  if (containers.length === 0 && !/^[ \t]*(?:- +["']?--\w|"--\w)|, *["']--\w/m.test(source.text))
-    return { ...shell, commands };
+  if (containers.length === 0 && !FLAG_IN_LIST.test(source.text)) return { ...shell, commands };
   const { nodes, roots } = readYaml(source);
-  const own = containers.map(({ node }) =>
+  const containerLists = containers.map(({ node }) =>
     ['entrypoint', 'command', 'args'].flatMap((key) => getChild(node, key) ?? []).filter(({ kind }) => kind === 'list'),
   );
-  const seen = new Set(own.flat().map(({ at }) => at));
-  // Lists of flags also occur in Compose files, and pasted alone.
-  const others = nodes.filter(({ at, values }) => !seen.has(at) && values.some(({ text }) => text.startsWith('--')));
-  const listed = [...own, ...others.map((list) => [list])].map((lists) => ({
+  const containerListOffsets = new Set(containerLists.flat().map(({ at }) => at));
+  // Lists of flags also occur outside a known container, for example when they are pasted alone.
+  const otherLists = nodes.filter(
+    ({ at, values }) => !containerListOffsets.has(at) && values.some(({ text }) => text.startsWith('--')),
+  );
+  const listCommands = [...containerLists, ...otherLists.map((list) => [list])].map((lists) => ({
     ...toCommand(source, lists),
     container: { mounts: [] },
   }));
-  // A line with a single argument is no command of its own; one with a script is.
-  const taken = new Set(
-    listed.flatMap(({ words }) =>
+  // The shell reader also sees the lines of those lists. A line with one flag is dropped there, but one with a script
+  // stays.
+  const flagLines = new Set(
+    listCommands.flatMap(({ words }) =>
       words
         .filter(({ text }) => /^-\S*$/.test(text) || /^--[\w-]+=/.test(text))
         .map(({ start }) => getLine(source, start)),
     ),
   );
-  const typed = commands.filter(({ words }) => !taken.has(getLine(source, words[0]?.start ?? 0)));
-  // Compose ignores these, except for the parts that a service merges.
+  const shellCommands = commands.filter(({ words }) => !flagLines.has(getLine(source, words[0]?.start ?? 0)));
+  // Compose ignores its "x-" extensions, except for the parts that a service merges.
   const extensions = roots.flatMap(({ children }) => children).filter(({ key }) => key.startsWith('x-'));
   const place = (command: ShellCommand, index: number): ShellCommand[] => {
-    // The containers' own commands come first.
+    // The first commands are those of the containers themselves, in the same order.
     const owner = containers[index];
     if (owner !== undefined) return [placeIn(owner, command)];
     const at = command.words[0]?.start ?? -1;
@@ -71,5 +81,5 @@ export const readCommands = parseOnce((source) => {
     if (around.length > 0) return around.map((each) => placeIn(each, command));
     return containers.length > 0 && extensions.some((each) => contains(each, at)) ? [] : [command];
   };
-  return { ...shell, commands: [...listed, ...typed].flatMap(place) };
+  return { ...shell, commands: [...listCommands, ...shellCommands].flatMap(place) };
 });

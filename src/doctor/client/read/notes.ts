@@ -1,22 +1,30 @@
-/** What a reader has to repair, drop or leave unread, and how that becomes a fault or a gap. */
+/**
+ * Creates the notes that readers make about a client's settings, and turns them into the report's faults and gaps. A
+ * fault is something that the program rejects or does not receive. A gap is something that the doctor cannot check.
+ */
 import { t } from '../../../base/language.ts';
 import { unique, uniqueBy } from '../../../base/unique.ts';
 import type { ClientConfig, ClientFault, ClientProgram, Doubt } from '../types.ts';
-import { getLineSpan, locate, type Note, type Source, type Splice, slice, type TextRange, toEdits } from './source.ts';
+import { getLineSpan, locate, type Note, type Source, type Splice, slice, type TextRange } from './source.ts';
+import { toEdits } from './to-edits.ts';
 
 const MAX_NOTES = 10;
+/** A line that may hold a secret. Its edits are not shown, unless they only correct a name. */
 const SECRET_LINE = /pass(?:w|phrase)|-pass\b|user|token|secret|credentials|auth|\s-u|@|\?|\.\w{3}:[^\d/]/i;
-/** "name:word" or "NAME=word", in case the setting's name is misspelled too. */
+/** Text that may be a password, "name:word" or "NAME=word". It catches secrets whose setting's name is misspelled. */
 const SECRET_VALUE = /\w["']?:["']?[a-z]|=["']?[a-z][^/:.]*$/i;
 
 /** A fault: the program rejects what stands at the offset `at`. `splices` correct it. */
 export const refused = (at: number, fact: string, splices?: Splice[]): Note => ({ kind: 'refused', at, fact, splices });
 /** A fault: a setting is in the file, but does not reach the program as written. */
 export const lost = (at: number, fact: string, splices?: Splice[]): Note => ({ kind: 'lost', at, fact, splices });
-/** Not a fault: the doctor cannot check what stands here, and reports that. */
+/** A gap: the doctor cannot check what stands here, and reports that. */
 export const unseen = (at: number, fact: string): Note => ({ kind: 'unseen', at, fact });
 
-/** A construct that can affect the program, and that the reader does not follow. */
+/**
+ * A gap that may also explain a failed test: the reader does not follow this construct. `doubt` says what it can
+ * change.
+ */
 export const unclear = (at: number, fact: string, doubt: Doubt = 'everything'): Note => ({
   ...unseen(at, fact),
   doubt,
@@ -32,14 +40,24 @@ export const append = (word: TextRange, text: string): Splice[] => [
 
 export const toWords = (text: string): string[] => text.trim().split(/\s+/);
 
-/** A letter is left out, doubled or swapped with the next. Any wider measure would match real names of other versions. */
+/**
+ * Whether `word` is `known` with one letter left out, doubled or swapped with the next. Any wider measure would match
+ * real names of other versions.
+ */
 function isTypo(word: string, known: string): boolean {
   if (Math.abs(word.length - known.length) > 1) return false;
   let at = 0;
   while (at < word.length && word[at] === known[at]) at++;
+  // A difference in the first letter or in a digit is another name.
   if (at === 0 || /\d/.test(known.charAt(at))) return false;
-  const [start, one, next] = [known.slice(0, at), known.charAt(at), known.charAt(at + 1)];
-  return [next, next + one, start.at(-1) + one + next].some((middle) => word === start + middle + known.slice(at + 2));
+  const start = known.slice(0, at);
+  const letter = known.charAt(at);
+  const next = known.charAt(at + 1);
+  const rest = known.slice(at + 2);
+  const leftOut = start + next + rest;
+  const swapped = start + next + letter + rest;
+  const doubled = start + start.at(-1) + letter + next + rest;
+  return [leftOut, swapped, doubled].includes(word);
 }
 
 /** @returns the known name of which `word` is a misspelling */
@@ -52,6 +70,7 @@ export interface Name extends TextRange {
   name: string;
 }
 
+/** A fault: a name is misspelled. The note has the splice that corrects it. */
 export function rename(source: Source, { name, ...range }: Name, meant: string): Note {
   const offset = slice(source, range).indexOf(name);
   const start = range.start + offset;
@@ -59,7 +78,7 @@ export function rename(source: Source, { name, ...range }: Name, meant: string):
   return { ...refused(range.start, t`"${name}" should be "${meant}".`, splices), name };
 }
 
-/** Also finds a name that is written in the style of another program, such as caFile for ca_file. */
+/** Reports a misspelling of a known name, or one in the style of another program, such as caFile for ca_file. */
 export function checkSpelling(source: Source, word: Name, known: readonly string[]): Note | undefined {
   if (known.includes(word.name)) return undefined;
   const flatten = (text: string) => text.toLowerCase().replace(/[-_]/g, '');
@@ -68,18 +87,20 @@ export function checkSpelling(source: Source, word: Name, known: readonly string
   return meant === undefined ? undefined : rename(source, word, meant);
 }
 
-/** A word that is no name may be part of a secret. */
-const show = (name: string): string => (/^(?:[a-zA-Z_.-]{1,60}|\\)$/.test(name) ? name : '…');
+/** Hides anything that does not look like a setting's name, because it may be part of a secret. */
+const maskUnlessName = (name: string): string => (/^(?:[a-zA-Z_.-]{1,60}|\\)$/.test(name) ? name : '…');
 
-export const notAllowed = ({ start, name }: Name): Note => refused(start, t`"${show(name)}" is not allowed here.`);
-/** A later version of the program may have it. */
-export const notKnown = ({ start, name }: Name): Note => unseen(start, t`The doctor does not know "${show(name)}".`);
+export const notAllowed = ({ start, name }: Name): Note =>
+  refused(start, t`"${maskUnlessName(name)}" is not allowed here.`);
+/** A gap, not a fault: a later version of the program may have this name. */
+export const notKnown = ({ start, name }: Name): Note =>
+  unseen(start, t`The doctor does not know "${maskUnlessName(name)}".`);
 export const missing = (at: number, name: string): Note => refused(at, t`"${name}" is missing.`);
 /** A fault: the program rejects this setting's value. */
 export const invalid = ({ start, name }: Name, splices?: Splice[]): Note =>
   refused(start, t`The value of ${name} is not valid.`, splices);
 
-/** Removing the quote is right only if it belongs to one plain word. */
+/** A fault: a quotation mark has no partner. The fix removes it, but only if it belongs to one plain word. */
 export function unmatchedQuote(source: Source, at: number): Note {
   const line = getLineSpan(source, at);
   const before = /\S{0,300}$/.exec(source.text.slice(Math.max(line.start, at - 300), at))?.[0] ?? '';
@@ -89,6 +110,7 @@ export function unmatchedQuote(source: Source, at: number): Note {
   return refused(at, t`A quotation mark is unmatched.`, splices);
 }
 
+/** One fault for all notes with the same fact. It has their edits, except those that could show a secret. */
 function toFault(source: Source, { name }: ClientProgram, notes: Note[], note: Note): ClientFault {
   const edits = notes
     .filter((each) => each.fact === note.fact)
@@ -119,10 +141,10 @@ export function reportNotes(
   program: ClientProgram,
   all: Note[],
 ): Pick<ClientConfig, 'faults' | 'unchecked' | 'doubts'> {
-  const notes = all.filter(({ kind }) => kind !== 'unseen').slice(0, MAX_NOTES);
-  const faults = notes
-    .filter((note) => note === notes.find(({ fact }) => fact === note.fact))
-    .map((note) => toFault(source, program, notes, note));
+  const faultNotes = all.filter(({ kind }) => kind !== 'unseen').slice(0, MAX_NOTES);
+  const faults = faultNotes
+    .filter((note) => note === faultNotes.find(({ fact }) => fact === note.fact))
+    .map((note) => toFault(source, program, faultNotes, note));
   const gaps = all.filter(({ kind }) => kind === 'unseen').slice(0, MAX_NOTES);
   const unchecked = unique(gaps.map((note) => describeGap(source, note)));
   const doubts = unique(all.flatMap(({ doubt }) => doubt ?? []));

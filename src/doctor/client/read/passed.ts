@@ -1,4 +1,7 @@
-/** The values that reach a program without a row in the table. */
+/**
+ * For a program that is not in the table of clients, narrows the literals of its file down to those that really reach
+ * it: a variable may be set again later, or never be exported. guess.ts reads the result.
+ */
 import { listContainers } from './containers.ts';
 import { ADDRESS, CERTIFICATE_FILE, type Literal, listLiterals, PATH, SECRET, WORD_SETTING } from './literals.ts';
 import { readCommands } from './manifests.ts';
@@ -8,12 +11,16 @@ import { contains, type Field, isInline, type Source, UNRESOLVED } from './sourc
 import { isShellFile } from './strict/script.ts';
 import { readUnit } from './unit.ts';
 
+/** Matches the settings of an etcd server or its gRPC proxy, which must not be read as a client's. */
 export const ETCD_SERVER =
   /(?:listen|advertise)[-_](?:client|peer)[-_]urls|initial[-_]cluster\b|ETCD_DATA_DIR|grpc-proxy/i;
 
-/** A script that uses a variable itself probably passes it on as an argument. */
-const isExpanded = ({ text }: Source, { key }: Field): boolean =>
-  new RegExp(`(?<!\\b${key.replace(/\W/g, '.')}(?:: |=)"?)\\$[{(]?${key.replace(/\W/g, '.')}\\b`).test(text);
+/** Whether the text uses the variable, other than in NAME=$NAME. It then probably passes the value on as an argument. */
+function isExpanded({ text }: Source, { key }: Field): boolean {
+  const name = key.replace(/\W/g, '.');
+  const notInOwnAssignment = `(?<!\\b${name}(?:: |=)"?)`;
+  return new RegExp(`${notInOwnAssignment}\\$[{(]?${name}\\b`).test(text);
+}
 
 /** The values of this file and of the variables that it loads, without those that a later line replaces. */
 export function listEffective(source: Source): Literal[] {
@@ -22,21 +29,24 @@ export function listEffective(source: Source): Literal[] {
   const unit = readUnit(source);
   const isShell = unit !== undefined || isShellFile(source) || source.part.path?.endsWith('.env');
   const launches = [...listContainers(source), ...commands.filter(({ container }) => container).slice(0, 50)];
-  const loaded = [...new Set([...variables, ...launches.flatMap((each) => each.variables)])].slice(0, 500);
+  const loadedVariables = [...new Set([...variables, ...launches.flatMap((each) => each.variables)])].slice(0, 500);
   return listLiterals(source).flatMap((literal) => {
     const at = literal.end - 1;
-    const variable = loaded.find((each) => contains(each, at));
+    const variable = loadedVariables.find((each) => contains(each, at));
     if (variable === undefined) {
       const isOwn = (unit?.files ?? [source]).some(({ part }) => contains(part, at));
       return isOwn && !(isShell && replaced.some((each) => contains(each, at))) ? literal : [];
     }
+    // The variable's note, such as a missing "export", matters only if the program has to get it from the environment.
     return { ...literal, note: isShell && !isExpanded(source, variable) ? variable.note : undefined };
   });
 }
 
+/** Whether a setting is named like etcd's address, and has a variable whose value is not known. */
 export const isUnknownEndpoint = ({ name, text }: Literal): boolean =>
   UNRESOLVED.test(text) && /etcd.*(?:endpoint|url|host|server|addr)/i.test(name);
 
+/** Keeps a flag or variable if it may be an etcd setting. Secrets and Docker's own options are dropped. */
 function toLiteral(field: Field): Literal | [] {
   const text = field.values[0]?.text ?? '';
   if (SECRET.test(field.name) || /^(?:-[veuwp]|--(?:volume|mount|env|env-file|publish|user))$/.test(field.key))
@@ -69,6 +79,7 @@ export function listPassed(source: Source): Literal[][] {
     const address = literals.find(
       (each) => isUnknownEndpoint(each) || (ADDRESS.test(each.text) && /etcd|:2379\b/i.test(each.name + each.text)),
     );
+    // Several commands may get the same address from one variable. The one with the most settings is kept.
     if (address && literals.length >= (byAddress.get(address.start)?.length ?? 0))
       byAddress.set(address.start, literals);
   }

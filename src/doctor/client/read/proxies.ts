@@ -1,10 +1,11 @@
-/** The rows of proxies that open their own TLS connection to etcd. */
+/** The rows of the table of clients (see row.ts) for proxies that open their own TLS connection to etcd. */
 
 import { posix } from 'node:path';
 import { listOptionValues } from '../command-line.ts';
 import type { CommandLine } from '../types.ts';
+import { haproxyConfig } from './haproxy.ts';
+import { nginxConfig } from './nginx.ts';
 import { type Client, OPENSSL, spell } from './row.ts';
-import { haproxyConfig, nginxConfig } from './servers.ts';
 import { checkHaproxy, checkNginx } from './strict/directives.ts';
 
 /** A build from source has its configuration below the same prefix as its executable. */
@@ -45,7 +46,7 @@ export const PROXIES: Client[] = [
       daemon: {
         executables: ['nginx', 'openresty'],
         listConfigs: (command) => [locateNginxConfig(command)],
-        // A line may have several directives.
+        // The sed script splits each line at ";" and braces, because it may have several directives.
         includes: String.raw`s/#.*//; y/;{}/\n\n\n/; /^[[:space:]]*include[[:space:]]/{ s/^[[:space:]]*include[[:space:]]+//; P; }; D`,
         formatTest: formatNginxTest,
         logFile: '/var/log/nginx/error.log',

@@ -1,4 +1,4 @@
-/** Guesses what a file is for from a name. */
+/** Guesses from a setting's or file's name whether it means a CA file, a certificate or a key. */
 
 import type { ClientFileRole } from '../evidence.ts';
 

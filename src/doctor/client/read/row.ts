@@ -1,4 +1,6 @@
-/** A row of the table of clients, and the parts that rows share. */
+/**
+ * The type of a row in the table of clients (clients.ts), and the helpers that rows share. A row describes one program.
+ */
 import type { ClientLimits, ClientProgram } from '../types.ts';
 import type { Format, Rules } from './source.ts';
 import { getChild, type YamlNode } from './yaml.ts';
@@ -7,7 +9,7 @@ export interface Client extends Rules {
   program: ClientProgram;
   /** Its usual configuration files on a host. `*` is a shell wildcard. */
   paths: string[];
-  /** The first one that finds a connection is used. */
+  /** The ways in which its settings may be written. The first format that finds a connection is used. */
   formats: Format[];
   /** Recognizes its YAML file even if that has a syntax error. */
   marker?: RegExp;
@@ -19,7 +21,7 @@ export interface Client extends Rules {
 
 export const OPENSSL: ClientLimits = { acceptsCommonName: true, needsRoot: true };
 
-/** etcd's Go client uses TLS for an address without a scheme if it has TLS settings. */
+/** The rules of etcd's Go client, which uses TLS for an address without a scheme if it has TLS settings. */
 export const GO = {
   api: 'grpc',
   sharesScheme: true,
@@ -31,5 +33,6 @@ export const spell = (settings: Rules['settings'], forms: (name: string) => stri
   Object.fromEntries(Object.entries(settings).map(([role, names]) => [role, names.flatMap(forms)]));
 export const toVariable = (name: string): string => name.toUpperCase().replace(/[-.]/g, '_');
 
+/** Whether a YAML map has any of these dotted paths. */
 export const has = (map: YamlNode, ...paths: string[]): boolean =>
   paths.some((path) => getChild(map, path) !== undefined);

@@ -1,18 +1,31 @@
-/** The parts of a command that depend on its host: the account, its home folder and the host's name. */
+/**
+ * Helps the shell reader with what depends on the host: the account that runs a command, its home folder and the host's
+ * name.
+ */
 import { listContainers, usesContainer } from './containers.ts';
 import type { Source } from './source.ts';
 
+/** A line of a crontab: five time fields, or a nickname such as @daily. */
 export const CRON_LINE = /^(?:[\d*][\d*/,-]*[ \t]+){3}\S+[ \t]+\S+[ \t]|^@(?:reboot|hourly|daily|weekly)/m;
+/** An option of sudo or runuser that takes a value other than the user. */
 const OPTION_WITH_VALUE = /(?:-[A-Za-z]*[CDGRTg]|--chdir|--group|--supp-group) [^\s-]\S*/.source;
-/** Only options and variables are skipped, because the command itself may also have a --user. */
+/**
+ * The words between sudo and its user option. Only options and variables are skipped, because the command may have a
+ * --user too.
+ */
 const LEADING_WORDS = String.raw`(?: (?:${OPTION_WITH_VALUE}|-\S+|\w+=\S*))*?`;
 /** sudo takes a user ID as "#1001". */
 const USER_OPTION = /(?:-[A-Za-z]*u ?|--user[= ])#?(\S+)/.source;
 const SWITCHED_USER = new RegExp(
   String.raw`\b(?:sudo|runuser|doas)${LEADING_WORDS} ${USER_OPTION}|(?:^| )su (?:-l? )?(\w\S*)`,
 );
+/** `$(hostname)` or `$(uname -n)`, also in backticks. The group is "s" or "f" for the short or full name. */
 const HOST_NAME = /(?:\$\(|`)(?:hostname(?: --?([sf])(?:hort|qdn)?)?|uname -n)[)`]/g;
 
+/**
+ * The account that sudo, su, runuser or doas switches to.
+ * @returns undefined if the command has none of them
+ */
 export function findSwitchedUser(words: { text: string }[]): string | undefined {
   const line = words
     .slice(0, 20)
@@ -23,6 +36,7 @@ export function findSwitchedUser(words: { text: string }[]): string | undefined 
   return /(?:^| )sudo /.test(line) ? 'root' : undefined;
 }
 
+/** The user column of a line in a system crontab. */
 export function findCronUser({ part }: Source, line: string): string | undefined {
   if (!/\/cron\.d\/|^\/etc\/crontab$/.test(part.path ?? '') || !CRON_LINE.test(line)) return undefined;
   return line.split(/\s+/)[line.startsWith('@') ? 1 : 5];
@@ -41,7 +55,10 @@ export function findHostVariable({ findHostValue }: Source, name: string, user =
   return name === 'HOSTNAME' ? findHostValue?.('hostname') : undefined;
 }
 
-/** A container has its own name and accounts. @param outer the words before a nested command */
+/**
+ * Whether the host's name and accounts apply, which they do not in a container.
+ * @param outer the words before a nested command
+ */
 export function runsOnHost(source: Source, outer: { text: string }[] = []): boolean {
   if (source.launch?.container || listContainers(source).length > 0) return false;
   return !usesContainer(outer);

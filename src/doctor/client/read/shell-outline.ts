@@ -1,4 +1,7 @@
-/** Records which blocks each statement of a script is in, and which variables it uses. No condition or call is evaluated. */
+/**
+ * Builds the outline of a shell script: which blocks each statement is in, and which variables it reads and writes. No
+ * condition or call is evaluated. strict/doubts.ts uses it to tell whether a value is certain to reach a command.
+ */
 import { type Source, slice, type TextRange } from './source.ts';
 
 interface Block {
@@ -9,19 +12,21 @@ interface Block {
 }
 
 export interface Statement extends TextRange {
-  /** As written, without leading keywords. */
+  /** Its words as written, without leading keywords. */
   words: string[];
   blocks: Block[];
   /** It may not run, or the script expects that it may fail. */
   isOptional: boolean;
+  /** The names of the variables that it reads, and of those that it writes. */
   reads: string[];
   writes: string[];
-  /** The reader has applied its writes. */
+  /** The shell reader has applied the statement's writes, so their values are known. */
   isApplied?: boolean;
 }
 
 /** Stands for a variable whose name is computed. */
 export const ANY_VARIABLE = '*';
+/** Stands for the positional parameters: $1, $@ and $*. */
 export const ARGUMENTS = '@';
 export const KEYWORD = /^(?:if|then|elif|else|while|until|do|[!{])$/;
 
@@ -45,6 +50,7 @@ export const listReferences = (text: string): string[] =>
 
 export const listAssigned = (words: string[]): string[] => words.flatMap((word) => ASSIGNED.exec(word)?.[1] ?? []);
 
+/** The variables that a statement may set. */
 function listWrites(words: string[]): string[] {
   const [name, ...rest] = words.filter((word) => !ASSIGNED.test(word));
   if (name === undefined) return listAssigned(words);
@@ -55,6 +61,13 @@ function listWrites(words: string[]): string[] {
   if (/^(?:cd|pushd|popd)$/.test(name)) return ['PWD'];
   return listMatches(words.join(' '), /\$\{(\w+):?=/g);
 }
+
+/** The text after a command that may fail: "|| …" other than an exit, or "&& exit". */
+const FALLBACK = /^[^\n;]*(?:\\\n\s*)?\|\|(?!\s*(?:exit|die)\b)|^[^\n;]*&& *exit/;
+/** A statement after which the rest may not run: an exit or return that is no failure, or an exec of a program. */
+const NORMAL_END = /^(?:exit|return)(?! [1-9])\b|^exec [^\d<>]/;
+/** The start of a here-document. The group is the word that ends it. */
+const HERE_DOCUMENT = /(?:^|[^<])<<-? ?["'\\]?([A-Za-z_][\w-]*)/;
 
 export class Outline {
   readonly statements: Statement[] = [];
@@ -70,7 +83,10 @@ export class Outline {
     this.#source = source;
   }
 
-  /** @param gap the text between the previous statement and this one */
+  /**
+   * Adds the next statement.
+   * @param gap the text between the previous statement and this one
+   */
   add(spans: TextRange[], gap: string): Statement {
     const [start, end] = [spans[0]?.start ?? 0, spans.at(-1)?.end ?? 0];
     const written = spans.map((span) => slice(this.#source, span));
@@ -82,18 +98,19 @@ export class Outline {
     const text = words.join(' ');
     const blocks = this.#blocks.filter(({ kind }) => kind !== 'group');
     if (document || isChained) blocks.push(document ?? { kind: 'branch' });
-    const hasFallback = /^[^\n;]*(?:\\\n\s*)?\|\|(?!\s*(?:exit|die)\b)|^[^\n;]*&& *exit/.test(after);
+    const hasFallback = FALLBACK.test(after);
     const isOptional = this.#mayHaveEnded || hasFallback || blocks.some(({ kind }) => kind !== 'subshell');
     const statement = { start, end, words, blocks, isOptional, reads: listReferences(text), writes: listWrites(words) };
     this.statements.push(statement);
-    if (/^(?:exit|return)(?! [1-9])\b|^exec [^\d<>]/.test(text)) this.#mayHaveEnded = true;
+    if (NORMAL_END.test(text)) this.#mayHaveEnded = true;
     if (words[0] === 'alias') this.defined.add(words[1]?.split('=')[0] ?? '');
-    const closer = /(?:^|[^<])<<-? ?["'\\]?([A-Za-z_][\w-]*)/.exec(text)?.[1];
+    const closer = HERE_DOCUMENT.exec(text)?.[1];
     if (document?.closer === text) this.#hereDocument = undefined;
     else if (closer !== undefined) this.#hereDocument ??= { kind: 'branch', closer };
     return statement;
   }
 
+  /** Records whether the shell reader could follow what the statement writes. */
   noteApplied(statement: Statement, isAssignment: boolean): void {
     // The reader ends a statement at a substitution or an array that it cannot split.
     const isCut = /^ *[(`]/.test(this.#source.text.slice(statement.end, statement.end + 9));
@@ -102,7 +119,10 @@ export class Outline {
     statement.isApplied = !isCut && (isAssignment || /^(?:cd|pushd|unset|for)$/.test(statement.words[0] ?? ''));
   }
 
-  /** @returns the words after the keywords */
+  /**
+   * Opens and closes the blocks that the statement's keywords and brackets mark.
+   * @returns the words after the keywords
+   */
   #followBlocks(written: string[], operators: string, after: string): string[] {
     const isChained = /&&|\|\|/.test(operators);
     for (const [token] of operators.replace(/\(\s*\)/g, '').matchAll(/[()]|;;/g)) this.#follow(token, isChained);

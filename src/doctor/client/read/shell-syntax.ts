@@ -1,4 +1,4 @@
-/** The words, flags and assignments of shell text, with their positions. */
+/** Splits shell text into commands, words, flags and assignments, each with its position, and inserts new words. */
 import { quote } from '../../../base/quote.ts';
 import { type Field, getLineSpan, type Source, type Splice, slice, type TextRange, type Value } from './source.ts';
 
@@ -7,50 +7,64 @@ export interface Word extends Value {
   isItem?: boolean;
 }
 
+/** The end of a line that continues, in a shell, PowerShell or cmd.exe. */
 const CONTINUATION = /[\\`^][ \t]*\n/;
-/** A quote spans lines only at the start of a value, so that an apostrophe in prose does not swallow the next command. */
 const WORD_PARTS = [
+  // A substitution, or the array in NAME=(…).
   /`hostname(?: -[sf])?`|\$\([^()\n]{0,999}\)|(?<==)\([^()]{0,9999}\)/,
+  // A string over several lines. It has to start a value, so that an apostrophe in prose does not swallow the next command.
   /(?<=[= ])(?:'[^']{0,9999}'|"(?:[^"\\]|\\[\s\S]){0,9999}")(?!\w)/,
+  // A string within one line.
   /'[^'\n]{0,9999}'|"[^"\n]{0,9999}"/,
+  // An escaped or ordinary character.
   /\\\S|\\ (?![ \t]*\n)|[^\s;&|()`\\]/,
 ];
+/** A continuation, a comment, a word or a separator. */
 const TOKEN = new RegExp(
   `${CONTINUATION.source}|#.*|(?:${WORD_PARTS.map(({ source }) => source).join('|')}){1,9999}|[\\n;&|()\`]`,
   'g',
 );
 export const ASSIGNMENT = /^([A-Za-z_]\w*)=/;
 
-/** The words of each command. A line that starts with a flag continues the command above it. */
+const ROOT_PROMPT = /^# +(?=\S*(?:etcdctl|curl|wget|ETCDCTL_)|export |sudo )/;
+/** A comment, a continuation, or the ">" that a shell prints before a continuation line. */
+const NO_WORD = /^(?:#|[\\`^]\s*\n|>$)/;
+
+/** Whether a line that starts with this word was meant to continue the command above it. */
+const continuesCommand = ({ isFile }: Source, word: string): boolean =>
+  (isFile ? /^['"]?(?:--?\w|https?:\/\/)/ : /^['"]?--\w/).test(word);
+
+/** The words of each command. A line that starts with a flag continues the command above it, even without a backslash. */
 export function splitCommands(source: Source, { start, end }: TextRange): TextRange[][] {
   const commands: TextRange[][] = [];
-  let separator = ';';
+  /** What has come since the last word. */
+  let separator: 'none' | 'line-break' | 'operator' = 'operator';
   for (const { 0: token, index } of source.text.slice(start, end).matchAll(TOKEN)) {
+    const span = { start: start + index, end: start + index + token.length };
     // "# etcdctl" is a root prompt in pasted text, and a comment further down in a file.
-    const prompt =
-      source.knownOnly || (start + index === 0 && !source.isFile)
-        ? /^# +(?=\S*(?:etcdctl|curl|wget|ETCDCTL_)|export |sudo )/.exec(token)
-        : null;
+    const mayBePrompt = source.knownOnly || (span.start === 0 && !source.isFile);
+    const prompt = mayBePrompt ? ROOT_PROMPT.exec(token) : null;
     if (prompt !== null) {
-      commands.push(
-        ...splitCommands(source, { start: start + index + prompt[0].length, end: start + index + token.length }),
-      );
-      separator = '\n';
-    } else if (/^[\n;&|()`]$/.test(token)) separator = separator === ';' || token !== '\n' ? ';' : token;
-    else if (!/^(?:#|[\\`^]\s*\n|>$)/.test(token)) {
-      if (
-        separator === ';' ||
-        (separator === '\n' && !(source.isFile ? /^['"]?(?:--?\w|https?:\/\/)/ : /^['"]?--\w/).test(token))
-      )
+      commands.push(...splitCommands(source, { start: span.start + prompt[0].length, end: span.end }));
+      separator = 'line-break';
+    } else if (token === '\n') {
+      if (separator === 'none') separator = 'line-break';
+    } else if (/^[;&|()`]$/.test(token)) {
+      separator = 'operator';
+    } else if (!NO_WORD.test(token)) {
+      if (separator === 'operator' || (separator === 'line-break' && !continuesCommand(source, token)))
         commands.push([]);
-      commands.at(-1)?.push({ start: start + index, end: start + index + token.length });
-      separator = '';
+      commands.at(-1)?.push(span);
+      separator = 'none';
     }
   }
   return commands;
 }
 
-/** `--name=value` or `NAME=value`. The value keeps its own span unless quotes enclose the whole word. */
+/**
+ * Reads `--name=value` or `NAME=value` as a field. If quotes enclose the whole word, an edit of the value rewrites all
+ * of it.
+ */
 function splitAssignment(source: Source, word: Word, key: string): Field {
   const text = word.text.slice(key.length + 1);
   const value =
@@ -67,6 +81,7 @@ export function readAssignments(source: Source, words: Value[]): Field[] {
   });
 }
 
+/** Inserts words beside `anchor`. If the command has one flag on each line, they get lines of their own below it. */
 export function insertWords(source: Source, words: string[], anchor: Value, side: 'before' | 'after'): Splice[] {
   const line = getLineSpan(source, anchor.end);
   const rest = slice(source, { start: anchor.end, end: line.end });
@@ -110,7 +125,10 @@ export function splitsInShell(reference: string, value = ''): boolean {
   return !reference.startsWith('"') || reference.includes('[@]');
 }
 
-/** Of a command within a word: `$(…)`, a variable or alias, an argument of `sh -c`, or any of these with branches. */
+/**
+ * How a command stands within a word: in `$(…)`, stored in a variable or alias, or as an argument such as that of `sh
+ * -c`. `script` is any of these with branches or functions.
+ */
 export type Nesting = 'substitution' | 'stored' | 'argument' | 'script';
 
 export function findNesting(opening: string, inner: string): Nesting {

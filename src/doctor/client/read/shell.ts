@@ -4,6 +4,7 @@ import { quote, quoteUnitWord } from '../../../base/quote.ts';
 import { splitShellWords } from '../../../base/shell-words.ts';
 import { getFolder, joinPath, openFiles } from './files.ts';
 import { findMeant, lost, rename, replace, unmatchedQuote } from './notes.ts';
+import type { ShellCommand } from './shell-command.ts';
 import {
   CRON_LINE,
   fillHostValues,
@@ -12,12 +13,12 @@ import {
   findSwitchedUser,
   runsOnHost,
 } from './shell-host.ts';
-import { KEYWORD, Outline, type Statement } from './shell-outline.ts';
+import { KEYWORD, Outline } from './shell-outline.ts';
+import { DECLARATION, NESTED, OWN_FOLDER, QUOTED_FLAG, WHOLE_VARIABLE, WINDOWS_PATH } from './shell-patterns.ts';
 import {
   ASSIGNMENT,
   findNesting,
   insertWords,
-  type Nesting,
   quoteWithin,
   readAssignments,
   splitCommands,
@@ -32,7 +33,6 @@ import {
   type Launch,
   type Note,
   type Source,
-  type Splice,
   slice,
   type TextRange,
   type Value,
@@ -48,32 +48,14 @@ import {
 } from './strict/script.ts';
 import { readEnvironmentFile, readUnit } from './unit.ts';
 
-export interface ShellCommand extends Launch {
-  words: Word[];
-  statement?: Statement | undefined;
-  nesting?: Nesting | undefined;
-  /** How many of the words belong to the command around it. */
-  outerCount?: number | undefined;
-  /** The line that reads variables from a file that the doctor has not read. */
-  sourced?: Field | undefined;
-  /** Inserts words at the position of another word. */
-  insert(words: string[], anchor: Value, side: 'before' | 'after'): Splice[];
-}
-
-/** A command or a list of flags within a word: `sh -c "etcdctl …"`, `OPTIONS=(--cacert …)`, `$(etcdctl …)`. */
-const NESTED =
-  /^((?:\w+=)?(?:"?\$?\(|["']))(?=(?<==\()|\s*--\w[\s\S]*[= ]|[\s\S]*(?:\s--?[a-z]|\betcdctl ))([\s\S]*?)(?:\)"?|["'])$/;
-/** Its backslashes are not escapes. */
-const WINDOWS_PATH = /^(?:[\w-]+=)?"?(?:[A-Za-z]:|\.{1,2})\\\w/;
 const MAX_VARIABLES = 200;
 const MAX_WORDS = 1000;
 const MAX_SOURCED = 20;
-/** The last alternative is a shell prompt. */
-const DECLARATION = /^(?:export|declare|readonly|local|-x|-[ar]+|ENV|then|else|do|\{|\S*[$#%])$/;
-const OWN_FOLDER = /\$\(dirname (?:-- )?"?\$\{?(?:0|BASH_SOURCE(?:\[0\])?)\}?"?\)/;
 
+/** `outer` has the words before a nested command. */
 type Context = Pick<ShellCommand, 'nesting'> & { outer?: Word[]; notes?: Note[] };
 
+/** Walks through the text from top to bottom, and tracks the variables and the working folder as a shell would. */
 class ShellReader {
   readonly outline: Outline;
   readonly commands: ShellCommand[] = [];
@@ -88,6 +70,7 @@ class ShellReader {
   readonly #lists = new Map<string, Word[]>();
   readonly #notes: Note[];
   #exportsAll: boolean;
+  /** The latest line that loads variables from something that could not be read. */
   #sourced: Field | undefined;
   #sourcedCount = 0;
   #folder: string | undefined;
@@ -121,7 +104,9 @@ class ShellReader {
     }
   }
 
-  /** Variables apply regardless of their position, and environment files override them. */
+  /**
+   * In a unit, variables apply regardless of their position, so they are read first. Environment files override them.
+   */
   #readUnit({ files, dropped, variables, user, directives }: NonNullable<ReturnType<typeof readUnit>>): void {
     const source = this.#source;
     const isActive = (at: number) => !dropped.some((each) => contains(each, at)) && !/^\s*;/.test(getLead(source, at));
@@ -138,10 +123,11 @@ class ShellReader {
       if (open !== undefined) this.#notes.push(unmatchedQuote(source, first.start + open));
       this.#exportsAll = directive !== '' || !source.isFile;
       const words = [{ ...first, start: first.start + directive.length }, ...rest];
+      // A line that is neither a directive nor a section was meant to continue the line above.
       const isStray = !/^(?:\w+ *=|\[)/.test(source.text.slice(first.start, first.end + 9));
       const notes = isStray && previous && !isScript(source) ? [lostBackslash(previous, true)] : [];
       previous = spans.at(-1);
-      // "+" and "!" run a command as root. Parts of the sandbox still apply.
+      // The prefixes "+" and "!" run a command as root. Parts of the sandbox still apply.
       this.#launch = { user: /[+!]/.test(directive.replace('!!', '')) ? 'root' : user, directives };
       this.outline.add(words, '');
       this.#visit(words, quoteUnitWord, { notes: [...notes, ...checkLineBreaks(source, spans, true)] });
@@ -149,6 +135,7 @@ class ShellReader {
     this.replaced.push(...dropped);
     for (const spans of lines.filter(isEnvironment)) visitLine(spans);
     for (const field of variables.slice(0, MAX_WORDS)) this.#set(field);
+    // A variable that starts with a flag is split into words, which a command may use as its arguments.
     for (const field of this.variables) {
       const [value] = field.values;
       this.#lists.delete(field.key);
@@ -175,6 +162,10 @@ class ShellReader {
     this.variables = [...this.variables.filter((each) => each !== old).slice(-MAX_VARIABLES), field];
   }
 
+  /**
+   * Removes a word's quotes and fills in its variables. A variable that holds a list yields several words, an empty one
+   * none.
+   */
   #expand(span: TextRange, write: Value['write'], outer?: Word[]): Word | Word[] {
     const source = this.#source;
     const hasShell = !this.#unit || outer !== undefined;
@@ -191,18 +182,19 @@ class ShellReader {
       .replace(/\$PWD\b|\$\{PWD\}|\$\(pwd\)/, (whole) => this.#folder ?? (source.isFile ? '.' : whole));
     if (WINDOWS_PATH.test(raw)) return { ...span, text: raw.replaceAll('"', ''), write };
     const text = /["'\\$]/.test(raw) ? splitShellWords(raw, lookUp).join(' ').slice(0, 9999) : raw;
-    const name = /^"?\$\{?(\w+)(?:\[[@*]\])?\}?"?$/.exec(raw)?.[1] ?? '';
+    const name = WHOLE_VARIABLE.exec(raw)?.[1] ?? '';
     const list = this.#lists.get(name);
     const isSplit = hasShell ? splitsInShell(raw, lookUp(name)) : !raw.includes('{');
     if (list && (isSplit || list.length === 1)) return list;
     return name !== '' && isSplit && text === '' ? [] : { ...span, text, write };
   }
 
+  /** Reads a command or a list of flags within the word. A list that is assigned to a variable is remembered. */
   #visitNested(word: Word, outer: Word[]): void {
     const raw = slice(this.#source, word);
     const [, opening, inner = ''] = NESTED.exec(raw) ?? [];
     const name = ASSIGNMENT.exec(raw)?.[1] ?? '';
-    if (opening === undefined || /^["']--[\w-]+=(?!.*\s--)/.test(raw)) {
+    if (opening === undefined || QUOTED_FLAG.test(raw)) {
       this.#lists.delete(name);
       return;
     }
@@ -223,16 +215,19 @@ class ShellReader {
     return { ...lost(start, fact, isFirst ? replace({ start, end: start + key.length }, text) : undefined), name: key };
   }
 
-  /** @returns whether the words only set variables */
+  /**
+   * Applies the words if they only set or export variables.
+   * @returns whether they do
+   */
   #assign(words: Word[]): boolean {
     const [first] = words;
     const typo =
       first && findMeant(first.text, ['export'])
         ? rename(this.#source, { ...first, name: first.text }, 'export')
         : undefined;
-    const isOwn = ({ text }: Word) =>
+    const isPartOfAssignment = ({ text }: Word) =>
       ASSIGNMENT.test(text) || DECLARATION.test(text) || (first?.text === 'export' && /^[A-Z_\d]+$/.test(text));
-    if (!words.slice(typo ? 1 : 0).every(isOwn)) return false;
+    if (!words.slice(typo ? 1 : 0).every(isPartOfAssignment)) return false;
     const exports = this.#exportsAll || words.some(({ text }) => /^(?:export|-x|ENV)$/.test(text));
     for (const { text } of exports ? words : []) {
       this.#exported.add(text.split('=')[0] ?? '');
@@ -258,7 +253,7 @@ class ShellReader {
     }
   }
 
-  /** Commands that change what later ones receive. */
+  /** Applies the commands that change what later ones receive: source, cd, set -a, eval, for and unset. */
   #applyBuiltin(words: Word[]): void {
     const [first, ...rest] = words.filter(({ text }) => !KEYWORD.test(text) && text !== '--');
     if (first === undefined) return;
@@ -266,22 +261,25 @@ class ShellReader {
     const [argument = ''] = names;
     // In HAProxy, "source" takes an address.
     const isSourcing = /^(?:\.|source)$/.test(name) && /^[a-z_./$]/i.test(argument);
-    if (
-      (isSourcing || (!this.#source.isFile && name.startsWith('EnvironmentFile='))) &&
-      this.#sourcedCount++ < MAX_SOURCED
-    )
-      this.#readSourced(first, argument);
+    const isPastedUnitLine = !this.#source.isFile && name.startsWith('EnvironmentFile=');
+    if ((isSourcing || isPastedUnitLine) && this.#sourcedCount++ < MAX_SOURCED) this.#readSourced(first, argument);
     if (name === 'cd' || name === 'pushd')
       this.#folder = joinPath(this.#folder ?? getFolder(this.#source), argument.replace(/^[-~]?$/, '$$HOME'));
     const allExport = name === 'set' ? /(?:^| )([-+])(?:[a-z]*a|o allexport)/.exec(names.join(' ')) : null;
     if (allExport) this.#exportsAll = allExport[1] === '-';
     if (/^(?:eval|export)$/.test(name) && argument.startsWith('$('))
       this.#sourced = { ...first, key: '', name, values: [] };
-    const forgotten = name === 'for' ? [argument] : name === 'unset' ? names : [];
+    // The value of a loop variable is not known.
+    const unsetNames = name === 'unset' ? names : [];
+    const forgotten = name === 'for' ? [argument] : unsetNames;
     for (const each of forgotten) for (const map of [this.#environment, this.#lists]) map.delete(each);
     if (forgotten.length > 0) this.variables = this.variables.filter(({ key }) => !forgotten.includes(key));
   }
 
+  /**
+   * Reads one statement: an assignment is applied, and anything else is recorded as a command.
+   * @returns its expanded words
+   */
   #visit(spans: TextRange[], write: Value['write'], { outer, nesting, notes = [] }: Context): Word[] {
     const statement = this.outline.statements.at(-1);
     const source = this.#source;
@@ -296,10 +294,11 @@ class ShellReader {
     const isAssignment = this.#assign(words);
     if (outer === undefined && statement) this.outline.noteApplied(statement, isAssignment);
     if (isAssignment) return words;
-    const all = [...(outer ?? []), ...words];
-    const start = outer === undefined && !this.#unit && isShellFile(source) ? checkCommandStart(source, words) : [];
+    const allWords = [...(outer ?? []), ...words];
+    const isScriptLine = outer === undefined && !this.#unit && isShellFile(source);
+    const startNotes = isScriptLine ? checkCommandStart(source, words) : [];
     this.commands.push({
-      words: all,
+      words: allWords,
       variables: this.variables,
       sourced: this.#sourced,
       container: source.launch?.container,
@@ -307,9 +306,9 @@ class ShellReader {
       nesting,
       outerCount: outer?.length,
       directives: this.#launch.directives,
-      user: findSwitchedUser(all) ?? this.#launch.user,
+      user: findSwitchedUser(allWords) ?? this.#launch.user,
       folder: this.#folder,
-      notes: [...this.#notes.slice(0, 20), ...start, ...notes],
+      notes: [...this.#notes.slice(0, 20), ...startNotes, ...notes],
       insert: (...args) => insertWords(source, ...args),
     });
     return words;
@@ -320,7 +319,7 @@ export function readShell(source: Source): Pick<ShellReader, 'commands' | 'varia
   const { commands, variables, replaced, outline } = new ShellReader(source);
   if (!source.isFile || readUnit(source) || isScript(source) || /^[ \t]*export /m.test(source.text))
     return { commands, variables, replaced, outline };
-  // Only the file's name shows whether systemd reads these assignments, or a shell.
+  // This is a plain file of variables. Only its name shows that systemd reads it, so elsewhere a fault becomes a gap.
   const isForSystemd = source.part.path?.endsWith('.service.env');
   const notes = new Map(readEnvironmentFile(source, 'systemd').map(({ start, note }) => [start, note]));
   const assigned = variables.map((field): Field => {

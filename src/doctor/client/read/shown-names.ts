@@ -1,4 +1,7 @@
-/** Settings of an unknown program that its file shows without using them: as comments, or with an empty value. */
+/**
+ * Adds TLS files to the configuration of an unknown program. The doctor does not know its setting names, so it uses
+ * those that the file itself shows: in commented-out lines, or with an empty value.
+ */
 
 import type { ClientFileRole } from '../evidence.ts';
 import { CERTIFICATE_FILE, type Literal, SECRET } from './literals.ts';
@@ -15,9 +18,13 @@ import {
   type TextRange,
 } from './source.ts';
 
-/** The program's own listener and its other back ends. */
+/**
+ * Matches the names of settings for the program's own listener or its peers, which are not about its connection to
+ * etcd.
+ */
 export const OTHER_SIDE = /\b(?:listen\w*|advertise\w*|bind|restapi|peer|serving)\b/;
 
+/** A line with one setting, which may be commented out (`mark`) and may lack its value. */
 const SETTING =
   /^(?<before>[ \t]*)(?<mark>[#;]*)(?<after>[ \t]*)(?<keyword>export |- |Environment=)?(?<name>[A-Za-z][\w.-]{1,80})(?:(?<separator> ?[=:] ?)(?<value>"[^"]*"|'[^']*'|[^\s#]*))?(?:[ \t]+#.*)?[ \t]*$/;
 const VARIABLE = /^[A-Z][A-Z\d]*_[A-Z\d_]+$/;
@@ -25,7 +32,7 @@ const MAX_LINES = 5000;
 
 interface Row extends TextRange {
   text: string;
-  /** As it would be without the comment mark, which may or may not come with a space of its own. */
+  /** Its possible indents without the comment mark, which may or may not come with a space of its own. */
   indents: number[];
   isComment: boolean;
 }
@@ -40,7 +47,10 @@ function listRows(source: Source): Row[] {
   });
 }
 
-/** A name that ends otherwise is a switch or a passphrase, and a bare "key" is often one of etcd's keys. */
+/**
+ * The role of a setting that names a file. Its name has to end like one, and a bare "key" is often a key in etcd
+ * instead.
+ */
 function findRole(name: string, value: string): ClientFileRole | undefined {
   const words = splitName(name);
   if (SECRET.test(name) || OTHER_SIDE.test(words) || !/(?:ca|cert|certificate|crt|key|file|path)$/.test(words))
@@ -52,19 +62,23 @@ function findRole(name: string, value: string): ClientFileRole | undefined {
 /** The lines of the block that has the endpoint, without those of the blocks within it. */
 function listSiblings(source: Source, rows: Row[], endpoint: Literal): { indent: number; siblings: Row[] } {
   const above = rows.slice(0, getLine(source, endpoint.start));
-  const own = above.findLast(({ text, isComment }) => !isComment && text.includes(endpoint.name));
-  const [indent = 0] = own?.indents ?? [];
-  if (own === undefined) return { indent, siblings: [] };
+  const endpointRow = above.findLast(({ text, isComment }) => !isComment && text.includes(endpoint.name));
+  const [indent = 0] = endpointRow?.indents ?? [];
+  if (endpointRow === undefined) return { indent, siblings: [] };
   const endsBlock = ({ text, indents, isComment, start }: Row) =>
     /^[\s#;]*\[[\w. "-]+\]+\s*$/.test(text) ||
-    locate(source, start).file !== locate(source, own.start).file ||
+    locate(source, start).file !== locate(source, endpointRow.start).file ||
     (Math.max(...indents) < indent && (isComment ? /^[\s#]*[\w-]+:\s*$/.test(text) : text.trim() !== ''));
-  const first = rows.findLastIndex((row) => row.start < own.start && endsBlock(row)) + 1;
-  const end = rows.findIndex((row) => row.start > own.start && endsBlock(row));
+  const first = rows.findLastIndex((row) => row.start < endpointRow.start && endsBlock(row)) + 1;
+  const end = rows.findIndex((row) => row.start > endpointRow.start && endsBlock(row));
   const block = rows.slice(first, end < 0 ? undefined : end);
   return { indent, siblings: block.filter(({ indents }) => indents.includes(indent)) };
 }
 
+/**
+ * The unused settings for TLS files that belong to the endpoint, each with the text (`lead`) that a new line needs
+ * before its value.
+ */
 function listShown(source: Source, endpoint: Literal) {
   const rows = listRows(source);
   const { indent, siblings } = listSiblings(source, rows, endpoint);

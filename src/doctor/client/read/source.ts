@@ -1,8 +1,14 @@
-/** What all formats have in common: settings with their positions in the text, and changes at such positions. */
+/**
+ * The data model that all readers of client settings share:
+ * - A `Source` is the text being read. Everything in it is identified by offsets.
+ * - A `Format` is a function that finds the connections in a source. It returns a `Section` for each.
+ * - A section has `Field`s, which are its settings, and each field has `Value`s.
+ * - `Rules` say what the fields mean to one program.
+ * - A `Note` records a mistake, or something that cannot be checked. A `Splice` is a change to the text.
+ */
 
 import { memoizeWeakly } from '../../../base/memoize.ts';
 import { hideKeys } from '../../../base/secrets/keys.ts';
-import { uniqueBy } from '../../../base/unique.ts';
 import type { CauseId } from '../../causes/ids.ts';
 import type { Edit } from '../../types.ts';
 import type { ClientFileRole, ClientShell } from '../evidence.ts';
@@ -50,14 +56,14 @@ export interface Source extends ReadOptions {
   launcher?: Source;
 }
 
-/** The program refuses something, or does not get it, or the doctor cannot see it. */
+/** The program refuses something (`refused`), does not get it (`lost`), or the doctor cannot see it. See notes.ts. */
 export interface Note {
   kind: 'refused' | 'lost' | 'unseen';
   at: number;
   fact: string;
   id?: CauseId;
   doubt?: Doubt | undefined;
-  /** Of the setting. Present only if the correction shows no value, which might be a secret. */
+  /** The setting's name. Present only if the correction shows no value, which might be a secret. */
   name?: string;
   splices?: Splice[] | undefined;
   edits?: Edit[] | undefined;
@@ -105,7 +111,7 @@ export type SettingPair = [key: string, value: string];
 
 export type Scheme = 'http' | 'https';
 
-/** Each role has its setting names, in order of precedence. New settings get the first name that fits the format. */
+/** What a setting is for. */
 type Role =
   | ClientFileRole
   /** Addresses that may have a scheme. */
@@ -132,6 +138,7 @@ type Role =
 export interface Rules {
   api: ClientApi;
   path?: string;
+  /** The setting names of each role, in order of precedence. A new setting gets the first name that fits the format. */
   settings: Partial<Record<Role, string[]>>;
   /** Default: only if the URL or the scheme setting says https. */
   usesTls?(facts: { scheme: Scheme | undefined; hasCa: boolean; hasTlsSettings: boolean }): boolean;
@@ -225,7 +232,7 @@ export interface Section {
   assumptions?: string[];
 }
 
-/** Per client; bounds the work for a huge file. */
+/** The most connections that are read for one client. It bounds the work for a huge file. */
 export const MAX_CONNECTIONS = 500;
 
 export type Format = (source: Source) => Section[];
@@ -249,10 +256,10 @@ export function createSource(raw: string, options: ReadOptions): Source {
   return { ...options, text, lineStarts, parts, part, isFile: fileName !== undefined && !knownOnly };
 }
 
-/** Several rows share a parser, which should run once. */
+/** Caches a parser's result for each source, because several rows of the table use the same parser. */
 export const parseOnce = <T>(parse: (source: Source) => T): ((source: Source) => T) => memoizeWeakly(parse);
 
-/** From 1; 0 for the environment. */
+/** The line number of an offset, from 1. A value from the environment has line 0. */
 export function getLine({ lineStarts }: Source, offset: number): number {
   let [low, high] = [0, lineStarts.length];
   while (low < high) {
@@ -304,44 +311,6 @@ export const findText = (section: Pick<Section, 'fields'>, keys?: readonly strin
 
 export const isPlainWord = (text: string): boolean => /^[\w./][\w@+=:./-]*$/.test(text) && !text.endsWith(':');
 
-/** PEM or Base64 in place of a path. */
+/** Whether a value is PEM or Base64 in place of a path. */
 export const isInline = (text: string): boolean =>
   /-----BEGIN|\n|^data:|^LS0t|^[\w+/=]{200}/.test(text) || hideKeys(text) !== text;
-
-const BEFORE_VALUE = /^ {0,40}(?:- )?(?:[\w.-]{1,60}(?:[:=] ?| {1,20}))?["']?$/;
-const AFTER_VALUE = /^["']?[;\\ \r]{0,9}$/;
-
-/** @returns [] if a change spans lines, which an `Edit` cannot express */
-export function toEdits(source: Source, splices: readonly Splice[]): Edit[] {
-  const distinct = uniqueBy(splices, (splice) => JSON.stringify(splice));
-  const inline = distinct.filter((splice) => 'start' in splice).sort((a, b) => a.start - b.start || a.end - b.end);
-  const groups: (TextRange & { splices: typeof inline })[] = [];
-  for (const splice of inline) {
-    const { start, end } = splice.context ?? splice;
-    const last = groups.at(-1);
-    if (last === undefined || start >= last.end) groups.push({ start, end, splices: [splice] });
-    else Object.assign(last, { end: Math.max(end, last.end), splices: [...last.splices, splice] });
-  }
-  const edits: Edit[] = [];
-  for (const group of groups) {
-    const line = getLineSpan(source, group.start);
-    if (group.end > line.end) return [];
-    // `old` stands for its first occurrence in the line.
-    while (source.text.indexOf(slice(source, group), line.start) < group.start) group.start--;
-    let [text, at] = ['', group.start];
-    for (const splice of group.splices)
-      [text, at] = [text + source.text.slice(at, splice.start) + splice.text, splice.end];
-    text += source.text.slice(at, group.end);
-    if (text === slice(source, group)) continue;
-    const [before, after] = [source.text.slice(line.start, group.start), source.text.slice(group.end, line.end)];
-    // Anything else in the line may be a secret.
-    const isAlone = BEFORE_VALUE.test(before) && AFTER_VALUE.test(after);
-    const result = `${before}${text}${after}`.trimEnd();
-    edits.push({ ...locate(source, group.start), old: slice(source, group), text, ...(isAlone && { result }) });
-  }
-  const added = distinct.filter((splice) => 'after' in splice);
-  return [
-    ...edits,
-    ...added.flatMap(({ after, text }) => text.split('\n').map((row) => ({ ...locate(source, after), text: row }))),
-  ].sort((a, b) => a.line - b.line);
-}

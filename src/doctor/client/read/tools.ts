@@ -1,14 +1,18 @@
-/** The rows of command-line tools and libraries. */
+/**
+ * The rows of the table of clients (see row.ts) for command-line tools, and for the client libraries in source code.
+ */
 
 import type { ClientLimits, ClientProgram } from '../types.ts';
-import { commandLines, readCurl, readEtcdctl, readRequest, variables } from './commands.ts';
+import { commandLines, variables } from './commands.ts';
 import { guessed } from './guess.ts';
 import { type Client, GO, OPENSSL, spell, toVariable } from './row.ts';
 import type { Format } from './source.ts';
 import { checkCurl, checkEtcdctl, checkWget } from './strict/flags.ts';
+import { readCurl, readEtcdctl, readRequest } from './tool-commands.ts';
 
 const etcdctlForms = (name: string) => [`--${name}`, toVariable(`etcdctl-${name}`)];
 
+/** The argument has etcdctl's rules for the v2 API. */
 const refineEtcdctl = readEtcdctl({
   api: 'http',
   path: '/v2/members',
@@ -36,6 +40,7 @@ const ansibleLookup = guessed({
   isInTemplate: true,
 });
 
+/** The part of a row that all libraries share. */
 const library = (
   id: string,
   name: string,

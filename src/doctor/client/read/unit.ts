@@ -1,4 +1,4 @@
-/** A systemd unit with its drop-ins, and environment files. */
+/** Reads a systemd unit with its drop-ins, and the environment files of systemd, Docker and Compose. */
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
@@ -7,34 +7,40 @@ import { checkSpelling, lost, notAllowed, replace, toWords, unmatchedQuote } fro
 import { type Field, getOwnText, type Note, parseOnce, type Source } from './source.ts';
 
 export const UNIT_FOLDERS = ['/etc/systemd/system', '/usr/lib/systemd/system', '/lib/systemd/system'];
+/** The directives whose spelling and section are checked. */
 const DIRECTIVES = toWords('Environment EnvironmentFile ExecStart User WorkingDirectory');
 
+type EnvironmentReader = 'systemd' | 'docker' | 'compose';
+
+/** One assignment. A value in double quotes may span lines; `rest` is what follows it. */
+const ENVIRONMENT_LINE =
+  /^(?<indent>[ \t]*)(?<keyword>export +)?(?<key>[A-Za-z_]\w*)(?<equals>[ \t]*=[ \t]*)(?<value>"[^"=]*"|"\s*-[^"]*"|(?:\\\n|.)*)(?<rest>.*)/gm;
+
 /** These files look like shell, but each reader has its own rules for `export`, comments and quotes. */
-export function readEnvironmentFile(source: Source, reader: 'systemd' | 'docker' | 'compose'): Field[] {
-  const rows = getOwnText(source).matchAll(
-    /^([ \t]*)(export +)?([A-Za-z_]\w*)([ \t]*=[ \t]*)("[^"=]*"|"\s*-[^"]*"|(?:\\\n|.)*)(.*)/gm,
-  );
-  return Array.from(
-    rows,
-    ({ 1: indent = '', 2: keyword = '', 3: key = '', 4: equals = '', 5: first = '', 6: rest = '', index }) => {
-      const start = source.part.start + index + indent.length + keyword.length;
-      const at = start + key.length + equals.length;
-      const written = (first + rest).trimEnd();
-      const quoted = /^(["'])([\s\S]*?)\1(?=\s+#|$)/.exec(written);
-      const raw = quoted?.[0] ?? written.replace(/\s#.*/, '').trimEnd();
-      const text = (reader === 'docker' ? raw : (quoted?.[2] ?? raw)).replaceAll('\\\n', '');
-      const value = { start: at, end: at + raw.length, text, write: quote };
-      let note: Note | undefined;
-      if (keyword !== '' && reader !== 'compose') {
-        const splices = replace({ start: start - keyword.length, end: start + key.length }, key);
-        note = { ...lost(start, t`${reader} does not accept "export" in an environment file.`, splices), name: key };
-      } else if (raw !== written && reader !== 'compose') {
-        const splices = replace({ start: at, end: at + written.length }, raw);
-        note = lost(start, t`${reader} reads a comment after a value as part of the value.`, splices);
-      } else if (quoted === null && /^["']/.test(raw)) note = unmatchedQuote(source, at);
-      return { key, name: key, start, end: value.end, values: [value], note };
-    },
-  );
+export const readEnvironmentFile = (source: Source, reader: EnvironmentReader): Field[] =>
+  Array.from(getOwnText(source).matchAll(ENVIRONMENT_LINE), (match) => readEnvironmentLine(source, match, reader));
+
+function readEnvironmentLine(source: Source, { groups, index }: RegExpExecArray, reader: EnvironmentReader): Field {
+  const { indent = '', keyword = '', key = '', equals = '', value: firstPart = '', rest = '' } = groups ?? {};
+  const start = source.part.start + index + indent.length + keyword.length;
+  const valueStart = start + key.length + equals.length;
+  const written = (firstPart + rest).trimEnd();
+  const quoted = /^(["'])([\s\S]*?)\1(?=\s+#|$)/.exec(written);
+  const withoutComment = quoted?.[0] ?? written.replace(/\s#.*/, '').trimEnd();
+  // Docker keeps the quotes as part of the value.
+  const unquoted = reader === 'docker' ? withoutComment : (quoted?.[2] ?? withoutComment);
+  const end = valueStart + withoutComment.length;
+  const value = { start: valueStart, end, text: unquoted.replaceAll('\\\n', ''), write: quote };
+
+  let note: Note | undefined;
+  if (keyword !== '' && reader !== 'compose') {
+    const splices = replace({ start: start - keyword.length, end: start + key.length }, key);
+    note = { ...lost(start, t`${reader} does not accept "export" in an environment file.`, splices), name: key };
+  } else if (withoutComment !== written && reader !== 'compose') {
+    const splices = replace({ start: valueStart, end: valueStart + written.length }, withoutComment);
+    note = lost(start, t`${reader} reads a comment after a value as part of the value.`, splices);
+  } else if (quoted === null && /^["']/.test(withoutComment)) note = unmatchedQuote(source, valueStart);
+  return { key, name: key, start, end, values: [value], note };
 }
 
 function listDirectives(source: Source) {
@@ -47,6 +53,7 @@ function listDirectives(source: Source) {
   });
 }
 
+/** The unit's drop-ins, sorted by name. One in /etc replaces one of the same name beside the unit. */
 function openDropIns(source: Source, notes: Note[]): Source[] {
   const name = posix.basename(source.part.path ?? '');
   if (!name.endsWith('.service')) return [];
@@ -64,11 +71,11 @@ export const readUnit = parseOnce((source) => {
   const notes: Note[] = [];
   const files = [source, ...openDropIns(source, notes)];
   const all = files.flatMap(listDirectives);
-  // An empty value resets the list.
+  // An empty value resets a directive, so all its earlier lines are dropped.
   const resets = new Map(all.flatMap(({ name, value }, index) => (value === '' ? [[name, index] as const] : [])));
   const dropped = new Set(all.filter(({ name }, index) => index <= (resets.get(name) ?? -1)));
   const list = (name: string) => all.filter((each) => each.name === name && !dropped.has(each));
-  // A script may contain a unit that it installs.
+  // The directives are not checked in pasted text, or in a script that contains a unit to install.
   for (const each of source.isFile && !text.startsWith('#!') ? all : []) {
     const isMisplaced = DIRECTIVES.includes(each.name) && each.section !== 'Service';
     const note = isMisplaced ? notAllowed(each) : checkSpelling(source, each, DIRECTIVES);
@@ -76,6 +83,7 @@ export const readUnit = parseOnce((source) => {
   }
   const { name } = posix.parse(source.part.path ?? '');
   const variables = list('EnvironmentFile').flatMap(({ value, start }) => {
+    // %N, %p and %n stand for the unit's name. Any other specifier becomes a variable whose value is unknown.
     const path = value
       .replace(/^-/, '')
       .replace(/%[Np]/g, name)

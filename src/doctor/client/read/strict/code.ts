@@ -1,20 +1,26 @@
-/** Plain mistakes in source code, JSON, TOML and HCL. This is no compiler: it looks mostly at the lines with settings. */
+/**
+ * Finds plain mistakes in a client's source code, JSON, TOML or HCL: stray quotes, misspelled names, unmatched
+ * brackets. This is no compiler, and looks mostly at the lines with etcd settings. The results are notes (see
+ * ../notes.ts).
+ */
 import { t } from '../../../../base/language.ts';
 import { listAddresses } from '../addresses.ts';
 import { findMeant, invalid, notAllowed, refused, rename, replace, toWords, unmatchedQuote } from '../notes.ts';
 import { contains, type Field, getLineSpan, getOwnText, type Note, type Section, type Source } from '../source.ts';
 
+/** Strings in triple quotes, backticks, double or single quotes, and block comments. */
 const STRINGS_AND_COMMENTS =
   /"""[\s\S]*?"""|'''[\s\S]*?'''|`[^`]*`|"(?:\\[\s\S]|[^"\\\n]){0,9999}"|'(?:\\[\s\S]|[^'\\\n]){0,9999}'|\/\*[\s\S]*?(?:\*\/|$)/;
 /** Stands for each character of a string. */
 const MASK = '§';
 /** A string where only a name can stand: before an assignment or another name, or after `new`. */
 const STRAY_STRING = /§ ?=(?![=>])|§ *(?!(?:if|else|for|in|is|or|and|not|as|satisfies)\b)\w|\bnew §/;
+/** The names of the client libraries' settings and calls, by which misspelled ones are recognized. */
 const NAMES = toWords(`new host hosts port protocol ca_cert cert_cert cert_key Etcd3Client credentials rootCertificate
   certChain privateKey readFileSync endpoints sslContext trustManager keyManager File Endpoints TrustedCAFile CertFile
   KeyFile`);
 
-/** The text without strings and comments, with the same offsets. */
+/** The text with each string replaced by `MASK` and each comment by spaces, so that the offsets stay the same. */
 function maskCode(source: Source, isPython: boolean): string {
   const comment = isPython ? /#.*/ : /(?<!:)\/\/.*|(?<!\S)#(?!\w+ ?[(=]).*/;
   const pattern = new RegExp(`${STRINGS_AND_COMMENTS.source}|${comment.source}`, 'g');
@@ -38,7 +44,7 @@ function checkNames(source: Source, code: string, isPython: boolean): Note[] {
   const counts = new Map<string, number>();
   for (const [word] of words) counts.set(word, (counts.get(word) ?? 0) + 1);
   return words.flatMap(({ 0: name, index: start }) => {
-    // A name that occurs again is the author's own.
+    // A name that occurs more than once is no typo, but one that the author chose.
     const meant = counts.get(name) === 1 ? findMeant(name, names) : undefined;
     const end = start + name.length;
     const isUsed = (meant === 'new' ? /^ [A-Z]/ : /^ ?[=:(]/).test(code.slice(end, end + 2));
@@ -60,6 +66,7 @@ const BLOCKS = [
   },
 ];
 
+/** Reports a setting that stands on the wrong side of its block's brackets. */
 function checkNesting(code: string): Note[] {
   return BLOCKS.flatMap(({ start, inside, outside }) => {
     const openings = Array.from(code.matchAll(start), ({ 0: text, index }) => index + text.length);
@@ -76,6 +83,7 @@ function checkNesting(code: string): Note[] {
 
 /** In Python, a statement may be indented further than the one before it only after a colon. */
 function isOverIndented(code: string, lineStart: number): boolean {
+  // The open brackets, the indent of the previous statement, and the last character so far.
   let [depth, indent, last] = [0, 0, ':'];
   for (const row of code.slice(0, lineStart).split('\n')) {
     if (/^[\s§]*$/.test(row)) continue;
@@ -86,6 +94,7 @@ function isOverIndented(code: string, lineStart: number): boolean {
   return depth === 0 && !':\\'.includes(last) && code.slice(lineStart).search(/\S|\n/) > indent;
 }
 
+/** Reports an address or path without its quotes, and a Python host that has a scheme or a port. */
 function checkValue(code: string, field: Field, isPython: boolean): Note[] {
   const [value] = field.values;
   if (value === undefined || value.start === value.end) return [];
@@ -98,6 +107,26 @@ function checkValue(code: string, field: Field, isPython: boolean): Note[] {
   return address && (address.scheme ?? address.port) ? [invalid(field, replace(value, value.write(address.host)))] : [];
 }
 
+/** Checks the line of one setting. @param code the masked text */
+function checkLine(
+  source: Source,
+  code: string,
+  field: Field,
+  { isPython, isData }: { isPython: boolean; isData: boolean },
+): Note[] {
+  const line = getLineSpan(source, field.start);
+  const row = code.slice(line.start, line.end);
+  if (row.trim() === '') return [];
+  // Complete strings are masked, so a quotation mark that is left has no partner.
+  const quote = row.search(/["']/);
+  if (quote >= 0) return [{ ...unmatchedQuote(source, line.start + quote), splices: undefined }];
+  const stray = isData ? -1 : row.search(STRAY_STRING);
+  if (stray >= 0) return [refused(line.start + stray, t`This line has quotation marks around code.`)];
+  if (isPython && isOverIndented(code, line.start)) return [refused(line.start, t`This line is indented too far.`)];
+  const isInComment = code[field.start] === ' ';
+  return isInComment ? [] : checkValue(code, field, isPython);
+}
+
 export function checkCode(source: Source, section: Section): Note[] {
   const ending = /\.(py|[cm]?js|ts|java|go|json|toml|hcl)$/.exec(source.part.path ?? '')?.[1];
   if (ending === undefined) return [];
@@ -105,26 +134,18 @@ export function checkCode(source: Source, section: Section): Note[] {
   const isData = /json|toml|hcl/.test(ending);
   const code = maskCode(source, isPython);
   const fields = section.fields.filter(({ start }) => contains(source.part, start)).slice(0, 50);
-  const notes = fields.flatMap((field): Note | Note[] => {
-    const line = getLineSpan(source, field.start);
-    const row = code.slice(line.start, line.end);
-    if (row.trim() === '') return [];
-    const quote = row.search(/["']/);
-    if (quote >= 0) return { ...unmatchedQuote(source, line.start + quote), splices: undefined };
-    const stray = isData ? -1 : row.search(STRAY_STRING);
-    if (stray >= 0) return refused(line.start + stray, t`This line has quotation marks around code.`);
-    if (isPython && isOverIndented(code, line.start)) return refused(line.start, t`This line is indented too far.`);
-    return code[field.start] === ' ' ? [] : checkValue(code, field, isPython);
-  });
+  const notes = fields.flatMap((field) => checkLine(source, code, field, { isPython, isData }));
+  // Of these programming languages, only Python continues a line with a backslash.
   const start = isPython || isData ? -1 : code.search(/\\$/m);
   const backslash = { name: '\\', start, end: start + 1 };
   if (start >= 0) notes.push({ ...notAllowed(backslash), splices: replace(backslash, '') });
-  // The comma between two arguments has slipped into the string.
+  // The comma between two arguments may have slipped into the string before it.
   const comma = [...code.matchAll(/§§(?=\n +\w+[=:])/g)].find(({ index }) => source.text[index] === ',');
   if (comma && !isData && listOpenBrackets(code.slice(0, comma.index)).length > 0)
     notes.push(refused(comma.index, t`This line has quotation marks around code.`));
   const bracket = listOpenBrackets(code).at(-1);
-  // Regular expressions and here-documents may have single brackets.
+  // The count of brackets is not trusted if the code may have regular expressions or here-documents, which can hold
+  // single ones.
   if (bracket !== undefined && !/[/"']|<</.test(code)) notes.push(refused(bracket, t`A bracket is unmatched.`));
   return [...notes, ...(isData ? [] : [...checkNames(source, code, isPython), ...checkNesting(code)])];
 }

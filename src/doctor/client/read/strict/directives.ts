@@ -1,4 +1,7 @@
-/** Files that nginx, HAProxy and CoreDNS refuse. Modules add directives, so an unknown one is not a fault by itself. */
+/**
+ * Finds the mistakes for which nginx, HAProxy and CoreDNS refuse their configuration, and returns them as notes (see
+ * ../notes.ts). Modules add directives, so an unknown one is not a fault by itself.
+ */
 import { t } from '../../../../base/language.ts';
 import { type ConfigDirective, getArguments, parseDirectives } from '../directives.ts';
 import {
@@ -26,12 +29,13 @@ import { findUnmatchedQuote } from './script.ts';
 
 const toName = (value: Value) => ({ ...value, name: value.text });
 
+/** Reports a value that is not one of the space-separated `choices`. */
 function checkChoice(source: Source, value: Value | undefined, choices: string): Note[] {
   if (value === undefined || value.text.includes('$') || toWords(choices).includes(value.text.toLowerCase())) return [];
   return [checkSpelling(source, toName(value), toWords(choices)) ?? notAllowed(toName(value))];
 }
 
-/** None of these formats continues a line with a backslash. */
+/** Reports a backslash at the end of a line. None of these formats continues a line that way. */
 function checkBackslash(directive: ConfigDirective): Note[] {
   const last = directive.values.at(-1);
   const word = last ? toName(last) : directive;
@@ -48,7 +52,10 @@ function findOpenString(source: Source, all: ConfigDirective[], quotes: string):
     });
 }
 
-/** @returns undefined if the directives can be checked one by one */
+/**
+ * Checks quotes and braces. A string that spans lines is no fault, but ends the checks.
+ * @returns undefined if the directives can be checked one by one
+ */
 function checkStructure(source: Source, quotes: string): Note[] | undefined {
   const { all, unmatchedAt } = parseDirectives(source);
   const open = findOpenString(source, all, quotes);
@@ -59,7 +66,7 @@ function checkStructure(source: Source, quotes: string): Note[] | undefined {
   return unmatchedAt === undefined ? undefined : [refused(unmatchedAt, t`A bracket is unmatched.`)];
 }
 
-/** The blocks in which a directive may stand. */
+/** Pairs of a directive's name and the blocks in which it may stand. The top level has the empty name. */
 const NGINX_PLACES: [RegExp, RegExp][] = [
   [/^(?:http|stream|events|pid)$/, /^$/],
   [/^upstream$/, /^(?:http|stream)$/],
@@ -70,7 +77,7 @@ const NGINX_PLACES: [RegExp, RegExp][] = [
 
 function isMisplacedInNginx({ key, parent, open }: ConfigDirective, isMainFile: boolean): boolean {
   const block = parent?.key ?? '';
-  // Another file may include this one anywhere.
+  // The top level of a partial file is not known, because another file may include it anywhere.
   if (block === '' && !isMainFile) return false;
   if (key === 'server') return open === undefined ? block !== 'upstream' : !/^(?:http|stream|mail)$/.test(block);
   if (/^(?:proxy|grpc)_pass$/.test(key) && (block === 'http' || parent?.parent?.key === 'http')) return true;
@@ -91,7 +98,7 @@ function checkNginxValue(source: Source, directive: ConfigDirective): Note[] {
   return [refused(value.start, t`The address needs http:// or https://.`, replace(value, url))];
 }
 
-/** These blocks hold data or code. */
+/** Whether the directive is in a block that holds data or code instead of directives. */
 const isInData = ({ parent }: ConfigDirective): boolean =>
   parent !== undefined && (/^(?:map|geo|types|split_clients|match)$|_lua_block$/.test(parent.key) || isInData(parent));
 
@@ -101,6 +108,7 @@ export const checkNginx = parseOnce((source): Note[] => {
   const all = parseDirectives(source).all.filter((each) => !isInData(each));
   const isMainFile = all.some(({ key }) => key === 'pid' || key === 'events');
   const notes: Note[] = [];
+  // A directive without its semicolon may go on in the next line, whose first word is then no directive.
   let isContinued = false;
   for (const [index, each] of all.entries()) {
     notes.push(...checkBackslash(each));
@@ -110,11 +118,8 @@ export const checkNginx = parseOnce((source): Note[] => {
     notes.push(...checkNginxValue(source, each));
     isContinued = each.open === undefined && !each.hasSemicolon;
     const next = all[index + 1];
-    if (
-      isContinued &&
-      each.key !== '\\' &&
-      (next?.parent !== each.parent || NGINX_DIRECTIVES.includes(next?.key ?? ''))
-    )
+    const isEnded = next?.parent !== each.parent || NGINX_DIRECTIVES.includes(next?.key ?? '');
+    if (isContinued && each.key !== '\\' && isEnded)
       notes.push({ ...missing(each.end, ';'), splices: append(each.values.at(-1) ?? each, ';') });
   }
   if (isMainFile && !all.some(({ key }) => key === 'events')) notes.push(missing(source.part.start, 'events {}'));
@@ -165,6 +170,18 @@ function checkHaproxyLine(source: Source, line: ConfigDirective, section: string
   return /^(?:default-)?server$/.test(line.key) && section !== 'peers' ? checkServerOptions(source, line) : [];
 }
 
+/** Reports a reference to a backend that this file does not define. */
+function checkBackendName(source: Source, { key, values: [name] }: ConfigDirective, backends: string[]): Note[] {
+  if (!/^(?:default|use)_backend$/.test(key) || name === undefined) return [];
+  if (/[%$]/.test(name.text) || backends.includes(name.text)) return [];
+  const typo = checkSpelling(source, toName(name), backends);
+  if (typo !== undefined) return [typo];
+  // The typo may also be in the definition. Without a similar name, another file may define the backend.
+  const similar = backends.find((each) => checkSpelling(source, { ...name, name: each }, [name.text]));
+  const note = refused(name.start, t`"${name.text}" is not defined.`, similar ? replace(name, similar) : undefined);
+  return [similar ? note : { ...note, kind: 'unseen' }];
+}
+
 export const checkHaproxy = parseOnce((source): Note[] => {
   const lines = parseDirectives(source).all.filter(
     ({ start }) => source.text.slice(getLineSpan(source, start).start, start).trim() === '',
@@ -181,18 +198,7 @@ export const checkHaproxy = parseOnce((source): Note[] => {
     notes.push(...checkHaproxyLine(source, line, section));
     if (section === '' && backends.length > 0 && HAPROXY_KEYWORDS.includes(line.key)) notes.push(notAllowed(line));
   }
-  for (const {
-    key,
-    values: [name],
-  } of lines) {
-    if (!/^(?:default|use)_backend$/.test(key) || !name || /[%$]/.test(name.text) || backends.includes(name.text))
-      continue;
-    // Another file may define it, unless this file has one with almost that name.
-    const near = backends.find((each) => checkSpelling(source, { ...name, name: each }, [name.text]));
-    const note = refused(name.start, t`"${name.text}" is not defined.`, near ? replace(name, near) : undefined);
-    notes.push(checkSpelling(source, toName(name), backends) ?? (near ? note : { ...note, kind: 'unseen' }));
-  }
-  return notes;
+  return [...notes, ...lines.flatMap((line) => checkBackendName(source, line, backends))];
 });
 
 const ETCD_PROPERTIES = toWords(
@@ -207,6 +213,7 @@ function checkCorefileLine(source: Source, line: ConfigDirective): Note | [] {
     const isWrong = (key === 'tls' && values.length > 3) || (key === 'path' && values.length !== 1);
     return isWrong ? (checkBackslash(line)[0] ?? invalid(line)) : [];
   }
+  // Only the plugins of a server block are checked from here on, not their own blocks or snippets.
   if (parent.parent.parent !== undefined || parent.key.startsWith('(')) return [];
   if (/^(?:path|endpoint|credentials)$/.test(key)) return notAllowed(line);
   if (key === '\\' && getLead(source, line.start).includes('}')) return [];

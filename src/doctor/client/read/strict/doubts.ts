@@ -1,11 +1,15 @@
-/** Constructs of a script that can affect a connection, and that the reader does not follow. */
+/**
+ * The shell reader takes a script as a straight list of lines. This finds constructs for which that may be wrong, such
+ * as a variable that is set in a branch, or an unknown wrapper command. Each becomes a doubt, which keeps the doctor
+ * from reporting a failure that the real script may not have.
+ */
 import { t } from '../../../../base/language.ts';
 import { FILE_ROLES } from '../../evidence.ts';
 import type { ReadSettings } from '../../types.ts';
 import type { ConnectionSettings } from '../edit.ts';
 import { readCommands } from '../manifests.ts';
 import { toWords, unclear } from '../notes.ts';
-import type { ShellCommand } from '../shell.ts';
+import type { ShellCommand } from '../shell-command.ts';
 import {
   ANY_VARIABLE,
   ARGUMENTS,
@@ -20,12 +24,13 @@ import { contains, getLead, type Note, type Section, type Source, slice, type Va
 import { readUnit } from '../unit.ts';
 import { isScript, isShellFile } from './script.ts';
 
-/** They run a command on this host with the arguments as written, or the reader knows what they change. */
+/** Wrappers that run a command with its arguments as written, or whose effect the reader knows. */
 const WRAPPERS =
   toWords(`sudo doas su runuser exec command env time timeout nice ionice nohup flock watch alias sh bash dash
   export local readonly declare docker podman nerdctl kubectl crictl oc`);
 const MAX_STATEMENTS = 5000;
 const CONNECTION_FLAG = /^["']?(?:--(?:ca|cert|key|private|endpoint|etcd|insecure|user|resolve)|-[kE]$)/;
+/** The subcommands of etcdctl whose next word is a key, an ID or a name. */
 const TAKES_OPERAND = /^(?:put|compact(?:ion)?|add|remove|update|promote|move-leader|grant|revoke)$/;
 
 /** The command in which a connection is written. Variables on their own have none. */
@@ -37,16 +42,18 @@ export function findCommand(source: Source, { launch, start }: Section): ShellCo
 
 const notFollowed = (at: number): Note => unclear(at, t`The doctor cannot tell how this command is run.`);
 
-/** A key, a backup file or a redirection has no effect on the connection. */
+/** Whether the word is a key, a value, a backup file or a redirection, none of which affects the connection. */
 function isOperand(words: string[], index: number): boolean {
   const [word = '', previous = ''] = [words[index], words[index - 1]];
   if (/^["']?-|@/.test(word)) return false;
-  // In "get $TLS key", the key comes later.
+  // After these subcommands, a word is the operand only if no other follows: in "get $TLS key", the key comes later.
   if (/^(?:get|del|watch|save)$/.test(previous)) return !/^(?!\d?[<>]|\/dev\/|-)./.test(words[index + 1] ?? '');
   return TAKES_OPERAND.test(previous) || words[index - 2] === 'put' || /^\d?[<>]/.test(word) || /[<>]$/.test(previous);
 }
 
-/** A call can pass variables and flags to a function or an alias. */
+/**
+ * The variables that a statement passes to a function or an alias of the script, with `ARGUMENTS` if it may pass flags.
+ */
 function listPassed({ defined }: Outline, { words }: Statement): string[] {
   const names = words.flatMap((word) => word.split(/[\s(]/));
   if (words[0] === 'alias' || !names.some((name) => defined.has(name))) return [];
@@ -56,33 +63,44 @@ function listPassed({ defined }: Outline, { words }: Statement): string[] {
   return [...listAssigned(words), ...(hasFlags ? [ARGUMENTS] : [])];
 }
 
-/** The reader applies assignments from top to bottom. That is right only for those that always run before the command. */
+/**
+ * Walks backward through the statements that set a variable on which the command depends. The reader applies
+ * assignments from top to bottom, which is right only for those that always run before the command.
+ * @param inherited the variables that the program reads from its environment
+ */
 function checkVariables(outline: Outline, command: ShellCommand | undefined, inherited: string[]): Note[] {
   const { statements, defined } = outline;
-  const own = command?.statement;
-  const { blocks = [], words = [] } = own ?? {};
+  const ownStatement = command?.statement;
+  const { blocks = [], words = [] } = ownStatement ?? {};
   const isAlias = words[0] === 'alias';
   const isCalled = isAlias || blocks.some(({ kind }) => kind === 'function');
+  // A function, an alias or a stored command runs where it is used, so later lines count too.
   const isDeferred = isCalled || command?.nesting === 'stored';
-  const runsLast = own === undefined || (isAlias && !statements.some((each) => defined.has(each.words[0] ?? '')));
-  const position = runsLast ? statements.length : statements.indexOf(own);
-  const used = words.filter((_, index) => !isOperand(words, index)).flatMap(listReferences);
-  const names = new Set([ANY_VARIABLE, ...inherited, ...used, ...(isAlias ? [ARGUMENTS] : [])]);
+  const runsLast =
+    ownStatement === undefined || (isAlias && !statements.some((each) => defined.has(each.words[0] ?? '')));
+  const position = runsLast ? statements.length : statements.indexOf(ownStatement);
+  const usedVariables = words.filter((_, index) => !isOperand(words, index)).flatMap(listReferences);
+  const relevantVariables = new Set([ANY_VARIABLE, ...inherited, ...usedVariables, ...(isAlias ? [ARGUMENTS] : [])]);
   for (const [index, each] of [...statements.entries()].reverse()) {
     const isLater = index > position;
     const sharesLoop = each.blocks.some((block) => block.kind === 'loop' && blocks.includes(block));
-    if (each === own || (isLater && !isDeferred && !sharesLoop)) continue;
-    const name = [...each.writes, ...(isCalled ? listPassed(outline, each) : [])].find((one) => names.has(one));
+    if (each === ownStatement || (isLater && !isDeferred && !sharesLoop)) continue;
+    const name = [...each.writes, ...(isCalled ? listPassed(outline, each) : [])].find((one) =>
+      relevantVariables.has(one),
+    );
     if (name === undefined) continue;
     if (name === ANY_VARIABLE || name === ARGUMENTS)
       return [unclear(each.start, t`This line may pass settings that are only known at run time.`)];
     if (isLater || !each.isApplied || each.blocks.some((block) => !blocks.includes(block)))
       return [unclear(each.start, t`The doctor cannot tell how this line changes ${name} for the command.`)];
-    for (const read of each.reads) names.add(read);
+    for (const read of each.reads) relevantVariables.add(read);
   }
   return [];
 }
 
+/**
+ * Doubts a command that may not run as written: a function replaces it, or it follows an unknown wrapper such as ssh.
+ */
 function checkStart(source: Source, { defined }: Outline, { start }: Section, command: ShellCommand): Note[] {
   const { words, statement, nesting, outerCount = 0 } = command;
   if (statement === undefined) return [];
@@ -94,7 +112,7 @@ function checkStart(source: Source, { defined }: Outline, { start }: Section, co
   const isInBackticks = getLead(source, statement.start).endsWith('`');
   if (!isInBackticks && /^(?:[ \t]|\\\n)*[(`]/.test(source.text.slice(statement.end, statement.end + 99)))
     return [notFollowed(start)];
-  // For other programs, the connection starts at a flag.
+  // Only the tools have a wrapper to check. Other programs are recognized by a flag, not by their name.
   if (!/(?:etcdctl|curl|wget)$/.test(program)) return [];
   const before = words
     .slice(nesting === 'substitution' ? outerCount : 0, index)
@@ -108,16 +126,20 @@ function checkStart(source: Source, { defined }: Outline, { start }: Section, co
   return isKnown && !before.some((text) => defined.has(text)) ? [] : [notFollowed(start)];
 }
 
+/** A flag that takes the next word as its value: one without "=" that is not a known switch. */
+const FLAG_WITH_VALUE = /^(?!--(?:insecure|debug|cluster|prefix|silent|fail)|-[sSfLkq]+$)-[^=]*$/;
+/** Several flags in one word, or a flag whose name is computed. */
+const COMPUTED_FLAGS = /^\(?-.* -|^--[\w-]*[{$ ]/;
+
+/** Doubts a command with an argument whose value is not known, and may be a flag. */
 function checkArguments(source: Source, words: Value[]): Note[] {
   const texts = words.map(({ text }) => text);
   return words.flatMap((word, index) => {
-    const isValue = /^(?!--(?:insecure|debug|cluster|prefix|silent|fail)|-[sSfLkq]+$)-[^=]*$/.test(
-      texts[index - 1] ?? '',
-    );
-    if (isValue || isOperand(texts, index) || /> *$/.test(getLead(source, word.start).slice(-9))) return [];
+    const isValue = FLAG_WITH_VALUE.test(texts[index - 1] ?? '');
+    const isRedirection = /> *$/.test(getLead(source, word.start).slice(-9));
+    if (isValue || isOperand(texts, index) || isRedirection) return [];
     const fact = t`The doctor cannot tell which arguments this command gets.`;
-    if (/^\(?-.* -|^--[\w-]*[{$ ]/.test(word.text) && /[${]/.test(slice(source, word)))
-      return unclear(word.start, fact);
+    if (COMPUTED_FLAGS.test(word.text) && /[${]/.test(slice(source, word))) return unclear(word.start, fact);
     return /^\$(?!\{?[@*\d])/.test(word.text) ? unclear(word.start, fact, 'additions') : [];
   });
 }
@@ -136,7 +158,7 @@ export function listDoubts({ source, section, rules }: ConnectionSettings, confi
   if (FILE_ROLES.some((role) => config[role]?.value.startsWith('/') === false)) inherited.push('PWD');
   // One reason is enough. Those that can affect everything come first.
   return [
-    // Elsewhere, a prompt or a YAML key may come before the command.
+    // Outside a script, the words before the command may be a prompt or a YAML key.
     ...(command && isWholeScript ? checkStart(source, outline, section, command) : []),
     ...checkVariables(outline, command, inherited),
     ...checkArguments(source, section.words ?? []),

@@ -1,4 +1,7 @@
-/** Command lines that etcdctl, curl, wget and kube-apiserver refuse. */
+/**
+ * Finds the mistakes for which etcdctl, curl, wget and kube-apiserver refuse their command line, and returns them as
+ * notes (see ../notes.ts).
+ */
 import { posix } from 'node:path';
 import { t } from '../../../../base/language.ts';
 import { listAddresses } from '../addresses.ts';
@@ -33,12 +36,16 @@ import {
 import { API_SERVER_FLAGS, CURL_FLAGS, ETCDCTL_COMMANDS, ETCDCTL_FLAGS, WGET_FLAGS } from './flag-names.ts';
 import { lostBackslash } from './script.ts';
 
+/** The long flags that are written in the command, up to a "--". */
 const listFlags = ({ fields, words = [] }: Section): Field[] => {
   const end = words.find(({ text }) => text === '--')?.start ?? Number.POSITIVE_INFINITY;
   return fields.filter(({ key, name, start }) => key === name && key.startsWith('--') && start < end);
 };
 
-/** An unknown flag for a TLS file comes from another program; any other may come from another version. */
+/**
+ * An unknown flag for a TLS file is a fault, since it comes from another program. Any other may come from another
+ * version.
+ */
 function checkFlag(source: Source, flag: Field, known: string[]): Note[] {
   if (known.includes(flag.key)) return [];
   return [checkSpelling(source, flag, known) ?? (guessRole(flag.key) ? notAllowed(flag) : notKnown(flag))];
@@ -54,7 +61,10 @@ function completeName(text: string, known: string[]): string {
 
 const MOVED_COMMAND = /\betcdctl .*\b(snapshot (?:status|restore)|defrag(?= .*--data-dir))/;
 
-/** A script does not show its version of etcdctl. */
+/**
+ * Warns of commands that etcd 3.6 has moved to etcdutl. That is only a gap, because a script does not show its version
+ * of etcdctl.
+ */
 const checkMovedCommands = parseOnce((source): Note[] =>
   readCommands(source).commands.flatMap(({ words }) => {
     const name = MOVED_COMMAND.exec(
@@ -71,47 +81,63 @@ const checkMovedCommands = parseOnce((source): Note[] =>
   }),
 );
 
-function checkSubcommand(source: Source, section: Section): Note[] {
-  const { words = [] } = section;
-  const [first, second] = words.filter(({ text }, index) => {
+/** The words that are neither a flag, a flag's value nor a redirection. */
+function listPositionalWords(words: Value[]): Value[] {
+  return words.filter(({ text }, index) => {
     const before = words[index - 1]?.text ?? '';
-    return !/^-|^\d?[<>]/.test(text) && (!/^(?:--[^=]+|-\w)$/.test(before) || ETCDCTL_SWITCH.test(before));
+    const isValueOfFlag = /^(?:--[^=]+|-\w)$/.test(before) && !ETCDCTL_SWITCH.test(before);
+    return !/^-|^\d?[<>]/.test(text) && !isValueOfFlag;
   });
-  const last = words.at(-1);
-  // An alias or a variable gets its subcommand where it is used.
-  if (last === undefined || /=["'(][^"')]*$/.test(getLead(source, section.start).slice(-200))) return [];
-  if (first === undefined) {
-    const next = /^[ \t]*\n[ \t]*([\w-]+)/.exec(source.text.slice(last.end, last.end + 200))?.[1] ?? '';
-    return [
-      ETCDCTL_COMMANDS.has(next)
-        ? lostBackslash(last, true)
-        : refused(last.start, t`etcdctl has no subcommand, such as "member list".`),
-    ];
-  }
-  if (first.text.includes('$')) return [];
-  const name = completeName(first.text, [...ETCDCTL_COMMANDS.keys()]);
-  const verbs = ETCDCTL_COMMANDS.get(name);
-  const [word, known] = verbs === undefined ? [first, [...ETCDCTL_COMMANDS.keys()]] : [second, verbs];
-  if (word && known.length > 0 && !known.includes(completeName(word.text, known)) && !word.text.includes('$')) {
-    const named = { ...word, name: word.text };
-    const typo = checkSpelling(source, named, known);
-    if (typo !== undefined) return [typo];
-    // Another version may have it. The word is not shown, because it may be a password.
-    if (/^[a-z-]+$/.test(word.text)) return [unseen(word.start, t`The doctor does not know this subcommand.`)];
-    return [notAllowed({ ...named, name: '' })];
-  }
+}
+
+/** If the next line starts with a subcommand, only the backslash is missing. */
+function reportMissingSubcommand(source: Source, lastWord: Value): Note {
+  const next = /^[ \t]*\n[ \t]*([\w-]+)/.exec(source.text.slice(lastWord.end, lastWord.end + 200))?.[1] ?? '';
+  if (ETCDCTL_COMMANDS.has(next)) return lostBackslash(lastWord, true);
+  return refused(lastWord.start, t`etcdctl has no subcommand, such as "member list".`);
+}
+
+function reportUnknownSubcommand(source: Source, word: Value, known: string[]): Note {
+  const named = { ...word, name: word.text };
+  const typo = checkSpelling(source, named, known);
+  if (typo !== undefined) return typo;
+  // Another version may have this subcommand. The word is not shown, because it may be a password.
+  if (/^[a-z-]+$/.test(word.text)) return unseen(word.start, t`The doctor does not know this subcommand.`);
+  return notAllowed({ ...named, name: '' });
+}
+
+function checkSnapshotEndpoints(section: Section): Note[] {
   const endpoints = findField(section, ['--endpoints', 'ETCDCTL_ENDPOINTS']);
   const [one, another] = endpoints ? listAddresses(endpoints) : [];
-  if (name !== 'snapshot' || one === undefined || another === undefined) return [];
+  if (one === undefined || another === undefined) return [];
   const splices = endpoints?.key === '--endpoints' ? replace(one.value, one.value.write(one.item)) : undefined;
   return [refused(one.value.start, t`"snapshot save" takes exactly one endpoint.`, splices)];
 }
 
+function checkSubcommand(source: Source, section: Section): Note[] {
+  const { words = [] } = section;
+  const [first, second] = listPositionalWords(words);
+  const last = words.at(-1);
+  // An alias or a variable gets its subcommand where it is used.
+  const isStored = /=["'(][^"')]*$/.test(getLead(source, section.start).slice(-200));
+  if (last === undefined || isStored) return [];
+  if (first === undefined) return [reportMissingSubcommand(source, last)];
+  if (first.text.includes('$')) return [];
+  const name = completeName(first.text, [...ETCDCTL_COMMANDS.keys()]);
+  const verbs = ETCDCTL_COMMANDS.get(name);
+  // If the first word is a known command, the second one is checked against its verbs.
+  const [word, known] = verbs === undefined ? [first, [...ETCDCTL_COMMANDS.keys()]] : [second, verbs];
+  if (word && known.length > 0 && !known.includes(completeName(word.text, known)) && !word.text.includes('$'))
+    return [reportUnknownSubcommand(source, word, known)];
+  return name === 'snapshot' ? checkSnapshotEndpoints(section) : [];
+}
+
+/** etcdctl does not start if a flag and its variable are both set. */
 function checkConflict(source: Source, section: Section, flag: Field): Note[] {
   const variable = findField(section, [toVariable(`etcdctl${flag.key.slice(1)}`)]);
   if (variable === undefined || variable.note?.kind === 'lost') return [];
   const fact = t`etcdctl does not start if both ${variable.key} and ${flag.key} are set.`;
-  // The script may run without the variables of this shell.
+  // The variable comes from the user's shell, and the script may run without it.
   if (variable.start < 0) return [unseen(flag.start, fact)];
   const end = flag.end + Number(source.text[flag.end] === ' ');
   const isSame = variable.values[0]?.text === flag.values[0]?.text;
@@ -120,6 +146,7 @@ function checkConflict(source: Source, section: Section, flag: Field): Note[] {
 }
 
 export function checkEtcdctl(source: Source, section: Section): Note[] {
+  // The v2 API has other flags, which are not checked.
   if (section.rules?.api === 'http') return [];
   const api = findField(section, ['ETCDCTL_API']);
   const oneDash = section.fields.filter(({ key }) => ETCDCTL_FLAGS.includes(`-${key}`));
@@ -148,7 +175,10 @@ function checkBody(body: Field, path: string): Note[] {
   }
 }
 
-/** The doctor sends its own request, which changes nothing, so the user's is only read. */
+/**
+ * Checks the path, method and body of the user's request by reading them. It is never sent, because it might change
+ * data.
+ */
 function checkRequest(source: Source, section: Section): Note[] {
   const url = findField(section, ['URL']);
   if (url === undefined) return [];
@@ -189,7 +219,7 @@ export function checkCurl(source: Source, section: Section): Note[] {
   ];
 }
 
-/** No shell removes quotes and backslashes from the arguments of a pod. */
+/** Reports quotes or a backslash that are left in a value, as in the arguments of a pod, which no shell unquotes. */
 export function checkLiteral(field: Field, value: Value | undefined): Note[] {
   if (value === undefined || UNRESOLVED.test(value.text)) return [];
   const text = value.text.replace(/ \\$/, '').replace(/^["'“‘]|["'”’]$/g, '');
@@ -205,7 +235,10 @@ const checkQuotedFlags = ({ words = [] }: Section): Note[] =>
       refused(word.start, t`A quotation mark is unmatched.`, replace(word, word.write(word.text.replace(/["']/, '')))),
     );
 
-/** A file that is not for etcd also keeps the program from starting, if its name is misspelled. */
+/**
+ * Reports a path that is a typo of an existing file's. Any missing file keeps kube-apiserver from starting, not only
+ * etcd's.
+ */
 function checkFileName(source: Source, { container }: Section, { key, values: [value] }: Field): Note[] {
   if (!key.endsWith('-file') || !value?.text.startsWith('/')) return [];
   const path = container ? followMounts(container.mounts, value.text, 'inside') : value.text;
@@ -213,10 +246,12 @@ function checkFileName(source: Source, { container }: Section, { key, values: [v
   return meant ? [rename(source, { ...value, name: posix.basename(path) }, posix.basename(meant))] : [];
 }
 
+/** kube-apiserver needs all three. If exactly one is missing, it is reported. */
 const SERVICE_ACCOUNT = ['issuer', 'key-file', 'signing-key-file'].map((name) => `--service-account-${name}`);
 
 export function checkApiServer(source: Source, section: Section): Note[] {
-  // It takes underscores for dashes. Old versions have many other flags, so only those for etcd have to be known.
+  // Flags with underscores are valid too, and are skipped. Old versions have many other flags, so only etcd's have to
+  // be known.
   const flags = listFlags(section).filter(({ key }) => !key.includes('_'));
   const absent = SERVICE_ACCOUNT.filter((key) => !flags.some((flag) => flag.key === key));
   const isIncomplete = absent.length === 1 && !findField(section, ['--service-account-signing-endpoint']);

@@ -1,8 +1,11 @@
-/** Everything that stands between a connection's settings and the program, the most basic first. */
+/**
+ * The readers are lenient, so that they understand what a user meant. The checks in this folder are as strict as the
+ * real program. This file runs them for one connection, and lists their notes with the most basic first.
+ */
 import type { ReadSettings } from '../../types.ts';
 import type { ConnectionSettings } from '../edit.ts';
 import { unseen } from '../notes.ts';
-import { locate, type Note } from '../source.ts';
+import { locate, type Note, type Source } from '../source.ts';
 import { readUnit } from '../unit.ts';
 import { listDoubts } from './doubts.ts';
 import { checkScript, isScript, isShellFile } from './script.ts';
@@ -10,29 +13,47 @@ import { checkSandbox, checkUnitVariables } from './unit.ts';
 import { checkValues } from './values.ts';
 import { checkYaml } from './yaml.ts';
 
+/** Gives a note the edits that correct an ignored setting at the same place, unless it has its own. */
+function addKnownEdits(source: Source, note: Note, config: ReadSettings): Note {
+  const { line } = locate(source, note.at);
+  const ignored = config.ignored.find(
+    ({ setting }) => setting.line === line && source.text.startsWith(setting.name, note.at),
+  );
+  return ignored && !note.splices ? { ...note, edits: ignored.edits } : note;
+}
+
+function checkSyntax(source: Source, isYaml: boolean | undefined): Note[] {
+  if (isYaml) return checkYaml(source);
+  return isShellFile(source) ? checkScript(source) : [];
+}
+
 export function listNotes(connection: ConnectionSettings, config: ReadSettings): Note[] {
   const { source, section, rules } = connection;
   if (source.knownOnly) return [];
-  const { notes = [], obstacle, isDynamic, start } = section;
-  const dynamic = obstacle && isDynamic ? [unseen(start, obstacle)] : [];
-  const values = obstacle ? dynamic : checkValues(connection, config);
+  const { notes: readerNotes = [], obstacle, isDynamic, start } = section;
+  const obstacleNotes = obstacle && isDynamic ? [unseen(start, obstacle)] : [];
+  const valueNotes = obstacle ? obstacleNotes : checkValues(connection, config);
   const isUnit = readUnit(source) !== undefined && !isScript(source);
   const doubts = [...listDoubts(connection, config), ...checkSandbox(connection, config)];
-  if (!source.isFile) return [...doubts, ...notes.filter(({ kind }) => kind === 'unseen'), ...values];
+  // Pasted text may be an excerpt, or damaged by copying, so its syntax is not held against it.
+  if (!source.isFile) return [...doubts, ...readerNotes.filter(({ kind }) => kind === 'unseen'), ...valueNotes];
+
   const isShell = isShellFile(source);
   const isYaml = /\.ya?ml$/.test(source.part.path ?? '') || (section.isYaml && !isShell && !readUnit(source));
-  const syntax = isYaml ? checkYaml(source) : isShell ? checkScript(source) : [];
+  const syntaxNotes = checkSyntax(source, isYaml);
   // Whatever else seems wrong may only follow from a syntax error.
-  if (syntax.some(({ kind }) => kind === 'refused')) return syntax;
-  // The text around a configuration in a ConfigMap or a here-document has other rules.
-  const isEmbedded =
-    section.style === 'key' && (isShell || (isYaml && section.container !== undefined && !source.launch));
-  const own = (isEmbedded ? [] : (rules.check?.(source, section) ?? [])).slice(0, 50).map((note): Note => {
-    const { line } = locate(source, note.at);
-    const ignored = config.ignored.find(
-      ({ setting }) => setting.line === line && source.text.startsWith(setting.name, note.at),
-    );
-    return ignored && !note.splices ? { ...note, edits: ignored.edits } : note;
-  });
-  return [...syntax, ...doubts, ...notes, ...(isUnit ? checkUnitVariables(connection) : []), ...own, ...values];
+  if (syntaxNotes.some(({ kind }) => kind === 'refused')) return syntaxNotes;
+
+  // The program's own check is skipped in a ConfigMap or a here-document, because the text around those has other rules.
+  const isInManifest = isYaml && section.container !== undefined && !source.launch;
+  const isEmbedded = section.style === 'key' && (isShell || isInManifest);
+  const programNotes = isEmbedded ? [] : (rules.check?.(source, section) ?? []);
+  return [
+    ...syntaxNotes,
+    ...doubts,
+    ...readerNotes,
+    ...(isUnit ? checkUnitVariables(connection) : []),
+    ...programNotes.slice(0, 50).map((note) => addKnownEdits(source, note, config)),
+    ...valueNotes,
+  ];
 }

@@ -1,4 +1,7 @@
-/** Syntax errors that keep a shell from running a command as it was meant. */
+/**
+ * Finds the syntax errors that keep a shell from running a command as it was meant, such as a missing backslash or
+ * quote.
+ */
 import { t } from '../../../../base/language.ts';
 import { append, findMeant, lost, notAllowed, refused, rename, replace, unmatchedQuote } from '../notes.ts';
 import { getOwnText, type Note, parseOnce, type Source, slice, type TextRange, type Value } from '../source.ts';
@@ -6,26 +9,26 @@ import { getOwnText, type Note, parseOnce, type Source, slice, type TextRange, t
 export const isScript = (source: Source): boolean =>
   /^#!.*sh\b/.test(getOwnText(source)) || /\.(?:ba|z)?sh$/.test(source.part.path ?? '');
 
-/** Commands are also found in YAML, source code and Windows scripts, which have other rules. */
+/** Whether a shell's rules apply to the file. Commands are also found in YAML, source code and Windows scripts. */
 export const isShellFile = parseOnce((source): boolean => {
   if (!source.isFile) return false;
   if (isScript(source)) return true;
   const text = getOwnText(source);
   const hasOtherEnding = /\.(?!env$|txt$)\w+$|^[A-Za-z]:/.test(source.part.path ?? '');
-  return (
-    !hasOtherEnding &&
-    /^(?:export|sudo|docker|curl|wget) |etcdctl /m.test(text) &&
-    !/^[ \t]*[\w-]+:(?:\s|$)|^#!/m.test(text)
-  );
+  const hasCommand = /^(?:export|sudo|docker|curl|wget) |etcdctl /m.test(text);
+  const isYamlOrOtherScript = /^[ \t]*[\w-]+:(?:\s|$)|^#!/m.test(text);
+  return !hasOtherEnding && hasCommand && !isYamlOrOtherScript;
 });
 
-/** A comment, a here-document, a string with escapes, or an escaped character. */
+/** Text whose quotes do not count: a comment, a here-document, a $'…' string, or an escaped character. */
 const UNQUOTED =
   /(?<![^\s;(])#.*|<<-? *\\?(["']?)([A-Za-z_][\w-]*)\1[\s\S]*?(?:\n\s*\2(?=\n|$)|$)|<<<|\$'(?:\\.|[^'\\])*'|\\[\s\S]/y;
 
 /** @returns the offset of the quote that most likely lacks its partner */
 export function findUnmatchedQuote(text: string): number | undefined {
+  // The offsets of the open quotes, and of the brackets of a `$(…)` within double quotes.
   const open: number[] = [];
+  // The first string that ran past the end of its line is the likeliest culprit.
   let suspect: number | undefined;
   for (let at = 0; at < text.length; at++) {
     const [character, within] = [text.charAt(at), text.charAt(open.at(-1) ?? -1)];
@@ -61,7 +64,10 @@ export const lostBackslash = (word: TextRange, canAppend: boolean): Note =>
     canAppend ? append(word, ' \\') : undefined,
   );
 
-/** The reader joins lines that look like one command. This finds those that the program would not get. */
+/**
+ * The reader joins lines that look like one command. This reports each line break at which the real shell or systemd
+ * would not.
+ */
 export function checkLineBreaks(source: Source, words: TextRange[], isUnit: boolean): Note[] {
   return words.slice(0, -1).flatMap((word, index): Note | [] => {
     const written = source.text.slice(word.end, words[index + 1]?.start);
@@ -80,6 +86,7 @@ export function checkLineBreaks(source: Source, words: TextRange[], isUnit: bool
 
 const WRAPPER = /^(?:sudo|exec)$/;
 
+/** Checks a command's first word: a flag in its place, an `export` before a command, or a misspelled tool. */
 export function checkCommandStart(source: Source, words: Value[]): Note[] {
   const first = words.find(({ text }) => !/^\w+=/.test(text) && !WRAPPER.test(text));
   if (first === undefined) return [];

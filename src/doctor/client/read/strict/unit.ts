@@ -1,4 +1,7 @@
-/** Where systemd differs from a shell: its rules for variables, and its sandbox. */
+/**
+ * Checks for a client that a systemd unit starts: sandbox directives that the doctor's test does not imitate, and
+ * variables that systemd does not expand as a shell would.
+ */
 import { t } from '../../../../base/language.ts';
 import { FILE_ROLES } from '../../evidence.ts';
 import type { Doubt, ReadSettings } from '../../types.ts';
@@ -10,7 +13,10 @@ import { listReferences } from '../shell-outline.ts';
 import { contains, findField, type Note, slice } from '../source.ts';
 import { findCommand } from './doubts.ts';
 
-/** `paths` limits a rule to files there. A directive without `doubt` only restricts, so it cannot explain away a failure. */
+/**
+ * The directives that change what a service can access. `paths` limits a rule to clients with files there. A directive
+ * without `doubt` only restricts, so it cannot explain away a failure.
+ */
 const SANDBOX: { directive: RegExp; paths?: RegExp; doubt?: Doubt }[] = [
   { directive: /^ProtectHome=(?!read-only)/, paths: /^\/(?:home|root|run\/user)\// },
   { directive: /^PrivateTmp=/, paths: /^(?:\/var)?\/tmp\//, doubt: 'everything' },
@@ -36,7 +42,10 @@ export function checkSandbox({ section: { launch, folder = '/' } }: ConnectionSe
   });
 }
 
-/** systemd expands variables only in commands, and those without braces only as a whole word. */
+/**
+ * Reports variables that systemd leaves as they are. It expands them only in commands, and without braces only as a
+ * whole word.
+ */
 export function checkUnitVariables({ source, section, rules }: ConnectionSettings): Note[] {
   const command = findCommand(source, section);
   const { variables } = readCommands(source);

@@ -1,4 +1,7 @@
-/** Whether a YAML file parses as a whole, and whether its keys are ones that the program accepts. */
+/**
+ * Checks that a YAML file parses as a whole, and that its keys are ones that Prometheus, kubeadm or Patroni accept. The
+ * results are notes (see ../notes.ts).
+ */
 
 import { t } from '../../../../base/language.ts';
 import {
@@ -21,7 +24,7 @@ import { checkLiteral } from './flags.ts';
 
 export const describeInvalidYaml = (): string => t`This is not valid YAML. Check the indentation, quotes and brackets.`;
 
-/** A list item that is indented too far is valid YAML: it continues the one above it. */
+/** Reports a list item that is indented too far. That is valid YAML, but the item becomes part of the one above it. */
 function checkListIndents(source: Source): Note[] {
   const items = readYaml(source).nodes.flatMap(({ values }) => values);
   return items.flatMap((item) => {
@@ -33,14 +36,18 @@ function checkListIndents(source: Source): Note[] {
   });
 }
 
+/** Whether as many brackets close as open, and no line has a single quotation mark. */
+const isBalanced = (text: string): boolean =>
+  text.split(/[[{]/).length === text.split(/[\]}]/).length && !/^[^#'"\n]*['"][^'"\n]*$/m.test(text);
+
 export const checkYaml = parseOnce((source): Note[] => {
   const [text, { start }] = [getOwnText(source), source.part];
-  const spaces = [...text.matchAll(/^[ \u00a0-]{0,99}[\w.-]{1,99}:[ \u00a0]*/gm)].filter(([lead]) =>
+  const noBreakSpaces = [...text.matchAll(/^[ \u00a0-]{0,99}[\w.-]{1,99}:[ \u00a0]*/gm)].filter(([lead]) =>
     lead.includes('\u00a0'),
   );
   const error = parseWhole(source).flatMap(({ errors }) => errors)[0];
-  if (spaces.length > 0)
-    return spaces.map(({ 0: lead, index }) => {
+  if (noBreakSpaces.length > 0)
+    return noBreakSpaces.map(({ 0: lead, index }) => {
       const range = { start: start + index, end: start + index + lead.length };
       const fact = t`This line has a no-break space instead of an ordinary one.`;
       const note = refused(range.start, fact, replace(range, lead.replaceAll('\u00a0', ' ')));
@@ -48,18 +55,18 @@ export const checkYaml = parseOnce((source): Note[] => {
     });
   if (error === undefined) return checkListIndents(source);
   const at = start + Math.min(error.pos[0], text.trimEnd().length - 1);
-  // Templates are filled in first, and other parsers are less strict about the indentation within brackets.
-  const isUncertain =
-    /\{[{%]|^#!/.test(text) ||
-    (error.message.includes('sufficiently indented') &&
-      text.split(/[[{]/).length === text.split(/[\]}]/).length &&
-      !/^[^#'"\n]*['"][^'"\n]*$/m.test(text));
-  return [(isUncertain ? unseen : refused)(at, describeInvalidYaml())];
+  // The error is only a gap in a template, which is filled in first, or if other parsers accept the indentation.
+  const isTemplate = /\{[{%]|^#!/.test(text);
+  const isUncertain = isTemplate || (error.message.includes('sufficiently indented') && isBalanced(text));
+  return [isUncertain ? unseen(at, describeInvalidYaml()) : refused(at, describeInvalidYaml())];
 });
 
 /** The keys of each map, by its path. `[]` marks a list of such maps. */
 type Schema = Record<string, string[]>;
 
+/**
+ * Checks a map and the maps below it. An unknown key is a fault if it is a typo or belongs elsewhere, otherwise a gap.
+ */
 function checkKeys(source: Source, map: YamlNode, path: string, schema: Schema): Note[] {
   const known = schema[path] ?? [];
   const repeated = map.repeated ? [refused(map.repeated.start, t`${map.repeated.name} is set twice.`)] : [];
@@ -100,7 +107,7 @@ export const checkPrometheus = parseOnce((source): Note[] => {
   const [root] = readYaml(source).roots;
   if (root?.kind === 'list')
     return root.children.flatMap((job) => checkKeys(source, job, '/scrape_configs[]', PROMETHEUS));
-  // Jobs also occur in ConfigMaps, Helm values and the files of other agents.
+  // Only Prometheus's own file is checked. Jobs also occur in ConfigMaps, Helm values and the files of other agents.
   const isOwn =
     getChild(root, 'global.scrape_configs') ||
     root?.children.some(({ key }) => key === 'scrape_configs' || findMeant(key, ['scrape_configs']));
@@ -126,7 +133,7 @@ export function checkPatroni(source: Source, section: Section): Note[] {
   if (root === undefined || section.style !== 'key') return [];
   const notes: Note[] = [];
   const has = (key: string) => section.fields.some((field) => field.key === key) || getChild(root, key) !== undefined;
-  // It takes the first store in alphabetical order.
+  // Patroni uses the first store in alphabetical order, so these two win over etcd3.
   const other = has('etcd3') ? section.fields.find(({ key }) => key === 'consul' || key === 'etcd') : undefined;
   if (other !== undefined) {
     const note = lost(other.start, t`Patroni uses the ${other.key} section and ignores etcd3.`);
@@ -142,7 +149,8 @@ export function checkPatroni(source: Source, section: Section): Note[] {
     /^(?:restapi|postgresql)\.(?:listen|connect_address)$/.test(key),
   );
   notes.push(...addresses.flatMap((field) => checkLiteral(field, field.values[0])));
-  // A file with only some sections is a part, and variables may supply the rest.
+  // Missing sections are reported only for a file that looks complete. Otherwise other files or variables may supply
+  // them.
   const isComplete = /^ +data_dir:/m.test(source.text) && /^ +connect_address:/m.test(source.text) && !source.launch;
   for (const name of isComplete ? ['restapi', 'postgresql'] : [])
     if (has(name) && !has(`${name}.listen`)) notes.push({ ...missing(root.start, `${name}.listen`), kind: 'unseen' });

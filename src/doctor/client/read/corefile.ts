@@ -1,0 +1,82 @@
+/** The format of CoreDNS: each `etcd { … }` block of a Corefile is one connection. */
+
+import {
+  addDirectives,
+  type ConfigDirective,
+  getArguments,
+  parseDirectives,
+  readDirectives,
+  writeWord,
+} from './directives.ts';
+import { describeUnknownUsers } from './notes.ts';
+import {
+  type Field,
+  type Format,
+  getIndent,
+  locate,
+  type Section,
+  type SettingPair,
+  type Source,
+  type Splice,
+  type Value,
+} from './source.ts';
+
+/** The meaning of the arguments of CoreDNS's `tls`, by their number. */
+const TLS_ARGUMENTS = [[], ['CACERT'], ['CERT', 'KEY'], ['CERT', 'KEY', 'CACERT']];
+
+/** The directives of the snippets and files that other blocks import too. */
+function listSharedImports(source: Source, block: ConfigDirective): ConfigDirective[] {
+  const imports = readDirectives(source).filter(({ key }) => key === 'import');
+  const names = imports.filter(({ parent }) => parent === block).flatMap(getArguments);
+  if (!imports.some((each) => each.parent !== block && names.includes(getArguments(each)[0] ?? ''))) return [];
+  const { file } = locate(source, block.start);
+  return block.children.filter(({ parent, start }) => parent !== block || locate(source, start).file !== file);
+}
+
+function isEtcdBlock(block: ConfigDirective): boolean {
+  if (block.key !== 'etcd' || block.open === undefined) return false;
+  // Other languages have blocks named "etcd" too, but those have "=" or ":".
+  const hasAssignments = block.children.some((child) => /[=:]/.test(child.key) || getArguments(child)[0] === '=');
+  return !hasAssignments && !/^[=:]/.test(getArguments(block)[0] ?? '');
+}
+
+function readEtcdBlock(source: Source, block: ConfigDirective): Section {
+  const tls = block.children.findLast(({ key }) => key === 'tls');
+  const files = (TLS_ARGUMENTS[tls?.values.length ?? 0] ?? []).map((key, index) => ({
+    ...(tls as Field),
+    key,
+    values: [tls?.values[index] as Value],
+  }));
+  const addRows = (rows: string[]): Splice[] => {
+    const last = block.children.at(-1);
+    if (last) return addDirectives(source, last, rows);
+    return [{ after: block.start, text: `${getIndent(source, block.start)}    ${rows[0]}` }];
+  };
+  // The files are positional arguments of one directive, so a change to any of them rewrites it.
+  const rewriteTls = (settings: SettingPair[]) => {
+    const paths = new Map([...files.map(({ key, values }): SettingPair => [key, values[0]?.text ?? '']), ...settings]);
+    if (paths.has('CERT') !== paths.has('KEY')) return undefined;
+    const words = (TLS_ARGUMENTS[paths.size] ?? []).map((key) => writeWord(paths.get(key) ?? ''));
+    const text = ['tls', ...words].join(' ');
+    return tls ? [{ start: tls.start, end: tls.end, text }] : addRows([text]);
+  };
+  const isInConfigMap = /^[ \t]*Corefile: *\|/m.test(source.text);
+  return {
+    start: block.start,
+    notes: parseDirectives(source).notes,
+    style: 'key',
+    fields: [...block.children, ...files],
+    shared: { fields: listSharedImports(source, block), warning: describeUnknownUsers() },
+    add: (settings) => addRows(settings.map(([key, value]) => `${key} ${value}`)),
+    rewrite: { keys: ['CERT', 'KEY', 'CACERT'], write: rewriteTls },
+    container: isInConfigMap ? { mounts: [] } : undefined,
+    ...(tls && { rules: { usesTls: ({ scheme }) => scheme !== 'http' } }),
+  };
+}
+
+export const corefile: Format = (source) => {
+  if (!/^[ \t]*etcd\b.{0,999}\{/m.test(source.text)) return [];
+  return readDirectives(source)
+    .filter(isEtcdBlock)
+    .map((block) => readEtcdBlock(source, block));
+};

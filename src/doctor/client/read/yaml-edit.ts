@@ -1,0 +1,82 @@
+/** Builds the splices that add settings to a YAML map or list, in the style of the text around them. */
+
+import { Document, visit as visitYaml } from 'yaml';
+import { join } from './edit.ts';
+import { getLead, type Source, type Splice, slice } from './source.ts';
+import type { YamlNode } from './yaml.ts';
+import { getChild } from './yaml.ts';
+
+const getColumn = (source: Source, offset: number): string => ' '.repeat(getLead(source, offset).length);
+
+/** Writes data as an indented block. Each item of a list gets one line, which keeps a fix short. */
+function toBlock(data: unknown, indent: string): string {
+  const document = new Document(data, { version: '1.1' });
+  visitYaml(document, {
+    Map(key, map) {
+      map.flow = typeof key === 'number';
+    },
+  });
+  return document.toString({ lineWidth: 0, directives: false }).trimEnd().replace(/^/gm, indent);
+}
+
+/**
+ * Adds keys to a map, or items to a list. Maps and lists that exist are extended.
+ * @returns undefined if that is not possible
+ */
+export function addYaml(source: Source, node: YamlNode, data: object): Splice[] | undefined {
+  const splices: Splice[] = [];
+  const entries: [string, unknown][] = [];
+  for (const [key, value] of Object.entries(data)) {
+    const child = node.kind === 'map' && typeof value === 'object' ? getChild(node, key) : undefined;
+    const inner = child && addYaml(source, child, value);
+    if (child === undefined) entries.push([key, value]);
+    else if (inner === undefined) return undefined;
+    else splices.push(...inner);
+  }
+  if (entries.length === 0) return splices;
+  const rest = Array.isArray(data) ? data : Object.fromEntries(entries);
+  if (node.isFlow) {
+    const text = JSON.stringify(rest).slice(1, -1) + (node.children.length > 0 ? ', ' : '');
+    return [...splices, { start: node.at + 1, end: node.at + 1, text, context: { start: node.at, end: node.at + 1 } }];
+  }
+  // A key without a value can get a block below it. Any other scalar cannot be extended.
+  if (node.kind === 'scalar')
+    return node.at === node.end
+      ? [{ after: node.start, text: toBlock(rest, `${getColumn(source, node.start)}  `) }]
+      : undefined;
+  // Merged children stand elsewhere in the file. In a map, new keys go after its last scalar, or else after its last child.
+  const ownChildren = node.children.filter(({ start }) => start >= node.at);
+  const lastScalar = ownChildren.findLast(({ kind, start, end }) => kind === 'scalar' && end > start);
+  const last = (node.kind === 'map' && lastScalar) || ownChildren.at(-1);
+  return last && [...splices, { after: last.end - 1, text: toBlock(rest, getColumn(source, node.at)) }];
+}
+
+/**
+ * Like `addYaml`, but it leaves anchors as they are, and overrides their values here.
+ * @returns undefined if that would take a copy of an anchor
+ */
+export function overrideYaml(source: Source, node: YamlNode, data: object): Splice[] | undefined {
+  const toFlow = (entries: object) => JSON.stringify(entries).slice(1, -1).replaceAll('":"', '": "');
+  if (node.isMerged) return undefined;
+  if (node.alias !== undefined) {
+    if (node.kind !== 'map' || Object.values(data).some((value) => typeof value === 'object')) return undefined;
+    return [{ ...node.alias, text: `{<<: ${slice(source, node.alias)}, ${toFlow(data)}}` }];
+  }
+  const parts: (Splice[] | undefined)[] = [];
+  const rest: Record<string, unknown> = {};
+  for (const [key, value] of Object.entries(data)) {
+    const child = getChild(node, key);
+    if (child !== undefined && typeof value === 'object') parts.push(overrideYaml(source, child, value));
+    else if (child?.alias && !child.isMerged) parts.push([{ ...child.alias, text: JSON.stringify(value) }]);
+    else rest[key] = value;
+  }
+  if (Object.keys(rest).length === 0) return join(parts);
+  const merge = getChild(node, '<<');
+  if (merge === undefined) return join([...parts, addYaml(source, node, rest)]);
+  // The new keys go after the merge key, because in Go's parser that overrides the keys before it.
+  const { start, end } = merge;
+  const added = node.isFlow
+    ? { start: end, end, text: `, ${toFlow(rest)}`, context: { start, end } }
+    : { after: end - 1, text: toBlock(rest, getColumn(source, start)) };
+  return join([...parts, [added]]);
+}

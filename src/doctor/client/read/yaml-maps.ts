@@ -1,0 +1,65 @@
+/**
+ * The format for programs that are configured in YAML: a matching map is one connection, and the keys below it are its
+ * fields.
+ */
+
+import { type Field, type Format, MAX_CONNECTIONS, type Section, type SettingPair, type Source } from './source.ts';
+import type { YamlNode } from './yaml.ts';
+import { readYaml } from './yaml.ts';
+import { addYaml, overrideYaml } from './yaml-edit.ts';
+
+/** Bounds the work that aliases can cause. */
+const MAX_FIELDS = 2000;
+
+/** Lists the nodes below a map as fields with dotted keys, such as "etcd3.cacert". Items of lists have the key of their list. */
+function flatten(node: YamlNode, prefix: string, depth: number, budget: { left: number }): Field[] {
+  return node.children.flatMap((child) => {
+    if (--budget.left < 0 || depth < 0 || (node.kind === 'list' && child.kind === 'scalar')) return [];
+    const key = [prefix, child.key].filter(Boolean).join('.');
+    const isInherited = Boolean(node.isInherited || child.alias || child.isMerged);
+    const field = { ...child, key, isInherited };
+    return [field, ...flatten(field, key, depth - 1, budget)];
+  });
+}
+
+/** The reverse of `flatten`: turns dotted keys into nested objects. */
+function nest(settings: SettingPair[]): object {
+  const root: Record<string, unknown> = {};
+  for (const [path, value] of settings) {
+    const keys = path.split('.');
+    let parent = root;
+    for (const key of keys.slice(0, -1)) {
+      parent[key] ??= {};
+      parent = parent[key] as typeof root;
+    }
+    parent[keys.at(-1) ?? ''] = value;
+  }
+  return root;
+}
+
+/**
+ * One section for each map that `matches`, which may also return parts of that section.
+ * @param marker a quick test that spares other texts the parser
+ */
+export const yamlMaps =
+  (marker: RegExp, matches: (map: YamlNode, source: Source) => boolean | Partial<Section>): Format =>
+  (source) => {
+    const sections: Section[] = [];
+    for (const map of marker.test(source.text) ? readYaml(source).nodes : []) {
+      const match = map.kind === 'map' && sections.length < MAX_CONNECTIONS && matches(map, source);
+      if (match === false) continue;
+      // Short children come first, since long ones that are not about etcd can use up the budget.
+      const children = map.children.toSorted((a, b) => a.end - a.start - (b.end - b.start));
+      sections.push({
+        start: map.start,
+        style: 'key',
+        isYaml: true,
+        fields: flatten({ ...map, children }, '', 3, { left: MAX_FIELDS }),
+        add: (settings) => addYaml(source, map, nest(settings)),
+        override: (settings) => overrideYaml(source, map, nest(settings)),
+        container: map.isInConfigMap ? { mounts: [] } : undefined,
+        ...(match !== true && match),
+      });
+    }
+    return sections;
+  };
