@@ -1,6 +1,7 @@
 /**
- * Adopted members whose CA lost its key: before anything can be signed for them, they must trust the new CA. Until then they run as
- * they were built, and only their own files of trusted CAs get it in addition. Pure.
+ * Plans the first phase of a CA rotation for an adopted member, as when the key of its original CA is lost. The member
+ * must trust the new CA before that CA signs anything for it. So it keeps its original setup, and only its own files of
+ * trusted CAs get the new CA added. Pure.
  */
 import { t } from '../base/language.ts';
 import { planAction } from './action.ts';
@@ -14,16 +15,18 @@ import { type ClusterView, type HostView, isRunning } from './view.ts';
 export function planAdoptedTrust(cluster: ClusterView, view: HostView): Action[] {
   const { facts, layout, name } = view;
   const { client, peer } = cluster.input.state.ca;
-  // One file may serve both ports.
-  const text = joinPem(
+  // Each file gets both CAs, because one file may serve the client port and the peer port.
+  const trustedPem = joinPem(
     [client, peer].flatMap((ca) => ca?.certificatePem.split(/(?<=-----END CERTIFICATE-----\n)/) ?? []),
   );
   const files = listTrustFiles(view.former).flatMap((path): FileChange[] => {
-    const present = facts.files[path];
-    if (present === undefined || present.content === text) return [];
-    const { mode, owner, group, content: before } = present;
+    const existingFile = facts.files[path];
+    if (existingFile === undefined || existingFile.content === trustedPem) return [];
+    const { mode, owner, group, content: before } = existingFile;
     const reason = t`it does not have the new CA`;
-    return [{ path, content: { kind: 'text', text }, mode, owner, group, change: 'replace', before, reason }];
+    return [
+      { path, content: { kind: 'text', text: trustedPem }, mode, owner, group, change: 'replace', before, reason },
+    ];
   });
   if (files.length === 0 && !hasOldTrust(cluster, view)) return [];
   return [

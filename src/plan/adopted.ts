@@ -15,7 +15,10 @@ import { describeServiceStop, planMoveAside } from './stop-member.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
-/** Until the first replay is over, members may serve without TLS only. Those of a control plane always have it. */
+/**
+ * Until the first replay is over, adopted members may serve without TLS. The members of a kubeadm control plane always
+ * have TLS.
+ */
 export const canServeWithoutTls = ({ adopted = {} }: Pick<ControllerState, 'adopted'>): boolean =>
   Object.values(adopted).some(({ isControlPlane }) => !isControlPlane);
 
@@ -43,35 +46,43 @@ export function planConversion({ input }: ClusterView, view: HostView): Action[]
   const { serviceName } = layout;
   if (former === undefined || serviceName === undefined || runtime.hasAgent) return [];
   const init = getInit(facts.init);
-  const other = former.service === serviceName ? undefined : former.service;
+  // The original service is stopped for good if its name is not the cluster's own.
+  const otherService = former.service === serviceName ? undefined : former.service;
   const why = t`It belongs to the previous unit and would affect the new one; nothing is deleted.`;
   return [
     ...runtime.listOverrides(view).flatMap((path) => planMoveAside(name, layout, path, input.stamp, why)),
-    ...(other === undefined
+    ...(otherService === undefined
       ? []
       : planAction('stop-foreign', name, {
-          id: `stop-member:${name}:${other}`,
-          title: t`stop ${init.label(other)}; ${init.label(serviceName)} replaces it`,
+          id: `stop-member:${name}:${otherService}`,
+          title: t`stop ${init.label(otherService)}; ${init.label(serviceName)} replaces it`,
           why: t`The member keeps its data and runs under the new service.`,
-          ...describeServiceStop(init, other),
+          ...describeServiceStop(init, otherService),
         })),
     ...(process?.user === 'etcd'
       ? []
       : planAction('mend', name, {
           id: `owner:${name}`,
-          title: t`${other === undefined ? t`stop the member and ` : ''}make the etcd user own its data`,
+          title: t`${otherService === undefined ? t`stop the member and ` : ''}make the etcd user own its data`,
           why: t`${process === undefined ? t`It may have run as another user` : t`It runs as ${process.user}`}; etcd gets a dedicated user.`,
           commands: [
-            ...(other === undefined ? [init.start(serviceName, 'stop')] : []),
+            ...(otherService === undefined ? [init.start(serviceName, 'stop')] : []),
             `chown -hR etcd:etcd ${quoteAll(listDataFolders(layout))}`,
           ],
         })),
   ];
 }
 
-/** Set by the wizard (the lists of revoked certificates with what the present ones have), stored in the data, or explained by other findings. */
-const COVERED =
-  /^(name|data-dir|wal-dir|config-file|initial-.*|(listen|advertise)-(client|peer)-urls|(peer-)?(cert|key|trusted-ca)-file|(client|peer)-crl-file|(peer-)?client-cert-auth|logger|log-outputs?|debug)$/;
+/** Flags whose change needs no sentence of its own: the wizard sets them, etcd stores them in its data, or other findings explain them. */
+const UNREPORTED_FLAGS = [
+  /^(name|data-dir|wal-dir|config-file|initial-.*)$/,
+  /^(listen|advertise)-(client|peer)-urls$/,
+  /^(peer-)?(cert|key|trusted-ca)-file$/,
+  // The new lists of revoked certificates include the entries of the present ones.
+  /^(client|peer)-crl-file$/,
+  /^(peer-)?client-cert-auth$/,
+  /^(logger|log-outputs?|debug)$/,
+];
 
 const getUrlHosts = (urls = ''): string[] =>
   urls.split(',').flatMap((url) => (URL.canParse(url) ? new URL(url).hostname : []));
@@ -85,29 +96,27 @@ export function listNoticeableChanges(
   before: Readonly<Record<string, string>>,
   after: Readonly<Record<string, string>>,
 ): string[] {
-  const hosts = getUrlHosts(after['listen-client-urls']);
-  const lost = getUrlHosts(before['listen-client-urls']).filter(
-    (host) => !hosts.includes(host) && host !== 'localhost',
+  const newHosts = getUrlHosts(after['listen-client-urls']);
+  const lostHosts = getUrlHosts(before['listen-client-urls']).filter(
+    (host) => !newHosts.includes(host) && host !== 'localhost',
   );
-  const everywhere = lost.some((host) => ['0.0.0.0', '[::]'].includes(host));
-  const dropped = Object.keys(before).filter((flag) => !COVERED.test(flag) && after[flag] === undefined);
-  const changed = Object.keys(before).filter(
-    (flag) => !COVERED.test(flag) && after[flag] !== undefined && after[flag] !== before[flag],
-  );
-  const served = before['listen-client-urls'] ?? '';
+  const changes: string[] = [];
+  if (lostHosts.length > 0) {
+    const wasEverywhere = lostHosts.some((host) => ['0.0.0.0', '[::]'].includes(host));
+    const where = wasEverywhere ? t`at every address of the host` : t`at ${formatList(lostHosts)}`;
+    changes.push(t`Clients can reach a member only at its own address and locally on its host, no longer ${where}.`);
+  }
+  const oldUrls = before['listen-client-urls'] ?? '';
+  if (oldUrls.includes('http:') && !after['listen-client-urls']?.includes('http:'))
+    changes.push(t`Clients without TLS are rejected: each needs an https:// endpoint and a certificate.`);
+  if (oldUrls.includes('https:') && before['client-cert-auth'] !== 'true')
+    changes.push(t`Clients need a certificate from the cluster’s CA; until now, any client was accepted.`);
+  const flags = Object.keys(before).filter((flag) => !UNREPORTED_FLAGS.some((pattern) => pattern.test(flag)));
+  const droppedFlags = flags.filter((flag) => after[flag] === undefined);
+  const changedFlags = flags.filter((flag) => after[flag] !== undefined && after[flag] !== before[flag]);
   return [
-    ...(lost.length === 0
-      ? []
-      : [
-          t`Clients can reach a member only at its own address and locally on its host, no longer ${everywhere ? t`at every address of the host` : t`at ${formatList(lost)}`}.`,
-        ]),
-    ...(served.includes('http:') && !after['listen-client-urls']?.includes('http:')
-      ? [t`Clients without TLS are rejected: each needs an https:// endpoint and a certificate.`]
-      : []),
-    ...(served.includes('https:') && before['client-cert-auth'] !== 'true'
-      ? [t`Clients need a certificate from the cluster’s CA; until now, any client was accepted.`]
-      : []),
-    ...dropped.map((flag) => t`--${flag}=${before[flag]} is removed.`),
-    ...changed.map((flag) => t`--${flag} changes from ${before[flag]} to ${after[flag]}.`),
+    ...changes,
+    ...droppedFlags.map((flag) => t`--${flag}=${before[flag]} is removed.`),
+    ...changedFlags.map((flag) => t`--${flag} changes from ${before[flag]} to ${after[flag]}.`),
   ];
 }

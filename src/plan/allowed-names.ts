@@ -28,45 +28,52 @@ const listRunning = ({ state, hosts }: Pick<ClusterView, 'state' | 'hosts'>): Ho
 
 /** Names that running members still require: certificates keep them until no member does. */
 export function listEffectiveNames(cluster: Pick<ClusterView, 'state' | 'hosts'>): Record<GuardedPort, string[]> {
-  const of = (port: GuardedPort) => unique(listRunning(cluster).flatMap((view) => getEffectiveName(view, port) ?? []));
-  return { client: of('client'), peer: of('peer') };
+  const listForPort = (port: GuardedPort) =>
+    unique(listRunning(cluster).flatMap((view) => getEffectiveName(view, port) ?? []));
+  return { client: listForPort('client'), peer: listForPort('peer') };
 }
 
 /** The names that this run writes into a member's configuration. */
 export function getAllowedNames(cluster: ClusterView, view: HostView): AllowedNames {
   const { allowedNames } = cluster.input.profile.ca;
-  const delayed = listDelayedPorts(cluster);
+  const delayedPorts = listDelayedPorts(cluster);
   const ports = GUARDED_PORTS.filter(
-    (port) => !delayed.includes(port) || getEffectiveName(view, port) === allowedNames[port],
+    (port) => !delayedPorts.includes(port) || getEffectiveName(view, port) === allowedNames[port],
   );
   return Object.fromEntries(ports.map((port) => [port, allowedNames[port]]));
 }
 
-/** Ports that get their flag with the next run. */
+/** The ports that cannot require the profile's name yet, and get their flag with the next run. */
 export const listDelayedPorts = (cluster: ClusterView): GuardedPort[] =>
   GUARDED_PORTS.filter((port) => {
     const wanted = cluster.input.profile.ca.allowedNames[port];
-    return wanted !== undefined && !isReady(cluster, port, wanted);
+    return wanted !== undefined && !canRequireName(cluster, port, wanted);
   });
 
 /**
- * True if no member runs or all require the name already. Otherwise, all certificates used to dial the port must have the name,
- * and no member may require another one. Peer certificates dial the peer port, all others the client port. That includes the
- * server's: etcd's JSON gateway dials its own member with it.
+ * Whether a port can require the name without locking anyone out. It can if no member runs, or all require the name
+ * already. Otherwise all certificates that dial the port must have the name, and no member may require another one.
+ * Peer certificates dial the peer port, all others the client port. That includes the server's: etcd's JSON gateway
+ * dials its own member with it.
  */
-function isReady(cluster: ClusterView, port: GuardedPort, name: string): boolean {
+function canRequireName(cluster: ClusterView, port: GuardedPort, name: string): boolean {
   const { input } = cluster;
   const members = listRunning(cluster);
   if (members.every((view) => getEffectiveName(view, port) === name)) return true;
   if (listEffectiveNames(cluster)[port].some((other) => other !== name)) return false;
-  const onHosts = members.flatMap(({ facts, layout }) =>
+  const hostCertificates = members.flatMap(({ facts, layout }) =>
     Object.entries(layout.certificates)
       .filter(([slot]) => (slot === 'peer') === (port === 'peer'))
       .map(([, { cert }]) => inspectFile(input, facts.files[cert])),
   );
-  const here = input.profile.certificates.clients.map(({ commonName }) => input.state.clients[commonName] ?? '');
-  const dialling = [...onHosts, ...(port === 'client' ? here.map((pem) => tryInspect(input, pem)) : [])];
-  return dialling.every((info) => info?.dnsNames.some((each) => each.toLowerCase() === name.toLowerCase()) === true);
+  const clientPems = input.profile.certificates.clients.map(({ commonName }) => input.state.clients[commonName] ?? '');
+  const dialingCertificates = [
+    ...hostCertificates,
+    ...(port === 'client' ? clientPems.map((pem) => tryInspect(input, pem)) : []),
+  ];
+  return dialingCertificates.every(
+    (info) => info?.dnsNames.some((each) => each.toLowerCase() === name.toLowerCase()) === true,
+  );
 }
 
 export const usesPatroni = (profile: Profile): boolean =>

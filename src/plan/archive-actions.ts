@@ -26,28 +26,33 @@ export function getPresentVersion(view: HostView): string | undefined {
   if (podVersion !== undefined) return hasStarted ? podVersion : undefined;
   if (process?.version !== undefined) return process.version;
   if (process?.exe === undefined) return hasStarted ? (archive?.installed ?? facts.etcd?.version) : undefined;
-  // An etcd that was installed by hand may be a link, so the process has another path.
-  const isUsual = process.exe === facts.etcd?.path;
-  return parseVersionFolder(process.exe) ?? (isUsual ? facts.etcd?.version : view.reportedVersion);
+  // An etcd that was installed by hand may be a symlink. Its process then has another path, and only the member can
+  // report its version.
+  const runsInstalledProgram = process.exe === facts.etcd?.path;
+  return parseVersionFolder(process.exe) ?? (runsInstalledProgram ? facts.etcd?.version : view.reportedVersion);
 }
 
-/** The versions of etcd before and after this plan; undefined if it stays, or if the present one is not known. */
+/**
+ * The versions of etcd before and after this plan. Undefined if the version does not change, or the present one is not
+ * known.
+ */
 export function findVersionChange(view: HostView): { from: string; to: string } | undefined {
   const { archive, upgradesPackage, returnsTo, podVersion, process, version: to } = view;
   // A process reports its version if its program was replaced, as by an upgrade of the distribution: its next start changes the version.
-  const isKnown = archive || upgradesPackage || returnsTo || podVersion || process?.version;
-  const from = isKnown ? getPresentVersion(view) : undefined;
+  const mayChange = archive || upgradesPackage || returnsTo || podVersion || process?.version;
+  const from = mayChange ? getPresentVersion(view) : undefined;
   return from === undefined || to === undefined || from === to ? undefined : { from, to };
 }
 
+/** The reasons to restart a running member because it gets another etcd binary. */
 export function listProgramChanges(view: HostView): string[] {
   const { archive, process, returnsTo } = view;
   // An etcd that was installed by hand returns to the same path, so no file of the service changes.
   if (returnsTo && parseVersionFolder(process?.exe ?? '')) return [`etcd ${getPresentVersion(view)} → ${view.version}`];
   if (process?.exe === undefined || archive?.version === undefined) return [];
-  const wanted = posix.join(getVersionFolder(archive.version), 'etcd');
+  const wantedBinary = posix.join(getVersionFolder(archive.version), 'etcd');
   // Another archive of the same version replaces the folder.
-  if (process.exe === wanted && !archive.needsTransfer) return [];
+  if (process.exe === wantedBinary && !archive.needsTransfer) return [];
   const from = getPresentVersion(view);
   return [
     from === archive.version
@@ -80,12 +85,7 @@ export function planProgramSwitch({ name, archive }: HostView): Action[] {
   const { version = '', installed } = archive;
   return planAction('switch-etcd', name, {
     title: t`activate etcd ${version} (${getProgramLink('etcd')})`,
-    why:
-      installed === undefined
-        ? t`No etcd from a release archive is active on the host.`
-        : installed === version
-          ? t`Its symlinks are incorrect.`
-          : t`etcd ${installed} is currently active.`,
+    why: explainSwitch(installed, version),
     commands: [
       `ln -sfn ${posix.basename(getVersionFolder(version))} ${CURRENT}`,
       `ln -sfn ${getLinkTarget('etcd')} ${getProgramLink('etcd')}`,
@@ -93,6 +93,13 @@ export function planProgramSwitch({ name, archive }: HostView): Action[] {
     version,
     replace: archive.conflicting,
   });
+}
+
+function explainSwitch(activeVersion: string | undefined, wantedVersion: string): string {
+  if (activeVersion === undefined) return t`No etcd from a release archive is active on the host.`;
+  return activeVersion === wantedVersion
+    ? t`Its symlinks are incorrect.`
+    : t`etcd ${activeVersion} is currently active.`;
 }
 
 /** Takes away the links to a release archive, and puts back the programs that they replaced. The release's own folder stays. */
@@ -106,18 +113,19 @@ export function planReturnToPrevious({ name, returnsTo }: HostView): Action[] {
       const link = getProgramLink(program);
       const copy = quote(posix.join(returnsTo.backupFolder, link));
       const putBack = `cp -pP ${copy} ${link}.previous && mv -f ${link}.previous ${link}`;
+      // Only the wizard's own link is touched. It is replaced by the saved copy, or removed if there is none.
       return `[ "$(readlink ${link})" != ${getLinkTarget(program)} ] || if [ -e ${copy} ] || [ -h ${copy} ]; then ${putBack}; else rm ${link}; fi`;
     }),
   });
 }
 
-/** Archives to examine before the plan can be applied: hosts by architecture. */
+/** The architectures whose archives must be examined before the plan can be applied, each with its hosts. */
 export function listNeededArchives({ actions }: Plan): Map<ReleasedArch, string[]> {
-  const sent = groupBy(
+  const transfersByArch = groupBy(
     actions.filter((action) => action.kind === 'send-archive'),
     ({ arch }) => arch,
   );
-  return new Map([...sent].map(([arch, same]) => [arch, same.map(({ host }) => host)]));
+  return new Map([...transfersByArch].map(([arch, transfers]) => [arch, transfers.map(({ host }) => host)]));
 }
 
 /** Earlier records of archives, updated with those examined now. */

@@ -19,17 +19,19 @@ import type { ArchiveFact, PlanInput } from './input.ts';
 type ArchiveEntry = Profile['etcd']['archives'][number];
 
 export interface HostArchive {
-  /** Absent: the profile has none for this host's processor. */
+  /** The profile's archive for this host's architecture, if it has one. */
   entry?: ArchiveEntry;
-  /** Absent until the archive was examined on this machine. */
+  /** What the archive contains. Absent until it was examined on this computer. */
   fact?: ArchiveFact;
   version?: string;
   sha256?: string;
+  /** The version that is active on the host, if it came from an archive. */
   installed?: string;
+  /** The host does not have this archive unpacked yet. */
   needsTransfer: boolean;
-  /** Other programs are active, or none. */
+  /** The host's symlinks do not lead to this archive's programs yet. */
   needsSwitch: boolean;
-  /** Foreign programs at the paths of our links. */
+  /** The paths at which the symlinks belong, but which hold programs that the wizard did not install. */
   conflicting: string[];
 }
 
@@ -42,18 +44,19 @@ export function inspectHostArchive(input: PlanInput, { files }: HostFacts, goArc
   const base = { installed, conflicting: [] };
   if (entry === undefined || !isReleasedArch(goArch)) return { ...base, needsTransfer: false, needsSwitch: false };
   const fact = input.archives?.found[goArch];
-  const known = fact ?? findRecord(input, entry, goArch);
-  const version = known?.version ?? etcd.version ?? parseReleaseName(getArchiveSource(entry))?.version;
-  const sha256 = entry.sha256 ?? known?.sha256;
-  const present = [
-    version === undefined ? undefined : getVersionFolder(version),
-    installed === version ? CURRENT : undefined,
-  ].flatMap((folder) => (folder === undefined ? [] : (files[getChecksumFile(folder)]?.content?.split(' ', 1) ?? [])));
-  // etcd's own releases never change, so another computer need not download one to see that it is there.
-  const isOwn = entry.url?.startsWith(`${RELEASES_URL}/`) === true;
-  const there = sha256 === undefined ? isOwn && present.length > 0 : present.includes(sha256);
-  const isOurs = (program: string) => files[getProgramLink(program)]?.target === getLinkTarget(program);
-  const needsTransfer = version === undefined || !there;
+  const knownArchive = fact ?? findResolvedArchive(input, entry, goArch);
+  const version = knownArchive?.version ?? etcd.version ?? parseReleaseName(getArchiveSource(entry))?.version;
+  const sha256 = entry.sha256 ?? knownArchive?.sha256;
+  const folders = [];
+  if (version !== undefined) folders.push(getVersionFolder(version));
+  if (installed === version) folders.push(CURRENT);
+  // Each unpacked archive has a file in the format of sha256sum.
+  const checksumsOnHost = folders.flatMap((folder) => files[getChecksumFile(folder)]?.content?.split(' ', 1) ?? []);
+  // Official releases never change, so a computer that does not know the checksum need not download one to see that it is there.
+  const isOfficial = entry.url?.startsWith(`${RELEASES_URL}/`) === true;
+  const isUnpacked = sha256 === undefined ? isOfficial && checksumsOnHost.length > 0 : checksumsOnHost.includes(sha256);
+  const isLinked = (program: string) => files[getProgramLink(program)]?.target === getLinkTarget(program);
+  const needsTransfer = version === undefined || !isUnpacked;
   return {
     ...base,
     entry,
@@ -61,14 +64,15 @@ export function inspectHostArchive(input: PlanInput, { files }: HostFacts, goArc
     version,
     sha256,
     needsTransfer,
-    needsSwitch: needsTransfer || installed !== version || !REQUIRED_PROGRAMS.every(isOurs),
-    conflicting: PROGRAMS.filter((program) => files[getProgramLink(program)] && !isOurs(program)).map(getProgramLink),
+    needsSwitch: needsTransfer || installed !== version || !REQUIRED_PROGRAMS.every(isLinked),
+    conflicting: PROGRAMS.filter((program) => files[getProgramLink(program)] && !isLinked(program)).map(getProgramLink),
   };
 }
 
-/** The record that an earlier run made of the same archive. */
-function findRecord({ state }: PlanInput, entry: ArchiveEntry, arch: ReleasedArch) {
-  const known = state.resolved?.archives?.[arch];
-  const same = known?.source === getArchiveSource(entry) && (entry.sha256 ?? known.sha256) === known.sha256;
-  return same ? known : undefined;
+/** The version and checksum that an earlier run stored for the same archive. */
+function findResolvedArchive({ state }: PlanInput, entry: ArchiveEntry, arch: ReleasedArch) {
+  const knownArchive = state.resolved?.archives?.[arch];
+  const isSameArchive =
+    knownArchive?.source === getArchiveSource(entry) && (entry.sha256 ?? knownArchive.sha256) === knownArchive.sha256;
+  return isSameArchive ? knownArchive : undefined;
 }

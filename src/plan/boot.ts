@@ -24,18 +24,26 @@ export function listBootServices(profile: Profile, layout: Layout, jobs: readonl
 export const describeMissingStart = (host: string, services: string): string =>
   t`${host} does not start ${services} at boot.`;
 
-/** A timer that is not there yet, or whose setup failed, comes with this plan. */
-const isExpected = ({ files }: Pick<HostFacts, 'files'>, service: string, jobs: readonly JobPlan[]): boolean => {
+/** A timer that is not there yet, or whose setup failed, is enabled by this plan and needs no warning. */
+const isTimerStillToBeSetUp = (
+  { files }: Pick<HostFacts, 'files'>,
+  service: string,
+  jobs: readonly JobPlan[],
+): boolean => {
   const timer = jobs.map((job) => job.timer).find(({ unit }) => service === `${unit}.timer`);
   return timer !== undefined && !isSetUp(readLastResult(files[timer.result]?.content));
 };
 
-/** A replay corrects it; a renewal changes nothing but certificates. An adopted member gets its service by this plan. */
+/**
+ * Warns of a member or timer that would not start at boot. A replay enables it, so the warning has commands only for a
+ * renewal or a kubeadm control plane, where the run does not. An adopted member is skipped, because it gets its service
+ * by this plan.
+ */
 export const checkBoot: Check = ({ input, hosts }) =>
   hosts.map(({ name, hasStarted, former, layout, facts, isControlPlane }) => {
     const { profile, jobs = [] } = input;
     const missing = listBootServices(profile, layout, jobs).filter(
-      (each) => facts.services[each]?.enabled === false && !isExpected(facts, each, jobs),
+      (each) => facts.services[each]?.enabled === false && !isTimerStillToBeSetUp(facts, each, jobs),
     );
     if (!hasStarted || former || missing.length === 0) return [];
     const { enable } = getInit(facts.init);

@@ -8,20 +8,20 @@ import { compareNames } from './leaves.ts';
 
 /** @returns such as "add etcd.home.lab"; empty for first certificates and plain renewals */
 export function listCertificateChanges(due: readonly DueLeaf[]): string[] {
-  const replaced = due.flatMap(({ leaf, found }) => (found === undefined ? [] : [{ leaf, found }]));
-  const compared = replaced.flatMap(({ leaf, found }) => [
+  const replacements = due.flatMap(({ leaf, found }) => (found === undefined ? [] : [{ leaf, found }]));
+  const comparisons = replacements.flatMap(({ leaf, found }) => [
     compareNames(leaf.dnsNames, found.dnsNames, (name) => name.toLowerCase()),
     compareNames(leaf.ipAddresses, found.ipAddresses, normalizeIp),
   ]);
-  const added = unique(compared.flatMap(({ missing }) => missing));
-  // An external CA may add names of its own again.
+  const addedNames = unique(comparisons.flatMap(({ missing }) => missing));
+  // No name is reported as removed if an external CA signs, because it may add its own names again.
   const isRequested = due.some(({ request }) => request !== undefined);
-  const removed = isRequested ? [] : unique(compared.flatMap(({ extra }) => extra));
-  const rekeyed = replaced.filter(({ leaf, found }) => leaf.keyAlgorithm !== found.publicKeyAlgorithm);
+  const removedNames = isRequested ? [] : unique(comparisons.flatMap(({ extra }) => extra));
+  const withOtherKeyType = replacements.filter(({ leaf, found }) => leaf.keyAlgorithm !== found.publicKeyAlgorithm);
   return [
     ...(due.some(({ isForeign }) => isForeign) ? [t`switch to the cluster’s CA`] : []),
-    ...(added.length > 0 ? [t`add ${added.join(', ')}`] : []),
-    ...(removed.length > 0 ? [t`remove ${removed.join(', ')}`] : []),
-    ...unique(rekeyed.map(({ leaf }) => t`switch to ${leaf.keyAlgorithm} keys`)),
+    ...(addedNames.length > 0 ? [t`add ${addedNames.join(', ')}`] : []),
+    ...(removedNames.length > 0 ? [t`remove ${removedNames.join(', ')}`] : []),
+    ...unique(withOtherKeyType.map(({ leaf }) => t`switch to ${leaf.keyAlgorithm} keys`)),
   ];
 }

@@ -20,12 +20,14 @@ import { isRevoked } from './revocation.ts';
 import { canSign } from './rotation.ts';
 import { type ClusterView, type HostView, inspectChain, tryInspect } from './view.ts';
 
+/** One certificate that the cluster needs, compared with the existing one. It is due if it has `reasons`. */
 export interface DueLeaf {
   leaf: LeafSpec;
-  /** Why it has to be issued; empty if the present one is right. */
+  /** Why the certificate has to be issued; empty if the existing one is right. */
   reasons: string[];
+  /** The existing certificate. */
   found?: CertificateInfo;
-  /** None of the cluster's CAs signed it. */
+  /** None of the cluster's CAs signed the existing certificate. */
   isForeign?: true;
   /** Its open request to an external CA, if its pending key is usable. */
   request?: RequestRecord;
@@ -36,19 +38,21 @@ export const isDue = ({ reasons }: DueLeaf): boolean => reasons.length > 0;
 /** All leaves of the cluster, with the key types and validity that the CA allows. */
 function listLeaves(cluster: ClusterView): LeafSpec[] {
   const { profile, authority, state } = cluster.input;
-  const kinds = { ...state.resolved?.keyAlgorithms, ...authority?.keyAlgorithms };
-  return listLeafSpecs(profile, kinds, listEffectiveNames(cluster)).map((leaf) => {
-    const cap = authority?.cappedDays[leaf.id] ?? leaf.validityDays;
+  const keyAlgorithms = { ...state.resolved?.keyAlgorithms, ...authority?.keyAlgorithms };
+  return listLeafSpecs(profile, keyAlgorithms, listEffectiveNames(cluster)).map((leaf) => {
+    const maxDays = authority?.cappedDays[leaf.id] ?? leaf.validityDays;
     // With less than a day left, the CA shortens the validity itself.
-    return { ...leaf, validityDays: Math.max(1, Math.min(leaf.validityDays, Math.floor(cap))) };
+    return { ...leaf, validityDays: Math.max(1, Math.min(leaf.validityDays, Math.floor(maxDays))) };
   });
 }
 
 function listHostLeaves(cluster: ClusterView, view: HostView): LeafSpec[] {
-  const kept = listKeptAddresses(cluster, view);
+  const oldAddresses = listKeptAddresses(cluster, view);
   return listLeaves(cluster)
     .filter(({ host }) => host === view.name)
-    .map((leaf) => (leaf.role === 'client' ? leaf : { ...leaf, ipAddresses: unique([...leaf.ipAddresses, ...kept]) }));
+    .map((leaf) =>
+      leaf.role === 'client' ? leaf : { ...leaf, ipAddresses: unique([...leaf.ipAddresses, ...oldAddresses]) },
+    );
 }
 
 export const checkHostCertificates = (cluster: ClusterView, view: HostView): DueLeaf[] =>
@@ -71,26 +75,26 @@ export const checkClientCertificates = (cluster: ClusterView): DueLeaf[] =>
     .filter(({ host }) => host === undefined)
     .map((leaf) => {
       const checked = checkLeaf(cluster, leaf, cluster.input.state.clients[leaf.commonName], () => []);
+      const isAcceptedAsItIs = isBorrowedFromHost(cluster, checked) || isOnlyElsewhere(cluster, checked);
       return {
         ...checked,
-        ...((isBorrowedFromHost(cluster, checked) || isOnlyElsewhere(cluster, checked)) && { reasons: [] }),
+        ...(isAcceptedAsItIs && { reasons: [] }),
         request: findOpenRequest(cluster.input, leaf, 'here'),
       };
     });
 
 /** After "profile recover" without the CA's key, the clients still have certificates that this computer lacks and cannot issue. */
 function isOnlyElsewhere({ input: { state, profile, facts } }: ClusterView, { leaf, found }: DueLeaf): boolean {
-  if (
-    found ||
-    !hasOwnAuthority(profile) ||
-    state.ca.client?.hasKey !== false ||
-    Object.keys(state.clients).length === 0
-  )
-    return false;
+  const lacksCaKey = hasOwnAuthority(profile) && state.ca.client?.hasKey === false;
+  const hasAnyClient = Object.keys(state.clients).length > 0;
+  if (found || !lacksCaKey || !hasAnyClient) return false;
   return findRecord(facts)?.clients.some(({ client }) => client === leaf.commonName) === true;
 }
 
-/** "profile recover" takes a host's own certificate where the CA's key is missing. Members accept it as any other. */
+/**
+ * Without the CA's key, "profile recover" uses a host's own certificate as this computer's client certificate. Members
+ * accept it like any other.
+ */
 function isBorrowedFromHost(cluster: ClusterView, { found }: DueLeaf): boolean {
   const { input, ca } = cluster;
   const { state, profile, now } = input;
@@ -126,30 +130,37 @@ function checkLeaf(
   return { leaf, found, reasons, ...(isForeign && { isForeign }) };
 }
 
-/** Why an existing certificate is issued again. The array has it and the certificates after it in its file. */
+/**
+ * Why an existing certificate is issued again. The last argument is the chain in its file, starting with the
+ * certificate itself.
+ */
 function findReasons(
   { input, ca, cas }: ClusterView,
   leaf: LeafSpec,
-  [found, ...sent]: readonly CertificateInfo[],
+  [found, ...intermediates]: readonly CertificateInfo[],
 ): string[] {
   if (!canSign(input.state)) return [];
   const phase = input.state.rotation?.phase;
-  const nearest = phase && found && findNearestCa(found, cas[leaf.anchor] ?? [], sent);
-  // What either CA signed stays until all members trust the new one.
-  const issuer = (phase === 'trust' ? nearest : undefined) ?? ca[leaf.anchor];
-  if (found === undefined || issuer === undefined) return [t`its CA is new`];
-  if (nearest && nearest.fingerprint !== issuer.fingerprint) return [t`it was signed by the old CA`];
-  // A Vault role sets the same usages on all its certificates: one for servers and clients sets both on both.
-  const tolerated =
-    isAcceptedImport(input, leaf, found) ||
-    // kubeadm made it, and may have added names.
-    input.state.adopted?.[leaf.host ?? '']?.isControlPlane ||
-    (input.profile.ca.source === 'vault' && 'usages');
-  const reasons = findLeafProblems(leaf, found, input.now, issuer, sent, tolerated);
+  const signingCa = phase && found && findNearestCa(found, cas[leaf.anchor] ?? [], intermediates);
+  // Until all members trust the new CA, a certificate from either CA stays.
+  const expectedIssuer = (phase === 'trust' ? signingCa : undefined) ?? ca[leaf.anchor];
+  if (found === undefined || expectedIssuer === undefined) return [t`its CA is new`];
+  if (signingCa && signingCa.fingerprint !== expectedIssuer.fingerprint) return [t`it was signed by the old CA`];
+  const tolerated = getToleratedAdditions(input, leaf, found);
+  const reasons = findLeafProblems(leaf, found, input.now, expectedIssuer, intermediates, tolerated);
   if (reasons.length > 0 || !isRenewal(input)) return reasons;
-  const left = t`${formatCount(countDaysLeft(found.notAfter, input.now), 'day')} left`;
-  if (isRenewalDue(found, input.now)) return [t`${left}, past two-thirds of its lifetime`];
-  return input.allowed.renews === 'all' ? [t`renewed early, ${left}`] : [];
+  const timeLeft = t`${formatCount(countDaysLeft(found.notAfter, input.now), 'day')} left`;
+  if (isRenewalDue(found, input.now)) return [t`${timeLeft}, past two-thirds of its lifetime`];
+  return input.allowed.renews === 'all' ? [t`renewed early, ${timeLeft}`] : [];
+}
+
+/** What a certificate may have beyond its specification: anything (true), further `usages`, or nothing (false). */
+function getToleratedAdditions(input: PlanInput, leaf: LeafSpec, found: CertificateInfo): boolean | 'usages' {
+  if (isAcceptedImport(input, leaf, found)) return true;
+  // kubeadm made the certificates of a control plane, and may have added names.
+  if (input.state.adopted?.[leaf.host ?? '']?.isControlPlane) return true;
+  // A Vault role sets the same usages on all its certificates, so a role for servers and clients gives both usages to both.
+  return input.profile.ca.source === 'vault' && 'usages';
 }
 
 /**
@@ -161,11 +172,12 @@ function findKeyReasons(input: PlanInput, leaf: LeafSpec, found: CertificateInfo
   if (key === undefined) return [t`its private key is missing`];
   const issued = input.state.issued[leaf.id];
   // The host does not derive the public half of a key that is known here.
-  const known = issued && issued.keySha256 === key.sha256 ? tryInspect(input, issued.certificatePem) : undefined;
-  const publicKey = key.publicKey ?? known?.publicKey;
+  const recordedCertificate =
+    issued && issued.keySha256 === key.sha256 ? tryInspect(input, issued.certificatePem) : undefined;
+  const publicKey = key.publicKey ?? recordedCertificate?.publicKey;
   if (publicKey !== undefined)
     return publicKey === found.publicKey ? [] : [t`the private key does not match the certificate`];
   if (issued === undefined || key.sha256 === undefined || issued.keySha256 === key.sha256) return [];
-  const same = tryInspect(input, issued.certificatePem)?.fingerprint === found.fingerprint;
-  return same ? [t`the private key has changed`] : [];
+  const isRecordedCertificate = tryInspect(input, issued.certificatePem)?.fingerprint === found.fingerprint;
+  return isRecordedCertificate ? [t`the private key has changed`] : [];
 }

@@ -1,4 +1,8 @@
-/** The commands that bring a client's new files to where this computer has put its files before. Pure. */
+/**
+ * Builds the commands that update a client's files after it got a new certificate or CA. The folders and hosts come
+ * only from this computer's record of earlier exports (`state/client-places.ts`). Rotations, renewals, revocations, a
+ * restore, the doctor and the app's forms all take them from there. Pure.
+ */
 
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -9,7 +13,7 @@ import type { Profile } from '../profile/schema.ts';
 /** A folder on this computer that holds the client's files. */
 interface ClientFolder {
   client: string;
-  /** Absolute. */
+  /** An absolute path. */
   folder: string;
   hasP12: boolean;
 }
@@ -17,7 +21,7 @@ interface ClientFolder {
 /** The host on which `handoff program` installed the client's files. */
 interface ClientLogin {
   client: string;
-  /** As the user typed it. */
+  /** The SSH login, as the user typed it. */
   login: string;
 }
 
@@ -49,7 +53,7 @@ export const listClientUpdates = (cluster: ClusterClients, clients: readonly str
   clients.flatMap((client) => {
     const updates = listPlaceUpdates(cluster, [client]);
     if (isInstalledAutomatically(cluster.profile, client)) return updates;
-    // Without --force, because a folder of that name may hold another cluster's files.
+    // The export has no --force, because a folder of that name may hold another cluster's files.
     const commands = updates.length > 0 ? updates : [formatExport(cluster.profileArg, client, [`./${client}`])];
     return [...commands, ...nameOtherCopies(cluster, client)];
   });

@@ -1,4 +1,7 @@
-/** Members keep their client port until they are restarted, whatever the profile says. Pure. */
+/**
+ * Finds members that still listen on an old client port. After the user has changed the port in the profile, a member
+ * keeps the old one until it is restarted, and must be reached there. Pure.
+ */
 import type { HostFacts } from '../base/facts.ts';
 import { listMembers } from '../etcd/members.ts';
 import { readProcessSettings } from '../etcd/setting.ts';
@@ -6,9 +9,12 @@ import type { Profile } from '../profile/schema.ts';
 import { getLayout, getRuntime } from '../runtimes/index.ts';
 
 /** @returns by member, the port on which it listens instead of the profile's; undefined if there is none */
-export function findFormerPorts(profile: Profile, all: readonly HostFacts[]): Record<string, number> | undefined {
+export function findFormerPorts(
+  profile: Profile,
+  factsOfHosts: readonly HostFacts[],
+): Record<string, number> | undefined {
   const ports = listMembers(profile).flatMap(({ name, clientPort }) => {
-    const facts = all.find(({ host }) => host === name);
+    const facts = factsOfHosts.find(({ host }) => host === name);
     if (facts === undefined) return [];
     const layout = getLayout(profile, { name, init: facts.init });
     const process = facts.etcdProcesses.find(
@@ -18,13 +24,16 @@ export function findFormerPorts(profile: Profile, all: readonly HostFacts[]): Re
     // With a configuration file, the process shows no settings.
     const readFile = () => getRuntime(layout).readConfiguration(facts.files[layout.confFile]?.content ?? '')?.variables;
     const urls = readProcessSettings(process).ETCD_LISTEN_CLIENT_URLS ?? readFile()?.ETCD_LISTEN_CLIENT_URLS ?? '';
-    const found = urls.split(',').map((url) => Number(URL.parse(url)?.port));
-    return found[0] && !found.includes(clientPort) ? [[name, found[0]] as const] : [];
+    const listeningPorts = urls.split(',').map((url) => Number(URL.parse(url)?.port));
+    return listeningPorts[0] && !listeningPorts.includes(clientPort) ? [[name, listeningPorts[0]] as const] : [];
   });
   return ports.length > 0 ? Object.fromEntries(ports) : undefined;
 }
 
-/** @param started members that have the profile's port by now */
+/**
+ * The profile with the client ports at which the members listen now.
+ * @param started members that this run has restarted, and that have the profile's port by now
+ */
 export const withClientPorts = (
   profile: Profile,
   ports: Record<string, number> = {},

@@ -1,4 +1,7 @@
-/** Members of earlier releases kept their whole history: a replay has them compact it from now on. */
+/**
+ * Members that earlier releases set up keep every old revision of their keys. A replay turns on auto-compaction for
+ * them, and says so.
+ */
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import type { Setting } from '../etcd/setting.ts';
@@ -11,7 +14,10 @@ import type { ClusterView, HostView } from './view.ts';
 const keepsHistory = ({ hasStarted, current }: HostView): boolean =>
   hasStarted && current !== undefined && current.ETCD_AUTO_COMPACTION_RETENTION === undefined;
 
-/** A membership change may run with a member down, so it restarts no other member for this. The next replay does. */
+/**
+ * Whether to leave the auto-compaction flag out of a member's configuration. An operation such as a member change may
+ * run with a member down, so it restarts no other member for this flag. The next replay does.
+ */
 export const isCompactionLeftOut = ({ input }: ClusterView, view: HostView, [flag]: Setting): boolean =>
   postponesOtherWork(input) &&
   keepsHistory(view) &&

@@ -1,13 +1,16 @@
-/** Decides whether an accepted plan is still valid. */
+/**
+ * Decides whether the plan that the user accepted is still the one that would be applied, once the hosts are locked and
+ * read again.
+ */
 import type { Plan } from './types.ts';
 
 /**
- * Plans are the same if they have the same actions and findings. Folder names agree, since all plans of a run share one stamp.
- * Measured round trips differ each time and are ignored: they only serve advice. So is the order, in which the leader is last: it may
- * have changed since.
+ * Plans are the same if they have the same actions, and the same stops and warnings. Folder names agree, since all
+ * plans of a run share one timestamp. Two things are ignored: measured round trips, which differ each time and only
+ * serve advice; and the order of actions, which depends on the current leader.
  */
 export function isSamePlan(left: Plan, right: Plan): boolean {
-  const essence = ({ actions, findings }: Plan) =>
+  const serialize = ({ actions, findings }: Plan) =>
     JSON.stringify(
       [
         actions.toSorted((one, other) => (one.id < other.id ? -1 : 1)),
@@ -15,5 +18,5 @@ export function isSamePlan(left: Plan, right: Plan): boolean {
       ],
       (key, value: unknown) => (key === 'roundTripMs' ? undefined : value),
     );
-  return essence(left) === essence(right);
+  return serialize(left) === serialize(right);
 }

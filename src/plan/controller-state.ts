@@ -53,14 +53,14 @@ export interface ControllerState {
 export interface UnfinishedOperation {
   /** `replay`, or one that a feature has registered. */
   kind: string;
-  /** Continues it. */
+  /** The command that continues the operation. */
   command: string;
   /** Epoch milliseconds. */
   begunAt: number;
   /** Names of members that leave or join. */
   members: string[];
   decided: {
-    /** What the profile no longer tells about a membership change once it has the new hosts. */
+    /** These three describe a member change, because the profile forgets them once it has the new hosts. */
     leavingId?: string;
     retires?: ProfileHost;
     formerUrls?: string[];
@@ -75,9 +75,11 @@ export interface RestoreRecord {
   token: string;
   /** Epoch milliseconds; of the first run if it was interrupted. */
   begunAt: number;
-  /** Runs it again. */
+  /** The command that runs the restore again. */
   command: string;
-  /** Members are being stopped, to exchange their data. Which have the new data shows only on their hosts. */
+  /**
+   * The restore has begun to stop members and exchange their data. Only the hosts show which members have the new data.
+   */
   exchanges?: true;
   /** Set if a rescue runs this restore. */
   rescue?: RescueRecord;
@@ -105,7 +107,7 @@ export interface RescueRecord {
 export interface AdoptedMember {
   /** systemd unit or OpenRC service without suffix; absent for a static pod, and for a member that did not serve then. */
   service?: string;
-  /** kubeadm writes its manifest, which stays as it is for good. */
+  /** The member belongs to a kubeadm control plane. kubeadm writes its manifest, which the wizard never replaces. */
   isControlPlane?: true;
   /** Effective settings by flag, defaults left out. */
   settings: Record<string, string>;
@@ -120,7 +122,10 @@ export interface Resolved {
   packageOnlyHosts?: string[];
   /** By leaf id: key types other than the profile's, because the CA accepts no other (a Vault role's `key_type`). */
   keyAlgorithms?: Record<string, KeyAlgorithm>;
-  /** Certificates of clients that members refuse. Never shortened: those of a former CA no longer count. */
+  /**
+   * The client certificates that members refuse. The list is never shortened, but entries of a former CA no longer
+   * count.
+   */
   revoked?: RevokedCertificate[];
   /** By architecture: the release archive in use. `source` is the profile's url or path. */
   archives?: Partial<Record<ReleasedArch, { source: string; sha256: string; version: string }>>;
@@ -140,7 +145,7 @@ export interface RevokedCertificate {
   fingerprint?: string;
 }
 
-/** Begins when the phase before it has passed its verification. */
+/** The phases of a CA rotation. Each begins when the one before it has passed its verification. */
 export const ROTATION_PHASES = ['trust', 'certificates', 'removal'] as const;
 
 export interface Rotation {
@@ -153,7 +158,7 @@ export interface Rotation {
   cas: Partial<Record<Anchor, { from: CaPart; to: CaPart }>>;
   /** The old CA was trusted no more from the first moment on: its key was stolen, or it had expired. */
   atOnce?: true;
-  /** It follows a theft, whichever command continues it. */
+  /** The rotation follows a theft. This holds for whichever command continues it. */
   stolen?: true;
   /** How the old CA signs until all members trust the new one; absent if it cannot. */
   signer?: Profile['ca'];

@@ -20,20 +20,20 @@ const KUBERNETES_PREFIX = '/registry/';
  */
 export function warnOfAuthentication({ ca, certificates: { clients } }: Profile, isLoss: boolean): Findings {
   const loss = isLoss && { isLoss };
-  const named = clients.flatMap(({ commonName, anonymous }) =>
+  const clientsWithCommonName = clients.flatMap(({ commonName, anonymous }) =>
     anonymous || WITHOUT_GATEWAY.includes(commonName) ? [] : [commonName],
   );
-  const unnamed = clients.flatMap(({ commonName, anonymous }) => (anonymous ? [commonName] : []));
+  const anonymousClients = clients.flatMap(({ commonName, anonymous }) => (anonymous ? [commonName] : []));
   // A required client name has closed the gateway already.
   const hasGateway = ca.allowedNames.client === undefined;
   return [
     hasGateway &&
       warn('json-clients-refused', [], {
-        what: t`curl and other JSON clients will be refused with the certificates of ${formatList(named)}.`,
+        what: t`curl and other JSON clients will be refused with the certificates of ${formatList(clientsWithCommonName)}.`,
         why: t`A key prefix turns on authentication for the whole cluster. etcdctl and gRPC libraries keep working. etcd-wizard cannot know which of your programs use the JSON API.`,
         ...loss,
       }),
-    unnamed.map((client) =>
+    anonymousClients.map((client) =>
       warn('password-required', [], {
         what: t`${client} will be refused unless it logs in with its password.`,
         why: t`Its certificate has no common name. The password is in clients/${client}.password in the cluster’s state folder.`,

@@ -1,4 +1,8 @@
-/** Compares the data that a plan sets aside with the data that the cluster has afterward. Pure. */
+/**
+ * Warns if a plan sets aside data that is newer than what the cluster has afterward, as in a restore, a rescue or the
+ * replacement of a member. `engine/losses.ts` reads the revision of each data directory that `listDataToRead` names;
+ * this file compares them. Pure.
+ */
 
 import { formatCount, formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -14,11 +18,13 @@ import { listPresentVoters } from './safety/find-outage.ts';
 import type { ActionOf, Plan } from './types.ts';
 import { buildClusterView, type ClusterView, type HostView } from './view.ts';
 
+/** A host's database that could be read. */
 interface ReadData {
   host: string;
   content: SnapshotContent;
 }
 
+/** A host's database that could not be read, with the reason. */
 interface UnreadData {
   host: string;
   problem: string;
@@ -46,7 +52,10 @@ interface Comparison {
   earlier: readonly RestorePoint[];
 }
 
-/** A compaction removes the last change if that was a deletion. */
+/**
+ * The database's revision. If the last change was a deletion, a compaction may have removed it, and only the compacted
+ * revision shows it.
+ */
 const getRevision = ({ revision, compacted }: SnapshotContent): number => Math.max(revision, compacted);
 
 export const toRestorePoint = (content: SnapshotContent): RestorePoint => ({
@@ -64,11 +73,11 @@ interface DataFolder {
 /** The data that the plan moves aside or leaves behind. An uninstall keeps nothing to compare with. */
 export function listDataToRead(input: PlanInput, plan: Plan, restored?: RestoredData): (DataFolder | UnreadData)[] {
   if (plan.removal || plan.actions.length === 0) return [];
-  const known = restored?.isCompared ? (input.observed?.serving ?? []) : [];
+  const comparedHosts = restored?.isCompared ? (input.observed?.serving ?? []) : [];
   const moves = plan.actions.filter((action) => action.kind === 'move-aside');
-  const moved = moves.filter((move) => isDataFolder(input, move));
-  const left = buildClusterView(input).hosts.flatMap(listDataLeftBehind);
-  return [...moved, ...left].filter(({ host }) => !known.includes(host));
+  const movedData = moves.filter((move) => isDataFolder(input, move));
+  const dataLeftBehind = buildClusterView(input).hosts.flatMap(listDataLeftBehind);
+  return [...movedData, ...dataLeftBehind].filter(({ host }) => !comparedHosts.includes(host));
 }
 
 /** A member that gets new data in a new folder leaves its old data where it is. */
@@ -85,27 +94,29 @@ function listDataLeftBehind(view: HostView): (DataFolder | UnreadData)[] {
 }
 
 function isDataFolder({ facts, retired }: PlanInput, { host, from }: ActionOf<'move-aside'>): boolean {
-  const own = retired?.host.name === host ? retired.facts : facts.find((each) => each.host === host);
-  const process = own?.etcdProcesses.find(({ dataDir }) => dataDir === from);
+  const hostFacts = retired?.host.name === host ? retired.facts : facts.find((each) => each.host === host);
+  const process = hostFacts?.etcdProcesses.find(({ dataDir }) => dataDir === from);
   if (process !== undefined) return !isPackageDefault(process);
-  return own?.dataDirs[from]?.exists === true;
+  return hostFacts?.dataDirs[from]?.exists === true;
 }
 
 export function withDataLosses(input: PlanInput, plan: Plan, { readings, restored, earlier }: Comparison): Plan {
   const cluster = buildClusterView(input);
-  const read = readings.filter((each) => 'content' in each);
-  const unread = readings.filter((each) => 'problem' in each);
-  const atStake = read.filter((data) => getRevision(data.content) > 1 && !isKept(input, data));
-  const points = restored ? [restored] : earlier;
-  const findPoint = ({ content }: ReadData) => points.findLast(({ memberIds }) => hasMember(content, memberIds));
-  const listData = (point: RestorePoint | undefined) => atStake.filter((data) => findPoint(data) === point);
+  const readable = readings.filter((each) => 'content' in each);
+  const unreadable = readings.filter((each) => 'problem' in each);
+  // A database at revision 1 has never been written to.
+  const dataAtRisk = readable.filter((data) => getRevision(data.content) > 1 && !isKept(input, data));
+  const restorePoints = restored ? [restored] : earlier;
+  // Revisions can be compared only with a restore point that has the same members.
+  const findPoint = ({ content }: ReadData) => restorePoints.findLast(({ memberIds }) => hasMember(content, memberIds));
+  const listData = (point: RestorePoint | undefined) => dataAtRisk.filter((data) => findPoint(data) === point);
   return {
     ...plan,
     findings: flattenFindings([
-      restored && adviseStart(cluster, read),
-      points.map((point) => warnOfNewer(listData(point), point)),
+      restored && adviseStart(cluster, readable),
+      restorePoints.map((point) => warnOfNewer(listData(point), point)),
       listData(undefined).map(warnOfSeparate),
-      describeUnread(cluster, plan, unread),
+      describeUnread(cluster, plan, unreadable),
       plan.findings,
     ]),
   };
@@ -116,25 +127,31 @@ const hasMember = ({ members }: SnapshotContent, ids: readonly string[]): boolea
 
 /** True for a copy of the data that the cluster goes on with. */
 function isKept({ allowed, observed }: PlanInput, { host, content }: ReadData): boolean {
-  // An interrupted run has restored it, and no member has started on it.
+  // In a restore, that is the data which an interrupted run has already restored, and on which no member has started.
   if (allowed.newToken !== undefined) return hasKnownMember(content.members, { ids: [], token: allowed.newToken });
-  // With --force-new-cluster a member keeps its own ID, and drops the others.
+  // Otherwise the data must list another member of the cluster. With --force-new-cluster a member keeps its own ID, and
+  // drops the others.
   const others = observed?.members.filter(({ name }) => name !== host) ?? [];
   const ids = others.map(({ id }) => formatMemberId(id));
   return hasMember(content, ids);
 }
 
-/** Once a restore has begun to exchange data, only finishing it brings the cluster back. */
-function adviseStart(cluster: ClusterView, read: readonly ReadData[]): Findings {
+/**
+ * Advises to start the members instead of restoring, if a majority of them still has data of the same cluster. Once a
+ * restore has begun to exchange data, only finishing it brings the cluster back.
+ */
+function adviseStart(cluster: ClusterView, readable: readonly ReadData[]): Findings {
   const { serves, input, hosts, profileArg } = cluster;
   if (serves || input.state.restore?.exchanges) return [];
   const voters = listPresentVoters(cluster);
-  const unable = hosts.filter(
+  const hostsThatCannotStart = hosts.filter(
     ({ returns, facts, layout }) => !returns || !facts.dataDirs[layout.walDir ?? layout.dataDir]?.hasWal,
   );
-  const able = read.filter(({ host }) => voters.includes(host) && unable.every(({ name }) => name !== host));
-  const majority = able
-    .map((one) => able.filter(({ content }) => hasMember(content, toRestorePoint(one.content).memberIds)))
+  const usableData = readable.filter(
+    ({ host }) => voters.includes(host) && hostsThatCannotStart.every(({ name }) => name !== host),
+  );
+  const majority = usableData
+    .map((one) => usableData.filter(({ content }) => hasMember(content, toRestorePoint(one.content).memberIds)))
     .find((group) => group.length >= getQuorum(voters.length));
   if (majority === undefined) return [];
   const names = majority.map(({ host }) => host);
@@ -146,13 +163,13 @@ function adviseStart(cluster: ClusterView, read: readonly ReadData[]): Findings 
   });
 }
 
-function warnOfNewer(all: readonly ReadData[], point: RestorePoint): Findings {
-  const listFrom = (least: number) =>
-    all.filter(({ content }) => getRevision(content) >= least).map(({ host }) => host);
-  const revision = Math.max(0, ...all.map(({ content }) => getRevision(content)));
+function warnOfNewer(readable: readonly ReadData[], point: RestorePoint): Findings {
+  const listHostsFrom = (minRevision: number) =>
+    readable.filter(({ content }) => getRevision(content) >= minRevision).map(({ host }) => host);
+  const revision = Math.max(0, ...readable.map(({ content }) => getRevision(content)));
   if (revision <= point.revision) return [];
-  return warn('newer-data', listFrom(point.revision + 1), {
-    what: t`The data on ${formatList(listFrom(revision))} is ${formatCount(revision - point.revision, 'revision')} newer than the restored data. The cluster will not have those changes.`,
+  return warn('newer-data', listHostsFrom(point.revision + 1), {
+    what: t`The data on ${formatList(listHostsFrom(revision))} is ${formatCount(revision - point.revision, 'revision')} newer than the restored data. The cluster will not have those changes.`,
     why: t`It is at revision ${revision}, and the restored data ends at ${point.revision}. Nothing is deleted.`,
     isLoss: true,
   });
@@ -168,12 +185,13 @@ const warnOfSeparate = ({ host, content }: ReadData): Findings =>
 function describeUnread(cluster: ClusterView, { findings }: Plan, unread: readonly UnreadData[]): Findings {
   const { serves, input, hosts } = cluster;
   // A rescue reports the survivors that it could not read.
-  const reported = findings.some(({ id }) => id === 'data-unread') ? hosts.map(({ name }) => name) : [];
-  // A quorum has every write that one of its members has acknowledged.
-  const replicas = serves && !isRestore(input) ? listPresentVoters(cluster) : [];
+  const reportedHosts = findings.some(({ id }) => id === 'data-unread') ? hosts.map(({ name }) => name) : [];
+  // A serving quorum has every acknowledged write, so a voter's unreadable data loses nothing. A restore replaces the
+  // data of that quorum, too.
+  const replicatedHosts = serves && !isRestore(input) ? listPresentVoters(cluster) : [];
   return unread.map(({ host, problem: why }) => {
-    if (reported.includes(host)) return [];
-    if (replicas.includes(host) || host === input.retired?.host.name)
+    if (reportedHosts.includes(host)) return [];
+    if (replicatedHosts.includes(host) || host === input.retired?.host.name)
       return note('data-unread', [host], { what: t`The data on ${host} could not be read.`, why });
     return warn('data-unread', [host], {
       what: t`The data on ${host} could not be read, and may be newer.`,

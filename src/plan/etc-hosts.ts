@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import type { HostFacts } from '../base/facts.ts';
 import { isLoopback } from '../pki/ip.ts';
 
-/** Asking for this file also gathers `cloudInit`. */
+/** When this file is among the facts to gather, the host also reports its `cloudInit` facts. */
 export const ETC_HOSTS = '/etc/hosts';
 
 /** @returns undefined for comments and other text. In a template, a name can be the placeholder {{hostname}} or {{fqdn}}. */
@@ -33,13 +33,14 @@ export function expandName(word: string, facts: HostFacts): string[] {
 /** The addresses that a name will have on the host after its next boot. */
 export function resolveAfterBoot(facts: HostFacts, name: string): string[] {
   const { cloudInit, resolves, files } = facts;
-  const now = resolves[name] ?? [];
-  if (cloudInit?.template.content === undefined) return now;
+  const currentAddresses = resolves[name] ?? [];
+  if (cloudInit?.template.content === undefined) return currentAddresses;
   const lookUp = (text?: string) =>
     parseHosts(text)
       .filter(({ names }) => names.some((word) => expandName(word, facts).includes(name.toLowerCase())))
       .map(({ address }) => address);
-  const kept = lookUp(cloudInit.template.content);
-  if (kept.length > 0) return kept;
-  return lookUp(files[ETC_HOSTS]?.content).length > 0 ? (cloudInit.inDns[name] ?? []) : now;
+  const addressesInTemplate = lookUp(cloudInit.template.content);
+  if (addressesInTemplate.length > 0) return addressesInTemplate;
+  // The boot removes a line that is only in /etc/hosts, and then DNS decides.
+  return lookUp(files[ETC_HOSTS]?.content).length > 0 ? (cloudInit.inDns[name] ?? []) : currentAddresses;
 }

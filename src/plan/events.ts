@@ -15,7 +15,7 @@ export type RunEvent =
     }
   /** The current reason for a wait; replaces the previous one. `share`: progress of a run without a plan, from 0 to 1. */
   | { type: 'waiting'; host: string; reason: string; share?: number }
-  /** A snapshot was saved. `verified`: it was restored, and its data are the cluster's. `at`: ISO 8601. */
+  /** A snapshot was saved. `verified`: a test restore has shown that it has the cluster's data. `at`: ISO 8601. */
   | {
       type: 'snapshot';
       file: string;

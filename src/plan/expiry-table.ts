@@ -42,17 +42,20 @@ export interface ExpiryInput {
   inspect(pem: string): CertificateInfo[];
 }
 
-/** Hosts in the profile's order, then this machine. Hosts without facts are listed from the records. */
+/**
+ * The hosts come first, in the profile's order, then this computer. The certificates of a host without facts are listed
+ * from this computer's records.
+ */
 export function buildExpiryTable(input: ExpiryInput): ExpiryRow[] {
   const { profile, facts, state } = input;
   const rows = listLeafSpecs(profile).map((leaf): ExpiryRow => {
     if (leaf.host === undefined)
       return buildRow(input, 'controller', `client ${leaf.commonName}`, state.clients[leaf.commonName]);
     const slot = leaf.id.slice(leaf.id.lastIndexOf('/') + 1);
-    const found = facts.find(({ host }) => host === leaf.host);
-    if (found === undefined)
+    const hostFacts = facts.find(({ host }) => host === leaf.host);
+    if (hostFacts === undefined)
       return { ...buildRow(input, leaf.host, slot, state.issued[leaf.id]?.certificatePem), recorded: true };
-    const file = found.files[getPairPaths(getLayout(profile, { name: leaf.host }), leaf).cert];
+    const file = hostFacts.files[getPairPaths(getLayout(profile, { name: leaf.host }), leaf).cert];
     if (file?.unreadable === true || (file !== undefined && file.content === undefined))
       return { host: leaf.host, certificate: slot, state: 'unreadable', names: [] };
     return buildRow(input, leaf.host, slot, file?.content);

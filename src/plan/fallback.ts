@@ -1,4 +1,8 @@
-/** Decides whether a member that does not return from its restart can be started with its previous settings. Pure. */
+/**
+ * Decides whether it is safe to start a member with its previous settings, should it not come back from a restart.
+ * Every planned start or restart in an existing saved cluster gets such a decision; `engine/apply/go-back.ts` carries
+ * it out. Pure.
+ */
 
 import { getMinorVersion } from '../etcd/versions.ts';
 import { isRestore } from './allowed.ts';
@@ -12,12 +16,12 @@ import type { ClusterView, HostView } from './view.ts';
 
 declare module './types.ts' {
   interface Plan {
-    /** By the id of a start. */
+    /** What to do if a start fails, by the id of its action. */
     fallbacks?: Record<string, Fallback>;
   }
 }
 
-/** What to write before the second start, or the reason not to go back. */
+/** The actions that put the previous settings back before a second start, or the reason not to try that. */
 export type Fallback = ActionOf<'files'>[] | Obstacle;
 
 export type Obstacle =
@@ -29,7 +33,9 @@ export type Obstacle =
   | 'new-trust'
   | 'unsafe-settings';
 
-/** After these, the previous settings no longer fit the member's data or its entry in the member list. */
+/**
+ * After one of these actions, the previous settings no longer fit the member's data or its entry in the member list.
+ */
 const CHANGES_IDENTITY: ReadonlySet<Action['kind']> = new Set([
   'member-add',
   'member-update',
@@ -50,7 +56,10 @@ export function withFallbacks(cluster: ClusterView, plan: Plan): Plan {
   return fallbacks.length > 0 ? { ...plan, fallbacks: Object.fromEntries(fallbacks) } : plan;
 }
 
-/** The configuration and the service's files. Certificates, trusted CAs and revocations never go backward. */
+/**
+ * The changed text files: the configuration and the service's files. Certificates, trusted CAs and revocations are
+ * never put back.
+ */
 const listChangedSettings = (actions: readonly Action[]): FileChange[] =>
   listWrites(actions).filter(({ content, before }) => content.kind === 'text' && content.text !== before);
 
@@ -58,6 +67,7 @@ interface PlannedStart {
   start: StartAction;
   /** The host's actions before it. */
   earlier: readonly Action[];
+  /** The member served requests before this run. */
   hasServed: boolean;
 }
 
@@ -67,19 +77,21 @@ function chooseFallback(cluster: ClusterView, view: HostView, { start, earlier, 
   if (upgrade && getMinorVersion(upgrade.from) !== getMinorVersion(upgrade.to)) return 'new-version';
   if (isRestore(input) || view.former || earlier.some(({ kind }) => CHANGES_IDENTITY.has(kind))) return 'new-identity';
 
-  const turn = earlier.filter((action) => getRound(action) === getRound(start));
-  const settings = listChangedSettings(turn);
+  const actionsOfRound = earlier.filter((action) => getRound(action) === getRound(start));
+  const changedFiles = listChangedSettings(actionsOfRound);
   // The files of a member that does not serve may be the very ones that it failed with.
-  const hasOwnFiles = hasServed && settings.length > 0;
-  const writes = hasOwnFiles ? turn.flatMap(reverseSettings) : planRecordedSettings(cluster, view, earlier);
+  const canReverseFiles = hasServed && changedFiles.length > 0;
+  const writes = canReverseFiles
+    ? actionsOfRound.flatMap(reverseSettings)
+    : planRecordedSettings(cluster, view, earlier);
   if (writes.length === 0) {
-    if (settings.length > 0) return 'was-down';
-    return listWrites(turn).length > 0 || upgrade ? 'same-settings' : 'nothing-written';
+    if (changedFiles.length > 0) return 'was-down';
+    return listWrites(actionsOfRound).length > 0 || upgrade ? 'same-settings' : 'nothing-written';
   }
   if (input.state.rotation !== undefined || listWrites(writes).some((file) => endsRevocations(view, file)))
     return 'new-trust';
-  if (hasOwnFiles && settings.some(({ before }) => before === undefined)) return 'unsafe-settings';
-  return hasOwnProblem(cluster, view, earlier, writes) ? 'unsafe-settings' : writes;
+  if (canReverseFiles && changedFiles.some(({ before }) => before === undefined)) return 'unsafe-settings';
+  return addsStartProblem(cluster, view, earlier, writes) ? 'unsafe-settings' : writes;
 }
 
 function reverseSettings(action: Action): ActionOf<'files'>[] {
@@ -93,12 +105,15 @@ function reverseSettings(action: Action): ActionOf<'files'>[] {
   return [{ ...rest, files, leaves: [], folders: [], enable: false }];
 }
 
-/** Without that setting, etcd would admit the revoked certificates. */
+/** Whether the file drops the flag for the list of revoked certificates. etcd would then admit them again. */
 const endsRevocations = ({ layout: { revocations } }: HostView, { content, before = '' }: FileChange): boolean =>
   content.kind === 'text' && before.includes(revocations) && !content.text.includes(revocations);
 
-/** The files on the host need not be the ones that the member runs with: an edit such as force-new-cluster may be waiting in them. */
-function hasOwnProblem(
+/**
+ * Whether a start with the previous files has a problem that the planned start has not. The files on the host need not
+ * be the ones that the member runs with: an edit such as force-new-cluster may be waiting in them.
+ */
+function addsStartProblem(
   cluster: ClusterView,
   view: HostView,
   earlier: readonly Action[],
@@ -108,14 +123,15 @@ function hasOwnProblem(
     listStartProblems(cluster, view, { after, isUpgradePlanned: true, addsMembers: false }).map(
       ({ kind, setting }) => `${kind} ${setting?.flag}`,
     );
-  // Written files count as intended, so those that the host already has are checked as unwritten.
-  const undone = listWrites(writes).filter(
+  // The check takes every written file as intended. A file that only gets its present content back must be checked as
+  // the host has it.
+  const filesPutBack = listWrites(writes).filter(
     ({ path, content }) => content.kind === 'text' && content.text === view.facts.files[path]?.content,
   );
-  const isWritten = ({ path }: FileChange) => undone.every((file) => file.path !== path);
-  const afterward = [...earlier, ...writes].map((action) =>
+  const isWritten = ({ path }: FileChange) => filesPutBack.every((file) => file.path !== path);
+  const actionsWithFallback = [...earlier, ...writes].map((action) =>
     action.kind === 'files' ? { ...action, files: action.files.filter(isWritten) } : action,
   );
-  const accepted = listProblems(earlier);
-  return listProblems(afterward).some((problem) => !accepted.includes(problem));
+  const plannedProblems = listProblems(earlier);
+  return listProblems(actionsWithFallback).some((problem) => !plannedProblems.includes(problem));
 }

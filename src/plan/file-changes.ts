@@ -5,7 +5,7 @@ import type { FileFact } from '../base/facts.ts';
 import { formatMode } from '../base/file-mode.ts';
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
-import type { LeafSpec } from '../pki/types.ts';
+import type { Anchor, LeafSpec } from '../pki/types.ts';
 import { type FolderSpec, getPairPaths, type Ownership } from '../runtimes/layout.ts';
 import type { RenderedFile } from '../runtimes/types.ts';
 import { isRenewal } from './allowed.ts';
@@ -40,65 +40,79 @@ export interface HostFiles {
 }
 
 export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
-  const { layout, facts } = view;
-  // A renewal changes nothing but certificates, whatever else differs.
-  const renews = isRenewal(cluster.input) || view.isControlPlane;
+  const { facts } = view;
+  // A renewal changes nothing but certificates, whatever else differs. Neither does any run on a kubeadm control plane.
+  const isCertificatesOnly = isRenewal(cluster.input) || view.isControlPlane;
   const certificates = planCertificates(cluster, view);
-  if (renews && certificates.leaves.length === 0) return { files: [], reasons: [] };
-  const wanted = renderMemberFiles(cluster, view);
-  const texts = renews
+  if (isCertificatesOnly && certificates.leaves.length === 0) return { files: [], reasons: [] };
+  const wantedFiles = renderMemberFiles(cluster, view);
+  const textFiles = isCertificatesOnly
     ? []
-    : [...planRevocationList(cluster, view), ...wanted.files.flatMap((file) => compareText(view, file))];
-  const isListReplaced = texts.some(({ content, change }) => content.kind === 'revocations' && change === 'replace');
-  // Folders that are moved aside have to be created again.
-  const aside = listConflictingFolders(view);
-  const folders = (renews ? [] : layout.folders).flatMap((folder) => {
-    const fact = aside.includes(folder.path) ? undefined : facts.files[folder.path];
-    const reason = fact === undefined ? t`does not exist yet` : findOwnershipProblem(fact, folder);
-    const mode = folder.shared ? folder.mode & (fact?.mode ?? folder.mode) : folder.mode;
-    return reason === undefined ? [] : [{ folder: { ...folder, mode }, reason: `${folder.path} ${reason}` }];
-  });
-  // Stopping a foreign etcd also disables its service, which may have the same name as ours.
-  const disabled =
-    (mustStopFormerMember(view) && !view.runtime.hasAgent) ||
-    view.foreign.some((process) => canStop(view, process) && getServiceName(process) === layout.serviceName);
-  const enable = !renews && layout.serviceName !== undefined && (view.service?.enabled !== true || disabled);
-  const files = [...certificates.files, ...texts];
-  const isBare = !view.isOurs || view.former !== undefined;
-  const isNew = isBare && files.length > 0 && files.every(({ path }) => facts.files[path] === undefined);
+    : [...planRevocationList(cluster, view), ...wantedFiles.files.flatMap((file) => compareText(view, file))];
+  const replacesRevocations = textFiles.some(
+    ({ content, change }) => content.kind === 'revocations' && change === 'replace',
+  );
+  const folders = isCertificatesOnly ? [] : planFolders(view);
+  const enable = !isCertificatesOnly && needsEnabling(view);
+  const files = [...certificates.files, ...textFiles];
+  const lacksOwnSetup = !view.isOurs || view.former !== undefined;
+  const isFirstSetup = lacksOwnSetup && files.length > 0 && files.every(({ path }) => facts.files[path] === undefined);
   const reasons = [
     ...certificates.reasons,
-    ...texts.map(
+    ...textFiles.map(
       ({ path, change, reason }) => `${path} ${reason ?? (change === 'create' ? t`does not exist yet` : t`differs`)}`,
     ),
     ...folders.map(({ reason }) => reason),
     ...(enable ? [t`etcd is not enabled at boot`] : []),
   ];
+  const restart: string[] = [];
+  if (!isCertificatesOnly) {
+    restart.push(
+      ...listProgramChanges(view),
+      ...listRestartReasons(view, wantedFiles, textFiles, certificates.trustChanged),
+    );
+    if (hasOldTrust(cluster, view)) restart.push(t`it has not restarted since its trusted CAs changed`);
+    if (replacesRevocations) restart.push(t`connections with revoked certificates must be closed`);
+  } else if (missedNewCa(cluster, view)) restart.push(t`the trusted CA is read only at startup`);
+  if (certificates.whileStopped) restart.push(t`its certificates are replaced while it is stopped`);
   return {
     files,
     folders: folders.map(({ folder }) => folder),
     leaves: certificates.leaves,
     changes: certificates.changes,
     enable,
-    restart: [
-      ...(renews
-        ? []
-        : [
-            ...listProgramChanges(view),
-            ...listRestartReasons(view, wanted, texts, certificates.trustChanged),
-            ...(hasOldTrust(cluster, view) ? [t`it has not restarted since its trusted CAs changed`] : []),
-            ...(isListReplaced ? [t`connections with revoked certificates must be closed`] : []),
-          ]),
-      ...(renews && missedNewCa(cluster, view) ? [t`the trusted CA is read only at startup`] : []),
-      ...(certificates.whileStopped ? [t`its certificates are replaced while it is stopped`] : []),
-    ],
+    restart,
     whileStopped: certificates.whileStopped && isRunning(view),
     expiredKeys: files.some(({ change }) => change !== 'mode') ? listExpiredKeys(cluster, view) : [],
-    reasons: isNew ? [t`this cluster is not set up on the host yet`] : shortenReasons(reasons),
+    reasons: isFirstSetup ? [t`this cluster is not set up on the host yet`] : shortenReasons(reasons),
   };
 }
 
-/** The diff shows all changes. */
+/** The folders that are missing, or have the wrong owner or mode. */
+function planFolders(view: HostView): { folder: FolderSpec; reason: string }[] {
+  // Folders that are moved aside have to be created again.
+  const movedAside = listConflictingFolders(view);
+  return view.layout.folders.flatMap((folder) => {
+    const fact = movedAside.includes(folder.path) ? undefined : view.facts.files[folder.path];
+    const reason = fact === undefined ? t`does not exist yet` : findOwnershipProblem(fact, folder);
+    if (reason === undefined) return [];
+    // A folder that other programs share only ever loses permissions.
+    const mode = folder.shared ? folder.mode & (fact?.mode ?? folder.mode) : folder.mode;
+    return { folder: { ...folder, mode }, reason: `${folder.path} ${reason}` };
+  });
+}
+
+/** Whether the member's service has to be enabled at boot. */
+function needsEnabling(view: HostView): boolean {
+  const { serviceName } = view.layout;
+  if (serviceName === undefined) return false;
+  if (view.service?.enabled !== true) return true;
+  // Stopping a former member or a foreign etcd also disables its service, which may have the same name as ours.
+  if (mustStopFormerMember(view) && !view.runtime.hasAgent) return true;
+  return view.foreign.some((process) => canStop(view, process) && getServiceName(process) === serviceName);
+}
+
+/** A long list of reasons is cut, since `--diff` shows every change. */
 const shortenReasons = (reasons: string[]): string[] =>
   reasons.length > 6 ? [...reasons.slice(0, 5), t`${reasons.length - 5} more`] : reasons;
 
@@ -135,38 +149,39 @@ function compareMode(fact: FileFact, path: string, content: Content, owned: Owne
 function planCertificates(cluster: ClusterView, view: HostView) {
   const { layout, facts } = view;
   const leaves = checkHostCertificates(cluster, view);
-  // Certificates of an external CA are replaced one by one: valid ones need no new request. Other trusted CAs alone need no signature.
-  const together =
+  // With an external CA, certificates are replaced one by one, so that valid ones need no new request. If only the
+  // trusted CAs change, no certificate is replaced.
+  const replacesAll =
     layout.versionedFolder !== undefined && !hasExternalCa(cluster.input) && leaves.some((each) => isDue(each));
-  const anchors = cluster.anchors.map((anchor) => ({
+  const trustFiles = cluster.anchors.map((anchor) => ({
     anchor,
     path: layout.trust[anchor],
-    problem:
-      facts.files[layout.trust[anchor]] === undefined
-        ? t`it does not exist yet`
-        : hasTrustedCa(cluster, view, anchor)
-          ? undefined
-          : cluster.input.state.rotation
-            ? t`the trusted CAs are changing`
-            : hasFormerCa(cluster, view, anchor)
-              ? t`it is a previous CA of this cluster`
-              : t`it is not this cluster’s CA`,
+    problem: findTrustProblem(cluster, view, anchor),
   }));
-  const trustChanged = anchors.some(({ problem }) => problem !== undefined);
+  const trustChanged = trustFiles.some(({ problem }) => problem !== undefined);
   const anyStale = trustChanged || leaves.some(isDue);
-  const isStale = (own: boolean) => (together ? anyStale : own);
-  const change = (path: string, content: Content, owned: Ownership, stale: boolean, reason?: string): FileChange[] => {
+  const isStale = (isItselfStale: boolean) => (replacesAll ? anyStale : isItselfStale);
+  const planFile = (
+    path: string,
+    content: Content,
+    owned: Ownership,
+    stale: boolean,
+    reason?: string,
+  ): FileChange[] => {
     const fact = facts.files[path];
-    // kubeadm writes certificates with 644, as this program did: they get the new mode when they are replaced.
-    const isKept = owned === layout.certificateFile && layout.naming === 'kubeadm' && fact?.mode === 0o644;
+    // kubeadm and earlier releases of the wizard write certificates with mode 644. Such a file gets the new mode only
+    // when it is replaced.
+    const keepsOldMode = owned === layout.certificateFile && layout.naming === 'kubeadm' && fact?.mode === 0o644;
     if (!stale)
-      return fact === undefined ? [] : compareMode(isKept ? { ...fact, mode: owned.mode } : fact, path, content, owned);
+      return fact === undefined
+        ? []
+        : compareMode(keepsOldMode ? { ...fact, mode: owned.mode } : fact, path, content, owned);
     const before = content.kind === 'key' || content.kind === 'pending-key' ? undefined : fact?.content;
     return [{ path, content, ...owned, change: fact === undefined ? 'create' : 'replace', before, reason }];
   };
   const files = [
-    ...anchors.flatMap(({ anchor, path, problem }) =>
-      change(path, { kind: 'trust', anchor }, layout.certificateFile, isStale(problem !== undefined), problem),
+    ...trustFiles.flatMap(({ anchor, path, problem }) =>
+      planFile(path, { kind: 'trust', anchor }, layout.certificateFile, isStale(problem !== undefined), problem),
     ),
     ...leaves.flatMap((each) => {
       const { leaf, reasons, request } = each;
@@ -174,16 +189,16 @@ function planCertificates(cluster: ClusterView, view: HostView) {
       const stale = isStale(isDue(each));
       const reason = reasons.join(', ') || t`renewed along with the other certificates`;
       const pair = getPair(leaf, request, facts.files[getPendingKeyPath(layout, leaf)]);
-      const certificate = change(cert, pair.certificate, layout.certificateFile, stale, reason);
-      const secret = change(key, pair.key, layout.keyFile, stale, reason);
-      return together ? [...certificate, ...secret] : [...secret, ...certificate];
+      const certificate = planFile(cert, pair.certificate, layout.certificateFile, stale, reason);
+      const privateKey = planFile(key, pair.key, layout.keyFile, stale, reason);
+      return replacesAll ? [...certificate, ...privateKey] : [...privateKey, ...certificate];
     }),
   ];
   const due = leaves.filter((each) => isStale(isDue(each)));
   const reasons = anyStale
     ? [
         ...groupReasons(leaves),
-        ...anchors.flatMap(({ path, problem }) => (problem === undefined ? [] : [`${path}: ${problem}`])),
+        ...trustFiles.flatMap(({ path, problem }) => (problem === undefined ? [] : [`${path}: ${problem}`])),
       ]
     : files.map(({ path, reason }) => `${path} ${reason ?? 'differs'}`);
   return {
@@ -192,10 +207,19 @@ function planCertificates(cluster: ClusterView, view: HostView) {
     changes: listCertificateChanges(due),
     reasons: [...new Set(reasons)],
     trustChanged,
-    // The member does not use client certificates.
+    // Without a folder that is switched by a rename, the member is stopped while its files are replaced. Client
+    // certificates need no stop, because the member does not use them.
     whileStopped:
       layout.versionedFolder === undefined && (trustChanged || due.some(({ leaf }) => leaf.role !== 'client')),
   };
+}
+
+/** @returns why the host's file of trusted CAs has to be written; undefined if it is right */
+function findTrustProblem(cluster: ClusterView, view: HostView, anchor: Anchor): string | undefined {
+  if (view.facts.files[view.layout.trust[anchor]] === undefined) return t`it does not exist yet`;
+  if (hasTrustedCa(cluster, view, anchor)) return undefined;
+  if (cluster.input.state.rotation) return t`the trusted CAs are changing`;
+  return hasFormerCa(cluster, view, anchor) ? t`it is a previous CA of this cluster` : t`it is not this cluster’s CA`;
 }
 
 /** A reason that applies to all certificates is listed once. */
@@ -213,12 +237,12 @@ function findOwnershipProblem(
   fact: FileFact,
   { mode, owner, group, shared }: Ownership & Pick<FolderSpec, 'shared'>,
 ): string | undefined {
-  const fits = shared ? (fact.mode & ~mode) === 0 : fact.mode === mode;
-  const wrong = [
-    ...(fits ? [] : [t`has mode ${formatMode(fact.mode)} instead of ${formatMode(mode)}`]),
-    ...(owner === undefined || (fact.owner === owner && fact.group === (group ?? fact.group))
-      ? []
-      : [t`is owned by ${fact.owner}:${fact.group} instead of ${owner}:${group ?? fact.group}`]),
-  ];
-  return wrong.length === 0 ? undefined : formatList(wrong);
+  // A shared folder may have fewer permissions than the wanted ones.
+  const hasRightMode = shared ? (fact.mode & ~mode) === 0 : fact.mode === mode;
+  const wantedGroup = group ?? fact.group;
+  const hasRightOwner = owner === undefined || (fact.owner === owner && fact.group === wantedGroup);
+  const problems: string[] = [];
+  if (!hasRightMode) problems.push(t`has mode ${formatMode(fact.mode)} instead of ${formatMode(mode)}`);
+  if (!hasRightOwner) problems.push(t`is owned by ${fact.owner}:${fact.group} instead of ${owner}:${wantedGroup}`);
+  return problems.length === 0 ? undefined : formatList(problems);
 }

@@ -19,16 +19,16 @@ interface Rule {
 function listClients({ consumers }: Profile, host: ProfileHost, { sshClient, isThisComputer }: HostFacts): string[] {
   const hosts = consumers.flatMap((each) => (typeof each === 'string' ? [] : each.hosts));
   // Behind a jump host, the connection comes from there.
-  const own = sshClient === undefined || isThisComputer || host.ssh.jump !== undefined ? [] : [sshClient];
-  return [...own, ...hosts.map(({ address }) => address)];
+  const thisComputer = sshClient === undefined || isThisComputer || host.ssh.jump !== undefined ? [] : [sshClient];
+  return [...thisComputer, ...hosts.map(({ address }) => address)];
 }
 
 /** Keeps the sources of one address family. Names become shell expressions: ufw takes none, and rules are loaded before DNS works. */
 function resolveSources(rules: readonly Rule[], family: number): Rule[] {
   const resolve = (source: string) => {
-    const own = isIP(source.replace(/\/\d+$/, ''));
-    if (own === 0) return `$(getent ahostsv${family} ${quote(source)} | head -n1 | cut -d" " -f1)`;
-    return own === family ? source : [];
+    const sourceFamily = isIP(source.replace(/\/\d+$/, ''));
+    if (sourceFamily === 0) return `$(getent ahostsv${family} ${quote(source)} | head -n1 | cut -d" " -f1)`;
+    return sourceFamily === family ? source : [];
   };
   return rules
     .map((rule) => ({ ...rule, sources: rule.sources.flatMap(resolve) }))
@@ -51,13 +51,17 @@ function listIptablesCommands(rules: readonly Rule[], facts: HostFacts, isIpv6: 
       `-I INPUT -p ${protocol} -s ${sources.join()} -m multiport --dports ${ports.join()} -j ACCEPT`,
   );
   const commands = inserts.map((insert) => `${program} ${insert}`);
-  // Saving the live rules would store those of Docker and Kubernetes, and a file with their ipsets does not load at boot.
+  // Saving the live rules would also store those of Docker and Kubernetes, and a file with their ipsets does not load at boot.
   if (file !== undefined && inserts.length > 0)
+    // So the same rules are inserted into the saved file, before the COMMIT of its filter table.
     commands.push(`sed -i "/^[*]filter/,/^COMMIT/s|^COMMIT|${inserts.join('\\n')}\\n&|" ${file}`);
   return toRootCommands(facts, commands);
 }
 
-/** Reloading the file would flush the rules of Docker and Kubernetes, and saving the rule set would store them. */
+/**
+ * Inserts the rules live, and appends them to the saved file. Reloading that file would flush the rules of Docker and
+ * Kubernetes, and saving the whole rule set would store them.
+ */
 function listNftCommands(rules: readonly Rule[], facts: HostFacts, isIpv6: boolean): string[] {
   const { firewallChains = [], firewallFile } = facts;
   const family = isIpv6 ? 'ip6' : 'ip';
@@ -78,27 +82,32 @@ function listNftCommands(rules: readonly Rule[], facts: HostFacts, isIpv6: boole
 function isInNetwork(address: string, network: string): boolean {
   const [start = '', bits] = network.split('/');
   const family = isIP(start);
-  const [type, most] = family === 6 ? (['ipv6', 128] as const) : (['ipv4', 32] as const);
-  if (family === 0 || isIP(address) !== family || !/^\d+$/.test(bits ?? '0') || Number(bits) > most) return false;
+  const [type, maxBits] = family === 6 ? (['ipv6', 128] as const) : (['ipv4', 32] as const);
+  if (family === 0 || isIP(address) !== family || !/^\d+$/.test(bits ?? '0') || Number(bits) > maxBits) return false;
   const list = new BlockList();
-  list.addSubnet(start, Number(bits ?? most), type);
+  list.addSubnet(start, Number(bits ?? maxBits), type);
   return list.check(address, type);
 }
 
 /** firewalld picks a packet's zone by its source, then by its interface. @returns undefined for the default zone */
-function findZone({ firewallZones = [], addresses }: HostFacts, source: string, own: string): string | undefined {
-  const device = addresses.find(({ address }) => address === own)?.interface;
+function findZone(
+  { firewallZones = [], addresses }: HostFacts,
+  source: string,
+  hostAddress: string,
+): string | undefined {
+  const device = addresses.find(({ address }) => address === hostAddress)?.interface;
   const bySource = firewallZones.find(({ binding }) => binding === source || isInNetwork(source, binding));
-  // A whole network is one of containers, which come through a bridge of their own.
+  // A source that is a whole network belongs to containers. They come through a bridge of their own, not through the
+  // host's interface.
   if (bySource || source.includes('/')) return bySource?.zone;
   return firewallZones.find(({ binding }) => binding === device)?.zone;
 }
 
-/** Once live and once saved, because a reload would drop the user's runtime rules. */
-function listFirewalldCommands(rules: readonly Rule[], facts: HostFacts, own: string): string[] {
+/** Each rule is added twice, live and permanently, because a reload would drop the user's runtime rules. */
+function listFirewalldCommands(rules: readonly Rule[], facts: HostFacts, hostAddress: string): string[] {
   const zones = new Map<string | undefined, string[]>();
   for (const { sources, ports, protocol = 'tcp' } of rules)
-    for (const zone of sources.map((source) => findZone(facts, source, own)))
+    for (const zone of sources.map((source) => findZone(facts, source, hostAddress)))
       zones.set(zone, [...(zones.get(zone) ?? []), ...ports.map((port) => `--add-port=${port}/${protocol}`)]);
   const commands = [...zones].flatMap(([zone, ports]) => {
     const options = [...(zone ? [`--zone=${zone}`] : []), ...unique(ports)].join(' ');
@@ -114,7 +123,7 @@ function listCommands({ address }: HostLogin, facts: HostFacts, wanted: readonly
     case 'firewalld':
       return listFirewalldCommands(rules, facts, address);
     case 'ufw':
-      // First in the list, where no rule of the user's can deny them.
+      // The rules come first in the list, where no rule of the user's can deny them.
       return toRootCommands(
         facts,
         rules.flatMap(({ sources, ports, protocol = 'tcp' }) =>
@@ -140,9 +149,11 @@ interface Advice {
 function listTrustCommands(facts: HostFacts, networks: readonly string[]): string[] {
   if (facts.firewall === 'ufw') return networks.map((network) => `ufw prepend allow from ${network} to any`);
   // A source can be in only one zone.
-  const free = networks.filter((network) => !facts.firewallZones?.some(({ binding }) => binding === network));
-  if (facts.firewall !== 'firewalld' || free.length === 0) return [];
-  const options = ['--zone=trusted', ...free.map((network) => `--add-source=${network}`)].join(' ');
+  const networksWithoutZone = networks.filter(
+    (network) => !facts.firewallZones?.some(({ binding }) => binding === network),
+  );
+  if (facts.firewall !== 'firewalld' || networksWithoutZone.length === 0) return [];
+  const options = ['--zone=trusted', ...networksWithoutZone.map((network) => `--add-source=${network}`)].join(' ');
   return [`firewall-cmd ${options}`, `firewall-cmd --permanent ${options}`];
 }
 

@@ -4,18 +4,19 @@ import type { EtcdProcess } from '../base/facts.ts';
 import { listDataFolders, PACKAGE_DATA_DIR } from '../runtimes/layout.ts';
 import type { HostView } from './view.ts';
 
+/** Users and programs start processes inside these services. Stopping one of them could cut off access to the host. */
+const SHARED_SERVICES = [
+  /^(kubelet|containerd|docker|crio|podman)/,
+  /^(user@|session-|sshd?($|@)|dropbear|[a-z-]*getty@)/,
+  /^(crond?$|atd$|systemd-)/,
+];
+
 /** The service that runs a process, without suffix; undefined if it has no service of its own. */
 export function getServiceName(process: EtcdProcess): string | undefined {
   const name = process.service?.replace(/\.service$/, '');
-  return name === undefined ||
-    name === '' ||
-    name.includes('.') ||
-    // Users and programs start processes inside these services. Stopping such a service could cut off access to the host.
-    /^(kubelet|containerd|docker|crio|podman|user@|session-|sshd?($|@)|dropbear|crond?$|atd$|[a-z-]*getty@|systemd-)/.test(
-      name,
-    )
-    ? undefined
-    : name;
+  // A name that still has a dot is another kind of unit, such as a scope.
+  if (name === undefined || name === '' || name.includes('.')) return undefined;
+  return SHARED_SERVICES.some((pattern) => pattern.test(name)) ? undefined : name;
 }
 
 /**
@@ -43,10 +44,11 @@ export function isPackageDefault(process: EtcdProcess): boolean {
 }
 
 /** This run may stop the package's default member, and any other etcd only on hosts named with --take-over. */
-export const canStop = (view: HostView, process: EtcdProcess): boolean =>
-  getServiceName(process) === undefined
-    ? view.returns && view.runtime.hasAgent && process.dataDir === view.layout.dataDir
-    : isPackageDefault(process) || view.takeOver;
+export function canStop(view: HostView, process: EtcdProcess): boolean {
+  if (getServiceName(process) !== undefined) return isPackageDefault(process) || view.takeOver;
+  // A process without a service can be stopped only if it is the pod of this cluster's former member.
+  return view.returns && view.runtime.hasAgent && process.dataDir === view.layout.dataDir;
+}
 
 /**
  * A removed member ends by itself, and its service manager starts it again and again. If its data were moved aside meanwhile, it would
@@ -65,10 +67,11 @@ export function getAsidePath({ layout }: Pick<HostView, 'layout'>, folder: strin
 }
 
 /** Our data folders that are not empty, while the host has nothing else of this cluster. */
-const listLeftoverFolders = ({ isOurs, newcomer, process, layout, facts }: HostView): string[] =>
-  (isOurs && !newcomer) || process !== undefined
-    ? []
-    : listDataFolders(layout).filter((path) => facts.dataDirs[path]?.exists && !facts.dataDirs[path].empty);
+function listLeftoverFolders({ isOurs, newcomer, process, layout, facts }: HostView): string[] {
+  const isMember = isOurs && !newcomer;
+  if (isMember || process !== undefined) return [];
+  return listDataFolders(layout).filter((path) => facts.dataDirs[path]?.exists && !facts.dataDirs[path].empty);
+}
 
 export const hasLeftoverData = (view: HostView): boolean => listLeftoverFolders(view).length > 0;
 

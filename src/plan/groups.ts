@@ -1,4 +1,4 @@
-/** Groups actions and findings that are the same on several hosts. */
+/** Groups the actions and findings that are the same on several hosts, so that a plan shows each of them once. */
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
 import { unique } from '../base/unique.ts';
@@ -7,7 +7,7 @@ import { LAST_ROUND } from './host-jobs.ts';
 import { getPhase, PHASES } from './phases.ts';
 import type { Action, Phase, Plan } from './types.ts';
 
-/** A member's name, or "this machine" for the controller. */
+/** A member's name, or "this computer" for the controller. */
 export const formatPlace = (host: string): string => (host === 'controller' ? t`this computer` : host);
 
 /** @returns actions of the same kind and title, in groups that are never empty */
@@ -15,14 +15,13 @@ export function groupSimilarActions(actions: readonly Action[]): Action[][] {
   const groups = new Map<string, Action[]>();
   for (const action of actions) {
     // In later rounds each member completes all its steps before the next one begins. Timers are set up on all hosts at once.
-    const key =
-      (action.round ?? 1) > 1 && action.round !== LAST_ROUND && action.kind !== 'install-tools'
-        ? action.id
-        : `${action.kind} ${action.title}`;
-    const same = groups.get(key) ?? [];
+    const isOfLaterRound = (action.round ?? 1) > 1 && action.round !== LAST_ROUND;
+    const standsAlone = isOfLaterRound && action.kind !== 'install-tools';
+    const key = standsAlone ? action.id : `${action.kind} ${action.title}`;
+    const group = groups.get(key) ?? [];
     // A group is placed at its last action, after all steps that hosts take before it.
     groups.delete(key);
-    groups.set(key, [...same, action]);
+    groups.set(key, [...group, action]);
   }
   return sortByHost([...groups.values()], new Map(actions.map((action, index) => [action, index])));
 }
@@ -33,16 +32,17 @@ export function listDetails(actions: readonly Action[]): string[] {
   return actions.flatMap(({ host, details = [] }) => details.map((each) => `${formatPlace(host)}: ${each}`));
 }
 
-/** Moves a step that only some hosts take behind those that the same hosts take before it. */
+/** Orders the groups so that each host's steps appear in the order in which that host takes them. */
 function sortByHost(groups: Action[][], order: ReadonlyMap<Action, number>): Action[][] {
   const isBefore = (one: Action, other: Action) =>
     one.host === other.host && (order.get(one) ?? 0) < (order.get(other) ?? 0);
+  const mustPrecede = (group: Action[], other: Action[]) =>
+    group.some((one) => other.some((each) => isBefore(one, each)));
   const sorted: Action[][] = [];
   const rest = [...groups];
   while (rest.length > 0) {
-    const next = rest.findIndex((group) =>
-      rest.every((other) => other === group || !other.some((one) => group.some((each) => isBefore(one, each)))),
-    );
+    const next = rest.findIndex((group) => rest.every((other) => other === group || !mustPrecede(other, group)));
+    // If hosts disagree on the order, no group qualifies and the first one is taken.
     sorted.push(...rest.splice(Math.max(0, next), 1));
   }
   return sorted;
@@ -64,7 +64,10 @@ export const selectFindings = (findings: readonly PreflightFinding[], withAccept
 /** A whole word, which may be a host's name. */
 const WORD = /[\w-]+(?:\.[\w-]+)*/g;
 
-/** Hosts with the same finding share one. Its reason and remedy are those of the first host. */
+/**
+ * Merges findings whose texts differ only in the host's name. The merged finding has the reason and remedy of the first
+ * host.
+ */
 function groupSimilarFindings(findings: readonly PreflightFinding[]): PreflightFinding[] {
   const groups = groupBy(findings, ({ id, severity, what, why, remedy, hosts }) =>
     [id, severity, what, why, ...remedy].join('\n').replace(WORD, (word) => (hosts.includes(word) ? '' : word)),
@@ -77,11 +80,11 @@ function groupSimilarFindings(findings: readonly PreflightFinding[]): PreflightF
 }
 
 /** "pi1 has a slow disk." becomes "The host has a slow disk (pi1, pi2)." */
-function nameHosts({ what, hosts: named }: PreflightFinding, hosts: readonly string[]): string {
-  const general = what.replace(WORD, (word, at: number) => {
+function nameHosts({ what, hosts: originalHosts }: PreflightFinding, hosts: readonly string[]): string {
+  const withoutHostName = what.replace(WORD, (word, at: number) => {
     const isInPath = /[/@]/.test(what.charAt(at - 1) + what.charAt(at + word.length));
-    if (named.length > 1 || word !== named[0] || isInPath) return word;
+    if (originalHosts.length > 1 || word !== originalHosts[0] || isInPath) return word;
     return at === 0 ? t`The host` : t`the host`;
   });
-  return general.replace(/[.。]?$/, (end) => ` (${hosts.join(', ')})${end}`);
+  return withoutHostName.replace(/[.。]?$/, (end) => ` (${hosts.join(', ')})${end}`);
 }

@@ -1,3 +1,7 @@
+/**
+ * Plans the actions of one host, in their order: install etcd, clear the way, write the member's files, start it, and
+ * set up its timers. Pure.
+ */
 import { posix } from 'node:path';
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -29,10 +33,10 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
       ...(isRunning(view) ? planStart(cluster, view, files) : []),
       ...(isRenewal(cluster.input) ? [] : planJobs(cluster, view)),
     ];
-  const own = prepare?.(cluster, view) ?? { actions: [], restart: [] };
+  const ofOperation = prepare?.(cluster, view) ?? { actions: [], restart: [] };
   const owners = planOwners(view);
   const preparation = [
-    ...own.actions,
+    ...ofOperation.actions,
     ...planInstallation(view),
     ...planArchiveTransfer(view),
     ...planPackageGuard(view),
@@ -46,23 +50,29 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
     ...buildFilesAction(view, files),
   ];
   const change = findVersionChange(view);
-  const isReplaced = change !== undefined && view.process?.version !== undefined && view.archive === undefined;
-  const upgrade =
-    view.upgradesPackage || isReplaced ? [`etcd ${change?.from ?? view.facts.etcd?.version} → ${view.version}`] : [];
-  const started = { ...files, restart: [...upgrade, ...own.restart, ...owners.restart, ...(files.restart ?? [])] };
+  // A process reports its version if its binary was replaced while it ran, as by an upgrade of the distribution.
+  const wasProgramReplaced = change !== undefined && view.process?.version !== undefined && view.archive === undefined;
+  const upgradeReasons =
+    view.upgradesPackage || wasProgramReplaced
+      ? [`etcd ${change?.from ?? view.facts.etcd?.version} → ${view.version}`]
+      : [];
+  const filesWithRestart = {
+    ...files,
+    restart: [...upgradeReasons, ...ofOperation.restart, ...owners.restart, ...(files.restart ?? [])],
+  };
   return [
     ...preparation,
     ...planMeasurement(cluster, view),
-    ...planStart(cluster, view, started),
+    ...planStart(cluster, view, filesWithRestart),
     ...planJobs(cluster, view),
   ];
 }
 
 export function planInstallation(view: HostView): Action[] {
   const { manager, optional } = view.facts.package;
-  const known = getEtcdPackages(manager, optional);
-  if (!(view.needsPackage || view.upgradesPackage) || known === undefined) return [];
-  const { packages, lists, refresh, install, upgrade, reinstall } = known;
+  const packageInfo = getEtcdPackages(manager, optional);
+  if (!(view.needsPackage || view.upgradesPackage) || packageInfo === undefined) return [];
+  const { packages, lists, refresh, install, upgrade, reinstall } = packageInfo;
   if (view.needsPackage && view.facts.package.installed !== undefined)
     return planAction('install-package', view.name, {
       title: t`reinstall ${formatList(packages)}`,
@@ -73,13 +83,11 @@ export function planInstallation(view: HostView): Action[] {
       ...getManagerField(manager),
     });
   const hold = getInit(view.facts.init).packageHold;
+  let title = t`install ${formatList(packages)} ${view.version}`;
+  if (view.version === undefined) title = t`fetch ${manager}’s ${lists} and install ${formatList(packages)}`;
+  else if (view.upgradesPackage) title = t`upgrade ${formatList(packages)} to ${view.version}`;
   return planAction('install-package', view.name, {
-    title:
-      view.version === undefined
-        ? t`fetch ${manager}’s ${lists} and install ${formatList(packages)}`
-        : view.upgradesPackage
-          ? t`upgrade ${formatList(packages)} to ${view.version}`
-          : t`install ${formatList(packages)} ${view.version}`,
+    title,
     why: view.upgradesPackage ? t`${view.facts.etcd?.version ?? t`An older version`} is installed now.` : hold.why,
     commands: [
       ...(view.upgradesPackage ? [] : hold.commands),
@@ -91,23 +99,27 @@ export function planInstallation(view: HostView): Action[] {
   });
 }
 
+/** An action without `manager` means apt. */
 const getManagerField = (manager: string) => (manager === 'apk' || manager === 'dnf' ? ({ manager } as const) : {});
 
-/** Preflight has stopped for every foreign etcd but the package's default member and those on hosts named with --take-over. */
+/**
+ * Stops any other etcd on the host and moves its data aside. That is a former member, the package's default member, or
+ * an etcd on a host named with --take-over. The preflight checks have blocked the plan for any other.
+ */
 function planTakeover({ input }: ClusterView, view: HostView): Action[] {
   const { name, foreign, layout, facts } = view;
   const init = getInit(facts.init);
   const { serviceName = '' } = layout;
-  const before = view.formerService ?? serviceName;
-  const former = mustStopFormerMember(view)
-    ? planMemberStop(name, { ...layout, serviceName: before }, facts.init, t`stop its previous etcd`)
+  const formerService = view.formerService ?? serviceName;
+  const formerMemberStop = mustStopFormerMember(view)
+    ? planMemberStop(name, { ...layout, serviceName: formerService }, facts.init, t`stop its previous etcd`)
     : [];
   const services = [
     ...new Set(foreign.filter((process) => canStop(view, process)).flatMap((process) => getServiceName(process) ?? [])),
-  ].filter((service) => former.length === 0 || service !== before);
+  ].filter((service) => formerMemberStop.length === 0 || service !== formerService);
   const why = t`The new member starts with an empty data directory; nothing is deleted.`;
   return [
-    ...former,
+    ...formerMemberStop,
     ...services.flatMap((service) =>
       planAction('stop-foreign', name, {
         id: `stop-foreign:${name}:${service}`,
@@ -120,7 +132,7 @@ function planTakeover({ input }: ClusterView, view: HostView): Action[] {
   ];
 }
 
-/** The package creates the user itself. */
+/** Creates the etcd user, unless the package is installed, which does that itself. */
 function planUser({ name, facts, layout, runtime, needsPackage }: HostView): Action[] {
   if (layout.kind === 'embedded' || facts.etcdUser || needsPackage) return [];
   return planAction('ensure-user', name, {
@@ -135,7 +147,10 @@ function planUser({ name, facts, layout, runtime, needsPackage }: HostView): Act
   });
 }
 
-/** etcd's first start makes the folder of a separate log by renaming another one beside it. */
+/**
+ * At its first start, etcd creates a separate WAL directory by renaming a temporary one beside it. So it must be able
+ * to write to the parent.
+ */
 function planLogParent({ name, hasStarted, layout, runtime, facts }: HostView): Action[] {
   const { walDir } = layout;
   if (hasStarted || walDir === undefined || runtime.runsImage || !listDataFolders(layout).includes(walDir)) return [];
@@ -166,20 +181,24 @@ export function buildFilesAction(
   }: HostFiles,
 ): Action[] {
   if (reasons.length === 0) return [];
-  const written = files.filter(({ change }) => change !== 'mode');
+  const writtenFiles = files.filter(({ change }) => change !== 'mode');
   const isPlain = ({ content: { kind } }: FileChange) => kind === 'text' || kind === 'revocations';
-  const certificates = !written.every(isPlain);
-  const switched = certificates ? layout.versionedFolder : undefined;
+  const writesCertificates = !writtenFiles.every(isPlain);
+  const versionedFolder = writesCertificates ? layout.versionedFolder : undefined;
   const relabel =
-    facts.selinux === undefined ? [] : listOutermostPaths([...folders, ...written, ...(switched ? [switched] : [])]);
-  const texts = written.filter(isPlain).map(({ path }) => path);
-  const changed = changes.length > 0 ? ` (${changes.join('; ')})` : '';
-  const parts = [...(certificates ? [t`certificates and keys in ${layout.certificateRoot}` + changed] : []), ...texts];
+    facts.selinux === undefined
+      ? []
+      : listOutermostPaths([...folders, ...writtenFiles, ...(versionedFolder ? [versionedFolder] : [])]);
+  const textPaths = writtenFiles.filter(isPlain).map(({ path }) => path);
+  const changeSummary = changes.length > 0 ? ` (${changes.join('; ')})` : '';
+  const writtenParts = [
+    ...(writesCertificates ? [t`certificates and keys in ${layout.certificateRoot}` + changeSummary] : []),
+    ...textPaths,
+  ];
+  const fixesModes = writtenFiles.length < files.length || (writtenParts.length === 0 && folders.length > 0);
   const title = [
-    ...(parts.length > 0 ? [t`write ${parts.join(', ')}`] : []),
-    ...(written.length < files.length || (parts.length === 0 && folders.length > 0)
-      ? [t`fix permissions and ownership`]
-      : []),
+    ...(writtenParts.length > 0 ? [t`write ${writtenParts.join(', ')}`] : []),
+    ...(fixesModes ? [t`fix permissions and ownership`] : []),
     ...(expiredKeys.length > 0 ? [t`delete private keys that were replaced more than 30 days ago`] : []),
   ].join('; ');
   return planAction('files', name, {
@@ -195,8 +214,13 @@ export function buildFilesAction(
     leaves,
     folders,
     files,
-    ...(switched && {
-      versioned: { folder: switched.path, mode: switched.mode, owner: switched.owner, group: switched.group },
+    ...(versionedFolder && {
+      versioned: {
+        folder: versionedFolder.path,
+        mode: versionedFolder.mode,
+        owner: versionedFolder.owner,
+        group: versionedFolder.group,
+      },
     }),
     enable,
     ...toInitField(runtime.init),
@@ -205,8 +229,8 @@ export function buildFilesAction(
 }
 
 /** Paths that need SELinux labels: a renamed file keeps the label of the folder in which it was created. */
-function listOutermostPaths(made: readonly { path: string }[]): string[] {
-  const paths = [...new Set(made.map(({ path }) => path))];
+function listOutermostPaths(createdFiles: readonly { path: string }[]): string[] {
+  const paths = [...new Set(createdFiles.map(({ path }) => path))];
   return paths.filter((path) => !paths.some((each) => path.startsWith(`${each}/`)));
 }
 

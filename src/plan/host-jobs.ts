@@ -1,4 +1,7 @@
-/** Jobs that hosts run on a timer. Features provide them, and every plan keeps them as the profile says. */
+/**
+ * The interface between a plan and the jobs that hosts run on a timer: backups, alerts and certificate renewal.
+ * Features provide the jobs, and every plan sets them up or removes them as the profile says.
+ */
 import type { HostFacts } from '../base/facts.ts';
 import type { HostTimer } from '../etcd/host-timers.ts';
 import type { Profile } from '../profile/schema.ts';
@@ -6,7 +9,7 @@ import type { Check } from './preflight/check.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
-// Declared here, because a job in turn reads the plan's input.
+// This field is declared here to avoid an import cycle: a job in turn reads the plan's input.
 declare module './input.ts' {
   interface PlanInput {
     /** Absent for an embedded cluster, which has no hosts. */
@@ -29,14 +32,14 @@ export interface JobPlan {
   timer: HostTimer;
   /** The sections of the profile that have its settings. */
   fields: readonly string[];
-  /** It changes the member's own files, so it stays away from members that kubeadm manages. */
+  /** The job changes the member's own files, so it is not set up on members that kubeadm manages. */
   changesMember?: true;
   isEnabled(profile: Profile): boolean;
   /** Files that its plan compares while it is enabled. Of secrets only checksums are read. */
   listFiles(profile: Profile): { files: string[]; secrets: string[] };
   /** Programs that it needs on a host. @param action narrows them to what this setup installs */
   listTools(profile: Profile, action?: Action): Tool[];
-  /** Why it needs them, for the plan. */
+  /** Why the job needs those programs, as the plan shows it. */
   toolsReason?: string;
   check: Check;
   /** Sets it up on a host, or removes it if the profile no longer asks for it. */
@@ -51,7 +54,10 @@ export const listEnabledJobs = (profile: Profile, jobs: readonly JobPlan[]): Job
   return [...enabled.filter((job) => !job.changesMember), ...enabled.filter((job) => job.changesMember)];
 };
 
-/** The settings file is enough to notice a job that the profile no longer asks for. */
+/**
+ * The files to read from each host. For a disabled job, its settings file is enough to notice that it has to be
+ * removed.
+ */
 export const listJobFiles = (profile: Profile, jobs: readonly JobPlan[]): string[] =>
   jobs.flatMap((job) => (job.isEnabled(profile) ? job.listFiles(profile).files : [job.timer.settings]));
 
@@ -62,7 +68,7 @@ export const listJobSecrets = (profile: Profile, jobs: readonly JobPlan[]): stri
 
 export const checkJobs: Check = (cluster) => cluster.input.jobs?.map((job) => job.check(cluster));
 
-/** For a host that leaves, or a cluster that ends. */
+/** Removes all jobs from a host that leaves, or whose cluster is uninstalled. */
 export const planJobRemovals = (
   { jobs = [] }: { jobs?: readonly JobPlan[] },
   host: JobHost,

@@ -39,7 +39,7 @@ export function planJobs(cluster: ClusterView, view: HostView): Action[] {
   // Alpine's BusyBox includes cron.
   const cron: Tool[] = getInit(facts.init).needsCron && manager === 'apt' ? ['cron'] : [];
   const isMissing = (tool: Tool) => TOOLS[tool].paths.every((path) => !facts.files[path]);
-  const planned = jobs
+  const jobActions = jobs
     .filter((job) => !(job.changesMember && view.isControlPlane))
     .flatMap((job) =>
       job.plan(cluster, view).map((action) => ({
@@ -48,20 +48,20 @@ export function planJobs(cluster: ClusterView, view: HostView): Action[] {
         missing: job.isEnabled(profile) ? [...job.listTools(profile, action), ...cron].filter(isMissing) : [],
       })),
     );
-  const actions = planned.map(({ action }) => action);
-  const first = planned.findIndex(({ missing }) => missing.length > 0);
+  const actions = jobActions.map(({ action }) => action);
+  const firstWithMissingTool = jobActions.findIndex(({ missing }) => missing.length > 0);
   // With an unknown package manager, the timer's first run reports what is missing.
-  if (first < 0 || manager === 'none') return actions;
-  const packages = [...new Set(planned.flatMap(({ missing }) => missing))].map(
+  if (firstWithMissingTool < 0 || manager === 'none') return actions;
+  const packages = [...new Set(jobActions.flatMap(({ missing }) => missing))].map(
     (tool) => TOOLS[tool].packages?.[manager] ?? tool,
   );
   const installation = planAction('install-tools', name, {
     title: t`install ${formatList(packages)}`,
-    why: planned[first]?.why ?? t`The host needs these packages for its scheduled jobs.`,
+    why: jobActions[firstWithMissingTool]?.why ?? t`The host needs these packages for its scheduled jobs.`,
     commands: [`${getEtcdPackages(manager)?.install} ${packages.join(' ')}`],
     packages,
     manager,
-    round: actions[first]?.round,
+    round: actions[firstWithMissingTool]?.round,
   });
-  return actions.toSpliced(first, 0, ...installation);
+  return actions.toSpliced(firstWithMissingTool, 0, ...installation);
 }

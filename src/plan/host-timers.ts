@@ -8,7 +8,7 @@ import { planAction } from './action.ts';
 import type { JobHost } from './host-jobs.ts';
 import type { Action } from './types.ts';
 
-/** Starts the script every hour, or more often. */
+/** The files by which the host's init system starts the timer's script, every hour or more often. */
 export const renderStarter = (timer: HostTimer, starter: Starter & { init: InitSystem }): HostTimerFiles =>
   getInit(starter.init).renderTimer(timer, starter);
 
@@ -18,7 +18,7 @@ export function isTimerOff({ init, services }: Pick<HostFacts, 'init' | 'service
   return found !== undefined && (!found.enabled || ['inactive', 'failed'].includes(found.active));
 }
 
-/** Those with other content, and scripts that cannot be run. */
+/** The timer's files that have to be written: those with other content, and scripts that are not executable. */
 export const listStaleFiles = ({ files }: Pick<HostFacts, 'files'>, wanted: HostTimerFiles): HostTimerFiles['files'] =>
   wanted.files.filter(
     ({ path, text, mode }) => files[path]?.content !== text || (mode & 0o100) > (files[path].mode & 0o100),
@@ -32,7 +32,7 @@ interface Removal {
   cleanup?: string[];
 }
 
-/** Nothing for a host without that timer. */
+/** Stops the timer and deletes its files. A host without that timer gets no action. */
 export function planTimerRemoval(timer: HostTimer, { name, facts }: JobHost, removal: Removal): Action[] {
   if (facts.files[timer.settings] === undefined) return [];
   const { id, title, why, cleanup = [] } = removal;

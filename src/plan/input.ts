@@ -24,6 +24,7 @@ export interface PlanInput extends JobInput {
   profileName?: string;
   /** The command that is running, with its flags. Default: a replay. */
   command?: string;
+  /** The facts of the hosts that could be inspected. */
   facts: HostFacts[];
   unreachable: UnreachableHost[];
   /** One warning for each host that a repair leaves out. Such a host is neither in `facts` nor in `unreachable`. */
@@ -31,7 +32,7 @@ export interface PlanInput extends JobInput {
   state: ControllerState;
   /** Where this computer has put the files of clients. */
   clientPlaces?: readonly ClientPlace[];
-  /** The CA; absent until something has to be signed, and for the cluster's own CA. */
+  /** What is known of an external CA. Absent until something has to be signed, and for a self-signed CA. */
   authority?: AuthorityFacts;
   /** Hosts for which this run has no login to the CA. */
   withoutLogin?: readonly string[] | undefined;
@@ -43,7 +44,7 @@ export interface PlanInput extends JobInput {
   retired?: { host: ProfileHost; facts: HostFacts };
   /** etcd's own users and roles are on. Known only for upgrades to another minor version. */
   usesAuth?: boolean;
-  /** During a change of members: without the one that leaves. */
+  /** What the running members report. During a member change, the cluster view leaves out the member that leaves. */
   observed?: ObservedCluster;
   /** The client ports of running members, where they are not the profile's. */
   formerPorts?: Record<string, number>;
@@ -52,6 +53,7 @@ export interface PlanInput extends JobInput {
   now: number;
   /** A new cluster token, for clusters that have none yet. */
   freshToken: string;
+  /** The hosts that the user passed to `--take-over`. */
   takeOver: string[];
   /** Why the wizard could not download a newer etcd than the hosts' package. */
   downloadProblem?: string;

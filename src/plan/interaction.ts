@@ -4,7 +4,10 @@ import type { ConnectQuestions } from '../hosts/transport.ts';
 import type { Emit } from './events.ts';
 import type { Plan } from './types.ts';
 
-/** true: the hosts changed since the plan was first shown. `continued`: it is the rest of a plan whose first steps are done. */
+/**
+ * Why a plan is shown again. false: it is not. true: the hosts have changed since it was first shown. `continued`: it
+ * is the rest of a plan whose first steps are done.
+ */
 export type PlanChange = boolean | 'continued';
 
 /** The Vault to which a profile sends credentials. */

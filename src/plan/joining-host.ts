@@ -1,3 +1,7 @@
+/**
+ * Recognizes hosts that get new data in this run: because they join the cluster, or because a restore replaces their
+ * data.
+ */
 import { findListed, type Member } from '../etcd/members.ts';
 import { isRestore } from './allowed.ts';
 import type { PlanInput } from './input.ts';
@@ -13,7 +17,10 @@ export const isNewcomer = ({ allowed, observed }: Pick<PlanInput, 'allowed' | 'o
 export const isReplaced = ({ allowed: { newToken } }: PlanInput, text: string | undefined, hasLog: boolean): boolean =>
   newToken !== undefined && !(hasLog && text?.includes(newToken));
 
-/** Drops the observed state of a cluster that is about to be replaced. */
+/**
+ * In a restore that still has hosts to restore, drops what is known of the running cluster, since that cluster is about
+ * to be replaced.
+ */
 export function withoutFormerCluster(input: PlanInput, hosts: readonly { newcomer: boolean }[]): PlanInput {
   if (!isRestore(input) || !hosts.some(({ newcomer }) => newcomer)) return input;
   const { observed, state, ...rest } = input;

@@ -1,3 +1,7 @@
+/**
+ * The journal lists the operations that have begun and not finished. Each feature says here how its kind of entry is
+ * described and finished.
+ */
 import { t } from '../base/language.ts';
 import type { UnfinishedOperation } from './controller-state.ts';
 
@@ -5,11 +9,14 @@ import type { UnfinishedOperation } from './controller-state.ts';
 interface JournalKind {
   /** A plan also shows it for a run that is still going on, so the text must not claim an interruption. */
   describe(operation: UnfinishedOperation): string;
-  /** Of the plan's warning. Default: `operation-unfinished`. */
+  /** The id of the plan's warning about the entry. Default: `operation-unfinished`. */
   findingId?: string;
-  /** Any verified replay finishes it: its changes are recorded before it starts, or it leaves nothing half done. */
+  /**
+   * Any verified replay finishes the operation, because its changes are recorded before it starts, or it leaves nothing
+   * half done.
+   */
   isFinishedByReplay?: true;
-  /** Until then a replay still warns about it, because the replay cannot make its changes. */
+  /** The replay's plan still warns about the entry, because the replay cannot make the operation's changes. */
   isReportedByReplay?: true;
 }
 
@@ -17,6 +24,6 @@ export type JournalKinds = Readonly<Record<string, JournalKind>>;
 
 const REPLAY: JournalKind = { describe: () => t`The profile has not been fully applied.`, isFinishedByReplay: true };
 
-/** A later version may have recorded a kind that this one does not know. */
+/** A later release may have recorded a kind that this one does not know. It is described like a replay. */
 export const getJournalKind = ({ kind }: UnfinishedOperation, kinds: JournalKinds = {}): JournalKind =>
   kind === 'replay' ? REPLAY : (kinds[kind] ?? { describe: REPLAY.describe });

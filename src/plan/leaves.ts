@@ -15,7 +15,7 @@ import type { KeyAlgorithm, Profile } from '../profile/schema.ts';
  * Share of a certificate's life from which on a replay renews it. `certs renew` does so as soon as it is due, so that a replay for
  * another reason does not change every host.
  */
-const REISSUE = 0.9;
+const REISSUE_AT_LIFE_SHARE = 0.9;
 
 /** A CA outlives its certificates: ten years, or twice the leaves' validity where that is longer. */
 export const getCaDays = (profile: Profile): number => Math.max(3650, profile.certificates.validityDays * 2);
@@ -40,13 +40,13 @@ export function listLeafSpecs(
   const common = { keyAlgorithm, validityDays };
   const extraNames = extraSans.filter((each) => isIP(each) === 0);
   const extraAddresses = extraSans.filter((each) => isIP(each) !== 0);
-  const members = profile.hosts.flatMap(({ name, address, dnsNames }): LeafSpec[] => {
-    // A Vault role allows names of hosts; a member's name is often none.
+  const memberLeaves = profile.hosts.flatMap(({ name, address, dnsNames }): LeafSpec[] => {
+    // A Vault role allows only DNS names as common names, and a member's name is often not one.
     const commonName = profile.ca.source === 'vault' ? (dnsNames[0] ?? name) : name;
-    const own = { ...common, host: name, commonName };
+    const ofHost = { ...common, host: name, commonName };
     return [
       {
-        ...own,
+        ...ofHost,
         id: `${name}/server`,
         role: 'server',
         anchor: 'client',
@@ -54,7 +54,7 @@ export function listLeafSpecs(
         ipAddresses: unique([address, ...extraAddresses, '127.0.0.1', '::1'].map(normalizeIp)),
       },
       {
-        ...own,
+        ...ofHost,
         id: `${name}/peer`,
         role: 'peer',
         anchor: profile.ca.peers === 'same' ? 'client' : 'peer',
@@ -62,7 +62,7 @@ export function listLeafSpecs(
         ipAddresses: [normalizeIp(address)],
       },
       {
-        ...own,
+        ...ofHost,
         id: `${name}/client`,
         role: 'client',
         anchor: 'client',
@@ -71,7 +71,7 @@ export function listLeafSpecs(
       },
     ];
   });
-  const bundles = clients.map(
+  const clientLeaves = clients.map(
     ({ commonName, anonymous }): LeafSpec => ({
       ...common,
       id: `client/${commonName}`,
@@ -83,8 +83,11 @@ export function listLeafSpecs(
       ipAddresses: [],
     }),
   );
-  const ofHosts = usesKubeadmLayout(profile) ? toKubeadmLeaves(members) : members;
-  return [...ofHosts, ...bundles].map((leaf) => ({ ...leaf, keyAlgorithm: keyAlgorithms[leaf.id] ?? keyAlgorithm }));
+  const hostLeaves = usesKubeadmLayout(profile) ? toKubeadmLeaves(memberLeaves) : memberLeaves;
+  return [...hostLeaves, ...clientLeaves].map((leaf) => ({
+    ...leaf,
+    keyAlgorithm: keyAlgorithms[leaf.id] ?? keyAlgorithm,
+  }));
 }
 
 /**
@@ -113,7 +116,7 @@ function toKubeadmLeaves(members: readonly LeafSpec[]): LeafSpec[] {
 
 /**
  * @param issuer the CA that should have signed it; absent if it does not exist yet
- * @param sent the certificates after it in its file
+ * @param intermediates the certificates after it in its file
  * @param accepted true: accept additions of an external CA, which would be there again the next time. `usages`: accept additional
  *   usages only; a Vault role adds no names, so additional ones are from an earlier profile
  * @param now epoch milliseconds
@@ -124,30 +127,32 @@ export function findLeafProblems(
   info: CertificateInfo,
   now: number,
   issuer?: CertificateInfo,
-  sent: readonly CertificateInfo[] = [],
+  intermediates: readonly CertificateInfo[] = [],
   accepted: boolean | 'usages' = false,
 ): string[] {
-  const usages = spec.role === 'client' ? ['clientAuth'] : ['serverAuth', 'clientAuth'];
-  const has = info.extendedKeyUsage ?? [];
+  const neededUsages = spec.role === 'client' ? ['clientAuth'] : ['serverAuth', 'clientAuth'];
+  const actualUsages = info.extendedKeyUsage ?? [];
   const names = compareNames(spec.dnsNames, info.dnsNames, (name) => name.toLowerCase());
   const addresses = compareNames(spec.ipAddresses, info.ipAddresses, normalizeIp);
   const commonName = spec.anonymous ? undefined : spec.commonName;
+  const extraNames = accepted === true ? [] : [...addresses.extra, ...names.extra];
+  // etcd identifies clients by their common name, and ignores that of servers and peers.
+  const hasRightName = info.commonName === commonName || (accepted !== false && spec.role !== 'client');
+  const missingUsages = neededUsages.filter((usage) => !actualUsages.includes(usage));
+  const extraUsages = accepted === false ? actualUsages.filter((usage) => !neededUsages.includes(usage)) : [];
+  const hasRightKey = info.publicKeyAlgorithm === spec.keyAlgorithm;
+  const hasRightIssuer = issuer === undefined || chainsTo(info, issuer, intermediates);
   return [
     ...[...addresses.missing, ...names.missing].map((name) => t`it does not include ${name}`),
-    ...(accepted === true ? [] : [...addresses.extra, ...names.extra].map((name) => t`it is also valid for ${name}`)),
-    // etcd identifies clients by their common name, and ignores that of servers and peers.
-    ...(info.commonName === commonName || (accepted !== false && spec.role !== 'client')
+    ...extraNames.map((name) => t`it is also valid for ${name}`),
+    ...(hasRightName
       ? []
       : [t`its common name is ${info.commonName ?? t`(none)`} instead of ${commonName ?? t`(none)`}`]),
     ...(info.isCa ? [t`it is a CA certificate`] : []),
-    ...usages.filter((usage) => !has.includes(usage)).map((usage) => t`it cannot be used for ${usage}`),
-    ...has
-      .filter((usage) => accepted === false && !usages.includes(usage))
-      .map((usage) => t`it can also be used for ${usage}`),
-    ...(info.publicKeyAlgorithm === spec.keyAlgorithm
-      ? []
-      : [t`its key is ${info.publicKeyAlgorithm} instead of ${spec.keyAlgorithm}`]),
-    ...(issuer === undefined || chainsTo(info, issuer, sent) ? [] : [t`it was signed by a different CA`]),
+    ...missingUsages.map((usage) => t`it cannot be used for ${usage}`),
+    ...extraUsages.map((usage) => t`it can also be used for ${usage}`),
+    ...(hasRightKey ? [] : [t`its key is ${info.publicKeyAlgorithm} instead of ${spec.keyAlgorithm}`]),
+    ...(hasRightIssuer ? [] : [t`it was signed by a different CA`]),
     ...findValidityProblem(info, now),
   ];
 }
@@ -159,34 +164,41 @@ function isSignedBy(info: CertificateInfo, issuer: CertificateInfo): boolean {
   return info.issuer === issuer.subject;
 }
 
-/** True if the anchor signed the certificate, directly or through the CAs in `sent`. */
-export function chainsTo(info: CertificateInfo, anchor: CertificateInfo, sent: readonly CertificateInfo[]): boolean {
+/** True if the anchor signed the certificate, directly or through the CAs in `intermediates`. */
+export function chainsTo(
+  info: CertificateInfo,
+  anchor: CertificateInfo,
+  intermediates: readonly CertificateInfo[],
+): boolean {
   if (isSignedBy(info, anchor)) return true;
   // Each CA is used once, so that CAs which signed each other cause no endless recursion.
-  const issuer = sent.find((each) => each.isCa && isSignedBy(info, each));
+  const issuer = intermediates.find((each) => each.isCa && isSignedBy(info, each));
   return (
     issuer !== undefined &&
     chainsTo(
       issuer,
       anchor,
-      sent.filter((each) => each !== issuer),
+      intermediates.filter((each) => each !== issuer),
     )
   );
 }
 
-/** The first of these CAs on the way up: during a rotation the new one may have signed the old one, or the other way round. */
+/**
+ * The first of these CAs on the way up the certificate's chain. During a rotation both may be in it, since one may have
+ * signed the other.
+ */
 export function findNearestCa(
   info: CertificateInfo,
   cas: readonly CertificateInfo[],
-  sent: readonly CertificateInfo[],
+  intermediates: readonly CertificateInfo[],
 ): CertificateInfo | undefined {
   const direct = cas.find((each) => isSignedBy(info, each));
-  const issuer = sent.find((each) => each.isCa && isSignedBy(info, each));
+  const issuer = intermediates.find((each) => each.isCa && isSignedBy(info, each));
   if (direct || issuer === undefined) return direct;
   return findNearestCa(
     issuer,
     cas,
-    sent.filter((each) => each !== issuer),
+    intermediates.filter((each) => each !== issuer),
   );
 }
 
@@ -195,13 +207,13 @@ function findValidityProblem(info: CertificateInfo, now: number): string[] {
   const validity = getValidity(info, now);
   if (validity === 'not-yet-valid') return [t`it is not valid yet`];
   if (validity === 'expired') return [t`it expired ${formatRelativeTime(info.notAfter, now)}`];
-  return getLifeShare(info, now) >= REISSUE ? [t`it expires in ${formatDays(days)}`] : [];
+  return getLifeShare(info, now) >= REISSUE_AT_LIFE_SHARE ? [t`it expires in ${formatDays(days)}`] : [];
 }
 
 export function compareNames(wanted: readonly string[], found: readonly string[], canonical: (text: string) => string) {
-  const [left, right] = [wanted.map(canonical), found.map(canonical)];
+  const [wantedNames, foundNames] = [wanted.map(canonical), found.map(canonical)];
   return {
-    missing: wanted.filter((_, index) => !right.includes(left[index] ?? '')),
-    extra: found.filter((_, index) => !left.includes(right[index] ?? '')),
+    missing: wanted.filter((_, index) => !foundNames.includes(wantedNames[index] ?? '')),
+    extra: found.filter((_, index) => !wantedNames.includes(foundNames[index] ?? '')),
   };
 }

@@ -1,4 +1,7 @@
-/** What a plan takes away. Every front end shows these findings beside the confirmation, and nowhere else. */
+/**
+ * Separates what a plan takes away, such as data, access or uptime, from its other findings. The plan screen and every
+ * plan in plain text pass `splitPlan`, so each finding with `isLoss` stands beside the confirmation, and nowhere else.
+ */
 import { t } from '../base/language.ts';
 import { formatChange } from './applied/changes.ts';
 import { isStatedBySteps } from './applied/stated.ts';

@@ -9,7 +9,7 @@ import { getRevocations } from './revocation.ts';
 import type { ClusterView, HostView } from './view.ts';
 
 export interface MemberFiles {
-  /** The member's configuration first. */
+  /** The member's configuration comes first. */
   files: RenderedFile[];
   /** The configuration as etcd's variables. */
   variables: Record<string, string>;
@@ -37,18 +37,24 @@ export function renderMemberFiles(cluster: ClusterView, view: HostView): MemberF
   return { files, variables: runtime.readConfiguration(files[0]?.text ?? '')?.variables ?? {} };
 }
 
-/** At a member's first start, etcd refuses a list with hosts that join after it. */
+/**
+ * The members for `initial-cluster`; undefined if they are simply those of the profile. At a member's first start, etcd
+ * refuses a list with hosts that join after it.
+ */
 function listPeers({ input }: ClusterView, { name, hasStarted }: HostView): Member[] | undefined {
   const { joining = [], isMidMove } = input.allowed;
-  const later = hasStarted || !joining.includes(name) ? [] : joining.slice(joining.indexOf(name) + 1);
-  if (later.length === 0 && !isMidMove) return undefined;
-  const members = listMembers(input.profile).filter((member) => !later.includes(member.name));
+  const laterJoiners = hasStarted || !joining.includes(name) ? [] : joining.slice(joining.indexOf(name) + 1);
+  if (laterJoiners.length === 0 && !isMidMove) return undefined;
+  const members = listMembers(input.profile).filter((member) => !laterJoiners.includes(member.name));
   return isMidMove ? withListedPeerUrls(members, input.observed?.members) : members;
 }
 
-/** After "member add" the cluster knows only a member's peer URL. Its name follows with its first start. */
-const hasJoined = ({ input }: ClusterView, { hasStarted, current, member, newcomer }: HostView): boolean =>
-  hasStarted
-    ? current?.ETCD_INITIAL_CLUSTER_STATE === 'existing'
-    : (newcomer && !isRestore(input)) ||
-      input.observed?.members.some(({ name, peerUrls }) => name === '' && peerUrls.includes(member.peerUrl)) === true;
+/** Whether the member joins or has joined an existing cluster, which its `initial-cluster-state` must say. */
+function hasJoined({ input }: ClusterView, { hasStarted, current, member, newcomer }: HostView): boolean {
+  if (hasStarted) return current?.ETCD_INITIAL_CLUSTER_STATE === 'existing';
+  if (newcomer && !isRestore(input)) return true;
+  // After "member add" the cluster knows only a member's peer URL. Its name follows with its first start.
+  return (
+    input.observed?.members.some(({ name, peerUrls }) => name === '' && peerUrls.includes(member.peerUrl)) === true
+  );
+}

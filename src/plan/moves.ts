@@ -1,4 +1,7 @@
-/** Where members are now, while the profile already has their new addresses. Pure. */
+/**
+ * During a move (`member update`), the profile has the members' new addresses while they still run at the old ones.
+ * These functions find the old addresses. Pure.
+ */
 
 import { isIP } from 'node:net';
 import { unique } from '../base/unique.ts';
@@ -13,7 +16,7 @@ import { type ClusterView, type HostView, inspectFile } from './view.ts';
 export const listUrlHosts = (urls: readonly string[] = []): string[] =>
   urls.filter((url) => URL.canParse(url)).map((url) => normalizeIp(stripBrackets(new URL(url).hostname)));
 
-/** The host has this old address only for the time of a move. */
+/** Whether the wizard has given the host its old address back only for the time of the move. */
 export const isBorrowed = ({ facts }: HostView, address: string): boolean =>
   facts.files[OLD_ADDRESSES_FILE]?.content?.includes(`address del ${address}/`) === true;
 
@@ -32,11 +35,11 @@ export function listOldHosts(cluster: ClusterView, view: HostView): string[] {
   const { process, current, runtime, host, member, hasStarted } = view;
   if (!hasStarted) return [];
   // After an interruption, the process may be older than its configuration.
-  const running = process && runtime.readProcessSettings(process, {});
-  const listeners = [running, current].flatMap((settings) => settings?.ETCD_LISTEN_PEER_URLS?.split(',') ?? []);
+  const processSettings = process && runtime.readProcessSettings(process, {});
+  const listeners = [processSettings, current].flatMap((settings) => settings?.ETCD_LISTEN_PEER_URLS?.split(',') ?? []);
   const { peerUrls = [], clientUrls = [] } = findEntry(cluster, view) ?? {};
-  const wanted = [normalizeIp(host.address), ...listUrlHosts([member.peerUrl])];
-  return unique(listUrlHosts([...listeners, ...peerUrls, ...clientUrls])).filter((each) => !wanted.includes(each));
+  const wantedHosts = [normalizeIp(host.address), ...listUrlHosts([member.peerUrl])];
+  return unique(listUrlHosts([...listeners, ...peerUrls, ...clientUrls])).filter((each) => !wantedHosts.includes(each));
 }
 
 export function isMoving(cluster: ClusterView, view: HostView): boolean {
@@ -53,8 +56,9 @@ export function listKeptAddresses(cluster: ClusterView, view: HostView): string[
   // A member that joins during a move dials peers on both networks.
   if (input.allowed.isMidMove) return unique(Object.values(view.facts.sources ?? {}).map(normalizeIp));
   if (!isMove(input) || !hosts.some((each) => isMoving(cluster, each))) return [];
-  const certified = inspectFile(input, view.facts.files[view.layout.certificates.peer.cert])?.ipAddresses ?? [];
-  return unique([...listOldHosts(cluster, view), ...certified.map(normalizeIp)])
+  const addressesInCertificate =
+    inspectFile(input, view.facts.files[view.layout.certificates.peer.cert])?.ipAddresses ?? [];
+  return unique([...listOldHosts(cluster, view), ...addressesInCertificate.map(normalizeIp)])
     .filter((each) => isIP(each) !== 0 && !isLoopback(each) && each !== normalizeIp(view.host.address))
     .filter((address) => hasAddress(view, address));
 }

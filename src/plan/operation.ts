@@ -1,3 +1,7 @@
+/**
+ * The hooks by which an operation, such as an upgrade or a restore, extends or replaces the plan of a replay. All of
+ * them are pure.
+ */
 import type { DataReading, RestoredData } from './data-losses.ts';
 import type { PreflightFinding } from './finding.ts';
 import type { Check } from './preflight/check.ts';
@@ -6,22 +10,24 @@ import type { ClusterView, HostView } from './view.ts';
 
 type Planned = Pick<Plan, 'actions'> & Partial<Plan>;
 
-/** What an operation plans beside a replay, or in its place. Pure. */
 export interface OperationPlan {
   /** The data that replaces the cluster's. */
   restored?: RestoredData | undefined;
-  /** Data that it gives up without an action, on hosts that take no part. */
+  /** Data that the operation gives up without an action, on hosts that take no part. */
   leftOut?: readonly DataReading[];
-  /** Its own findings. */
+  /** The operation's own preflight check. */
   check?: Check;
-  /** Steps that remove what stops the plan. Everything else is planned after them. */
+  /** Plans steps that resolve the blocking findings. Everything else is planned after those steps have run. */
   unblock?(cluster: ClusterView, findings: readonly PreflightFinding[]): Planned | undefined;
-  /** What comes before a host's files, and reasons to restart its member after them. */
+  /** Adds actions before a host's files are written, and reasons to restart its member afterward. */
   prepareHost?(cluster: ClusterView, view: HostView): { actions: Action[]; restart: string[] };
-  /** Arranges the steps of one host. */
+  /** Reorders, adds or drops the actions of one host. */
   arrangeHost?(cluster: ClusterView, view: HostView, actions: Action[]): Action[];
-  /** Arranges all steps. It begins only when all certificates are there. */
+  /**
+   * Reorders, adds or drops any actions. The resulting actions are used only once no certificate waits for an external
+   * CA.
+   */
   arrange?(cluster: ClusterView, actions: Action[]): Planned;
-  /** In place of all checks and steps of a replay. */
+  /** Plans the whole run, in place of a replay's preflight checks and actions. */
   replace?(cluster: ClusterView): Planned & Pick<Plan, 'findings'>;
 }

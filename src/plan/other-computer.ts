@@ -9,17 +9,17 @@ const wasSetUp = ({ etcd, ca }: Profile): boolean => etcd.token !== undefined &&
 export const isUnknownHere = ({ ca, resolved, requests, bootstrappedAt }: ControllerState): boolean =>
   [ca.client, resolved, requests, bootstrappedAt].every((part) => part === undefined);
 
-/** The profile came without its state. */
+/** Whether the profile was copied to this computer without the cluster's state folder. */
 export const isSetUpElsewhere = (profile: Profile, state: ControllerState): boolean =>
   wasSetUp(profile) && isUnknownHere(state);
 
-/** @param inTheWay this computer's state folder, if it has a CA: an import never overwrites one */
-export const adviseOnImport = (name: string, inTheWay?: string): string[] => [
+/** @param existingStateFolder this computer's state folder, if it has a CA: an import never overwrites one */
+export const adviseOnImport = (name: string, existingStateFolder?: string): string[] => [
   t`On the computer that set up ${name}, export it with its state:`,
   `etcd-wizard profile export ${name} --with-state`,
-  inTheWay === undefined
+  existingStateFolder === undefined
     ? t`Copy the file to this computer and import it:`
     : t`Copy the file to this computer, move the local state aside and import it:`,
-  ...(inTheWay === undefined ? [] : [`mv ${inTheWay} ${inTheWay}.old`]),
+  ...(existingStateFolder === undefined ? [] : [`mv ${existingStateFolder} ${existingStateFolder}.old`]),
   `etcd-wizard profile import ${name}.etcd-wizard`,
 ];

@@ -1,4 +1,7 @@
-/** States the outages that follow from a plan's actions. Pure. */
+/**
+ * Warns if a plan interrupts the cluster: stopping a running majority counts as a loss. Every plan of `planCluster`
+ * passes `withOutages`, and `safety/find-outage.ts` finds the outage. Pure.
+ */
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { type Findings, flattenFindings, note, warn } from './finding.ts';
@@ -23,8 +26,8 @@ const OUTAGES = ['restart-outage', 'rotation-at-once', 'drill-outage', 'cluster-
 
 export function withOutages(cluster: ClusterView, plan: Plan): Plan {
   const { actions, findings } = plan;
-  const isStated = findings.some(({ id, isLoss }) => isLoss && OUTAGES.includes(id));
-  const outages = [!isStated && warnOfOutage(cluster, actions), noteFormerMembers(cluster, actions)];
+  const hasOutageWarning = findings.some(({ id, isLoss }) => isLoss && OUTAGES.includes(id));
+  const outages = [!hasOutageWarning && warnOfOutage(cluster, actions), noteFormerMembers(cluster, actions)];
   return { ...plan, findings: flattenFindings([findings, outages, noteKubeletRestarts(cluster, actions)]) };
 }
 
@@ -49,8 +52,9 @@ function explain({ serves }: ClusterView, { size, isTogether, isPermanent }: Out
 }
 
 /**
- * Hosts that a rescue left out may serve as a second cluster. A note, because a removed member exits and is started again all the time,
- * and a warning that comes and goes would invalidate an accepted plan.
+ * Notes that the old etcd on a returning host is stopped. A host that a rescue left out may still serve clients as a
+ * second cluster. This is no warning, because a removed member exits and restarts all the time, and a warning that
+ * comes and goes would invalidate an accepted plan.
  */
 function noteFormerMembers(cluster: ClusterView, actions: readonly Action[]): Findings {
   const voters = listPresentVoters(cluster);

@@ -1,4 +1,7 @@
-/** Settings that the user's systemd drop-ins give a member. A replay leaves those files alone, so no restart would change them. */
+/**
+ * Finds settings that the user's own systemd drop-ins override, and warns of them. A replay leaves those files alone,
+ * so restarting the member would not change these settings.
+ */
 import { formatList, formatSome } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { unique } from '../base/unique.ts';
@@ -7,27 +10,32 @@ import { type Findings, warn } from './finding.ts';
 import { renderMemberFiles } from './member-files.ts';
 import type { ClusterView, HostView } from './view.ts';
 
-/** Start times are known to about a second. */
+/** A process's start time is known only to about a second. */
 const TOLERANCE_MS = 2000;
 
 /** @returns by variable, the drop-in that keeps the running member from having the wanted value */
 export function findOverrides(view: HostView, wanted: Readonly<Record<string, string>>): Map<string, string> {
   const { process, current = {}, facts, layout, runtime, former } = view;
-  const found = new Map<string, string>();
-  if (process === undefined || process.isEnvironmentHidden || former) return found;
-  const hasReadFile = (process.startedAt ?? 0) + TOLERANCE_MS > (facts.files[layout.confFile]?.changedAt ?? 0);
-  const differing = Object.keys({ ...wanted, ...process.environment }).filter(
+  const overrides = new Map<string, string>();
+  if (process === undefined || process.isEnvironmentHidden || former) return overrides;
+  const startedAfterLastChange =
+    (process.startedAt ?? 0) + TOLERANCE_MS > (facts.files[layout.confFile]?.changedAt ?? 0);
+  // These variables are right in the configuration file, but not in the running process.
+  const differingVariables = Object.keys({ ...wanted, ...process.environment }).filter(
     (name) =>
       /^ETCD_(?!INITIAL_)/.test(name) && wanted[name] === current[name] && wanted[name] !== process.environment[name],
   );
   for (const path of runtime.listOverrides(view)) {
-    const text = (facts.files[path]?.content ?? '').replace(/^\s*[#;].*$/gm, '');
-    // Our environment file overrides Environment=, but not a later file.
-    const loadsFile = hasReadFile && /^\s*EnvironmentFile\s*=/m.test(text);
-    for (const name of differing)
-      if (loadsFile || (!(name in wanted) && text.includes(`${name}=`))) found.set(name, path);
+    const dropIn = (facts.files[path]?.content ?? '').replace(/^\s*[#;].*$/gm, '');
+    // The member's own environment file wins over a drop-in's Environment=, but not over an EnvironmentFile= that is
+    // read after it.
+    const loadsOtherFile = startedAfterLastChange && /^\s*EnvironmentFile\s*=/m.test(dropIn);
+    for (const name of differingVariables) {
+      const setsExtraVariable = !(name in wanted) && dropIn.includes(`${name}=`);
+      if (loadsOtherFile || setsExtraVariable) overrides.set(name, path);
+    }
   }
-  return found;
+  return overrides;
 }
 
 export function warnOfOverrides(cluster: ClusterView): Findings {

@@ -10,7 +10,10 @@ import { getVersionLink } from './replaced-keys.ts';
 import type { Action, OwnedFolder } from './types.ts';
 import type { HostView } from './view.ts';
 
-/** Samples stand for the whole data: a walk through it would slow every plan down. chown changes a folder after its contents. */
+/**
+ * Only these paths are checked, because a walk through all data would slow every plan down. `chown -R` changes a folder
+ * after its contents, so an interrupted one still shows here.
+ */
 const listDataSamples = ({ dataDir }: Layout): string[] =>
   ['member', 'member/wal', 'member/snap', 'member/snap/db'].map((name) => posix.join(dataDir, name));
 
@@ -32,11 +35,12 @@ export const listOwnerSamples = (layout: Layout): (string | undefined)[] => [
 export function planOwners(view: HostView): { actions: Action[]; restart: string[] } {
   const { name, facts, isOurs, service } = view;
   if (!belongsToEtcdUser(view)) return { actions: [], restart: [] };
-  const inUse = listWrongDataOwners(view);
-  const [wrong] = [...inUse, ...listWrongVersionOwners(view)];
-  if (wrong === undefined) return { actions: [], restart: [] };
-  // A process with the former IDs would lose its files halfway, and create more under those IDs. Certificates are only read, at each handshake.
-  const needsStop = inUse.length > 0 || !runsAsEtcd(view);
+  const wrongDataFiles = listWrongDataOwners(view);
+  const [wrongFile] = [...wrongDataFiles, ...listWrongVersionOwners(view)];
+  if (wrongFile === undefined) return { actions: [], restart: [] };
+  // The member is stopped for a change of its data: with its old user ID it would lose access halfway, and create more
+  // files under that ID. Certificates are only read, at each handshake.
+  const needsStop = wrongDataFiles.length > 0 || !runsAsEtcd(view);
   const folders = listOwnedFolders(view).filter(({ scope }) => needsStop || scope === 'versions');
   const stop = needsStop && isOurs && service?.exists ? [getInit(facts.init).start(service.name, 'stop')] : [];
   const actions = planAction('mend', name, {
@@ -45,15 +49,18 @@ export function planOwners(view: HostView): { actions: Action[]; restart: string
       ? t`give the member’s files and data back to the etcd user`
       : t`give the member’s certificates back to the etcd user`,
     why: needsStop
-      ? t`${wrong.path} is owned by ${wrong.owner}:${wrong.group}. The member is stopped while the owners are corrected.`
-      : t`${wrong.path} is owned by ${wrong.owner}:${wrong.group}.`,
+      ? t`${wrongFile.path} is owned by ${wrongFile.owner}:${wrongFile.group}. The member is stopped while the owners are corrected.`
+      : t`${wrongFile.path} is owned by ${wrongFile.owner}:${wrongFile.group}.`,
     commands: [...stop, ...folders.flatMap(listCommands)],
     owners: { stop, folders },
   });
   return { actions, restart: needsStop ? [t`its files change owner`] : [] };
 }
 
-/** A pod runs as root, and an adopted member's data changes owner with its conversion. */
+/**
+ * Whether the member's files should belong to the etcd user. A pod runs as root, and an adopted member's data changes
+ * owner with its conversion.
+ */
 const belongsToEtcdUser = ({ layout, runtime, isOurs, returns, former }: HostView): boolean =>
   layout.kind !== 'embedded' && !runtime.runsImage && former === undefined && (isOurs || returns);
 
@@ -73,10 +80,13 @@ function listWrongDataOwners(view: HostView): FileFact[] {
 
 function listWrongVersionOwners(view: HostView): FileFact[] {
   const versions = findFiles(view, [getVersionsFolder(view.layout), getVersionLink(view.layout)]);
-  return versions.filter((folder) => folder.kind === 'folder' && isTakenOver(folder));
+  return versions.filter((folder) => folder.kind === 'folder' && hasForeignOwner(folder));
 }
 
-/** Only such a process can read the corrected files. Its data shows which group it runs with. */
+/**
+ * Whether the member runs with the etcd user and group, and can therefore read the corrected files. Its data shows
+ * which group it runs with.
+ */
 function runsAsEtcd(view: HostView): boolean {
   if (view.process?.user !== 'etcd') return false;
   return findFiles(view, listDataSamples(view.layout)).every(({ group }) => group === 'etcd');
@@ -84,19 +94,25 @@ function runsAsEtcd(view: HostView): boolean {
 
 const isOfAnotherUser = ({ owner }: FileFact): boolean => owner !== 'etcd';
 
-const isTakenOver = ({ owner, group }: FileFact): boolean => group !== 'etcd' || !['root', 'etcd'].includes(owner);
+const hasForeignOwner = ({ owner, group }: FileFact): boolean => group !== 'etcd' || !['root', 'etcd'].includes(owner);
 
-/** Debian's package closes it to all but its owner. */
+/**
+ * The package's home folder, if it belongs to a former user ID and etcd cannot enter it. Debian's package closes that
+ * folder to all but its owner.
+ */
 function listClosedHome({ layout, facts }: HostView): FileFact[] {
   const home = facts.files[PACKAGE_HOME];
   if (home?.kind !== 'folder' || !hasDataInPackageHome(layout) || !isOfAnotherUser(home)) return [];
-  // Then an administrator has closed it, and no former ID owns it.
+  // If root owns the folder, an administrator has closed it on purpose.
   if (home.owner === 'root') return [];
   const isOpen = (home.mode & 0o001) !== 0 || (home.group === 'etcd' && (home.mode & 0o010) !== 0);
   return isOpen ? [] : [home];
 }
 
-/** The folders with samples come after those without, so that the next plan finds an interrupted repair. */
+/**
+ * The data directory is repaired after a separate WAL directory, which no plan checks. So the next plan notices an
+ * interrupted repair.
+ */
 function listOwnedFolders(view: HostView): OwnedFolder[] {
   const { layout, isOurs } = view;
   const { openrc, versionedFolder } = layout;

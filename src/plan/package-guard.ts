@@ -14,7 +14,10 @@ export const GUARD_FILE = '/etc/apt/apt.conf.d/80etcd-wizard';
 
 const PACKAGE = 'etcd-server';
 
-/** Not a hold: "apt purge" removes a held package after its usual question. A hold would also keep updates back. */
+/**
+ * The package is marked as important rather than held: "apt purge" removes a held package after its usual question, and
+ * a hold would also keep updates back.
+ */
 const GUARD_LINES = [
   `# Written by etcd-wizard. Removing ${PACKAGE} stops the etcd member, and purging it deletes ${PACKAGE_HOME}.`,
   `pkgCacheGen::ForceImportant { "${PACKAGE}"; };`,

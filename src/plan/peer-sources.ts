@@ -30,18 +30,21 @@ export const dialsFromOwnAddress = ({ addressing, etcd, hosts }: Profile, member
   hasLocalAddressGate(etcd.extraArgs['feature-gates']) &&
   hosts.some(({ name, address }) => name === member && isIP(address) === 4);
 
-/** From the hosts' own routes. Address translation by a router cannot be seen there. */
+/**
+ * Finds the members that would dial a peer from an unexpected address, according to their hosts' routes. Address
+ * translation by a router cannot be seen there.
+ */
 export function findUnexpectedSources(
   profile: Profile,
   facts: readonly Pick<HostFacts, 'host' | 'sources'>[],
 ): UnexpectedSource[] {
   const { hosts } = profile;
-  return hosts.flatMap(({ name: from, address: own }) => {
+  return hosts.flatMap(({ name: from, address: ownAddress }) => {
     if (dialsFromOwnAddress(profile, from)) return [];
     const sources = facts.find(({ host }) => host === from)?.sources ?? {};
     return hosts.flatMap(({ name: to, address: destination }) => {
       const address = to === from ? undefined : sources[destination];
-      return address === undefined || normalizeIp(address) === normalizeIp(own) ? [] : [{ from, to, address }];
+      return address === undefined || normalizeIp(address) === normalizeIp(ownAddress) ? [] : [{ from, to, address }];
     });
   });
 }
@@ -67,11 +70,12 @@ export function isPeerAccepted(
 ): boolean {
   const wildcards = dnsNames.filter((name) => name.startsWith('*.')).map((name) => name.slice(1));
   const names = dnsNames.filter((name) => !name.startsWith('*.'));
-  const backwards = reverse
+  const matchesReverseName = reverse
     .map((name) => name.replace(/\.$/, ''))
     .some((name) => names.includes(name) || wildcards.some((ending) => name.endsWith(ending)));
   return (
-    backwards || names.some((name) => (resolves[name] ?? []).some((each) => normalizeIp(each) === normalizeIp(address)))
+    matchesReverseName ||
+    names.some((name) => (resolves[name] ?? []).some((each) => normalizeIp(each) === normalizeIp(address)))
   );
 }
 
@@ -91,7 +95,10 @@ export function adviseOnTemporary(
   ];
 }
 
-/** Otherwise the members are on several networks, and only the user knows which one is meant. */
+/**
+ * Whether each of these members dials all of its peers from the same address. Otherwise the members are on several
+ * networks, and only the user knows which one is meant.
+ */
 export const hasOneSourceEach = ({ hosts }: Profile, sources: readonly UnexpectedSource[]): boolean =>
   sources.every(
     ({ from, address }) =>

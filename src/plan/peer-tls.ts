@@ -1,9 +1,11 @@
 /**
- * Migrates to https the members whose peer URL in the cluster's member list is http: the doctor's fix, and part of the first replay of
- * an adopted cluster. For any other cluster a replay stops there. The first round updates the files of every member and makes it listen
- * as listed; the second takes one member after another to https. If the list and a member's configuration differ (an interrupted run,
- * or manually changed flags), the list counts. So another run continues where the first one ended, and members that lost their quorum
- * over changed flags reconnect in the first round. Pure.
+ * Switches members from http to https between peers. This is the doctor's fix, and part of the first replay of an
+ * adopted cluster; any other replay stops at such members. Pure.
+ *
+ * In the first round, every member gets its files and listens as the cluster's member list says. The second round takes
+ * one member after another to https. If the list and a member's configuration differ, after an interrupted run or a
+ * manual change, the list counts. So a second run continues where the first one ended, and members that lost their
+ * quorum over changed flags reconnect in the first round.
  */
 
 import { formatList } from '../base/format.ts';
@@ -30,7 +32,7 @@ export const canChangePeerUrls = (input: PlanInput): boolean =>
  * The member as the cluster lists it, if other members dial it without TLS. None for a replay, which leaves peer URLs alone. Without a
  * quorum any member that answers still knows the list.
  */
-const findOpenMember = ({ input }: ClusterView, { name }: HostView): EtcdMember | undefined =>
+const findHttpMember = ({ input }: ClusterView, { name }: HostView): EtcdMember | undefined =>
   canChangePeerUrls(input) && !isRenewal(input)
     ? input.observed?.members.find((each) => each.name === name && each.peerUrls.some(isHttp))
     : undefined;
@@ -40,17 +42,17 @@ const findOpenMember = ({ input }: ClusterView, { name }: HostView): EtcdMember 
  * run switched them halfway, and peers cannot reach them until they listen with TLS.
  */
 export function orderFirstRound(cluster: ClusterView, views: readonly HostView[]): HostView[] {
-  const open = views.filter((view) => findOpenMember(cluster, view));
+  const httpHosts = views.filter((view) => findHttpMember(cluster, view));
   return [
-    ...views.filter((view) => !open.includes(view)),
-    ...open.map((view) => ({ ...view, peerScheme: 'http' as const })),
+    ...views.filter((view) => !httpHosts.includes(view)),
+    ...httpHosts.map((view) => ({ ...view, peerScheme: 'http' as const })),
   ];
 }
 
 /** The second round: all steps of one member listed with http, then those of the next. */
 export const planSecondRound = (cluster: ClusterView, views: readonly HostView[]): Action[] =>
   views.flatMap((view) => {
-    const member = findOpenMember(cluster, view);
+    const member = findHttpMember(cluster, view);
     return member ? planMemberSwitch(cluster, view, member) : [];
   });
 

@@ -53,21 +53,23 @@ const PHASE_OF: Partial<Record<Action['kind'], Phase>> = {
   'client-files': 'clients',
 };
 
+/** The phase under which an action is shown. */
 export function getPhase(plan: Plan, action: Action): Phase {
-  const has = (kind: Action['kind']) => plan.actions.some((each) => each.kind === kind);
+  const hasAction = (kind: Action['kind']) => plan.actions.some((each) => each.kind === kind);
   if (action.kind === 'restart') return action.wasRunning ? 'restart' : 'start';
-  const own = action.column ?? PHASE_OF[action.kind];
-  if (plan.removal) return own === 'stop' ? own : 'remove';
-  if (own === undefined && action.kind !== 'mend' && (action.round === LAST_ROUND || action.kind === 'install-tools'))
-    return 'schedule';
-  if (has('snapshot-place')) return own ?? 'restore';
-  // Everything that prepares a new member is one step.
-  if (plan.state === 'new' || has('member-add'))
-    return own === undefined || own === 'stop' || own === 'install' ? 'distribute' : own;
-  return own ?? (has('member-remove') ? 'leave' : 'apply');
+  const usualPhase = action.column ?? PHASE_OF[action.kind];
+  if (plan.removal) return usualPhase === 'stop' ? 'stop' : 'remove';
+  const setsUpTimer = action.kind !== 'mend' && (action.round === LAST_ROUND || action.kind === 'install-tools');
+  if (usualPhase === undefined && setsUpTimer) return 'schedule';
+  if (hasAction('snapshot-place')) return usualPhase ?? 'restore';
+  // Everything that prepares a new member is shown as one phase.
+  const addsMembers = plan.state === 'new' || hasAction('member-add');
+  const isPreparation = usualPhase === undefined || usualPhase === 'stop' || usualPhase === 'install';
+  if (addsMembers && isPreparation) return 'distribute';
+  return usualPhase ?? (hasAction('member-remove') ? 'leave' : 'apply');
 }
 
-/** The run ends with a verification of the cluster. */
+/** Whether the run ends with a verification of the cluster. */
 export const isVerified = ({ removal, waiting, unfinished }: Plan): boolean => !(removal || waiting || unfinished);
 
 export const VERIFICATION = t`test every TLS connection, a write and a read`;

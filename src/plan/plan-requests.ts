@@ -14,7 +14,10 @@ import type { ClusterView, HostView } from './view.ts';
 export interface RequestPlan {
   /** Absent if all requested certificates are here. */
   waiting?: Waiting;
-  /** Certificates of this host are missing, or the cluster needs all of them to start. */
+  /**
+   * Whether the host's changes have to wait: its own certificates are missing, or the cluster cannot start before it
+   * has all of them.
+   */
   isHeldBack(host: string): boolean;
   /** New keys and requests for certificates without an open request. */
   actionsFor(view: HostView): Action[];
@@ -27,31 +30,34 @@ export interface RequestPlan {
 export function planRequests(cluster: ClusterView): RequestPlan | undefined {
   const { input, state, hosts } = cluster;
   if (!hasExternalCa(input)) return undefined;
-  const byHost = new Map(hosts.map((view) => [view.name, checkHostCertificates(cluster, view).filter(isDue)]));
+  const dueByHost = new Map(hosts.map((view) => [view.name, checkHostCertificates(cluster, view).filter(isDue)]));
   const { joining } = input.allowed;
   // A renewal may wait for weeks. Meanwhile members can leave and join: only the newcomer's certificates are needed.
   const isNeeded = (host: string) => !postponesOtherWork(input) || isMove(input) || joining?.includes(host) === true;
   const clients = isNeeded('controller') ? checkClientCertificates(cluster).filter(isDue) : [];
-  const all = [...[...byHost].flatMap(([host, leaves]) => (isNeeded(host) ? leaves : [])), ...clients];
-  const missing = all.filter(isMissing).map(({ leaf }) => leaf.id);
+  const neededLeaves = [...[...dueByHost].flatMap(([host, leaves]) => (isNeeded(host) ? leaves : [])), ...clients];
+  const missing = neededLeaves.filter(isMissing).map(({ leaf }) => leaf.id);
   // A running cluster is renewed member by member. A new or stopped one only starts when all certificates are there.
-  const nothingYet = state !== 'running' && missing.length > 0;
+  const waitsForAll = state !== 'running' && missing.length > 0;
   return {
-    ...(missing.length > 0 && { waiting: { missing, total: all.length } }),
-    isHeldBack: (host) => nothingYet || byHost.get(host)?.some(isMissing) === true,
+    ...(missing.length > 0 && { waiting: { missing, total: neededLeaves.length } }),
+    isHeldBack: (host) => waitsForAll || dueByHost.get(host)?.some(isMissing) === true,
     actionsFor: (view) =>
-      isNeeded(view.name) ? planRequest(view.name, byHost.get(view.name) ?? [], getPendingFolder(view.layout)) : [],
-    findings: warnOfUnknownKeys(cluster, byHost),
+      isNeeded(view.name) ? planRequest(view.name, dueByHost.get(view.name) ?? [], getPendingFolder(view.layout)) : [],
+    findings: warnOfUnknownKeys(cluster, dueByHost),
     controllerActions: [
       ...planRequest('controller', clients, undefined),
-      ...(nothingYet ? [] : clients.flatMap(planImport)),
+      ...(waitsForAll ? [] : clients.flatMap(planImport)),
     ],
   };
 }
 
 const isMissing = ({ request }: DueLeaf): boolean => request?.certificatePem === undefined;
 
-/** Pending keys without a request here: from an interrupted run, or from requests of another machine. */
+/**
+ * Warns of pending keys for which this computer has no request. They come from an interrupted run, or from another
+ * computer's requests.
+ */
 function warnOfUnknownKeys(
   { input, hosts, profileArg }: ClusterView,
   byHost: ReadonlyMap<string, DueLeaf[]>,
@@ -74,16 +80,16 @@ function warnOfUnknownKeys(
 }
 
 function planRequest(host: string, leaves: readonly DueLeaf[], folder: string | undefined): Action[] {
-  const unasked = leaves.filter(({ request }) => !request);
-  if (unasked.length === 0) return [];
-  const reason = [...new Set(unasked.flatMap(({ reasons }) => reasons))].join(', ');
-  const names = unasked.map(({ leaf }) =>
+  const leavesWithoutRequest = leaves.filter(({ request }) => !request);
+  if (leavesWithoutRequest.length === 0) return [];
+  const reason = [...new Set(leavesWithoutRequest.flatMap(({ reasons }) => reasons))].join(', ');
+  const names = leavesWithoutRequest.map(({ leaf }) =>
     folder === undefined ? t`the client ${leaf.commonName}` : leaf.id.slice(leaf.id.lastIndexOf('/') + 1),
   );
   return planAction('request', host, {
     title: t`create ${names.length === 1 ? t`a CSR` : t`CSRs`} for ${formatList(names)}; ${names.length === 1 ? t`its key is held` : t`their keys are held`} ${folder === undefined ? t`here` : t`in ${folder}`}`,
     why: `${reason}.`,
-    leaves: unasked.map(({ leaf }) => leaf),
+    leaves: leavesWithoutRequest.map(({ leaf }) => leaf),
     reason,
     ...(folder !== undefined && { folder }),
   });
@@ -111,19 +117,19 @@ export function noteWaiting(
   const hosts = input.profile.hosts
     .map(({ name }) => name)
     .filter((name) => missing.some((id) => id.startsWith(`${name}/`)));
-  const unasked = actions.flatMap((action) => (action.kind === 'request' ? action.leaves : [])).length;
-  const one = missing.length === 1;
-  const held = one
+  const newRequestCount = actions.flatMap((action) => (action.kind === 'request' ? action.leaves : [])).length;
+  const isOne = missing.length === 1;
+  const consequence = isOne
     ? t`until it arrives, anything that needs it is left unchanged.`
     : t`until they arrive, the members that need them are left unchanged.`;
-  if (unasked === total)
+  if (newRequestCount === total)
     return note('waiting-for-certificates', hosts, {
       what: t`${total} ${total === 1 ? t`certificate needs` : t`certificates need`} to be signed by the external CA: ${names}.`,
-      why: `${one ? t`A CSR is created for it` : t`CSRs are created for them`}; ${held}`,
+      why: `${isOne ? t`A CSR is created for it` : t`CSRs are created for them`}; ${consequence}`,
     });
   return note('waiting-for-certificates', hosts, {
     what: `${formatMissing(waiting)}: ${names}.`,
-    why: t`The external CA must sign ${one ? t`it` : t`them`}; ${held}`,
+    why: t`The external CA must sign ${isOne ? t`it` : t`them`}; ${consequence}`,
     remedy: [t`To list the CSRs and their locations:`, `etcd-wizard certs requests ${profileArg}`],
   });
 }

@@ -18,7 +18,7 @@ import { guardDataDisks } from './disks/guard.ts';
 import { resolveDisks } from './disks/missing.ts';
 import { withFallbacks } from './fallback.ts';
 import type { Findings, PreflightFinding } from './finding.ts';
-import { flattenFindings, note, warn } from './finding.ts';
+import { flattenFindings, isBlocked, note, warn } from './finding.ts';
 import { planHostActions, planInstallation } from './host-actions.ts';
 import type { PlanInput } from './input.ts';
 import type { OperationPlan } from './operation.ts';
@@ -49,18 +49,21 @@ import { buildClusterView, type ClusterView, type HostView, isRunning } from './
 export function planCluster(input: PlanInput, operation: OperationPlan = {}): Plan {
   const cluster = buildClusterView(input);
   const plan = guardDataDisks(cluster, buildPlan(input, cluster, operation));
-  const safe = refuseIfUnsafe(cluster, {
+  const planWithSkipped = {
     ...plan,
     ...summarizeSkipped(cluster, plan.actions),
     findings: [...plan.findings, ...(input.skipped ?? [])],
-  });
+  };
+  // Every plan passes these guards, also one that an operation has built itself.
+  const safePlan = refuseIfUnsafe(cluster, planWithSkipped);
   const followsProfile = !operation.replace && !isRenewal(input);
-  const checked = withFallbacks(cluster, checkNextStarts(cluster, safe, { followsProfile }));
-  return withOutages(cluster, checkQuota(cluster, checked));
+  const planWithSafeStarts = withFallbacks(cluster, checkNextStarts(cluster, safePlan, { followsProfile }));
+  return withOutages(cluster, checkQuota(cluster, planWithSafeStarts));
 }
 
-function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationPlan): Plan {
-  const { state, token, hosts } = cluster;
+/** The values that this run decides, and that later runs reuse. */
+function resolveValues(input: PlanInput, cluster: ClusterView): Plan['resolved'] {
+  const { token, hosts } = cluster;
   const versions = {
     ...input.state.resolved?.versions,
     ...Object.fromEntries(hosts.flatMap(({ name, version }) => (version === undefined ? [] : [[name, version]]))),
@@ -69,7 +72,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
   const archives = mergeResolvedArchives(input);
   const revoked = listRevoked(cluster);
   const { packageOnlyHosts } = toUpgradeTarget(cluster);
-  const resolved = {
+  return {
     token,
     versions,
     ...(packageOnlyHosts.length > 0 && { packageOnlyHosts }),
@@ -78,10 +81,16 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
     ...(revoked.length > 0 && { revoked }),
     ...resolveDisks(cluster),
   };
+}
+
+/** The fields of a plan that do not depend on its checks and actions. */
+function describeCluster(input: PlanInput, cluster: ClusterView): Omit<Plan, 'findings' | 'actions'> {
+  const { state, hosts } = cluster;
+  const resolved = resolveValues(input, cluster);
   const down = hosts.map(({ name }) => name).filter((name) => !input.observed?.serving.includes(name));
   const isDegraded = state === 'running' && down.length > 0;
   const { formerPorts } = input;
-  const base = {
+  return {
     cluster: input.profile.name,
     state,
     resolved,
@@ -89,51 +98,61 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
     ...(isDegraded && { down }),
     ...(!cluster.serves && hasRunningMajority(cluster) && { isUnresponsive: true as const }),
   };
+}
+
+/** The actions of a replay, before the operation arranges them. */
+function planSteps(
+  input: PlanInput,
+  cluster: ClusterView,
+  operation: OperationPlan,
+  requests: RequestPlan | undefined,
+): Action[] {
+  const isWaiting = requests?.waiting !== undefined;
+  const orderedHosts = orderRestarts(cluster);
+  const planHost = (view: HostView): Action[] => {
+    if (requests?.isHeldBack(view.name)) return requests.actionsFor(view);
+    if (isTrustUpdateOnly(cluster, view)) return planAdoptedTrust(cluster, view);
+    const actions = planHostActions(cluster, view, operation.prepareHost);
+    return operation.arrangeHost?.(cluster, view, actions) ?? actions;
+  };
+  return [
+    ...planPhase(input.state),
+    ...(isWaiting ? [] : planRaftSnapshot(cluster)),
+    ...planController(cluster, requests),
+    ...orderFirstRound(cluster, orderedHosts).filter(isParticipant(cluster)).flatMap(planHost),
+    // No member listens with TLS before all can dial with it.
+    ...(isWaiting ? [] : planSecondRound(cluster, orderedHosts)),
+    ...(isWaiting || isRenewal(input) ? [] : planUsers(cluster)),
+  ];
+}
+
+function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationPlan): Plan {
+  const base = describeCluster(input, cluster);
   if (operation.replace) return { ...base, ...operation.replace(cluster) };
   const findings = preflight(cluster, operation.check);
-  if (findings.some(({ severity }) => severity === 'stop'))
-    return { ...base, findings, actions: [], ...operation.unblock?.(cluster, findings) };
+  if (isBlocked({ findings })) return { ...base, findings, actions: [], ...operation.unblock?.(cluster, findings) };
   const requests = planRequests(cluster);
-  // The configuration depends on the version, which apt knows only once it has its lists.
-  const unlisted =
-    isRenewal(input) || requestsComeFirst(cluster, requests)
-      ? []
-      : hosts.filter((view) => view.needsPackage && view.version === undefined);
-  if (unlisted.length > 0)
+  // The configuration depends on etcd's version, which apt knows only once it has its lists. Such hosts get the package first.
+  const installsNow = !isRenewal(input) && !requestsComeFirst(cluster, requests);
+  const hostsWithoutVersion = cluster.hosts.filter((view) => view.needsPackage && view.version === undefined);
+  if (installsNow && hostsWithoutVersion.length > 0)
     return {
       ...base,
-      findings: [...findings, notePackageLists(unlisted)],
-      actions: unlisted.flatMap(planInstallation),
+      findings: [...findings, notePackageLists(hostsWithoutVersion)],
+      actions: hostsWithoutVersion.flatMap(planInstallation),
       unfinished: true,
     };
   const waiting = requests?.waiting;
-  const order = orderRestarts(cluster);
-  const planHost = (view: HostView) => planHostActions(cluster, view, operation.prepareHost);
-  const steps = [
-    ...planPhase(input.state),
-    ...(waiting ? [] : planRaftSnapshot(cluster)),
-    ...planController(cluster, requests),
-    ...orderFirstRound(cluster, order)
-      .filter(isParticipant(cluster))
-      .flatMap((view) =>
-        requests?.isHeldBack(view.name)
-          ? requests.actionsFor(view)
-          : isTrustUpdateOnly(cluster, view)
-            ? planAdoptedTrust(cluster, view)
-            : (operation.arrangeHost?.(cluster, view, planHost(view)) ?? planHost(view)),
-      ),
-    // No member listens with TLS before all can dial with it.
-    ...(waiting ? [] : planSecondRound(cluster, order)),
-    ...(waiting || isRenewal(input) ? [] : planUsers(cluster)),
-  ];
+  const steps = planSteps(input, cluster, operation, requests);
   const arranged = operation.arrange?.(cluster, steps);
-  // A member leaves only when the certificates of its successor are there.
+  // An operation's own steps wait for the external CA. For example, a member leaves only when its successor has
+  // certificates.
   const actions =
     waiting && arranged
       ? steps.filter(({ kind, host }) => kind === 'request' || host === 'controller')
       : (arranged?.actions ?? steps);
   const unwritable = listUnwritable(findings, actions);
-  // Stop before any other host is changed.
+  // A read-only host that needs files blocks the plan, so that no other host is changed first.
   if (unwritable.length > 0)
     return {
       ...base,
@@ -189,8 +208,7 @@ export function listLeavesToSign({ actions }: Plan): LeafSpec[] {
  * than when the cluster was last verified.
  */
 export function needsAuthority({ profile, state }: Pick<PlanInput, 'profile' | 'state'>, plan: Plan): boolean {
-  if (plan.removal || profile.ca.source === 'self-signed' || plan.findings.some(({ severity }) => severity === 'stop'))
-    return false;
+  if (plan.removal || profile.ca.source === 'self-signed' || isBlocked(plan)) return false;
   if (listLeavesToSign(plan).length > 0) return true;
   if (hasOwnAuthority(profile)) return state.ca.client === undefined;
   return state.caPlace !== undefined && state.rotation === undefined && state.caPlace !== formatCaPlace(profile);
@@ -198,33 +216,33 @@ export function needsAuthority({ profile, state }: Pick<PlanInput, 'profile' | '
 
 function planController(cluster: ClusterView, requests: RequestPlan | undefined): Action[] {
   const { anchors, ca, input } = cluster;
-  const own = hasOwnAuthority(input.profile);
-  const missing = anchors.filter((anchor) => input.state.ca[anchor] === undefined);
+  const hasOwnCa = hasOwnAuthority(input.profile);
+  const missingCas = anchors.filter((anchor) => input.state.ca[anchor] === undefined);
   // An adopted cluster without TLS gets its CA by its first replay.
-  if (missing.length > 0 && postponesOtherWork(input) && cluster.hosts.some(({ former }) => former)) return [];
-  const rest = requests?.controllerActions ?? planClients(cluster);
-  if (missing.length === 0) return rest;
-  if (!own) {
-    const prints = [...new Set(anchors.flatMap((anchor) => ca[anchor]?.fingerprint ?? []))];
-    // Shortened, but enough to distinguish two CAs of one name.
-    const short = prints.map((print) => `${print.slice(0, 'SHA256:'.length + 11)}…`).join(', ');
+  if (missingCas.length > 0 && postponesOtherWork(input) && cluster.hosts.some(({ former }) => former)) return [];
+  const clientActions = requests?.controllerActions ?? planClients(cluster);
+  if (missingCas.length === 0) return clientActions;
+  if (!hasOwnCa) {
+    const fingerprints = [...new Set(anchors.flatMap((anchor) => ca[anchor]?.fingerprint ?? []))];
+    // The fingerprints are shortened, but long enough to distinguish two CAs of one name.
+    const shortFingerprints = fingerprints.map((print) => `${print.slice(0, 'SHA256:'.length + 11)}…`).join(', ');
     const adopt = planAction('adopt-ca', 'controller', {
       id: 'adopt-ca',
-      anchors: missing,
-      title: t`trust ${input.authority?.name ?? t`the profile’s CA`}${short && ` (${short})`}`,
-      // For the user to compare with the external CA.
-      why: t`Its certificate is stored on this computer and copied to every member; its key stays where it is.${short && t` Its fingerprint is ${formatList(prints)}.`}`,
+      anchors: missingCas,
+      title: t`trust ${input.authority?.name ?? t`the profile’s CA`}${shortFingerprints && ` (${shortFingerprints})`}`,
+      // The user can compare the whole fingerprint with that of the external CA.
+      why: t`Its certificate is stored on this computer and copied to every member; its key stays where it is.${shortFingerprints && t` Its fingerprint is ${formatList(fingerprints)}.`}`,
     });
-    return [...adopt, ...rest];
+    return [...adopt, ...clientActions];
   }
   const parent = input.profile.ca.source === 'self-signed' ? undefined : (input.authority?.name ?? t`the existing CA`);
   const mint = planAction('mint-ca', 'controller', {
     id: 'mint-ca',
-    anchors: missing,
-    title: describeNewCas(missing, parent),
-    why: t`${input.profile.name} has none yet; ${missing.length > 1 ? t`their keys stay` : t`its key stays`} on this computer.${parent ? t` Members trust nothing else: certificates signed directly by the parent CA are rejected.` : ''}`,
+    anchors: missingCas,
+    title: describeNewCas(missingCas, parent),
+    why: t`${input.profile.name} has none yet; ${missingCas.length > 1 ? t`their keys stay` : t`its key stays`} on this computer.${parent ? t` Members trust nothing else: certificates signed directly by the parent CA are rejected.` : ''}`,
   });
-  return [...mint, ...rest];
+  return [...mint, ...clientActions];
 }
 
 /** @param parent the CA that signs them; absent if they are self-signed */
@@ -239,15 +257,19 @@ function describeNewCas(anchors: readonly string[], parent: string | undefined):
 /** While adopted members still run as they were built, or a move is unfinished, a change of members leaves all others as they are. */
 const isParticipant = ({ input, hosts }: ClusterView) => {
   const { allowed } = input;
-  const isMixed = postponesOtherWork(input) && hosts.some(({ former }) => former !== undefined);
-  return ({ name }: HostView): boolean => !(isMixed || allowed.isMidMove) || allowed.joining?.includes(name) === true;
+  const hasUnconvertedMembers = postponesOtherWork(input) && hosts.some(({ former }) => former !== undefined);
+  return ({ name }: HostView): boolean =>
+    !(hasUnconvertedMembers || allowed.isMidMove) || allowed.joining?.includes(name) === true;
 };
 
 /** Members that are down come first, the leader last: each change of leader costs an election. */
 export function orderRestarts({ hosts, state, input: { observed } }: ClusterView): HostView[] {
   if (state !== 'running') return hosts;
-  const rank = (view: HostView) =>
-    !isRunning(view) || observed?.serving.includes(view.name) === false ? 0 : view.name === observed?.leader ? 2 : 1;
+  const rank = (view: HostView) => {
+    const isDown = !isRunning(view) || observed?.serving.includes(view.name) === false;
+    if (isDown) return 0;
+    return view.name === observed?.leader ? 2 : 1;
+  };
   return [...hosts].sort((a, b) => rank(a) - rank(b));
 }
 

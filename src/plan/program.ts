@@ -14,56 +14,77 @@ export interface Program extends Pick<RuntimeHost, 'version' | 'binary' | 'image
   /** The package manager has a later version of the installed package, which was asked for. */
   upgradesPackage: boolean;
   archive?: HostArchive;
-  /** The links to a release archive are taken away, so that this etcd is found again. */
+  /**
+   * Set in the rollback of an upgrade: the etcd that is used again once the links to the release archive are removed.
+   */
   returnsTo?: PreviousEtcd | undefined;
 }
 
-export function selectProgram(
-  input: PlanInput,
-  {
-    facts,
-    runtime,
-    goArch,
-    presentImage,
-  }: { facts: HostFacts; runtime: Runtime; goArch: string; presentImage?: string },
-): Program {
-  const { profile, embedded, allowed } = input;
-  const { installed, candidate } = facts.package;
-  const source =
-    embedded || runtime.runsImage ? undefined : (profile.etcd.install ?? (facts.etcd ? 'present' : 'package'));
-  const needsPackage = source === 'package' && (installed === undefined || isPackageDamaged(profile, facts));
-  const upgradesPackage =
-    isPackageUpgrade(input) &&
-    !runtime.runsImage &&
-    installed !== undefined &&
-    candidate !== undefined &&
-    candidate !== installed;
-  const archive = source === 'archive' ? inspectHostArchive(input, facts, goArch) : undefined;
-  const previous = allowed.packages === 'upgrade' ? undefined : allowed.packages?.[facts.host];
-  const returnsTo = facts.etcd?.path === getProgramLink('etcd') ? previous : undefined;
-  const etcd = returnsTo ?? facts.etcd;
-  const offered = candidate ?? (needsPackage ? installed : undefined);
-  const packaged = offered === undefined ? undefined : parseUpstreamVersion(offered);
-  const image = profile.etcd.image ?? presentImage;
-  const version = runtime.runsImage
-    ? (profile.etcd.version ?? parseImageVersion(image ?? ''))
-    : (embedded?.etcdVersion ?? (archive ?? (needsPackage || upgradesPackage ? { version: packaged } : etcd))?.version);
-  return {
-    needsPackage,
-    upgradesPackage,
-    archive,
-    returnsTo,
-    version,
-    binary:
-      embedded?.etcdPath ??
-      (archive ? getProgramLink('etcd') : needsPackage ? PACKAGE_BINARY : (etcd?.path ?? PACKAGE_BINARY)),
-    // The last number of the tag counts Kubernetes' builds. The present image stays if its etcd version is right.
-    image: profile.etcd.image ?? (parseImageVersion(image ?? '') === version ? image : undefined),
-  };
+interface ProgramHost {
+  facts: HostFacts;
+  runtime: Runtime;
+  goArch: string;
+  /** The image in the host's present manifest. */
+  presentImage?: string;
 }
 
 const PACKAGE_BINARY = '/usr/bin/etcd';
 
-/** The program of an installed package is gone, may not be executed, or is something else. */
+export function selectProgram(input: PlanInput, { facts, runtime, goArch, presentImage }: ProgramHost): Program {
+  const { profile, embedded } = input;
+  const { installed, candidate } = facts.package;
+  const source = embedded || runtime.runsImage ? undefined : chooseSource(profile, facts);
+  const needsPackage = source === 'package' && (installed === undefined || isPackageDamaged(profile, facts));
+  const hasNewerPackage = installed !== undefined && candidate !== undefined && candidate !== installed;
+  const upgradesPackage = isPackageUpgrade(input) && !runtime.runsImage && hasNewerPackage;
+  const archive = source === 'archive' ? inspectHostArchive(input, facts, goArch) : undefined;
+  const returnsTo = findRollbackTarget(input, facts);
+  const choice = { needsPackage, upgradesPackage, archive, returnsTo };
+
+  const image = profile.etcd.image ?? presentImage;
+  const imageVersion = parseImageVersion(image ?? '');
+  const version = runtime.runsImage
+    ? (profile.etcd.version ?? imageVersion)
+    : (embedded?.etcdVersion ?? findBinaryVersion(choice, facts));
+  return {
+    ...choice,
+    version,
+    binary: embedded?.etcdPath ?? findBinaryPath(choice, facts),
+    // The last number of the tag counts Kubernetes' builds. The present image stays if its etcd version is right.
+    image: profile.etcd.image ?? (imageVersion === version ? image : undefined),
+  };
+}
+
+/** Unless the profile names a source, an installed etcd is used, and else the package. */
+const chooseSource = ({ etcd }: PlanInput['profile'], facts: HostFacts) =>
+  etcd.install ?? (facts.etcd ? 'present' : 'package');
+
+/** The etcd that the host returns to, if this run rolls back an upgrade and the host already uses the release archive. */
+function findRollbackTarget({ allowed: { packages } }: PlanInput, facts: HostFacts): PreviousEtcd | undefined {
+  const usesArchive = facts.etcd?.path === getProgramLink('etcd');
+  return usesArchive && typeof packages === 'object' ? packages[facts.host] : undefined;
+}
+
+type SourceChoice = Pick<Program, 'needsPackage' | 'upgradesPackage' | 'archive' | 'returnsTo'>;
+
+/** @returns undefined if the version is not known yet */
+function findBinaryVersion(
+  { needsPackage, upgradesPackage, archive, returnsTo }: SourceChoice,
+  facts: HostFacts,
+): string | undefined {
+  if (archive) return archive.version;
+  if (!needsPackage && !upgradesPackage) return (returnsTo ?? facts.etcd)?.version;
+  // Without a candidate, a damaged package is reinstalled in the same version.
+  const packageVersion = facts.package.candidate ?? facts.package.installed;
+  return packageVersion === undefined ? undefined : parseUpstreamVersion(packageVersion);
+}
+
+function findBinaryPath({ needsPackage, archive, returnsTo }: SourceChoice, facts: HostFacts): string {
+  if (archive) return getProgramLink('etcd');
+  if (needsPackage) return PACKAGE_BINARY;
+  return (returnsTo ?? facts.etcd)?.path ?? PACKAGE_BINARY;
+}
+
+/** Whether the binary of an installed package is gone, is not executable, or is no etcd. */
 const isPackageDamaged = ({ etcd: { program } }: PlanInput['profile'], { etcd, etcdBroken }: HostFacts): boolean =>
   program === undefined && etcd === undefined && (etcdBroken === undefined || etcdBroken.path === PACKAGE_BINARY);

@@ -29,48 +29,50 @@ import { getDatabasePath } from './quota.ts';
 import { getVersionLink, listReplacedFolders } from './replaced-keys.ts';
 import { canNeedRequests, getPendingKeyPath } from './requests.ts';
 
-/** Lists the old addresses that a host has for a time, so that any later run can remove them. /run is emptied by a boot, as they are. */
+/**
+ * This file lists the old addresses that a host has only for the time of a move, so that any later run can remove them.
+ * A boot removes both those addresses and the files in /run.
+ */
 export const OLD_ADDRESSES_FILE = '/run/etcd-wizard.addresses';
 
-/** By member name, for every layout that the host may have. Of keys also the public key, which identifies a key whose checksum is unknown here. */
-export const listFactQuestions = (
+/**
+ * The facts to gather, by member name. A host's init system is not known yet, so they cover every layout that it may have. Of a private
+ * key they ask only for the checksum and the public key, which identifies a key whose checksum this computer does not know.
+ */
+export function listFactQuestions(
   profile: Profile,
   embedded?: Embedded,
   state?: Pick<ControllerState, 'adopted' | 'issued'>,
   jobs: readonly JobPlan[] = [],
-): Map<string, FactQuestions> =>
-  new Map(
-    profile.hosts.map((host) => {
-      const questions = listQuestions(profile, listPossibleLayouts(profile, host, embedded), jobs);
-      return [
-        host.name,
-        {
-          ...questions,
-          files: unique([
-            ...questions.files,
-            ...listTrustFiles(state?.adopted?.[host.name]),
-            ...['client', 'peer'].flatMap((port) => state?.adopted?.[host.name]?.settings[`${port}-crl-file`] ?? []),
-          ]),
-          knownKeys: Object.entries(state?.issued ?? {}).flatMap(([id, { keySha256 }]) =>
-            id.startsWith(`${host.name}/`) && keySha256 !== '' ? [keySha256] : [],
-          ),
-        },
-      ];
-    }),
-  );
+): Map<string, FactQuestions> {
+  const questionsByHost = new Map<string, FactQuestions>();
+  for (const host of profile.hosts) {
+    const questions = listQuestions(profile, listPossibleLayouts(profile, host, embedded), jobs);
+    const adopted = state?.adopted?.[host.name];
+    const adoptedCrls = ['client', 'peer'].flatMap((port) => adopted?.settings[`${port}-crl-file`] ?? []);
+    const files = unique([...questions.files, ...listTrustFiles(adopted), ...adoptedCrls]);
+    const knownKeys = Object.entries(state?.issued ?? {}).flatMap(([id, { keySha256 }]) =>
+      id.startsWith(`${host.name}/`) && keySha256 !== '' ? [keySha256] : [],
+    );
+    questionsByHost.set(host.name, { ...questions, files, knownKeys });
+  }
+  return questionsByHost;
+}
 
 function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: readonly JobPlan[]): FactQuestions {
-  const each = (pick: (layout: Layout) => readonly (string | undefined)[]): string[] => [
+  // Collects values from all layouts, without duplicates.
+  const collect = (pick: (layout: Layout) => readonly (string | undefined)[]): string[] => [
     ...new Set(layouts.flatMap(pick).filter((path) => path !== undefined)),
   ];
-  const onHost = layouts.some(({ kind }) => kind !== 'embedded');
-  const needsProgram = onHost && !layouts.some((layout) => getRuntime(layout).runsImage);
+  const isRealHost = layouts.some(({ kind }) => kind !== 'embedded');
+  const needsProgram = isRealHost && !layouts.some((layout) => getRuntime(layout).runsImage);
   const fromArchive = needsProgram && profile.etcd.install === 'archive';
-  const names = onHost ? unique(profile.hosts.flatMap(({ dnsNames }) => dnsNames)) : [];
-  const pairs = each((layout) => Object.keys(layout.certificates));
+  const dnsNames = isRealHost ? unique(profile.hosts.flatMap(({ dnsNames }) => dnsNames)) : [];
+  const programFolders = fromArchive ? [PROGRAM_FOLDER, LINK_FOLDER] : [PACKAGE_FOLDER];
+  const certificateSlots = collect((layout) => Object.keys(layout.certificates));
   return {
     files: [
-      ...each((layout) => [
+      ...collect((layout) => [
         layout.confFile,
         ...getRuntime(layout).listInspectedFiles(layout),
         layout.trust.client,
@@ -80,39 +82,39 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
         ...layout.folders.map(({ path }) => path),
         layout.walDir && posix.dirname(layout.walDir),
       ]),
-      ...(names.length > 0 ? [ETC_HOSTS] : []),
+      ...(dnsNames.length > 0 ? [ETC_HOSTS] : []),
       ...(fromArchive ? listChecksumFiles(profile) : []),
-      ...(onHost ? [OLD_ADDRESSES_FILE, ...each((layout) => [getRestoredMark(layout)])] : []),
-      ...(onHost ? listJobFiles(profile, jobs) : []),
+      ...(isRealHost ? [OLD_ADDRESSES_FILE, ...collect((layout) => [getRestoredMark(layout)])] : []),
+      ...(isRealHost ? listJobFiles(profile, jobs) : []),
     ],
     paths: [
-      ...(onHost ? listToolPaths(profile, jobs) : []),
+      ...(isRealHost ? listToolPaths(profile, jobs) : []),
       ...(fromArchive ? [CURRENT, ...PROGRAMS.map(getProgramLink)] : []),
-      ...(onHost ? each((layout) => [getVersionLink(layout)]) : []),
+      ...(isRealHost ? collect((layout) => [getVersionLink(layout)]) : []),
       // The samples include the database, whose size is compared with the quota.
-      ...(needsProgram ? [GUARD_FILE, ...each(listOwnerSamples)] : each((layout) => [getDatabasePath(layout)])),
+      ...(needsProgram ? [GUARD_FILE, ...collect(listOwnerSamples)] : collect((layout) => [getDatabasePath(layout)])),
     ],
-    ...(onHost && { replaced: each((layout) => listReplacedFolders(layout, profile.name)) }),
-    secrets: each((layout) => [
+    ...(isRealHost && { replaced: collect((layout) => listReplacedFolders(layout, profile.name)) }),
+    secrets: collect((layout) => [
       ...Object.values(layout.certificates).map(({ key }) => key),
       ...listJobSecrets(profile, jobs),
-      ...(canNeedRequests(profile) ? pairs.map((id) => getPendingKeyPath(layout, { id })) : []),
+      ...(canNeedRequests(profile) ? certificateSlots.map((id) => getPendingKeyPath(layout, { id })) : []),
     ]),
     publicKeys: true,
     ...(profile.etcd.program !== undefined && { programs: [profile.etcd.program] }),
-    dataDirs: each(({ dataDir, walDir }) => [dataDir, walDir, onHost ? PACKAGE_DATA_DIR : undefined]),
-    mounts: each((layout) => [
+    dataDirs: collect(({ dataDir, walDir }) => [dataDir, walDir, isRealHost ? PACKAGE_DATA_DIR : undefined]),
+    mounts: collect((layout) => [
       '/',
       ...listDataFolders(layout),
       posix.dirname(layout.confFile),
-      ...(fromArchive ? [PROGRAM_FOLDER, LINK_FOLDER] : needsProgram ? [PACKAGE_FOLDER] : []),
+      ...(needsProgram ? programFolders : []),
     ]),
-    names,
-    // For the source addresses that its peers will see.
-    ...(onHost && { routes: unique(profile.hosts.map(({ address }) => address)) }),
-    services: each((layout) => listBootServices(profile, layout, jobs)),
-    ...(onHost && { launch: each((layout) => (getRuntime(layout).hasAgent ? [] : [layout.serviceName])) }),
-    manifests: each((layout) => (getRuntime(layout).hasAgent ? [posix.dirname(layout.confFile)] : [])),
+    names: dnsNames,
+    // The routes show from which address the host dials each peer.
+    ...(isRealHost && { routes: unique(profile.hosts.map(({ address }) => address)) }),
+    services: collect((layout) => listBootServices(profile, layout, jobs)),
+    ...(isRealHost && { launch: collect((layout) => (getRuntime(layout).hasAgent ? [] : [layout.serviceName])) }),
+    manifests: collect((layout) => (getRuntime(layout).hasAgent ? [posix.dirname(layout.confFile)] : [])),
     ...(needsProgram && (profile.etcd.install ?? 'package') === 'package' && { installs: true as const }),
   };
 }

@@ -1,4 +1,7 @@
-/** Warns if a plan starts a member with a quota that its database already exceeds. Pure. */
+/**
+ * Reports a loss if a plan starts a member with a quota that its database already exceeds, since etcd would then reject
+ * all writes. Every plan that starts a member passes `checkQuota`, except a restore. Pure.
+ */
 
 import { formatBytes } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -15,16 +18,16 @@ import type { ClusterView, HostView } from './view.ts';
 export const getDatabasePath = ({ dataDir }: Layout): string => `${dataDir}/member/snap/db`;
 
 export function checkQuota(cluster: ClusterView, plan: Plan): Plan {
-  // These start with another database than the present one.
+  // A new cluster and a restore start with another database than the present one.
   if (plan.state === 'new' || isRestore(cluster.input)) return plan;
-  const full = cluster.hosts.flatMap((view) => {
+  const fullMembers = cluster.hosts.flatMap((view) => {
     const quota = findNewQuota(view, plan.actions);
     const size = getDatabaseSize(cluster, view);
     return quota !== undefined && size >= quota ? { name: view.name, quota, size } : [];
   });
-  const [largest] = full.toSorted((one, other) => other.size - one.size);
+  const [largest] = fullMembers.toSorted((one, other) => other.size - one.size);
   if (largest === undefined) return plan;
-  const warning = warn('quota-too-small', full, {
+  const warning = warn('quota-too-small', fullMembers, {
     what: t`etcd will reject all writes: its database (${formatBytes(largest.size)}) exceeds the quota (${formatBytes(largest.quota)}).`,
     why: t`quota-backend-bytes is a number of bytes, and defaults to 2 GiB.`,
     remedy: [t`Raise quota-backend-bytes under etcd.extraArgs:`, `etcd-wizard profile edit ${cluster.profileArg}`],
@@ -33,25 +36,31 @@ export function checkQuota(cluster: ClusterView, plan: Plan): Plan {
   return { ...plan, findings: [...plan.findings, warning] };
 }
 
-/** Drop-ins count, too. @returns undefined if the member is not started, has no limit, or already runs with this one */
-function findNewQuota(view: HostView, all: readonly Action[]): number | undefined {
+/**
+ * The quota with which the member will start, including the user's drop-ins.
+ * @returns undefined if the member is not started, has no limit, or already runs with this one
+ */
+function findNewQuota(view: HostView, actions: readonly Action[]): number | undefined {
   const { name, process, runtime, version } = view;
-  if (!all.some((action) => (isStart(action) && action.host === name) || action.starts?.includes(name)))
+  if (!actions.some((action) => (isStart(action) && action.host === name) || action.starts?.includes(name)))
     return undefined;
-  const own = all.filter(({ host }) => host === name);
-  const texts = readHostTexts(view, own);
+  const hostActions = actions.filter(({ host }) => host === name);
+  const texts = readHostTexts(view, hostActions);
   const [{ launch } = {}] = runtime.listLaunches(view, texts);
   if (launch === undefined) return undefined;
   const quota = getQuota({ [QUOTA_FLAG]: readNextSetting(QUOTA_FLAG, { launch, readText: texts.read }, version) });
-  const running = process && describeRunning(process, { readText: readHostTexts(view, []).read }).settings;
-  return running && getQuota(running) === quota ? undefined : quota;
+  const runningSettings = process && describeRunning(process, { readText: readHostTexts(view, []).read }).settings;
+  return runningSettings && getQuota(runningSettings) === quota ? undefined : quota;
 }
 
-/** A member that does not answer catches up with the others. The file comes last, because etcd allocates it 16 MiB ahead. */
+/**
+ * The size that the member reports. One that does not answer will catch up with the largest of the others. The file's
+ * size is the last resort, because etcd allocates it 16 MiB ahead.
+ */
 function getDatabaseSize({ input: { observed } }: ClusterView, { name, facts, layout }: HostView): number {
   const sizes = observed?.databases ?? [];
-  const own = sizes.find(({ member }) => member === name);
-  if (own) return own.bytes;
+  const reportedSize = sizes.find(({ member }) => member === name);
+  if (reportedSize) return reportedSize.bytes;
   if (sizes.length > 0) return Math.max(...sizes.map(({ bytes }) => bytes));
   return facts.files[getDatabasePath(layout)]?.size ?? 0;
 }

@@ -1,6 +1,7 @@
 /**
- * etcd 3.4 logs a v2 request (QGET) for every call of /health. A member replays its log from its last Raft snapshot, which a quiet
- * cluster may never have written, and 3.6 panics at such a request. Pure.
+ * Plans a Raft snapshot before an upgrade from 3.5 to 3.6. etcd 3.4 logs a v2 request (QGET) for every call of /health,
+ * and 3.6 panics at such a request. A member replays its log from its last Raft snapshot, which a quiet cluster may
+ * never have written. Pure.
  */
 import { posix } from 'node:path';
 import { t } from '../base/language.ts';
@@ -18,17 +19,17 @@ declare module './types.ts' {
 }
 
 export function planRaftSnapshot({ hosts, input, state }: ClusterView): Action[] {
-  const upgraded = hosts.filter((view) => {
+  const upgradedHosts = hosts.filter((view) => {
     const change = findVersionChange(view);
-    const isStep = change && getMinorVersion(change.from) === '3.5' && getMinorVersion(change.to) === '3.6';
-    return isStep && input.observed?.serving.includes(view.name);
+    const isFrom35To36 = change && getMinorVersion(change.from) === '3.5' && getMinorVersion(change.to) === '3.6';
+    return isFrom35To36 && input.observed?.serving.includes(view.name);
   });
-  const [first] = upgraded;
+  const [first] = upgradedHosts;
   if (first === undefined || state !== 'running' || isRenewal(input) || postponesOtherWork(input)) return [];
   return planAction('raft-snapshot', first.name, {
     title: t`clear any requests from etcd 3.4 out of the Raft log`,
     why: t`etcd 3.6 does not start with them. If there are any, empty requests make the members write a Raft snapshot. That changes no data, but can take a few minutes.`,
-    members: upgraded.map(({ name, layout: { dataDir, walDir } }) => ({
+    members: upgradedHosts.map(({ name, layout: { dataDir, walDir } }) => ({
       name,
       log: walDir ?? posix.join(dataDir, 'member/wal'),
       snapshots: posix.join(dataDir, 'member/snap'),

@@ -1,4 +1,7 @@
-/** The settings that a member last worked with, for a run that cannot take them from the host's files. Pure. */
+/**
+ * Plans a member's return to the settings in the members' record. `fallback.ts` uses this if the host's own files do
+ * not have the settings that last worked, as after an interrupted run. Pure.
+ */
 
 import type { Profile } from '../profile/schema.ts';
 import { findRecord } from './applied/record.ts';
@@ -31,15 +34,16 @@ export function planRecordedSettings(
   const { input } = cluster;
   const record = findRecord(input.facts);
   if (!record?.isAgreed || record.profile.name !== input.profile.name) return [];
-  const wanted = renderMemberFiles(cluster, view).files;
+  const wantedFiles = renderMemberFiles(cluster, view).files;
   const texts = readHostTexts(view, earlier);
-  // Other files are an intermediate stage of an operation, or the owner's own edit.
-  if (wanted.some(({ path, text }) => texts.read(path)?.text !== text)) return [];
+  // If the member does not start with the profile's files, they are an intermediate stage of an operation or the user's
+  // own edit, and stay.
+  if (wantedFiles.some(({ path, text }) => texts.read(path)?.text !== text)) return [];
 
   const profile = withRecordedSettings(input.profile, record.profile);
   const host = profile.hosts.find(({ name }) => name === view.name) ?? view.host;
-  const recorded = renderMemberFiles({ ...cluster, input: { ...input, profile } }, { ...view, host }).files;
-  const files = recorded.flatMap(({ path, text, owned }): FileChange[] => {
+  const recordedFiles = renderMemberFiles({ ...cluster, input: { ...input, profile } }, { ...view, host }).files;
+  const files = recordedFiles.flatMap(({ path, text, owned }): FileChange[] => {
     const before = texts.read(path)?.text;
     return before === text ? [] : [{ path, content: { kind: 'text', text }, ...owned, change: 'replace', before }];
   });

@@ -11,7 +11,7 @@ export interface Recovery {
    */
   problem: 'reinstalled' | 'data-lost' | 'unreachable' | 'moved' | 'returned';
   hosts: string[];
-  /** The other members. `none`: the problem affects all hosts. */
+  /** Whether the other members have a quorum. `none`: the problem affects all hosts. */
   others: 'quorum' | 'no-quorum' | 'none';
   /** Why the hosts could not be reached. */
   reasons?: string[];
@@ -42,26 +42,29 @@ export class BlockedPlan {
 
 const UNINSPECTED = ['unreachable', 'needs-sudo', 'unreadable'];
 
-/** What a failed run offers. An unreachable host comes first: it may have the data. */
+/**
+ * The recovery that the app offers after a blocked plan. An unreachable host comes before lost data, because it may
+ * still have the data.
+ */
 export function findRecovery(thrown: unknown): Recovery | undefined {
   if (thrown instanceof Error) return findRecovery(thrown.cause);
   if (!(thrown instanceof BlockedPlan)) return undefined;
   const { stops } = thrown;
-  const all = stops.flatMap(({ recovery }) => recovery ?? []);
-  const moved = all.find(({ problem }) => problem === 'moved');
+  const recoveries = stops.flatMap(({ recovery }) => recovery ?? []);
+  const moved = recoveries.find(({ problem }) => problem === 'moved');
   if (moved) return moved;
-  const off = all.filter(({ problem }) => problem === 'unreachable');
-  // Other problems must stay in view.
-  if (off.length > 0 && all.length < stops.length) return undefined;
+  const unreachable = recoveries.filter(({ problem }) => problem === 'unreachable');
+  // If the plan has other blocking findings, too, an offer would hide them.
+  if (unreachable.length > 0 && recoveries.length < stops.length) return undefined;
   // A host that could not be inspected may have the data.
   if (stops.some(({ id, recovery }) => recovery === undefined && UNINSPECTED.includes(id))) return undefined;
-  const chosen = off.length > 0 ? off : all;
-  const [first] = chosen;
+  const offered = unreachable.length > 0 ? unreachable : recoveries;
+  const [first] = offered;
   return (
     first && {
       ...first,
-      hosts: chosen.flatMap(({ hosts }) => hosts),
-      reasons: chosen.flatMap(({ reasons = [] }) => reasons),
+      hosts: offered.flatMap(({ hosts }) => hosts),
+      reasons: offered.flatMap(({ reasons = [] }) => reasons),
     }
   );
 }

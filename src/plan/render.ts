@@ -25,41 +25,39 @@ const SEVERITIES = ['stop', 'warn', 'note'] as const;
  * @param diff adds the changes of every action, file by file, and the warnings that were accepted before
  */
 export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}): string[] {
-  const stops = plan.findings.filter(({ severity }) => severity === 'stop').length;
+  const stopCount = plan.findings.filter(({ severity }) => severity === 'stop').length;
   const parts = splitPlan(plan, diff);
   const findings = SEVERITIES.flatMap((severity) => parts.findings.filter((each) => each.severity === severity))
     .flatMap(formatFinding)
     .map(cleanLine);
-  const end = (words: string) => [...findings, cleanLine(`${plan.cluster}: ${words}`)];
+  const endWith = (conclusion: string) => [...findings, cleanLine(`${plan.cluster}: ${conclusion}`)];
   const changes = parts.changes.map((each) => cleanLine(`${each.loss ? '▲' : '·'} ${formatChange(each)}`));
   if (changes.length > 0) changes.push('');
-  if (stops > 0)
+  if (stopCount > 0)
     return [
       ...changes,
-      ...end(t`nothing is applied until ${stops === 1 ? t`this is` : t`these ${stops} are`} resolved.`),
+      ...endWith(t`nothing is applied until ${stopCount === 1 ? t`this is` : t`these ${stopCount} are`} resolved.`),
     ];
-  if (plan.actions.length === 0 && plan.skipped && !plan.waiting) return end(t`nothing to do on the other hosts.`);
-  if (plan.actions.length === 0 && !plan.renewal && listUnmet(plan).length > 0)
-    return end(t`the hosts do not match the profile, and a replay cannot change that.`);
-  if (plan.actions.length === 0)
-    return end(
-      plan.waiting
-        ? t`nothing to do until the certificates arrive.`
-        : plan.renewal
-          ? t`no certificate is due for renewal.`
-          : plan.removal
-            ? t`nothing of it is installed on any host.`
-            : t`nothing to do, the hosts match the profile.`,
-    );
+  if (plan.actions.length === 0) return endWith(describeEmptyPlan(plan));
   const phase = describePhase(plan);
-  const remarks = [...findings, ...parts.losses.flatMap(formatFinding).map(cleanLine)];
+  const findingsAndLosses = [...findings, ...parts.losses.flatMap(formatFinding).map(cleanLine)];
   return [
     t`Plan for ${phase === undefined ? plan.cluster : `${plan.cluster} (${phase})`}: not applied yet`,
     ...changes,
     ...formatSteps(plan).map(cleanLine),
-    ...(remarks.length > 0 ? ['', ...remarks] : []),
+    ...(findingsAndLosses.length > 0 ? ['', ...findingsAndLosses] : []),
     ...(diff ? plan.actions.flatMap((action) => ['', ...formatActionDiff(action)]) : []),
   ];
+}
+
+function describeEmptyPlan(plan: Plan): string {
+  if (plan.skipped && !plan.waiting) return t`nothing to do on the other hosts.`;
+  if (!plan.renewal && listUnmet(plan).length > 0)
+    return t`the hosts do not match the profile, and a replay cannot change that.`;
+  if (plan.waiting) return t`nothing to do until the certificates arrive.`;
+  if (plan.renewal) return t`no certificate is due for renewal.`;
+  if (plan.removal) return t`nothing of it is installed on any host.`;
+  return t`nothing to do, the hosts match the profile.`;
 }
 
 /** A new cluster has its steps under the names of their phases, and needs no reasons: everything is new. */
@@ -104,21 +102,21 @@ interface Row {
 }
 
 function toRows(groups: readonly Action[][]): Row[] {
-  return groups.map((same) => {
-    const files = same.reduce((sum, action) => sum + (action.kind === 'files' ? action.files.length : 0), 0);
+  return groups.map((group) => {
+    const files = group.reduce((sum, action) => sum + (action.kind === 'files' ? action.files.length : 0), 0);
     return {
-      hosts: [...new Set(same.map(({ host }) => formatPlace(host)))].join(' '),
-      title: same[0]?.title ?? '',
+      hosts: [...new Set(group.map(({ host }) => formatPlace(host)))].join(' '),
+      title: group[0]?.title ?? '',
       count: files > 0 ? formatCount(files, 'file') : '',
-      reasons: listReasons(same),
+      reasons: listReasons(group),
     };
   });
 }
 
-function listReasons(same: readonly Action[]): string[] {
-  const isShared = new Set(same.map(({ why }) => why)).size === 1;
-  const reasons = isShared ? [same[0]?.why ?? ''] : same.map(({ host, why }) => `${formatPlace(host)}: ${why}`);
-  return [...reasons.filter((each) => each !== ''), ...listDetails(same)];
+function listReasons(group: readonly Action[]): string[] {
+  const isShared = new Set(group.map(({ why }) => why)).size === 1;
+  const reasons = isShared ? [group[0]?.why ?? ''] : group.map(({ host, why }) => `${formatPlace(host)}: ${why}`);
+  return [...reasons.filter((each) => each !== ''), ...listDetails(group)];
 }
 
 /** Changes of an action, file by file: a unified diff of public text, a description of certificates and keys. */
@@ -128,21 +126,28 @@ export function formatActionDiff(action: Action): string[] {
     ...[action.why, ...(action.details ?? [])].filter((each) => each !== '').map((each) => `  ${each}`),
     ...action.commands.flatMap((command) => `  $ ${command}`.split('\n')),
   ];
-  if (action.kind === 'client-files') return [...head, ...action.files].map(cleanLine);
-  const body =
-    action.kind === 'files'
-      ? [
-          ...action.folders.map(
-            ({ path, mode, owner, group }) => t`directory ${path}: ${formatMode(mode)}${formatOwner(owner, group)}`,
-          ),
-          ...action.files.flatMap((file) => ['', ...renderFile(file, action.leaves)]),
-        ]
-      : action.kind === 'issue-client' || action.kind === 'import-client'
-        ? formatLeaf(action.leaf)
-        : action.kind === 'request'
-          ? action.leaves.flatMap(formatLeaf)
-          : [];
-  return [...head, ...body].map(cleanLine);
+  return [...head, ...formatActionContent(action)].map(cleanLine);
+}
+
+function formatActionContent(action: Action): string[] {
+  switch (action.kind) {
+    case 'client-files':
+      return action.files;
+    case 'files':
+      return [
+        ...action.folders.map(
+          ({ path, mode, owner, group }) => t`directory ${path}: ${formatMode(mode)}${formatOwner(owner, group)}`,
+        ),
+        ...action.files.flatMap((file) => ['', ...renderFile(file, action.leaves)]),
+      ];
+    case 'issue-client':
+    case 'import-client':
+      return formatLeaf(action.leaf);
+    case 'request':
+      return action.leaves.flatMap(formatLeaf);
+    default:
+      return [];
+  }
 }
 
 function renderFile(file: FileChange, leaves: readonly LeafSpec[]): string[] {

@@ -1,4 +1,7 @@
-/** Judges whether a host that renews its certificates by itself does so. Pure, and light: the health pane loads it. */
+/**
+ * Detects that a host's automatic certificate renewal is failing. Pure, and with few imports, because the health pane
+ * loads it.
+ */
 
 import type { HostFacts } from '../base/facts.ts';
 import { t } from '../base/language.ts';
@@ -8,11 +11,14 @@ import { getDueTime } from '../pki/expiry.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import { readLastResult } from './timer-result.ts';
 
-/** Milliseconds. The host tries every hour, and up to half an hour later than that. */
+/**
+ * How long a certificate may be due before that counts as a failure. The host tries every hour, with a delay of up to
+ * half an hour.
+ */
 const GRACE_MS = 3 * 60 * 60 * 1000;
 
 /**
- * Judges the renewal by a host itself. Health, plan, doctor and `certs list` ask here.
+ * `health`, the plan, the doctor and `certs list` all use this check.
  * @param certificates of the host; one is enough, because all are renewed together
  * @param files of the host; absent if only its certificate is known
  * @returns why the renewal fails, a sentence; undefined if it works, or is not set up

@@ -4,9 +4,12 @@ import { formatStamp } from '../base/format.ts';
 import type { Layout } from '../runtimes/layout.ts';
 import type { ClusterView, HostView } from './view.ts';
 
-const KEPT_MS = 30 * 86_400_000;
+const RETENTION_MS = 30 * 86_400_000;
 
-/** Folders as shell patterns. Data that was moved aside is elsewhere in the backups. */
+/**
+ * The folders that may hold replaced keys, as shell patterns. They leave out the data that was moved aside, which is
+ * elsewhere in the backups.
+ */
 export const listReplacedFolders = (
   { backupRoot, certificateRoot, versionedFolder }: Layout,
   cluster: string,
@@ -15,30 +18,36 @@ export const listReplacedFolders = (
     ? []
     : [
         `${backupRoot}/*${certificateRoot}`,
-        // Logins that have a client certificate for etcdctl.
+        // This folder has the client certificate with which accounts on the host use etcdctl.
         `${backupRoot}/*/etc/etcd-wizard/${cluster}`,
         ...(versionedFolder ? [`${versionedFolder.path}/.versions`] : []),
       ];
 
-/** The link to the present one of the versions. */
+/** The symlink to the active version of the host's certificate folder. */
 export const getVersionLink = ({ versionedFolder }: Layout): string | undefined =>
   versionedFolder && `${versionedFolder.path}/.current`;
 
 /** Keys replaced more than 30 days ago, before the last verification of the cluster, and before any unfinished change. */
 export function listExpiredKeys({ input: { state, now } }: ClusterView, { facts, layout }: HostView): string[] {
   const { rotation, restore, operations = [], provedAt = 0 } = state;
-  const begun = [rotation?.since, restore?.begunAt, ...operations.map(({ begunAt }) => begunAt)];
-  const limit = formatStamp(Math.min(provedAt, now - KEPT_MS, ...begun.filter((at) => at !== undefined)));
-  const present = facts.files[getVersionLink(layout) ?? '']?.target ?? '';
+  const operationStarts = [rotation?.since, restore?.begunAt, ...operations.map(({ begunAt }) => begunAt)];
+  const cutoffStamp = formatStamp(
+    Math.min(provedAt, now - RETENTION_MS, ...operationStarts.filter((at) => at !== undefined)),
+  );
+  const activeVersion = facts.files[getVersionLink(layout) ?? '']?.target ?? '';
   const backups = `${layout.backupRoot}/`;
   return (facts.replacedKeys ?? []).filter((path) => {
-    if (path.startsWith(backups)) return readStamp(path.slice(backups.length)) < limit;
-    // A version was replaced when the present one was made.
-    return !path.includes(`/${present}/`) && readStamp(posix.basename(present)) < limit;
+    if (path.startsWith(backups)) return readStamp(path.slice(backups.length)) < cutoffStamp;
+    // An older version of the certificate folder counts as replaced when the active one was made.
+    return !path.includes(`/${activeVersion}/`) && readStamp(posix.basename(activeVersion)) < cutoffStamp;
   });
 }
 
-/** Folders are named after the time of their run; those that a host renewed by itself have seconds. Others count as new. */
+/**
+ * The time in a folder's name, as a stamp that sorts by date. A run names its folder with such a stamp, and a host's
+ * own renewal with "renewed-" and epoch seconds. Any other name gives "unknown", which sorts after every stamp, so that
+ * its keys stay.
+ */
 function readStamp(name: string): string {
   const [, seconds] = /^renewed-(\d{9,11})$/.exec(name) ?? [];
   return seconds === undefined ? (/^\d{8}T\d{6}Z/.exec(name)?.[0] ?? 'unknown') : formatStamp(Number(seconds) * 1000);

@@ -14,11 +14,17 @@ import { tryInspect } from './view.ts';
 /** True if certificates need requests; known once the CA has been examined. */
 export const hasExternalCa = ({ authority }: Pick<PlanInput, 'authority'>): boolean => authority?.signs === 'requests';
 
-/** The profile names no CA key. A PKCS#12 file may still contain it. */
+/**
+ * Whether certificates may need signing requests, because the profile names no key for its CA. A PKCS#12 file may still
+ * turn out to contain it.
+ */
 export const canNeedRequests = (profile: Pick<Profile, 'ca'>): boolean =>
   profile.ca.source === 'existing' && !hasOwnAuthority(profile) && profile.ca.existing?.keyFile === undefined;
 
-/** Beside the certificate folder, not in it: each new version of that folder copies its contents. */
+/**
+ * Pending keys lie beside the certificate folder, not in it, because each new version of that folder copies its
+ * contents.
+ */
 export const getPendingFolder = ({ certificateRoot }: Pick<Layout, 'certificateRoot'>): string =>
   `${certificateRoot}.pending`;
 
@@ -38,7 +44,8 @@ export function findOpenRequest(
   leaf: LeafSpec,
   pending: FileFact | 'here' | undefined,
 ): RequestRecord | undefined {
-  // The thief may have the key of any earlier request.
+  // After a theft, no key from before it may be signed: the thief may have the key of any earlier request. Every
+  // `--stolen` passes here.
   if (state.beginsPhase && state.rotation?.stolen) return undefined;
   const record = state.requests?.[leaf.id];
   if (record === undefined || pending === undefined || serializeRequest(record.spec) !== serializeRequest(leaf))

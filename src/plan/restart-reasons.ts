@@ -21,20 +21,20 @@ export function listRestartReasons(
 ): string[] {
   const { process, current, former, runtime } = view;
   if (former) return [t`it still uses its original setup`];
-  const wanted = pickRestartSettings(variables);
-  const effective = process ? runtime.readProcessSettings(process, variables) : {};
-  const isKnown = Object.keys(effective).some((name) => name.startsWith('ETCD_'));
-  const given = pickRestartSettings((isKnown ? effective : current) ?? {});
+  const wantedSettings = pickRestartSettings(variables);
+  const processSettings = process ? runtime.readProcessSettings(process, variables) : {};
+  const showsSettings = Object.keys(processSettings).some((name) => name.startsWith('ETCD_'));
+  const currentSettings = pickRestartSettings((showsSettings ? processSettings : current) ?? {});
   const overridden = findOverrides(view, variables);
-  const changed = Object.keys({ ...wanted, ...given }).filter(
-    (name) => wanted[name] !== given[name] && !overridden.has(name),
+  const changedNames = Object.keys({ ...wantedSettings, ...currentSettings }).filter(
+    (name) => wantedSettings[name] !== currentSettings[name] && !overridden.has(name),
   );
-  const differing = texts.filter(({ before, content }) => content.kind !== 'text' || before !== content.text);
+  const changedFiles = texts.filter(({ before, content }) => content.kind !== 'text' || before !== content.text);
   return [
     ...runtime.listRestartReasons(view, {
-      changedSettings: changed.length > 0 ? t`${formatSome(changed)} changed` : undefined,
+      changedSettings: changedNames.length > 0 ? t`${formatSome(changedNames)} changed` : undefined,
       wanted: files,
-      written: listWrittenFiles(differing),
+      written: listWrittenFiles(changedFiles),
     }),
     ...(trustChanged ? [t`the trusted CA is read only at startup`] : []),
   ];
@@ -59,8 +59,8 @@ export const changesDisksOnly = ({ before, content }: Pick<FileChange, 'before' 
   withoutDiskSettings(before) === withoutDiskSettings(content.text);
 
 /**
- * Leaves out ETCD_INITIAL_*, which etcd ignores once it has data. Only ETCD_ variables lead to a restart: put others into the
- * unit, whose changes do, too.
+ * The variables whose change needs a restart: all of etcd's but ETCD_INITIAL_*, which it ignores once it has data. A
+ * variable without the prefix ETCD_ belongs in the unit file, since a change of that file causes a restart, too.
  */
 function pickRestartSettings(variables: Readonly<Record<string, string>>): Record<string, string> {
   return Object.fromEntries(

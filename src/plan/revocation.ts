@@ -35,16 +35,21 @@ export const identifyAuthority = ({ publicKey }: Pick<CertificateInfo, 'publicKe
  * `profile recover`, and adopted members may have a list of their own.
  */
 export const listRevoked = memoizeRecent(1, (cluster: ClusterView): RevokedCertificate[] => {
-  const known = cluster.input.state.resolved?.revoked ?? [];
-  const serials = new Set(known.map(({ serial }) => serial));
-  const found = PORTS.flatMap((port) => {
+  const recorded = cluster.input.state.resolved?.revoked ?? [];
+  const serials = new Set(recorded.map(({ serial }) => serial));
+  const onHosts = PORTS.flatMap((port) => {
     const authorities = getTrustedCas(cluster, port).map(identifyAuthority);
     return cluster.hosts.flatMap((view) => {
       const list = readList(view.facts.files[getListPath(view, port) ?? '']);
       return (list?.serials ?? []).map((serial) => ({ serial, at: list?.thisUpdate ?? 0, authorities }));
     });
   });
-  return [...known, ...found.filter(({ serial }) => !serials.has(serial) && serials.add(serial))];
+  const revoked = [...recorded];
+  for (const certificate of onHosts) {
+    if (!serials.has(certificate.serial)) revoked.push(certificate);
+    serials.add(certificate.serial);
+  }
+  return revoked;
 });
 
 export const isRevoked = (cluster: ClusterView, { serial }: CertificateInfo): boolean =>
@@ -58,13 +63,16 @@ export function listRefusedSerials({ revocations, dataDir }: Layout, { files, et
   return isInEffect ? (readList(files[revocations])?.serials ?? []) : [];
 }
 
-/** Under OpenRC the flag is in the service script. */
+/**
+ * The CRL file that the member uses on a port. Under OpenRC the flag is in the service script, not in the
+ * configuration.
+ */
 const getListPath = ({ current, layout, facts }: HostView, port: Anchor): string | undefined =>
   facts.files[layout.unitFile ?? '']?.content?.includes(`\n${port}-crl-file=`)
     ? layout.revocations
     : current?.[`ETCD_${port.toUpperCase()}_CRL_FILE`];
 
-/** Before 3.6 etcd reads PEM, too. */
+/** Reads a CRL in DER or PEM, since etcd before 3.6 accepts both. */
 function readList(file: FileFact | undefined): ReturnType<typeof parseCrl> {
   if (file?.content === undefined) return undefined;
   const bytes = file.base64 === undefined ? Buffer.from(file.content) : Buffer.from(file.base64, 'base64');
@@ -84,49 +92,48 @@ export interface Revocations {
 
 /** The certificates that need a CRL entry: certificates of a CA that members no longer trust are refused anyway. */
 export const getRevocations = memoizeRecent(1, (cluster: ClusterView): Revocations => {
-  const kept = findSerialInUse(cluster);
-  const revoked = listRevoked(cluster).filter(({ serial }) => serial !== kept);
-  // Another CA may have signed a former one, and accepts its certificates.
-  const others = [...Object.values(cluster.cas).flat(), ...cluster.formerCas].filter(
+  const serialInUse = findSerialInUse(cluster);
+  const revoked = listRevoked(cluster).filter(({ serial }) => serial !== serialInUse);
+  // A trusted CA may have signed a former one, and then accepts that one's certificates, too.
+  const intermediates = [...Object.values(cluster.cas).flat(), ...cluster.formerCas].filter(
     ({ issuer, subject }) => issuer !== subject,
   );
-  const accepts = (port: Anchor) => {
-    const trusted = getTrustedCas(cluster, port);
-    return ({ authorities }: RevokedCertificate) =>
-      authorities.some((id) => {
-        const known = others.filter((ca) => identifyAuthority(ca) === id);
-        return trusted.some(
-          (ca) => identifyAuthority(ca) === id || known.some((former) => chainsTo(former, ca, others)),
-        );
-      });
+  const isTrusted = (authorityId: string, trustedCas: readonly CertificateInfo[]) => {
+    if (trustedCas.some((ca) => identifyAuthority(ca) === authorityId)) return true;
+    const issuers = intermediates.filter((ca) => identifyAuthority(ca) === authorityId);
+    return issuers.some((issuer) => trustedCas.some((ca) => chainsTo(issuer, ca, intermediates)));
   };
-  const ports = PORTS.filter((port) => revoked.some(accepts(port)));
-  return { revoked: revoked.filter((each) => ports.some((port) => accepts(port)(each))), ports };
+  const trustedByPort = { client: getTrustedCas(cluster, 'client'), peer: getTrustedCas(cluster, 'peer') };
+  const wouldAccept = (port: Anchor, { authorities }: RevokedCertificate) =>
+    authorities.some((id) => isTrusted(id, trustedByPort[port]));
+  const ports = PORTS.filter((port) => revoked.some((each) => wouldAccept(port, each)));
+  return { revoked: revoked.filter((each) => ports.some((port) => wouldAccept(port, each))), ports };
 });
 
 /**
- * The certificate with which this machine asks the members, while an external CA has not signed its successor. Refused, it would leave
- * no client that could install the successor.
+ * The serial number of the certificate with which this computer reaches the members, while an external CA has not
+ * signed its successor. It must stay off the CRL, or no client would be left that could install the successor.
  */
 function findSerialInUse({ input }: ClusterView): string | undefined {
   if (!hasExternalCa(input)) return undefined;
   const { clients, requests } = input.state;
-  const own = listClientsByRights(input.profile).find(({ commonName }) => clients[commonName] !== undefined);
-  if (own === undefined || requests?.[`client/${own.commonName}`]?.certificatePem !== undefined) return undefined;
-  return tryInspect(input, clients[own.commonName] ?? '')?.serial;
+  const ownClient = listClientsByRights(input.profile).find(({ commonName }) => clients[commonName] !== undefined);
+  if (ownClient === undefined || requests?.[`client/${ownClient.commonName}`]?.certificatePem !== undefined)
+    return undefined;
+  return tryInspect(input, clients[ownClient.commonName] ?? '')?.serial;
 }
 
-/** The list, unless the host has one with the same serial numbers. */
+/** Writes the CRL, unless the host already has one with the same serial numbers. */
 export function planRevocationList(cluster: ClusterView, { layout, facts }: HostView): FileChange[] {
   const { revoked } = getRevocations(cluster);
   if (revoked.length === 0) return [];
   const path = layout.revocations;
   const file = facts.files[path];
-  const present = file?.base64 === undefined ? undefined : readList(file)?.serials;
-  const missing = revoked.filter(({ serial }) => !present?.includes(serial));
+  const serialsOnHost = file?.base64 === undefined ? undefined : readList(file)?.serials;
+  const missing = revoked.filter(({ serial }) => !serialsOnHost?.includes(serial));
   const change = { path, content: { kind: 'revocations' as const, revoked }, ...layout.conf };
   if (file === undefined) return [{ ...change, change: 'create' }];
-  if (missing.length === 0 && present?.length === revoked.length) return [];
+  if (missing.length === 0 && serialsOnHost?.length === revoked.length) return [];
   const reason =
     missing.length > 0
       ? t`is missing ${formatCount(missing.length, 'revoked certificate')}`
@@ -145,8 +152,8 @@ export function noteRevocation(cluster: ClusterView, actions: readonly Action[])
       ? action.host
       : [],
   );
-  const kept = findSerialInUse(cluster);
-  const isKept = cluster.input.state.resolved?.revoked?.some(({ serial }) => serial === kept) === true;
+  const serialInUse = findSerialInUse(cluster);
+  const isKept = cluster.input.state.resolved?.revoked?.some(({ serial }) => serial === serialInUse) === true;
   const clients = [...new Set(getRevocations(cluster).revoked.flatMap(({ client }) => client ?? []))];
   return [
     hosts.length > 0 &&

@@ -90,7 +90,7 @@ export const describeRotation = (clients: ClusterClients, rotation: Progress): s
   ...indentCommands(listOpenSteps(clients, rotation)),
 ];
 
-/** After a phase has passed its verification. */
+/** The result of a run whose phase has passed its verification. */
 export const describeDone = (phase: Phase): string =>
   phase === 'removal'
     ? t`The CA has been rotated. ${TEXTS.removal.done}`
@@ -114,7 +114,10 @@ export function listStepsAfter(clients: ClusterClients, { phase, atOnce, stolen 
 const indentCommands = (lines: readonly string[]): string[] =>
   lines.map((line) => (line.startsWith('etcd-wizard ') ? `  ${line}` : line));
 
-/** Other missing names can wait for phase 2, but a member that moves would be rejected. */
+/**
+ * Whether a server certificate lacks the name or address that clients dial. Other missing names can wait for phase 2,
+ * but a member that moves would be rejected.
+ */
 function lacksEndpoint({ leaf, found }: DueLeaf, { host }: HostView, { addressing }: Profile): boolean {
   if (found === undefined || leaf.role !== 'server') return false;
   const endpoint = addressing === 'dns' ? host.dnsNames[0] : host.address;
@@ -123,26 +126,22 @@ function lacksEndpoint({ leaf, found }: DueLeaf, { host }: HostView, { addressin
 
 export const checkRotation: Check = (cluster) => {
   const { input, profileArg, hosts } = cluster;
-  const { rotation: current } = input.state;
-  if (current === undefined) return [];
-  const { phase, verified, atOnce } = current;
+  const { rotation } = input.state;
+  if (rotation === undefined) return [];
+  const { phase, verified, atOnce } = rotation;
   const clients = { profile: input.profile, profileArg, places: input.clientPlaces ?? [] };
-  const unsigned = canSign(input.state)
-    ? []
-    : hosts.filter(
-        (view) =>
-          !isTrustUpdateOnly(cluster, view) &&
-          checkHostCertificates(cluster, view).some(
-            (each) =>
-              isDue(each) ||
-              (verified && lacksEndpoint(each, view, input.profile)) ||
-              input.allowed.renews === 'all' ||
-              (isRenewal(input) && each.found && isRenewalDue(each.found, input.now)),
-          ),
-      );
-  if (unsigned.length > 0)
-    return stop('rotation-cannot-sign', unsigned, {
-      what: t`${formatList(unsigned, t`needs`, t`need`)} certificates, which the old CA can no longer sign and the new one must not sign yet.`,
+  const needsNewCertificate = (certificate: DueLeaf, view: HostView): boolean => {
+    if (isDue(certificate) || input.allowed.renews === 'all') return true;
+    if (verified && lacksEndpoint(certificate, view, input.profile)) return true;
+    return isRenewal(input) && certificate.found !== undefined && isRenewalDue(certificate.found, input.now);
+  };
+  const needsSignature = (view: HostView) =>
+    !isTrustUpdateOnly(cluster, view) &&
+    checkHostCertificates(cluster, view).some((each) => needsNewCertificate(each, view));
+  const hostsWithoutSigner = canSign(input.state) ? [] : hosts.filter(needsSignature);
+  if (hostsWithoutSigner.length > 0)
+    return stop('rotation-cannot-sign', hostsWithoutSigner, {
+      what: t`${formatList(hostsWithoutSigner, t`needs`, t`need`)} certificates, which the old CA can no longer sign and the new one must not sign yet.`,
       why: t`The CA of ${input.profile.name} is being rotated, and not every member trusts the new one yet.`,
       remedy: cluster.allServe
         ? [t`Continue the rotation first:`, `etcd-wizard certs rotate-ca ${profileArg}`]
@@ -169,21 +168,21 @@ export const checkRotation: Check = (cluster) => {
       }),
     ];
   if (input.state.beginsPhase) {
-    const before = ROTATION_PHASES[ROTATION_PHASES.indexOf(phase) - 1];
-    if (before === undefined) return [];
+    const previousPhase = ROTATION_PHASES[ROTATION_PHASES.indexOf(phase) - 1];
+    if (previousPhase === undefined) return [];
     return warn('rotation-clients', [], {
       what:
         phase === 'certificates'
           ? t`From now on, clients need a ca.pem that includes the new CA.`
           : t`From now on, members reject clients that still have a certificate from the old CA.`,
       why: t`This starts ${formatPhase(phase)} of the CA rotation. You can postpone it for days.`,
-      remedy: listClientNeeds(clients, before),
+      remedy: listClientNeeds(clients, previousPhase),
       isLoss: true,
     });
   }
   return note('rotation', [], {
-    what: formatChange(current),
+    what: formatChange(rotation),
     why: verified ? TEXTS[phase].done : UNFINISHED,
-    remedy: listOpenSteps(clients, current),
+    remedy: listOpenSteps(clients, rotation),
   });
 };

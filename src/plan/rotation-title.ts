@@ -1,4 +1,7 @@
-/** Names the phases of a CA rotation. Apart from their planning, which the screens must not load. */
+/**
+ * Names the phases of a CA rotation. This is separate from `rotation-phases.ts`, so that the screens need not load the
+ * planner.
+ */
 
 import { t } from '../base/language.ts';
 import { ROTATION_PHASES, type Rotation } from './controller-state.ts';

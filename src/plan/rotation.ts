@@ -7,7 +7,9 @@ import type { Anchor } from '../pki/types.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { CaPart, ControllerState, KnownCa, Rotation } from './controller-state.ts';
 
-/** One certificate may be in two of the texts: a shared CA that two separate ones replace. */
+/**
+ * Joins PEM texts without duplicates. The same CA occurs twice when separate client and peer CAs replace a shared one.
+ */
 export const joinPem = (texts: readonly string[]): string =>
   [...new Set(texts.filter((text) => text !== '').map((text) => `${text.trimEnd()}\n`))].join('');
 

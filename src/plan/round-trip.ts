@@ -7,12 +7,12 @@ import type { DialFact } from './input.ts';
  * @returns undefined if nothing was measured
  */
 export function findSlowestRoute(dials: readonly DialFact[]): { between: string[]; roundTripMs: number } | undefined {
-  const ways = new Map<string, { between: string[]; roundTripMs: number }>();
+  const routes = new Map<string, { between: string[]; roundTripMs: number }>();
   for (const { from, to, roundTripMs } of dials) {
     if (roundTripMs === undefined) continue;
     const between = [from, to].sort();
     const key = between.join('\0');
-    ways.set(key, { between, roundTripMs: Math.min(roundTripMs, ways.get(key)?.roundTripMs ?? Infinity) });
+    routes.set(key, { between, roundTripMs: Math.min(roundTripMs, routes.get(key)?.roundTripMs ?? Infinity) });
   }
-  return [...ways.values()].sort((a, b) => b.roundTripMs - a.roundTripMs)[0];
+  return [...routes.values()].sort((a, b) => b.roundTripMs - a.roundTripMs)[0];
 }

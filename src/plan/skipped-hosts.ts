@@ -36,20 +36,21 @@ export function withoutAbsentHosts(input: PlanInput): PlanInput {
 
 function canSkip(cluster: ClusterView, skipped: readonly string[]): boolean {
   const { input, state } = cluster;
-  const others = cluster.hosts.filter(({ name }) => !skipped.includes(name));
-  if (state === 'new' || others.length === 0 || flattenFindings(checkMovedHosts(cluster)).length > 0) return false;
+  const remainingHosts = cluster.hosts.filter(({ name }) => !skipped.includes(name));
+  if (state === 'new' || remainingHosts.length === 0 || flattenFindings(checkMovedHosts(cluster)).length > 0)
+    return false;
   // A member that keeps its old peer URLs or its original setup may be unable to rejoin.
-  const converts = others.some(({ former }) => former !== undefined) && !input.state.rotation?.atOnce;
-  if (converts || input.allowed.peerUrls !== undefined) return false;
-  if (hasQuorum(input, others.length, skipped)) return true;
+  const convertsAdopted = remainingHosts.some(({ former }) => former !== undefined) && !input.state.rotation?.atOnce;
+  if (convertsAdopted || input.allowed.peerUrls !== undefined) return false;
+  if (hasQuorum(input, remainingHosts.length, skipped)) return true;
   // Without a majority no member can start. Renewal needs no start, except in kubeadm's layout.
-  return isRenewal(input) && others.every(({ layout }) => layout.versionedFolder !== undefined);
+  return isRenewal(input) && remainingHosts.every(({ layout }) => layout.versionedFolder !== undefined);
 }
 
-/** A member whose host refuses the login may still vote. */
-function hasQuorum({ profile, observed }: PlanInput, present: number, skipped: readonly string[]): boolean {
-  const serving = skipped.filter((name) => observed?.serving.includes(name));
-  return present + serving.length >= getQuorum(profile.hosts.length);
+/** Whether enough members vote. A skipped member counts if it serves, as when its host only refuses the login. */
+function hasQuorum({ profile, observed }: PlanInput, usableHostCount: number, skipped: readonly string[]): boolean {
+  const skippedButServing = skipped.filter((name) => observed?.serving.includes(name));
+  return usableHostCount + skippedButServing.length >= getQuorum(profile.hosts.length);
 }
 
 /** What the engine needs to know about the skipped hosts. */
@@ -86,19 +87,22 @@ function describeUnreachable(cluster: ClusterView, name: string): Absence | unde
       ...update,
       adviseNewAddresses(1),
       formatCorrectedMove(cluster, listNewAddresses([name])),
-      ...describeWayOn(cluster, name),
+      ...adviseOnLostHost(cluster, name),
     ],
   };
 }
 
-/** Brings a skipped host up to date. Repeating a CA rotation would replace the CA once more. */
+/**
+ * The command that later brings a skipped host up to date. After a CA rotation that is the doctor, since repeating the
+ * rotation would replace the CA once more.
+ */
 function formatCatchUp({ input, profileArg }: ClusterView): string {
   if (!isRenewal(input)) return formatCommand('doctor', profileArg, '--fix');
   return formatCommand('certs', 'renew', profileArg, ...(input.allowed.renews === 'all' ? ['--all'] : []));
 }
 
-/** Replacing a member requires quorum. */
-function describeWayOn(cluster: ClusterView, name: string): string[] {
+/** What to do if the host never returns. Replacing its member requires a quorum; without one, only a rescue is left. */
+function adviseOnLostHost(cluster: ClusterView, name: string): string[] {
   const { input } = cluster;
   const silent = listSilentHosts(cluster);
   if (hasQuorum(input, input.profile.hosts.length - silent.length, silent))
@@ -119,13 +123,14 @@ function describeConsequence({ input }: ClusterView): string {
 function describeUnusable(cluster: ClusterView, name: string): Absence | undefined {
   const view = cluster.hosts.find((each) => each.name === name);
   if (view === undefined) return undefined;
-  const alone = { ...cluster, hosts: [view] };
+  const clusterOfOneHost = { ...cluster, hosts: [view] };
   const disks = checkDataDisks({ ...cluster, command: formatCatchUp(cluster) });
   const missingDisk = disks.find(({ severity, hosts }) => severity === 'stop' && hosts.includes(name));
-  // Both hide the member's data, which may be intact.
-  const [obstacle] = flattenFindings([checkPrivileges(alone), missingDisk]);
+  // Missing root access and a missing disk both hide the member's data, which may be intact. So they come before the
+  // check for lost data.
+  const [obstacle] = flattenFindings([checkPrivileges(clusterOfOneHost), missingDisk]);
   if (obstacle !== undefined) return obstacle;
-  if (listLostMembers(alone).length === 0) return undefined;
+  if (listLostMembers(clusterOfOneHost).length === 0) return undefined;
   return {
     what: `${describeProblem({ problem: view.isOurs ? 'data-lost' : 'reinstalled', hosts: [name] })}.`,
     why: t`It must rejoin as a new member, which requires quorum.`,

@@ -18,7 +18,10 @@ export const describeServiceStop = (init: Init, service: string) => ({
   ...toInitField(init),
 });
 
-/** The service is disabled, too. A pod's manifest leaves the kubelet's folder, and waits beside it. */
+/**
+ * Stops the member and disables its service. For a static pod, the manifest is moved out of the kubelet's folder and
+ * kept beside it.
+ */
 export function planMemberStop(
   name: string,
   layout: Layout,

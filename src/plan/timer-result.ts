@@ -1,4 +1,7 @@
-/** What the last run of a timer on a host reported. Light: the health pane loads it. */
+/**
+ * Reads the result file that a host's timer writes after each run. It has few imports, because the health pane loads
+ * it.
+ */
 import { t } from '../base/language.ts';
 
 interface Result {
@@ -8,13 +11,16 @@ interface Result {
   text: string;
 }
 
-/** @param content of its result file @returns undefined if the setup was interrupted */
+/**
+ * @param content one line: a state, epoch seconds and a message
+ * @returns undefined if the timer's setup was interrupted
+ */
 export function readLastResult(content = ''): Result | undefined {
   const [, state, seconds, text = ''] = /^(\w+) (\d+) (.*?)[.: ]*$/m.exec(content) ?? [];
   return state === undefined ? undefined : { state, at: Number(seconds) * 1000, text: `${text}.` };
 }
 
-/** A first run has succeeded. Else the next plan sets the timer up again. */
+/** Whether the timer's first run has succeeded. Otherwise the next plan sets the timer up again. */
 export const isSetUp = (last: ReturnType<typeof readLastResult>): boolean =>
   last !== undefined && last.state !== 'unready';
 

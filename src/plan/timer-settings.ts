@@ -1,4 +1,7 @@
-/** Reads back what the profile asked of a host's timers, from their settings there. */
+/**
+ * Reads the backup schedule and the alert settings back from the timers' settings files on a host, in the form that the
+ * profile has.
+ */
 import { posix } from 'node:path';
 import { getLanguage } from '../base/language.ts';
 import { parseCopyPlace } from '../profile/copies-schema.ts';
@@ -11,7 +14,7 @@ const HOUR_S = 3600;
 const readAssignments = (text: string): Record<string, string | undefined> =>
   Object.fromEntries([...text.matchAll(/^(\w+)='?([^'\n]+)'?$/gm)].map(([, name, value]) => [name, value]));
 
-/** @param text of plan/host-snapshots; undefined where there is none */
+/** @param text the settings file of the backup timer; undefined if the host has none */
 export function readSnapshotSettings(text = ''): ProfileFile['snapshots'] {
   const { folder, copy_to: to, ...counts } = readAssignments(text);
   const [every, keep, copies] = [Number(counts.every), Number(counts.keep), Number(counts.copy_keep)];
@@ -24,9 +27,9 @@ export function readSnapshotSettings(text = ''): ProfileFile['snapshots'] {
   };
 }
 
-/** @param text of replay/host-notify; undefined where there is none */
+/** @param text the settings file of the alert timer; undefined if the host has none */
 export function readNotifySettings(text = ''): ProfileFile['notify'] {
-  const way = parseNotifyVariables(readAssignments(text));
-  // Its texts are there, and not the name of their language.
-  return way && { ...way, language: getLanguage() };
+  const destination = parseNotifyVariables(readAssignments(text));
+  // The host stores the translated messages but not the name of their language, so the current language is assumed.
+  return destination && { ...destination, language: getLanguage() };
 }

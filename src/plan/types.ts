@@ -21,7 +21,7 @@ export interface Plan {
   losses?: PreflightFinding[];
   /** The settings that change, losses first. In a plan that is blocked as outdated, those that would be undone. */
   changes?: SettingChange[];
-  /** The profile differs in settings that clients have, and this run leaves those as they are. */
+  /** The run does not update the files on the clients' hosts, because they depend on kept settings. */
   keepsSettings?: true;
   /** The client ports of running members that get another one. */
   formerPorts?: Record<string, number>;
@@ -51,7 +51,7 @@ export interface SettingChange {
   /** Null if the field is absent. */
   from: unknown;
   to: unknown;
-  /** What it takes away. */
+  /** What the change takes away, in words. */
   loss?: string;
 }
 
@@ -77,7 +77,7 @@ interface ActionBase {
   round?: number;
   /** Lines that stand below its title. */
   details?: string[];
-  /** Members that it starts or restarts, although it is of another kind. */
+  /** The members that this action starts or restarts, although its kind is neither `start` nor `restart`. */
   starts?: string[];
   /** Its column on the run screen, where its kind does not decide that. Not part of the JSON. */
   column?: Phase;
@@ -150,7 +150,7 @@ export type Action = ActionBase &
     | { kind: 'member-remove'; memberId: string; clientUrl?: string }
     /** Makes a member's data from the snapshot in a folder of their own. `flags`: of etcd's tool. */
     | { kind: 'snapshot-restore'; folder: string; flags: string[]; token: string }
-    /** Moves them from there to where the member expects them. */
+    /** Moves the restored data from that folder to where the member expects it. */
     | { kind: 'snapshot-place'; folder: string; dataDir: string; walDir?: string }
     /** Makes etcd's own users and roles those of the profile. `pauses`: only switches them off, until a later action of this kind. */
     | { kind: 'users'; pauses?: true }
@@ -159,7 +159,10 @@ export type Action = ActionBase &
     /** Writes the files of a program that uses the cluster. Its host need not be a member. */
     | { kind: 'client-files'; program: string; files: string[] }
     | FeatureAction
-    /** Runs its commands as shown, until one fails. With any of these fields it does that instead, and the commands are equivalents. */
+    /**
+     * A general fix: runs its commands as shown, until one fails. With one of the fields below it does what that field
+     * says, and the commands only show the equivalent.
+     */
     | {
         kind: 'mend';
         removes?: { packages: string[]; manager: PackageManager };

@@ -49,7 +49,8 @@ function describeRestore({ restore, resolved }: Records, profileArg: string): Un
 /** @param profileArg the profile as the user typed it, quoted */
 export function listUnfinished(records: Records, profileArg: string, kinds?: JournalKinds): Unfinished[] {
   const { operations = [], restore, uninstall, rotation } = records;
-  // These block all other commands, and end the other operations with them.
+  // An uninstall, and a restore that has begun to exchange data, block all other commands and end the other operations.
+  // So each is listed alone.
   if (uninstall !== undefined) return [{ what: t`The cluster uninstall has not finished.`, command: uninstall }];
   if (restore?.exchanges) return describeRestore(records, profileArg);
   return [
@@ -90,7 +91,7 @@ export function listWaiting({ requests = {} }: Pick<ControllerState, 'requests'>
   return listResumeCommands(records, profileArg).map((command) => ({ what, command }));
 }
 
-/** Half of such an operation looks like a broken member, and no replay repairs it. */
+/** Whether an operation is unfinished that no replay can finish. Its half-done state looks like a broken member. */
 export const isBlockingReplay = ({ operations = [], restore, uninstall }: Records, kinds?: JournalKinds): boolean =>
   uninstall !== undefined ||
   restore?.exchanges === true ||
@@ -109,12 +110,15 @@ export function describeProgress({ running, unfinished = [], waitingRotation }: 
 export const findResumable = ({ running, unfinished }: Progress): Unfinished | undefined =>
   running ? undefined : unfinished?.[0];
 
-/** A finding that explains all others that stop the plan. */
+/** The id of the warning about an unfinished member change. It explains every other finding that blocks the plan. */
 const MEMBERS_UNFINISHED = 'members-unfinished';
 
 const formatStart = (begunAt: number): string => t`It was started at ${formatMoment(new Date(begunAt))}.`;
 
-/** Some members would start with the new data, and others with the old or none. */
+/**
+ * Blocks any other run during a restore: some members would start with the new data, and others with the old data or
+ * none.
+ */
 export const checkUnfinishedRestore: Check = ({ input }) => {
   const { restore } = input.state;
   if (isRestore(input) || !restore?.exchanges) return [];
@@ -174,13 +178,14 @@ export const checkLearners: Check = ({ input, hosts, profileArg }) => {
 };
 
 /**
- * Half of a change of members looks like a profile, a host or a cluster that is wrong. Advice for these would undo it, or do harm, so that
- * only the command that goes on is left.
+ * If a member change is unfinished and the plan is blocked, keeps only the finding with the command that continues the
+ * change. Its half-done state looks like a wrong profile, host or cluster, and the advice for those would undo the
+ * change or do harm.
  */
 export function keepUnfinished(findings: PreflightFinding[]): PreflightFinding[] {
-  const open = findings.filter(({ id }) => id === MEMBERS_UNFINISHED);
-  if (open.length === 0 || findings.every(({ severity }) => severity !== 'stop')) return findings;
-  return open.map((each) => ({ ...each, severity: 'stop' }));
+  const unfinishedChanges = findings.filter(({ id }) => id === MEMBERS_UNFINISHED);
+  if (unfinishedChanges.length === 0 || findings.every(({ severity }) => severity !== 'stop')) return findings;
+  return unfinishedChanges.map((each) => ({ ...each, severity: 'stop' }));
 }
 
 export const describeRunning = (command: string): string => t`"${command}" is running in another window.`;

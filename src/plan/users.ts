@@ -40,7 +40,8 @@ export function listWantedUsers(profile: Profile): WantedUser[] | undefined {
 }
 
 /**
- * Users that a replay made are off while members go from 3.4 to 3.5. upgrade_3_5.md: "3.5 changes a format of WAL entries related to auth".
+ * Whether this run turns the wizard's etcd users off while it upgrades members from 3.4. etcd's upgrade_3_5.md: "3.5
+ * changes a format of WAL entries related to auth".
  */
 export function pausesUsers({ hosts, input }: ClusterView): boolean {
   const { observed } = input;
@@ -53,35 +54,34 @@ export function pausesUsers({ hosts, input }: ClusterView): boolean {
 
 const isUnfinishedPackageUpgrade = ({ kind }: UnfinishedOperation): boolean => kind === 'packages';
 
+/** The steps that make etcd's users match the profile. `switches` is set if they turn authentication on or off. */
 function findChange(cluster: ClusterView): { steps: UserStep[]; switches?: 'on' | 'off' } | undefined {
   const { input, state } = cluster;
   const { profile, observed, allowed } = input;
-  // Members that are down have their users still; the next replay compares them.
-  if (state === 'stopped' && !isRestore(input)) return undefined;
-  // An unfinished upgrade of the packages may have left members on 3.4 and 3.5. It switches the users on itself.
-  if (
-    !allowed.packages &&
-    !isRestore(input) &&
-    !observed?.users &&
-    input.state.operations?.some(isUnfinishedPackageUpgrade)
-  )
-    return undefined;
-  const wanted = listWantedUsers(profile);
-  // A snapshot brings its own, which are compared once it is restored.
-  const present = isRestore(input) ? undefined : observed?.users;
-  if (wanted === undefined)
-    return allowed.undoesLimits || (present && isManaged(present))
-      ? { steps: listStepsBack(present ?? { users: {}, roles: {} }), switches: 'off' }
-      : undefined;
-  const steps = listUserSteps(wanted, present ?? { users: {}, roles: {} }, {
-    isOn: present !== undefined && !pausesUsers(cluster),
-    // A change of members leaves out those that are down.
+  if (!isRestore(input)) {
+    // The users of a stopped cluster cannot be read. The next replay compares them.
+    if (state === 'stopped') return undefined;
+    // An unfinished package upgrade may have left members on 3.4 and 3.5. That upgrade, or its rollback, turns the users on itself.
+    const isPausedByUpgrade = !observed?.users && input.state.operations?.some(isUnfinishedPackageUpgrade);
+    if (isPausedByUpgrade && !allowed.packages) return undefined;
+  }
+  const wantedUsers = listWantedUsers(profile);
+  // A snapshot brings its own users, which are compared once it is restored.
+  const presentUsers = isRestore(input) ? undefined : observed?.users;
+  if (wantedUsers === undefined) {
+    const hasLimitsToRemove = allowed.undoesLimits || (presentUsers && isManaged(presentUsers));
+    if (!hasLimitsToRemove) return undefined;
+    return { steps: listStepsBack(presentUsers ?? { users: {}, roles: {} }), switches: 'off' };
+  }
+  const steps = listUserSteps(wantedUsers, presentUsers ?? { users: {}, roles: {} }, {
+    isOn: presentUsers !== undefined && !pausesUsers(cluster),
+    // The run's profile lacks the members that are down during a member change, so no user is removed then.
     removes: allowed.off === undefined,
   });
-  return steps.length === 0 ? undefined : { steps, ...(!present && { switches: 'on' }) };
+  return steps.length === 0 ? undefined : { steps, ...(!presentUsers && { switches: 'on' }) };
 }
 
-/** After the members have their certificates, and before a new one saves its first snapshot. */
+/** These actions come after the members have their certificates, and before a new member saves its first snapshot. */
 export function planUsers(cluster: ClusterView): Action[] {
   const [first] = cluster.hosts;
   const change = findChange(cluster);
@@ -126,12 +126,12 @@ export const checkClientAccess: Check = (cluster) => {
   const patroni = clients.find(({ commonName }) => commonName === 'patroni');
   const usesPatroni = patroni !== undefined || listConsumerKinds(profile).includes('patroni');
   // The running Patroni still has its old certificate and no login.
-  const isNamed =
+  const hasCommonName =
     change.switches === 'on' &&
     checkClientCertificates(cluster).some(
       ({ leaf, found }) => leaf.id === 'client/patroni' && found?.commonName !== undefined,
     );
-  if (usesPatroni && (!patroni?.anonymous || isNamed))
+  if (usesPatroni && (!patroni?.anonymous || hasCommonName))
     return stop('patroni-refused', [], {
       what: t`Patroni would lose access to etcd.`,
       why: t`Restricting any client enables etcd authentication. Patroni uses etcd’s JSON gateway, which then rejects any certificate with a common name.`,

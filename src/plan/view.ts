@@ -40,16 +40,22 @@ export interface HostView extends RuntimeHost, Program {
   isOurs: boolean;
   /** The host has only certificates of a former CA: it left the cluster before the CA was replaced. */
   hasFormerFiles: boolean;
-  /** Every other etcd on the host. */
+  /** Every other etcd process on the host. */
   foreign: EtcdProcess[];
   /** Etcd's version in the present manifest of a static pod. */
   podVersion?: string;
   /** Etcd's version, as the serving member reports it. */
   reportedVersion?: string | undefined;
+  /**
+   * The run may stop another etcd on the host and move its data aside: the user passed `--take-over`, or the host
+   * `returns`.
+   */
   takeOver: boolean;
-  /** The host joins the cluster in this run. Any data on it belongs to a former member. */
+  /**
+   * The host joins the cluster in this run, or a restore replaces its data. Any data on it belongs to a former member.
+   */
   newcomer: boolean;
-  /** The joining host had a member of this cluster before, which its service may still start. */
+  /** The host is a `newcomer` that had a member of this cluster before, which its service may still start. */
   returns: boolean;
   /** The service of that member if it is not the cluster's own. */
   formerService?: string;
@@ -69,44 +75,47 @@ export interface ClusterView {
   present?: ObservedCluster;
   /** The member that leaves, as long as the cluster lists it. */
   leaving?: EtcdMember;
-  /** Members serve, even if their data is to be replaced. */
+  /** The cluster serves with a quorum now, even if its data is to be replaced. */
   serves: boolean;
   /** Every member serves, including one that leaves. */
   allServe: boolean;
   token: string;
+  /** The cluster's CAs: `client`, and `peer` if peers have their own. */
   anchors: Anchor[];
   /** The CAs that sign. */
   ca: Partial<Record<Anchor, CertificateInfo>>;
-  /** During a rotation also the old or the new CA. */
+  /** The CAs that sign and, during a rotation, also the old or the new one. */
   cas: Partial<Record<Anchor, CertificateInfo[]>>;
   /** CAs that this cluster had before. */
   formerCas: CertificateInfo[];
 }
 
-export function buildClusterView(whole: PlanInput): ClusterView {
-  const { profile, allowed, observed } = whole;
+export function buildClusterView(originalInput: PlanInput): ClusterView {
+  const { profile, allowed, observed } = originalInput;
   const leaving = observed?.members.find(({ id }) => id === allowed.leaving);
-  const given = observed && leaving ? { ...whole, observed: withoutMember(observed, leaving) } : whole;
+  const inputWithoutLeaver =
+    observed && leaving ? { ...originalInput, observed: withoutMember(observed, leaving) } : originalInput;
   const anchors: Anchor[] = profile.ca.peers === 'same' ? ['client'] : ['client', 'peer'];
   const ca: ClusterView['ca'] = {};
   const cas: ClusterView['cas'] = {};
   for (const anchor of anchors) {
-    const info = tryInspect(given, getTrustedCaPem(given, anchor) ?? '');
+    const info = tryInspect(inputWithoutLeaver, getTrustedCaPem(inputWithoutLeaver, anchor) ?? '');
     if (info) ca[anchor] = info;
-    const { from, to } = given.state.rotation?.cas[anchor] ?? {};
-    const others = from && to ? inspectChain(given, joinPem([from.certificatePem, to.certificatePem])) : [];
-    cas[anchor] = [...(info ? [info] : []), ...others];
+    const { from, to } = inputWithoutLeaver.state.rotation?.cas[anchor] ?? {};
+    const rotationCas =
+      from && to ? inspectChain(inputWithoutLeaver, joinPem([from.certificatePem, to.certificatePem])) : [];
+    cas[anchor] = [...(info ? [info] : []), ...rotationCas];
   }
-  const formerCas = (given.state.formerCas ?? []).flatMap((pem) => inspectChain(given, pem));
+  const formerCas = (inputWithoutLeaver.state.formerCas ?? []).flatMap((pem) => inspectChain(inputWithoutLeaver, pem));
   const members = listMembers(profile);
   const hosts = profile.hosts.flatMap((host, index) => {
-    const facts = given.facts.find((each) => each.host === host.name);
+    const facts = inputWithoutLeaver.facts.find((each) => each.host === host.name);
     const member = members[index];
     return facts && member
-      ? [buildHostView(given, host, member, facts, { cas: Object.values(cas).flat(), formerCas })]
+      ? [buildHostView(inputWithoutLeaver, host, member, facts, { cas: Object.values(cas).flat(), formerCas })]
       : [];
   });
-  const input = withoutFormerCluster(given, hosts);
+  const input = withoutFormerCluster(inputWithoutLeaver, hosts);
   return {
     input,
     command: input.command ?? formatOwnCommand(['replay', input.profileName ?? profile.name]),
@@ -115,7 +124,7 @@ export function buildClusterView(whole: PlanInput): ClusterView {
     state: getClusterState(input, hosts),
     present: observed,
     leaving,
-    serves: isServing(given),
+    serves: isServing(inputWithoutLeaver),
     allServe: observed?.members.every(({ name }) => observed.serving.includes(name)) === true,
     token: getToken(input, hosts),
     anchors,
@@ -186,28 +195,24 @@ function buildHostView(
   const { profile, embedded } = input;
   const layout = getLayout(profile, { name: host.name, init: facts.init }, embedded);
   const runtime = getRuntime(layout);
-  // An interrupted run may have stopped the member and left its manifest waiting.
-  const text = (facts.files[layout.confFile] ?? facts.files[layout.waitingFile ?? ''])?.content;
-  const certificates = Object.values(layout.certificates).map(({ cert }) =>
-    inspectChain(input, facts.files[cert]?.content ?? ''),
-  );
-  const configuration = text === undefined ? undefined : runtime.readConfiguration(text);
-  const author = text === undefined ? undefined : readClusterName(text);
-  const isConfigured = author === profile.name;
-  // A host that replaces an adopted member under its name has no data yet.
   const hasLog = facts.dataDirs[layout.walDir ?? layout.dataDir]?.hasWal === true;
-  const newcomer = isNewcomer(input, member) || isReplaced(input, text, hasLog);
-  const before = author === undefined ? input.state.adopted?.[host.name] : undefined;
-  // The same name and peer URL identify the host of an adopted member.
-  const wasThere = before?.settings['initial-advertise-peer-urls']?.split(',').includes(member.peerUrl) === true;
-  const isSignedBy = (known: readonly CertificateInfo[]) =>
-    author === undefined &&
-    certificates.some(([info, ...sent]) => info !== undefined && known.some((anchor) => chainsTo(info, anchor, sent)));
-  const returns = newcomer && (isConfigured || wasThere);
-  const isControlPlane = !newcomer && hasLog && before?.isControlPlane === true;
-  const former = !newcomer && hasLog && !isControlPlane ? before : undefined;
-  const current = former ? toVariables(former.settings) : configuration?.variables;
+  // An interrupted run may have stopped the member and left its manifest waiting.
+  const configText = (facts.files[layout.confFile] ?? facts.files[layout.waitingFile ?? ''])?.content;
+  const configuration = configText === undefined ? undefined : runtime.readConfiguration(configText);
+  const configuredCluster = configText === undefined ? undefined : readClusterName(configText);
+  const isConfigured = configuredCluster === profile.name;
+  const newcomer = isNewcomer(input, member) || isReplaced(input, configText, hasLog);
+
+  // Without a configuration that the wizard wrote, the host is recognized by the record of the adoption, or by its certificates.
+  const isUnconfigured = configuredCluster === undefined;
+  const adoptedMember = isUnconfigured ? input.state.adopted?.[host.name] : undefined;
+  const { former, isControlPlane, isAdoptedHost } = classifyAdopted(adoptedMember, member, !newcomer && hasLog);
+  const isSignedBy = (issuers: readonly CertificateInfo[]) =>
+    isUnconfigured && hasCertificateFrom(input, facts, layout, issuers);
   const isOurs = (isConfigured && !newcomer) || former !== undefined || isControlPlane || isSignedBy(cas);
+  const returns = newcomer && (isConfigured || isAdoptedHost);
+
+  const current = former ? toVariables(former.settings) : configuration?.variables;
   const dataDirs = [layout.dataDir, ...(isConfigured ? [current?.ETCD_DATA_DIR] : [])];
   const process = facts.etcdProcesses.find(
     (each) => isOurs && dataDirs.includes(each.dataDir ?? each.environment.ETCD_DATA_DIR),
@@ -227,7 +232,7 @@ function buildHostView(
     former,
     isControlPlane,
     current,
-    configuredCluster: author,
+    configuredCluster,
     isOurs,
     hasFormerFiles: isSignedBy(formerCas),
     hasStarted: isOurs && hasLog,
@@ -238,23 +243,47 @@ function buildHostView(
     foreign: embedded ? [] : facts.etcdProcesses.filter((each) => each !== process),
     newcomer,
     returns,
-    formerService: returns && before?.service !== layout.serviceName ? before?.service : undefined,
+    formerService: returns && adoptedMember?.service !== layout.serviceName ? adoptedMember?.service : undefined,
     takeOver: input.takeOver.includes(host.name) || returns,
     disks: embedded ? [] : listDisks(facts, layout),
   };
 }
 
+/** @param keepsData false for a host that only replaces an adopted member under its name */
+function classifyAdopted(adopted: AdoptedMember | undefined, member: Member, keepsData: boolean) {
+  const isControlPlane = keepsData && adopted?.isControlPlane === true;
+  return {
+    isControlPlane,
+    former: keepsData && !isControlPlane ? adopted : undefined,
+    // The same name and peer URL identify the host on which the member was adopted.
+    isAdoptedHost: adopted?.settings['initial-advertise-peer-urls']?.split(',').includes(member.peerUrl) === true,
+  };
+}
+
+function hasCertificateFrom(
+  input: PlanInput,
+  facts: HostFacts,
+  layout: Layout,
+  issuers: readonly CertificateInfo[],
+): boolean {
+  return Object.values(layout.certificates).some(({ cert }) => {
+    const [leaf, ...intermediates] = inspectChain(input, facts.files[cert]?.content ?? '');
+    return leaf !== undefined && issuers.some((issuer) => chainsTo(leaf, issuer, intermediates));
+  });
+}
+
+/** The mount points of the file systems that hold the member's data. */
 const listDisks = ({ mounts }: HostFacts, layout: Layout): string[] =>
   unique(listDataFolders(layout).flatMap((folder) => mounts.find(({ path }) => path === folder)?.point ?? [])).filter(
     isPlainPath,
   );
 
-/** Falls back to the service's state if the process could not be identified. */
+/** Whether the member runs. If its process could not be identified, the state of its service decides. */
 export const isRunning = (view: HostView): boolean =>
   view.process !== undefined ||
   (view.isOurs && view.foreign.length === 0 && view.runtime.isActiveOnlyWithEtcd && view.service?.active === 'active');
 
-/** Decided by the members' answers, else by the data on the hosts. */
+/** The cluster's state follows from the members' answers, and else from the data on the hosts. */
 function getClusterState(input: PlanInput, hosts: readonly HostView[]): Plan['state'] {
   const { observed, state } = input;
   if (isServing({ observed })) return 'running';
@@ -266,8 +295,9 @@ function getClusterState(input: PlanInput, hosts: readonly HostView[]): Plan['st
 
 /** From the profile, this controller's state or the hosts' configuration, in this order; else a new one. */
 function getToken({ profile, state, freshToken, allowed }: PlanInput, hosts: readonly HostView[]): string {
-  const carried = hosts.find((view) => view.configuredCluster === profile.name)?.current?.ETCD_INITIAL_CLUSTER_TOKEN;
-  return allowed.newToken ?? profile.etcd.token ?? state.resolved?.token ?? carried ?? freshToken;
+  const tokenOnHosts = hosts.find((view) => view.configuredCluster === profile.name)?.current
+    ?.ETCD_INITIAL_CLUSTER_TOKEN;
+  return allowed.newToken ?? profile.etcd.token ?? state.resolved?.token ?? tokenOnHosts ?? freshToken;
 }
 
 /** True if this controller created the cluster, or continued it before. */
@@ -290,6 +320,6 @@ export function inspectChain({ inspect }: Pick<PlanInput, 'inspect'>, pem: strin
 export const tryInspect = (input: Pick<PlanInput, 'inspect'>, pem: string): CertificateInfo | undefined =>
   inspectChain(input, pem)[0];
 
-/** For advice that only a replay can follow: the user's own one, if that is what runs. */
+/** The replay command for advice. If the current run is a replay, that is its own command, with the user's flags. */
 export const getReplayCommand = ({ command, profileArg }: ClusterView): string =>
   command.startsWith('etcd-wizard replay ') ? command : `etcd-wizard replay ${profileArg}`;

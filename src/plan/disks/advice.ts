@@ -1,4 +1,7 @@
-/** What a plan says about a data disk that is not mounted. Pure. */
+/**
+ * The findings about a data disk that is not mounted, with the commands that mount it or go on without it. `guard.ts`
+ * decides which finding applies. Pure.
+ */
 
 import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -78,7 +81,10 @@ function listRecoveryCommands(cluster: ClusterView, views: readonly HostView[], 
   return views.map(({ name }) => `etcd-wizard member replace ${profileArg} ${name}`);
 }
 
-/** The files below the mount point may be a copy with which the user has retired the disk. */
+/**
+ * The files below the mount point may be a copy that the user made in order to stop using the disk. The unit file then
+ * still waits for that disk.
+ */
 function adviseDroppingGuard({ profileArg }: ClusterView, { views, contents }: DiskProblem): string[] {
   const unitFile = views[0]?.layout.unitFile;
   if (contents !== 'old-copy' || unitFile === undefined) return [];
@@ -95,12 +101,13 @@ function describeNewFolder({ input: { profile } }: ClusterView, { views, points,
     views.length === profile.hosts.length && !hasOwnSetting
       ? formatList(fields.map((field) => `etcd.${field}`))
       : formatList(fields) + t` (under hosts, for ${formatList(views)})`;
-  const outside = t`${settings} to a folder outside ${formatList(points)}`;
-  if (fields.join() !== 'dataDir') return outside;
-  const usual = `/var/lib/etcd/${profile.name}`;
+  const advice = t`${settings} to a folder outside ${formatList(points)}`;
+  if (fields.join() !== 'dataDir') return advice;
+  const defaultFolder = `/var/lib/etcd/${profile.name}`;
   // If the profile already has the usual folder, that is a link to the disk.
-  const isOnDisk = views.some(({ layout }) => layout.dataDir === usual) || points.some((each) => isBelow(usual, each));
-  return t`${outside}, such as ${isOnDisk ? `/srv/etcd/${profile.name}` : usual}`;
+  const isOnDisk =
+    views.some(({ layout }) => layout.dataDir === defaultFolder) || points.some((each) => isBelow(defaultFolder, each));
+  return t`${advice}, such as ${isOnDisk ? `/srv/etcd/${profile.name}` : defaultFolder}`;
 }
 
 export function describeMisplacedData(cluster: ClusterView, problem: DiskProblem): PreflightFinding {

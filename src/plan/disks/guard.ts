@@ -1,4 +1,9 @@
-/** The guard of every plan against a data disk that is not mounted. Pure. */
+/**
+ * Keeps a plan from writing or starting a member below the mount point of a data disk that is not mounted: the data
+ * would land on the root file system, and be hidden when the disk returns. Every plan of `planCluster` passes
+ * `guardDataDisks`. Repairs without a profile and printed start commands are checked in `doctor/checks/next-start.ts`.
+ * `listMissingDisks` in `etcd/data-disk.ts` defines when a disk is missing. Pure.
+ */
 
 import { groupBy } from '../../base/group.ts';
 import { unique } from '../../base/unique.ts';
@@ -58,15 +63,20 @@ export function listDiskProblems(cluster: ClusterView): DiskProblem[] {
   );
 }
 
+/** In these cases the member has its data although the disk is missing. */
 const KEEPS_DATA: readonly DiskProblem['contents'][] = ['data-elsewhere', 'stopped-data', 'running-data'];
 
 /** Stops for hosts whose disk is missing. A member that already runs below the mount point only gets a warning. */
 export function checkDataDisks(cluster: ClusterView): PreflightFinding[] {
   const problems = listDiskProblems(cluster);
-  const affected = problems.flatMap(({ views, contents }) => (KEEPS_DATA.includes(contents) ? [] : views)).length;
+  const membersWithoutData = problems.flatMap(({ views, contents }) =>
+    KEEPS_DATA.includes(contents) ? [] : views,
+  ).length;
   return problems.map((problem) => {
     const isMisplaced = problem.contents === 'stopped-data' || problem.contents === 'running-data';
-    return isMisplaced ? describeMisplacedData(cluster, problem) : describeMissingDisk(cluster, problem, affected);
+    return isMisplaced
+      ? describeMisplacedData(cluster, problem)
+      : describeMissingDisk(cluster, problem, membersWithoutData);
   });
 }
 
@@ -79,15 +89,15 @@ export function guardDataDisks(cluster: ClusterView, plan: Plan): Plan {
     return { ...plan, findings: [...listDiskProblems(cluster).map(describeLeftDisk), ...plan.findings] };
   const changesHosts = plan.actions.some(({ host }) => host !== 'controller');
   const isStopped = plan.findings.some(isStop);
-  const found = checkDataDisks(cluster);
-  const stops = found.filter(isStop);
+  const diskFindings = checkDataDisks(cluster);
+  const stops = diskFindings.filter(isStop);
   if (stops.length === 0 || !(changesHosts || isStopped)) {
-    const warnings = found.map((finding) => ({ ...finding, severity: 'warn' as const }));
+    const warnings = diskFindings.map((finding) => ({ ...finding, severity: 'warn' as const }));
     return { ...plan, findings: [...plan.findings, ...warnings] };
   }
   // The other findings about these hosts describe the empty mount point, and would advise to replace the data.
-  const hosts = stops.flatMap((finding) => finding.hosts);
-  const others = plan.findings.filter((finding) => !finding.hosts.some((name) => hosts.includes(name)));
-  const { unfinished: _unfinished, waiting: _waiting, ...stopped } = plan;
-  return { ...stopped, findings: [...found, ...others], actions: [] };
+  const blockedHosts = stops.flatMap((finding) => finding.hosts);
+  const otherFindings = plan.findings.filter((finding) => !finding.hosts.some((name) => blockedHosts.includes(name)));
+  const { unfinished: _unfinished, waiting: _waiting, ...rest } = plan;
+  return { ...rest, findings: [...diskFindings, ...otherFindings], actions: [] };
 }

@@ -14,7 +14,10 @@ export function listGuardedDisks({ facts: { files }, layout }: HostView): string
   return readDisks(file?.content ?? '');
 }
 
-/** A reinstalled host has neither its unit nor its fstab line. The other members have a record, or else this computer. */
+/**
+ * The disks that an earlier run recorded for a host, on the members or else on this computer. A reinstalled host has
+ * neither its unit nor its fstab line to name them.
+ */
 function listRecordedDisks({ facts, state }: PlanInput, address: string): string[] {
   const disks = findRecord(facts)?.disks ?? state.resolved?.disks;
   return disks?.[address] ?? [];
@@ -33,7 +36,7 @@ export function findMissingDisks({ input }: ClusterView, view: HostView): Missin
   if (input.embedded) return [];
   return listDataFolders(layout).flatMap((folder) => {
     const contents = facts.dataDirs[folder];
-    // The advice depends on what the folder holds, and another check asks for the access.
+    // An unreadable folder is skipped: the advice depends on what it holds, and another check asks for access to it.
     if (contents?.unreadable) return [];
     const hasFiles = contents?.exists === true && !contents.empty;
     // If only the record names the disk, the user has moved the data off it on purpose.
@@ -51,7 +54,7 @@ export function listFormerFolders({ current, layout }: HostView): string[] {
   return configured.filter((folder) => folder !== layout.dataDir && folder !== layout.walDir);
 }
 
-/** The unmounted disks of those folders. */
+/** The unmounted disks of the folders that the profile does not have any more. */
 export function listMissingFormerDisks(view: HostView): string[] {
   const folders = listFormerFolders(view);
   if (folders.length === 0) return [];
@@ -72,5 +75,8 @@ export function resolveDisks(cluster: ClusterView): Pick<Resolved, 'disks'> {
   return entries.length > 0 ? { disks: Object.fromEntries(entries) } : {};
 }
 
-/** A partition such as /var belongs to the system, and a reinstalled host need not have it. */
+/**
+ * Whether a mount point is a disk for etcd's data. A partition that also holds the wizard's record, such as / or /var,
+ * belongs to the system, and a reinstalled host need not have it.
+ */
 export const isDataDisk = (point: string): boolean => !isBelow(RECORD_FILE, point);

@@ -17,14 +17,17 @@ import { cannotMoveLearner } from './release.ts';
 
 export const PLAIN_HTTP_VERSION = 'plain-http-version';
 
-/** Members that still run as they were built: what changes for them. They are never all restarted at once. */
+/**
+ * Says what changes for adopted members that still have their original setup. It blocks the plan without a quorum,
+ * because they must be changed one at a time.
+ */
 export const checkAdopted: Check = (cluster) => {
   const { profileArg, input } = cluster;
-  const former = cluster.hosts.filter(isAdopted);
-  if (former.length === 0) return [];
-  const running = former.filter(({ process }) => process !== undefined);
-  if (isSilent(cluster))
-    return stop('adopted-silent', former, {
+  const adoptedHosts = cluster.hosts.filter(isAdopted);
+  if (adoptedHosts.length === 0) return [];
+  const running = adoptedHosts.filter(({ process }) => process !== undefined);
+  if (runsWithoutQuorum(cluster))
+    return stop('adopted-silent', adoptedHosts, {
       what: t`${formatList(running, t`runs`, t`run`)} etcd, but this computer cannot reach a member that has quorum.`,
       why: t`Adopted members are changed one at a time while quorum holds. Without a response, quorum cannot be verified.`,
       remedy: [
@@ -32,10 +35,10 @@ export const checkAdopted: Check = (cluster) => {
         `etcd-wizard doctor ${profileArg}`,
       ],
     });
-  // The operation reports what happens to them.
+  // These operations leave adopted members as they are, and report that themselves.
   if (postponesOtherWork(input) || isRenewal(input)) return [];
-  if (former.some((view) => isTrustUpdateOnly(cluster, view))) {
-    const renamed = former.filter(({ layout, former: before }) => before?.service !== layout.serviceName);
+  if (adoptedHosts.some((view) => isTrustUpdateOnly(cluster, view))) {
+    const renamed = adoptedHosts.filter(({ layout, former: before }) => before?.service !== layout.serviceName);
     return renamed.length > 0
       ? stop('adopted-service', renamed, {
           what: t`${formatList(renamed, t`runs`, t`run`)} etcd under a service name other than ${renamed[0]?.layout.serviceName}.`,
@@ -43,48 +46,51 @@ export const checkAdopted: Check = (cluster) => {
           remedy: [t`Rename the unit on each host and restart it.`],
         })
       : noteKept(
-          former,
+          adoptedHosts,
           t`Only their trusted CA files change now. The rest follows once all members trust the new CA.`,
         );
   }
   const changes = new Set(
-    former.flatMap((view) => {
+    adoptedHosts.flatMap((view) => {
       const { variables } = renderMemberFiles(cluster, view);
       const flags = Object.entries(variables).map(([name, value]) => [toFlagOfVariable(name), value]);
       return listNoticeableChanges(view.former?.settings ?? {}, Object.fromEntries(flags));
     }),
   );
-  return note('adopted', former, {
-    what: t`${describeAdopted(former)}. ${pluralize(former.length, t`It gets`, t`They get`)} the configuration, certificates and service of ${input.profile.name}, one member at a time.`,
+  return note('adopted', adoptedHosts, {
+    what: t`${describeAdopted(adoptedHosts)}. ${pluralize(adoptedHosts.length, t`It gets`, t`They get`)} the configuration, certificates and service of ${input.profile.name}, one member at a time.`,
     why: [t`Data, names and membership are kept.`, ...changes].join(' '),
   });
 };
 
 const isAdopted = ({ former }: HostView): boolean => former !== undefined;
 
-const isSilent = ({ state, hosts }: ClusterView): boolean =>
+const runsWithoutQuorum = ({ state, hosts }: ClusterView): boolean =>
   state !== 'running' && hosts.some((view) => isAdopted(view) && view.process !== undefined);
 
 /** Empty if the cluster does not answer: `checkAdopted` stops the run then. */
 export const listAdopted = (cluster: ClusterView): HostView[] =>
-  isSilent(cluster) ? [] : cluster.hosts.filter(isAdopted);
+  runsWithoutQuorum(cluster) ? [] : cluster.hosts.filter(isAdopted);
 
-const describeAdopted = (former: readonly HostView[]): string =>
-  t`${formatList(former, t`still uses its original`, t`still use their original`)} setup`;
+const describeAdopted = (adoptedHosts: readonly HostView[]): string =>
+  t`${formatList(adoptedHosts, t`still uses its original`, t`still use their original`)} setup`;
 
-export const noteKept = (former: readonly HostView[], why: string): Findings =>
-  former.length > 0 &&
-  note('adopted-kept', former, {
-    what: t`${describeAdopted(former)} and ${former.length === 1 ? t`is` : t`are`} left unchanged.`,
+export const noteKept = (adoptedHosts: readonly HostView[], why: string): Findings =>
+  adoptedHosts.length > 0 &&
+  note('adopted-kept', adoptedHosts, {
+    what: t`${describeAdopted(adoptedHosts)} and ${adoptedHosts.length === 1 ? t`is` : t`are`} left unchanged.`,
     why,
   });
 
-/** @param before what comes before the replay by which they get this cluster's configuration */
+/**
+ * Blocks an operation until a replay has given the adopted members this cluster's configuration.
+ * @param before the lines of the remedy that come before that replay
+ */
 export function stopForAdopted(cluster: ClusterView, why: string, before = [t`Do this first:`]): Findings {
-  const former = listAdopted(cluster);
-  if (former.length === 0) return [];
-  return stop('adopted-first', former, {
-    what: `${describeAdopted(former)}.`,
+  const adoptedHosts = listAdopted(cluster);
+  if (adoptedHosts.length === 0) return [];
+  return stop('adopted-first', adoptedHosts, {
+    what: `${describeAdopted(adoptedHosts)}.`,
     why,
     remedy: [...before, `etcd-wizard replay ${cluster.profileArg}`],
   });
@@ -94,11 +100,11 @@ export function stopForAdopted(cluster: ClusterView, why: string, before = [t`Do
 export const checkPlainClients: Check = (cluster) => {
   const { input, hosts, profileArg } = cluster;
   if (!input.profile.etcd.plainHttp || (postponesOtherWork(input) && hosts.some(({ former }) => former))) return [];
-  const old = hosts.filter(({ version }) => version !== undefined && !canServeBoth(version));
+  const hostsWithOldEtcd = hosts.filter(({ version }) => version !== undefined && !canServeBoth(version));
   const remove = t`remove plainHttp: true from the profile (under etcd)`;
-  if (old.length > 0)
-    return stop(PLAIN_HTTP_VERSION, old, {
-      what: t`etcd ${old[0]?.version} on ${formatList(old)} cannot serve TLS and non-TLS clients on the same port.`,
+  if (hostsWithOldEtcd.length > 0)
+    return stop(PLAIN_HTTP_VERSION, hostsWithOldEtcd, {
+      what: t`etcd ${hostsWithOldEtcd[0]?.version} on ${formatList(hostsWithOldEtcd)} cannot serve TLS and non-TLS clients on the same port.`,
       why: t`This is supported since 3.4.25 and 3.5.8; earlier versions reject non-TLS clients once TLS is enabled.`,
       remedy: [
         toUpgradeTarget(cluster).packageOnlyHosts.length > 0
@@ -126,14 +132,14 @@ export const checkPlainClients: Check = (cluster) => {
 export const checkLearnerTls: Check = ({ input, hosts }) => {
   const { observed } = input;
   if (!canChangePeerUrls(input)) return [];
-  const open = hosts.filter(
+  const httpLearners = hosts.filter(
     ({ name, version }) =>
       observed?.members.some((each) => each.name === name && each.isLearner && each.peerUrls.some(isHttp)) &&
       cannotMoveLearner(version),
   );
-  if (open.length === 0) return [];
-  return stop('learner-without-tls', open, {
-    what: t`${formatList(open, t`is a learner`, t`are learners`)} and cannot switch to https in this etcd version.`,
+  if (httpLearners.length === 0) return [];
+  return stop('learner-without-tls', httpLearners, {
+    what: t`${formatList(httpLearners, t`is a learner`, t`are learners`)} and cannot switch to https in this etcd version.`,
     why: t`Changing its peer URL would immediately make it a voting member, ready or not. This is fixed in etcd 3.5.31 and 3.6.12.`,
     remedy: [t`Promote it first, once it has caught up:`, 'etcdctl member promote ID'],
   });

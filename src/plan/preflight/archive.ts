@@ -34,7 +34,7 @@ export const checkArchives: Check = (cluster) => {
   ];
 };
 
-/** Without the archive, hosts of a new cluster can still have their package. */
+/** If the archive is unusable, the hosts of a new cluster can still use their distribution's package. */
 function offerPackage({ state, hosts }: ClusterView, finding: PreflightFinding): PreflightFinding {
   const affected = hosts.filter(({ name }) => finding.hosts.includes(name));
   const isPossible = state === 'new' && affected.every(({ facts }) => findEtcdSource(facts).from === 'package');
@@ -44,24 +44,24 @@ function offerPackage({ state, hosts }: ClusterView, finding: PreflightFinding):
 }
 
 function checkArchitecture({ input: { profile }, hosts }: ClusterView): Findings {
-  const without = hosts.filter(({ archive }) => archive !== undefined && archive.entry === undefined);
-  const present = [...new Set(profile.etcd.archives.map(({ arch }) => arch))];
-  return [...groupBy(without, ({ goArch }) => goArch)].map(([goArch, views]) => {
+  const hostsWithoutArchive = hosts.filter(({ archive }) => archive !== undefined && archive.entry === undefined);
+  const profileArchitectures = [...new Set(profile.etcd.archives.map(({ arch }) => arch))];
+  return [...groupBy(hostsWithoutArchive, ({ goArch }) => goArch)].map(([goArch, views]) => {
     if (isReleasedArch(goArch))
       return stop('archive-missing', views, {
         what: t`${formatList(views, t`needs`, t`need`)} an archive for ${goArch}; the profile has none.`,
-        why: t`etcd.archives has an archive for ${formatList(present)}. A binary for another architecture will not run.`,
+        why: t`etcd.archives has an archive for ${formatList(profileArchitectures)}. A binary for another architecture will not run.`,
         remedy: [t`Add an entry with arch: ${goArch} to etcd.archives.`],
       });
-    const narrowed = views.find(({ facts }) => facts.userlandBits === 32 && /64/.test(facts.kernelArch));
-    const only = t`etcd is released for 64-bit systems only: amd64, arm64, ppc64le and s390x.`;
+    const hostWith32BitOs = views.find(({ facts }) => facts.userlandBits === 32 && /64/.test(facts.kernelArch));
+    const explanation = t`etcd is released for 64-bit systems only: amd64, arm64, ppc64le and s390x.`;
     return stop(ARCHIVE_ARCHITECTURE, views, {
       what: t`There is no etcd release archive for ${formatList(views)} (${goArch}).`,
-      why: narrowed
-        ? t`${only} The host’s kernel is 64-bit (${narrowed.facts.kernelArch}), but its operating system is not.`
-        : only,
+      why: hostWith32BitOs
+        ? t`${explanation} The host’s kernel is 64-bit (${hostWith32BitOs.facts.kernelArch}), but its operating system is not.`
+        : explanation,
       remedy: [
-        ...(narrowed ? [t`Install a 64-bit operating system (64-bit Raspberry Pi OS), or:`] : []),
+        ...(hostWith32BitOs ? [t`Install a 64-bit operating system (64-bit Raspberry Pi OS), or:`] : []),
         t`Set etcd.install to package: Debian and Alpine build etcd for more architectures.`,
       ],
     });
@@ -70,22 +70,22 @@ function checkArchitecture({ input: { profile }, hosts }: ClusterView): Findings
 
 /** Compares the profile's version with that of the archive, or with its file name until the archive is examined. */
 function checkVersion({ input: { profile }, hosts }: ClusterView): Findings {
-  const { version: wanted } = profile.etcd;
+  const { version: wantedVersion } = profile.etcd;
   return profile.etcd.archives.flatMap((entry) => {
     const views = hosts.filter(({ archive }) => archive?.entry === entry);
     const source = getArchiveSource(entry);
-    const called = parseReleaseName(source);
-    const version = views[0]?.archive?.fact?.version ?? called?.version;
+    const fileNameParts = parseReleaseName(source);
+    const version = views[0]?.archive?.fact?.version ?? fileNameParts?.version;
     if (views.length === 0) return [];
-    if (called !== undefined && called.arch !== entry.arch)
+    if (fileNameParts !== undefined && fileNameParts.arch !== entry.arch)
       return stop('archive-arch', views, {
-        what: t`The profile’s archive for ${entry.arch} is built for ${called.arch}.`,
+        what: t`The profile’s archive for ${entry.arch} is built for ${fileNameParts.arch}.`,
         why: t`The archive is named ${source}.`,
         remedy: [t`In etcd.archives, fix arch or specify the archive for ${entry.arch}.`],
       });
-    if (wanted === undefined || version === undefined || version === wanted) return [];
+    if (wantedVersion === undefined || version === undefined || version === wantedVersion) return [];
     return stop('archive-version', views, {
-      what: t`The profile specifies etcd ${wanted}, but its archive for ${entry.arch} contains etcd ${version}.`,
+      what: t`The profile specifies etcd ${wantedVersion}, but its archive for ${entry.arch} contains etcd ${version}.`,
       why: t`You specified ${source}.`,
       remedy: [t`Make etcd.version and etcd.archives match; without etcd.version, the archives determine the version.`],
     });
@@ -93,11 +93,11 @@ function checkVersion({ input: { profile }, hosts }: ClusterView): Findings {
 }
 
 function checkForeignPrograms({ input }: ClusterView, { name, archive }: HostView): Findings {
-  const there = archive?.conflicting ?? [];
-  if (there.length === 0) return [];
+  const conflictingPaths = archive?.conflicting ?? [];
+  if (conflictingPaths.length === 0) return [];
   const folder = posix.join(getBackupRoot(input.profile), input.stamp);
   return warn('programs-replaced', [name], {
-    what: t`${formatList(there)} on ${name} will be replaced by the release archive.`,
+    what: t`${formatList(conflictingPaths)} on ${name} will be replaced by the release archive.`,
     why: t`etcd-wizard did not install what is there now. A copy is kept in ${folder}.`,
     isLoss: true,
   });

@@ -22,8 +22,10 @@ import type { Check } from './check.ts';
 import { formatCommand } from './identity.ts';
 
 /** Names several CAs with the same problem in one sentence. */
-const formatCas = ([only, ...more]: readonly Anchor[]): string =>
-  more.length > 0 ? t`CAs` : only === 'peer' ? t`peer CA` : t`CA`;
+function formatCas(anchors: readonly Anchor[]): string {
+  if (anchors.length > 1) return t`CAs`;
+  return anchors[0] === 'peer' ? t`peer CA` : t`CA`;
+}
 
 /** Saves a snapshot with the host's own client certificate. */
 const getSnapshotCommands = ({ member, facts, layout: { trust, certificates } }: HostView): string[] =>
@@ -37,15 +39,16 @@ const getSnapshotCommands = ({ member, facts, layout: { trust, certificates } }:
 /** True if the cluster's CA does not match the profile's source: external, below an existing CA, or self-signed. */
 function hasOtherSource(cluster: ClusterView, anchor: Anchor): boolean {
   const { profile, state } = cluster.input;
-  // The old CA still signs.
+  // In the first phase of a rotation the profile names the new source, but the old CA still signs.
   if (state.rotation?.phase === 'trust') return false;
   if (!hasOwnAuthority(profile)) return state.ca[anchor]?.hasKey === true;
-  const known = cluster.ca[anchor];
-  if (known === undefined) return false;
-  if (!isOwnName(cluster, known.commonName) && state.ca[anchor]?.hasKey === false) return true;
-  if (profile.ca.source === 'existing') return known.selfSigned;
-  // One that was adopted with its key may be below another.
-  return isOwnName(cluster, known.commonName) && known.selfSigned === false;
+  const clusterCa = cluster.ca[anchor];
+  if (clusterCa === undefined) return false;
+  if (!isOwnName(cluster, clusterCa.commonName) && state.ca[anchor]?.hasKey === false) return true;
+  if (profile.ca.source === 'existing') return clusterCa.selfSigned;
+  // A CA that was adopted with its key may be an intermediate, so only a CA that the wizard created must be
+  // self-signed.
+  return isOwnName(cluster, clusterCa.commonName) && clusterCa.selfSigned === false;
 }
 
 /** Blocking findings that a new CA resolves. Another machine may still have the trusted CA, which only the user can know. */
@@ -57,7 +60,7 @@ const REMOVED_BY_NEW_CA: Readonly<Record<string, { loss?: 'lost'; needsUser?: tr
 
 /**
  * @param hasUser a user reads the plan before it is applied
- * @param members how many there are: a CA that some of them trust is not lost
+ * @param members the number of members. A CA that some of them trust is not lost
  * @returns how the CA is to be replaced; undefined if that does not help
  */
 export function findCaReplacement(
@@ -77,15 +80,18 @@ const needsSignature = (cluster: ClusterView): boolean =>
     isDue,
   );
 
-/** The profile was read back from hosts that etcd-wizard had set up. */
+/** Whether `profile recover` has read the profile back from hosts that etcd-wizard had set up. */
 const isRecovered = ({ input: { state, profile }, hosts }: ClusterView): boolean =>
   state.adopted !== undefined && hosts.some(({ configuredCluster }) => configuredCluster === profile.name);
 
-/** Reads the profile back again, now with copies of the keys. */
-function getRecoverCommands({ input: { profile }, profileArg }: ClusterView, keyless: readonly Anchor[]): string[] {
+/** The commands that recover the profile once more, now with the user's copies of the keys. */
+function getRecoverCommands(
+  { input: { profile }, profileArg }: ClusterView,
+  casWithoutKey: readonly Anchor[],
+): string[] {
   const [{ address, ssh } = { address: 'HOST', ssh: undefined }] = profile.hosts;
   const login = [ssh?.user, ssh?.host ?? address].filter((part) => part !== undefined).join('@');
-  const keys = keyless.map((anchor) => `--ca-key ${anchor === 'peer' ? 'PEER-CA-KEY' : 'CA-KEY'}`);
+  const keys = casWithoutKey.map((anchor) => `--ca-key ${anchor === 'peer' ? 'PEER-CA-KEY' : 'CA-KEY'}`);
   return [
     `etcd-wizard profile delete ${profileArg}`,
     `etcd-wizard profile recover ${quote(login)} --name ${profile.name} ${keys.join(' ')}`,
@@ -108,9 +114,9 @@ function adviseOnRestore({ input: { profile, state } }: ClusterView): string[] {
 export const checkAuthority: Check = (cluster) =>
   checkAllCas(cluster) ??
   cluster.anchors.map((anchor) => {
-    const known = cluster.ca[anchor];
-    if (known === undefined) return checkMissingCa(cluster, anchor);
-    return checkFingerprint(cluster, anchor, known) ?? checkHostCas(cluster, anchor) ?? checkCaKey(cluster, anchor);
+    const clusterCa = cluster.ca[anchor];
+    if (clusterCa === undefined) return checkMissingCa(cluster, anchor);
+    return checkFingerprint(cluster, anchor, clusterCa) ?? checkHostCas(cluster, anchor) ?? checkCaKey(cluster, anchor);
   });
 
 /** Problems that concern the CAs of both ports together. */
@@ -118,14 +124,10 @@ function checkAllCas(cluster: ClusterView): Findings {
   const { input, anchors, ca, profileArg } = cluster;
   const { profile, state } = input;
   const { source, existing } = profile.ca;
-  const own = hasOwnAuthority(profile);
-  if (
-    own &&
-    state.adopted &&
-    !isRecovered(cluster) &&
-    !state.rotation &&
-    anchors.some((anchor) => state.ca[anchor]?.hasKey === false)
-  )
+  const hasOwnCa = hasOwnAuthority(profile);
+  const isNewlyAdopted = state.adopted !== undefined && !isRecovered(cluster);
+  const lacksKey = anchors.some((anchor) => state.ca[anchor]?.hasKey === false);
+  if (hasOwnCa && isNewlyAdopted && !state.rotation && lacksKey)
     return stop('ca-key-missing', [], {
       what: t`The key of a CA that ${profile.name} trusts was not found during adoption.`,
       why: t`Without the key, no certificates can be issued.`,
@@ -147,7 +149,7 @@ function checkAllCas(cluster: ClusterView): Findings {
       ],
     });
   const expired = anchors.filter((anchor) => ca[anchor] && getValidity(ca[anchor], input.now) === 'expired');
-  if (own && !state.rotation && expired.length > 0)
+  if (hasOwnCa && !state.rotation && expired.length > 0)
     return stop('ca-expired', [], {
       what: t`The ${formatCas(expired)} of ${profile.name} ${pluralize(expired.length, t`has`, t`have`)} expired.`,
       why: t`Members and clients reject each other and would also reject new certificates.`,
@@ -171,12 +173,12 @@ function checkMissingCa(cluster: ClusterView, anchor: Anchor): Findings {
     });
   if (!hasOwnAuthority(profile)) return [];
   const holders = findCaHolders(cluster, anchor);
-  const elsewhere = cluster.anchors.filter((each) => !state.ca[each] && findCaHolders(cluster, each).length > 0);
+  const casOnlyOnHosts = cluster.anchors.filter((each) => !state.ca[each] && findCaHolders(cluster, each).length > 0);
   if (holders.length > 0)
     return (
-      anchor === elsewhere[0] &&
+      anchor === casOnlyOnHosts[0] &&
       stop('ca-elsewhere', holders, {
-        what: t`${formatList(holders, t`holds`, t`hold`)} ${profile.name}’s ${formatCas(elsewhere)}, which this computer does not have.`,
+        what: t`${formatList(holders, t`holds`, t`hold`)} ${profile.name}’s ${formatCas(casOnlyOnHosts)}, which this computer does not have.`,
         why: t`The cluster was created from another computer. With a second CA, the members would reject each other.`,
         remedy: [
           ...adviseOnRestore(cluster),
@@ -198,7 +200,7 @@ function checkMissingCa(cluster: ClusterView, anchor: Anchor): Findings {
 }
 
 /** Compares the CA that members trust with the one that the profile names, and the one that would sign. */
-function checkFingerprint(cluster: ClusterView, anchor: Anchor, known: CertificateInfo): Findings {
+function checkFingerprint(cluster: ClusterView, anchor: Anchor, clusterCa: CertificateInfo): Findings {
   const { input } = cluster;
   const { profile, state } = input;
   const { source, fingerprint } = profile.ca;
@@ -206,22 +208,22 @@ function checkFingerprint(cluster: ClusterView, anchor: Anchor, known: Certifica
   if (anchor === 'client' && fingerprint !== undefined && !isKnown && !state.rotation?.atOnce)
     return stop('ca-fingerprint', [], {
       what: t`${state.ca[anchor] ? t`The CA on this computer` : (input.authority?.name ?? t`The CA`)} does not match the one in the profile.`,
-      why: t`Its fingerprint is ${known.fingerprint}; the profile specifies ${fingerprint}.`,
+      why: t`Its fingerprint is ${clusterCa.fingerprint}; the profile specifies ${fingerprint}.`,
       remedy: [
         ...adviseOnRestore(cluster),
         // A profile given by path is never rewritten.
         ...(state.ca[anchor]
-          ? [t`If certs rotate-ca created this CA, set fingerprint: ${known.fingerprint} under ca in the profile.`]
+          ? [t`If certs rotate-ca created this CA, set fingerprint: ${clusterCa.fingerprint} under ca in the profile.`]
           : []),
         t`To explicitly rotate to a new CA:`,
         formatRotation(cluster),
       ],
     });
   const offered = hasOwnAuthority(profile) ? undefined : tryInspect(input, input.authority?.anchors[anchor] ?? '');
-  if (offered && offered.fingerprint !== known.fingerprint)
+  if (offered && offered.fingerprint !== clusterCa.fingerprint)
     return stop('ca-replaced', [], {
       what: t`${source === 'vault' ? t`${input.authority?.name} now signs with` : t`${getCaField(profile)} is now`} a different CA than the one ${profile.name} trusts.`,
-      why: t`Members trust ${known.fingerprint}, but the CA is now ${offered.fingerprint}. They would reject any certificate it signs.`,
+      why: t`Members trust ${clusterCa.fingerprint}, but the CA is now ${offered.fingerprint}. They would reject any certificate it signs.`,
       remedy: [
         source === 'vault'
           ? t`Make the old issuer the mount’s default again, or explicitly rotate to the new CA:`
@@ -236,34 +238,34 @@ function checkHostCas(cluster: ClusterView, anchor: Anchor): Findings {
   const { input, profileArg } = cluster;
   const { profile, state } = input;
   // The files of a joining host are no evidence of the cluster's CA.
-  const strangers = findHostsWithUnknownCa(cluster, anchor).filter(
+  const hostsWithOtherCa = findHostsWithUnknownCa(cluster, anchor).filter(
     ({ name }) => !input.allowed.joining?.includes(name),
   );
-  if (strangers.length === 0) return undefined;
+  if (hostsWithOtherCa.length === 0) return undefined;
   if (state.rotation?.atOnce)
     return (
       state.beginsPhase === true &&
       anchor === 'client' &&
       state.rotation.cas.client?.from.certificatePem !== '' &&
-      warn('ca-of-other-machine', strangers, {
-        what: t`${formatList(strangers, t`trusts`, t`trust`)} a CA that this computer does not have.`,
+      warn('ca-of-other-machine', hostsWithOtherCa, {
+        what: t`${formatList(hostsWithOtherCa, t`trusts`, t`trust`)} a CA that this computer does not have.`,
         why: t`If another computer has the CA, do not create a new one: that way, clients can keep their certificates.`,
         remedy: adviseOnRestore(cluster),
       })
     );
-  return stop('ca-mismatch', strangers, {
-    what: t`${formatList(strangers, t`trusts`, t`trust`)} a different ${formatCas([anchor])} than ${state.ca[anchor] ? t`the one on this computer` : (input.authority?.name ?? t`the one in the profile`)}.`,
+  return stop('ca-mismatch', hostsWithOtherCa, {
+    what: t`${formatList(hostsWithOtherCa, t`trusts`, t`trust`)} a different ${formatCas([anchor])} than ${state.ca[anchor] ? t`the one on this computer` : (input.authority?.name ?? t`the one in the profile`)}.`,
     why: t`Two computers may each have created a CA with the same name, or the profile specifies a different CA. A replay does not change the CA.`,
     remedy: [
       ...adviseOnRestore(cluster),
-      ...(strangers.length === profile.hosts.length
+      ...(hostsWithOtherCa.length === profile.hosts.length
         ? [
             t`Create a new CA only if no computer has the members’ CA anymore. All members restart together, and every client needs new files:`,
             `${formatRotation(cluster)} --lost`,
           ]
         : [
-            t`If the other hosts are correct, replace the ${pluralize(strangers.length, t`member`, t`members one at a time`)}; existing files are moved aside:`,
-            ...strangers.map(({ name, view }) =>
+            t`If the other hosts are correct, replace the ${pluralize(hostsWithOtherCa.length, t`member`, t`members one at a time`)}; existing files are moved aside:`,
+            ...hostsWithOtherCa.map(({ name, view }) =>
               formatCommand(
                 ...['member', 'replace', profileArg, quote(name)],
                 ...(hasOwnToken(cluster, view) ? [] : ['--take-over', quote(name)]),
@@ -290,15 +292,18 @@ function adviseOnNewCa(cluster: ClusterView): string[] {
 function checkCaKey(cluster: ClusterView, anchor: Anchor): Findings {
   const { profile, state } = cluster.input;
   if (!hasOwnAuthority(profile) || !canSign(state)) return [];
-  const keyless = cluster.anchors.filter((each) => cluster.ca[each] && state.ca[each]?.hasKey === false);
+  const casWithoutKey = cluster.anchors.filter((each) => cluster.ca[each] && state.ca[each]?.hasKey === false);
   return (
-    anchor === keyless[0] &&
+    anchor === casWithoutKey[0] &&
     (needsSignature(cluster) ? stop : warn)('ca-key-missing', [], {
-      what: t`The ${pluralize(keyless.length, t`key`, t`keys`)} of ${profile.name}’s ${formatCas(keyless)} ${pluralize(keyless.length, t`is`, t`are`)} not on this computer.`,
+      what: t`The ${pluralize(casWithoutKey.length, t`key`, t`keys`)} of ${profile.name}’s ${formatCas(casWithoutKey)} ${pluralize(casWithoutKey.length, t`is`, t`are`)} not on this computer.`,
       why: t`The certificate is present, but nothing can be signed without the key.`,
       remedy: [
         ...(isRecovered(cluster)
-          ? [t`If you have a copy, use it to read the profile back again:`, ...getRecoverCommands(cluster, keyless)]
+          ? [
+              t`If you have a copy, use it to read the profile back again:`,
+              ...getRecoverCommands(cluster, casWithoutKey),
+            ]
           : adviseOnRestore(cluster)),
         ...adviseOnNewCa(cluster),
       ],

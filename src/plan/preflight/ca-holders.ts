@@ -1,3 +1,4 @@
+/** Finds the hosts that have a CA for a cluster of this name, and those whose CA this computer does not know. */
 import { t } from '../../base/language.ts';
 import type { Anchor } from '../../pki/types.ts';
 import { isRepair } from '../allowed.ts';
@@ -17,7 +18,7 @@ export const findCaHolders = (cluster: ClusterView, anchor: Anchor) =>
     const path = view.layout.trust[anchor];
     const info = inspectFile(cluster.input, view.facts.files[path]);
     const isHolder = view.configuredCluster === cluster.input.profile.name || isOwnName(cluster, info?.commonName);
-    // A CA for peers stays there when one CA has replaced both.
+    // An unused file does not count: the peer CA's file stays on the host when one CA has replaced both.
     const isUsed = view.current === undefined || Object.values(view.current).includes(path);
     return info && isHolder && isUsed ? [{ name: view.name, view, fingerprint: info.fingerprint }] : [];
   });
@@ -32,31 +33,36 @@ export const findHostsWithUnknownCa = (cluster: ClusterView, anchor: Anchor) =>
   );
 
 /**
- * True if only the CA file of one host differs: most hosts have this cluster's CA, and it signed that host's certificates. Then the
- * file is damaged, and the host belongs to this cluster. Without the doctor's finding a run stops there.
+ * True in a repair if only one host's CA file differs: most hosts have this cluster's CA, and it signed that host's
+ * certificates. Then the file is damaged, and the host belongs to this cluster. Any other run stops at such a host.
  */
 function isCaFileReplaced(cluster: ClusterView, view: HostView, anchor: Anchor): boolean {
   const { input, hosts, ca } = cluster;
-  const known = ca[anchor];
-  if (!isRepair(input) || known === undefined) return false;
-  const has = ({ facts, layout }: HostView) =>
-    inspectFile(input, facts.files[layout.trust[anchor]])?.fingerprint === known.fingerprint;
+  const clusterCa = ca[anchor];
+  if (!isRepair(input) || clusterCa === undefined) return false;
+  const hasClusterCa = ({ facts, layout }: HostView) =>
+    inspectFile(input, facts.files[layout.trust[anchor]])?.fingerprint === clusterCa.fingerprint;
   const isSigned = Object.values(view.layout.certificates).some(({ cert }) => {
-    const [leaf, ...sent] = inspectChain(input, view.facts.files[cert]?.content ?? '');
-    return leaf !== undefined && chainsTo(leaf, known, sent);
+    const [leaf, ...intermediates] = inspectChain(input, view.facts.files[cert]?.content ?? '');
+    return leaf !== undefined && chainsTo(leaf, clusterCa, intermediates);
   });
-  return isSigned && hosts.filter(has).length > input.profile.hosts.length / 2;
+  return isSigned && hosts.filter(hasClusterCa).length > input.profile.hosts.length / 2;
 }
 
-/** A host that joins may have been a member before; but another machine may also have made a cluster of the same name there. */
+/**
+ * Blocks a joining host that has files of a cluster with this name, but an unknown CA and another token. It may be a
+ * former member, but another computer may also have created a cluster of the same name there.
+ */
 export const checkJoiningHost: Check = (cluster) => {
   const { input, anchors, hosts } = cluster;
   const { allowed, takeOver, profile } = input;
   if (allowed.joining === undefined) return [];
-  const strangers = anchors.flatMap((anchor) => findHostsWithUnknownCa(cluster, anchor)).map(({ view }) => view);
+  const hostsWithUnknownCa = anchors
+    .flatMap((anchor) => findHostsWithUnknownCa(cluster, anchor))
+    .map(({ view }) => view);
   const views = hosts
     .filter(({ name }) => allowed.joining?.includes(name) && !takeOver.includes(name))
-    .filter((view) => strangers.includes(view) && !hasOwnToken(cluster, view));
+    .filter((view) => hostsWithUnknownCa.includes(view) && !hasOwnToken(cluster, view));
   const names = views.map(({ name }) => name);
   return views.map((view) =>
     stop('ca-mismatch', [view], {

@@ -28,7 +28,10 @@ interface FormerFolder {
   isUnset?: boolean;
 }
 
-/** Where data or log lie if the host's configuration names another folder, unless that one is known to be empty. */
+/**
+ * The folder that has the member's data or WAL now, if the profile names another one. Undefined if that folder is known
+ * to be empty.
+ */
 function findPreviousDataFolder({
   current,
   layout: { dataDir, walDir },
@@ -36,36 +39,38 @@ function findPreviousDataFolder({
   configuredCluster,
   isOurs,
 }: HostView): FormerFolder | undefined {
-  const { ETCD_DATA_DIR: before, ETCD_WAL_DIR: log } = current ?? {};
+  const { ETCD_DATA_DIR: before, ETCD_WAL_DIR: configuredWalDir } = current ?? {};
   if (!isOurs || configuredCluster === undefined || before === undefined) return undefined;
-  const isEmpty = log === undefined && facts.dataDirs[before]?.hasWal === false;
+  const isEmpty = configuredWalDir === undefined && facts.dataDirs[before]?.hasWal === false;
   if (before !== dataDir) return isEmpty ? undefined : { field: 'dataDir', before, after: dataDir };
-  const inData = `${dataDir}/member/wal`;
-  const [was, is] = [log ?? inData, walDir ?? inData];
-  return was === is || isEmpty ? undefined : { field: 'walDir', before: was, after: is, isUnset: log === undefined };
+  const defaultWalDir = `${dataDir}/member/wal`;
+  const [oldWalDir, newWalDir] = [configuredWalDir ?? defaultWalDir, walDir ?? defaultWalDir];
+  return oldWalDir === newWalDir || isEmpty
+    ? undefined
+    : { field: 'walDir', before: oldWalDir, after: newWalDir, isUnset: configuredWalDir === undefined };
 }
 
 export const checkDataDirs: Check = ({ input, profileArg, hosts }) => {
-  const only = input.profile.hosts.length === 1 ? hosts[0] : undefined;
-  const moved = hosts.flatMap((view) => {
+  const onlyHost = input.profile.hosts.length === 1 ? hosts[0] : undefined;
+  const movedMembers = hosts.flatMap((view) => {
     const folder = findPreviousDataFolder(view);
     return folder === undefined ? [] : [{ name: view.name, host: view.host, ...folder }];
   });
-  return [...groupBy(moved, ({ before, after }) => `${before} ${after}`).values()].map((members) => {
+  return [...groupBy(movedMembers, ({ before, after }) => `${before} ${after}`).values()].map((members) => {
     const [{ field, before, after, isUnset } = { field: 'dataDir' as const }] = members;
-    const isOfAll = members.length === hosts.length && members.every(({ host }) => host[field] === undefined);
-    const setting = isOfAll ? `etcd.${field}` : field;
-    const place = isOfAll ? '' : t` (under hosts, for ${formatList(members)})`;
+    const isClusterWide = members.length === hosts.length && members.every(({ host }) => host[field] === undefined);
+    const setting = isClusterWide ? `etcd.${field}` : field;
+    const place = isClusterWide ? '' : t` (under hosts, for ${formatList(members)})`;
     const text = {
       what: t`The profile puts the ${field === 'dataDir' ? t`data` : t`write-ahead log`} of ${formatList(members)} in ${after}, but it is currently in ${before}.`,
       why: t`A member started with an empty directory would silently create an empty cluster. A replay never moves data.`,
     };
     // The only member cannot be replaced.
-    if (only !== undefined) {
+    if (onlyHost !== undefined) {
       const undo = isUnset
         ? t`To cancel the change, remove ${setting} from the profile${place}.`
         : t`To cancel the change, restore ${setting}: ${before} in the profile${place}.`;
-      return stop(DATA_DIR_CHANGED, members, { ...text, remedy: [...adviseDataMove(only, profileArg), undo] });
+      return stop(DATA_DIR_CHANGED, members, { ...text, remedy: [...adviseDataMove(onlyHost, profileArg), undo] });
     }
     return stop(DATA_DIR_CHANGED, members, {
       ...text,
@@ -93,19 +98,19 @@ export const listLostMembers = (cluster: ClusterView): HostView[] =>
 export const checkLogs: Check = (cluster) => {
   const { input, profileArg, hosts } = cluster;
   const { profile } = input;
-  const empty = listEmptyHosts(cluster);
-  const lost = listLostMembers(cluster);
+  const emptyHosts = listEmptyHosts(cluster);
+  const lostMembers = listLostMembers(cluster);
   const serves = isServing(input);
-  if (!serves && lost.length === profile.hosts.length) {
-    return stop('data-lost', lost, {
+  if (!serves && lostMembers.length === profile.hosts.length) {
+    return stop('data-lost', lostMembers, {
       ...describeLoss(
-        lost,
+        lostMembers,
         'none',
         t`${profile.name} has run before, but none of its members has any data.`,
         t`Starting now would replace it with an empty cluster.`,
       ),
       remedy: [
-        ...adviseUnmount(cluster, lost),
+        ...adviseUnmount(cluster, lostMembers),
         ...(hasOnlyNewHosts(cluster)
           ? [
               t`${profile.name} ran at other addresses. For a second cluster, change the name in the profile and remove its token and fingerprint. With this name, both would accept the same certificates.`,
@@ -119,26 +124,27 @@ export const checkLogs: Check = (cluster) => {
       ],
     });
   }
-  const unsure =
+  // Without an answer from the cluster and without a record of it, an empty host may be a new member or a lost one.
+  const possiblyLost =
     input.observed === undefined && !isKnownCluster(input.state) && hosts.some(({ hasStarted }) => hasStarted)
-      ? empty.filter((view) => !lost.includes(view))
+      ? emptyHosts.filter((view) => !lostMembers.includes(view))
       : [];
   // Without a majority the remaining members cannot add new ones.
   const { length: total } = profile.hosts;
-  const isMajorityLost = lost.length > 0 && total - lost.length < getQuorum(total);
+  const isMajorityLost = lostMembers.length > 0 && total - lostMembers.length < getQuorum(total);
   if (isMajorityLost && !serves)
-    return stop('data-lost', lost, {
+    return stop('data-lost', lostMembers, {
       ...describeLoss(
-        lost,
+        lostMembers,
         'no-quorum',
-        t`${formatList(lost, t`has`, t`have`)} no data left, and ${profile.name} has lost quorum.`,
+        t`${formatList(lostMembers, t`has`, t`have`)} no data left, and ${profile.name} has lost quorum.`,
         t`Without quorum, the other members cannot accept writes or add members.`,
       ),
       remedy: [t`Rebuild the cluster from the data of a remaining member:`, formatCommand('rescue', profileArg)],
     });
   const isLearner = (name: string) => input.observed?.members.some((each) => each.name === name && each.isLearner);
   return [
-    ...lost.map(({ name, host, layout, isOurs }) =>
+    ...lostMembers.map(({ name, host, layout, isOurs }) =>
       stop('wal-lost', [name], {
         ...describeLoss(
           [{ name, isOurs }],
@@ -148,7 +154,7 @@ export const checkLogs: Check = (cluster) => {
         ),
         remedy: [
           // Only a single member has no other copy of the data.
-          ...(total === 1 ? adviseUnmount(cluster, lost) : []),
+          ...(total === 1 ? adviseUnmount(cluster, lostMembers) : []),
           ...(serves || canSkipHosts(input)
             ? []
             : [
@@ -162,9 +168,9 @@ export const checkLogs: Check = (cluster) => {
         ],
       }),
     ),
-    unsure.length > 0 &&
-      stop('wal-unsure', unsure, {
-        what: t`This computer cannot determine whether ${formatList(unsure, t`has`, t`have`)} ever been started.`,
+    possiblyLost.length > 0 &&
+      stop('wal-unsure', possiblyLost, {
+        what: t`This computer cannot determine whether ${formatList(possiblyLost, t`has`, t`have`)} ever been started.`,
         why: t`Other members have data but none is responding, and this computer did not create the cluster. A member that lost its data must not be started empty.`,
         remedy: [
           t`Continue from the computer that created the cluster, or start the other members first:`,
@@ -179,7 +185,11 @@ export const checkLogs: Check = (cluster) => {
   ];
 };
 
-/** Leads with the reinstall if the hosts have nothing of this cluster. @param others absent: the app has no step to offer */
+/**
+ * Describes members that have lost their data. If their hosts have nothing of this cluster, the text first says that
+ * they look reinstalled.
+ * @param others the state of the other members; without it, the app offers no recovery
+ */
 function describeLoss(
   lost: readonly Pick<HostView, 'name' | 'isOurs'>[],
   others: Recovery['others'] | undefined,

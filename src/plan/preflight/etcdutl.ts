@@ -1,3 +1,4 @@
+/** Checks that the hosts have etcdutl, which backups and restores need since etcd 3.6. */
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { compareVersions } from '../../etcd/versions.ts';
@@ -12,7 +13,10 @@ export const ETCDUTL_MISSING = 'etcdutl-missing';
 /** Since this version etcdctl restores no snapshots: only etcdutl does. */
 const NEEDS_ETCDUTL = '3.6.0';
 
-/** Releases of etcd and its images bring etcdutl; of Alpine's packages only a later one does, and others are known once installed. */
+/**
+ * Release archives and images include etcdutl. On Alpine it is an optional package that only later releases offer.
+ * Whether another distribution's package includes it is known only once that is installed.
+ */
 function lacksEtcdutl({ runtime, archive, version, needsPackage, facts }: HostView): boolean {
   const { manager, optional } = facts.package;
   return (
@@ -26,16 +30,16 @@ function lacksEtcdutl({ runtime, archive, version, needsPackage, facts }: HostVi
   );
 }
 
-/** Without it each host would fail to save its data, or to restore it, after much else was done. */
+/** Without etcdutl, a host would fail to save or restore its data only after much else was done. */
 export const checkRestoreTools: Check = ({ input, state, hosts }) => {
   const restores = isRestore(input);
-  const lacking = input.profile.snapshots || restores ? hosts.filter(lacksEtcdutl) : [];
-  const [first] = lacking;
+  const hostsWithoutEtcdutl = input.profile.snapshots || restores ? hosts.filter(lacksEtcdutl) : [];
+  const [first] = hostsWithoutEtcdutl;
   if (first === undefined) return [];
-  return (state === 'new' || restores ? stop : warn)(ETCDUTL_MISSING, lacking, {
+  return (state === 'new' || restores ? stop : warn)(ETCDUTL_MISSING, hostsWithoutEtcdutl, {
     what: restores
-      ? t`Snapshots cannot be restored on ${formatList(lacking)}: etcdutl is missing.`
-      : t`${formatList(lacking)} would be unable to take snapshots: etcdutl is missing.`,
+      ? t`Snapshots cannot be restored on ${formatList(hostsWithoutEtcdutl)}: etcdutl is missing.`
+      : t`${formatList(hostsWithoutEtcdutl)} would be unable to take snapshots: etcdutl is missing.`,
     why: t`Since etcd 3.6, only etcdutl can read and restore snapshots${first.facts.package.manager === 'apk' ? t`, and the host’s etcd package does not include it` : ''}.`,
     remedy: [
       t`Install etcd from a release archive, which includes etcdutl (set etcd.install: archive and etcd.archives in the profile).`,

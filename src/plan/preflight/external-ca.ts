@@ -23,9 +23,9 @@ import type { Check } from './check.ts';
 import { checkOwnCaEnd, checkReturnedLifetime } from './lifetime.ts';
 import { UNKNOWN_FLAG } from './software.ts';
 
-function adviseOnDedicatedCa({ ca: { source, existing } }: Profile, called: string): string[] {
+function adviseOnDedicatedCa({ ca: { source, existing } }: Profile, profileArg: string): string[] {
   if (source === 'vault')
-    return [t`To prevent this, use a dedicated Vault mount for etcd:`, `etcd-wizard vault prepare ${called}`];
+    return [t`To prevent this, use a dedicated Vault mount for etcd:`, `etcd-wizard vault prepare ${profileArg}`];
   return existing?.keyFile === undefined
     ? [t`To prevent this, have that CA sign a dedicated CA for etcd and specify the new one in ca.existing.certFile.`]
     : [
@@ -40,14 +40,14 @@ export const checkSharedAuthority: Check = ({ input, profileArg }) => {
   const { source, dedicated, allowedNames } = profile.ca;
   if (hasOwnAuthority(profile) || dedicated) return [];
   if (allowedNames.client !== undefined && allowedNames.peer !== undefined) return [];
-  const proved = state.bootstrappedAt !== undefined;
+  const wasVerified = state.bootstrappedAt !== undefined;
   // Reported before the cluster is created and whenever something is signed, but not if there is nothing to do.
-  if (proved && authority === undefined) return [];
+  if (wasVerified && authority === undefined) return [];
   const requireNames = [
     t`Or accept only certificates with a name reserved for etcd on both ports (also under ca):`,
     `allowedNames: { client: clients.${profile.name}.etcd, peer: members.${profile.name}.etcd }`,
   ];
-  return (proved ? note : warn)('shared-ca', [], {
+  return (wasVerified ? note : warn)('shared-ca', [], {
     what: t`Any client with a certificate from ${authority?.name ?? (source === 'vault' ? t`that Vault mount` : t`that CA`)} can read and write everything in etcd.`,
     why: t`etcd accepts any certificate from its trusted CA, on both the client and peer ports. If that CA also signs for other services, they all get access to etcd. The CIS Kubernetes Benchmark calls for a separate CA for etcd (item 2.7).`,
     remedy: [
@@ -69,6 +69,10 @@ function createsIntermediate(input: PlanInput): boolean {
   return next?.keyFile !== undefined && tryInspect(input, next.certificatePem)?.selfSigned === false;
 }
 
+/**
+ * Every setup or rotation that creates an intermediate CA explains what its key can do.
+ * `ca/existing/offer-passphrase.ts` offers a passphrase for that key if the parent CA has one.
+ */
 function warnOfIntermediate(input: PlanInput): Findings {
   if (!createsIntermediate(input)) return [];
   return warn('intermediate-key', [], {
@@ -82,33 +86,33 @@ export const checkSigning: Check = (cluster) => {
   const { input, profileArg, state } = cluster;
   const { authority, profile } = input;
   const { validityDays } = profile.certificates;
-  const capped = Object.values(authority?.cappedDays ?? {});
-  const shortest = Math.min(validityDays, ...capped);
-  const lives = [...new Set([shortest, Math.max(...capped)])].join(' to ');
+  const cappedDays = Object.values(authority?.cappedDays ?? {});
+  const shortestDays = Math.min(validityDays, ...cappedDays);
+  const dayRange = [...new Set([shortestDays, Math.max(...cappedDays)])].join(' to ');
   // The CA's own finding covers one that expires soon: no timer renews certificates beyond its end.
   const isReported = authority?.findings.some(({ id }) => id === 'ca-ends-early') === true;
-  const ownEnd = isReported ? undefined : checkOwnCaEnd(cluster);
-  const ends = isReported || ownEnd !== undefined;
+  const ownCaExpiry = isReported ? undefined : checkOwnCaEnd(cluster);
+  const caExpiresSoon = isReported || ownCaExpiry !== undefined;
   // A user who asked for a short life knows of it.
   const isUnexpected = validityDays >= SHORT_LIFE_DAYS && !profile.ca.vault?.renewOnHosts;
   return [
     ...(authority?.findings ?? []),
     warnOfIntermediate(input),
-    ownEnd,
+    ownCaExpiry,
     checkReturnedLifetime(cluster),
-    capped.length > 0 &&
-      !ends &&
+    cappedDays.length > 0 &&
+      !caExpiresSoon &&
       note('validity-capped', [], {
-        what: t`Certificates will be valid for ${lives} days, not ${validityDays}.`,
+        what: t`Certificates will be valid for ${dayRange} days, not ${validityDays}.`,
         why: t`${authority?.name ?? t`The CA`} does not allow a longer lifetime.`,
       }),
     (authority !== undefined || state === 'new') &&
-      shortest < SHORT_LIFE_DAYS &&
-      !ends &&
+      shortestDays < SHORT_LIFE_DAYS &&
+      !caExpiresSoon &&
       (isUnexpected ? warn : note)('renew-by-timer', [], {
-        what: t`Certificates valid for ${formatCount(shortest, 'day')} should be renewed on a schedule.`,
+        what: t`Certificates valid for ${formatCount(shortestDays, 'day')} should be renewed on a schedule.`,
         why: t`After two-thirds of their lifetime, certs renew renews them; before that, it does nothing.`,
-        remedy: getTimerLines(profile.ca, getCronSchedule(shortest), `etcd-wizard certs renew ${profileArg} --yes`),
+        remedy: getTimerLines(profile.ca, getCronSchedule(shortestDays), `etcd-wizard certs renew ${profileArg} --yes`),
       }),
   ];
 };
@@ -127,7 +131,11 @@ function getTimerLines({ source, vault }: Profile['ca'], times: string, renew: s
 }
 
 /** At least two runs in the last third of a certificate's life. */
-const getCronSchedule = (days: number): string => (days >= 42 ? '23 4 * * 1' : days >= 6 ? '23 4 * * *' : '23 * * * *');
+function getCronSchedule(days: number): string {
+  const [weekly, daily, hourly] = ['23 4 * * 1', '23 4 * * *', '23 * * * *'];
+  if (days >= 42) return weekly;
+  return days >= 6 ? daily : hourly;
+}
 
 /**
  * etcd's TLSInfo.baseConfig checks the name in VerifyPeerCertificate on both ends. Its gateway dials its own member with
@@ -140,40 +148,42 @@ const GATEWAY_LOCKED_OUT = note('gateway-locked-out', [], {
 
 export const checkAllowedNames: Check = (cluster) => {
   const { hosts, profileArg, input } = cluster;
-  const wanted = GUARDED_PORTS.filter((port) => input.profile.ca.allowedNames[port] !== undefined);
-  const unknown = wanted.flatMap((port) => {
+  const guardedPorts = GUARDED_PORTS.filter((port) => input.profile.ca.allowedNames[port] !== undefined);
+  const unknownFlags = guardedPorts.flatMap((port) => {
     const flag = ALLOWED_NAME_FLAGS[port];
-    const without = hosts.filter(
+    const hostsWithoutFlag = hosts.filter(
       ({ version }) => version !== undefined && findFlagProblem(flag, version) !== undefined,
     );
-    if (without.length === 0) return [];
-    return stop(UNKNOWN_FLAG, without, {
-      what: t`etcd ${without[0]?.version} cannot check for a name in certificates (ca.allowedNames.${port}).`,
+    if (hostsWithoutFlag.length === 0) return [];
+    return stop(UNKNOWN_FLAG, hostsWithoutFlag, {
+      what: t`etcd ${hostsWithoutFlag[0]?.version} cannot check for a name in certificates (ca.allowedNames.${port}).`,
       why: t`--${flag} was added in etcd 3.4. Without it, etcd would accept any certificate from the CA.`,
       remedy: [t`Remove the setting from the profile, or use a newer etcd.`],
     });
   });
-  const waiting = listDelayedPorts(cluster);
-  const effective = listEffectiveNames(cluster);
-  const dropped = GUARDED_PORTS.filter((port) => !wanted.includes(port)).flatMap((port) => effective[port]);
+  const delayedPorts = listDelayedPorts(cluster);
+  const effectiveNames = listEffectiveNames(cluster);
+  const droppedNames = GUARDED_PORTS.filter((port) => !guardedPorts.includes(port)).flatMap(
+    (port) => effectiveNames[port],
+  );
   return [
-    ...unknown,
+    ...unknownFlags,
     checkPatroniLockout(cluster),
-    dropped.length > 0 &&
+    droppedNames.length > 0 &&
       warn('allowed-names-later', [], {
         isUnmet: true,
-        what: t`The certificates keep the name ${formatList(dropped)} until the next run.`,
+        what: t`The certificates keep the name ${formatList(droppedNames)} until the next run.`,
         why: t`Members require it until they have restarted.`,
         remedy: [t`After this run: etcd-wizard replay ${profileArg}`],
       }),
-    wanted.includes('client') && input.state.bootstrappedAt === undefined && GATEWAY_LOCKED_OUT,
-    waiting.length > 0 &&
+    guardedPorts.includes('client') && input.state.bootstrappedAt === undefined && GATEWAY_LOCKED_OUT,
+    delayedPorts.length > 0 &&
       warn('allowed-names-later', [], {
         isUnmet: true,
-        what: t`This run does not restrict clients ${formatList(waiting.map((port) => t`on the ${formatCertificate(port)} port`))} yet.`,
+        what: t`This run does not restrict clients ${formatList(delayedPorts.map((port) => t`on the ${formatCertificate(port)} port`))} yet.`,
         why: t`Every certificate needs the name first, or members would reject each other. The next run enables the check.`,
         remedy: [
-          ...(waiting.includes('client')
+          ...(delayedPorts.includes('client')
             ? [t`Before then, give remote clients their new certificates (certs export).`]
             : []),
           t`After this run: etcd-wizard replay ${profileArg}`,

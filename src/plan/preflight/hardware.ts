@@ -16,20 +16,20 @@ import type { Check } from './check.ts';
 export const TIMING_REFUSED = 'timing-refused';
 
 /** etcd recommends 2 cores and 8 GB for a small cluster. A home lab runs well with far less, down to these. */
-const LITTLE = { cores: 2, memory: 700 * 2 ** 20 };
+const HOME_LAB_MINIMUM = { cores: 2, memory: 700 * 2 ** 20 };
 /** kubeadm's own preflight fails below these (ControlPlaneNumCPU, ControlPlaneMem). */
-const KUBEADM = { cores: 2, memory: 1700 * 2 ** 20 };
+const KUBEADM_MINIMUM = { cores: 2, memory: 1700 * 2 ** 20 };
 
 export const checkMachineSize: Check = ({ input, hosts }) => {
   const controlPlane = input.profile.topology === 'stacked';
-  const least = controlPlane ? KUBEADM : LITTLE;
-  const small = hosts.filter(({ facts }) => facts.cores < least.cores || facts.memoryBytes < least.memory);
-  if (small.length === 0) return [];
-  const sizes = small.map(
+  const minimum = controlPlane ? KUBEADM_MINIMUM : HOME_LAB_MINIMUM;
+  const smallHosts = hosts.filter(({ facts }) => facts.cores < minimum.cores || facts.memoryBytes < minimum.memory);
+  if (smallHosts.length === 0) return [];
+  const sizes = smallHosts.map(
     ({ name, facts }) =>
       t`${name} has ${formatCount(facts.cores, 'core')} and ${formatBytes(facts.memoryBytes)} of memory`,
   );
-  return (controlPlane ? warn : note)('small-machine', small, {
+  return (controlPlane ? warn : note)('small-machine', smallHosts, {
     what: t`${sizes.join('; ')}: resources are low.`,
     why: controlPlane
       ? t`kubeadm refuses to create a control-plane node with less than 2 cores and 1700 MB. etcd alone would run.`
@@ -38,30 +38,30 @@ export const checkMachineSize: Check = ({ input, hosts }) => {
 };
 
 export const checkSdCards: Check = ({ hosts }) => {
-  const on = hosts.filter(({ facts, layout }) =>
+  const hostsOnSdCards = hosts.filter(({ facts, layout }) =>
     facts.mounts.some(({ path, sdCard }) => path === layout.dataDir && sdCard === true),
   );
-  if (on.length === 0) return [];
-  return warn('sd-card', on, {
-    what: t`etcd’s data would be on an SD card on ${formatList(on)}.`,
+  if (hostsOnSdCards.length === 0) return [];
+  return warn('sd-card', hostsOnSdCards, {
+    what: t`etcd’s data would be on an SD card on ${formatList(hostsOnSdCards)}.`,
     why: t`etcd flushes every write to disk before continuing. On an SD card this is slow, sometimes takes seconds and wears out the card.`,
     remedy: [t`A USB SSD is best: boot from it, or mount it at the data directory. Disk speed will be measured.`],
   });
 };
 
-/** A Raspberry Pi's firmware switches it off. etcd does not need it, containers do. */
+/** A Raspberry Pi's firmware turns the memory cgroup off. etcd does not need it, but containers do. */
 export const checkMemoryCgroup: Check = ({ input, hosts, state }) => {
-  const off = hosts.filter(({ facts }) => facts.memoryCgroup === false);
-  const pods = off.filter(({ runtime, process }) => runtime.runsImage && process === undefined);
-  const k3s = state === 'new' && listConsumerKinds(input.profile).includes('k3s');
-  if (pods.length === 0 && (off.length === 0 || !k3s)) return [];
-  const [report, views] = pods.length > 0 ? [stop, pods] : [note, off];
+  const hostsWithoutCgroup = hosts.filter(({ facts }) => facts.memoryCgroup === false);
+  const podHosts = hostsWithoutCgroup.filter(({ runtime, process }) => runtime.runsImage && process === undefined);
+  const plansK3s = state === 'new' && listConsumerKinds(input.profile).includes('k3s');
+  if (podHosts.length === 0 && (hostsWithoutCgroup.length === 0 || !plansK3s)) return [];
+  const [report, views] = podHosts.length > 0 ? [stop, podHosts] : [note, hostsWithoutCgroup];
   return report('memory-cgroup', views, {
     what: t`The memory cgroup is disabled in the kernel on ${formatList(views)}.`,
     why:
-      pods.length > 0
+      podHosts.length > 0
         ? t`The kubelet does not start without it, so etcd would not either.`
-        : t`etcd does not need it, but K3s does not start without it: enable it if you plan to run K3s on ${pluralize(off.length, t`this host`, t`these hosts`)}.`,
+        : t`etcd does not need it, but K3s does not start without it: enable it if you plan to run K3s on ${pluralize(hostsWithoutCgroup.length, t`this host`, t`these hosts`)}.`,
     remedy: [
       t`On a Raspberry Pi, append this to the single line in /boot/firmware/cmdline.txt (/boot/cmdline.txt on older systems), then reboot:`,
       'cgroup_memory=1 cgroup_enable=memory',
@@ -72,27 +72,27 @@ export const checkMemoryCgroup: Check = ({ input, hosts, state }) => {
 /** Timing that etcd refuses at its start, and timing too short for the network. */
 export const checkTiming: Check = ({ input, hosts, state }) => {
   const { extraArgs } = input.profile.etcd;
-  const present = parseTiming(extraArgs['heartbeat-interval'], extraArgs['election-timeout']);
-  const refused = present && findTimingProblem(present);
-  if (refused !== undefined)
+  const timing = parseTiming(extraArgs['heartbeat-interval'], extraArgs['election-timeout']);
+  const timingProblem = timing && findTimingProblem(timing);
+  if (timingProblem !== undefined)
     return stop(TIMING_REFUSED, [], {
-      what: refused,
+      what: timingProblem,
       why: t`Otherwise etcd does not start; ten times is typical. The defaults are 100 and 1000.`,
       remedy: [t`Change both under etcd.extraArgs in the profile.`],
     });
   const slowest = state === 'new' ? findSlowestRoute(input.dials) : undefined;
-  const lines = slowest ? adviseOnTiming(slowest, present) : [];
+  const lines = slowest ? adviseOnTiming(slowest, timing) : [];
   if (slowest === undefined || lines.length === 0) return [];
   // In the profile's order.
-  const apart = hosts.filter(({ name }) => slowest.between.includes(name));
-  return note('slow-network', apart, {
-    what: t`${formatList(apart)} are ${slowest.roundTripMs.toFixed(0)} ms apart.`,
+  const distantHosts = hosts.filter(({ name }) => slowest.between.includes(name));
+  return note('slow-network', distantHosts, {
+    what: t`${formatList(distantHosts)} are ${slowest.roundTripMs.toFixed(0)} ms apart.`,
     why: t`Members send a heartbeat every 100 ms and elect a new leader after a second without one; both values must allow for the slowest link between members. Every write also takes that long.`,
     remedy: lines,
   });
 };
 
-/** Manually changed members: a shorter election timeout disturbs the others. */
+/** Notes members whose timing was changed by hand, since a shorter election timeout disturbs the others. */
 export const checkEqualTiming: Check = ({ hosts, state }: ClusterView) => {
   if (state === 'new') return [];
   const timings = hosts.flatMap(({ name, process: member, current }) => {

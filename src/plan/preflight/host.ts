@@ -20,8 +20,8 @@ export const WRONG_INIT = 'init';
 function adviseOnRepairs(cluster: ClusterView): string[] {
   const { input, hosts, profileArg } = cluster;
   const { profile } = input;
-  const left = profile.hosts.length - listSilentHosts(cluster).length;
-  if (left > 0 && left < getQuorum(profile.hosts.length) && !isRestore(input))
+  const remainingHostCount = profile.hosts.length - listSilentHosts(cluster).length;
+  if (remainingHostCount > 0 && remainingHostCount < getQuorum(profile.hosts.length) && !isRestore(input))
     return [t`If most hosts are gone for good, rebuild the cluster on the others:`, `etcd-wizard rescue ${profileArg}`];
   if (canSkipHosts(input) || postponesOtherWork(input) || hosts.length < getQuorum(profile.hosts.length)) return [];
   return [
@@ -34,55 +34,62 @@ function adviseOnRepairs(cluster: ClusterView): string[] {
 export const checkConnections: Check = (cluster) => {
   const { input, state, profileArg } = cluster;
   const { profile, observed, unreachable } = input;
-  const runs =
-    observed && state === 'running'
-      ? t` The cluster itself is running (${observed.serving.length} of ${observed.members.length} members); a replay inspects every host before changing any.`
-      : '';
-  const keys = unreachable.flatMap(({ changedKey }) => changedKey ?? []);
-  const changed = keys.length > 1 ? unreachable.filter(({ changedKey }) => changedKey !== undefined) : [];
-  const others = unreachable.filter((each) => !changed.includes(each));
-  const wasBuilt = runs !== '' || input.state.bootstrappedAt !== undefined;
-  const silent = wasBuilt ? listSilentHosts(cluster).filter((host) => !input.allowed.joining?.includes(host)) : [];
-  const move = [adviseNewAddresses(silent.length), formatCorrectedMove(cluster, listNewAddresses(silent))];
-  let rest: Recovery['others'] = runs === '' ? 'no-quorum' : 'quorum';
-  if (silent.length === profile.hosts.length) rest = 'none';
-  const findings = others.map(({ host, what, reason, next }) => {
+  const isRunning = observed !== undefined && state === 'running';
+  const clusterStatus = isRunning
+    ? t` The cluster itself is running (${observed.serving.length} of ${observed.members.length} members); a replay inspects every host before changing any.`
+    : '';
+  // Several changed host keys are reported in one finding. Every other host gets its own.
+  const changedKeys = unreachable.flatMap(({ changedKey }) => changedKey ?? []);
+  const hostsWithNewKey =
+    changedKeys.length > 1 ? unreachable.filter(({ changedKey }) => changedKey !== undefined) : [];
+  const otherHosts = unreachable.filter((each) => !hostsWithNewKey.includes(each));
+  const wasBuilt = isRunning || input.state.bootstrappedAt !== undefined;
+  const silentMembers = wasBuilt
+    ? listSilentHosts(cluster).filter((host) => !input.allowed.joining?.includes(host))
+    : [];
+  const moveAdvice = [
+    adviseNewAddresses(silentMembers.length),
+    formatCorrectedMove(cluster, listNewAddresses(silentMembers)),
+  ];
+  let restOfCluster: Recovery['others'] = isRunning ? 'quorum' : 'no-quorum';
+  if (silentMembers.length === profile.hosts.length) restOfCluster = 'none';
+  const findings = otherHosts.map(({ host, what, reason, next }) => {
     const address = profile.hosts.find(({ name }) => name === host)?.address ?? '';
-    // Names the old address, since the new host may have the same.
-    const replacement = [
+    // The command names the old address, since the new host may have the same one.
+    const replacementAdvice = [
       t`If the host is permanently gone, replace it:`,
       `etcd-wizard member replace ${profileArg} ${host} --address ${address}`,
     ];
-    const isOff = silent.includes(host);
-    const remedy = [...next];
-    if (isOff && rest === 'quorum') remedy.push(...move, ...replacement);
-    // One command moves all of them.
-    else if (host === silent.at(-1)) remedy.push(...move);
-    if (wasBuilt && host === others.at(-1)?.host) {
-      // Without a quorum, the repair comes before the questions about this host.
-      const at = runs === '' ? next.length : remedy.length;
-      remedy.splice(at, 0, ...adviseOnRepairs(cluster));
-    }
+    const isSilent = silentMembers.includes(host);
+    const hostAdvice: string[] = [];
+    if (isSilent && restOfCluster === 'quorum') hostAdvice.push(...moveAdvice, ...replacementAdvice);
+    // One command moves all silent members, so only the last one shows it.
+    else if (host === silentMembers.at(-1)) hostAdvice.push(...moveAdvice);
+    const repairAdvice = wasBuilt && host === otherHosts.at(-1)?.host ? adviseOnRepairs(cluster) : [];
+    // Without a quorum, repairing the cluster is more urgent than this host.
+    const advice = isRunning ? [...hostAdvice, ...repairAdvice] : [...repairAdvice, ...hostAdvice];
     return stop('unreachable', [host], {
-      ...(isOff && { recovery: { problem: 'unreachable', hosts: [host], others: rest, reasons: [reason] } }),
+      ...(isSilent && {
+        recovery: { problem: 'unreachable', hosts: [host], others: restOfCluster, reasons: [reason] },
+      }),
       what: what ?? t`${host} could not be reached.`,
-      why: `${reason}${runs}`.trim(),
-      remedy,
+      why: `${reason}${clusterStatus}`.trim(),
+      remedy: [...next, ...advice],
     });
   });
-  if (changed.length === 0) return findings;
-  const { next: remedy, ...text } = describeChangedKeys(keys);
-  const hosts = changed.map(({ host }) => host);
+  if (hostsWithNewKey.length === 0) return findings;
+  const { next: remedy, ...text } = describeChangedKeys(changedKeys);
+  const hosts = hostsWithNewKey.map(({ host }) => host);
   return [stop('unreachable', hosts, { ...text, remedy }), findings];
 };
 
 export const checkPrivileges: Check = ({ hosts }) => {
-  const without = hosts.filter(({ facts }) => facts.privilege === 'none');
-  const [first] = without;
+  const hostsWithoutRoot = hosts.filter(({ facts }) => facts.privilege === 'none');
+  const [first] = hostsWithoutRoot;
   if (first === undefined) return [];
-  return stop('needs-sudo', without, {
-    what: t`You cannot become root on ${formatList(without)}.`,
-    why: t`Installing etcd writes to /etc. ${without.map(({ name, facts }) => t`On ${name}, you are logged in as ${facts.user}, who cannot use sudo or doas.`).join(' ')}`,
+  return stop('needs-sudo', hostsWithoutRoot, {
+    what: t`You cannot become root on ${formatList(hostsWithoutRoot)}.`,
+    why: t`Installing etcd writes to /etc. ${hostsWithoutRoot.map(({ name, facts }) => t`On ${name}, you are logged in as ${facts.user}, who cannot use sudo or doas.`).join(' ')}`,
     remedy: [
       t`Log in as a user who can become root (ssh.user in the profile), or grant access on the host as root:`,
       getRootAccessCommand(first.facts.package.manager, first.facts.user),
@@ -107,31 +114,33 @@ export const checkReadAccess: Check = ({ hosts }) =>
 
 export const checkInitSystem: Check = ({ input, hosts }) => {
   const { runtime, topology } = input.profile;
-  const others = hosts.filter(({ facts }) => facts.init === 'other');
-  const unlike = hosts.filter((view) => !others.includes(view) && view.facts.init !== view.runtime.init.name);
-  const [first] = unlike;
+  const unsupportedHosts = hosts.filter(({ facts }) => facts.init === 'other');
+  const mismatchedHosts = hosts.filter(
+    (view) => !unsupportedHosts.includes(view) && view.facts.init !== view.runtime.init.name,
+  );
+  const [first] = mismatchedHosts;
   const formatSystem = ({ facts: { os } }: HostView) => os.name || os.id || 'Linux';
   return [
-    others.length > 0 &&
-      stop(WRONG_INIT, others, {
-        what: t`${formatList(others, t`runs`, t`run`)} neither systemd nor OpenRC.`,
-        why: t`${formatList(others.map((view) => t`${view.name} runs ${formatSystem(view)} with another init system`))}; nothing would keep etcd running.`,
+    unsupportedHosts.length > 0 &&
+      stop(WRONG_INIT, unsupportedHosts, {
+        what: t`${formatList(unsupportedHosts, t`runs`, t`run`)} neither systemd nor OpenRC.`,
+        why: t`${formatList(unsupportedHosts.map((view) => t`${view.name} runs ${formatSystem(view)} with another init system`))}; nothing would keep etcd running.`,
         remedy: [t`Use hosts with systemd, such as Debian, Ubuntu or Raspberry Pi OS, or with OpenRC, such as Alpine.`],
       }),
     first &&
-      stop(WRONG_INIT, unlike, {
-        what: t`${formatList(unlike, t`does`, t`do`)} not run ${first.runtime.init.title}, which ${topology === 'stacked' ? 'topology: stacked' : `runtime: ${runtime}`} requires.`,
-        why: `${formatList(unlike.map((view) => t`${view.name} runs ${formatSystem(view)} with ${getInit(view.facts.init).title}`))}.`,
+      stop(WRONG_INIT, mismatchedHosts, {
+        what: t`${formatList(mismatchedHosts, t`does`, t`do`)} not run ${first.runtime.init.title}, which ${topology === 'stacked' ? 'topology: stacked' : `runtime: ${runtime}`} requires.`,
+        why: `${formatList(mismatchedHosts.map((view) => t`${view.name} runs ${formatSystem(view)} with ${getInit(view.facts.init).title}`))}.`,
         remedy: [first.runtime.wrongInitRemedy],
       }),
   ];
 };
 
 export const checkUserland: Check = ({ hosts }) => {
-  const narrow = hosts.filter(({ goArch }) => goArch === 'arm' || goArch === '386');
-  if (narrow.length === 0) return [];
-  return warn('32-bit', narrow, {
-    what: t`${formatList(narrow, t`runs`, t`run`)} 32-bit binaries.`,
+  const hosts32Bit = hosts.filter(({ goArch }) => goArch === 'arm' || goArch === '386');
+  if (hosts32Bit.length === 0) return [];
+  return warn('32-bit', hosts32Bit, {
+    what: t`${formatList(hosts32Bit, t`runs`, t`run`)} 32-bit binaries.`,
     why: t`The etcd project tests only 64-bit, and 32-bit has known problems; etcd needs ETCD_UNSUPPORTED_ARCH to start, which is set for you. If the kernel is 64-bit, only the installed operating system is 32-bit.`,
     remedy: [t`For important data, install a 64-bit operating system.`],
   });
@@ -139,11 +148,11 @@ export const checkUserland: Check = ({ hosts }) => {
 
 /** Not covered by the tests: none of their hosts has SELinux. */
 export const checkSelinux: Check = ({ hosts }) => {
-  const found = hosts.filter(({ facts }) => facts.selinux === 'enforcing');
-  const [first] = found;
+  const enforcingHosts = hosts.filter(({ facts }) => facts.selinux === 'enforcing');
+  const [first] = enforcingHosts;
   if (first === undefined) return [];
-  return note('selinux', found, {
-    what: t`SELinux is enforcing on ${formatList(found)}.`,
+  return note('selinux', enforcingHosts, {
+    what: t`SELinux is enforcing on ${formatList(enforcingHosts)}.`,
     why: t`Files written to the host are labeled according to its policy (restorecon). Whether the policy allows everything etcd needs cannot be checked in advance.`,
     remedy: [
       t`If etcd does not start, list the denials on the host:`,

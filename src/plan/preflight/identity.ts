@@ -21,23 +21,27 @@ import type { Check } from './check.ts';
 
 export const formatCommand = (...words: string[]) => ['etcd-wizard', ...words].join(' ');
 
-/** From http to https only: the one change of a peer URL that keeps the member's identity. */
-const becomesHttps = (known: readonly string[], peerUrl: string): boolean => known.map(toHttps).includes(peerUrl);
+/**
+ * Whether a known peer URL differs at most in its scheme. That is the one change of a peer URL that keeps the member's
+ * identity.
+ */
+const becomesHttps = (knownUrls: readonly string[], peerUrl: string): boolean =>
+  knownUrls.map(toHttps).includes(peerUrl);
 
-/** Peers with http where the profile has https. The doctor changes them, by the cluster's member list. */
+/** Blocks the plan if the cluster lists members with http peer URLs, unless this run can switch them to https. */
 export const checkPeerTls: Check = ({ input, profileArg, hosts }) => {
   const { observed, state } = input;
-  const open = hosts.flatMap((view) => {
+  const httpMembers = hosts.flatMap((view) => {
     const { name, hasStarted, member, former } = view;
     // A change of members leaves adopted ones as they are, or says itself what has to come first.
     if (postponesOtherWork(input) && former) return [];
-    const known = hasStarted ? getKnownUrls(observed, view) : [];
-    return !known.includes(member.peerUrl) && becomesHttps(known, member.peerUrl) ? [{ name, known }] : [];
+    const knownUrls = hasStarted ? getKnownUrls(observed, view) : [];
+    return !knownUrls.includes(member.peerUrl) && becomesHttps(knownUrls, member.peerUrl) ? [{ name, knownUrls }] : [];
   });
   const isAllowed = canChangePeerUrls(input);
-  if (open.length === 0 || (isAllowed && observed !== undefined)) return [];
-  return stop('peers-without-tls', open, {
-    what: t`${formatList(open, t`is`, t`are`)} registered in the cluster as ${formatList(open.flatMap(({ known }) => known))}, without TLS.`,
+  if (httpMembers.length === 0 || (isAllowed && observed !== undefined)) return [];
+  return stop('peers-without-tls', httpMembers, {
+    what: t`${formatList(httpMembers, t`is`, t`are`)} registered in the cluster as ${formatList(httpMembers.flatMap(({ knownUrls }) => knownUrls))}, without TLS.`,
     why: isAllowed
       ? t`Peer addresses are stored in the cluster itself, and none of its members is responding.`
       : t`Peer addresses are stored in the cluster itself, and a replay never changes them.`,
@@ -58,7 +62,7 @@ function getKnownUrls(observed: ObservedCluster | undefined, { name, current, me
 
 /** Detects a switch between static pods and services, which would otherwise look like a foreign etcd and lost data. */
 export const checkRuntime: Check = ({ hosts, token }) => {
-  const found = hosts.filter(({ name, runtime, foreign, isOurs, newcomer }) =>
+  const switchedHosts = hosts.filter(({ name, runtime, foreign, isOurs, newcomer }) =>
     foreign.some((other) => {
       const settings = readProcessSettings(other);
       const isPod = getServiceName(other) === undefined;
@@ -67,11 +71,11 @@ export const checkRuntime: Check = ({ hosts, token }) => {
     }),
   );
   return (
-    found.length > 0 &&
-    stop('runtime-changed', found, {
-      what: found[0]?.runtime.hasAgent
-        ? t`etcd runs as a service on ${formatList(found)}, but the profile specifies static pods.`
-        : t`etcd runs in a static pod on ${formatList(found)}, but the profile specifies a service.`,
+    switchedHosts.length > 0 &&
+    stop('runtime-changed', switchedHosts, {
+      what: switchedHosts[0]?.runtime.hasAgent
+        ? t`etcd runs as a service on ${formatList(switchedHosts)}, but the profile specifies static pods.`
+        : t`etcd runs in a static pod on ${formatList(switchedHosts)}, but the profile specifies a service.`,
       why: t`A replay never changes how the members of a running cluster are started.`,
       remedy: [t`Restore the previous topology or runtime in the profile.`],
     })
@@ -82,36 +86,45 @@ export const checkIdentity: Check = ({ input, profileArg, hosts }) =>
   hosts.map((view) => {
     const { name, current, hasStarted, member, host } = view;
     // A manually created member may have all its settings as flags. Then only the other members know its name.
-    const before = current?.ETCD_NAME ?? name;
-    const known = getKnownUrls(input.observed, view);
-    const owner = hosts.find((each) => each !== view && each.name === before)?.host;
+    const configuredName = current?.ETCD_NAME ?? name;
+    const knownUrls = getKnownUrls(input.observed, view);
+    const hostOfThatName = hosts.find((each) => each !== view && each.name === configuredName)?.host;
     return (
       hasStarted && [
-        owner !== undefined &&
+        hostOfThatName !== undefined &&
           stop('name-changed', [name], {
-            what: t`The member on ${host.address} is named ${before}, not ${name}.`,
-            why: t`${before} is also at ${owner.address}, so its settings or its disk were copied.`,
+            what: t`The member on ${host.address} is named ${configuredName}, not ${name}.`,
+            why: t`${configuredName} is also at ${hostOfThatName.address}, so its settings or its disk were copied.`,
             remedy: [
               t`Restore the settings of ${name}, or replace the member:`,
               formatCommand('member', 'replace', profileArg, quote(name)),
             ],
           }),
-        before !== name &&
-          owner === undefined &&
+        configuredName !== name &&
+          hostOfThatName === undefined &&
           stop('name-changed', [name], {
-            what: t`The member on ${host.address} is named ${before}, not ${name}.`,
+            what: t`The member on ${host.address} is named ${configuredName}, not ${name}.`,
             why: t`The other members know it by that name, which is also stored in its data.`,
             remedy: [
-              t`Restore name: ${before} in the profile, or replace the member:`,
-              formatCommand('member', 'replace', profileArg, quote(before), '--address', host.address, '--name', name),
+              t`Restore name: ${configuredName} in the profile, or replace the member:`,
+              formatCommand(
+                'member',
+                'replace',
+                profileArg,
+                quote(configuredName),
+                '--address',
+                host.address,
+                '--name',
+                name,
+              ),
             ],
           }),
-        !known.includes(member.peerUrl) &&
-          !becomesHttps(known, member.peerUrl) &&
+        !knownUrls.includes(member.peerUrl) &&
+          !becomesHttps(knownUrls, member.peerUrl) &&
           !isMove(input) &&
           !input.allowed.isMidMove &&
           stop('peer-address-changed', [name], {
-            what: t`${name} is registered in the cluster as ${formatList(known)}, but the profile specifies ${member.peerUrl}.`,
+            what: t`${name} is registered in the cluster as ${formatList(knownUrls)}, but the profile specifies ${member.peerUrl}.`,
             why: t`Peer addresses are stored in the cluster itself; changing only a configuration file has no effect.`,
             remedy: [
               t`If the profile is correct, update the address in the cluster too; all data is kept:`,
@@ -127,13 +140,13 @@ export const checkIdentity: Check = ({ input, profileArg, hosts }) =>
 export const checkToken: Check = ({ hosts, token }) => {
   const started = hosts.filter(({ hasStarted }) => hasStarted);
   return [...groupBy(started, ({ current }) => current?.ETCD_INITIAL_CLUSTER_TOKEN ?? token)].map(
-    ([old, members]) =>
-      old !== token &&
+    ([configuredToken, members]) =>
+      configuredToken !== token &&
       stop('token-changed', members, {
-        what: t`${formatList(members, t`belongs`, t`belong`)} to a cluster with the token ${old}, not ${token}.`,
+        what: t`${formatList(members, t`belongs`, t`belong`)} to a cluster with the token ${configuredToken}, not ${token}.`,
         why: t`The token is part of the cluster’s identity and is set permanently when the members first start. Another cluster with the same name may have been created from another computer.`,
         remedy: [
-          t`Set etcd.token back to ${old} in the profile, or continue from the computer that created this cluster.`,
+          t`Set etcd.token back to ${configuredToken} in the profile, or continue from the computer that created this cluster.`,
         ],
       }),
   );
@@ -142,19 +155,19 @@ export const checkToken: Check = ({ hosts, token }) => {
 /** Members with a separate peer CA refuse members without one, so this cannot change host by host. */
 export const checkTrust: Check = ({ input: { profile, state }, profileArg, hosts }) => {
   if (state.rotation) return [];
-  const same = profile.ca.peers === 'same';
-  const changed = hosts.filter(({ hasStarted, current, former }) => {
-    // One CA may lie in two files there; `adopt` has compared them.
+  const wantsOneCa = profile.ca.peers === 'same';
+  const mismatchedHosts = hosts.filter(({ hasStarted, current, former }) => {
+    // An adopted member may have one CA in two files; `adopt` has compared them.
     if (former) return false;
     const [client, peer] = [current?.ETCD_TRUSTED_CA_FILE, current?.ETCD_PEER_TRUSTED_CA_FILE];
-    return hasStarted && client !== undefined && peer !== undefined && (client === peer) !== same;
+    return hasStarted && client !== undefined && peer !== undefined && (client === peer) !== wantsOneCa;
   });
-  if (changed.length === 0) return [];
-  return stop('trust-changed', changed, {
-    what: t`${formatList(changed, t`has`, t`have`)} ${same ? t`a separate CA for peers` : t`one CA for clients and peers`}, but the profile specifies ca.peers: ${same ? 'same' : 'separate'}.`,
+  if (mismatchedHosts.length === 0) return [];
+  return stop('trust-changed', mismatchedHosts, {
+    what: t`${formatList(mismatchedHosts, t`has`, t`have`)} ${wantsOneCa ? t`a separate CA for peers` : t`one CA for clients and peers`}, but the profile specifies ca.peers: ${wantsOneCa ? 'same' : 'separate'}.`,
     why: t`If hosts were changed one at a time, members would reject each other until the last one was done: this requires a period in which both CAs are trusted, and a replay does not do that.`,
     remedy: [
-      t`Restore ca.peers: ${same ? 'separate' : 'same'} in the profile, or explicitly rotate to new CAs:`,
+      t`Restore ca.peers: ${wantsOneCa ? 'separate' : 'same'} in the profile, or explicitly rotate to new CAs:`,
       formatCommand('certs', 'rotate-ca', profileArg),
     ],
   });
@@ -171,21 +184,23 @@ function parseInitialMembers(text: string): { name: string; peerUrls: string[] }
 }
 
 /**
- * Compares the profile with the cluster's member list, else with the configuration of a started member. That one may be from before
- * later changes: a host with this cluster's data is a member, and only the cluster itself knows of members beyond the profile.
+ * Compares the profile's hosts with the cluster's member list. If no member answers, the `initial-cluster` of a started
+ * member stands in for it. That may predate later changes, so then a host with this cluster's data counts as a member,
+ * and no member counts as surplus.
  */
 export const checkMembership: Check = ({ input, profileArg, hosts }) => {
   const { profile, observed, allowed, skipped = [] } = input;
-  const carried = hosts.find(({ hasStarted, current }) => hasStarted && current?.ETCD_INITIAL_CLUSTER)?.current;
-  const listed =
-    observed?.members ?? (carried?.ETCD_INITIAL_CLUSTER && parseInitialMembers(carried.ETCD_INITIAL_CLUSTER));
-  if (!listed) return [];
+  const configuration = hosts.find(({ hasStarted, current }) => hasStarted && current?.ETCD_INITIAL_CLUSTER)?.current;
+  const listedMembers =
+    observed?.members ??
+    (configuration?.ETCD_INITIAL_CLUSTER && parseInitialMembers(configuration.ETCD_INITIAL_CLUSTER));
+  if (!listedMembers) return [];
   // A renamed member has a finding of its own, and is neither missing nor surplus.
   const expected = listMembers(profile).map(({ name: host, peerUrl }) => {
-    const before = hosts.find(({ name, hasStarted }) => name === host && hasStarted)?.current?.ETCD_NAME;
-    return { host, name: before ?? host, peerUrl };
+    const configuredName = hosts.find(({ name, hasStarted }) => name === host && hasStarted)?.current?.ETCD_NAME;
+    return { host, name: configuredName ?? host, peerUrl };
   });
-  const difference = compareMemberList(listed, expected);
+  const difference = compareMemberList(listedMembers, expected);
   const started = [
     ...hosts.flatMap(({ name, hasStarted }) => (hasStarted ? name : [])),
     ...skipped.flatMap((each) => each.hosts),
@@ -194,10 +209,10 @@ export const checkMembership: Check = ({ input, profileArg, hosts }) => {
   const missing = difference.missing.flatMap(({ host }) =>
     allowed.joining?.includes(host) || isStarted(host) ? [] : host,
   );
-  const unknown = compareMemberList(observed?.members ?? [], expected).surplus.filter(
+  const surplusMembers = compareMemberList(observed?.members ?? [], expected).surplus.filter(
     ({ name }) => !allowed.off?.includes(name) && !allowed.outsiders?.includes(name),
   );
-  const surplus = unknown.map(({ name, peerUrls }) => name || formatList(peerUrls));
+  const surplus = surplusMembers.map(({ name, peerUrls }) => name || formatList(peerUrls));
   const why = t`A replay never changes cluster membership; members are added or removed one at a time, with a quorum check before each step.`;
   return [
     missing.length > 0 &&
@@ -218,7 +233,7 @@ export const checkMembership: Check = ({ input, profileArg, hosts }) => {
           ...(postponesOtherWork(input) ? [t`If another run just added it, run the same command again.`] : []),
           t`Add it back to the profile, or remove it from the cluster:`,
           // A member that was never started has no name yet.
-          ...unknown.map(({ name, id }) =>
+          ...surplusMembers.map(({ name, id }) =>
             formatCommand('member', 'remove', profileArg, quote(name || formatMemberId(id))),
           ),
         ],

@@ -59,13 +59,17 @@ import { checkRoutes } from './routes.ts';
 import { checkFlags, checkInstallation, checkVersions } from './software.ts';
 import { checkUpgrades } from './upgrades.ts';
 
-/** Embedded members are processes of the current user: they change nothing of this machine, and may run beside any other etcd. */
+/**
+ * Skips a check for the embedded cluster of `try`. Its members are processes of the current user: they change nothing
+ * on this computer, and may run beside any other etcd.
+ */
 const onHosts =
   (check: Check): Check =>
   (cluster) =>
     cluster.input.embedded ? [] : check(cluster);
-/** Advice before the cluster is created, which no replay repeats. */
-const once = (check: Check): Check => onHosts((cluster) => (cluster.state === 'new' ? check(cluster) : []));
+/** For advice that is given before the cluster is created, and that no replay repeats. */
+const onlyForNewCluster = (check: Check): Check =>
+  onHosts((cluster) => (cluster.state === 'new' ? check(cluster) : []));
 /** Each runtime checks the hosts that use it. */
 const byRuntime =
   (name: keyof Runtime['checks']): Check =>
@@ -132,13 +136,13 @@ const CHECKS: readonly Check[] = [
   checkFileSystems,
   onHosts(checkWriteAccess),
   onHosts(checkDiskSpace),
-  once(checkSdCards),
-  once(checkMachineSize),
+  onlyForNewCluster(checkSdCards),
+  onlyForNewCluster(checkMachineSize),
   checkUserland,
-  once(checkSelinux),
+  onlyForNewCluster(checkSelinux),
   onHosts(checkConflictingFiles),
   checkCaConflict,
-  once(checkKubeadmLayout),
+  onlyForNewCluster(checkKubeadmLayout),
   checkMemberCount,
   checkRotation,
   onHosts(checkBoot),
@@ -151,18 +155,20 @@ const CHECKS: readonly Check[] = [
 
 const ORDER = { stop: 0, warn: 1, note: 2 };
 
-/** @param own the operation's check, whose findings come first */
-export function preflight(cluster: ClusterView, own: Check = () => []): PreflightFinding[] {
-  const found = flattenFindings([own, ...CHECKS].map((check) => check(cluster)));
+/** @param operationCheck the operation's check, whose findings come first */
+export function preflight(cluster: ClusterView, operationCheck: Check = () => []): PreflightFinding[] {
+  const findings = flattenFindings([operationCheck, ...CHECKS].map((check) => check(cluster)));
   // These cause all other findings, so they are reported alone.
-  const first = found.find(({ id }) => ['restore-unfinished', 'uninstall-unfinished', 'runtime-changed'].includes(id));
-  if (first) return [first];
-  const moved = found.find(({ recovery }) => recovery?.problem === 'moved');
-  if (moved) return [moved];
-  // A changed source also changes the CAs: reported once.
-  const another = found.some(({ id }) => id === 'ca-source-changed');
-  const shown = keepUnfinished(found)
-    .filter((each) => !(another && each.id === 'trust-changed') && !isCoveredByKubeadm(each, found))
+  const rootCause = findings.find(({ id }) =>
+    ['restore-unfinished', 'uninstall-unfinished', 'runtime-changed'].includes(id),
+  );
+  if (rootCause) return [rootCause];
+  const movedHosts = findings.find(({ recovery }) => recovery?.problem === 'moved');
+  if (movedHosts) return [movedHosts];
+  // A changed CA source explains a changed trust between members, so only the former is reported.
+  const hasNewCaSource = findings.some(({ id }) => id === 'ca-source-changed');
+  const relevantFindings = keepUnfinished(findings)
+    .filter((each) => !(hasNewCaSource && each.id === 'trust-changed') && !isCoveredByKubeadm(each, findings))
     .sort((a, b) => ORDER[a.severity] - ORDER[b.severity]);
-  return cluster.input.profile.hosts.length === 1 ? withoutBlockedMove(shown) : shown;
+  return cluster.input.profile.hosts.length === 1 ? withoutBlockedMove(relevantFindings) : relevantFindings;
 }

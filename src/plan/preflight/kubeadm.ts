@@ -39,23 +39,24 @@ export const checkCaConflict: Check = ({ input: { profile }, hosts }) => {
 export const checkKubeadmLayout: Check = ({ input: { profile }, hosts }) => {
   const views = hosts.filter(({ layout }) => layout.naming === 'kubeadm');
   if (views.length === 0) return [];
-  const systemd = views.some(({ layout }) => layout.kind === 'systemd');
-  const isOpen = profile.ca.peers === 'same' && profile.ca.allowedNames.peer === undefined;
+  const usesSystemd = views.some(({ layout }) => layout.kind === 'systemd');
+  const peerPortAcceptsClients = profile.ca.peers === 'same' && profile.ca.allowedNames.peer === undefined;
   return note('kubeadm-layout', views, {
     what: t`The certificates use kubeadm’s layout in ${profile.certificates.directory}.`,
     why: [
-      ...(isOpen
+      ...(peerPortAcceptsClients
         ? [t`This layout has one CA for clients and peers, so the peer port also accepts client certificates.`]
         : []),
       t`A certificate and key cannot be swapped atomically in this layout, so members are stopped one at a time to replace them.`,
-      ...(systemd
+      ...(usesSystemd
         ? [
             t`Keys are owned by root, as with kubeadm; etcd runs as the etcd user under systemd and reads them with the CAP_DAC_READ_SEARCH capability.`,
           ]
         : []),
     ].join(' '),
-    // Only advice: a certificate that kubeadm renews lacks the name, and its member would be locked out.
-    remedy: isOpen
+    // This is only advice, because a certificate that kubeadm renews lacks the name, and its member would be locked
+    // out.
+    remedy: peerPortAcceptsClients
       ? [
           t`To allow only members on the peer port, set this under ca in the profile, unless kubeadm renews their certificates:`,
           `allowedNames: { peer: members.${profile.name}.etcd }`,
@@ -70,14 +71,14 @@ export const checkKubeadmMinimum: Check = ({ input, hosts }) => {
   const usesKubeadm = profile.topology === 'stacked' || listConsumerKinds(profile).includes('kubeadm');
   if (isRenewal(input) || !usesKubeadm) return [];
   const { first, latest } = KUBEADM_MINIMUM;
-  const old = hosts.filter(
+  const hostsWithOldEtcd = hosts.filter(
     ({ version, isControlPlane }) => !isControlPlane && version !== undefined && compareVersions(version, latest) < 0,
   );
-  return [...groupBy(old, ({ version = '' }) => version)].map(([version, views]) => {
-    const get = views.every(({ needsPackage }) => needsPackage);
-    const forNone = compareVersions(version, first) < 0;
+  return [...groupBy(hostsWithOldEtcd, ({ version = '' }) => version)].map(([version, views]) => {
+    const isNotInstalledYet = views.every(({ needsPackage }) => needsPackage);
+    const isBelowEveryMinimum = compareVersions(version, first) < 0;
     return warn('kubeadm-minimum', views, {
-      what: t`${get ? formatList(views, t`would get`, t`would get`) : formatList(views, t`has`, t`have`)} etcd ${version}, which ${forNone ? t`kubeadm rejects in Kubernetes 1.31 and later` : t`kubeadm rejects in Kubernetes versions after 1.31`}.`,
+      what: t`${isNotInstalledYet ? formatList(views, t`would get`, t`would get`) : formatList(views, t`has`, t`have`)} etcd ${version}, which ${isBelowEveryMinimum ? t`kubeadm rejects in Kubernetes 1.31 and later` : t`kubeadm rejects in Kubernetes versions after 1.31`}.`,
       why: t`For an external etcd, kubeadm requires at least ${first} in Kubernetes 1.31.0 and ${latest} in newer versions; a distribution’s revision (the "-4" in 3.5.16-4) is ignored.`,
       remedy: [
         views.some(({ runtime }) => runtime.runsImage)
@@ -93,7 +94,7 @@ const KUBEADM_PKI = '/etc/kubernetes/pki/etcd/';
 
 /** The flags of an etcd with kubeadm's certificates that is no member of ours. */
 function findKubeadmMember({ input }: ClusterView, view: HostView): Record<string, string> | undefined {
-  // Its certificates alone do not show that: the profile may name the same CA.
+  // The certificates alone do not show whether it is our member, because the profile may name the same CA.
   if (
     view.former !== undefined ||
     view.isControlPlane ||
@@ -108,7 +109,7 @@ function findKubeadmMember({ input }: ClusterView, view: HostView): Record<strin
 }
 
 /** Findings that the one about kubeadm's etcd replaces. */
-const CONTAINED = [
+const COVERED_FINDINGS = [
   'foreign-etcd',
   'left-over-data',
   'kubernetes-files',
@@ -120,28 +121,33 @@ const CONTAINED = [
 ];
 
 /** @returns whether a finding only follows from kubeadm's etcd on its hosts */
-export const isCoveredByKubeadm = ({ id, hosts }: PreflightFinding, found: readonly PreflightFinding[]): boolean => {
-  const known = found.find((each) => each.id === 'kubeadm-etcd')?.hosts ?? [];
-  return CONTAINED.includes(id) && hosts.length > 0 && hosts.every((host) => known.includes(host));
+export const isCoveredByKubeadm = ({ id, hosts }: PreflightFinding, findings: readonly PreflightFinding[]): boolean => {
+  const kubeadmHosts = findings.find((each) => each.id === 'kubeadm-etcd')?.hosts ?? [];
+  return COVERED_FINDINGS.includes(id) && hosts.length > 0 && hosts.every((host) => kubeadmHosts.includes(host));
 };
 
-/** Stops even with --take-over: a Kubernetes has all its state there. */
+/**
+ * Blocks the plan at an etcd that kubeadm runs, even with --take-over: it holds the whole state of a Kubernetes
+ * cluster.
+ */
 export const checkKubeadmEtcd: Check = (cluster) => {
   const { input, profileArg, hosts } = cluster;
-  const found = hosts.flatMap((view) => {
+  const kubeadmMembers = hosts.flatMap((view) => {
     const flags = findKubeadmMember(cluster, view);
     return flags === undefined ? [] : [{ name: view.name, flags }];
   });
-  if (found.length === 0) return [];
-  const endpoints = found.flatMap(({ flags }) => cleanLine(flags.ETCD_ADVERTISE_CLIENT_URLS ?? '').split(',', 1));
+  if (kubeadmMembers.length === 0) return [];
+  const endpoints = kubeadmMembers.flatMap(({ flags }) =>
+    cleanLine(flags.ETCD_ADVERTISE_CLIENT_URLS ?? '').split(',', 1),
+  );
   const files = ['ca.crt', 'healthcheck-client.crt', 'healthcheck-client.key'];
   const listsCertificates = hosts.some(({ layout }) => layout.naming === 'kubeadm');
-  return stop('kubeadm-etcd', found, {
-    what: t`A kubeadm-style etcd is already running on ${formatList(found)}: a static pod with certificates in ${KUBEADM_PKI.slice(0, -1)}.`,
+  return stop('kubeadm-etcd', kubeadmMembers, {
+    what: t`A kubeadm-style etcd is already running on ${formatList(kubeadmMembers)}: a static pod with certificates in ${KUBEADM_PKI.slice(0, -1)}.`,
     why: t`It holds the entire state of a Kubernetes cluster. Nothing is installed over it, and none of its files are touched.`,
     remedy: [
       ...(listsCertificates ? [t`To list its certificates:`, `etcd-wizard certs list ${profileArg}`] : []),
-      t`To check its health, copy ${formatList(files)} from ${KUBEADM_PKI.slice(0, -1)} on ${found[0]?.name} to this computer, then run:`,
+      t`To check its health, copy ${formatList(files)} from ${KUBEADM_PKI.slice(0, -1)} on ${kubeadmMembers[0]?.name} to this computer, then run:`,
       `etcd-wizard health --endpoints ${quote(endpoints.filter(Boolean).join(','))} --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key`,
       ...(input.profile.topology === 'stacked'
         ? [t`For a new cluster, choose hosts without Kubernetes: etcd must be set up before kubeadm.`]

@@ -9,40 +9,46 @@ import { checkClientCertificates, checkHostCertificates, isDue } from '../certif
 import { type PreflightFinding, warn } from '../finding.ts';
 import { type ClusterView, tryInspect } from '../view.ts';
 
-/** Other CAs report their own end when they are inspected. */
+/**
+ * Warns if the cluster's own CA expires before new certificates would. An external CA reports its expiry when it is
+ * inspected.
+ */
 export function checkOwnCaEnd(cluster: ClusterView): PreflightFinding | undefined {
   const { input, ca, anchors, hosts, profileArg } = cluster;
   const { profile, state, now } = input;
   if (!hasOwnAuthority(profile) || state.rotation !== undefined) return undefined;
   const end = Math.min(...anchors.flatMap((anchor) => ca[anchor]?.notAfter ?? []));
-  const left = countDaysLeft(end, now);
+  const daysLeft = countDaysLeft(end, now);
   const { validityDays } = profile.certificates;
   // An expired CA stops the run.
-  if (left < 0 || left >= validityDays) return undefined;
+  if (daysLeft < 0 || daysLeft >= validityDays) return undefined;
   const leaves = [
     ...hosts.flatMap((view) => checkHostCertificates(cluster, view)),
     ...checkClientCertificates(cluster),
   ];
   if (!leaves.some(isDue)) return undefined;
   return warn('ca-ends-early', [], {
-    what: t`The CA expires on ${formatDay(end)}, so new certificates last ${formatCount(left, 'day')} instead of ${validityDays}.`,
+    what: t`The CA expires on ${formatDay(end)}, so new certificates last ${formatCount(daysLeft, 'day')} instead of ${validityDays}.`,
     why: t`A certificate cannot outlive the CA that signed it, and a new CA must be trusted everywhere before that date.`,
     remedy: [t`Replace the CA:`, `etcd-wizard certs rotate-ca ${profileArg}`],
   });
 }
 
-/** No timer helps with these: a person has to take each request to the CA. */
+/**
+ * Warns of short-lived certificates that an external CA has returned. No timer can renew them, because the user has to
+ * take each request to the CA.
+ */
 export function checkReturnedLifetime({ input, profileArg }: ClusterView): PreflightFinding | undefined {
   const { state, now } = input;
-  const short = Object.entries(state.requests ?? {}).flatMap(([id, { certificatePem }]) => {
+  const shortLived = Object.entries(state.requests ?? {}).flatMap(([id, { certificatePem }]) => {
     const info = certificatePem === undefined ? undefined : tryInspect(input, certificatePem);
     return info && countDaysLeft(info.notAfter, now) < SHORT_LIFE_DAYS ? { id, end: info.notAfter } : [];
   });
-  if (short.length === 0) return undefined;
-  const when = formatRelativeTime(Math.min(...short.map(({ end }) => end)), now);
+  if (shortLived.length === 0) return undefined;
+  const when = formatRelativeTime(Math.min(...shortLived.map(({ end }) => end)), now);
   return warn('short-lived', [], {
     isLoss: true,
-    what: t`The returned certificates expire ${when}, and nothing renews them (${formatSome(short.map(({ id }) => id))}).`,
+    what: t`The returned certificates expire ${when}, and nothing renews them (${formatSome(shortLived.map(({ id }) => id))}).`,
     why: t`Members and clients reject expired certificates, and each renewal needs the external CA again.`,
     remedy: [
       t`Have the same CSRs signed for longer. step-ca signs for at most 24 hours unless its maxTLSCertDuration is raised.`,

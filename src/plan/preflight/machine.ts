@@ -35,13 +35,13 @@ const isClockUnattended = ({ facts: { clock } }: HostView): boolean =>
   clock.service === undefined && !clock.isSetAtBoot;
 
 export const checkClocks: Check = ({ hosts, state }) => {
-  const right = findTrueClock(hosts.map(({ facts }) => facts.clock));
-  const own = getClockError(CONTROLLER_CLOCK, right, SKEW_STOP_MS);
+  const referenceClock = findTrueClock(hosts.map(({ facts }) => facts.clock));
+  const controllerOffsetMs = getClockError(CONTROLLER_CLOCK, referenceClock, SKEW_STOP_MS);
   // Only a note: a container needs no time service, since its machine keeps the clock.
   const unattended = state === 'new' ? hosts.filter(isClockUnattended) : [];
   return [
-    own !== 0 && stopAtOwnClock(hosts, own),
-    hosts.map((view) => checkSkew(view, right)),
+    controllerOffsetMs !== 0 && stopAtOwnClock(hosts, controllerOffsetMs),
+    hosts.map((view) => checkSkew(view, referenceClock)),
     unattended.length > 0 &&
       note('clock-unattended', unattended, {
         what: t`No time service is running on ${formatList(unattended)}.`,
@@ -54,47 +54,49 @@ export const checkClocks: Check = ({ hosts, state }) => {
   ];
 };
 
-function stopAtOwnClock(hosts: readonly HostView[], off: number): Findings {
-  const kept = hosts.filter(({ facts }) => facts.clock.synchronised === true);
+function stopAtOwnClock(hosts: readonly HostView[], offsetMs: number): Findings {
+  const synchronizedHosts = hosts.filter(({ facts }) => facts.clock.synchronised === true);
   const reason =
-    kept.length > 0 ? t`A time server keeps ${formatList(kept)} in sync` : t`The hosts agree with each other`;
+    synchronizedHosts.length > 0
+      ? t`A time server keeps ${formatList(synchronizedHosts)} in sync`
+      : t`The hosts agree with each other`;
   return stop('clock-skew', hosts, {
-    what: t`This computer’s clock differs from the hosts’ clocks by ${formatDuration(off)}.`,
-    why: t`${reason}, so this computer is probably ${off < 0 ? t`behind` : t`ahead`}: certificates issued on it would appear ${off < 0 ? t`shorter-lived than they are` : t`not yet valid`} on the hosts.`,
+    what: t`This computer’s clock differs from the hosts’ clocks by ${formatDuration(offsetMs)}.`,
+    why: t`${reason}, so this computer is probably ${offsetMs < 0 ? t`behind` : t`ahead`}: certificates issued on it would appear ${offsetMs < 0 ? t`shorter-lived than they are` : t`not yet valid`} on the hosts.`,
     remedy: [
       t`Set this computer’s clock, then run the same command again:`,
       'sudo timedatectl set-ntp true',
-      ...(kept.length > 0 ? [] : [t`If this computer’s clock is correct, set the hosts’ clocks instead.`]),
+      ...(synchronizedHosts.length > 0 ? [] : [t`If this computer’s clock is correct, set the hosts’ clocks instead.`]),
     ],
   });
 }
 
-function checkSkew({ name, facts }: HostView, right: ClockReading): Findings {
+function checkSkew({ name, facts }: HostView, referenceClock: ClockReading): Findings {
   const { synchronised, service } = facts.clock;
-  const off = getClockError(facts.clock, right);
+  const offsetMs = getClockError(facts.clock, referenceClock);
   const remedy = [
     t`Set the host’s clock and keep it in sync:`,
-    ...getShiftCommands(facts, off),
+    ...getShiftCommands(facts, offsetMs),
     ...getClockCommands(facts),
     ...(synchronised === false
       ? [t`It has not reached a time server. Check it on the host:`, ...getTimeServiceChecks(facts)]
       : []),
   ];
-  const direction = off < 0 ? t`behind` : t`ahead of`;
+  const direction = offsetMs < 0 ? t`behind` : t`ahead of`;
   const what =
-    right === CONTROLLER_CLOCK
-      ? t`${name}’s clock is ${formatDuration(off)} ${direction} this computer’s clock.`
-      : t`${name}’s clock is ${formatDuration(off)} ${direction} the other clocks.`;
-  if (getClockError(facts.clock, right, SKEW_STOP_MS) !== 0)
+    referenceClock === CONTROLLER_CLOCK
+      ? t`${name}’s clock is ${formatDuration(offsetMs)} ${direction} this computer’s clock.`
+      : t`${name}’s clock is ${formatDuration(offsetMs)} ${direction} the other clocks.`;
+  if (getClockError(facts.clock, referenceClock, SKEW_STOP_MS) !== 0)
     return stop('clock-skew', [name], {
       what,
       why:
-        off < 0
+        offsetMs < 0
           ? t`Certificates would appear "not yet valid" on that host. A Raspberry Pi has no battery-backed clock, so it needs a time server after every boot.`
           : t`Certificates would expire early on that host, and lease times would be wrong.`,
       remedy,
     });
-  if (off !== 0)
+  if (offsetMs !== 0)
     return warn('clock-drift', [name], {
       what,
       why: t`etcd still works but logs clock drift warnings.`,
@@ -113,31 +115,33 @@ function checkSkew({ name, facts }: HostView, right: ClockReading): Findings {
 export const checkFileSystems: Check = ({ input, hosts }) =>
   hosts.flatMap(({ name, facts, layout }) => {
     const typeOf = (path: string) => facts.mounts.find((mount) => mount.path === path)?.fsType ?? '';
-    const volatileType = (type: string) =>
+    const isVolatile = (type: string) =>
       type === 'tmpfs' || type === 'ramfs' || type.includes('overlay') || type === 'aufs';
-    const data = typeOf(layout.dataDir);
-    const root = typeOf('/');
+    const dataType = typeOf(layout.dataDir);
+    const rootType = typeOf('/');
     const remedy = [
       t`Put etcd.dataDir on a real disk, or disable the overlay (raspi-config, Performance, Overlay File System).`,
     ];
-    const memory = data === 'tmpfs' || data === 'ramfs';
-    if (volatileType(data))
-      return (input.embedded ? note : memory ? stop : warn)('volatile-data', [name], {
-        what: t`The data directory ${layout.dataDir} on ${name} is on a file system of type ${data}.`,
-        why: memory
+    const isInMemory = dataType === 'tmpfs' || dataType === 'ramfs';
+    const reportOnHost = isInMemory ? stop : warn;
+    const report = input.embedded ? note : reportOnHost;
+    if (isVolatile(dataType))
+      return report('volatile-data', [name], {
+        what: t`The data directory ${layout.dataDir} on ${name} is on a file system of type ${dataType}.`,
+        why: isInMemory
           ? t`It is held in memory: the member’s data would be lost on reboot.`
           : t`Unless its upper layer is on a disk, the member’s data is lost on reboot.`,
         remedy,
       });
-    if (input.embedded || !volatileType(root)) return [];
+    if (input.embedded || !isVolatile(rootType)) return [];
     return warn('volatile-root', [name], {
-      what: t`${name}’s root file system is ${root}.`,
+      what: t`${name}’s root file system is ${rootType}.`,
       why: t`Unless its upper layer is on a disk, configuration and certificates are lost on reboot.`,
       remedy,
     });
   });
 
-/** Read-only by design, or because the kernel remounted a failing disk or SD card. */
+/** Finds file systems that are read-only: by design, or because the kernel remounted a failing disk or SD card. */
 export const checkWriteAccess: Check = ({ hosts }) =>
   hosts.flatMap(({ name, facts, layout, hasStarted, needsPackage }) => {
     const data = listDataFolders(layout);

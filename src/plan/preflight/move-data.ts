@@ -1,4 +1,7 @@
-/** The steps that move the data of a cluster's only member to the profile's data directory. */
+/**
+ * Prints the commands that move the data of a cluster's only member to the profile's new data directory. Every plan
+ * that changes that directory shows them. They overwrite nothing: the target must be empty, and the old copy stays.
+ */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -42,7 +45,10 @@ export function adviseDataMove(view: HostView, profileArg: string): string[] {
   ];
 }
 
-/** The move stops etcd, which would stay down if the replay after it were refused. */
+/**
+ * Withholds those commands while anything else blocks the plan. The move stops etcd, which would stay down if the
+ * replay after it were refused.
+ */
 export function withoutBlockedMove(findings: PreflightFinding[]): PreflightFinding[] {
   const isMove = ({ id }: PreflightFinding) => id === 'data-dir-changed';
   if (findings.every((each) => each.severity !== 'stop' || isMove(each))) return findings;

@@ -14,33 +14,42 @@ export const listSilentHosts = ({ input: { unreachable, observed } }: ClusterVie
 /** The other member that answers at this host's address. */
 function findOccupant({ input, hosts }: ClusterView, host: string): string | undefined {
   const view = hosts.find(({ name, hasStarted }) => name === host && hasStarted);
-  const found = view?.current?.ETCD_NAME ?? input.unreachable.find((each) => each.host === host)?.answersAs;
-  // Its settings or its disk were only copied.
-  if (hosts.some(({ name, current }) => name === found && current?.ETCD_NAME === found)) return undefined;
-  return input.profile.hosts.find(({ name }) => name === found && name !== host)?.name;
+  const answeringName = view?.current?.ETCD_NAME ?? input.unreachable.find((each) => each.host === host)?.answersAs;
+  // If that member is at its own address, too, its settings or its disk were only copied.
+  if (hosts.some(({ name, current }) => name === answeringName && current?.ETCD_NAME === answeringName))
+    return undefined;
+  return input.profile.hosts.find(({ name }) => name === answeringName && name !== host)?.name;
 }
 
-/** A move that stops has not saved its addresses yet, so the corrected command repeats them. */
+/**
+ * The `member update` command for these addresses. A move that is blocked has not saved the user's addresses yet, so
+ * the command repeats them.
+ */
 export function formatCorrectedMove({ input, profileArg }: ClusterView, addresses: Record<string, string>): string {
-  const given = isMove(input) ? input.profile.hosts : [];
-  const kept = Object.fromEntries(given.map(({ name, address }) => [name, address]));
-  return formatMoveCommand(profileArg, { ...kept, ...addresses });
+  const givenHosts = isMove(input) ? input.profile.hosts : [];
+  const givenAddresses = Object.fromEntries(givenHosts.map(({ name, address }) => [name, address]));
+  return formatMoveCommand(profileArg, { ...givenAddresses, ...addresses });
 }
 
 export const checkMovedHosts: Check = (cluster) => {
   const { profile, unreachable } = cluster.input;
-  const taken = profile.hosts.flatMap(({ name, address }) => {
+  const occupiedHosts = profile.hosts.flatMap(({ name, address }) => {
     const occupant = findOccupant(cluster, name);
     return occupant === undefined ? [] : { name, address, occupant };
   });
-  if (taken.length === 0) return [];
-  const found = Object.fromEntries(taken.map(({ occupant, address }) => [occupant, address]));
-  const addresses = listNewAddresses([...taken.map(({ name }) => name), ...listSilentHosts(cluster)], found);
+  if (occupiedHosts.length === 0) return [];
+  const foundAddresses = Object.fromEntries(occupiedHosts.map(({ occupant, address }) => [occupant, address]));
+  const addresses = listNewAddresses(
+    [...occupiedHosts.map(({ name }) => name), ...listSilentHosts(cluster)],
+    foundAddresses,
+  );
   const others = cluster.serves ? 'quorum' : 'no-quorum';
-  return stop(unreachable.some(({ answersAs }) => answersAs) ? 'unreachable' : 'name-changed', taken, {
-    what: taken.map(({ name, address, occupant }) => t`The host at ${address} is ${occupant}, not ${name}.`).join(' '),
+  return stop(unreachable.some(({ answersAs }) => answersAs) ? 'unreachable' : 'name-changed', occupiedHosts, {
+    what: occupiedHosts
+      .map(({ name, address, occupant }) => t`The host at ${address} is ${occupant}, not ${name}.`)
+      .join(' '),
     why: t`Hosts have swapped addresses, in the profile or on the network. The members’ data is intact.`,
     remedy: [t`Update the members’ addresses; all data is kept:`, formatCorrectedMove(cluster, addresses)],
-    recovery: { problem: 'moved', hosts: Object.keys(addresses), others, addresses: found },
+    recovery: { problem: 'moved', hosts: Object.keys(addresses), others, addresses: foundAddresses },
   });
 };

@@ -38,7 +38,10 @@ const offerInstall = (profileArg: string): string[] => [
   `etcd-wizard handoff dns ${profileArg} --install-hosts`,
 ];
 
-/** The same for every finding, so that the advice is shown once. */
+/**
+ * The records that any host lacks. Every finding lists all of them, so that the findings merge and the advice is shown
+ * once.
+ */
 const listMissingRecords = (views: readonly HostView[]): string[] =>
   views.flatMap(({ host: { address, dnsNames } }) =>
     dnsNames
@@ -46,11 +49,17 @@ const listMissingRecords = (views: readonly HostView[]): string[] =>
       .map((name) => `${address} ${name}`),
   );
 
-/** Keeps the host's own names, which the line had before: sudo looks them up. */
+/**
+ * The corrected line for /etc/hosts. It keeps the host's own names, which the line had before, because sudo looks them
+ * up.
+ */
 const formatOwnLine = ({ host, facts }: HostView, name: string): string =>
   unique([host.address, name, facts.hostname.toLowerCase(), getShortHostname(facts)]).join(' ');
 
-/** etcd moves on from an address that does not answer, but not from another member, which does. */
+/**
+ * The addresses of a name that belong to no member. They do little harm, because etcd tries the next address if one
+ * does not answer. Empty if the name lacks the member's address, or also leads to another member, which would answer.
+ */
 function listUnusedAddresses(target: HostView, hosts: readonly HostView[], found: readonly string[]): string[] {
   if (!found.includes(normalizeIp(target.host.address))) return [];
   const extra = found.filter((address) => !listAddresses(target).includes(address));
@@ -65,14 +74,14 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
       const { address } = target.host;
       const wanted = normalizeIp(address);
       const record = `${address} ${name}`;
-      const advertised = profile.addressing === 'dns' && index === 0;
-      const report = advertised ? stop : warn;
-      const unknown = hosts.filter(({ facts }) => !facts.resolves[name]?.length);
+      const isAdvertised = profile.addressing === 'dns' && index === 0;
+      const report = isAdvertised ? stop : warn;
+      const hostsWithoutRecord = hosts.filter(({ facts }) => !facts.resolves[name]?.length);
       return [
-        unknown.length > 0 &&
-          report('name-unresolved', unknown, {
-            what: t`${name} does not resolve on ${formatList(unknown)}.`,
-            why: advertised
+        hostsWithoutRecord.length > 0 &&
+          report('name-unresolved', hostsWithoutRecord, {
+            what: t`${name} does not resolve on ${formatList(hostsWithoutRecord)}.`,
+            why: isAdvertised
               ? t`Members connect to each other by name.`
               : t`${target.name}’s certificate will be valid for this name, but clients on those hosts cannot use it.`,
             remedy: [
@@ -83,14 +92,14 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
             ],
           }),
         hosts.map((view) => {
-          const found = (view.facts.resolves[name] ?? []).map(normalizeIp);
-          if (found.length === 0 || leadsTo(target, found)) return [];
-          const unused = listUnusedAddresses(target, hosts, found);
+          const resolvedAddresses = (view.facts.resolves[name] ?? []).map(normalizeIp);
+          if (resolvedAddresses.length === 0 || leadsTo(target, resolvedAddresses)) return [];
+          const unusedAddresses = listUnusedAddresses(target, hosts, resolvedAddresses);
           // An existing cluster works with such a record, and a stop would block its renewals.
-          const reportWrong = unused.length > 0 && state !== 'new' ? warn : report;
-          if (view === target && found.some(isLoopback) && !isLoopback(wanted))
+          const reportWrong = unusedAddresses.length > 0 && state !== 'new' ? warn : report;
+          if (view === target && resolvedAddresses.some(isLoopback) && !isLoopback(wanted))
             return reportWrong('name-loopback', [target], {
-              what: t`On ${target.name}, its own name ${name} resolves to ${formatList(found)}.`,
+              what: t`On ${target.name}, its own name ${name} resolves to ${formatList(resolvedAddresses)}.`,
               why: t`Debian’s installer maps the hostname to 127.0.1.1 in /etc/hosts; etcd does not listen on that address.`,
               remedy: [
                 t`Change that line in /etc/hosts on ${target.name} to:`,
@@ -99,15 +108,15 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
                 ...offerInstall(profileArg),
               ],
             });
-          if (unused.length > 0)
+          if (unusedAddresses.length > 0)
             return reportWrong('name-elsewhere', [view], {
-              what: t`On ${view.name}, ${name} also resolves to ${formatList(unused)}, which ${target.name} does not have.`,
+              what: t`On ${view.name}, ${name} also resolves to ${formatList(unusedAddresses)}, which ${target.name} does not have.`,
               why: t`Connections to ${target.name} may be slow, or reach the wrong host.`,
               remedy: [t`Remove the outdated DNS record or line in /etc/hosts.`, ...offerInstall(profileArg)],
             });
           return report('name-elsewhere', [view], {
-            what: t`On ${view.name}, ${name} resolves to ${formatList(found)}, not ${address}.`,
-            why: advertised
+            what: t`On ${view.name}, ${name} resolves to ${formatList(resolvedAddresses)}, not ${address}.`,
+            why: isAdvertised
               ? t`Members would connect to the wrong host for ${target.name}; a peer is rejected if its source address does not match its name.`
               : t`Clients would use the wrong address for ${target.name}.`,
             remedy: [
@@ -123,23 +132,24 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
   );
 
 /**
- * Stops a new member from depending on names that a reboot takes away. Between members that exist already it warns: they depend on
- * them anyway, and a stop would block renewals, and the replacement of a dead host, which `handoff dns` could not reach.
+ * Finds names that stop resolving after a reboot. That blocks a new member. Between existing members it only warns:
+ * they depend on those names already, and a stop would block renewals and the replacement of a dead host, which
+ * `handoff dns` could not reach.
  */
 export const checkNamesAfterBoot: Check = ({ input: { profile }, hosts, profileArg }) => {
-  const lost = hosts.flatMap((target) =>
+  const lostNames = hosts.flatMap((target) =>
     target.host.dnsNames.flatMap((name, index) =>
       hosts
         .filter((view) => isLostAtBoot(view, target, name))
         .map((view) => ({ view, target, name, isAdvertised: profile.addressing === 'dns' && index === 0 })),
     ),
   );
-  if (lost.length === 0) return [];
-  const views = hosts.filter((each) => lost.some(({ view }) => view === each));
-  const advertised = lost.filter(({ isAdvertised }) => isAdvertised);
+  if (lostNames.length === 0) return [];
+  const views = hosts.filter((each) => lostNames.some(({ view }) => view === each));
+  const advertised = lostNames.filter(({ isAdvertised }) => isAdvertised);
   const report = advertised.some(({ view, target }) => !view.hasStarted || !target.hasStarted) ? stop : warn;
   return report('name-lost-at-boot', views, {
-    what: t`After a reboot, ${formatList(views)} would no longer resolve ${formatList(unique(lost.map(({ name }) => name)))} correctly.`,
+    what: t`After a reboot, ${formatList(views)} would no longer resolve ${formatList(unique(lostNames.map(({ name }) => name)))} correctly.`,
     why:
       advertised.length > 0
         ? t`cloud-init rewrites /etc/hosts at every boot and discards manual changes. Members use these names to connect to each other.`

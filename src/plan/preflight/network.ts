@@ -41,24 +41,26 @@ export const checkDuplicates: Check = ({ hosts }) =>
   hosts.map((view, index) => {
     const { name, host, facts } = view;
     const earlier = hosts.slice(0, index);
-    const neighbour = earlier.find((each) => normalizeIp(each.host.address) === normalizeIp(host.address));
-    if (neighbour)
-      return stop('duplicate-address', [neighbour, view], {
-        what: t`${neighbour.name} and ${name} have the same address ${host.address}.`,
+    const sameAddress = earlier.find((each) => normalizeIp(each.host.address) === normalizeIp(host.address));
+    if (sameAddress)
+      return stop('duplicate-address', [sameAddress, view], {
+        what: t`${sameAddress.name} and ${name} have the same address ${host.address}.`,
         why: t`They would be the same host and share one set of files.`,
         remedy: [t`Fix hosts in the profile. To try a cluster on a single machine:`, 'etcd-wizard try'],
       });
-    const twin = earlier.find((each) => facts.machineId !== undefined && each.facts.machineId === facts.machineId);
-    if (twin === undefined) return [];
+    const sameMachineId = earlier.find(
+      (each) => facts.machineId !== undefined && each.facts.machineId === facts.machineId,
+    );
+    if (sameMachineId === undefined) return [];
     // Copies of one SD card share their host name, too, but not their addresses.
-    if (twin.facts.hostname === facts.hostname && formatAddresses(twin) === formatAddresses(view))
-      return stop('same-machine', [twin, view], {
-        what: t`${twin.name} and ${name} are the same machine (${facts.hostname}).`,
+    if (sameMachineId.facts.hostname === facts.hostname && formatAddresses(sameMachineId) === formatAddresses(view))
+      return stop('same-machine', [sameMachineId, view], {
+        what: t`${sameMachineId.name} and ${name} are the same machine (${facts.hostname}).`,
         why: t`Both SSH connections reached a host with the same name and machine ID.`,
         remedy: [t`Fix address or ssh.host for one of them in the profile.`],
       });
-    return warn('duplicate-machine-id', [twin, view], {
-      what: t`${twin.name} and ${name} have the same machine ID.`,
+    return warn('duplicate-machine-id', [sameMachineId, view], {
+      what: t`${sameMachineId.name} and ${name} have the same machine ID.`,
       why: t`One was cloned from the other: they may get the same DHCP address, and their logs look alike.`,
       remedy: [
         t`Give ${name} a new machine ID and reboot it:`,
@@ -70,31 +72,36 @@ export const checkDuplicates: Check = ({ hosts }) =>
 export const checkPorts: Check = ({ input, hosts }) =>
   hosts.flatMap((view) => {
     const { name, facts, host, member } = view;
-    const etcds = [...view.foreign, ...(view.process ? [view.process] : [])];
+    const etcdProcesses = [...view.foreign, ...(view.process ? [view.process] : [])];
     // Our own etcd is expected to listen, and a foreign one has a finding of its own.
-    const expected = ({ pid, process }: { pid?: number; process?: string }) =>
-      pid === undefined ? process === 'etcd' && etcds.length > 0 : etcds.some((each) => each.pid === pid);
-    const clash = (address: string, also: string[]) =>
+    const isEtcdListener = ({ pid, process }: { pid?: number; process?: string }) =>
+      pid === undefined
+        ? process === 'etcd' && etcdProcesses.length > 0
+        : etcdProcesses.some((each) => each.pid === pid);
+    const overlaps = (address: string, also: readonly string[]) =>
       ['*', '0.0.0.0', '::', ''].includes(address) ||
       [host.address, ...also].map(normalizeIp).includes(normalizeIp(address));
-    const metrics = getMetricsPort(view, input.profile.etcd.metricsUrl);
+    const metricsPort = getMetricsPort(view, input.profile.etcd.metricsUrl);
     const loopback = isIP(host.address) === 6 ? '::1' : '127.0.0.1';
-    const wanted = [
+    // `also` has the addresses on which etcd listens beside the host's own.
+    const neededPorts = [
       { port: member.clientPort, field: 'clientPort', also: input.embedded ? [] : [loopback] },
       { port: member.peerPort, field: 'peerPort', also: [] },
-      ...(metrics === undefined ? [] : [{ port: metrics, field: 'metricsUrl', also: ['127.0.0.1', loopback] }]),
+      ...(metricsPort === undefined ? [] : [{ port: metricsPort, field: 'metricsUrl', also: ['127.0.0.1', loopback] }]),
     ];
-    return wanted.flatMap(({ port, field, also }) => {
-      const taken = facts.listeners.find((each) => each.port === port && clash(each.address, also) && !expected(each));
-      if (taken === undefined) return [];
-      const { process = t`another program`, pid } = taken;
+    return neededPorts.flatMap(({ port, field, also }) => {
+      const conflict = facts.listeners.find(
+        (each) => each.port === port && overlaps(each.address, also) && !isEtcdListener(each),
+      );
+      if (conflict === undefined) return [];
+      const { process = t`another program`, pid } = conflict;
       return stop(PORT_IN_USE, [name], {
         what: t`Port ${port} on ${name} is in use by ${process}${pid === undefined ? '' : t` (process ${pid})`}.`,
         why: t`etcd needs this port and would fail to start.`,
         remedy: [
           t`Stop that program, or choose another ${field} for ${name} in the profile.`,
           // busybox has no ss, and Debian no netstat.
-          ...(taken.process === undefined
+          ...(conflict.process === undefined
             ? [
                 t`To identify the program, run this on the host:`,
                 ...toRootCommands(facts, [
@@ -133,7 +140,7 @@ export const checkOpenMetrics: Check = ({ input: { profile }, hosts }) => {
 
 export const checkMemberCount: Check = ({ input: { profile, allowed, observed }, state }) => {
   const count = profile.hosts.length;
-  const spare = Math.floor((count - 1) / 2);
+  const tolerance = Math.floor((count - 1) / 2);
   const changesMembers = allowed.joining !== undefined || allowed.leaving !== undefined;
   const setsCount = state === 'new' || changesMembers || (observed?.members.length || count) !== count;
   if (count === 1) {
@@ -145,7 +152,7 @@ export const checkMemberCount: Check = ({ input: { profile, allowed, observed },
   }
   if (count % 2 === 0 && setsCount)
     return note('even-members', [], {
-      what: t`${count} members are no safer than ${count - 1} (${formatTolerance(spare)}).`,
+      what: t`${count} members are no safer than ${count - 1} (${formatTolerance(tolerance)}).`,
       why: t`Quorum for ${count} members is ${getQuorum(count)}; the ${count === 2 ? t`second` : t`last`} member adds load and a point of failure, but no fault tolerance. An odd number is better.`,
     });
   if (count <= 7) return [];

@@ -15,7 +15,7 @@ import { canStop, getServiceName, hasLeftoverData, isConflicting, isPackageDefau
 import { type ClusterView, getReplayCommand, type HostView, hasTrustedCa } from '../view.ts';
 import type { Check } from './check.ts';
 
-/** Names all affected hosts: with fewer the next run would stop again. */
+/** The command that repeats this run with --take-over. Pass all affected hosts, or the next run would stop again. */
 export const formatTakeOver = (cluster: ClusterView, hosts: readonly string[]) =>
   formatRetry(cluster.input.allowed.takeOverCommand ?? getReplayCommand(cluster), { '--take-over': hosts });
 
@@ -27,7 +27,7 @@ const findOtherCluster = ({ input: { profile } }: ClusterView, view: HostView, p
     ? view.configuredCluster
     : undefined;
 
-/** A service that may be in use. */
+/** Whether stopping this etcd needs --take-over: it has a service of its own, and may be in use. */
 const needsConsent = (process: EtcdProcess): boolean =>
   getServiceName(process) !== undefined && !isPackageDefault(process);
 
@@ -45,7 +45,7 @@ export const checkForeignEtcd: Check = (cluster) => {
   return hosts.flatMap((view) =>
     view.foreign.flatMap((process) => {
       const { name } = view;
-      const other = findOtherCluster(cluster, view, process);
+      const otherCluster = findOtherCluster(cluster, view, process);
       const service = getServiceName(process);
       const { label } = getInit(view.facts.init);
       const data = process.dataDir ?? t`an unknown directory`;
@@ -64,12 +64,12 @@ export const checkForeignEtcd: Check = (cluster) => {
         });
       if (canStop(view, process))
         return warn('take-over', [name], {
-          what: t`The etcd${other === undefined ? '' : t` of the cluster ${other}`} on ${name} (${label(service)}, data in ${data}) will be stopped.`,
+          what: t`The etcd${otherCluster === undefined ? '' : t` of the cluster ${otherCluster}`} on ${name} (${label(service)}, data in ${data}) will be stopped.`,
           why: t`You passed this host to --take-over. Its data is kept.`,
           isLoss: true,
         });
       // Another check reports all hosts of that cluster together.
-      if (other !== undefined) return [];
+      if (otherCluster !== undefined) return [];
       return stop('foreign-etcd', [name], {
         what: t`Another etcd is running on ${name} (${label(service)}, data in ${data}).`,
         why:
@@ -92,16 +92,16 @@ export const checkForeignEtcd: Check = (cluster) => {
 export const checkRunningClusters: Check = (cluster) => {
   const { hosts } = cluster;
   const found = hosts.flatMap((view) => {
-    const [other] = view.foreign.flatMap((process) => findOtherCluster(cluster, view, process) ?? []);
-    return view.takeOver || other === undefined ? [] : [{ name: view.name, other }];
+    const [otherCluster] = view.foreign.flatMap((process) => findOtherCluster(cluster, view, process) ?? []);
+    return view.takeOver || otherCluster === undefined ? [] : [{ name: view.name, otherCluster }];
   });
-  return [...groupBy(found, ({ other }) => other)].map(([other, members]) =>
+  return [...groupBy(found, ({ otherCluster }) => otherCluster)].map(([otherCluster, members]) =>
     stop('other-cluster-runs', members, {
-      what: t`${formatList(members, t`runs a member`, t`run members`)} of another cluster, ${other}.`,
+      what: t`${formatList(members, t`runs a member`, t`run members`)} of another cluster, ${otherCluster}.`,
       why: t`etcd-wizard set it up, and a host can run only one member. A replay never renames a cluster.`,
       remedy: [
-        t`If you only renamed it in this profile, restore name: ${other}. If it is no longer needed, uninstall it first:`,
-        `etcd-wizard uninstall ${other}`,
+        t`If you only renamed it in this profile, restore name: ${otherCluster}. If it is no longer needed, uninstall it first:`,
+        `etcd-wizard uninstall ${otherCluster}`,
         t`Or confirm stopping it; its data is kept:`,
         formatTakeOver(cluster, listTakeOverHosts(hosts)),
       ],
@@ -110,14 +110,14 @@ export const checkRunningClusters: Check = (cluster) => {
 };
 
 export const checkOtherClusters: Check = (cluster) =>
-  cluster.hosts.flatMap(({ name, configuredCluster, foreign, takeOver: named, layout }) => {
+  cluster.hosts.flatMap(({ name, configuredCluster, foreign, takeOver: isTakenOver, layout }) => {
     // A running one is reported as a foreign etcd.
     if (configuredCluster === undefined || configuredCluster === cluster.input.profile.name || foreign.length > 0)
       return [];
-    return (named ? warn : stop)('other-cluster', [name], {
+    return (isTakenOver ? warn : stop)('other-cluster', [name], {
       what: t`${name} has the configuration of another cluster, ${configuredCluster} (${layout.confFile}).`,
       why: t`etcd-wizard wrote it, and a host can run only one member.`,
-      remedy: named
+      remedy: isTakenOver
         ? []
         : [
             t`If ${configuredCluster} no longer runs on that host, or was only renamed in this profile, uninstall it first:`,
@@ -164,7 +164,7 @@ const isUserCa = (cluster: ClusterView, view: HostView, path: string) =>
 export const checkConflictingFiles: Check = (cluster) => {
   const { input, hosts } = cluster;
   return hosts.flatMap((view) => {
-    const { name, isOurs, hasFormerFiles, facts, layout, configuredCluster, takeOver: named } = view;
+    const { name, isOurs, hasFormerFiles, facts, layout, configuredCluster, takeOver: isTakenOver } = view;
     if (isOurs || hasFormerFiles || configuredCluster !== undefined) return [];
     const ourPaths = [
       layout.confFile,
@@ -174,18 +174,18 @@ export const checkConflictingFiles: Check = (cluster) => {
       layout.trust.peer,
       ...Object.values(layout.certificates).flatMap(({ cert, key }) => [cert, key]),
     ];
-    const there = [...new Set(ourPaths)].filter(
+    const existingPaths = [...new Set(ourPaths)].filter(
       (path) =>
         facts.files[path] !== undefined && facts.files[path]?.target !== '/dev/null' && !isUserCa(cluster, view, path),
     );
-    if (there.length === 0) return [];
-    const kubernetes = there.filter(
+    if (existingPaths.length === 0) return [];
+    const kubernetesPaths = existingPaths.filter(
       (path) =>
         layout.naming === 'kubeadm' && [layout.certificateRoot, MANIFESTS].some((at) => path.startsWith(`${at}/`)),
     );
-    if (kubernetes.length > 0 && !named)
+    if (kubernetesPaths.length > 0 && !isTakenOver)
       return stop('kubernetes-files', [name], {
-        what: t`${formatSome(kubernetes)} ${pluralize(kubernetes.length, t`is`, t`are`)} already on ${name} and not part of this cluster.`,
+        what: t`${formatSome(kubernetesPaths)} ${pluralize(kubernetesPaths.length, t`is`, t`are`)} already on ${name} and not part of this cluster.`,
         why: t`They were created by kubeadm or manually; Kubernetes on that host may need them.`,
         remedy: [
           t`If they are no longer needed, confirm replacing them; they are backed up first:`,
@@ -193,14 +193,14 @@ export const checkConflictingFiles: Check = (cluster) => {
         ],
       });
     return warn('files-replaced', [name], {
-      what: t`${formatSome(there)} on ${name} will be replaced.`,
+      what: t`${formatSome(existingPaths)} on ${name} will be replaced.`,
       why: pluralize(
-        there.length,
+        existingPaths.length,
         t`A user or a package put it there. It is backed up first, preserving owner and mode.`,
         t`A user or a package put them there. They are backed up first, preserving owner and mode.`,
       ),
       remedy: [
-        t`${pluralize(there.length, t`The copy`, t`The copies`)} will be in ${posix.join(layout.backupRoot ?? '', input.stamp)}.`,
+        t`${pluralize(existingPaths.length, t`The copy`, t`The copies`)} will be in ${posix.join(layout.backupRoot ?? '', input.stamp)}.`,
       ],
     });
   });

@@ -23,11 +23,11 @@ export const checkPackageRelease: Check = (cluster) => {
   return [...groupBy(affected, ({ version = '' }) => version)].map(([version, members]) => {
     const rating = rateForNewCluster(version, input.profile.hosts.length);
     if (!rating.isRecommended) return warnOfRelease(cluster, members, rating);
-    const getting = members.filter(({ needsPackage }) => needsPackage);
+    const installingHosts = members.filter(({ needsPackage }) => needsPackage);
     return (
-      getting.length > 0 &&
-      note('package-release', getting, {
-        what: t`${formatList(getting, t`gets`, t`get`)} etcd ${version} from the distribution’s package.`,
+      installingHosts.length > 0 &&
+      note('package-release', installingHosts, {
+        what: t`${formatList(installingHosts, t`gets`, t`get`)} etcd ${version} from the distribution’s package.`,
         why: t`This version has no known bugs that affect this cluster.`,
       })
     );
@@ -58,14 +58,14 @@ function warnOfRelease(cluster: ClusterView, members: readonly HostView[], ratin
       t`Official etcd releases are 64-bit only. For a newer version, install a 64-bit or newer operating system.`,
     ]);
   const command = better && formatUpgradeCommand(target, better);
-  const later = command ? [t`To upgrade after this run, press u on the cluster’s page or run:`, command] : [];
+  const upgradeAdvice = command ? [t`To upgrade after this run, press u on the cluster’s page or run:`, command] : [];
   if (input.downloadProblem)
     return report(t`A newer version could not be downloaded.`, `${harm} ${input.downloadProblem}`, [
       t`You can continue now and upgrade once this computer has internet access.`,
-      ...later,
+      ...upgradeAdvice,
       t`Or copy an etcd ${NEW_CLUSTER_RELEASE} archive and its SHA256SUMS file to this computer, and select it under "etcd source" in the settings.`,
     ]);
-  const instead = [
+  const archiveAdvice = [
     t`For a better version, set this in the profile. This computer downloads it, so the hosts need no internet access:`,
     `etcd: { install: archive, version: "${NEW_CLUSTER_RELEASE}" }`,
   ];
@@ -74,6 +74,6 @@ function warnOfRelease(cluster: ClusterView, members: readonly HostView[], ratin
       ? t`It comes from the distribution’s package.`
       : t`It is already installed and will be used.`,
     harm,
-    state === 'new' ? [...instead, ...later] : later,
+    state === 'new' ? [...archiveAdvice, ...upgradeAdvice] : upgradeAdvice,
   );
 }

@@ -27,22 +27,22 @@ const SKIP_CHECK = 'peer-skip-client-san-verification';
 /** Connections between members that would be rejected with the certificates that the profile asks for. */
 export function listRefusedSources({ input, hosts }: ClusterView): UnexpectedSource[] {
   const { profile, facts } = input;
-  const skips = ([flag, value]: [string, unknown]) => flag.endsWith(SKIP_CHECK) && String(value) === 'true';
+  const disablesCheck = ([flag, value]: [string, unknown]) => flag.endsWith(SKIP_CHECK) && String(value) === 'true';
   // During a move, certificates have both addresses.
   if (input.allowed.isMidMove) return [];
-  if (input.embedded || Object.entries(profile.etcd.extraArgs).some(skips)) return [];
+  if (input.embedded || Object.entries(profile.etcd.extraArgs).some(disablesCheck)) return [];
   return findUnexpectedSources(profile, facts).filter(({ from, to, address }) => {
     const view = hosts.find(({ name }) => name === from);
     if (view && isBorrowed(view, address)) return false;
-    const there = facts.find(({ host }) => host === to);
+    const receiverFacts = facts.find(({ host }) => host === to);
     const pair = view?.layout.certificates.peer;
-    const kept = pair && inspectFile(input, view.facts.files[pair.cert]);
-    const wanted = listLeafSpecs(profile).find(({ id }) => id === `${from}/peer`)?.dnsNames ?? [];
+    const presentCertificate = pair && inspectFile(input, view.facts.files[pair.cert]);
+    const wantedNames = listLeafSpecs(profile).find(({ id }) => id === `${from}/peer`)?.dnsNames ?? [];
     return (
-      there !== undefined &&
-      !isPeerAccepted(address, [...wanted, ...(kept?.dnsNames ?? [])], {
-        reverse: there.reverse?.[address],
-        resolves: there.resolves,
+      receiverFacts !== undefined &&
+      !isPeerAccepted(address, [...wantedNames, ...(presentCertificate?.dnsNames ?? [])], {
+        reverse: receiverFacts.reverse?.[address],
+        resolves: receiverFacts.resolves,
       })
     );
   });
@@ -89,31 +89,33 @@ const checkRefusedSources: Check = (cluster) => {
   const refused = listRefusedSources(cluster);
   const pairs = new Map(refused.map((each) => [`${each.from} ${each.address}`, each]));
   return [...pairs.values()].map(({ from, address }) => {
-    const by = refused.filter((each) => each.from === from && each.address === address).map(({ to }) => to);
-    const own = profile.hosts.find(({ name }) => name === from);
-    const name = own?.dnsNames[0];
+    const rejectingMembers = refused
+      .filter((each) => each.from === from && each.address === address)
+      .map(({ to }) => to);
+    const sender = profile.hosts.find(({ name }) => name === from);
+    const name = sender?.dnsNames[0];
     const report = needsNewConnections(cluster, from) ? stop : warn;
     const canMove = hasOneSourceEach(profile, refused) && hosts.some((view) => view.name === from && view.hasStarted);
     const view = hosts.find((each) => each.name === from);
-    const temporary = view && adviseOnTemporary(view.host, view.facts, address);
-    return report('peer-source', [from, ...by], {
-      what: t`${from} would connect to ${formatList(by)} from ${address} instead of its address in the profile, ${own?.address}.`,
-      why: t`Members check the source address of each connection: the certificate of ${from} must include that address or a name that resolves to it. ${formatList(by)} would reject ${from} (${address} "does not match any of DNSNames") because ${name === undefined ? t`its certificate has no names` : t`${pluralize(by.length, t`it finds`, t`they find`)} none of the certificate’s names for that address`}.`,
-      remedy: temporary ?? [
+    const temporaryAddressAdvice = view && adviseOnTemporary(view.host, view.facts, address);
+    return report('peer-source', [from, ...rejectingMembers], {
+      what: t`${from} would connect to ${formatList(rejectingMembers)} from ${address} instead of its address in the profile, ${sender?.address}.`,
+      why: t`Members check the source address of each connection: the certificate of ${from} must include that address or a name that resolves to it. ${formatList(rejectingMembers)} would reject ${from} (${address} "does not match any of DNSNames") because ${name === undefined ? t`its certificate has no names` : t`${pluralize(rejectingMembers.length, t`it finds`, t`they find`)} none of the certificate’s names for that address`}.`,
+      remedy: temporaryAddressAdvice ?? [
         ...(canMove ? adviseMove(cluster, refused) : []),
         canMove
-          ? t`Or have ${from} connect from ${own?.address}. To check the source address, run this on ${from}:`
-          : t`Set the address of ${from} to ${address} in the profile, or have ${from} connect from ${own?.address}. To check the source address, run this on ${from}:`,
-        `ip route get ${profile.hosts.find((each) => each.name === by[0])?.address}`,
+          ? t`Or have ${from} connect from ${sender?.address}. To check the source address, run this on ${from}:`
+          : t`Set the address of ${from} to ${address} in the profile, or have ${from} connect from ${sender?.address}. To check the source address, run this on ${from}:`,
+        `ip route get ${profile.hosts.find((each) => each.name === rejectingMembers[0])?.address}`,
         ...(name === undefined
           ? []
           : [
               // A name with a line in the hosts file is not looked up in DNS, so the file needs both addresses.
-              t`Or map ${address} to the name of ${from}, with a record in the DNS server that ${formatList(by, t`queries`, t`query`)} or with these lines in /etc/hosts there:`,
+              t`Or map ${address} to the name of ${from}, with a record in the DNS server that ${formatList(rejectingMembers, t`queries`, t`query`)} or with these lines in /etc/hosts there:`,
               `${formatReverseName(address)}. IN PTR ${name}.`,
-              `${own?.address} ${name}`,
+              `${sender?.address} ${name}`,
               `${address} ${name}`,
-              ...adviseOnCloudInit(hosts.filter((view) => by.includes(view.name))),
+              ...adviseOnCloudInit(hosts.filter((view) => rejectingMembers.includes(view.name))),
             ]),
       ],
     });

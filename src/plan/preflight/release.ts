@@ -11,15 +11,18 @@ import { getPresentVersion } from '../archive-actions.ts';
 import { note, warn } from '../finding.ts';
 import type { Check } from './check.ts';
 
-/** Only for archives: the user cannot choose the release of a package or an image here. */
+/**
+ * Warns of known faults in the release that the plan installs. This covers only archives, because the user cannot
+ * choose the release of a package or an image here.
+ */
 export const checkRelease: Check = ({ input, hosts }) => {
   if (isRenewal(input) || postponesOtherWork(input) || input.allowed.undoesUpgrade) return [];
-  const getting = hosts.filter((view) => {
+  const switchingHosts = hosts.filter((view) => {
     const { needsSwitch, version } = view.archive ?? {};
     // Where the upgrade itself is refused, another release is named already.
     return needsSwitch && version && findUpgradeProblem(getPresentVersion(view) ?? version, version) === undefined;
   });
-  return [...groupBy(getting, ({ archive }) => archive?.version ?? '')].map(([version, views]) => {
+  return [...groupBy(switchingHosts, ({ archive }) => archive?.version ?? '')].map(([version, views]) => {
     const rating = rateRelease(version, {
       auth: input.usesAuth === true || hasLimitedClients(input.profile),
       'single-member': input.profile.hosts.length === 1,
@@ -37,7 +40,10 @@ export const checkRelease: Check = ({ input, hosts }) => {
   });
 };
 
-/** Only where the plan chooses a release: on a cluster that stays as it is, the note would repeat with every run. */
+/**
+ * Notes that the wizard's table of releases is old, but only where the plan chooses a release. Otherwise the note would
+ * repeat with every run.
+ */
 export const checkReleaseTable: Check = ({ input, hosts, state }) => {
   const choosesRelease =
     state === 'new' || hosts.some((view) => view.needsPackage || view.upgradesPackage || view.archive?.needsSwitch);

@@ -52,23 +52,23 @@ function reportBlocked(cluster: ClusterView, member: Member, failed: readonly Di
 
 export const checkRoutes: Check = (cluster) => {
   const { dials, profile, observed } = cluster.input;
-  const failed = dials.filter(({ outcome }) => outcome in FAILURES);
-  const listBlocked = (name: string) => failed.filter(({ from, to }) => to === name && from !== 'controller');
-  const unchecked = unique(dials.flatMap(({ from, outcome }) => (outcome === 'unchecked' ? from : [])));
-  const closed = unique(failed.flatMap(({ from, to }) => (from === 'controller' ? to : [])));
-  const noRoute = closed.filter((name) => describeFirewall(cluster, name) === undefined);
+  const failedDials = dials.filter(({ outcome }) => outcome in FAILURES);
+  const listBlocked = (name: string) => failedDials.filter(({ from, to }) => to === name && from !== 'controller');
+  const uncheckedHosts = unique(dials.flatMap(({ from, outcome }) => (outcome === 'unchecked' ? from : [])));
+  const closedToController = unique(failedDials.flatMap(({ from, to }) => (from === 'controller' ? to : [])));
+  const noRoute = closedToController.filter((name) => describeFirewall(cluster, name) === undefined);
   return [
     listMembers(profile).map((member) => {
       const { name } = member;
       if (listBlocked(name).length > 0) return reportBlocked(cluster, member, listBlocked(name));
-      const isClosed = closed.includes(name) || observed?.viaSsh?.includes(name);
+      const isClosed = closedToController.includes(name) || observed?.viaSsh?.includes(name);
       const firewall = isClosed && describeFirewall(cluster, name);
       const what = t`Clients on this computer cannot reach ${name}.`;
       return firewall && warn('controller-no-route', [name], { what, ...firewall });
     }),
-    unchecked.length > 0 &&
-      note('dial-unchecked', unchecked, {
-        what: t`Whether ${formatList(unchecked, t`reaches`, t`reach`)} the other members is not checked in advance.`,
+    uncheckedHosts.length > 0 &&
+      note('dial-unchecked', uncheckedHosts, {
+        what: t`Whether ${formatList(uncheckedHosts, t`reaches`, t`reach`)} the other members is not checked in advance.`,
         why: t`The SSH server does not allow forwarding (AllowTcpForwarding no), and the host has no tool that can test the connection.`,
       }),
     noRoute.length > 0 &&

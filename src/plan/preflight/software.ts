@@ -24,17 +24,20 @@ export const FLAG_VALUE = 'flag-value';
 export const FLAG_TWICE = 'flag-twice';
 
 export const checkInstallation: Check = ({ input: { profile }, hosts }) => {
-  const { install, version: wanted } = profile.etcd;
-  const onHost = hosts.filter(({ runtime }) => !runtime.runsImage);
-  // A package is installed beside the broken program, which stays first on the path. With an archive the unit names its program.
-  const broken = onHost.filter(
+  const { install, version: wantedVersion } = profile.etcd;
+  const hostsWithBinary = hosts.filter(({ runtime }) => !runtime.runsImage);
+  // A broken binary blocks the plan, because a package would be installed beside it and it would stay first on the
+  // path. It is harmless with an archive, whose binary the unit names, or if the plan reinstalls the package.
+  const broken = hostsWithBinary.filter(
     ({ archive, needsPackage, facts }) =>
       !archive && facts.etcdBroken !== undefined && !(needsPackage && facts.package.installed !== undefined),
   );
-  const missing = install === 'present' ? onHost.filter((view) => !view.facts.etcd && !broken.includes(view)) : [];
+  const missing =
+    install === 'present' ? hostsWithBinary.filter((view) => !view.facts.etcd && !broken.includes(view)) : [];
   // Versions of archives have a check of their own.
-  const others = hosts.filter(
-    ({ archive, version }) => !archive && wanted !== undefined && version !== undefined && version !== wanted,
+  const hostsWithOtherVersion = hosts.filter(
+    ({ archive, version }) =>
+      !archive && wantedVersion !== undefined && version !== undefined && version !== wantedVersion,
   );
   return [
     ...broken.map(({ name, goArch, facts }) =>
@@ -58,22 +61,24 @@ export const checkInstallation: Check = ({ input: { profile }, hosts }) => {
         (view) => view.needsPackage && !(getEtcdPackages(view.facts.package.manager) && hasEtcdPackage(view.facts)),
       )
       .map(reportNoPackage),
-    [...groupBy(others, ({ version, needsPackage }) => `${version} ${needsPackage}`).values()].map((views) => {
-      const fromPackage = views[0]?.needsPackage;
-      return stop(ETCD_VERSION, views, {
-        what: t`${fromPackage ? formatList(views, t`would get`, t`would get`) : formatList(views, t`has`, t`have`)} etcd ${views[0]?.version}, but the profile specifies ${wanted}.`,
-        why: fromPackage
-          ? t`The distribution offers no other version of the package.`
-          : t`A replay does not replace an installed etcd.`,
-        remedy: [
-          t`Remove etcd.version from the profile, use a release archive (etcd.install: archive) or install that version on ${pluralize(views.length, t`the host`, t`these hosts`)}.`,
-        ],
-      });
-    }),
+    [...groupBy(hostsWithOtherVersion, ({ version, needsPackage }) => `${version} ${needsPackage}`).values()].map(
+      (views) => {
+        const fromPackage = views[0]?.needsPackage;
+        return stop(ETCD_VERSION, views, {
+          what: t`${fromPackage ? formatList(views, t`would get`, t`would get`) : formatList(views, t`has`, t`have`)} etcd ${views[0]?.version}, but the profile specifies ${wantedVersion}.`,
+          why: fromPackage
+            ? t`The distribution offers no other version of the package.`
+            : t`A replay does not replace an installed etcd.`,
+          remedy: [
+            t`Remove etcd.version from the profile, use a release archive (etcd.install: archive) or install that version on ${pluralize(views.length, t`the host`, t`these hosts`)}.`,
+          ],
+        });
+      },
+    ),
   ];
 };
 
-const WHERE: Readonly<Record<string, string>> = {
+const PACKAGE_HINTS: Readonly<Record<string, string>> = {
   apt: t`Debian has the package; Ubuntu has it in universe, which may be disabled.`,
   apk: t`Alpine has had the package in community since 3.22; /etc/apk/repositories lists the active repositories.`,
   dnf: t`Fedora has the package; Red Hat Enterprise Linux and its derivatives do not.`,
@@ -95,7 +100,7 @@ function reportNoPackage({ name, facts }: HostView): PreflightFinding {
   return none
     ? stop(NO_PACKAGE, [name], {
         what,
-        why: t`It is not in the host’s ${manager} repositories. ${WHERE[manager] ?? ''}`.trim(),
+        why: t`It is not in the host’s ${manager} repositories. ${PACKAGE_HINTS[manager] ?? ''}`.trim(),
         remedy: [
           archive,
           t`Or, if the package list is outdated, refresh it on ${name}:`,
@@ -133,14 +138,14 @@ const REFUSED = t`etcd itself would fail to start with it.`;
 
 export const checkFlags: Check = ({ input: { profile }, hosts }) =>
   Object.entries(profile.etcd.extraArgs).flatMap(([flag, value]) => {
-    const wrong = hosts.flatMap(({ name, version }) => {
+    const hostsWithoutFlag = hosts.flatMap(({ name, version }) => {
       const problem = version === undefined ? undefined : findFlagProblem(flag, version);
       return problem === undefined ? [] : [{ name, version, problem }];
     });
-    const [first] = wrong;
+    const [first] = hostsWithoutFlag;
     if (first === undefined) return [checkFlagValue(flag, String(value)), checkFlagAlias(flag, profile.etcd.extraArgs)];
     const isRefused = hosts.some(({ name, runtime }) => runtime.refusesUnknownSettings && name === first.name);
-    return stop(UNKNOWN_FLAG, wrong, {
+    return stop(UNKNOWN_FLAG, hostsWithoutFlag, {
       what: t`etcd ${first.version} does not recognize etcd.extraArgs.${flag}.`,
       why: `${first.problem[0]?.toUpperCase()}${first.problem.slice(1)}. ${isRefused ? REFUSED : IGNORED}`,
       remedy: [t`Fix it in the profile.`],

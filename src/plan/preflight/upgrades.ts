@@ -41,27 +41,27 @@ export const checkUpgrades: Check = (cluster) => {
   const { input, hosts } = cluster;
   const { allowed } = input;
   if (isRenewal(input)) return [];
-  const { serving: able = [], storageVersion = [] } = input.observed ?? {};
-  const serving = hosts
-    .flatMap((view) => (able.includes(view.name) ? (getPresentVersion(view) ?? []) : []))
+  const { serving: servingMembers = [], storageVersion = [] } = input.observed ?? {};
+  const runningVersions = hosts
+    .flatMap((view) => (servingMembers.includes(view.name) ? (getPresentVersion(view) ?? []) : []))
     .concat(storageVersion);
   // The leader raises the cluster's version only once it has heard that of every member (etcdserver, decideClusterVersion).
-  const isUndone = allowed.undoesUpgrade === true && able.length < hosts.length;
+  const canRollBack = allowed.undoesUpgrade === true && servingMembers.length < hosts.length;
   // Members that could not start with a snapshot's data start together with a newer etcd, which is no rolling upgrade.
   const isRestoring = isRestore(input) && input.state.restore?.exchanges === true && !cluster.serves;
-  const moving = hosts.flatMap((view): VersionChange[] => {
+  const changes = hosts.flatMap((view): VersionChange[] => {
     const change = findVersionChange(view);
-    // All releases of a minor version fit the data.
-    const mayReturn = view.podVersion !== undefined || allowed.undoesUpgrade === true;
-    if (!change || (mayReturn && getMinorVersion(change.from) === getMinorVersion(change.to))) return [];
+    if (change === undefined) return [];
+    // A pod or a rollback may change to any patch release, since all releases of a minor version fit the data.
+    const acceptsAnyPatch = view.podVersion !== undefined || allowed.undoesUpgrade === true;
+    if (acceptsAnyPatch && getMinorVersion(change.from) === getMinorVersion(change.to)) return [];
     if (isRestoring && compareVersions(change.to, change.from) > 0) return [];
-    const problem = findUpgradeProblem(change.from, change.to, isUndone ? [change.to] : serving);
-    const source = view.podVersion !== undefined ? 'image' : view.archive ? 'archive' : 'package';
-    return [{ name: view.name, ...change, source, problem }];
+    const problem = findUpgradeProblem(change.from, change.to, canRollBack ? [change.to] : runningVersions);
+    return [{ name: view.name, ...change, source: getSource(view), problem }];
   });
-  if (isPackageUpgrade(input) && moving.length === 0 && hosts.every(({ upgradesPackage }) => !upgradesPackage))
-    return noteNewest(hosts);
-  return [...groupBy(moving, ({ from, to }) => `${from} ${to}`).values()].map((members) => {
+  const hasNoUpgrade = changes.length === 0 && hosts.every(({ upgradesPackage }) => !upgradesPackage);
+  if (isPackageUpgrade(input) && hasNoUpgrade) return noteNewest(hosts);
+  return [...groupBy(changes, ({ from, to }) => `${from} ${to}`).values()].map((members) => {
     const [change] = members as [VersionChange];
     if (change.problem?.kind === 'downgrade') return refuseDowngrade(cluster, members, change);
     return change.problem
@@ -76,6 +76,11 @@ interface VersionChange {
   to: string;
   source: 'image' | 'package' | 'archive';
   problem: ReturnType<typeof findUpgradeProblem>;
+}
+
+function getSource({ podVersion, archive }: HostView): VersionChange['source'] {
+  if (podVersion !== undefined) return 'image';
+  return archive ? 'archive' : 'package';
 }
 
 type Members = readonly { name: string }[];
@@ -122,31 +127,37 @@ function adviseStepFromPackage(cluster: ClusterView, first: string): string[] {
   ];
 }
 
+/** The version that has to come first is either a minor version, such as 3.5, or a minimum patch release. */
+const isPatchRelease = (version: string | undefined): boolean => version?.split('.').length === 3;
+
 function refuseSkippedVersion(cluster: ClusterView, members: Members, change: VersionChange): Findings {
-  const { input } = cluster;
-  const { from, to, source, problem: { first } = {} } = change;
-  const steps = listIntermediateReleases(from, to);
-  // Each step rewrites the profile's version, so a repeated replay would stop short. A repeated upgrade names its target.
-  if (!isUpgrade(input)) steps.push(to);
+  const { to, problem: { first } = {} } = change;
   return stop('upgrade-step', members, {
     what: t`${describeChange(members, change)}: too far for a single upgrade.`,
-    why:
-      first?.split('.').length === 3
-        ? t`etcd’s upgrade guide requires ${first} or later on all members before ${getMinorVersion(to)}: from earlier versions, a rolling upgrade can fail or bring back removed members.`
-        : t`etcd must be upgraded one minor version at a time; the etcd project tests no other path.`,
-    remedy:
-      first === undefined
-        ? [t`Follow the official etcd guide for this upgrade.`]
-        : source === 'package'
-          ? [
-              ...(isPackageUpgrade(input) ? [] : [t`Until then, do not restart these hosts: etcd ${to} would start.`]),
-              ...adviseStepFromPackage(cluster, first),
-            ]
-          : [
-              t`Upgrade to etcd ${first} first (${first.split('.').length === 3 ? t`or later` : t`its latest patch version`}), then run this profile again.`,
-              ...steps.flatMap((version) => formatUpgradeCommand(toUpgradeTarget(cluster), version) ?? []),
-            ],
+    why: isPatchRelease(first)
+      ? t`etcd’s upgrade guide requires ${first} or later on all members before ${getMinorVersion(to)}: from earlier versions, a rolling upgrade can fail or bring back removed members.`
+      : t`etcd must be upgraded one minor version at a time; the etcd project tests no other path.`,
+    remedy: adviseOnSteps(cluster, change),
   });
+}
+
+function adviseOnSteps(cluster: ClusterView, { from, to, source, problem }: VersionChange): string[] {
+  const first = problem?.first;
+  if (first === undefined) return [t`Follow the official etcd guide for this upgrade.`];
+  if (source === 'package') {
+    // Outside of an upgrade, the newer package is installed already.
+    const caution = isPackageUpgrade(cluster.input)
+      ? []
+      : [t`Until then, do not restart these hosts: etcd ${to} would start.`];
+    return [...caution, ...adviseStepFromPackage(cluster, first)];
+  }
+  const steps = listIntermediateReleases(from, to);
+  // Each step rewrites the profile's version, so a repeated replay would stop short. A repeated upgrade names its target.
+  if (!isUpgrade(cluster.input)) steps.push(to);
+  return [
+    t`Upgrade to etcd ${first} first (${isPatchRelease(first) ? t`or later` : t`its latest patch version`}), then run this profile again.`,
+    ...steps.flatMap((version) => formatUpgradeCommand(toUpgradeTarget(cluster), version) ?? []),
+  ];
 }
 
 function checkAllowedChange(cluster: ClusterView, members: Members, { from, to }: VersionChange): Findings {

@@ -18,7 +18,7 @@ export interface Hazard {
    */
   kind: 'quorum' | 'certificate' | 'isolated' | 'version';
   action: Action;
-  /** Before that action. */
+  /** The members as they are before that host's turn. */
   members: ModelMember[];
 }
 
@@ -32,23 +32,40 @@ export function findHazard(cluster: ClusterView, { actions, removal }: Planned):
   const staysSmall = listVoters(actions.reduce(applyAction, members)).length <= 2;
   // Hosts without a restart change at the same time, so a step counts only if it makes things worse.
   for (const turn of listRounds(actions).flatMap(([, round]) => listTurns(round))) {
-    const { host, steps, start } = turn;
-    const all = start ? [...steps, start] : steps;
-    const action = all.at(-1) as Action;
-    const after = all.reduce(applyAction, members);
-    const find = (list: ModelMember[]) => list.find(({ name }) => name === host);
-    const [was, is] = [find(members), find(after)];
-    const report = (kind: Hazard['kind']): Hazard => ({ kind, action, members });
-
-    if (isRestart(turn) && !canSpare(members, host, staysSmall)) return report('quorum');
-    if (hasQuorum(members) && !hasQuorum(after)) return report('quorum');
-    if (was && is) {
-      if (locksOutClients(is) && !locksOutClients(was)) return report('certificate');
-      if (start && was.isUp && isIsolated(is, after, refused)) return report('isolated');
-      if (start && !is.votes && isTooOld(cluster, is, after)) return report('version');
-    }
-    members = after;
+    const turnActions = turn.start ? [...turn.steps, turn.start] : turn.steps;
+    const membersAfter = turnActions.reduce(applyAction, members);
+    const kind = classifyTurn(turn, members, membersAfter, { cluster, refused, staysSmall });
+    if (kind !== undefined) return { kind, action: turnActions.at(-1) as Action, members };
+    members = membersAfter;
   }
+  return undefined;
+}
+
+interface Circumstances {
+  cluster: ClusterView;
+  /** The connections between members that would be rejected for their source address. */
+  refused: readonly UnexpectedSource[];
+  /** The cluster has at most two voters after the plan. */
+  staysSmall: boolean;
+}
+
+/** @returns the hazard of one host's turn; undefined if the turn is safe */
+function classifyTurn(
+  turn: Turn,
+  before: readonly ModelMember[],
+  after: readonly ModelMember[],
+  { cluster, refused, staysSmall }: Circumstances,
+): Hazard['kind'] | undefined {
+  const { host, start } = turn;
+  if (isRestart(turn) && !canSpare(before, host, staysSmall)) return 'quorum';
+  if (hasQuorum(before) && !hasQuorum(after)) return 'quorum';
+  const memberBefore = before.find(({ name }) => name === host);
+  const memberAfter = after.find(({ name }) => name === host);
+  if (memberBefore === undefined || memberAfter === undefined) return undefined;
+  if (locksOutClients(memberAfter) && !locksOutClients(memberBefore)) return 'certificate';
+  if (start === undefined) return undefined;
+  if (memberBefore.isUp && isIsolated(memberAfter, after, refused)) return 'isolated';
+  if (!memberAfter.votes && isTooOld(cluster, memberAfter, after)) return 'version';
   return undefined;
 }
 
@@ -61,7 +78,11 @@ function hasQuorum(members: readonly ModelMember[], without?: string): boolean {
   return voters.filter(({ isUp, name }) => isUp && name !== without).length >= getQuorum(voters.length);
 }
 
-/** With one or two members every restart interrupts the quorum. A cluster that grows to three can restart them afterward. */
+/**
+ * Whether the cluster can do without this member during its restart. With one or two members every restart interrupts
+ * the quorum, which is accepted if the other member is up. A cluster that grows to three must restart them afterward
+ * instead.
+ */
 function canSpare(members: readonly ModelMember[], host: string, staysSmall: boolean): boolean {
   if (hasQuorum(members, host)) return true;
   return staysSmall && listVoters(members).every(({ isUp, name }) => isUp || name === host);
@@ -72,7 +93,10 @@ function locksOutClients({ isUp, server, endpoints }: ModelMember): boolean {
   return !endpoints.some((endpoint) => isValidForHost(server, endpoint));
 }
 
-/** Open connections outlive a change of routes, but not a restart. Two members need a connection in only one direction. */
+/**
+ * Whether a restarted member and all its peers would reject each other. Open connections outlive a change of routes,
+ * but not a restart. Two members need a connection in only one direction.
+ */
 function isIsolated(member: ModelMember, members: readonly ModelMember[], refused: readonly UnexpectedSource[]) {
   const isRefused = ({ name, peer }: ModelMember, by: ModelMember) =>
     refused.some(({ from, to, address }) => from === name && to === by.name && peer && !isValidForHost(peer, address));

@@ -19,8 +19,8 @@ export interface Outage {
 export function findOutage(cluster: ClusterView, actions: readonly Action[]): Outage | undefined {
   const voters = new Set(listPresentVoters(cluster));
   const running = new Set(listRunning(cluster));
-  const unseen = listUnseen(cluster);
-  const hosts: string[] = [];
+  const uninspected = listUninspected(cluster);
+  const outageHosts: string[] = [];
   let size = 0;
   let isTogether = false;
   for (const batch of listBatches(cluster, actions)) {
@@ -28,18 +28,18 @@ export function findOutage(cluster: ClusterView, actions: readonly Action[]): Ou
       if (kind === 'member-remove') voters.delete(host);
       if (kind === 'member-promote') voters.add(host);
     }
-    const mayServe = isQuorum(voters, [...running, ...unseen]);
-    const stopped = unique(batch.flatMap(listStopped)).filter((name) => running.has(name) && voters.has(name));
-    for (const name of stopped) running.delete(name);
-    if (mayServe && stopped.length > 0 && !isQuorum(voters, [...running])) {
-      hosts.push(...stopped);
+    const mayServe = isQuorum(voters, [...running, ...uninspected]);
+    const stoppedVoters = unique(batch.flatMap(listStopped)).filter((name) => running.has(name) && voters.has(name));
+    for (const name of stoppedVoters) running.delete(name);
+    if (mayServe && stoppedVoters.length > 0 && !isQuorum(voters, [...running])) {
+      outageHosts.push(...stoppedVoters);
       size = voters.size;
-      isTogether ||= stopped.length > 1;
+      isTogether ||= stoppedVoters.length > 1;
     }
     for (const name of batch.flatMap(listStarted)) running.add(name);
   }
-  if (hosts.length === 0) return undefined;
-  return { hosts: unique(hosts), size, isTogether, isPermanent: hosts.every((name) => !running.has(name)) };
+  if (outageHosts.length === 0) return undefined;
+  return { hosts: unique(outageHosts), size, isTogether, isPermanent: outageHosts.every((name) => !running.has(name)) };
 }
 
 export const hasRunningMajority = (cluster: ClusterView): boolean =>
@@ -57,25 +57,31 @@ export function listPresentVoters({ present, hosts, input: { profile } }: Cluste
       return view?.name ?? (entry.name || formatMemberId(entry.id));
     });
   }
-  const configured = hosts
+  const configuredMembers = hosts
     .filter(({ configuredCluster }) => configuredCluster === profile.name)
     .flatMap(({ current }) => current?.ETCD_INITIAL_CLUSTER?.split(',') ?? [])
     .map((entry) => entry.replace(/=.*/, ''));
-  return configured.length > 0 ? unique(configured) : profile.hosts.map(({ name }) => name);
+  return configuredMembers.length > 0 ? unique(configuredMembers) : profile.hosts.map(({ name }) => name);
 }
 
-/** A process that refuses new connections still serves those that are open. */
+/**
+ * The members that may be serving clients. One that does not answer counts if it runs, because it may still serve
+ * connections that are open.
+ */
 const listRunning = ({ present, hosts }: ClusterView): string[] => [
   ...(present?.serving ?? []),
   ...hosts.filter((view) => isRunning(view) || runsReplacedMember(view)).map(({ name }) => name),
 ];
 
-/** To the rest of the plan, a member whose data is replaced is a foreign etcd. */
+/**
+ * Whether the host still runs a member whose data this plan replaces. The host view lists that process as a foreign
+ * etcd.
+ */
 export const runsReplacedMember = ({ returns, foreign, layout }: HostView): boolean =>
   returns && foreign.some(({ dataDir }) => dataDir === layout.dataDir);
 
 /** If no member answers, a host that was not inspected may complete a quorum, but cannot be relied on to keep one. */
-function listUnseen({ present, hosts, input: { profile } }: ClusterView): string[] {
+function listUninspected({ present, hosts, input: { profile } }: ClusterView): string[] {
   if (present !== undefined) return [];
   return profile.hosts.map(({ name }) => name).filter((name) => hosts.every((view) => view.name !== name));
 }

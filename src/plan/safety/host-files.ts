@@ -11,7 +11,7 @@ export const listWrites = (actions: readonly Action[]): FileChange[] =>
 export const listWrittenTexts = (actions: readonly Action[]): Pick<RenderedFile, 'path' | 'text'>[] =>
   listWrites(actions).flatMap(({ path, content }) => (content.kind === 'text' ? { path, text: content.text } : []));
 
-/** @param actions of that host */
+/** The host's text files as they will be after these actions of that host. */
 export function readHostTexts(view: HostView, actions: readonly Action[]): HostTexts {
   const { facts, layout } = view;
   const texts = new Map<string, LaunchText>(facts.launch?.texts.map((each) => [each.path, each]));

@@ -1,4 +1,7 @@
-/** A small model of a running cluster, and what each action does to it. Pure. */
+/**
+ * A small model of a running cluster: which members vote, are up, and have which certificates. `find-hazard.ts` applies
+ * a plan's actions to it. Pure.
+ */
 
 import { isIP } from 'node:net';
 import { type EtcdMember, findListed, formatMemberId } from '../../etcd/members.ts';
@@ -19,7 +22,7 @@ export interface ModelMember {
   isUp: boolean;
   /** The names and addresses at which clients reach it. */
   endpoints: string[];
-  /** Those that it gets with its next start, if its configuration was written. */
+  /** The endpoints that the member gets with its next start, if its configuration was written. */
   nextEndpoints?: string[];
   /** What its certificates are valid for; absent if unknown. */
   server?: Names;
@@ -100,8 +103,8 @@ function getChange(member: ModelMember, action: Action): Partial<ModelMember> {
 }
 
 /**
- * The plan does not know why a member is down, and its service manager keeps restarting it. If a step does not help, the engine's own
- * quorum check stops the run.
+ * Assumes that a fix brings a member up. The plan does not know why the member is down, and its service manager keeps
+ * restarting it. If the fix does not help, the engine's own quorum check stops the run.
  */
 const assumeRepaired = ({ isUp, view }: ModelMember): Partial<ModelMember> => ({
   isUp: isUp || view?.hasStarted === true,
@@ -109,12 +112,12 @@ const assumeRepaired = ({ isUp, view }: ModelMember): Partial<ModelMember> => ({
 
 function writeFiles(member: ModelMember, { files, leaves }: ActionOf<'files'>): Partial<ModelMember> {
   const { view } = member;
-  const isConfigured = view !== undefined && files.some(({ path }) => path === view.layout.confFile);
-  const isRepair = files.some(({ content }) => content.kind !== 'text');
+  const writesConfiguration = view !== undefined && files.some(({ path }) => path === view.layout.confFile);
+  const writesTlsFiles = files.some(({ content }) => content.kind !== 'text');
   return {
     server: leaves.find(({ role }) => role === 'server') ?? member.server,
     peer: leaves.find(({ role }) => role === 'peer') ?? member.peer,
-    ...(isConfigured && { nextEndpoints: listUrlHosts([view.member.clientUrl]) }),
-    ...(isRepair && assumeRepaired(member)),
+    ...(writesConfiguration && { nextEndpoints: listUrlHosts([view.member.clientUrl]) }),
+    ...(writesTlsFiles && assumeRepaired(member)),
   };
 }

@@ -1,4 +1,8 @@
-/** Stops a plan whose start of a member would do lasting harm. Warns of other changes, and of what a reboot would do. Pure. */
+/**
+ * Checks what each member would become at its next start. It stops a plan whose start would do lasting harm, and warns
+ * of other changes and of what a reboot would do. Every plan passes here; `isStop` in `etcd/next-start/compare.ts`
+ * decides which problems stop it. Pure.
+ */
 
 import { posix } from 'node:path';
 import { formatCount } from '../../base/format.ts';
@@ -16,7 +20,10 @@ import { listStartProblems } from './start-problems.ts';
 
 const UNSAFE_START = 'unsafe-start';
 
-/** @param followsProfile the preflight checks have run, which decide on a stopped member's etcd */
+/**
+ * @param followsProfile the preflight checks have run, and have already decided which etcd version a stopped member may
+ * start with
+ */
 export function checkNextStarts(
   cluster: ClusterView,
   plan: Plan,
@@ -24,12 +31,12 @@ export function checkNextStarts(
 ): Plan {
   const { findings, actions, removal } = plan;
   if (removal || plan.unfinished || findings.some(({ severity }) => severity === 'stop')) return plan;
-  const own = cluster.hosts.flatMap((view) => checkHost(cluster, view, plan, followsProfile) ?? []);
-  const stops = own.filter(({ severity }) => severity === 'stop');
-  const others = findings.filter(({ id }) => id !== UNSAFE_START);
+  const startFindings = cluster.hosts.flatMap((view) => checkHost(cluster, view, plan, followsProfile) ?? []);
+  const stops = startFindings.filter(({ severity }) => severity === 'stop');
+  const otherFindings = findings.filter(({ id }) => id !== UNSAFE_START);
   return {
     ...plan,
-    findings: [...stops, ...own.filter((each) => !stops.includes(each)), ...others],
+    findings: [...stops, ...startFindings.filter((each) => !stops.includes(each)), ...otherFindings],
     actions: stops.length > 0 ? [] : actions,
   };
 }
@@ -44,45 +51,51 @@ function checkHost(
   followsProfile: boolean,
 ): PreflightFinding | undefined {
   const { name, process, hasStarted } = view;
-  const isNoted = plan.findings.some(({ id, hosts }) => /^upgrade(?:-undone)?$/.test(id) && hosts.includes(name));
-  const isUpgradePlanned = isNoted || view.newcomer || (followsProfile && process === undefined);
+  const hasUpgradeFinding = plan.findings.some(
+    ({ id, hosts }) => /^upgrade(?:-undone)?$/.test(id) && hosts.includes(name),
+  );
+  const isUpgradePlanned = hasUpgradeFinding || view.newcomer || (followsProfile && process === undefined);
   const addsMembers = plan.actions.some(({ kind }) => kind === 'member-add');
-  const check = (actions: readonly Action[]) =>
+  const listProblemsAfter = (actions: readonly Action[]) =>
     listStartProblems(cluster, view, {
       after: actions.filter(({ host }) => host === name),
       isUpgradePlanned,
       addsMembers,
     });
 
-  const starts = plan.actions.flatMap((action, index) =>
-    startsMember(action, name) ? [check(plan.actions.slice(0, index))] : [],
+  // First, each start in this plan is checked with the files that the host has by then.
+  const problemsByStart = plan.actions.flatMap((action, index) =>
+    startsMember(action, name) ? [listProblemsAfter(plan.actions.slice(0, index))] : [],
   );
-  const stops = starts.find((problems) => problems.some(isStop))?.filter(isStop);
+  const stops = problemsByStart.find((problems) => problems.some(isStop))?.filter(isStop);
   if (stops !== undefined) {
     const why = t`This run would start ${name}, and it would not come back as it is.`;
     return stop(UNSAFE_START, [name], { ...describe(name, stops, why), remedy: advise(cluster, view, plan, stops) });
   }
+  // Next, the state that the plan leaves behind is checked, since a reboot would start the member with it.
   const hasRun = hasStarted || process !== undefined;
   // What cannot be checked is no known danger, so only a plan that starts the member mentions it.
-  const remaining = hasRun ? check(plan.actions).filter(({ kind }) => kind !== 'unknown') : [];
-  const warnings = starts.find((problems) => problems.length > 0);
-  if (warnings !== undefined && !remaining.some(isStop)) {
+  const problemsAfterRun = hasRun ? listProblemsAfter(plan.actions).filter(({ kind }) => kind !== 'unknown') : [];
+  const warnings = problemsByStart.find((problems) => problems.length > 0);
+  if (warnings !== undefined && !problemsAfterRun.some(isStop)) {
     const why = t`This run starts ${name} that way. If you did not intend that, correct it first.`;
     return warn(UNSAFE_START, [name], { ...describe(name, warnings, why), isLoss: true });
   }
-  if (remaining.length > 0) {
-    const text = describe(name, remaining, t`A reboot or a crash starts etcd, too.`);
-    return warn(UNSAFE_START, [name], { ...text, remedy: advise(cluster, view, plan, remaining), isLoss: true });
+  if (problemsAfterRun.length > 0) {
+    const text = describe(name, problemsAfterRun, t`A reboot or a crash starts etcd, too.`);
+    return warn(UNSAFE_START, [name], { ...text, remedy: advise(cluster, view, plan, problemsAfterRun), isLoss: true });
   }
   const isChanged = plan.actions.some(({ host }) => host === name);
-  // The plan's own steps name a damaged file well enough.
-  const present = isChanged && process ? check([]).filter(({ kind }) => kind === 'membership' || kind === 'data') : [];
-  if (present.length === 0 || view.newcomer) return undefined;
-  const text = describe(name, present, t`This plan corrects that. Apply it before the host reboots.`);
+  // Last, a danger that this plan removes is reported if it concerns data or membership. The plan's own steps name a
+  // damaged file well enough.
+  const problemsNow =
+    isChanged && process ? listProblemsAfter([]).filter(({ kind }) => kind === 'membership' || kind === 'data') : [];
+  if (problemsNow.length === 0 || view.newcomer) return undefined;
+  const text = describe(name, problemsNow, t`This plan corrects that. Apply it before the host reboots.`);
   return warn(UNSAFE_START, [name], { ...text, isLoss: true });
 }
 
-/** A replaced command changes many settings at once. */
+/** The list of problems is cut, because a replaced start command changes many settings at once. */
 const MAX_LISTED = 3;
 
 function describe(name: string, [first, ...rest]: readonly StartProblem[], why: string) {
@@ -94,24 +107,24 @@ function describe(name: string, [first, ...rest]: readonly StartProblem[], why: 
   };
 }
 
-function advise(cluster: ClusterView, view: HostView, plan: Plan, [first]: readonly StartProblem[]): string[] {
+function advise(cluster: ClusterView, view: HostView, plan: Plan, [problem]: readonly StartProblem[]): string[] {
   const { profileArg, input } = cluster;
   const { name, host, layout, facts, runtime } = view;
-  const path = dropLineNumber(first?.from ?? '');
+  const path = dropLineNumber(problem?.from ?? '');
   const onHost = (...commands: string[]) => formatOnHost(host, toRootCommands(facts, commands), facts);
   const moveTo = (to: string) => onHost(quoteAll(['mv', path, to]));
-  if (first?.variable !== undefined)
+  if (problem?.variable !== undefined)
     return [
       t`Remove the variable from systemd’s environment, and from DefaultEnvironment= in system.conf if it is there:`,
-      onHost(quoteAll(['systemctl', 'unset-environment', first.variable])),
+      onHost(quoteAll(['systemctl', 'unset-environment', problem.variable])),
     ];
   // The kubelet restarts a member as soon as its manifest is corrected.
-  if (first?.isOnlyRunning && !runtime.runsImage)
+  if (problem?.isOnlyRunning && !runtime.runsImage)
     return [
       t`Make sure that nothing on ${name} sets force-new-cluster anymore. Only then, restart that member yourself:`,
       onHost(...getInit(facts.init).reload, ...runtime.listStartCommands(layout, true)),
     ];
-  const { flag = '', value } = first?.setting ?? {};
+  const { flag = '', value } = problem?.setting ?? {};
   if (value !== undefined && String(input.profile.etcd.extraArgs[flag]) === value)
     return [t`Correct ${`etcd.extraArgs.${flag}`} in the profile.`];
   if (runtime.listOverrides(view).includes(path))
@@ -127,9 +140,10 @@ function advise(cluster: ClusterView, view: HostView, plan: Plan, [first]: reado
       `etcd-wizard snapshot save ${profileArg}`,
       `etcd-wizard member replace ${profileArg} ${name}`,
     ];
-  // The problem is what remains after this replay's own steps. One that waits for signatures has not planned them yet.
+  // In a replay, the problem is what remains after its own steps, so another replay would not help. A replay that waits
+  // for signatures has not planned those steps yet.
   const isReplayed = cluster.command === getReplayCommand(cluster) && plan.waiting === undefined;
-  if (first?.kind === 'version' && !isReplayed)
+  if (problem?.kind === 'version' && !isReplayed)
     return [t`To check this upgrade and apply it one member at a time:`, `etcd-wizard replay ${profileArg}`];
   if (facts.files[path] === undefined && facts.launch?.texts.some((each) => each.path === path))
     return [t`Correct that line on ${name}.`];

@@ -32,15 +32,18 @@ function explain(cluster: ClusterView, plan: Plan, { kind, action, members }: Ha
     return flattenFindings(checkPeerSources(cluster)).map((each) => ({ ...each, severity: 'stop' }));
   const { host, title } = action;
   const voters = listVoters(members);
-  const others = voters.filter(({ name }) => name !== host);
-  const down = others.filter(({ isUp }) => !isUp);
-  const staysDown = down.filter(({ name }) => !actions.some((each) => each.host === name && isStart(each)));
-  if (kind === 'quorum' && isStart(action) && staysDown.length > 0)
+  const otherVoters = voters.filter(({ name }) => name !== host);
+  const membersDown = otherVoters.filter(({ isUp }) => !isUp);
+  const membersStayingDown = membersDown.filter(
+    ({ name }) => !actions.some((each) => each.host === name && isStart(each)),
+  );
+  if (kind === 'quorum' && isStart(action) && membersStayingDown.length > 0)
     return [
-      stop('restart-loses-quorum', [host, ...staysDown], {
+      stop('restart-loses-quorum', [host, ...membersStayingDown], {
         what: t`${host} cannot be restarted now: the cluster would lose quorum.`,
-        why: t`Not serving requests: ${formatList(down)}. Without ${host}, ${others.length - down.length} of ${voters.length} would remain; quorum needs ${getQuorum(voters.length)}.`,
-        // The doctor would only offer this repair again.
+        why: t`Not serving requests: ${formatList(membersDown)}. Without ${host}, ${otherVoters.length - membersDown.length} of ${voters.length} would remain; quorum needs ${getQuorum(voters.length)}.`,
+        // In a repair that skips hosts, the advice is to bring those hosts back. The doctor would only offer the same
+        // repair again.
         remedy: cluster.input.skipped?.flatMap(({ remedy }) => remedy) ?? [
           t`Bring up the other members first:`,
           `etcd-wizard doctor ${cluster.profileArg}`,

@@ -1,4 +1,7 @@
-/** Applies the check of the next start to a member of a saved cluster. Pure. */
+/**
+ * Finds the problems that a member of a saved cluster would have at a start. It works out which settings the host's
+ * files would give etcd, and compares them with those that the member runs with or that the plan intends. Pure.
+ */
 
 import type { ProgramFact } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
@@ -20,11 +23,11 @@ import { listWrittenTexts, readHostTexts, toHostTexts } from './host-files.ts';
 import { checkTlsFiles } from './tls-files.ts';
 
 export interface PlannedStart {
-  /** The host's actions before it. */
+  /** The host's actions that come before the start. */
   after: readonly Action[];
   /** The plan has checked the change to the host's installed etcd, and names it. */
   isUpgradePlanned: boolean;
-  /** The plan gives the member peers. */
+  /** The plan adds members to the cluster. */
   addsMembers: boolean;
 }
 
@@ -56,26 +59,26 @@ function listPrograms(view: HostView, actions: readonly Action[]): ProgramFact[]
 function listExpectations(cluster: ClusterView, view: HostView, start: PlannedStart): Expectations {
   const { profile, observed } = cluster.input;
   const { process, layout, facts, hasStarted, former } = view;
-  const present = readHostTexts(view, []);
-  const rendered = renderMemberFiles(cluster, view).files;
-  const written = listWrittenTexts(start.after);
-  const intended = [written.length > 0 ? [...rendered, ...written] : [], rendered].flatMap(
-    (files) => describeOwn(view, toHostTexts(files)) ?? [],
-  );
-  const running = process && describeRunning(process, { readText: present.read });
+  const presentFiles = readHostTexts(view, []);
+  const renderedFiles = renderMemberFiles(cluster, view).files;
+  const writtenFiles = listWrittenTexts(start.after);
+  // A start may have the profile's settings, or those of an intermediate stage that this plan writes.
+  const intendedFiles = writtenFiles.length > 0 ? [...renderedFiles, ...writtenFiles] : [];
+  const intended = [intendedFiles, renderedFiles].flatMap((files) => describeStartWith(view, toHostTexts(files)) ?? []);
+  const running = process && describeRunning(process, { readText: presentFiles.read });
   const runningVersion = observed?.versions?.[view.name] ?? getPresentVersion(view);
   const planned: ExpectedStart[] = [...intended];
   if (former) planned.push({ settings: former.settings });
   if (start.isUpgradePlanned) planned.push({ version: view.version });
   if (process === undefined) {
     const versions = Object.values(observed?.versions ?? { own: runningVersion });
-    planned.push(describeAddresses(view, present), ...versions.map((version) => ({ version })));
+    planned.push(describeAddresses(view, presentFiles), ...versions.map((version) => ({ version })));
   }
-  const isListed = (findListed(observed?.members ?? [], view.member)?.clientUrls.length ?? 0) > 0;
-  const isReplaced = process !== undefined && facts.dataDirs[layout.dataDir]?.notUsedBy?.includes(process.pid);
+  const hasRunBefore = (findListed(observed?.members ?? [], view.member)?.clientUrls.length ?? 0) > 0;
+  const isDataReplaced = process !== undefined && facts.dataDirs[layout.dataDir]?.notUsedBy?.includes(process.pid);
   let data: Expectations['data'];
-  if (isReplaced) data = { state: 'replaced', path: layout.dataDir };
-  else if (isListed && !hasStarted) data = { state: 'lost', path: layout.walDir ?? layout.dataDir };
+  if (isDataReplaced) data = { state: 'replaced', path: layout.dataDir };
+  else if (hasRunBefore && !hasStarted) data = { state: 'lost', path: layout.walDir ?? layout.dataDir };
   return {
     running: running && { ...running, version: runningVersion },
     planned,
@@ -86,7 +89,7 @@ function listExpectations(cluster: ClusterView, view: HostView, start: PlannedSt
 }
 
 /** The settings that these files give the member. */
-function describeOwn(view: HostView, texts: HostTexts): ExpectedStart | undefined {
+function describeStartWith(view: HostView, texts: HostTexts): ExpectedStart | undefined {
   const [{ launch, files } = {}] = view.runtime.listLaunches(view, texts);
   const next = launch && files && describeNextStart({ launch, files, programs: [], readText: texts.read });
   return next && { settings: listValues(next), user: next.user && [next.user.value] };
@@ -95,8 +98,8 @@ function describeOwn(view: HostView, texts: HostTexts): ExpectedStart | undefine
 /** During a move, a stopped member first starts at the addresses that it had. */
 function describeAddresses(view: HostView, present: HostTexts): ExpectedStart {
   const { confFile, unitFile = '', waitingFile = '' } = view.layout;
-  const own = [confFile, unitFile, waitingFile].flatMap((path) => present.read(path) ?? []);
-  const { settings = {} } = describeOwn(view, toHostTexts(own)) ?? {};
+  const ownFiles = [confFile, unitFile, waitingFile].flatMap((path) => present.read(path) ?? []);
+  const { settings = {} } = describeStartWith(view, toHostTexts(ownFiles)) ?? {};
   const urls = Object.entries(settings).filter(([flag]) => flag.endsWith('-urls'));
   return { settings: Object.fromEntries(urls), isPartial: true };
 }

@@ -1,4 +1,7 @@
-/** A running member outlasts damage to its TLS files, but a start does not. Pure. */
+/**
+ * Finds damaged TLS files that would keep a member from starting. A running member outlasts such damage, so it shows
+ * only at the next start. Pure.
+ */
 
 import { t } from '../../base/language.ts';
 import { refuseStart, type StartProblem } from '../../etcd/next-start/compare.ts';
@@ -16,8 +19,9 @@ export function checkTlsFiles(
 ): StartProblem[] {
   const { facts, layout, former, process } = view;
   if (former) return [];
-  const written = listWrites(actions).map(({ path }) => path);
-  const isKept = (path: string) => !written.includes(path) && next.settings.some(({ value }) => value === path);
+  const writtenPaths = listWrites(actions).map(({ path }) => path);
+  const isUsedUnchanged = (path: string) =>
+    !writtenPaths.includes(path) && next.settings.some(({ value }) => value === path);
   const { server, peer } = layout.certificates;
   const paths = [
     server.cert,
@@ -28,23 +32,25 @@ export function checkTlsFiles(
     layout.trust.peer,
     layout.revocations,
   ];
-  const missing = paths.find((path) => isKept(path) && facts.files[path] === undefined);
-  if (missing !== undefined) return [refuseStart(t`the file does not exist`, missing)];
+  const missingPath = paths.find((path) => isUsedUnchanged(path) && facts.files[path] === undefined);
+  if (missingPath !== undefined) return [refuseStart(t`the file does not exist`, missingPath)];
 
   const problems: StartProblem[] = [];
-  for (const { cert, key } of [server, peer].filter((pair) => isKept(pair.cert) && isKept(pair.key))) {
-    const found = inspectFile(cluster.input, facts.files[cert]);
-    if (found === undefined) problems.push(refuseStart(t`the file contains no certificate`, cert));
-    else if ((facts.files[key]?.publicKey ?? found.publicKey) !== found.publicKey)
+  for (const { cert, key } of [server, peer].filter(
+    (pair) => isUsedUnchanged(pair.cert) && isUsedUnchanged(pair.key),
+  )) {
+    const certificate = inspectFile(cluster.input, facts.files[cert]);
+    if (certificate === undefined) problems.push(refuseStart(t`the file contains no certificate`, cert));
+    else if ((facts.files[key]?.publicKey ?? certificate.publicKey) !== certificate.publicKey)
       problems.push(refuseStart(t`the private key does not match the certificate`, key));
-    else if (cert === peer.cert && found.notAfter < cluster.input.now && cluster.hosts.length > 1)
+    else if (cert === peer.cert && certificate.notAfter < cluster.input.now && cluster.hosts.length > 1)
       problems.push(refuseStart(t`the other members reject the expired certificate`, cert));
   }
-  for (const anchor of cluster.anchors.filter((each) => isKept(layout.trust[each]))) {
+  for (const anchor of cluster.anchors.filter((each) => isUsedUnchanged(layout.trust[each]))) {
     const path = layout.trust[anchor];
-    const isOwn = hasTrustedCa(cluster, view, anchor) !== false || hasFormerCa(cluster, view, anchor);
+    const trustsClusterCa = hasTrustedCa(cluster, view, anchor) !== false || hasFormerCa(cluster, view, anchor);
     // During a rotation, members have the trust files of different phases.
-    if (isOwn || cluster.input.state.rotation) continue;
+    if (trustsClusterCa || cluster.input.state.rotation) continue;
     if (isChangedSince({ modifiedAt: facts.files[path]?.changedAt }, process))
       problems.push({
         kind: 'access',
