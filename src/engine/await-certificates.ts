@@ -26,7 +26,8 @@ type WaitOptions = Pick<
 export async function waitForCertificates(options: WaitOptions, requested: Waiting): Promise<void> {
   const { state, emit, signal } = options;
   const check = async () => {
-    // Before the files are read: one that arrives meanwhile is a change.
+    // The folder's signature is taken before the files are read, so that a file that arrives meanwhile counts as a
+    // change.
     const signature = await state.requests.signature();
     const { requests, refused } = await readSignedCertificates(state, options.now());
     return {
@@ -53,11 +54,11 @@ export async function waitForCertificates(options: WaitOptions, requested: Waiti
       if (!reported.has(sentence)) note(sentence);
       reported.add(sentence);
     }
-    const here = requested.total - missing.length;
+    const readyCount = requested.total - missing.length;
     emit({
       type: 'waiting',
       host: 'controller',
-      reason: t`${here} of ${requested.total} certificates ${here === 1 ? t`is` : t`are`} ready; waiting for ${formatSome(missing)}`,
+      reason: t`${readyCount} of ${requested.total} certificates ${readyCount === 1 ? t`is` : t`are`} ready; waiting for ${formatSome(missing)}`,
     });
     try {
       while ((await state.requests.signature()) === signature) await pause(POLL_INTERVAL_MS, signal);
@@ -71,7 +72,10 @@ export async function waitForCertificates(options: WaitOptions, requested: Waiti
   }
 }
 
-/** The latest operation that needs a request continues it. A renewal may run unattended, so it takes none from another. */
+/**
+ * Stores the command that continues once the certificates are signed. The latest operation that needs a request wins,
+ * except a renewal: it may run unattended, so it takes no request from another operation.
+ */
 async function recordResume(options: WaitOptions, missing: readonly string[]): Promise<void> {
   const { state, operation, profileName } = options;
   const command = getCommandAfterSigning(options);

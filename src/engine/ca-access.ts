@@ -1,4 +1,7 @@
-/** Adds the roles and logins that a plan needs at its CA to that plan. */
+/**
+ * Adds to a plan the actions that create the roles and logins which it needs at its CA. Every plan passes here;
+ * `ca/vault/access/provider.ts` decides what may be created.
+ */
 
 import type { AccessPlan, CaSource } from '../ca/types.ts';
 import { isBlocked } from '../plan/finding.ts';
@@ -8,10 +11,10 @@ import type { Plan } from '../plan/types.ts';
 /** @returns undefined for a CA without logins, and for a plan that needs none */
 export async function planAccess(source: CaSource, plan: Plan): Promise<AccessPlan | undefined> {
   if (source.access === undefined || plan.removal || isBlocked(plan)) return undefined;
-  const due = listLeavesToSign(plan);
-  const renewing = plan.actions.filter(({ kind }) => kind === 'host-renewal').map(({ host }) => host);
-  if (due.length === 0 && renewing.length === 0) return undefined;
-  return source.access.plan(due, renewing);
+  const leavesToSign = listLeavesToSign(plan);
+  const renewingHosts = plan.actions.filter(({ kind }) => kind === 'host-renewal').map(({ host }) => host);
+  if (leavesToSign.length === 0 && renewingHosts.length === 0) return undefined;
+  return source.access.plan(leavesToSign, renewingHosts);
 }
 
 export function withAccess(plan: Plan, access: AccessPlan | undefined): Plan {

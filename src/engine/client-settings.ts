@@ -11,11 +11,23 @@ import type { Profile } from '../profile/schema.ts';
 import scriptTemplate from './client-settings.sh';
 
 /** Where programs keep the endpoints of their etcd: apiserver, K3s, RKE2, Patroni, Prometheus, Calico, shells. */
-const FILES =
-  '/etc/kubernetes/manifests/kube-apiserver.yaml /etc/rancher/*/config.yaml /etc/rancher/*/config.yaml.d/*.yaml /etc/rancher/k3s/k3s.env /etc/systemd/system/k3s*.env /etc/default/k3s* /etc/patroni*.yml /etc/patroni/*.yml /etc/prometheus/*.yml /etc/calico/*.cfg /etc/profile.d/*.sh /etc/environment';
+const FILES = [
+  '/etc/kubernetes/manifests/kube-apiserver.yaml',
+  '/etc/rancher/*/config.yaml',
+  '/etc/rancher/*/config.yaml.d/*.yaml',
+  '/etc/rancher/k3s/k3s.env',
+  '/etc/systemd/system/k3s*.env',
+  '/etc/default/k3s*',
+  '/etc/patroni*.yml',
+  '/etc/patroni/*.yml',
+  '/etc/prometheus/*.yml',
+  '/etc/calico/*.cfg',
+  '/etc/profile.d/*.sh',
+  '/etc/environment',
+].join(' ');
 
 interface ClientProgram {
-  /** In the paths of its files. */
+  /** Matches the paths of the program's files. */
   path: RegExp;
   name: string;
   /** What to do with the new line. */
@@ -25,7 +37,7 @@ interface ClientProgram {
 }
 
 const RESTART = t`Replace the endpoints line with this one and restart the service, one host at a time:`;
-/** The first that fits a path counts. */
+/** The first program that matches a path counts. */
 const PROGRAMS: readonly ClientProgram[] = [
   {
     path: /kube-apiserver/,
@@ -107,30 +119,34 @@ export async function listClientAdvice(
   plain: boolean,
   profile?: Profile,
 ): Promise<string[]> {
-  const future = members.map(({ clientUrl }) => clientUrl);
-  if (future.length === before.length && future.every((url) => before.includes(url))) return [];
-  const urls = plain ? future.map((url) => url.replace(/^https:/, 'http:')) : future;
-  const old = await findOldEndpoints(transports, before, urls);
-  const found = old.filter((each) => !profile || !isConnectedApiServer(profile, each));
+  const newUrls = members.map(({ clientUrl }) => clientUrl);
+  if (newUrls.length === before.length && newUrls.every((url) => before.includes(url))) return [];
+  const urls = plain ? newUrls.map((url) => url.replace(/^https:/, 'http:')) : newUrls;
+  const outdatedFiles = await findOldEndpoints(transports, before, urls);
+  const filesToReport = outdatedFiles.filter((each) => !profile || !isConnectedApiServer(profile, each));
   return [
     '',
     t`Clients that you configured yourself need the new endpoints:`,
     ...urls.map((url) => `  ${url}`),
-    ...[...groupBy(found, ({ file }) => PROGRAMS.find(({ path }) => path.test(file)))].flatMap(([program, files]) =>
-      program === undefined
-        ? []
-        : [
-            '',
-            t`${program.name} still has old endpoints:`,
-            ...files.map(({ host, file }) => `  ${cleanLine(`${host}: ${file}`)}`),
-            program.advice,
-            ...program.lines(urls),
-          ],
+    ...[...groupBy(filesToReport, ({ file }) => PROGRAMS.find(({ path }) => path.test(file)))].flatMap(
+      ([program, files]) =>
+        program === undefined
+          ? []
+          : [
+              '',
+              t`${program.name} still has old endpoints:`,
+              ...files.map(({ host, file }) => `  ${cleanLine(`${host}: ${file}`)}`),
+              program.advice,
+              ...program.lines(urls),
+            ],
     ),
   ];
 }
 
-/** The result has a command that updates it. */
+/**
+ * Whether the file is that of an API server which the wizard has connected. The run's result already has a command that
+ * updates it.
+ */
 function isConnectedApiServer(profile: Profile, { host, file }: { host: string; file: string }): boolean {
   if (!file.includes('kube-apiserver') || !isConnected(profile, 'kubeadm')) return false;
   return listConsumerHosts(profile, 'kubeadm').some(({ name }) => name === host);
@@ -145,26 +161,32 @@ async function findOldEndpoints(
   before: readonly string[],
   after: readonly string[],
 ): Promise<{ host: string; file: string }[]> {
-  // From http to https only the scheme changes; else not every file has one.
-  const isSecured = before.every((url) => url.startsWith('http:')) && after.every((url) => url.startsWith('https:'));
-  const [old, present] = isSecured ? [before, after] : [before.map(withoutScheme), after.map(withoutScheme)];
-  const found = await Promise.all(
+  // If the cluster goes from http to https, only the scheme tells old from new. Otherwise it is ignored, since not
+  // every file has one.
+  const changesToHttps =
+    before.every((url) => url.startsWith('http:')) && after.every((url) => url.startsWith('https:'));
+  const [oldUrls, newUrls] = changesToHttps ? [before, after] : [before.map(withoutScheme), after.map(withoutScheme)];
+  const filesByHost = await Promise.all(
     [...transports].map(async ([host, transport]) => {
-      const args = [...new Set([...old, ...present])];
+      const args = [...new Set([...oldUrls, ...newUrls])];
       const options = { args, privileged: true, timeoutMs: 15_000, label: t`find endpoints in client settings` };
       // The change itself has succeeded, so hosts that cannot be inspected are skipped.
       const output = await transport.exec(SCRIPT, options).catch(() => undefined);
-      const named = new Map<string, string[]>();
+      const endpointsByFile = new Map<string, string[]>();
       for (const line of output?.stdout.toString().split('\n') ?? []) {
-        const at = line.indexOf(':');
-        named.set(line.slice(0, at), [...(named.get(line.slice(0, at)) ?? []), line.slice(at + 1)]);
+        const colon = line.indexOf(':');
+        endpointsByFile.set(line.slice(0, colon), [
+          ...(endpointsByFile.get(line.slice(0, colon)) ?? []),
+          line.slice(colon + 1),
+        ]);
       }
-      return [...named].flatMap(([file, endpoints]) => {
+      return [...endpointsByFile].flatMap(([file, endpoints]) => {
         const has = (url: string) => endpoints.includes(url);
-        const isOld = old.some((url) => has(url) && !present.includes(url)) || (old.every(has) && !present.every(has));
-        return isOld ? [{ host, file }] : [];
+        const hasRemovedEndpoint = oldUrls.some((url) => has(url) && !newUrls.includes(url));
+        const lacksAddedEndpoint = oldUrls.every(has) && !newUrls.every(has);
+        return hasRemovedEndpoint || lacksAddedEndpoint ? [{ host, file }] : [];
       });
     }),
   );
-  return found.flat();
+  return filesByHost.flat();
 }

@@ -6,6 +6,7 @@ import { t } from '../base/language.ts';
 import { nameProgram } from '../base/program-name.ts';
 import { formatOwnCommand, formatRetry } from '../base/retry.ts';
 import { formatChange } from '../plan/applied/changes.ts';
+import type { PreflightFinding } from '../plan/finding.ts';
 import { selectFindings } from '../plan/groups.ts';
 import { BlockedPlan } from '../plan/recovery.ts';
 import type { Plan } from '../plan/types.ts';
@@ -25,16 +26,20 @@ export function assertNoStop(plan: Plan, options: StoppedRun): void {
   throw new WizardError('preflight', isOne ? first.what : t`${problems.length} problems block ${plan.cluster}.`, {
     step: 'preflight',
     host: isOne && first.hosts.length === 1 ? first.hosts[0] : undefined,
-    why: isOne
-      ? [first.why, ...(first.id === 'profile-outdated' ? (plan.changes ?? []).map(formatChange) : [])].join('\n')
-      : [...groupBy(problems, ({ why }) => why)]
-          .flatMap(([why, same]) => [...same.map(({ what }) => what), why])
-          .join('\n'),
+    why: (isOne ? explainProblem(first, plan) : explainProblems(problems)).join('\n'),
     cause: new BlockedPlan(stops),
     shortcuts: { retry: options.operation.command ?? retry, ...(plan.state === 'new' && findArchiveShortcut(stops)) },
     next,
   });
 }
+
+/** For an outdated profile, the reason also lists the changes that it would undo. */
+const explainProblem = ({ id, why }: PreflightFinding, { changes = [] }: Plan): string[] =>
+  id === 'profile-outdated' ? [why, ...changes.map(formatChange)] : [why];
+
+/** Problems with the same reason are listed together, followed by that reason. */
+const explainProblems = (problems: readonly PreflightFinding[]): string[] =>
+  [...groupBy(problems, ({ why }) => why)].flatMap(([why, group]) => [...group.map(({ what }) => what), why]);
 
 type StoppedRun = Pick<ConvergeOptions, 'profileName' | 'operation' | 'isUnsaved'> & Partial<RunChoices>;
 
@@ -47,14 +52,18 @@ function listNext(remedies: string[], run: StoppedRun): { next: string[]; retry:
     const retry = isUnsaved ? t`Fix that, then run the same command again.` : formatOwnCommand(['plan', profileName]);
     return { next: [...remedies, retry], retry };
   }
-  // A corrected move replaces the one that was tried.
-  const same = /^etcd-wizard member update \S+ /.exec(command)?.[0] ?? command;
-  const advised = remedies.findLast((line) => line.startsWith(same));
-  if (advised !== undefined) return { next: remedies, retry: advised };
+  // If a remedy repeats the command with more flags, or is a move with corrected addresses, it replaces the command
+  // that was tried.
+  const commandStart = /^etcd-wizard member update \S+ /.exec(command)?.[0] ?? command;
+  const advisedCommand = remedies.findLast((line) => line.startsWith(commandStart));
+  if (advisedCommand !== undefined) return { next: remedies, retry: advisedCommand };
   return { next: [...remedies, getRetryHeadings().again, command], retry: command };
 }
 
-/** The first actions are done, but the facts that they should provide are still missing. */
+/**
+ * The error for a plan that still has only preliminary steps after those were applied, which means that they did not
+ * work.
+ */
 export function createUnfinishedError({ actions }: Plan): WizardError {
   const [first] = actions;
   const host = first?.host;
@@ -84,7 +93,10 @@ export function createUnfinishedError({ actions }: Plan): WizardError {
 
 const SHOW_PACKAGE = { apt: 'apt-cache policy', apk: 'apk policy', dnf: 'dnf info' };
 
-/** For an error before the first change, whose own advice may be the very command that is running. */
+/**
+ * Marks the running command as the retry, if the error's advice contains it. This is for errors before the first
+ * change.
+ */
 export function markRetry(error: WizardError, options: RunChoices): WizardError {
   if (error.next.length === 0 || error.shortcuts.retry !== undefined) return error;
   const retry = getGivenCommand(options);
@@ -95,23 +107,23 @@ export function markRetry(error: WizardError, options: RunChoices): WizardError 
 export function addProgress(error: WizardError, touched: ReadonlySet<string>, options: RunChoices): WizardError {
   const { command, beginsAnew } = options.operation;
   // Without the flag the next run would create a CA with an unencrypted key.
-  const encrypts = command === undefined && options.newCaPassphrase !== undefined && !touched.has(CONTROLLER);
+  const needsEncryptFlag = command === undefined && options.newCaPassphrase !== undefined && !touched.has(CONTROLLER);
   const resume = formatRetry(getResumeCommand(options), {
     '--undo-newer': options.undoNewer,
-    '--encrypt-ca': encrypts || undefined,
+    '--encrypt-ca': needsEncryptFlag || undefined,
   });
-  const isDone = beginsAnew && error.step === 'proof';
-  const continues = getRetryHeadings()[beginsAnew ? 'startOver' : 'resume'];
-  const next = isDone
+  const hasFinishedSteps = beginsAnew && error.step === 'proof';
+  const heading = getRetryHeadings()[beginsAnew ? 'startOver' : 'resume'];
+  const next = hasFinishedSteps
     ? [...error.next]
-    : [...error.next.filter((line) => line !== nameProgram(resume)), ...(touched.size > 0 ? [continues] : []), resume];
+    : [...error.next.filter((line) => line !== nameProgram(resume)), ...(touched.size > 0 ? [heading] : []), resume];
   const hosts = [...touched].filter((host) => host !== CONTROLLER).sort();
-  const where = [
+  const progress = [
     hosts.length > 0 ? t`Changed so far: ${hosts.join(', ')}.` : t`This run did not change any hosts.`,
     ...(touched.has(CONTROLLER)
       ? [t`Files created on this computer (CA, client certificates) are kept and reused.`]
       : []),
   ].join(' ');
   const code = error.code === 'interrupted' || hosts.length === 0 ? error.code : 'partly-applied';
-  return error.extend({ code, why: where, next, shortcuts: { retry: resume }, partial: touched.size > 0 });
+  return error.extend({ code, why: progress, next, shortcuts: { retry: resume }, partial: touched.size > 0 });
 }

@@ -58,18 +58,22 @@ export async function gather({
 
   /** Hosts to inspect. */
   const targets = profile.hosts.flatMap(({ name }) => {
-    const [transport, asked] = [transports.get(name), questions.get(name)];
-    return transport && asked ? [{ name, transport, asked }] : [];
+    const [transport, hostQuestions] = [transports.get(name), questions.get(name)];
+    return transport && hostQuestions ? [{ name, transport, hostQuestions }] : [];
   });
   const inspect = async (
-    { name, transport, asked }: (typeof targets)[number],
+    { name, transport, hostQuestions }: (typeof targets)[number],
     { reverse, dropIns = [], onBegun }: { reverse?: string[]; dropIns?: string[]; onBegun?: () => void },
   ) => {
-    const files = embedded ? asked.files : [...asked.files, RECORD_FILE, ...dropIns];
+    const files = embedded ? hostQuestions.files : [...hostQuestions.files, RECORD_FILE, ...dropIns];
     try {
-      const found = await gatherFacts(transport, { ...asked, files, reverse, ...upgrades }, { signal, onBegun });
-      if (!embedded) await countForeignKeys(transport, found);
-      facts.set(name, withoutDanglingLinks(found, asked));
+      const hostFacts = await gatherFacts(
+        transport,
+        { ...hostQuestions, files, reverse, ...upgrades },
+        { signal, onBegun },
+      );
+      if (!embedded) await countForeignKeys(transport, hostFacts);
+      facts.set(name, withoutDanglingLinks(hostFacts, hostQuestions));
       emit({ type: 'host', host: name, state: 'facts' });
     } catch (thrown) {
       const error = asWizardError(thrown);
@@ -80,46 +84,54 @@ export async function gather({
     }
   };
   const inspections: Promise<void>[] = [];
-  // Observed while the hosts work: the first TLS connection keeps this process busy, and they would wait for their questions.
-  const busy = targets.map(
+  // The cluster is observed while the hosts gather their facts, but only once each has begun. The first TLS connection
+  // keeps this process busy, and a host would otherwise wait that long for its script.
+  const inspectionsBegun = targets.map(
     (target) =>
       new Promise<void>((resolve) => {
         inspections.push(inspect(target, { onBegun: resolve }).finally(resolve));
       }),
   );
-  const observe = async (running: Profile) => {
-    await Promise.all(busy);
-    return credentials && observeMembers(running, { credentials, transports, plain, signal }, isMove({ allowed }));
+  const observe = async (runningProfile: Profile) => {
+    await Promise.all(inspectionsBegun);
+    return (
+      credentials && observeMembers(runningProfile, { credentials, transports, plain, signal }, isMove({ allowed }))
+    );
   };
   let [observed] = await Promise.all([observe(profile), ...inspections]);
-  const list = () => profile.hosts.flatMap(({ name }) => facts.get(name) ?? []);
-  // Asked at a port that they do not have yet, running members would pass for stopped, and all be restarted at once.
-  const formerPorts = embedded ? undefined : findFormerPorts(profile, list());
+  const listFacts = () => profile.hosts.flatMap(({ name }) => facts.get(name) ?? []);
+  // Members are asked again at their old client ports. Otherwise they would pass for stopped, and all be restarted at
+  // once.
+  const formerPorts = embedded ? undefined : findFormerPorts(profile, listFacts());
   if (formerPorts) observed = await observe(withClientPorts(profile, formerPorts));
+  // A host is inspected a second time if the first results raise new questions.
   await Promise.all(
     targets.map(async (target) => {
       const { name } = target;
-      const found = facts.get(name);
-      if (found === undefined) return;
+      const hostFacts = facts.get(name);
+      if (hostFacts === undefined) return;
       // A member that started during the inspection may have had no data yet, and would look as if it had lost it.
-      const early =
-        observed?.serving.includes(name) && Object.values(found.dataDirs).every(({ hasWal }) => hasWal !== true);
+      const wasReadTooEarly =
+        observed?.serving.includes(name) && Object.values(hostFacts.dataDirs).every(({ hasWal }) => hasWal !== true);
       // Members look up the names of unexpected source addresses, so these are needed, too.
-      const reverse = listUnnamedSources(profile, list(), name);
-      // Their paths are known only now.
-      const dropIns = found.services.etcd?.fragment?.match(/\/\S+\/etcd\.service\.d\/\S+/g) ?? [];
-      if (early || reverse.length + dropIns.length > 0) await inspect(target, { reverse, dropIns });
+      const reverse = listUnnamedSources(profile, listFacts(), name);
+      // The paths of systemd's drop-ins are known only from the first inspection.
+      const dropIns = hostFacts.services.etcd?.fragment?.match(/\/\S+\/etcd\.service\.d\/\S+/g) ?? [];
+      if (wasReadTooEarly || reverse.length + dropIns.length > 0) await inspect(target, { reverse, dropIns });
     }),
   );
   const unreachable = toUnreachableHosts(errors);
-  const whole = observed !== undefined && observed.serving.length === members.length;
+  const allServe = observed !== undefined && observed.serving.length === members.length;
   // Closed ports of an unreachable host are no additional finding.
-  const reached = members.filter(({ name }) => facts.has(name));
-  const dials = whole || embedded ? [] : await dialAll(transports, reached, signal);
-  return { facts: list(), unreachable, observed, dials, ...(formerPorts && { formerPorts }) };
+  const reachedMembers = members.filter(({ name }) => facts.has(name));
+  const dials = allServe || embedded ? [] : await dialAll(transports, reachedMembers, signal);
+  return { facts: listFacts(), unreachable, observed, dials, ...(formerPorts && { formerPorts }) };
 }
 
-/** A link whose file is gone counts as a missing file, so the plan writes it again. Links that were asked for as paths stay. */
+/**
+ * A symlink whose file is gone counts as a missing file, so that the plan writes it again. The facts of every plan pass
+ * here. Links that were asked for as `paths` stay.
+ */
 function withoutDanglingLinks(facts: HostFacts, { paths = [] }: FactQuestions): HostFacts {
   const isKept = ({ kind, path }: FileFact) => kind !== 'link' || paths.includes(path);
   return { ...facts, files: Object.fromEntries(Object.entries(facts.files).filter(([, file]) => isKept(file))) };
@@ -137,19 +149,20 @@ export async function countForeignKeys(transport: Transport, { etcdProcesses }: 
 }
 
 /**
- * Falls back to IP addresses, which certificates always have. New DNS names may not be in them yet.
- * @param moves members may have other addresses still
+ * Asks the members for the cluster's state. If none answers by its DNS name, it tries the IP addresses: certificates
+ * always have those, but may lack a new name.
+ * @param isMoving members may still have their old addresses, so each is first asked on its own host
  * @returns undefined if no member answers
  */
 export async function observeMembers(
   profile: Profile,
   target: Omit<ClusterTarget, 'members'> & { signal: AbortSignal },
-  moves = false,
+  isMoving = false,
 ): Promise<ObservedCluster | undefined> {
-  const scattered = moves
+  const observedOnHosts = isMoving
     ? await observeAfterElection({ ...target, members: listLoopbackMembers(profile), fromHosts: true })
     : undefined;
-  if (scattered !== undefined) return scattered;
+  if (observedOnHosts !== undefined) return observedOnHosts;
   const observed = await observeAfterElection({ ...target, members: listMembers(profile) });
   return observed !== undefined || profile.addressing === 'ip'
     ? observed
@@ -185,7 +198,11 @@ async function dialAll(
 export const pickMembers = <T>({ hosts }: Profile, byName: ReadonlyMap<string, T>): Map<string, T> =>
   new Map([...byName].filter(([name]) => hosts.some((host) => host.name === name)));
 
-/** A host with a broken disk may still answer. It does not keep its member from leaving. @throws WizardError `interrupted` */
+/**
+ * Reads the facts of the host that leaves the cluster. A failure, such as a broken disk, does not keep its member from
+ * leaving.
+ * @throws WizardError `interrupted`
+ */
 export async function inspectFormerHost(
   { operation: { formerHost: host }, profile, jobs, signal }: ConvergeOptions,
   connected: ReadonlyMap<string, Transport>,

@@ -11,7 +11,8 @@ export function toUnreachableHosts(errors: ReadonlyMap<string, WizardError>): Un
   const all = [...errors.values()];
   const interrupted = all.find(({ code }) => code === 'interrupted');
   const prompts = all.filter(({ code }) => code === 'no-terminal');
-  if (interrupted ?? prompts[0]) throw interrupted ?? mergePromptErrors(prompts);
+  if (interrupted) throw interrupted;
+  if (prompts.length > 0) throw mergePromptErrors(prompts);
   return [...errors].map(([host, error]) => toUnreachableHost(host, error));
 }
 

@@ -1,4 +1,7 @@
-/** Keeps an operation in the journal from before its first change on a host until it is verified. */
+/**
+ * Keeps an operation in the journal of unfinished operations, from before its first change on a host until it is
+ * verified. Also builds the commands that repeat or resume it.
+ */
 
 import { formatOwnCommand, formatRetry } from '../base/retry.ts';
 import { isMove, isRenewal, isRestore, postponesOtherWork } from '../plan/allowed.ts';
@@ -11,7 +14,10 @@ type Run = Pick<ConvergeOptions, 'operation' | 'state' | 'now' | 'profileName' |
 
 const getEntry = ({ journal }: Operation) => ({ kind: 'replay' as const, members: [], decided: {}, ...journal });
 
-/** Flags apply to one run only: without --take-over the next one would stop. */
+/**
+ * The command that resumes the run after an interruption. A replay repeats --take-over, because it would stop without
+ * that flag.
+ */
 export const getResumeCommand = ({
   operation: { resume, command },
   profileName,
@@ -24,7 +30,10 @@ export type RunChoices = Pick<
   'operation' | 'profileName' | 'takeOver' | 'newCaPassphrase' | 'undoNewer'
 >;
 
-/** The command as the user gave it. The journal keeps less, because a consent to undo must not cover later changes. */
+/**
+ * The command as the user gave it. The journal's command lacks --undo-newer, because that consent must not cover later
+ * changes.
+ */
 export function getGivenCommand(run: RunChoices): string {
   const { operation, newCaPassphrase, undoNewer } = run;
   if (operation.command !== undefined) return operation.command;
@@ -34,7 +43,11 @@ export function getGivenCommand(run: RunChoices): string {
   });
 }
 
-/** What continues the run once an external CA has signed. @returns undefined for a replay without flags */
+/**
+ * The command that continues the run once an external CA has signed, so that an operation resumes as itself. Every wait
+ * in `await-certificates.ts` uses it.
+ * @returns undefined for a replay without flags
+ */
 export function getCommandAfterSigning(run: Pick<Run, 'operation' | 'profileName' | 'takeOver'>): string | undefined {
   const { afterSigning, resume, command } = run.operation;
   return afterSigning ?? resume ?? command ?? (run.takeOver.length > 0 ? getResumeCommand(run) : undefined);

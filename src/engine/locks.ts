@@ -31,22 +31,27 @@ export async function withLocks<T>(
   if (options.embedded) return work(options.signal, options.transports, []);
   const run = await options.runId?.();
   const locks = await takeLocks(options, run);
-  const lost = new AbortController();
-  const timer = setInterval(() => void refresh(locks, lost), REFRESH_MS);
+  const lockLost = new AbortController();
+  const timer = setInterval(() => void refresh(locks, lockLost), REFRESH_MS);
   try {
     for (const { note } of locks) if (note) options.emit({ type: 'note', text: note });
     const byHost = new Map(locks.map(({ host, transport }) => [host, transport]));
-    const guarded = new Map([...options.transports].map(([name, each]) => [name, byHost.get(each.host) ?? each]));
-    return await work(AbortSignal.any([options.signal, lost.signal]), guarded, locks);
+    const guardedTransports = new Map(
+      [...options.transports].map(([name, each]) => [name, byHost.get(each.host) ?? each]),
+    );
+    return await work(AbortSignal.any([options.signal, lockLost.signal]), guardedTransports, locks);
   } catch (thrown) {
-    throw lost.signal.aborted ? lost.signal.reason : thrown;
+    throw lockLost.signal.aborted ? lockLost.signal.reason : thrown;
   } finally {
     clearInterval(timer);
     await release(locks, run);
   }
 }
 
-/** One host first: of two runs that begin at the same time, only one gets that lock, and then all others. */
+/**
+ * Locks one host before the others. Of two runs that begin at the same time, only one gets that lock, and then all the
+ * others.
+ */
 async function takeLocks({ profile, transports, lockOwner: owner }: LockOptions, run?: RunId): Promise<HeldLock[]> {
   const hasEnded = (id: string) => endedRuns.has(id) || run?.hasEnded(id) === true;
   const request = { cluster: profile.name, owner, run: run?.id, hasEnded, staleAfterMs: STALE_MS };
@@ -72,10 +77,10 @@ async function release(locks: readonly HeldLock[], run?: RunId): Promise<void> {
 }
 
 /** Only a lost lock ends the run. Other failures show in the next command on that connection, and the lock becomes stale. */
-async function refresh(locks: readonly HeldLock[], lost: AbortController): Promise<void> {
+async function refresh(locks: readonly HeldLock[], lockLost: AbortController): Promise<void> {
   for (const result of await Promise.allSettled(locks.map((lock) => lock.refresh()))) {
     if (result.status === 'fulfilled') continue;
     const error = asWizardError(result.reason);
-    if (error.code === 'locked') lost.abort(error);
+    if (error.code === 'locked') lockLost.abort(error);
   }
 }

@@ -1,4 +1,8 @@
-/** The last stage of every plan: reads the data that its actions set aside. */
+/**
+ * The last stage of planning: reads the revision of any data that the plan sets aside, so that `plan/data-losses.ts`
+ * can warn of a loss. Every plan of the engine passes here; an uninstall reads nothing. A rescue adds its hosts in
+ * `features/rescue/left-out.ts`.
+ */
 import type { Transport } from '../hosts/transport.ts';
 import { listDataToRead, withDataLosses } from '../plan/data-losses.ts';
 import type { PlanInput } from '../plan/input.ts';

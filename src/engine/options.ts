@@ -37,7 +37,10 @@ export interface ConvergeOptions extends JobSecrets {
   signal: AbortSignal;
   /** Opens one transport for each host that was not tried yet. An unreachable host is an error in the map, not a rejection. */
   connect(tried: readonly string[]): Promise<Map<string, Transport | WizardError>>;
-  /** The options that depend on the profile, for another version of it. Absent for an embedded cluster. */
+  /**
+   * Builds the options that depend on the profile again, for the profile without its waiting edits. Absent for an
+   * embedded cluster.
+   */
   prepare?(profile: Profile): Promise<ProfileOptions>;
   service: ServiceControl;
   /** `user@machine`, for locks. */
@@ -45,11 +48,14 @@ export interface ConvergeOptions extends JobSecrets {
   /** Identifies this run and earlier ones of this machine, for locks. */
   runId?: () => Promise<RunId>;
   operation: Operation;
-  /** With this program's version. Absent for an embedded cluster, whose members keep no record. */
+  /**
+   * What the run knows of earlier runs, and this program's version. Absent for an embedded cluster, whose members keep
+   * no record.
+   */
   history?: History & { version: string };
   /** Only show the plan. */
   dryRun: boolean;
-  /** The run was asked for more than the saved profile has, which a later plan would not show. */
+  /** The run makes a change that is not saved yet, an own edit or a revocation. A later `plan` would not show it. */
   isUnsaved?: boolean;
   takeOver: string[];
   undoNewer?: boolean | undefined;
@@ -89,21 +95,24 @@ export interface ConvergeOptions extends JobSecrets {
 export type ProfileOptions = JobSecrets &
   Pick<ConvergeOptions, 'profile' | 'connect' | 'service' | 'clients' | 'authority' | 'archives'>;
 
-/** What a run does beside a replay, or in its place. */
+/** An operation extends or replaces a replay. */
 export interface Operation {
-  /** The fields that it takes from the profile, beside its own edit. Other edits wait for a replay. Default: none. */
+  /**
+   * The fields that the operation takes from the profile, beside its own edit. Other edits wait for a replay. Default:
+   * none.
+   */
   owns?: Owns | undefined;
   allowed: Allowed;
   plan?: OperationPlan;
-  /** Runs it again, also after an interruption. Default: a replay. */
+  /** The command that runs the operation again, also after an interruption. Default: a replay. */
   command?: string;
-  /** Goes on after an interruption, where `plan` shows what stops it as it does for a replay. */
+  /** The command that continues after an interruption, if that is not `command`. */
   resume?: string;
-  /** Goes on once an external CA has signed. Default: as after an interruption. */
+  /** The command that continues once an external CA has signed. Default: as after an interruption. */
   afterSigning?: string;
-  /** Its notes are not shown, so it ends instead of watching for signed certificates. */
+  /** The operation's notes are not shown, so it ends instead of watching for signed certificates. */
   isSilent?: boolean;
-  /** Run again, it also repeats what is done already. */
+  /** If the operation is run again, it also repeats the steps that are done already. */
   beginsAnew?: boolean;
   /** Its entry in the journal of unfinished operations. Default: a replay. */
   journal?: Pick<UnfinishedOperation, 'kind'> & Partial<Pick<UnfinishedOperation, 'members' | 'decided'>>;
@@ -113,26 +122,29 @@ export interface Operation {
   disconnectsClients?: true;
   /** A host that is no longer in the profile, and is connected, too. */
   formerHost?: ProfileHost;
-  /** Client URLs of before, which clients may still have. */
+  /** The client URLs before this operation, which clients may still have. */
   formerUrls?: readonly string[];
   /** Hosts change one after another: wrong certificates should affect one member, not all. */
   isGradual?: true;
-  /** How the actions are done that no other run plans. */
+  /** The steps for the kinds of actions that only this operation plans. */
   steps?: Partial<Steps>;
-  /** What is left of it, if an earlier run has begun it. */
+  /** Called before connecting. Returns the operation to run: what is left of it, if an earlier run has begun it. */
   open?(state: ClusterState): Promise<Operation>;
-  /** Decides who takes part, by the cluster's own list. @throws WizardError `quorum` */
+  /**
+   * Called before planning. Decides which hosts take part, by the cluster's own member list. @throws WizardError
+   * `quorum`
+   */
   settle?(run: ConvergeOptions, transports: ReadonlyMap<string, Transport>): Promise<ConvergeOptions>;
-  /** Once the plan is accepted, before anything is changed. It may be called again after the first steps. */
+  /** Called once the plan is accepted, before anything is changed. It is called again if a second plan follows. */
   begin?(run: ConvergeOptions, transports: ReadonlyMap<string, Transport>): Promise<void>;
   beforeRound?(context: ApplyContext, round: number): Promise<void>;
-  /** All steps are done, in this run or an earlier one. */
+  /** Called when all steps are done, in this run or an earlier one. */
   beforeVerification?(run: ConvergeOptions, plan: Plan): Promise<void>;
   /** What it achieved, as the first line of its summary. Default: the state of the cluster. */
   headline?(plan: Plan): string | undefined;
   /** The headline if there was nothing to do. */
   unchangedHeadline?: string | ((plan: Plan) => string);
-  /** After everything is done and verified. @returns what the user should know */
+  /** Called after everything is done and verified. @returns lines for the summary */
   conclude?(run: ConvergeOptions, plan: Plan): Promise<string[]>;
 }
 

@@ -11,11 +11,12 @@ import { toSummary } from './summary.ts';
 export function toPartialRepair({ operation, profileName }: ConvergeOptions, off: readonly string[]): Operation {
   const partial = { ...operation, allowed: { ...operation.allowed, off } };
   if (!isRepair(operation)) return partial;
-  // A fix usually continues as a replay, which needs all hosts. The doctor finds what is left without a journal entry.
+  // A repair is usually resumed as a replay, but that needs all hosts. So this one has no journal entry, and the doctor
+  // finds what is left.
   return { ...partial, hasOwnRecord: true, resume: `etcd-wizard doctor ${quote(profileName)} --fix` };
 }
 
-/** Members answer requests only with a quorum. */
+/** Whether the run can end with a verification, which needs a quorum. */
 export const isVerifiable = ({ skipped }: Plan): boolean => skipped?.expectsQuorum !== false;
 
 export function describeSkipped(plan: Plan, { profileName }: Pick<ConvergeOptions, 'profileName'>): string[] {

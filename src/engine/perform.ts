@@ -1,7 +1,11 @@
+/** Reports an action to the front end while it runs, for actions that `apply/run.ts` does not apply. */
 import type { RunContext } from '../plan/interaction.ts';
 import type { Action } from '../plan/types.ts';
 
-/** Does an action and reports it. @param work returns why it was not needed @throws its error; the signal's reason */
+/**
+ * @param work returns why the action was not needed, or undefined if it was done
+ * @throws the error of `work`, or the reason of the aborted signal
+ */
 export async function performAction(
   { id, host, kind, commands }: Action,
   { emit, signal }: Pick<RunContext, 'emit' | 'signal'>,
@@ -22,8 +26,8 @@ export async function performAction(
   report('started');
   for (const line of commands) emit({ type: 'log', host, stream: 'command', line });
   try {
-    const needless = await work();
-    report(needless === undefined ? 'done' : 'skipped', needless);
+    const skipReason = await work();
+    report(skipReason === undefined ? 'done' : 'skipped', skipReason);
   } catch (thrown) {
     report('failed', (thrown as Error).message);
     throw thrown;

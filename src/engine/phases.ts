@@ -54,9 +54,9 @@ interface Run {
   stamp: string;
 }
 
-export async function runPhases(whole: Run): Promise<RoundResult> {
-  const plan = await makePlan(whole);
-  const run = withoutSkipped(whole, plan);
+export async function runPhases(runOfAllHosts: Run): Promise<RoundResult> {
+  const plan = await makePlan(runOfAllHosts);
+  const run = withoutSkipped(runOfAllHosts, plan);
   const { options, transports } = run;
   showPlan(options, plan);
   noteUnusedPassphrase(options, plan);
@@ -66,14 +66,17 @@ export async function runPhases(whole: Run): Promise<RoundResult> {
   if (!(await confirm(options, plan))) return { outcome: 'declined', plan, summary: [t`Nothing was changed.`] };
   const touched = new Set<string>();
   try {
-    return await withLocks({ ...options, transports }, async (signal, guarded, locks) => {
+    return await withLocks({ ...options, transports }, async (signal, guardedTransports, locks) => {
       // Another run may have changed the hosts before the lock was taken.
-      const current = await makePlan(run, locks);
-      if (!isSamePlan(plan, current) && !(await confirmAgain(options, current, true)))
-        return { outcome: 'declined', plan: current, summary: [t`Nothing was changed.`] };
-      const locked = withoutSkipped({ ...run, options: { ...options, signal }, transports: guarded }, current);
-      const applied = await apply(locked, current, touched);
-      return 'outcome' in applied ? applied : verify(locked, applied);
+      const currentPlan = await makePlan(run, locks);
+      if (!isSamePlan(plan, currentPlan) && !(await confirmAgain(options, currentPlan, true)))
+        return { outcome: 'declined', plan: currentPlan, summary: [t`Nothing was changed.`] };
+      const lockedRun = withoutSkipped(
+        { ...run, options: { ...options, signal }, transports: guardedTransports },
+        currentPlan,
+      );
+      const applied = await apply(lockedRun, currentPlan, touched);
+      return 'outcome' in applied ? applied : verify(lockedRun, applied);
     });
   } catch (thrown) {
     throw addProgress(asWizardError(thrown), touched, options);
@@ -88,13 +91,16 @@ function withoutSkipped(run: Run, { skipped }: Plan): Run {
   return { ...run, options, transports: keep(run.transports), members: keep(run.members) };
 }
 
+/** Plans for the members, compares their data with an earlier restart, and adds the updates of the clients' files. */
 async function makePlan({ options, planNow, members }: Run, locks?: readonly HeldLock[]): Promise<Plan> {
-  const compared = await withEarlierRestart(options, members, await planNow(locks));
-  const own = await options.state.acceptedWarnings.mark(compared);
-  if (own.waiting || own.unfinished || isBlocked(own)) return own;
-  const plan = (await options.clients?.extendPlan(options, own, members)) ?? own;
+  const comparedPlan = await withEarlierRestart(options, members, await planNow(locks));
+  const memberPlan = await options.state.acceptedWarnings.mark(comparedPlan);
+  if (memberPlan.waiting || memberPlan.unfinished || isBlocked(memberPlan)) return memberPlan;
+  const plan = (await options.clients?.extendPlan(options, memberPlan, members)) ?? memberPlan;
   if (plan.actions.length > 0 || isBlocked(plan)) return plan;
-  if (plan.nextRecord?.changesSettings && options.operation === REPLAY) return { ...plan, actions: planRecord() };
+  // A changed setting that touches no file needs an action of its own. Only a replay adds one; other runs show no such change.
+  const isReplay = options.operation === REPLAY;
+  if (isReplay && plan.nextRecord?.changesSettings) return { ...plan, actions: planRecord() };
   return { ...plan, changes: undefined };
 }
 
@@ -129,9 +135,9 @@ interface Applied extends Pick<ApplyContext, 'plan' | 'peerCredentials'> {
  * Applies the plan. If it has only preliminary steps, the remaining ones are planned, confirmed and applied afterward.
  * @param run its `transports` refuse commands once the lock is lost
  */
-async function apply(run: Run, first: Plan, touched: Set<string>): Promise<Applied | ConvergeResult> {
+async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<Applied | ConvergeResult> {
   const { options, source, stamp, transports } = run;
-  await begin(run, first);
+  await begin(run, firstPlan);
   const { applyPlan } = await import('./apply/run.ts');
   const known = await options.state.read();
   let authority: Promise<CertificateAuthority> | undefined;
@@ -152,7 +158,7 @@ async function apply(run: Run, first: Plan, touched: Set<string>): Promise<Appli
     touched,
     started: new Set(),
   };
-  let plan = first;
+  let plan = firstPlan;
   if (plan.unfinished) {
     await applyPlan({ ...context, plan });
     plan = await makePlan(run);
@@ -164,17 +170,19 @@ async function apply(run: Run, first: Plan, touched: Set<string>): Promise<Appli
   }
   const actions = plan.actions.filter(({ kind }) => kind !== 'client-files' && kind !== 'record-settings');
   const members = pickMembers(options.profile, transports);
-  // Even if this run is interrupted, no other computer may take the new CA away.
+  // A new CA is recorded on the members first, so that no other computer takes it away, even if this run is
+  // interrupted.
   if (actions.some(({ kind }) => kind === 'rotate-ca')) await recordApplied(options, members, plan);
   await applyPlan({ ...context, plan: { ...plan, actions } });
   await options.clients?.apply(options, plan, stamp, touched);
+  // The scripts that follow on each host can share one check of the sudo password.
   if (!plan.waiting && !plan.removal) {
     await announceReading(run.members);
     for (const transport of run.members.values()) announceRelease(transport);
   }
   const record = async () => void (await recordApplied(options, members, plan));
-  const recording = plan.actions.find(({ kind }) => kind === 'record-settings');
-  if (!plan.waiting) await (recording ? performAction(recording, options, record) : record());
+  const recordAction = plan.actions.find(({ kind }) => kind === 'record-settings');
+  if (!plan.waiting) await (recordAction ? performAction(recordAction, options, record) : record());
   const formerUrls = options.operation.formerUrls ?? listAdoptedUrls(known);
   return { plan, peerCredentials: context.peerCredentials, formerUrls };
 }
@@ -191,8 +199,8 @@ async function begin({ options, members }: Run, plan: Plan): Promise<void> {
 async function verify({ options, members, stamp }: Run, applied: Applied): Promise<RoundResult> {
   const { plan, peerCredentials, formerUrls } = applied;
   if (plan.removal) {
-    const clients = (await options.clients?.conclude(options, plan)) ?? [];
-    return { outcome: 'removed', plan, summary: [...(await conclude(options, plan, stamp)), ...clients] };
+    const clientLines = (await options.clients?.conclude(options, plan)) ?? [];
+    return { outcome: 'removed', plan, summary: [...(await conclude(options, plan, stamp)), ...clientLines] };
   }
   const { waiting } = plan;
   // Writing CSRs does not change the cluster, so there is nothing to verify.
@@ -201,26 +209,26 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
   if (!waiting) await options.operation.beforeVerification?.(options, plan);
   // Rerunning such an operation would repeat every step. Close it now, so that a failed verification needs only a replay.
   if (!waiting && options.operation.beginsAnew) await endOperations(options);
-  const reading = readChangedHosts(options, members);
-  const verifying: Promise<string[]> | string[] = isVerifiable(plan)
-    ? verifyRun(options, members, false, peerCredentials, reading)
+  const pendingFacts = readChangedHosts(options, members);
+  const pendingSummary: Promise<string[]> | string[] = isVerifiable(plan)
+    ? verifyRun(options, members, false, peerCredentials, pendingFacts)
     : [];
-  const [summary, changed] = await Promise.all([verifying, reading]);
+  const [summary, factsAfterRun] = await Promise.all([pendingSummary, pendingFacts]);
   if (isVerifiable(plan)) {
     summary.push(...(await finishComparison(options, members, plan)));
-    await recordHealthy(options, changed);
+    await recordHealthy(options, factsAfterRun);
   }
   if (waiting) {
     options.emit({ type: 'note', text: summary.join('\n') });
     return { outcome: 'waiting', waiting };
   }
-  const concluded = await conclude(options, plan, stamp);
+  const conclusion = await conclude(options, plan, stamp);
   await options.state.journal({ at: new Date(options.now()).toISOString(), action: 'proof', state: 'done' });
   const advice = await adviseClients(options, members, formerUrls);
   const headline = options.operation.headline?.(plan);
-  const clients = (await options.clients?.conclude(options, plan)) ?? [];
+  const clientLines = (await options.clients?.conclude(options, plan)) ?? [];
   const skipped = describeSkipped(plan, options);
-  const details = [...summary, ...skipped, ...describeUnmet(plan), ...clients, ...advice, ...concluded];
+  const details = [...summary, ...skipped, ...describeUnmet(plan), ...clientLines, ...advice, ...conclusion];
   return { outcome: 'healthy', plan, applied: options.profile, summary: headline ? [headline, ...details] : details };
 }
 
@@ -228,26 +236,27 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
 async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Promise<ConvergeResult> {
   const differences = plan.findings.filter(({ id }) => id === DATA_DIFFERS);
   const unmet = [...describeSkipped(plan, options), ...describeUnmet(plan), ...toSummary(differences)];
-  const usual =
+  const defaultHeadline =
     listUnmet(plan).length > 0 || hasUnappliedFields(plan) || plan.skipped
       ? t`Nothing was changed.`
       : t`Nothing to do: the hosts match the profile.`;
-  const { unchangedHeadline = usual } = options.operation;
+  const { unchangedHeadline = defaultHeadline } = options.operation;
   await options.operation.beforeVerification?.(options, plan);
   const headline = typeof unchangedHeadline === 'string' ? unchangedHeadline : unchangedHeadline(plan);
   const summary = plan.removal ? [] : [headline];
   if (!plan.removal && isVerifiable(plan)) summary.push(...(await verifyRun(options, members, true)));
-  // A scheduled renewal with nothing due must not use up the warning.
+  // Of the runs without actions, only a replay clears a warning about differing data. Otherwise a scheduled renewal
+  // could clear it before the user has seen it.
   if (differences.length === 0 || options.operation === REPLAY) await settleEarlierRestart(options, plan);
   // The run that applied the plan may have been killed before it recorded the result.
   await recordDecisions(options, plan);
   await recordUnchanged(options, members, plan);
-  const concluded = await conclude(options, plan, stamp);
-  const clients = (await options.clients?.conclude(options, plan)) ?? [];
+  const conclusion = await conclude(options, plan, stamp);
+  const clientLines = (await options.clients?.conclude(options, plan)) ?? [];
   return {
     outcome: 'nothing-to-do',
     plan,
-    summary: plan.removal ? [...concluded, ...clients] : [...summary, ...unmet, ...clients, ...concluded],
+    summary: plan.removal ? [...conclusion, ...clientLines] : [...summary, ...unmet, ...clientLines, ...conclusion],
   };
 }
 

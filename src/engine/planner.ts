@@ -27,8 +27,8 @@ import type { ConvergeOptions } from './options.ts';
 import { isRevokedKeyOutdated } from './verify/revocation.ts';
 
 /**
- * Reads the hosts and plans. With the locks that the run has taken since, the last plan is returned if it is recent and no other run has
- * released a lock of these hosts after it.
+ * Reads the hosts and plans. Given the locks that the run has taken since its last plan, it reuses that plan if it is
+ * recent and no other run has held these locks in between.
  */
 export type PlanNow = (locks?: readonly Pick<HeldLock, 'host' | 'lastRelease'>[]) => Promise<Plan>;
 
@@ -39,7 +39,7 @@ const RECENT_MS = 10_000;
 export async function createPlanner(
   options: ConvergeOptions,
   connected: ReadonlyMap<string, Transport>,
-  refused: Gathered['unreachable'],
+  unconnectedHosts: Gathered['unreachable'],
   source: CaSource,
   stamp: string,
 ): Promise<PlanNow> {
@@ -49,12 +49,12 @@ export async function createPlanner(
   const transports = pickMembers(profile, connected);
   const { inspectCertificates } = await import('../pki/certificate.ts');
   let facts: readonly HostFacts[] = [];
-  let absent = refused;
+  let absentHosts = unconnectedHosts;
   const plan = async () => {
-    const known = await readRecords(options);
+    const controllerState = await readRecords(options);
     const access = await readMemberAccess(profile, state);
     const clientPlaces = await state.readClientPlaces();
-    const unreachable = [...absent];
+    const unreachable = [...absentHosts];
     const read = async () => {
       // A host that failed in one reading is not waited for in the next one.
       const reachable = new Map([...transports].filter(([name]) => unreachable.every(({ host }) => host !== name)));
@@ -63,7 +63,7 @@ export async function createPlanner(
         transports: reachable,
         ...access,
         allowed,
-        known,
+        known: controllerState,
         jobs,
         embedded,
         emit,
@@ -77,7 +77,7 @@ export async function createPlanner(
         ...gathered,
         retired: await inspectFormerHost(options, connected),
         unreachable: [...unreachable],
-        state: known,
+        state: controllerState,
         clientPlaces,
         now: options.now(),
         freshToken,
@@ -92,27 +92,27 @@ export async function createPlanner(
         stamp,
       };
       for (const job of jobs ?? [])
-        Object.assign(input, await job.readInput(options, gathered.facts, known, { source, transports }));
+        Object.assign(input, await job.readInput(options, gathered.facts, controllerState, { source, transports }));
       return { input, plan: planWithHistory(input, operation.plan, options.history) };
     };
     const reading = await readUntilStable(read, signal);
     facts = reading.input.facts;
     // A skipped host is not locked, so it stays out of this run even if it answers again.
-    if (reading.plan.skipped) absent = unreachable;
+    if (reading.plan.skipped) absentHosts = unreachable;
     const history = await withBackupCounts(options, transports, reading.plan);
     if (history !== options.history) reading.plan = planWithHistory(reading.input, operation.plan, history);
-    const whole = await completePlan({ ...options, history }, source, reading);
-    return withLosses(options, connected, reading.input, await withRevokedKey(options, transports, whole));
+    const completedPlan = await completePlan({ ...options, history }, source, reading);
+    return withLosses(options, connected, reading.input, await withRevokedKey(options, transports, completedPlan));
   };
-  let last: { at: number; plan: Plan } | undefined;
+  let lastPlan: { at: number; plan: Plan } | undefined;
   return async (locks) => {
     const isUnchanged = locks?.every(
       ({ host, lastRelease }) =>
         lastRelease !== undefined && facts.some((each) => each.host === host && each.lastRelease === lastRelease),
     );
     const at = performance.now();
-    if (last === undefined || !isUnchanged || at - last.at > RECENT_MS) last = { at, plan: await plan() };
-    return last.plan;
+    if (lastPlan === undefined || !isUnchanged || at - lastPlan.at > RECENT_MS) lastPlan = { at, plan: await plan() };
+    return lastPlan.plan;
   };
 }
 
@@ -128,29 +128,30 @@ async function withBackupCounts(
 
 /** Plans again with what the first plan turned out to need: archives, the state of etcd's authentication, the CA. */
 async function completePlan(options: ConvergeOptions, source: CaSource, reading: Reading): Promise<Plan> {
-  const { input: observed, plan: first } = reading;
+  const { input: firstInput, plan: firstPlan } = reading;
   const planWith = (input: PlanInput) => planWithHistory(input, options.operation.plan, options.history);
-  const needed = listNeededArchives(first);
-  const { resolved, bootstrappedAt } = observed.state;
-  const isUpgrade = first.findings.some(({ id }) => id === 'upgrade');
+  const neededArchives = listNeededArchives(firstPlan);
+  const { resolved, bootstrappedAt } = firstInput.state;
+  const isUpgrade = firstPlan.findings.some(({ id }) => id === 'upgrade');
   const isSetup = bootstrappedAt === undefined && !isUpgrade;
-  const archives = needed.size > 0 ? await options.archives?.examine(needed, resolved?.archives, isSetup) : undefined;
+  const archives =
+    neededArchives.size > 0 ? await options.archives?.examine(neededArchives, resolved?.archives, isSetup) : undefined;
   const usesAuth = isUpgrade ? await askForAuth(options) : undefined;
-  const input: PlanInput = { ...observed, archives, usesAuth };
-  const whole = archives === undefined && usesAuth === undefined ? first : planWith(input);
+  const input: PlanInput = { ...firstInput, archives, usesAuth };
+  const planWithArchives = archives === undefined && usesAuth === undefined ? firstPlan : planWith(input);
   options.onPlanned?.(input);
-  const access = await planAccess(source, whole);
+  const access = await planAccess(source, planWithArchives);
   const planWithAccess = (authority?: PlanInput['authority']) =>
     withAccess(planWith({ ...input, authority, withoutLogin: access?.withoutLogin }), access);
-  if (!needsAuthority(input, whole)) return access ? planWithAccess() : whole;
-  const authority = await source.inspect(listLeavesToSign(whole));
+  if (!needsAuthority(input, planWithArchives)) return access ? planWithAccess() : planWithArchives;
+  const authority = await source.inspect(listLeavesToSign(planWithArchives));
   if (authority.signs === 'now') return planWithAccess(authority);
   const { listCertificateFindings, readSignedCertificates } = await import('./signed-certificates.ts');
-  const answered = await readSignedCertificates(options.state, options.now(), authority);
+  const signedCertificates = await readSignedCertificates(options.state, options.now(), authority);
   return planWith({
     ...input,
-    state: { ...input.state, requests: answered.requests },
-    authority: { ...authority, findings: [...authority.findings, ...listCertificateFindings(answered)] },
+    state: { ...input.state, requests: signedCertificates.requests },
+    authority: { ...authority, findings: [...authority.findings, ...listCertificateFindings(signedCertificates)] },
   });
 }
 
@@ -174,10 +175,10 @@ async function readRecords(options: ConvergeOptions): Promise<ControllerState> {
   const { state, journalKinds, dryRun } = options;
   const known = await state.read();
   if (dryRun) return { ...known, running: await findRunning(state.folder) };
-  const isOpen = (each: UnfinishedOperation) =>
+  const staysUnfinished = (each: UnfinishedOperation) =>
     getJournalKind(each, journalKinds).isReportedByReplay || !isFinishedBy(options, each);
   const isRestored = known.restore?.token === known.resolved?.token && !known.restore?.exchanges;
-  return { ...known, operations: known.operations?.filter(isOpen), ...(isRestored && { restore: undefined }) };
+  return { ...known, operations: known.operations?.filter(staysUnfinished), ...(isRestored && { restore: undefined }) };
 }
 
 /** @returns undefined if no member answers */
@@ -196,11 +197,14 @@ export interface Reading {
   plan: Plan;
 }
 
-/** A member creates its data within a second of its start. Steps of a killed run may go on for about as long. */
+/**
+ * The pause between two readings. A member creates its data within a second of its start, and steps of a killed run may
+ * go on for about as long.
+ */
 const PAUSE_MS = 700;
 
 /** A member without a quorum stays in the state `activating`, so that the wait needs a limit. */
-const READINGS = 4;
+const MAX_READINGS = 4;
 
 /**
  * The facts of one host are read one after another, and the cluster is asked at another moment. While a member starts or stops they can
@@ -210,7 +214,7 @@ const READINGS = 4;
  */
 export async function readUntilStable(read: () => Promise<Reading>, signal: AbortSignal): Promise<Reading> {
   let reading = await read();
-  for (let count = 1; count < READINGS; count += 1) {
+  for (let count = 1; count < MAX_READINGS; count += 1) {
     const before = formatConclusions(reading);
     if (before === '') break;
     await letHostsSettle(PAUSE_MS, signal);
@@ -220,7 +224,10 @@ export async function readUntilStable(read: () => Promise<Reading>, signal: Abor
   return reading;
 }
 
-/** Findings that stop the run, and actions that only --take-over permits. A failed connection is no passing state of etcd. */
+/**
+ * The conclusions that a second reading must confirm: blocking findings, and actions that only --take-over permits. An
+ * unreachable host needs no confirmation, since that is no passing state of etcd.
+ */
 function formatConclusions({ input: { takeOver }, plan: { findings, actions } }: Reading): string {
   const stops = findings.filter(({ id, severity }) => severity === 'stop' && id !== 'unreachable');
   const takeovers = actions.filter(

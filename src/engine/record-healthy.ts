@@ -23,7 +23,7 @@ export async function readChangedHosts(
   const questions = listFactQuestions(profile, undefined, { adopted, issued: {} }, jobs);
   const read = async ([name, transport]: [string, Transport]) => {
     const { files = [], secrets = [], dataDirs = [], names = [], services = [] } = questions.get(name) ?? {};
-    // The run itself has succeeded, whatever happens here.
+    // A host that cannot be read is left out, because the run itself has succeeded.
     return gatherFacts(transport, { files, secrets, dataDirs, names, services }, { signal }).catch(() => []);
   };
   return (await Promise.all([...transports].map(read))).flat();
@@ -37,11 +37,11 @@ export async function recordHealthy(
   const { describeHost } = await import('../state/describe-host.ts');
   const { off = [] } = operation.allowed;
   const at = now();
-  const before = off.length > 0 ? await state.lastHealthy.read() : undefined;
-  const absent = Object.entries(before?.hosts ?? {}).filter(([name]) => off.includes(name));
+  const earlierRecord = off.length > 0 ? await state.lastHealthy.read() : undefined;
+  const absentHosts = Object.entries(earlierRecord?.hosts ?? {}).filter(([name]) => off.includes(name));
   await state.lastHealthy.save({
     healthyAt: at,
     members: Object.fromEntries(listMembers(profile).map(({ name, peerUrl }) => [name, peerUrl])),
-    hosts: Object.fromEntries([...absent, ...facts.map((each) => [each.host, describeHost(each, at)] as const)]),
+    hosts: Object.fromEntries([...absentHosts, ...facts.map((each) => [each.host, describeHost(each, at)] as const)]),
   });
 }

@@ -50,14 +50,14 @@ export async function conclude(options: ConvergeOptions, plan: Plan, stamp: stri
     isWhole: operation.allowed.off === undefined,
   });
   const { requests = {}, ca, issued, clients } = await state.read();
-  let finished = listOwnRequests(operation, requests);
+  let finishedRequests = listOwnRequests(operation, requests);
   if (hasUnappliedFields(plan)) {
     // Any unused request may belong to a waiting edit, and the CA may be signing it now.
     const pems = [...Object.values(issued).map(({ certificatePem }) => certificatePem), ...Object.values(clients)];
-    const keys = pems.map((each) => tryInspect({ inspect: inspectCertificates }, each)?.publicKey);
-    finished = finished.filter((id) => keys.includes(requests[id]?.publicKey));
+    const keysInUse = pems.map((each) => tryInspect({ inspect: inspectCertificates }, each)?.publicKey);
+    finishedRequests = finishedRequests.filter((id) => keysInUse.includes(requests[id]?.publicKey));
   }
-  await state.requests.archive(finished, { stamp, profileArg: quote(profileName) });
+  await state.requests.archive(finishedRequests, { stamp, profileArg: quote(profileName) });
   const pem = ca.client?.certificatePem;
   await record({
     token: plan.resolved.token,

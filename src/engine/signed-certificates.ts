@@ -26,7 +26,7 @@ export async function readSignedCertificates(
   now: number,
   trusted: { anchors: Partial<Record<Anchor, string>>; chainPem?: string } = { anchors: {} },
 ): Promise<SignedCertificates> {
-  const [known, answers, { matchResponses }] = await Promise.all([
+  const [known, responses, { matchResponses }] = await Promise.all([
     state.read(),
     state.requests.readResponses(),
     import('../state/requests/match.ts'),
@@ -40,10 +40,10 @@ export async function readSignedCertificates(
   ) as Partial<Record<Anchor, string>>;
   const chainPem = [ca.client?.chainPem, ca.peer?.chainPem, trusted.chainPem].filter(Boolean).join('\n');
   // A certificate for a lost key is useless.
-  const open = Object.fromEntries(Object.entries(requests).filter(([, { lost }]) => lost !== true));
+  const usableRequests = Object.fromEntries(Object.entries(requests).filter(([, { lost }]) => lost !== true));
   const matched = matchResponses({
-    requests: open,
-    answers,
+    requests: usableRequests,
+    answers: responses,
     anchors,
     chainPem,
     settled: await listKeysInUse(known),
@@ -68,7 +68,7 @@ export function listCertificateFindings({
   refused,
   notes,
 }: Pick<MatchResult, 'refused' | 'notes'>): PreflightFinding[] {
-  // The plan has a warning for those.
+  // Short-lived certificates are left out, because the plan has a warning of its own for them.
   const harmless = notes.filter(({ isShortLived }) => !isShortLived);
   return [
     ...refused.map(({ file, text }) =>

@@ -16,8 +16,9 @@ export function formatRemedies(stops: readonly PreflightFinding[]): string[] {
     const hosts = unique(findings.flatMap((each) => each.hosts));
     const steps = (findings[0]?.remedy ?? []).flatMap((step, index) => {
       const variants = unique(findings.map(({ remedy }) => remedy[index] ?? step));
-      const isOwn = variants.length === 1 || isCommand(step) || findings.some((each) => each.hosts.length > 1);
-      return isOwn ? variants : replaceHosts(step, hosts, hosts.join(', '));
+      // A sentence is merged into one that names all hosts. A command is listed for each host.
+      const keepsVariants = variants.length === 1 || isCommand(step) || findings.some((each) => each.hosts.length > 1);
+      return keepsVariants ? variants : replaceHosts(step, hosts, hosts.join(', '));
     });
     const heading = groups.length > 1 && hosts.length > 0 ? [`${hosts.join(', ')}:`] : [];
     return [...heading, ...steps.flatMap((step) => step.split('\n'))];

@@ -1,4 +1,5 @@
-## $1 the record of what was applied. Its text comes on standard input. A record that a power cut damages is ignored.
+## Writes standard input to $1, the record of the applied settings. It does not sync, because a record that a power cut damages is
+## ignored.
 fail() { printf '%s\n' "$1" >&2; exit 1; }
 . ../hosts/scripts/enter.sh
 enter_or_create "${1%/*}" 022 && [ -O . ] || exit 1

@@ -1,4 +1,7 @@
-/** Lets the short steps of a host share one sudo call. */
+/**
+ * Tells a host's transport which scripts are about to run, so that they share one check of the sudo password. This only
+ * saves time.
+ */
 
 import BOOT from '../../hosts/scripts/boot.sh';
 import DISK_SCRIPT from '../../hosts/scripts/disk.sh';
@@ -10,7 +13,7 @@ import type { ApplyContext } from '../options.ts';
 import { SWITCH_SCRIPT } from './archive.ts';
 import ENSURE_USER from './ensure-user.sh';
 
-/** Any other script gets its own call. */
+/** The scripts of short steps, by the kind of action. Any other script gets its own sudo call. */
 const SCRIPTS: Partial<Record<Action['kind'], AnnouncedScript>> = {
   'ensure-user': { script: ENSURE_USER },
   'switch-etcd': { script: SWITCH_SCRIPT },

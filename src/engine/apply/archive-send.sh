@@ -1,6 +1,8 @@
-## Arguments: the folder of all versions, this version's name in it, SHA-256, version, GOARCH, the folder in the archive,
-## programs. The archive comes on standard input. After its checksum is verified, only the named programs are unpacked. The new
-## folder gets its name by a rename once `etcd --version` reports the right version.
+## Installs one release archive on a host, beside the active version.
+## Arguments: the folder of all versions, this version's name in it, SHA-256, version, GOARCH, the folder in the archive, programs. The
+## archive comes on standard input. After its checksum is verified, only the named programs are unpacked. The new folder gets its name
+## by a rename once `etcd --version` reports the right version.
+## Output for archive.ts: "@got BYTES" is progress, and "@! TEXT" the reason of a failure.
 set -u
 umask 022
 LC_ALL=C; export LC_ALL

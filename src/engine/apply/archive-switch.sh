@@ -1,3 +1,7 @@
+## Activates an unpacked etcd version: points the symlink "current" at it by one rename, and links its programs into the PATH. A
+## program that is already there is backed up and replaced only if the arguments name it. Versions before the previous one are deleted.
+## Arguments: the folder of all versions, this version's name in it, the folder of the links, the backup folder, then the paths that
+## may be replaced.
 set -u
 umask 022
 root=$1 name=$2 links=$3 backup=$4

@@ -13,12 +13,12 @@ import { getBackupFolder } from './context.ts';
 import { runScript } from './run-script.ts';
 
 /**
- * Arguments: the folder of all versions, the version's name in it, the folder of the links, the backup folder, then the paths
- * that may be replaced. mv replaces a link of the same name by a rename without following it.
+ * The script's own header lists its arguments. Its `mv` replaces a link of the same name by a rename, without following
+ * it.
  */
 export const SWITCH_SCRIPT = fillScript(switchTemplate, { PROGRAMS: PROGRAMS.join(' ') });
 
-/** Generous: 25 MB to a Pi over a slow line. */
+/** The timeout is generous, because 25 MB may go to a Raspberry Pi over a slow line. */
 const SEND_MS = 30 * 60_000;
 const MIB = 2 ** 20;
 
@@ -28,7 +28,7 @@ export async function sendArchive(
 ): Promise<void> {
   if (context.archives === undefined) throw new WizardError('bug', t`No source of release archives is available.`);
   const input = context.archives.bytes(arch);
-  let reported = 0;
+  let reportedBytes = 0;
   await runScript(context, host, SEND_SCRIPT, {
     args: [PROGRAM_FOLDER, posix.basename(getVersionFolder(version)), sha256, version, arch, top, ...programs],
     input,
@@ -36,12 +36,12 @@ export async function sendArchive(
     step: t`upload the archive`,
     ...describeFailure(version),
     isProgress: (line) => {
-      const got = Number(/^@got (\d+)$/.exec(line)?.[1] ?? Number.NaN);
-      if (Number.isNaN(got)) return false;
-      // In steps of a tenth: every second would be too often over a slow connection.
-      if (got - reported < input.length / 10) return true;
-      reported = got;
-      const reason = t`${Math.floor(got / MIB)} of ${Math.ceil(input.length / MIB)} MiB of etcd ${version} transferred`;
+      const receivedBytes = Number(/^@got (\d+)$/.exec(line)?.[1] ?? Number.NaN);
+      if (Number.isNaN(receivedBytes)) return false;
+      // Progress is reported in tenths. A report every second would be too frequent over a slow connection.
+      if (receivedBytes - reportedBytes < input.length / 10) return true;
+      reportedBytes = receivedBytes;
+      const reason = t`${Math.floor(receivedBytes / MIB)} of ${Math.ceil(input.length / MIB)} MiB of etcd ${version} transferred`;
       context.emit({ type: 'waiting', host, reason });
       return true;
     },
@@ -69,8 +69,9 @@ const describeFailure = (version: string) => ({
   what: t`etcd ${version} could not be installed`,
   explain: (output: string) => {
     const reason = /^@! (.*)$/m.exec(output)?.[1] ?? t`the script was interrupted`;
-    const isFull = /No space left/i.test(output);
-    const isReadOnly = /Read-only file system/i.test(output);
-    return t`${reason.charAt(0).toUpperCase()}${reason.slice(1)}${isFull ? t`: its disk is full` : isReadOnly ? t`: its file system is read-only` : ''}. The host’s active version (${CURRENT}) is unchanged.`;
+    let cause = '';
+    if (/No space left/i.test(output)) cause = t`: its disk is full`;
+    else if (/Read-only file system/i.test(output)) cause = t`: its file system is read-only`;
+    return t`${reason.charAt(0).toUpperCase()}${reason.slice(1)}${cause}. The host’s active version (${CURRENT}) is unchanged.`;
   },
 });

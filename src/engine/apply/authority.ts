@@ -10,15 +10,17 @@ import type { Profile } from '../../profile/schema.ts';
 import type { ApplyContext } from '../options.ts';
 import { CONTROLLER } from './context.ts';
 
-export const getCaName = ({ name, ca }: Profile, anchor: Anchor): string =>
-  `${name} etcd ${ca.peers === 'same' ? 'CA' : anchor === 'peer' ? 'peer CA' : 'client CA'}`;
+export function getCaName({ name, ca }: Profile, anchor: Anchor): string {
+  if (ca.peers === 'same') return `${name} etcd CA`;
+  return `${name} etcd ${anchor === 'peer' ? 'peer CA' : 'client CA'}`;
+}
 
 /** Creates the missing CAs. Their keys are encrypted if a passphrase was given or chosen. */
 export async function mintAuthorities(context: ApplyContext, action: ActionOf<'mint-ca'>): Promise<void> {
   const { encryptKey, isEncryptedKey } = await import('../../pki/private-key.ts');
-  const others = await Promise.all((['client', 'peer'] as const).map((anchor) => context.state.cas.key(anchor)));
+  const existingKeys = await Promise.all((['client', 'peer'] as const).map((anchor) => context.state.cas.key(anchor)));
   // A run that was interrupted between two CAs must continue with the same choice.
-  if (context.newCaPassphrase === undefined && others.some((key) => key !== undefined && isEncryptedKey(key))) {
+  if (context.newCaPassphrase === undefined && existingKeys.some((key) => key !== undefined && isEncryptedKey(key))) {
     throw new WizardError('usage', t`The new CA’s key would have no passphrase, but the other CA’s key has one.`, {
       next: [
         t`To continue with a passphrase:`,
@@ -30,7 +32,7 @@ export async function mintAuthorities(context: ApplyContext, action: ActionOf<'m
     });
   }
   let passphrase = context.newCaPassphrase;
-  if (others.every((key) => key === undefined)) passphrase ??= await context.source.offerPassphrase?.();
+  if (existingKeys.every((key) => key === undefined)) passphrase ??= await context.source.offerPassphrase?.();
   for (const anchor of action.anchors) {
     const ca = await context.source.mint(anchor, {
       commonName: getCaName(context.profile, anchor),

@@ -1,4 +1,5 @@
-## Moving to another file system copies, which needs free space there. The nearest folder that exists decides.
+## Checks that $1 can be moved to $2, and changes nothing. A move to another file system copies, so it needs free space there. That
+## space is measured at the nearest parent of $2 that exists.
 set -eu
 [ -e "$1" ] || exit 0
 [ ! -e "$2" ] || { printf '%s\n' "$2 is there already"; exit 1; }

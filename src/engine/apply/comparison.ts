@@ -1,4 +1,8 @@
-/** Remembers what members were before their start, and checks that they come back the same. */
+/**
+ * Checks that a member comes back from a start as itself: in the same cluster, with its members and its data.
+ * `waitForHealth` in `start.ts` passes every start through here, and `listDifferences` in `etcd/member-state.ts` makes
+ * the comparison.
+ */
 
 import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -25,7 +29,10 @@ export type Baselines = ReadonlyMap<string, Baseline>;
 /** etcd transfers its leadership and closes its database. The unit allows a minute for that. */
 const STOP_MS = 90_000;
 
-/** Call it before any step that may stop these members. Only what they say now counts, since a difference stops them. */
+/**
+ * Reads the state that these members must come back with. Call it before any step that may stop them. It uses only what
+ * the members report now, and no earlier record, because a difference stops them.
+ */
 export async function readBaselines(
   { plan, operation, profile, state, signal }: ApplyContext,
   hosts: readonly string[],
@@ -48,18 +55,18 @@ export async function readBaselines(
  * @returns what to call after each sample of the links; it throws WizardError `proof`
  */
 export function watchReturn(context: ApplyContext, baselines: Baselines): (links: readonly Link[]) => Promise<void> {
-  const pending = new Map([...baselines].filter(([, { clusterId }]) => clusterId !== undefined));
+  const uncompared = new Map([...baselines].filter(([, { clusterId }]) => clusterId !== undefined));
   return async (links) => {
     for (const link of links) {
       const { name } = link.endpoint;
-      const before = pending.get(name);
-      const now = before && (await readMemberState(link));
-      if (before === undefined || now === undefined) continue;
-      const differences = listDifferences(before, now);
+      const before = uncompared.get(name);
+      const after = before && (await readMemberState(link));
+      if (before === undefined || after === undefined) continue;
+      const differences = listDifferences(before, after);
       if (differences.length > 0) throw await rejectMember(context, name, differences, [...baselines.keys()]);
-      if (!now.hasQuorum) continue;
-      pending.delete(name);
-      if (pending.size === 0) await forgetBeforeRestart(context.state);
+      if (!after.hasQuorum) continue;
+      uncompared.delete(name);
+      if (uncompared.size === 0) await forgetBeforeRestart(context.state);
     }
   };
 }

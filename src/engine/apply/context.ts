@@ -1,3 +1,4 @@
+/** Small helpers that all steps use to read the context of their run. */
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import type { Transport } from '../../hosts/transport.ts';

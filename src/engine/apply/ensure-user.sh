@@ -1,3 +1,4 @@
+## Creates the system user and group etcd if they are missing: with useradd, or else with BusyBox's tools.
 set -eu
 if ! command -v useradd >/dev/null; then
   getent group etcd >/dev/null || addgroup -S etcd

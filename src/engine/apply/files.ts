@@ -38,11 +38,11 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
   const revocations = await renderRevocations(context, action);
 
   const getTrustedPem = (anchor: Anchor): string => {
-    const known = ca[anchor];
-    if (known === undefined) throw new WizardError('bug', t`${context.profile.name} has no CA to write.`);
-    return known.certificatePem;
+    const trustedCa = ca[anchor];
+    if (trustedCa === undefined) throw new WizardError('bug', t`${context.profile.name} has no CA to write.`);
+    return trustedCa.certificatePem;
   };
-  const bytes = (content: Content): RemoteFile['content'] => {
+  const renderContent = (content: Content): RemoteFile['content'] => {
     switch (content.kind) {
       case 'text':
         return Buffer.from(content.text);
@@ -63,47 +63,49 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
     }
   };
   const layout = getLayout(context.profile, { name: action.host, init: action.init });
-  const written = action.files.filter((file) => file.change !== 'mode');
-  const remote = (file: FileChange): RemoteFile => ({
+  const writtenFiles = action.files.filter((file) => file.change !== 'mode');
+  const toRemoteFile = (file: FileChange): RemoteFile => ({
     // The kubelet would start the manifest at once, so it waits beside that folder until the member is started.
     path: file.path === layout.confFile ? (layout.waitingFile ?? file.path) : file.path,
-    content: bytes(file.content),
+    content: renderContent(file.content),
     mode: file.mode,
     owner: file.owner,
     group: file.group,
   });
-  const together = (file: FileChange) =>
+  const isVersioned = (file: FileChange) =>
     action.versioned !== undefined && dirname(file.path) === action.versioned.folder;
   const backupFolder = getBackupFolder(context);
   const bundle: FileBundle = {
     folders: action.folders,
-    files: written.filter((file) => !together(file)).map(remote),
+    files: writtenFiles.filter((file) => !isVersioned(file)).map(toRemoteFile),
     versioned:
-      action.versioned && written.some(together)
-        ? [{ ...action.versioned, version: context.stamp, files: written.filter(together).map(remote) }]
+      action.versioned && writtenFiles.some(isVersioned)
+        ? [{ ...action.versioned, version: context.stamp, files: writtenFiles.filter(isVersioned).map(toRemoteFile) }]
         : [],
     remove: [
-      ...written.flatMap(({ content }) => (content.kind === 'pending-key' ? [content.from] : [])),
+      ...writtenFiles.flatMap(({ content }) => (content.kind === 'pending-key' ? [content.from] : [])),
       ...(action.expiredKeys ?? []),
     ],
     backupFolder: context.embedded ? undefined : backupFolder,
     after: context.embedded === undefined ? buildPostWriteScript(layout, action, backupFolder) : undefined,
   };
   context.touched.add(action.host);
-  // Recorded first: if the run is interrupted, accepted differences from the request must not cause a new one.
-  const imported = listImported(written);
+  // Imported certificates are recorded before they are written. Otherwise, after an interruption, their accepted
+  // differences from the request would cause a new request.
+  const imported = listImported(writtenFiles);
   if (Object.keys(imported).length > 0) await context.state.saveIssued(imported);
-  // Recorded first, too: the member reads them at its next start, which an interruption may prevent.
-  if (written.some(({ content, change, reason }) => isTrust(content) && change === 'replace' && reason))
+  // New trusted CAs are recorded first, too: the member reads them only at its next start, which an interruption may
+  // prevent.
+  if (writtenFiles.some(({ content, change, reason }) => isTrust(content) && change === 'replace' && reason))
     await context.state.saveUnreadTrust(action.host, true);
-  // As late as possible, when everything is signed and ready to be sent.
+  // The member is stopped as late as possible, when everything is signed and ready to be sent.
   if (action.whileStopped) await context.service.stop(transport, { timeoutMs: STOP_MS, signal: context.signal });
   if (bundle.folders.length + bundle.files.length + bundle.versioned.length > 0 || action.enable) {
     await putBundle(transport, bundle, { privileged: context.embedded === undefined, signal: context.signal });
   }
   await correctModes(context, action);
   await context.state.requests.archive(Object.keys(imported), context);
-  // Kept in memory to verify the peer port. The peer's key is never stored here.
+  // The peer certificate and key stay in memory, to verify the peer port. That key is never stored on this computer.
   for (const { spec, certificatePem: certPem, keyPem } of issued) {
     const caPem = ca[spec.anchor]?.certificatePem;
     if (spec.role === 'peer' && caPem) context.peerCredentials.set(action.host, { caPem, certPem, keyPem });
@@ -138,9 +140,9 @@ function listImported(files: readonly FileChange[]): ControllerState['issued'] {
 }
 
 async function correctModes(context: ApplyContext, action: FilesAction): Promise<void> {
-  const wrong = action.files.filter((file) => file.change === 'mode');
-  if (wrong.length === 0) return;
-  const input = wrong
+  const wrongFiles = action.files.filter((file) => file.change === 'mode');
+  if (wrongFiles.length === 0) return;
+  const input = wrongFiles
     .map((file) => `${file.mode.toString(8)}\t${file.owner ?? '-'}\t${file.group ?? '-'}\t${file.path}\n`)
     .join('');
   await runScript(context, action.host, CORRECT_MODES, {

@@ -13,7 +13,7 @@ import { showDefinition } from '../verify/same-data.ts';
 import { putFiles } from './files.ts';
 import { getHealthTarget } from './start.ts';
 
-/** With any other error, the member may be fine, or its host out of reach. */
+/** The errors that mean a failed start. With any other error, the member may be fine, or its host out of reach. */
 const FAILED_STARTS: readonly ErrorCode[] = ['start', 'timeout', 'quorum'];
 
 const describeObstacle = (obstacle: Obstacle): string =>
@@ -44,17 +44,25 @@ export async function startOrGoBack(
     const error = asWizardError(thrown);
     const { fallbacks } = context.plan;
     if (fallbacks === undefined || !FAILED_STARTS.includes(error.code)) throw error;
-    const failed = await listFailed(context, actions);
-    const first = failed.find(({ host }) => host === error.host) ?? failed[0];
-    const fallback = first && fallbacks[first.id];
-    if (first === undefined || fallback === undefined) throw error;
-    if (typeof fallback === 'string') throw explainObstacle(context, first, fallback, error);
-    const writes = failed.map(({ id }) => fallbacks[id]).flatMap((each) => (Array.isArray(each) ? each : []));
-    throw await goBack(context, { host: first.host, writes }, () => start(failed.map(toSecondStart)), error);
+    const failedStarts = await listFailed(context, actions);
+    const failedStart = failedStarts.find(({ host }) => host === error.host) ?? failedStarts[0];
+    const fallback = failedStart && fallbacks[failedStart.id];
+    if (failedStart === undefined || fallback === undefined) throw error;
+    if (typeof fallback === 'string') throw explainObstacle(context, failedStart, fallback, error);
+    const writes = failedStarts.map(({ id }) => fallbacks[id]).flatMap((each) => (Array.isArray(each) ? each : []));
+    throw await goBack(
+      context,
+      { host: failedStart.host, writes },
+      () => start(failedStarts.map(toSecondStart)),
+      error,
+    );
   }
 }
 
-/** The service manager may still be retrying the first start. A pod's previous manifest also names its previous release. */
+/**
+ * The second start is a restart, because the service manager may still be retrying the first. It expects no version,
+ * since a pod's previous manifest also names its previous release.
+ */
 const toSecondStart = (action: StartAction): StartAction => ({
   ...action,
   kind: 'restart',
@@ -62,7 +70,7 @@ const toSecondStart = (action: StartAction): StartAction => ({
   version: undefined,
 });
 
-/** The wait may have failed because of another member. */
+/** The starts whose own member does not serve. The wait may have failed because of another member. */
 async function listFailed(context: ApplyContext, actions: readonly StartAction[]): Promise<StartAction[]> {
   const target = await getHealthTarget(context);
   const started = target.members.filter(({ name }) => actions.some(({ host }) => host === name));
@@ -84,7 +92,11 @@ function adviseOnDefinition({ profile, transports, embedded }: ApplyContext, hos
   return [t`Check how the host starts etcd, and correct that:`, ...showDefinition(profile, transports.get(host))];
 }
 
-/** @param error has etcd's reason, which the next start would push out of the log */
+/**
+ * Writes the previous settings, and starts the members again.
+ * @param error of the first start. It has etcd's reason, which the next start would push out of the log
+ * @returns that error, with the outcome added
+ */
 async function goBack(
   context: ApplyContext,
   { host, writes }: { host: string; writes: readonly ActionOf<'files'>[] },
@@ -106,15 +118,15 @@ async function goBack(
     return explainSecondFailure(error, thrown, text, [...error.next, ...adviseOnDefinition(context, host)]);
   }
   const fields = context.plan.changes?.map(({ field }) => field) ?? [];
-  const kept =
+  const profileHint =
     fields.length > 0
       ? t`The profile still has the change to ${formatList(fields)}.`
       : t`The profile still asks for the settings that failed.`;
   const next = [t`Correct the profile:`, `etcd-wizard profile edit ${context.profileArg}`];
-  return addOutcome(error, `${t`Its previous settings were put back, and it is running again.`} ${kept}`, next);
+  return addOutcome(error, `${t`Its previous settings were put back, and it is running again.`} ${profileHint}`, next);
 }
 
-/** On a line of its own, since etcd's reason is long. */
+/** The outcome gets a line of its own, since etcd's reason is long. */
 const addOutcome = (error: WizardError, outcome: string, next: readonly string[]): WizardError =>
   error.extend({ why: `\n${outcome}`, next });
 

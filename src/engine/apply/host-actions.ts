@@ -19,11 +19,10 @@ import { runScript } from './run-script.ts';
 /** Moving to another file system copies everything: gigabytes, possibly to an SD card. */
 export const MOVE_MS = 30 * 60_000;
 
-/** A kubelet may take the 30 s that a pod has for its end, and the same to notice that its manifest is gone. */
+/** A pod has 30 s to shut down, and the kubelet may take as long again to notice that its manifest is gone. */
 const STOP_POD_MS = 60_000;
 
-/** The unit allows etcd a minute to stop. */
-/** Above the 90 seconds after which systemd kills a service that does not stop. */
+/** This is longer than the 90 seconds after which systemd kills a service that does not stop. */
 const STOP_MS = 120_000;
 const REPAIR_OWNERS_MS = 120_000;
 
@@ -82,10 +81,13 @@ async function writeTexts(context: ApplyContext, host: string, texts: readonly T
   );
 }
 
-/** Measurements by run: fsync by member, milliseconds. */
+/** The fsync time of each member in milliseconds, by run. */
 const MEASURED = new WeakMap<ApplyContext, Map<string, number>>();
 
-/** After the last measurement of a run one note covers all slow disks. They are no failure. */
+/**
+ * Measures one host's disk. After the run's last measurement, one note covers all slow disks. A slow disk is no
+ * failure.
+ */
 export async function measureDisk(context: ApplyContext, action: ActionOf<'measure-disk'>): Promise<void> {
   const { p99Ms } = await measureFsync(getTransport(context, action.host), action.folder, { signal: context.signal });
   const measured = MEASURED.get(context) ?? new Map<string, number>();

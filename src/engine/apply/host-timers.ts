@@ -1,3 +1,4 @@
+/** Sets up a job's timer on a host: writes its files, enables the timer, and runs the job's script once as a test. */
 import type { HostTimer, HostTimerFiles } from '../../etcd/host-timers.ts';
 import { putBundle } from '../../hosts/bundle.ts';
 import type { RemoteFile, Transport } from '../../hosts/transport.ts';
@@ -7,7 +8,7 @@ import { runScript } from './run-script.ts';
 
 export const ROOT = { owner: 'root', group: 'root' };
 
-/** Asks the host itself, then the others. */
+/** Reads something from this host or, if it has none, from the first other host that has it. */
 export async function findOnHosts<T>(
   context: ApplyContext,
   host: string,
@@ -22,11 +23,12 @@ export async function findOnHosts<T>(
 
 interface Setup {
   folderMode: number;
-  /** Below it, for root alone. */
+  /** A folder below the timer's own that only root may enter. */
   secretFolder?: string;
   secrets: RemoteFile[];
-  /** With its argument for the first run. */
+  /** The script's name in the timer's folder, with its argument for the first run. */
   script: string;
+  /** `step`, `what` and `next` describe a failure, as in `runScript`. */
   step: string;
   what: string;
   next: string;
@@ -43,22 +45,23 @@ export async function setUpTimer(
     { path: folder, mode: folderMode, ...ROOT },
     ...(secretFolder ? [{ path: secretFolder, mode: 0o700, ...ROOT }] : []),
   ];
-  const others = files.map(({ path, text, mode }) => ({ path, content: Buffer.from(text), mode, ...ROOT }));
-  // The result of an earlier run no longer counts. Without a new one the next plan begins again.
-  const unfinished = { path: result, content: Buffer.alloc(0), mode: folderMode & 0o666, ...ROOT };
+  const timerFiles = files.map(({ path, text, mode }) => ({ path, content: Buffer.from(text), mode, ...ROOT }));
+  // The result of an earlier run is emptied. If the first run writes no new one, the next plan sets the timer up again.
+  const emptyResult = { path: result, content: Buffer.alloc(0), mode: folderMode & 0o666, ...ROOT };
   context.touched.add(host);
   await putBundle(
     getTransport(context, host),
-    { folders, files: [unfinished, ...others, ...secrets], versioned: [] },
+    { folders, files: [emptyResult, ...timerFiles, ...secrets], versioned: [] },
     { privileged: true, signal: context.signal },
   );
-  // Shows that the script can start within systemd's limits. It has nothing to do while this run holds the lock.
-  const trial = `{ systemctl start ${unit} 2>/dev/null || {
+  // A start through systemd shows that the script works within the unit's limits. The script does nothing then, because
+  // this run holds the lock.
+  const trialStart = `{ systemctl start ${unit} 2>/dev/null || {
   printf '%s\\n' "systemd cannot start it (status $(systemctl show -p ExecMainStatus --value ${unit})): journalctl -u ${unit}"; exit 1; }; }`;
   const steps = [
     ...start,
     `"$1"/${script}`,
-    ...(start.some((command) => command.startsWith('systemctl')) ? [trial] : []),
+    ...(start.some((command) => command.startsWith('systemctl')) ? [trialStart] : []),
   ];
   await runScript(context, host, steps.join(' && '), {
     args: [folder],

@@ -14,7 +14,7 @@ import { getHealthTarget } from './start.ts';
 type MemberAction = ActionOf<'member-update' | 'member-add' | 'member-remove' | 'member-promote'>;
 
 /** A learner on a Pi may have gigabytes to copy. */
-const CAUGHT_UP_MS = 30 * 60_000;
+const CATCH_UP_MS = 30 * 60_000;
 
 interface ApiChange {
   step: string;
@@ -67,7 +67,7 @@ export const changeMembership = (
       code: 'quorum',
       refused,
       unconfirmed: t`etcd did not confirm the membership change for ${action.host}.`,
-      retryMs: action.kind === 'member-promote' ? CAUGHT_UP_MS : undefined,
+      retryMs: action.kind === 'member-promote' ? CATCH_UP_MS : undefined,
     },
     async (client) => change(client, (await client.members()).members),
   );
@@ -80,7 +80,7 @@ export const updateMember = (context: ApplyContext, action: ActionOf<'member-upd
     async (client, members) => {
       const listed = members.find(({ id }) => id === action.memberId) ?? findListed(members, { name: action.host });
       if (listed === undefined) throw new EndpointError('etcd', 'etcd', t`the cluster has no member ${action.host}`);
-      // The plan refuses it, too, if it knew the member list.
+      // The plan refuses this, too, but only if it could read the member list.
       if (listed.isLearner && cannotMoveLearner((await client.status()).version))
         throw new EndpointError('etcd', 'etcd', t`it is still a learner, and this etcd version would never promote it`);
       await client.updateMember(listed.id, action.peerUrls);

@@ -1,4 +1,6 @@
-## Never deletes or overwrites. Of a mount point only the contents are moved. Both parent folders may belong to other accounts.
+## Moves $1 to $2, and never deletes or overwrites anything. Of a mount point only the contents are moved.
+## Both parent folders may belong to other accounts, so the script enters each with `enter` and keeps the target open as descriptor 4.
+## If space is short, it prints "@! FREE NEEDED" in KiB.
 set -eu
 fail() { printf '%s\n' "$1" >&2; exit 1; }
 . ../../hosts/scripts/enter.sh

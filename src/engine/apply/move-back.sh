@@ -1,4 +1,5 @@
-## Into the folder that is still there (a mount point), else as a whole. Overwrites nothing.
+## Undoes move-aside.sh: moves $2 back to $1, and overwrites nothing. If $1 still exists, as a mount point does, the contents are moved
+## into it.
 set -eu
 fail() { printf '%s\n' "$1" >&2; exit 1; }
 . ../../hosts/scripts/enter.sh

@@ -1,6 +1,9 @@
-## A lost connection must not interrupt the package manager: signals are ignored, and `relay` keeps reading its output. The present
-## step is then finished and no new one begins. The next run's installation waits for it (flock): else this one's unmasking could let
-## the default member start.
+## The common start of all package scripts. A lost SSH connection must not interrupt the package manager, so signals are ignored.
+## `relayed COMMAND` runs a command and returns its status. It keeps reading the output even if that can no longer be passed on.
+## `listened TEXT` prints a line, and fails if the connection is gone. So the current step is finished, and no new one begins.
+## `again` is set if the first argument is --reinstall.
+## With apt and dnf, the next run waits for this one (flock). Otherwise this run's unmasking could let the package's default member
+## start.
 set -u
 LC_ALL=C; export LC_ALL
 trap '' HUP INT TERM

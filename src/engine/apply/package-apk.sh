@@ -1,4 +1,5 @@
-## apk starts no services. An old or missing index is fetched. Without --upgrade an installed package stays as it is.
+## Installs or upgrades the packages in the arguments with apk, which starts no services. After a failure it fetches the index and
+## tries once more. Without --upgrade an installed package would stay as it is.
 . ./package-alone.sh
 
 verb='add --upgrade'

@@ -1,2 +1,3 @@
+## Removes the packages in the arguments with apt.
 . ./package-apt.sh
 apt remove -- "$@"

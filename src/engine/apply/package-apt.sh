@@ -1,6 +1,7 @@
-## apt asks nothing, and waits up to five minutes in all for its locks. By itself it waits only for dpkg's, not for those of its lists
-## and downloads, which cloud-init and the daily update hold soon after a boot. So `patiently` repeats a command that found a lock taken;
-## its relay reports that as "locked" beside the exit status.
+## The common start of the apt scripts. It defines `apt`, which asks nothing and waits up to five minutes in all for apt's locks.
+## By itself apt waits only for dpkg's lock, not for those of its lists and downloads, which cloud-init and the daily update hold soon
+## after a boot. So `patiently` repeats a command that found a lock taken. `relay_locks` passes the output on, and writes "locked" to
+## descriptor 4, where the exit status goes, too.
 . ./package-alone.sh
 
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l APT_LISTCHANGES_FRONTEND=none

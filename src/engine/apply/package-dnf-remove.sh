@@ -1,2 +1,3 @@
+## Removes the packages in the arguments with dnf.
 . ./package-dnf.sh
 relayed "$dnf" -y remove "$@"

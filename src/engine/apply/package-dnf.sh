@@ -1,3 +1,4 @@
+## The common start of the dnf scripts: finds dnf, and waits until an earlier run's script has ended.
 . ./package-alone.sh
 
 dnf=$(command -v dnf || command -v dnf5 || command -v yum)

@@ -1,7 +1,9 @@
-## If `is_etcd` is true, keeps the package from starting its default member, and a preset from enabling it at boot: by a runtime mask,
-## which ends with a reboot, or under OpenRC by Debian's policy-rc.d. A mask in /run does not count beside a unit in /etc, which a member
-## has: systemd then refuses the package's restart, for which apt would wait with its lock held, and the member restarts once all is
-## installed.
+## While etcd's package is installed (`is_etcd`), keeps it from starting its default member or enabling it at boot. `hold` has three
+## ways:
+## - The host has the member's unit in /etc, which wins over a mask in /run: a drop-in makes systemd refuse the package's restart. apt
+##   would wait for that restart with its lock held. The plan restarts the member once everything is installed.
+## - Any other host with systemd: a runtime mask, which ends with a reboot.
+## - Debian with OpenRC: a policy-rc.d.
 policy=/usr/sbin/policy-rc.d refusal=@REFUSAL@
 hold() {
   if [ -d /run/systemd/system ] && [ -e /etc/systemd/system/etcd.service ]; then

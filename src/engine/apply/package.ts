@@ -63,11 +63,14 @@ const FETCH_FAILURES: typeof REASONS = [
 ];
 
 /** No name server or no route, as apt, apk and dnf report it. A refused connection or an HTTP error concerns one repository only. */
-const OFFLINE =
-  /Temporary failure resolving|Could(?: not|n't) resolve|Network (?:is )?unreachable|No route to host|connection timed out|temporary error \(try again later\)|DNS lookup error|DNS: |Curl error \(28\)/i;
+const OFFLINE = [
+  /Temporary failure resolving|Could(?: not|n't) resolve|DNS lookup error|DNS: /i,
+  /Network (?:is )?unreachable|No route to host/i,
+  /connection timed out|temporary error \(try again later\)|Curl error \(28\)/i,
+];
 
 /** Only for etcd's own packages. */
-const NO_ETCD: typeof REASONS = [
+const MISSING_ETCD: typeof REASONS = [
   [
     /Unable to locate package|has no installation candidate/,
     t`The package is not in the host’s % sources (on Ubuntu it is in universe).`,
@@ -79,25 +82,26 @@ const NO_ETCD: typeof REASONS = [
   ],
 ];
 
-const NO_TOOL: typeof REASONS = [
+const MISSING_TOOL: typeof REASONS = [
   [
     /Unable to locate package|has no installation candidate|no such package|Unable to find a match|No match for argument/,
     t`A package is missing from the host’s % repositories.`,
   ],
 ];
 
-const WAITING =
+/** The lines with which apt, apk or dnf say that they wait for another program. Some name that program's process. */
+const WAITING_FOR_LOCK =
   /Waiting for (?:cache lock.*held by process (?<holder>\d+) \((?<name>[^)]*)\)|cache lock|process with pid (?<pid>\d+)|another transaction|a lock on the system|repository lock)/;
 
 /** The program that blocks the package manager, from a line of its output. */
 function findBlocker(line: string): string | undefined {
-  const { holder, name, pid } = WAITING.exec(line)?.groups ?? {};
+  const { holder, name, pid } = WAITING_FOR_LOCK.exec(line)?.groups ?? {};
   if (holder !== undefined) return t`${name} (process ${holder})`;
   if (pid !== undefined) return t`process ${pid}`;
-  return WAITING.test(line) ? t`another program` : undefined;
+  return WAITING_FOR_LOCK.test(line) ? t`another program` : undefined;
 }
 
-interface Job {
+interface PackageJob {
   host: string;
   manager: PackageManager;
   packages: readonly string[];
@@ -107,26 +111,26 @@ interface Job {
 
 export function installPackage(context: ApplyContext, action: ActionOf<'install-package'>): Promise<void> {
   const { manager = 'apt', packages, reinstalls } = action;
-  const job: Job = { ...action, manager, packages: [...(reinstalls ? ['--reinstall'] : []), ...packages] };
+  const job: PackageJob = { ...action, manager, packages: [...(reinstalls ? ['--reinstall'] : []), ...packages] };
   const what = t`etcd could not be installed`;
   // In a running cluster, another source of etcd would be an upgrade.
   const offersArchive = context.plan.state === 'new';
   const script = getInstaller(manager, { isEtcd: true });
-  return runManager(context, job, { script, what, reasons: NO_ETCD, offersArchive });
+  return runManager(context, job, { script, what, reasons: MISSING_ETCD, offersArchive });
 }
 
 export function installTools(context: ApplyContext, action: ActionOf<'install-tools'>): Promise<void> {
   const what = t`${formatList(action.packages)} could not be installed`;
   const script = getInstaller(action.manager, { isEtcd: false });
-  return runManager(context, action, { script, what, reasons: NO_TOOL });
+  return runManager(context, action, { script, what, reasons: MISSING_TOOL });
 }
 
-export const removePackages = (context: ApplyContext, job: Job, what: string): Promise<void> =>
+export const removePackages = (context: ApplyContext, job: PackageJob, what: string): Promise<void> =>
   runManager(context, job, { script: REMOVE[job.manager], what, step: 'mend' });
 
 async function runManager(
   context: ApplyContext,
-  { host, manager, packages, commands }: Job,
+  { host, manager, packages, commands }: PackageJob,
   {
     script,
     what,
@@ -136,9 +140,9 @@ async function runManager(
   }: { script: string; what: string; step?: string; reasons?: typeof REASONS; offersArchive?: boolean },
 ): Promise<void> {
   const { refresh = '' } = getEtcdPackages(manager) ?? {};
-  const manually = toRootCommands(getTransport(context, host), [refresh, ...commands.slice(-1)]);
+  const manualCommands = toRootCommands(getTransport(context, host), [refresh, ...commands.slice(-1)]);
   const archive = `etcd: { install: archive, version: ${NEW_CLUSTER_RELEASE} }  # ${t`in the profile`}`;
-  const offline = {
+  const offlineError = {
     what: t`no internet access, so ${what}`,
     why: t`${manager} cannot reach its package servers.`,
     next: offersArchive
@@ -154,7 +158,8 @@ async function runManager(
     what,
     explain: (output) => {
       const [pattern, reason] = [...REASONS, ...FETCH_FAILURES, ...reasons].find(([each]) => each.test(output)) ?? [];
-      if (FETCH_FAILURES.some(([each]) => each === pattern) && OFFLINE.test(output)) return offline;
+      const isFetchFailure = FETCH_FAILURES.some(([each]) => each === pattern);
+      if (isFetchFailure && OFFLINE.some((each) => each.test(output))) return offlineError;
       return reason?.replace('%', manager).replace('$1', () => pattern?.exec(output)?.[1] ?? '');
     },
     isProgress: (line) => {
@@ -162,6 +167,6 @@ async function runManager(
       if (blocker !== undefined) context.emit({ type: 'waiting', host, reason: t`${manager} is in use by ${blocker}` });
       return line === '@waiting';
     },
-    next: [t`Try it on the host:`, ...manually],
+    next: [t`Try it on the host:`, ...manualCommands],
   });
 }

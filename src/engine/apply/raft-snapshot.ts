@@ -1,4 +1,8 @@
-/** etcd has no request for a Raft snapshot, but writes one after `snapshot-count` entries. Unlike a lower count, this needs no restart. */
+/**
+ * Makes members write a Raft snapshot before an upgrade to 3.6; `plan/raft-snapshot.ts` says why. etcd has no request
+ * for that, but writes one after `snapshot-count` log entries. So this step sends that many empty requests, which needs
+ * no restart, unlike a lower count.
+ */
 import { randomUUID } from 'node:crypto';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -10,36 +14,38 @@ import { getHealthTarget } from './start.ts';
 
 const DEFAULT_SNAPSHOT_COUNT = 100_000;
 /** etcd syncs concurrent requests together, so an SD card sees few writes. */
-const AT_ONCE = 250;
-const BATCH = 10_000;
+const CONCURRENT_REQUESTS = 250;
+const REQUESTS_PER_CHECK = 10_000;
 
 export async function forceRaftSnapshot(
   context: ApplyContext,
   { host, members }: ActionOf<'raft-snapshot'>,
 ): Promise<void> {
   const { signal, emit, profile } = context;
-  const ask = async (name: string, script: string, folder: string) => {
+  const runOnHost = async (name: string, script: string, folder: string) => {
     const options = { args: [folder], privileged: true, signal, timeoutMs: 300_000, label: t`inspect the Raft log` };
     return (await getTransport(context, name).exec(script, options)).stdout.toString();
   };
-  const found = await Promise.all(members.map(({ name, log }) => ask(name, 'grep -l QGET "$1"/*.wal', log)));
-  const affected = members.filter((_, index) => found[index] !== '');
+  const logsWithV2Requests = await Promise.all(
+    members.map(({ name, log }) => runOnHost(name, 'grep -l QGET "$1"/*.wal', log)),
+  );
+  const affected = members.filter((_, index) => logsWithV2Requests[index] !== '');
   if (affected.length === 0) return;
 
   const listSnapshots = () =>
-    Promise.all(affected.map(({ name, snapshots }) => ask(name, 'ls "$1"/*.snap', snapshots)));
+    Promise.all(affected.map(({ name, snapshots }) => runOnHost(name, 'ls "$1"/*.snap', snapshots)));
   const before = await listSnapshots();
   const count = Number(profile.etcd.extraArgs['snapshot-count']) || DEFAULT_SNAPSHOT_COUNT;
   const target = await getHealthTarget(context);
   // Deleting a key that does not exist goes through the log, and leaves the revision as it is.
   const key = `etcd-wizard/${randomUUID()}`;
-  for (let sent = 0; sent <= Math.max(count, DEFAULT_SNAPSHOT_COUNT) + BATCH; sent += BATCH) {
+  for (let sent = 0; sent <= Math.max(count, DEFAULT_SNAPSHOT_COUNT) + REQUESTS_PER_CHECK; sent += REQUESTS_PER_CHECK) {
     emit({ type: 'waiting', host, reason: t`${sent} of at most ${count} empty requests sent` });
     await changeCluster(
       target,
       async (client) => {
-        for (let done = 0; done < BATCH && !signal.aborted; done += AT_ONCE)
-          await Promise.all(Array.from({ length: AT_ONCE }, () => client.delete(key)));
+        for (let done = 0; done < REQUESTS_PER_CHECK && !signal.aborted; done += CONCURRENT_REQUESTS)
+          await Promise.all(Array.from({ length: CONCURRENT_REQUESTS }, () => client.delete(key)));
       },
       { signal },
     );

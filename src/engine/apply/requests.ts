@@ -20,17 +20,17 @@ export async function makeRequests(
 ): Promise<void> {
   const { mapWithKeyThreads } = await import('../../pki/keys.ts');
   const { createCsr } = await import('../../pki/leaf.ts');
-  const made = await mapWithKeyThreads(leaves, createCsr);
+  const csrs = await mapWithKeyThreads(leaves, createCsr);
   context.touched.add(host);
   if (folder === undefined) {
-    for (const { spec, keyPem } of made) await context.state.requests.saveClientKey(spec.commonName, keyPem);
+    for (const { spec, keyPem } of csrs) await context.state.requests.saveClientKey(spec.commonName, keyPem);
   } else {
     const root = { owner: 'root', group: 'root' };
     await putBundle(
       getTransport(context, host),
       {
         folders: [{ path: folder, mode: 0o700, ...root }],
-        files: made.map(({ spec, keyPem }) => ({
+        files: csrs.map(({ spec, keyPem }) => ({
           path: joinPendingKeyPath(folder, spec),
           content: Buffer.from(keyPem),
           mode: 0o600,
@@ -42,7 +42,7 @@ export async function makeRequests(
     );
   }
   const { stamp, profileArg, operation, afterSigning } = context;
-  await context.state.requests.save(made, {
+  await context.state.requests.save(csrs, {
     stamp,
     profileArg,
     command: getOwnCommand(operation),

@@ -46,7 +46,7 @@ export async function runScript(
     label: step,
     onLine: (line, stream) => {
       if (isProgress?.(line)) return;
-      // Package managers count up on one line. As on a terminal, its last state stays.
+      // Package managers redraw their progress on one line. As on a terminal, only its last state is shown.
       const text = line.trimEnd();
       context.emit({ type: 'log', host, stream, line: text.slice(text.lastIndexOf('\r') + 1) });
     },

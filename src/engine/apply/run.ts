@@ -43,7 +43,8 @@ export async function applyPlan(context: ApplyContext): Promise<void> {
   // Asks for a passphrase and detects an unusable key before any host is changed.
   if (actions.some((action) => action.kind === 'files' && needsCa(action))) await context.authority();
 
-  // Sent first, so that a failure occurs before any restart. Not all at once, since this machine sends every archive in full.
+  // Archives are sent first, so that a failure occurs before any restart. Only a few go at once, since this computer
+  // sends each in full.
   const sending = actions.filter((action) => action.kind === 'send-archive');
   await forEachHost(sending, (action) => prepare(context, action), SENDS_AT_ONCE);
 
@@ -59,57 +60,70 @@ async function applyRound(context: ApplyContext, all: readonly Action[]): Promis
   await takeOverHosts(context, takeOvers, (action) => prepare(context, action));
   const actions = all.filter((action) => !takeOvers.some(({ id }) => id === action.id));
   const turns = listTurns(actions);
-  const prepareHost = async (turn: Turn) => {
-    announceSteps(context, turn);
-    const steps = turn.steps.filter(({ kind }) => kind !== 'send-archive');
-    // Writing a few small files does not disturb the measurement, unlike an installation.
-    const isLast = ({ kind }: Action) => kind === 'files' || kind === 'measure-disk';
-    for (const action of steps) if (!isLast(action)) await prepare(context, action);
-    await forEachHost(steps.filter(isLast), (action) => prepare(context, action));
-  };
+  // The plan could not detect a quorum if the client certificate was missing or expired, so the members are asked again.
+  const restartsRunningMember = actions.some((action) => action.kind === 'restart' && action.wasRunning);
+  const serves = context.plan.state === 'running' || (restartsRunningMember && (await hasQuorum(context)));
+  const isFirstRound = actions.every((action) => getRound(action) === 1);
+  if (!serves && isFirstRound) await applyAllAtOnce(context, turns);
+  else await applyOneByOne(context, turns);
+}
 
-  // The plan could not detect a quorum if the client certificate was missing or expired.
-  const serves =
-    context.plan.state === 'running' ||
-    (actions.some((action) => action.kind === 'restart' && action.wasRunning) && (await hasQuorum(context)));
-  if (!serves && actions.every((action) => getRound(action) === 1)) {
-    const prepared: Turn[] = [];
-    const listStarts = (some: readonly Turn[]) => some.flatMap(({ start }) => start ?? []);
-    const together = listStarts(turns);
-    const before = await rememberMembers(context, together);
-    try {
-      await forEachHost(turns, async (turn) => {
-        await prepareHost(turn);
-        prepared.push(turn);
-      });
-    } catch (thrown) {
-      const isAtOnce = (await context.state.read()).rotation?.atOnce === true;
-      if (isAtOnce && !context.signal.aborted && prepared.length >= getQuorum(context.profile.hosts.length))
-        await startPrepared(context, listStarts(prepared), perform);
-      throw thrown;
-    }
-    if (together.length > 0)
-      await startOrGoBack(context, together, (starts) => startTogether(context, starts, perform, before));
-    return;
+/** Applies a host's steps, up to the start of its member. */
+async function prepareHost(context: ApplyContext, turn: Turn): Promise<void> {
+  announceSteps(context, turn);
+  const steps = turn.steps.filter(({ kind }) => kind !== 'send-archive');
+  // The files are written while the disk is measured. Unlike an installation, a few small files do not disturb the measurement.
+  const isLast = ({ kind }: Action) => kind === 'files' || kind === 'measure-disk';
+  for (const action of steps) if (!isLast(action)) await prepare(context, action);
+  await forEachHost(steps.filter(isLast), (action) => prepare(context, action));
+}
+
+const listStarts = (turns: readonly Turn[]): StartAction[] => turns.flatMap(({ start }) => start ?? []);
+
+/** Without a quorum to keep, all hosts are prepared in parallel, and their members start together. */
+async function applyAllAtOnce(context: ApplyContext, turns: readonly Turn[]): Promise<void> {
+  const preparedTurns: Turn[] = [];
+  const starts = listStarts(turns);
+  const baselines = await rememberMembers(context, starts);
+  try {
+    await forEachHost(turns, async (turn) => {
+      await prepareHost(context, turn);
+      preparedTurns.push(turn);
+    });
+  } catch (thrown) {
+    // If the CA is replaced at once, a majority that has the new files is started although another host has failed.
+    const replacesCaAtOnce = (await context.state.read()).rotation?.atOnce === true;
+    if (replacesCaAtOnce && !context.signal.aborted && preparedTurns.length >= getQuorum(context.profile.hosts.length))
+      await startPrepared(context, listStarts(preparedTurns), perform);
+    throw thrown;
   }
-  // To keep the quorum, hosts with a restart follow one by one with health checks between; the others run at once.
-  const quiet = turns.filter(({ start }) => start === undefined);
+  if (starts.length > 0)
+    await startOrGoBack(context, starts, (actions) => startTogether(context, actions, perform, baselines));
+}
+
+/** Hosts without a start come first. To keep the quorum, the others follow one by one, with health checks in between. */
+async function applyOneByOne(context: ApplyContext, turns: readonly Turn[]): Promise<void> {
+  const turnsWithoutStart = turns.filter(({ start }) => start === undefined);
   if (context.operation.isGradual) {
-    const served = await listServingMembers(context);
-    for (const turn of quiet) {
-      await prepareHost(turn);
-      if (served.includes(turn.host)) await assertMemberServes(context, turn.host);
+    const servingMembers = await listServingMembers(context);
+    for (const turn of turnsWithoutStart) {
+      await prepareHost(context, turn);
+      if (servingMembers.includes(turn.host)) await assertMemberServes(context, turn.host);
     }
-  } else await forEachHost(quiet, prepareHost);
+  } else await forEachHost(turnsWithoutStart, (turn) => prepareHost(context, turn));
   for (const [index, turn] of turns.entries()) {
     const { host, start } = turn;
     if (start === undefined) continue;
     if (start.kind === 'restart' && start.wasRunning) await assertQuorumWithout(context, host);
-    const before = await rememberMembers(context, [turn]);
-    await prepareHost(turn);
-    const later = turns.slice(index + 1).map((each) => each.host);
-    const excused = [...later.filter((name) => context.plan.down?.includes(name)), ...listLaterJoins(context, start)];
-    const startOnce = ([action = start]: readonly StartAction[]) => startMember(context, action, before, excused);
+    const baselines = await rememberMembers(context, [turn]);
+    await prepareHost(context, turn);
+    // The health check after this start does not wait for members that are down until a later step.
+    const laterHosts = turns.slice(index + 1).map((each) => each.host);
+    const excused = [
+      ...laterHosts.filter((name) => context.plan.down?.includes(name)),
+      ...listLaterJoins(context, start),
+    ];
+    const startOnce = ([action = start]: readonly StartAction[]) => startMember(context, action, baselines, excused);
     await perform(context, start, () => startOrGoBack(context, [start], startOnce));
   }
 }
@@ -144,7 +158,7 @@ const STEPS: Partial<Steps> = {
   'store-revocations': async (context) => storeRevocations(context, await getHealthTarget(context), false),
 };
 
-/** Each step takes the actions of its own kind. */
+/** Applies any action but a start, with the step for its kind: the operation's own, a job's, or else one of `STEPS`. */
 const prepare = (context: ApplyContext, action: Preparation): Promise<void> =>
   perform(context, action, async () => {
     const providers = [context.operation, ...(context.jobs ?? []), { steps: STEPS }];
@@ -170,7 +184,7 @@ async function perform(context: ApplyContext, action: Action, work: () => Promis
     await work();
   } catch (thrown) {
     const error = asWizardError(thrown);
-    // A full disk on this machine may be the cause, and keeps the journal from having it.
+    // The failure may be a full disk on this computer. Then the journal cannot be written either.
     await report('failed', error).catch(() => undefined);
     throw error;
   }

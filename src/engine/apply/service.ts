@@ -35,7 +35,7 @@ export function createServiceControl(
     { timeoutMs, signal }: { timeoutMs: number; signal?: AbortSignal },
     progress: RegExp | undefined,
   ) => {
-    let reported = '';
+    let lastReportedLine = '';
     return transport.exec(script, {
       args,
       privileged: true,
@@ -43,15 +43,18 @@ export function createServiceControl(
       signal,
       label,
       onLine: (line, stream) => {
-        if (stream !== 'stdout' || line === reported || !progress?.test(line)) return;
-        reported = line;
+        if (stream !== 'stdout' || line === lastReportedLine || !progress?.test(line)) return;
+        lastReportedLine = line;
         onState(transport.host, line);
       },
     });
   };
   const toSeconds = (ms: number) => String(Math.floor(ms / 1000));
 
-  /** Avoids a password check for every poll. systemd answers any account, unless the host has no D-Bus. */
+  /**
+   * Reads the service's state, without sudo where that needs a password for every poll. systemd answers any account,
+   * unless the host has no D-Bus.
+   */
   async function pollState(transport: Transport): Promise<string> {
     const { show, formatState } = findManager(transport);
     if (transport.privilege === 'sudo-password' && formatState) {
@@ -69,15 +72,15 @@ export function createServiceControl(
         onState(transport.host, `${name}: ${await pollState(transport)}`);
       }
     } catch {
-      // Ends with the start itself. An unreadable state must not fail it.
+      // The pause throws when the start has ended. An unreadable state must not fail the start either.
     }
   }
 
   const control: ServiceControl = {
     async start(transport, options) {
       const { name, start, progress, reasons } = findManager(transport);
-      const done = new AbortController();
-      const watching = progress ? undefined : watch(transport, name, done.signal);
+      const startEnded = new AbortController();
+      const watching = progress ? undefined : watch(transport, name, startEnded.signal);
       const command = start(options.restart ? 'restart' : 'start', toSeconds(options.timeoutMs));
       try {
         const { code, stderr } = await run(transport, command, options, progress);
@@ -89,7 +92,7 @@ export function createServiceControl(
           evidence: [...splitLines(stderr), ...(await control.logs(transport, 20))],
         });
       } finally {
-        done.abort();
+        startEnded.abort();
         await watching;
       }
     },

@@ -19,8 +19,8 @@ import { getTransport } from './context.ts';
 
 type Perform = (context: ApplyContext, action: Action, work: () => Promise<void>) => Promise<void>;
 
-/** Lines of every start and of level info, which would hide the cause. */
-const ROUTINE = /"level":"(info|debug)"|recognized and used environment variable/;
+/** Routine lines of etcd's log, which would hide the cause of a failure. */
+const ROUTINE_LOG_LINE = /"level":"(info|debug)"|recognized and used environment variable/;
 
 /** Time for a member to join: etcd waits for its peers, and a Pi with a slow SD card is slow. */
 const START_MS = 180_000;
@@ -28,7 +28,7 @@ const START_MS = 180_000;
 /** etcd opens its client port before it reads its data. If that is closed this long after the start, etcd has exited. */
 const LISTEN_MS = 30_000;
 
-/** What these members have to come back with. Call it before any step that may stop them. */
+/** Reads the state that these members must come back with. Call it before any step that may stop them. */
 export const rememberMembers = (context: ApplyContext, members: readonly { host: string }[]): Promise<Baselines> =>
   readBaselines(
     context,
@@ -44,7 +44,7 @@ export async function startTogether(
   context: ApplyContext,
   actions: readonly StartAction[],
   perform: Perform,
-  before: Baselines,
+  baselines: Baselines,
 ): Promise<void> {
   const failed = new AbortController();
   const signal = AbortSignal.any([context.signal, failed.signal]);
@@ -66,7 +66,7 @@ export async function startTogether(
   // Members that were abandoned because another failed are not the cause.
   const cause = errors.find((error) => error.code !== 'interrupted');
   if (cause) throw await addLogs(context, cause);
-  assertVersions(context, actions, await waitForMembers(context, before));
+  assertVersions(context, actions, await waitForMembers(context, baselines));
 }
 
 /**
@@ -90,17 +90,20 @@ export async function startPrepared(
 export async function startMember(
   context: ApplyContext,
   action: StartAction,
-  before: Baselines,
+  baselines: Baselines,
   excused: readonly string[] = [],
 ): Promise<void> {
   const health = await explainFailure(context, async () => {
     await startService(context, action, context.signal);
-    return await waitForHealth(context, before, excused, watchPort(action.host));
+    return await waitForHealth(context, baselines, excused, watchPort(action.host));
   });
   assertVersions(context, [action], health);
 }
 
-/** A service manager reports a start as done if etcd runs for a moment, and then restarts it each time that it exits. */
+/**
+ * Returns a check that fails once the member's port has stayed closed for too long. A service manager reports a start
+ * as done if etcd runs for a moment, and then restarts it each time that it exits.
+ */
 function watchPort(host: string): (links: readonly Link[]) => void {
   const deadline = performance.now() + LISTEN_MS;
   return (links) => {
@@ -114,14 +117,17 @@ function watchPort(host: string): (links: readonly Link[]) => void {
   };
 }
 
-/** @throws WizardError `install` if a member does not run the etcd that the plan has for it: the others would get no other one either */
+/**
+ * @throws WizardError `install` if a member does not run the planned version. The run stops, since the other hosts
+ * would fail alike
+ */
 function assertVersions({ plan }: ApplyContext, actions: readonly StartAction[], { members }: ClusterHealth): void {
   for (const { host, version } of actions) {
     const running = members.find(({ name }) => name === host)?.sample.version;
     if (version === undefined || running === undefined) continue;
     const difference = compareVersions(running, version);
     const installation = plan.actions.find((action) => action.host === host && action.kind === 'install-package');
-    // The repositories may have got a later one since the plan.
+    // The package repositories may have got a later version since the plan was made.
     if (difference === 0 || (installation && difference > 0)) continue;
     throw new WizardError('install', t`${host} runs etcd ${running}, not ${version}.`, {
       host,
@@ -156,24 +162,28 @@ async function explainFailure<T>(context: ApplyContext, work: () => Promise<T>):
 /** An election, as after the restart of the leader, ends within seconds and says nothing about the quorum. */
 const ELECTION_MS = 5000;
 
-/** @throws WizardError `quorum` when the cluster would lose its quorum without this member */
+/**
+ * Checks with the real members that the quorum survives a restart. Every restart of a running member of a saved cluster
+ * passes here.
+ * @throws WizardError `quorum` when the cluster would lose its quorum without this member
+ */
 export async function assertQuorumWithout(context: ApplyContext, host: string): Promise<void> {
-  const until = performance.now() + ELECTION_MS;
+  const deadline = performance.now() + ELECTION_MS;
   for (;;) {
     // Members that this run skips count for the quorum, too.
     const health = await sampleCluster(await getWholeTarget(context));
-    const others = health.members.filter(
+    const otherServing = health.members.filter(
       (member) => member.name !== host && member.up && member.sample.quorumRead,
     ).length;
-    const needed = getQuorum(health.total);
+    const quorumSize = getQuorum(health.total);
     // With one or two members every restart interrupts the quorum, which the plan has announced.
-    const unavoidable = health.total - needed === 0 && others === health.total - 1;
-    if (others >= needed || unavoidable) return;
-    if (performance.now() > until)
+    const isOutageUnavoidable = health.total - quorumSize === 0 && otherServing === health.total - 1;
+    if (otherServing >= quorumSize || isOutageUnavoidable) return;
+    if (performance.now() > deadline)
       throw new WizardError('quorum', t`${host} cannot be restarted now: the cluster would lose quorum.`, {
         host,
         step: 'restart',
-        why: t`${health.quorum}. Without ${host}, ${others} of ${health.total} would remain; quorum needs ${needed}.`,
+        why: t`${health.quorum}. Without ${host}, ${otherServing} of ${health.total} would remain; quorum needs ${quorumSize}.`,
         next: [t`Bring up the other members first:`, `etcd-wizard health ${context.profileArg}`],
       });
     await pause(500, context.signal);
@@ -209,20 +219,23 @@ export async function assertMemberServes(context: ApplyContext, host: string): P
  * Waits until all members take part, as after a start by something else.
  * @throws WizardError `quorum`, with what their logs say; `proof` if a member is not what it was before
  */
-export const waitForMembers = (context: ApplyContext, before: Baselines): Promise<ClusterHealth> =>
-  explainFailure(context, () => waitForHealth(context, before));
+export const waitForMembers = (context: ApplyContext, baselines: Baselines): Promise<ClusterHealth> =>
+  explainFailure(context, () => waitForHealth(context, baselines));
 
-/** Every start of a member ends here. */
+/**
+ * Waits for the cluster's health, and checks that the started members have come back as themselves. Every wait after a
+ * start ends here.
+ */
 async function waitForHealth(
   context: ApplyContext,
-  before: Baselines,
+  baselines: Baselines,
   excused: readonly string[] = [],
   assertRunning?: (links: readonly Link[]) => void,
 ): Promise<ClusterHealth> {
   const { signal, emit } = context;
   const target = await getHealthTarget(context);
   const members = target.members.filter(({ name }) => !excused.includes(name));
-  const assertSame = watchReturn(context, before);
+  const assertSame = watchReturn(context, baselines);
   const inspect = (links: readonly Link[]) => {
     assertRunning?.(links);
     return assertSame(links);
@@ -266,33 +279,43 @@ async function addLogs(context: ApplyContext, error: WizardError): Promise<Wizar
   if (error.code === 'connect') return error;
   const logs = await readMemberLogs(context);
   const { explainLogs } = await import('../../doctor/explain.ts');
-  const fatal = await findFatalLine(context, error.host);
+  const fatalLine = await findFatalLine(context, error.host);
   // The other members only log that this one is gone.
-  const meaning = explainLogs(fatal ? logs.filter(({ host }) => host === error.host) : logs, context.profileArg);
+  const explanations = explainLogs(
+    fatalLine ? logs.filter(({ host }) => host === error.host) : logs,
+    context.profileArg,
+  );
   return error.extend({
-    why: [...meaning.map(({ sentence }) => sentence), ...(fatal ? [t`etcd’s last error: ${fatal}`] : [])].join(' '),
-    next: meaning.flatMap(({ next }) => next),
+    why: [
+      ...explanations.map(({ sentence }) => sentence),
+      ...(fatalLine ? [t`etcd’s last error: ${fatalLine}`] : []),
+    ].join(' '),
+    next: explanations.flatMap(({ next }) => next),
     evidence: logs.flatMap(({ host, lines }) =>
       lines
-        .filter((line) => !ROUTINE.test(line))
+        .filter((line) => !ROUTINE_LOG_LINE.test(line))
         .slice(-8)
         .map((line) => `${host}: ${line}`),
     ),
   });
 }
 
-const FATAL = /"level":"(?:fatal|panic)"|\bpanic: | C \| /;
-const FIRST_LINE = /"msg":"Running: "|etcd Version: |"msg":"starting an etcd server"/;
+const FATAL_LOG_LINE = /"level":"(?:fatal|panic)"|\bpanic: | C \| /;
+const STARTUP_LOG_LINE = /"msg":"Running: "|etcd Version: |"msg":"starting an etcd server"/;
 
-/** A stack trace, and the next attempt to start, push it out of the last lines. */
+/**
+ * etcd's last fatal message. It needs a longer piece of the log, because a stack trace and the next attempt to start
+ * push it out of the last lines.
+ */
 async function findFatalLine({ transports, service }: ApplyContext, host = ''): Promise<string | undefined> {
   const transport = transports.get(host);
   const lines = (transport && (await service.logs(transport, 300).catch(() => undefined))) ?? [];
-  const index = lines.findLastIndex((line) => FATAL.test(line));
-  const later = lines.slice(index + 1);
-  // It belongs to an earlier failure if etcd has served, or started more than once, since then.
-  if (later.some((line) => line.includes('ready to serve')) || later.filter((line) => FIRST_LINE.test(line)).length > 2)
-    return undefined;
+  const index = lines.findLastIndex((line) => FATAL_LOG_LINE.test(line));
+  const laterLines = lines.slice(index + 1);
+  // The message belongs to an earlier failure if etcd has served, or started more than once, since then.
+  const hasServedSince = laterLines.some((line) => line.includes('ready to serve'));
+  const startupLines = laterLines.filter((line) => STARTUP_LOG_LINE.test(line));
+  if (hasServedSince || startupLines.length > 2) return undefined;
   const message = lines[index]?.replace(/^.*?(?="msg":|panic: )/, '').replace(/,"stacktrace":.*|}$/, '');
   return message && cleanLine(message.slice(0, 400));
 }

@@ -32,14 +32,14 @@ export async function takeOverHosts(
   actions: readonly TakeOver[],
   run: (action: TakeOver) => Promise<void>,
 ): Promise<void> {
-  const enabled = await checkAll(context, actions);
-  const begun: TakeOver[] = [];
+  const enabledServices = await checkAll(context, actions);
+  const begunActions: TakeOver[] = [];
   for (const action of actions) {
-    begun.push(action);
+    begunActions.push(action);
     try {
       await run(action);
     } catch (thrown) {
-      throw await putBack(context, begun, enabled, asWizardError(thrown));
+      throw await putBack(context, begunActions, enabledServices, asWizardError(thrown));
     }
   }
 }
@@ -49,14 +49,14 @@ export async function takeOverHosts(
  * @returns the services that start at boot, as ids of their actions @throws WizardError `remote` if data cannot be moved
  */
 async function checkAll(context: ApplyContext, actions: readonly TakeOver[]): Promise<ReadonlySet<string>> {
-  const enabled = new Set<string>();
+  const enabledServices = new Set<string>();
   for (const action of actions) {
     const { host, id } = action;
     const [script, ...args] =
       action.kind === 'move-aside' ? [CHECK_MOVE, action.from, action.to] : [IS_ENABLED, action.service];
     const options = { args, privileged: true, timeoutMs: MOVE_MS, signal: context.signal, label: t`check` };
     const { code, stdout } = await getTransport(context, host).exec(script, options);
-    if (action.kind === 'stop-foreign' && code === 0) enabled.add(id);
+    if (action.kind === 'stop-foreign' && code === 0) enabledServices.add(id);
     if (action.kind === 'move-aside' && code !== 0)
       throw new WizardError(
         'remote',
@@ -68,33 +68,35 @@ async function checkAll(context: ApplyContext, actions: readonly TakeOver[]): Pr
         },
       );
   }
-  return enabled;
+  return enabledServices;
 }
 
 /** @returns the error, with what became of the stopped etcds */
 async function putBack(
   context: ApplyContext,
-  begun: readonly TakeOver[],
-  enabled: ReadonlySet<string>,
+  begunActions: readonly TakeOver[],
+  enabledServices: ReadonlySet<string>,
   error: WizardError,
 ): Promise<WizardError> {
-  // Also after an interruption.
-  const after = { ...context, signal: new AbortController().signal };
-  const failed = new Set<string>();
+  // The rollback gets a new signal, because it must also run after an interruption.
+  const uninterruptibleContext = { ...context, signal: new AbortController().signal };
+  const failedHosts = new Set<string>();
   /** By host: where its data is that could not be moved back. */
   const withoutData = new Map<string, string>();
-  for (const action of begun.toReversed()) {
+  for (const action of begunActions.toReversed()) {
     // Started without its data, etcd would make new data in their place, and serve clients from that.
     if (action.kind === 'stop-foreign' && withoutData.has(action.host)) continue;
-    await undo(after, action, enabled.has(action.id)).catch(() => {
-      failed.add(action.host);
+    await undo(uninterruptibleContext, action, enabledServices.has(action.id)).catch(() => {
+      failedHosts.add(action.host);
       if (action.kind === 'move-aside') withoutData.set(action.host, action.to);
     });
   }
-  const hosts = [...new Set(begun.map(({ host }) => host))].filter((host) => !failed.has(host));
+  const hosts = [...new Set(begunActions.map(({ host }) => host))].filter((host) => !failedHosts.has(host));
   const lines = [
     ...(hosts.length > 0 ? [t`etcd on ${formatList(hosts)} is running again as before.`] : []),
-    ...(failed.size > 0 ? [t`etcd on ${formatList([...failed])} could not be restarted; its data is kept.`] : []),
+    ...(failedHosts.size > 0
+      ? [t`etcd on ${formatList([...failedHosts])} could not be restarted; its data is kept.`]
+      : []),
     ...[...withoutData].map(([host, folder]) => t`The files moved on ${host} are in ${folder}.`),
   ];
   return error.extend({ why: lines.join(' ') });

@@ -1,3 +1,4 @@
+/** The `users` action: makes etcd's own users and roles match the profile, or turns authentication off. */
 import { t } from '../../base/language.ts';
 import { isManaged, listStepsBack, listUserSteps, switchOff } from '../../etcd/users.ts';
 import type { EndpointClient } from '../../etcd-client/endpoint.ts';
@@ -7,23 +8,27 @@ import { listWantedUsers } from '../../plan/users.ts';
 import type { ApplyContext } from '../options.ts';
 import { changeThroughApi } from './members.ts';
 
-/** Compares again: an interrupted run may have done a part, and a restored snapshot has brought others. @throws WizardError */
+/**
+ * Reads etcd's users again instead of following the plan: an interrupted run may have done a part, and a restored
+ * snapshot brings its own.
+ * @throws WizardError
+ */
 export async function setUsers(context: ApplyContext, action: ActionOf<'users'>): Promise<void> {
   const { profile, state, operation } = context;
-  const wanted = listWantedUsers(profile);
+  const wantedUsers = listWantedUsers(profile);
   const change = async (client: EndpointClient) => {
     const isOn = await client.usesAuth();
     if (action.pauses) {
       if (isOn) await changeUsers(client, switchOff());
       return;
     }
-    const present = await readUsers(client);
-    const steps = wanted
-      ? listUserSteps(wanted, present, { isOn, removes: operation.allowed.off === undefined })
-      : isManaged(present)
-        ? listStepsBack(present)
-        : [];
-    for (const step of steps)
+    const presentUsers = await readUsers(client);
+    const listSteps = () => {
+      if (wantedUsers)
+        return listUserSteps(wantedUsers, presentUsers, { isOn, removes: operation.allowed.off === undefined });
+      return isManaged(presentUsers) ? listStepsBack(presentUsers) : [];
+    };
+    for (const step of listSteps())
       await changeUsers(client, step, step.passwordOf && (await state.clients.readPassword(step.passwordOf)));
   };
   const refused = t`etcd’s users could not be updated.`;

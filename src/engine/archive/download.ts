@@ -61,17 +61,17 @@ async function receive(
   maxBytes: number,
   { signal, onProgress }: DownloadOptions,
 ): Promise<{ bytes: Buffer; end: string }> {
-  // fetch() has no option for it.
+  // fetch() has no option for this timeout, so it is set for the whole process.
   setDefaultAutoSelectFamilyAttemptTimeout(ADDRESS_ATTEMPT_MS);
-  const silent = new AbortController();
-  const timer = setTimeout(() => silent.abort(new Error(t`no data received for ${SILENCE_MS / 1000} s`)), SILENCE_MS);
+  const stalled = new AbortController();
+  const timer = setTimeout(() => stalled.abort(new Error(t`no data received for ${SILENCE_MS / 1000} s`)), SILENCE_MS);
   try {
     const response = await fetch(url, {
-      signal: AbortSignal.any([signal, silent.signal]),
+      signal: AbortSignal.any([signal, stalled.signal]),
       headers: { 'accept-encoding': 'identity' },
     });
     if (!response.ok) throw new StatusError(response.status);
-    const length = Number(response.headers.get('content-length') ?? Number.NaN);
+    const announcedLength = Number(response.headers.get('content-length') ?? Number.NaN);
     const chunks: Uint8Array[] = [];
     let received = 0;
     for await (const chunk of response.body ?? []) {
@@ -79,9 +79,9 @@ async function receive(
       chunks.push(chunk);
       received += chunk.length;
       if (received > maxBytes) throw new Error(t`the download is far too large`);
-      onProgress?.(received, Number.isNaN(length) ? undefined : length);
+      onProgress?.(received, Number.isNaN(announcedLength) ? undefined : announcedLength);
     }
-    if (received < length) throw new Error(t`the download was cut short`);
+    if (received < announcedLength) throw new Error(t`the download was cut short`);
     return { bytes: Buffer.concat(chunks), end: response.url };
   } catch (cause) {
     if (signal.aborted) throw new WizardError('interrupted', t`Interrupted while downloading ${url}.`, { cause });
@@ -108,7 +108,7 @@ function getReason(error: unknown): string {
 export const mentionProxy = (environment: Readonly<Record<string, string | undefined>>): string =>
   PROXY_VARIABLES.some((name) => environment[name]) ? t` The proxy set in the environment is not used.` : '';
 
-/** The checksums are small, and lie beside the archives. */
+/** To test a download, only the small checksum file beside the archives is fetched. */
 const CHECK_MS = 5_000;
 
 /** @returns `problem`: why a release of etcd cannot be downloaded; '' if it can */
@@ -117,14 +117,14 @@ export async function findDownloadProblem(
   environment: Parameters<typeof toMirror>[1],
   signal: AbortSignal,
 ): Promise<{ problem: string; isUnpublished: boolean }> {
-  const late = AbortSignal.timeout(CHECK_MS);
+  const timeout = AbortSignal.timeout(CHECK_MS);
   try {
     const url = toMirror(`${RELEASES_URL}/v${version}/SHA256SUMS`, environment);
-    await fetchText(url, { signal: AbortSignal.any([signal, late]) });
+    await fetchText(url, { signal: AbortSignal.any([signal, timeout]) });
     return { problem: '', isUnpublished: false };
   } catch (thrown) {
     const { message, why = '' } = asWizardError(thrown);
-    const reason = late.aborted ? t`The server is not responding: this computer may be offline.` : why || message;
+    const reason = timeout.aborted ? t`The server is not responding: this computer may be offline.` : why || message;
     return { problem: reason + mentionProxy(environment), isUnpublished: isNotFound(thrown) };
   }
 }

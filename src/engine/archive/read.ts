@@ -31,50 +31,76 @@ const createArchiveError = (why: string, cause?: unknown): WizardError =>
  * @throws WizardError `bad-input` with `why` in one sentence
  */
 export async function readArchive(archive: Buffer, arch: string): Promise<ArchiveContents> {
-  const found = new Map<string, { top: string; size: number; head: Buffer }>();
   const tar = extract();
-  let bytes = 0;
-  let entries = 0;
-  const reading = (async () => {
-    for await (const entry of tar) {
-      const { name, type = 'file', size = 0 } = entry.header;
-      entries += 1;
-      bytes += size;
-      if (entries > MAX_ENTRIES || bytes > MAX_UNPACKED)
-        throw createArchiveError(t`It is far larger than an etcd release.`);
-      if (name.startsWith('/') || name.split('/').includes('..'))
-        throw createArchiveError(t`It contains "${name}", a path outside the extraction directory.`);
-      const [top = '', program = '', ...deeper] = posix.normalize(name).split('/');
-      // Hosts unpack only the programs. Other entries may be anything: the documentation of 3.3 and 3.4 has a symlink.
-      const isUnpacked = (PROGRAMS as readonly string[]).includes(program);
-      if (isUnpacked && type !== 'file' && type !== 'directory')
-        throw createArchiveError(t`It contains a ${type} ("${name}") instead of a binary.`);
-      const wanted = isUnpacked && type === 'file' && deeper.length === 0;
-      if (wanted && found.has(program)) throw createArchiveError(t`It contains ${program} twice.`);
-      if (wanted && name !== `${top}/${program}`)
-        throw createArchiveError(t`Its file names ("${name}") do not match an etcd release.`);
-      const head: Buffer[] = [];
-      let have = 0;
-      for await (const chunk of entry as AsyncIterable<Buffer>) {
-        if (have < ELF_HEAD) head.push(chunk);
-        have += chunk.length;
-      }
-      if (wanted) found.set(program, { top, size, head: Buffer.concat(head).subarray(0, ELF_HEAD) });
-    }
-  })();
+  const found = new Map<string, FoundProgram>();
+  const reading = collectPrograms(tar, found);
   const gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
   const results = await Promise.allSettled([pipeline(Readable.from(archive), gunzip, tar), reading]);
   const failures = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as unknown] : []));
-  const judged = failures.find((failure) => failure instanceof WizardError);
-  if (judged !== undefined) throw judged;
+  const ownError = failures.find((failure) => failure instanceof WizardError);
+  if (ownError !== undefined) throw ownError;
   if (failures.length > 0) throw explainReadError(failures[0]);
   return describeContents(found, arch);
 }
 
-function describeContents(
-  found: ReadonlyMap<string, { top: string; size: number; head: Buffer }>,
-  arch: string,
-): ArchiveContents {
+interface FoundProgram {
+  /** The archive's top-level folder that has the program. */
+  top: string;
+  size: number;
+  /** The first bytes, which name the binary's architecture. */
+  head: Buffer;
+}
+
+/** Reads every entry, and adds etcd's programs to `found`. */
+async function collectPrograms(tar: ReturnType<typeof extract>, found: Map<string, FoundProgram>): Promise<void> {
+  let bytes = 0;
+  let entries = 0;
+  for await (const entry of tar) {
+    const { name, type = 'file', size = 0 } = entry.header;
+    entries += 1;
+    bytes += size;
+    if (entries > MAX_ENTRIES || bytes > MAX_UNPACKED)
+      throw createArchiveError(t`It is far larger than an etcd release.`);
+    const match = identifyProgram(name, type, found);
+    const head = await readHead(entry as AsyncIterable<Buffer>);
+    if (match) found.set(match.program, { top: match.top, size, head });
+  }
+}
+
+/**
+ * @returns undefined for an entry that is none of etcd's programs
+ * @throws WizardError for an entry that is unsafe to unpack
+ */
+function identifyProgram(
+  name: string,
+  type: string | null,
+  found: ReadonlyMap<string, FoundProgram>,
+): { top: string; program: string } | undefined {
+  if (name.startsWith('/') || name.split('/').includes('..'))
+    throw createArchiveError(t`It contains "${name}", a path outside the extraction directory.`);
+  const [top = '', program = '', ...deeperParts] = posix.normalize(name).split('/');
+  // Hosts unpack only the programs. Other entries may be anything: the documentation of 3.3 and 3.4 has a symlink.
+  if (!(PROGRAMS as readonly string[]).includes(program) || type === 'directory') return undefined;
+  if (type !== 'file') throw createArchiveError(t`It contains a ${type} ("${name}") instead of a binary.`);
+  if (deeperParts.length > 0) return undefined;
+  if (found.has(program)) throw createArchiveError(t`It contains ${program} twice.`);
+  if (name !== `${top}/${program}`)
+    throw createArchiveError(t`Its file names ("${name}") do not match an etcd release.`);
+  return { top, program };
+}
+
+/** Reads the entry to its end, as tar-stream requires, and keeps only its first bytes. */
+async function readHead(entry: AsyncIterable<Buffer>): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let length = 0;
+  for await (const chunk of entry) {
+    if (length < ELF_HEAD) chunks.push(chunk);
+    length += chunk.length;
+  }
+  return Buffer.concat(chunks).subarray(0, ELF_HEAD);
+}
+
+function describeContents(found: ReadonlyMap<string, FoundProgram>, arch: string): ArchiveContents {
   const missing = REQUIRED_PROGRAMS.filter((program) => !found.has(program));
   if (missing.length > 0)
     throw createArchiveError(t`Its top-level directory does not contain ${formatAlternatives(missing)}.`);
@@ -83,11 +109,11 @@ function describeContents(
   if (tops.size > 1 || !/^[A-Za-z0-9][A-Za-z0-9._+-]{0,99}$/.test(top))
     throw createArchiveError(t`Its binaries are not in a single directory, unlike those of an etcd release.`);
   for (const [program, { head }] of found) {
-    const is = readElfArch(head);
-    if (is === undefined) throw createArchiveError(t`Its ${program} is not a Linux binary.`);
-    if (is !== arch)
+    const actualArch = readElfArch(head);
+    if (actualArch === undefined) throw createArchiveError(t`Its ${program} is not a Linux binary.`);
+    if (actualArch !== arch)
       throw createArchiveError(
-        t`Its ${program} is built for ${is === 'unknown' ? t`another architecture` : is}, but the profile specifies ${arch}.`,
+        t`Its ${program} is built for ${actualArch === 'unknown' ? t`another architecture` : actualArch}, but the profile specifies ${arch}.`,
       );
   }
   const version = parseReleaseName(top)?.version;

@@ -70,7 +70,7 @@ const PROGRESS_INTERVAL_MS = 3000;
 const MIB = 2 ** 20;
 
 export function createArchiveSource(options: ArchiveSourceOptions): ArchiveSource {
-  const held = new Map<ReleasedArch, ExaminedArchive>();
+  const examinedArchives = new Map<ReleasedArch, ExaminedArchive>();
   return {
     async examine(needed, recorded = {}, isSetup = false) {
       const findings: ArchivesFacts['findings'] = [];
@@ -85,33 +85,43 @@ export function createArchiveSource(options: ArchiveSourceOptions): ArchiveSourc
             findings.push(refusePlainHttp(hosts, url));
             continue;
           }
-          const known = held.get(arch) ?? (await examineArchive(options, entry, recorded[arch]));
-          held.set(arch, known);
+          const known = examinedArchives.get(arch) ?? (await examineArchive(options, entry, recorded[arch]));
+          examinedArchives.set(arch, known);
           found[arch] = known.fact;
         } catch (thrown) {
-          const { code, message: what, why = '', next } = asWizardError(thrown);
-          if (code === 'interrupted' || code === 'bug') throw thrown;
-          // A release that the hosts already got stays.
-          const mayChange = isSetup && Object.keys(recorded).length === 0;
-          const offer = mayChange && isNotFound(thrown) ? await offerPreviousRelease(options, entry) : undefined;
-          const manual = code === 'install' ? adviseOnManualDownload(options, entry) : undefined;
-          findings.push(
-            stop(
-              'archive',
-              hosts,
-              offer ?? { what, why: why + (manual?.why ?? ''), remedy: manual?.remedy ?? [...next] },
-            ),
-          );
+          // Once an earlier run has recorded an archive, the hosts may have that release, so no other one is offered.
+          const canChangeRelease = isSetup && Object.keys(recorded).length === 0;
+          findings.push(stop('archive', hosts, await describeFailure(options, entry, thrown, canChangeRelease)));
         }
       }
       return { found, findings };
     },
     bytes(arch) {
-      const known = held.get(arch);
+      const known = examinedArchives.get(arch);
       if (known === undefined) throw new WizardError('bug', t`The archive for ${arch} was not inspected.`);
       return known.bytes;
     },
   };
+}
+
+/**
+ * The text of the finding about an unusable archive.
+ * @throws the same error if it is an interruption or a bug
+ */
+async function describeFailure(
+  options: ArchiveSourceOptions,
+  entry: Entry,
+  thrown: unknown,
+  canChangeRelease: boolean,
+) {
+  const { code, message: what, why = '', next } = asWizardError(thrown);
+  if (code === 'interrupted' || code === 'bug') throw thrown;
+  const offer = canChangeRelease && isNotFound(thrown) ? await offerPreviousRelease(options, entry) : undefined;
+  if (offer) return offer;
+  const isDownloadFailure = code === 'install';
+  if (!isDownloadFailure) return { what, why, remedy: [...next] };
+  const advice = adviseOnManualDownload(options, entry);
+  return { what, why: why + advice.why, remedy: advice.remedy };
 }
 
 /** A checksum fetched over the same insecure connection protects nothing. */
@@ -130,23 +140,20 @@ async function examineArchive(
   const { path = '', arch } = entry;
   const source = getArchiveSource(entry);
   const url = entry.url && toMirror(entry.url, options.environment);
-  const decided = recorded?.source === source ? recorded.sha256 : undefined;
-  const wanted = entry.sha256 ?? decided ?? (await readChecksum(options, { url, path }));
-  const bytes = url === undefined ? await readLocal(options, path) : await fetchArchive(options, url, wanted);
+  const recordedSum = recorded?.source === source ? recorded.sha256 : undefined;
+  const expectedSum = entry.sha256 ?? recordedSum ?? (await readChecksum(options, { url, path }));
+  const bytes = url === undefined ? await readLocal(options, path) : await fetchArchive(options, url, expectedSum);
   const sum = sha256(bytes);
   const contents = await readArchive(bytes, arch).catch(asWizardError);
   const problem = contents instanceof WizardError ? contents.why : undefined;
-  if (sum !== wanted) {
-    const whose =
-      entry.sha256 !== undefined
-        ? t`the profile specifies`
-        : decided
-          ? t`an earlier run recorded`
-          : t`SHA256SUMS lists`;
+  if (sum !== expectedSum) {
+    let sumOrigin = t`SHA256SUMS lists`;
+    if (entry.sha256 !== undefined) sumOrigin = t`the profile specifies`;
+    else if (recordedSum) sumOrigin = t`an earlier run recorded`;
     throw new WizardError('bad-input', t`${source} does not match the expected SHA-256 checksum.`, {
       why: isWebPage(bytes.toString('latin1', 0, 512))
         ? t`The server sent a web page, not an archive.`
-        : t`${problem === undefined ? '' : `${problem} `}Its checksum is ${sum}; ${whose} ${wanted}.`,
+        : t`${problem === undefined ? '' : `${problem} `}Its checksum is ${sum}; ${sumOrigin} ${expectedSum}.`,
       next: [
         url === undefined
           ? t`Download it again from the official etcd releases.`
@@ -221,8 +228,8 @@ async function fetchArchive(
   url: string,
   sum: string,
 ): Promise<Buffer> {
-  const kept = join(cacheDir, 'archives', `${sum}.tar.gz`);
-  const cached = await readFile(kept).catch(() => undefined);
+  const cachePath = join(cacheDir, 'archives', `${sum}.tar.gz`);
+  const cached = await readFile(cachePath).catch(() => undefined);
   if (cached !== undefined && sha256(cached) === sum) return cached;
   const name = getFileName(url);
   emit({ type: 'note', text: t`Downloading ${name} to this computer.`, transient: true });
@@ -235,16 +242,19 @@ async function fetchArchive(
       if (Date.now() - reportedAt < PROGRESS_INTERVAL_MS) return;
       reportedAt = Date.now();
       hasReported = true;
-      const of = total === undefined ? '' : t` of ${Math.ceil(total / MIB)}`;
-      report(`${name}: ${Math.floor(received / MIB)}${of} MiB`);
+      const ofTotal = total === undefined ? '' : t` of ${Math.ceil(total / MIB)}`;
+      report(`${name}: ${Math.floor(received / MIB)}${ofTotal} MiB`);
     },
   });
-  if (sha256(bytes) === sum) await writeAtomic(kept, bytes, 0o600);
+  if (sha256(bytes) === sum) await writeAtomic(cachePath, bytes, 0o600);
   if (hasReported) report(t`${name} downloaded`);
   return bytes;
 }
 
-/** The profile's version is the user's to change. @returns undefined for another URL than a release's, or without a previous release */
+/**
+ * Proposes the previous release if the profile's is not published. Only the user may change the profile's version.
+ * @returns undefined if the URL is not an official release's, or there is no previous release
+ */
 async function offerPreviousRelease(options: ArchiveSourceOptions, { url }: Entry) {
   const { version = '' } = options.profile.etcd;
   if (!listReleaseArchives(version).some((each) => each.url === url)) return undefined;

@@ -1,3 +1,4 @@
+/** Writes tar archives: a small compressed one in memory, or a stream of large files. */
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';

@@ -22,17 +22,22 @@ export async function verifyBoot(
   await forEachHost([...transports], async ([host, transport]) => {
     const { init } = transport;
     const layout = getLayout(profile, { name: host, init });
-    const former = adopted?.[host]?.service;
-    if (former !== undefined && former !== layout.serviceName) return;
-    const args = listBootServices(profile, layout, jobs);
-    // The facts script makes the same check.
+    const adoptedService = adopted?.[host]?.service;
+    if (adoptedService !== undefined && adoptedService !== layout.serviceName) return;
+    const bootServices = listBootServices(profile, layout, jobs);
+    // The facts that were read after the run already show this, and save a round trip.
     const services = factsAfterRun.find((facts) => facts.host === host)?.services;
-    if (services && args.every((name) => services[name]?.enabled)) return;
-    const { stdout } = await transport.exec(SCRIPT, { args, privileged: true, signal, label: t`next boot` });
+    if (services && bootServices.every((name) => services[name]?.enabled)) return;
+    const { stdout } = await transport.exec(SCRIPT, {
+      args: bootServices,
+      privileged: true,
+      signal,
+      label: t`next boot`,
+    });
     const missing = stdout
       .toString()
       .split('\n')
-      .filter((name) => args.includes(name));
+      .filter((name) => bootServices.includes(name));
     if (missing.length === 0) return;
     throw new WizardError('proof', describeMissingStart(host, missing.join(', ')), {
       host,

@@ -1,4 +1,5 @@
-## Prints the names that the next boot does not start. A timer that the plan left out for lack of its secret has a warning there.
+## Prints those of the services in the arguments that the next boot would not start. A timer without a unit file is skipped: the plan
+## has left it out for lack of its secret, and has warned of that.
 . ../../hosts/scripts/starts-at-boot.sh
 
 for name in "$@"; do

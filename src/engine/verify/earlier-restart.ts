@@ -1,6 +1,7 @@
 /**
- * Reports what an earlier run left uncompared. Its record never stops a member or fails a run: the owner may have restored a backup
- * since, with etcdctl or from another computer.
+ * Finishes a comparison that an earlier run left open: it restarted members, but ended before it saw them come back
+ * with their data. Every plan passes here, through `makePlan`. Such an older record only warns, and never stops a
+ * member or fails a run, because the user may have restored a backup since, with etcdctl or from another computer.
  */
 
 import { formatList } from '../../base/format.ts';
@@ -41,7 +42,7 @@ export async function withEarlierRestart(options: ConvergeOptions, members: Memb
   return { ...plan, uncompared: earlier, findings: [...plan.findings, ...warnOfUncompared(plan, earlier)] };
 }
 
-/** Call it once the plan is accepted. */
+/** Deletes the earlier run's record, unless its comparison is still open. Call it once the plan is accepted. */
 export async function settleEarlierRestart({ state }: ConvergeOptions, plan: Plan): Promise<void> {
   if (plan.uncompared === undefined) await forgetBeforeRestart(state);
 }

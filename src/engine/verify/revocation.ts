@@ -24,7 +24,7 @@ export async function verifyRevocation(
   const credentials = await state.clients.readRevoked();
   // Only a replay brings the list to all members.
   if (credentials === undefined || postponesOtherWork(operation) || isRenewal(operation)) return [];
-  // It stays in use until an external CA has signed another one.
+  // This computer still uses the revoked certificate until an external CA has signed another one.
   if ((await readClientCredentials(profile, state))?.certPem === credentials.certPem) return [];
   const { serial, notAfter } = inspectCertificate(credentials.certPem);
   const isRecorded = (await state.read()).resolved?.revoked?.some((each) => each.serial === serial);

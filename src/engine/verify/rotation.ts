@@ -41,30 +41,29 @@ export async function verifyPhase(
     import('../../health/wait.ts'),
   ]);
   const subject = t`A client certificate from the ${ca === 'old' ? t`old` : t`new`} CA`;
-  const [leaf, ...sent] = inspectCertificates(credentials.certPem);
+  const [leaf, ...intermediates] = inspectCertificates(credentials.certPem);
   const [trusted] = inspectCertificates(credentials.caPem);
   if (leaf === undefined || trusted === undefined || leaf.notAfter < Date.now()) return [];
-  if (!isAccepted && chainsTo(leaf, trusted, sent))
+  if (!isAccepted && chainsTo(leaf, trusted, intermediates))
     return [t`${subject} is still accepted: the old CA is signed by the new one.`];
   const members = listMembers(profile).filter(({ name }) => !options.operation.allowed.off?.includes(name));
   const samples = await withLinks({ members, credentials, transports }, (links) => sampleLinks(links, signal));
-  const others = samples.filter(({ tls }) => tls !== (isAccepted ? 'verified' : 'refused-by-them'));
-  if (others.length === 0) return [t`${subject} is ${isAccepted ? t`accepted` : t`refused`} by every member.`];
-  const names = others.map(({ endpoint }) => endpoint.name);
+  const unexpectedSamples = samples.filter(({ tls }) => tls !== (isAccepted ? 'verified' : 'refused-by-them'));
+  if (unexpectedSamples.length === 0)
+    return [t`${subject} is ${isAccepted ? t`accepted` : t`refused`} by every member.`];
+  const names = unexpectedSamples.map(({ endpoint }) => endpoint.name);
   // A member that is down or has a bad certificate of its own has not accepted anything.
-  const isStillAccepted = others.every(({ tls }) => tls === 'verified');
-  const verdict = isAccepted ? t`not accepted` : isStillAccepted ? t`still accepted` : undefined;
-  throw new WizardError(
-    'proof',
-    verdict === undefined
-      ? t`Could not verify that the old CA is rejected by ${formatList(names)}.`
-      : t`${subject} is ${verdict} by ${formatList(names)}.`,
-    {
-      step: 'proof',
-      why: others.map(({ endpoint, error }) => `${endpoint.name}: ${error ?? t`it responded`}.`).join(' '),
-      next: isStillAccepted
-        ? [t`Members read their trusted CAs only when they start:`, `etcd-wizard restart ${quote(profileName)}`]
-        : [t`Find out why:`, `etcd-wizard doctor ${quote(profileName)}`],
-    },
-  );
+  const isStillAccepted = unexpectedSamples.every(({ tls }) => tls === 'verified');
+  let message = t`Could not verify that the old CA is rejected by ${formatList(names)}.`;
+  if (isAccepted || isStillAccepted) {
+    const verdict = isAccepted ? t`not accepted` : t`still accepted`;
+    message = t`${subject} is ${verdict} by ${formatList(names)}.`;
+  }
+  throw new WizardError('proof', message, {
+    step: 'proof',
+    why: unexpectedSamples.map(({ endpoint, error }) => `${endpoint.name}: ${error ?? t`it responded`}.`).join(' '),
+    next: isStillAccepted
+      ? [t`Members read their trusted CAs only when they start:`, `etcd-wizard restart ${quote(profileName)}`]
+      : [t`Find out why:`, `etcd-wizard doctor ${quote(profileName)}`],
+  });
 }

@@ -7,6 +7,7 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { formatMemberId, listMembers } from '../../etcd/members.ts';
 import { describeClusterState } from '../../health/status.ts';
+import type { Proof } from '../../health/verify-cluster.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
 import { isRenewal } from '../../plan/allowed.ts';
@@ -37,7 +38,8 @@ export async function verifyRun(
   const access = await requireMemberAccess(profile, state);
   const { credentials } = access;
   const members = listMembers(profile).filter(({ name }) => !off.includes(name));
-  // An adopted cluster without TLS from which a member was taken: there is no certificate yet to dial with.
+  // An adopted cluster without TLS has no certificate to dial with yet, as after the removal of a member. Only its
+  // quorum is checked.
   if (credentials.caPem === '') {
     const { waitForQuorum } = await import('../../health/wait.ts');
     const health = await waitForQuorum({ members, transports, ...access }, { signal, timeoutMs: ELECTION_MS, emit });
@@ -71,34 +73,15 @@ export async function verifyRun(
     );
     proof = await verify();
   }
-  if (!proof.ok) {
-    // Only the log of a member that refuses another one has the reason.
-    const refusing = proof.results.filter(({ what, outcome }) => what === 'peer' && outcome === 'failed');
-    const { readMemberLogs } = await import('../apply/start.ts');
-    const { explainLogs } = await import('../../doctor/explain.ts');
-    const hosts = refusing.map(({ to }) => to);
-    const meaning = explainLogs(
-      await readMemberLogs({ transports, service: options.service }, hosts),
-      quote(options.profileName),
-    );
-    const name = quote(options.profileName);
-    throw new WizardError('proof', t`${profile.name} did not pass the final verification.`, {
-      step: 'proof',
-      why: [...proof.problems, ...meaning.map(({ sentence }) => sentence)].join(' '),
-      next: [
-        ...new Set(meaning.flatMap(({ next }) => next)),
-        ...(adviseOnSpace(options, proof.health) ?? [`etcd-wizard health ${name}`, `etcd-wizard doctor ${name}`]),
-        `etcd-wizard replay ${name}`,
-      ],
-    });
-  }
+  if (!proof.ok) throw await explainFailedProof(options, transports, proof);
   await state.saveMemberIds(
     proof.health.members.flatMap(({ sample }) =>
       sample.memberId === undefined ? [] : formatMemberId(sample.memberId),
     ),
   );
   await storeRevocations(options, { members, credentials, transports }, readOnly);
-  // An empty plan has just checked this, and a renewal changes only certificates.
+  // The start at boot needs no check after an empty plan, which has just checked it, or after a renewal, which changes
+  // only certificates.
   if (!readOnly && !isRenewal(options.operation) && options.embedded === undefined) {
     const { verifyBoot } = await import('./boot.ts');
     await verifyBoot(options, transports, await factsAfterRun);
@@ -117,6 +100,33 @@ export async function verifyRun(
         ]
       : []),
   ];
+}
+
+async function explainFailedProof(
+  options: ConvergeOptions,
+  transports: ReadonlyMap<string, Transport>,
+  proof: Proof,
+): Promise<WizardError> {
+  // If a member refuses a peer, only its own log has the reason.
+  const failedPeerChecks = proof.results.filter(({ what, outcome }) => what === 'peer' && outcome === 'failed');
+  const { readMemberLogs } = await import('../apply/start.ts');
+  const { explainLogs } = await import('../../doctor/explain.ts');
+  const refusingHosts = failedPeerChecks.map(({ to }) => to);
+  const profileArg = quote(options.profileName);
+  const logs = await readMemberLogs({ transports, service: options.service }, refusingHosts);
+  const explanations = explainLogs(logs, profileArg);
+  return new WizardError('proof', t`${options.profile.name} did not pass the final verification.`, {
+    step: 'proof',
+    why: [...proof.problems, ...explanations.map(({ sentence }) => sentence)].join(' '),
+    next: [
+      ...new Set(explanations.flatMap(({ next }) => next)),
+      ...(adviseOnSpace(options, proof.health) ?? [
+        `etcd-wizard health ${profileArg}`,
+        `etcd-wizard doctor ${profileArg}`,
+      ]),
+      `etcd-wizard replay ${profileArg}`,
+    ],
+  });
 }
 
 async function chooseLength({ operation, state }: ConvergeOptions): Promise<SummaryLength> {

@@ -39,13 +39,15 @@ export function createDifferenceError(
   const definition = embedded ? [] : showDefinition(profile, transport);
   const next: string[] = [];
   if (hasOtherData(differences)) {
-    // A quorum read shows the revision of the whole cluster.
-    const isOnOthers = profile.hosts.length > 1 && differences.every(({ kind }) => kind !== 'revision');
+    // Other members still have the data, unless the revision differs: a quorum read shows that of the whole cluster.
+    const isDataOnOtherMembers = profile.hosts.length > 1 && differences.every(({ kind }) => kind !== 'revision');
     next.push(
       t`Find what gives etcd another data directory or empties it, and remove that:`,
       ...definition,
       t`If the data directory is intact, the next start brings the data back. If it is not:`,
-      isOnOthers ? `etcd-wizard member replace ${name} ${quote(host)}` : `etcd-wizard snapshot restore ${name} FILE`,
+      isDataOnOtherMembers
+        ? `etcd-wizard member replace ${name} ${quote(host)}`
+        : `etcd-wizard snapshot restore ${name} FILE`,
     );
   } else {
     next.push(

@@ -1,4 +1,4 @@
-/** The way out of the NOSPACE alarm, which etcd never clears by itself. */
+/** Advice for a verification that fails on the NOSPACE alarm, which etcd never clears by itself. */
 
 import { formatBytes } from '../../base/format.ts';
 import { t } from '../../base/language.ts';

@@ -25,8 +25,10 @@ export function formatSummary(
   const peers = results.filter(({ what, outcome }) => what === 'peer' && outcome === 'ok').length;
   const fromHosts = results.some(({ from, outcome }) => from !== 'controller' && outcome === 'ok');
   const unchecked = results.filter(({ outcome }) => outcome === 'unchecked');
-  const detours = Object.entries(routes).filter(([, route]) => route !== 'directly');
-  const each = health.members.some(({ role }) => role === 'learner') ? t`each voting member` : t`each member`;
+  const indirectRoutes = Object.entries(routes).filter(([, route]) => route !== 'directly');
+  const verifiedMembers = health.members.some(({ role }) => role === 'learner')
+    ? t`each voting member`
+    : t`each member`;
   const days = health.members.flatMap(({ daysLeft }) => daysLeft ?? []);
   const expiresSoon = health.members.some(
     ({ daysLeft, isShortLived }) => daysLeft !== undefined && isExpiryNear(daysLeft, isShortLived),
@@ -34,17 +36,17 @@ export function formatSummary(
   const showsExpiry = days.length > 0 && (length !== 'routine' || expiresSoon);
   const versions = [...new Set(health.members.flatMap(({ sample }) => sample.version ?? []))];
   const state = t`${describeClusterState(profile.name, health.state)}: ${health.quorum}${health.leader ? t`, leader ${health.leader}` : ''}${versions.length > 0 ? t`, etcd ${formatList(versions)}` : ''}.`;
-  const gaps = listUnchecked(
+  const uncheckedLines = listUnchecked(
     unchecked,
     profile.hosts.map(({ name }) => name),
   );
-  if (length === 'brief') return [state, ...gaps];
-  const checks = t`Verified: ${formatCount(handshakes, 'TLS handshake')} with the client certificate ${fromHosts ? t`from this computer and the hosts` : t`from this computer`}${peers > 0 ? t`, plus ${peers} on the peer ports` : ''}; ${readOnly ? t`a read` : t`a write, a read and a delete`} through ${each}.`;
+  if (length === 'brief') return [state, ...uncheckedLines];
+  const checks = t`Verified: ${formatCount(handshakes, 'TLS handshake')} with the client certificate ${fromHosts ? t`from this computer and the hosts` : t`from this computer`}${peers > 0 ? t`, plus ${peers} on the peer ports` : ''}; ${readOnly ? t`a read` : t`a write, a read and a delete`} through ${verifiedMembers}.`;
   return [
     state,
     ...(length === 'full' ? [checks] : []),
-    ...detours.map(([name, route]) => t`${name} was reached ${route}: this computer has no route to it.`),
-    ...gaps,
+    ...indirectRoutes.map(([name, route]) => t`${name} was reached ${route}: this computer has no route to it.`),
+    ...uncheckedLines,
     ...(showsExpiry ? [t`The first certificate expires in ${formatDays(Math.min(...days))}.`] : []),
   ];
 }
