@@ -1,16 +1,17 @@
+/** Tells the user which Vault logins are left over after a member was removed or the cluster uninstalled. */
 import { t } from '../base/language.ts';
 import type { Profile } from '../profile/schema.ts';
 
-/** @param left the host that is no member any more; absent: the cluster has ended */
-export async function adviseLogins(profile: Profile, left?: string): Promise<string[]> {
+/** @param removedHost the host that is no longer a member; absent if the whole cluster was uninstalled */
+export async function adviseLogins(profile: Profile, removedHost?: string): Promise<string[]> {
   if (profile.ca.source !== 'vault') return [];
   const { listLoginRemovals } = await import('../ca/vault/unused-logins.ts');
-  const commands = listLoginRemovals(profile, left);
+  const commands = listLoginRemovals(profile, removedHost);
   if (commands.length === 0) return [];
   return [
-    left === undefined
+    removedHost === undefined
       ? t`The cluster’s logins remain in Vault and may still sign certificates. If nothing else uses them, have a Vault administrator remove them:`
-      : t`The login of ${left} remains in Vault and may still sign certificates. Have a Vault administrator remove it:`,
+      : t`The login of ${removedHost} remains in Vault and may still sign certificates. Have a Vault administrator remove it:`,
     ...commands.map((each) => `  ${each}`),
   ];
 }

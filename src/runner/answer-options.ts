@@ -1,4 +1,4 @@
-/** A flag for a question of the wizard. */
+/** Turns a question of the wizard into a command-line flag that answers it. */
 
 import { t } from '../base/language.ts';
 import { toFlagName } from '../wizard/preset-answers.ts';
@@ -14,14 +14,19 @@ export function addAnswerOption(command: CliCommand, question: Question): void {
   command.addOption(option);
 }
 
-const NAMES: Readonly<Record<string, string>> = { choice: 'choice', number: 'n', hosts: 'lines', names: 'host=names' };
+const VALUE_NAMES: Readonly<Record<string, string>> = {
+  choice: 'choice',
+  number: 'n',
+  hosts: 'lines',
+  names: 'host=names',
+};
 const getValueName = ({ kind }: Question): string =>
-  NAMES[kind] ?? (MULTI_VALUE_KINDS.includes(kind) ? 'list' : 'text');
+  VALUE_NAMES[kind] ?? (MULTI_VALUE_KINDS.includes(kind) ? 'list' : 'text');
 
 /** "Which CA signs the certificates? self-signed, existing, vault (default self-signed)" */
 function formatQuestionHelp({ title, choices, default: preset, defaultHelp }: Question): string {
-  const offered = choices?.({}).map(({ value }) => value) ?? [];
+  const choiceValues = choices?.({}).map(({ value }) => value) ?? [];
   const byDefault = defaultHelp ?? preset({}, { takenNames: [] });
-  const some = offered.length > 0 ? ` ${offered.join(', ')}` : '';
-  return `${title}${some}${byDefault === '' ? '' : t` (default ${byDefault})`}`;
+  const choiceList = choiceValues.length > 0 ? ` ${choiceValues.join(', ')}` : '';
+  return `${title}${choiceList}${byDefault === '' ? '' : t` (default ${byDefault})`}`;
 }

@@ -1,3 +1,4 @@
+/** Opens a profile's CA for commands that need it without running a plan. */
 import { WizardError } from '../base/errors.ts';
 import { quote } from '../base/quote.ts';
 import { createCaSource } from '../ca/source.ts';
@@ -16,7 +17,7 @@ export interface CaAccess {
 }
 
 /**
- * Opens the CA that a profile names, outside of a run.
+ * Runs `work` with the CA open. It connects only to the host that has the CA's files, if there is one.
  * @param reference the profile in suggested commands
  * @throws WizardError if the one host that may hold the CA's files cannot be reached, and errors of `work`
  */

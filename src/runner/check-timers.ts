@@ -7,18 +7,21 @@ import type { HostTimer } from '../etcd/host-timers.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { Profile } from '../profile/schema.ts';
 
-/** Milliseconds between two readings, shorter while something is wrong, and for the first one: a host that is off must not delay the first sample for long. */
+/**
+ * In milliseconds. `interval`: between two readings. `retry`: the same while something is wrong. `first`: how long a
+ * sample waits while there is no result yet, so that a host that is off does not delay it for long.
+ */
 const LIMITS = { interval: 10 * 60_000, retry: 60_000, first: 4000 };
 
 /** @returns what the host's timer reported last; empty if there is none. @throws WizardError */
 export async function readTimerResult(
   transport: Transport,
   { result }: Pick<HostTimer, 'result'>,
-  ...more: string[]
+  ...moreFiles: string[]
 ): Promise<string> {
   // Every user may read it.
   const { stdout } = await transport.exec('cat -- "$@" 2>/dev/null || true', {
-    args: [result, ...more],
+    args: [result, ...moreFiles],
     label: t`read the last result of the host’s timer`,
   });
   return stdout.toString();
@@ -49,27 +52,31 @@ export interface TimerReport {
   unknown?: string;
 }
 
+/**
+ * @returns a function for each health sample. It reports the latest results, and reads the hosts again in the
+ * background when that is due
+ */
 export function createTimerCheck(
   { hosts }: Pick<Profile, 'hosts'>,
   connections: Connections,
-  { timer, findFailure, findLast, more = [] }: TimerCheck,
+  { timer, findFailure, findLast, more: moreFiles = [] }: TimerCheck,
   limits = LIMITS,
 ): () => Promise<TimerReport> {
   const results = new Map<string, string>();
-  let problem: string | undefined;
-  let begun = Number.NEGATIVE_INFINITY;
+  let lastProblem: string | undefined;
+  let lastReadAt = Number.NEGATIVE_INFINITY;
   const read = async (name: string) => {
     try {
-      results.set(name, await readTimerResult(await connections.open(name), timer, ...more));
+      results.set(name, await readTimerResult(await connections.open(name), timer, ...moreFiles));
     } catch (thrown) {
-      problem = asWizardError(thrown).message;
+      lastProblem = asWizardError(thrown).message;
     }
   };
   let isWell = true;
   return async () => {
     const now = Date.now();
-    if (now - begun > (isWell ? limits.interval : limits.retry)) {
-      begun = now;
+    if (now - lastReadAt > (isWell ? limits.interval : limits.retry)) {
+      lastReadAt = now;
       const reading = Promise.all(hosts.map(({ name }) => read(name)));
       if (results.size === 0) await unlessAborted(reading, AbortSignal.timeout(limits.first)).catch(() => undefined); // the next sample has the rest
     }
@@ -78,12 +85,12 @@ export function createTimerCheck(
       return why === undefined ? [] : [[name, why] as const];
     });
     isWell = failures.length === 0 && results.size === hosts.length;
-    const worked = [...results.values()].flatMap((result) => findLast(result) ?? []);
+    const successTimes = [...results.values()].flatMap((result) => findLast(result) ?? []);
     return {
       results,
       failures: new Map(failures),
-      ...(worked.length > 0 && { lastAt: Math.max(...worked) }),
-      ...(results.size === 0 && problem !== undefined && { unknown: problem }),
+      ...(successTimes.length > 0 && { lastAt: Math.max(...successTimes) }),
+      ...(results.size === 0 && lastProblem !== undefined && { unknown: lastProblem }),
     };
   };
 }

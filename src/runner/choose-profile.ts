@@ -1,3 +1,4 @@
+/** Decides whether a command is about a saved cluster, or about endpoints that are given as for etcdctl. */
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
@@ -21,8 +22,10 @@ export async function chooseProfile(
       why: t`A profile already contains its endpoints.`,
       next: [`etcd-wizard ${command} ${quote(given)}`],
     });
-  const isNamed = [endpoints, cacert, cert, key, io.environment.ETCDCTL_ENDPOINTS].some((each) => each !== undefined);
-  if (given !== undefined || isNamed) return given;
+  const hasEndpointFlags = [endpoints, cacert, cert, key, io.environment.ETCDCTL_ENDPOINTS].some(
+    (each) => each !== undefined,
+  );
+  if (given !== undefined || hasEndpointFlags) return given;
   const names = await new ProfileStore(io.paths.config).names();
   if (names.length < 2) return names[0];
   throw new WizardError('usage', t`Specify a cluster: ${names.length} are saved.`, {

@@ -37,13 +37,16 @@ export const buildConnectOptions = (
   signal,
 });
 
-/** Connects to all hosts at once, and closes the connections after the work. A host that cannot be reached is its error. */
+/**
+ * Connects to all hosts at once, and closes the connections after the work. For a host that cannot be reached, the map
+ * has the error.
+ */
 export async function withTransports<T>(
   hosts: readonly ConnectHost[],
   options: ConnectOptions,
   work: (opened: ReadonlyMap<string, Transport | WizardError>) => Promise<T>,
 ): Promise<T> {
-  // It loads an SSH client, which most diagnoses of endpoints do not need.
+  // The import is lazy and conditional, because it loads an SSH client, which most diagnoses of endpoints do not need.
   const opened =
     hosts.length > 0 ? await (await import('../hosts/connect.ts')).openTransports(hosts, options) : new Map();
   try {

@@ -155,8 +155,8 @@ async function connectHosts(profile: Profile, tried: readonly string[], context:
   const { request, state, operation, connect, run } = context;
   const { openTransports } = await import('../hosts/connect.ts');
   const { joining } = operation.allowed;
-  const beforeMove = isMove(operation) ? request.profile.file.hosts : undefined;
-  let members = withLastSeen(profile.hosts, await state.read(), beforeMove);
+  const hostsBeforeMove = isMove(operation) ? request.profile.file.hosts : undefined;
+  let members = withLastSeen(profile.hosts, await state.read(), hostsBeforeMove);
   // The successor of a withheld host is another machine, so it must not be recognized by that host's address or key.
   if (joining !== undefined) {
     const withheld = (await connect.listWithheld()).map(({ name }) => name).filter((name) => joining.includes(name));
@@ -171,7 +171,7 @@ async function connectHosts(profile: Profile, tried: readonly string[], context:
   });
 }
 
-/** An operation may have edited the profile in its request. */
+/** The profile as it is stored. It is read again, because an operation may have edited the one in its request. */
 async function readSaved(io: CommandIo, { profile: { profile }, operation, edit }: ConvergeRequest): Promise<Profile> {
   if (operation === undefined && edit === undefined) return profile;
   return (await new ProfileStore(io.paths.config).load(profile.name)).profile;
@@ -189,7 +189,10 @@ function findNewHost({ profile: { profile, file }, operation }: ConvergeRequest)
   return [`${host.name}=${host.address}`, ...host.dnsNames].join(' ');
 }
 
-/** Writes only to a stored profile, and only if a value changes. */
+/**
+ * Writes the run's decisions, and the operation's own edit once that is due, into a stored profile. A profile given by
+ * path stays as it is.
+ */
 async function saveResolvedSettings(
   io: CommandIo,
   { profile, edit }: ConvergeRequest,
@@ -212,23 +215,22 @@ async function saveResolvedSettings(
 
 const addChecksums = (entries: Entries, decided: Decided): Entries =>
   entries.map((entry) => {
-    const known = decided?.[entry.arch];
-    return known === undefined || entry.sha256 !== undefined || known.source !== getArchiveSource(entry)
-      ? entry
-      : { ...entry, sha256: known.sha256 };
+    const archive = decided?.[entry.arch];
+    const lacksChecksum = entry.sha256 === undefined && archive?.source === getArchiveSource(entry);
+    return lacksChecksum ? { ...entry, sha256: archive.sha256 } : entry;
   });
 type Entries = NonNullable<NonNullable<ProfileFile['etcd']>['archives']>;
 type Decided = Parameters<ConvergeOptions['record']>[0]['archives'];
 
 /** Reads secrets from the files that flags name. Flags never hold secrets themselves. */
 export async function loadSecretFiles(io: CommandIo, access: AccessOptions): Promise<CommandIo> {
-  const from = async (file: string | undefined, given: string | undefined) =>
+  const readSecret = async (file: string | undefined, given: string | undefined) =>
     file === undefined ? given : await readSecretFile(file);
   const secrets = {
     ...io.secrets,
-    sudoPassword: await from(access.sudoPasswordFile, io.secrets.sudoPassword),
-    sshPassword: await from(access.sshPasswordFile, io.secrets.sshPassword),
-    caPassphrase: await from(access.caPassphraseFile, io.secrets.caPassphrase),
+    sudoPassword: await readSecret(access.sudoPasswordFile, io.secrets.sudoPassword),
+    sshPassword: await readSecret(access.sshPasswordFile, io.secrets.sshPassword),
+    caPassphrase: await readSecret(access.caPassphraseFile, io.secrets.caPassphrase),
     ...(access.vaultCredentials !== undefined && {
       vault: await mergeVaultCredentials(access.vaultCredentials, io.secrets.vault),
     }),

@@ -12,7 +12,7 @@ import type { RunContext } from '../plan/interaction.ts';
 import type { JournalKinds } from '../plan/journal-kinds.ts';
 import type { CliCommand } from './cli-command.ts';
 
-/** Loaded at every start, so it imports its work lazily. */
+/** Every feature is loaded at every start, so it must import its implementation lazily. */
 export interface Feature {
   /** By name: adds the command's arguments, flags, help and subcommands. */
   commands: Readonly<Record<string, (command: CliCommand) => void>>;

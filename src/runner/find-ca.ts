@@ -46,8 +46,8 @@ export async function inspectCaFile(
   io: Pick<CommandIo, 'environment'> & { secrets?: Pick<CommandIo['secrets'], 'caPassphrase'> },
   file: string,
 ): Promise<CaFile> {
-  const path = (name: string) => expandHome(name, io.environment.HOME || undefined);
-  const content = await readIfReadable(path(file));
+  const expand = (name: string) => expandHome(name, io.environment.HOME || undefined);
+  const content = await readIfReadable(expand(file));
   const { info, holdsKey, isLocked } =
     content === undefined ? {} : await readCertificateFile(content, io.secrets?.caPassphrase);
   if (isLocked)
@@ -61,7 +61,7 @@ export async function inspectCaFile(
   if (info === undefined) return holdsKey ? 'key' : undefined;
   const stem = file.replace(/\.(pem|crt|cer|cert|der)$/i, '');
   const folder = dirname(file);
-  const guesses = [
+  const usualKeyPaths = [
     `${stem}.key`,
     `${stem}-key.pem`,
     `${stem}.key.pem`,
@@ -73,8 +73,7 @@ export async function inspectCaFile(
     // step-ca has certs/root_ca.crt and secrets/root_ca_key.
     join(folder, '../secrets', `${basename(stem)}_key`),
   ];
-  let keyFile = holdsKey ? file : undefined;
-  for (const guess of guesses) if (keyFile === undefined && existsSync(path(guess))) keyFile = guess;
+  const keyFile = holdsKey ? file : usualKeyPaths.find((guess) => existsSync(expand(guess)));
   return {
     name: info.commonName ?? info.subject,
     selfSigned: info.selfSigned,

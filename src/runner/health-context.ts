@@ -18,17 +18,17 @@ type Cluster = Omit<HealthAccess, 'io' | 'throttle'>;
 export async function loadHealthContext(io: CommandIo, cluster: Cluster): Promise<ReportOptions> {
   const { profile, profileArg, state } = cluster;
   const { inspectCertificates } = await import('../pki/certificate.ts');
-  const recorded = Object.entries(await state.issued()).flatMap(([id, { certificatePem }]) => {
+  const recordedCertificates = Object.entries(await state.issued()).flatMap(([id, { certificatePem }]) => {
     const [member = '', use = ''] = id.split('/');
     const [certificate] = inspectCertificates(certificatePem);
     return certificate && profile.hosts.some(({ name }) => name === member) ? [{ member, use, certificate }] : [];
   });
-  // Damaged records keep no member from being asked.
+  // The members are checked even if this computer's records are damaged.
   const known = await state.read().catch(() => undefined);
   const target = { profile, profileArg, packageOnlyHosts: known?.resolved?.packageOnlyHosts };
   return {
     expected: listMembers(profile),
-    recorded,
+    recorded: recordedCertificates,
     renewsOnHosts: profile.ca.vault?.renewOnHosts,
     featureChecks: await io.features?.createHealthChecks({ ...cluster, io, throttle }),
     upgradeTo: (version) => formatUpgradeCommand(target, version),
@@ -41,7 +41,7 @@ export async function loadHealthContext(io: CommandIo, cluster: Cluster): Promis
 }
 
 async function readRecords(io: CommandIo, { state, profile, profileArg }: Cluster) {
-  const outdated = await describeOutdatedPack(state, profile, profileArg);
+  const outdatedPack = await describeOutdatedPack(state, profile, profileArg);
   const { unfinished, running, waitingRotation } = await readProgress(state, profileArg, io.features?.journalKinds);
   const { fields } = await readUnappliedEdits(profile, state);
   // An unfinished operation explains the difference.
@@ -52,10 +52,11 @@ async function readRecords(io: CommandIo, { state, profile, profileArg }: Cluste
     waitingRotation,
     ...(fields.length > 0 && !isExplained && { unappliedEdits: fields }),
   };
-  // The run that adds a client suggests a new kit, but a recovery does not depend on it.
-  if (!outdated?.lacksEssentials) return records;
-  const remark = `${outdated.text} ${outdated.command}`;
-  return { ...records, warnings: [remark], outdatedPack: { kind: outdated.kind, remark } };
+  // An outdated recovery kit causes a warning only if a recovery would fail with it. A missing client does not count:
+  // the run that adds one suggests a new kit.
+  if (!outdatedPack?.lacksEssentials) return records;
+  const remark = `${outdatedPack.text} ${outdatedPack.command}`;
+  return { ...records, warnings: [remark], outdatedPack: { kind: outdatedPack.kind, remark } };
 }
 
 /** Only a run in another window changes these files, and reading them with each sample takes longer than the sample’s own work. */

@@ -16,8 +16,11 @@ import { ClusterState, readMemberAccess } from '../state/cluster.ts';
 import { loadHealthContext } from './health-context.ts';
 import { SshTunnels } from './ssh-tunnels.ts';
 
-/** Sampling writes the first two itself, and a run touches its mark every few seconds. */
-const RESTLESS_FILES = /(?:last-healthy|database-sizes|running-)[^/\\]*$/;
+/**
+ * Changes to these files do not reopen the source: sampling writes the first two itself, and a run touches its mark
+ * every few seconds.
+ */
+const FREQUENTLY_WRITTEN_FILES = /(?:last-healthy|database-sizes|running-)[^/\\]*$/;
 
 /**
  * Follows changes to the profile and to the cluster's state on this computer.
@@ -36,7 +39,7 @@ export async function openProfileHealth(io: CommandIo, reference: string): Promi
     },
     async listFiles() {
       const { folder } = new ClusterState(io.paths.state, loaded.profile.name);
-      return [loaded.path, ...(await listFolder(folder)).filter((path) => !RESTLESS_FILES.test(path))];
+      return [loaded.path, ...(await listFolder(folder)).filter((path) => !FREQUENTLY_WRITTEN_FILES.test(path))];
     },
     onClose: () => void tunnels.close(),
   });
@@ -91,6 +94,7 @@ async function openOnce(
 
 const ENDPOINT_FIELDS = /^(?:addressing|etcd\.clientPort|hosts\..+\.(?:address|clientPort|dnsNames))$/;
 
+/** If the profile has a pending edit of the endpoints, members that seem down may only be asked at the wrong place. */
 function doubtEditedEndpoints(health: ClusterHealth): ClusterHealth {
   const { members, unappliedEdits = [], total } = health;
   const fields = unappliedEdits.filter((field) => ENDPOINT_FIELDS.test(field));

@@ -1,3 +1,4 @@
+/** Reads a file with a list of hosts, which the user imports in the wizard. */
 import { resolve } from 'node:path';
 import { decodeAnyText } from '../base/decode-text.ts';
 import { t } from '../base/language.ts';
@@ -8,7 +9,7 @@ import { MAX_CHARACTERS, TOO_LONG } from '../wizard/host-lists/text.ts';
 /** UTF-16 takes two bytes per character. */
 const MAX_BYTES = 2 * MAX_CHARACTERS;
 
-/** @returns why it cannot be read, as a sentence */
+/** @returns the file's text, or a sentence that says why it cannot be read */
 export async function readHostFile(path: string, home?: string): Promise<{ text: string } | { problem: string }> {
   try {
     const { bytes } = await readRegularFile(resolve(expandHome(path, home)), MAX_BYTES);

@@ -1,4 +1,7 @@
-/** The ways to start an operation. All of them build the same request and pass it to the engine. */
+/**
+ * Defines the ways to start an operation: from a command, a plain-text menu or the app. All of them build the same
+ * request and pass it to the engine.
+ */
 import type { CommandIo } from '../frontends/io.ts';
 import type { RunEnd } from '../frontends/run-types.ts';
 import type { RunContext } from '../plan/interaction.ts';

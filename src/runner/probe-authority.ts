@@ -24,7 +24,7 @@ const STATES = { stop: 'failed', warn: 'warn', note: 'note' } as const;
 export async function probeAuthority(
   io: CommandIo,
   file: ProfileFile,
-  person: Interaction,
+  userInteraction: Interaction,
   signal: AbortSignal,
   reference = file.name,
   evaluate?: (facts: AuthorityFacts, state: ClusterState) => Promise<PreflightFinding[]>,
@@ -36,12 +36,12 @@ export async function probeAuthority(
     });
   }
   const { profile } = parsed;
-  let refused = false;
+  let wasPromptSkipped = false;
   const interaction: Interaction = {
-    ...person,
+    ...userInteraction,
     secret: async (question) => {
-      const answer = await person.secret(question);
-      refused ||= answer === undefined;
+      const answer = await userInteraction.secret(question);
+      wasPromptSkipped ||= answer === undefined;
       return answer;
     },
   };
@@ -49,12 +49,12 @@ export async function probeAuthority(
   try {
     return await withCaSource(io, { profile, state, reference }, { interaction, signal }, async (source) => {
       const facts = await source.inspect(listLeafSpecs(profile));
-      const more = (await evaluate?.(facts, state)) ?? [];
-      return toProbe({ ...facts, findings: [...facts.findings, ...more] });
+      const callerFindings = (await evaluate?.(facts, state)) ?? [];
+      return toProbe({ ...facts, findings: [...facts.findings, ...callerFindings] });
     });
   } catch (thrown) {
     // Skipping the prompt is not an error.
-    if (!refused || asWizardError(thrown).code !== 'no-terminal') throw thrown;
+    if (!wasPromptSkipped || asWizardError(thrown).code !== 'no-terminal') throw thrown;
     const text = t`Check canceled because a secret was not entered. You can check again or continue.`;
     return { lines: [{ state: 'warn', text, next: [] }] };
   }

@@ -1,3 +1,4 @@
+/** Runs an operation's request with a front end, or only shows its plan, and turns the result into an exit code. */
 import { asWizardError, EXIT, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
@@ -20,7 +21,7 @@ import { type ConvergeRequest, convergeOverSsh } from './converge.ts';
 export type Converge = (request: ConvergeRequest, run: RunContext) => Promise<ConvergeResult>;
 
 export interface OperationRequest extends ConvergeRequest {
-  /** Asks before the run, or adds to its end. */
+  /** Wraps the run, for example to ask a question before it or to add to its summary. */
   around?(converge: Converge, run: RunContext): Promise<RunEnd>;
 }
 
@@ -31,9 +32,9 @@ export async function startRequest(
   access: AccessOptions,
   run: RunContext,
 ): Promise<RunEnd> {
-  const converge: Converge = async (each, by) => {
-    const result = await convergeOverSsh(io, each, access, withTypedFlags(io, by));
-    return each.operation?.journal?.kind === 'renewal' ? withCaEnd(result) : result;
+  const converge: Converge = async (actualRequest, actualRun) => {
+    const result = await convergeOverSsh(io, actualRequest, access, withTypedFlags(io, actualRun));
+    return actualRequest.operation?.journal?.kind === 'renewal' ? withCaEnd(result) : result;
   };
   const end = await (request.around?.(converge, run) ?? converge(request, run));
   const advice = end.outcome === 'healthy' ? await adviseNewPack(io, request) : undefined;
@@ -42,7 +43,10 @@ export async function startRequest(
   return { ...end, summary: [...end.summary, '', text, `  ${command}`] };
 }
 
-/** On a terminal, the plan is the only place that shows the fixes for its problems. */
+/**
+ * Adds the user's own flags, such as password files, to the commands in a blocked plan. On a terminal, the plan is the
+ * only place that shows those commands.
+ */
 function withTypedFlags({ completeRetry }: CommandIo, run: RunContext): RunContext {
   if (completeRetry === undefined) return run;
   const emit: Emit = (event) => {
@@ -55,7 +59,10 @@ function withTypedFlags({ completeRetry }: CommandIo, run: RunContext): RunConte
   return { ...run, emit };
 }
 
-/** "Certificates renewed" alone would suggest their whole lifetime. */
+/**
+ * Repeats in a renewal's summary that the CA expires soon. "Certificates renewed" alone would suggest their whole
+ * lifetime.
+ */
 function withCaEnd(result: ConvergeResult): ConvergeResult {
   const finding = result.plan.findings.find(({ id }) => id === 'ca-ends-early');
   if (finding === undefined || result.outcome !== 'healthy') return result;
@@ -98,10 +105,10 @@ export async function planRequest(
   options: AccessOptions & { diff?: boolean },
 ): Promise<number> {
   const log = openLogFile(io);
-  let shown: Parameters<typeof formatPlan>[0] | undefined;
+  let lastPlan: Parameters<typeof formatPlan>[0] | undefined;
   const emit: Emit = (event) => {
     log?.event(event);
-    if (event.type === 'plan') shown = event.plan;
+    if (event.type === 'plan') lastPlan = event.plan;
     else if (event.type === 'note') io.err(event.text);
   };
   try {
@@ -110,16 +117,16 @@ export async function planRequest(
   } catch (thrown) {
     log?.error(asWizardError(thrown));
     // With --json the plan already holds the findings, and standard output must stay one document.
-    if (!(io.flags.json && shown && thrown instanceof WizardError && thrown.code === 'preflight'))
-      throw shortenPreflightError(io, thrown);
+    const isBlockedPlan = thrown instanceof WizardError && thrown.code === 'preflight';
+    if (!io.flags.json || !lastPlan || !isBlockedPlan) throw shortenPreflightError(io, thrown);
     return thrown.exitCode;
   } finally {
     // Also printed if preflight checks failed.
-    if (shown && io.flags.json) io.out(formatJsonLine(toPlanJson(shown)));
-    // Lines of files stay whole.
-    else if (shown) io.out(formatPlan(shown, options).join('\n'), options.diff ? 'as-is' : undefined);
+    if (lastPlan && io.flags.json) io.out(formatJsonLine(toPlanJson(lastPlan)));
+    // A diff is printed as it is, so that the lines of files are not wrapped.
+    else if (lastPlan) io.out(formatPlan(lastPlan, options).join('\n'), options.diff ? 'as-is' : undefined);
   }
-  const isDone = shown === undefined || (shown.actions.length === 0 && !shown.waiting && !shown.skipped);
-  const isMet = shown === undefined || request.operation !== undefined || listUnmet(shown).length === 0;
+  const isDone = lastPlan === undefined || (lastPlan.actions.length === 0 && !lastPlan.waiting && !lastPlan.skipped);
+  const isMet = lastPlan === undefined || request.operation !== undefined || listUnmet(lastPlan).length === 0;
   return isDone && isMet ? EXIT.ok : EXIT.changes;
 }

@@ -1,3 +1,4 @@
+/** Gives commands that talk to etcd without a plan, such as `snapshot save`, access to a saved cluster's members. */
 import { quoteAll } from '../base/quote.ts';
 import { requireMemberAccess } from '../engine/verify/run.ts';
 import { listMembers } from '../etcd/members.ts';

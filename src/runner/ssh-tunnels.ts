@@ -8,7 +8,10 @@ import type { Transport } from '../hosts/transport.ts';
 import type { Profile } from '../profile/schema.ts';
 import { buildConnectOptions } from './connect-options.ts';
 
-/** Any other failure reached sshd, which penalizes an address for each one until it blocks the user's own logins. */
+/**
+ * Only these failures are retried. Any other has reached sshd, which penalizes an address for each failed login until
+ * it blocks the user's own.
+ */
 const RETRIED: readonly ErrorCode[] = ['connect', 'timeout', 'interrupted'];
 
 interface Tunnel {

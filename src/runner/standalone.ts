@@ -21,7 +21,7 @@ export const createEmptyPlan = (cluster: string): Plan => ({
   actions: [],
 });
 
-/** @returns 0; with `--dry-run` as `plan` */
+/** @returns the exit code: 0, or with `--dry-run` 2 if the plan has changes */
 export async function runStandalone<Options extends AccessOptions & { dryRun?: boolean }>(
   given: CommandIo,
   name: string,

@@ -1,4 +1,7 @@
-/** Puts the user's flags for passwords and logins back into the lines that repeat their command. */
+/**
+ * Keeps the user's flags for password and credential files in the commands that a failed operation suggests for a
+ * retry. The errors and blocked plans of operations pass here; `base/retry.ts` keeps the other flags.
+ */
 
 import type { Command } from 'commander';
 import { WizardError } from '../base/errors.ts';
@@ -6,7 +9,10 @@ import { nameProgram } from '../base/program-name.ts';
 import { quoteAll } from '../base/quote.ts';
 import { formatOwnCommand } from '../base/retry.ts';
 
-/** They name files and hold no secret. `--yes` and `--accept-new-host-keys` are consent for one run, and are not repeated. */
+/**
+ * These flags name files, and hold no secret themselves. `--yes` and `--accept-new-host-keys` are consent for one run,
+ * and are not repeated.
+ */
 const FILE_FLAG = /^--(?:[a-z0-9-]*(?:password|passphrase)-file|vault-credentials)$/;
 
 const listNames = (command: Command): string[] =>

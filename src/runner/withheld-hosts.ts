@@ -1,4 +1,7 @@
-/** Which hosts get no login, and how a run changes that. `src/hosts/withheld.ts` refuses them. */
+/**
+ * A withheld host was reported stolen, or was missing after a theft, and gets no SSH login. This file lists and records
+ * such hosts; `src/hosts/withheld.ts` refuses them.
+ */
 
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
@@ -16,13 +19,16 @@ export interface ProfileAtHand {
   profileName: string;
 }
 
-/** Of every cluster on this computer, because the same host may be reached through another profile, or without one. */
+/**
+ * Lists the withheld hosts of every cluster on this computer, because the same host may be reached through another
+ * profile, or without one.
+ */
 export async function listWithheldHosts(io: WithheldIo, run?: ProfileAtHand): Promise<WithheldHost[]> {
   const clusters = await listClusters(io.paths);
   const lists = clusters.map(async (cluster) => {
-    const own = run?.profile.profile.name === cluster ? run : undefined;
-    const records = await readWithheld(io.paths, cluster, own?.profile.profile.hosts);
-    return records.map((record) => describeRecord(record, own?.profileName));
+    const ownRun = run?.profile.profile.name === cluster ? run : undefined;
+    const records = await readWithheld(io.paths, cluster, ownRun?.profile.profile.hosts);
+    return records.map((record) => describeRecord(record, ownRun?.profileName));
   });
   const recorded = (await Promise.all(lists)).flat();
   if (io.stolen === undefined) return recorded;
@@ -59,13 +65,13 @@ export async function recordWithheld(
   { profile }: LoadedProfile,
   joining: readonly string[] | undefined,
 ): Promise<void> {
-  const stays = (name: string) => !joining?.includes(name) && profile.hosts.some((host) => host.name === name);
+  const staysMember = (name: string) => !joining?.includes(name) && profile.hosts.some((host) => host.name === name);
   const records = await readWithheld(io.paths, profile.name);
   const hosts = records.filter(({ file }) => file === undefined).map(({ host }) => host);
   if (io.stolen) hosts.push(io.stolen.host);
   if (hosts.length === 0) return;
   for (const host of hosts) {
-    if (!stays(host.name)) await saveHostFile(io.paths, profile.name, host);
+    if (!staysMember(host.name)) await saveHostFile(io.paths, profile.name, host);
   }
-  await state.saveWithheld((names) => [...names, ...hosts.map(({ name }) => name)].filter(stays));
+  await state.saveWithheld((names) => [...names, ...hosts.map(({ name }) => name)].filter(staysMember));
 }
