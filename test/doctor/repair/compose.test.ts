@@ -97,6 +97,16 @@ describe('the command that recreates a container', () => {
 
   it.each<[string, Project, string]>([
     ['another image has its tag', { image: { Id: 'new' } }, 'etcd:latest'],
+    [
+      'only the present image shows its version',
+      { tag: 'etcd:v3.5.9', service: { image: 'etcd:latest' }, image: { Id: 'new' } },
+      'etcd:latest may now be another etcd version',
+    ],
+    [
+      'only the new image shows its version',
+      { tag: 'etcd:latest', service: { image: 'etcd:v3.6.1' }, image: { Id: 'new' } },
+      'etcd:v3.6.1 may now be another etcd version',
+    ],
     ['its image is gone', { image: null }, 'etcd:latest'],
     ['Compose would pull first', { service: { pull_policy: 'always' } }, 'etcd:latest'],
     [
