@@ -1,4 +1,7 @@
-/** Finds the hosts of a saved cluster that have neither its configuration nor its certificates nor its data. */
+/**
+ * Recognizes "blank" hosts of a saved cluster: those with neither the member's configuration nor its certificates nor
+ * its data, because they were reinstalled or never set up.
+ */
 
 import type { Profile } from '../../profile/schema.ts';
 import { getLayout } from '../../runtimes/index.ts';
@@ -24,27 +27,28 @@ export const hasAnyMember = ({ members }: Evidence): boolean =>
   members.some(({ sample, dataDir }) => sample?.reachable === true || dataDir?.hasWal === true);
 
 /**
- * An etcd on such a host is the one that its package installed, so its unit, settings and log say nothing about the member.
- * @param wasBuilt this computer has seen the cluster run; the members' own list outranks it
+ * Drops the etcd evidence of blank hosts, and sets `isReinstalled` if their member has run before. An etcd on such a
+ * host is the one that its package installed, so its unit, settings and log say nothing about the member.
+ * @param wasBuilt this computer has seen the cluster run; used only if no member returned a member list
  */
 export function markBlankHosts(evidence: Evidence, profile: Profile, wasBuilt: boolean): Evidence {
-  const blank = evidence.members.flatMap((member) => (isBlank(member, profile) ? member.name : []));
-  if (blank.length === 0) return evidence;
-  const listed = getMemberList(evidence);
-  const clear = (member: MemberEvidence): MemberEvidence => {
+  const blankNames = evidence.members.flatMap((member) => (isBlank(member, profile) ? member.name : []));
+  if (blankNames.length === 0) return evidence;
+  const memberList = getMemberList(evidence);
+  const dropEtcdEvidence = (member: MemberEvidence): MemberEvidence => {
     const { name, host, clientUrl, peerUrl, facts, addresses, clock, sample } = member;
     const hasRun =
-      listed.length > 0 ? listed.some((each) => each.name === name && each.clientUrls.length > 0) : wasBuilt;
-    const kept = { name, host, clientUrl, peerUrl, facts, addresses, clock, sample };
-    return { ...kept, settings: [], unknownSettings: [], files: {}, ...(hasRun && { isReinstalled: true }) };
+      memberList.length > 0 ? memberList.some((each) => each.name === name && each.clientUrls.length > 0) : wasBuilt;
+    const hostEvidence = { name, host, clientUrl, peerUrl, facts, addresses, clock, sample };
+    return { ...hostEvidence, settings: [], unknownSettings: [], files: {}, ...(hasRun && { isReinstalled: true }) };
   };
-  const isOfOthers = ({ host = '' }: { host?: string }) => !blank.includes(host);
+  const isFromOtherHost = ({ host = '' }: { host?: string }) => !blankNames.includes(host);
   const { members, lines, gaps, sinceHealthy } = evidence;
   return {
     ...evidence,
-    members: members.map((member) => (blank.includes(member.name) ? clear(member) : member)),
-    lines: lines.filter(isOfOthers),
-    gaps: gaps.filter(isOfOthers),
-    sinceHealthy: sinceHealthy && { ...sinceHealthy, changes: sinceHealthy.changes.filter(isOfOthers) },
+    members: members.map((member) => (blankNames.includes(member.name) ? dropEtcdEvidence(member) : member)),
+    lines: lines.filter(isFromOtherHost),
+    gaps: gaps.filter(isFromOtherHost),
+    sinceHealthy: sinceHealthy && { ...sinceHealthy, changes: sinceHealthy.changes.filter(isFromOtherHost) },
   };
 }

@@ -1,4 +1,7 @@
-/** The files of the other clusters on a member's host, which no repair may change. */
+/**
+ * Handles "bystanders": other etcd clusters that share a host with the inspected member. Their files are recorded as
+ * being in use, so that no repair changes them.
+ */
 
 import { unique } from '../../base/unique.ts';
 import { dropLineNumber } from '../../etcd/next-start/describe.ts';
@@ -12,6 +15,7 @@ import { type HostEvidence, inspectFiles } from './host.ts';
 import { buildKeyFile, buildPublicFile } from './host-files.ts';
 import { type HostQuestion, listFiles } from './host-questions.ts';
 
+/** Reads the certificate and key files that the settings of one etcd instance name. */
 export async function readInstanceFiles(
   transport: Transport,
   etcd: EtcdInstance,
@@ -28,9 +32,9 @@ export async function readInstanceFiles(
       return [secret ? 'key' : 'public', path, ...inContainer];
     }),
   ];
-  const seen = await inspectFiles(transport, questions, signal);
+  const report = await inspectFiles(transport, questions, signal);
   return Object.fromEntries(
-    files.map(({ role, secret, place }) => [role, (secret ? buildKeyFile : buildPublicFile)(seen, place.path)]),
+    files.map(({ role, secret, place }) => [role, (secret ? buildKeyFile : buildPublicFile)(report, place.path)]),
   );
 }
 
@@ -42,7 +46,7 @@ function listSettingsFiles({ instances }: Candidate): string[] {
   return paths.filter((path) => path.startsWith('/'));
 }
 
-/** With the files behind their links. */
+/** The paths of a cluster's certificates and keys on the host, and the targets of those that are links. */
 function listTlsFiles({ instances, files }: Candidate): string[] {
   const onHost = instances.flatMap(listFiles).filter(({ place }) => place.inside === undefined || place.from);
   const paths = onHost.map(({ place }) => place.path);
@@ -50,13 +54,17 @@ function listTlsFiles({ instances, files }: Candidate): string[] {
   return [...paths, ...read.flatMap(({ target }) => target ?? [])];
 }
 
-/** Such as the container that the member ran in before, or a second unit for its data. */
+/**
+ * Whether a cluster is only a remnant of the chosen one, such as the container that the member ran in before, or a
+ * second unit for its data.
+ */
 const isLeftOver = ({ instances, isRival }: Candidate, chosen: Candidate): boolean =>
   instances.every((etcd) => (isRival && etcd.manager?.isIdle) || chosen.instances.some((own) => sharesData(own, etcd)));
 
 const isBuiltByWizard = (cluster: Candidate): boolean =>
   listSettingsFiles(cluster).some((path) => CONFIGURATIONS.includes(path));
 
+/** Records the files of the host's other clusters in `resources.users` of each inspected member. */
 export function markBystanders(inspection: HostEvidence, chosen: Candidate, all: readonly Candidate[]): void {
   const bystanders = all.filter((each) => each !== chosen && !isLeftOver(each, chosen));
   const users = bystanders.flatMap((each) => {

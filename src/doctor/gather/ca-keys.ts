@@ -1,4 +1,7 @@
-/** Finds a CA's key on this computer, and reads the one that the user names. Only its public half becomes evidence. */
+/**
+ * Finds a CA's private key next to its certificate, or reads the key that the user names, on this computer or on a
+ * host. Only the key's public half becomes evidence.
+ */
 
 import { readdir, realpath } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
@@ -12,17 +15,20 @@ import { buildKeyFile, buildPublicFile, listNearbyFiles } from './host-files.ts'
 
 type KeyFiles = Omit<GivenCaKey, 'host'>;
 
-/** A folder with more is not a CA's. */
+/** A folder with more subfolders is not dedicated to a CA, so its subfolders are not searched. */
 const MAX_SUBFOLDERS = 32;
 const MAX_KEYS = 32;
 
 const readFiles = async (paths: readonly string[]): Promise<FileEvidence[]> =>
   (await Promise.all(unique(paths).map(readLocalFile))).map(({ evidence }) => evidence);
 
-/** An unreadable folder has no key to find. */
+/** An unreadable folder counts as empty. */
 const listEntries = (folder: string) => readdir(folder, { withFileTypes: true }).catch(() => []);
 
-/** Key files in the folder, and one level below, that are named after the certificate or a CA. Others may be unrelated secrets. */
+/**
+ * Lists the key files in the certificate's folder, and one level below, that are named after the certificate or a CA.
+ * Other keys are not read, because they may be unrelated secrets.
+ */
 async function listKeyPaths(certificatePath: string): Promise<string[]> {
   const top = dirname(certificatePath);
   const subfolders = (await listEntries(top)).filter((each) => !each.isFile() && !each.name.startsWith('.'));
@@ -35,6 +41,10 @@ async function listKeyPaths(certificatePath: string): Promise<string[]> {
   return (await Promise.all(paths)).flat().slice(0, MAX_KEYS);
 }
 
+/**
+ * Finds the key of a CA certificate on this computer. An encrypted key cannot be compared, so its file name has to
+ * match.
+ */
 export async function findCaKey({ path, certificates }: FileEvidence): Promise<FileEvidence | undefined> {
   const paths = unique([path, await realpath(path).catch(() => path)]);
   const files = await readFiles((await Promise.all(paths.map(listKeyPaths))).flat());
@@ -42,6 +52,7 @@ export async function findCaKey({ path, certificates }: FileEvidence): Promise<F
   return matches[0] ?? files.find((each) => each.key?.encrypted && getStem(each.path) === getStem(path));
 }
 
+/** Reads a CA key on this computer, and the nearby certificates that are named like it. */
 export async function readLocalCaKey(path: string): Promise<KeyFiles> {
   const stem = getStem(path);
   const names = [
@@ -60,10 +71,13 @@ export async function readLocalCaKey(path: string): Promise<KeyFiles> {
   return { key, nearby: nearby.filter(({ certificates }) => certificates.length > 0) };
 }
 
-/** @param path may be relative to the login's home folder */
+/**
+ * Reads a CA key on a host, and the certificates near it.
+ * @param path may be relative to the login's home folder
+ */
 export async function readHostCaKey(transport: Transport, path: string, signal: AbortSignal): Promise<KeyFiles> {
-  const found = await inspectFiles(transport, [['cakey', path.replace(/^~\//, '')]], signal);
-  const [fullPath = path] = found.list('cakey')[0] ?? [];
-  const nearby = [buildPublicFile(found, fullPath), ...listNearbyFiles(found)];
-  return { key: buildKeyFile(found, fullPath), nearby: nearby.filter(({ certificates }) => certificates.length > 0) };
+  const report = await inspectFiles(transport, [['cakey', path.replace(/^~\//, '')]], signal);
+  const [fullPath = path] = report.list('cakey')[0] ?? [];
+  const nearby = [buildPublicFile(report, fullPath), ...listNearbyFiles(report)];
+  return { key: buildKeyFile(report, fullPath), nearby: nearby.filter(({ certificates }) => certificates.length > 0) };
 }

@@ -1,4 +1,9 @@
-/** Decides which of a host's clusters the user means. Their health is no evidence of that. */
+/**
+ * Decides which cluster the user means when a host runs several.
+ *
+ * Guard: only the user's evidence (an instance name, pasted text, endpoints, client files) chooses, never a cluster's
+ * health. Every SSH inspection without a profile passes `selectClusters` before it connects to etcd.
+ */
 
 import { dropLineNumber } from '../../etcd/next-start/describe.ts';
 import { areInSameCluster, type HostCluster, listHostPorts } from '../../hosts/discovery/clusters.ts';
@@ -9,16 +14,16 @@ import { isLoopback, isWildcardAddress, parseUrl, type UrlParts } from '../queri
 import { findChain, readCertificates } from '../repair/plan/certificates.ts';
 
 export interface Candidate extends HostCluster {
-  /** Of each instance. */
+  /** The certificate and key files of each instance. */
   files: MemberEvidence['files'][];
 }
 
 export interface UserEvidence {
-  /** From --instance, an answer, or an earlier inspection. */
+  /** The name of an instance, from --instance, the user's answer, or an earlier inspection. */
   instance?: string | undefined;
-  /** etcd's own settings, or an error. */
+  /** Pasted text: etcd's own settings, or an error. */
   text?: string | undefined;
-  /** Given to the doctor, or dialed by the failing client. */
+  /** The URLs that the user gave to the doctor, or that the failing client dials. */
   endpoints: readonly string[];
   /** The members on the user's other hosts. */
   fellows: readonly EtcdInstance[];
@@ -38,31 +43,35 @@ export function selectClusters(all: readonly Candidate[], evidence: UserEvidence
   const words = splitWords(text);
   const isSettings = isMemberSettings(text);
   const endpoints = evidence.endpoints.flatMap((url) => parseUrl(url) ?? parseUrl(`https://${url}`) ?? []);
-  const isQuoted = (cluster: Candidate) => listOwnWords(cluster, all).some((word) => words.has(word));
+  const isMentionedInText = (cluster: Candidate) => listUniqueWords(cluster, all).some((word) => words.has(word));
+  // The tests go from the strongest evidence to the weakest.
   const tests: ((cluster: Candidate) => boolean)[] = [
     ({ names }) => names.includes(instance),
-    (cluster) => isSettings && isQuoted(cluster),
-    (cluster) => !cluster.isRival || isDisplaced(cluster, all),
+    (cluster) => isSettings && isMentionedInText(cluster),
+    (cluster) => !cluster.isRival || isBlockedByPlainEtcd(cluster, all),
     ({ instances }) => instances.some((etcd) => hasAddress(etcd, endpoints)),
     ({ instances }) => instances.flatMap(listHostPorts).some((own) => endpoints.some(({ port }) => port === own.port)),
     ({ instances }) => instances.some((etcd) => fellows.some((other) => areInSameCluster(etcd, other))),
-    (cluster) => isVerifiedBy(cluster, client.ca) && accepts(cluster, client.certificate),
-    (cluster) => isVerifiedBy(cluster, client.ca) || accepts(cluster, client.certificate),
+    (cluster) => isVerifiedBy(cluster, client.ca) && acceptsCertificate(cluster, client.certificate),
+    (cluster) => isVerifiedBy(cluster, client.ca) || acceptsCertificate(cluster, client.certificate),
     ({ instances }) => instances.some((etcd) => hasPortIn(etcd, words)),
-    isQuoted,
+    isMentionedInText,
   ];
-  let left = all;
+  let remaining = all;
   for (const test of tests) {
-    const passing = left.filter(test);
-    if (passing.length > 0) left = passing;
+    const passing = remaining.filter(test);
+    if (passing.length > 0) remaining = passing;
   }
-  return left;
+  return remaining;
 }
 
 const hasTls = ({ instances }: Candidate): boolean => instances.some((etcd) => getSetting(etcd, 'cert-file') !== '');
 
-/** An etcd without TLS, such as the one that a package starts, may hold the port of the one that the user has set up. */
-function isDisplaced(rival: Candidate, all: readonly Candidate[]): boolean {
+/**
+ * Whether a TLS etcd that competes for a port is still the one that the user means. An etcd without TLS, such as the
+ * one that a package starts, may hold its port.
+ */
+function isBlockedByPlainEtcd(rival: Candidate, all: readonly Candidate[]): boolean {
   if (!hasTls(rival) || rival.instances.every(({ manager }) => manager?.isIdle)) return false;
   return all.every((each) => each.isRival || !hasTls(each));
 }
@@ -70,28 +79,40 @@ function isDisplaced(rival: Candidate, all: readonly Candidate[]): boolean {
 const listUrls = (etcd: EtcdInstance): UrlParts[] =>
   URL_FLAGS.flatMap((flag) => getSetting(etcd, flag).split(',')).flatMap((url) => parseUrl(url) ?? []);
 
-/** A container's loopback is not the host's. */
+/**
+ * Whether one of the endpoints is a URL of this etcd. Loopback in a container's own network is not the host's, so it
+ * does not count.
+ */
 const hasAddress = (etcd: EtcdInstance, endpoints: readonly UrlParts[]): boolean =>
   listUrls(etcd)
     .filter(({ host }) => !isWildcardAddress(host) && !(isLoopback(host) && etcd.manager?.container?.network))
     .some((own) => endpoints.some(({ host, port }) => host === own.host && port === own.port));
 
-/** A container logs its own ports, and its clients the published ones. */
+/**
+ * Whether the text mentions a port of this etcd. A container logs its inner ports, and its clients log the published
+ * ones.
+ */
 function hasPortIn(etcd: EtcdInstance, words: ReadonlySet<string>): boolean {
   const endings = [...listUrls(etcd), ...listHostPorts(etcd)].map(({ port }) => `:${port}`);
   // Go's logs have source positions such as server.go:2379.
   return [...words].some((word) => !word.includes('.go:') && endings.some((ending) => word.endsWith(ending)));
 }
 
-/** A settings file that began as a copy may have the other cluster's values in its comments. */
+/**
+ * Splits a text into words. Comment lines are skipped: a copied settings file may have the other cluster's values
+ * there.
+ */
 function splitWords(text: string): Set<string> {
   const rows = text.split('\n').filter((row) => !row.trimStart().startsWith('#'));
   const words = rows.flatMap((row) => row.split(/[\s"'\\=,;(){}]+/));
   return new Set(words.map((word) => word.replace(/^-|[:/.]$/g, '')));
 }
 
-/** Paths, URLs, units and mappings. A bare name such as "etcd" or the host's may be in any text. */
-function listWords({ effective, manager }: EtcdInstance): string[] {
+/**
+ * The paths, URLs, units and port mappings of an etcd. Bare names such as "etcd" are left out, because any text may
+ * have them.
+ */
+function listIdentifyingWords({ effective, manager }: EtcdInstance): string[] {
   const given = effective.settings.filter(({ kind }) => kind !== 'default');
   const values = [
     ...given.flatMap(({ value, onDisk, from }) => [value, onDisk?.value, dropLineNumber(from)]),
@@ -101,9 +122,11 @@ function listWords({ effective, manager }: EtcdInstance): string[] {
   return [...splitWords(values.join(' '))].filter((word) => /[/:]|\.service$/.test(word));
 }
 
-function listOwnWords(cluster: Candidate, all: readonly Candidate[]): string[] {
-  const ofOthers = all.filter((each) => each !== cluster).flatMap(({ instances }) => instances.flatMap(listWords));
-  return cluster.instances.flatMap(listWords).filter((word) => !ofOthers.includes(word));
+function listUniqueWords(cluster: Candidate, all: readonly Candidate[]): string[] {
+  const ofOthers = all
+    .filter((each) => each !== cluster)
+    .flatMap(({ instances }) => instances.flatMap(listIdentifyingWords));
+  return cluster.instances.flatMap(listIdentifyingWords).filter((word) => !ofOthers.includes(word));
 }
 
 /** Ignores dates and names, so that a faulty certificate still shows its cluster. */
@@ -115,5 +138,5 @@ function isSignedIn(file: FileEvidence | undefined, caFile: FileEvidence | undef
 const isVerifiedBy = ({ files }: Candidate, ca: FileEvidence | undefined): boolean =>
   files.some((own) => isSignedIn(own['server-cert'], ca) || isSignedIn(own['client-ca'], ca));
 
-const accepts = ({ files }: Candidate, certificate: FileEvidence | undefined): boolean =>
+const acceptsCertificate = ({ files }: Candidate, certificate: FileEvidence | undefined): boolean =>
   files.some((own) => isSignedIn(certificate, own['client-ca']));

@@ -7,7 +7,7 @@ import { readRegularFile, UnreadableFileError } from '../../base/regular-file.ts
 import type { ClientEvidence, FileEvidence } from '../evidence.ts';
 import { buildAbsentFileEvidence, buildFileEvidence, MAX_FILE_BYTES } from '../files/parse.ts';
 
-/** File contents, possibly missing or invalid. */
+/** The PEM texts with which the doctor connects. They may be empty or invalid. */
 export interface DialCredentials {
   /** Absent: the system's CAs. */
   caPem?: string;
@@ -67,22 +67,22 @@ async function readCredentialFile(
 
 /** Reads a file of this computer; `text` is '' if that fails. */
 export async function readLocalFile(path: string): Promise<{ evidence: FileEvidence; text: string }> {
-  const about = { path, ...(await readMetadata(path)) };
+  const metadata = { path, ...(await readMetadata(path)) };
   try {
     const { bytes } = await readRegularFile(path, MAX_FILE_BYTES);
-    return { evidence: buildFileEvidence(bytes, about), text: bytes.toString('latin1') };
+    return { evidence: buildFileEvidence(bytes, metadata), text: bytes.toString('latin1') };
   } catch (error) {
     if (!(error instanceof UnreadableFileError)) throw error;
     const { failure, message } = error;
-    const absent = buildAbsentFileEvidence(about, failure === 'missing' ? undefined : message);
+    const absent = buildAbsentFileEvidence(metadata, failure === 'missing' ? undefined : message);
     return { evidence: failure === 'folder' ? { ...absent, damage: t`it is a directory` } : absent, text: '' };
   }
 }
 
-/** Metadata, which also explains denied access. */
+/** Mode and owner are read even for an unreadable file, because they explain why access is denied. */
 async function readMetadata(path: string): Promise<Pick<FileEvidence, 'mode' | 'owner' | 'modifiedAt'>> {
-  const found = await stat(path).catch(() => undefined);
-  return found ? { mode: found.mode & 0o7777, owner: await findOwner(found.uid), modifiedAt: found.mtimeMs } : {};
+  const stats = await stat(path).catch(() => undefined);
+  return stats ? { mode: stats.mode & 0o7777, owner: await findOwner(stats.uid), modifiedAt: stats.mtimeMs } : {};
 }
 
 async function findOwner(uid: number): Promise<string> {

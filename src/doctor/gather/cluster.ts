@@ -1,4 +1,7 @@
-/** Learns through the logins what a profile would say: who the members are. Also observes those without a login. */
+/**
+ * Finds out who a cluster's members are when there is no profile, by way of the hosts that the user can log in to.
+ * Members without a login are then observed from those hosts.
+ */
 
 import { t } from '../../base/language.ts';
 import type { Transport } from '../../hosts/transport.ts';
@@ -20,6 +23,7 @@ interface Context {
   runCheck: RunCheck;
 }
 
+/** Asks the running members from their own hosts, if this computer got no member list. */
 export async function askOnHosts(evidence: Evidence, { transports, runCheck }: Context): Promise<MemberEvidence[]> {
   const { members } = evidence;
   if (getMemberList(evidence).length > 0 || !members.some(({ process }) => process)) return members;
@@ -27,6 +31,10 @@ export async function askOnHosts(evidence: Evidence, { transports, runCheck }: C
   return (await runCheck(THIS_COMPUTER, t`requests from the hosts`, ask)) ?? members;
 }
 
+/**
+ * Reads the member list from the databases if only settings name the members so far. Then observes the listed members
+ * that have no login.
+ */
 export async function addOtherMembers(known: Evidence, context: Context): Promise<Evidence> {
   const { transports, credentials, runCheck } = context;
   const evidence = { ...known };

@@ -1,4 +1,7 @@
-/** Finds where a service's Compose files give etcd its settings, with the reader that is used for clients. */
+/**
+ * Finds where a member's Compose files set each etcd setting, so that a fix can show the exact edit. It reuses the
+ * parser for clients' files. Each place becomes an edit template, with `MARKERS` in place of the new name and value.
+ */
 
 import { unique } from '../../base/unique.ts';
 import { toFlagOfVariable } from '../../etcd/setting.ts';
@@ -12,20 +15,20 @@ import { getChild } from '../client/read/yaml.ts';
 import { addYaml } from '../client/read/yaml-edit.ts';
 import { MARKERS } from '../compose-settings.ts';
 import type { ComposeEvidence, EditTemplate } from '../container-evidence.ts';
-import { RELEVANT } from './setting-places.ts';
+import { EDITABLE_FLAG } from './setting-places.ts';
 
-interface Written {
+interface WrittenSetting {
   flag: string;
   name: string;
   value: string;
   splice: Splice;
 }
 
-const SWITCHES = /(?:auto-tls|cert-auth)$/;
+const BOOLEAN_FLAG = /(?:auto-tls|cert-auth)$/;
 
 const rewrite = ({ start, end, write }: Value, text: string): Splice => ({ start, end, text: write(text) });
 
-function listVariables(source: Source, { node, expand }: ManifestContainer): Written[] {
+function listVariables(source: Source, { node, expand }: ManifestContainer): WrittenSetting[] {
   const environment = getChild(node, 'environment');
   if (environment?.kind !== 'map')
     return (environment?.values ?? []).map((item) => {
@@ -41,7 +44,10 @@ function listVariables(source: Source, { node, expand }: ManifestContainer): Wri
   });
 }
 
-/** A health check has flags too. */
+/**
+ * Lists the commands in the service's `entrypoint` and `command`. Others, such as a health check, have flags that are
+ * not etcd's.
+ */
 function listCommands(source: Source, { node, container }: ManifestContainer) {
   const nodes = ['entrypoint', 'command'].flatMap((key) => getChild(node, key) ?? []);
   const ranges = [...nodes, ...nodes.flatMap(({ values }) => values)];
@@ -52,17 +58,17 @@ function listCommands(source: Source, { node, container }: ManifestContainer) {
   );
 }
 
-function listFlags(source: Source, service: ManifestContainer): Written[] {
-  const fields = listCommands(source, service).flatMap(({ words }) => readFlags(source, words, SWITCHES));
+function listFlags(source: Source, service: ManifestContainer): WrittenSetting[] {
+  const fields = listCommands(source, service).flatMap(({ words }) => readFlags(source, words, BOOLEAN_FLAG));
   return fields.flatMap(({ key: name, start, values: [value] }) => {
     // A switch has no value that could be replaced.
-    if (value === undefined || (value.start === start && SWITCHES.test(name))) return [];
+    if (value === undefined || (value.start === start && BOOLEAN_FLAG.test(name))) return [];
     const splice = { ...rewrite(value, MARKERS.value), context: { start, end: value.end } };
     return { flag: name.replace(/^--?/, ''), name, value: value.text, splice };
   });
 }
 
-/** A new setting is written as the present ones are. */
+/** Plans where a new setting goes: after the last flag if the service uses flags, else among its variables. */
 function planAddition(source: Source, service: ManifestContainer): Splice[] | undefined {
   for (const { words, insert } of listCommands(source, service)) {
     const anchor = words.findLast(({ text }) => /^--[\w-]+=/.test(text));
@@ -89,7 +95,7 @@ export function readComposeFiles(compose: ComposeService, found: Discovery): Com
     if (service === undefined) continue;
     const variables = listVariables(source, service).filter(({ name }) => name.startsWith('ETCD_'));
     for (const { flag, name, value, splice } of [...variables, ...listFlags(source, service)]) {
-      if (!/^[a-z-]+$/.test(flag) || !RELEVANT.test(flag)) continue;
+      if (!/^[a-z-]+$/.test(flag) || !EDITABLE_FLAG.test(flag)) continue;
       const template = toTemplate(source, file, [splice]);
       if (template === undefined) delete evidence.places[flag];
       else evidence.places[flag] = { ...template, name, value };

@@ -6,48 +6,48 @@ import { getField, type LaunchConfig, type Mount, toArray, toText } from '../../
 import { toEtcdCommand } from '../../hosts/discovery/container.ts';
 import type { ComposeService } from '../../hosts/discovery/types.ts';
 
-/** As the host's tools print them, so nothing is known of their shape. */
+/** Parsed output of the host's tools. Its shape is not validated. */
 export interface ComposeAnswers {
   project: unknown;
   service: unknown;
-  /** The present one. */
+  /** The container that exists now. */
   container: unknown;
-  /** The one that the service names now. */
+  /** The image that the service names now. */
   image: unknown;
 }
 
 const listEntries = (value: unknown): [string, unknown][] =>
   typeof value === 'object' && value !== null ? Object.entries(value) : [];
 
-/** `compose config` prints a file that can be read again. */
-const toPlain = (value: unknown): string => toText(value).replaceAll('$$', '$');
+/** `compose config` prints a valid Compose file, in which "$" is written as "$$". */
+const unescapeDollars = (value: unknown): string => toText(value).replaceAll('$$', '$');
 
-/** Compose 1 does not split a command. */
+/** Compose 1 prints a command as one string, Compose 2 as a list. */
 function toWords(value: unknown): string[] | undefined {
-  if (typeof value === 'string') return splitShellWords(toPlain(value), () => undefined);
-  return Array.isArray(value) ? value.map(toPlain) : undefined;
+  if (typeof value === 'string') return splitShellWords(unescapeDollars(value), () => undefined);
+  return Array.isArray(value) ? value.map(unescapeDollars) : undefined;
 }
 
 export function describeComposeLaunch(compose: ComposeService, answers: ComposeAnswers): LaunchConfig {
   const from = compose.files.join(', ');
-  const ofService = (name: string) => getField(answers.service, name);
-  const ofImage = (name: string) => getField(getField(answers.image, 'Config'), name);
-  const entrypoint = toWords(ofService('entrypoint'));
+  const getServiceField = (name: string) => getField(answers.service, name);
+  const getImageField = (name: string) => getField(getField(answers.image, 'Config'), name);
+  const entrypoint = toWords(getServiceField('entrypoint'));
   // An entry point of the service also drops the image's command.
-  const command = toWords(ofService('command')) ?? (entrypoint ? [] : toArray(ofImage('Cmd')).map(toText));
-  const words = [...(entrypoint ?? toArray(ofImage('Entrypoint')).map(toText)), ...command];
+  const command = toWords(getServiceField('command')) ?? (entrypoint ? [] : toArray(getImageField('Cmd')).map(toText));
+  const words = [...(entrypoint ?? toArray(getImageField('Entrypoint')).map(toText)), ...command];
 
   const variables = new Map<string, string>();
-  for (const each of toArray(ofImage('Env'))) {
+  for (const each of toArray(getImageField('Env'))) {
     const [name = '', ...value] = toText(each).split('=');
     variables.set(name, value.join('='));
   }
-  for (const [name, value] of listEntries(ofService('environment'))) variables.set(name, toPlain(value));
+  for (const [name, value] of listEntries(getServiceField('environment'))) variables.set(name, unescapeDollars(value));
   return {
     command: toEtcdCommand(words, from),
     environment: [...variables].map(([name, value]) => ({ name, value, from })),
-    user: toText(ofService('user')) || toText(ofImage('User')) || 'root',
-    workingDirectory: toText(ofService('working_dir')) || toText(ofImage('WorkingDir')) || '/',
+    user: toText(getServiceField('user')) || toText(getImageField('User')) || 'root',
+    workingDirectory: toText(getServiceField('working_dir')) || toText(getImageField('WorkingDir')) || '/',
     logFiles: [],
     mounts: listMounts(compose, answers),
   };
@@ -68,7 +68,7 @@ function readVolume(entry: unknown): Volume {
     if (target === undefined) return { type: 'volume', source: '', target: first };
     return { type: first.startsWith('/') ? 'bind' : 'volume', source: first, target };
   }
-  const read = (name: string) => toPlain(getField(entry, name));
+  const read = (name: string) => unescapeDollars(getField(entry, name));
   const subpath = toText(getField(getField(entry, 'volume'), 'subpath'));
   return { type: read('type'), source: read('source'), target: read('target'), subpath };
 }
@@ -90,7 +90,10 @@ function listMounts(compose: ComposeService, answers: ComposeAnswers): Mount[] {
   return mounts.toSorted((a, b) => b.containerPath.length - a.containerPath.length);
 }
 
-/** A volume that the present container does not have gets a name that equals no path of the host. */
+/**
+ * Finds the host's path of a volume. One that the present container does not have gets a placeholder that equals no
+ * path.
+ */
 function locateVolume(volume: Volume, compose: ComposeService, { project, container }: ComposeAnswers): string {
   const { type, source, target, subpath = '' } = volume;
   if (type === 'bind') return posix.resolve(compose.folder, source);

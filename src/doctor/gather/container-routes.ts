@@ -31,17 +31,24 @@ function listNeighbors(from: MemberEvidence, members: readonly MemberEvidence[])
   );
 }
 
-/** A host has the gateway's address on its bridges. It cannot reach a macvlan, an overlay or a rootless network. */
-function findWay({ member, network }: Neighbor): Omit<ContainerRoute, 'host'> {
+/**
+ * The address at which the host reaches a container, or the obstacle. A host reaches only its own bridges, where it has
+ * the gateway's address: not a macvlan, an overlay or a rootless network.
+ */
+function findDialAddress({ member, network }: Neighbor): Omit<ContainerRoute, 'host'> {
   if (network.address === undefined) return { obstacle: 'stopped' };
   const isBridge = member.facts?.addresses.some(({ address }) => address === network.gateway);
   return isBridge ? { address: network.address } : { obstacle: 'unreachable' };
 }
 
+/** Lists where each name and address that the member's container knows leads to, as seen from the host. */
 function listRoutes(member: MemberEvidence, neighbors: readonly Neighbor[], givenUrl?: string): ContainerRoute[] {
   const routes: ContainerRoute[] = neighbors.flatMap((neighbor) => {
     const { aliases, address, fixedAddress } = neighbor.network;
-    return [...aliases, ...[address ?? fixedAddress ?? []].flat()].map((host) => ({ host, ...findWay(neighbor) }));
+    return [...aliases, ...[address ?? fixedAddress ?? []].flat()].map((host) => ({
+      host,
+      ...findDialAddress(neighbor),
+    }));
   });
   for (const [host, address] of Object.entries(member.container?.extraHosts ?? {}))
     routes.unshift({ address, ...routes.find((each) => each.host === address), host });
@@ -51,7 +58,7 @@ function listRoutes(member: MemberEvidence, neighbors: readonly Neighbor[], give
     const { host = '-', port = '' } = parseUrl(url ?? '') ?? {};
     if (itself === undefined || url === givenUrl || !(isLoopback(host) || isWildcardAddress(host))) continue;
     const isPublished = member.container?.network?.ports.some(({ outside }) => String(outside) === port);
-    routes.push({ host, port: Number(port), ...(isPublished ? { address: '127.0.0.1' } : findWay(itself)) });
+    routes.push({ host, port: Number(port), ...(isPublished ? { address: '127.0.0.1' } : findDialAddress(itself)) });
   }
   return routes;
 }
@@ -63,7 +70,7 @@ export function listRemovedServices(member: MemberEvidence, members: readonly Me
   return member.container?.compose?.services.filter((name) => peers.includes(name) && !created.includes(name)) ?? [];
 }
 
-/** The host's resolver and routes say nothing about the connections between its containers. */
+/** Replaces the host's DNS answers and source addresses in a member's facts with those that its container sees. */
 export function correctFacts(member: MemberEvidence, members: readonly MemberEvidence[]): void {
   if (member.facts === undefined || member.container?.routes === undefined) return;
   const resolves = { ...member.facts.resolves };
@@ -71,7 +78,7 @@ export function correctFacts(member: MemberEvidence, members: readonly MemberEvi
   const reverse = { ...member.facts.reverse };
   for (const { member: other, network, own } of listNeighbors(member, members).toReversed()) {
     const { address = network.fixedAddress, aliases, name } = network;
-    // A stopped container has these as soon as it is started.
+    // A stopped container's aliases count too: it has them as soon as it is started.
     for (const alias of aliases) resolves[alias] = address === undefined ? [] : [address];
     if (address === undefined) continue;
     reverse[address] = aliases.length === 0 ? [] : [`${other.container?.name}.${name}`];
@@ -83,7 +90,10 @@ export function correctFacts(member: MemberEvidence, members: readonly MemberEvi
   member.facts = { ...member.facts, resolves, sources, reverse };
 }
 
-/** @param given the endpoints that the user has named, which are also dialed as the user would dial them */
+/**
+ * Gives each member in a container its routes, and the URLs that only its host can reach (`innerUrls`).
+ * @param given the endpoints that the user has named, which are also dialed as the user would dial them
+ */
 export function addContainerRoutes(
   members: readonly MemberEvidence[],
   given: readonly { name: string; clientUrl?: string | undefined }[],
@@ -107,7 +117,9 @@ export function addContainerRoutes(
   }
 }
 
-/** A loopback URL in a member's settings means its host. On this computer, another etcd may answer there. */
+/**
+ * Lists the member's loopback URLs that must be dialed from its host. On this computer, another etcd may answer there.
+ */
 function listLoopbackUrls({ login, clientUrl, peerUrl }: MemberEvidence, given: GatherTarget | undefined): string[] {
   if (login === undefined) return [];
   return [clientUrl ?? [], peerUrl ?? []].flat().filter((url) => {
@@ -130,7 +142,7 @@ export function dropContainerNoise(dials: readonly DialEvidence[], members: read
 }
 
 /**
- * The connection to the member's host, which dials what the member itself would reach.
+ * Wraps the connection to the member's host, so that its `dial` reaches what the member itself would reach.
  * @param given the URLs that the user or a profile has named
  */
 export function routeThroughHost(transport: Transport, member: MemberEvidence, given?: GatherTarget): Transport {
@@ -143,10 +155,10 @@ export function routeThroughHost(transport: Transport, member: MemberEvidence, g
       throw new DialError('prohibited', t`not checked: the host has no route to that container’s network`);
     return transport.dial(address, port, options);
   };
-  const added = { dial, isOnlyRouteTo: (url: string) => innerUrls.includes(url) };
+  const overrides = { dial, isOnlyRouteTo: (url: string) => innerUrls.includes(url) };
   return new Proxy(transport, {
     get(target, key) {
-      const value = Reflect.get(Object.hasOwn(added, key) ? added : target, key);
+      const value = Reflect.get(Object.hasOwn(overrides, key) ? overrides : target, key);
       // The methods of an SSH connection use its private fields.
       return typeof value === 'function' ? value.bind(target) : value;
     },

@@ -69,8 +69,8 @@ class PortInspection {
   readonly #target: DialTarget;
   readonly #options: PortInspectionOptions;
   readonly #timeouts: Timeouts;
-  readonly #open = new Set<Duplex>();
-  readonly #began = performance.now();
+  readonly #openSockets = new Set<Duplex>();
+  readonly #startedAt = performance.now();
   #closed = false;
   #address: EndpointAddress = { host: '', port: 0, secure: true };
   #reachedAddress: string | undefined;
@@ -83,24 +83,25 @@ class PortInspection {
 
   close(): void {
     this.#closed = true;
-    for (const socket of this.#open) socket.destroy();
+    for (const socket of this.#openSockets) socket.destroy();
   }
 
   async run(): Promise<DialEvidence[]> {
     // Failures before the handshake are reported for the more relevant certificate.
-    const ours = this.#options.certificates?.includes('client') ?? this.#target.port === 'client';
-    const first = ours && this.#options.credentials.certPem !== undefined ? 'client' : 'none';
+    const presentsCertificate = this.#options.certificates?.includes('client') ?? this.#target.port === 'client';
+    const reportedCertificate =
+      presentsCertificate && this.#options.credentials.certPem !== undefined ? 'client' : 'none';
     try {
       this.#address = parseAddress(this.#target.url);
       return this.#address.secure
-        ? await this.#inspectHttps(first)
+        ? await this.#inspectHttps(reportedCertificate)
         : [this.#toEvidence('none', await this.#inspectHttp())];
     } catch (error) {
-      return [this.#toEvidence(first, toFailure(error))];
+      return [this.#toEvidence(reportedCertificate, toFailure(error))];
     }
   }
 
-  #toEvidence(certificate: Certificate, found: PartialDial, began = this.#began): DialEvidence {
+  #toEvidence(certificate: Certificate, found: PartialDial, began = this.#startedAt): DialEvidence {
     return {
       ...this.#target,
       certificate,
@@ -117,8 +118,8 @@ class PortInspection {
     const raw = await openTcp(this.#address, this.#timeouts, this.#options.dial);
     raw.on('error', () => undefined); // each stage handles its own errors; later ones are ignored
     if ('remoteAddress' in raw && typeof raw.remoteAddress === 'string') this.#reachedAddress ??= raw.remoteAddress;
-    this.#open.add(raw);
-    raw.once('close', () => this.#open.delete(raw));
+    this.#openSockets.add(raw);
+    raw.once('close', () => this.#openSockets.delete(raw));
     if (this.#closed) raw.destroy();
     return raw;
   }
@@ -127,34 +128,36 @@ class PortInspection {
    * For https URLs.
    * @throws EndpointError with stage dns or tcp
    */
-  async #inspectHttps(first: Certificate): Promise<DialEvidence[]> {
+  async #inspectHttps(reportedCertificate: Certificate): Promise<DialEvidence[]> {
     const raw = await this.#connect();
-    const [hello, asked] = await probeBoth(this.#probeTls(raw), async () =>
+    const [hello, plainAnswer] = await probeBoth(this.#probeTls(raw), async () =>
       this.#probePlain(await this.#connect(), SILENCE_MS),
     );
-    const base = await toDialEvidence(hello);
-    if (hello.answer === 'tls') return await this.#attemptAll({ ...base, plain: 'tls' });
+    const helloEvidence = await toDialEvidence(hello);
+    if (hello.answer === 'tls') return await this.#attemptAll({ ...helloEvidence, plain: 'tls' });
     if (hello.answer === 'alert') {
       // The port may speak only TLS 1.3, which encrypts certificates: a full handshake reads them.
-      const own = this.#target.port === 'client' ? this.#options.credentials : {};
-      const chain = await readChain(await this.#connect(), this.#address, own, this.#timeouts.tls);
-      return await this.#attemptAll({ ...base, ...(await toChainEvidence(chain)), plain: 'tls' });
+      const credentials = this.#target.port === 'client' ? this.#options.credentials : {};
+      const chain = await readChain(await this.#connect(), this.#address, credentials, this.#timeouts.tls);
+      return await this.#attemptAll({ ...helloEvidence, ...(await toChainEvidence(chain)), plain: 'tls' });
     }
     if (hello.answer === 'cut')
       return [
-        this.#toEvidence(first, {
-          ...base,
+        this.#toEvidence(reportedCertificate, {
+          ...helloEvidence,
           stage: 'tls',
           code: 'CUT_OFF',
           said: this.#describe(t`sends an endless or invalid handshake and is not etcd`),
         }),
       ];
-    const { plain, said } = asked ?? (await this.#probePlain(await this.#connect()));
+    const { plain, said } = plainAnswer ?? (await this.#probePlain(await this.#connect()));
     if (plain === 'http' || plain === 'other')
-      return [this.#toEvidence(first, { stage: 'plain', code: 'NOT_TLS', plain, said })];
+      return [this.#toEvidence(reportedCertificate, { stage: 'plain', code: 'NOT_TLS', plain, said })];
     if (await this.#isPlainGrpc(plain)) {
-      const isOff = this.#describe(t`speaks plain HTTP: TLS is off`);
-      return [this.#toEvidence(first, { stage: 'plain', code: 'NOT_TLS', plain: 'http', said: isOff })];
+      const description = this.#describe(t`speaks plain HTTP: TLS is off`);
+      return [
+        this.#toEvidence(reportedCertificate, { stage: 'plain', code: 'NOT_TLS', plain: 'http', said: description }),
+      ];
     }
     // The server may reject only this ClientHello: a normal handshake decides.
     if (hello.answer === 'closed') return await this.#attemptAll({ plain });
@@ -162,7 +165,9 @@ class PortInspection {
       plain === 'silent'
         ? t`accepts connections but does not respond: etcd may be waiting for its peers (no quorum yet), or something else is listening`
         : t`responds to short requests but not to handshakes: large packets seem to be dropped`;
-    return [this.#toEvidence(first, { stage: 'tls', code: 'ETIMEDOUT', plain, said: this.#describe(silent) })];
+    return [
+      this.#toEvidence(reportedCertificate, { stage: 'tls', code: 'ETIMEDOUT', plain, said: this.#describe(silent) }),
+    ];
   }
 
   /**
@@ -171,7 +176,7 @@ class PortInspection {
    */
   async #inspectHttp(): Promise<PartialDial> {
     const raw = await this.#connect();
-    const [{ plain, said }, heard] = await probeBoth(this.#probePlain(raw), async () =>
+    const [{ plain, said }, earlyHello] = await probeBoth(this.#probePlain(raw), async () =>
       this.#probeTls(await this.#connect(), SILENCE_MS),
     );
     if (plain === 'http') {
@@ -185,7 +190,7 @@ class PortInspection {
       );
       return { plain, ...answers };
     }
-    const hello = heard ?? (await this.#probeTls(await this.#connect()));
+    const hello = earlyHello ?? (await this.#probeTls(await this.#connect()));
     if (hello.answer === 'tls' || hello.answer === 'alert')
       return {
         ...(await toDialEvidence(hello)),
@@ -199,28 +204,30 @@ class PortInspection {
     return { plain, stage: 'plain', code: codes[plain] ?? 'NOT_HTTP', said };
   }
 
+  /** Whether a client port that closed an HTTP/1.1 request serves gRPC without TLS. */
   async #isPlainGrpc(plain: PlainAnswer['plain']): Promise<boolean> {
     if (plain !== 'closed' || this.#target.port !== 'client') return false;
     return answersGrpc(this.#target.url, () => this.#connect(), this.#timeouts.request);
   }
 
   /**
-   * Parallel probes take no longer than a single one.
-   * @param late delay after the first probe in milliseconds
+   * Shortens the timeout of a probe that starts late, so that two parallel probes take no longer than one.
+   * @param delayMs time since the first probe started
    */
-  #getTimeout(late: number): number {
-    return Math.max(this.#timeouts.tls - late, this.#timeouts.tls / 2);
+  #getTimeout(delayMs: number): number {
+    return Math.max(this.#timeouts.tls - delayMs, this.#timeouts.tls / 2);
   }
 
-  #probeTls(raw: Duplex, late = 0): Promise<Hello> {
-    return sendHello(raw, this.#address.host, this.#getTimeout(late));
+  #probeTls(raw: Duplex, delayMs = 0): Promise<Hello> {
+    return sendHello(raw, this.#address.host, this.#getTimeout(delayMs));
   }
 
-  async #probePlain(raw: Duplex, late = 0): Promise<PlainAnswer> {
+  async #probePlain(raw: Duplex, delayMs = 0): Promise<PlainAnswer> {
     const question = `GET /version HTTP/1.1\r\nHost: ${this.#address.host}\r\nConnection: close\r\n\r\n`;
-    const { received, ended } = await readFirstBytes(raw, question, this.#getTimeout(late));
+    const { received, ended } = await readFirstBytes(raw, question, this.#getTimeout(delayMs));
     const head = received.toString('latin1');
     const answer = (plain: PlainAnswer['plain'], what: string) => ({ plain, said: this.#describe(what) });
+    // 0x15 starts a TLS alert. Go's server may also answer "Client sent an HTTP request to an HTTPS server".
     if (received[0] === 0x15 || head.includes('HTTPS server')) return answer('tls', t`speaks TLS`);
     if (head.startsWith('HTTP/') || isHttp2Frame(received)) return answer('http', t`speaks plain HTTP: TLS is off`);
     if (head !== '') return answer('other', t`speaks neither TLS nor HTTP: "${head.trim().slice(0, 60)}"`);
@@ -265,12 +272,12 @@ async function probeBoth<First, Second>(
   second: () => Promise<Second>,
 ): Promise<[First, Second?]> {
   let timer: NodeJS.Timeout | undefined;
-  const patience = new Promise<undefined>((resolve) => {
+  const silence = new Promise<undefined>((resolve) => {
     timer = setTimeout(() => resolve(undefined), SILENCE_MS);
   });
   try {
-    const quick = await Promise.race([first.then((value) => ({ value })), patience]);
-    return quick ? [quick.value] : await Promise.all([first, second()]);
+    const earlyResult = await Promise.race([first.then((value) => ({ value })), silence]);
+    return earlyResult ? [earlyResult.value] : await Promise.all([first, second()]);
   } finally {
     clearTimeout(timer);
   }

@@ -25,7 +25,7 @@ export interface DialsRequest {
   via?: ReadonlyMap<string, Transport> | undefined;
   timeouts?: Partial<Timeouts> | undefined;
   signal?: AbortSignal | undefined;
-  /** Each result as data, to update a matrix. */
+  /** Called with each result as soon as it is known. */
   onDial?: ((dial: DialEvidence) => void) | undefined;
 }
 
@@ -64,7 +64,7 @@ export async function gatherDials(given: DialsRequest): Promise<DialEvidence[]> 
       // Only this computer asks a peer port for its members.
       .map((job): Job => ({ ...job, transport, certificates: job.target.port === 'peer' ? [] : [certificate] })),
   );
-  const inspect = async (job: Job) => report(job, await runJob(job, request), request);
+  const inspect = async (job: Job) => recordDials(job, await runJob(job, request), request);
   await Promise.all([
     forEachHost(fromHere, inspect, MAX_CONCURRENT),
     ...fromHosts.map(async (jobs) => {
@@ -82,28 +82,31 @@ const listJobs = (from: string, { name, clientUrl, peerUrl }: DialsRequest['memb
     return url === undefined ? [] : [{ target: { from, to: name, port, url }, dials: [] }];
   });
 
-function report(job: Job, dials: DialEvidence[], { onDial }: DialsRequest): void {
+function recordDials(job: Job, dials: DialEvidence[], { onDial }: DialsRequest): void {
   job.dials = dials;
   for (const dial of dials) onDial?.(dial);
 }
 
+/**
+ * Inspects one port. If this computer does not reach it directly, the SSH connection to the member's own host is tried.
+ */
 async function runJob({ target, certificates, transport }: Job, request: DialsRequest): Promise<DialEvidence[]> {
   const { credentials, timeouts, signal, via } = request;
   const isSkipped = request.skipsClient && target.port === 'client';
   const options = { credentials, timeouts, signal, certificates: isSkipped ? [] : certificates };
-  const through = (host: Transport) => dialFrom(host, target.url, timeouts?.connect ?? TIMEOUTS.connect);
-  if (transport) return await inspectPort(target, { ...options, dial: through(transport) });
-  const own = via?.get(target.to);
-  if (own?.isOnlyRouteTo?.(target.url)) {
-    const dials = await inspectPort(target, { ...options, dial: through(own) });
+  const dialThrough = (host: Transport) => dialFrom(host, target.url, timeouts?.connect ?? TIMEOUTS.connect);
+  if (transport) return await inspectPort(target, { ...options, dial: dialThrough(transport) });
+  const targetHost = via?.get(target.to);
+  if (targetHost?.isOnlyRouteTo?.(target.url)) {
+    const dials = await inspectPort(target, { ...options, dial: dialThrough(targetHost) });
     return dials.map((dial) => ({ ...dial, viaSsh: true }));
   }
-  const direct = await inspectPort(target, options);
-  if (own === undefined || direct.some(hasReachedTls)) return direct;
-  const detour = await inspectPort(target, { ...options, dial: through(own) });
+  const directDials = await inspectPort(target, options);
+  if (targetHost === undefined || directDials.some(hasReachedTls)) return directDials;
+  const sshDials = await inspectPort(target, { ...options, dial: dialThrough(targetHost) });
   // A refusal through SSH comes from the host itself, so it says more than silence.
-  const isDecisive = detour.some((dial) => hasReachedTls(dial) || dial.code === 'refused');
-  return isDecisive ? detour.map((dial) => ({ ...dial, viaSsh: true })) : direct;
+  const isDecisive = sshDials.some((dial) => hasReachedTls(dial) || dial.code === 'refused');
+  return isDecisive ? sshDials.map((dial) => ({ ...dial, viaSsh: true })) : directDials;
 }
 
 /** If sshd forbids forwarding, the host's own tools test the port; they cannot inspect TLS. */
@@ -125,7 +128,7 @@ async function dialWithoutForwarding(jobs: readonly Job[], request: DialsRequest
     const found = outcome === 'open' ? ({ stage: 'tls', code: 'prohibited' } as const) : { code: outcome };
     const what = outcome === 'open' ? t`the port is open` : outcome;
     const said = t`${what}; TLS was not checked from that host because its SSH server does not allow forwarding`;
-    report(
+    recordDials(
       job,
       job.dials.map((dial) => ({ ...dial, ...found, said })),
       request,

@@ -17,9 +17,10 @@ interface Answer {
 
 /** etcd's answers have a few hundred bytes. */
 const MAX_BODY_BYTES = 64 * 1024;
-/** Without a quorum, /health takes until etcd's own timeout. */
+/** The timeout of the requests after the first. Without a quorum, /health would block until etcd's own timeout. */
 const LATER_TIMEOUT_MS = 1500;
 
+/** The result for a client port that serves gRPC but no HTTP. */
 export const GRPC_ONLY = { stage: 'ok', answered: true, etcd: { grpcOnly: true } } as const;
 
 /**
@@ -43,7 +44,7 @@ export async function queryEtcd(
     });
     if (first === undefined) return GRPC_ONLY;
     const limit = Math.min(timeoutMs, LATER_TIMEOUT_MS);
-    const later = async (...parts: Parameters<typeof ask>): Promise<Answer> =>
+    const askOptional = async (...parts: Parameters<typeof ask>): Promise<Answer> =>
       await ask(...parts).catch((error: unknown) => ({
         status: 0,
         headers: {},
@@ -51,8 +52,9 @@ export async function queryEtcd(
       }));
     const etcd: DialAnswers = port === 'peer' ? parseMembers(first) : parseVersion(first);
     if (port === 'client') {
-      etcd.health = parseHealth(await later('/health', limit));
-      if (etcd.health.status !== 0) etcd.gateway = parseGateway(await later('/v3/maintenance/status', limit, '{}'));
+      etcd.health = parseHealth(await askOptional('/health', limit));
+      if (etcd.health.status !== 0)
+        etcd.gateway = parseGateway(await askOptional('/v3/maintenance/status', limit, '{}'));
     }
     return {
       // etcd's gRPC proxy reports its health but no version.
@@ -107,13 +109,13 @@ function isHttp2Error(error: unknown): boolean {
   return getErrorCode(error).startsWith('HPE_') && Buffer.isBuffer(rawPacket) && isHttp2Frame(rawPacket);
 }
 
-/** Checks the frame's type and stream. */
+/** Whether the bytes start with an HTTP/2 SETTINGS frame (type 4) on stream 0. */
 export const isHttp2Frame = (bytes: Buffer): boolean =>
   bytes.length >= 9 && bytes[0] === 0 && bytes[3] === 4 && bytes.readUInt32BE(5) === 0;
 
 /** @throws Error with code ETIMEDOUT, ERR_TOO_LARGE, or ERR_CUT_OFF if the connection ends within the answer */
 async function sendRequest(target: RequestOptions, timeoutMs: number, content = ''): Promise<Answer> {
-  const late = AbortSignal.timeout(timeoutMs);
+  const timeout = AbortSignal.timeout(timeoutMs);
   const headers = content === '' ? {} : { 'content-type': 'application/json', 'content-length': content.length };
   const outgoing = request({ ...target, headers });
   const read = async (): Promise<Answer> => {
@@ -131,10 +133,10 @@ async function sendRequest(target: RequestOptions, timeoutMs: number, content = 
     return { status: incoming.statusCode ?? 0, headers: incoming.headers, body };
   };
   try {
-    return await unlessAborted(read(), late);
+    return await unlessAborted(read(), timeout);
   } catch (error) {
     outgoing.on('error', () => undefined).destroy();
-    throw error === late.reason ? { code: 'ETIMEDOUT' } : error;
+    throw error === timeout.reason ? { code: 'ETIMEDOUT' } : error;
   }
 }
 

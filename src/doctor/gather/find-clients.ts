@@ -8,9 +8,9 @@ import { CLIENTS } from '../client/read/clients.ts';
 import { readClientConfigs } from '../client/read/index.ts';
 import { HostScripts } from './client-check/remote-host.ts';
 
-/** The file's text is not kept: it may hold passwords. */
+/** A client's configuration on the host. Its text is not kept, because it may hold passwords. */
 export interface ClientConfigFile {
-  /** As in the table of clients. */
+  /** The program's ID in `CLIENTS`. */
   id: string;
   name: string;
   file: string;

@@ -27,7 +27,7 @@ export interface HandshakeAttempt {
   timeouts: Timeouts;
 }
 
-/** A late alert arrives within a round trip, like the session ticket of an accepting server. */
+/** How long to wait for a TLS 1.3 server's verdict. Its alert or its session ticket arrives within a round trip. */
 const TICKET_TIMEOUT_MS = 150;
 /** A write that crosses the alert resets the connection and loses it: retry before concluding "no alert". */
 const MAX_ATTEMPTS = 2;
@@ -41,14 +41,18 @@ export async function attemptHandshake(
   open: () => Promise<Duplex>,
   attempt: HandshakeAttempt,
 ): Promise<Partial<DialEvidence>> {
-  const own = createContext(attempt.credentials);
-  for (let left = MAX_ATTEMPTS - 1; ; left--) {
-    const { refusal, ...found } = await tryOnce(await open(), own.context, attempt);
-    const isMute = found.stage === 'after-handshake' && found.alert === undefined;
-    const isGrpcOnly = isMute && left > 0 && attempt.port === 'client' && (await tryGrpc(open, own.context, attempt));
-    if (left > 0 && isMute && !isGrpcOnly) continue;
+  const tlsSetup = createContext(attempt.credentials);
+  for (let retriesLeft = MAX_ATTEMPTS - 1; ; retriesLeft--) {
+    const { refusal, ...found } = await tryOnce(await open(), tlsSetup.context, attempt);
+    const isClosedWithoutAlert = found.stage === 'after-handshake' && found.alert === undefined;
+    const isGrpcOnly =
+      isClosedWithoutAlert &&
+      retriesLeft > 0 &&
+      attempt.port === 'client' &&
+      (await tryGrpc(open, tlsSetup.context, attempt));
+    if (retriesLeft > 0 && isClosedWithoutAlert && !isGrpcOnly) continue;
     const result = isGrpcOnly ? { protocol: found.protocol, cipher: found.cipher, ...GRPC_ONLY } : found;
-    const rejection = attempt.isVerified ? (own.failure ?? refusal) : undefined;
+    const rejection = attempt.isVerified ? (tlsSetup.failure ?? refusal) : undefined;
     return { ...result, ...(rejection && toFailure(rejection)) };
   }
 }
@@ -122,18 +126,18 @@ async function tryOnce(
   }
   const { socket, refusal } = secured;
   const protocol = socket.getProtocol() ?? undefined;
-  const found = { protocol, cipher: socket.getCipher()?.standardName, refusal };
+  const session = { protocol, cipher: socket.getCipher()?.standardName, refusal };
   if (protocol === 'TLSv1.3') await waitForVerdict(socket);
   try {
-    const over = secured.ending !== undefined || socket.destroyed || socket.readableEnded;
-    if (over) throw secured.ending ?? { code: 'ECONNRESET' };
-    return { ...found, ...(await queryEtcd(socket, address, port, timeouts.request)) };
+    const isClosed = secured.ending !== undefined || socket.destroyed || socket.readableEnded;
+    if (isClosed) throw secured.ending ?? { code: 'ECONNRESET' };
+    return { ...session, ...(await queryEtcd(socket, address, port, timeouts.request)) };
   } catch (error) {
     const code = getErrorCode(error);
     if (/^(?:ETIMEDOUT|ERR_TOO_LARGE|ERR_CUT_OFF|HPE_.*)$/.test(code))
-      return { ...found, ...toFailure(createHttpError(error, address.host)) };
+      return { ...session, ...toFailure(createHttpError(error, address.host)) };
     const failure = createTlsError(secured.ending ?? error, { host: address.host, clientCertificate, finished: true });
-    return { ...found, ...toFailure(failure), stage: 'after-handshake' };
+    return { ...session, ...toFailure(failure), stage: 'after-handshake' };
   }
 }
 

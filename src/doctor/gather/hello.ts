@@ -14,7 +14,10 @@ import type { DialEvidence } from '../evidence.ts';
 import type { DialCredentials } from './client.ts';
 
 export interface Hello {
-  /** other: not TLS. cut: oversized or invalid handshake; earlier messages are kept. */
+  /**
+   * How the server responded. `other`: not with TLS. `cut`: with an oversized or invalid handshake, whose earlier
+   * messages are kept.
+   */
   answer: 'tls' | 'alert' | 'other' | 'closed' | 'silent' | 'cut';
   /** DER, leaf first. */
   chain: Buffer[];
@@ -83,32 +86,32 @@ const RECORD_HEADER = 5;
 /** Parses the bytes so far and checks all lengths. `answer` is undefined while more has to come. */
 function parseAnswer(bytes: Buffer): HelloContent & { answer?: Hello['answer'] } {
   const [kind, major = 3] = bytes;
-  const found: HelloContent = { chain: [], settings: {} };
-  if (kind === undefined) return found;
-  if ((kind !== RECORD.alert && kind !== RECORD.handshake) || major !== 3) return { ...found, answer: 'other' };
+  const content: HelloContent = { chain: [], settings: {} };
+  if (kind === undefined) return content;
+  if ((kind !== RECORD.alert && kind !== RECORD.handshake) || major !== 3) return { ...content, answer: 'other' };
   const records: Buffer[] = [];
-  let at = 0;
-  while (bytes[at] === RECORD.handshake && at + RECORD_HEADER <= bytes.length) {
-    const begin = at + RECORD_HEADER;
-    at = begin + bytes.readUInt16BE(at + 3);
-    records.push(bytes.subarray(begin, at));
+  let offset = 0;
+  while (bytes[offset] === RECORD.handshake && offset + RECORD_HEADER <= bytes.length) {
+    const begin = offset + RECORD_HEADER;
+    offset = begin + bytes.readUInt16BE(offset + 3);
+    records.push(bytes.subarray(begin, offset));
   }
-  if (readMessages(Buffer.concat(records), found)) return { ...found, answer: 'tls' };
-  if (bytes.length >= MAX_BYTES) return { ...found, answer: 'cut' };
-  if (at + RECORD_HEADER + 2 > bytes.length) return found;
-  return { ...found, answer: bytes[at] === RECORD.alert ? 'alert' : 'cut' };
+  if (readMessages(Buffer.concat(records), content)) return { ...content, answer: 'tls' };
+  if (bytes.length >= MAX_BYTES) return { ...content, answer: 'cut' };
+  if (offset + RECORD_HEADER + 2 > bytes.length) return content;
+  return { ...content, answer: bytes[offset] === RECORD.alert ? 'alert' : 'cut' };
 }
 
 /** @returns whether the server has finished */
 function readMessages(handshake: Buffer, { chain, settings }: HelloContent): boolean {
-  for (let at = 0; at + 4 <= handshake.length; ) {
-    const [kind, begin] = [handshake[at], at + 4];
-    at = begin + handshake.readUIntBE(at + 1, 3);
-    const message = handshake.subarray(begin, at);
+  for (let offset = 0; offset + 4 <= handshake.length; ) {
+    const [kind, begin] = [handshake[offset], offset + 4];
+    offset = begin + handshake.readUIntBE(offset + 1, 3);
+    const message = handshake.subarray(begin, offset);
     // The leaf comes first, so even an incomplete chain has it.
     if (kind === MESSAGE.certificate)
       chain.splice(0, Infinity, ...readVectors(message.subarray(3), 3, MAX_CERTIFICATES));
-    if (at > handshake.length) return false;
+    if (offset > handshake.length) return false;
     if (kind === MESSAGE.serverHello) {
       settings.protocol = PROTOCOLS[message.length >= 2 ? message.readUInt16BE(0) : 0];
       settings.alpn = parseAlpn(message);
@@ -124,39 +127,39 @@ function readMessages(handshake: Buffer, { chain, settings }: HelloContent): boo
 }
 
 /** Reads complete length-prefixed byte strings. */
-function readVectors(bytes: Buffer, lengthBytes: 2 | 3, most: number): Buffer[] {
-  const found: Buffer[] = [];
-  for (let at = 0; at + lengthBytes <= bytes.length && found.length < most; ) {
-    const begin = at + lengthBytes;
-    at = begin + bytes.readUIntBE(at, lengthBytes);
-    if (at === begin || at > bytes.length) break;
-    found.push(bytes.subarray(begin, at));
+function readVectors(bytes: Buffer, lengthBytes: 2 | 3, maxCount: number): Buffer[] {
+  const vectors: Buffer[] = [];
+  for (let offset = 0; offset + lengthBytes <= bytes.length && vectors.length < maxCount; ) {
+    const begin = offset + lengthBytes;
+    offset = begin + bytes.readUIntBE(offset, lengthBytes);
+    if (offset === begin || offset > bytes.length) break;
+    vectors.push(bytes.subarray(begin, offset));
   }
-  return found;
+  return vectors;
 }
 
 const ALPN = 16;
 
 /** ServerHello (RFC 5246, 7.4.1.3): version, random, session, cipher, compression, extensions. */
 function parseAlpn(message: Buffer): string {
-  const session = 2 + 32;
-  let at = session + 1 + (message[session] ?? 0) + 2 + 1 + 2;
-  while (at + 4 <= message.length) {
-    const [id, size] = [message.readUInt16BE(at), message.readUInt16BE(at + 2)];
-    const content = message.subarray(at + 4, at + 4 + size);
+  const sessionOffset = 2 + 32;
+  let offset = sessionOffset + 1 + (message[sessionOffset] ?? 0) + 2 + 1 + 2;
+  while (offset + 4 <= message.length) {
+    const [id, size] = [message.readUInt16BE(offset), message.readUInt16BE(offset + 2)];
+    const content = message.subarray(offset + 4, offset + 4 + size);
     // The list has one entry.
     if (id === ALPN) return cleanLine(content.subarray(3).toString('latin1')).slice(0, 20);
-    at += 4 + size;
+    offset += 4 + size;
   }
   return '';
 }
 
 /** RFC 5246, 7.4.4: certificate types, signature algorithms, CA names. */
 function parseAcceptableCas(message: Buffer): string[] {
-  const kinds = 1 + (message[0] ?? 0);
-  if (message.length < kinds + 2) return [];
-  const names = kinds + 2 + message.readUInt16BE(kinds);
-  return readVectors(message.subarray(names + 2), 2, MAX_CAS).flatMap((der) => {
+  const algorithmsOffset = 1 + (message[0] ?? 0);
+  if (message.length < algorithmsOffset + 2) return [];
+  const namesOffset = algorithmsOffset + 2 + message.readUInt16BE(algorithmsOffset);
+  return readVectors(message.subarray(namesOffset + 2), 2, MAX_CAS).flatMap((der) => {
     try {
       return [formatName(der)];
     } catch {

@@ -22,7 +22,7 @@ import { describePresent } from '../repair/plan/present.ts';
 import { describeCluster } from '../repair/plan/repair.ts';
 import { findHostFiles } from '../repair/plan/requests.ts';
 
-/** A request first waits for sudo and openssl to start, on what may be a Raspberry Pi. */
+/** This timeout is generous: a request first waits for sudo and openssl to start, on what may be a Raspberry Pi. */
 export const REQUEST_MS = 5000;
 
 export interface HostContext {
@@ -48,23 +48,29 @@ export function findHostAccess(member: MemberEvidence, context: HostContext): Ho
   const present = describePresent(member, cluster);
   const [ca, certificate, key] = findHostFiles(present, cluster, true) ?? [];
   const hasCertificate = present.presents.client !== undefined || isFlagOn(member, 'auto-tls');
-  const isOpen = hasCertificate && present.trusts.client === undefined && !isFlagOn(member, 'client-cert-auth');
-  if (ca === undefined && !isOpen) return undefined;
+  const acceptsAnyClient =
+    hasCertificate && present.trusts.client === undefined && !isFlagOn(member, 'client-cert-auth');
+  if (ca === undefined && !acceptsAnyClient) return undefined;
 
-  const pair = certificate && key ? ['-cert', certificate.path, '-key', key.path] : [];
+  const pairArguments = certificate && key ? ['-cert', certificate.path, '-key', key.path] : [];
   // -cert takes only the first certificate of its file.
-  if (certificate && certificate.certificates.length > 1) pair.push('-cert_chain', certificate.path);
+  if (certificate && certificate.certificates.length > 1) pairArguments.push('-cert_chain', certificate.path);
   return {
     caPem: ca && toCertificatePem(...readCertificates(ca, member.name)),
     open({ url, host, port }, alpn) {
       const address = findRoute(member, url)?.address ?? (isWildcardAddress(host) ? '127.0.0.1' : host);
-      const args = ['', '', '', '', '-connect', `${formatUrlHost(address)}:${port}`, '-alpn', alpn, ...pair];
+      // The script's first four arguments name an account. Empty ones keep root.
+      const args = ['', '', '', '', '-connect', `${formatUrlHost(address)}:${port}`, '-alpn', alpn, ...pairArguments];
       return openPipe(transport, TLS_PIPE_SCRIPT, { args, privileged: true, signal, label: t`test the client` }).socket;
     },
   };
 }
 
-/** @returns undefined if etcd did not answer. It may have refused the certificate, which says nothing about its real clients. */
+/**
+ * Samples a member's health.
+ * @returns undefined if etcd did not answer: it may have refused the host's certificate, which says nothing about its
+ * real clients
+ */
 export async function askHealth(client: EndpointClient, signal: AbortSignal): Promise<Sample | undefined> {
   const sample = await pollPastElection(
     () => sampleEndpoint(client, { name: client.host, url: client.url }),

@@ -1,4 +1,7 @@
-/** Asks the members from their own hosts, if this computer has no client files that work: for health, the JSON gateway and the member list. */
+/**
+ * Queries each member from its own host, for its health, its JSON gateway and the member list. This is the fallback
+ * when this computer has no client files that work.
+ */
 
 import { ignoreEndpointError } from '../../etcd-client/failure.ts';
 import { findRoute } from '../container-queries.ts';
@@ -36,7 +39,7 @@ async function askMember(
   const client = new StreamClient(url.url, access.open(url, 'h2'), REQUEST_MS);
   const list = async () => (await client.members().catch(ignoreEndpointError))?.members;
   try {
-    // The user's own files decide whether the member serves.
+    // If the user gave client files, only those decide whether the member serves, so just the list is fetched.
     if (evidence.client !== undefined) return { memberList: await list() };
     const [sample, memberList, http] = await Promise.all([
       askHealth(client, signal),
@@ -54,19 +57,26 @@ async function askMember(
 
 const isHttps = (url: UrlParts | undefined): boolean => url?.scheme === 'https' && URL.canParse(url.url);
 
-/** A host may not reach its own advertised address. A container's listen address is not the host's. */
+/**
+ * Prefers a listen URL, because a host may not reach its own advertised address. For a container with its own network,
+ * only the advertised URL is of use.
+ */
 function chooseUrl(member: MemberEvidence): UrlParts | undefined {
   if (!member.container?.network) return getSettingUrls(member, 'listen-client-urls').find(isHttps);
   const url = parseUrl(member.clientUrl ?? '');
   return isHttps(url) && findRoute(member, url?.url)?.obstacle === undefined ? url : undefined;
 }
 
-async function askHttp(member: MemberEvidence, grpc: UrlParts, access: HostAccess): Promise<DialAnswers | undefined> {
-  // That setting always locks the gateway out.
+async function askHttp(
+  member: MemberEvidence,
+  grpcUrl: UrlParts,
+  access: HostAccess,
+): Promise<DialAnswers | undefined> {
+  // With an allowed host name, etcd always rejects its own gateway.
   if (isSettingGiven(member, 'client-cert-allowed-hostname')) return undefined;
-  const apart = getSettingUrls(member, 'listen-client-http-urls');
-  if (apart.length > 0 && member.container?.network) return undefined;
-  const url = apart.length > 0 ? apart.find(isHttps) : grpc;
+  const httpOnlyUrls = getSettingUrls(member, 'listen-client-http-urls');
+  if (httpOnlyUrls.length > 0 && member.container?.network) return undefined;
+  const url = httpOnlyUrls.length > 0 ? httpOnlyUrls.find(isHttps) : grpcUrl;
   if (url === undefined) return undefined;
   const address = { host: url.host, port: Number(url.port) };
   const answers = await queryEtcd(access.open(url, 'http/1.1'), address, 'client', REQUEST_MS).catch(() => undefined);

@@ -1,4 +1,7 @@
-/** Builds file and data directory evidence from the output of the file script. */
+/**
+ * Builds the evidence of files and data directories from the output of the host script that inspects them. The script
+ * prints records: a key such as `stat` or `denied`, the path, and further fields.
+ */
 
 import { createPublicKey } from 'node:crypto';
 import { formatMode } from '../../base/file-mode.ts';
@@ -38,7 +41,7 @@ export class FileReport {
   get missingUser(): string | undefined {
     return this.#records.find(({ key }) => key === 'nouser')?.fields[0];
   }
-  /** The lines of each whole log that name the members, packed. */
+  /** The lines of each whole log that name the members, compressed with gzip. */
   get memberEntries(): { data: Buffer }[] {
     return this.#records.filter(({ key }) => key === 'entries');
   }
@@ -49,8 +52,8 @@ export class FileReport {
   }
 }
 
-function readMetadata(found: FileReport, path: string) {
-  const [, stat = '', real = path] = found.all('stat', path)[0] ?? [];
+function readMetadata(report: FileReport, path: string) {
+  const [, stat = '', real = path] = report.all('stat', path)[0] ?? [];
   const [mode = '', owner, group, , times = ''] = stat.split(' ');
   const [modifiedAt, changedAt] = times.split(':').map((seconds) => Number(seconds) * 1000);
   const isKnown = /^[0-7]+$/.test(mode);
@@ -58,43 +61,45 @@ function readMetadata(found: FileReport, path: string) {
     path,
     ...(isKnown && { mode: Number.parseInt(mode, 8) & 0o7777, owner, group, modifiedAt, changedAt }),
     target: real === path ? undefined : real || undefined,
-    ...readDenial(found, path),
+    ...readDenial(report, path),
   };
 }
 
-function readDenial(found: FileReport, path: string): Pick<FileEvidence, 'denied' | 'blockedBy'> {
-  const [which, owned, label] = found.all('denied', path)[0] ?? [];
-  if (which === undefined) return {};
-  const [mode = '', owner = ''] = (owned ?? '').split(' ');
-  const words = /^[0-7]+$/.test(mode) ? t`mode ${formatMode(Number.parseInt(mode, 8))}, ${owner}` : t`mode unknown`;
-  const keys = found.has('searched', which) && { keys: found.all('guarded', which).flat() };
+/** Describes the first folder or file on the path that etcd's user cannot access. */
+function readDenial(report: FileReport, path: string): Pick<FileEvidence, 'denied' | 'blockedBy'> {
+  const [blockedPath, modeAndOwner, selinuxLabel] = report.all('denied', path)[0] ?? [];
+  if (blockedPath === undefined) return {};
+  const [mode = '', owner = ''] = (modeAndOwner ?? '').split(' ');
+  const access = /^[0-7]+$/.test(mode) ? t`mode ${formatMode(Number.parseInt(mode, 8))}, ${owner}` : t`mode unknown`;
+  const keys = report.has('searched', blockedPath) && { keys: report.all('guarded', blockedPath).flat() };
   return {
-    denied: `${which} (${words}${label && label !== '?' ? `, ${label}` : ''})`,
-    blockedBy: { path: which, mode: Number.parseInt(mode, 8) || 0, group: owner.split(':')[1] ?? '', ...keys },
+    denied: `${blockedPath} (${access}${selinuxLabel && selinuxLabel !== '?' ? `, ${selinuxLabel}` : ''})`,
+    blockedBy: { path: blockedPath, mode: Number.parseInt(mode, 8) || 0, group: owner.split(':')[1] ?? '', ...keys },
   };
 }
 
 /**
- * Evidence for a missing or unreadable file.
- * @param read builds the evidence if the content is available; `base` is for files without content
+ * Builds a file's evidence, and handles a missing or unreadable file itself.
+ * @param read adds the content of a readable file to `base`, its metadata
  */
 function buildFile(
-  found: FileReport,
+  report: FileReport,
   path: string,
   read: (base: FileEvidence, kind: string | undefined) => FileEvidence,
 ): FileEvidence {
-  const known = readMetadata(found, path);
-  if (found.has('hidden', path)) return buildAbsentFileEvidence(known, t`searching its directory requires root access`);
-  if (found.has('unreadable', path)) return buildAbsentFileEvidence(known, t`reading it requires root access`);
-  const [link] = found.all('dangling', path)[0] ?? [];
+  const known = readMetadata(report, path);
+  if (report.has('hidden', path))
+    return buildAbsentFileEvidence(known, t`searching its directory requires root access`);
+  if (report.has('unreadable', path)) return buildAbsentFileEvidence(known, t`reading it requires root access`);
+  const [link] = report.all('dangling', path)[0] ?? [];
   if (link !== undefined) return { ...buildAbsentFileEvidence(known), target: link, damage: t`it is a broken link` };
-  if (!found.has('stat', path)) return buildAbsentFileEvidence(known);
-  return read({ ...known, exists: true, certificates: [] }, found.all('kind', path)[0]?.[0]);
+  if (!report.has('stat', path)) return buildAbsentFileEvidence(known);
+  return read({ ...known, exists: true, certificates: [] }, report.all('kind', path)[0]?.[0]);
 }
 
-export const buildPublicFile = (found: FileReport, path: string): FileEvidence =>
-  buildFile(found, path, (base, kind = 'other') => {
-    const bytes = found.data('bytes', path);
+export const buildPublicFile = (report: FileReport, path: string): FileEvidence =>
+  buildFile(report, path, (base, kind = 'other') => {
+    const bytes = report.data('bytes', path);
     return bytes === undefined ? { ...base, ...UNREAD_CONTENT[kind] } : buildFileEvidence(bytes, base);
   });
 
@@ -115,14 +120,14 @@ const UNREAD_CONTENT: Readonly<Record<string, Partial<FileEvidence>>> = {
 };
 
 /** Hosts send only the public half of a key. */
-export const buildKeyFile = (found: FileReport, path: string): FileEvidence =>
-  buildFile(found, path, (base, kind = 'none') => {
-    const blocks = found.all('label', path).map(([label = '']) => label);
+export const buildKeyFile = (report: FileReport, path: string): FileEvidence =>
+  buildFile(report, path, (base, kind = 'none') => {
+    const blocks = report.all('label', path).map(([label = '']) => label);
     if (blocks.length === 0) return { ...base, ...UNREAD_CONTENT[kind] };
     const isKey = (label: string) => /(^| )PRIVATE KEY$/.test(label);
     if (!blocks.some(isKey)) return { ...base, form: 'pem', blocks };
     // openssl accepts marks that Go skips.
-    const marks = found.all('whole', path).flat();
+    const marks = report.all('whole', path).flat();
     if (!marks.includes('begin') || !marks.includes('end'))
       return {
         ...base,
@@ -130,26 +135,29 @@ export const buildKeyFile = (found: FileReport, path: string): FileEvidence =>
         blocks: blocks.filter((label) => !isKey(label)),
         damage: marks.includes('begin') ? t`the END line is missing` : t`the BEGIN marker must start its own line`,
       };
-    const encrypted = found.has('encrypted', path);
-    const spki = found.data('publickey', path);
-    const key =
-      spki === undefined
-        ? { unread: true as const }
-        : spki.length > 0
-          ? { publicKey: spki.toString('base64'), algorithm: detectAlgorithm(spki) }
-          : {};
+    const encrypted = report.has('encrypted', path);
+    const spki = report.data('publickey', path);
+    const key = describePublicKey(spki);
     const damage = spki?.length === 0 && !encrypted ? t`openssl finds no key in it` : undefined;
     return { ...base, form: 'pem', blocks, key: { encrypted, ...key }, damage };
   });
 
+/** @param spki undefined if the host has no openssl; empty if openssl cannot read the key */
+function describePublicKey(spki: Buffer | undefined) {
+  if (spki === undefined) return { unread: true as const };
+  if (spki.length === 0) return {};
+  return { publicKey: spki.toString('base64'), algorithm: detectAlgorithm(spki) };
+}
+
 /** The certificates and keys that the script has come across. */
-export const listNearbyFiles = (found: FileReport): FileEvidence[] =>
-  uniqueBy(found.list('nearby'), ([path]) => path).map(([path = '', kind]) =>
-    (kind === 'key' ? buildKeyFile : buildPublicFile)(found, path),
+export const listNearbyFiles = (report: FileReport): FileEvidence[] =>
+  uniqueBy(report.list('nearby'), ([path]) => path).map(([path = '', kind]) =>
+    (kind === 'key' ? buildKeyFile : buildPublicFile)(report, path),
   );
 
-export const listNamesakes = (found: FileReport): FileEvidence[] =>
-  listNearbyFiles(found).filter(({ path }) => found.has('namesake', path));
+/** The files in other folders that have the same name as one of the member's files. */
+export const listNamesakes = (report: FileReport): FileEvidence[] =>
+  listNearbyFiles(report).filter(({ path }) => report.has('namesake', path));
 
 function detectAlgorithm(spki: Buffer): string | undefined {
   try {
@@ -160,24 +168,24 @@ function detectAlgorithm(spki: Buffer): string | undefined {
   }
 }
 
-export function buildDataDir(found: FileReport, path: string): NonNullable<MemberEvidence['dataDir']> {
-  const { mode, owner, denied } = readMetadata(found, path);
-  const [blocks = '', fsType] = found.all('room', path)[0] ?? [];
-  const [size = 0, free = Number.NaN, files = 0, freeFiles] = blocks.split(' ').map(Number);
-  const [alien, alienOwner = ''] = found.all('alien', path)[0] ?? [];
-  const [user, version] = found.all('writer', path)[0] ?? [];
-  const [database, created] = found.all('space', path)[0] ?? [];
+export function buildDataDir(report: FileReport, path: string): NonNullable<MemberEvidence['dataDir']> {
+  const { mode, owner, denied } = readMetadata(report, path);
+  const [blocks = '', fsType] = report.all('room', path)[0] ?? [];
+  const [blockSize = 0, freeBlocks = Number.NaN, totalInodes = 0, freeFiles] = blocks.split(' ').map(Number);
+  const [alien, alienOwner = ''] = report.all('alien', path)[0] ?? [];
+  const [user, version] = report.all('writer', path)[0] ?? [];
+  const [database, created] = report.all('space', path)[0] ?? [];
   return {
     path,
-    exists: found.has('stat', path),
-    hasWal: found.has('wal', path),
+    exists: report.has('stat', path),
+    hasWal: report.has('wal', path),
     mode,
     owner,
-    freeBytes: Number.isNaN(size * free) ? undefined : size * free,
-    freeFiles: files > 0 ? freeFiles : undefined,
+    freeBytes: Number.isNaN(blockSize * freeBlocks) ? undefined : blockSize * freeBlocks,
+    freeFiles: totalInodes > 0 ? freeFiles : undefined,
     fsType: fsType || undefined,
-    readOnly: found.has('readonly', path) || undefined,
-    isNotInUse: found.has('otherdatabase', path) || undefined,
+    readOnly: report.has('readonly', path) || undefined,
+    isNotInUse: report.has('otherdatabase', path) || undefined,
     ...(user && user !== 'UNKNOWN' && { writtenBy: { user, version: version || undefined } }),
     ...(Number(created) > 0 && { createdAt: Number(created) * 1000 }),
     dbBytes: Number(database) || undefined,

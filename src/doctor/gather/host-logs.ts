@@ -1,18 +1,22 @@
 /** Unpacks a host's logs and parses the lines of the last starts. */
+
 import { gunzipSync } from 'node:zlib';
+import { anyOf } from '../any-of.ts';
 import type { LogLine, Program } from '../evidence.ts';
 import { LogCollector } from '../log/lines.ts';
 import type { FileReport } from './host-files.ts';
 
-/** Bytes; packed logs have at most a megabyte. */
+/** Hosts send at most a megabyte of each log, compressed. */
 const MAX_UNPACKED_BYTES = 4_000_000;
 
-/** Of each kind of log; a journal names the programs itself. */
+/** The program that wrote each kind of log. A journal is missing here, because it names the program in each line. */
 const PROGRAMS: Readonly<Record<string, Program>> = { kernel: 'kernel', file: 'etcd', container: 'etcd' };
 
 /**
- * A line of an earlier start proves nothing about the latest one, so it counts only until that has an outcome.
+ * Parses the lines of etcd's latest start. If etcd is not running and that start has no outcome yet, the start before
+ * it is included.
  * @param host member name
+ * @returns also `broken`: the names of the logs that could not be decompressed
  */
 export function parseLogs(
   logs: FileReport['logs'],
@@ -33,13 +37,21 @@ export function parseLogs(
   };
 }
 
-/** k0s quotes etcd's lines in its own, with backslashes. */
+/**
+ * Lines that begin a start: systemd's, then etcd's own. The optional backslashes are for k0s, which quotes etcd's lines
+ * in its own.
+ */
 const START_MARKS = [
   / systemd\[1\]: (?:Starting|Started) /,
   /etcd Version: |"msg\\?":\\?"(?:Running: |loaded server configuration|initializing|starting (?:etcd|an etcd server)\\?")/,
 ];
-const END_MARK =
-  /systemd\[1\]: .*(?:Main process exited|Failed with result|Stopped |Deactivated)|closed etcd server|"level\\?":\\?"fatal| C \| /;
+/** Lines that show that an etcd process has ended. */
+const END_MARK = anyOf([
+  /systemd\[1\]: .*(?:Main process exited|Failed with result|Stopped |Deactivated)/,
+  /closed etcd server/,
+  /"level\\?":\\?"fatal/,
+  / C \| /,
+]);
 
 /** Whether the log of one start shows that etcd has served or ended. A long log has lost its beginning. */
 function hasOutcome(start: string): boolean {
@@ -56,14 +68,15 @@ function supersedes(newer: { name: string; text: string | undefined }, older: { 
 }
 
 /**
- * zap's messages, then those of capnslog (3.4), which have no prefix in the journal.
- * A start replays the membership changes in their order.
+ * Log lines that name a member's ID and peer URLs: zap's, then those of capnslog (3.4), which have no prefix in the
+ * journal.
  */
 const MEMBER_ENTRIES = [
   /"(?:added|recovered|updated)(?:-remote)?-peer-id":"([\da-f]{1,16})","[a-z-]{1,40}-urls":\[(".{1,500}?")\]/,
   /(?:^|: )(?:added|updated) member ([\da-f]{1,16}) \[(.{1,500}?)\] /,
 ];
 
+/** Reconstructs the member list from the logs. At each start, etcd logs the membership changes in their order. */
 export function listLoggedPeers(logs: readonly { data: Buffer }[]): { id: string; peerUrls: string[] }[] {
   const peers = new Map<string, { id: string; peerUrls: string[] }>();
   for (const { data } of logs) {
@@ -72,7 +85,7 @@ export function listLoggedPeers(logs: readonly { data: Buffer }[]): { id: string
     for (const row of (decompress(data) ?? '').split('\n')) {
       const [, id, urls = ''] = MEMBER_ENTRIES.map((pattern) => pattern.exec(row)).find(Boolean) ?? [];
       const peerUrls = urls.match(/https?:\/\/[^\s",]+/g) ?? [];
-      // By address: a journal also has the members that were there before.
+      // Entries are keyed by address, so that a member replaces its predecessors, which a journal also has.
       if (id !== undefined) peers.set(peerUrls.join().replace(/https?:/g, ''), { id, peerUrls });
     }
   }
@@ -96,10 +109,12 @@ function decompress(data: Buffer): string | undefined {
 export function selectLastStarts(text: string, attempts: number): string {
   const rows = text.split('\n');
   for (const pattern of START_MARKS) {
-    const at = rows.flatMap((row, index) => (pattern.test(row) ? [index] : []));
+    const markRows = rows.flatMap((row, index) => (pattern.test(row) ? [index] : []));
     // One start logs several marks close together: "Starting" and "Started", "Running" and "etcd Version".
-    const first = at.filter((index, position) => position === 0 || !isSameStart(rows, at[position - 1] ?? 0, index));
-    const from = first.at(-attempts);
+    const startRows = markRows.filter(
+      (index, position) => position === 0 || !isSameStart(rows, markRows[position - 1] ?? 0, index),
+    );
+    const from = startRows.at(-attempts);
     if (from !== undefined) return rows.slice(from).join('\n');
   }
   return text;

@@ -42,42 +42,49 @@ function isReachedAt(etcd: EtcdInstance, { clientUrl = '' }: MemberTarget, addre
   return addresses.includes(host) && ports.includes(port);
 }
 
-/** A package's unused service is no member. A client's host may have one, because it came with etcdctl. */
-function chooseInUse(found: Discovery, own: MemberTarget): ReturnType<typeof chooseEtcd> {
-  // With a URL, the choice leaves it out anyway.
-  if ((own.clientUrl ?? own.peerUrl) !== undefined) return chooseEtcd(found, own);
-  const unused = listInstances(found).filter(isUnused);
-  const managers = found.managers.filter((each) => unused.every(({ manager }) => manager !== each));
-  return chooseEtcd({ ...found, managers }, own);
+/**
+ * Like `chooseEtcd`, but ignores a package's unused service. A client's host may have one, because it came with
+ * etcdctl.
+ */
+function chooseInUse(discovery: Discovery, ownTarget: MemberTarget): ReturnType<typeof chooseEtcd> {
+  // Given a URL, `chooseEtcd` leaves an unused service out anyway.
+  if ((ownTarget.clientUrl ?? ownTarget.peerUrl) !== undefined) return chooseEtcd(discovery, ownTarget);
+  const unused = listInstances(discovery).filter(isUnused);
+  const managers = discovery.managers.filter((each) => unused.every(({ manager }) => manager !== each));
+  return chooseEtcd({ ...discovery, managers }, ownTarget);
 }
 
 /** @param search absent: only the instance that fits the target best */
 export function chooseMembers(
-  found: Discovery,
-  own: MemberTarget,
+  discovery: Discovery,
+  ownTarget: MemberTarget,
   search: (MemberSearch & { addresses: readonly string[] }) | undefined,
 ): HostMembers {
-  const { member: best, others } = chooseInUse(found, own);
+  const { member: best, others } = chooseInUse(discovery, ownTarget);
   if (best === undefined) return { members: [], all: others, clusters: [] };
   const all = [best, ...others];
-  const onHost = listClusters(all);
-  const chosen = onHost.find(({ names }) => names.includes(search?.instance ?? '')) ?? onHost[0];
-  const bystanders = onHost.filter((each) => each !== chosen && !each.isRival);
-  const clusters = [chosen ?? [], bystanders].flat().map(({ name }) => name);
-  if (search === undefined) return { members: [{ etcd: best, target: own }], all, clusters };
+  const hostClusters = listClusters(all);
+  const chosenCluster = hostClusters.find(({ names }) => names.includes(search?.instance ?? '')) ?? hostClusters[0];
+  const bystanders = hostClusters.filter((each) => each !== chosenCluster && !each.isRival);
+  const clusters = [chosenCluster ?? [], bystanders].flat().map(({ name }) => name);
+  if (search === undefined) return { members: [{ etcd: best, target: ownTarget }], all, clusters };
 
-  const addresses = [...search.addresses, parseUrl(own.clientUrl ?? '')?.host ?? own.name];
+  const addresses = [...search.addresses, parseUrl(ownTarget.clientUrl ?? '')?.host ?? ownTarget.name];
   const findEndpoint = (etcd: EtcdInstance) => search.endpoints.find((each) => isReachedAt(etcd, each, addresses));
-  const instances = chosen?.instances ?? [best];
-  const named = own.clientUrl === undefined ? instances.find(findEndpoint) : instances[0];
-  const fellows = sortByName(instances);
-  const ordered = named ? [named, ...fellows.filter((each) => each !== named)] : fellows;
+  const instances = chosenCluster?.instances ?? [best];
+  const firstInstance = ownTarget.clientUrl === undefined ? instances.find(findEndpoint) : instances[0];
+  const sortedInstances = sortByName(instances);
+  const ordered = firstInstance
+    ? [firstInstance, ...sortedInstances.filter((each) => each !== firstInstance)]
+    : sortedInstances;
   const members: HostMembers['members'] = [];
   for (const etcd of ordered) {
     const endpoint = findEndpoint(etcd);
-    const isFree = endpoint !== undefined && members.every(({ target }) => target !== endpoint);
-    if (members.length === 0 && (own.clientUrl !== undefined || !isFree)) members.push({ etcd, target: own });
-    else members.push({ etcd, target: isFree ? endpoint : { name: `${own.name}/${getName(etcd)}` } });
+    const isEndpointUnused = endpoint !== undefined && members.every(({ target }) => target !== endpoint);
+    // The first instance takes the host's own target, unless that has no URL and a given endpoint reaches the instance.
+    if (members.length === 0 && (ownTarget.clientUrl !== undefined || !isEndpointUnused))
+      members.push({ etcd, target: ownTarget });
+    else members.push({ etcd, target: isEndpointUnused ? endpoint : { name: `${ownTarget.name}/${getName(etcd)}` } });
   }
   return { members, all, clusters };
 }

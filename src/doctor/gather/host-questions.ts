@@ -1,4 +1,7 @@
-/** Builds the questions for the host script that inspects etcd's files and logs. */
+/**
+ * Builds the input of the host script that inspects etcd's files and logs. Each "question" is one line of that input: a
+ * kind, such as `key` or `journal`, and its arguments.
+ */
 
 import { posix } from 'node:path';
 import { unique, uniqueBy } from '../../base/unique.ts';
@@ -66,8 +69,8 @@ export function getTestUser({
     if (uid === undefined || Number(uid) === 0 || !hasHostIds) return undefined;
     return toTestUser(Number(uid), Number(gid), groups);
   }
-  const trial = user !== undefined && user !== '' && user !== 'root' && user !== '0';
-  return trial && !dynamicUser && !/CAP_DAC_/.test(capabilities) ? { name: user } : undefined;
+  const isOrdinaryUser = user !== undefined && user !== '' && user !== 'root' && user !== '0';
+  return isOrdinaryUser && !dynamicUser && !/CAP_DAC_/.test(capabilities) ? { name: user } : undefined;
 }
 
 const toTestUser = (uid: number, gid: number, groups = '') => ({
@@ -78,34 +81,37 @@ const toTestUser = (uid: number, gid: number, groups = '') => ({
 
 /** Asks for each path once per kind: certificate and key may share a file. */
 function listFileQuestions(etcd: EtcdInstance): HostQuestion[] {
-  const asked = (kind: string, { path, inside, from }: FileLocation): HostQuestion =>
+  const toQuestion = (kind: string, { path, inside, from }: FileLocation): HostQuestion =>
     // Mounted data is on the host's disk, so the host's path is reported.
     inside === undefined || (kind === 'data' && from !== undefined)
       ? [kind, path]
       : [kind, path, inside, ...(from === undefined ? [] : [from])];
   const files = [...listFiles(etcd), ...listAutoTlsFiles(etcd)].map(({ place, secret }) =>
-    asked(secret ? 'key' : 'public', place),
+    toQuestion(secret ? 'key' : 'public', place),
   );
   const folders = ['data-dir', 'wal-dir'].flatMap((flag) => locateSetting(etcd, flag) ?? []);
-  const all = [...files, ...folders.map((place) => asked('data', place))];
+  const all = [...files, ...folders.map((place) => toQuestion('data', place))];
   const data = locateSetting(etcd, 'data-dir');
   // Nothing else shows how a stopped member without a service has run.
   if (data && !etcd.process && !etcd.manager) all.push(['writer', data.path]);
   return uniqueBy(all, (each) => each.join('\t'));
 }
 
+/**
+ * Asks for what a repair without a profile can use: nearby certificates, their other users, logged members and tools.
+ */
 function listResourceQuestions(etcd: EtcdInstance): HostQuestion[] {
   const onHost = listFiles(etcd).filter(({ place }) => place.inside === undefined || place.from !== undefined);
   const folders = unique(onHost.map(({ place }) => posix.dirname(place.path)));
   // A release that was unpacked by hand may not be on the PATH.
-  const beside = posix.dirname(etcd.process?.exe ?? etcd.manager?.launch.command[0]?.value ?? '/');
+  const programFolder = posix.dirname(etcd.process?.exe ?? etcd.manager?.launch.command[0]?.value ?? '/');
   return [
     ...folders.map((folder): HostQuestion => ['nearby', folder]),
     ...onHost.map(({ place }): HostQuestion => ['linked', place.path]),
     ...unique(onHost.map(({ place }) => place.path)).map((path): HostQuestion => ['namesake', path]),
     ['users', ''],
     ['entries', ''],
-    ...['etcdctl', 'curl', 'kubeadm'].map((name): HostQuestion => ['tool', name, posix.resolve('/', beside)]),
+    ...['etcdctl', 'curl', 'kubeadm'].map((name): HostQuestion => ['tool', name, posix.resolve('/', programFolder)]),
   ];
 }
 
@@ -161,7 +167,7 @@ function listLogQuestions({ etcd, others, found }: InspectionTarget): HostQuesti
 
 /** Where an etcd instance logs. */
 export function listOwnLogs({ process, manager, effective }: EtcdInstance): HostQuestion[] {
-  // Its log file is not etcd's alone.
+  // K3s and k0s write etcd's lines into their own log.
   if (manager?.kind === 'k3s' || manager?.kind === 'k0s') return listKubernetesLogs(manager);
   const outputs = effective.settings.find(({ flag }) => flag === 'log-outputs')?.value.split(',') ?? [];
   const files = [

@@ -3,7 +3,6 @@
  * name.
  */
 
-import { posix } from 'node:path';
 import { asWizardError, getErrorCode, WizardError } from '../../base/errors.ts';
 import type { FactQuestions } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
@@ -19,30 +18,15 @@ import { DOCTOR_FILES_SCRIPT } from '../../hosts/scripts/doctor-files.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../evidence.ts';
 import { listFileUsers } from './file-users.ts';
-import {
-  buildDataDir,
-  buildKeyFile,
-  buildPublicFile,
-  FileReport,
-  listNamesakes,
-  listNearbyFiles,
-} from './host-files.ts';
+import { FileReport, listNamesakes, listNearbyFiles } from './host-files.ts';
 import { listLoggedPeers, parseLogs } from './host-logs.ts';
-import { chooseMembers, type MemberSearch } from './host-members.ts';
-import {
-  encodeQuestions,
-  getTestUser,
-  type HostQuestion,
-  listAutoTlsFiles,
-  listFiles,
-  listOwnLogs,
-  listQuestions,
-  locateSetting,
-  type MemberFile,
-} from './host-questions.ts';
+
+import { chooseMembers, type HostMembers, type MemberSearch } from './host-members.ts';
+import { encodeQuestions, getTestUser, type HostQuestion, listOwnLogs, listQuestions } from './host-questions.ts';
 import { DEFAULT_QUESTIONS } from './lookups.ts';
 import { describeManualStart } from './manual-start.ts';
 import { buildMemberEvidence, describeOther } from './member-evidence.ts';
+import { buildMemberFiles } from './member-files.ts';
 import { readNextStart } from './next-start.ts';
 import { chooseOwnUrl } from './own-urls.ts';
 import { findPastedMember, markAsPasted, type PastedText } from './pasted-member.ts';
@@ -51,14 +35,14 @@ import { findSettingPlaces } from './setting-places.ts';
 export interface HostTarget {
   /** Member name, or host:port if unknown. Lines and gaps carry it. */
   name: string;
-  /** Select the member among several etcd instances on a host. */
+  /** The URLs select the member if the host has several etcd instances. */
   clientUrl?: string;
   peerUrl?: string;
   /** Questions of a profile's plan (plan/questions), so that `facts` suffice for planning. */
   questions?: Partial<FactQuestions>;
   /** Also gathers what a manual fix can use. */
   needsResources?: boolean;
-  /** May have the settings of an etcd that is started by hand. */
+  /** The user's pasted text, which may have the settings of an etcd that is started by hand. */
   pasted?: PastedText | undefined;
   /** Also inspects the other members of its cluster on this host. */
   search?: MemberSearch | undefined;
@@ -87,10 +71,10 @@ const FILES_TIMEOUT_MS = 30_000;
  */
 export async function gatherHost(
   transport: Transport,
-  about: HostTarget,
+  hostTarget: HostTarget,
   { signal }: { signal: AbortSignal },
 ): Promise<HostEvidence> {
-  const { name, clientUrl, peerUrl, needsResources, search, questions = DEFAULT_QUESTIONS } = about;
+  const { name, clientUrl, peerUrl, needsResources, search, questions = DEFAULT_QUESTIONS } = hostTarget;
   const member: MemberEvidence = {
     name,
     host: transport.label,
@@ -103,59 +87,56 @@ export async function gatherHost(
     addresses: [],
   };
   const gaps: Evidence['gaps'] = [];
-  const gap = (what: string) => void gaps.push({ host: name, what });
+  const addGap = (what: string) => void gaps.push({ host: name, what });
   try {
-    const report = await inspect(transport, { ...questions, discover: true }, signal, gap);
+    const report = await inspectFacts(transport, { ...questions, discover: true }, signal, addGap);
     const { clock, addresses } = report.facts;
     member.facts = report.facts;
     member.addresses = addresses.map(({ address }) => address);
     member.clock = { skewMs: clock.skewMs, errorMs: clock.errorMs, synchronised: clock.synchronised };
     const onHost = parseDiscovery(report);
-    const context = { transport, facts: report.facts, found: onHost, signal, gap };
-    const pasted = about.pasted && (await findPastedMember(about.pasted, context));
+    const context = { transport, facts: report.facts, found: onHost, signal, gap: addGap };
+    const pasted = hostTarget.pasted && (await findPastedMember(hostTarget.pasted, context));
     const found = pasted?.found ?? onHost;
-    for (const path of found.denied) gap(t`reading ${path} requires root access`);
+    for (const path of found.denied) addGap(t`reading ${path} requires root access`);
     const proxy = found.proxies.find(({ listen }) => parsePort(listen) === parsePort(clientUrl));
     const { members, all, clusters } = pasted
-      ? { members: [{ etcd: pasted.etcd, target: about }], all: [pasted.etcd], clusters: [] }
-      : chooseMembers(found, about, search && { ...search, addresses: member.addresses });
-    const [masked] = found.masked;
+      ? { members: [{ etcd: pasted.etcd, target: hostTarget }], all: [pasted.etcd], clusters: [] }
+      : chooseMembers(found, hostTarget, search && { ...search, addresses: member.addresses });
+    const [maskedUnit] = found.masked;
     if (proxy) member.proxy = { pid: proxy.pid, words: proxy.words, endpoints: proxy.endpoints };
-    else if (members.length === 0 && masked !== undefined)
-      member.notRunning = { manager: `systemd: ${masked}`, said: 'masked' };
+    else if (members.length === 0 && maskedUnit !== undefined)
+      member.notRunning = { manager: `systemd: ${maskedUnit}`, said: 'masked' };
     if (member.proxy ?? member.notRunning) return { member, lines: [], gaps };
-    const inspections: HostEvidence[] = [];
-    for (const { etcd, target } of members) {
-      const own = { ...member, name: target.name, clientUrl: target.clientUrl, peerUrl: target.peerUrl };
-      if (members.length > 1) own.sharesHost = true;
-      const others = all.filter((each) => each !== etcd);
-      const instance = { etcd, others, found, needsResources, start: pasted?.start };
-      inspections.push(await gatherMember(transport, own, instance, signal));
-    }
-    const [first, ...fellows] = inspections;
+    const shared = { found, needsResources, start: pasted?.start };
+    const [first, ...fellows] = await gatherMembers(transport, member, { members, all }, shared, signal);
     if (first === undefined) {
-      gap(
-        all.length > 0
-          ? t`no etcd with this name or address was found on this host, only ${all.map((each) => `${getSetting(each, 'name')} (${each.label})`).join(', ')}`
-          : found.kubelet
-            ? t`etcd is not running on this host, and no static pod manifest starts it`
-            : t`etcd is not running on this host, and no service that starts it was found`,
-      );
+      addGap(describeMissingEtcd(all, found));
       if (all.length > 0) member.others = all.map(describeOther);
-      if (all.length === 0 && transport.privilege !== 'none') member.isAbsent = true;
-      const seen = await inspectFiles(transport, listQuestions({ found, others: [] }), signal);
-      return { member, lines: collectLines(seen, name, false, gap), gaps };
+      else if (transport.privilege !== 'none') member.isAbsent = true;
+      const fileReport = await inspectFiles(transport, listQuestions({ found, others: [] }), signal);
+      return { member, lines: collectLines(fileReport, name, false, addGap), gaps };
     }
-    const ofHost = gaps.map((each) => ({ ...each, host: first.member.name }));
-    return { ...first, gaps: [...ofHost, ...first.gaps], fellows, clusters, instances: all };
+    const hostGaps = gaps.map((each) => ({ ...each, host: first.member.name }));
+    return { ...first, gaps: [...hostGaps, ...first.gaps], fellows, clusters, instances: all };
   } catch (thrown) {
     // After the login, only sudo prompts. Without its password nothing was seen, as if the login had failed.
     if (getErrorCode(thrown) === 'no-terminal') {
       member.sshError = 'no-terminal';
-      gap(t`sudo needs a password. Run this in a terminal, or add --sudo-password-file FILE`);
-    } else gap(describeFailure(thrown));
+      addGap(t`sudo needs a password. Run this in a terminal, or add --sudo-password-file FILE`);
+    } else addGap(describeFailure(thrown));
     return { member, lines: [], gaps };
   }
+}
+
+/** Says why no member was found on the host. */
+function describeMissingEtcd(instances: readonly EtcdInstance[], { kubelet }: Discovery): string {
+  if (instances.length > 0) {
+    const names = instances.map((each) => `${getSetting(each, 'name')} (${each.label})`).join(', ');
+    return t`no etcd with this name or address was found on this host, only ${names}`;
+  }
+  if (kubelet) return t`etcd is not running on this host, and no static pod manifest starts it`;
+  return t`etcd is not running on this host, and no service that starts it was found`;
 }
 
 /** @throws WizardError `interrupted` */
@@ -174,6 +155,24 @@ interface Instance {
   start: Parameters<typeof markAsPasted>[1] | undefined;
 }
 
+/** Inspects the host's members one after another. Each starts from a copy of what is known of the host. */
+async function gatherMembers(
+  transport: Transport,
+  hostEvidence: MemberEvidence,
+  { members, all }: Pick<HostMembers, 'members' | 'all'>,
+  shared: Omit<Instance, 'etcd' | 'others'>,
+  signal: AbortSignal,
+): Promise<HostEvidence[]> {
+  const inspections: HostEvidence[] = [];
+  for (const { etcd, target } of members) {
+    const member = { ...hostEvidence, name: target.name, clientUrl: target.clientUrl, peerUrl: target.peerUrl };
+    if (members.length > 1) member.sharesHost = true;
+    const others = all.filter((each) => each !== etcd);
+    inspections.push(await gatherMember(transport, member, { etcd, others, ...shared }, signal));
+  }
+  return inspections;
+}
+
 /** Adds an instance's settings, files and log to what is known of its host. */
 async function gatherMember(
   transport: Transport,
@@ -183,7 +182,7 @@ async function gatherMember(
 ): Promise<HostEvidence> {
   const { name } = member;
   const gaps: Evidence['gaps'] = [];
-  const gap = (what: string) => void gaps.push({ host: name, what });
+  const addGap = (what: string) => void gaps.push({ host: name, what });
   try {
     Object.assign(member, buildMemberEvidence(etcd, others), { nextStart: readNextStart(etcd, found) });
     member.clientUrl ??= chooseOwnUrl(member, 'client');
@@ -196,38 +195,43 @@ async function gatherMember(
       member.container.compose.recreation = await readRecreation(transport, etcd, signal);
     }
     const read = () => inspectFiles(transport, listQuestions({ etcd, found, others, needsResources }), signal);
-    let seen = await read();
+    let fileReport = await read();
     // A container's files are read through its process, and vanish if that crashes meanwhile. Then its mounts have them.
     if (etcd.container && etcd.process) {
-      const { files } = buildFiles(etcd, seen, () => undefined);
-      if (Object.values(files).some(({ exists }) => !exists)) seen = await read();
+      const { files } = buildMemberFiles(etcd, fileReport, () => undefined);
+      if (Object.values(files).some(({ exists }) => !exists)) fileReport = await read();
     }
-    Object.assign(member, buildFiles(etcd, seen, gap));
+    Object.assign(member, buildMemberFiles(etcd, fileReport, addGap));
     if (start) markAsPasted(member, start);
     if (needsResources)
       member.builtAs = CONFIGURATIONS.map((path) => readClusterName(found.findText(path)?.text ?? '')).find(Boolean);
-    const reader = seen.testedUser === undefined ? undefined : getTestUser(etcd);
+    const reader = fileReport.testedUser === undefined ? undefined : getTestUser(etcd);
     if (needsResources) {
-      const [places, users] = [findSettingPlaces(etcd, found), listFileUsers(seen, member)];
-      member.resources = { ...readResources(seen), reader, places, users };
+      const [places, users] = [findSettingPlaces(etcd, found), listFileUsers(fileReport, member)];
+      member.resources = { ...readResources(fileReport), reader, places, users };
     }
-    if (seen.missingUser !== undefined) gap(t`the etcd user "${seen.missingUser}" does not exist`);
-    else if (getTestUser(etcd) !== undefined && seen.testedUser === undefined)
-      gap(t`could not check whether the etcd user can read its files`);
-    if (etcd.process?.isEnvironmentHidden) gap(t`reading the etcd process’s environment requires root access`);
-    return { member, lines: collectLines(seen, name, etcd.process !== undefined, gap), gaps, logs: listOwnLogs(etcd) };
+    if (fileReport.missingUser !== undefined) addGap(t`the etcd user "${fileReport.missingUser}" does not exist`);
+    else if (getTestUser(etcd) !== undefined && fileReport.testedUser === undefined)
+      addGap(t`could not check whether the etcd user can read its files`);
+    if (etcd.process?.isEnvironmentHidden) addGap(t`reading the etcd process’s environment requires root access`);
+    return {
+      member,
+      lines: collectLines(fileReport, name, etcd.process !== undefined, addGap),
+      gaps,
+      logs: listOwnLogs(etcd),
+    };
   } catch (thrown) {
-    gap(describeFailure(thrown));
+    addGap(describeFailure(thrown));
     return { member, lines: [], gaps };
   }
 }
 
-/** Continues without root access if it is refused. */
-async function inspect(
+/** Reads the host's facts. If root access is refused, this continues without it. */
+async function inspectFacts(
   transport: Transport,
   questions: Partial<FactQuestions>,
   signal: AbortSignal,
-  gap: (what: string) => void,
+  addGap: (what: string) => void,
 ): Promise<HostReport> {
   const report = await inspectHost(transport, questions, { signal }).catch((thrown: unknown) => {
     if (asWizardError(thrown).code !== 'privilege') throw thrown;
@@ -236,7 +240,7 @@ async function inspect(
   });
   // sudo on this machine would prompt for a password; there is no prompt here.
   if (transport.kind === 'local' && report.facts.privilege === 'sudo-password') transport.privilege = 'none';
-  if (transport.privilege === 'none') gap(t`no root access: keys, data and most of etcd’s files were not checked`);
+  if (transport.privilege === 'none') addGap(t`no root access: keys, data and most of etcd’s files were not checked`);
   return report;
 }
 
@@ -263,55 +267,20 @@ export async function inspectFiles(
   });
 }
 
-function buildFiles(
-  etcd: EtcdInstance,
-  seen: FileReport,
-  gap: (what: string) => void,
-): Pick<MemberEvidence, 'files' | 'autoTlsFiles' | 'dataDir'> {
-  const build = ({ role, place: { path, inside, from }, secret }: MemberFile) => {
-    const file = (secret ? buildKeyFile : buildPublicFile)(seen, path);
-    return [role, inside === undefined ? file : { ...file, inside: { path: inside, mounted: from !== undefined } }];
-  };
-  const generated = listAutoTlsFiles(etcd).map(build);
-  const files = {
-    files: Object.fromEntries(listFiles(etcd).map(build)),
-    ...(generated.length > 0 && { autoTlsFiles: Object.fromEntries(generated) }),
-  };
-  const [folder, wal] = ['data-dir', 'wal-dir'].map((flag) => locateSetting(etcd, flag)?.path);
-  const unseen = [folder, wal].find(
-    (path) => path !== undefined && (seen.has('hidden', path) || seen.has('unreadable', path)),
-  );
-  if (folder === undefined || unseen !== undefined) {
-    gap(t`etcd’s data was not checked${unseen === undefined ? '' : t`: ${unseen} is unreadable`}`);
-    return files;
-  }
-  const dataDir = buildDataDir(seen, folder);
-  const hasWal = dataDir.hasWal || (wal !== undefined && buildDataDir(seen, wal).hasWal);
-  const realPaths = [folder, wal].flatMap((path) => (path ? seen.all('realpath', path) : [])).map(toRealPath);
-  return { ...files, dataDir: { ...dataDir, hasWal, realPaths, ...locateInnerData(etcd) } };
-}
-
-function toRealPath([path = '']: readonly string[]): string {
-  return posix.resolve('/', path);
-}
-
-/** Data that is not mounted is in the container's uppermost layer. */
-function locateInnerData(etcd: EtcdInstance): { hostPath?: string } {
-  const { inside, from } = locateSetting(etcd, 'data-dir') ?? {};
-  if (inside === undefined || from !== undefined) return {};
-  const [layer] = etcd.manager?.container?.layers ?? [];
-  return { hostPath: layer === undefined ? '' : layer + inside };
-}
-
-const readResources = (seen: FileReport) => ({
-  peers: listLoggedPeers(seen.memberEntries),
-  nearby: listNearbyFiles(seen),
-  namesakes: listNamesakes(seen),
-  tools: Object.fromEntries(seen.list('tool').flatMap(([name = '', path]) => (path ? [[name, path]] : []))),
+const readResources = (fileReport: FileReport) => ({
+  peers: listLoggedPeers(fileReport.memberEntries),
+  nearby: listNearbyFiles(fileReport),
+  namesakes: listNamesakes(fileReport),
+  tools: Object.fromEntries(fileReport.list('tool').flatMap(([name = '', path]) => (path ? [[name, path]] : []))),
 });
 
-function collectLines(seen: FileReport, name: string, running: boolean, gap: (what: string) => void): LogLine[] {
-  const { lines, broken } = parseLogs(seen.logs, name, running);
-  for (const log of broken) gap(t`could not decompress the log ${log}`);
+function collectLines(
+  fileReport: FileReport,
+  name: string,
+  running: boolean,
+  addGap: (what: string) => void,
+): LogLine[] {
+  const { lines, broken } = parseLogs(fileReport.logs, name, running);
+  for (const log of broken) addGap(t`could not decompress the log ${log}`);
   return lines;
 }

@@ -1,4 +1,4 @@
-/** Inspects all hosts at once. */
+/** Inspects all hosts in parallel, and returns one inspection for each member that was found on them. */
 
 import { t } from '../../base/language.ts';
 import { parsePort } from '../../hosts/discovery/instances.ts';
@@ -30,18 +30,19 @@ export async function gatherHosts(
   const hasChoice = hosts.some(({ inspection }) => (inspection?.instances?.length ?? 0) > 1);
   if (request.source === 'endpoints' && (hasChoice || request.instance !== undefined))
     await (await import('./shared-hosts.ts')).settleClusters(request, hosts, runCheck);
-  const found = hosts.flatMap(({ inspection }) => inspection ?? []);
-  const all: HostEvidence[] = [];
+  const firstMembers = hosts.flatMap(({ inspection }) => inspection ?? []);
+  const inspections: HostEvidence[] = [];
   for (const { name, transport, inspection } of hosts) {
     if (inspection === undefined) continue;
     // Two logins may lead to the same host.
-    const isNew = ({ member }: HostEvidence) => ![...found, ...all].some((each) => isSameEtcd(each.member, member));
-    const own = [inspection, ...(inspection.fellows ?? []).filter(isNew)];
+    const isNew = ({ member }: HostEvidence) =>
+      ![...firstMembers, ...inspections].some((each) => isSameEtcd(each.member, member));
+    const hostMembers = [inspection, ...(inspection.fellows ?? []).filter(isNew)];
     transports.delete(name);
-    for (const { member } of own) transports.set(member.name, transport);
-    all.push(...own);
+    for (const { member } of hostMembers) transports.set(member.name, transport);
+    inspections.push(...hostMembers);
   }
-  return all;
+  return inspections;
 }
 
 async function inspectHost(
@@ -57,6 +58,7 @@ async function inspectHost(
   const needsResources = request.source === 'endpoints';
   const endpoints = request.members.filter((each) => each.clientUrl && !request.hosts.has(each.name));
   const search = needsResources && transport.login ? { endpoints, instance: request.instance } : undefined;
+  // Pasted text is assumed to come from the first host.
   const isFromHost = name === [...request.hosts.keys()][0];
   const pasted = request.pasted === undefined ? undefined : { text: request.pasted, isFromHost };
   const inspection = await runCheck(name, t`settings, files and log`, (until) =>
@@ -68,7 +70,10 @@ async function inspectHost(
 const isSameEtcd = (one: MemberEvidence, other: MemberEvidence): boolean =>
   ['name', 'initial-advertise-peer-urls'].every((flag) => getSettingValue(one, flag) === getSettingValue(other, flag));
 
-/** This computer may run an unrelated etcd, if the endpoint is a tunnel or a forwarded port. */
+/**
+ * Drops the inspection of this computer if its etcd does not use the endpoint's port. The endpoint is then a tunnel or
+ * a forwarded port.
+ */
 function ignoreForeignEtcd(inspection: HostEvidence, { name, clientUrl = '' }: GatherTarget): HostEvidence {
   const listens = inspection.member.settings
     .filter(({ flag }) => /^(?:listen|advertise)-client-(?:http-)?urls$/.test(flag))
@@ -78,6 +83,10 @@ function ignoreForeignEtcd(inspection: HostEvidence, { name, clientUrl = '' }: G
   return { member, lines: [], gaps: [{ host: name, what: t`no etcd on this computer is configured for this port` }] };
 }
 
+/**
+ * Returns the host's earlier inspection, unless the host has to be checked again, or its evidence depends on other
+ * instances or containers.
+ */
 function reuseEvidence({ before, emit }: GatherRequest, name: string): HostEvidence | undefined {
   const member = before?.evidence.members.find((each) => each.name === name);
   if (before === undefined || member === undefined || member.sshError || before.hosts.includes(name)) return undefined;

@@ -27,6 +27,7 @@ import {
 import { type DialsRequest, gatherDials } from './dials.ts';
 import { gatherHosts } from './hosts.ts';
 import { buildFollowUpQuestions, gatherLookups, listHosts, markFailedNames } from './lookups.ts';
+import { renameMembers, renameTransports } from './member-names.ts';
 import { markOwnProbes } from './own-probes.ts';
 import { getDialedPeerUrl } from './own-urls.ts';
 import type { GatherRequest, GatherTarget, RunCheck } from './request.ts';
@@ -41,31 +42,19 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   const began = { at: request.now(), promptMs: getPromptMs() };
   const gaps: Evidence['gaps'] = [];
   const runCheck = createCheckRunner(request, signal, gaps);
-  const transports = new Map<string, Transport>();
-  for (const [name, host] of request.hosts) {
-    if (!(host instanceof WizardError)) transports.set(name, host);
-    else if (host instanceof ChangedKeyError) gaps.push({ host: name, what: t`no SSH connection: ${host.message}` });
-    else gaps.push({ host: name, what: [t`no SSH connection: ${host.message}`, host.why].filter(Boolean).join(' ') });
-  }
+  const transports = collectTransports(request.hosts, gaps);
 
   // Settings come before connections: without a profile, only the hosts know the peer URLs.
-  const [own, inspections] = await Promise.all([
+  const [localClient, inspections] = await Promise.all([
     runCheck(THIS_COMPUTER, t`local files`, () => readLocalClientFiles(request.files, request.environment)),
     gatherHosts(request, transports, runCheck),
   ]);
-  for (const { gaps: more } of inspections) gaps.push(...more);
+  for (const inspection of inspections) gaps.push(...inspection.gaps);
   const members = mergeMembers(
     request.members,
     inspections.map(({ member }) => member),
   ).map((member) => Object.assign(member, describeSshError(request.hosts.get(member.name))));
-  if (request.source === 'endpoints') addContainerRoutes(members, request.members);
-  for (const host of new Set(members.flatMap((member) => listRemovedServices(member, members))))
-    gaps.push({ host, what: t`no container of this Compose service was found` });
-  for (const member of members) {
-    const transport = transports.get(member.name);
-    const given = request.members.find(({ name }) => name === member.name);
-    if (transport !== undefined) transports.set(member.name, routeThroughHost(transport, member, given));
-  }
+  routeContainers(request, members, transports, gaps);
   // A member that is reused from an earlier inspection has to answer again.
   for (const member of members) {
     delete member.hostAnswers;
@@ -76,86 +65,113 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
     clientUrl: each.clientUrl,
     peerUrl: getDialedPeerUrl(each),
   }));
-  const credentials = { ...own?.credentials, peerCaPem: request.peerCaPem };
+  const credentials = { ...localClient?.credentials, peerCaPem: request.peerCaPem };
   const sshTransports = new Map([...transports].filter(([, each]) => each.kind === 'ssh' || each.isOnlyRouteTo));
   const { withoutClient } = request;
-  const route = { via: sshTransports, credentials, signal, skipsClient: withoutClient !== undefined };
+  const dialOptions = { via: sshTransports, credentials, signal, skipsClient: withoutClient !== undefined };
   const sample = () =>
     runCheck(THIS_COMPUTER, t`member status`, (until) =>
       sampleMembers(targets, credentials, sshTransports, until, request.checksAuth),
     );
-  const [lookups, dialled, sampled] = await Promise.all([
+  const [lookups, firstDials, firstSamples] = await Promise.all([
     runCheck(THIS_COMPUTER, t`DNS names`, (until) => gatherLookups(listOuterNames(members), { signal: until })),
-    gatherConnections(request, runCheck, { members: targets, ...route }),
-    route.skipsClient ? undefined : sample(),
+    gatherConnections(request, runCheck, { members: targets, ...dialOptions }),
+    dialOptions.skipsClient ? undefined : sample(),
     ...inspections.map(({ member }) => gatherMoreNames(member, members, { transports, part: runCheck })),
   ]);
+  // Without client files, the members are sampled only after the dials have shown that no client port uses TLS.
   const isLockedOut =
-    withoutClient !== undefined && dialled.some(({ port, plain }) => port === 'client' && plain === 'tls');
-  const samples = route.skipsClient && !isLockedOut ? await sample() : sampled;
-  const first: Evidence = {
+    withoutClient !== undefined && firstDials.some(({ port, plain }) => port === 'client' && plain === 'tls');
+  const samples = dialOptions.skipsClient && !isLockedOut ? await sample() : firstSamples;
+  const baseEvidence: Evidence = {
     source: request.source,
     // Most evidence is from after the prompts, and would otherwise look like a clock that is ahead.
     at: began.at + Math.round(getPromptMs() - began.promptMs),
-    client: route.skipsClient ? undefined : own?.evidence,
+    client: dialOptions.skipsClient ? undefined : localClient?.evidence,
     members: members.map((member) => ({ ...member, ...samples?.get(member.name) })),
-    dials: dialled,
+    dials: firstDials,
     lookups: lookups ?? [],
     lines: markOwnProbes(sortByTime(inspections.flatMap(({ lines }) => lines)), members),
     gaps,
   };
-  const cluster = members.some(({ resources }) => resources) ? await import('./cluster.ts') : undefined;
-  const asked = (await cluster?.askOnHosts(first, { transports, credentials, runCheck })) ?? first.members;
-  if (isLockedOut && !asked.every((each) => each.hostAnswers ?? each.notRunning ?? hasNoEtcd(each)))
+  // Only an inspection without a profile gathers `resources`, and has to find the other members.
+  const clusterModule = members.some(({ resources }) => resources) ? await import('./cluster.ts') : undefined;
+  const askedMembers =
+    (await clusterModule?.askOnHosts(baseEvidence, { transports, credentials, runCheck })) ?? baseEvidence.members;
+  if (isLockedOut && !askedMembers.every((each) => each.hostAnswers ?? each.notRunning ?? hasNoEtcd(each)))
     gaps.push({ what: withoutClient, isOfClientAccess: true });
   // Without a profile the peer URLs come from settings, which etcd ignores after its first start.
-  const moved = request.source === 'profile' ? [] : listMovedPeers(asked);
-  const again = moved.length === 0 ? [] : await gatherConnections(request, runCheck, { members: moved, ...route });
-  const isOld = ({ to, port }: DialEvidence): boolean => port === 'peer' && moved.some(({ name }) => name === to);
-  const current = [...dialled.filter((dial) => !isOld(dial)), ...again];
-  const dials = markFailedNames(dropContainerNoise(current, asked), members);
-  // Firewalls usually open the peer port only to members.
-  const direct = dials.filter(({ from, port, viaSsh }) => from === 'controller' && port === 'client' && !viaSsh);
-  const others = dials.filter(({ to }) => direct.every((each) => each.to !== to));
-  const isDetour = ({ to, url, viaSsh, stage }: DialEvidence) =>
-    viaSsh === true && stage !== 'tcp' && !transports.get(to)?.isOnlyRouteTo?.(url);
-  const around = [...new Set(others.filter(isDetour).map(({ to }) => to))];
-  if (around.length > 0) gaps.push({ what: formatDetour(around) });
-  if (own?.evidence.ca && members.some(({ resources }) => resources))
-    own.evidence.caKey = await findCaKey(own.evidence.ca);
+  const movedPeers = request.source === 'profile' ? [] : listMovedPeers(askedMembers);
+  const repeatedDials =
+    movedPeers.length === 0 ? [] : await gatherConnections(request, runCheck, { members: movedPeers, ...dialOptions });
+  const isOutdated = ({ to, port }: DialEvidence): boolean =>
+    port === 'peer' && movedPeers.some(({ name }) => name === to);
+  const currentDials = [...firstDials.filter((dial) => !isOutdated(dial)), ...repeatedDials];
+  const dials = markFailedNames(dropContainerNoise(currentDials, askedMembers), members);
+  const detouredNames = listReachedOnlyViaSsh(dials, transports);
+  if (detouredNames.length > 0) gaps.push({ what: formatDetour(detouredNames) });
+  if (localClient?.evidence.ca && members.some(({ resources }) => resources))
+    localClient.evidence.caKey = await findCaKey(localClient.evidence.ca);
   const clusters = inspections.find((each) => (each.clusters?.length ?? 0) > 1)?.clusters ?? [];
   const failedLogins = [...request.hosts.keys()].filter(
     (host) => request.hosts.get(host) instanceof WizardError && members.every(({ name }) => name !== host),
   );
   const evidence = renameMembers({
-    ...first,
+    ...baseEvidence,
     ...(failedLogins.length > 0 && { failedLogins }),
-    members: asked.map((member) => ({ ...member, ...moved.find(({ name }) => name === member.name) })),
+    members: askedMembers.map((member) => ({ ...member, ...movedPeers.find(({ name }) => name === member.name) })),
     ...(clusters.length > 1 && { clusters }),
     dials,
   });
-  if (cluster === undefined) return evidence;
-  return cluster.addOtherMembers(evidence, {
-    transports: renameTransports(transports, asked, evidence.members),
+  if (clusterModule === undefined) return evidence;
+  return clusterModule.addOtherMembers(evidence, {
+    transports: renameTransports(transports, askedMembers, evidence.members),
     credentials,
     runCheck: createCheckRunner(request, signal, evidence.gaps),
   });
 }
 
-/** @param renamed the members in the same order, under their own names */
-function renameTransports(
-  transports: ReadonlyMap<string, Transport>,
-  members: readonly MemberEvidence[],
-  renamed: readonly MemberEvidence[],
-): Map<string, Transport> {
-  const entries = members.flatMap(({ name }, index) => {
-    const transport = transports.get(name);
-    return transport === undefined ? [] : [[renamed[index]?.name ?? name, transport] as const];
-  });
-  return new Map(entries);
+/** Returns the connections that were established, and adds a gap for each login that failed. */
+function collectTransports(hosts: GatherRequest['hosts'], gaps: Evidence['gaps']): Map<string, Transport> {
+  const transports = new Map<string, Transport>();
+  for (const [name, host] of hosts) {
+    if (!(host instanceof WizardError)) transports.set(name, host);
+    else if (host instanceof ChangedKeyError) gaps.push({ host: name, what: t`no SSH connection: ${host.message}` });
+    else gaps.push({ host: name, what: [t`no SSH connection: ${host.message}`, host.why].filter(Boolean).join(' ') });
+  }
+  return transports;
 }
 
-/** Only containers know the others. */
+/** Makes each member's transport dial as its etcd would, and adds a gap for each Compose service without a container. */
+function routeContainers(
+  request: GatherRequest,
+  members: readonly MemberEvidence[],
+  transports: Map<string, Transport>,
+  gaps: Evidence['gaps'],
+): void {
+  if (request.source === 'endpoints') addContainerRoutes(members, request.members);
+  for (const host of new Set(members.flatMap((member) => listRemovedServices(member, members))))
+    gaps.push({ host, what: t`no container of this Compose service was found` });
+  for (const member of members) {
+    const transport = transports.get(member.name);
+    const givenTarget = request.members.find(({ name }) => name === member.name);
+    if (transport !== undefined) transports.set(member.name, routeThroughHost(transport, member, givenTarget));
+  }
+}
+
+/**
+ * Lists the members that this computer reached only through SSH. Only a direct dial of the client port rules a member
+ * out, because firewalls usually open the peer port only to members.
+ */
+function listReachedOnlyViaSsh(dials: readonly DialEvidence[], transports: ReadonlyMap<string, Transport>): string[] {
+  const directDials = dials.filter(({ from, port, viaSsh }) => from === 'controller' && port === 'client' && !viaSsh);
+  const otherDials = dials.filter(({ to }) => directDials.every((each) => each.to !== to));
+  const isDetour = ({ to, url, viaSsh, stage }: DialEvidence) =>
+    viaSsh === true && stage !== 'tcp' && !transports.get(to)?.isOnlyRouteTo?.(url);
+  return [...new Set(otherDials.filter(isDetour).map(({ to }) => to))];
+}
+
+/** Lists the members' DNS names that this computer can look up. Those of containers resolve only in their network. */
 const listOuterNames = (members: readonly MemberEvidence[]): string[] =>
   listHosts(members).names.filter((name) => !members.some((member) => findRoute(member, `https://${name}`)));
 
@@ -182,25 +198,25 @@ export function listMovedPeers(members: readonly MemberEvidence[]): { name: stri
 
 const isSameUrl = (one: string, other: string): boolean => normalizeUrl(one) === normalizeUrl(other);
 
-/** Leaves time for the checks that follow. */
+/** The share of the total time that one check gets by default, which leaves time for the checks that follow. */
 const TIME_SHARE = 1 / 3;
 
 /** Runs a check. Errors and timeouts become gaps; only an interruption ends the inspection. */
 const createCheckRunner =
-  (request: GatherRequest, whole: AbortSignal, gaps: Evidence['gaps']): RunCheck =>
+  (request: GatherRequest, overallSignal: AbortSignal, gaps: Evidence['gaps']): RunCheck =>
   async (host, check, work, share = TIME_SHARE) => {
     const limitMs = Math.ceil(request.limitMs * share);
-    const late = createHostTimeout(limitMs);
-    const until = AbortSignal.any([whole, late]);
+    const checkTimeout = createHostTimeout(limitMs);
+    const until = AbortSignal.any([overallSignal, checkTimeout]);
     request.emit({ host, check, state: 'running' });
     try {
       until.throwIfAborted();
-      const found = await unlessAborted(work(until), until);
+      const result = await unlessAborted(work(until), until);
       request.emit({ host, check, state: 'done' });
-      return found;
+      return result;
     } catch (thrown) {
       if (request.signal.aborted) throw createInterruptedError({ cause: thrown });
-      const seconds = Math.round((late.aborted ? limitMs : request.limitMs) / 1000);
+      const seconds = Math.round((checkTimeout.aborted ? limitMs : request.limitMs) / 1000);
       const said = host === THIS_COMPUTER ? t`did not finish` : t`no response`;
       const what = until.aborted ? t`${said} within ${seconds} s` : asWizardError(thrown).message;
       if (host === THIS_COMPUTER) gaps.push({ what: `${check}: ${what}` });
@@ -241,62 +257,34 @@ async function gatherConnections(
   runCheck: RunCheck,
   request: DialsRequest,
 ): Promise<DialEvidence[]> {
-  const isOpen = (name: string): boolean =>
+  const needsDial = (name: string): boolean =>
     before === undefined ||
     before.hosts.includes(name) ||
     before.evidence.dials.some((dial) => (dial.to === name || dial.from === name) && dial.stage !== 'ok');
-  const members = request.members.filter(({ name }) => isOpen(name));
-  const kept = before?.evidence.dials.filter((dial) => !isOpen(dial.to)) ?? [];
-  if (members.length === 0) return kept;
+  const members = request.members.filter(({ name }) => needsDial(name));
+  const reusedDials = before?.evidence.dials.filter((dial) => !needsDial(dial.to)) ?? [];
+  if (members.length === 0) return reusedDials;
   const check = t`connections`;
-  const made: DialEvidence[] = [];
+  const finishedDials: DialEvidence[] = [];
   const onDial = (dial: DialEvidence) =>
-    emit({ host: THIS_COMPUTER, check, state: 'running', detail: t`${made.push(dial)} tried` });
+    emit({ host: THIS_COMPUTER, check, state: 'running', detail: t`${finishedDials.push(dial)} tried` });
   // Each connection has its own limit and this check comes last, so it gets all remaining time. Finished connections
   // count even after a timeout.
   const found = await runCheck(THIS_COMPUTER, check, () => gatherDials({ ...request, members, onDial }), 1);
-  return [...kept, ...(found ?? made)];
+  return [...reusedDials, ...(found ?? finishedDials)];
 }
 
 /** Merges known targets with the evidence; unreachable members are included. */
 function mergeMembers(known: readonly GatherTarget[], inspected: readonly MemberEvidence[]): MemberEvidence[] {
   const order = [...new Set([...known.map(({ name }) => name), ...inspected.map(({ name }) => name)])];
   return order.map((name) => {
-    const before = known.find((member) => member.name === name);
-    const found = inspected.find((member) => member.name === name);
+    const target = known.find((member) => member.name === name);
+    const inspectedMember = inspected.find((member) => member.name === name);
     const blank: MemberEvidence = { name, settings: [], unknownSettings: [], files: {}, addresses: [] };
     // The URLs to dial take precedence over the member's own settings.
-    const given = Object.entries(before ?? {}).filter(([, value]) => value !== undefined);
-    return Object.assign(found ?? blank, Object.fromEntries(given));
+    const given = Object.entries(target ?? {}).filter(([, value]) => value !== undefined);
+    return Object.assign(inspectedMember ?? blank, Object.fromEntries(given));
   });
-}
-
-/** Replaces host:port names by the members' own names. */
-function renameMembers(evidence: Evidence): Evidence {
-  if (evidence.source === 'profile') return evidence;
-  const names = new Map(
-    evidence.members.map(({ name, settings, sample, memberList }) => {
-      const own = settings.find(({ flag, kind }) => flag === 'name' && kind !== 'default')?.value;
-      const listed = memberList?.find(({ id }) => id === sample?.memberId)?.name;
-      return [name, cleanLine(own || listed || '')] as const;
-    }),
-  );
-  // Members with the same name keep host:port, to stay distinguishable.
-  const taken = [...names.values()];
-  const to = (name: string): string => {
-    const better = names.get(name);
-    return better && taken.indexOf(better) === taken.lastIndexOf(better) ? better : name;
-  };
-  const host = <T extends { host?: string }>(each: T): T =>
-    each.host === undefined ? each : { ...each, host: to(each.host) };
-  return {
-    ...evidence,
-    members: evidence.members.map((member) => ({ ...member, name: to(member.name) })),
-    dials: evidence.dials.map((dial) => ({ ...dial, from: to(dial.from), to: to(dial.to) })),
-    lookups: evidence.lookups.map((lookup) => ({ ...lookup, from: to(lookup.from) })),
-    lines: evidence.lines.map(host),
-    gaps: evidence.gaps.map(host),
-  };
 }
 
 /** Sorts lines of all members by time; lines without one come last. */

@@ -34,14 +34,14 @@ export const DEFAULT_QUESTIONS: Partial<FactQuestions> = { mounts: ['/'], servic
 /** Builds a host's first questions from the known members. */
 export function buildQuestions(
   members: readonly MemberUrls[],
-  of: Partial<FactQuestions> = DEFAULT_QUESTIONS,
+  baseQuestions: Partial<FactQuestions> = DEFAULT_QUESTIONS,
 ): Partial<FactQuestions> {
   const { names, addresses } = listHosts(members);
   return {
-    ...of,
-    names: unique([...(of.names ?? []), ...names]),
-    routes: unique([...(of.routes ?? []), ...addresses]),
-    reverse: unique([...(of.reverse ?? []), ...addresses]),
+    ...baseQuestions,
+    names: unique([...(baseQuestions.names ?? []), ...names]),
+    routes: unique([...(baseQuestions.routes ?? []), ...addresses]),
+    reverse: unique([...(baseQuestions.reverse ?? []), ...addresses]),
   };
 }
 
@@ -54,16 +54,16 @@ export function buildFollowUpQuestions(
   members: readonly MemberEvidence[],
 ): Partial<FactQuestions> | undefined {
   const { names, addresses } = listHosts(members);
-  const certified = members.flatMap(({ files }) => files['peer-cert']?.certificates[0]?.dnsNames ?? []);
+  const certificateNames = members.flatMap(({ files }) => files['peer-cert']?.certificates[0]?.dnsNames ?? []);
   const sources = members.flatMap((member) => Object.values(member.facts?.sources ?? {}));
-  const more = {
-    names: unique([...names, ...certified.filter((name) => !name.includes('*'))]).filter(
+  const newQuestions = {
+    names: unique([...names, ...certificateNames.filter((name) => !name.includes('*'))]).filter(
       (name) => !(name in facts.resolves),
     ),
     routes: addresses.filter((address) => !(address in (facts.sources ?? {}))),
     reverse: unique([...addresses, ...sources]).filter((address) => !(address in (facts.reverse ?? {}))),
   };
-  return Object.values(more).every(({ length }) => length === 0) ? undefined : more;
+  return Object.values(newQuestions).every(({ length }) => length === 0) ? undefined : newQuestions;
 }
 
 /**
@@ -72,13 +72,15 @@ export function buildFollowUpQuestions(
  * connections are delayed too and prove nothing.
  */
 export function markFailedNames(dials: readonly DialEvidence[], members: readonly MemberEvidence[]): DialEvidence[] {
-  const isLate = ({ stage, code = '' }: DialEvidence): boolean => stage === 'tcp' && NO_ANSWER_CODE.test(code);
-  const isUnknown = ({ from, url }: DialEvidence): boolean =>
+  const hasTimedOut = ({ stage, code = '' }: DialEvidence): boolean => stage === 'tcp' && NO_ANSWER_CODE.test(code);
+  const isUnresolved = ({ from, url }: DialEvidence): boolean =>
     members.find(({ name }) => name === from)?.facts?.resolves[parseUrl(url)?.host ?? '']?.length === 0;
-  const waiting = new Set(dials.filter((dial) => isLate(dial) && isUnknown(dial)).map(({ from }) => from));
+  const hostsWithoutDns = new Set(
+    dials.filter((dial) => hasTimedOut(dial) && isUnresolved(dial)).map(({ from }) => from),
+  );
   return dials.flatMap((dial): DialEvidence | [] => {
-    if (!isLate(dial) || !waiting.has(dial.from)) return dial;
-    return isUnknown(dial) ? { ...dial, stage: 'dns', code: 'EAI_AGAIN', said: t`no response` } : [];
+    if (!hasTimedOut(dial) || !hostsWithoutDns.has(dial.from)) return dial;
+    return isUnresolved(dial) ? { ...dial, stage: 'dns', code: 'EAI_AGAIN', said: t`no response` } : [];
   });
 }
 
@@ -111,8 +113,9 @@ async function resolveName(name: string, timeoutMs: number): Promise<Pick<Lookup
     return { addresses: [...new Set(found.map(({ address }) => address))] };
   } catch (error) {
     const code = getErrorCode(error);
-    const isLate = error instanceof Error && error.name === 'TimeoutError';
-    const failed = isLate || code === 'EAI_AGAIN' ? t`no response` : code === 'ENOTFOUND' ? 'NXDOMAIN' : code;
-    return { addresses: [], failed: failed || String(error) };
+    const hasTimedOut = error instanceof Error && error.name === 'TimeoutError';
+    if (hasTimedOut || code === 'EAI_AGAIN') return { addresses: [], failed: t`no response` };
+    if (code === 'ENOTFOUND') return { addresses: [], failed: 'NXDOMAIN' };
+    return { addresses: [], failed: code || String(error) };
   }
 }

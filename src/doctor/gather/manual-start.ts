@@ -1,4 +1,7 @@
-/** How a member is started that no service starts. */
+/**
+ * Describes an etcd that the user starts by hand, without a service or container, so that the doctor can print the same
+ * start.
+ */
 
 import type { ProgramFact } from '../../base/facts.ts';
 import type { EtcdInstance } from '../../hosts/discovery/instances.ts';
@@ -13,12 +16,12 @@ export interface WithoutService {
 /** What it takes, beside the member's settings, to start it as its user does. */
 export interface ManualStart {
   program: string;
-  /** Absent if unknown. */
+  /** The account that runs it; absent if unknown. */
   user?: string | undefined;
   directory?: string | undefined;
   /** The text names no directory, but its TLS files are in this one. */
   isDirectoryAssumed?: true;
-  /** Of the program that is on the disk now. */
+  /** The version of the program that is on the disk now. */
   version?: string | undefined;
   /** The value of ETCD_UNSUPPORTED_ARCH, without which etcd does not start on some processors. */
   arch?: string | undefined;
@@ -30,7 +33,7 @@ export function describeManualStart(
   programs: readonly ProgramFact[],
 ): ManualStart | undefined {
   if (process === undefined || manager !== undefined || container !== undefined) return undefined;
-  // Its variables, and so some of its settings, are unknown.
+  // Without the process's environment, some of its settings are unknown.
   if (process.isEnvironmentHidden || process.exe === undefined) return undefined;
   const arch = process.environment.ETCD_UNSUPPORTED_ARCH;
   const version = programs.find(({ path }) => path === process.exe)?.version;

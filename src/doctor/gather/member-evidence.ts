@@ -4,7 +4,10 @@ import { type EtcdInstance, getSetting } from '../../hosts/discovery/instances.t
 import type { EtcdService } from '../../hosts/discovery/types.ts';
 import type { MemberEvidence } from '../evidence.ts';
 
-/** Process or stop reason, and settings. Files and data need a second script. */
+/**
+ * Collects the settings, and the process or the reason why etcd is stopped. Files and data come later, from a second
+ * script.
+ */
 export function buildMemberEvidence(etcd: EtcdInstance, all: readonly EtcdInstance[]): Partial<MemberEvidence> {
   const { process, manager, label, effective, container } = etcd;
   const { kind, name, restarts, needsReload, directives, rancher, usesOpenrc } = manager ?? {};

@@ -1,4 +1,7 @@
-/** Reads how a member's service would start it now. */
+/**
+ * Reads the settings with which a member's service would start it now. They differ from the running ones if its files
+ * were edited since.
+ */
 
 import { unique } from '../../base/unique.ts';
 import {
@@ -10,7 +13,7 @@ import {
 import type { EtcdInstance } from '../../hosts/discovery/instances.ts';
 import type { Discovery } from '../../hosts/discovery/types.ts';
 
-export function readNextStart({ manager, process }: EtcdInstance, found: Discovery): NextStartEvidence | undefined {
+export function readNextStart({ manager, process }: EtcdInstance, discovery: Discovery): NextStartEvidence | undefined {
   if (manager === undefined || manager.kind === 'k3s' || manager.kind === 'k0s') return undefined;
   const { files = [], kind, unitLaunch } = manager;
   // A container's entry point, and an --env-file, may add settings.
@@ -18,22 +21,26 @@ export function readNextStart({ manager, process }: EtcdInstance, found: Discove
     kind === 'container' ? { ...(unitLaunch ?? manager.launch), isIncomplete: true as const } : manager.launch;
   const { mounts } = launch;
   const readText = (path: string) => {
-    if (mounts === undefined) return found.findText(path);
+    if (mounts === undefined) return discovery.findText(path);
     // A container's configuration file is reported by its path inside.
     const mount = mounts.find(({ hostPath }) => `${path}/`.startsWith(`${hostPath}/`));
     const inside = mount ? mount.containerPath + path.slice(mount.hostPath.length) : path.replace(/^container:/, '');
-    const file = found.findText(path) ?? found.findText(inside, process?.pid) ?? found.findText(inside, manager.name);
+    const file =
+      discovery.findText(path) ?? discovery.findText(inside, process?.pid) ?? discovery.findText(inside, manager.name);
     return file && { ...file, path };
   };
-  const next = describeNextStart({ launch, files, readText, programs: found.programs });
+  const next = describeNextStart({ launch, files, readText, programs: discovery.programs });
   const paths = unique([...files, ...launch.environment.map(({ from }) => dropLineNumber(from))]);
-  const copies = found.managers
+  // The kubelet may start any manifest with the same pod name, such as a backup copy in its folder.
+  const copies = discovery.managers
     .filter((each) => kind === 'static-pod' && each.kind === kind && each !== manager && each.name === manager.name)
     .map((each) => describeNextStart({ launch: each.launch, files: each.files ?? [], readText, programs: [] }));
   return {
     next,
     ...(copies.length > 0 && { copies }),
     running: process && describeRunning(process, { readText, mounts }),
-    files: paths.flatMap((path) => found.findText(path) ?? []).map(({ path, modifiedAt }) => ({ path, modifiedAt })),
+    files: paths
+      .flatMap((path) => discovery.findText(path) ?? [])
+      .map(({ path, modifiedAt }) => ({ path, modifiedAt })),
   };
 }

@@ -1,4 +1,7 @@
-/** Observes the members without a login from a host with one. This computer never connects to an address of the member list. */
+/**
+ * Checks the members that the user has no login for, by dialing them from a host that has one. This computer never
+ * connects to an address from the member list.
+ */
 
 import { t } from '../../base/language.ts';
 import { formatMemberId, formatUrlHost } from '../../etcd/members.ts';
@@ -26,23 +29,27 @@ const MAX_OBSERVED = 8;
 interface Observer extends HostContext {
   from: MemberEvidence;
   transport: Transport;
-  /** The user's own. */
+  /** The user's own client files. */
   credentials: DialCredentials;
-  /** They stay open until the links are checked. */
+  /** The connections to the members, which stay open until the peer links are checked. */
   clients: EndpointClient[];
 }
 
 export async function observeOthers(context: HostContext, credentials: DialCredentials): Promise<OtherMember[]> {
   const { evidence, transports } = context;
   // With endpoints and no login, the user asked only for those connections.
-  const able = evidence.members.filter(({ settings, login }) => settings.length > 0 && (login || !evidence.client));
-  const from = able.find(({ memberList }) => memberList) ?? able[0];
+  const possibleObservers = evidence.members.filter(
+    ({ settings, login }) => settings.length > 0 && (login || !evidence.client),
+  );
+  const from = possibleObservers.find(({ memberList }) => memberList) ?? possibleObservers[0];
   const transport = from && transports.get(from.name);
   if (from === undefined || transport === undefined || findMembership(evidence).source === 'settings') return [];
   const observer: Observer = { ...context, from, transport, credentials, clients: [] };
   const others = listLeftOut(evidence).filter(({ given }) => given?.sample === undefined);
   try {
-    const observing = others.slice(0, MAX_OBSERVED).map(({ name, listed }) => observe({ ...listed, name }, observer));
+    const observing = others
+      .slice(0, MAX_OBSERVED)
+      .map(({ name, listed }) => observeMember({ ...listed, name }, observer));
     return await withCutLinks(await Promise.all(observing), observer);
   } finally {
     for (const client of observer.clients) client.close();
@@ -65,7 +72,7 @@ async function withCutLinks(members: readonly OtherMember[], observer: Observer)
   return members.map((member) => ({ ...member, cannotReach: listUnreached(member.name) }));
 }
 
-async function observe(listed: ListedMember, observer: Observer): Promise<OtherMember> {
+async function observeMember(listed: ListedMember, observer: Observer): Promise<OtherMember> {
   const { name } = listed;
   const urls = chooseUrls(listed, observer.from);
   if (urls === undefined) return { name, state: 'unseen', isListening: false };
@@ -76,23 +83,28 @@ async function observe(listed: ListedMember, observer: Observer): Promise<OtherM
     return inspectPort({ from: from.name, to: name, port, url }, options);
   };
   const dials = (await Promise.all([probe('client'), probe('peer')])).flat();
-  const found = findPortFault(dials, observer) ?? (await request(listed, urls.client, dials[0], observer));
+  const found = findPortFault(dials, observer) ?? (await sampleMember(listed, urls.client, dials[0], observer));
   const isListening = dials.some((dial) => dial.port === 'peer' && hasReachedTls(dial));
   const peer = dials.find(({ port, chain }) => port === 'peer' && chain.length > 0);
   const presented = peer && { url: peer.url, chain: peer.chain, chainPem: peer.chainPem };
   return { name, host: urls.peer.host, peerPort: urls.peer.port, isListening, presented, ...found };
 }
 
-/** Without a client URL that another host can use, the member may listen like this one. Its ID then shows who answers. */
+/**
+ * Chooses the URLs to dial. If the member lists no client URL that another host can use, one is guessed from its peer
+ * address. The member ID in the answer then shows whether the guess was right.
+ */
 function chooseUrls({ peerUrls, clientUrls = [] }: ListedMember, from: MemberEvidence) {
   const parse = (urls: readonly string[]): UrlParts[] =>
     urls.flatMap((url) => (/^https?:/.test(url) && URL.canParse(url) && parseUrl(url)) || []);
   const isOnLoopback = isLoopback(parseUrl(from.peerUrl ?? '')?.host ?? '');
   const isUsable = ({ host }: UrlParts) => isOrdinaryHost(host) || (isOnLoopback && isLoopback(host));
   const peer = parse(peerUrls).find(isUsable);
-  const [model] = parse([...clientUrls, from.clientUrl ?? '']);
-  if (peer === undefined || model === undefined) return undefined;
-  const client = parse([...clientUrls, `${model.scheme}://${formatUrlHost(peer.host)}:${model.port}`]).find(isUsable);
+  const [modelUrl] = parse([...clientUrls, from.clientUrl ?? '']);
+  if (peer === undefined || modelUrl === undefined) return undefined;
+  const client = parse([...clientUrls, `${modelUrl.scheme}://${formatUrlHost(peer.host)}:${modelUrl.port}`]).find(
+    isUsable,
+  );
   return client && { client, peer };
 }
 
@@ -113,7 +125,7 @@ function findPortFault(dials: readonly DialEvidence[], { evidence, from }: Obser
   return undefined;
 }
 
-async function request(
+async function sampleMember(
   { id, name, clientUrls = [] }: ListedMember,
   url: UrlParts,
   dial: DialEvidence | undefined,
@@ -130,7 +142,7 @@ async function request(
   const sample = await askHealth(client, observer.signal);
   if (sample === undefined) return { state: 'unseen' };
   if (sample.memberId !== undefined && formatMemberId(sample.memberId) !== id) return { state: 'unseen' };
-  // The way through SSH is not the member's latency.
+  // The latency includes the way through SSH, so it is not reported.
   delete sample.latencyMs;
   if (sample.healthy) return { state: 'serving', sample };
   return { state: 'failing', sample, said: t`${name} answers, but is not healthy: ${describeComplaint(sample)}` };

@@ -1,9 +1,18 @@
-/** A denied read looks the same for an unknown user and for one that is limited to other keys. etcd lets a user read its own roles. */
+/**
+ * Finds out why etcd denied a client's read. The denial looks the same for an unknown user and for one that is limited
+ * to other keys, but etcd lets a user read its own roles.
+ *
+ * Guard: a denied request counts as a success only once `findOwnAccess` has read one of the user's own keys. Every
+ * check of a client and the doctor's samples pass here.
+ */
 
 import { encodeMessage, type Message } from '../../etcd/protobuf.ts';
 import { EndpointError } from '../../etcd-client/failure.ts';
 
-/** `reads`: one of its own keys, which it has read. `no-role`: it has none with a permission. */
+/**
+ * `reads`: a key that the user has read successfully. `no-user`: etcd does not know the user. `no-role`: the user has
+ * no role with a permission.
+ */
 export type OwnAccess = { reads: string } | 'no-user' | 'no-role';
 
 export interface UserSession {
@@ -15,7 +24,12 @@ const MAX_ROLES = 8;
 /** authpb.Permission.Type */
 const WRITE_ONLY = 1;
 
-/** @param user the certificate's Common Name @returns undefined if etcd's answers do not show it */
+/**
+ * Reads etcd's protobuf answers by field number: 2 holds a user's roles and a role's permissions; a permission has its
+ * type in 1 and its key in 2.
+ * @param user the certificate's Common Name
+ * @returns undefined if etcd's answers do not show the access
+ */
 export async function findOwnAccess(session: UserSession, user: string): Promise<OwnAccess | undefined> {
   const ask = (method: string, name: string) => session.askAuth(method, encodeMessage({ 1: name }));
   try {

@@ -1,4 +1,7 @@
-/** Members log the doctor's own connection attempts, which must not be mistaken for those of a stranger. */
+/**
+ * Marks the log lines that the doctor's own connection attempts may have caused, from this computer or from another
+ * member's host. They must not be mistaken for those of a failing client.
+ */
 
 import { networkInterfaces } from 'node:os';
 import type { LogLine, MemberEvidence } from '../evidence.ts';

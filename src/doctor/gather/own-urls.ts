@@ -1,4 +1,7 @@
-/** The URLs at which a member is dialed, by its settings. K3s, for one, sets no advertised peer URL after its first start. */
+/**
+ * Derives the URLs at which to dial a member from its settings. If it advertises none, a listen URL is used: K3s, for
+ * one, sets no advertised peer URL after its first start.
+ */
 
 import type { MemberEvidence } from '../evidence.ts';
 import { getSettingUrls, isLoopback, isWildcardAddress } from '../queries.ts';
@@ -16,7 +19,10 @@ export function chooseOwnUrl(member: MemberEvidence, port: keyof typeof ADVERTIS
   return (listening.find(({ host }) => !isLoopback(host)) ?? listening[0])?.url ?? advertised;
 }
 
-/** A probe of etcd's default would reach another port than the peers do, and leave an error in that port's log. */
+/**
+ * Returns undefined if the peer URL is only etcd's default. The peers do not dial that, and a probe would leave an
+ * error in the log of whatever listens there.
+ */
 export function getDialedPeerUrl(member: MemberEvidence): string | undefined {
   const setting = findAdvertised(member, 'peer');
   return setting?.kind === 'default' && setting.value === member.peerUrl ? undefined : member.peerUrl;

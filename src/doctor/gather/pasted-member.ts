@@ -1,4 +1,7 @@
-/** A stopped member that no service starts leaves no settings on its host, so a pasted text has to supply them. */
+/**
+ * Builds a member from a pasted etcd command. A stopped member that no service starts leaves no settings on its host,
+ * so the user's text has to supply them.
+ */
 
 import { posix } from 'node:path';
 import type { HostFacts } from '../../base/facts.ts';
@@ -15,7 +18,7 @@ import { openRemoteHost, type RemoteConfig } from './client-check/remote-host.ts
 import type { ManualStart } from './manual-start.ts';
 
 export interface PastedText {
-  /** Untrusted, and may hold secrets. */
+  /** The text is untrusted, and may hold secrets. */
   text: string;
   /** The text is said to come from this host. On another one, its addresses have to show that. */
   isFromHost: boolean;
@@ -23,7 +26,7 @@ export interface PastedText {
 
 export interface PastedMember {
   etcd: EtcdInstance;
-  /** With the configuration file that the command names. */
+  /** The host's discovery, plus the configuration file that the command names. */
   found: Discovery;
   start: ManualStart;
 }
@@ -36,10 +39,14 @@ interface HostContext {
   gap(what: string): void;
 }
 
-/** What the host shows comes first: the text is used only if no etcd runs there, and no service is set up for one. */
+/**
+ * Guard: a pasted command stands for a member only if the host shows none, so no etcd runs there and no service is set
+ * up for one. Every inspection without a profile passes here.
+ */
 export async function findPastedMember(pasted: PastedText, context: HostContext): Promise<PastedMember | undefined> {
   const { transport, facts, found, signal, gap } = context;
   if (!listInstances(found).every(isUnused) || transport.kind !== 'ssh') return undefined;
+  // The text is parsed twice: first to learn whose home folders it needs, then with those folders.
   const users = new Set<string | undefined>();
   const noteUser = (user: string | undefined) => void users.add(user);
   if (readPastedStarts(pasted.text, { hostname: facts.hostname, findHome: noteUser }).length === 0) return undefined;
@@ -56,12 +63,12 @@ export async function findPastedMember(pasted: PastedText, context: HostContext)
     return undefined;
   }
 
-  const paths = listPaths(start).filter((path) => !path.startsWith('/'));
-  if (start.directory !== undefined || paths.length === 0) return createMember(start, context);
+  const relativePaths = listPaths(start).filter((path) => !path.startsWith('/'));
+  if (start.directory !== undefined || relativePaths.length === 0) return createMember(start, context);
   // A shell starts in the home folder.
   const directory = remote.host.workingFolder;
-  const atHome = paths.map((path) => posix.resolve(directory, path));
-  if (await hasAnyFile(remote, atHome)) {
+  const pathsInHome = relativePaths.map((path) => posix.resolve(directory, path));
+  if (await hasAnyFile(remote, pathsInHome)) {
     const member = await createMember({ ...start, directory }, context);
     return { ...member, start: { ...member.start, isDirectoryAssumed: true } };
   }
@@ -72,19 +79,22 @@ export async function findPastedMember(pasted: PastedText, context: HostContext)
 const MAX_USERS = 3;
 const PASTED_YAML = 'etcd.yaml';
 
-/** The last attempt counts. A text may also have the commands of all members, or one from another host. */
+/**
+ * Chooses the last command that has an address of this host. A text may also have the commands of all members, or one
+ * from another host.
+ */
 async function chooseStart(
   starts: readonly PastedStart[],
   { isFromHost }: PastedText,
   remote: RemoteConfig,
   { facts }: HostContext,
 ): Promise<PastedStart | undefined> {
-  const own = [facts.hostname, ...facts.addresses.map(({ address }) => address)];
-  const matching = starts.findLast((start) => listUrlHosts(start).some((host) => own.includes(host)));
+  const ownHosts = [facts.hostname, ...facts.addresses.map(({ address }) => address)];
+  const matching = starts.findLast((start) => listUrlHosts(start).some((host) => ownHosts.includes(host)));
   const last = starts.at(-1);
   if (matching !== undefined || last === undefined || !isFromHost) return matching;
   if (!listUrlHosts(last).some(isIpAddress)) return last;
-  // The address may be the very mistake.
+  // A foreign address may be the user's very mistake, so a single command still counts if its files are on this host.
   const paths = listPaths(last).map((path) => posix.resolve(last.directory ?? remote.host.workingFolder, path));
   return starts.length === 1 && (await hasAnyFile(remote, paths)) ? last : undefined;
 }
@@ -107,9 +117,9 @@ const hasAnyFile = async ({ scripts }: RemoteConfig, paths: readonly string[]): 
 async function createMember(start: PastedStart, context: HostContext): Promise<PastedMember> {
   const { transport, facts, found, signal } = context;
   const { program, user, directory, variables } = start;
-  const unread = createInstance(start);
-  const named = getSetting(unread, 'config-file');
-  const path = named === '' ? undefined : unread.locate(named).path;
+  const withoutConfigFile = createInstance(start);
+  const configSetting = getSetting(withoutConfigFile, 'config-file');
+  const path = configSetting === '' ? undefined : withoutConfigFile.locate(configSetting).path;
   const text = path === undefined ? undefined : (await openRemoteHost(transport, signal, path)).text;
   const file = path === undefined || text === undefined ? undefined : { path, text, inside: '' };
   // No other program is asked for its version, since that would run what the text names.
@@ -140,7 +150,10 @@ function createInstance(
   };
 }
 
-/** The text does not say where the file is, so only flags can start etcd with its settings. */
+/**
+ * Converts a pasted configuration file to flags. The text does not say where the file is, so only flags can start etcd
+ * with its settings.
+ */
 function toFlags(yaml: string): string[] {
   const { settings } = resolveSettings({
     args: [{ value: `--config-file=${PASTED_YAML}`, from: '' }],
@@ -152,7 +165,9 @@ function toFlags(yaml: string): string[] {
     .map(({ flag, value }) => `--${flag}=${value}`);
 }
 
-/** Call it once the member's files and data are known. */
+/**
+ * Records that the member is started by hand, and by which account. Call it once the member's files and data are known.
+ */
 export function markAsPasted(member: MemberEvidence, start: ManualStart): void {
   const { dataDir, files, facts } = member;
   const { owner = facts?.user } = files['server-key'] ?? files['peer-key'] ?? {};

@@ -1,4 +1,7 @@
-/** Asks Compose what a new container of a member would be. Only Compose knows its overrides, variables and `.env`. */
+/**
+ * Works out what would change if Compose recreated a member's container: its settings, account, image and mounts.
+ * Compose itself is asked, because only it knows its overrides, variables and `.env`.
+ */
 
 import { posix } from 'node:path';
 import { parseDocument } from 'yaml';
@@ -16,10 +19,15 @@ import type { Recreation, StartState } from '../container-evidence.ts';
 import { describeComposeLaunch } from './compose-launch.ts';
 import SCRIPT from './recreation.sh';
 
-/** With any other, Compose may fetch or build another image first. */
+/**
+ * The values of `pull_policy` that use the local image. With any other, Compose may fetch or build another image first.
+ */
 const LOCAL_POLICIES = ['', 'missing', 'if_not_present', 'never'];
 
-/** The answers may hold secrets, so only etcd's guarded settings are kept. @returns undefined if Compose does not tell */
+/**
+ * Compose's answers may hold secrets, so only the settings that a start is checked for are kept.
+ * @returns undefined if the next start cannot be determined
+ */
 export async function readRecreation(
   transport: Transport,
   etcd: EtcdInstance,
@@ -47,17 +55,19 @@ export async function readRecreation(
   const service = findService(project);
   if (!service) return undefined;
 
-  // Compose names an image that it builds.
+  // A service that is built may name no image. Compose then reuses the name of the present one.
   const imageName = toText(getField(service, 'image')) || (present.image ?? '');
   const [container, image, hasOwnLog] = (await ask('inspect', tool, id, imageName)).split('\n').map(parseJson);
   const presentId = toText(getField(container, 'Image'));
   if (presentId === '') return undefined;
   const next = describeComposeLaunch(compose, { project, service, container, image });
   const isLocal = Boolean(image) && LOCAL_POLICIES.includes(toText(getField(service, 'pull_policy')));
-  const [was, will] = [readSettings(present), readSettings(next)];
-  if (will.get('config-file')) return undefined;
+  const [presentSettings, nextSettings] = [readSettings(present), readSettings(next)];
+  if (nextSettings.get('config-file')) return undefined;
 
-  const flags = unique([...will.keys(), ...etcd.effective.settings.map(({ flag }) => flag)]).filter(getChangeKind);
+  const flags = unique([...nextSettings.keys(), ...etcd.effective.settings.map(({ flag }) => flag)]).filter(
+    getChangeKind,
+  );
   const describe = (launch: LaunchConfig, read: (flag: string) => string): StartState => ({
     settings: Object.fromEntries(
       flags.map((flag) => [flag, isPathSetting(flag) ? locatePath(read(flag), launch) : read(flag)]),
@@ -66,8 +76,8 @@ export async function readRecreation(
   });
   // An entry point may add settings, which only the process shows. They stay unless the service changes them.
   const readNext = (flag: string) =>
-    will.get(flag) === was.get(flag) ? getSetting(etcd, flag) : (will.get(flag) ?? '');
-  const moved = present.mounts?.find(
+    nextSettings.get(flag) === presentSettings.get(flag) ? getSetting(etcd, flag) : (nextSettings.get(flag) ?? '');
+  const movedMount = present.mounts?.find(
     ({ containerPath, hostPath }) => toHostPath(containerPath, next.mounts).from !== posix.normalize(hostPath),
   );
   return {
@@ -78,12 +88,12 @@ export async function readRecreation(
       presentId: presentId.replace('sha256:', '').slice(0, 12),
       isSame: isLocal && getField(image, 'Id') === presentId,
     },
-    movedMount: moved?.hostPath,
+    movedMount: movedMount?.hostPath,
     hasOwnLog: hasOwnLog !== false,
   };
 }
 
-/** The parser's errors quote the text. */
+/** Errors are swallowed, because the parser's messages quote the text, which may hold secrets. */
 function parseProject(text: string): unknown {
   try {
     const document = parseDocument(text, { logLevel: 'silent' });

@@ -20,7 +20,10 @@ export interface GatherRequest {
   source: 'profile' | 'endpoints';
   members: readonly GatherTarget[];
   files: CredentialSources;
-  /** Set if the doctor has no credentials and stands in for no client: the gap to report if members use TLS. */
+  /**
+   * Set if the doctor has no client files and tests no particular client. It is the gap to report if the members use
+   * TLS.
+   */
   withoutClient?: string | undefined;
   /** Also asks whether etcd's authentication is enabled. */
   checksAuth?: boolean | undefined;
@@ -35,11 +38,11 @@ export interface GatherRequest {
   questions?: ReadonlyMap<string, FactQuestions> | undefined;
   /** An instance of the cluster to inspect, on a host that runs several. */
   instance?: string | undefined;
-  /** What the failing client dials. They only select among the clusters of a host. */
+  /** The URLs that the failing client dials. They only select among the clusters of a host. */
   clientUrls?: readonly string[] | undefined;
   /** Called if the user's evidence fits several clusters of a host. @returns the index of one; default: the first */
   breakTie?: ((host: string, clusters: readonly HostCluster[]) => Promise<number>) | undefined;
-  /** What the user started from. It is taken to come from the first host. */
+  /** The text that the user pasted. It is assumed to come from the first host. */
   pasted?: string | undefined;
   emit: EmitCheck;
   signal: AbortSignal;
@@ -53,6 +56,7 @@ export interface GatherRequest {
   before?: { evidence: Evidence; hosts: readonly string[] } | undefined;
 }
 
+/** Runs one check with its share of the time. An error or a timeout becomes a gap, and the result is undefined. */
 export type RunCheck = <T>(
   host: string,
   check: string,

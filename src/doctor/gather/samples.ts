@@ -25,27 +25,28 @@ export function sampleMembers(
   signal: AbortSignal,
   checksAuth = false,
 ): Promise<Map<string, SampleEvidence>> {
-  const able = members.flatMap(({ name, clientUrl = '' }) =>
+  const dialableMembers = members.flatMap(({ name, clientUrl = '' }) =>
     /^https?:\/\/[^/]/.test(clientUrl) && URL.canParse(clientUrl) ? [{ name, clientUrl }] : [],
   );
-  const own = certPem !== undefined && keyPem !== undefined && { certPem, keyPem };
-  const target = { members: able, credentials: { caPem, ...own }, transports, checksWrites: true };
+  const keyPair = certPem !== undefined && keyPem !== undefined && { certPem, keyPem };
+  const target = { members: dialableMembers, credentials: { caPem, ...keyPair }, transports, checksWrites: true };
   return withLinks(target, async (links) => {
     const samples = await pollPastElection(
       () => sampleLinks(links, signal),
-      (seen) => isLeaderless(evaluateSamples(seen, { members: able })),
+      (seen) => isLeaderless(evaluateSamples(seen, { members: dialableMembers })),
       signal,
     );
     const answering = samples.filter(({ failedAt }) => failedAt === undefined);
     const healthy = answering.filter((sample) => sample.healthy);
     // Without a healthy member, the last list of one without quorum counts.
-    const asked = healthy.length > 0 ? healthy : answering;
+    const membersToAsk = healthy.length > 0 ? healthy : answering;
     // Samples list alarms of the whole cluster; only this call names the members.
-    const alarming = links[samples.findIndex(({ failedAt, alarms }) => failedAt === undefined && alarms.length > 0)];
+    const linkWithAlarm =
+      links[samples.findIndex(({ failedAt, alarms }) => failedAt === undefined && alarms.length > 0)];
     // etcd's users and roles may forbid these requests.
     const read = async () => {
-      const raised = await alarming?.client.alarms().catch(ignoreEndpointError);
-      const hasAllLogins = able.every(({ name }) => transports.has(name));
+      const raised = await linkWithAlarm?.client.alarms().catch(ignoreEndpointError);
+      const hasAllLogins = dialableMembers.every(({ name }) => transports.has(name));
       const sources = links.flatMap((link) =>
         link.last ? { sample: link.last, readMetrics: () => link.readMetrics() } : [],
       );
@@ -53,13 +54,17 @@ export function sampleMembers(
       const evidence = links.map(async (link, index): Promise<[string, SampleEvidence]> => {
         const { client, endpoint } = link;
         const sample = samples[index];
-        const list = sample && asked.includes(sample) ? await client.members().catch(ignoreEndpointError) : undefined;
-        const kinds = raised?.flatMap(({ memberId, kind }) => (memberId === sample?.memberId ? [kind] : []));
-        const isAsked = checksAuth && sample !== undefined && sample === healthy[0];
-        const usesAuth = isAsked ? await client.usesAuth().catch(ignoreEndpointError) : undefined;
-        const measured = sample && (await confirmDenial(link, await confirmLatency(link, sample), certPem));
+        const list =
+          sample && membersToAsk.includes(sample) ? await client.members().catch(ignoreEndpointError) : undefined;
+        const alarmKinds = raised?.flatMap(({ memberId, kind }) => (memberId === sample?.memberId ? [kind] : []));
+        const asksAboutAuth = checksAuth && sample !== undefined && sample === healthy[0];
+        const usesAuth = asksAboutAuth ? await client.usesAuth().catch(ignoreEndpointError) : undefined;
+        const confirmedSample = sample && (await confirmDenial(link, await confirmLatency(link, sample), certPem));
         const cannotReach = listUnreached(endpoint.name);
-        return [endpoint.name, { sample: measured, memberList: list?.members, raised: kinds, usesAuth, cannotReach }];
+        return [
+          endpoint.name,
+          { sample: confirmedSample, memberList: list?.members, raised: alarmKinds, usesAuth, cannotReach },
+        ];
       });
       return new Map(await Promise.all(evidence));
     };
@@ -69,7 +74,10 @@ export function sampleMembers(
 
 const LATENCY_RETRIES = 2;
 
-/** The doctor's own handshakes keep this computer busy, which must not look like a slow member. */
+/**
+ * Repeats a slow sample and keeps the best time. The doctor's own handshakes keep this computer busy, which must not
+ * look like a slow member.
+ */
 async function confirmLatency({ client }: Link, sample: Sample): Promise<Sample> {
   let { latencyMs } = sample;
   if (latencyMs === undefined || sample.failedAt !== undefined) return sample;
@@ -82,7 +90,7 @@ async function confirmLatency({ client }: Link, sample: Sample): Promise<Sample>
   return { ...sample, latencyMs };
 }
 
-/** A user that is limited to other keys than the sample's has no fault. */
+/** Removes `denied` from a sample if the user can read one of its own keys: being limited to other keys is no fault. */
 async function confirmDenial({ client }: Link, sample: Sample, certPem = ''): Promise<Sample> {
   const { denied, ...allowed } = sample;
   const user = denied && parseChain(certPem)[0]?.info.commonName;

@@ -20,11 +20,12 @@ export interface SettingPlace {
   value: string;
   /** The closing quote, or ''. */
   quote: string;
-  /** Of the file, in epoch milliseconds. */
+  /** When the file was last modified, in epoch milliseconds. */
   modifiedAt?: number | undefined;
 }
 
-export const RELEVANT = /(?:-urls|(?:cert|key|ca)-file|cert-auth|auto-tls|^initial-cluster)$/;
+/** The settings that a fix may edit: URLs, TLS files and switches, and the initial cluster. */
+export const EDITABLE_FLAG = /(?:-urls|(?:cert|key|ca)-file|cert-auth|auto-tls|^initial-cluster)$/;
 const LEAD = /^\s*(?:- +|export +|Environment=)?["']?$/;
 const QUOTE = String.raw`(?:\\?["'])?`;
 const VALUE = String.raw`(?<value>[^\s"'\\#]*)(?<quote>${QUOTE})`;
@@ -32,37 +33,35 @@ const MAX_LINE_LENGTH = 20_000;
 
 export function findSettingPlaces(
   { effective, manager }: EtcdInstance,
-  found: Discovery,
+  discovery: Discovery,
 ): Record<string, SettingPlace> {
   // A flag may come from a variable such as ETCD_OPTS.
   const { command = [], environment = [] } = manager?.launch ?? {};
   const launchFiles = unique([...command, ...environment].map(({ from }) => dropLineNumber(from)));
   const places: Record<string, SettingPlace> = {};
   for (const setting of effective.settings) {
-    if (setting.kind === 'default' || !/^[a-z-]+$/.test(setting.flag) || !RELEVANT.test(setting.flag)) continue;
+    if (setting.kind === 'default' || !/^[a-z-]+$/.test(setting.flag) || !EDITABLE_FLAG.test(setting.flag)) continue;
     const paths = setting.kind === 'flag' ? launchFiles : [dropLineNumber(setting.from)];
-    const [place, second] = paths.flatMap((path) => searchFile(setting, path, found.findText(path)?.text ?? ''));
+    const [place, second] = paths.flatMap((path) => searchFile(setting, path, discovery.findText(path)?.text ?? ''));
     if (place !== undefined && second === undefined) places[setting.flag] = place;
   }
   // etcd ignores an empty variable, but it would override a new line above it.
   for (const { name, value, from } of effective.configFile ? [] : environment) {
     const flag = toFlagOfVariable(name);
-    if (
-      value !== '' ||
-      !/^ETCD_[A-Z_]+_FILE$/.test(name) ||
-      effective.settings.some((each) => each.flag === flag && each.value)
-    )
-      continue;
+    const isEmptyFileVariable = value === '' && /^ETCD_[A-Z_]+_FILE$/.test(name);
+    if (!isEmptyFileVariable) continue;
+    const isSetElsewhere = effective.settings.some((each) => each.flag === flag && each.value);
+    if (isSetElsewhere) continue;
     const path = dropLineNumber(from);
-    const [place] = searchFile({ flag, value, from, kind: 'environment' }, path, found.findText(path)?.text ?? '');
+    const [place] = searchFile({ flag, value, from, kind: 'environment' }, path, discovery.findText(path)?.text ?? '');
     if (place?.value === '') places[flag] = place;
   }
-  for (const place of Object.values(places)) place.modifiedAt = found.findText(place.path)?.modifiedAt;
+  for (const place of Object.values(places)) place.modifiedAt = discovery.findText(place.path)?.modifiedAt;
   return places;
 }
 
 function searchFile(setting: EffectiveSetting, path: string, text: string): SettingPlace[] {
-  const pattern = new RegExp(`${describeName(setting)}${VALUE}`);
+  const pattern = new RegExp(`${buildNamePattern(setting)}${VALUE}`);
   return text.split('\n').flatMap((line, index) => {
     // Both TLS sections of a YAML file have the same keys.
     if (setting.kind === 'config-file' && setting.from !== `${path}:${index + 1}`) return [];
@@ -74,7 +73,7 @@ function searchFile(setting: EffectiveSetting, path: string, text: string): Sett
   });
 }
 
-function describeName({ kind, flag }: EffectiveSetting): string {
+function buildNamePattern({ kind, flag }: EffectiveSetting): string {
   if (kind === 'environment') return `\\b(?<name>${toVariableName(flag)})(?<separator>=${QUOTE})`;
   if (kind === 'flag') return `(?<![\\w-])(?<name>--?${flag})(?<separator>(?:=| +)${QUOTE})`;
   return `(?<=^ *)(?<name>${flag.replace(/^peer-/, '')})(?<separator>: *${QUOTE})`;

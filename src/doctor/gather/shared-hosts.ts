@@ -1,4 +1,7 @@
-/** Settles on one cluster of each host that has several. It comes before any connection, so the others see no probe. */
+/**
+ * Chooses one cluster on each host that runs several. This happens before any connection to etcd, so that the other
+ * clusters are never probed.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
@@ -32,24 +35,27 @@ export async function settleClusters(
 ): Promise<void> {
   const all = hosts.map((host) => ({ host, clusters: listClusters(host.inspection?.instances ?? []) }));
   const isRequested = ({ names }: HostCluster) => names.includes(request.instance ?? '');
-  const found = all.flatMap(({ clusters }) => clusters);
-  if (request.instance !== undefined && found.length > 0 && !found.some(isRequested))
+  const allClusters = all.flatMap(({ clusters }) => clusters);
+  if (request.instance !== undefined && allClusters.length > 0 && !allClusters.some(isRequested))
     throw new WizardError('usage', cleanLine(t`No etcd named "${request.instance}" was found.`), {
-      why: cleanLine(t`These were found: ${formatList(found)}.`),
+      why: cleanLine(t`These were found: ${formatList(allClusters)}.`),
     });
 
-  const fellows = all.flatMap(({ clusters: [only, second] }) => (only && !second ? only.instances : []));
-  const shared = all.filter(({ clusters }) => clusters.length > 1);
-  // The other hosts follow the one with the requested instance.
-  shared.sort((a, b) => Number(b.clusters.some(isRequested)) - Number(a.clusters.some(isRequested)));
-  for (const { host, clusters } of shared) {
+  // The members on hosts with a single cluster show which cluster is meant on the other hosts.
+  const knownMembers = all.flatMap(({ clusters: [only, second] }) => (only && !second ? only.instances : []));
+  const sharedHosts = all.filter(({ clusters }) => clusters.length > 1);
+  // The host with the requested instance is decided first, so that the others can follow it.
+  sharedHosts.sort((a, b) => Number(b.clusters.some(isRequested)) - Number(a.clusters.some(isRequested)));
+  for (const { host, clusters } of sharedHosts) {
     const candidates = await readCandidates(host, clusters, runCheck);
-    const inspected = candidates.find(({ names }) => names.includes(host.inspection?.clusters?.[0] ?? ''));
+    const inspectedCluster = candidates.find(({ names }) => names.includes(host.inspection?.clusters?.[0] ?? ''));
     // On this computer, the endpoint has already chosen.
-    const chosen = host.transport.login ? await choose(request, host.name, candidates, fellows) : inspected;
+    const chosen = host.transport.login
+      ? await chooseCluster(request, host.name, candidates, knownMembers)
+      : inspectedCluster;
     if (chosen === undefined) continue;
-    fellows.push(...chosen.instances);
-    if (chosen !== inspected) host.inspection = await host.inspect(chosen.name);
+    knownMembers.push(...chosen.instances);
+    if (chosen !== inspectedCluster) host.inspection = await host.inspect(chosen.name);
     if (host.inspection !== undefined) markBystanders(host.inspection, chosen, candidates);
   }
 }
@@ -67,7 +73,7 @@ async function readCandidates(
   return candidates;
 }
 
-async function choose(
+async function chooseCluster(
   request: GatherRequest,
   host: string,
   candidates: readonly Candidate[],

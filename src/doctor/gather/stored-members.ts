@@ -31,7 +31,7 @@ async function readContent(
   if (transport === undefined || member.dataDir === undefined) return undefined;
   const { path, hostPath = path, hasWal, isNotInUse } = member.dataDir;
   if (hostPath === '' || !hasWal || isNotInUse) return undefined;
-  // The verdict says so if the size stays unknown.
+  // A database that cannot be read is no error here: the verdict reports that the cluster's size is unknown.
   const content = await readDatabasePages(transport, hostPath, readMembership, signal).catch(() => undefined);
   // A member that is still catching up has only the beginning of the list.
   return content && findListed(content.members, member) ? content : undefined;

@@ -1,4 +1,7 @@
-/** A client of etcd on a connection that is already open, and secured if it has to be. */
+/**
+ * An etcd client that uses a connection which the caller has already opened, with TLS if needed, such as a pipe to
+ * openssl on a host.
+ */
 
 import type { Duplex } from 'node:stream';
 import { EndpointClient } from '../../etcd-client/endpoint.ts';
@@ -37,8 +40,8 @@ export class StreamClient extends EndpointClient {
 }
 
 /**
- * Beside --listen-client-http-urls, a client port closes every connection that is not gRPC, just as if it had refused the
- * certificate. An error of etcd is an answer, too.
+ * Whether the port answers a gRPC call, even with an error of etcd. With --listen-client-http-urls set, a client port
+ * closes every connection that is not gRPC, just as if it had refused the certificate.
  */
 export async function answersGrpc(url: string, open: () => Promise<Duplex>, timeoutMs: number): Promise<boolean> {
   let client: StreamClient | undefined;

@@ -1,4 +1,9 @@
-/** The guard of every edit of a client's settings. A repair makes no edit that gets a warning here. */
+/**
+ * Checks what else a proposed edit of a client's settings would affect.
+ *
+ * Guard: an edit changes nothing else that the program does. The diagnosis of a client and its repair both pass
+ * `checkEdits`, and a repair makes no edit that gets a warning here.
+ */
 
 import { cleanLine } from '../../../base/clean.ts';
 import { formatSome } from '../../../base/format.ts';
@@ -12,24 +17,26 @@ import type { Edit } from '../../types.ts';
 import type { ClientHost } from './host.ts';
 import { describeOtherUnits } from './other-units.ts';
 
-/** Without a connection, only the addresses and the issuer of the server's certificate tell clusters apart. */
+/**
+ * Whether two tests dial the same cluster. A failing client gets no cluster ID, so a common address or a common issuer
+ * of the server certificates has to show it.
+ */
 export function isSameCluster(one: ClientTest, other: ClientTest): boolean {
-  const listIssuers = ({ probes }: ClientTest) =>
-    probes.flatMap(
-      ({
-        port: {
-          chain: [leaf],
-        },
-      }) => (leaf ? `${leaf.issuer} ${leaf.authorityKeyId}` : []),
-    );
-  const listSigns = (test: ClientTest) => [...test.probes.map(formatProbeAddress), ...listIssuers(test)];
-  const signs = listSigns(one);
-  return one === other || listSigns(other).some((sign) => signs.includes(sign));
+  const identifiers = listClusterIdentifiers(one);
+  return one === other || listClusterIdentifiers(other).some((each) => identifiers.includes(each));
+}
+
+function listClusterIdentifiers({ probes }: ClientTest): string[] {
+  const issuers = probes.flatMap(({ port }) => {
+    const [leaf] = port.chain;
+    return leaf ? `${leaf.issuer} ${leaf.authorityKeyId}` : [];
+  });
+  return [...probes.map(formatProbeAddress), ...issuers];
 }
 
 interface Proposal {
   host: ClientHost;
-  /** Of all connections in the client's files. */
+  /** The tests of all connections in the client's files. */
   tests: readonly ClientTest[];
   texts: ReadonlyMap<string, string>;
   /** The failures that the edits correct. */
@@ -43,11 +50,11 @@ export async function checkEdits({ host, tests, texts, group, edits }: Proposal)
   if (first === undefined || edits.length === 0) return [];
   // Another connection to this cluster may share the settings, unless it works with them as they are.
   const isFailing = (test: ClientTest) => !listOutcomes(test).every(isConnected);
-  const related = tests.filter((test) => isSameCluster(first.test, test) && isFailing(test));
-  const own = [...group.map(({ test }) => test), ...related].map(({ config }) => config);
-  // Each outcome has its own copy of the configuration.
+  const relatedTests = tests.filter((test) => isSameCluster(first.test, test) && isFailing(test));
+  const editedConfigs = [...group.map(({ test }) => test), ...relatedTests].map(({ config }) => config);
+  // Each outcome has its own copy of the configuration, but the copies share their `edit` function.
   const warnings = listWarnings(
-    uniqueBy(own, ({ edit }) => edit),
+    uniqueBy(editedConfigs, ({ edit }) => edit),
     edits,
   );
   const paths = unique(edits.map(({ file }) => file ?? first.test.file ?? ''));
@@ -57,7 +64,10 @@ export async function checkEdits({ host, tests, texts, group, edits }: Proposal)
   ];
 }
 
-/** One setting serves all endpoints of a connection, so an edit for some of them can cut off the others. */
+/**
+ * Warns of endpoints that worked before an edit and fail after it. One setting serves all endpoints of a connection, so
+ * an edit for some of them can cut off the others.
+ */
 export function describeBroken(before: readonly ClientTest[], after: readonly ClientTest[]): string[] {
   const broken = before.flatMap((test, index) => {
     const failing = (after[index] ? listOutcomes(after[index]) : []).filter(({ failure }) => failure);

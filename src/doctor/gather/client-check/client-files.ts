@@ -1,4 +1,8 @@
-/** Reads a client's CA, certificate and key, and sets aside those that the doctor cannot judge. */
+/**
+ * Reads the CA, certificate and key files that a client's settings name. A file that the doctor cannot read or test is
+ * reported as a gap (something that was not checked), not as the client's fault.
+ */
+
 import nativePath, { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
@@ -7,9 +11,9 @@ import { isBlockedAtFolder, isUnread } from '../../client/failure.ts';
 import type { ClientConfig, ClientFile } from '../../client/types.ts';
 import type { ClientHost } from './host.ts';
 
-/** A folder with more certificates is a trust store, not a client's own. */
+/** A folder with more certificates is a trust store, and is not searched for the client's files. */
 const MAX_NEARBY = 40;
-/** A folder with more, such as /etc, is shared by unrelated programs. */
+/** A folder with more subfolders, such as /etc, is shared by unrelated programs, so they are not searched. */
 const MAX_SUBFOLDERS = 12;
 const PKI_FILE = /\.(?:pem|crt|cer|cert|key)$/;
 
@@ -28,7 +32,7 @@ export async function readClientFiles(
 ): Promise<Pick<ClientTest, 'config' | 'files' | 'gaps'>> {
   const { account } = client;
   const files = await locateFiles(host, client);
-  const gaps = listUnread(client.config);
+  const gaps = describeUnreadSettings(client.config);
   const unread = [...(client.config.unread ?? [])];
   for (const role of FILE_ROLES) {
     const file = files[role];
@@ -39,22 +43,43 @@ export async function readClientFiles(
       if (files[role] === undefined) unread.push({ role, setting });
       continue;
     }
-    const isCertain = isAccessKnown(account, setting, file);
-    if (!file.exists || (isCertain && file.denied !== undefined)) continue;
-    if (file.unreadable !== undefined && file.damage === undefined) {
-      if (isCertain && account.name === host.login) continue;
+    const access = assessAccess(host, account, setting, file);
+    if (access === 'doctor-cannot-read') {
       unread.push({ role, setting });
       gaps.push(t`${host.login} cannot read ${file.path}. Run this check as root.`);
-    } else if (file.denied !== undefined) {
+    } else if (access === 'denial-uncertain') {
       files[role] = { ...file, denied: undefined, isWithheld: true };
       gaps.push(t`${account.name} cannot read ${file.path}, but the program may run with other rights.`);
-    } else if (file.isWithheld) gaps.push(t`Could not test whether ${account.name} can read the client’s files.`);
+    } else if (access === 'not-tested') {
+      gaps.push(t`Could not test whether ${account.name} can read the client’s files.`);
+    }
   }
   const config = { ...client.config, unread };
   for (const role of FILE_ROLES) if (listSettings(config, role).length === 0) delete files[role];
   return { config, files, gaps };
 }
 
+/** `known`: the evidence shows whether the program can read the file, so the checks can evaluate it. */
+type FileAccess = 'known' | 'doctor-cannot-read' | 'denial-uncertain' | 'not-tested';
+
+function assessAccess(
+  host: ClientHost,
+  account: Client['account'],
+  setting: ClientFile,
+  file: ClientFileEvidence,
+): FileAccess {
+  const isCertain = isAccessKnown(account, setting, file);
+  if (!file.exists) return 'known';
+  if (isCertain && file.denied !== undefined) return 'known';
+  if (file.unreadable !== undefined && file.damage === undefined) {
+    // If the program runs as the login, it cannot read the file either.
+    return isCertain && account.name === host.login ? 'known' : 'doctor-cannot-read';
+  }
+  if (file.denied !== undefined) return 'denial-uncertain';
+  return file.isWithheld ? 'not-tested' : 'known';
+}
+
+/** Whether an access test as this account gives the same result as the program's own attempt. */
 function isAccessKnown({ name, basis }: Client['account'], setting: ClientFile, file: ClientFileEvidence): boolean {
   if (basis === 'guess') return false;
   const isInContainer = /^\d+$/.test(name) || (setting.value.startsWith('/') && setting.value !== setting.path);
@@ -63,31 +88,35 @@ function isAccessKnown({ name, basis }: Client['account'], setting: ClientFile, 
   return basis === 'named' && ((file.mode ?? 0) & 0o040) === 0 && !isBlockedAtFolder(file);
 }
 
-const listUnread = (config: ClientConfig): string[] => [
+const describeUnreadSettings = (config: ClientConfig): string[] => [
   ...(config.unchecked ?? []),
   ...(config.unread ?? []).map(({ setting: { name, line } }) => t`${name} (line ${line}) is not a file path.`),
   ...FILE_ROLES.flatMap((role) => {
     const file = config[role];
-    // A fault may be that the file is not in the container at all.
+    // If the settings have a fault, it may be that the file is not in the container at all.
     return file?.isInContainer && !config.faults?.length ? t`${file.value} is visible only inside the container.` : [];
   }),
 ];
 
 async function locateFiles(host: ClientHost, client: Client): Promise<ClientTest['files']> {
   const { config, folder, account, workingFolder } = client;
-  // If nothing shows the working folder, the login's and that of the settings are the usual ones.
+  // If the working folder is unknown, the login's folder and the folder of the settings are tried.
   const workingFolders = workingFolder === undefined ? [host.workingFolder, folder] : [workingFolder];
   const listPlaces = ({ path, base }: ClientFile): string[] =>
     (base === 'cwd' ? workingFolders : [folder]).map((each) => getPathRules(host).resolve(each, path));
-  const named = FILE_ROLES.flatMap((role) => {
+  const placesByRole = FILE_ROLES.flatMap((role) => {
     const places = listSettings(config, role).flatMap(listPlaces);
     return places.length > 0 ? [{ role, places }] : [];
   });
-  const read = named.length === 0 ? [] : await host.readFiles(unique(named.flatMap(({ places }) => places)), account);
+  const readFiles =
+    placesByRole.length === 0
+      ? []
+      : await host.readFiles(unique(placesByRole.flatMap(({ places }) => places)), account);
   const files: ClientTest['files'] = {};
-  for (const { role, places } of named) {
-    const found = read.filter((each) => places.includes(each.path));
-    files[role] = (role === 'key' && found.find(({ key }) => key)) || (found.find(({ exists }) => exists) ?? found[0]);
+  for (const { role, places } of placesByRole) {
+    const candidates = readFiles.filter((each) => places.includes(each.path));
+    const withKey = role === 'key' ? candidates.find(({ key }) => key) : undefined;
+    files[role] = withKey ?? candidates.find(({ exists }) => exists) ?? candidates[0];
   }
   const paths = Object.values(files).map(({ path }) => path);
   for (const file of Object.values(files).filter(isBlockedAtFolder)) {
@@ -111,19 +140,23 @@ function listSettings(config: ClientConfig, role: ClientFileRole): ClientFile[] 
   ];
 }
 
+/**
+ * Reads the other certificates and keys in the client's folders and at its program's usual paths, which a fix may
+ * propose.
+ */
 export async function readNearbyFiles(host: ClientHost, test: ClientTest) {
   const { config, files, folder, place, account } = test;
-  const beside = Object.values(files).map((each) => getPathRules(host).dirname(each.path));
-  const folders = unique([...beside, folder, place.folder]);
+  const fileFolders = Object.values(files).map((each) => getPathRules(host).dirname(each.path));
+  const folders = unique([...fileFolders, folder, place.folder]);
   const lists = await Promise.all(folders.map((each) => host.listFolder(each)));
-  const others = lists
+  const listedPaths = lists
     .map((list) => list.filter((each) => PKI_FILE.test(each)))
     .flatMap((list) => (list.length > MAX_NEARBY ? [] : list));
-  const usual = [...Object.values(config.program.ownFiles ?? {}), ...(await listNamesakes(host, test))];
-  const guessed = unique(usual).filter((path) => !others.includes(path));
-  if (others.length + guessed.length === 0) return [];
-  const read = await host.readFiles([...others, ...guessed], account);
-  return read.filter(({ path, exists }) => exists || !guessed.includes(path));
+  const usualPaths = [...Object.values(config.program.ownFiles ?? {}), ...(await listNamesakes(host, test))];
+  const guessedPaths = unique(usualPaths).filter((path) => !listedPaths.includes(path));
+  if (listedPaths.length + guessedPaths.length === 0) return [];
+  const read = await host.readFiles([...listedPaths, ...guessedPaths], account);
+  return read.filter(({ path, exists }) => exists || !guessedPaths.includes(path));
 }
 
 async function listSubfolders(host: ClientHost, parent: string): Promise<string[]> {
@@ -132,7 +165,10 @@ async function listSubfolders(host: ClientHost, parent: string): Promise<string[
   return entries.length <= MAX_SUBFOLDERS ? entries : [];
 }
 
-/** Where a missing file may be under its name: up to two folders higher, one lower or to the side, or beside the settings. */
+/**
+ * Lists paths where a missing file may be under the same name: up to two folders higher, in a subfolder or sibling
+ * folder, or beside the settings.
+ */
 async function listNamesakes(host: ClientHost, { files, folder }: ClientTest): Promise<string[]> {
   const { basename, dirname, join } = getPathRules(host);
   const missing = Object.values(files).flatMap(({ exists, path }) => (exists ? [] : path));

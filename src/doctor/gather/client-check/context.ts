@@ -1,6 +1,6 @@
 /**
- * Works out as whom and in which folder a client runs, before any test. The running process or its unit counts most,
- * unless the user has started the client from a shell that is known.
+ * Works out under which account and in which folder a client runs, so that the test can use the same. A running process
+ * or its unit is the best evidence, unless the user pasted the shell prompt from which they start the client.
  */
 
 import { t } from '../../../base/language.ts';
@@ -8,6 +8,7 @@ import type { ClientAccount, ClientContext, ClientShell, ClientTest } from '../.
 import type { ClientConfig } from '../../client/types.ts';
 import type { ClientHost } from './host.ts';
 
+/** Paths of files that root runs: its home folder, cron's folders and systemd's units. */
 const RUN_BY_ROOT = /^\/root\/|^\/etc\/(?:cron\.\w+ly|periodic)\/|\/systemd\/system\//;
 
 type Client = Pick<ClientTest, 'config' | 'file' | 'service' | 'launch' | 'shell'> & {
@@ -15,7 +16,7 @@ type Client = Pick<ClientTest, 'config' | 'file' | 'service' | 'launch' | 'shell
   usualAccount?: string | undefined;
 };
 
-interface Choice {
+interface AccountChoice {
   /** "name" or "name:group". */
   user: string;
   basis: ClientAccount['basis'];
@@ -31,9 +32,9 @@ export async function findContext(
   given?: string,
 ): Promise<{ context: ClientContext; gaps: string[] }> {
   const { config, launch, shell } = client;
-  const choice: Choice = given ? { user: given, basis: 'named' } : await chooseUser(host, client);
+  const choice: AccountChoice = given ? { user: given, basis: 'named' } : await chooseUser(host, client);
   const { user, basis, isAssumed, gaps = [] } = choice;
-  const name = getName(user);
+  const name = getUserName(user);
   const ids = name === 'root' ? undefined : await host.findIds(user);
   const workingFolder = config.workingFolder ?? shell?.folder ?? launch?.folder;
   return { context: { account: { name, basis, ids, isAssumed }, workingFolder }, gaps };
@@ -43,23 +44,26 @@ export const hasOtherContext = (changed: ClientConfig, original: ClientConfig): 
   changed.user !== original.user || changed.workingFolder !== original.workingFolder;
 
 /**
- * A paste may name any account and any folder, so they count only as far as the user's own login reaches.
+ * Checks the account and the folder of a pasted shell prompt against the host.
+ *
+ * Guard: a paste may name any account, so it chooses only one that the user's login can become. Every test of a client
+ * passes here.
  * @returns the shell with an absolute folder
  */
 export async function resolveShell(host: ClientHost, { user, folder, hasSudo }: ClientShell): Promise<ClientShell> {
   const home = user === undefined ? undefined : await host.findValue(`~${user}`);
-  // The prompt is another host's if this one has no such account.
+  // If this host has no such account, the prompt was copied from another host.
   if (user !== undefined && home === undefined && user !== host.login) return { hasSudo };
   const ownHome = home ?? (await host.findValue(`~${host.login}`));
-  const expanded = ownHome === undefined ? folder : folder?.replace(/^~(?=\/|$)/, () => ownHome);
+  const expandedFolder = ownHome === undefined ? folder : folder?.replace(/^~(?=\/|$)/, () => ownHome);
   // A prompt may shorten its path, as fish does, or show a folder of another host.
-  const [found] = expanded?.startsWith('/') ? await host.readFiles([expanded]) : [];
-  const shell = { folder: found?.exists ? expanded : undefined, hasSudo };
-  const isWithinReach = user === host.login || host.hasRoot === true;
-  return isWithinReach ? { ...shell, user } : { ...shell, untestedUser: user };
+  const [found] = expandedFolder?.startsWith('/') ? await host.readFiles([expandedFolder]) : [];
+  const shell = { folder: found?.exists ? expandedFolder : undefined, hasSudo };
+  const canBecomeUser = user === host.login || host.hasRoot === true;
+  return canBecomeUser ? { ...shell, user } : { ...shell, untestedUser: user };
 }
 
-const getName = (user: string): string => user.replace(/:.*/, '').replace(/^0$/, 'root');
+const getUserName = (user: string): string => user.replace(/:.*/, '').replace(/^0$/, 'root');
 
 const getShellUser = (shell: ClientShell | undefined) => (shell?.hasSudo ? 'root' : shell?.user);
 
@@ -75,25 +79,27 @@ async function findOwner(host: ClientHost, file: string | undefined) {
 export async function findScriptUser(host: ClientHost, file: string | undefined, shell?: ClientShell): Promise<string> {
   const launch = shell === undefined && file !== undefined ? await host.findLaunch(file) : undefined;
   const starter = getShellUser(shell) ?? launch?.user;
-  if (starter !== undefined) return getName(starter);
+  if (starter !== undefined) return getUserName(starter);
   const { owner, mode } = await findOwner(host, file);
   return owner !== 'root' || isRunByRoot(file, mode) ? owner : host.login;
 }
 
-async function chooseUser(host: ClientHost, client: Client): Promise<Choice> {
+async function chooseUser(host: ClientHost, client: Client): Promise<AccountChoice> {
   const { config, file, service, usualAccount } = client;
-  // A container may run beside a service of the same program.
-  if (service?.user !== undefined && getName(config.user ?? service.user) === service.user)
+  // The service's account does not count if the settings name another: a container may run beside a service of the same
+  // program.
+  if (service?.user !== undefined && getUserName(config.user ?? service.user) === service.user)
     return { user: `${service.user}:${service.group ?? ''}`, basis: 'named' };
   const { owner, mode } = await findOwner(host, file);
   const { user, program } = config;
   const starter = user === undefined ? findStarter(host, client, owner) : undefined;
   if (starter !== undefined) return starter;
   // A second configuration of a program is usually for the same account, unless another account has written it.
-  if (user === undefined && usualAccount !== undefined && ['root', getName(usualAccount)].includes(owner))
+  if (user === undefined && usualAccount !== undefined && ['root', getUserName(usualAccount)].includes(owner))
     return { user: usualAccount, basis: 'named' };
-  // The owner of a file chooses its key and its server, and must not gain another account's rights that way.
-  const name = getName(user ?? 'root');
+  // The owner of the settings chooses the key and the server that are tested, and must not gain another account's
+  // rights that way. So settings of an unrelated account are tested as that account.
+  const name = getUserName(user ?? 'root');
   if (!['root', host.login, name].includes(owner) && (await host.findIds(owner))?.uid !== name) {
     const gaps = name === 'root' ? [] : [t`Access was tested as ${owner}, who owns these settings, not as ${name}.`];
     return { user: owner, basis: 'guess', isAssumed: true, gaps };
@@ -104,8 +110,10 @@ async function chooseUser(host: ClientHost, client: Client): Promise<Choice> {
   return { user: host.login, basis: program.reload === 'rerun' ? 'login' : 'guess', isAssumed: true };
 }
 
-/** The account that is seen to start the client: in the user's shell, from a unit, or as a process. */
-function findStarter(host: ClientHost, client: Client, owner: string): Choice | undefined {
+/**
+ * Finds the account that is known to start the client: from the user's shell, from a unit, or from a running process.
+ */
+function findStarter(host: ClientHost, client: Client, owner: string): AccountChoice | undefined {
   const { config, shell, launch, usualAccount = 'root' } = client;
   const shellUser = getShellUser(shell);
   if (shellUser !== undefined) {
@@ -118,6 +126,6 @@ function findStarter(host: ClientHost, client: Client, owner: string): Choice | 
   }
   if (launch?.user === undefined) return undefined;
   // Any account can start a process that names the file, and must not get the client's new key that way.
-  const isExpected = ['root', host.login, owner, getName(usualAccount)].includes(getName(launch.user));
+  const isExpected = ['root', host.login, owner, getUserName(usualAccount)].includes(getUserName(launch.user));
   return { user: launch.user, basis: launch.kind === 'unit' || isExpected ? 'named' : 'process' };
 }

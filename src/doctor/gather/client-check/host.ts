@@ -20,9 +20,9 @@ export interface Channel {
   readFailure(): Promise<string>;
 }
 
-/** What is shown to use a client's file. */
+/** The service, processes or launcher that are known to use a client's file. */
 export interface ClientUse extends Pick<ClientTest, 'service' | 'pids' | 'launch'> {
-  /** If no service does: "name:group" of the program's usual service. */
+  /** If no service uses the file: "name:group" of the program's usual service. */
   usualAccount?: string | undefined;
 }
 
@@ -39,16 +39,19 @@ export interface ClientHost {
   getSudo(owner: string | undefined): string;
   /** @param file absolute */
   findUse(config: ClientConfig, file: string): Promise<ClientUse>;
-  /** What runs a script. Unlike `findUse`, it can be asked before the script has been read. */
+  /** Finds the unit or process that runs a script. Unlike `findUse`, it works before the script has been read. */
   findLaunch(file: string): Promise<ClientUse['launch']>;
   findOwner(path: string): Promise<{ owner?: string | undefined; mode?: number | undefined }>;
   /** @param user "name" or "name:group", also as numbers */
   findIds(user: string): Promise<ClientAccount['ids']>;
-  /** @param name `hostname`, `hostname -s`, `hostname -f`, `~USER`, `docker containers` or `docker user IMAGE` */
+  /**
+   * Looks up a value that a client's settings refer to.
+   * @param name `hostname`, `hostname -s`, `hostname -f`, `~USER`, `docker containers` or `docker user IMAGE`
+   */
   findValue(name: string): Promise<string | undefined>;
-  /** @param account tests whether it can read them */
+  /** @param account its access to each file is tested too */
   readFiles(paths: readonly string[], account?: ClientAccount): Promise<ClientFileEvidence[]>;
-  /** A further file with settings. `refusal` says why there is no text: "missing", "forbidden" and so on. */
+  /** Reads a further settings file. `refusal` says why there is no text: "missing", "forbidden" and so on. */
   readText(path: string): Promise<{ text?: string; refusal?: string | undefined }>;
   /** @returns paths; none if it cannot be read */
   listFolder(folder: string): Promise<string[]>;
@@ -61,7 +64,7 @@ export interface ClientHost {
   connect(request: TlsRequest): Promise<Channel>;
 }
 
-/** Debian and Alpine, Fedora, SUSE, macOS. */
+/** The system's CA bundle on Debian and Alpine, Fedora, SUSE and macOS, in that order. */
 export const SYSTEM_CA_FILES = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
@@ -69,5 +72,5 @@ export const SYSTEM_CA_FILES = [
   '/etc/ssl/cert.pem',
 ];
 
-/** Just below the limit of a port's inspection, so that the dial reports its own failure. */
+/** This is just below the timeout of a port's inspection, so that the dial can report its own failure. */
 export const DIAL_TIMEOUT_MS = 2900;

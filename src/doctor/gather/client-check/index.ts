@@ -17,6 +17,7 @@ import { findPlace } from './place.ts';
 import { findAlias, reprobeEndpoint } from './probe.ts';
 import { Prober } from './prober.ts';
 
+/** The most endpoints that are taken from a member list and probed. */
 const MAX_DISCOVERED = 16;
 
 export interface ClientTestRequest extends Pick<ClientTest, 'config' | 'file' | 'cluster' | 'shell'> {
@@ -31,7 +32,7 @@ export interface ClientTestRequest extends Pick<ClientTest, 'config' | 'file' | 
 /** @throws WizardError if the host fails; the signal's reason */
 export async function testClient({
   host,
-  config: written,
+  config: writtenConfig,
   file,
   cluster,
   user,
@@ -41,23 +42,23 @@ export async function testClient({
 }: ClientTestRequest): Promise<ClientTest> {
   const path = getPathRules(host);
   const folder = file === undefined ? host.workingFolder : path.dirname(file);
-  const use = file === undefined ? {} : await host.findUse(written, file);
+  const use = file === undefined ? {} : await host.findUse(writtenConfig, file);
   // A script that the user has started by hand gets nothing from a unit that also runs it.
   const launch = shell === undefined || use.service !== undefined ? use.launch : undefined;
-  const config = doubtLaunchVariables(written, launch);
+  const config = doubtLaunchVariables(writtenConfig, launch);
   const { context, gaps } = await findContext(host, { ...use, config, file, launch, shell }, user);
   const { account } = context;
-  const [read, systemCas] = await Promise.all([
+  const [clientFiles, systemCas] = await Promise.all([
     readClientFiles(host, { config, folder, ...context }),
     readSystemCas(host, config),
   ]);
-  const dialed = await probeAll(config.endpoints, (each) => prober.probe({ ...read, account }, each));
+  const dialed = await probeAll(config.endpoints, (each) => prober.probe({ ...clientFiles, account }, each));
   const probes = await findLocalMember(host, config, dialed, signal);
-  const place = await findPlace(host, { ...read, ...use, file, account });
-  const sudo = host.getSudo(place.home === undefined ? 'root' : (read.files.key ?? read.files.ca)?.owner);
+  const place = await findPlace(host, { ...clientFiles, ...use, file, account });
+  const sudo = host.getSudo(place.home === undefined ? 'root' : (clientFiles.files.key ?? clientFiles.files.ca)?.owner);
   const test: ClientTest = {
-    ...read,
-    gaps: [...read.gaps, ...gaps],
+    ...clientFiles,
+    gaps: [...clientFiles.gaps, ...gaps],
     isInContainer: isHiddenInContainer(config),
     host: host.name,
     file,
@@ -77,6 +78,7 @@ export async function testClient({
   };
   const dialer = enterNetwork(host, config);
   for (const probe of probes) probe.otherServer = await findOtherServer(dialer, test, probe, signal);
+  // A timeout looks like a lost quorum. If the member serves this computer, it is only a gap.
   for (const { probe, id } of listFailures(test)) {
     if (id !== 'majority-lost' || !probe.isServing) continue;
     probe.answer = undefined;
@@ -95,20 +97,17 @@ export async function testClient({
   return test;
 }
 
-/**
- * Measures changed settings with the account of the original ones.
- * @param earlier the probes of the original settings
- */
+/** Tests edited settings with the account of the original ones. `earlier` holds the probes of the original settings. */
 export async function retestClient(
   host: ClientHost,
   changed: ClientTest,
   { planned, earlier, signal }: { planned: PlannedFiles; earlier: readonly Probe[]; signal: AbortSignal },
 ): Promise<ClientTest> {
-  const [read, systemCas] = await Promise.all([
+  const [clientFiles, systemCas] = await Promise.all([
     readClientFiles(host, changed, planned),
     changed.systemCas ?? readSystemCas(host, changed.config),
   ]);
-  const test = { ...changed, ...read, systemCas };
+  const test = { ...changed, ...clientFiles, systemCas };
   const probes = await probeAll(test.config.endpoints, (each) =>
     reprobeEndpoint(host, test, each, { earlier, signal }),
   );
@@ -130,16 +129,16 @@ async function probeAll(
   endpoints: ClientEndpoint[],
   probe: (endpoint: ClientEndpoint) => Promise<Probe>,
 ): Promise<Probe[]> {
-  const own = await Promise.all(endpoints.map(probe));
-  const listing = own.find(({ advertised }) => advertised !== undefined);
-  if (listing === undefined) return own;
-  const { setting, name } = listing.endpoint;
-  const urls = unique(listing.advertised ?? []).filter(
+  const ownProbes = await Promise.all(endpoints.map(probe));
+  const listingProbe = ownProbes.find(({ advertised }) => advertised !== undefined);
+  if (listingProbe === undefined) return ownProbes;
+  const { setting, name } = listingProbe.endpoint;
+  const urls = unique(listingProbe.advertised ?? []).filter(
     (url) => /^https?:\/\/[\w.:[\]-]+$/.test(url) && URL.canParse(url) && !endpoints.some((each) => each.url === url),
   );
-  const discovered = urls.slice(0, MAX_DISCOVERED).map(async (url) => ({
+  const discoveredProbes = urls.slice(0, MAX_DISCOVERED).map(async (url) => ({
     ...(await probe({ url, setting, ...(name !== undefined && { name: parseAddress(url).host }) })),
     isDiscovered: true as const,
   }));
-  return [...own, ...(await Promise.all(discovered))];
+  return [...ownProbes, ...(await Promise.all(discoveredProbes))];
 }

@@ -8,9 +8,13 @@ import { findSwitchedUser } from '../../client/read/shell-host.ts';
 import type { CommandLine } from '../../client/types.ts';
 import type { Candidate, Process } from './service-report.ts';
 
+/** Options that name a configuration file: -c, --config, --config-file, --web.config and the like. */
 const CONFIG_OPTION = /^(?:-c|--?(?:[\w.-]*[-._])?conf[\w.-]*)(?==|$)/;
 
-/** For a program without a row in the table. An editor or a pager names the file too, but in none of these places. */
+/**
+ * Lists the files that an unknown program's command loads: its executable, its script and its configuration. An editor
+ * or a pager also names the client's file, but in none of these places.
+ */
 export function listLoadedFiles({ executable, args }: CommandLine): string[] {
   const options = args.flatMap((word) => CONFIG_OPTION.exec(word)?.[0] ?? []);
   const script = findScriptArgument(executable, args);
@@ -25,6 +29,7 @@ function describeSwitch({ executable, args }: CommandLine): Pick<ClientLaunch, '
   return { user: findSwitchedUser(words), folder: undefined };
 }
 
+/** @returns undefined if the unit's command is not known */
 export function describeUnit({ name, user = 'root', group, next, ownFiles }: Candidate): ClientLaunch | undefined {
   if (next === undefined) return undefined;
   return {
@@ -39,7 +44,7 @@ export function describeUnit({ name, user = 'root', group, next, ownFiles }: Can
   };
 }
 
-/** @returns undefined unless all of them run alike */
+/** @returns undefined unless all of the processes have the same account and working folder */
 export function describeProcesses(processes: readonly Process[]): ClientLaunch | undefined {
   // A container's paths and accounts are not the host's. They are read from the file that describes it.
   const onHost = processes.filter(({ root }) => root === '');

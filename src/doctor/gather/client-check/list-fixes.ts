@@ -1,4 +1,7 @@
-/** Applies one fix after another in memory, because each of a client's faults hides the next. Writes nothing. */
+/**
+ * Lists all the fixes that a client needs. Each fault hides the next, so this applies one fix in memory, tests the
+ * client again, and repeats. Nothing is written.
+ */
 
 import { groupBy } from '../../../base/group.ts';
 import { addCorrectedCommands, applyEdits } from '../../client/apply-edits.ts';
@@ -20,12 +23,13 @@ import { retestClient } from './index.ts';
 import { findPlace } from './place.ts';
 import type { TrialRequest } from './try-fixes.ts';
 
-/** More than a client can have: scheme, port, name, and each of its three files. */
+/** This is more than a client can need: one fix each for scheme, port, name and its three files. */
 const MAX_FIXES = 8;
 const SOURCE_CODE = /\.(?:py|[cm]?[jt]s|go|java|kt|scala|rb|rs|php|pl|lua|cs|c|cc|cpp|exs?)$/;
-/** The client finds these faults in etcd's certificate. */
-const OF_SERVER_CERTIFICATE = ['chain', 'dates', 'name'];
+/** The checks that a client makes of etcd's certificate. */
+const SERVER_CERTIFICATE_CHECKS = ['chain', 'dates', 'name'];
 
+/** Whether a repair may edit the client's file. Source code and pasted text are left to the user. */
 export function isEditable({ file, config }: ClientTest): boolean {
   const isLibrary = CLIENTS.some((each) => each.isLibrary && each.program.id === config.program.id);
   return file !== undefined && !isLibrary && !SOURCE_CODE.test(file);
@@ -45,29 +49,30 @@ export async function listFixes(request: FixRequest): Promise<ClientFixes | unde
   if (test === undefined) return undefined;
   const result: ClientFixes = { test, fixes: [], memberFaults: [], isEditable: isEditable(test) };
   const texts = new Map(request.texts);
-  const seen = new Set<string>();
+  const seenFaults = new Set<string>();
   let { account } = test;
   while (result.fixes.length < MAX_FIXES) {
-    const group = findNextGroup(tests, result, seen);
-    const given = result.fixes.length === 0 ? listChanged(test, request.installed) : undefined;
-    const chosen = chooseRemedies(group ?? [], result.fixes, given);
-    const fix = describeFix(chosen, texts);
+    const group = findNextGroup(tests, result, seenFaults);
+    const installedRemedy = result.fixes.length === 0 ? toInstalledRemedy(test, request.installed) : undefined;
+    const failures = chooseRemedies(group ?? [], result.fixes, installedRemedy);
+    const fix = describeFix(failures, texts);
     if (fix === undefined) break;
-    fix.isInstalled = given !== undefined;
-    // The rights of root are only a stand-in for the access that a fix gives.
+    fix.isInstalled = installedRemedy !== undefined;
+    // After a fix has opened files, the tests run as root to simulate that access. Later fixes are for the real
+    // account.
     if (result.fixes.some(({ opened }) => opened.length > 0)) fix.test = { ...fix.test, account };
     account = fix.test.account;
     result.fixes.push(fix);
     if (request.isPreview && changesFiles(fix)) return result;
     // The trial runs as root, so it would use a file that the client still cannot read.
     if (opensOnlySome(fix)) return result;
-    const edits = mergeEdits(chosen);
-    const warnings = await checkEdits({ host: request.host, tests, texts, group: chosen, edits });
-    const before = tests;
+    const edits = mergeEdits(failures);
+    const warnings = await checkEdits({ host: request.host, tests, texts, group: failures, edits });
+    const testsBeforeFix = tests;
     for (const { path, edits } of fix.files) texts.set(path, applyEdits(texts.get(path) ?? '', edits) ?? '');
     if (fix.opened.length > 0) tests = tests.map((each) => ({ ...each, account: { name: 'root', basis: 'named' } }));
     tests = await retest(request, tests, texts, result.fixes);
-    fix.warnings = warnings.length > 0 ? warnings : describeBroken(before, tests);
+    fix.warnings = warnings.length > 0 ? warnings : describeBroken(testsBeforeFix, tests);
   }
   const outcomes = tests.flatMap(listOutcomes);
   const next = outcomes.find(({ failure }) => failure)?.failure?.title;
@@ -76,14 +81,22 @@ export async function listFixes(request: FixRequest): Promise<ClientFixes | unde
   return result;
 }
 
-/** Notes the faults of members on the way. A fault that comes again was not fixed. */
+/**
+ * Finds the next failures that are the client's own, and adds the members' faults to `result` on the way.
+ * @returns undefined if none are left, or if the same fault comes again because its fix did not help
+ */
 function findNextGroup(tests: readonly ClientTest[], result: ClientFixes, seen: Set<string>): FailureGroup | undefined {
   const outcomes = tests.flatMap((test) => {
     const own = listOutcomes(test);
-    const ofMembers = own.flatMap(({ failure, probe }) => (failure?.isOnServer && probe ? { failure, probe } : []));
-    result.memberFaults.push(...ofMembers.map(({ failure: { id }, probe }) => ({ id, probe })));
-    const hidesMore = ofMembers.some(({ failure }) => OF_SERVER_CERTIFICATE.includes(failure.check));
-    return hidesMore ? [...own, ...listOutcomes({ ...test, config: { ...test.config, verifies: false } })] : own;
+    const memberFailures = own.flatMap(({ failure, probe }) =>
+      failure?.isOnServer && probe ? { failure, probe } : [],
+    );
+    result.memberFaults.push(...memberFailures.map(({ failure: { id }, probe }) => ({ id, probe })));
+    // A rejected server certificate ends the checks early, so they are repeated without verification.
+    const mayHideClientFaults = memberFailures.some(({ failure }) => SERVER_CERTIFICATE_CHECKS.includes(failure.check));
+    return mayHideClientFaults
+      ? [...own, ...listOutcomes({ ...test, config: { ...test.config, verifies: false } })]
+      : own;
   });
   const own = outcomes.filter(({ failure }) => !failure?.isOnServer && failure?.certainty !== 'possible');
   const [group] = groupFailures(own).values();
@@ -93,7 +106,7 @@ function findNextGroup(tests: readonly ClientTest[], result: ClientFixes, seen: 
   return group;
 }
 
-/** A passphrase is never read. */
+/** An expired certificate is renewed. An encrypted key is replaced, because the doctor never asks for a passphrase. */
 function chooseRemedy({ test, probe, failure }: FailureGroup[number]): Remedy {
   const isOfCertificate = failure.setting !== undefined && failure.setting === test.config.certificate;
   if (probe !== undefined && isOfCertificate && failure.check === 'dates') return renewCertificate(test, probe);
@@ -104,8 +117,11 @@ function chooseRemedy({ test, probe, failure }: FailureGroup[number]): Remedy {
   return other && isOwnPair(test, other) ? issued : describeIssuing(test, probe, false);
 }
 
-/** @returns undefined if the settings already have all of it */
-function listChanged({ config }: ClientTest, change: ClientChange = {}): Remedy | undefined {
+/**
+ * The remedy that points the settings to files that were just installed.
+ * @returns undefined if the settings need no edit for that
+ */
+function toInstalledRemedy({ config }: ClientTest, change: ClientChange = {}): Remedy | undefined {
   return config.edit(change).some(({ old, text }) => old !== text) ? { words: '', change } : undefined;
 }
 
@@ -115,12 +131,18 @@ function listChanged({ config }: ClientTest, change: ClientChange = {}): Remedy 
  */
 function chooseRemedies(group: FailureGroup, earlier: readonly ClientFix[], given?: Remedy): FailureGroup {
   const chosen = group.map((each) => ({ ...each, failure: { ...each.failure, fix: given ?? chooseRemedy(each) } }));
-  const served = earlier.find(({ needs }) => needs.ca || needs.certificate)?.test ?? chosen[0]?.test;
+  const firstWithNewFiles = earlier.find(({ needs }) => needs.ca || needs.certificate)?.test ?? chosen[0]?.test;
   const hasNewFiles =
     given !== undefined || chosen.some(({ failure: { fix } }) => fix.needsFiles || fix.commands?.length);
-  return hasNewFiles && served ? chosen.filter(({ test }) => isSameCluster(served, test)) : chosen;
+  return hasNewFiles && firstWithNewFiles
+    ? chosen.filter(({ test }) => isSameCluster(firstWithNewFiles, test))
+    : chosen;
 }
 
+/**
+ * Combines the remedies of one group of failures into a fix.
+ * @returns undefined if a repair cannot carry it out
+ */
 function describeFix(chosen: FailureGroup, texts: ReadonlyMap<string, string>): ClientFix | undefined {
   const [first] = chosen;
   if (first === undefined) return undefined;
@@ -175,6 +197,7 @@ function groupEdits(all: readonly Edit[], main: string, texts: ReadonlyMap<strin
   return files;
 }
 
+/** Tests the client again with the edited texts, as if the fixes so far had created their files. */
 async function retest(
   { host, reread, signal, tests: originals }: TrialRequest,
   tests: readonly ClientTest[],
@@ -194,7 +217,7 @@ async function retest(
   });
   return Promise.all(
     retests.map(async ({ before, changed }) => {
-      // Settings that did not parse show their context only now.
+      // Settings that did not parse before the fix show their account and folder only now.
       if (hasOtherContext(changed.config, before.config)) {
         Object.assign(changed, (await findContext(host, changed)).context);
         changed.place = await findPlace(host, changed);

@@ -1,4 +1,9 @@
-/** Finds the etcd on a client's own host, for a client that dials loopback where nothing listens. */
+/**
+ * Finds the etcd on a client's own host, for a client that dials loopback where nothing listens.
+ *
+ * Guard: a client is moved only to its host's one etcd, since a second one may belong to another cluster. The diagnosis
+ * of a client and its repair both pass here.
+ */
 
 import { asWizardError } from '../../../base/errors.ts';
 import { unique } from '../../../base/unique.ts';
@@ -16,7 +21,7 @@ import { inspectEndpoint } from './probe.ts';
 
 const MAX_URLS = 6;
 
-/** @returns none unless the host has exactly one etcd, which runs: a second one may belong to another cluster */
+/** @returns the client URLs of the host's etcd; none unless the host has exactly one etcd, and that one runs */
 export async function listMemberUrls(transport: Transport, signal: AbortSignal): Promise<string[]> {
   const report = await inspectHost(transport, { discover: true }, { signal }).catch((thrown: unknown) => {
     if (signal.aborted || asWizardError(thrown).code === 'bug') throw thrown;
@@ -36,8 +41,9 @@ export async function listMemberUrls(transport: Transport, signal: AbortSignal):
 }
 
 /**
- * A client with further endpoints, or with a port of its own choice, may be meant for a proxy or a tunnel that is down.
- * @returns the probes, of which the only one may now show the host's own member
+ * Replaces the refused probe of a client's only endpoint with a probe of the host's etcd. A client with further
+ * endpoints, or with a port that it chose and etcd does not use, is left alone: it may be meant for a proxy or a tunnel
+ * that is down.
  */
 export async function findLocalMember(
   host: ClientHost,
@@ -49,8 +55,10 @@ export async function findLocalMember(
   if (probe === undefined || second !== undefined || config.mayHaveOwnNetwork) return probes;
   if (!isRefused(probe) || !isLoopbackProbe(probe)) return probes;
   const { endpoint } = probe;
-  const dialed = parseAddress(endpoint.url).port;
-  const urls = (await host.listMemberUrls()).filter((url) => endpoint.isDefault || parseAddress(url).port === dialed);
+  const dialedPort = parseAddress(endpoint.url).port;
+  const urls = (await host.listMemberUrls()).filter(
+    (url) => endpoint.isDefault || parseAddress(url).port === dialedPort,
+  );
   const candidates = await Promise.all(
     urls.map(async (url) => {
       const name = parseAddress(url).host;

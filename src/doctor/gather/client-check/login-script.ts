@@ -1,6 +1,9 @@
 /**
- * The etcdctl settings that `handoff etcdctl` writes. The reader follows neither conditions nor functions, so they are evaluated
- * here, for one account. Line numbers stay the same. Hosts keep the script of the release that wrote it, so match those forms too.
+ * Simplifies the login script that `handoff etcdctl` installs, so that the reader of client settings understands it.
+ * That reader follows neither `if` nor functions, so the script's branches are evaluated here, for one account.
+ *
+ * Line numbers stay the same. Hosts keep the script of the release that wrote it, so the patterns must match older
+ * forms too.
  */
 
 import { quoteAll } from '../../../base/quote.ts';
@@ -11,11 +14,12 @@ import type { ClientConfig } from '../../client/types.ts';
 import { findScriptUser } from './context.ts';
 import type { ClientHost } from './host.ts';
 
-/** It only chooses the output format. */
-const TABLES =
+/** The script's `etcdctl()` function. It only chooses the output format, so it is dropped. */
+const TABLE_FUNCTION =
   /^etcdctl\(\) \{\n {2}case .*\n.* set -- --write-out=table "\$@" ;;\n {2}esac\n {2}command etcdctl "\$@"\n\}$/m;
 const EXPORTS = String.raw`(?:  export .*\n){1,9}`;
-const BRANCHES = new RegExp(
+/** The script's `if`: the account's own key if it is readable, else the host's key, else no settings. */
+const KEY_BRANCHES = new RegExp(
   [
     String.raw`^etcd_wizard_own="(?<folder>/etc/etcd-wizard/(?<cluster>[a-z\d-]+))/\$\(id -un\)"\n`,
     String.raw`if \[ -r "\$etcd_wizard_own/(?<ownKey>[\w.-]+)" \]; then\n(?<own>${EXPORTS})`,
@@ -26,11 +30,11 @@ const BRANCHES = new RegExp(
   'm',
 );
 
-const blank = (lines: string): string => lines.replace(/[^\n]/g, '');
+const keepOnlyLineBreaks = (lines: string): string => lines.replace(/[^\n]/g, '');
 
 export interface LoginScript {
   text: string;
-  /** Installs the files that it names. Absent for any other text. */
+  /** The command that installs the files which the script names. Absent if the text is not that script. */
   installCommand?: string;
 }
 
@@ -40,8 +44,8 @@ export async function resolveLoginScript(
   raw: string,
   given: string | undefined,
 ): Promise<LoginScript> {
-  const text = raw.replace(TABLES, blank);
-  const match = BRANCHES.exec(text);
+  const text = raw.replace(TABLE_FUNCTION, keepOnlyLineBreaks);
+  const match = KEY_BRANCHES.exec(text);
   if (match?.groups === undefined) return { text };
   const { folder, cluster = '', ownKey, own = '', hostKey = '', ofHost = '', common = '' } = match.groups;
   const name = await findScriptUser(host, given);
@@ -51,16 +55,20 @@ export async function resolveLoginScript(
     [`${folder}/${name}/${ownKey}`, splitShellWords(hostKey, () => undefined).join(' ')],
     account,
   );
-  const [hasOwn, hasHosts] = keys.map((key) => key.exists && key.unreadable === undefined && isPermitted(key));
+  const [hasOwnKey, hasHostKey] = keys.map((key) => key.exists && key.unreadable === undefined && isPermitted(key));
   // Without either key the script sets nothing, and the files that are meant for the account are the ones to report.
-  const usesOwn = hasOwn || (!hasHosts && name !== 'root');
-  const files = usesOwn ? `${own}\n${blank(ofHost)}` : `${blank(own)}\n${ofHost}`;
+  const usesOwn = hasOwnKey || (!hasHostKey && name !== 'root');
+  const files = usesOwn ? `${own}\n${keepOnlyLineBreaks(ofHost)}` : `${keepOnlyLineBreaks(own)}\n${ofHost}`;
   const resolved = `etcd_wizard_own=${folder}/${name}\n\n${files}\n\n\n\n${common}\n\n`;
   const words = usesOwn ? ['handoff', 'etcdctl', cluster, '--install', '--user', name] : ['doctor', cluster, '--fix'];
-  return { text: text.replace(BRANCHES, () => resolved), installCommand: quoteAll(['etcd-wizard', ...words]) };
+  return { text: text.replace(KEY_BRANCHES, () => resolved), installCommand: quoteAll(['etcd-wizard', ...words]) };
 }
 
-/** The script serves every account and is replaced by the wizard, so a repair must not edit it. @param scripts by path */
+/**
+ * Gives each file that the login script names the command that installs it. A repair must not edit the script, because
+ * it serves every account and the wizard replaces it.
+ * @param scripts by path
+ */
 export function markInstalledFiles(
   config: ClientConfig,
   scripts: ReadonlyMap<string | undefined, LoginScript>,

@@ -1,4 +1,7 @@
-/** Connects as a client in a container does. The host reaches the same containers, but not by their names. */
+/**
+ * Lets a test connect as a client in a container would. The host reaches the same containers but cannot resolve their
+ * names, so each name is replaced by the container's address.
+ */
 
 import type { ClientConfig } from '../../client/types.ts';
 import type { ClientHost } from './host.ts';

@@ -1,4 +1,7 @@
-/** Recognizes a server on the client's port that is neither a member nor a proxy in front of one. */
+/**
+ * Recognizes a client that dials the wrong port, where another server answers: the Kubernetes API server, or any
+ * service that is neither a member nor a proxy in front of one.
+ */
 
 import { unique } from '../../../base/unique.ts';
 import { parseAddress } from '../../../etcd-client/connect.ts';
@@ -33,7 +36,10 @@ export async function findOtherServer(
   return { kind, memberPort: getPort(member.endpoint.url) };
 }
 
-/** Some guides give etcd the API server's certificate, so only an answer decides. etcd would log the request as rejected. */
+/**
+ * Whether the Kubernetes API server answers. Some guides give etcd the API server's certificate, so only a response
+ * decides. The request is sent only if the certificate has that name, because etcd would log it as rejected.
+ */
 async function isApiServer(host: ClientHost, test: ClientTest, probe: Probe): Promise<boolean> {
   if (!probe.port.chain[0]?.dnsNames.some((name) => name.startsWith('kubernetes.default'))) return false;
   const response = await requestPath(host, { ...test, files: {} }, probe.endpoint, '/version');
@@ -41,8 +47,11 @@ async function isApiServer(host: ClientHost, test: ClientTest, probe: Probe): Pr
   return gitVersion !== undefined || kind === 'Status';
 }
 
-/** Any of the client's files counts, because their roles may be swapped. */
-const hasIssuer = (test: ClientTest, probe: Probe): boolean =>
+/**
+ * Whether the client trusts the server's certificate. Its certificate file counts too, because the user may have
+ * swapped it with the CA file.
+ */
+const trustsIssuer = (test: ClientTest, probe: Probe): boolean =>
   probe.port.chainPem !== undefined &&
   [test.systemCas, test.files.ca?.text, test.files.certificate?.text].some((roots) => isTrusted(test, probe, roots));
 
@@ -51,14 +60,17 @@ function isEtcdAnswer({ config }: ClientTest, { answer, peers }: Probe): boolean
   return config.api === 'grpc' && answer?.kind === 'error' && answer.status !== GRPC_UNIMPLEMENTED;
 }
 
-/** A client that is set up for a server may get a proxy's refusal only because the doctor sends no password. */
+/**
+ * Whether the client fails because of the server's protocol or CA. Other failures do not count: a proxy may refuse the
+ * request only because the doctor sends no password.
+ */
 function cannotUseServer(test: ClientTest, probe: Probe): boolean {
   const [failure] = listFailures({ ...test, probes: [probe] });
   if (failure === undefined) return false;
   if (failure.id === 'proxy-without-http2') return true;
   if (test.config.api === 'grpc' && probe.answer?.kind === 'other') return true;
   if (probe.port.plain !== (isSecure(probe) ? 'tls' : 'http')) return true;
-  return isSecure(probe) && test.config.verifies && !hasIssuer(test, probe);
+  return isSecure(probe) && test.config.verifies && !trustsIssuer(test, probe);
 }
 
 /** @returns undefined if the server may well be etcd, or a proxy for it */
@@ -70,11 +82,17 @@ async function classifyServer(host: ClientHost, test: ClientTest, probe: Probe) 
   // A member would log each further request as rejected.
   if ([CLIENT_PORT, PEER_PORT].includes(getPort(endpoint.url)) && answer?.kind !== 'other') return undefined;
 
-  const corrected = { ...endpoint, url: endpoint.url.replace(/^https?/, port.plain === 'tls' ? 'https' : 'http') };
+  const endpointWithServedScheme = {
+    ...endpoint,
+    url: endpoint.url.replace(/^https?/, port.plain === 'tls' ? 'https' : 'http'),
+  };
   const client = answer === undefined ? { ...test, files: {} } : test;
-  if (answer === undefined && isEtcdAnswer(test, await sendRequests(host, client, { endpoint: corrected, port })))
+  if (
+    answer === undefined &&
+    isEtcdAnswer(test, await sendRequests(host, client, { endpoint: endpointWithServedScheme, port }))
+  )
     return undefined;
-  const response = await requestPath(host, client, corrected, '/health');
+  const response = await requestPath(host, client, endpointWithServedScheme, '/health');
   if (response === undefined) return 'unidentified';
   // A proxy responds with 400 to a missing certificate, with 401 to a missing password, and with 5xx if etcd is down.
   const mayBeProxy = response.status === 400 || response.status === 401 || response.status >= 500;
@@ -98,7 +116,7 @@ async function findMemberPort(host: ClientHost, { cluster }: ClientTest, { endpo
 
 /** The client trusts only the member, and the host has no second etcd that could be the unidentified server. */
 async function isMeantForMember(host: ClientHost, test: ClientTest, probe: Probe, member: Probe): Promise<boolean> {
-  if (probe.port.chain.length === 0 || hasIssuer(test, probe) || !hasIssuer(test, member)) return false;
+  if (probe.port.chain.length === 0 || trustsIssuer(test, probe) || !trustsIssuer(test, member)) return false;
   const urls = await host.listMemberUrls();
   const addresses = urls.map((url) => stripBrackets(parseAddress(url).host));
   const dialed = stripBrackets(parseAddress(probe.endpoint.url).host);

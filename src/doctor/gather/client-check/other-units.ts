@@ -1,4 +1,7 @@
-/** Finds the units that share an environment file with a client. */
+/**
+ * Warns before an edit of a client's environment file if several systemd units load that file, because the edit would
+ * change all of them.
+ */
 
 import { posix } from 'node:path';
 import { cleanLine } from '../../../base/clean.ts';
@@ -13,29 +16,38 @@ const MAX_UNITS = 100;
 const loadsFile = (unit: string, path: string): boolean =>
   Array.from(unit.matchAll(/^[ \t]*EnvironmentFile *= *-?(\S+)/gm)).some(([, named]) => named === path);
 
-/** An environment file that several units load belongs to none of them alone. */
+/**
+ * @param paths the files to be edited
+ * @param texts the files that were already read, by path
+ * @returns one warning for each shared file
+ */
 export async function describeOtherUnits(
   host: ClientHost,
   paths: string[],
   texts: ReadonlyMap<string, string>,
 ): Promise<string[]> {
   const isEnvironment = (text = '') => /^[A-Z][A-Z\d_]*=/m.test(text) && !/^#!|^\[Service\]/m.test(text);
-  const files = paths.filter((path) => path !== '' && isEnvironment(texts.get(path)));
-  if (files.length === 0) return [];
-  const units = new Map(texts);
-  const beside = [...texts.keys()].filter((path) => path.endsWith('.service')).map((path) => posix.dirname(path));
-  // The folders of packages have hundreds of units.
-  const folders = unique([...UNIT_FOLDERS.slice(0, 1), ...beside.filter((each) => !UNIT_FOLDERS.includes(each))]);
-  const listed: string[] = [];
-  for (const folder of folders) listed.push(...(await host.listFolder(folder)));
-  const found = listed.filter((path) => path.endsWith('.service'));
+  const environmentFiles = paths.filter((path) => path !== '' && isEnvironment(texts.get(path)));
+  if (environmentFiles.length === 0) return [];
+  const unitTexts = new Map(texts);
+  const knownUnitFolders = [...texts.keys()]
+    .filter((path) => path.endsWith('.service'))
+    .map((path) => posix.dirname(path));
+  // Of the standard folders only the first is searched: the folders of packages have hundreds of units.
+  const folders = unique([
+    ...UNIT_FOLDERS.slice(0, 1),
+    ...knownUnitFolders.filter((each) => !UNIT_FOLDERS.includes(each)),
+  ]);
+  const folderEntries: string[] = [];
+  for (const folder of folders) folderEntries.push(...(await host.listFolder(folder)));
+  const unitPaths = folderEntries.filter((path) => path.endsWith('.service'));
   // One at a time: sshd limits the sessions of a connection.
-  for (const folder of listed.filter((path) => path.endsWith('.service.d')).slice(0, MAX_UNITS))
-    found.push(...(await host.listFolder(folder)).filter((path) => path.endsWith('.conf')));
-  for (const path of found.filter((each) => !units.has(each)).slice(0, MAX_UNITS))
-    units.set(path, (await host.readText(path)).text ?? '');
-  return files.flatMap((file) => {
-    const readers = [...units].filter(([, text]) => loadsFile(text, file));
+  for (const folder of folderEntries.filter((path) => path.endsWith('.service.d')).slice(0, MAX_UNITS))
+    unitPaths.push(...(await host.listFolder(folder)).filter((path) => path.endsWith('.conf')));
+  for (const path of unitPaths.filter((each) => !unitTexts.has(each)).slice(0, MAX_UNITS))
+    unitTexts.set(path, (await host.readText(path)).text ?? '');
+  return environmentFiles.flatMap((file) => {
+    const readers = [...unitTexts].filter(([, text]) => loadsFile(text, file));
     const names = unique(readers.map(([path]) => posix.basename(path.replace(/\.d\/[^/]+$/, ''))));
     if (names.length < 2) return [];
     return cleanLine(t`Several units read ${file}: ${formatSome(names)}. First give this client its own copy.`);

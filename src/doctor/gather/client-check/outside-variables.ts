@@ -1,4 +1,8 @@
-/** Variables that a client gets from outside the files that were read. It may work with them, so no failure is a finding. */
+/**
+ * Detects variables that a client gets from outside the files that the doctor has read: from a login shell, a unit or a
+ * process. The client may work with them, so its configuration gets a "doubt", and a failed test is not reported as a
+ * fault.
+ */
 
 import { t } from '../../../base/language.ts';
 import type { ClientLaunch, ClientShell } from '../../client/evidence.ts';
@@ -7,13 +11,16 @@ import { findScriptUser } from './context.ts';
 import type { ClientHost } from './host.ts';
 
 const SETS_VARIABLE = /^[ \t]*(?:export )?ETCDCTL_(?:ENDPOINTS|CACERT|CERT|KEY)=/m;
-const HAS_NO_LOGIN = /\.service(?:$|\.d\/)|\/cron/;
-const IN_HOME = ['.profile', '.bash_profile', '.bashrc', '.zshrc'];
+const RUNS_WITHOUT_LOGIN = /\.service(?:$|\.d\/)|\/cron/;
+const SHELL_STARTUP_FILES = ['.profile', '.bash_profile', '.bashrc', '.zshrc'];
 
-/** sudo and containers do not pass the variables on. */
+/**
+ * Whether an etcdctl without endpoints may get them from a login shell. sudo and containers do not pass variables on.
+ */
 const mayInherit = ({ program, endpoints, user, mayHaveOwnNetwork }: ClientConfig): boolean =>
   program.id === 'etcdctl' && endpoints.some(({ isDefault }) => isDefault) && !user && !mayHaveOwnNetwork;
 
+/** Finds the shell startup file that sets etcdctl's variables for the account that runs the client. */
 async function findLoginFile(
   host: ClientHost,
   file: string | undefined,
@@ -21,26 +28,30 @@ async function findLoginFile(
 ): Promise<string | undefined> {
   const home = await host.findValue(`~${await findScriptUser(host, file, shell)}`);
   const shared = (await host.listFolder('/etc/profile.d')).filter((path) => /etcd/.test(path)).slice(0, 5);
-  const paths = [...shared, '/etc/environment', ...(home ? IN_HOME.map((name) => `${home}/${name}`) : [])];
+  const paths = [...shared, '/etc/environment', ...(home ? SHELL_STARTUP_FILES.map((name) => `${home}/${name}`) : [])];
   for (const path of paths.filter((each) => each !== file))
     if (SETS_VARIABLE.test((await host.readText(path)).text ?? '')) return path;
   return undefined;
 }
 
-/** etcdctl would refuse the flags that a repair adds beside them. On this computer, the reader has the variables themselves. */
+/**
+ * Adds a doubt if a login shell on the host sets etcdctl's variables: etcdctl would refuse the flags that a repair adds
+ * beside them. This computer needs no doubt, because the reader sees its variables directly.
+ */
 export async function doubtLoginVariables(
   host: ClientHost,
   configs: ClientConfig[],
   file: string | undefined,
   shell?: ClientShell,
 ) {
-  if (host.name === undefined || HAS_NO_LOGIN.test(file ?? '') || !configs.some(mayInherit)) return configs;
+  if (host.name === undefined || RUNS_WITHOUT_LOGIN.test(file ?? '') || !configs.some(mayInherit)) return configs;
   const path = await findLoginFile(host, file, shell);
   if (path === undefined) return configs;
   const gap = t`${path} sets etcdctl’s variables, but only in a login shell. Test that file with --client, and set them in scripts that run without a login.`;
   return configs.map((config) => (mayInherit(config) ? addDoubt(config, gap) : config));
 }
 
+/** Adds a doubt if the unit or process that starts the client sets a variable which the client's file does not show. */
 export function doubtLaunchVariables(config: ClientConfig, launch: ClientLaunch | undefined): ClientConfig {
   if (launch === undefined) return config;
   const { name, path, variables } = launch;

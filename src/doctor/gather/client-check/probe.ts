@@ -26,9 +26,12 @@ import { enterNetwork } from './network.ts';
 export type Client = Pick<ClientTest, 'config' | 'files' | 'account'>;
 
 /** The key that `etcdctl endpoint health` reads. It need not exist. */
-const KEY = 'health';
+const PROBE_KEY = 'health';
 const V2_KEY_NOT_FOUND = 100;
-/** A gateway that cannot connect to its own member keeps trying, so waiting longer shows nothing more. */
+/**
+ * The timeout if etcd's JSON gateway cannot connect to its own member. It keeps trying, so waiting longer shows nothing
+ * more.
+ */
 const BROKEN_GATEWAY_MS = 400;
 /** Over SSH, a request first waits for sudo and openssl to start, several at once on what may be a Raspberry Pi. */
 const REMOTE_REQUEST_MS = 10_000;
@@ -64,7 +67,10 @@ export async function requestPath(
   }
 }
 
-/** For a fix on trial. A port that is already known is not inspected again, so a dead member costs no second wait. */
+/**
+ * Probes an endpoint again while a fix is tried. A port that was already inspected is reused, so a dead member costs no
+ * second wait.
+ */
 export async function reprobeEndpoint(
   clientHost: ClientHost,
   test: ClientTest,
@@ -82,15 +88,15 @@ export async function reprobeEndpoint(
   return known?.answer?.kind === 'timeout' ? { ...probe, answer: known.answer } : sendRequests(host, test, probe);
 }
 
+/**
+ * Sends the client's own request to an inspected port, and asks for the members. Nothing is sent if the scheme is wrong
+ * or the client's key pair is unusable.
+ */
 export async function sendRequests(host: ClientHost, client: Client, { endpoint, port }: Probe): Promise<Probe> {
   const address = parseAddress(endpoint.url);
   const { certificate, key, ca } = client.files;
-  const hasPair =
-    certificate === undefined
-      ? !isUnread(client.config, 'certificate', 'key')
-      : key?.key?.publicKey !== undefined && key.key.publicKey === certificate.certificates[0]?.publicKey;
-  const canConnect = hasPair && [certificate, key].every((file) => file === undefined || isPermitted(file));
-  if (port.plain !== (address.secure ? 'tls' : 'http') || (address.secure && !canConnect)) return { endpoint, port };
+  if (port.plain !== (address.secure ? 'tls' : 'http')) return { endpoint, port };
+  if (address.secure && !canUseKeyPair(client)) return { endpoint, port };
   const files = {
     certificate,
     key,
@@ -100,7 +106,7 @@ export async function sendRequests(host: ClientHost, client: Client, { endpoint,
     address.secure
       ? host.connect({ ...address, name: endpoint.name ?? address.host, alpn, files, account: client.account })
       : { socket: await host.dial(address.host, address.port), readFailure: async () => '' };
-  const ask = (path: string, body?: string) =>
+  const requestHttp = (path: string, body?: string) =>
     open('http/1.1')
       .then(({ socket }) =>
         requestOnce(
@@ -111,19 +117,23 @@ export async function sendRequests(host: ClientHost, client: Client, { endpoint,
         ),
       )
       .catch(() => undefined); // the client's own request reports it
-  const [answer, members] = await Promise.all([
+  const [answer, membersResponse] = await Promise.all([
     sendClientRequest(open, client, { endpoint, port }, host.name === undefined),
-    ask('/members'),
+    requestHttp('/members'),
   ]);
-  const date = Date.parse(members?.headers.date ?? '');
-  const peers = members?.status === 200 ? parseMembers(parseFields(`{"list":${members.body}}`).list) : undefined;
+  const serverTime = Date.parse(membersResponse?.headers.date ?? '');
+  // Only a peer port answers /members, so a list here shows that the client dials the wrong port.
+  const peers =
+    membersResponse?.status === 200 ? parseMembers(parseFields(`{"list":${membersResponse.body}}`).list) : undefined;
   const { followsMembers, api, path } = client.config;
   const askForList = () => {
-    if (api === 'gateway') return ask('/v3/cluster/member/list', '{}');
-    return path === '/v2/members' ? ask(path) : undefined;
+    if (api === 'gateway') return requestHttp('/v3/cluster/member/list', '{}');
+    return path === '/v2/members' ? requestHttp(path) : undefined;
   };
-  const list = followsMembers && answer.kind === 'ok' ? await askForList() : undefined;
-  const advertised = parseMembers(parseFields(list?.body ?? '').members)?.flatMap(({ clientUrls }) => clientUrls);
+  const memberListResponse = followsMembers && answer.kind === 'ok' ? await askForList() : undefined;
+  const advertised = parseMembers(parseFields(memberListResponse?.body ?? '').members)?.flatMap(
+    ({ clientUrls }) => clientUrls,
+  );
   const user = isDenied({ answer }) ? getCertificateUser(client, port) : undefined;
   return {
     endpoint,
@@ -131,11 +141,24 @@ export async function sendRequests(host: ClientHost, client: Client, { endpoint,
     answer,
     ...(user && { access: await askAccess(open, endpoint.url, user, getRequestMs(host.name === undefined)) }),
     advertised,
-    ...(date > 0 && { skewMs: date - host.now() }),
+    ...(serverTime > 0 && { skewMs: serverTime - host.now() }),
     ...(peers && { peers }),
   };
 }
 
+/** Whether the client has no certificate, or has one with the matching key and may read both. */
+function canUseKeyPair({ config, files: { certificate, key } }: Client): boolean {
+  if (certificate === undefined) {
+    // The settings may name a pair that the doctor could not read.
+    if (isUnread(config, 'certificate', 'key')) return false;
+  } else {
+    const publicKey = key?.key?.publicKey;
+    if (publicKey === undefined || publicKey !== certificate.certificates[0]?.publicKey) return false;
+  }
+  return [certificate, key].every((file) => file === undefined || isPermitted(file));
+}
+
+/** Inspects the endpoint's port from the client's host, without presenting a certificate. */
 export async function inspectEndpoint(host: ClientHost, { url, name }: ClientEndpoint, signal: AbortSignal) {
   const address = parseAddress(url);
   let failure: EndpointError | undefined;
@@ -161,22 +184,23 @@ async function sendClientRequest(
   open: (alpn: TlsRequest['alpn']) => Promise<Channel>,
   { config: { api, path = '/version' } }: Client,
   { endpoint, port }: Probe,
-  isQuick: boolean,
+  isLocal: boolean,
 ): Promise<Answer> {
-  const timeoutMs = getRequestMs(isQuick);
+  const timeoutMs = getRequestMs(isLocal);
   let channel: Channel | undefined;
   try {
     channel = await open(api === 'grpc' ? 'h2' : 'http/1.1');
     if (channel.socket.destroyed) throw { code: 'ECONNRESET' };
     if (api === 'grpc') return await callRange(channel, endpoint.url, timeoutMs);
     const address = parseAddress(endpoint.url);
-    const isBroken = isQuick && port.asksCertificate && port.chain[0] && !hasUsage(port.chain[0], 'clientAuth');
+    // The gateway dials its own member with the server certificate, which fails without the client usage.
+    const isGatewayBroken = isLocal && port.asksCertificate && port.chain[0] && !hasUsage(port.chain[0], 'clientAuth');
     const { status, body } = await (api === 'gateway'
       ? requestOnce(
           channel.socket,
           { ...address, path: '/v3/kv/range', method: 'POST' },
-          isBroken ? BROKEN_GATEWAY_MS : timeoutMs,
-          JSON.stringify({ key: Buffer.from(KEY).toString('base64') }),
+          isGatewayBroken ? BROKEN_GATEWAY_MS : timeoutMs,
+          JSON.stringify({ key: Buffer.from(PROBE_KEY).toString('base64') }),
         )
       : requestOnce(channel.socket, { ...address, path: encodeURI(path) }, timeoutMs));
     const { message, error, reason, errorCode } = parseFields(body);
@@ -199,13 +223,14 @@ async function callRange({ socket }: Channel, url: string, timeoutMs: number): P
   const session = startSession(socket);
   try {
     const range = new URL('/etcdserverpb.KV/Range', url);
-    await exchange({ session, hasAnswered: false }, range, encodeMessage({ 1: KEY }), { timeoutMs });
+    await exchange({ session, hasAnswered: false }, range, encodeMessage({ 1: PROBE_KEY }), { timeoutMs });
     return { kind: 'ok', status: 0, text: '' };
   } finally {
     session.destroy();
   }
 }
 
+/** Asks etcd which keys the client's user may read, after its request was denied. */
 async function askAccess(open: (alpn: 'h2') => Promise<Channel>, url: string, user: string, timeoutMs: number) {
   const channel = await open('h2').catch(() => undefined); // reported as not checked
   if (channel === undefined || channel.socket.destroyed) return undefined;
@@ -229,7 +254,7 @@ async function describeFailure(thrown: unknown, channel: Channel | undefined): P
   if (thrown instanceof EndpointError && thrown.stage === 'etcd')
     return { kind: 'error', status: Number(thrown.code), text: thrown.message.replace(/^.*?: /, '') };
   const code = getErrorCode(thrown);
-  // Metrics are larger than what is read.
+  // A response above the size limit, such as /metrics, is still a success.
   if (code === 'ERR_TOO_LARGE') return { kind: 'ok', status: 200, text: '' };
   if (code === 'ETIMEDOUT') return { kind: 'timeout' };
   if (/^(?:HPE_|ERR_NOT_GRPC|ERR_HTTP2_ERROR)/.test(code)) return { kind: 'other' };

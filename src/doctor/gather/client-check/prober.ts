@@ -1,7 +1,8 @@
 /**
- * Schedules the probes from one host. Over SSH, each starts sudo and openssl twice, so many at once time out on a Raspberry Pi
- * although the cluster is healthy.
+ * Schedules the probes from one host. Over SSH, each probe starts sudo and openssl twice, so many at once time out on a
+ * Raspberry Pi although the cluster is healthy. Only a few run in parallel, and one that times out is repeated alone.
  */
+
 import { createQueue, type Queue } from '../../../base/parallel.ts';
 import type { Probe } from '../../client/evidence.ts';
 import type { ClientEndpoint } from '../../client/types.ts';
@@ -15,12 +16,12 @@ export class Prober {
   readonly #signal: AbortSignal;
   readonly #isServing: ((url: string) => Promise<boolean>) | undefined;
   readonly #lanes: Queue[] = Array.from({ length: PARALLEL_PROBES }, createQueue);
-  readonly #alone = createQueue();
+  readonly #retryQueue = createQueue();
   readonly #probes = new Map<string, Promise<Probe>>();
   readonly #firstTries: Promise<unknown>[] = [];
-  #retries = true;
+  #isRetryUseful = true;
 
-  /** @param isServing asks a member from this computer */
+  /** @param isServing checks from this computer whether the member at a URL serves */
   constructor(host: ClientHost, signal: AbortSignal, isServing?: (url: string) => Promise<boolean>) {
     this.#host = host;
     this.#signal = signal;
@@ -46,16 +47,16 @@ export class Prober {
 
   async #run(send: () => Promise<Probe>): Promise<Probe> {
     if (this.#host.name === undefined) return send();
-    const lane = this.#lanes[this.#firstTries.length % PARALLEL_PROBES] ?? this.#alone;
+    const lane = this.#lanes[this.#firstTries.length % PARALLEL_PROBES] ?? this.#retryQueue;
     const trying = lane(send);
     this.#firstTries.push(trying);
     const first = await trying;
     if (!hasTimedOut(first)) return first;
     await Promise.allSettled(this.#firstTries);
-    const second = await this.#alone(async () => {
-      const probe = this.#retries ? await send() : first;
-      // It was not the load, so the other endpoints would only time out again, too.
-      if (hasTimedOut(probe)) this.#retries = false;
+    const second = await this.#retryQueue(async () => {
+      const probe = this.#isRetryUseful ? await send() : first;
+      // A probe that also times out alone did not fail from the load, so retrying the others would only waste time.
+      if (hasTimedOut(probe)) this.#isRetryUseful = false;
       return probe;
     });
     if (second.answer?.kind !== 'timeout' || !(await this.#isServing?.(second.endpoint.url))) return second;

@@ -1,4 +1,7 @@
-/** Reads a client's effective settings. The readers do no I/O: they ask for further files, and then run again. */
+/**
+ * Reads a client's effective settings from its host. The parsers do no I/O: they note which further files, folders and
+ * values they need. This file fetches those and runs the parsers again, until nothing new is needed.
+ */
 
 import { basename, dirname, resolve } from 'node:path/posix';
 import type { ClientFileRole } from '../../client/evidence.ts';
@@ -14,7 +17,7 @@ import { doubtLoginVariables } from './outside-variables.ts';
 
 const MAX_INSPECTED = 20;
 const MAX_FILES = 60;
-/** A unit names a configuration, which names a folder, whose files name others. */
+/** Each level takes a round: a unit names a configuration, which names a folder, whose files name others. */
 const MAX_ROUNDS = 8;
 
 interface ClientReadOptions extends ReadOptions {
@@ -27,8 +30,8 @@ function describeRole({ certificates: [first], key }: FileEvidence): ClientFileR
   return key && 'key';
 }
 
-/** Files that may start the program with this one, or include it. */
-async function listEntries(host: ClientHost, file: string): Promise<string[]> {
+/** Lists the files that may start the program with this file, or include it: units, Compose files, nginx.conf. */
+async function listEntryFiles(host: ClientHost, file: string): Promise<string[]> {
   const folder = dirname(file);
   const listUnits = (name: string) => (file.startsWith('/etc/') ? UNIT_FOLDERS.map((each) => `${each}/${name}`) : []);
   const unit = /^(.*\.service)\.(?:env|d\/[^/]+)$/.exec(file)?.[1];
@@ -42,7 +45,7 @@ async function listEntries(host: ClientHost, file: string): Promise<string[]> {
   return /\.env$|^\/etc\/(?:default|sysconfig)\//.test(file) ? [...beside, ...listUnits(name)] : beside;
 }
 
-async function readWithFiles(host: ClientHost, given: string, options: ClientReadOptions) {
+async function readWithFiles(host: ClientHost, givenText: string, options: ClientReadOptions) {
   const { fileName, overrides, entry, shell } = options;
   const scripts = new Map<string | undefined, LoginScript>();
   const resolveScript = async (path: string | undefined, raw: string) => {
@@ -50,7 +53,7 @@ async function readWithFiles(host: ClientHost, given: string, options: ClientRea
     scripts.set(path, script);
     return script.text;
   };
-  const text = await resolveScript(fileName, given);
+  const text = await resolveScript(fileName, givenText);
   const files = new Map<string, FileText>(fileName === undefined ? [] : [[fileName, { text }]]);
   const folders = new Map<string, string[]>();
   const roles = new Map<string, ClientFileRole | undefined>();
@@ -107,19 +110,22 @@ async function readWithFiles(host: ClientHost, given: string, options: ClientRea
         (await host.listFolder(path)).filter((each) => !each.endsWith('*')),
       );
     const base = fileName === undefined ? (shell?.folder ?? host.workingFolder) : dirname(fileName);
-    const inspected = newRoles.length > 0 ? await host.readFiles(newRoles.map((path) => resolve(base, path))) : [];
-    for (const [index, file] of inspected.entries()) roles.set(newRoles[index] ?? '', describeRole(file));
+    const inspectedFiles = newRoles.length > 0 ? await host.readFiles(newRoles.map((path) => resolve(base, path))) : [];
+    for (const [index, file] of inspectedFiles.entries()) roles.set(newRoles[index] ?? '', describeRole(file));
   }
 }
 
 const listNew = (wanted: Set<string>, known: ReadonlyMap<string, unknown>, limit: number): string[] =>
   [...wanted].filter((path) => !known.has(path)).slice(0, Math.max(0, limit - known.size));
 
-/** @returns also `texts`: every file that was read, by absolute path. They may hold secrets. */
+/**
+ * Reads the settings through the first entry file that uses the given file, or else from that file alone.
+ * @returns also `texts`: every file that was read, by absolute path. They may hold secrets.
+ */
 export async function readClient(host: ClientHost, given: string, options: ClientReadOptions) {
   const { fileName, overrides } = options;
   const text = overrides?.get(fileName ?? '') ?? given;
-  for (const entry of fileName?.startsWith('/') ? await listEntries(host, fileName) : []) {
+  for (const entry of fileName?.startsWith('/') ? await listEntryFiles(host, fileName) : []) {
     const result = await readWithFiles(host, text, { ...options, entry });
     if (result.usesGivenFile && result.configs.length > 0) return result;
   }

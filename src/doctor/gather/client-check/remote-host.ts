@@ -1,4 +1,7 @@
-/** A client's host behind a transport. Its private keys stay there: openssl on the host makes the handshake. */
+/**
+ * Implements `ClientHost` for a host that is reached over SSH. The client's private keys stay there: openssl on the
+ * host makes the handshake.
+ */
 
 import { isIP } from 'node:net';
 import { posix } from 'node:path';
@@ -91,24 +94,25 @@ export class HostScripts {
     return new FileReport(await this.run(BOOT, { input }));
   }
 
-  /** Any file may hold certificates, a key or both. */
+  /** Reads each path both as certificates and as a key, because a client's file may hold either or both. */
   async readFiles(paths: readonly string[], account?: ClientAccount): Promise<ClientFileEvidence[]> {
     const { name = 'root', ids } = account ?? {};
     const report = await this.inspectFiles([
       ...(ids ? [['ids', `${ids.uid} ${ids.gid}`, ids.groups] as const, ['user', name] as const] : []),
       ...paths.flatMap((path) => [['public', path] as const, ['key', path] as const]),
     ]);
-    const isReader = name === 'root' || ids?.uid === '0' || (!this.#isPrivileged && name === getLogin(this.transport));
-    const isTested = isReader || report.testedUser !== undefined;
+    const readsAsAccount =
+      name === 'root' || ids?.uid === '0' || (!this.#isPrivileged && name === getLogin(this.transport));
+    const isTested = readsAsAccount || report.testedUser !== undefined;
     return paths.map((path) => {
-      const secret = buildKeyFile(report, path);
+      const keyFile = buildKeyFile(report, path);
       const { key: _emptied, ...file } = buildPublicFile(report, path);
-      const [blocked, details = ''] = report.all('denied', path)[0] ?? [];
+      const [blockedPath, details = ''] = report.all('denied', path)[0] ?? [];
       return {
         ...file,
         ...(!isTested && { isWithheld: true }),
-        ...(secret.key && { form: 'pem', key: secret.key, blocks: secret.blocks, damage: secret.damage }),
-        ...(blocked !== undefined && { blockedAt: { path: blocked, owner: details.split(' ')[1] ?? '' } }),
+        ...(keyFile.key && { form: 'pem', key: keyFile.key, blocks: keyFile.blocks, damage: keyFile.damage }),
+        ...(blockedPath !== undefined && { blockedAt: { path: blockedPath, owner: details.split(' ')[1] ?? '' } }),
       };
     });
   }
@@ -117,9 +121,9 @@ export class HostScripts {
 export interface RemoteConfig {
   host: ClientHost;
   scripts: HostScripts;
-  /** Absolute. */
+  /** The absolute path of the client's configuration. */
   path?: string;
-  /** Without private keys. */
+  /** The configuration's text, without private keys. */
   text?: string;
   /** Why there is no text. */
   refusal?: string;
@@ -132,6 +136,7 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
   const relative = file?.replace(/^~\//, '');
   const records = await scripts.run(CLIENT_CONFIG_SCRIPT, { args: relative === undefined ? [] : [relative] });
   const find = (key: string) => records.find((record) => record.key === key);
+  // The host prints whole seconds, so 500 ms is the middle of that second. Without a clock record, the skew is 0.
   const skewMs = Number(find('clock')?.fields[0]) * 1000 + 500 - Date.now() || 0;
   const workingFolder = find('folder')?.fields[0] || '/';
   const dial = (address: string, port: number, timeoutMs = DIAL_TIMEOUT_MS) =>
@@ -175,7 +180,7 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
       const account = ids && scripts.options.privileged ? [name, ids.uid, ids.gid, ids.groups] : ['', '', '', ''];
       const { socket, ended } = openPipe(transport, TLS_PIPE_SCRIPT, {
         ...scripts.options,
-        args: [...account, ...listArguments(request)],
+        args: [...account, ...listOpensslArguments(request)],
       });
       return { socket, readFailure: () => ended };
     },
@@ -189,7 +194,7 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
   };
 }
 
-function listArguments({ host, port, name, alpn, files: { ca, certificate, key } }: TlsRequest): string[] {
+function listOpensslArguments({ host, port, name, alpn, files: { ca, certificate, key } }: TlsRequest): string[] {
   const options = {
     '-connect': `${host.includes(':') ? `[${host}]` : host}:${port}`,
     '-alpn': alpn,

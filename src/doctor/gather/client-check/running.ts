@@ -1,4 +1,6 @@
-/** Whether the running program uses what its files say. */
+/**
+ * Checks whether a running client uses its current files, or still has the settings that it loaded before they changed.
+ */
 
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
@@ -11,29 +13,33 @@ import type { ClientSummary, Finding } from '../../types.ts';
 import type { HostScripts } from './remote-host.ts';
 import RUNNING from './running.sh';
 
-type Process = NonNullable<ClientSummary['process']>;
+type ProcessState = NonNullable<ClientSummary['process']>;
 
-const STATES: readonly Process[] = ['connected', 'stale', 'idle', 'stopped'];
+const STATES: readonly ProcessState[] = ['connected', 'stale', 'idle', 'stopped'];
 
 /** @returns undefined for a command, an unknown program, or if its processes cannot be seen */
-export async function inspectProcess(scripts: HostScripts, test: ClientTest): Promise<Process | undefined> {
+export async function inspectProcess(scripts: HostScripts, test: ClientTest): Promise<ProcessState | undefined> {
   const { config, file, files, service, pids, probes } = test;
   // One of several services may be connected while another is not.
   if (pids === undefined || file === undefined || service?.others.length) return undefined;
-  const ports = probes.map(({ endpoint }) =>
+  const hexPorts = probes.map(({ endpoint }) =>
     parseAddress(endpoint.url).port.toString(16).toUpperCase().padStart(4, '0'),
   );
   const paths = [file, ...Object.values(files).map(({ path }) => path)].filter((path) => !path.includes('\n'));
   const { reloadSign = '' } = config.program.daemon ?? {};
-  const signs = typeof reloadSign === 'object' ? ['', reloadSign.message] : [reloadSign, ''];
-  const input = Buffer.from([pids.join(' '), ...signs, unique(ports).join(' '), ...paths, ''].join('\n'));
+  const reloadLines = typeof reloadSign === 'object' ? ['', reloadSign.message] : [reloadSign, ''];
+  // running.sh describes these lines.
+  const input = Buffer.from([pids.join(' '), ...reloadLines, unique(hexPorts).join(' '), ...paths, ''].join('\n'));
   // Without root, another account's connections are hidden.
   if (!scripts.options.privileged) return undefined;
   const result = await scripts.transport.exec(RUNNING, { ...scripts.options, input }).catch(() => undefined);
   return STATES.find((state) => state === result?.stdout.toString().trim());
 }
 
-/** A unit without a process, such as a timer's, runs as systemd last loaded it. @returns the command, if one is needed */
+/**
+ * A unit without a process, such as a timer's, runs as systemd last loaded it.
+ * @returns the `daemon-reload` command if the unit's file has changed since
+ */
 export async function findUnitReload(
   transport: Transport,
   { file = '', service }: ClientTest,
@@ -48,6 +54,7 @@ export async function findUnitReload(
   return toRootCommands(transport, ['systemctl daemon-reload']).join('');
 }
 
+/** The finding for a client whose files work, but whose process has not loaded them. */
 export function describeStale(test: ClientTest): Finding {
   const { config, host, file } = test;
   const restart = formatRestart(test);

@@ -10,11 +10,11 @@ import type { CommandLine } from '../../client/types.ts';
 /** One way in which the program is started. */
 export interface Start {
   command: CommandLine;
-  /** Absent if it is not known. */
+  /** The working folder; undefined if it is not known. */
   folder: string | undefined;
-  /** Absent if the account exists only while the service runs. */
+  /** The account; undefined if it exists only while the service runs (DynamicUser). */
   user: string | undefined;
-  /** Where the host sees the files of a container. Otherwise empty. */
+  /** For a container, the folder in which the host sees its files. Otherwise empty. */
   root: string;
 }
 
@@ -25,6 +25,7 @@ export interface Process extends Start {
   variableNames: string[];
 }
 
+/** A service that may run the program. */
 export interface Candidate extends Omit<ClientService, 'others' | 'test' | 'sudo'> {
   /** What its next start runs. Absent if that is a script. */
   next: Start | undefined;
@@ -33,11 +34,11 @@ export interface Candidate extends Omit<ClientService, 'others' | 'test' | 'sudo
   ownFiles: string[];
   /** The configuration that its init script names. */
   named: string[];
-  /** A test outside its unit would lack variables, and its reload begins with a test of its own. */
+  /** The service's reload tests the configuration first. A test outside the unit would lack the unit's variables. */
   testsItself?: boolean;
-  /** It runs a command once. */
+  /** The unit has Type=oneshot. */
   isOneShot?: boolean;
-  /** 0 if it has no process. */
+  /** The ID of its main process; 0 if it has none. */
   pid: number;
 }
 
@@ -83,7 +84,10 @@ export function parseServices(
     .map((service) => ({ ...service, process: findOwnProcess(service.pid, processes) }));
 }
 
-/** A start script may stay as the parent. Cron or a supervisor runs other programs too, so it is not this one's service. */
+/**
+ * Finds the service's main process, or the only child of its start script. Children of cron or of a supervisor do not
+ * count, because those services run other programs too.
+ */
 function findOwnProcess(pid: number, processes: readonly Process[]): Process | undefined {
   const children = processes.filter(({ parent, hasShellAsParent }) => parent === pid && hasShellAsParent);
   return processes.find((each) => each.pid === pid) ?? (children.length === 1 ? children[0] : undefined);
@@ -128,7 +132,10 @@ function parseSystemd({ fields, data }: FactRecord, texts: Texts, findCommand: F
   };
 }
 
-/** A variable that the unit does not expand is for the program. Its value may be a secret, so no command gets it. */
+/**
+ * Whether the unit's reload runs a check (`-c`), and the program reads a variable that the unit does not expand itself.
+ * Such a value may be a secret, so the doctor cannot put it into a test command.
+ */
 const needsOwnTest = (unit: string, variables: readonly string[]): boolean =>
   /^ExecReload=.* -c(?: [-$]|$)/m.test(unit) &&
   variables.some((name) => !unit.includes(`$${name}`) && !unit.includes(`\${${name}}`));
@@ -145,7 +152,7 @@ function parseOpenrc({ fields }: FactRecord, texts: Texts): Service {
   const [name = '', started, pid, pidFile, user, group] = fields;
   const ownFiles = [`/etc/init.d/${name}`, `/etc/conf.d/${name}`];
   const [script = '', settings = ''] = ownFiles.map((path) => texts.get(path)?.replace(/#.*/g, ''));
-  const [defaults = [], chosen = []] = [script, settings].map(listConfigPaths);
+  const [scriptPaths = [], settingsPaths = []] = [script, settings].map(listConfigPaths);
   const state = pid ? 'running' : 'failing';
   return {
     init: 'openrc',
@@ -158,7 +165,7 @@ function parseOpenrc({ fields }: FactRecord, texts: Texts): Service {
     pidFile,
     next: undefined,
     ownFiles,
-    named: chosen.length > 0 ? chosen : defaults,
+    named: settingsPaths.length > 0 ? settingsPaths : scriptPaths,
   };
 }
 

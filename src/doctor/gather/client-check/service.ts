@@ -1,4 +1,9 @@
-/** Finds the service and the processes that are shown to use a client's file. No other one is restarted or judged. */
+/**
+ * Finds the service and the processes that use a client's file.
+ *
+ * Guard: a service is restarted only if `usesFile` shows that it uses the client's file. Every restart of a client that
+ * the doctor prints or runs depends on it.
+ */
 
 import { posix } from 'node:path';
 import { cleanLine } from '../../../base/clean.ts';
@@ -34,13 +39,13 @@ interface Survey extends ClientUse {
   processes: Process[];
 }
 
-const STATES: readonly ClientService['state'][] = ['running', 'failing', 'stopped', 'unused'];
-/** A copy of a configuration anywhere else says nothing about the account that runs the program. */
+const STATES_BY_PRIORITY: readonly ClientService['state'][] = ['running', 'failing', 'stopped', 'unused'];
+/** Only a configuration in these folders is assumed to belong to the account of the program's usual service. */
 const SYSTEM_FOLDER = /^\/(?:etc|usr|opt)\//;
 
 export class ServiceFinder {
   readonly #scripts: Scripts;
-  /** One file may have many connections. */
+  /** Results are cached, because each connection in a file asks for them. */
   readonly #launches = new Map<string, Promise<ClientUse['launch']>>();
   readonly #surveys = new Map<string, Promise<Survey>>();
 
@@ -60,7 +65,7 @@ export class ServiceFinder {
     return { ...use, pids: processes.filter((each) => hasSameFiles(each, config)).map(({ pid }) => pid) };
   }
 
-  /** For a script, or a program without a row in the table. The doctor never restarts those, so they get no service. */
+  /** Finds what starts a script or an unknown program. The doctor never restarts those, so they get no service. */
   findLaunch(file: string): Promise<ClientUse['launch']> {
     const launch = this.#launches.get(file) ?? this.#searchLaunch(file);
     this.#launches.set(file, launch);
@@ -76,46 +81,48 @@ export class ServiceFinder {
     const units = parseServices(records, toCommand, processes);
     const loader = { listConfigs: listLoadedFiles };
     const starts = [...processes, ...units.flatMap(({ next }) => next ?? [])];
-    const used = await this.#listUsed(
+    const usedPaths = await this.#listUsed(
       file,
       {},
       starts.flatMap((start) => listConfigs(start, loader)),
     );
-    const loads = (start: Start | undefined) => start && listConfigs(start, loader).some((path) => used.has(path));
+    const loads = (start: Start | undefined) => start && listConfigs(start, loader).some((path) => usedPaths.has(path));
     const [unit, second] = units.filter(({ next }) => loads(next));
     // Several units may run one script, each in its own way.
     if (second !== undefined) return undefined;
     return unit ? describeUnit(unit) : describeProcesses(processes.filter(loads));
   }
 
-  async #survey({ service: usual = '' }: ClientProgram, daemon: ClientDaemon, file: string): Promise<Survey> {
+  /** Finds the services and processes of a known daemon that use the file. */
+  async #survey({ service: usualService = '' }: ClientProgram, daemon: ClientDaemon, file: string): Promise<Survey> {
     const { executables } = daemon;
-    const records = await this.#run(SERVICE_SCRIPT, [executables.join('|'), usual, posix.parse(file).name]);
+    const records = await this.#run(SERVICE_SCRIPT, [executables.join('|'), usualService, posix.parse(file).name]);
     const toCommand: FindCommand = (words, variables) => findCommand(words, executables, variables);
     const processes = parseProcesses(records, toCommand);
     // A one-shot unit runs a daemon's program only to test, signal or query it.
     const candidates = parseServices(records, toCommand, processes).filter(({ isOneShot }) => !isOneShot);
     const starts = [...processes, ...candidates.flatMap(({ next }) => next ?? [])];
-    const used = await this.#listUsed(file, daemon, [
+    const usedPaths = await this.#listUsed(file, daemon, [
       ...starts.flatMap((start) => listConfigs(start, daemon)),
-      ...candidates.flatMap(({ ownFiles, named }) => [...ownFiles, ...named].map(onHost)),
+      ...candidates.flatMap(({ ownFiles, named }) => [...ownFiles, ...named].map(toHostEntry)),
     ]);
-    const loads = (start: Start) => listConfigs(start, daemon).some((path) => used.has(path));
-    const isAmong = (paths: readonly string[]) => paths.some((path) => used.has(onHost(path)));
+    const loads = (start: Start) => listConfigs(start, daemon).some((path) => usedPaths.has(path));
+    const isAmong = (paths: readonly string[]) => paths.some((path) => usedPaths.has(toHostEntry(path)));
 
     const [first, ...others] = candidates
-      .filter((each) => usesFile(each, usual, { loads, isAmong }))
-      .toSorted((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state));
-    const loading = processes.filter(loads);
-    const pids = loading.map(({ pid }) => pid);
+      .filter((each) => usesFile(each, usualService, { loads, isAmong }))
+      .toSorted((a, b) => STATES_BY_PRIORITY.indexOf(a.state) - STATES_BY_PRIORITY.indexOf(b.state));
+    const loadingProcesses = processes.filter(loads);
+    const pids = loadingProcesses.map(({ pid }) => pid);
     if (first === undefined) {
-      const { user, group = '' } = candidates.find(({ name }) => [usual, `${usual}.service`].includes(name)) ?? {};
+      const { user, group = '' } =
+        candidates.find(({ name }) => [usualService, `${usualService}.service`].includes(name)) ?? {};
       const usualAccount = user && SYSTEM_FOLDER.test(file) ? `${user}:${group}` : undefined;
-      return { processes, pids, usualAccount, launch: describeProcesses(loading) };
+      return { processes, pids, usualAccount, launch: describeProcesses(loadingProcesses) };
     }
     const { init, name, state, user, group, canReload, pidFile, process, pid } = first;
     const [sudo = ''] = toRootCommands(this.#scripts.transport, ['']);
-    const started = others.filter((each) => each.state === 'running' || each.state === 'failing');
+    const startedServices = others.filter((each) => each.state === 'running' || each.state === 'failing');
     const test = first.testsItself ? undefined : await this.#findTest(first.next ?? process, daemon);
     return {
       processes,
@@ -132,7 +139,7 @@ export class ServiceFinder {
         pidFile,
         sudo,
         test,
-        others: started.map((each) => each.name),
+        others: startedServices.map((each) => each.name),
       },
     };
   }
@@ -149,7 +156,10 @@ export class ServiceFinder {
     return new Set(records.flatMap(({ key, fields }) => (key === 'uses' ? (paths[Number(fields[0])] ?? []) : [])));
   }
 
-  /** The test runs with the service's rights: root must not run a program, or load a module, that another account chose. */
+  /**
+   * Builds the command that tests the program's configuration. It runs with the service's rights: root must not run a
+   * program, or load a module, that another account chose.
+   */
   async #findTest(start: Start | undefined, daemon: ClientDaemon): Promise<string | undefined> {
     if (start?.user === undefined || start.root !== '' || daemon.formatTest === undefined) return undefined;
     const words = daemon.formatTest(start.command);
@@ -173,9 +183,9 @@ export class ServiceFinder {
   }
 }
 
-const onHost = (path: string): string => `:${path}`;
+const toHostEntry = (path: string): string => `:${path}`;
 
-/** In the form that client-uses.sh takes. */
+/** Lists the files that a start loads, as "ROOT:PATH" for client-uses.sh. ROOT is empty outside a container. */
 function listConfigs({ command, folder, root }: Start, daemon: Pick<ClientDaemon, 'listConfigs'>): string[] {
   return daemon.listConfigs(command).flatMap((path) => {
     if (folder === undefined && !path.startsWith('/')) return [];
@@ -200,7 +210,10 @@ function usesFile(candidate: Candidate, usual: string, { loads, isAmong }: FileT
   return candidate.init === 'openrc' && pid === 0 && isOfProgram && isAmong([...ownFiles, ...named]);
 }
 
-/** A manifest or a script passes its settings as arguments, so the process does not name the file itself. */
+/**
+ * Whether a process has the client's TLS files in its arguments. A manifest or a script passes its settings that way,
+ * so the process does not name the settings file itself.
+ */
 function hasSameFiles({ command }: Process, config: ClientConfig): boolean {
   const values = command.args.map((word) => word.replace(/^-[\w.-]+=/, ''));
   const files = FILE_ROLES.flatMap((role) => config[role]?.value ?? []);

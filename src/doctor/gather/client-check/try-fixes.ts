@@ -13,7 +13,7 @@ import { findContext, hasOtherContext } from './context.ts';
 import type { ClientHost } from './host.ts';
 import { retestClient } from './index.ts';
 
-/** Each refused certificate leaves a line in the members' logs. */
+/** The most client certificates to try. Each one that etcd refuses leaves a line in the members' logs. */
 const MAX_CERTIFICATES = 3;
 
 export interface TrialRequest {
@@ -27,7 +27,8 @@ export interface TrialRequest {
 }
 
 /**
- * Notes in each test the certificates that etcd refused, so that no fix proposes them.
+ * Tries the fix of each group of failures. If etcd refuses a proposed certificate, that is noted in each test's
+ * `refused`, and all starts again with the next certificate.
  * @returns trials by the key of their group of failures
  */
 export async function tryFixes(request: TrialRequest, round = 1): Promise<Map<string, Trial>> {
@@ -38,9 +39,11 @@ export async function tryFixes(request: TrialRequest, round = 1): Promise<Map<st
     if (trial === undefined) continue;
     if (!trial.isHelpful && trial.isCertificateRefused && round <= MAX_CERTIFICATES) {
       const tried = group.flatMap(({ failure }) => failure.fix.change?.certificate ?? []);
-      for (const test of request.tests)
-        test.refused =
-          round < MAX_CERTIFICATES ? [...(test.refused ?? []), ...tried] : test.nearby.map(({ path }) => path);
+      for (const test of request.tests) {
+        if (round < MAX_CERTIFICATES) test.refused = [...(test.refused ?? []), ...tried];
+        // At the limit, all nearby files count as refused, so that no further one is proposed.
+        else test.refused = test.nearby.map(({ path }) => path);
+      }
       return tryFixes(request, round + 1);
     }
     trials.set(key, trial);
@@ -68,7 +71,7 @@ async function tryFix(request: TrialRequest, group: FailureGroup, before: Outcom
   const retests = configs.map(async (config, index) => {
     const original = tests[index] ?? first.test;
     const changed = { ...original, config };
-    // Settings that did not parse show their context only now.
+    // Settings that did not parse before the fix show their account and folder only now.
     if (hasOtherContext(config, original.config)) Object.assign(changed, (await findContext(host, changed)).context);
     return retestClient(host, changed, options);
   });

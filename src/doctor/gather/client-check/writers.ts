@@ -1,4 +1,9 @@
-/** Who may write into a client's existing files. An account that can change a folder can put a link there, which root would follow. */
+/**
+ * Decides which account may safely write to each existing file of a client.
+ *
+ * Guard, together with place.ts: an account that can change a folder can put a link there, which root would follow. So
+ * root writes only along paths that root alone controls. A client's repair and its undo pass here.
+ */
 
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
@@ -9,7 +14,8 @@ import WRITERS from './writers.sh';
 /** The account that writes, by path. A file that no account can safely write is left out. */
 export type Writers = ReadonlyMap<string, string>;
 
-interface Entry {
+/** A folder or link on the way to a file, or the file itself, as writers.sh reports it. */
+interface PathEntry {
   uid: string;
   gid: string;
   /** As `ls` shows it: "drwxr-xr-x". */
@@ -37,7 +43,7 @@ export async function findWriters(transport: Transport, { fixes }: ClientFixes, 
   return writers;
 }
 
-const parseEntries = (report: string): Entry[] =>
+const parseEntries = (report: string): PathEntry[] =>
   [...report.matchAll(/^entry (\d+) (\d+) (\S+) (.+)$/gm)].map(([, uid = '', gid = '', mode = '', owner = '']) => ({
     uid,
     gid,
@@ -45,21 +51,23 @@ const parseEntries = (report: string): Entry[] =>
     owner,
   }));
 
-const isOpenFolder = ({ gid, mode }: Entry): boolean =>
+const isWritableByOthers = ({ gid, mode }: PathEntry): boolean =>
   mode.startsWith('d') && ((mode[5] === 'w' && gid !== '0') || mode[8] === 'w');
 
 /** In a folder such as /tmp, only the owner of an entry can replace it. */
-const isSticky = ({ mode }: Entry): boolean => /[tT]/.test(mode[9] ?? '');
+const isSticky = ({ mode }: PathEntry): boolean => /[tT]/.test(mode[9] ?? '');
 
-function chooseWriter(entries: readonly Entry[]): string | undefined {
+/** @returns root, else the file's owner, or undefined if neither can write safely */
+function chooseWriter(entries: readonly PathEntry[]): string | undefined {
   const file = entries.at(-1);
   if (file === undefined) return undefined;
-  const way = entries.slice(0, -1);
-  const others = way.filter(({ uid }) => uid !== '0');
-  const open = way.filter(isOpenFolder);
-  const isReplaceable = open.some((each) => !isSticky(each) || file.uid !== '0');
-  if (others.length === 0 && !isReplaceable) return 'root';
-  // As the file's owner, a write reaches nothing that the owner of the folder could not change anyway.
-  const isOwnWay = file.uid !== '0' && others.every(({ uid }) => uid === file.uid);
-  return isOwnWay && file.mode[2] === 'w' && file.owner !== 'UNKNOWN' ? file.owner : undefined;
+  const parents = entries.slice(0, -1);
+  const nonRootParents = parents.filter(({ uid }) => uid !== '0');
+  const writableParents = parents.filter(isWritableByOthers);
+  const isReplaceable = writableParents.some((each) => !isSticky(each) || file.uid !== '0');
+  if (nonRootParents.length === 0 && !isReplaceable) return 'root';
+  // If the file's owner also owns those folders, a write as that account reaches nothing that it could not change
+  // anyway.
+  const ownsAllNonRootParents = file.uid !== '0' && nonRootParents.every(({ uid }) => uid === file.uid);
+  return ownsAllNonRootParents && file.mode[2] === 'w' && file.owner !== 'UNKNOWN' ? file.owner : undefined;
 }
