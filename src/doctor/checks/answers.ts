@@ -1,4 +1,7 @@
-/** What listens and answers where a member is dialed. */
+/**
+ * Explains a failed connection to a member by what listens and answers at the dialed address: another port, another
+ * address, a proxy without a backend, a hung process.
+ */
 
 import { t } from '../../base/language.ts';
 import { findListed, normalizeUrl } from '../../etcd/members.ts';
@@ -22,11 +25,11 @@ import {
 } from '../queries.ts';
 import { findRefusedDials } from './trust.ts';
 
-/** Whether etcd listens where it is dialed. */
+/** Whether the member's etcd process runs. */
 export const isRunning = ({ process, notRunning }: MemberEvidence): boolean =>
   process !== undefined && notRunning === undefined;
 
-const listListening = (member: MemberEvidence, port?: DialEvidence['port']): UrlParts[] =>
+const listListenUrls = (member: MemberEvidence, port?: DialEvidence['port']): UrlParts[] =>
   // Container networks are left to `port-not-published`.
   !hasKnownSettings(member) || member.container?.network !== undefined
     ? []
@@ -37,24 +40,27 @@ const listListening = (member: MemberEvidence, port?: DialEvidence['port']): Url
 
 const formatUrls = (urls: readonly UrlParts[]): string => urls.map(({ url }) => url).join(', ');
 
-/** etcd runs at that address, but listens on another port. */
+/** Reports a dial to an address at which etcd runs, but listens on another port. */
 export function findWrongPort({ from, to, port, url }: DialEvidence, evidence: Evidence): Verdict | [] {
   const member = findMember(evidence, to);
-  const dialled = parseUrl(url);
+  const dialedUrl = parseUrl(url);
   // An endpoint of no known member is matched by its address.
-  const known = member?.process === undefined && member?.notRunning === undefined ? evidence.members : [member];
-  const there = known.filter(
-    (each) => isRunning(each) && listListening(each, port).some(({ host }) => isReachableAt(host, dialled?.host ?? '')),
+  const candidates = member?.process === undefined && member?.notRunning === undefined ? evidence.members : [member];
+  const membersAtAddress = candidates.filter(
+    (each) =>
+      isRunning(each) && listListenUrls(each, port).some(({ host }) => isReachableAt(host, dialedUrl?.host ?? '')),
   );
-  const others = there.flatMap((each) => listListening(each, port));
-  const isOwn = there.some((each) => listListening(each).some((own) => own.port === dialled?.port));
-  if (others.length === 0 || isOwn) return [];
+  const listenUrls = membersAtAddress.flatMap((each) => listListenUrls(each, port));
+  const listensOnDialedPort = membersAtAddress.some((each) =>
+    listListenUrls(each).some((own) => own.port === dialedUrl?.port),
+  );
+  if (listenUrls.length === 0 || listensOnDialedPort) return [];
   // The client is not at fault for dialing a URL that the member publishes.
-  const publisher = there.find((each) => listPublished(each, evidence).includes(normalizeUrl(url)));
+  const publisher = membersAtAddress.find((each) => listPublished(each, evidence).includes(normalizeUrl(url)));
   return {
     id: 'listens-elsewhere',
     hosts: [publisher?.name ?? toHost(from)],
-    text: t`${formatSide(from)} connects to ${url}, but etcd listens on ${formatUrls(others)}.`,
+    text: t`${formatSide(from)} connects to ${url}, but etcd listens on ${formatUrls(listenUrls)}.`,
   };
 }
 
@@ -66,25 +72,25 @@ function listPublished(member: MemberEvidence, evidence: Evidence): string[] {
   return [...clientUrls, ...peerUrls, ...own, ...planned].flatMap((url) => (url ? normalizeUrl(url) : []));
 }
 
-/** It runs and listens on that port, but at another address. */
+/** Reports a dial to a port on which the member listens, but only at another address. */
 export function findOtherListenAddress({ from, to, port, url }: DialEvidence, evidence: Evidence): Verdict | [] {
   const member = findMember(evidence, to);
-  const dialled = parseUrl(url);
-  if (member === undefined || dialled === undefined || !isRunning(member)) return [];
-  const same = listListening(member, port).filter((each) => each.port === dialled.port);
-  const lookup = evidence.lookups.find((each) => each.name === dialled.host && toHost(each.from) === toHost(from));
-  const addresses = isIpAddress(dialled.host) ? [dialled.host] : (lookup?.addresses ?? []);
-  const isServed = same.some(({ host }) => addresses.some((each) => isReachableAt(host, each)));
-  if (same.length === 0 || addresses.length === 0 || isServed) return [];
+  const dialedUrl = parseUrl(url);
+  if (member === undefined || dialedUrl === undefined || !isRunning(member)) return [];
+  const urlsWithPort = listListenUrls(member, port).filter((each) => each.port === dialedUrl.port);
+  const lookup = evidence.lookups.find((each) => each.name === dialedUrl.host && toHost(each.from) === toHost(from));
+  const addresses = isIpAddress(dialedUrl.host) ? [dialedUrl.host] : (lookup?.addresses ?? []);
+  const isServed = urlsWithPort.some(({ host }) => addresses.some((each) => isReachableAt(host, each)));
+  if (urlsWithPort.length === 0 || addresses.length === 0 || isServed) return [];
   return {
     id: 'listens-elsewhere',
-    text: t`${formatSide(from)} connects to ${url}, but ${to} listens only on ${formatUrls(same)}.`,
+    text: t`${formatSide(from)} connects to ${url}, but ${to} listens only on ${formatUrls(urlsWithPort)}.`,
   };
 }
 
 /** etcd runs, and the dialed port is its own, not that of a proxy. */
 const servesAt = (member: MemberEvidence, { url, port }: Pick<DialEvidence, 'url' | 'port'>): boolean => {
-  const urls = listListening(member, port);
+  const urls = listListenUrls(member, port);
   return isRunning(member) && (urls.length === 0 || urls.some((each) => each.port === parseUrl(url)?.port));
 };
 
@@ -98,13 +104,14 @@ const isSilent = ({ plain, stage }: DialEvidence): boolean => plain === 'silent'
 const isCutOff = ({ stage, code, plain }: DialEvidence): boolean =>
   stage === 'tls' && code === 'ETIMEDOUT' && (plain === 'tls' || plain === 'closed');
 
-/** What answers at a port that accepts connections. */
+/** Evaluates the response of a port that accepted the connection. */
 export function checkAnswer(dial: DialEvidence, evidence: Evidence): Verdict[] {
   const { from, url, stage, code = '', alert, plain, chain } = dial;
   const member = findMember(evidence, dial.to);
   const isServing = member !== undefined && servesAt(member, dial);
-  const found: Verdict[] = isSilent(dial) ? checkSilentPort(dial, member, evidence) : [];
-  const add = (id: Verdict['id'], text: string, more: Partial<Verdict> = {}) => void found.push({ id, text, ...more });
+  const verdicts: Verdict[] = isSilent(dial) ? checkSilentPort(dial, member, evidence) : [];
+  const add = (id: Verdict['id'], text: string, more: Partial<Verdict> = {}) =>
+    void verdicts.push({ id, text, ...more });
   if (url.startsWith('https:') && plain === 'http') add('tls-to-http-port', t`${url} responds with plain HTTP.`);
   if (isCutOff(dial))
     add(
@@ -116,7 +123,7 @@ export function checkAnswer(dial: DialEvidence, evidence: Evidence): Verdict[] {
         values: { address: parseUrl(url)?.host ?? dial.to },
       },
     );
-  // No etcd runs on that host: a proxy has no backend.
+  // If etcd does not serve this port, a proxy without a backend accepts and closes the connections.
   if (plain === 'closed' && chain.length === 0 && !isServing)
     add('proxy-backend-dead', t`${url} accepts connections and closes them immediately, with or without TLS.`, {
       certainty: member?.notRunning === undefined ? 'likely' : 'proved',
@@ -133,7 +140,7 @@ export function checkAnswer(dial: DialEvidence, evidence: Evidence): Verdict[] {
     const how = alert === undefined ? t`closed without an alert` : t`TLS alert ${alert}`;
     add(id, t`${url} rejects the client’s certificate (${how}).`, { hosts: [CLIENT] });
   }
-  return found;
+  return verdicts;
 }
 
 /** Without a quorum only the client port is silent: etcd answers peers at once. */
@@ -147,23 +154,23 @@ export const isHung = (member: MemberEvidence, evidence: Evidence): boolean =>
 function checkSilentPort(dial: DialEvidence, member: MemberEvidence | undefined, evidence: Evidence): Verdict[] {
   const { to, url } = dial;
   const isServing = member !== undefined && servesAt(member, dial);
-  const isWaiting = member !== undefined && hasPeers(evidence, member);
+  const mayWaitForPeers = member !== undefined && hasPeers(evidence, member);
   const isHalted = areBothSilent(to, evidence);
-  const found: Verdict[] = [];
-  if (member !== undefined && isRunning(member) && isWaiting)
-    found.push({
+  const verdicts: Verdict[] = [];
+  if (member !== undefined && isRunning(member) && mayWaitForPeers)
+    verdicts.push({
       id: 'publish-timeout',
       text: t`${url} never responds, although etcd is running: it is waiting for the other members.`,
     });
-  if (isServing && isWaiting && !isHalted) return found;
-  const more = isHalted ? t`like ${to}’s other port: the process is hung` : t`although ${to} is the only member`;
-  const isKnown = member !== undefined && (member.notRunning !== undefined || isRunning(member));
-  found.push({
+  if (isServing && mayWaitForPeers && !isHalted) return verdicts;
+  const detail = isHalted ? t`like ${to}’s other port: the process is hung` : t`although ${to} is the only member`;
+  const isProcessStateKnown = member !== undefined && (member.notRunning !== undefined || isRunning(member));
+  verdicts.push({
     id: 'silent-port',
-    certainty: isKnown ? 'proved' : 'likely',
-    text: t`${url} accepts connections but never responds${isServing ? `, ${more}` : ''}.`,
+    certainty: isProcessStateKnown ? 'proved' : 'likely',
+    text: t`${url} accepts connections but never responds${isServing ? `, ${detail}` : ''}.`,
   });
-  return found;
+  return verdicts;
 }
 
 /** A single member waits for no peers. If its settings are not known, there may be others. */

@@ -1,11 +1,16 @@
-/** Finds the wrong clock. Each side verifies certificates by its own clock. */
+/**
+ * Finds out whose clock is wrong, and by how much. It matters because each side verifies certificates by its own clock.
+ */
 
 import { type ClockReading, CONTROLLER_CLOCK, findTrueClock, getClockError } from '../../base/clocks.ts';
 import { t } from '../../base/language.ts';
 import type { Evidence } from '../evidence.ts';
 import { CLIENT, findMember, isController, memoize } from '../queries.ts';
 
-/** An HTTP date has no fractions of seconds and was taken some time after the evidence was started. */
+/**
+ * The uncertainty of a clock that is read from an HTTP Date header, which has whole seconds and arrives some time after
+ * the inspection began.
+ */
 const COARSE_MS = 120_000;
 
 interface Clock extends ClockReading {

@@ -1,4 +1,8 @@
-/** Exclusions: later output in a pasted text that rules a cause out. Each returns what the text shows instead. */
+/**
+ * Rules out a suspected cause by command output that comes later in a pasted text, such as an `ls` that shows the
+ * "missing" file. Each export is an `Exclusion`: it gets that output (`later`) and the suspected cause (`suspect`), and
+ * returns a sentence with what the text shows instead, or undefined if the suspicion stands.
+ */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -24,10 +28,10 @@ const findFile = (later: readonly Printed[], path: string | undefined): PrintedF
     .findLast((file) => file.path === path);
 
 const ruleOutByFile =
-  (key: 'file' | 'path', isWell: (file: PrintedFile) => boolean, describe: (path: string) => string): Exclusion =>
+  (key: 'file' | 'path', isFine: (file: PrintedFile) => boolean, describe: (path: string) => string): Exclusion =>
   (later, { values }) => {
     const file = findFile(later, values?.[key]);
-    return file?.exists && isWell(file) ? describe(file.path) : undefined;
+    return file?.exists && isFine(file) ? describe(file.path) : undefined;
   };
 
 export const fileExists = ruleOutByFile(
@@ -72,6 +76,7 @@ export const nameResolves: Exclusion = (later, { values }) => {
   return found && t`${found.name} resolves to ${formatList(found.addresses)}.`;
 };
 
+/** Whether an error line quotes details of this certificate. */
 type IsQuoted = (line: string, certificate: PrintedCertificate) => boolean;
 
 const namesFile = (line: string, path: string | undefined): boolean =>
@@ -81,8 +86,9 @@ const namesFile = (line: string, path: string | undefined): boolean =>
 const PRESENTED = /\b(?<port>peer|client) ?TLS\b.{0,40}?\bcert ?= ?(?<path>[^\s,]+)/i;
 
 /**
- * Whether etcd refused itself: its gateway presents the server's certificate, and complains right after. Other clients on that host
- * have their own, and may be refused still, except an etcdctl that complains after them and is served since.
+ * Whether the refused client was etcd's own gateway, which presents the server certificate. A later complaint of the
+ * gateway shows that, and so does one of an etcdctl that has been served since. Other clients have their own
+ * certificates.
  */
 function isOfGateway(suspect: RuleMatch, line: LogLine, later: readonly Printed[], evidence: Evidence): boolean {
   const { lines } = evidence;
@@ -107,8 +113,10 @@ function findPresented(
   const isOfClient = side === 'acceptor' && port === 'client' && !error.startsWith('remote error');
   if (side === undefined || (isOfClient && !isOfGateway(suspect, line, later, evidence))) return undefined;
   const subject = nameSubject(suspect, line, evidence);
-  const started = evidence.lines.filter(({ host }) => subject !== undefined && nameHost(host, evidence) === subject);
-  const files = started.flatMap(({ raw }) => {
+  const subjectLines = evidence.lines.filter(
+    ({ host }) => subject !== undefined && nameHost(host, evidence) === subject,
+  );
+  const files = subjectLines.flatMap(({ raw }) => {
     const shown = PRESENTED.exec(raw)?.groups;
     return shown?.port?.toLowerCase() === port ? (shown.path ?? []) : [];
   });
@@ -119,7 +127,7 @@ function findPresented(
  * Newest state of the refused certificates. Other certificates say nothing about the refusal.
  * @returns [] unless each line is about one of them
  */
-function listRefused(
+function listRefusedCertificates(
   later: readonly Printed[],
   isQuoted: IsQuoted,
   suspect: RuleMatch,
@@ -139,17 +147,17 @@ function listRefused(
   );
 }
 
-/** Every refused certificate has to be right now. */
+/** Builds an exclusion that applies if every refused certificate is fine in its newest state. */
 const ruleOutByCertificate =
   (
     isQuoted: IsQuoted,
-    isRight: (certificate: PrintedCertificate, suspect: RuleMatch, later: readonly Printed[]) => boolean,
+    isFine: (certificate: PrintedCertificate, suspect: RuleMatch, later: readonly Printed[]) => boolean,
     describe: (certificate: PrintedCertificate, suspect: RuleMatch) => string,
   ): Exclusion =>
   (later, suspect, evidence) => {
-    const refused = listRefused(later, isQuoted, suspect, evidence);
+    const refused = listRefusedCertificates(later, isQuoted, suspect, evidence);
     const [first] = refused;
-    if (first === undefined || !refused.every((each) => isRight(each, suspect, later))) return undefined;
+    if (first === undefined || !refused.every((each) => isFine(each, suspect, later))) return undefined;
     return describe(first, suspect);
   };
 
@@ -171,7 +179,7 @@ export const certificateIsValid = ruleOutByCertificate(
     return limit === notAfter || limit === notBefore;
   },
   ({ notBefore = 0, notAfter = 0 }, { lines = [] }, later) => {
-    // The line tells the time of its host. Without it the text has to.
+    // The present is the output of `date` if the text has one, else the time of the latest error line.
     const [time] = listFacts(later, 'time').map(({ fact }) => fact);
     const now = time ?? lines.reduce((last, { at = 0 }) => Math.max(last, at), 0);
     return now > 0 && notBefore <= now && now < notAfter;
@@ -200,7 +208,7 @@ export const chainIsVerified: Exclusion = (later, suspect, evidence) => {
 
 const listListeners = (later: readonly Printed[]) => listFacts(later, 'listeners').flatMap(({ fact }) => fact);
 
-/** Only lists with programs show who has the port. */
+/** The port is free, or etcd itself holds it. A listener without a program name may be another program. */
 export const portIsFree: Exclusion = (later, { values }) => {
   const listeners = listListeners(later);
   const port = /:(\d+)$/.exec(values?.address ?? '')?.[1];
@@ -212,10 +220,12 @@ export const portIsFree: Exclusion = (later, { values }) => {
 
 /** Something listens at the dialed address. */
 export const portIsOpen: Exclusion = (later, { values }) => {
-  const dialled = parseUrl(`http://${(values?.target ?? '').replace(/^\w+:\/\//, '')}`);
+  const dialedEndpoint = parseUrl(`http://${(values?.target ?? '').replace(/^\w+:\/\//, '')}`);
   const open = listListeners(later).find(
     ({ address, port }) =>
-      dialled !== undefined && String(port) === dialled.port && isReachableAt(address, dialled.host),
+      dialedEndpoint !== undefined &&
+      String(port) === dialedEndpoint.port &&
+      isReachableAt(address, dialedEndpoint.host),
   );
   return open && t`${open.process ?? t`A process`} is listening on ${normalizeIp(open.address)}:${open.port}.`;
 };
@@ -265,14 +275,15 @@ export const clientIsServed: Exclusion = (later, { lines = [] }, evidence) => {
     evidence,
   );
   const isServed = ({ program, target, host }: LogLine): boolean => {
-    const dialled = program === 'etcdctl' && target !== undefined ? nameEndpoint(target, host, evidence) : undefined;
-    const answer = health.findLast(({ url, member }) => member === dialled && isSameUrl(url, target ?? ''));
-    return dialled !== undefined && answer?.isHealthy === true;
+    const dialedEndpoint =
+      program === 'etcdctl' && target !== undefined ? nameEndpoint(target, host, evidence) : undefined;
+    const answer = health.findLast(({ url, member }) => member === dialedEndpoint && isSameUrl(url, target ?? ''));
+    return dialedEndpoint !== undefined && answer?.isHealthy === true;
   };
   return lines.every(isServed) ? describeHealth(health) : undefined;
 };
 
-/** Where openssl got a certificate. */
+/** The addresses at which `openssl s_client` got a certificate. */
 const listTlsPorts = (later: readonly Printed[], evidence: Evidence) =>
   listFacts(later, 'certificates').flatMap(({ command, host }) => {
     const url = /\bs_client\b.*? -connect[ =]["']?([^\s"']+)/.exec(command)?.[1];

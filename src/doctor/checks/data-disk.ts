@@ -1,4 +1,4 @@
-/** Whether a member's data belongs on a disk that is not mounted. */
+/** Detects a member whose data directory belongs on a disk that is not mounted. */
 
 import { cleanLine } from '../../base/clean.ts';
 import { formatList } from '../../base/format.ts';
@@ -9,7 +9,7 @@ import type { Evidence, MemberEvidence } from '../evidence.ts';
 interface MissingDisks {
   /** Mount points at which nothing is mounted. */
   points: string[];
-  /** The data that the member starts with is below them, where mounting would hide it. */
+  /** The member's data lies below these mount points, where mounting the disk would hide it. */
   isMisplaced: boolean;
   /** The member runs on that data, so it works until the disk is mounted. */
   isInUse: boolean;
@@ -23,11 +23,11 @@ export function findMissingDisks({
 }: MemberEvidence): MissingDisks | undefined {
   if (facts === undefined || dataDir?.realPaths === undefined) return undefined;
   const texts = [...Object.values(facts.files).map(({ content }) => content), ...directives.map(({ value }) => value)];
-  const guarded = readDisks(texts.join('\n'));
-  const points = listMissingDisks(facts, dataDir.realPaths, guarded);
+  const awaitedDisks = readDisks(texts.join('\n'));
+  const points = listMissingDisks(facts, dataDir.realPaths, awaitedDisks);
   if (points.length === 0) return undefined;
-  // A guarded member has never run on files below the mount point: they are an old copy.
-  const isMisplaced = dataDir.hasWal && !points.some((point) => guarded.includes(point));
+  // A member whose service waits for the disk has never run on files below the mount point: they are an old copy.
+  const isMisplaced = dataDir.hasWal && !points.some((point) => awaitedDisks.includes(point));
   return { points, isMisplaced, isInUse: isMisplaced && process !== undefined && !dataDir.isNotInUse };
 }
 

@@ -15,6 +15,7 @@ import {
   isController,
   memoize,
   parseUrl,
+  type UrlParts,
 } from '../queries.ts';
 import { checkAnswer, findOtherListenAddress, findWrongPort } from './answers.ts';
 import { isFromController } from './handshakes.ts';
@@ -40,60 +41,70 @@ export const isRefused = ({ stage, code = '' }: DialEvidence): boolean => stage 
 
 const HTTP_FLAGS = ['listen-client-http-urls', 'listen-metrics-urls'];
 
-/** An endpoint that the user gave: its port and scheme may be wrong. */
-function checkEndpoint({ to, url, plain, alpn, etcd }: DialEvidence, { members, client }: Evidence): Verdict[] {
-  const dialled = parseUrl(url);
-  if (dialled === undefined) return [];
+/** Checks a client endpoint that this computer dialed: the user may have given the wrong scheme or port. */
+function checkEndpoint(dial: DialEvidence, evidence: Evidence): Verdict[] {
+  const dialedUrl = parseUrl(dial.url);
+  if (dialedUrl === undefined) return [];
+  return [...checkScheme(dial, dialedUrl, evidence), ...checkHttp2(dial), ...checkPort(dial, dialedUrl, evidence)];
+}
+
+const blameClient = (id: Verdict['id'], text: string): Verdict => ({ id, text, hosts: [CLIENT] });
+
+/** Reports an http URL of a port that uses TLS. */
+function checkScheme({ to, url, plain }: DialEvidence, { scheme }: UrlParts, { members, client }: Evidence): Verdict[] {
+  if (scheme !== 'http' || plain !== 'tls') return [];
   const member = members.find(({ name }) => name === to);
-  const has = (flag: string): boolean =>
-    member !== undefined && getSettingUrls(member, flag).some(({ port }) => port === dialled.port);
-  const found: Verdict[] = [];
-  const add = (id: Verdict['id'], text: string, more: Partial<Verdict> = {}) =>
-    void found.push({ id, text, hosts: [CLIENT], ...more });
-  if (dialled.scheme === 'http' && plain === 'tls') {
-    const isAdvertised = member && getSettingUrls(member, 'advertise-client-urls').some((each) => each.url === url);
-    if (isAdvertised)
-      add('advertised-client-url-wrong', t`${to} advertises ${url}, but the port uses TLS.`, { hosts: [to] });
-    // Without a client, the doctor itself took the URL from the member.
-    if (!isAdvertised || client !== undefined)
-      add('http-to-tls-port', t`The endpoint is ${url}, but the port uses TLS.`);
-  }
-  // etcd selects h2 whenever it is offered (transport.TLSInfo.ServerConfig, NextProtos).
-  if (alpn !== undefined && alpn !== 'h2' && plain === 'tls') {
-    const isEtcd = etcd?.version !== undefined || etcd?.health?.healthy !== undefined;
-    add(
-      'proxy-without-http2',
-      t`${url} negotiated ${alpn === '' ? t`neither HTTP/2 nor HTTP/1.1` : alpn}, but etcd itself negotiates HTTP/2: a proxy terminates TLS${isEtcd ? t` and connects to etcd over HTTP/1.1` : ''}.`,
-      { hosts: [], certainty: isEtcd ? 'proved' : 'likely' },
-    );
-  }
-  const httpFlag = HTTP_FLAGS.find(has);
+  const isAdvertised = member && getSettingUrls(member, 'advertise-client-urls').some((each) => each.url === url);
+  const verdicts: Verdict[] = [];
+  if (isAdvertised)
+    verdicts.push({
+      id: 'advertised-client-url-wrong',
+      text: t`${to} advertises ${url}, but the port uses TLS.`,
+      hosts: [to],
+    });
+  // Without a client, the doctor itself took the URL from the member.
+  if (!isAdvertised || client !== undefined)
+    verdicts.push(blameClient('http-to-tls-port', t`The endpoint is ${url}, but the port uses TLS.`));
+  return verdicts;
+}
+
+/** Reports a proxy: etcd itself selects h2 whenever it is offered (transport.TLSInfo.ServerConfig, NextProtos). */
+function checkHttp2({ url, plain, alpn, etcd }: DialEvidence): Verdict[] {
+  if (alpn === undefined || alpn === 'h2' || plain !== 'tls') return [];
+  const isEtcd = etcd?.version !== undefined || etcd?.health?.healthy !== undefined;
+  const text = t`${url} negotiated ${alpn === '' ? t`neither HTTP/2 nor HTTP/1.1` : alpn}, but etcd itself negotiates HTTP/2: a proxy terminates TLS${isEtcd ? t` and connects to etcd over HTTP/1.1` : ''}.`;
+  return [{ id: 'proxy-without-http2', text, hosts: [], certainty: isEtcd ? 'proved' : 'likely' }];
+}
+
+/** Reports an endpoint that uses a member's HTTP-only port or its peer port. */
+function checkPort({ to, url, etcd }: DialEvidence, dialedUrl: UrlParts, { members }: Evidence): Verdict[] {
+  const member = members.find(({ name }) => name === to);
+  const isPortIn = (flag: string): boolean =>
+    member !== undefined && getSettingUrls(member, flag).some(({ port }) => port === dialedUrl.port);
+  const httpFlag = HTTP_FLAGS.find(isPortIn);
   if (member !== undefined && httpFlag !== undefined) {
-    if (has('listen-client-urls')) return found;
+    if (isPortIn('listen-client-urls')) return [];
     const [grpc] = ['advertise-client-urls', 'listen-client-urls'].flatMap((each) => getSettingUrls(member, each));
-    add(
-      'listens-elsewhere',
-      t`The endpoint ${url} uses a port from ${to}’s --${httpFlag} (${getSettingValue(member, httpFlag)}), which serves HTTP but not gRPC${grpc === undefined ? '' : t`; ${grpc.url} serves gRPC`}.`,
-    );
-    return found;
+    const text = t`The endpoint ${url} uses a port from ${to}’s --${httpFlag} (${getSettingValue(member, httpFlag)}), which serves HTTP but not gRPC${grpc === undefined ? '' : t`; ${grpc.url} serves gRPC`}.`;
+    return [blameClient('listens-elsewhere', text)];
   }
   // If the member advertises its peer port to clients, its two ports are swapped.
-  if (has('listen-peer-urls') && has('advertise-client-urls')) return found;
-  const listed = members.flatMap(({ memberList = [] }) => memberList.flatMap(({ peerUrls }) => peerUrls));
-  const isListed = listed.some((each) => {
-    const { host, port } = parseUrl(each) ?? {};
-    return host === dialled.host && port === dialled.port;
-  });
+  if (isPortIn('listen-peer-urls') && isPortIn('advertise-client-urls')) return [];
   if (etcd?.health?.status === 404 || etcd?.members !== undefined)
-    add('client-dials-peer-port', t`${url} responds like a peer port: it has no /health.`);
-  else if ((has('listen-peer-urls') || isListed) && !has('listen-client-urls'))
-    add('client-dials-peer-port', t`The endpoint ${url} uses ${to}’s peer port.`);
-  return found;
+    return [blameClient('client-dials-peer-port', t`${url} responds like a peer port: it has no /health.`)];
+  const listedPeerUrls = members.flatMap(({ memberList = [] }) => memberList.flatMap(({ peerUrls }) => peerUrls));
+  const isListedPeerUrl = listedPeerUrls.some((each) => {
+    const { host, port } = parseUrl(each) ?? {};
+    return host === dialedUrl.host && port === dialedUrl.port;
+  });
+  if ((isPortIn('listen-peer-urls') || isListedPeerUrl) && !isPortIn('listen-client-urls'))
+    return [blameClient('client-dials-peer-port', t`The endpoint ${url} uses ${to}’s peer port.`)];
+  return [];
 }
 
 export const OPEN_PORTS = t`Open TCP ports 2379 and 2380 between the members, and 2379 to clients; check the firewalls on both hosts and in the cloud.`;
 
-/** No TCP connection. */
+/** Explains a dial that got no TCP connection. */
 function checkConnection(dial: DialEvidence, evidence: Evidence): Verdict[] {
   const { from, to, url, code = '' } = dial;
   if (isFormerPeerUrl(evidence, url)) return [];
@@ -105,14 +116,14 @@ function checkConnection(dial: DialEvidence, evidence: Evidence): Verdict[] {
     ].flat();
   if (!NO_ANSWER_CODE.test(code)) return [];
   // If other hosts reach the port, only this route is affected.
-  const others = unique(
+  const reachingHosts = unique(
     evidence.dials
       .filter((each) => each.to === to && each.url === url && each.from !== from && !each.viaSsh && hasReachedTls(each))
       .map((each) => formatSide(each.from)),
   );
-  const reaching = others.length > 0 ? t` and ${others.join(', ')} can reach that port` : '';
+  const reaching = reachingHosts.length > 0 ? t` and ${reachingHosts.join(', ')} can reach that port` : '';
   const how =
-    findMember(evidence, to)?.facts !== undefined || others.length > 0
+    findMember(evidence, to)?.facts !== undefined || reachingHosts.length > 0
       ? t`, although the host is reachable${reaching}: a firewall or route is dropping packets`
       : '';
   const areHostsUp = evidence.members.every(({ facts }) => facts !== undefined);
@@ -146,7 +157,7 @@ export function detectMissingQuorum(evidence: Evidence): Observation | [] {
 
 /** One sentence for each endpoint that this computer could not use: without a known cause the cluster is still not healthy. */
 export const listUnreachedEndpoints = ({ dials, client }: Evidence): string[] => {
-  const ours = dials.filter(
+  const clientDials = dials.filter(
     (dial) =>
       isFromController(dial) &&
       dial.port === 'client' &&
@@ -154,8 +165,10 @@ export const listUnreachedEndpoints = ({ dials, client }: Evidence): string[] =>
       (dial.certificate === 'client' || client?.certificate === undefined),
   );
   return unique(
-    ours
-      .filter(({ to, stage }) => stage !== 'ok' && !ours.some((other) => other.to === to && other.stage === 'ok'))
+    clientDials
+      .filter(
+        ({ to, stage }) => stage !== 'ok' && !clientDials.some((other) => other.to === to && other.stage === 'ok'),
+      )
       .map(({ url, said, code, stage }) => `${url}: ${said ?? code ?? stage}`),
   );
 };

@@ -10,7 +10,7 @@ import { getEtcdVersion } from './settings.ts';
 
 type Kind = 'certificate' | 'key' | 'ca' | 'crl';
 
-interface Placed {
+interface HostFile {
   /** Member, or '' for this computer. */
   host: string;
   kind: Kind;
@@ -29,7 +29,7 @@ const KINDS: Record<FileRole, Kind> = {
   'client-cert-of-server': 'certificate',
 };
 
-const listFiles = ({ client, members }: Evidence): Placed[] => [
+const listFiles = ({ client, members }: Evidence): HostFile[] => [
   ...(['ca', 'certificate', 'key'] as const).flatMap((kind) => {
     const file = client?.[kind];
     return file === undefined ? [] : { host: CLIENT, kind, file };
@@ -90,24 +90,26 @@ const REMOVE_QUOTES: Remedy = {
   commands: [],
 };
 
-/** All file problems are proved, because the content shows them. */
+/** Checks every file and key pair. All of these verdicts count as proved, because the content shows them. */
 export const checkFiles = memoize((evidence: Evidence): Verdict[] => {
-  const ofFile = (id: Verdict['id'], host: string, file: FileEvidence, text: string): Verdict => ({
+  const toVerdict = (id: Verdict['id'], host: string, file: FileEvidence, text: string): Verdict => ({
     id,
     hosts: [host],
     text: `${formatFile(file, host)} ${text}.`,
     values: { file: file.path, host: formatSide(host) },
     // A replay does not replace a directory with a file.
-    ...(file.damage === FOLDER && { isManual: true }),
+    ...(file.damage === FOLDER_DAMAGE && { isManual: true }),
     ...(id === 'file-missing' && host !== CLIENT && QUOTATION_MARK.test(file.path) && REMOVE_QUOTES),
   });
   return [
-    ...listFiles(evidence).flatMap((placed) => {
-      const [id, text] = findProblem(placed) ?? [];
+    ...listFiles(evidence).flatMap((hostFile) => {
+      const [id, text] = findProblem(hostFile) ?? [];
       const isHarmless =
-        (PARSED.includes(id) && isPresented(evidence, placed)) ||
-        (id === 'certificate-malformed' && isReadByEtcd(evidence, placed.host, placed.file.path));
-      return id === undefined || text === undefined || isHarmless ? [] : ofFile(id, placed.host, placed.file, text);
+        (PARSER_DEPENDENT_PROBLEMS.includes(id) && isPresented(evidence, hostFile)) ||
+        (id === 'certificate-malformed' && isReadByEtcd(evidence, hostFile.host, hostFile.file.path));
+      return id === undefined || text === undefined || isHarmless
+        ? []
+        : toVerdict(id, hostFile.host, hostFile.file, text);
     }),
     ...evidence.members.flatMap((member) => {
       const version = getEtcdVersion(member);
@@ -116,7 +118,7 @@ export const checkFiles = memoize((evidence: Evidence): Verdict[] => {
       return [member.files['client-crl'], member.files['peer-crl']].flatMap((file) => {
         if (file?.crl === undefined || (file.form === 'der' && file.crl.version === 2)) return [];
         const has = file.form === 'der' ? t`is version ${file.crl.version ?? 1}` : t`is PEM`;
-        return ofFile(
+        return toVerdict(
           'crl-not-readable',
           member.name,
           file,
@@ -126,7 +128,7 @@ export const checkFiles = memoize((evidence: Evidence): Verdict[] => {
     }),
     ...listPairs(evidence).flatMap(({ host, certificate, key }) => {
       const [id, text] = comparePair(certificate, key) ?? [];
-      return id === undefined || text === undefined ? [] : ofFile(id, host, certificate, text);
+      return id === undefined || text === undefined ? [] : toVerdict(id, host, certificate, text);
     }),
   ];
 });
@@ -142,13 +144,14 @@ export function isReadByEtcd(evidence: Evidence, host: string, path: string | un
   const file = Object.values(files).find((each) => each.path === path);
   const { startedAt = 0 } = process ?? {};
   if (file === undefined || versions.length !== 1 || notRunning !== undefined) return false;
-  // We can parse all of it. A file that no parser reads was replaced after the start, whatever its date is (cp -p, rsync).
+  // The file counts only if the doctor can parse all of it. One that no parser reads was replaced after the start,
+  // whatever its date is (cp -p, rsync).
   const { certificates, malformed = [], modifiedAt = startedAt } = file;
   return modifiedAt < startedAt && malformed.length > 0 && certificates.length >= malformed.length;
 }
 
 /** Problems on which parsers disagree, except for a passphrase. */
-const PARSED: readonly Observation['id'][] = ['certificate-malformed', 'key-not-parsable'];
+const PARSER_DEPENDENT_PROBLEMS: readonly Observation['id'][] = ['certificate-malformed', 'key-not-parsable'];
 
 const PAIRS = [
   ['client', 'server-cert', 'server-key'],
@@ -159,7 +162,7 @@ const PAIRS = [
  * etcd reads the pair of a port at each handshake (transport.TLSInfo, GetCertificate). If it presents this certificate, Go accepts both
  * files, whatever other parsers say: it skips the public half in a key, which OpenSSL checks.
  */
-const isPresented = ({ members, dials }: Evidence, { host, file }: Placed): boolean =>
+const isPresented = ({ members, dials }: Evidence, { host, file }: HostFile): boolean =>
   members.some(({ name, files }) =>
     PAIRS.some(([port, certificate, key]) => {
       const own = files[certificate]?.certificates[0]?.fingerprint;
@@ -173,12 +176,12 @@ const isPresented = ({ members, dials }: Evidence, { host, file }: Placed): bool
     }),
   );
 
-/** The gatherers' text for a folder: there is no content to check. */
-const FOLDER = t`it is a directory`;
+/** The `damage` that the gathering code records for a path that is a folder. */
+const FOLDER_DAMAGE = t`it is a directory`;
 
 type Problem = readonly [id: Verdict['id'], text: string] | undefined;
 
-function findProblem({ host, kind, file }: Placed): Problem {
+function findProblem({ host, kind, file }: HostFile): Problem {
   const isCrl = kind === 'crl';
   if (!file.exists)
     return [
@@ -187,8 +190,8 @@ function findProblem({ host, kind, file }: Placed): Problem {
     ];
   if (file.denied !== undefined)
     return [isCrl ? 'crl-not-readable' : 'file-unreadable', t`cannot be read by the service user: ${file.denied}`];
-  if (file.damage === FOLDER) return [isCrl ? 'crl-not-readable' : 'file-is-directory', t`is a folder`];
-  // For a member this means that our SSH user cannot read the file, for this computer that the client cannot.
+  if (file.damage === FOLDER_DAMAGE) return [isCrl ? 'crl-not-readable' : 'file-is-directory', t`is a folder`];
+  // A member's file is unreadable only to the SSH login. On this computer, the client cannot read it either.
   if (file.unreadable !== undefined && host === CLIENT)
     return ['file-unreadable', t`cannot be read: ${file.unreadable.replace(/\.$/, '')}`];
   if (file.unreadable !== undefined || file.form === undefined) return undefined;
@@ -252,14 +255,14 @@ function findCertificateProblem(file: FileEvidence, kind: 'certificate' | 'ca'):
   const { blocks = [], certificates, malformed = [] } = file;
   const isOther = (label: string): boolean => OTHER_LABELS.test(label);
   // NewCertPool takes every block for a certificate, X509KeyPair skips the others.
-  const membersRejectEachOther =
+  const hasExpectedBlocks =
     kind === 'ca' ? blocks.every((label) => label === 'CERTIFICATE' || isOther(label)) : blocks.includes('CERTIFICATE');
-  if (!membersRejectEachOther && kind === 'certificate' && blocks.some(isOther))
+  if (!hasExpectedBlocks && kind === 'certificate' && blocks.some(isOther))
     return [
       'certificate-not-pem',
       t`contains ${formatBlocks(file)}, a label that only OpenSSL reads; Go requires "CERTIFICATE"`,
     ];
-  if (!membersRejectEachOther)
+  if (!hasExpectedBlocks)
     return [
       'wrong-file-content',
       t`is configured as the ${kind === 'ca' ? t`CA file` : t`certificate`} but contains ${formatBlocks(file)}`,

@@ -19,10 +19,10 @@ import {
   simulateOtherHandshakes,
   verifyHandshake,
 } from './handshakes.ts';
-import { explainUnknownAuthority, type Make } from './unknown-authority.ts';
+import { type BuildVerdict, explainUnknownAuthority } from './unknown-authority.ts';
 
-/** Trust problems: either side may be the wrong one. */
-const TRUST = new Set<Verdict['id']>([
+/** Causes for which either side may be at fault: the presenter's certificate, or the verifier's CA file. */
+const TRUST_CAUSES = new Set<Verdict['id']>([
   'ca-same-name-other-key',
   'wrong-ca',
   'self-signed-server',
@@ -36,20 +36,21 @@ interface Refusal {
 }
 
 export const checkHandshakes = memoize((evidence: Evidence): Verdict[] => {
-  const others = simulateOtherHandshakes(evidence);
-  const all = [...simulateHandshakes(evidence), ...others];
+  const handshakesWithoutLogin = simulateOtherHandshakes(evidence);
+  const all = [...simulateHandshakes(evidence), ...handshakesWithoutLogin];
   const refusals = all.flatMap((handshake): Refusal[] => {
     const observations = handshake.problems.flatMap((problem) => toVerdict(evidence, handshake, problem) ?? []);
     return observations
-      .filter(({ id }) => TRUST.has(id) || !others.includes(handshake))
+      .filter(({ id }) => TRUST_CAUSES.has(id) || !handshakesWithoutLogin.includes(handshake))
       .filter((one) => observations.find(({ id }) => id === one.id) === one)
       .map((observation) => ({ handshake, observation }));
   });
   return refusals.map(({ handshake, observation }) => {
-    const alike = refusals.filter((each) => each.observation.id === observation.id);
-    if (TRUST.has(observation.id)) return { ...observation, hosts: [chooseBlamedHost(all, alike, handshake)] };
-    // A finding has one title for all of its hosts, so that can name a member only if there is no other.
-    const isSingle = alike.every((each) => each.handshake.presenter === handshake.presenter);
+    const sameCause = refusals.filter((each) => each.observation.id === observation.id);
+    if (TRUST_CAUSES.has(observation.id))
+      return { ...observation, hosts: [chooseBlamedHost(all, sameCause, handshake)] };
+    // A finding has one title for all of its hosts, so the title can name a member only if no other one has the fault.
+    const isSingle = sameCause.every((each) => each.handshake.presenter === handshake.presenter);
     if (isSingle && observation.id === 'server-san-missing')
       return { ...observation, ...blameCopy(handshake, evidence) };
     return observation;
@@ -68,15 +69,17 @@ function chooseBlamedHost(
   refusals: readonly Refusal[],
   { presenter, verifier, port }: Handshake,
 ): string {
-  const othersOf = (host: string, handshakes: readonly Handshake[]): number =>
+  const countCounterparts = (host: string, handshakes: readonly Handshake[]): number =>
     new Set(
       handshakes
         .filter((each) => each.port === port && (each.presenter === host || each.verifier === host))
         .map((each) => (each.presenter === host ? each.verifier : each.presenter)),
     ).size;
   const failing = refusals.map(({ handshake }) => handshake);
-  const share = (host: string): number => othersOf(host, failing) / Math.max(1, othersOf(host, all));
-  if (share(presenter) !== share(verifier)) return share(presenter) > share(verifier) ? presenter : verifier;
+  const getFailureShare = (host: string): number =>
+    countCounterparts(host, failing) / Math.max(1, countCounterparts(host, all));
+  if (getFailureShare(presenter) !== getFailureShare(verifier))
+    return getFailureShare(presenter) > getFailureShare(verifier) ? presenter : verifier;
   const countRefused = (host: string): number =>
     failing.filter((each) => each.port === port && (each.presenter === host || each.verifier === host)).length;
   return countRefused(verifier) > countRefused(presenter) ? verifier : presenter;
@@ -84,7 +87,7 @@ function chooseBlamedHost(
 
 function toVerdict(evidence: Evidence, handshake: Handshake, problem: VerifyProblem): Verdict | undefined {
   const { presented, presenter, verifier, port, purpose, trusted, name } = handshake;
-  const make: Make = (id, more = {}) => ({
+  const buildVerdict: BuildVerdict = (id, more = {}) => ({
     id,
     hosts: [presenter],
     text: formatRefusal(handshake, problem),
@@ -99,33 +102,36 @@ function toVerdict(evidence: Evidence, handshake: Handshake, problem: VerifyProb
   switch (problem.code) {
     case 'malformed':
     case 'unhandled-critical-extension':
-      return isReadByEtcd(evidence, presenter, presented.path) ? undefined : make('certificate-malformed');
+      return isReadByEtcd(evidence, presenter, presented.path) ? undefined : buildVerdict('certificate-malformed');
     case 'expired':
     case 'not-yet-valid':
     case 'ca-expired':
     case 'ca-not-yet-valid':
-      return explainDateProblem(evidence, handshake, problem.code, make);
+      return explainDateProblem(evidence, handshake, problem.code, buildVerdict);
     case 'no-san':
-      return make('certificate-without-san', { text: describeNameMismatch(handshake, evidence) });
+      return buildVerdict('certificate-without-san', { text: describeNameMismatch(handshake, evidence) });
     case 'name-mismatch':
-      return make(classifyNameMismatch(handshake), { text: describeNameMismatch(handshake, evidence) });
+      return buildVerdict(classifyNameMismatch(handshake), { text: describeNameMismatch(handshake, evidence) });
     case 'incompatible-usage':
-      if (isAllowedByLeaf(handshake)) return make('ca-usage-limited', findLimitedCa(handshake));
-      if (purpose === 'server') return make('peer-without-server-auth');
-      return make(port === 'peer' ? 'peer-without-client-auth' : 'client-without-client-auth');
+      if (isAllowedByLeaf(handshake)) return buildVerdict('ca-usage-limited', findLimitedCa(handshake));
+      if (purpose === 'server') return buildVerdict('peer-without-server-auth');
+      return buildVerdict(port === 'peer' ? 'peer-without-client-auth' : 'client-without-client-auth');
     case 'issuer-not-ca':
     case 'issuer-key-usage':
-      return make('ca-not-a-ca', trusted && { values: { file: trusted.path ?? '', host: formatSide(verifier) } });
+      return buildVerdict(
+        'ca-not-a-ca',
+        trusted && { values: { file: trusted.path ?? '', host: formatSide(verifier) } },
+      );
     case 'bad-signature':
-      return make('ca-same-name-other-key', {
+      return buildVerdict('ca-same-name-other-key', {
         text: [formatRefusal(handshake, problem), ...describeFingerprints(handshake)],
       });
     case 'weak-signature':
     case 'path-length':
     case 'name-constraint':
-      return make(problem.code);
+      return buildVerdict(problem.code);
     case 'unknown-authority':
-      return explainUnknownAuthority(evidence, handshake, problem, make);
+      return explainUnknownAuthority(evidence, handshake, problem, buildVerdict);
     default:
       return undefined;
   }
@@ -136,7 +142,7 @@ const USAGES = { server: 'serverAuth', client: 'clientAuth' } as const;
 const allowsUsage = ({ extendedKeyUsage: usages }: CertificateInfo, purpose: keyof typeof USAGES): boolean =>
   usages === undefined || usages.includes(USAGES[purpose]) || usages.includes('anyExtendedKeyUsage');
 
-/** If so, it is a CA above it that lacks the usage. */
+/** Whether the leaf has the needed usage. If it does, a CA above it must be what lacks the usage. */
 const isAllowedByLeaf = ({ presented, purpose }: Handshake): boolean =>
   presented.certificates[0] !== undefined && allowsUsage(presented.certificates[0], purpose);
 
@@ -147,28 +153,33 @@ function findLimitedCa({ presented, trusted, purpose }: Handshake): Partial<Verd
   return place === undefined ? {} : { hosts: [place.host], values: { ...locate(place), host: formatSide(place.host) } };
 }
 
-function explainDateProblem(evidence: Evidence, handshake: Handshake, code: VerifyCode, make: Make): Verdict {
+function explainDateProblem(
+  evidence: Evidence,
+  handshake: Handshake,
+  code: VerifyCode,
+  buildVerdict: BuildVerdict,
+): Verdict {
   const { verifier, presented, trusted, now } = handshake;
-  const off = getHostClockError(evidence, verifier);
-  const atTrueTime = off === 0 ? handshake.problems : verifyHandshake(handshake, getTrueTime(evidence));
+  const clockErrorMs = getHostClockError(evidence, verifier);
+  const atTrueTime = clockErrorMs === 0 ? handshake.problems : verifyHandshake(handshake, getTrueTime(evidence));
   if (!atTrueTime.some((each) => each.code === code)) {
-    return make('clock-wrong', {
+    return buildVerdict('clock-wrong', {
       hosts: [verifier],
-      text: t`The clock on ${formatSide(verifier)} shows ${formatTime(now)}, ${formatDuration(off)} ${off > 0 ? t`ahead` : t`behind`}, so ${presented.label} looks invalid to that host, although it is actually valid.`,
+      text: t`The clock on ${formatSide(verifier)} shows ${formatTime(now)}, ${formatDuration(clockErrorMs)} ${clockErrorMs > 0 ? t`ahead` : t`behind`}, so ${presented.label} looks invalid to that host, although it is actually valid.`,
       values: { host: formatSide(verifier) },
     });
   }
   if (code === 'expired' || code === 'not-yet-valid')
-    return make(code === 'expired' ? 'certificate-expired' : 'certificate-not-yet-valid', {
+    return buildVerdict(code === 'expired' ? 'certificate-expired' : 'certificate-not-yet-valid', {
       text: t`${presented.label} is valid ${formatValidity(presented.certificates[0])}, but the time on ${formatSide(verifier)} is ${formatTime(now)}.`,
     });
   const cas = [...(trusted?.certificates ?? []), ...presented.certificates.slice(1)];
-  const bad = cas.find((each) => getValidity(each, now) !== 'valid');
-  const inTrusted = trusted?.certificates.some((each) => each === bad) === true;
+  const invalidCa = cas.find((each) => getValidity(each, now) !== 'valid');
+  const inTrusted = trusted?.certificates.some((each) => each === invalidCa) === true;
   const place = inTrusted && trusted !== undefined ? trusted : presented;
-  return make(code === 'ca-expired' ? 'ca-expired' : 'certificate-not-yet-valid', {
+  return buildVerdict(code === 'ca-expired' ? 'ca-expired' : 'certificate-not-yet-valid', {
     hosts: [place.host],
-    text: t`The CA ${bad?.subject ?? ''} in ${place.label} is valid ${formatValidity(bad)}, but the time on ${formatSide(verifier)} is ${formatTime(now)}.`,
+    text: t`The CA ${invalidCa?.subject ?? ''} in ${place.label} is valid ${formatValidity(invalidCa)}, but the time on ${formatSide(verifier)} is ${formatTime(now)}.`,
     values: { ...locate(place), host: formatSide(place.host) },
   });
 }
@@ -196,15 +207,18 @@ function findOwner({ presented, presenter }: Handshake, evidence: Evidence): str
   if (owner === undefined || others.length > 0 || owner.name === presenter) return undefined;
   // Equal names do not prove a copy: that member may have its own certificates, with other keys.
   const own = listOwnCertificates(evidence, owner);
-  const membersRejectEachOther =
+  const hasOwnCertificates =
     own.length > 0 && own.every((each) => each.publicKey !== leaf.publicKey && isValidForMember(each, owner));
-  return membersRejectEachOther ? undefined : owner.name;
+  return hasOwnCertificates ? undefined : owner.name;
 }
 
 const isValidForMember = (leaf: CertificateInfo, { peerUrl = '', clientUrl = '' }: MemberEvidence): boolean =>
   [peerUrl, clientUrl].some((url) => isValidForHost(leaf, parseUrl(url)?.host ?? '-'));
 
-/** Adding the name to another member's certificate would be the wrong fix. */
+/**
+ * If the presenter uses another member's certificate, returns a title and steps that say so. Adding its name to that
+ * certificate would be the wrong fix.
+ */
 function blameCopy(handshake: Handshake, evidence: Evidence): Partial<Verdict> | undefined {
   const { presenter } = handshake;
   const owner = findOwner(handshake, evidence);

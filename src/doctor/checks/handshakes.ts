@@ -62,7 +62,7 @@ export interface Handshake {
   problems: VerifyProblem[];
 }
 
-const certificatesPem = (text: string | undefined): string =>
+const extractCertificates = (text: string | undefined): string =>
   decodePemBlocks(text ?? '')
     .filter(({ label }) => label === 'CERTIFICATE')
     .map(({ der }) => toPem('CERTIFICATE', der))
@@ -70,12 +70,12 @@ const certificatesPem = (text: string | undefined): string =>
 
 export function openCertificateFile(file: FileEvidence | undefined, host: string): CertificateSource | undefined {
   if (file?.exists !== true || file.certificates.length === 0) return undefined;
-  const pem = certificatesPem(file.text);
+  const pem = extractCertificates(file.text);
   if (pem === '') return undefined;
   return { label: formatFile(file, host), path: file.path, host, pem, certificates: file.certificates };
 }
 
-const sent = (
+const toPresentedSource = (
   { url, chain, chainPem }: NonNullable<OtherMember['presented']>,
   host: string,
 ): CertificateSource | undefined =>
@@ -85,11 +85,11 @@ const sent = (
         label: t`the certificate presented by ${url}`,
         sender: new URL(url).host,
         host,
-        pem: certificatesPem(chainPem),
+        pem: extractCertificates(chainPem),
         certificates: chain,
       };
 
-/** Where the commands of the fix find the certificate. */
+/** The values by which a fix's commands find the certificate: its file, or the address that presents it. */
 export const locate = ({ path, sender }: CertificateSource): Record<string, string> => ({
   ...(path !== undefined && { file: path }),
   ...(sender !== undefined && { sender }),
@@ -109,7 +109,10 @@ export function hasClientAuth(member: MemberEvidence, port: 'client' | 'peer'): 
     : getSettingValue(member, 'trusted-ca-file') !== '' || isFlagOn(member, 'client-cert-auth');
 }
 
-/** The certificate file; without SSH the certificate that the member sends. */
+/**
+ * Returns the certificate file of a member's port. If that is not known, as without SSH, the certificate that the port
+ * presented.
+ */
 export function findServerCertificate(
   evidence: Evidence,
   member: MemberEvidence,
@@ -120,7 +123,7 @@ export function findServerCertificate(
     : openCertificateFile(member.files[port === 'peer' ? 'peer-cert' : 'server-cert'], member.name);
   if (file !== undefined) return file;
   const dial = evidence.dials.find((each) => each.to === member.name && each.port === port && each.chain.length > 0);
-  return dial && sent(dial, member.name);
+  return dial && toPresentedSource(dial, member.name);
 }
 
 /** The certificates of both ports, as far as they are known. */
@@ -128,13 +131,16 @@ export const listOwnCertificates = (evidence: Evidence, member: MemberEvidence):
   (['client', 'peer'] as const).flatMap((port) => findServerCertificate(evidence, member, port)?.certificates[0] ?? []);
 
 export const simulateHandshakes = memoize((evidence: Evidence): Handshake[] => [
-  ...evidence.members.flatMap((member) => [...clientPort(evidence, member), ...peerPort(evidence, member)]),
+  ...evidence.members.flatMap((member) => [
+    ...simulateClientPort(evidence, member),
+    ...simulatePeerPort(evidence, member),
+  ]),
 ]);
 
 /** Each member with a login verifies the peer certificates of those without one. It takes three members to tell which one differs. */
 export function simulateOtherHandshakes(evidence: Evidence): Handshake[] {
   const { members, otherMembers = [] } = evidence;
-  const seen = otherMembers.flatMap(({ name, presented }) => (presented && sent(presented, name)) ?? []);
+  const seen = otherMembers.flatMap(({ name, presented }) => (presented && toPresentedSource(presented, name)) ?? []);
   const cas = members
     .filter((member) => !hasAutoTls(member, 'peer') && members.every((other) => isSameCluster(member, other)))
     .flatMap(({ name, files }) => openCertificateFile(files['peer-ca'], name) ?? []);
@@ -170,26 +176,29 @@ function findRejectingCas(
   return { label: formatFile(first, host), path, host, pem: toCertificatePem(...cas), certificates };
 }
 
-function clientPort(evidence: Evidence, member: MemberEvidence): Handshake[] {
-  const found: Handshake[] = [];
+/**
+ * This computer verifies the member's server certificate, and the member verifies this computer's client certificate.
+ */
+function simulateClientPort(evidence: Evidence, member: MemberEvidence): Handshake[] {
+  const handshakes: Handshake[] = [];
   const presented = findServerCertificate(evidence, member, 'client');
   if (presented !== undefined && !hasAutoTls(member, 'client')) {
-    const given = evidence.client?.ca;
-    const ca = given ? openCertificateFile(given, CLIENT) : findRejectingCas(evidence, member, presented);
+    const givenCa = evidence.client?.ca;
+    const ca = givenCa ? openCertificateFile(givenCa, CLIENT) : findRejectingCas(evidence, member, presented);
     const names = unique(
       getClientUrls(evidence, member).flatMap(({ scheme, host }) => (scheme === 'https' ? host : [])),
     );
     const base = { port: 'client', purpose: 'server', presenter: member.name, verifier: CLIENT, presented } as const;
     for (const name of names.length > 0 ? names : [undefined])
-      found.push(
+      handshakes.push(
         buildHandshake(evidence, { ...base, ...(ca && { trusted: ca }), ...(name !== undefined && { name }) }),
       );
   }
-  const own = openCertificateFile(evidence.client?.certificate, CLIENT);
+  const clientCertificate = openCertificateFile(evidence.client?.certificate, CLIENT);
   if (
-    own !== undefined &&
+    clientCertificate !== undefined &&
     speaksTls(evidence, member) &&
-    (hasClientAuth(member, 'client') || asked(evidence, member))
+    (hasClientAuth(member, 'client') || asksForCertificate(evidence, member))
   ) {
     const trusted = openCertificateFile(member.files['client-ca'], member.name);
     const base = {
@@ -197,26 +206,26 @@ function clientPort(evidence: Evidence, member: MemberEvidence): Handshake[] {
       purpose: 'client',
       presenter: CLIENT,
       verifier: member.name,
-      presented: own,
+      presented: clientCertificate,
     } as const;
     // An empty CA file is another cause; only an unknown one is left out here.
     if (trusted !== undefined || member.files['client-ca'] === undefined)
-      found.push(buildHandshake(evidence, { ...base, ...(trusted && { trusted }) }));
+      handshakes.push(buildHandshake(evidence, { ...base, ...(trusted && { trusted }) }));
   }
-  return found;
+  return handshakes;
 }
 
 const speaksTls = (evidence: Evidence, member: MemberEvidence): boolean =>
   getClientUrls(evidence, member).some(({ scheme }) => scheme === 'https');
 
-const asked = ({ dials }: Evidence, { name }: MemberEvidence): boolean =>
+const asksForCertificate = ({ dials }: Evidence, { name }: MemberEvidence): boolean =>
   dials.some(({ to, port, asksCertificate }) => to === name && port === 'client' && asksCertificate === true);
 
 /** Each other member dials the peer port. Both sides verify each other's certificate. */
-function peerPort(evidence: Evidence, acceptor: MemberEvidence): Handshake[] {
+function simulatePeerPort(evidence: Evidence, acceptor: MemberEvidence): Handshake[] {
   const presented = findServerCertificate(evidence, acceptor, 'peer');
   const others = evidence.members.filter(({ name }) => name !== acceptor.name);
-  const verified = others.flatMap((dialler) => diallerOf(evidence, dialler, acceptor, presented));
+  const verified = others.flatMap((dialler) => simulatePeerDial(evidence, dialler, acceptor, presented));
   const roots = openCertificateFile(acceptor.files['peer-ca'], acceptor.name);
   const callers = hasClientAuth(acceptor, 'peer') ? others.filter((dialler) => isSameCluster(dialler, acceptor)) : [];
   return [
@@ -236,7 +245,7 @@ export const getPeerClientCertificate = (member: MemberEvidence): CertificateSou
     ? openCertificateFile(member.files['peer-cert'], member.name)
     : undefined;
 
-function diallerOf(
+function simulatePeerDial(
   evidence: Evidence,
   dialler: MemberEvidence,
   acceptor: MemberEvidence,
@@ -257,12 +266,15 @@ function diallerOf(
   return names.map((name) => buildHandshake(evidence, { ...base, name, ...(trusted && { trusted }) }));
 }
 
-function buildHandshake(evidence: Evidence, open: Omit<Handshake, 'now' | 'problems'>): Handshake {
-  const now = getHostTime(evidence, open.verifier);
-  return { ...open, now, problems: verifyHandshake(open, now) };
+function buildHandshake(evidence: Evidence, sides: Omit<Handshake, 'now' | 'problems'>): Handshake {
+  const now = getHostTime(evidence, sides.verifier);
+  return { ...sides, now, problems: verifyHandshake(sides, now) };
 }
 
-/** No problems for a certificate that cannot be parsed: the family "file" covers that. */
+/**
+ * Verifies the presented certificate by Go's rules. One that cannot be parsed has no problems here, because files.ts
+ * reports it.
+ */
 export function verifyHandshake(
   { presented, trusted, purpose, name }: Pick<Handshake, 'presented' | 'trusted' | 'purpose' | 'name'>,
   now: number,
@@ -272,7 +284,7 @@ export function verifyHandshake(
     const result = verifyLikeGo({
       leaf: presented.pem,
       // Without a CA file the certificate itself is the root, so that dates, name and usage are still checked.
-      roots: trusted?.pem ?? firstOf(presented.pem),
+      roots: trusted?.pem ?? getFirstCertificate(presented.pem),
       intermediates,
       purpose,
       ...(name !== undefined && { name }),
@@ -285,7 +297,7 @@ export function verifyHandshake(
 }
 
 const END = '-----END CERTIFICATE-----\n';
-const firstOf = (pem: string): string => pem.slice(0, pem.indexOf(END) + END.length);
+const getFirstCertificate = (pem: string): string => pem.slice(0, pem.indexOf(END) + END.length);
 
 /** Every certificate of the evidence, with its source. */
 export const collectCertificates = memoize((evidence: Evidence): CertificateSource[] => {
@@ -295,7 +307,7 @@ export const collectCertificates = memoize((evidence: Evidence): CertificateSour
     const nearbyCas = resources?.nearby.filter(({ certificates: [first] }) => first && canBeCa(first)) ?? [];
     return [...Object.values(files), ...nearbyCas].flatMap((file) => openCertificateFile(file, name) ?? []);
   });
-  return [...ofClient, ...ofMembers, ...evidence.dials.flatMap((dial) => sent(dial, dial.to) ?? [])];
+  return [...ofClient, ...ofMembers, ...evidence.dials.flatMap((dial) => toPresentedSource(dial, dial.to) ?? [])];
 });
 
 /** Every dial got as far as its certificate allows, and both sides accept each other's certificate. */

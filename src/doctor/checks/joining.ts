@@ -1,4 +1,7 @@
-/** Members that join, and clusters that wait for them. A member counts for the quorum as soon as it is added. */
+/**
+ * Recognizes, in a pasted text, a cluster that waits for a member which was added but never started. A member counts
+ * toward the quorum as soon as it is added.
+ */
 
 import { t } from '../../base/language.ts';
 import { type Check, ifOthersHealthy, ifQuorumLost, type Remedy } from '../causes/types.ts';
@@ -8,13 +11,14 @@ import type { Evidence, LogLine } from '../evidence.ts';
 import { memoizeByLog } from '../log/whole-text.ts';
 import { inPastedText } from './helpers.ts';
 
+/** Errors that only say that etcd did not respond. */
 export const IS_SILENT = /deadline exceeded|timed? ?out|unhealthy|cluster is unavailable/i;
 /** Errors with a more specific cause, or a member that joins an existing cluster. */
 export const HAS_REASON = /x509|tls: |refused|no such host|no route|denied|flag provided|state[= ]["']?existing/i;
 
 /**
- * At the first start the log gets one entry for each member, all of term 1. The first leader adds one of a later term (raft,
- * Bootstrap and becomeLeader).
+ * A vote request from a cluster that has never had a leader. At the first start, the Raft log gets one entry of term 1
+ * for each member, and the first leader adds one of a later term (raft, Bootstrap and becomeLeader).
  */
 export const NEVER_LED = /\[logterm: 1, index: (?<size>[2-9])\] sent (?:Msg(?:Pre)?Vote|vote) request/;
 
@@ -22,7 +26,7 @@ export const NEVER_LED = /\[logterm: 1, index: (?<size>[2-9])\] sent (?:Msg(?:Pr
 export const hasNeverLed = memoizeByLog((lines) => lines.some(({ raw }) => NEVER_LED.test(raw)));
 
 /** The user asks for help, and the member list is the only evidence. */
-export const isListAllThereIs = ({ lines, userContext = [] }: Evidence): boolean =>
+export const isListTheOnlyEvidence = ({ lines, userContext = [] }: Evidence): boolean =>
   userContext.some(({ event }) => event === 'complains' || event === 'asks') &&
   !lines.some(
     ({ raw, error, level }) =>
@@ -33,24 +37,24 @@ export const isListAllThereIs = ({ lines, userContext = [] }: Evidence): boolean
       /^Error\b/.test(raw),
   );
 
-/** Votes are asked of one other member alone, and it never answered. */
-export const isWithoutOnlyOther = memoizeByLog((lines: readonly LogLine[]) => {
-  const asked = lines.flatMap(
+/** Whether the member asks exactly one peer for votes, and that peer has never answered. */
+export const isOnlyPeerSilent = memoizeByLog((lines: readonly LogLine[]) => {
+  const askedPeers = lines.flatMap(
     ({ raw }) => /sent (?:Msg(?:Pre)?Vote|vote) request to ([0-9a-f]{8,16})/.exec(raw)?.[1] ?? [],
   );
-  const [peer = ''] = asked;
-  const about = lines.filter(({ raw }) => raw.includes(peer));
+  const [peer = ''] = askedPeers;
+  const linesAboutPeer = lines.filter(({ raw }) => raw.includes(peer));
   return (
-    asked.length > 0 &&
+    askedPeers.length > 0 &&
     !hasNeverLed(lines) &&
-    asked.every((each) => each === peer) &&
-    (about.some(({ raw }) => /could not connect|detected unhealthy/.test(raw)) ||
+    askedPeers.every((each) => each === peer) &&
+    (linesAboutPeer.some(({ raw }) => /could not connect|detected unhealthy/.test(raw)) ||
       lines.some(({ raw }) => /\bmember add\b/.test(raw))) &&
-    !about.some(({ raw }) => raw.includes('became active') || raw.includes(`VoteResp from ${peer}`))
+    !linesAboutPeer.some(({ raw }) => raw.includes('became active') || raw.includes(`VoteResp from ${peer}`))
   );
 });
 
-const OF_KUBEADM: Remedy = {
+const KUBEADM_REMEDY: Remedy = {
   instructions: [
     t`On the host that joined, fix what stopped it (a full disk, a missing image) and let its kubelet start etcd: the manifest, /etc/kubernetes/manifests/etcd.yaml, needs --initial-cluster-state=existing and both members in --initial-cluster. Once it is running, a leader is elected and the API server works again.`,
     ifOthersHealthy(
@@ -67,17 +71,17 @@ const OF_KUBEADM: Remedy = {
 /** The user says that a second member was just added to a single-member cluster, and it does not run. */
 export const detectJoinedAndGone: Check = inPastedText(({ lines, userContext = [] }) => {
   const added = userContext.find(({ event }) => event === 'member-added');
-  const asking = lines.find(({ raw }) => /sent (?:Msg(?:Pre)?Vote|vote) request to/.test(raw));
-  if (added === undefined || asking === undefined || !isWithoutOnlyOther(lines)) return [];
+  const voteRequest = lines.find(({ raw }) => /sent (?:Msg(?:Pre)?Vote|vote) request to/.test(raw));
+  if (added === undefined || voteRequest === undefined || !isOnlyPeerSilent(lines)) return [];
   const isOfKubeadm = lines.some(({ raw }) =>
     /\bkubeadm\b|\bcontrol[- ]?planes?\b|\bkubelet\b|\/etc\/kubernetes/i.test(raw),
   );
   return {
     title: t`The second member is not running, and a two-member cluster needs both`,
-    text: [quoteStatement(added), quoteLine(asking)],
+    text: [quoteStatement(added), quoteLine(voteRequest)],
     lines: lines.filter(
       ({ raw, isProse }) => isProse !== true && /candidate|Vote|election|could not connect|refused/.test(raw),
     ),
-    ...(isOfKubeadm && { ...OF_KUBEADM }),
+    ...(isOfKubeadm && { ...KUBEADM_REMEDY }),
   };
 });

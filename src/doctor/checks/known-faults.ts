@@ -1,4 +1,4 @@
-/** Messages that a known fault of etcd’s release explains: data and settings are not to blame. */
+/** Attributes log messages to known bugs of an etcd release, so that the user's data and settings are not blamed. */
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
@@ -18,7 +18,10 @@ import { getEtcdVersion } from './settings.ts';
 /** etcd logs its release at each start; "etcd --version" prints the second form. */
 const RELEASE = /"etcd-version\\?": ?\\?"(\d+\.\d+\.\d+)|\betcd Version: (\d+\.\d+\.\d+)/;
 
-/** Release that logged a line: the last one that its log names before, else the measured one, else one that the text names. */
+/**
+ * Finds the release that logged a line: the last one that the same log names before it, else the inspected member's,
+ * else one that the pasted text names. `isOwn` is false in the last case.
+ */
 function findRelease({ host, at, lastAt = at }: LogLine, evidence: Evidence, faults: readonly KnownFault[]) {
   const logged = evidence.lines.flatMap((line) => {
     const release = RELEASE.exec(line.raw)?.slice(1).find(Boolean);
@@ -32,8 +35,8 @@ function findRelease({ host, at, lastAt = at }: LogLine, evidence: Evidence, fau
   return release === undefined ? undefined : { release, isOwn: own !== undefined };
 }
 
-/** A newer release starts on such data no better. */
-const REPLACE: Remedy = {
+/** The remedy for a bug that has damaged the data: a newer release does not start on that data either. */
+const REPLACE_MEMBER: Remedy = {
   instructions: [
     t`Back up the data directory first, and do not delete anything in it.`,
     t`Upgrade the members that are still running to {better}: this prevents the bug but does not repair affected data.`,
@@ -61,23 +64,24 @@ export const detectFaultyRelease = (evidence: Evidence): Observation[] =>
       title: fault.leavesDamage
         ? t`A known bug in etcd {release} left this member’s database lagging behind its log`
         : t`etcd {release} has a known bug; your data and settings are not the cause`,
-      ...(fault.leavesDamage && { ...REPLACE }),
+      ...(fault.leavesDamage && { ...REPLACE_MEMBER }),
       text: [t`etcd ${release} has a known bug: ${fault.harm}`, quoteLine(line)],
       certainty: line.isOwn && isOwn ? 'proved' : 'likely',
       values: { release, better: findNewestPatch(release) ?? release },
     };
   });
 
-/** Releases in which a fault of their own has the same message, if it is unknown which release logged it. */
-export const listSuspects = ({ lines = [] }: Pick<RuleMatch, 'lines'>, evidence: Evidence): string[] =>
+/** Lists the releases in which a known bug logs the same message, if it is unknown which release logged it. */
+export const listSuspectReleases = ({ lines = [] }: Pick<RuleMatch, 'lines'>, evidence: Evidence): string[] =>
   lines.flatMap((line) => {
     const faults = listFaultsOf(line).filter(({ leavesDamage }) => leavesDamage !== true);
     if (faults.length === 0 || findRelease(line, evidence, faults) !== undefined) return [];
     return faults.flatMap(listFaultyReleases);
   });
 
+/** Lowers a proved match to "likely" if a known bug could have logged the same message. */
 export const doubtRelease = (observation: RuleMatch, evidence: Evidence): RuleMatch =>
-  observation.certainty === 'proved' && listSuspects(observation, evidence).length > 0
+  observation.certainty === 'proved' && listSuspectReleases(observation, evidence).length > 0
     ? { ...observation, certainty: 'likely' }
     : observation;
 
@@ -85,12 +89,14 @@ export const listReleases = (evidence: Evidence): string[] =>
   unique([...listBlamedReleases(evidence), ...evidence.members.flatMap((member) => getEtcdVersion(member) ?? [])]);
 
 /** The newest release of the same minor version, else the first one without the fault. */
-function findBetter({ affected }: MessageFault, release: string | undefined): string {
-  const [minor = '', [, mended] = [0, undefined]] =
+function findFixedRelease({ affected }: MessageFault, release: string | undefined): string {
+  const [minor = '', [, fixedPatch] = [0, undefined]] =
     Object.entries(affected).find(([each]) => release !== undefined && each === getMinorVersion(release)) ??
     Object.entries(affected).at(-1) ??
     [];
-  return findNewestPatch(`${minor}.0`) ?? (mended === undefined ? t`a later minor version` : `${minor}.${mended}`);
+  return (
+    findNewestPatch(`${minor}.0`) ?? (fixedPatch === undefined ? t`a later minor version` : `${minor}.${fixedPatch}`)
+  );
 }
 
 /** A crash prints its reason first, and the function that has the fault below. */
@@ -113,8 +119,8 @@ export const detectMessageFault = memoize((evidence: Evidence) =>
     const known = listReleases(evidence);
     const release = known.find((each) => isAffected(fault, each));
     if (release === undefined && (known.length > 0 || fault.isUnique !== true)) return [];
-    const isMended = Object.values(fault.affected).some(([, mended]) => mended !== undefined);
-    const named = release ?? (isMended ? listFaultyReleases(fault).join(', ') : undefined);
+    const isFixed = Object.values(fault.affected).some(([, fixedPatch]) => fixedPatch !== undefined);
+    const named = release ?? (isFixed ? listFaultyReleases(fault).join(', ') : undefined);
     return {
       ...(release !== undefined && {
         title: t`etcd {release} has a known bug; your data and settings are not the cause`,
@@ -124,7 +130,7 @@ export const detectMessageFault = memoize((evidence: Evidence) =>
         quoteLine(first),
       ],
       hosts: first.host === undefined ? [] : [first.host],
-      values: { release: named ?? '', better: findBetter(fault, release) },
+      values: { release: named ?? '', better: findFixedRelease(fault, release) },
       lines,
       instructions: fault.steps,
     };

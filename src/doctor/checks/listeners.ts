@@ -18,7 +18,10 @@ interface ConfiguredUrl {
   shown: string;
 }
 
-/** @param find returns the rest of the sentence, or a sentence with values */
+/**
+ * Builds a check that runs on each URL in the given flags, unless a flag has etcd's default.
+ * @param find returns a text that is appended to `shown`, or an object with the whole text
+ */
 export const forEachUrl = (
   flags: readonly string[],
   find: (configured: ConfiguredUrl, evidence: Evidence) => string | { text: string; pid?: number } | undefined,

@@ -1,4 +1,7 @@
-/** Hosts that are off, have moved or were reinstalled, and what the user can decide about them. */
+/**
+ * Finds the hosts of a cluster that are off, have moved or were reinstalled, and decides whether the rest can be
+ * repaired or needs a rescue.
+ */
 
 import { getQuorum } from '../../etcd/members.ts';
 import type { Recovery } from '../../plan/recovery.ts';
@@ -9,13 +12,18 @@ import { evaluateQuorum } from './quorum.ts';
 export const isUnanswered = ({ stage, code = '' }: DialEvidence): boolean =>
   stage === 'tcp' && NO_ANSWER_CODE.test(code);
 
-/** A name that does not resolve says nothing about its host. */
+/**
+ * Whether all dials to a member fail in that way. Failed name lookups are ignored, because they say nothing about the
+ * host.
+ */
 function failsEveryDial({ dials }: Evidence, name: string, fails: (dial: DialEvidence) => boolean): boolean {
   const own = dials.filter(({ to }) => to === name);
   return own.some(fails) && own.every((dial) => fails(dial) || dial.stage === 'dns');
 }
 
-/** SSH to a withheld host is never tried, so only its etcd ports show whether it is there. */
+/**
+ * A withheld host (one that may be stolen) is never tried over SSH, so only its etcd ports show whether it is there.
+ */
 const lacksSsh = (sshError: MemberEvidence['sshError']): boolean =>
   sshError === 'connect' || sshError === 'host-withheld';
 
@@ -34,48 +42,54 @@ export function listUndialedHosts(evidence: Evidence): string[] {
   );
 }
 
-/** Also hosts whose address refuses SSH and etcd alike: another device may have it now. */
+/**
+ * Lists the hosts that are off or could not be dialed, and those whose address refuses SSH and etcd alike: another
+ * device may have it now.
+ */
 export const listAbsentHosts = (evidence: Evidence): string[] =>
   evidence.members.flatMap(({ name, sshError }) => {
     const isClosed = failsEveryDial(evidence, name, (dial) => isRefused(dial) || isUnanswered(dial));
     return (lacksSsh(sshError) && isClosed) || listUndialedHosts(evidence).includes(name) ? name : [];
   });
 
-/** A fix leaves such a host out. */
+/** Whether a fix has to leave the member's host out. */
 export const isSkipped = ({ sshError, isReinstalled }: MemberEvidence): boolean =>
   isReinstalled === true ||
   ['connect', 'host-withheld', 'host-key-changed', 'host-key-revoked'].includes(sshError ?? '');
 
-/** Members start only with a majority, and hosts that have swapped addresses stop every run. */
+/** A repair needs a majority of the members to start, and cannot run while hosts have swapped addresses. */
 export function canRepair({ members }: Evidence): boolean {
   if (members.some(({ answersAs }) => answersAs !== undefined)) return false;
   const present = members.filter((member) => !isSkipped(member) || member.sample?.quorumRead);
   return present.length >= getQuorum(members.length) || present.length === members.length;
 }
 
-/** An unreachable host comes first: it may have the data. */
+/**
+ * Returns one problem: moved hosts, else unreachable ones, else reinstalled ones. An unreachable host comes before a
+ * reinstalled one, because it may have the data.
+ */
 export function findLostHosts(evidence: Evidence): Recovery | undefined {
   const { members, isNotSetUp } = evidence;
   if (isNotSetUp) return undefined;
-  const off = listAbsentHosts(evidence);
-  const blank = members.flatMap(({ name, isReinstalled }) => (isReinstalled ? name : []));
+  const absentHosts = listAbsentHosts(evidence);
+  const reinstalledHosts = members.flatMap(({ name, isReinstalled }) => (isReinstalled ? name : []));
   const { hasQuorum } = evaluateQuorum(evidence);
-  const describe = (problem: Recovery['problem'], hosts: string[]): Recovery => ({
-    problem,
-    hosts,
-    others: hosts.length === members.length ? 'none' : hasQuorum ? 'quorum' : 'no-quorum',
-  });
-  const found = members.flatMap(({ name, newAddress }) => (newAddress ? [[name, newAddress]] : []));
-  const moved = members.flatMap(({ name, answersAs, newAddress }) => ((answersAs ?? newAddress) ? name : []));
-  if (found.length > 0) return { ...describe('moved', [...moved, ...off]), addresses: Object.fromEntries(found) };
-  if (off.length > 0) return describe('unreachable', off);
+  const describe = (problem: Recovery['problem'], hosts: string[]): Recovery => {
+    if (hosts.length === members.length) return { problem, hosts, others: 'none' };
+    return { problem, hosts, others: hasQuorum ? 'quorum' : 'no-quorum' };
+  };
+  const newAddresses = members.flatMap(({ name, newAddress }) => (newAddress ? [[name, newAddress]] : []));
+  const movedHosts = members.flatMap(({ name, answersAs, newAddress }) => ((answersAs ?? newAddress) ? name : []));
+  if (newAddresses.length > 0)
+    return { ...describe('moved', [...movedHosts, ...absentHosts]), addresses: Object.fromEntries(newAddresses) };
+  if (absentHosts.length > 0) return describe('unreachable', absentHosts);
   // Members that are only stopped can still form a quorum, and a host that was not inspected may have the data.
   const isInspected = members.every(({ sshError }) => sshError === undefined);
-  const isDecided = hasQuorum || (isInspected && members.length - blank.length < getQuorum(members.length));
-  return blank.length > 0 && isDecided ? describe('reinstalled', blank) : undefined;
+  const isDecided = hasQuorum || (isInspected && members.length - reinstalledHosts.length < getQuorum(members.length));
+  return reinstalledHosts.length > 0 && isDecided ? describe('reinstalled', reinstalledHosts) : undefined;
 }
 
-/** A host can only join a cluster that has a quorum. */
+/** Reports former members that answer again, but only to a cluster with a quorum: they could not join any other. */
 export function findReturned(evidence: Evidence): Recovery | undefined {
   const { returnedHosts: addresses } = evidence;
   if (addresses === undefined || !evaluateQuorum(evidence).hasQuorum) return undefined;
@@ -89,16 +103,25 @@ export interface RescueDecision {
   members: string[];
 }
 
-/** Whether a cluster needs a rescue. A member that only another member's host can reach counts like any other. */
+/**
+ * Decides whether a cluster needs a rescue. A member that only another member's host can reach counts like any other.
+ *
+ * Guard: the doctor passes here, and so does `assertRescueNeeded`, before a rescue's plan and after its confirmation,
+ * also when it is resumed.
+ */
 export function decideOnRescue(evidence: Evidence): RescueDecision {
   const absent = listAbsentHosts(evidence);
-  const left = evidence.members.filter(({ name, isReinstalled }) => !isReinstalled && !absent.includes(name));
+  const remainingMembers = evidence.members.filter(
+    ({ name, isReinstalled }) => !isReinstalled && !absent.includes(name),
+  );
   const reportsHealth = (name: string) =>
     evidence.dials.some(({ to, stage, etcd }) => to === name && stage === 'ok' && etcd?.health?.healthy === true);
-  const serving = left.flatMap(({ name, sample }) => (sample?.quorumRead || reportsHealth(name) ? name : []));
+  const serving = remainingMembers.flatMap(({ name, sample }) =>
+    sample?.quorumRead || reportsHealth(name) ? name : [],
+  );
   if (serving.length > 0) return { verdict: 'has-quorum', members: serving };
-  const isEnough = left.length >= getQuorum(evidence.members.length);
-  return { verdict: isEnough ? 'may-form-quorum' : 'needed', members: left.map(({ name }) => name) };
+  const isEnough = remainingMembers.length >= getQuorum(evidence.members.length);
+  return { verdict: isEnough ? 'may-form-quorum' : 'needed', members: remainingMembers.map(({ name }) => name) };
 }
 
 /** @returns the unreachable hosts, if the others are too few for a quorum and one of them may have the data */

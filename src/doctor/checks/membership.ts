@@ -1,4 +1,7 @@
-/** Cluster membership: IDs, lists, tokens and data directories. */
+/**
+ * Compares each member's settings and data with the cluster's member list. It finds a new member that cannot join, a
+ * removed member, a split cluster, an outdated peer URL and a learner.
+ */
 
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -43,9 +46,12 @@ export const checkMembers = memoize((evidence: Evidence): Verdict[] =>
   ),
 );
 
-type Found = readonly [id: CauseId, text: string] | undefined;
+type Problem = readonly [id: CauseId, text: string] | undefined;
 
-/** etcd reads the initial-… settings only at its first start (embed.StartEtcd, isMemberInitialized). */
+/**
+ * Whether the member has no data yet. Only then does etcd read the initial-… settings (embed.StartEtcd,
+ * isMemberInitialized).
+ */
 export const isNew = (member: MemberEvidence): boolean =>
   // A member that serves had data, even if its directory is empty now.
   hasKnownSettings(member) && isInitialised(member) === false && member.sample?.healthy !== true;
@@ -55,28 +61,28 @@ export const isJoining = (member: MemberEvidence): boolean =>
 
 export const formatNames = (members: readonly MemberEvidence[]): string => members.map(({ name }) => name).join(', ');
 
-export const clusterIdOf = ({ dials }: Evidence, { name, sample }: MemberEvidence): string | undefined =>
+export const findClusterId = ({ dials }: Evidence, { name, sample }: MemberEvidence): string | undefined =>
   dials.find(({ to, etcd }) => to === name && etcd?.clusterId !== undefined)?.etcd?.clusterId ??
   (sample?.clusterId === undefined ? undefined : formatMemberId(sample.clusterId));
 
 /** What is wrong in a new member's own list: etcd checks that before it asks the others. */
 function checkInitialCluster(member: MemberEvidence, advertised: readonly string[]): string | undefined {
-  const own = getSettingValue(member, 'name');
+  const ownName = getSettingValue(member, 'name');
   const pairs = parseInitialCluster(member).map(({ name, url }) => ({ name, url: normalizeUrl(url) }));
-  if (own === '' || pairs.length === 0) return undefined;
+  if (ownName === '' || pairs.length === 0) return undefined;
   // etcd treats a space after a comma as part of the name.
-  const isBlank = getSettingValue(member, 'initial-cluster')
+  const hasLeadingSpace = getSettingValue(member, 'initial-cluster')
     .split(',')
-    .some((pair) => /^\s/.test(pair) && pair.trim().startsWith(`${own}=`));
-  const listed = pairs.flatMap(({ name, url }) => (name === own ? url : []));
-  if (listed.length === 0 || isBlank) {
-    const has = isBlank
-      ? t`", ${own}": the space counts as part of the name`
+    .some((pair) => /^\s/.test(pair) && pair.trim().startsWith(`${ownName}=`));
+  const listed = pairs.flatMap(({ name, url }) => (name === ownName ? url : []));
+  if (listed.length === 0 || hasLeadingSpace) {
+    const has = hasLeadingSpace
+      ? t`", ${ownName}": the space counts as part of the name`
       : pairs.map(({ name }) => name).join(', ');
-    return t`${member.name} has --name=${own}; --initial-cluster has ${has}.`;
+    return t`${member.name} has --name=${ownName}; --initial-cluster has ${has}.`;
   }
-  const twice = pairs.find(({ url }, index) => pairs.findIndex((each) => each.url === url) < index)?.url;
-  if (twice !== undefined) return t`${member.name}’s --initial-cluster lists ${twice} twice.`;
+  const duplicateUrl = pairs.find(({ url }, index) => pairs.findIndex((each) => each.url === url) < index)?.url;
+  if (duplicateUrl !== undefined) return t`${member.name}’s --initial-cluster lists ${duplicateUrl} twice.`;
   // etcd resolves names before it compares them; the results are not known here.
   const hasNames = [...listed, ...advertised].some((url) => !isIpAddress(parseUrl(url)?.host ?? ''));
   const comparable = (urls: readonly string[]): string =>
@@ -88,30 +94,33 @@ function checkInitialCluster(member: MemberEvidence, advertised: readonly string
   return t`${member.name} has --initial-advertise-peer-urls=${advertised.join(',')}, but --initial-cluster lists it as ${listed.join(',')}.`;
 }
 
-export function checkNewMember(member: MemberEvidence, evidence: Evidence): Found {
+export function checkNewMember(member: MemberEvidence, evidence: Evidence): Problem {
   const { name } = member;
-  const own = splitList(getSettingValue(member, 'initial-advertise-peer-urls')).map(normalizeUrl);
-  const wrong = checkInitialCluster(member, own);
-  if (wrong !== undefined) return ['initial-cluster-mismatch', wrong];
+  const advertisedUrls = splitList(getSettingValue(member, 'initial-advertise-peer-urls')).map(normalizeUrl);
+  const mismatch = checkInitialCluster(member, advertisedUrls);
+  if (mismatch !== undefined) return ['initial-cluster-mismatch', mismatch];
   const list = getMemberList(evidence);
-  if (list.length === 0 || own.length === 0) return undefined;
-  const entry = findListed(list, { ...member, peerUrl: own[0] ?? '' });
+  if (list.length === 0 || advertisedUrls.length === 0) return undefined;
+  const entry = findListed(list, { ...member, peerUrl: advertisedUrls[0] ?? '' });
   if (entry === undefined)
     return isJoining(member)
-      ? ['member-not-added', t`The member list does not include the peer URL ${own.join(', ')}: ${name} was not added.`]
+      ? [
+          'member-not-added',
+          t`The member list does not include the peer URL ${advertisedUrls.join(', ')}: ${name} was not added.`,
+        ]
       : undefined;
-  if (!entry.peerUrls.some((url) => own.includes(normalizeUrl(url))))
+  if (!entry.peerUrls.some((url) => advertisedUrls.includes(normalizeUrl(url))))
     return [
       'peer-url-not-registered',
-      t`${name} starts with the peer URL ${own.join(', ')}, but the member list shows ${entry.peerUrls.join(', ')}.`,
+      t`${name} starts with the peer URL ${advertisedUrls.join(', ')}, but the member list shows ${entry.peerUrls.join(', ')}.`,
     ];
-  const wanted = parseInitialCluster(member).length;
+  const initialCount = parseInitialCluster(member).length;
   if (isJoining(member))
-    return wanted === list.length || wanted === 0
+    return initialCount === list.length || initialCount === 0
       ? undefined
       : [
           'member-not-added',
-          t`${name}’s --initial-cluster lists ${formatCount(wanted, 'member')}, but the cluster has ${list.length}.`,
+          t`${name}’s --initial-cluster lists ${formatCount(initialCount, 'member')}, but the cluster has ${list.length}.`,
         ];
   // A member that never started has no client URLs in the list (etcdserver, isMemberBootstrapped).
   if (entry.clientUrls.length === 0) return undefined;
@@ -122,18 +131,20 @@ export function checkNewMember(member: MemberEvidence, evidence: Evidence): Foun
 }
 
 /** The member has data, but no other member lists it. */
-function checkRemoval(member: MemberEvidence, evidence: Evidence): Found {
+function checkRemoval(member: MemberEvidence, evidence: Evidence): Problem {
   const others = evidence.members.filter(
-    (each) => each !== member && each.memberList !== undefined && clusterIdOf(evidence, each) !== undefined,
+    (each) => each !== member && each.memberList !== undefined && findClusterId(evidence, each) !== undefined,
   );
-  const own = clusterIdOf(evidence, member);
+  const own = findClusterId(evidence, member);
   if (isInitialised(member) !== true || others.length === 0) return undefined;
   // A member of another cluster was never in that list: its cluster ID or its initial members show that.
-  if (own !== undefined && others.every((each) => clusterIdOf(evidence, each) !== own)) return undefined;
+  if (own !== undefined && others.every((each) => findClusterId(evidence, each) !== own)) return undefined;
   const entries = others.flatMap(({ memberList = [] }) => memberList);
-  const begunWith = parseInitialCluster(member).map(({ url }) => normalizeUrl(url));
-  const isOther = !entries.some(({ peerUrls }) => peerUrls.some((url) => begunWith.includes(normalizeUrl(url))));
-  if ((begunWith.length > 0 && isOther) || findListed(entries, member) !== undefined) return undefined;
+  const initialUrls = parseInitialCluster(member).map(({ url }) => normalizeUrl(url));
+  const sharesNoMember = !entries.some(({ peerUrls }) =>
+    peerUrls.some((url) => initialUrls.includes(normalizeUrl(url))),
+  );
+  if ((initialUrls.length > 0 && sharesNoMember) || findListed(entries, member) !== undefined) return undefined;
   return [
     'member-removed',
     t`${member.name} has member data in ${member.dataDir?.path}, but is not in ${others[0]?.name}’s member list.`,
@@ -144,28 +155,28 @@ function checkRemoval(member: MemberEvidence, evidence: Evidence): Found {
  * A member leads a cluster of its own and dropped the others, which still count on it. Members that dial one started with
  * --force-new-cluster are told that they were removed, and stop.
  */
-function checkSplit(member: MemberEvidence, { members }: Evidence): Found {
+function checkSplit(member: MemberEvidence, { members }: Evidence): Problem {
   const { name, sample, memberList } = member;
   if (sample?.healthy !== true || memberList === undefined) return undefined;
   const flag = isFlagOn(member, 'force-new-cluster') ? findSetting(member, 'force-new-cluster') : undefined;
   // Both are healthy and have the same cluster ID. Data of another cluster is another cause.
   const isSame = ({ sample: other }: MemberEvidence) => other?.healthy === true && other.clusterId === sample.clusterId;
-  const forgotten = members.filter(
+  const droppedMembers = members.filter(
     (other) =>
       other !== member &&
       findListed(memberList, other) === undefined &&
       (flag !== undefined || (isSame(other) && findListed(other.memberList ?? [], member) !== undefined)),
   );
-  if (forgotten.length === 0) return undefined;
+  if (droppedMembers.length === 0) return undefined;
   const why = flag ? t`: it was started with ${formatSetting(flag)}` : t`, where it is still listed as a member`;
   return [
     'cluster-split',
-    t`${name} is leading its own cluster (${memberList.map((each) => each.name).join(', ')}) without ${formatNames(forgotten)}${why}.`,
+    t`${name} is leading its own cluster (${memberList.map((each) => each.name).join(', ')}) without ${formatNames(droppedMembers)}${why}.`,
   ];
 }
 
 /** A member moved without updating the cluster: the member list keeps the old peer URL, whatever its settings are now. */
-function checkPeerUrl(member: MemberEvidence, evidence: Evidence): Found {
+function checkPeerUrl(member: MemberEvidence, evidence: Evidence): Problem {
   const { name, addresses, container } = member;
   // A new address has a check of its own.
   if (listMovedMembers(evidence).some((each) => each.member === member)) return undefined;
@@ -178,13 +189,13 @@ function checkPeerUrl(member: MemberEvidence, evidence: Evidence): Found {
   if (!isHealthy || isInitialised(member) !== true || listening.length === 0 || container?.network) return undefined;
   const isOwn = (host: string): boolean =>
     addresses.length === 0 || isLoopback(host) || addresses.some((each) => normalizeIp(each) === host);
-  const isThere = listed.some(
+  const isReachableAsListed = listed.some(
     ({ url, host, port }) =>
       !isIpAddress(host) ||
       advertised.includes(normalizeUrl(url)) ||
       listening.some((each) => each.port === port && isReachableAt(each.host, host) && isOwn(host)),
   );
-  if (isThere || listed.length === 0) return undefined;
+  if (isReachableAsListed || listed.length === 0) return undefined;
   return [
     'peer-url-not-registered',
     t`The member list shows ${listed.map(({ url }) => url).join(', ')} for ${name}, but it now listens on ${listening.map(({ url }) => url).join(', ')}.`,
@@ -192,9 +203,9 @@ function checkPeerUrl(member: MemberEvidence, evidence: Evidence): Found {
 }
 
 /** A learner is a problem only if it is the only endpoint: next to voting members clients use those. */
-function checkLearner({ name, sample }: MemberEvidence, { source, members }: Evidence): Found {
-  const alone = source === 'endpoints' && members.every((each) => each.sample?.isLearner === true);
-  if (sample?.isLearner !== true || !(alone || !sample.healthy)) return undefined;
+function checkLearner({ name, sample }: MemberEvidence, { source, members }: Evidence): Problem {
+  const hasOnlyLearners = source === 'endpoints' && members.every((each) => each.sample?.isLearner === true);
+  if (sample?.isLearner !== true || !(hasOnlyLearners || !sample.healthy)) return undefined;
   const text = t`${name} is a learner: it rejects linearizable reads and writes until it is promoted.`;
-  return ['learner', alone ? t`${text} The endpoints include no other member.` : text];
+  return ['learner', hasOnlyLearners ? t`${text} The endpoints include no other member.` : text];
 }

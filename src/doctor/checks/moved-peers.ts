@@ -23,10 +23,10 @@ export interface MovedPeer {
   member: MemberEvidence;
   /** Hexadecimal. */
   id: string;
-  /** What the cluster has. */
+  /** The peer URLs in the cluster's member list. */
   oldUrls: UrlParts[];
   newUrls: UrlParts[];
-  /** No member gave its list, so it is taken from their logs. */
+  /** No member returned the member list, so the old URLs come from the members' logs. */
   isLogged: boolean;
 }
 
@@ -85,7 +85,7 @@ function findLoggedEntry(member: MemberEvidence, { members }: Evidence): Entry |
   const listAt = (fits: (host: string) => boolean) =>
     logged.filter(({ peerUrls }) => peerUrls.some((url) => fits(parseUrl(url)?.host ?? '')));
   if (leaf === undefined || listAt((host) => hasAddress(member, host)).length > 0) return undefined;
-  // With its new address, it may be a certificate for all members.
+  // A certificate that also covers the new address may be shared by all members, so it identifies none.
   if (listConfiguredPeerUrls(member).some(({ host }) => isValidForHost(leaf, host))) return undefined;
   const former = listAt((host) => isValidForHost(leaf, host) && !members.some((each) => hasAddress(each, host)));
   const [id, ...others] = unique(former.map((each) => each.id));
@@ -93,6 +93,6 @@ function findLoggedEntry(member: MemberEvidence, { members }: Evidence): Entry |
   return { id, peerUrls: unique(logged.flatMap((each) => (each.id === id ? each.peerUrls : []))), isLogged: true };
 }
 
-/** No response is to be expected from there. */
+/** Whether a URL is one that a member has moved away from, so that no response is expected. */
 export const isFormerPeerUrl = (evidence: Evidence, url: string): boolean =>
   listMovedMembers(evidence).some(({ oldUrls }) => oldUrls.some((old) => normalizeUrl(old.url) === normalizeUrl(url)));

@@ -1,4 +1,10 @@
-/** Applies the check of the next start to an inspected member. */
+/**
+ * Predicts what the next start of an inspected member would change or break, by comparing its files with its running
+ * process and its data. The rules are in etcd/next-start/compare.ts; this file gives them the doctor's evidence.
+ *
+ * Guard: a repair, its undo and printed start commands pass here. So they respect the problems that stop a start, and
+ * start no member whose data disk is missing.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -16,7 +22,7 @@ import { describeService } from '../fix/service.ts';
 import { getMemberList, getSettingUrls, isReachableAt } from '../queries.ts';
 import { findMissingDisks } from './data-disk.ts';
 
-/** The problems with which no run may start the member. */
+/** Lists the problems that forbid starting the member. */
 export const listStartProblems = (evidence: Evidence, member: MemberEvidence): StartProblem[] =>
   checkNextStart(evidence, member).filter(isStop);
 
@@ -28,21 +34,29 @@ export function checkNextStart(evidence: Evidence, member: MemberEvidence): Star
   if (nextStart === undefined) return [];
   const { next, copies = [], running } = nextStart;
   const version = process?.version ?? sample?.version;
-  const others = process ? [] : evidence.members.map((each) => ({ version: each.process?.version }));
+  const runningVersions = process ? [] : evidence.members.map((each) => ({ version: each.process?.version }));
+  // `planned` holds what a stopped member is compared with: the other members' versions, and its last logged start.
   const expectations = {
     running: running && { ...running, ...(running.settings ? {} : observeSettings(evidence, member)), version },
-    planned: [...others, ...(process ? [] : readLastStart(evidence, member))],
+    planned: [...runningVersions, ...(process ? [] : readLastStart(evidence, member))],
     data: describeData(evidence, member),
     isAlone: isAlone(evidence),
   };
   return sortProblems([next, ...copies].flatMap((each) => findStartProblems(each, expectations)));
 }
 
-/** What forbids a printed start. A setting that etcd refuses does not, since that is what a printed fix corrects. */
+/**
+ * Returns the text of the first problem that forbids printing a start command. A setting that etcd refuses does not
+ * count, because the printed fix corrects it.
+ */
 export const findHarm = (problems: readonly StartProblem[]): string | undefined =>
   problems.find((each) => each.isOfUser || (isStop(each) && each.kind !== 'refused'))?.text;
 
-/** @returns a further sentence, or '' if an edit of the named file is all that it takes */
+/**
+ * Advises on a problem that editing a file does not solve: a variable that systemd sets, or a setting that only the
+ * running process has.
+ * @returns '' if an edit of the named file is enough
+ */
 export function adviseOnStart(
   { variable, isOnlyRunning }: StartProblem,
   member: MemberEvidence,
@@ -59,7 +73,7 @@ export function adviseOnStart(
   return t`Make sure that nothing on ${name} sets it anymore. Only then, run "${command}" there.`;
 }
 
-/** A reboot does the same as a restart, so the report names the worst problem of each running member. */
+/** Warns of each member's worst start problem, because a reboot would start it that way too. */
 export const warnOfNextStarts = (evidence: Evidence): string[] =>
   evidence.members.flatMap((member) => {
     const first = checkNextStart(evidence, member).find(({ kind }) => kind !== 'unknown');
@@ -74,7 +88,10 @@ export const warnOfNextStarts = (evidence: Evidence): string[] =>
 export const isAlone = (evidence: Evidence): boolean =>
   evidence.members.length === 1 && listKnownMembers(evidence).length === 1;
 
-/** Without a client certificate, the peer ports, the data or the logs may still list them. */
+/**
+ * Returns the first member list that is known. Without a client certificate, it may come from a peer port, the data or
+ * the logs.
+ */
 function listKnownMembers(evidence: Evidence): readonly unknown[] {
   const lists = [
     getMemberList(evidence),
@@ -85,6 +102,11 @@ function listKnownMembers(evidence: Evidence): readonly unknown[] {
   return lists.find(({ length }) => length > 0) ?? [];
 }
 
+/**
+ * Says what is wrong with the member's data: its disk is unmounted, it was replaced under the running etcd, or it is
+ * lost.
+ * @returns undefined if nothing is, or if the data was not checked
+ */
 export function describeData(evidence: Evidence, member: MemberEvidence): Expectations['data'] {
   const { dataDir } = member;
   if (dataDir === undefined) return undefined;
@@ -96,7 +118,10 @@ export function describeData(evidence: Evidence, member: MemberEvidence): Expect
   return isNotInUse || hasJoined ? { state: 'lost', path } : undefined;
 }
 
-/** What a member shows of its settings, if its configuration file has changed since it read it. */
+/**
+ * Infers a running member's settings from its behavior. This is needed if its configuration file has changed since it
+ * read it.
+ */
 function observeSettings(evidence: Evidence, member: MemberEvidence): ExpectedStart {
   const { sample, process, facts } = member;
   const listed = getMemberList(evidence).find(({ id }) => id === sample?.memberId);

@@ -6,13 +6,14 @@ import type { OtherMember } from '../member-answers.ts';
 import { findMembership } from '../membership.ts';
 
 /**
- * If no member answers, the inspected one has a fault of its own, and its data may be outdated. A learner, or a member
- * that wants a login, answers without giving its list.
+ * Whether the member list can be trusted to be current. If no inspected member answers, the list may come from outdated
+ * data. A learner, or a member that requires authentication, counts as answering although it returns no list.
  */
 const isListCurrent = (evidence: Evidence): boolean =>
   findMembership(evidence).source === 'answer' ||
   evidence.members.some(({ hostAnswers, sample }) => hostAnswers ?? (sample && sample.failedAt === undefined));
 
+/** Builds a check that reports the members without a login that are in the given state. */
 export const checkOtherMembers =
   (wanted: OtherMember['state']): Check =>
   (evidence) =>

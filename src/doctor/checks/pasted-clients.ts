@@ -1,7 +1,11 @@
-/** What a pasted text shows about a client: its files, its settings and the answers that it got. */
+/**
+ * Finds a client's faults in a pasted text: results that change between runs, Kubernetes' CA instead of etcd's, and an
+ * etcdctl that uses the v2 API.
+ */
 
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
+import { anyOf } from '../any-of.ts';
 import type { CauseId } from '../causes/ids.ts';
 import type { Remedy, Verdict } from '../causes/types.ts';
 import { quoteLine } from '../engine/patterns.ts';
@@ -15,7 +19,7 @@ type Outcome = NonNullable<Printed['outcome']>;
 
 const ASK_EACH = t`Run the same command against each member, one endpoint at a time, to find the one that differs.`;
 
-const CASES: Readonly<Record<Exclude<Outcome, 'answered'>, { id: CauseId; title: string } & Remedy>> = {
+const CAUSE_BY_OUTCOME: Readonly<Record<Exclude<Outcome, 'answered'>, { id: CauseId; title: string } & Remedy>> = {
   denied: {
     id: 'auth-permission-denied',
     title: t`Members disagree on users and permissions: the same request is denied intermittently`,
@@ -43,11 +47,11 @@ const CASES: Readonly<Record<Exclude<Outcome, 'answered'>, { id: CauseId; title:
   },
 };
 
-/** A single change may be a repair or a new fault. */
+/** Whether the outcome changes more than once. A single change may be a repair or a new fault. */
 const changesBack = (outcomes: readonly Outcome[]): boolean =>
   outcomes.filter((each, index) => index > 0 && each !== outcomes[index - 1]).length > 1;
 
-/** One command that is run again and again, and ends differently: it asks another member each time. */
+/** Detects a repeated command whose outcome keeps changing, which shows that it reaches another member each time. */
 function detectChangingAnswers({ printed = [], lines }: Evidence): Verdict | [] {
   const asked = printed.filter(({ outcome }) => outcome !== undefined);
   const groups = groupBy(asked, ({ command, host = '' }) => `${host} ${command}`);
@@ -55,12 +59,12 @@ function detectChangingAnswers({ printed = [], lines }: Evidence): Verdict | [] 
     const outcomes = runs.flatMap(({ outcome }) => outcome ?? []);
     const other = outcomes.find((each) => each !== 'answered');
     if (other === undefined || !outcomes.includes('answered') || !changesBack(outcomes)) continue;
-    const found = CASES[other];
+    const found = CAUSE_BY_OUTCOME[other];
     const command = runs[0]?.command ?? '';
-    const good = outcomes.filter((each) => each === 'answered').length;
+    const answeredCount = outcomes.filter((each) => each === 'answered').length;
     return {
       ...found,
-      text: [t`"${command}" got a response in ${good} of ${outcomes.length} runs.`],
+      text: [t`"${command}" got a response in ${answeredCount} of ${outcomes.length} runs.`],
       lines: lines.filter(({ raw }) => /denied|credentials|^Error\b/i.test(raw)),
     };
   }
@@ -68,7 +72,7 @@ function detectChangingAnswers({ printed = [], lines }: Evidence): Verdict | [] 
 }
 
 /** The path of Kubernetes' CA, and that of etcd's CA in the same installation. */
-const FOREIGN: readonly (readonly [given: RegExp, own: (folder: string) => string])[] = [
+const KUBERNETES_CAS: readonly (readonly [given: RegExp, own: (folder: string) => string])[] = [
   [/(?<folder>\/\S*\/kubernetes\/pki)\/ca\.(?:crt|pem)/, (folder) => `${folder}/etcd/ca.crt`],
   [/(?<folder>\/var\/lib\/minikube\/certs)\/ca\.crt/, (folder) => `${folder}/etcd/ca.crt`],
   [
@@ -79,19 +83,21 @@ const FOREIGN: readonly (readonly [given: RegExp, own: (folder: string) => strin
 ];
 const GIVES_CA =
   /(?:--(?:etcd-)?ca-?(?:cert|file)|ETCDCTL_CA(?:CERT|_FILE)|\bcacert|etcd_?ca\w*)["']?[= :]+["']?(?<path>\/\S+)/i;
-const UNKNOWN = /certificate signed by unknown authority|unable to get local issuer|certificate verify failed/;
+const UNKNOWN_AUTHORITY =
+  /certificate signed by unknown authority|unable to get local issuer|certificate verify failed/;
 
 /** The client was given the CA of the Kubernetes API instead of etcd's. */
 function detectForeignCa({ source, lines }: Evidence): Verdict | [] {
   const refused = lines.filter(
-    ({ raw, side, program }) => program !== 'etcd' && side !== 'acceptor' && UNKNOWN.test(raw) && !/:6443\b/.test(raw),
+    ({ raw, side, program }) =>
+      program !== 'etcd' && side !== 'acceptor' && UNKNOWN_AUTHORITY.test(raw) && !/:6443\b/.test(raw),
   );
   const given = lines.flatMap((line) => {
     const path = line.isProse === true ? undefined : GIVES_CA.exec(line.raw)?.groups?.path?.replace(/["',]+$/, '');
     return path === undefined ? [] : { line, path };
   });
   for (const { line, path } of given)
-    for (const [pattern, own] of FOREIGN) {
+    for (const [pattern, own] of KUBERNETES_CAS) {
       const folder = pattern.exec(path)?.groups?.folder;
       if (folder === undefined || refused.length === 0 || source !== 'lines') continue;
       return {
@@ -111,24 +117,28 @@ function detectForeignCa({ source, lines }: Evidence): Verdict | [] {
 }
 
 /** Only etcdctl with API v2 prints these. */
-const REFUSED =
-  /(?:client: etcd cluster is unavailable or misconfigured|cluster may be unhealthy|error #\d+: |failed to check the health of member).*?(?<unknown>x509: certificate signed by unknown authority(?! \(p))|(?:client: etcd cluster|error #\d+: |failed to check the health of member).*?(?<refused>remote error: tls: (?:bad certificate|certificate required))/;
-const CA = /--ca-file\b|ETCDCTL_CA_FILE=/;
-const CERTIFICATE = /--cert-file\b|ETCDCTL_CERT_FILE=/;
+const V2_TLS_ERROR = anyOf([
+  // The client does not trust the server.
+  /(?:client: etcd cluster is unavailable or misconfigured|cluster may be unhealthy|error #\d+: |failed to check the health of member).*?(?<unknown>x509: certificate signed by unknown authority(?! \(p))/,
+  // The server rejects the client.
+  /(?:client: etcd cluster|error #\d+: |failed to check the health of member).*?(?<refused>remote error: tls: (?:bad certificate|certificate required))/,
+]);
+const V2_CA_FLAG = /--ca-file\b|ETCDCTL_CA_FILE=/;
+const V2_CERTIFICATE_FLAG = /--cert-file\b|ETCDCTL_CERT_FILE=/;
 /** Flags of API v3, which that etcdctl ignores. */
-const TODAYS = /--cacert\b|ETCDCTL_CACERT=|ETCDCTL_CERT=/;
+const V3_FLAGS = /--cacert\b|ETCDCTL_CACERT=|ETCDCTL_CERT=/;
 
 /** etcdctl with API v2 has different flags and variables for its TLS files. */
 function detectOldEtcdctl({ source, lines }: Evidence): Verdict | [] {
   const find = (kind: 'unknown' | 'refused'): LogLine[] =>
-    lines.filter(({ raw, program }) => program !== 'etcd' && REFUSED.exec(raw)?.groups?.[kind] !== undefined);
+    lines.filter(({ raw, program }) => program !== 'etcd' && V2_TLS_ERROR.exec(raw)?.groups?.[kind] !== undefined);
   const typed = lines.filter(({ isProse }) => isProse !== true);
   const has = (pattern: RegExp): boolean => typed.some(({ raw }) => pattern.test(raw));
-  const [id, refused, isGiven] = has(CA)
-    ? (['client-without-certificate', find('refused'), has(CERTIFICATE)] as const)
+  const [id, refused, isGiven] = has(V2_CA_FLAG)
+    ? (['client-without-certificate', find('refused'), has(V2_CERTIFICATE_FLAG)] as const)
     : (['client-without-ca', find('unknown'), false] as const);
   if (source !== 'lines' || refused.length === 0 || isGiven) return [];
-  const isOfToday = has(TODAYS);
+  const hasV3Flags = has(V3_FLAGS);
   return {
     id,
     title:
@@ -136,7 +146,7 @@ function detectOldEtcdctl({ source, lines }: Evidence): Verdict | [] {
         ? t`etcdctl was run without the cluster’s CA`
         : t`etcdctl was run without a certificate, but etcd requires one`,
     text: [
-      ...(isOfToday ? [t`This etcdctl uses the v2 API and ignores --cacert and ETCDCTL_CACERT.`] : []),
+      ...(hasV3Flags ? [t`This etcdctl uses the v2 API and ignores --cacert and ETCDCTL_CACERT.`] : []),
       ...refused.slice(0, 2).map(quoteLine),
     ],
     // Without the command it may have been given the file, but a wrong one.

@@ -1,4 +1,7 @@
-/** Compares the certificates in a pasted text, and the settings that they were issued from, with the errors in it. */
+/**
+ * Explains a vague TLS error in a pasted text by the certificates that the same text shows: openssl's output, or the
+ * settings of the tool that issued them ("planned" certificates).
+ */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -39,10 +42,10 @@ export const allowsUsage = ({ usages = [] }: PrintedCertificate, usage: string):
   usages.length === 0 || usages.includes(usage) || usages.includes('anyExtendedKeyUsage');
 
 /** One end refused the other's certificate, and the line does not say why. */
-const VAGUE =
+const VAGUE_REFUSAL =
   /remote error: tls: (?:bad certificate|unknown certificate)|certificate verify failed$|^(?:EOF|context deadline exceeded)$/;
 export const listVagueRefusals = ({ lines }: Evidence): LogLine[] =>
-  lines.some(({ error }) => error.startsWith('x509: ')) ? [] : lines.filter(({ error }) => VAGUE.test(error));
+  lines.some(({ error }) => error.startsWith('x509: ')) ? [] : lines.filter(({ error }) => VAGUE_REFUSAL.test(error));
 
 /** @param port whose certificates are meant: those that clients see, or those that members show each other */
 export const detectPrintedNameMissing =
@@ -53,11 +56,11 @@ export const detectPrintedNameMissing =
     const refused = listVagueRefusals(evidence).filter(
       (line) => line.side === 'dialler' && (line.port === 'peer') === (port === 'peer'),
     );
-    const dialled = refused.flatMap(({ remote = '' }) => (remote === '' || isLoopback(remote) ? [] : remote));
-    const [first] = dialled;
+    const dialedHosts = refused.flatMap(({ remote = '' }) => (remote === '' || isLoopback(remote) ? [] : remote));
+    const [first] = dialedHosts;
     // With several certificates it is open which one was presented.
     if (leaf === undefined || names === undefined || others.length > 0 || first === undefined) return [];
-    if (dialled.some((host) => isValidForHost(names, host))) return [];
+    if (dialedHosts.some((host) => isValidForHost(names, host))) return [];
     const has = [...names.dnsNames, ...names.ipAddresses];
     return [
       {
@@ -72,7 +75,7 @@ export const detectPrintedNameMissing =
     ];
   };
 
-const BAD = /remote error: tls: (?:bad certificate|unknown certificate$)/;
+const BAD_CERTIFICATE = /remote error: tls: (?:bad certificate|unknown certificate$)/;
 const OF_PEERS = /(?<!reset by )\bpeers?\b|^prober |rafthttp/i;
 const TIMED_OUT = /deadline exceeded|is unhealthy/;
 
@@ -95,17 +98,22 @@ const ADD_NAME: Readonly<Record<Tool, string>> = {
 const listRefusals = ({ source, lines }: Evidence): LogLine[] =>
   source !== 'lines' || lines.some(({ raw, isProse }) => isProse !== true && /\bx509: /.test(raw))
     ? []
-    : lines.filter(({ raw }) => BAD.test(raw));
+    : lines.filter(({ raw }) => BAD_CERTIFICATE.test(raw));
 
 const isForClients = ({ name }: PlannedCertificate): boolean => /client/i.test(name) && !/server|peer/i.test(name);
 
 /** The certificate that members use for a purpose: the one that is named after it, else any that is not for clients alone. */
-function findUsed(planned: readonly PlannedCertificate[], purpose: RegExp): PlannedCertificate | undefined {
+function findCertificateFor(planned: readonly PlannedCertificate[], purpose: RegExp): PlannedCertificate | undefined {
   const withUsages = planned.filter(({ usages }) => usages !== undefined);
   return withUsages.find(({ name }) => purpose.test(name)) ?? withUsages.find((each) => !isForClients(each));
 }
 
-const withoutUsage = (id: CauseId, used: PlannedCertificate, usage: string, lines: readonly LogLine[]): Verdict => ({
+const reportMissingUsage = (
+  id: CauseId,
+  used: PlannedCertificate,
+  usage: string,
+  lines: readonly LogLine[],
+): Verdict => ({
   id,
   title:
     id === 'server-without-client-auth'
@@ -126,21 +134,20 @@ const withoutUsage = (id: CauseId, used: PlannedCertificate, usage: string, line
 function checkUsages(planned: readonly PlannedCertificate[], refused: readonly LogLine[]): Verdict[] {
   // A rejection logged by the accepting side is about its server certificate; one by the dialing side, about its client
   // certificate.
-  const [asServer, asClient] = [true, false].map((isServer) =>
-    refused.filter(({ side }) => (side === 'acceptor') === isServer),
-  );
-  const ofPeers = (asClient ?? []).filter(({ port, message }) => port === 'peer' || OF_PEERS.test(message));
-  const others = (asClient ?? []).filter((line) => !ofPeers.includes(line) && line.program !== 'etcdctl');
+  const asServer = refused.filter(({ side }) => side === 'acceptor');
+  const asClient = refused.filter(({ side }) => side !== 'acceptor');
+  const ofPeers = asClient.filter(({ port, message }) => port === 'peer' || OF_PEERS.test(message));
+  const others = asClient.filter((line) => !ofPeers.includes(line) && line.program !== 'etcdctl');
   const lacks = (used: PlannedCertificate | undefined, usage: string): used is PlannedCertificate =>
     used?.usages !== undefined && !used.usages.includes(usage);
-  const [peer, server] = [findUsed(planned, /peer|member/i), findUsed(planned, /server/i)];
+  const [peer, server] = [findCertificateFor(planned, /peer|member/i), findCertificateFor(planned, /server/i)];
   if (ofPeers.length > 0 && lacks(peer, 'clientAuth'))
-    return [withoutUsage('peer-without-client-auth', peer, 'client auth', asClient ?? [])];
+    return [reportMissingUsage('peer-without-client-auth', peer, 'client auth', asClient)];
   if (others.length > 0 && lacks(server, 'clientAuth'))
-    return [withoutUsage('server-without-client-auth', server, 'client auth', others)];
+    return [reportMissingUsage('server-without-client-auth', server, 'client auth', others)];
   const [only, ...more] = planned.filter(({ usages }) => usages !== undefined);
-  return asServer !== undefined && asServer.length > 0 && more.length === 0 && lacks(only, 'serverAuth')
-    ? [withoutUsage('peer-without-client-auth', only, 'server auth', asServer)]
+  return asServer.length > 0 && more.length === 0 && lacks(only, 'serverAuth')
+    ? [reportMissingUsage('peer-without-client-auth', only, 'server auth', asServer)]
     : [];
 }
 
@@ -148,7 +155,7 @@ const ADDRESS = /(?<![\w.:/-])\d{1,3}(?:\.\d{1,3}){3}(?!\.?\w|\/\d)/g;
 const OF_MEMBER = /\b(?:node|member|server|host|machine|etcd)s?\b/i;
 
 /** Hosts that are dialed as members: in URLs of etcd's ports, and in sentences about members. */
-function listMembers({ lines }: Evidence): string[] {
+function listMemberHosts({ lines }: Evidence): string[] {
   const hosts = lines.flatMap(({ raw, isProse }) => [
     ...[...raw.matchAll(/https:\/\/([\w.-]+):23(?:79|80)\b/g)].map(([, host = '']) => host),
     ...(isProse === true && OF_MEMBER.test(raw) ? (raw.match(ADDRESS) ?? []) : []),
@@ -157,36 +164,34 @@ function listMembers({ lines }: Evidence): string[] {
 }
 
 function checkNames(planned: readonly PlannedCertificate[], evidence: Evidence): Verdict | [] {
-  const named = planned.filter((each) => each.names !== undefined && !isForClients(each));
+  const certificatesWithNames = planned.filter((each) => each.names !== undefined && !isForClients(each));
   const refused = listRefusals(evidence).filter(({ side, message }) => side === 'acceptor' || OF_PEERS.test(message));
   const timedOut = evidence.lines.filter(({ raw, program }) => program === 'etcdctl' && TIMED_OUT.test(raw));
   const hasReason = evidence.lines.some(({ error }) => /\b(?:x509|tls): |refused|no such host/.test(error));
-  const lines = refused.length > 0 ? refused : hasReason ? [] : timedOut;
-  const [first] = named;
+  const lines = refused.length > 0 || hasReason ? refused : timedOut;
+  const [first] = certificatesWithNames;
   if (first === undefined || lines.length === 0) return [];
-  const isNamed = (host: string): boolean => named.some(({ names }) => names && isValidForHost(names, host));
-  const members = listMembers(evidence);
+  const isNamed = (host: string): boolean =>
+    certificatesWithNames.some(({ names }) => names && isValidForHost(names, host));
+  const members = listMemberHosts(evidence);
   const missing = members.filter((host) => !isNamed(host));
-  const isEmpty = named.every(({ names }) => names && names.dnsNames.length + names.ipAddresses.length === 0);
-  // Names alone may be those of other hosts, which have certificates of their own.
+  const hasNoSans = certificatesWithNames.every(
+    ({ names }) => names && names.dnsNames.length + names.ipAddresses.length === 0,
+  );
+  // A certificate with one address may be for one host, and the others may have their own.
   const isOfSeveral = (first.names?.ipAddresses ?? []).filter((each) => !isLoopback(each)).length > 1;
-  const [name] = isEmpty
-    ? [members.length > 0 ? formatList(members) : '']
-    : isOfSeveral
-      ? missing.filter(isIpAddress)
-      : [];
+  let name: string | undefined;
+  if (hasNoSans) name = members.length > 0 ? formatList(members) : '';
+  else if (isOfSeveral) name = missing.find(isIpAddress);
   if (name === undefined) return [];
+  const missingNameId = refused.some(({ port }) => port !== 'client') ? 'peer-san-missing' : 'server-san-missing';
   return {
-    id: isEmpty
-      ? 'certificate-without-san'
-      : refused.some(({ port }) => port !== 'client')
-        ? 'peer-san-missing'
-        : 'server-san-missing',
-    title: isEmpty
+    id: hasNoSans ? 'certificate-without-san' : missingNameId,
+    title: hasNoSans
       ? t`The certificate has no names or addresses, so no client accepts it`
       : t`The certificate was issued for other addresses, not for {name}`,
     text: [
-      isEmpty
+      hasNoSans
         ? t`The configuration for ${first.name} sets no subject alternative names.`
         : t`${first.name} was issued for ${formatList([...(first.names?.dnsNames ?? []), ...(first.names?.ipAddresses ?? [])])}.`,
       ...lines.slice(0, 2).map(quoteLine),
@@ -194,7 +199,7 @@ function checkNames(planned: readonly PlannedCertificate[], evidence: Evidence):
     lines,
     values: { profile: first.name, ...(name !== '' && { name }) },
     instructions: [
-      isEmpty && first.tool === 'openssl'
+      hasNoSans && first.tool === 'openssl'
         ? t`Sign the CSR again, and also pass the file that lists the names: "openssl x509 -req" ignores the names in the CSR and needs -extfile and -extensions (or -copy_extensions copy, in openssl 3 and later).`
         : ADD_NAME[first.tool],
       t`Install the certificate on the member. etcd reloads it on the next connection.`,

@@ -1,4 +1,10 @@
-/** The guard of every start command that the doctor prints for an inspected member. Nothing checks the member after such a start. */
+/**
+ * Decides whether the doctor may print a command that starts an inspected member. Nothing checks the member after the
+ * user runs it.
+ *
+ * Guard: a printed start keeps the member's data directory, account and etcd version. Every printed Compose command and
+ * start by hand passes `findStartDoubt`, and so do the catalog's restarts, through fix/withhold-starts.ts.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -8,7 +14,10 @@ import type { Evidence, MemberEvidence } from '../evidence.ts';
 import { getSettingValue } from '../queries.ts';
 import { checkNextStart, describeData, findHarm, isAlone } from './next-start.ts';
 
-/** `service`: by its unit, or in the container that it has. `recreation`: in a new container. */
+/**
+ * How the command starts etcd. `service`: by its unit, or in its existing container. `recreation`: in a new container.
+ * `by-hand`: in a shell.
+ */
 type StartKind = 'service' | 'recreation' | 'by-hand';
 
 /** @returns why the command must not be printed; undefined if etcd keeps its data directory, account and version */
@@ -22,10 +31,14 @@ type Check = (evidence: Evidence, member: MemberEvidence) => string | undefined;
 interface Comparison {
   present: StartState;
   next: StartState;
-  /** What decides the next start. */
+  /** The files or the program that decide the next start, for messages. */
   from: string;
 }
 
+/**
+ * Applies the general check of a next start to two known states.
+ * @returns why the start would do harm, if it would
+ */
 function compareStarts(evidence: Evidence, member: MemberEvidence, { present, next, from }: Comparison) {
   const start = {
     settings: Object.entries(next.settings).map(([flag, value]) => ({ flag, value, from, kind: 'flag' as const })),
@@ -51,13 +64,14 @@ const checkRecreation: Check = (evidence, member) => {
 
   // A new container starts without the files that the previous one wrote outside its mounts.
   const isMounted = container?.mounts?.some(({ hostPath }) => `${dataDir.path}/`.startsWith(`${hostPath}/`));
-  const isInside = !isMounted || present.settings['wal-dir']?.startsWith('container:');
-  if (isInside && (dataDir.hasWal || hasOwnLog || process !== undefined))
+  const isDataInContainer = !isMounted || present.settings['wal-dir']?.startsWith('container:');
+  if (isDataInContainer && (dataDir.hasWal || hasOwnLog || process !== undefined))
     return t`A new container would delete etcd’s data, which is not in a volume. Move the data to one first.`;
+  // Another image is safe only if both versions are known, so that they can be compared below.
   if (!image.isSame && (present.version === undefined || next.version === undefined))
     return t`${image.name} may now be another etcd version, and an upgrade cannot be undone. To keep the version, tag the present image ${image.presentId} as etcd:current, and use that in the service without a pull_policy.`;
   const harm = compareStarts(evidence, member, { present, next, from: files.join(', ') });
-  // The data may be where only the image's entry point knows.
+  // No data was found, but the image's entry point may keep it in a mount that the settings do not name.
   if (harm === undefined && !dataDir.hasWal && movedMount !== undefined)
     return t`A new container would not mount ${movedMount}, which may hold etcd’s data.`;
   return harm;
@@ -66,23 +80,23 @@ const checkRecreation: Check = (evidence, member) => {
 const checkManualStart: Check = (evidence, member) => {
   const { manualStart, dataDir, process } = member;
   const { program = 'etcd', user, version, directory, isDirectoryAssumed } = manualStart ?? {};
-  const relative = ['data-dir', 'wal-dir']
+  const relativePath = ['data-dir', 'wal-dir']
     .map((flag) => getSettingValue(member, flag))
     .find((path) => /^[^/]/.test(path));
-  if (relative !== undefined && (directory === undefined || (isDirectoryAssumed && !dataDir?.hasWal)))
-    return t`Its data directory ${relative} is relative, so etcd would start empty in another folder. Paste the command again below a line "cd FOLDER".`;
+  if (relativePath !== undefined && (directory === undefined || (isDirectoryAssumed && !dataDir?.hasWal)))
+    return t`Its data directory ${relativePath} is relative, so etcd would start empty in another folder. Paste the command again below a line "cd FOLDER".`;
   if (dataDir === undefined) return t`Its data directory was not checked.`;
   if (user === undefined)
     return t`The account that runs it is unknown. Paste the command again with its prompt or sudo.`;
 
   const next = { settings: { 'force-new-cluster': getSettingValue(member, 'force-new-cluster') }, user, version };
   // Without data, there is no account or version to keep.
-  const last = process ?? (dataDir.hasWal ? dataDir.writtenBy : { user, version: undefined });
-  if (last === undefined) return t`Its data directory was not checked.`;
-  const hasVersion = process !== undefined || last.version !== undefined;
-  if (hasVersion && (version === undefined || last.version === undefined))
-    return t`${program} may not be the etcd version that wrote the data (${last.version ?? '?'}), and an upgrade cannot be undone.`;
-  const present = { ...next, user: last.user, version: last.version };
+  const lastRun = process ?? (dataDir.hasWal ? dataDir.writtenBy : { user, version: undefined });
+  if (lastRun === undefined) return t`Its data directory was not checked.`;
+  const hasVersion = process !== undefined || lastRun.version !== undefined;
+  if (hasVersion && (version === undefined || lastRun.version === undefined))
+    return t`${program} may not be the etcd version that wrote the data (${lastRun.version ?? '?'}), and an upgrade cannot be undone.`;
+  const present = { ...next, user: lastRun.user, version: lastRun.version };
   return compareStarts(evidence, member, { present, next, from: program });
 };
 

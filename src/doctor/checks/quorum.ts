@@ -1,4 +1,7 @@
-/** The quorum as `health` evaluates it. Logs only show past states. */
+/**
+ * Evaluates the quorum from the members' current samples, as the `health` command does. Logs are not used, because they
+ * show only past states.
+ */
 
 import { getQuorum } from '../../etcd/members.ts';
 import { evaluateHealth, isMajorityGone } from '../../health/evaluate.ts';
@@ -16,11 +19,11 @@ interface QuorumVerdict {
   isMajorityGone?: boolean;
 }
 
-const NOT_RULED_OUT: readonly OtherMember['state'][] = ['serving', 'unseen', 'unreachable'];
+const MAY_BE_UP: readonly OtherMember['state'][] = ['serving', 'unseen', 'unreachable'];
 
 /** Whether the members without a login, which `health` does not count, may have a quorum by themselves. */
 function canOthersFormQuorum({ members, otherMembers = [] }: Evidence): boolean {
-  const possible = otherMembers.filter(({ state }) => NOT_RULED_OUT.includes(state));
+  const possible = otherMembers.filter(({ state }) => MAY_BE_UP.includes(state));
   return possible.length >= getQuorum(members.length + otherMembers.length);
 }
 

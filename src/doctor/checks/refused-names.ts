@@ -20,7 +20,7 @@ interface NameRefusal {
   wanted?: string;
   /** Names of the certificate, as far as the message has them. */
   names: readonly string[];
-  /** Only the dialed end compares the caller's address with DNS names. */
+  /** The accepting member refused the caller's certificate, by comparing the caller's address with its names. */
   isByAcceptor: boolean;
   /** The rejecting member failed to resolve the names. */
   isLookup: boolean;
@@ -32,7 +32,7 @@ const WORDINGS: readonly RegExp[] = [
   /^x509: certificate is not valid for any names, but wanted to match (?<wanted>[^\s"\\]+)/,
   /^x509: certificate is valid for \d+ (?:IP SANs|names), but none matched (?<wanted>[^\s"\\]+)/,
   /^tls: "(?<wanted>[^"]+)" does not match any of DNSNames \[(?<dns>[^\]]*)\](?<lookup> \(lookup)?/,
-  // Cut off.
+  // The line was cut off before the wanted name.
   /^x509: certificate is valid for (?!.*, (?:not|but none) )/,
 ];
 
@@ -41,48 +41,54 @@ function readRefusal(line: LogLine): NameRefusal | undefined {
     const match = wording.exec(line.error);
     if (match === null) continue;
     const { wanted, has = '', dns, lookup } = match.groups ?? {};
-    const said = [...has.split(', '), ...(dns ?? '').split(/["\s]+/)].filter((name) => name !== '');
-    const names = line.names === undefined ? said : [...line.names.ips, ...line.names.dns];
+    const quotedNames = [...has.split(', '), ...(dns ?? '').split(/["\s]+/)].filter((name) => name !== '');
+    const names = line.names === undefined ? quotedNames : [...line.names.ips, ...line.names.dns];
     const isByAcceptor = line.side === 'acceptor' || dns !== undefined;
     return { line, ...(wanted !== undefined && { wanted }), names, isByAcceptor, isLookup: lookup !== undefined };
   }
   return undefined;
 }
 
-const looksForOther = ({ line: { remote }, wanted, names }: NameRefusal): boolean =>
+const verifiesOtherEndpoint = ({ line: { remote }, wanted, names }: NameRefusal): boolean =>
   remote !== undefined && wanted !== undefined && wanted !== remote && names.includes(remote);
 
 /** The certificate has the dialed address, but the client looked for that of another endpoint. */
 export function isOfOtherEndpoint(line: LogLine): boolean {
   const refusal = readRefusal(line);
-  return refusal !== undefined && looksForOther(refusal);
+  return refusal !== undefined && verifiesOtherEndpoint(refusal);
 }
 
 /** "pi1" and "pi1.lan" are one host. */
 const getHost = (name: string): string => (isIpAddress(name) ? name : name.replace(/\..*/, ''));
 
-const getKind = (name: string): string => (!isIpAddress(name) ? 'name' : name.includes(':') ? 'IPv6' : 'IPv4');
+const getAddressKind = (name: string): string => (!isIpAddress(name) ? 'name' : name.includes(':') ? 'IPv6' : 'IPv4');
 
-/** A host may have two addresses; more are those of several hosts, and so is a wildcard. */
+/**
+ * Whether the names seem to belong to a single host. A host may have two addresses; more addresses, or a wildcard, are
+ * for several hosts.
+ */
 function isOfOneHost(names: readonly string[]): boolean {
   if (names.some((name) => name.startsWith('*'))) return false;
-  const telling = names.filter((name) => !isLoopback(name));
-  const addresses = telling.filter(isIpAddress);
-  const hosts = new Set(telling.filter((name) => !isIpAddress(name)).map(getHost));
-  return telling.length > 0 && hosts.size <= 1 && addresses.length <= 2;
+  const significantNames = names.filter((name) => !isLoopback(name));
+  const addresses = significantNames.filter(isIpAddress);
+  const hosts = new Set(significantNames.filter((name) => !isIpAddress(name)).map(getHost));
+  return significantNames.length > 0 && hosts.size <= 1 && addresses.length <= 2;
 }
 
 const isOfPeers = ({ line: { port, message }, isByAcceptor }: NameRefusal): boolean =>
   isByAcceptor ? port !== 'client' : port === 'peer' || /peer|prober/.test(message);
 
-const toKey = ({ names }: NameRefusal): string => names.toSorted().join();
+const toNamesKey = ({ names }: NameRefusal): string => names.toSorted().join();
 
-/** The certificates of one host that several members present, by their names. */
-function listShared(all: readonly NameRefusal[], evidence: Evidence): ReadonlySet<string> {
+/**
+ * Finds certificates that were issued for one host but are presented by another, or by several.
+ * @returns their `toNamesKey`
+ */
+function listSharedCertificates(all: readonly NameRefusal[], evidence: Evidence): ReadonlySet<string> {
   const identify = (name: string): string => findMemberAt(evidence, name)?.name ?? getHost(name);
   const byNames = groupBy(
     all.filter((each) => isOfPeers(each) && isOfOneHost(each.names)),
-    toKey,
+    toNamesKey,
   );
   const shared = [...byNames].filter(([, alike]) => {
     const presenters = [...new Set(alike.flatMap(({ wanted }) => (wanted === undefined ? [] : identify(wanted))))];
@@ -90,7 +96,7 @@ function listShared(all: readonly NameRefusal[], evidence: Evidence): ReadonlySe
     // Kubespray lists all members in every certificate, and the error shows only the addresses.
     if (owners.length > 1 || haveOwnKeys(unique([...owners, ...presenters]), evidence)) return false;
     // One host may have a name, an IPv4 and an IPv6 address.
-    const isOfSeveral = [...groupBy(presenters, getKind).values()].some(({ length }) => length > 1);
+    const isOfSeveral = [...groupBy(presenters, getAddressKind).values()].some(({ length }) => length > 1);
     return isOfSeveral || alike.some(({ wanted = '' }) => isOfAnother(owners, findMemberAt(evidence, wanted)?.name));
   });
   return new Set(shared.map(([key]) => key));
@@ -117,9 +123,9 @@ interface Decision {
 }
 
 /** @returns undefined if another rule knows the reason */
-function decide(refusal: NameRefusal, shared: ReadonlySet<string>): Decision | undefined {
+function decideCause(refusal: NameRefusal, shared: ReadonlySet<string>): Decision | undefined {
   const { line, names, wanted, isByAcceptor, isLookup } = refusal;
-  if (isOfPeers(refusal) && shared.has(toKey(refusal))) return { id: 'certificate-of-other-member' };
+  if (isOfPeers(refusal) && shared.has(toNamesKey(refusal))) return { id: 'certificate-of-other-member' };
   if (isByAcceptor) {
     const hasAddress = names.some((name) => isIpAddress(name) && !isLoopback(name));
     // etcd resolves the names only after comparing the addresses, so DNS matters only if the certificate has none.
@@ -127,16 +133,19 @@ function decide(refusal: NameRefusal, shared: ReadonlySet<string>): Decision | u
       ? { id: 'peer-source-not-in-san', certainty: 'likely', blames: 'printer' }
       : { id: 'peer-source-not-in-san' };
   }
-  // The certificate has the name in a form that does not count.
+  // The certificate has the name with a trailing dot, which another rule reports.
   if (names.includes(`${wanted}.`)) return undefined;
   if (isOfPeers(refusal)) return { id: 'peer-san-missing' };
   if (line.program === 'etcd')
-    // Over gRPC it dials its own client port.
+    // A gRPC error in etcd's own log is from its gateway, which dials its own client port.
     return /grpc|addrConn|transport: /.test(line.raw) ? undefined : { id: 'peer-san-missing', certainty: 'likely' };
-  return looksForOther(refusal) ? undefined : { id: 'server-san-missing' };
+  return verifiesOtherEndpoint(refusal) ? undefined : { id: 'server-san-missing' };
 }
 
-/** Such certificates have never worked between hosts, so there is nothing to go back to. */
+/**
+ * The remedy for peer certificates that cover only loopback. They have never worked between hosts, so there are no
+ * earlier ones to restore.
+ */
 const FOR_LOOPBACK_ONLY: Remedy = {
   instructions: t`Reissue the peer certificates with each member’s address in their SANs, such as {name}: they cover only loopback.`,
   commands: ['etcd-wizard replay PROFILE'],
@@ -147,9 +156,9 @@ const isForLoopbackOnly = ({ names, wanted = '' }: NameRefusal): boolean =>
 
 export function matchRefusedNames(lines: readonly LogLine[], evidence: Evidence): RuleMatch[] {
   const all = lines.flatMap((line) => readRefusal(line) ?? []);
-  const shared = listShared(all, evidence);
+  const shared = listSharedCertificates(all, evidence);
   const decided = all.flatMap((refusal) => {
-    const verdict = decide(refusal, shared);
+    const verdict = decideCause(refusal, shared);
     if (verdict === undefined) return [];
     const { host, remote } = refusal.line;
     return [{ refusal, verdict, host: verdict.blames === 'printer' ? host : remote }];

@@ -21,7 +21,7 @@ export const isFromItself = ({ remote, host, message }: LogLine, lines: Lines): 
 export const isOwnUsageRefused = (line: LogLine, lines: Lines): boolean =>
   INCOMPATIBLE_USAGE.test(line.error) && isFromItself(line, lines);
 
-/** The rejected side logs an error, too. */
+/** Which kinds of rejected callers have logged an error of their own. That shows who presented the certificate. */
 const listComplaints = memoizeByLog((lines) => ({
   ofGateway: lines.some(
     ({ program, raw }) =>
@@ -77,7 +77,9 @@ export const buildUsagePatterns = (presenter: Presenter): Pattern[] =>
     // The gateway is the member that refuses it.
     blames: presenter === 'gateway' ? 'printer' : 'other',
     when: (line, _match, lines) =>
-      findPresenters(line, lines).some(([who, sure]) => who === presenter && sure === certainty),
+      findPresenters(line, lines).some(
+        ([candidate, candidateCertainty]) => candidate === presenter && candidateCertainty === certainty,
+      ),
   }));
 
 /** etcd dials its own client port and logs errors in the words of its gRPC release. */
@@ -86,7 +88,7 @@ const DIALS_ITSELF =
 /** Only a server dials the address that it listens on. */
 const ANY_ADDRESS = /(?:Failed to dial |failed to connect to \{\s?"?(?:Addr: ")?)(?:0\.0\.0\.0|\[::\]):/;
 /** An answer of the JSON gateway with gRPC's code for "unavailable": the gateway reports its own call. */
-const ANSWERED = /\bcode"?[:=] ?14\b|ErrUnknownError/;
+const GATEWAY_UNAVAILABLE = /\bcode"?[:=] ?14\b|ErrUnknownError/;
 
 /**
  * Whether a line comes from etcd's gateway, which is a client of its own server.
@@ -95,7 +97,7 @@ const ANSWERED = /\bcode"?[:=] ?14\b|ErrUnknownError/;
 export function isFromGateway({ raw, program, host, remote = '' }: LogLine, lines: readonly LogLine[]): boolean {
   if (program === 'etcdctl' || program === 'curl') return false;
   if (ANY_ADDRESS.test(raw)) return true;
-  if (ANSWERED.test(raw)) return /transport: authentication handshake failed/.test(raw);
+  if (GATEWAY_UNAVAILABLE.test(raw)) return /transport: authentication handshake failed/.test(raw);
   if (!DIALS_ITSELF.test(raw)) return false;
   const isBesideEtcd = (other: LogLine): boolean => other.program === 'etcd' && other.host === host;
   if (program === 'etcd' || isServedAt(remote, lines)) return true;

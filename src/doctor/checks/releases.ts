@@ -6,32 +6,33 @@ import type { Evidence, LogLine } from '../evidence.ts';
 import { memoizeByLog } from '../log/whole-text.ts';
 
 /** One digit before the first dot and nothing after the third number, which excludes IP addresses. */
-const NUMBER = String.raw`v?(\d\.\d{1,2}\.\d{1,2})(?![.\d]*\d)`;
-const NAMED = new RegExp(
+const VERSION = String.raw`v?(\d\.\d{1,2}\.\d{1,2})(?![.\d]*\d)`;
+const ETCD_VERSION = new RegExp(
   [
     // "etcd Version: 3.5.0", "etcd-3.0.15", "coreos/etcd:v3.5.0", "etcd/releases/download/v3.5.0", "etcdctl version 3.4.3"
-    String.raw`\betcd(?:ctl|utl)?(?:["']?[\s:/@=_-]{0,3}(?:server|cluster|version|ver\.?|releases|download|tag|image|is|at|to|from|on|of|in)\b){0,3}["']?[\s:/@="'(_-]{0,4}${NUMBER}`,
-    String.raw`(?<![\w.])${NUMBER}(?= (?:of |version of )?etcd(?:ctl)?\b)`,
-    String.raw`"etcd-version\\?": ?\\?"${NUMBER}`,
+    String.raw`\betcd(?:ctl|utl)?(?:["']?[\s:/@=_-]{0,3}(?:server|cluster|version|ver\.?|releases|download|tag|image|is|at|to|from|on|of|in)\b){0,3}["']?[\s:/@="'(_-]{0,4}${VERSION}`,
+    String.raw`(?<![\w.])${VERSION}(?= (?:of |version of )?etcd(?:ctl)?\b)`,
+    String.raw`"etcd-version\\?": ?\\?"${VERSION}`,
   ].join('|'),
   'gi',
 );
 
-/** "from etcd 3.4.20 to 3.5.0" names etcd only once. */
-const ALSO_NAMED =
+/** A version after a word such as "to": "from etcd 3.4.20 to 3.5.0" names etcd only once. */
+const FURTHER_VERSION =
   /(?<=(?:\b(?:to|from|and|or|with|in|on|of|than|versions?|releases?)|->|[,/]) ?)v?([23]\.\d\.\d{1,2})(?![.\d]*\d)/g;
 
 /** In the order in which the text names them. */
 export const listNamedReleases = memoizeByLog((lines): string[] =>
   unique(
     lines.flatMap(({ raw }) =>
-      [...raw.matchAll(NAMED), ...(/\betcd/i.test(raw) ? raw.matchAll(ALSO_NAMED) : [])].flatMap(
+      [...raw.matchAll(ETCD_VERSION), ...(/\betcd/i.test(raw) ? raw.matchAll(FURTHER_VERSION) : [])].flatMap(
         ([, ...groups]) => groups.find((group) => group !== undefined) ?? [],
       ),
     ),
   ),
 );
 
+/** A release that the user says is fine: "it works with 3.4.16", "no problem on v3.5.0". */
 export const WORKS =
   /\b(?:works?|worked|is (?:fine|ok)|runs?|ran|(?:doesn['’]t|does not|didn['’]t|did not) (?:happen|occur)|no (?:such )?(?:problem|error|issue)s?)\b[^.;]{0,80}?\b(?:with|in|on|under|using|at|until|up to) (?:etcd[ -])?(?:version )?v?(?<release>[23]\.\d\.\d{1,2})(?![.\d]*\d)/i;
 /** "3.4.16 works" */
@@ -52,13 +53,13 @@ export const hasReleaseBefore = (lines: readonly LogLine[], release: string): bo
   listNamedReleases(lines).some((each) => compareVersions(each, release) < 0);
 
 /** Output that shows the running release. Prose may also name the one before an upgrade. */
-const RUNS = /\betcd(?:-(?:amd64|arm64))?:v?(?<tag>\d\.\d+\.\d+)|\betcd Version: (?<log>\d\.\d+\.\d+)/;
+const RUNNING_VERSION = /\betcd(?:-(?:amd64|arm64))?:v?(?<tag>\d\.\d+\.\d+)|\betcd Version: (?<log>\d\.\d+\.\d+)/;
 
 export const findRunningRelease = ({
   lines,
   userContext = [],
 }: Pick<Evidence, 'lines' | 'userContext'>): string | undefined => {
-  const running = lines.map(({ raw }) => RUNS.exec(raw)?.groups).findLast((each) => each !== undefined);
+  const running = lines.map(({ raw }) => RUNNING_VERSION.exec(raw)?.groups).findLast((each) => each !== undefined);
   const named = listNamedReleases(lines);
   // After an upgrade the newer one runs.
   const changed = userContext.findLast(({ versions }) => versions?.to !== undefined && named.includes(versions.to))

@@ -24,7 +24,7 @@ export const checkSettings = (
       : undefined,
   );
 
-/** Undefined if it is not known or no release. */
+/** The member's etcd version; undefined if it is unknown or does not start with three numbers. */
 export function getEtcdVersion({ process, sample, facts }: MemberEvidence): string | undefined {
   const version = process?.version ?? sample?.version ?? facts?.etcd?.version;
   return /^\d+\.\d+\.\d+/.test(version ?? '') ? version : undefined;

@@ -1,11 +1,17 @@
-/** The peer port of a cluster's only member has no users, so it is no reason for a restart. */
+/**
+ * Handles a single-member cluster whose peer port lacks TLS. No peer uses that port, so a repair does not restart the
+ * member for it, and only warns.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
 import { getSettingUrls, getSettingValue } from '../queries.ts';
 
-/** Only a member list shows this: the settings of a cluster's first member stay the same when others join. */
+/**
+ * Whether a running member has no peers and a peer port without TLS. Only a member list shows that it is alone: the
+ * settings of a cluster's first member stay the same when others join.
+ */
 export function hasIdlePlainPeerPort(evidence: Evidence, member: MemberEvidence): boolean {
   if (evidence.source !== 'endpoints' || member.process === undefined) return false;
   if (getSettingUrls(member, 'listen-peer-urls').some(({ scheme }) => scheme === 'https')) return false;

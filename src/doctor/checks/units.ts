@@ -19,7 +19,7 @@ export const correctLines = (lines: string): Pick<Observation, 'instructions' | 
   commands: [({ settings }) => settings, ({ reload }) => reload, ({ restart }) => restart],
 });
 
-/** etcd has only defaults: it listens where others cannot reach it, without TLS and with other data. */
+/** Whether a member of a larger cluster has only etcd's default URLs, which shows that its settings do not reach it. */
 export const isWithoutSettings = ({ settings }: MemberEvidence, { members }: Evidence): boolean => {
   const urls = settings.filter(({ flag }) => /-(?:client|peer)-urls$/.test(flag));
   return members.length > 1 && urls.length > 0 && urls.every(({ kind }) => kind === 'default');

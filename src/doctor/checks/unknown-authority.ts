@@ -1,4 +1,7 @@
-/** Why no CA in a CA file signed the presented certificate. */
+/**
+ * Explains "certificate signed by unknown authority": an intermediate is missing, the CA file holds no CA, the
+ * certificate is self-signed, or it comes from another CA.
+ */
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
@@ -16,67 +19,72 @@ import {
   verifyHandshake,
 } from './handshakes.ts';
 
-export type Make = (id: Verdict['id'], more?: Partial<Verdict>) => Verdict;
+/** Builds a verdict about the refused handshake. `more` overrides its default text, hosts and values. */
+export type BuildVerdict = (id: Verdict['id'], comparison?: Partial<Verdict>) => Verdict;
 
 export function explainUnknownAuthority(
   evidence: Evidence,
   handshake: Handshake,
   problem: VerifyProblem,
-  make: Make,
+  buildVerdict: BuildVerdict,
 ): Verdict | undefined {
   const { presented, trusted, purpose, now, verifier } = handshake;
   // A CA of the right name exists, but has a problem with a code of its own.
-  if (handshake.problems.some(({ code }) => OBSTACLES.has(code))) return undefined;
+  if (handshake.problems.some(({ code }) => ISSUER_PROBLEMS.has(code))) return undefined;
   const [leaf] = presented.certificates;
   if (trusted === undefined || leaf === undefined) return undefined;
-  const link = missingLink(evidence, handshake, now);
+  const link = findMissingIntermediate(evidence, handshake, now);
   if (link !== undefined) {
-    return make('intermediate-missing', {
+    return buildVerdict('intermediate-missing', {
       text: t`${presented.label} has ${presented.certificates.length === 1 ? t`only one certificate` : t`${presented.certificates.length} certificates`}, and ${trusted.label} does not contain the issuer "${leaf.issuer}"; ${link.label} does, and completes the chain.`,
     });
   }
   if (!trusted.certificates.some(canBeCa) && !leaf.selfSigned) {
     const [held] = trusted.certificates;
-    return make('ca-not-a-ca', {
+    return buildVerdict('ca-not-a-ca', {
       text: t`${trusted.label} contains "${held?.subject ?? ''}", which is not a CA; ${presented.label} was signed by "${leaf.issuer}".`,
       values: { file: trusted.path ?? '', host: formatSide(verifier) },
     });
   }
-  const more = t`${trusted.label} contains ${trusted.certificates.map(({ subject }) => `"${subject}"`).join(', ')}; ${presented.label} was signed by ${leaf.selfSigned ? t`itself` : `"${leaf.issuer}"`}.`;
-  if (leaf.selfSigned && purpose === 'server') return make('self-signed-server', { text: more });
-  if (isForeign(evidence, handshake)) return make('wrong-ca', { text: [more, formatRefusal(handshake, problem)] });
+  const comparison = t`${trusted.label} contains ${trusted.certificates.map(({ subject }) => `"${subject}"`).join(', ')}; ${presented.label} was signed by ${leaf.selfSigned ? t`itself` : `"${leaf.issuer}"`}.`;
+  if (leaf.selfSigned && purpose === 'server') return buildVerdict('self-signed-server', { text: comparison });
+  if (isForeign(evidence, handshake))
+    return buildVerdict('wrong-ca', { text: [comparison, formatRefusal(handshake, problem)] });
   // The issuer is unknown: either another CA, or a missing intermediate.
-  const root = unusedRoot(evidence, handshake);
+  const root = findUnusedRoot(evidence, handshake);
   if (root !== undefined && !leaf.selfSigned)
-    return make('intermediate-missing', {
+    return buildVerdict('intermediate-missing', {
       certainty: 'likely',
       text: [
-        more,
+        comparison,
         t`"${root.subject}" is also trusted by other hosts but did not directly sign any of these certificates: the intermediate CA between it and "${leaf.subject}" is missing from ${presented.label}.`,
       ],
     });
   const shared = findSharedCa(evidence, handshake);
   if (shared !== undefined)
-    return make('intermediate-missing', {
+    return buildVerdict('intermediate-missing', {
       certainty: 'likely',
       text: [
         t`The client and etcd both trust "${shared.subject}", but "${leaf.issuer}" signed ${presented.label} and is not sent with it.`,
-        more,
+        comparison,
       ],
     });
-  const beside = presented.certificates.find(
+  const unrelatedCa = presented.certificates.find(
     ({ isCa, subject, issuer }) =>
       isCa && subject !== leaf.issuer && trusted.certificates.some((each) => each.subject === issuer),
   );
-  if (beside !== undefined)
-    return make('intermediate-missing', {
+  if (unrelatedCa !== undefined)
+    return buildVerdict('intermediate-missing', {
       certainty: 'likely',
-      text: [more, t`${presented.label} includes the CA "${beside.subject}", which did not sign it.`],
+      text: [comparison, t`${presented.label} includes the CA "${unrelatedCa.subject}", which did not sign it.`],
     });
-  return make('wrong-ca', { certainty: 'likely', text: [more, formatRefusal(handshake, problem)] });
+  return buildVerdict('wrong-ca', { certainty: 'likely', text: [comparison, formatRefusal(handshake, problem)] });
 }
 
-/** The client's CA, if the server asks for certificates of that CA and not of its own issuer: then both ends have the right root. */
+/**
+ * Returns the client's CA if the server accepts that CA too, but not its own certificate's issuer. Both ends then have
+ * the right root, and an intermediate is missing.
+ */
 function findSharedCa({ dials }: Evidence, handshake: Handshake): CertificateInfo | undefined {
   const { presenter, presented, trusted, port, purpose } = handshake;
   const last = presented.certificates.at(-1);
@@ -88,14 +96,17 @@ function findSharedCa({ dials }: Evidence, handshake: Handshake): CertificateInf
   return trusted?.certificates.find(({ subject }) => accepted.includes(subject) && !issuers.includes(subject));
 }
 
-/** A CA that several hosts trust although it signed none of the presented certificates: it signs other CAs. */
-function unusedRoot(evidence: Evidence, { presented, trusted }: Handshake): CertificateInfo | undefined {
-  const everything = collectCertificates(evidence);
+/**
+ * Finds a root that several hosts trust although it signed none of the known certificates, which suggests that it signs
+ * intermediate CAs.
+ */
+function findUnusedRoot(evidence: Evidence, { presented, trusted }: Handshake): CertificateInfo | undefined {
+  const allSources = collectCertificates(evidence);
   const accepted = evidence.dials.flatMap(({ acceptableCas = [] }) => acceptableCas);
   const last = presented.certificates.at(-1);
   if (last === undefined || accepted.includes(last.issuer)) return undefined;
   const issuers = new Set(
-    everything.flatMap(({ certificates }) =>
+    allSources.flatMap(({ certificates }) =>
       certificates.flatMap(({ issuer, selfSigned }) => (selfSigned ? [] : issuer)),
     ),
   );
@@ -106,14 +117,14 @@ function unusedRoot(evidence: Evidence, { presented, trusted }: Handshake): Cert
         selfSigned &&
         !issuers.has(subject) &&
         (accepted.includes(subject) ||
-          everything.some(
+          allSources.some(
             ({ host, certificates }) =>
               host !== trusted.host && certificates.some((each) => each.fingerprint === fingerprint),
           )),
     );
 }
 
-const OBSTACLES: ReadonlySet<VerifyCode> = new Set<VerifyCode>([
+const ISSUER_PROBLEMS: ReadonlySet<VerifyCode> = new Set<VerifyCode>([
   'bad-signature',
   'issuer-not-ca',
   'issuer-key-usage',
@@ -124,11 +135,11 @@ const OBSTACLES: ReadonlySet<VerifyCode> = new Set<VerifyCode>([
 ]);
 
 /** The source of a CA that would complete the chain. */
-function missingLink(evidence: Evidence, handshake: Handshake, now: number): CertificateSource | undefined {
+function findMissingIntermediate(evidence: Evidence, handshake: Handshake, now: number): CertificateSource | undefined {
   const [leaf] = handshake.presented.certificates;
   const known = collectCertificates(evidence).filter(({ certificates }) => certificates.some(({ isCa }) => isCa));
-  const whole = verifyHandshake(handshake, now, unique(known.map(({ pem }) => pem)).join(''));
-  if (whole.some(({ code }) => code === 'unknown-authority')) return undefined;
+  const remainingProblems = verifyHandshake(handshake, now, unique(known.map(({ pem }) => pem)).join(''));
+  if (remainingProblems.some(({ code }) => code === 'unknown-authority')) return undefined;
   const last = handshake.presented.certificates.at(-1) ?? leaf;
   // A root links to nothing. It passes the check above if the certificate has expired, since that ends the verification.
   const isLink = ({ subject, isCa, selfSigned }: CertificateInfo) => isCa && !selfSigned && subject === last?.issuer;
@@ -139,13 +150,13 @@ function missingLink(evidence: Evidence, handshake: Handshake, now: number): Cer
 function isForeign(evidence: Evidence, { presented, trusted }: Handshake): boolean {
   const [leaf] = presented.certificates;
   if (leaf?.selfSigned) return true;
-  const trustedKeys = new Set(trusted?.certificates.map(({ fingerprint }) => fingerprint));
+  const trustedFingerprints = new Set(trusted?.certificates.map(({ fingerprint }) => fingerprint));
   const cas = collectCertificates(evidence).flatMap(({ certificates }) => certificates.filter(canBeCa));
   let subject = leaf?.issuer;
   for (let steps = 0; steps < 10; steps++) {
     const issuer = cas.find((each) => each.subject === subject);
     if (issuer === undefined) return false;
-    if (issuer.selfSigned) return !trustedKeys.has(issuer.fingerprint);
+    if (issuer.selfSigned) return !trustedFingerprints.has(issuer.fingerprint);
     subject = issuer.issuer;
   }
   return false;

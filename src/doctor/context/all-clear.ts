@@ -1,4 +1,7 @@
-/** Whether a text without a finding shows a healthy cluster or an unexplained complaint. */
+/**
+ * Handles a pasted text in which no cause was found: it either shows a healthy cluster, or the user complains about
+ * something that the text does not explain.
+ */
 
 import { unique } from '../../base/unique.ts';
 import { anyCaseOf } from '../any-of.ts';
@@ -12,7 +15,7 @@ export const NOT_SHOWN: CauseId = 'cause-not-shown';
 const MAX_QUOTES = 3;
 
 /** etcd serves, or a command says that it does. */
-const WELL = anyCaseOf([
+const HEALTHY = anyCaseOf([
   /ready to serve client requests|serving (?:insecure )?client (?:traffic|requests)/,
   /\bis healthy\b|"health": ?"?true|\/health OK|successfully committed proposal/,
   /Active: active \(running\)|\bStarted \S*etcd|\belected leader\b|became leader at term|\bbecame active\b/,
@@ -27,9 +30,9 @@ const findLastRow = (lines: readonly LogLine[], pattern: RegExp): number =>
     ...lines.flatMap(({ message, raw, row = 0 }) => (pattern.test(message) || pattern.test(raw) ? row : [])),
   );
 
-/** A member that does not serve yet, or has stopped, does not count as healthy. */
+/** Whether the text shows a serving member, and no stop after that. */
 export const showsHealth = ({ lines }: Pick<Evidence, 'lines'>): boolean =>
-  findLastRow(lines, WELL) > findLastRow(lines, STOPPED);
+  findLastRow(lines, HEALTHY) > findLastRow(lines, STOPPED);
 
 /**
  * Finds the user's complaints. A question alone may be about something harmless.
@@ -39,11 +42,13 @@ export function matchComplaints(
   { userContext = [] }: Pick<Evidence, 'userContext'>,
   causes: readonly Cause[],
 ): RuleMatch[] {
-  const trouble = userContext.filter(({ event }) => event === 'complains' || event === 'repeats');
-  if (trouble.length === 0) return [];
-  const restarts = trouble.some(({ event, quote }) => event === 'repeats' && RESTARTS.test(quote));
+  const complaints = userContext.filter(({ event }) => event === 'complains' || event === 'repeats');
+  if (complaints.length === 0) return [];
+  const restarts = complaints.some(({ event, quote }) => event === 'repeats' && RESTARTS.test(quote));
   const suggested = suggestCauses(causes, { userContext });
-  const ids: CauseId[] = restarts ? ['service-restarts'] : suggested.length > 0 ? suggested : [NOT_SHOWN];
+  let ids: CauseId[] = [NOT_SHOWN];
+  if (restarts) ids = ['service-restarts'];
+  else if (suggested.length > 0) ids = suggested;
   const evidence = unique(userContext.filter(({ event }) => event !== 'asks').map(quoteStatement)).slice(0, MAX_QUOTES);
   return ids.map((id) => ({ id, certainty: 'possible', hosts: [], evidence }));
 }

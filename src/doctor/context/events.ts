@@ -1,27 +1,33 @@
-/** Phrases with which users describe events. A sentence may mention several. */
+/**
+ * Phrases with which users describe what happened before a fault, such as a restore or a reboot, in English, German,
+ * French, Russian and Chinese. The constants at the top are fragments that the English phrases share.
+ */
+
 import { anyOf } from '../any-of.ts';
 import type { UserEvent } from './types.ts';
 
-const SAVED = `(?:snapshots?|backups?|dumps?|earlier state|old state|sauvegarde)`;
+const BACKUP = `(?:snapshots?|backups?|dumps?|earlier state|old state|sauvegarde)`;
 const HOST = String.raw`(?:(?:control[- ]plane|master|etcd|worker|first|second|third|new|old|whole|entire|all|one|of|the|my|our|\d|\w+(?:st|nd|rd|th)) )*(?:nodes?|hosts?|servers?|machines?|vms?|masters?|instances?|droplets?|computers?|pi|control[- ]planes?|box)`;
 const MEMBER = String.raw`(?:(?:control[- ]plane|master|etcd|new|old|another|one|first|second|third|fourth|\d\w{0,2}|of|the|a|an|my|our|more|extra|additional|dead|failed|broken) )*(?:members?|nodes?|masters?|servers?|control[- ]planes?|peers?|replicas?)`;
 const CERTIFICATES = `(?:certificates?|certs?|ca|pki)`;
 const DATA = String.raw`(?:data(?:[- ]?dir(?:ectory)?|base|store| folder)?|\/var\/lib\/etcd\S*|wal|volumes?|disks?|ssds?|hdds?|drives?|pvcs?|pvs?|sd[- ]cards?|storage)`;
 /** Words between a verb and what it is about. */
-const SOME = String.raw`(?:[\w/'’.-]+ ){0,5}?`;
+const FEW_WORDS = String.raw`(?:[\w/'’.-]+ ){0,5}?`;
 
-const of = (text: string): RegExp => new RegExp(text, 'iu');
+const toPattern = (text: string): RegExp => new RegExp(text, 'iu');
 const inAnyLanguage = (phrases: readonly RegExp[]): RegExp => anyOf(phrases, 'iu');
 
 /** Only past events count, not plans or questions. */
 export const EVENTS: Readonly<Partial<Record<UserEvent, RegExp>>> = {
   restored: inAnyLanguage([
-    of(String.raw`\b(?:restored|restoring|recovered|reverted|reverting|imported|loaded) ${SOME}${SAVED}\b`),
-    of(String.raw`\bhad to (?:restore|recover|revert|roll back) ${SOME}${SAVED}\b`),
-    of(
-      String.raw`\b(?:after|since|following|did|performed|performing|ran|running) ${SOME}(?:etcd |snapshot |backup )?(?:restore|restoration|recovery)\b`,
+    toPattern(
+      String.raw`\b(?:restored|restoring|recovered|reverted|reverting|imported|loaded) ${FEW_WORDS}${BACKUP}\b`,
     ),
-    of(String.raw`\brestored ${SOME}(?:etcd|cluster|database|vm|data)\b`),
+    toPattern(String.raw`\bhad to (?:restore|recover|revert|roll back) ${FEW_WORDS}${BACKUP}\b`),
+    toPattern(
+      String.raw`\b(?:after|since|following|did|performed|performing|ran|running) ${FEW_WORDS}(?:etcd |snapshot |backup )?(?:restore|restoration|recovery)\b`,
+    ),
+    toPattern(String.raw`\brestored ${FEW_WORDS}(?:etcd|cluster|database|vm|data)\b`),
     /(?:Backup|Snapshot) (?:wiederhergestellt|eingespielt|zurückgespielt)|nach (?:der|dem) (?:Wiederherstellung|Restore)/,
     /après (?:la |une )?restauration|restauré/,
     /после восстановления|восстановил/,
@@ -44,11 +50,11 @@ export const EVENTS: Readonly<Partial<Record<UserEvent, RegExp>>> = {
     /降级|回滚/,
   ]),
   'host-remade': inAnyLanguage([
-    of(
-      String.raw`\b(?:re-?installed|rebuilt|re-?created|re-?provisioned|re-?imaged|cloned|replaced|redeployed|re-?creating|rebuilding|reinstalling|replacing|cloning) ${SOME}${HOST}\b`,
+    toPattern(
+      String.raw`\b(?:re-?installed|rebuilt|re-?created|re-?provisioned|re-?imaged|cloned|replaced|redeployed|re-?creating|rebuilding|reinstalling|replacing|cloning) ${FEW_WORDS}${HOST}\b`,
     ),
-    of(String.raw`\b(?:re-?create|rebuild|replace|reinstall) the ${HOST}\b`),
-    of(
+    toPattern(String.raw`\b(?:re-?create|rebuild|replace|reinstall) the ${HOST}\b`),
+    toPattern(
       String.raw`${HOST} (?:was|were|is|got|has been) (?:re-?installed|rebuilt|re-?created|re-?imaged|cloned|replaced)\b`,
     ),
     /\bcloned (?:from|the)\b|\bfrom the same (?:image|template)\b/,
@@ -57,11 +63,11 @@ export const EVENTS: Readonly<Partial<Record<UserEvent, RegExp>>> = {
     /重装(?:了|系统|后)|克隆/,
   ]),
   'disk-lost': inAnyLanguage([
-    of(
-      String.raw`\b(?:replaced|lost|deleted|removed|wiped|formatted|erased|cleaned|cleared|moved|swapped|removing|deleting|wiping|recreated) ${SOME}${DATA}(?![\w-])`,
+    toPattern(
+      String.raw`\b(?:replaced|lost|deleted|removed|wiped|formatted|erased|cleaned|cleared|moved|swapped|removing|deleting|wiping|recreated) ${FEW_WORDS}${DATA}(?![\w-])`,
     ),
-    of(String.raw`\b(?:delete|new|lost) (?:a |the |an )?(?:etcd )?(?:disks?|volumes?)\b`),
-    of(
+    toPattern(String.raw`\b(?:delete|new|lost) (?:a |the |an )?(?:etcd )?(?:disks?|volumes?)\b`),
+    toPattern(
       String.raw`${DATA} (?:was|were|is|got|has been) (?:replaced|lost|deleted|removed|wiped|formatted|erased|gone|empty)\b`,
     ),
     /(?:Festplatte|Platte|SSD|Datenverzeichnis) (?:getauscht|gelöscht|ersetzt|ausgetauscht)/,
@@ -77,10 +83,10 @@ export const EVENTS: Readonly<Partial<Record<UserEvent, RegExp>>> = {
     /(?:IP|地址)\S{0,4}(?:变了|改变|更改|变更|变化)|(?:修改|更换|更改)了?\s?(?:IP|地址|主机名)/,
   ]),
   'certificates-changed': inAnyLanguage([
-    of(
-      String.raw`\b(?:renewed|replaced|regenerated|re-?created|re-?issued|rotated|renewing|replacing|regenerating|rotating|updated|changed|deleted) ${SOME}${CERTIFICATES}\b`,
+    toPattern(
+      String.raw`\b(?:renewed|replaced|regenerated|re-?created|re-?issued|rotated|renewing|replacing|regenerating|rotating|updated|changed|deleted) ${FEW_WORDS}${CERTIFICATES}\b`,
     ),
-    of(
+    toPattern(
       String.raw`\b${CERTIFICATES} (?:was|were|got|has been|have been|had been) (?:just |recently )?(?:renewed|replaced|regenerated|re-?created|re-?issued|rotated|updated|changed)\b`,
     ),
     /\b(?:cert(?:ificate)?s?|ca) (?:renewal|rotation)\b/,
@@ -90,31 +96,33 @@ export const EVENTS: Readonly<Partial<Record<UserEvent, RegExp>>> = {
     /(?:更新|更换|重新生成|续期)了?证书|证书(?:更新|续期|更换)后/,
   ]),
   'member-added': inAnyLanguage([
-    of(String.raw`\b(?:added|adding|joined|joining|add|join) ${SOME}${MEMBER}\b`),
+    toPattern(String.raw`\b(?:added|adding|joined|joining|add|join) ${FEW_WORDS}${MEMBER}\b`),
     /\b(?:scaled?|scaling|grew|expanded?|extend(?:ed)?) (?:[\w/'’.-]+ ){0,5}?(?:up|from 1|to [3579])\b/,
     /(?:neue[nr]?|weitere[nr]?) (?:Knoten|Mitglied|Master) (?:hinzugefügt|aufgenommen)/,
     /(?:добавил|добавля)\S* (?:\S+ )?(?:узел|ноду|мастер)/,
     /(?:添加|加入|新增)了?\S{0,6}(?:节点|成员|master)/,
   ]),
   'member-removed': inAnyLanguage([
-    of(String.raw`\b(?:removed|removing|deleted|deleting|dropped|drained and deleted|lost) ${SOME}${MEMBER}\b`),
+    toPattern(
+      String.raw`\b(?:removed|removing|deleted|deleting|dropped|drained and deleted|lost) ${FEW_WORDS}${MEMBER}\b`,
+    ),
     /\b(?:scaled|scaling) (?:[\w/'’.-]+ ){0,5}?(?:down|to [01])\b/,
     /(?:Knoten|Mitglied|Master) (?:entfernt|gelöscht)/,
     /удалил\S* (?:\S+ )?(?:узел|ноду|мастер)/,
     /(?:删除|移除)了?\S{0,6}(?:节点|成员|master)/,
   ]),
   'member-stopped': inAnyLanguage([
-    of(
-      String.raw`\b(?:stopped|killed|shut ?down|powered off|switched off|turned off|stopping|killing) ${SOME}(?:${MEMBER}|leader|followers?)\b`,
+    toPattern(
+      String.raw`\b(?:stopped|killed|shut ?down|powered off|switched off|turned off|stopping|killing) ${FEW_WORDS}(?:${MEMBER}|leader|followers?)\b`,
     ),
-    of(
+    toPattern(
       String.raw`${HOST} (?:was|were|is|are|has been) (?:stopped|killed|shut down|powered off|switched off|turned off|offline)\b`,
     ),
     /(?:Knoten|Server|Master) (?:heruntergefahren|gestoppt|ausgeschaltet)/,
     /(?:关闭|停止|关掉)了?\S{0,6}(?:节点|服务器|master)/,
   ]),
   rebooted: inAnyLanguage([
-    of(String.raw`\b(?:rebooted|rebooting|restarted|restarting) ${SOME}${HOST}\b`),
+    toPattern(String.raw`\b(?:rebooted|rebooting|restarted|restarting) ${FEW_WORDS}${HOST}\b`),
     /\b(?:after|since|following|on) (?:[\w/'’.-]+ ){0,3}?(?:reboot|restart of the (?:host|node|server|machine|vm))s?\b|\brebooted\b/,
     /nach (?:dem|einem) (?:Neustart|Reboot)|neu gestartet/,
     /après (?:le |un )?redémarrage/,
@@ -152,19 +160,22 @@ const TROUBLE = inAnyLanguage([
   /Fehler|Problem|geht nicht|funktioniert nicht|startet nicht|erreur|ne (?:marche|fonctionne|démarre) pas|ошибк|не (?:работает|запускается|могу)|错误|失败|报错|无法|不能|异常/,
 ]);
 /** Negated trouble: "no problem", "without errors". */
-const WELL =
+const NO_TROUBLE =
   /\b(?:no|without(?: any)?|zero) (?:errors?|problems?|issues?|trouble)\b|\bnot? (?:longer )?(?:a )?problem\b/giu;
 
 /** A question or guess about the reason, rather than a complaint. */
 const GUESS = /\b(?:could|might|may|is (?:this|it|that)|does (?:this|it|that) mean|should (?:I|we))\b[^?]*[?？]\W*$/i;
 
 export const complains = (sentence: string): boolean =>
-  !GUESS.test(sentence) && TROUBLE.test(sentence.replace(WELL, ''));
+  !GUESS.test(sentence) && TROUBLE.test(sentence.replace(NO_TROUBLE, ''));
 
 export const isQuestion = (sentence: string): boolean =>
   /[?？]\W*$/.test(sentence) ||
   /\b(?:any (?:ideas?|help|hints?)|help me|please help|how (?:do|can|to))\b/i.test(sentence);
 
-/** Plans, questions and what did not happen. */
-export const UNREAL =
+/**
+ * Matches the words before an event's phrase if they make it a plan, a question or a negation: "how do I", "want to",
+ * "did not".
+ */
+export const HYPOTHETICAL_LEAD_IN =
   /\b(?:how (?:to|do|can|should)|should I|can I|could I|do I (?:need|have)|(?:want|wanted|going|plan(?:ning)?|need|like) to|would|instead of|without|before|(?:did|have|has|had)(?: not|n['’]?t)(?: yet)?|never|if (?:I|we|you)|whether|to avoid|not)\s+(?:(?!(?:after|since|when|because|but|and|so|now|as)\b)[\w'’]+ ){0,3}?$/i;

@@ -1,5 +1,6 @@
 /** Separates the user's prose from logs, commands and settings in a pasted text. */
 
+import { anyOf } from '../any-of.ts';
 import { isStart } from '../log/rejoin.ts';
 import { findSettings } from '../log/settings-block.ts';
 
@@ -7,7 +8,7 @@ import { findSettings } from '../log/settings-block.ts';
 
 const EXPECTED =
   /^\W*(?:(?:what|which)\b.{0,30}\bexpect\w*|expected?\b(?: \w+){0,2}|what should (?:have )?happen\w*|(?:erwartetes|gewünschtes) (?:Verhalten|Ergebnis)|comportement attendu|ожидаем\S+ (?:поведение|результат)|期望(?:结果|行为)|预期(?:结果|行为)?)\b.{0,40}$/iu;
-const MARKED = /^\s*(?:#{1,6}\s|\*\*|__)/;
+const MARKDOWN_HEADING = /^\s*(?:#{1,6}\s|\*\*|__)/;
 const TEMPLATE_HEADING = /^\s*(?:#{1,6}\s+\S|\*\*[^*]+\*\*:?\s*$|[A-Z][\w ]{2,40}(?:\?|:)?\s*$)/;
 const MAX_HEADING_LENGTH = 80;
 
@@ -16,10 +17,11 @@ export function findExpected(rows: readonly string[]): boolean[] {
   let isExpected = false;
   let isMarked = false;
   return rows.map((row) => {
-    const isHeading = row.length <= MAX_HEADING_LENGTH && TEMPLATE_HEADING.test(row) && (!isMarked || MARKED.test(row));
-    if (row.length <= MAX_HEADING_LENGTH && EXPECTED.test(row) && (isHeading || MARKED.test(row))) {
+    const isHeading =
+      row.length <= MAX_HEADING_LENGTH && TEMPLATE_HEADING.test(row) && (!isMarked || MARKDOWN_HEADING.test(row));
+    if (row.length <= MAX_HEADING_LENGTH && EXPECTED.test(row) && (isHeading || MARKDOWN_HEADING.test(row))) {
       isExpected = true;
-      isMarked = MARKED.test(row);
+      isMarked = MARKDOWN_HEADING.test(row);
       return true;
     }
     if (isHeading || FENCE.test(row)) isExpected = false;
@@ -30,7 +32,7 @@ export function findExpected(rows: readonly string[]): boolean[] {
 const FENCE = /^\s*(?:`{3,}|~{3,})/;
 
 /** First-person words and greetings in a few languages, which programs do not print. */
-const VOICE =
+const PERSONAL_WORD =
   /(?<![\w'’-])(?:I|i|[Ii]'(?:m|ve|d|ll)|I’(?:m|ve|d|ll)|[Ww]e(?:'(?:re|ve|d))?|[Mm]y|[Oo]ur|me|anyone|anybody|[Hh]i(?: all| there|,)|[Hh]ello|[Hh]ey|[Tt]hanks|[Tt]hank you|[Hh]elp me|[Aa]ny (?:ideas?|help|hints?)|[Ii]ch|[Ww]ir|[Mm]ein(?:e[mnrs]?)?|[Uu]nser(?:e[mnrs]?)?|[Hh]allo|[Jj]e|[Jj]'ai|[Nn]ous|[Mm]on|[Nn]otre|[Bb]onjour)(?![\w'’-])|(?<!\p{L})(?:[Яя]|[Мм]ы|[Уу] (?:меня|нас)|[Пп]ривет|[Пп]омогите|[Пп]одскажите)(?!\p{L})|我|请问|大家|为什么|怎么|如何|吗[？?]/u;
 const QUESTION =
   /^(?:[-*>\s\d.)]*)(?:what|why|how|when|where|which|who|is|are|do|does|did|can|could|should|would|has|have|any|was|wie|warum|was|kann|woran|comment|pourquoi|est-ce|как|почему|что)(?![\w-])[^{}=]*\?\W*$/iu;
@@ -42,14 +44,22 @@ const MESSAGE =
 const FAILURE =
   /^\W*(?:can(?:['’]?t|not)|could|unable|fail\w*|invalid|no |unknown|unexpected|missing|permission|connection|received|got)\b/i;
 /** Prompts, settings, tables, stack frames, and rows that begin with a bracket or path. */
-const OTHER =
-  /^\s*(?:[$%>❯➜] ?(?:sudo|etcd|\.?\/|\w+ --?\w)|\[?[\w.+-]{1,32}@[\w.-]+[: ~]|[\w.-]+:\s*$|- ?[\w.-]+:|[\w.-]+\s*=|[{}[\]<+|]|at \S+\(|\/[\w.-]+\/|sudo |curl |etcdctl |kubectl |docker |systemctl |journalctl |#!|https?:\/\/\S+$)|\S+ {2,}\S+ {2,}\S|\.go:\d| ==> /;
+const TECHNICAL_ROW = anyOf([
+  // A prompt, a setting, a bracket, a stack frame, a path, a command or a URL.
+  /^\s*(?:[$%>❯➜] ?(?:sudo|etcd|\.?\/|\w+ --?\w)|\[?[\w.+-]{1,32}@[\w.-]+[: ~]|[\w.-]+:\s*$|- ?[\w.-]+:|[\w.-]+\s*=|[{}[\]<+|]|at \S+\(|\/[\w.-]+\/|sudo |curl |etcdctl |kubectl |docker |systemctl |journalctl |#!|https?:\/\/\S+$)/,
+  // Columns of a table.
+  /\S+ {2,}\S+ {2,}\S/,
+  // A source position of Go.
+  /\.go:\d/,
+  // Bitnami's start script.
+  / ==> /,
+]);
 /** Flags occur in commands, but also in prose about them. */
 const HAS_FLAG = /\s--[a-z]/;
-const SPEAKS = /(?<![\w'’-])(?:I|[Ww]e)(?:['’](?:m|ve|d|ll|re))? [a-z]/;
+const FIRST_PERSON_SUBJECT = /(?<![\w'’-])(?:I|[Ww]e)(?:['’](?:m|ve|d|ll|re))? [a-z]/;
 const WORD = /^[("'“«*_`]*\p{L}[\p{L}'’-]*[)"'”»*_`.,;:!?…]*$/u;
 /** Words that join others to a sentence. Messages leave most of them out. */
-const JOINING =
+const FUNCTION_WORD =
   /^(?:a|an|the|and|but|or|so|to|of|in|on|at|by|for|from|with|after|before|when|while|if|then|that|this|these|it|is|are|was|were|has|have|had|does|do|did|not|no|only|also|still|now|as|there|be|one|der|die|das|und|nach|nicht|ist|mit|auf|le|la|les|et|après|est|avec|sur|после|не|и|на|в|с)$/i;
 
 /** Longer rows are logs. */
@@ -76,18 +86,23 @@ const listWords = (text: string): string[] => text.trim().split(/\s+/);
 const hasOwnVoice = ({ text, isOther }: Row): boolean =>
   !isOther &&
   listWords(text).length > (text.trimEnd().endsWith(':') ? 1 : 2) &&
-  (VOICE.test(text) || QUESTION.test(text));
+  (PERSONAL_WORD.test(text) || QUESTION.test(text));
 
-/** Mostly plain words. Chinese has no spaces between them. */
-function readsAsSentence({ text, isOther, isFenced }: Row, follows: boolean, isTitle: boolean): boolean {
+/**
+ * Whether a row is mostly plain words, with some that only sentences have. Chinese has no spaces, so four Han
+ * characters are enough.
+ */
+function readsAsSentence({ text, isOther, isFenced }: Row, followsOutput: boolean, isTitle: boolean): boolean {
   if (isFenced || isOther) return false;
   if (HEADING.test(text)) return true;
   if (MESSAGE.test(text) || (!isTitle && FAILURE.test(text))) return false;
   if (/\p{Script=Han}{4}/u.test(text)) return true;
   const words = listWords(text);
-  const plain = words.filter((word) => WORD.test(word)).length;
-  const joining = words.filter((word) => JOINING.test(word)).length;
-  return plain >= words.length * 0.6 && joining >= (follows ? 2 : isTitle ? 0 : 1);
+  const plainWords = words.filter((word) => WORD.test(word)).length;
+  const functionWords = words.filter((word) => FUNCTION_WORD.test(word)).length;
+  if (plainWords < words.length * 0.6) return false;
+  if (followsOutput) return functionWords >= 2;
+  return isTitle || functionWords >= 1;
 }
 
 function readRows(rows: readonly string[]): Row[] {
@@ -102,7 +117,8 @@ function readRows(rows: readonly string[]): Row[] {
       text,
       isFence,
       isFenced: isFenced || isFence,
-      isOther: isLog || isStart(text) || OTHER.test(text) || (HAS_FLAG.test(text) && !SPEAKS.test(text)),
+      isOther:
+        isLog || isStart(text) || TECHNICAL_ROW.test(text) || (HAS_FLAG.test(text) && !FIRST_PERSON_SUBJECT.test(text)),
     };
   });
 }
@@ -114,18 +130,18 @@ function readRows(rows: readonly string[]): Row[] {
  */
 export function findProse(rows: readonly string[]): boolean[] {
   const all = readRows(rows);
-  const voiced = all.map(hasOwnVoice);
+  const isPersonalRow = all.map(hasOwnVoice);
   if (
-    !voiced.includes(true) &&
+    !isPersonalRow.includes(true) &&
     !all.some(({ text, isFence, isOther }) => isFence || isStart(text) || (isOther && text.trim() !== ''))
   )
-    return voiced;
+    return isPersonalRow;
   const found: boolean[] = [];
   for (const [index, row] of all.entries()) {
     // What stands directly below a log or a command may belong to it.
     const before = all[index - 1];
-    const follows = before?.isOther === true && !before.isFence && before.text.trim() !== '';
-    found.push(voiced[index] === true || readsAsSentence(row, follows, index === 0 && all.length > 1));
+    const followsOutput = before?.isOther === true && !before.isFence && before.text.trim() !== '';
+    found.push(isPersonalRow[index] === true || readsAsSentence(row, followsOutput, index === 0 && all.length > 1));
   }
   return found;
 }

@@ -1,6 +1,8 @@
 /** Extracts events from the user's sentences around a pasted log. */
+
 import { cleanLine } from '../../base/clean.ts';
-import { complains, EVENTS, isQuestion, UNREAL } from './events.ts';
+import { anyOf } from '../any-of.ts';
+import { complains, EVENTS, HYPOTHETICAL_LEAD_IN, isQuestion } from './events.ts';
 import type { UserEvent, UserStatement } from './types.ts';
 
 const MAX_QUOTE_LENGTH = 160;
@@ -8,8 +10,19 @@ const MAX_SENTENCE_LENGTH = 1000;
 const MAX_SENTENCES = 200;
 
 /** A sentence ends at punctuation, or where the next row starts a new one. */
-const ENDS =
-  /(?<=[.!?][)"'”*_]*)(?<!\b(?:e\.g|i\.e|etc|vs|z\.B|ca)\.)\s+(?=\S)|(?<=:)\n|(?<=[。！？；])|\n(?=\s*(?:[-*>#\p{Lu}]|\d+[.)]))/u;
+const SENTENCE_END = anyOf(
+  [
+    // After a full stop, unless it ends an abbreviation.
+    /(?<=[.!?][)"'”*_]*)(?<!\b(?:e\.g|i\.e|etc|vs|z\.B|ca)\.)\s+(?=\S)/,
+    // After a colon at the end of a row.
+    /(?<=:)\n/,
+    // After Chinese punctuation.
+    /(?<=[。！？；])/,
+    // Before a row that starts with a capital letter or a list marker.
+    /\n(?=\s*(?:[-*>#\p{Lu}]|\d+[.)]))/u,
+  ],
+  'u',
+);
 
 /** @param isProse for each row, whether a user wrote it */
 function listSentences(rows: readonly string[], isProse: readonly boolean[]): string[] {
@@ -21,7 +34,7 @@ function listSentences(rows: readonly string[], isProse: readonly boolean[]): st
     else paragraphs.push(row);
   });
   return paragraphs
-    .flatMap((text) => text.split(ENDS))
+    .flatMap((text) => text.split(SENTENCE_END))
     .map((text) => cleanLine(text.replaceAll('\n', ' ')).replace(/^[\s>#*_-]+|[\s*_]+$/g, ''))
     .filter((text) => /\p{L}{2}/u.test(text) && text.length <= MAX_SENTENCE_LENGTH)
     .slice(0, MAX_SENTENCES);
@@ -49,18 +62,18 @@ function readVersions(sentence: string): UserStatement['versions'] {
 const HOST =
   /\b(?:on|node|host|server|machine|master|member|vm|of|to|auf|sur|на)\s+[`"'*]?((?=[\w.-]*[a-z])(?=[\w.-]*\d)[a-z][\w-]*(?:\.[\w-]+)*|\d{1,3}(?:\.\d{1,3}){3})(?![\w:/])/i;
 /** Numbers are also in names of programs, releases and distributions. */
-const NO_HOST =
+const NOT_A_HOST =
   /^(?:etcd[23]?|v\d.*|k8s|k3s|rke2?|microk8s|k0s|ubuntu.*|centos\d?|rhel\d?|debian\d*|ipv[46]|x509|http2|tls1.*|x86.*|arm.*|amd64|api.?v\d)$/i;
 
 function readHost(sentence: string): string | undefined {
   const name = HOST.exec(sentence)?.[1];
-  return name === undefined || NO_HOST.test(name) ? undefined : name;
+  return name === undefined || NOT_A_HOST.test(name) ? undefined : name;
 }
 
 function listEvents(sentence: string): UserEvent[] {
   const events = Object.entries(EVENTS).flatMap(([event, pattern]) => {
     const match = pattern.exec(sentence);
-    return match === null || UNREAL.test(sentence.slice(0, match.index)) ? [] : [event as UserEvent];
+    return match === null || HYPOTHETICAL_LEAD_IN.test(sentence.slice(0, match.index)) ? [] : [event as UserEvent];
   });
   return [
     ...events,

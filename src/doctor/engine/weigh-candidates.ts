@@ -6,7 +6,7 @@
 import { t } from '../../base/language.ts';
 import type { CauseId } from '../causes/ids.ts';
 import type { Cause, Family, Remedy, RuleMatch } from '../causes/types.ts';
-import { ANSWER } from '../checks/client-tls.ts';
+import { ETCD_RESPONSE } from '../checks/client-tls.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { findProgram } from '../log/client-program.ts';
 import { hasCa, hasCertificate, readTypedCommands } from '../log/typed-command.ts';
@@ -230,7 +230,7 @@ export function weighCandidate(
  */
 export function weighSettings(evidence: Evidence, causes: readonly Cause[]): RuleMatch[] {
   const { clientSettings, program, lines } = evidence;
-  if (clientSettings === undefined || findProgram(program)?.isTool || lines.some(({ raw }) => ANSWER.test(raw)))
+  if (clientSettings === undefined || findProgram(program)?.isTool || lines.some(({ raw }) => ETCD_RESPONSE.test(raw)))
     return [];
   const matches = Object.keys(CAUSE_CONDITIONS)
     .flatMap((id) => findCause(causes, id) ?? [])

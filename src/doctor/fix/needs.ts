@@ -9,7 +9,7 @@ import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { findListed, getQuorum } from '../../etcd/members.ts';
 import type { Need, RemedyStep, RuleMatch } from '../causes/types.ts';
-import { listSuspects } from '../checks/known-faults.ts';
+import { listSuspectReleases } from '../checks/known-faults.ts';
 import { evaluateQuorum } from '../checks/quorum.ts';
 import type { Evidence } from '../evidence.ts';
 import { findMemberAt } from '../queries.ts';
@@ -155,7 +155,7 @@ export function evaluateSituation(
     evidence,
     hasQuorum,
     blamed: unique(hosts.flatMap((host) => findMemberAt(evidence, host)?.name ?? [])),
-    suspectReleases: unique(observations.flatMap((each) => listSuspects(each, evidence))),
+    suspectReleases: unique(observations.flatMap((each) => listSuspectReleases(each, evidence))),
   };
   return {
     ...verdict,

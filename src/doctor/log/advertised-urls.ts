@@ -1,7 +1,8 @@
 /**
- * Traces a client through a text: its configured address, the client URLs that etcd advertised to it, and the failure
- * that follows.
+ * Detects, in a pasted text, a client that reaches etcd, switches to the client URLs that etcd advertises, and cannot
+ * use those.
  */
+
 import type { LogLine } from '../evidence.ts';
 import { isLoopback, isWildcardAddress, parseUrl, type UrlParts } from '../queries.ts';
 import { memoizeByLog } from './whole-text.ts';
@@ -12,7 +13,7 @@ export const isServedAt = (address: string, lines: readonly LogLine[]): boolean 
 
 const listServing = memoizeByLog((lines) =>
   lines
-    // etcdctl prints the second one, too, but without a level.
+    // etcdctl also prints "Failed to dial", but without a level.
     .filter(
       ({ message, level }) =>
         /^serving (?:insecure )?client (?:requests|traffic)/.test(message) ||
@@ -22,7 +23,7 @@ const listServing = memoizeByLog((lines) =>
 );
 
 /** Clients that log the list: Patroni and python-etcd, the etcdctl of v2, and answers of etcd itself. */
-const LISTS =
+const ENDPOINT_LIST =
   /(?:Retrieved list of machines|Machines cache initialised to|got endpoints|"clientURLs" ?|\bclientURLs=)[:= ]*[[(]?(?<urls>[^\])]{0,2000})/;
 const URL = /https?:\/\/(?:\[[\da-f:]+\]|[\w.-]+)(?::\d{1,5})?/gi;
 /** Limits the work: the text around each list is searched, and a client logs the same list repeatedly. */
@@ -52,10 +53,10 @@ export interface UnusableAdvertisedUrl {
 
 /** An advertised address that only etcd's host can use, or a name that the client cannot resolve. */
 export const findUnusableAdvertisedUrl = memoizeByLog((lines): UnusableAdvertisedUrl | undefined => {
-  const lists = lines.filter(({ raw }) => LISTS.test(raw)).slice(0, MAX_LISTS);
+  const lists = lines.filter(({ raw }) => ENDPOINT_LIST.test(raw)).slice(0, MAX_LISTS);
   for (const line of lists) {
     const index = lines.indexOf(line);
-    const listed = listUrls(LISTS.exec(line.raw)?.groups?.urls ?? '');
+    const listed = listUrls(ENDPOINT_LIST.exec(line.raw)?.groups?.urls ?? '');
     if (listed.length === 0) continue;
     const before = lines.slice(0, index).filter(({ program }) => program !== 'etcd');
     // The last address before the list is the one that answered.

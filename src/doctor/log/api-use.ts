@@ -1,4 +1,9 @@
-/** Which API of etcd the commands, requests and clients of a pasted text use, and for which keys. */
+/**
+ * Detects a key that a pasted text writes through one of etcd's APIs (v2 or v3) and then misses through the other. The
+ * two APIs have separate stores.
+ */
+
+import { anyOf } from '../any-of.ts';
 import type { LogLine } from '../evidence.ts';
 import { memoizeByLog } from './whole-text.ts';
 
@@ -18,6 +23,7 @@ const V2_WRITES =
   /-X ?["']?(?:PUT|POST|PATCH)|"(?:PUT|POST) |\s(?:-d|--data\S*)[ =]?["']?value=|requests\.(?:put|post)/i;
 const BASE64_KEY = /"key"\s*:\s*"(?<key>[\w+/=]+)"/;
 
+/** An etcdctl command line: its global `flags` with their values, the `command` such as "get", and the `rest`. */
 const ETCDCTL =
   /\betcdctl\b(?<flags>(?: +-{1,2}(?:(?:C|w|o|u|endpoints?|peers|ca-file|cert-file|key-file|cacert|cert|key|user|username|timeout|command-timeout|output|write-out) +\S+|[a-z][\w-]*(?:=\S+)?))*) +(?<command>[a-z]+)(?<rest>(?: +.*)?)$/;
 const V2_COMMANDS = /^(?:set|mk|mkdir|setdir|updatedir|update|ls|rm|rmdir)$/;
@@ -35,8 +41,8 @@ function readRequest(line: LogLine): ApiUse | undefined {
   const { raw } = line;
   const wrote = V2_WROTE.exec(raw)?.groups;
   if (wrote !== undefined) return { version: 2, writes: true, key: wrote.key ?? '', line };
-  const old = V2_PATH.exec(raw);
-  if (old !== null) return { version: 2, writes: V2_WRITES.test(raw), key: old.groups?.key ?? '', line };
+  const v2Match = V2_PATH.exec(raw);
+  if (v2Match !== null) return { version: 2, writes: V2_WRITES.test(raw), key: v2Match.groups?.key ?? '', line };
   const call = V3_PATH.exec(raw)?.groups?.call;
   if (call === undefined) return undefined;
   const key = Buffer.from(BASE64_KEY.exec(raw)?.groups?.key ?? '', 'base64').toString('utf8');
@@ -45,10 +51,14 @@ function readRequest(line: LogLine): ApiUse | undefined {
 
 const getGivenVersion = (raw: string): ApiVersion | undefined => {
   const given = /\bETCDCTL_API=["']?([23])\b/.exec(raw)?.[1];
-  return given === undefined ? undefined : given === '3' ? 3 : 2;
+  if (given === undefined) return undefined;
+  return given === '3' ? 3 : 2;
 };
 
-/** From the commands: a shell has one etcdctl, which uses one API version unless overridden. */
+/**
+ * The API version that the text's etcdctl uses by default, judging by an exported ETCDCTL_API or by a command that only
+ * one version has.
+ */
 const getUsualVersion = memoizeByLog((lines): ApiVersion | undefined => {
   for (const { raw } of lines) {
     const { command = '' } = ETCDCTL.exec(raw)?.groups ?? {};
@@ -60,16 +70,21 @@ const getUsualVersion = memoizeByLog((lines): ApiVersion | undefined => {
   return undefined;
 });
 
+/** @returns the API version, if only one has that command or those flags */
+function inferVersion(command: string, flags: string): ApiVersion | undefined {
+  if (V2_COMMANDS.test(command)) return 2;
+  return V3_COMMANDS.test(command) || V3_FLAGS.test(flags) ? 3 : undefined;
+}
+
 function readCommand(line: LogLine, lines: readonly LogLine[]): ApiUse | undefined {
   const { command = '', rest = '', flags = '' } = ETCDCTL.exec(line.raw)?.groups ?? {};
   if (!WRITES.test(command) && !READS.test(command)) return undefined;
-  const own = V2_COMMANDS.test(command) ? 2 : V3_COMMANDS.test(command) || V3_FLAGS.test(flags + rest) ? 3 : undefined;
-  const version = own ?? getGivenVersion(line.raw) ?? getUsualVersion(lines);
+  const version = inferVersion(command, flags + rest) ?? getGivenVersion(line.raw) ?? getUsualVersion(lines);
   const key = toKey(rest.replace(/ --?[a-z][\w-]*(?:=\S+)?/g, '').trim());
   return version === undefined ? undefined : { version, writes: WRITES.test(command), key, line };
 }
 
-/** Each use is compared with all others. Only script output has more. */
+/** This limits the work, since each use is compared with all others. Only a script's output has more. */
 const MAX_USES = 200;
 
 /** In the order of the text. */
@@ -93,11 +108,17 @@ interface Miss {
   isTyped: boolean;
 }
 
-const V2_MISS =
-  /\b100: Key not found(?: \((?<key>[^)\s]*)\))?|"errorCode": ?100\b(?:.{0,200}"cause": ?"(?<cause>[^"]*)")?|EtcdKeyNotFound: Key not found : (?<path>\S+)/;
-/** flannel since 0.18 */
+const V2_MISS = anyOf([
+  // etcdctl
+  /\b100: Key not found(?: \((?<key>[^)\s]*)\))?/,
+  // The JSON response.
+  /"errorCode": ?100\b(?:.{0,200}"cause": ?"(?<cause>[^"]*)")?/,
+  // python-etcd
+  /EtcdKeyNotFound: Key not found : (?<path>\S+)/,
+]);
+/** flannel's message for a missing configuration, since 0.18. */
 const V3_MISS = /(?<key>)Did you create your config using etcdv3 API\?/;
-/** An answer of the JSON gateway with keys has "kvs". */
+/** A response of the JSON gateway with only a header. One with keys has "kvs". */
 const V3_EMPTY = /^\{"header": ?\{[^{}]*\}\}$/;
 const SAYS_MISSING =
   /\b(?:key not found|does ?n[o']t exist|nothing|empty|not (?:accessible|visible|there|found|available)|can(?:'t|not| not) (?:see|find|get|read|access)|no (?:output|results?|value|keys?|data)|missing|disappear\w*|null|(?:does ?n[o']t|do ?n[o']t) (?:match|see|show|return|get|appear))\b/i;
@@ -106,15 +127,17 @@ const mentionsClient = (lines: readonly LogLine[], client: RegExp): boolean =>
   lines.some(({ raw }) => client.test(raw));
 
 function readMiss(line: LogLine, lines: readonly LogLine[]): Miss | undefined {
-  const old = V2_MISS.exec(line.raw)?.groups;
-  const isTyped = listApiUses(lines).some(({ version, writes }) => version === (old ? 2 : 3) && !writes);
-  if (old !== undefined) return { version: 2, key: old.key ?? old.cause ?? old.path ?? '', line, isTyped };
+  const v2Match = V2_MISS.exec(line.raw)?.groups;
+  const isTyped = listApiUses(lines).some(({ version, writes }) => version === (v2Match ? 2 : 3) && !writes);
+  if (v2Match !== undefined)
+    return { version: 2, key: v2Match.key ?? v2Match.cause ?? v2Match.path ?? '', line, isTyped };
   if (V3_MISS.test(line.raw)) return { version: 3, key: '/coreos.com/network/config', line, isTyped: false };
   const isEmpty = V3_EMPTY.test(line.raw) && isTyped;
   if (isEmpty) return { version: 3, key: '', line, isTyped };
   if (!/\bkey not found\b/i.test(line.raw)) return undefined;
-  const version = mentionsClient(lines, V3_CLIENTS) ? 3 : mentionsClient(lines, V2_CLIENTS) ? 2 : undefined;
-  return version && { version, key: '', line, isTyped: false };
+  if (mentionsClient(lines, V3_CLIENTS)) return { version: 3, key: '', line, isTyped: false };
+  if (mentionsClient(lines, V2_CLIENTS)) return { version: 2, key: '', line, isTyped: false };
+  return undefined;
 }
 
 const isSameKey = (one: string, other: string): boolean => {

@@ -1,3 +1,5 @@
+/** The types for what a pasted text shows about a client of etcd. */
+
 export interface PastedClient {
   /** The client that a pasted text is about, by its configuration or by the wording of its errors. */
   program?: { id: string; name: string };

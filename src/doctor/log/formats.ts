@@ -49,14 +49,7 @@ function parseZapJson(text: string): ParsedFormat | undefined {
     .toLowerCase()
     .replace('warning', 'warn')
     .replace('panic', 'fatal');
-  const program: Program | undefined =
-    /^(?:client|etcd-client)$/.test(fields.logger ?? '') || /clientv3|retry_interceptor/.test(caller)
-      ? 'etcdctl'
-      : /^(?:etcdmain|embed|rafthttp|etcdserver|membership|v3rpc|raft|mvcc|wal|snap|osutil|flags|netutil|auth|etcdhttp|v2http|api|schema|backend)\b/.test(
-            caller,
-          )
-        ? 'etcd'
-        : undefined;
+  const program = detectZapProgram(fields.logger ?? '', caller);
   return {
     message,
     fields,
@@ -64,6 +57,15 @@ function parseZapJson(text: string): ParsedFormat | undefined {
     ...(isLevel(level) && { level }),
     ...parseIsoTime(fields.ts ?? fields.timestamp),
   };
+}
+
+const SERVER_PACKAGES =
+  /^(?:etcdmain|embed|rafthttp|etcdserver|membership|v3rpc|raft|mvcc|wal|snap|osutil|flags|netutil|auth|etcdhttp|v2http|api|schema|backend)\b/;
+
+/** Any program that uses etcd's Go client counts as etcdctl, because their lines look the same. */
+function detectZapProgram(logger: string, caller: string): Program | undefined {
+  if (/^(?:client|etcd-client)$/.test(logger) || /clientv3|retry_interceptor/.test(caller)) return 'etcdctl';
+  return SERVER_PACKAGES.test(caller) ? 'etcd' : undefined;
 }
 
 const isLevel = (text: string): text is NonNullable<LogLine['level']> =>
@@ -164,6 +166,8 @@ function parseLogrus(text: string): ParsedFormat | undefined {
   };
 }
 
+const GO_LEVELS: Readonly<Record<string, LogLine['level']>> = { WARNING: 'warn', ERROR: 'error', INFO: 'info' };
+
 /** Go's own logger and gRPC's: 2020/03/13 16:19:49 text; WARNING: 2020/03/13 16:19:49 grpc: … */
 function parseGoLog(text: string): ParsedFormat | undefined {
   const match =
@@ -171,16 +175,15 @@ function parseGoLog(text: string): ParsedFormat | undefined {
       text,
     );
   if (match === null) return undefined;
-  const [, before, day = '', time = '', after, message = ''] = match;
-  const word = before ?? after;
-  const level = word === 'WARNING' ? 'warn' : word === 'ERROR' ? 'error' : word === 'INFO' ? 'info' : undefined;
+  const [, levelBeforeTime, day = '', time = '', levelAfterTime, message = ''] = match;
+  const level = GO_LEVELS[levelBeforeTime ?? levelAfterTime ?? ''];
   // etcd 2.0 to 2.2: 2015/08/28 10:57:28 etcdserver: text
-  const [, pkg = '', own = ''] = /^([\w/]{2,40}): (.+)$/.exec(message) ?? [];
-  const isOwn = CAPNSLOG_PACKAGES.test(pkg);
+  const [, pkg = '', messageAfterPackage = ''] = /^([\w/]{2,40}): (.+)$/.exec(message) ?? [];
+  const isEtcdPackage = CAPNSLOG_PACKAGES.test(pkg);
   return {
-    message: isOwn ? own : message,
-    fields: isOwn ? { package: pkg } : {},
-    ...(isOwn && { program: 'etcd' }),
+    message: isEtcdPackage ? messageAfterPackage : message,
+    fields: isEtcdPackage ? { package: pkg } : {},
+    ...(isEtcdPackage && { program: 'etcd' }),
     ...(level !== undefined && { level }),
     ...parseIsoTime(`${day.replaceAll('/', '-')}T${time}Z`),
   };

@@ -4,7 +4,7 @@
  */
 
 /** Wrappers, with the inner error as `$1`. */
-const FRAMES: readonly RegExp[] = [
+const WRAPPERS: readonly RegExp[] = [
   /^rpc error: code = \w+ desc = (.*)$/,
   /^(?:context deadline exceeded|received context error while waiting for new LB policy update: context deadline exceeded): (.+)$/,
   /^(?:latest (?:connection|balancer) error: |last connection error: |connection error: )(.*)$/,
@@ -33,7 +33,9 @@ export function unwrapError(text: string): string {
   let inner = text.trim().replace(OLD_ALERT, 'remote error: tls: ');
   for (let rounds = 0; rounds < 16; rounds++) {
     const quoted = QUOTED.exec(inner)?.[1]?.replaceAll('\\"', '"');
-    const next = (quoted ?? FRAMES.map((frame) => frame.exec(inner)).find((found) => found !== null)?.[1])?.trim();
+    const next = (
+      quoted ?? WRAPPERS.map((wrapper) => wrapper.exec(inner)).find((found) => found !== null)?.[1]
+    )?.trim();
     if (next === undefined || next === '' || next === inner) return inner;
     inner = next;
   }

@@ -5,17 +5,17 @@ import type { LogLine, Program } from '../evidence.ts';
 import { parseLine } from './read.ts';
 import { isStart, joinBrokenRows, MIN_WIDTH, type Row, rejoinRows } from './rejoin.ts';
 
-/** Distinct lines; more add no information. */
+/** The most distinct lines that are kept; more add no information. */
 const MAX_LINES = 8_000;
-/** Characters of all kept lines. */
+/** The most characters in all kept lines together. */
 const MAX_TEXT = 8_000_000;
-/** Lines that differ only in numbers and names; further ones are counted. */
+/** The most lines that are kept of those that differ only in words with digits. Further ones are only counted. */
 const MAX_OF_A_KIND = 100;
-/** Last occurrences of a line whose rows are known. */
+/** For each line, the row numbers of this many last occurrences are kept. */
 const MAX_OCCURRENCES = 32;
-/** A paste may show commands and settings below its log. */
+/** Up to this length a text counts as a paste, whose rows are kept because it may also show commands and settings. */
 const MAX_PASTE_ROWS = 5_000;
-/** Short pastes may have lines broken by a terminal or form. */
+/** Up to this length, rows that a terminal or a web form has broken are joined again. */
 const MAX_BROKEN_ROWS = 400;
 
 export interface LogOrigin {
@@ -27,71 +27,77 @@ export interface LogOrigin {
   tracksLast?: boolean;
 }
 
-/** Redacts secrets before anything is derived from the log. */
+/**
+ * Takes a log in chunks. A "row" is a line of the raw text, and a "line" is the parsed `LogLine`; rows with the same
+ * shape share one line. Secrets are redacted before anything is derived from them.
+ */
 export class LogCollector {
   readonly #filter = new KeyFilter();
   #continuesSecret = false;
-  readonly #lines = new Map<string, LogLine>();
-  readonly #latest = new Map<string, string>();
-  readonly #kinds = new Map<string, LogLine[]>();
-  readonly #known: LogOrigin;
+  readonly #linesByShape = new Map<string, LogLine>();
+  readonly #latestRowByShape = new Map<string, string>();
+  readonly #linesByKind = new Map<string, LogLine[]>();
+  readonly #origin: LogOrigin;
   readonly #occurrences = new Map<LogLine, number[]>();
-  #row = 0;
-  #rest = '';
+  #rowNumber = 0;
+  #unfinishedRow = '';
   #skipped = 0;
-  #kept = 0;
+  #keptCharacters = 0;
   /** First raw rows; undefined once the log is too long for a paste. */
-  #rows: Row[] | undefined = [];
+  #pasteRows: Row[] | undefined = [];
 
-  constructor(known: LogOrigin = {}) {
-    this.#known = known;
+  constructor(origin: LogOrigin = {}) {
+    this.#origin = origin;
   }
 
   /** Adds text; a line may span two chunks. */
   push(chunk: string): void {
-    this.#take(this.#filter.push(chunk));
+    this.#addRows(this.#filter.push(chunk));
   }
 
-  #take(chunk: string): void {
-    const rows = `${this.#rest}${chunk}`.split(/\r?\n|\r(?!$)/);
-    this.#rest = rows.pop() ?? '';
+  #addRows(chunk: string): void {
+    const rows = `${this.#unfinishedRow}${chunk}`.split(/\r?\n|\r(?!$)/);
+    this.#unfinishedRow = rows.pop() ?? '';
     for (const row of rows) this.#add(row);
     // A line of many megabytes is not a log line: its start is enough.
-    if (this.#rest.length > 65_536) this.#rest = this.#rest.slice(0, 65_536);
+    if (this.#unfinishedRow.length > 65_536) this.#unfinishedRow = this.#unfinishedRow.slice(0, 65_536);
   }
 
   #add(given: string): void {
-    this.#row++;
-    const row = this.#rows === undefined ? given : this.#hideInPaste(given);
-    if (this.#rows !== undefined && this.#rows.push({ text: row.slice(0, 4096), width: given.length }) > MAX_PASTE_ROWS)
-      this.#rows = undefined;
+    this.#rowNumber++;
+    const row = this.#pasteRows === undefined ? given : this.#hideInPaste(given);
+    if (
+      this.#pasteRows !== undefined &&
+      this.#pasteRows.push({ text: row.slice(0, 4096), width: given.length }) > MAX_PASTE_ROWS
+    )
+      this.#pasteRows = undefined;
     if (row.trim() === '') return;
     // Most of a long log repeats: repeats are counted without parsing.
     const shape = getShape(row);
-    const before = this.#lines.get(shape);
-    if (before !== undefined) {
-      this.#repeat(before);
-      if (this.#known.tracksLast) this.#latest.set(shape, row);
+    const knownLine = this.#linesByShape.get(shape);
+    if (knownLine !== undefined) {
+      this.#repeat(knownLine);
+      if (this.#origin.tracksLast) this.#latestRowByShape.set(shape, row);
       return;
     }
-    if (this.#lines.size >= MAX_LINES || this.#kept >= MAX_TEXT) {
+    if (this.#linesByShape.size >= MAX_LINES || this.#keptCharacters >= MAX_TEXT) {
       this.#skipped++;
       return;
     }
     const kind = getKind(shape);
-    const alike = this.#kinds.get(kind);
-    const last = alike?.at(-1);
-    if (alike !== undefined && last !== undefined && alike.length >= MAX_OF_A_KIND) {
+    const similarLines = this.#linesByKind.get(kind);
+    const last = similarLines?.at(-1);
+    if (similarLines !== undefined && last !== undefined && similarLines.length >= MAX_OF_A_KIND) {
       this.#repeat(last);
       return;
     }
-    const line = parseLine(row, this.#known);
+    const line = parseLine(row, this.#origin);
     if (line === undefined) return;
-    if (alike === undefined) this.#kinds.set(kind, [line]);
-    else alike.push(line);
-    this.#occurrences.set(line, [this.#row]);
-    this.#kept += line.raw.length + shape.length;
-    this.#lines.set(shape, line);
+    if (similarLines === undefined) this.#linesByKind.set(kind, [line]);
+    else similarLines.push(line);
+    this.#occurrences.set(line, [this.#rowNumber]);
+    this.#keptCharacters += line.raw.length + shape.length;
+    this.#linesByShape.set(shape, line);
   }
 
   /** A terminal may have wrapped a line within a password, so that its rest starts the next line. */
@@ -105,47 +111,47 @@ export class LogCollector {
   #repeat(line: LogLine): void {
     line.count++;
     const rows = this.#occurrences.get(line);
-    if (rows !== undefined && rows.push(this.#row) > MAX_OCCURRENCES) rows.shift();
+    if (rows !== undefined && rows.push(this.#rowNumber) > MAX_OCCURRENCES) rows.shift();
   }
 
-  getPaste = (): readonly string[] => (this.#rows ?? []).map(({ text }) => text);
+  getPaste = (): readonly string[] => (this.#pasteRows ?? []).map(({ text }) => text);
 
   /** The rows in which a line occurs, at most its last ones. */
   getRows = (line: LogLine): readonly number[] => this.#occurrences.get(line) ?? [];
 
   /** Returns the lines in order of first occurrence, plus the rejoined broken lines of a short paste. */
   end(): { lines: LogLine[]; skipped: number } {
-    this.#take(this.#filter.end());
-    const last = this.#rest.replace(/\r$/, '');
+    this.#addRows(this.#filter.end());
+    const last = this.#unfinishedRow.replace(/\r$/, '');
     if (last !== '') this.#add(last);
-    this.#rest = '';
-    for (const [shape, row] of this.#latest) {
-      const [line, lastAt] = [this.#lines.get(shape), parseLine(row, this.#known)?.at];
+    this.#unfinishedRow = '';
+    for (const [shape, row] of this.#latestRowByShape) {
+      const [line, lastAt] = [this.#linesByShape.get(shape), parseLine(row, this.#origin)?.at];
       if (line !== undefined && lastAt !== undefined) line.lastAt = lastAt;
     }
-    const short = this.#row > MAX_BROKEN_ROWS ? [] : (this.#rows ?? []);
-    const rejoined = rejoinRows(short);
+    const shortPaste = this.#rowNumber > MAX_BROKEN_ROWS ? [] : (this.#pasteRows ?? []);
+    const rejoined = rejoinRows(shortPaste);
     if (rejoined !== undefined) {
-      this.#rows = rejoined.map((text) => ({ text, width: text.length }));
-      const whole = new LogCollector(this.#known);
+      this.#pasteRows = rejoined.map((text) => ({ text, width: text.length }));
+      const whole = new LogCollector(this.#origin);
       whole.push(rejoined.join('\n'));
       const found = whole.end();
       for (const line of found.lines) this.#occurrences.set(line, [...whole.getRows(line)]);
       return found;
     }
-    const lines = [...this.#lines.values()];
+    const lines = [...this.#linesByShape.values()];
     const getText = ({ message, error }: LogLine) => `${message} ${error}`;
-    const seen = new Set(lines.map(getText));
-    const texts = short.map(({ text }) => text);
+    const seenTexts = new Set(lines.map(getText));
+    const texts = shortPaste.map(({ text }) => text);
     const rows = new Set(texts);
-    const together = joinBrokenRows(texts).filter((row) => !rows.has(row));
-    const whole = together.flatMap((row) => parseLine(row, this.#known) ?? []);
+    const joinedRows = joinBrokenRows(texts).filter((row) => !rows.has(row));
+    const whole = joinedRows.flatMap((row) => parseLine(row, this.#origin) ?? []);
     for (const line of whole) {
       const head = lines.find(({ raw }) => line.raw.startsWith(raw));
       if (head !== undefined) this.#occurrences.set(line, [...this.getRows(head)]);
     }
     return {
-      lines: [...lines, ...whole.filter((line) => !seen.has(getText(line)) && seen.add(getText(line)))],
+      lines: [...lines, ...whole.filter((line) => !seenTexts.has(getText(line)) && seenTexts.add(getText(line)))],
       skipped: this.#skipped,
     };
   }
@@ -175,8 +181,8 @@ function getKind(shape: string): string {
     .join(' ');
 }
 
-export function parsePaste(text: string, known: LogOrigin = {}): LogLine[] {
-  const collector = new LogCollector(known);
+export function parsePaste(text: string, origin: LogOrigin = {}): LogLine[] {
+  const collector = new LogCollector(origin);
   collector.push(text);
   return collector.end().lines;
 }

@@ -1,54 +1,104 @@
 /** Detects from a pasted text what starts etcd on the hosts that it is about. */
+import { anyOf } from '../any-of.ts';
 import type { LogLine, Manager } from '../evidence.ts';
 import { memoizeByLog } from './whole-text.ts';
 
 /**
- * Strongest first: a pod also has a container, and a container’s host also has systemd. A group holds the name of the service or
- * container.
+ * The signs of each manager, with the strongest first: a pod also has a container, and a container’s host also has
+ * systemd. A capture group holds the name of the service or container.
  */
 const MANAGER_PATTERNS: readonly (readonly [Manager['kind'], RegExp])[] = [
   ['talos', /\btalosctl\b|^\[?talos\]?[ :]|"?talos-version|^\S+ +(?:apid|machined|trustd) +[A-Z][a-z]+ /],
   ['k0s', /\bk0s (?:server|controller|start|install|status)\b|\/var\/lib\/k0s\b|\bk0scontroller\b|\bcomponent=etcd\b/],
   [
     'rke',
-    /\[etcd\] (?:host \[|Building up etcd|Successfully started|Failed to bring up)|\brke (?:up|remove|etcd|cert)\b|\brancher\/\S{0,20}coreos-etcd\b/,
+    anyOf([
+      /\[etcd\] (?:host \[|Building up etcd|Successfully started|Failed to bring up)/,
+      /\brke (?:up|remove|etcd|cert)\b/,
+      /\brancher\/\S{0,20}coreos-etcd\b/,
+    ]),
   ],
   ['etcd-manager', /\betcd-manager\b|\bkops\b|\/mnt\/master-vol-/],
   ['windows', /Go OS\/Arch: windows\/|"go-os": ?"windows"|\betcd(?:ctl)?\.exe\b|\bWindows (?:7|8|10|11|Server|64)\b/],
   ['snap', /\bsnap\.(etcd)\b|\bsnap (?:services|logs|restart|start|install) (etcd)\b|\/var\/snap\/(etcd)\//],
   [
     'k3s',
-    /\b(k3s|rke2)(?:-server)?(?:\[\d+\]: |\.service\b)|\/rancher\/(k3s|rke2)\/|\b(k3s|rke2) server\b|\bv1-(rke2)\b|\+(k3s|rke2)r?\d|-k3s\d|etcd cluster join failed|Failed to test (?:data store|etcd) connection|member of the etcd cluster\. Found/,
+    anyOf([
+      /\b(k3s|rke2)(?:-server)?(?:\[\d+\]: |\.service\b)/,
+      /\/rancher\/(k3s|rke2)\//,
+      /\b(k3s|rke2) server\b/,
+      /\bv1-(rke2)\b/,
+      /\+(k3s|rke2)r?\d/,
+      /-k3s\d/,
+      /etcd cluster join failed/,
+      /Failed to test (?:data store|etcd) connection/,
+      /member of the etcd cluster\. Found/,
+    ]),
   ],
   ['pod', /^\S+ std(?:out|err) [FP] .*\/bitnami\/|\bkubectl .*logs\b.* ([\w-]*etcd-\d{1,2})(?= |$)/],
   [
     'static-pod',
-    /\bcrictl\b|\bkubectl\b[^|]{0,80} logs\b|^\S+ std(?:out|err) [FP] |^\[pod\/|\bk8s_etcd|\/etc\/kubernetes\/manifests|\bkubeadm\b|^error execution phase|static [Pp]od\b|_kube-system\b/,
+    anyOf([
+      /\bcrictl\b/,
+      /\bkubectl\b[^|]{0,80} logs\b/,
+      /^\S+ std(?:out|err) [FP] /,
+      /^\[pod\//,
+      /\bk8s_etcd/,
+      /\/etc\/kubernetes\/manifests/,
+      /\bkubeadm\b/,
+      /^error execution phase/,
+      /static [Pp]od\b/,
+      /_kube-system\b/,
+    ]),
   ],
   [
     'pod',
-    /\bBack-off restarting failed container(?: \S+ in pod ([\w.-]+)_)?|[\w-]\.svc\b|Headless service|unmounted volumes|^(\S*etcd\S*-\d) +0\/\d |\bETCD_ON_K8S\b|member_removal\.log|\b(?:docker|containerd):\/\/[0-9a-f]{12}/,
+    anyOf([
+      /\bBack-off restarting failed container(?: \S+ in pod ([\w.-]+)_)?/,
+      /[\w-]\.svc\b/,
+      /Headless service/,
+      /unmounted volumes/,
+      /^(\S*etcd\S*-\d) +0\/\d /,
+      /\bETCD_ON_K8S\b/,
+      /member_removal\.log/,
+      /\b(?:docker|containerd):\/\/[0-9a-f]{12}/,
+    ]),
   ],
   [
     'container',
-    /\b(?:docker|podman)(?:[ -]compose)? (?:(?:logs|exec|inspect|restart)(?: -\S+(?: \d+| "[^"]*")?)* (\w[\w.-]*)|run\b|up\b|ps\b)|^(?:([\w.-]*etcd[\w.-]*)|[\w.-]+[-_]\w+) +\| |\/docker\/[0-9a-f]{12}|\/bitnami\/|"stream": ?"std(?:out|err)"/,
+    anyOf([
+      /\b(?:docker|podman)(?:[ -]compose)? (?:(?:logs|exec|inspect|restart)(?: -\S+(?: \d+| "[^"]*")?)* (\w[\w.-]*)|run\b|up\b|ps\b)/,
+      /^(?:([\w.-]*etcd[\w.-]*)|[\w.-]+[-_]\w+) +\| /,
+      /\/docker\/[0-9a-f]{12}/,
+      /\/bitnami\//,
+      /"stream": ?"std(?:out|err)"/,
+    ]),
   ],
   ['openrc', /\brc-service ([\w.-]+)|\/etc\/init\.d\/([\w.-]*etcd[\w.-]*)|\bsupervise-daemon\b/],
   [
     'systemd',
-    /(?<![\w@.-])([\w@.-]{0,60}etcd[\w@-]{0,60})\.service\b|\bsystemctl \w+ ([\w@-]*etcd[\w@-]*)|\bjournalctl\b|^\p{L}{3,5}\.? +\d+ [\d:.]+ \S+ (?:(etcd\d)|etcd)\[\d+\]: /u,
+    anyOf(
+      [
+        /(?<![\w@.-])([\w@.-]{0,60}etcd[\w@-]{0,60})\.service\b/,
+        /\bsystemctl \w+ ([\w@-]*etcd[\w@-]*)/,
+        /\bjournalctl\b/,
+        /^\p{L}{3,5}\.? +\d+ [\d:.]+ \S+ (?:(etcd\d)|etcd)\[\d+\]: /u,
+      ],
+      'u',
+    ),
   ],
   ['command', /^(?:\S+@\S+?[^$#]{0,80}[$#]|[$#]) (?:sudo )?(?:[\w./~-]*\/)?etcd(?: --?[a-z]|$)/],
 ];
 
-/** Default names. */
+/** The service's name if the text shows none. */
 const NAMES: Partial<Record<Manager['kind'], string>> = { k3s: 'k3s', systemd: 'etcd', openrc: 'etcd' };
 
 export function detectManager(lines: readonly LogLine[]): Manager | undefined {
   for (const [kind, sign] of MANAGER_PATTERNS) {
-    const found = lines.map(({ raw }) => sign.exec(raw)).filter((match) => match !== null);
-    if (found.length === 0) continue;
-    const name = found.flatMap((match) => match.slice(1).find((group) => group !== undefined) ?? [])[0] ?? NAMES[kind];
+    const matches = lines.map(({ raw }) => sign.exec(raw)).filter((match) => match !== null);
+    if (matches.length === 0) continue;
+    const name =
+      matches.flatMap((match) => match.slice(1).find((group) => group !== undefined) ?? [])[0] ?? NAMES[kind];
     return { kind, ...(name !== undefined && { name: name === 'rke2' ? 'rke2-server' : name }) };
   }
   return undefined;
@@ -63,7 +113,7 @@ export const isOrderlyStop = (lines: readonly LogLine[]): boolean =>
   lines.some(({ message }) => ORDERLY_END.test(message)) && detectManager(lines)?.kind !== 'static-pod';
 
 const UNIT = /(?<![\w@.:/-])(?<unit>[\w@:][\w@.:\\-]{0,200})\.service\b|\bJob for (?<job>[\w@:-]+)(?= failed)/;
-/** Of a pod, as the kubelet and crictl name it. */
+/** The name of a pod's container, as the kubelet and crictl print it. */
 const CONTAINER = /\bfailed container=\\?"?(?<name>[\w-]+)/;
 /** First line of "systemctl status", and the lines below it that name no unit. */
 const HEADING = /^[●×○*] (?<unit>[\w@.:\\-]+)\.service\b/;
@@ -72,6 +122,10 @@ const RUNS_ETCD = /etcd|k3s|rke2|k0s|microk8s/i;
 /** A unit of any name may start etcd. */
 const STARTS_ETCD = /(?:ExecStart=|Process: \d+ ExecStart=).{0,300}\betcd\b|[└├]─\d+ \S*\betcd\b/;
 
+/**
+ * Finds the unit or container that a line is about: in the line itself, or in the heading of the `systemctl status`
+ * above it.
+ */
 function findName(line: LogLine, lines: readonly LogLine[]): string | undefined {
   const { unit, job } = UNIT.exec(line.raw)?.groups ?? {};
   const name = unit ?? job ?? CONTAINER.exec(line.raw)?.groups?.name;
@@ -83,7 +137,10 @@ function findName(line: LogLine, lines: readonly LogLine[]): string | undefined 
 
 const startsEtcd = memoizeByLog((lines) => lines.some(({ raw }) => STARTS_ETCD.test(raw)));
 
-/** Other services fail for reasons of their own, or because they do not reach etcd. */
+/**
+ * Whether a line is about a service other than etcd. Those fail for reasons of their own, or because they do not reach
+ * etcd.
+ */
 export function isOfOtherService(line: LogLine, lines: readonly LogLine[]): boolean {
   const name = findName(line, lines);
   return name !== undefined && !RUNS_ETCD.test(name) && !startsEtcd(lines);

@@ -18,37 +18,43 @@ const KEY = /^([a-z][\w-]*):(?:\s|$)/i;
 const OWN_KEY =
   /^(?:(?:listen|(?:initial-)?advertise)-[a-z]+-urls|initial-cluster|(?:client|peer)-transport-security)$/;
 
-const findIndent = (row: string): number => row.search(/\S/);
+const getIndent = (row: string): number => row.search(/\S/);
 const isContent = (row: string): boolean => !/^\s*(?:#|$)/.test(row);
 
-/** A map below another key is a part of another program's file, such as `extraArgs` of kubeadm. The text below a "|" is a file. */
+/**
+ * Whether a YAML map is the value of another key, and so part of another program's file, such as kubeadm's `extraArgs`.
+ * A block below "key: |" does not count, because it is a whole file.
+ */
 const isNested = (before: readonly string[], indent: number): boolean =>
-  /:\s*$/.test(before.findLast((row) => isContent(row) && findIndent(row) < indent) ?? '');
+  /:\s*$/.test(before.findLast((row) => isContent(row) && getIndent(row) < indent) ?? '');
 
-/** "Config:" above a file. */
+/** Whether a row such as "Config:" is the user's heading above a file, not one of its keys. */
 const isHeading = (rows: readonly string[], index: number): boolean => {
   const [, key] = /^\s*([\w-]+):\s*$/.exec(rows[index] ?? '') ?? [];
   const next = rows.slice(index + 1).find(isContent) ?? '';
-  return key !== undefined && !isConfigKey([key], undefined) && findIndent(next) === findIndent(rows[index] ?? '');
+  return key !== undefined && !isConfigKey([key], undefined) && getIndent(next) === getIndent(rows[index] ?? '');
 };
 
-/** @returns each file's text, with its lines where they are in the paste */
+/**
+ * Finds etcd's YAML configuration files in a paste.
+ * @returns each file's text, padded so that its line numbers are those of the paste
+ */
 export function listConfigFiles(rows: readonly string[]): string[] {
   const found: string[] = [];
   for (let start = 0; start < rows.length; start++) {
-    const indent = findIndent(rows[start] ?? '');
+    const indent = getIndent(rows[start] ?? '');
     if (!KEY.test((rows[start] ?? '').trim()) || isHeading(rows, start)) continue;
     const isInside = (row: string) =>
       !isContent(row) ||
-      findIndent(row) > indent ||
-      (findIndent(row) === indent && /^(?:- |[\w-]+:(?:\s|$))/.test(row.trim()));
+      getIndent(row) > indent ||
+      (getIndent(row) === indent && /^(?:- |[\w-]+:(?:\s|$))/.test(row.trim()));
     const length = rows.slice(start).findIndex((row) => !isInside(row));
     const end = length < 0 ? rows.length : start + length;
     const block = rows.slice(start, end);
-    const keys = block.flatMap((row) => (findIndent(row) === indent ? (KEY.exec(row.trim())?.[1] ?? []) : []));
-    const isEtcds =
+    const keys = block.flatMap((row) => (getIndent(row) === indent ? (KEY.exec(row.trim())?.[1] ?? []) : []));
+    const isEtcdConfig =
       keys.filter((key) => isConfigKey([key], undefined)).length > 1 && keys.some((key) => OWN_KEY.test(key));
-    if (!isEtcds || isNested(rows.slice(0, start), indent)) continue;
+    if (!isEtcdConfig || isNested(rows.slice(0, start), indent)) continue;
     found.push('\n'.repeat(start) + block.map((row) => row.slice(indent)).join('\n'));
     start = end - 1;
   }
@@ -56,7 +62,7 @@ export function listConfigFiles(rows: readonly string[]): string[] {
 }
 
 /** Prefixes of a command or variable: list markers, quotes, prompts, or the key of a unit. */
-const MARKS =
+const ROW_PREFIX =
   /^(?:\s|[>*`]|-\s|[$#]\s|(?:\S{0,80}[@:]\S{0,80})[$#]\s|Exec(?:Start|StartPre)=[@:+!|-]*|Environment=|export\s)*/;
 const VARIABLE = /^["']?(?<name>ETCD_[A-Z0-9_]{2,80})\s*(?:=|: )\s*(?<value>"[^"]*"|'[^']*'|[^\s"']*)/;
 /** systemctl status and ps show a process without its environment, which may have any setting. */
@@ -72,65 +78,72 @@ const CONTINUATION = /\\+\s*$/;
  * backslashes.
  */
 function joinRows(rows: readonly string[]): string[] {
-  const whole: string[] = [];
-  let isOpen = false;
+  const joinedRows: string[] = [];
+  let isContinued = false;
   for (const given of rows) {
-    const row = given.replace(MARKS, '').replace(/\*+$/, '');
-    const last = whole.at(-1);
+    const row = given.replace(ROW_PREFIX, '').replace(/\*+$/, '');
+    const last = joinedRows.at(-1);
     // A manifest may have a flag and its value as two items.
     const isValue = /\s--[a-z-]+-(?:urls|file|dir)$/.test(last ?? '') && /^\S+$/.test(row);
-    if (last !== undefined && (isOpen || isValue || (/^["']?--[a-z]/.test(row) && /\betcd\b/.test(last))))
-      whole[whole.length - 1] = `${last} ${row.replace(CONTINUATION, '')}`;
-    else whole.push(row.replace(CONTINUATION, ''));
-    isOpen = CONTINUATION.test(row);
+    if (last !== undefined && (isContinued || isValue || (/^["']?--[a-z]/.test(row) && /\betcd\b/.test(last))))
+      joinedRows[joinedRows.length - 1] = `${last} ${row.replace(CONTINUATION, '')}`;
+    else joinedRows.push(row.replace(CONTINUATION, ''));
+    isContinued = CONTINUATION.test(row);
   }
-  return whole;
+  return joinedRows;
 }
 
-/** The truncated part may contain any setting. */
+/** Whether a row was cut off, by an ellipsis or in the middle of a flag. The lost part may contain any setting. */
 export const isCut = (row: string): boolean =>
   /(?:…|\.{3}|»)["'`\s]*$/.test(row) || isFlagStart(/\s--([a-z-]+)\s*$/.exec(row)?.[1] ?? '-');
 
-/** Command substitutions and template expressions contain spaces. */
-const hideOutputs = (row: string): string => row.replace(/\$\([^()]*\)|`[^`]*`|\{\{.*?\}\}/g, '$OUTPUT');
+/** Replaces command substitutions and template expressions with one word, because they contain spaces. */
+const maskSubstitutions = (row: string): string => row.replace(/\$\([^()]*\)|`[^`]*`|\{\{.*?\}\}/g, '$OUTPUT');
 
 const takesValue = (word = ''): boolean => /^--?[a-z][a-z0-9-]*$/.test(word) && !isBooleanFlag(word.replace(/^-+/, ''));
 
 type Launch = Pick<LaunchInput, 'args' | 'environment'>;
 
-/** One for each command or set of variables; a repeated name starts the next member. */
+/** Returns one launch for each etcd command or set of variables. A variable that comes again starts the next member. */
 function listLaunches(rows: readonly string[]): Launch[] {
-  const found: { args: Launch['args'][number][]; environment: Launch['environment'][number][] }[] = [];
-  const open = (isTaken: (last: (typeof found)[number]) => boolean) => {
-    const last = found.at(-1);
+  const launches: { args: Launch['args'][number][]; environment: Launch['environment'][number][] }[] = [];
+  const getOpenLaunch = (isTaken: (last: (typeof launches)[number]) => boolean) => {
+    const last = launches.at(-1);
     if (last !== undefined && !isTaken(last)) return last;
     const next = { args: [], environment: [] };
-    found.push(next);
+    launches.push(next);
     return next;
   };
   for (const row of joinRows(rows)) {
     const { name, value = '' } = VARIABLE.exec(row)?.groups ?? {};
     if (name !== undefined) {
       const each = { name, value: value.replace(/^(["'])(.*)\1$/, '$2'), from: 'pasted' };
-      open(({ environment }) => environment.some((known) => known.name === name)).environment.push(each);
+      getOpenLaunch(({ environment }) => environment.some((known) => known.name === name)).environment.push(each);
       continue;
     }
     if (!/\betcd\b.*\s["']?--?[a-z]/.test(row) || PROCESS.test(row) || isCut(row)) continue;
-    const variables = found.at(-1)?.environment ?? [];
-    const words = splitShellWords(hideOutputs(row), (wanted) => variables.find((each) => each.name === wanted)?.value)
-      // Further flags, which the text does not show.
+    const variables = launches.at(-1)?.environment ?? [];
+    const words = splitShellWords(
+      maskSubstitutions(row),
+      (wanted) => variables.find((each) => each.name === wanted)?.value,
+    )
+      // A variable that is no flag's value stands for further flags, which the text does not show.
       .filter((word, index, all) => !/^\$\{?\w+\}?$/.test(word) || takesValue(all[index - 1]));
     const args = getEtcdArguments(words.map((word) => ({ value: word, from: 'pasted' }))) ?? [];
-    if (args.some((each) => MEMBER_FLAG.test(each.value))) open((last) => last.args.length > 0).args.push(...args);
+    if (args.some((each) => MEMBER_FLAG.test(each.value)))
+      getOpenLaunch((last) => last.args.length > 0).args.push(...args);
   }
-  return found;
+  return launches;
 }
 
 /** Placeholder for the file name, which the text does not show. */
 const CONFIG_FILE = 'etcd.yaml';
 const NAMED_FILE = { args: [{ value: `--config-file=${CONFIG_FILE}`, from: 'pasted' }], environment: [] };
 
-/** Settings that the text does not show are not known: they may be in another file. */
+/**
+ * Builds a member for each set of etcd settings in the text. A setting that the text does not show counts as unknown,
+ * because it may be in another file.
+ */
 export function readPastedMembers(rows: readonly string[], manager: Manager | undefined): MemberEvidence[] {
   const starts = [
     ...listLaunches(rows).map((launch) => ({ launch, text: undefined })),
@@ -151,9 +164,11 @@ export function readPastedMembers(rows: readonly string[], manager: Manager | un
     const [clientUrl, peerUrl] = [get('advertise-client-urls'), get('initial-advertise-peer-urls')];
     // etcd 2 had this flag, and other rules for URLs.
     if (get('ca-file') !== undefined) return [];
+    const isConfigFileUnseen = configFile !== undefined && text === undefined;
+    if (isConfigFileUnseen) return [];
+    if (given.length < 2 && !configFile?.broken) return [];
     // The proxy of etcd 2 and 3 is no member.
-    const isElsewhere = configFile !== undefined && text === undefined;
-    if (isElsewhere || (given.length < 2 && !configFile?.broken) || get('proxy') === 'on') return [];
+    if (get('proxy') === 'on') return [];
     return [
       {
         name: get('name') ?? 'etcd',
@@ -166,7 +181,8 @@ export function readPastedMembers(rows: readonly string[], manager: Manager | un
         unknownSettings: unknown,
         files: {},
         addresses: [],
-        // Whether there is data is unknown, so a joining member would seem to have no cluster.
+        // An empty data directory is assumed, so that the initial settings are checked. A joining member gets none: it
+        // would seem to have no cluster.
         ...(get('initial-cluster-state') !== 'existing' && {
           dataDir: { path: get('data-dir') ?? '/var/lib/etcd', exists: false, hasWal: false },
         }),

@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { splitShellWords } from '../../base/shell-words.ts';
 import { ETCD_PROGRAM, isProxy } from '../../etcd/launch-config.ts';
+import { anyOf } from '../any-of.ts';
 import { isCut, listConfigFiles } from './pasted-settings.ts';
 
 export interface PastedStart {
@@ -40,7 +41,14 @@ const COMMAND = /(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|\$\([^()]*\)|[^;&|'"\\])+/g;
 const REDIRECTION = /\s\d?>.*|\s<\s.*/;
 const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
 const WRAPPER = /^(?:nohup|exec|env|setsid|time)$/;
-const UNKNOWN = /\$\{?\w+\}?|\$\([^)]*\)?|\$[@*]|`[^`]*`?|<[\w -]+>|\{\{|\p{Cc}/u;
+/**
+ * Parts whose value the text does not show: variables, command substitutions, placeholders, templates, control
+ * characters.
+ */
+const UNRESOLVED_VALUE = anyOf(
+  [/\$\{?\w+\}?/, /\$\([^)]*\)?/, /\$[@*]/, /`[^`]*`?/, /<[\w -]+>/, /\{\{/, /\p{Cc}/u],
+  'u',
+);
 
 export function readPastedStarts(text: string, host: ShellValues): PastedStart[] {
   const rows = text.slice(0, MAX_CHARACTERS).replaceAll('\u00a0', ' ').split(/\r?\n/);
@@ -139,17 +147,17 @@ class PastedShell {
       this.#readAs(program === 'su' ? account : user, script);
       return;
     }
-    const own = selectEtcdVariables(variables);
-    const hasSettings = args.length === 0 ? Object.keys(own).length > 0 : /^--?[a-z]|^\$/.test(args[0] ?? '');
+    const etcdVariables = selectEtcdVariables(variables);
+    const hasSettings = args.length === 0 ? Object.keys(etcdVariables).length > 0 : /^--?[a-z]|^\$/.test(args[0] ?? '');
     if (!ETCD_PROGRAM.test(program) || program.includes(':') || isProxy(args[0]) || !hasSettings) return;
     if (args.some((word) => /^--?(?:version|help|h)$/.test(word))) return;
-    const unknown = isCut(command) ? '…' : findUnknown([program, ...args, ...Object.values(own)]);
-    this.starts.push({ program, args, variables: own, user, directory: this.#directory, unknown });
+    const unknown = isCut(command) ? '…' : findUnknown([program, ...args, ...Object.values(etcdVariables)]);
+    this.starts.push({ program, args, variables: etcdVariables, user, directory: this.#directory, unknown });
   }
 
-  /** The doctor prints its own commands in this form. */
+  /** Reads the script of `sh -c` or `su -c`. The doctor prints its own commands in this form. */
   #readAs(user: string | undefined, script: string): void {
-    // Each level could multiply the text through variables.
+    // Only one level is followed, because each could multiply the text through variables.
     if (this.#isNested) return;
     const outer = { user: this.#user, directory: this.#directory };
     this.#user = user;
@@ -182,7 +190,7 @@ class PastedShell {
 
   #changeDirectory(path: string): void {
     const from = path.startsWith('/') ? '/' : this.#directory;
-    this.#directory = from === undefined || UNKNOWN.test(path) ? undefined : posix.resolve(from, path);
+    this.#directory = from === undefined || UNRESOLVED_VALUE.test(path) ? undefined : posix.resolve(from, path);
   }
 }
 
@@ -202,8 +210,8 @@ function takeSudoOptions(words: string[]): { user: string; keepsVariables: boole
 const selectEtcdVariables = (variables: readonly (readonly [string, string])[]): Record<string, string> =>
   Object.fromEntries(variables.filter(([name]) => /^ETCD_[A-Z\d_]+$/.test(name)));
 
-/** Only a variable's name is given, because any other part might be a secret. */
+/** Names the first unresolved part. Only a variable's name is returned, because any other part might be a secret. */
 function findUnknown(words: readonly string[]): string | undefined {
-  const word = words.find((each) => UNKNOWN.test(each));
+  const word = words.find((each) => UNRESOLVED_VALUE.test(each));
   return word && (/\$\{?[A-Z_]{1,40}\b\}?/.exec(word)?.[0] ?? '…');
 }

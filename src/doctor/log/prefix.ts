@@ -1,4 +1,5 @@
 /** Strips prefixes from log lines: quote marks, names of pods and containers, journald, syslog, container runtimes. */
+import { anyOf } from '../any-of.ts';
 import type { Program } from '../evidence.ts';
 
 export interface PrefixedLine {
@@ -24,14 +25,15 @@ const PREFIX_FORMATS: readonly PrefixFormat[] = [
   // journalctl -o export or verbose, grep's names of files
   { match: /^(?:MESSAGE=|\/var\/log\/[\w./-]+:(?:\d+:)?(?=\S))/, read: nothing },
   { match: /^\s*\d{1,6}[:)]\s+(?=\{|\d{4}-|[A-Z][a-z]{2} +\d)/, read: nothing },
-  // kubectl logs --prefix: [pod/etcd-pi1/etcd]; etcd-0 is of a stateful set, and not of a node
+  // kubectl logs --prefix: [pod/etcd-pi1/etcd]. A static pod is named after its node, but etcd-0 is a StatefulSet's
+  // pod.
   {
     match: /^\[pod\/(?<host>[\w.-]+)\/[\w.-]+\]\s*/,
     read: ({ host }) => ({ host: host?.replace(/^etcd-(?!\d+$)/, '') }),
   },
   // docker compose, goreman: etcd-1  | …; goreman adds a time before it
   {
-    // Neither the level of `W | rafthttp: …` nor an id in the table of members
+    // The lookaheads exclude the level in `W | rafthttp: …` and an ID in the table of members.
     match:
       /^(?:\d\d:\d\d:\d\d )?(?![DINWEC] \|)(?![\da-f]{8,16} \| (?:un)?started )(?<host>[A-Za-z][\w.-]{0,62})\s+\|\s(?!\s*\w+: )/,
     read: ({ host }) => ({ host }),
@@ -77,33 +79,49 @@ const PREFIX_FORMATS: readonly PrefixFormat[] = [
  * Start of a program's own line after unknown text: labels of Loki or Rancher, a user's sentence, a log that quotes a
  * log. Unknown text is removed only before an unmistakable start.
  */
-const PROGRAM_LINE =
-  /\{"(?:level|severity|caller|ts|msg|log)":|(?<!\d)\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{1,6} [DINWEC] \\?\| \S|(?<![\w|])[DINWEC] \\?\| [a-z][\w./-]{1,39}: |(?<!\w)[IWEF]\d{4} \d\d:\d\d:\d\d\.\d{6} +\d+ [\w./-]{1,80}:\d+\] |\btime="?\d{4}-[\dT:.Z+-]+"? level=/;
+const PROGRAM_LINE = anyOf([
+  // zap's JSON
+  /\{"(?:level|severity|caller|ts|msg|log)":/,
+  // capnslog with its time
+  /(?<!\d)\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{1,6} [DINWEC] \\?\| \S/,
+  // capnslog without it
+  /(?<![\w|])[DINWEC] \\?\| [a-z][\w./-]{1,39}: /,
+  // klog
+  /(?<!\w)[IWEF]\d{4} \d\d:\d\d:\d\d\.\d{6} +\d+ [\w./-]{1,80}:\d+\] /,
+  // logrus
+  /\btime="?\d{4}-[\dT:.Z+-]+"? level=/,
+]);
 const MAX_LABEL_LENGTH = 400;
 
 /** Strips all prefixes. The outermost host and program count, but the innermost time, which is the program's own. */
 export function stripPrefixes(line: string): PrefixedLine {
-  let found: PrefixedLine = { rest: line };
+  let result: PrefixedLine = { rest: line };
   for (let rounds = 0; rounds < 8; rounds++) {
-    const kind = PREFIX_FORMATS.map((each) => ({ each, match: each.match.exec(found.rest) })).find(
-      ({ match }) => match !== null,
-    );
-    if (kind?.match == null || kind.match[0] === '') return stripLabels(found);
-    const told = kind.each.read(kind.match.groups ?? {});
-    found = {
-      ...told,
-      ...found,
-      ...(told.at !== undefined && { at: told.at }),
-      rest: found.rest.slice(kind.match[0].length),
+    const prefix = matchPrefix(result.rest);
+    if (prefix === undefined || prefix.match[0] === '') return stripLabels(result);
+    const prefixFields = prefix.format.read(prefix.match.groups ?? {});
+    result = {
+      ...prefixFields,
+      ...result,
+      ...(prefixFields.at !== undefined && { at: prefixFields.at }),
+      rest: result.rest.slice(prefix.match[0].length),
     };
   }
-  return stripLabels(found);
+  return stripLabels(result);
 }
 
-function stripLabels(found: PrefixedLine): PrefixedLine {
-  const at = PROGRAM_LINE.exec(found.rest.slice(0, MAX_LABEL_LENGTH))?.index ?? 0;
+function matchPrefix(text: string): { format: PrefixFormat; match: RegExpExecArray } | undefined {
+  for (const format of PREFIX_FORMATS) {
+    const match = format.match.exec(text);
+    if (match !== null) return { format, match };
+  }
+  return undefined;
+}
+
+function stripLabels(result: PrefixedLine): PrefixedLine {
+  const at = PROGRAM_LINE.exec(result.rest.slice(0, MAX_LABEL_LENGTH))?.index ?? 0;
   // Markdown tables escape "|" with a backslash.
-  return { ...found, rest: found.rest.slice(at).replace(/^((?:.{20,40} )?[DINWEC] )\\\| /, '$1| ') };
+  return { ...result, rest: result.rest.slice(at).replace(/^((?:.{20,40} )?[DINWEC] )\\\| /, '$1| ') };
 }
 
 function detectProgram(tag: string | undefined): { program?: Program } {

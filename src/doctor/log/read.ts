@@ -16,7 +16,7 @@ import { completeError } from './truncated-error.ts';
 import { correctTypos, findPastedCase } from './typos.ts';
 import { decodeEscapes, unwrapText } from './unwrap.ts';
 
-/** Characters; the relevant part of a line comes first. */
+/** Longer lines are cut off; the relevant part of a line comes first. */
 const MAX_LINE_LENGTH = 8192;
 
 /**
@@ -36,22 +36,24 @@ export function parseLine(
     .replace(/(?:`+|\*\*)$/, '');
   if (raw === '') return undefined;
   const prefix = unwrapJson(stripPrefixes(raw));
-  const exact = parseFormat(prefix.rest);
+  const verbatim = parseFormat(prefix.rest);
   // etcd's own lines have a level, are English and have no typos. Only other lines may be retyped or localized.
-  const english = exact.level === undefined ? translateSystemErrors(exact.message) : exact.message;
-  const message = exact.level === undefined ? correctTypos(english) : english;
-  const parsed = { ...exact, message };
-  const { error: quoted, ...sender } = parseRejection(parsed.message);
+  const english = verbatim.level === undefined ? translateSystemErrors(verbatim.message) : verbatim.message;
+  const message = verbatim.level === undefined ? correctTypos(english) : english;
+  const parsed = { ...verbatim, message };
+  const { error: rejectionError, ...sender } = parseRejection(parsed.message);
   const fields: Record<string, string> = { ...sender, ...parsed.fields };
+  // The error is the first that is known of: the line's error field, a Go error in its message, a TLS alert, a
+  // translated message.
   const error = completeError(
-    unwrapError(parsed.error ?? quoted ?? fields.error ?? fields.err ?? '') ||
+    unwrapError(parsed.error ?? rejectionError ?? fields.error ?? fields.err ?? '') ||
       findError(parsed.message) ||
       formatAlert(findAlert(parsed.message)) ||
-      (english === exact.message ? '' : message),
+      (english === verbatim.message ? '' : message),
   );
   const host = origin.host ?? prefix.host;
   const at = parsed.at ?? prefix.at;
-  const isOwn = message === exact.message && /^etcd/.test(parsed.program ?? origin.program ?? prefix.program ?? '');
+  const isOwn = message === verbatim.message && /^etcd/.test(parsed.program ?? origin.program ?? prefix.program ?? '');
   const base: LogLine = {
     ...(host !== undefined && { host }),
     ...(isOwn && { isOwn }),
@@ -94,15 +96,24 @@ function parseRejection(message: string): Record<string, string> & { error?: str
 const straightenQuotes = (text: string): string =>
   text.includes('"') ? text : text.replace(/«\s?(.*?)\s?»/g, '"$1"').replace(/[“”„]/g, '"');
 
+const ETCDCTL_OUTPUT = anyOf([
+  /^Error: +/,
+  /^\S+ is (?:un)?healthy: /,
+  /^[0-9a-f]{12,16}, (?:un)?started, /,
+  /^\{"(?:health|etcdserver|header)":/,
+  /^Failed to get the status of endpoint/,
+  /^(?:\S+ )?etcdctl\b/,
+  // The border, the heading and a row of a table.
+  /^\+-{9,}/,
+  /^(?:ID|ENDPOINT) +\| /,
+  /^[0-9a-f]{12,16} \| (?:un)?started/,
+]);
+
+/** For a line whose format and prefix do not show its program. */
 function guessProgram(message: string, fields: Record<string, string>): Program {
   if (fields['remote-addr'] !== undefined || /rejected connection|^prober |^etcdmain: |etcd --help/.test(message))
     return 'etcd';
-  if (
-    /^(?:Error: +|\S+ is (?:un)?healthy: |[0-9a-f]{12,16}, (?:un)?started, |\{"(?:health|etcdserver|header)":|Failed to get the status of endpoint|(?:\S+ )?etcdctl\b|\+-{9,}|(?:ID|ENDPOINT) +\| |[0-9a-f]{12,16} \| (?:un)?started)/.test(
-      message,
-    )
-  )
-    return 'etcdctl';
+  if (ETCDCTL_OUTPUT.test(message)) return 'etcdctl';
   if (/^type=AVC |apparmor="DENIED"|Out of memory: Kill/.test(message)) return 'kernel';
   if (/^ERROR: for |Error response from daemon|OCI runtime/.test(message)) return 'container';
   return 'unknown';
@@ -112,7 +123,7 @@ function guessProgram(message: string, fields: Record<string, string>): Program 
  * The dialed address: it follows the phrases of Go and etcd, or has a port. Links to documentation, forums or packages
  * do not.
  */
-const DIALLED = anyOf([
+const DIALED_ADDRESS = anyOf([
   /\b(?:dial tcp (?:[\d.[\]:a-f]+->)?|lookup |cannot validate certificate for )([\w.[\]:-]+)/,
   /\b(?:Get|Post|Put|Head|GET|POST|PUT|HEAD) "?(https?:\/\/[\w.[\]:-]+)/,
   /(https?:\/\/(?:[\w.-]+|\[[\da-fA-F:.]+\]):\d+)/,
@@ -144,12 +155,12 @@ function detectConnection(line: LogLine): Partial<Pick<LogLine, 'side' | 'port' 
   const accepted = ACCEPTED.exec(line.raw);
   if (accepted !== null)
     return { side: 'acceptor', port: accepted[1] === undefined ? 'peer' : 'client', ...parseTarget(accepted[2]) };
-  const peer =
+  const isPeerTraffic =
     /\(prober "|"?ROUND_TRIPPER_|\bhealth check for peer\b|\brafthttp: /.test(line.raw) ||
     /^(?:prober |failed to (?:reach the peer|dial|get (?:version|cluster response))|could not get cluster response|cannot get the version|lost TCP|peer |health check for peer|rafthttp: |unexpected|request (?:cluster ID|sent was ignored))/.test(
       message,
     );
-  const dialled =
+  const dialedAddress =
     fields['remote-peer-url'] ??
     fields.url ??
     fields.target
@@ -157,14 +168,14 @@ function detectConnection(line: LogLine): Partial<Pick<LogLine, 'side' | 'port' 
       // etcdctl 3.5 lists what it was given.
       .replace(/^#initially=\[([^\];]*).*$/, '$1') ??
     fields.endpoint ??
-    DIALLED.exec(line.raw)
+    DIALED_ADDRESS.exec(line.raw)
       ?.slice(1)
       .find((each) => each !== undefined)
       ?.replace(/:+$/, '');
   // Only gRPC clients log this; servers log "transport credentials handshake".
-  const client = /\btransport: (?:authentication handshake failed|Error while dialing)/.test(line.raw);
-  if (peer || client || line.program === 'etcdctl' || dialled !== undefined)
-    return { side: 'dialler', ...(peer && { port: 'peer' as const }), ...parseTarget(dialled) };
+  const isGrpcClient = /\btransport: (?:authentication handshake failed|Error while dialing)/.test(line.raw);
+  if (isPeerTraffic || isGrpcClient || line.program === 'etcdctl' || dialedAddress !== undefined)
+    return { side: 'dialler', ...(isPeerTraffic && { port: 'peer' as const }), ...parseTarget(dialedAddress) };
   return {};
 }
 

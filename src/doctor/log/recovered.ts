@@ -34,7 +34,7 @@ const TRANSIENT = anyOf([
   'took too long',
 ]);
 const SLOW = /took too long|failed to send out heartbeat|ReadIndex response/;
-const LOST = /became inactive|lost (?:the )?(?:TCP|leader)|find local node/;
+const CONNECTION_LOST = /became inactive|lost (?:the )?(?:TCP|leader)|find local node/;
 const CERTIFICATE = /x509|\btls: /;
 const PROBER = /^prober detected|^health check for peer/;
 
@@ -44,7 +44,7 @@ const STOPPING = /^(?:received signal; shutting down|received \w+ signal, shutti
 const SERVING = /ready to serve client requests|serving (?:insecure )?client (?:traffic|requests)/;
 const CONNECTED = /\bbecame active|established (?:a )?TCP streaming connection/;
 const PEER = /\b(?:peer|member|read|dial) ([0-9a-f]{8,16})\b/;
-/** Ends with an election, as after a restart of each member. */
+/** Errors that end with an election, as after a restart of each member. */
 const LEADERLESS = /lost leader|no leader|leader changed/;
 const ELECTED = /elected leader|changed leader from|became leader at/;
 /** More lost connections than this indicate instability, not restarts. */
@@ -55,10 +55,15 @@ const MAX_SLOW = 5;
 const countSlow = memoizeByLog((lines) =>
   lines.filter(({ raw }) => SLOW.test(raw)).reduce((sum, { count }) => sum + count, 0),
 );
-/** etcd up to 3.4 has the time in brackets. */
+/**
+ * Whether a "took too long" warning is about milliseconds, and the log has only a few. etcd up to 3.4 puts the duration
+ * in brackets.
+ */
 export const isBriefDelay = ({ fields, message }: LogLine, lines: readonly LogLine[]): boolean =>
   /\dms$|took too long [([][\d.]+ms/.test(fields.took ?? message) && countSlow(lines) <= MAX_SLOW;
-/** Members are often stopped together: the others are lost a moment before. */
+/**
+ * Members are often stopped together, so a connection that is lost this many rows before a stop belongs to that stop.
+ */
 const ROWS_BEFORE_STOP = 20;
 /** A prober reports its last failure for both of its round trips even after it has reconnected. */
 const MAX_LATE_PROBES = 4;
@@ -77,14 +82,14 @@ export function hasServedSince(line: LogLine, lines: readonly LogLine[]): boolea
 
 const listServing = memoizeByLog((lines) => lines.filter(({ message }) => SERVING.test(message)));
 
-/** @param rowsOf in which rows of the text a line occurs, in order */
+/** @param getRows returns the numbers of the rows in which a line occurs, in order */
 export function dropRecovered(
   lines: readonly LogLine[],
-  rowsOf: (line: LogLine) => readonly number[],
+  getRows: (line: LogLine) => readonly number[],
 ): readonly LogLine[] {
   const logs = groupBy(lines, ({ host }) => host);
-  const over = new Set([...logs.values()].flatMap((log) => listRecovered(log, rowsOf)));
-  return over.size === 0 ? lines : lines.filter((line) => !over.has(line));
+  const recoveredLines = new Set([...logs.values()].flatMap((log) => listRecovered(log, getRows)));
+  return recoveredLines.size === 0 ? lines : lines.filter((line) => !recoveredLines.has(line));
 }
 
 /**
@@ -100,47 +105,94 @@ function isOutOfOrder(lines: readonly LogLine[]): boolean {
   return times.some((at, index) => at < (times[index - 1] ?? at));
 }
 
-function listRecovered(lines: readonly LogLine[], rowsOf: (line: LogLine) => readonly number[]): LogLine[] {
-  const find = (pattern: RegExp): LogLine[] => lines.filter(({ message }) => pattern.test(message));
-  const rows = (found: readonly LogLine[]): number[] => found.flatMap(rowsOf).sort((a, b) => a - b);
-  const [started, stopping] = [rows(find(STARTED)), rows(find(STOPPING))];
+type GetRows = (line: LogLine) => readonly number[];
+
+/** Where the events of one member's log are, as sorted row numbers. */
+interface Timeline {
+  starts: number[];
+  stopRequests: number[];
+  completedStops: number[];
+  serving: number[];
+  /** Rows that show a leader: the member serves, or an election has ended and leaders are not lost all the time. */
+  withLeader: number[];
+  /** These three are by the peer's ID. */
+  connections: Map<string | undefined, number[]>;
+  losses: Map<string | undefined, number[]>;
+  inactivity: Map<string | undefined, number[]>;
+}
+
+function buildTimeline(lines: readonly LogLine[], getRows: GetRows): Timeline {
+  const findLines = (pattern: RegExp): LogLine[] => lines.filter(({ message }) => pattern.test(message));
+  const toRows = (events: readonly LogLine[]): number[] => events.flatMap(getRows).sort((a, b) => a - b);
+  const findRows = (pattern: RegExp): number[] => toRows(findLines(pattern));
+  const toRowsByPeer = (events: readonly LogLine[]): Map<string | undefined, number[]> =>
+    new Map([...groupBy(events, getPeer)].map(([peer, each]) => [peer, toRows(each)]));
+  const starts = findRows(STARTED);
   // A start that the text does not show may have been another process’s.
-  const serving = rows(find(SERVING)).filter((row) => row > (started[0] ?? row));
-  if (isOutOfOrder(lines)) return [];
-  const rowsByPeer = (found: readonly LogLine[]): Map<string | undefined, number[]> =>
-    new Map([...groupBy(found, getPeer)].map(([peer, each]) => [peer, rows(each)]));
-  const [connected, lost] = [rowsByPeer(find(CONNECTED)), rowsByPeer(lines.filter(isLoss))];
-  const isStable = (losses: readonly LogLine[]): boolean => rows(losses).length <= MAX_LOSSES;
-  const hasLeader = [...serving, ...(isStable(find(LEADERLESS)) ? rows(find(ELECTED)) : [])].sort((a, b) => a - b);
-  const inactive = groupBy(find(/became inactive/), getPeer);
-  const isServedAfter = (row: number): boolean => (serving.at(-1) ?? -1) > row;
-  const stopped = rows(find(ORDERLY_END));
-  const isStopping = (row: number, early = 0): boolean => {
-    const stop = stopping.findLast((each) => each < row + early);
-    const isBetween = (each: number): boolean => stop !== undefined && each > stop && each < row;
-    return stop !== undefined && (stopped.at(-1) ?? 0) >= row && ![...started, ...serving].some(isBetween);
+  const serving = findRows(SERVING).filter((row) => row > (starts[0] ?? row));
+  const elections = findRows(LEADERLESS).length <= MAX_LOSSES ? findRows(ELECTED) : [];
+  return {
+    starts,
+    stopRequests: findRows(STOPPING),
+    completedStops: findRows(ORDERLY_END),
+    serving,
+    withLeader: [...serving, ...elections].sort((a, b) => a - b),
+    connections: toRowsByPeer(findLines(CONNECTED)),
+    losses: toRowsByPeer(lines.filter(isLoss)),
+    inactivity: toRowsByPeer(findLines(/became inactive/)),
   };
+}
+
+/** Whether a row belongs to an orderly stop. @param leadRows it may come this many rows before the stop request */
+function isPartOfStop(
+  { starts, stopRequests, completedStops, serving }: Timeline,
+  row: number,
+  leadRows: number,
+): boolean {
+  const request = stopRequests.findLast((each) => each < row + leadRows);
+  if (request === undefined || (completedStops.at(-1) ?? 0) < row) return false;
+  const hasStartedSince = [...starts, ...serving].some((each) => each > request && each < row);
+  return !hasStartedSince;
+}
+
+/** The last row that shows the end of this kind of error; -1 if there is none. */
+function findRecoveryRow(timeline: Timeline, text: string, peer: string | undefined): number {
+  if (LEADERLESS.test(text)) return timeline.withLeader.at(-1) ?? -1;
+  if (peer === undefined) return timeline.serving.at(-1) ?? -1;
+  return timeline.connections.get(peer)?.at(-1) ?? -1;
+}
+
+/** Whether each occurrence of a transient error is followed by a recovery, or belongs to an orderly stop. */
+function hasEnded(line: LogLine, rows: readonly number[], timeline: Timeline): boolean {
+  const peer = getPeer(line);
+  const isPeerUnstable = peer !== undefined && (timeline.inactivity.get(peer)?.length ?? 0) > MAX_LOSSES;
+  if (isPeerUnstable) return false;
+  const recoveryRow = findRecoveryRow(timeline, `${line.message} ${line.error}`, peer);
+  const listUnresolved = (errorRows: readonly number[], leadRows: number): number[] =>
+    errorRows.filter((row) => row > recoveryRow && !isPartOfStop(timeline, row, leadRows));
+  const unresolvedRows = listUnresolved(rows, isLoss(line) ? ROWS_BEFORE_STOP : 0);
+  if (unresolvedRows.length === 0) return true;
+  const isLateProbe = PROBER.test(line.message) && recoveryRow >= 0 && unresolvedRows.length <= MAX_LATE_PROBES;
+  return isLateProbe && listUnresolved(timeline.losses.get(peer) ?? [], ROWS_BEFORE_STOP).length === 0;
+}
+
+/** Lists the resolved errors in one member's log. */
+function listRecovered(lines: readonly LogLine[], getRows: GetRows): LogLine[] {
+  if (isOutOfOrder(lines)) return [];
+  const timeline = buildTimeline(lines, getRows);
+  const lastServingRow = timeline.serving.at(-1) ?? -1;
   return lines.filter((line) => {
-    const all = rowsOf(line);
-    if (all.length === 0) return false;
-    if (line.level === 'fatal' || line.program === 'systemd') return all.every(isServedAfter);
+    const rows = getRows(line);
+    if (rows.length === 0) return false;
+    if (line.level === 'fatal' || line.program === 'systemd') return rows.every((row) => row < lastServingRow);
     const text = `${line.message} ${line.error}`;
     if (!TRANSIENT.test(text) || CERTIFICATE.test(text)) return false;
-    if (SLOW.test(text) && countSlow(lines) <= MAX_SLOW && serving.length > 0) return true;
-    const peer = getPeer(line);
-    const ends = LEADERLESS.test(text) ? hasLeader : peer === undefined ? serving : connected.get(peer);
-    if (peer !== undefined && !isStable(inactive.get(peer) ?? [])) return false;
-    const back = ends?.at(-1) ?? -1;
-    const listLate = (each: readonly number[], early: number): number[] =>
-      each.filter((row) => row > back && !isStopping(row, early));
-    const late = listLate(all, isLoss(line) ? ROWS_BEFORE_STOP : 0);
-    if (late.length === 0) return true;
-    const isEcho = PROBER.test(line.message) && back >= 0 && late.length <= MAX_LATE_PROBES;
-    return isEcho && listLate(lost.get(peer) ?? [], ROWS_BEFORE_STOP).length === 0;
+    if (SLOW.test(text) && countSlow(lines) <= MAX_SLOW && timeline.serving.length > 0) return true;
+    return hasEnded(line, rows, timeline);
   });
 }
 
-const isLoss = ({ message, error }: LogLine): boolean => LOST.test(`${message} ${error}`);
+const isLoss = ({ message, error }: LogLine): boolean => CONNECTION_LOST.test(`${message} ${error}`);
 
 /** Id of the member at the other end. */
 export const getPeer = ({ fields, message }: LogLine): string | undefined =>

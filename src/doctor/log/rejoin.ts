@@ -1,5 +1,10 @@
-/** Joins lines of a short paste that a terminal, a mail or a form has broken. */
+/**
+ * Joins log lines of a short paste that a terminal, an email or a web form has broken into several rows. `rejoinRows`
+ * recognizes three kinds of wrapping. If none fits, `joinBrokenRows` makes a looser guess.
+ */
+
 import { isConfigKey } from '../../etcd/known-flags.ts';
+import { anyOf } from '../any-of.ts';
 import { stripPrefixes } from './prefix.ts';
 import { findSettings } from './settings-block.ts';
 import { isKnownWord } from './typos.ts';
@@ -12,8 +17,26 @@ export interface Row {
 }
 
 /** Start of a log line, a stack frame or a prompt. */
-const LINE_START =
-  /^\s*(?:[>|]\s*)?(?:\{"|(?:DEBU|INFO|WARN|ERRO|FATA)\[\d|[$#] (?=[a-z])|\[?[\w.+-]{1,32}@[\w.-]{1,253}[: ][^#$%>]{0,200}[#$%>] |\d{4}[-/]\d\d(?!-\d\dT[\d:.]+Z(?: is (?:before|after)\b|\W*$))|[A-Z][a-z]{2} +\d{1,2} \d\d:|[IWEFD]\d{4} \d\d:|[DINWEC] \| |raft\d{4}\/|\[?\d\d:\d\d:|(?:time|ts|level)=|[0-9a-f]{8,16}, (?:un)?started, |at \S{1,300}\(|File "|Caused by: |\.\.\. \d+ more|panic: |fatal error: |goroutine \d+ \[|\[signal |(?:[A-Z][\w-]*)?\(stdin\)= |[\da-f]{32,64} {2}-$)/;
+const LINE_START = new RegExp(
+  String.raw`^\s*(?:[>|]\s*)?(?:${
+    anyOf([
+      // zap's JSON, logrus
+      /\{"|(?:DEBU|INFO|WARN|ERRO|FATA)\[\d/,
+      // Shell prompts
+      /[$#] (?=[a-z])|\[?[\w.+-]{1,32}@[\w.-]{1,253}[: ][^#$%>]{0,200}[#$%>] /,
+      // A date, unless it continues "current time … is after …"
+      /\d{4}[-/]\d\d(?!-\d\dT[\d:.]+Z(?: is (?:before|after)\b|\W*$))/,
+      // syslog, klog, capnslog, raft's logger, a time alone, logfmt
+      /[A-Z][a-z]{2} +\d{1,2} \d\d:|[IWEFD]\d{4} \d\d:|[DINWEC] \| |raft\d{4}\/|\[?\d\d:\d\d:|(?:time|ts|level)=/,
+      // etcdctl member list
+      /[0-9a-f]{8,16}, (?:un)?started, /,
+      // Stack traces of Java, Python and Go
+      /at \S{1,300}\(|File "|Caused by: |\.\.\. \d+ more|panic: |fatal error: |goroutine \d+ \[|\[signal /,
+      // Digests of openssl and md5sum
+      /(?:[A-Z][\w-]*)?\(stdin\)= |[\da-f]{32,64} {2}-$/,
+    ]).source
+  })`,
+);
 
 /** Output of ls, ss, netstat, ip and openssl, which starts a new line even after a long command. */
 const OUTPUT_START =
@@ -30,6 +53,7 @@ const isSetting = (row: string): boolean => {
   return /^ETCD_[A-Z0-9_]+=/.test(row) || (key !== undefined && isConfigKey([key], undefined));
 };
 
+/** Whether a row begins a line of its own, so that it cannot be the rest of the row above. */
 export const isStart = (row: string): boolean =>
   [LINE_START, OUTPUT_START, OTHER_PROMPT].some((start) => start.test(row)) ||
   isSetting(row) ||
@@ -40,7 +64,7 @@ export const MIN_WIDTH = 60;
 
 /** @returns undefined if no line was broken */
 export const rejoinRows = (rows: readonly Row[]): string[] | undefined =>
-  joinFlowed(rows) ?? unfold(rows) ?? closeRows(rows);
+  joinWordWrapped(rows) ?? joinTerminalWrapped(rows) ?? joinUnfinishedRows(rows);
 
 const endsInBlank = (row: Row | undefined): boolean => /\S {1,2}$/.test(row?.text ?? '');
 
@@ -51,16 +75,19 @@ const isPrefixAlone = (text: string): boolean =>
 /** zap's console lines end with their fields as JSON. */
 const lacksFields = (text: string): boolean => isPrefixAlone(text) || /\b[\w/-]+\.go:\d+\s+[^{]{1,80}$/.test(text);
 
-const isRest = (before: string, text: string): boolean =>
+const canContinue = (before: string, text: string): boolean =>
   text.trim() !== '' && (!isStart(text) || (/^\s?\{"/.test(text) && lacksFields(before)));
 
-/** `fold -s` and format=flowed mails keep the trailing space, and split only words longer than a line. */
-function joinFlowed(given: readonly Row[]): string[] | undefined {
+/**
+ * Joins rows that were wrapped between words. `fold -s` and format=flowed emails keep the trailing space, and split
+ * only words longer than a line.
+ */
+function joinWordWrapped(given: readonly Row[]): string[] | undefined {
   const rows = given.map(stripQuoteMarks);
   const longest = Math.max(0, ...rows.map(({ width }) => width));
   const isContinuation = ({ text }: Row, index: number): boolean => {
     const before = rows[index - 1];
-    if (before === undefined || /^\s/.test(text) || !isRest(before.text, text)) return false;
+    if (before === undefined || /^\s/.test(text) || !canContinue(before.text, text)) return false;
     const isFull = before.width + findFirstWord(text).length > Math.min(longest, MAIL_FILL);
     return isFull && (endsInBlank(before) || before.width >= longest - 1);
   };
@@ -79,8 +106,11 @@ const findFirstWord = (text: string): string => text.trim().split(' ', 1)[0] ?? 
 /** Rows of one table have the same width. */
 const isTableRow = (row: string): boolean => row.split(/(?<=\S) {2,}(?=\S)/, 4).length > 3;
 
-/** Joins lines that a terminal cut at its width. Undefined if there are none: then no two different rows are both the longest. */
-function unfold(rows: readonly Row[]): string[] | undefined {
+/**
+ * Joins rows that a terminal cut at its width. That is assumed only if at least two different rows have the greatest
+ * width.
+ */
+function joinTerminalWrapped(rows: readonly Row[]): string[] | undefined {
   const width = Math.max(0, ...rows.map((row) => row.width));
   // Copying may drop a trailing space.
   const isFull = (row: Row | undefined): boolean => row !== undefined && row.width >= width - 1;
@@ -92,15 +122,20 @@ function unfold(rows: readonly Row[]): string[] | undefined {
     !/^\s{2}/.test(text) &&
     !(isTableRow(text) && isTableRow(rows[index - 1]?.text ?? '')) &&
     // Two lines may have the same length by chance.
-    !(PROGRAM.test(text) && /[\w.)]$/.test(rows[index - 1]?.text ?? ''));
+    !(PROGRAM_MESSAGE.test(text) && /[\w.)]$/.test(rows[index - 1]?.text ?? ''));
   const longest = new Set(rows.filter(isFull).map(({ text }) => text.replace(/\d/g, '')));
   // Commands repeated with another name have the same length, and only the last one is followed by output.
-  const endHere = rows.filter((row, index) => index > 0 && isFull(rows[index - 1]) && !isContinuation(row, index));
-  if (width < MIN_WIDTH || longest.size < 2 || rows.filter(isContinuation).length <= endHere.length) return undefined;
-  const whole = joinRows(rows, isContinuation, width);
-  // Shorter lines continue too, so a mail wrapped them.
-  const isWrapped = whole.some((text, index) => isOpen([text]) && isRest(text, whole[index + 1] ?? ''));
-  return isWrapped ? undefined : whole;
+  const rowsAfterFullLines = rows.filter(
+    (row, index) => index > 0 && isFull(rows[index - 1]) && !isContinuation(row, index),
+  );
+  if (width < MIN_WIDTH || longest.size < 2 || rows.filter(isContinuation).length <= rowsAfterFullLines.length)
+    return undefined;
+  const joinedRows = joinRows(rows, isContinuation, width);
+  // If a quotation still continues on the next row, the text was wrapped by an email, not by a terminal.
+  const isWrapped = joinedRows.some(
+    (text, index) => hasOpenQuote([text]) && canContinue(text, joinedRows[index + 1] ?? ''),
+  );
+  return isWrapped ? undefined : joinedRows;
 }
 
 /** Whether the break is at a word boundary. Paths, URLs and flag values are split anywhere. */
@@ -113,50 +148,49 @@ function joinRows(
   isContinuation: (row: Row, index: number) => boolean,
   longest: number,
 ): string[] {
-  const whole: string[] = [];
+  const joinedRows: string[] = [];
   for (const [index, row] of rows.entries()) {
     const before = rows[index - 1];
     const hasLostBlank =
       before !== undefined && before.width < longest && !endsInBlank(before) && isBetweenWords(before.text, row.text);
-    if (isContinuation(row, index)) whole[whole.length - 1] += `${hasLostBlank ? ' ' : ''}${row.text}`;
-    else whole.push(row.text);
+    if (isContinuation(row, index)) joinedRows[joinedRows.length - 1] += `${hasLostBlank ? ' ' : ''}${row.text}`;
+    else joinedRows.push(row.text);
   }
-  return whole;
+  return joinedRows;
 }
 
 /** Joins lines while a quotation is open, and where the line before has no room for the next word. */
-function closeRows(rows: readonly Row[]): string[] | undefined {
+function joinUnfinishedRows(rows: readonly Row[]): string[] | undefined {
   const plain = rows.map(({ text }) => text.replace(QUOTE_MARKS, ''));
   const width = Math.max(...plain.map(({ length }) => length));
-  const whole: string[][] = [];
+  const joinedRows: string[][] = [];
   for (const row of plain) {
-    const pieces = whole.at(-1);
+    const pieces = joinedRows.at(-1);
     const last = pieces?.at(-1) ?? '';
     const isWrapped =
       width >= MIN_WIDTH &&
       width <= MAIL_WIDTH &&
       last.length + findFirstWord(row).length >= width &&
-      !PROGRAM.test(row);
-    const isContinuation = pieces !== undefined && isRest(last, row);
-    if (
-      isContinuation &&
-      (isOpen(pieces) ||
-        isPrefixAlone(last) ||
-        (/^\s?\{"/.test(row) && lacksFields(last)) ||
-        isCutByTerminal(last, width) ||
-        (isWrapped && isStart(pieces[0] ?? '')))
-    )
-      pieces.push(row);
-    else whole.push([row]);
+      !PROGRAM_MESSAGE.test(row);
+    const isContinuation = pieces !== undefined && canContinue(last, row);
+    const isUnfinished = (rowsSoFar: readonly string[]): boolean =>
+      hasOpenQuote(rowsSoFar) ||
+      isPrefixAlone(last) ||
+      (/^\s?\{"/.test(row) && lacksFields(last)) ||
+      isCutByTerminal(last, width) ||
+      (isWrapped && isStart(rowsSoFar[0] ?? ''));
+    if (isContinuation && isUnfinished(pieces)) pieces.push(row);
+    else joinedRows.push([row]);
   }
-  return whole.length === rows.length ? undefined : whole.map((pieces) => joinPieces(pieces, width));
+  return joinedRows.length === rows.length ? undefined : joinedRows.map((pieces) => joinPieces(pieces, width));
 }
 
 const MAIL_WIDTH = 80;
 /** Column at which mails wrap. */
 const MAIL_FILL = 72;
 /** Another program's message. */
-const PROGRAM = /^(?:x509|tls|rpc error|curl|Error|ERROR|panic|fatal|WARNING|etcd\w*|(?:ba)?sh|systemd)(?:\[\d+\])?: /;
+const PROGRAM_MESSAGE =
+  /^(?:x509|tls|rpc error|curl|Error|ERROR|panic|fatal|WARNING|etcd\w*|(?:ba)?sh|systemd)(?:\[\d+\])?: /;
 /** Lines of a narrow terminal may have this length by chance. */
 const isTerminalWidth = (row: string): boolean =>
   (row.length >= 80 && (row.length % 20 === 0 || row.length === 132)) || (row.length === MIN_WIDTH && /\w$/.test(row));
@@ -166,13 +200,13 @@ const isCutByTerminal = (row: string, longest: number): boolean =>
   row.length >= longest - 2 && isTerminalWidth(row.replace(/^ {2}/, ''));
 
 /** Whether a log line has an unclosed quotation. */
-function isOpen(pieces: readonly string[]): boolean {
+function hasOpenQuote(pieces: readonly string[]): boolean {
   const text = pieces.join(' ');
   return isStart(pieces[0] ?? '') && text.length < 4096 && text.replace(/\\./g, '').split('"').length % 2 === 0;
 }
 
 /** A quote or bracket also starts a word. */
-const isWord = (text = ''): boolean => /^['([]/.test(text) || isKnownWord(/^\w*/.exec(text)?.[0]);
+const startsWithWord = (text = ''): boolean => /^['([]/.test(text) || isKnownWord(/^\w*/.exec(text)?.[0]);
 
 /** A terminal wraps within words at a fixed width; a mail wraps between words. */
 function joinPieces([first = '', ...others]: readonly string[], longest: number): string {
@@ -184,7 +218,7 @@ function joinPieces([first = '', ...others]: readonly string[], longest: number)
     (isTerminalWidth(first) || first.trimEnd().lastIndexOf(' ') > MAIL_WIDTH) &&
     rest.slice(0, -1).every(({ length }) => length === first.length) &&
     // A mail's line may have a terminal's width by chance.
-    !(isKnownWord(/\w*$/.exec(first)?.[0]) && isWord(rest[0]));
+    !(isKnownWord(/\w*$/.exec(first)?.[0]) && startsWithWord(rest[0]));
   if (isCut) return [first, ...rest].join('');
   const pieces = [first, ...rest];
   return pieces
@@ -205,11 +239,11 @@ const isFullMailLine = (line: string, next: string): boolean =>
 
 /** Appends rows that do not start like a log line to the row before. */
 export function joinBrokenRows(rows: readonly string[]): string[] {
-  const whole: string[] = [];
+  const joinedRows: string[] = [];
   const isSetting = findSettings(rows);
   for (const [index, given] of rows.entries()) {
     const row = given.replace(QUOTE_MARKS, '');
-    const last = whole.at(-1);
+    const last = joinedRows.at(-1);
     const isContinuation =
       last !== undefined &&
       !isSetting[index] &&
@@ -221,8 +255,8 @@ export function joinBrokenRows(rows: readonly string[]): string[] {
         /[:;,(]\s*$/.test(last) ||
         /^[a-z][\w ]*[^:=|]*$/.test(row) ||
         (/^(?![\w/.-]+: )(?:[a-z("']|--\w)|^[\d.:]+->/.test(row) && isFullMailLine(rows[index - 1] ?? '', row)));
-    if (isContinuation) whole[whole.length - 1] = `${last.trimEnd()} ${row.trim()}`;
-    else whole.push(row);
+    if (isContinuation) joinedRows[joinedRows.length - 1] = `${last.trimEnd()} ${row.trim()}`;
+    else joinedRows.push(row);
   }
-  return whole;
+  return joinedRows;
 }

@@ -16,7 +16,8 @@ const countRows = (rows: readonly string[], start: number, isPart: (row: string)
   return length < 0 ? rows.length - start : length;
 };
 
-function countBlock(rows: readonly string[], start: number): number {
+/** Counts the rows of an INI, JSON or YAML block that begins at `start`; 0 if none begins there. */
+function countBlockRows(rows: readonly string[], start: number): number {
   const [row = '', next = ''] = rows.slice(start, start + 2);
   if (INI_SECTION.test(row) && INI.test(next)) return 1 + countRows(rows, start + 1, (each) => INI.test(each));
   if (/^\s*[{[]\s*$/.test(row) && JSON_ROW.test(next)) return countRows(rows, start, (each) => JSON_ROW.test(each));
@@ -30,7 +31,7 @@ function countBlock(rows: readonly string[], start: number): number {
 export function findSettings(rows: readonly string[]): boolean[] {
   const found = rows.map(() => false);
   for (let start = 0; start < rows.length; start++) {
-    const count = countBlock(rows, start);
+    const count = countBlockRows(rows, start);
     found.fill(true, start, start + count);
     start += Math.max(0, count - 1);
   }

@@ -2,11 +2,9 @@
 import { anyCaseOf } from '../any-of.ts';
 
 /**
- * Errors of glibc and bash, which curl, systemctl, ls, Python and shells print in the user's language. Go's programs, etcd among them,
- * print them in English.
+ * Errors of glibc and bash in German, French, Russian and Chinese. curl, systemctl, ls, Python and shells print them in
+ * the user's language. Go's programs, etcd among them, print them in English.
  */
-
-/** German, French, Russian, Chinese. */
 const TRANSLATIONS: Readonly<Record<string, readonly string[]>> = {
   'No such file or directory': [
     'Datei oder Verzeichnis nicht gefunden',
@@ -82,17 +80,21 @@ const TRANSLATIONS: Readonly<Record<string, readonly string[]>> = {
 const ENGLISH = new Map(
   Object.entries(TRANSLATIONS).flatMap(([english, others]) => others.map((other) => [other, english] as const)),
 );
-/** Colons of French and Chinese texts, and the apostrophe that some releases have. */
-const FOREIGN = new RegExp([...ENGLISH.keys()].join('|').replace(/[()]/g, '\\$&').replaceAll("'", "['’]"), 'g');
+/** Matches any of the translations, with a straight or a curly apostrophe. */
+const TRANSLATED_ERROR = new RegExp(
+  [...ENGLISH.keys()].join('|').replace(/[()]/g, '\\$&').replaceAll("'", "['’]"),
+  'g',
+);
 
 export const translateSystemErrors = (text: string): string =>
-  text.replace(FOREIGN, (found) => ENGLISH.get(found.replaceAll('’', "'")) ?? found);
+  text.replace(TRANSLATED_ERROR, (found) => ENGLISH.get(found.replaceAll('’', "'")) ?? found);
 
-const ENDS = String.raw`(?=$|["')\\]|\s*\[)`;
-const after = (errors: string): RegExp => new RegExp(`(?:^|[:("] ?)(?:${errors})${ENDS}`, 'i');
+const ERROR_END = String.raw`(?=$|["')\\]|\s*\[)`;
+/** Matches one of the errors only as a whole: after a colon, bracket or quote, and not followed by further words. */
+const matchWholeError = (errors: string): RegExp => new RegExp(`(?:^|[:("] ?)(?:${errors})${ERROR_END}`, 'i');
 
 /** A file system without memory mapping, locks, preallocation or fsync: NFS, CIFS, 9p, folders that virtual machines share. */
-const LACKS_SUPPORT = after(
+const LACKS_SUPPORT = matchWholeError(
   'invalid argument|(?:operation )?not supported|function not implemented|no such device|no locks available|inappropriate ioctl for device',
 );
 const OF_DATA = /\bwal\b|fsync|flock|mmap|allocate space|database|backend|\bsnap|\bbolt|data.?dir/i;
@@ -120,5 +122,5 @@ const SYSTEM_ERROR = anyCaseOf([
   'flocked',
 ]);
 
-/** Another cause than damaged data. */
+/** Whether a line names an error of the operating system, so that damaged data is not the cause. */
 export const namesSystemError = (raw: string): boolean => SYSTEM_ERROR.test(raw);

@@ -39,7 +39,7 @@ const ENDINGS: readonly string[] = [
   'read: connection reset by peer',
   'server misbehaving',
 ];
-/** Shorter starts are ambiguous; less so where a mark shows that something is missing. */
+/** The shortest fragment that is completed. It may be shorter if a mark such as "…" shows that the line was cut. */
 const MIN_LENGTH = { marked: 5, unmarked: 8 } as const;
 /** Longer than every ending. Limits the work on lines of nothing but colons. */
 const MAX_ENDING_LENGTH = 120;
@@ -51,19 +51,19 @@ const NO_ADDRESS = "doesn't contain any IP SANs";
 
 /** @returns the completed error, or the error itself if no or several endings fit */
 export function completeError(error: string): string {
-  const whole = error.trimEnd().replace(CUT_MARKS, '');
-  const [address] = /^.{0,200} for \S+ because it d/.exec(whole) ?? [];
-  if (address !== undefined && NO_ADDRESS.startsWith(whole.slice(address.length - 1)))
+  const unmarkedError = error.trimEnd().replace(CUT_MARKS, '');
+  const [address] = /^.{0,200} for \S+ because it d/.exec(unmarkedError) ?? [];
+  if (address !== undefined && NO_ADDRESS.startsWith(unmarkedError.slice(address.length - 1)))
     return address.slice(0, -1) + NO_ADDRESS;
-  const before = whole.slice(0, -MAX_ENDING_LENGTH);
-  const text = whole.slice(-MAX_ENDING_LENGTH);
+  const head = unmarkedError.slice(0, -MAX_ENDING_LENGTH);
+  const tail = unmarkedError.slice(-MAX_ENDING_LENGTH);
   // The whole error, and the text after each colon.
-  const starts = [...(before === '' ? [0] : []), ...[...text.matchAll(/: /g)].map(({ index }) => index + 2)];
+  const starts = [...(head === '' ? [0] : []), ...[...tail.matchAll(/: /g)].map(({ index }) => index + 2)];
   for (const start of starts) {
-    const end = text.slice(start);
-    if (end.length < (whole === error.trimEnd() ? MIN_LENGTH.unmarked : MIN_LENGTH.marked)) break;
-    const fitting = ENDINGS.filter((each) => each.startsWith(end));
-    if (fitting.length === 1 && fitting[0] !== end) return before + text.slice(0, start) + fitting[0];
+    const fragment = tail.slice(start);
+    if (fragment.length < (unmarkedError === error.trimEnd() ? MIN_LENGTH.unmarked : MIN_LENGTH.marked)) break;
+    const fitting = ENDINGS.filter((each) => each.startsWith(fragment));
+    if (fitting.length === 1 && fitting[0] !== fragment) return head + tail.slice(0, start) + fitting[0];
   }
   return error;
 }

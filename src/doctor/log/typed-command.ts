@@ -1,25 +1,40 @@
-/** What the etcdctl commands in a pasted text were given, in the flags of both API versions or as variables. */
+/**
+ * Finds out which CA, certificate and endpoints the user gave to etcdctl or curl in a pasted text, as flags of either
+ * API version or as variables.
+ */
+
+import { anyCaseOf } from '../any-of.ts';
 import type { LogLine } from '../evidence.ts';
 import { memoizeByLog } from './whole-text.ts';
 
 const COMMAND = /\betcdctl\b(?! *\(| failed)/;
 const CA = /--ca-?(?:cert|file)\b|ETCDCTL_CA/;
-/** As flag, as variable, or in the settings of a program (Patroni, APISIX, Vault). */
+/** A client certificate as a flag, as a variable, or in the settings of a program (Patroni, APISIX, Vault). */
 const CERTIFICATE = /(?<![a-z]|ca[-_])cert(?:[-_]?(?:file|path))?["']?[\s:=]|ETCDCTL_CERT|\s-E\s/i;
 /** kubespray and RKE check etcd with a certificate that their output does not show. */
 const GIVEN_BY_TOOL =
   /"cmd": "[^"]{0,200}etcdctl [^"]{0,4000}\| grep -|[Ff]ailed to (?:get \/health for host|bring up Etcd Plane)/;
-const DIALS_TLS =
-  /\b(?:curl|etcdctl)\b.{0,400}https:|\bendpoints\(https:|^- "?https:|etcd-servers=https:|\bca[-_]?(?:cert|file)["']?[\s:=]|_CACERT=/i;
+const DIALS_TLS = anyCaseOf([
+  // A command with an https URL.
+  /\b(?:curl|etcdctl)\b.{0,400}https:/,
+  // A list of endpoints in a log, in YAML, or for the API server.
+  /\bendpoints\(https:/,
+  /^- "?https:/,
+  /etcd-servers=https:/,
+  // A CA setting.
+  /\bca[-_]?(?:cert|file)["']?[\s:=]/,
+  /_CACERT=/,
+]);
 /** Without a scheme and files etcdctl dials http. */
 const PLAIN_ENDPOINT = /--(?:endpoints?|peers)[= ]["']?(?!https:|unix)[\w.[]/;
 
 /** An endpoint or a listen URL that is not on the local host. */
-const ELSEWHERE =
+const REMOTE_ADDRESS =
   /(?:endpoints?|listen[-_]client[-_]urls)[= ]["']?(?:https?:\/\/)?(?!127\.|localhost|\[::1|0\.0\.0\.0)[\w.-]+:\d/i;
 const ANSWERS_ELSEWHERE = /healthy result from https?:\/\/(?!127\.|localhost|\[::1)/;
 const LISTENS_HERE = /listen[-_]client[-_]urls[= ]\S*(?:127\.|localhost|0\.0\.0\.0)/i;
 
+/** Lists the lines that are etcdctl commands. */
 export const listTyped = (lines: readonly LogLine[]): LogLine[] =>
   lines.filter(({ raw, isOwn }) => COMMAND.test(raw) && (isOwn !== true || raw.startsWith('etcdctl')));
 
@@ -29,7 +44,7 @@ export const lacksCa = (lines: readonly LogLine[]): boolean =>
   !lines.some(({ raw }) => CA.test(raw) || raw.includes('--insecure-skip-tls-verify'));
 
 const CURL = /(?:^|[$#] |sudo )curl (?=.{0,400}https:)/;
-/** As an option, or as curl -v and wget report it. The system's own bundle does not count. */
+/** A CA file as an option, or as curl -v and wget report it. The system's own bundle does not count. */
 const GIVES_CA =
   /--ca-?(?:cert|file|path)|ETCDCTL_CA|CURL_CA_BUNDLE|(?:CAfile:|Loaded CA certificate) (?!'?(?:none|\S{0,80}\/(?:ca-certificates|ca-bundle)\.crt))/;
 const WGET = /^Connecting to \S{1,300}.{0,600}\.\.\. connected/;
@@ -48,7 +63,7 @@ export const lacksCertificate = memoizeByLog(
     !lines.some(({ raw }) => CERTIFICATE.test(raw) || GIVEN_BY_TOOL.test(raw)),
 );
 
-/** In an excerpt of a client's configuration. etcd's own setting has a dash. */
+/** A certificate in an excerpt of a client's configuration. etcd's own `cert-file` does not match. */
 const CERTIFICATE_SETTING = /^(?:cert|cert_file|certFile|tls_cert_file)\s*[:=]\s*\S/;
 
 export const hasCertificate = memoizeByLog(
@@ -61,7 +76,7 @@ export const hasCertificate = memoizeByLog(
  * Whether all commands name only remote endpoints and none answers, so that a local address must have been advertised
  * by etcd.
  */
-export const namesOthersOnly = memoizeByLog((lines) => {
+export const namesOnlyRemoteEndpoints = memoizeByLog((lines) => {
   const typed = lines.filter(({ raw }) => /\b(?:etcd|patroni)ctl /.test(raw));
   return (
     typed.length > 0 &&
@@ -72,19 +87,20 @@ export const namesOthersOnly = memoizeByLog((lines) => {
 
 export const readTypedCommands = memoizeByLog((lines) => {
   const typed = listTyped(lines);
-  const some = (pattern: RegExp, all: readonly LogLine[] = typed): boolean => all.some(({ raw }) => pattern.test(raw));
+  const hasMatch = (pattern: RegExp, all: readonly LogLine[] = typed): boolean =>
+    all.some(({ raw }) => pattern.test(raw));
   return {
-    isPlain: some(PLAIN_ENDPOINT) && !some(/https:/) && !some(CA) && !some(CERTIFICATE),
+    isPlain: hasMatch(PLAIN_ENDPOINT) && !hasMatch(/https:/) && !hasMatch(CA) && !hasMatch(CERTIFICATE),
     /** Any certificate in the text belongs to etcd. */
-    lacksCertificate: typed.length > 0 && !some(CERTIFICATE) && !some(/ETCDCTL_CERT/, lines),
+    lacksCertificate: typed.length > 0 && !hasMatch(CERTIFICATE) && !hasMatch(/ETCDCTL_CERT/, lines),
     /** A command or program ran without an endpoint, and etcd listens on another address. */
     lacksEndpoint:
-      some(ANSWERS_ELSEWHERE, lines) ||
+      hasMatch(ANSWERS_ELSEWHERE, lines) ||
       (typed.some(({ raw }) => !/endpoint[s=]|ENDPOINTS/.test(raw)) &&
-        some(ELSEWHERE, lines) &&
-        !some(LISTENS_HERE, lines)),
+        hasMatch(REMOTE_ADDRESS, lines) &&
+        !hasMatch(LISTENS_HERE, lines)),
     /** Another client reached etcd, and that one was given the CA. */
-    isReachedWithCa: some(/\bcurl\b.*--cacert/, lines) && some(/^\{"(?:etcdserver|health)":/, lines),
+    isReachedWithCa: hasMatch(/\bcurl\b.*--cacert/, lines) && hasMatch(/^\{"(?:etcdserver|health)":/, lines),
   };
 });
 

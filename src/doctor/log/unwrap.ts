@@ -1,4 +1,7 @@
-/** Restores a log line from what exports, web pages, chats and editors make of it. */
+/**
+ * Restores a log line as its program wrote it. Log exports, web pages, chats and editors wrap it in JSON or CSV, escape
+ * its quotes, or replace characters.
+ */
 
 import { restoreCase } from './typos.ts';
 
@@ -7,8 +10,8 @@ const KEYS = '(?:level|ts|caller|msg|message|severity)';
 /** A string in JSON with a JSON line of etcd in it: exports of Grafana, Loki, Filebeat, Ansible and journald. */
 const IN_JSON = new RegExp(`"((?:[^"\\\\]|\\\\.)*?\\{\\\\+"${KEYS}\\\\+":(?:[^"\\\\]|\\\\.)*)`);
 const HAS_ESCAPED_JSON = new RegExp(`\\{\\\\+"${KEYS}\\\\+":`);
-/** docker's and journald's files on one line also name the host. */
-const HAS_HOST = /^\{.{0,4000}"(?:log|MESSAGE)" ?:/;
+/** docker's and journald's JSON is left for read.ts, which also takes the host's name from it. */
+const DOCKER_OR_JOURNAL_JSON = /^\{.{0,4000}"(?:log|MESSAGE)" ?:/;
 /** Exports can be nested. */
 const MAX_LAYERS = 3;
 
@@ -25,7 +28,7 @@ export const decodeEscapes = (text: string): string =>
 export function unwrapText(text: string): string {
   const plain = restoreCharacters(text);
   if (/\{""\w/.test(plain)) return plain.replaceAll('""', '"');
-  if (HAS_HOST.test(plain)) return plain;
+  if (DOCKER_OR_JOURNAL_JSON.test(plain)) return plain;
   let inner = plain;
   for (let layer = 0; layer < MAX_LAYERS && HAS_ESCAPED_JSON.test(inner); layer++)
     inner = unquote(IN_JSON.exec(inner)?.[1] ?? inner);
@@ -41,17 +44,20 @@ const JSON_TEXT = /(?<=^\s*|[[,:]\s?)"(?:[^"\\]|\\.)*"(?=\s?(?:[,}\]]|$))/g;
 const ONLY_TEXT = /^\s*(?:"[\w@.-]{1,40}"\s?:\s?)?"((?:[^"\\]|\\.)*)",?\s*$/;
 
 /** The line beside its labels, as log stores export it; a program's own JSON also has a level or an error. */
-const LABELLED: readonly RegExp[] = [
+const EXPORT_FORMATS: readonly RegExp[] = [
   ONLY_TEXT,
   /^\s*[{[].*?"(?:line|_raw|@message|textPayload)"\s?:\s?"((?:[^"\\]|\\.)*)"/,
   /^\s*[{[](?!.*"(?:level|severity|error|err|errorCode)"\s?:).*?"(?:message|msg)"\s?:\s?"((?:[^"\\]|\\.)*)"/,
   /\["\d{10,19}",\s?"((?:[^"\\]|\\.)*)"\]/,
 ];
 
-/** Exports of log stores: the program's line, or the longest text in JSON that has quotes itself. */
+/**
+ * Extracts the program's line from a log store's JSON export: a known field, or else the longest string that contains
+ * quotes.
+ */
 function readField(text: string): string {
   if (OWN_JSON.test(text)) return text;
-  for (const form of LABELLED) {
+  for (const form of EXPORT_FORMATS) {
     const [, line = ''] = form.exec(text) ?? [];
     if (line.includes(' ')) return unquote(line);
   }

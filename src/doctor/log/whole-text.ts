@@ -6,7 +6,7 @@ type Lines = readonly LogLine[];
 
 export const memoizeByLog = <T>(compute: (lines: Lines) => T): ((lines: Lines) => T) => memoizeWeakly(compute);
 
-/** A condition of a line rule that depends on the other lines alone. */
+/** Turns a condition on the whole log into the `when` of a pattern, and evaluates it only once for each log. */
 export function ifText(
   holds: (lines: Lines) => boolean,
 ): (line: LogLine, match: RegExpExecArray, all: Lines) => boolean {

@@ -37,7 +37,10 @@ const toTime = (pattern: RegExp, row: string): number | undefined => {
   return Number.isNaN(time) ? undefined : time;
 };
 
-/** @returns what the row adds to the certificate; undefined if it is about none */
+/**
+ * @param before the row above, which may be this row's heading
+ * @returns the certificate's fields in this row; undefined if it has none
+ */
 function readRow(row: string, before: string): PrintedCertificate | undefined {
   const notBefore = toTime(NOT_BEFORE, row);
   const notAfter = toTime(NOT_AFTER, row);
@@ -59,7 +62,10 @@ const isComplete = (rows: readonly string[]): boolean =>
 
 const DIGEST = /^(?:(?:[\w-]*\()?(?:stdin|-)\)?\s*=\s*|Modulus=)?(?<digest>[\da-fA-F]{32,2048})(?:\s+-)?$/;
 
-/** Of "openssl … -modulus | openssl md5" and its like, which print the same for a certificate and its key. */
+/**
+ * Reads the digest from "openssl … -modulus | openssl md5" and similar commands, which print the same for a certificate
+ * and its key.
+ */
 function readPublicKey(command: string, rows: readonly string[]): PrintedFacts['publicKey'] {
   const [, tool, path] = /^openssl (x509|rsa|ec|pkey)\b.*(?:^| )-in[= ]+["']?([^\s"'|]+)/.exec(command) ?? [];
   const digest = rows.flatMap((row) => DIGEST.exec(row)?.groups?.digest ?? [])[0];
@@ -69,18 +75,18 @@ function readPublicKey(command: string, rows: readonly string[]): PrintedFacts['
 
 export function readCertificates({ command, rows: given }: PrintedOutput): PrintedFacts {
   const rows = given.map((row) => row.trim());
-  const found: PrintedCertificate[] = [];
+  const certificates: PrintedCertificate[] = [];
   const path = IN_FILE.exec(command)?.groups?.path;
   rows.forEach((row, index) => {
-    const part = readRow(row, rows[index - 1] ?? '');
-    if (part === undefined) return;
-    const last = found.at(-1);
+    const fields = readRow(row, rows[index - 1] ?? '');
+    if (fields === undefined) return;
+    const last = certificates.at(-1);
     // The same field again begins the next certificate.
-    if (last === undefined || Object.keys(part).some((key) => key in last))
-      found.push({ ...(path !== undefined && { path }), ...part });
-    else Object.assign(last, part);
+    if (last === undefined || Object.keys(fields).some((key) => key in last))
+      certificates.push({ ...(path !== undefined && { path }), ...fields });
+    else Object.assign(last, fields);
   });
-  const [only, ...others] = found;
+  const [only, ...others] = certificates;
   if (only !== undefined && others.length === 0 && isComplete(rows)) {
     only.names ??= { dnsNames: [], ipAddresses: [] };
     only.usages ??= [];
@@ -91,7 +97,7 @@ export function readCertificates({ command, rows: given }: PrintedOutput): Print
     : [];
   const publicKey = readPublicKey(command, rows);
   return {
-    ...(found.length > 0 && { certificates: found }),
+    ...(certificates.length > 0 && { certificates }),
     ...(verified.length > 0 && { verified }),
     ...(publicKey && { publicKey }),
   };

@@ -1,4 +1,4 @@
-/** A client's configuration in a pasted text: its settings as evidence, and fixes in its own syntax. */
+/** Reads a client's configuration from a pasted text, and words a finding's fix as edits to that configuration. */
 
 import { posix } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
@@ -12,7 +12,10 @@ import type { Edit, Finding } from '../types.ts';
 /** Longer texts are logs. */
 const MAX_CHARACTERS = 100_000;
 
-/** Typed commands are left to the rules that know their output, too. Of several connections, none is known to be the one that fails. */
+/**
+ * Returns the text's only connection to etcd. With several, it is unknown which one fails. Typed commands are skipped,
+ * because other rules evaluate them together with their output.
+ */
 export function readPastedConfig(rows: readonly string[]): ClientConfig | undefined {
   const text = rows.join('\n');
   const all = text.length > MAX_CHARACTERS ? [] : readClientConfigs(text, { knownOnly: true });
@@ -41,24 +44,25 @@ interface Correction {
   setting?: ClientSetting | undefined;
 }
 
-function correct(id: string, config: ClientConfig): Correction | undefined {
+function planCorrection(id: string, config: ClientConfig): Correction | undefined {
   const { program, endpoints, scheme, ca, certificate } = config;
-  const beside = (name: string): string => posix.join(posix.dirname((ca ?? certificate)?.path ?? '/path/to/.'), name);
-  const restore = (...roles: string[]): Correction | undefined => {
+  const besideTlsFiles = (name: string): string =>
+    posix.join(posix.dirname((ca ?? certificate)?.path ?? '/path/to/.'), name);
+  const moveIgnoredSettings = (...roles: string[]): Correction | undefined => {
     const ignored = config.ignored.filter(({ role }) => roles.includes(role));
     const words = t`Put the setting where ${program.name} reads it.`;
     return ignored[0] && { words, setting: ignored[0].setting, edits: ignored.flatMap(({ edits }) => edits) };
   };
-  const ofPeers = endpoints.filter(({ url }) => url.endsWith(':2380'));
+  const peerEndpoints = endpoints.filter(({ url }) => url.endsWith(':2380'));
   if (id === 'client-dials-peer-port')
     return {
       words: t`Use etcd’s client port.`,
-      setting: ofPeers[0]?.setting,
-      edits: ofPeers.flatMap((of) => config.edit({ endpoint: { of, port: 2379 } })),
+      setting: peerEndpoints[0]?.setting,
+      edits: peerEndpoints.flatMap((of) => config.edit({ endpoint: { of, port: 2379 } })),
     };
   if (id === 'http-to-tls-port' && endpoints.some(({ url }) => url.startsWith('http:')))
     return (
-      restore('scheme') ?? {
+      moveIgnoredSettings('scheme') ?? {
         words: t`Switch to HTTPS.`,
         setting: scheme ?? endpoints[0]?.setting,
         edits: config.edit({ scheme: 'https' }),
@@ -66,16 +70,19 @@ function correct(id: string, config: ClientConfig): Correction | undefined {
     );
   if (id === 'client-without-ca' && ca === undefined)
     return (
-      restore('ca') ?? {
-        words: t`Copy etcd’s CA certificate to ${beside('etcd-ca.pem')}.`,
-        edits: config.edit({ ca: beside('etcd-ca.pem') }),
+      moveIgnoredSettings('ca') ?? {
+        words: t`Copy etcd’s CA certificate to ${besideTlsFiles('etcd-ca.pem')}.`,
+        edits: config.edit({ ca: besideTlsFiles('etcd-ca.pem') }),
       }
     );
   if (id === 'client-without-certificate' && certificate === undefined)
     return (
-      restore('certificate', 'key') ?? {
+      moveIgnoredSettings('certificate', 'key') ?? {
         words: t`Give ${program.name} a client certificate and key from a CA that etcd trusts.`,
-        edits: config.edit({ certificate: beside('etcd-client.pem'), key: beside('etcd-client-key.pem') }),
+        edits: config.edit({
+          certificate: besideTlsFiles('etcd-client.pem'),
+          key: besideTlsFiles('etcd-client-key.pem'),
+        }),
       }
     );
   return undefined;
@@ -83,7 +90,7 @@ function correct(id: string, config: ClientConfig): Correction | undefined {
 
 /** Replaces the general fix with edits to the pasted configuration, where that is what has to change. */
 export function fitToConfig(finding: Finding, config: ClientConfig): Finding {
-  const { words = '', edits = [], setting } = correct(finding.id, config) ?? {};
+  const { words = '', edits = [], setting } = planCorrection(finding.id, config) ?? {};
   if (edits.length === 0) return finding;
   const { name, reload } = config.program;
   const restart = reload === 'restart' ? [t`Then restart ${name}.`] : [];

@@ -1,5 +1,7 @@
 /** Reads what etcdctl, curl and service managers print of a cluster and its members. */
+
 import type { EtcdMember } from '../../etcd/members.ts';
+import { anyOf } from '../any-of.ts';
 import type { PrintedFacts, PrintedOutput } from './types.ts';
 
 /** 61bfa07c2d9e3384, started, kv1, https://…:2380, https://…:2379, false; as a table with bars between them. */
@@ -10,21 +12,27 @@ const OLD_MEMBER =
 /** talosctl etcd members: NODE ID HOSTNAME PEER URLS CLIENT URLS LEARNER */
 const TALOS_MEMBER =
   /^(?:[\w.:-]+ +)?(?<id>[0-9a-f]{15,16}) +(?<name>\S+) +(?<peer>https?:\/\/\S+) +(?<client>https?:\/\/\S+) +(?<learner>true|false)$/;
-const HEALTH =
-  /^(?:\| *)?(?<url>(?:https?:\/\/)?[\w.[\]:-]+:\d+) (?:is (?<word>healthy|unhealthy)\b|\| +(?<flag>true|false) \|)|^member \S+ is (?<old>healthy|unhealthy): got (?:un)?healthy result from (?<from>\S+)/;
+const HEALTH_ROW = anyOf([
+  // etcdctl endpoint health, as a sentence or a table row
+  /^(?:\| *)?(?<url>(?:https?:\/\/)?[\w.[\]:-]+:\d+) (?:is (?<word>healthy|unhealthy)\b|\| +(?<flag>true|false) \|)/,
+  // etcdctl cluster-health (v2)
+  /^member \S+ is (?<old>healthy|unhealthy): got (?:un)?healthy result from (?<from>\S+)/,
+]);
+/** systemctl status: "Active: active (running) since …; 5s ago" */
 const ACTIVE = /^Active: (?<state>\w+) \((?<more>[^)]+)\)(?:.*; (?<age>.+) ago)?/;
+/** A row of "kubectl get pods", with or without the namespace. */
 const POD =
   /^(?:[\w-]+ +)?(?<name>[\w.-]*etcd[\w.-]*) +(?<ready>\d+)\/(?<all>\d+) +(?<state>\w+) +\d+ *(?:\([^)]*\))? +\S+/;
 /** crictl has the state before the name, docker and podman have it before the ports. */
 const CONTAINER =
   /^[0-9a-f]{12,13} +\S+ +.*\bago +(?:(?<state>[A-Z][a-z]+) +(?<name>etcd\S*) |(?<up>Up|Exited|Restarting|Created)\b.* (?<last>\S*etcd\S*)$)/;
-/** A service that its manager starts again and again is active between two failures. */
-const BRIEF = /^(?:\d{1,2}(?:s|ms)|\d+ms)$/;
+/** An uptime of seconds does not count as running: a service that keeps restarting is active between two failures. */
+const SHORT_UPTIME = /^(?:\d{1,2}(?:s|ms)|\d+ms)$/;
 
 /** Services that run a member. */
 const RUNS_ETCD = /etcd|k3s|rke2|k0s/;
 
-const split = (text = ''): string[] => text.split(',').filter((each) => each !== '');
+const splitUrls = (text = ''): string[] => text.split(',').filter((each) => each !== '');
 
 function readMember(row: string): EtcdMember | [] {
   const isTable = row.includes('|');
@@ -35,16 +43,16 @@ function readMember(row: string): EtcdMember | [] {
     ? [old.id, old.state ?? '', old.name, old.peer, old.client]
     : cells;
   return {
-    // The member list of the program itself has decimal numbers.
+    // etcdctl prints IDs in hexadecimal, but `EtcdMember` has them in decimal.
     id: BigInt(`0x${id}`).toString(),
     name: state.includes('unstarted') ? '' : name,
-    peerUrls: split(peer),
-    clientUrls: split(client),
+    peerUrls: splitUrls(peer),
+    clientUrls: splitUrls(client),
     isLearner: learner === 'true',
   };
 }
 
-/** etcdctl -w json. The numbers of IDs are longer than JavaScript's. */
+/** Reads "etcdctl member list -w json". IDs are quoted first, because they exceed JavaScript's safe integers. */
 function readJsonMembers(row: string): EtcdMember[] {
   if (!/^\{"header":.*"members":\[/.test(row)) return [];
   try {
@@ -68,14 +76,14 @@ function readTalosMember(row: string): EtcdMember | [] {
   return {
     id: BigInt(`0x${id}`).toString(),
     name,
-    peerUrls: split(peer),
-    clientUrls: split(client),
+    peerUrls: splitUrls(peer),
+    clientUrls: splitUrls(client),
     isLearner: learner === 'true',
   };
 }
 
 function readHealth(row: string): NonNullable<PrintedFacts['health']> {
-  const { url, from, word, flag, old } = HEALTH.exec(row)?.groups ?? {};
+  const { url, from, word, flag, old } = HEALTH_ROW.exec(row)?.groups ?? {};
   const at = url ?? from;
   return at === undefined ? [] : [{ url: at, isHealthy: (word ?? flag ?? old) === 'healthy' || flag === 'true' }];
 }
@@ -83,7 +91,7 @@ function readHealth(row: string): NonNullable<PrintedFacts['health']> {
 function readService(row: string, unit: string): NonNullable<PrintedFacts['services']> {
   const { state, more, age = '' } = ACTIVE.exec(row)?.groups ?? {};
   if (state !== undefined && RUNS_ETCD.test(unit))
-    return [{ name: unit, isRunning: state === 'active' && more === 'running' && !BRIEF.test(age) }];
+    return [{ name: unit, isRunning: state === 'active' && more === 'running' && !SHORT_UPTIME.test(age) }];
   const pod = POD.exec(row)?.groups;
   if (pod?.name === undefined) return [];
   return [{ name: pod.name, isRunning: pod.state === 'Running' && pod.ready === pod.all }];
@@ -103,11 +111,11 @@ export function readCluster({ command, rows: given }: PrintedOutput): PrintedFac
   const members = rows.flatMap((row) => [readMember(row), readTalosMember(row), readJsonMembers(row)].flat());
   // Of a member that is listed repeatedly, the last row is the current one.
   const memberList = [...new Map(members.map((member) => [member.id, member])).values()];
-  const asked = /^curl .*?(?<url>https?:\/\/[^\s"']+)\/health/.exec(command)?.groups?.url;
+  const curlUrl = /^curl .*?(?<url>https?:\/\/[^\s"']+)\/health/.exec(command)?.groups?.url;
   const answer = rows.map((row) => /^\{"health": ?"?(true|false)/.exec(row)?.[1]).find((each) => each !== undefined);
   const health = [
     ...rows.flatMap(readHealth),
-    ...(asked === undefined || answer === undefined ? [] : [{ url: asked, isHealthy: answer === 'true' }]),
+    ...(curlUrl === undefined || answer === undefined ? [] : [{ url: curlUrl, isHealthy: answer === 'true' }]),
   ];
   const unit = rows.flatMap((row) => /^[●×○*↻] (?<unit>\S+)\.service\b/.exec(row)?.groups?.unit ?? [])[0];
   const services = rows.flatMap((row) => readService(row, unit ?? command));

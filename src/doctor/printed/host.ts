@@ -1,21 +1,24 @@
-/** Reads what commands print of a host: its files, its network, and its units. */
+/** Reads the output of commands in a pasted text that show a host's files, network and systemd units. */
 
 import { posix } from 'node:path';
 import type { Listener } from '../../base/facts.ts';
 import { unique } from '../../base/unique.ts';
 import { stripBrackets } from '../../pki/hostname.ts';
 import { normalizeIp, parseIp } from '../../pki/ip.ts';
+import { anyOf } from '../any-of.ts';
 import type { PrintedFacts, PrintedFile, PrintedOutput } from './types.ts';
 
-const LISTED =
+/** A row of ls -l: "-rw-r----- 1 root etcd 1675 Mar  3 10:00 key.pem". The date may also be "3 Mar" or ISO. */
+const LS_ROW =
   /^(?:f: )?(?<kind>[-dlbcps])(?<mode>[r-][w-][xsS-][r-][w-][xsS-][r-][w-][xtT-])[.+@]? +\d+ +(?<owner>[\w.$@-]+) +[\w.$@-]+ +(?<size>[\d.]+[KMG]?) +(?:\w+\.? +\d+\.?|\d+\.? +\w+\.?|(?<date>\d{4}-\d\d-\d\d)) +[\d:.]+(?: [+-]\d{4})? +(?<name>\S.*?)(?: -> .*)?$/u;
 /** namei -l, which prints each folder below the one before, and what is behind a link further to the right. */
-const ON_PATH = /^(?<before>(?<kind>[-dl])(?<mode>[rwxsStT-]{9}) +(?<owner>[\w-]+) +[\w-]+ +)(?<name>\S+)(?: -> \S+)?$/;
+const NAMEI_ROW =
+  /^(?<before>(?<kind>[-dl])(?<mode>[rwxsStT-]{9}) +(?<owner>[\w-]+) +[\w-]+ +)(?<name>\S+)(?: -> \S+)?$/;
 const INDENT = 2;
-const FOLDER = /^(?<folder>\/\S*):$/;
+const LS_HEADING = /^(?<folder>\/\S*):$/;
 const MISSING =
   /(?:cannot (?:access|open|stat|statx)|^(?:cat|ls|head|tail|stat|file):) ['"‘]?(?<path>\/[^'"’:]+)['"’]?: No such file/;
-const MOUNTED = /^\S+ +(?:\S+ +){2,4}(?<used>\d{1,3})% +(?<path>\/\S*)$/;
+const DF_ROW = /^\S+ +(?:\S+ +){2,4}(?<used>\d{1,3})% +(?<path>\/\S*)$/;
 const STAT_FILE = /^\s*File: ['"‘]?(?<path>\/[^'"’]+?)['"’]?(?: -> .*)?$/;
 /** "Access: (0600/-rw-------)  Uid: (    0/    root)" */
 const STAT = /^Access: \((?<mode>\d{4})\/(?<kind>.).{9}\) +Uid: \( *\d+\/ *(?<owner>\S+)\)/;
@@ -28,8 +31,8 @@ const parseSize = (text: string): number => Number.parseFloat(text) * (MULTIPLES
 const parseMode = (text: string): number =>
   [...text].reduce((mode, letter) => mode * 2 + (/[-ST]/.test(letter) ? 0 : 1), 0);
 
-/** Relative ones only where the prompt says what they begin with. */
-const findArguments = ({ command, folder = '' }: PrintedOutput): string[] =>
+/** Lists the command's arguments as absolute paths. A relative one counts only if the prompt shows the folder. */
+const listPathArguments = ({ command, folder = '' }: PrintedOutput): string[] =>
   command
     .split(/\s+/)
     .slice(1)
@@ -44,14 +47,14 @@ const readNames = (folder: string, rows: readonly string[]): PrintedFile[] =>
     .filter((name) => /^[\w.+-]+\.(?:pem|crt|key|cert|cer)$/.test(name))
     .map((name) => ({ path: posix.join(folder, name), exists: true }));
 
-/** Everybody may read a link, which says nothing of the file behind it. */
+/** A link's mode and owner are left out, because they say nothing about the file behind it. */
 const readRights = ({ kind, mode = '', owner = '' }: Record<string, string | undefined>) =>
   kind === 'l' ? {} : { mode: parseMode(mode), owner };
 
-function readPath(rows: readonly string[]): PrintedFile[] {
+function readNamei(rows: readonly string[]): PrintedFile[] {
   const folders = new Map<number, string>();
   return rows.flatMap((row) => {
-    const found = ON_PATH.exec(row)?.groups;
+    const found = NAMEI_ROW.exec(row)?.groups;
     if (found === undefined) return [];
     const { before = '', name = '', kind } = found;
     const above = folders.get(before.length) ?? '/';
@@ -61,52 +64,66 @@ function readPath(rows: readonly string[]): PrintedFile[] {
   });
 }
 
+/** @param path the file that stat is describing */
+function readStatRow(row: string, path: string | undefined): PrintedFile[] {
+  const stat = STAT.exec(row)?.groups;
+  if (stat === undefined || path === undefined) return [];
+  const mode = Number.parseInt(stat.mode ?? '', 8);
+  return [{ path, exists: true, mode, owner: stat.owner ?? '', isFolder: stat.kind === 'd' }];
+}
+
+interface Listing {
+  pathArguments: readonly string[];
+  /** Each of these two is '' if the text does not show it. */
+  workingFolder: string;
+  listedFolder: string;
+}
+
+function readLsRow(row: string, { pathArguments, workingFolder, listedFolder }: Listing): PrintedFile[] {
+  const fields = LS_ROW.exec(row)?.groups;
+  if (fields === undefined) return [];
+  const { name = '', size = '', date, kind } = fields;
+  if (!name.startsWith('/') && listedFolder === '') return [];
+  // The row shows either a file that the command names, or an entry of the listed folder.
+  const namedPath = pathArguments.find((each) => each === posix.join(workingFolder, name));
+  return [
+    {
+      path: namedPath ?? posix.resolve(listedFolder || '/', name),
+      exists: true,
+      ...readRights(fields),
+      ...(kind !== 'l' && { bytes: parseSize(size) }),
+      ...(date !== undefined && { date }),
+      isFolder: kind === 'd',
+    },
+  ];
+}
+
 /** Reads ls, stat, namei, df and what any tool says of a missing file. */
 export function readFiles(output: PrintedOutput): PrintedFacts {
-  const { command, rows, folder: current = '' } = output;
-  if (/^namei /.test(command)) return { files: readPath(rows) };
+  const { command, rows, folder: workingFolder = '' } = output;
+  if (/^namei /.test(command)) return { files: readNamei(rows) };
   const files: PrintedFile[] = [];
-  const given = findArguments(output);
+  const pathArguments = listPathArguments(output);
   // With one folder ls prints no heading.
-  let folder = /^(?:ls|ll)\b/.test(command) ? (given[0] ?? current) : '';
-  let described = given[0];
+  let listedFolder = /^(?:ls|ll)\b/.test(command) ? (pathArguments[0] ?? workingFolder) : '';
+  let statPath = pathArguments[0];
   for (const row of rows) {
-    folder = FOLDER.exec(row)?.groups?.folder ?? folder;
-    const missing = MISSING.exec(row)?.groups?.path;
-    if (missing !== undefined) files.push({ path: missing, exists: false });
-    described = STAT_FILE.exec(row)?.groups?.path ?? described;
-    const stat = STAT.exec(row)?.groups;
-    if (stat !== undefined && described !== undefined)
-      files.push({
-        path: described,
-        exists: true,
-        mode: Number.parseInt(stat.mode ?? '', 8),
-        owner: stat.owner ?? '',
-        isFolder: stat.kind === 'd',
-      });
-    const listed = LISTED.exec(row)?.groups;
-    if (listed === undefined) continue;
-    const { name = '', size = '', date } = listed;
-    // A file that was named alone, and not as the content of a folder.
-    const path = given.find((each) => each === posix.join(current, name)) ?? posix.resolve(folder || '/', name);
-    if (!name.startsWith('/') && folder === '') continue;
-    files.push({
-      path,
-      exists: true,
-      ...readRights(listed),
-      ...(listed.kind !== 'l' && { bytes: parseSize(size) }),
-      ...(date !== undefined && { date }),
-      isFolder: listed.kind === 'd',
-    });
+    listedFolder = LS_HEADING.exec(row)?.groups?.folder ?? listedFolder;
+    statPath = STAT_FILE.exec(row)?.groups?.path ?? statPath;
+    const missingPath = MISSING.exec(row)?.groups?.path;
+    if (missingPath !== undefined) files.push({ path: missingPath, exists: false });
+    files.push(...readStatRow(row, statPath), ...readLsRow(row, { pathArguments, workingFolder, listedFolder }));
   }
-  if (files.length === 0 && folder !== '' && given.length === 1) files.push(...readNames(folder, rows));
+  if (files.length === 0 && listedFolder !== '' && pathArguments.length === 1)
+    files.push(...readNames(listedFolder, rows));
   const disks = rows.flatMap((row) => {
-    const { used, path } = MOUNTED.exec(row)?.groups ?? {};
+    const { used, path } = DF_ROW.exec(row)?.groups ?? {};
     return used === undefined || path === undefined ? [] : { mountedOn: path, usedPercent: Number(used) };
   });
   return { ...(files.length > 0 && { files }), ...(disks.length > 0 && { disks }) };
 }
 
+/** A listening socket as ss, netstat and lsof print it, in that order. */
 const LISTENERS: readonly RegExp[] = [
   /^(?:tcp6? +)?LISTEN +\d+ +\d+ +(?<address>\S+?)(?:%\w+)?:(?<port>\d+) +\S+(?: +users:\(\("(?<process>[^"]+)",pid=(?<pid>\d+))?/,
   /^tcp6? +\d+ +\d+ +(?<address>\S+):(?<port>\d+) +\S+ +LISTEN(?: +(?:\d+ +\d+ +)?(?<pid>\d+)\/(?<process>[\w.-]+))?/,
@@ -114,11 +131,21 @@ const LISTENERS: readonly RegExp[] = [
 ];
 const OWN_ADDRESS = /^inet6? (?:addr: ?)?(?<address>[\d.a-f:]+)/;
 /** ip -brief address */
-const BRIEF = /^\S+ +(?:UP|UNKNOWN|DOWN) +(?<all>[\d.a-f:]+\/\d+.*)$/;
-const ASKS =
+const IP_BRIEF_ROW = /^\S+ +(?:UP|UNKNOWN|DOWN) +(?<all>[\d.a-f:]+\/\d+.*)$/;
+const LOOKUP_COMMAND =
   /^(?:getent (?:ahosts(?:v4)?|hosts) |host (?:-\S+ )*|nslookup |dig (?:\+\S+ |@\S+ )*|ping (?:-\S+ (?:\d+ )?)*)(?<name>[\w.-]+)/;
-const ANSWERED =
-  /^(?<first>[\d.a-f:]{3,45})(?:\s|$)|has (?:IPv6 )?address (?<host>\S+)|^Address: (?<looked>[\d.a-f:]+)$|\bIN\s+A{1,4}\s+(?<dig>\S+)|^PING \S+ \((?<ping>[\d.a-f:]+)\)/;
+const LOOKUP_ANSWER = anyOf([
+  // getent, dig +short
+  /^(?<first>[\d.a-f:]{3,45})(?:\s|$)/,
+  // host
+  /has (?:IPv6 )?address (?<host>\S+)/,
+  // nslookup
+  /^Address: (?<looked>[\d.a-f:]+)$/,
+  // dig
+  /\bIN\s+A{1,4}\s+(?<dig>\S+)/,
+  // ping
+  /^PING \S+ \((?<ping>[\d.a-f:]+)\)/,
+]);
 
 const readListener = (row: string): Listener[] =>
   LISTENERS.flatMap((pattern) => {
@@ -134,17 +161,17 @@ const readListener = (row: string): Listener[] =>
 
 const isAddress = (text: string): boolean => parseIp(text) !== undefined;
 
-/** Reads ss, netstat, lsof, ip, ifconfig, and what asks for names. */
+/** Reads the output of ss, netstat, lsof, ip, ifconfig and name lookups. */
 export function readNetwork({ command, rows: given }: PrintedOutput): PrintedFacts {
   const rows = given.map((row) => row.trim());
   const listeners = rows.flatMap(readListener);
   const addresses = rows
-    .flatMap((row) => OWN_ADDRESS.exec(row)?.groups?.address ?? BRIEF.exec(row)?.groups?.all?.split(/ +/) ?? [])
+    .flatMap((row) => OWN_ADDRESS.exec(row)?.groups?.address ?? IP_BRIEF_ROW.exec(row)?.groups?.all?.split(/ +/) ?? [])
     .map((each) => normalizeIp(each.replace(/\/\d+$/, '')))
     .filter(isAddress);
-  const name = ASKS.exec(command)?.groups?.name;
+  const name = LOOKUP_COMMAND.exec(command)?.groups?.name;
   const answers = rows
-    .flatMap((row) => Object.values(ANSWERED.exec(row)?.groups ?? {}).filter((each) => each !== undefined))
+    .flatMap((row) => Object.values(LOOKUP_ANSWER.exec(row)?.groups ?? {}).filter((each) => each !== undefined))
     .filter(isAddress);
   return {
     ...(listeners.length > 0 && { listeners }),
@@ -161,7 +188,7 @@ const FLAG = /^\s+["']?--?[a-z]/;
 const DIRECTIVE = /^\s*(?:[A-Z][A-Za-z]+=|\[[A-Z])/;
 /** A program cut the row off. */
 const CUT = /(?:…|\.{3}|»|>)["'`\s]*$/;
-/** A shell takes one of two backslashes away before it writes the unit, unless the mark of the text is quoted. */
+/** A here-document with an unquoted delimiter. The shell halves its backslashes before it writes the unit. */
 const WRITTEN_BY_SHELL = /<<-?\s?\w/;
 
 const countBackslashes = (row: string): number => /\\*$/.exec(row.trimEnd())?.[0].length ?? 0;

@@ -1,4 +1,7 @@
-/** What a text shows after some of its lines: newer facts, which may contradict them. */
+/**
+ * Selects the command output that comes after an error in a pasted text, and may contradict it. The `name…` functions
+ * work out which host an error or an output is about, so that only facts of the same host are compared.
+ */
 
 import { formatMemberId } from '../../etcd/members.ts';
 import type { RuleMatch } from '../causes/types.ts';
@@ -7,21 +10,27 @@ import { getPeer } from '../log/recovered.ts';
 import { findMemberAt, getMemberList, isIpAddress, isLoopback, memoize, parseUrl } from '../queries.ts';
 import type { Printed, PrintedFacts } from './types.ts';
 
-/** Later facts about the affected hosts or the cluster. Empty if a line's position in the text is unknown. */
+/**
+ * Lists the output below the suspect's lines and below `others`. Of another host's output, only facts about the whole
+ * cluster are kept. The list is empty if a line's position in the text is unknown.
+ */
 export function listLater(suspect: RuleMatch, evidence: Evidence, others: readonly LogLine[]): Printed[] {
   const { lines = [] } = suspect;
-  const newest = [...lines, ...others].reduce((last, { row = Number.POSITIVE_INFINITY }) => Math.max(last, row), 0);
+  const lastErrorRow = [...lines, ...others].reduce(
+    (last, { row = Number.POSITIVE_INFINITY }) => Math.max(last, row),
+    0,
+  );
   const isSubject = (given: string | undefined): boolean => {
     const host = nameHost(given, evidence);
     return lines.every((line) => {
       const subject = nameSubject(suspect, line, evidence);
-      // A client without a name dialed an address without a name: where only one host is known, it is that one.
+      // If neither the client's host nor the dialed address has a name, the text's only host is assumed.
       const isUnknown = line.host === undefined && isIpAddress(subject ?? '');
-      return host !== undefined && host === (isUnknown ? getUnnamed(evidence) : subject);
+      return host !== undefined && host === (isUnknown ? getDefaultHost(evidence) : subject);
     });
   };
   return (evidence.printed ?? [])
-    .filter(({ end }) => newest > 0 && end >= newest)
+    .filter(({ end }) => lastErrorRow > 0 && end >= lastErrorRow)
     .map((each) => {
       if (isSubject(each.host)) return each;
       const { command, host, end, health, memberList, alarms } = each;
@@ -49,15 +58,21 @@ export function listFacts<Kind extends keyof PrintedFacts>(
 /** A prompt has a short name, a log may have the whole one. */
 const shorten = (host: string): string => (isIpAddress(host) ? host : (host.split('.')[0] ?? host));
 
-/** Hosts without a name in the text: the only one that it names, or several that cannot be told apart. */
-const getUnnamed = memoize(({ lines, printed = [] }): string | undefined => {
+/**
+ * The host that a line without a host name is from: the only one that the text names, '' if it names none, undefined if
+ * it names several.
+ */
+const getDefaultHost = memoize(({ lines, printed = [] }): string | undefined => {
   const named = new Set([...lines, ...printed].flatMap(({ host }) => (host === undefined ? [] : shorten(host))));
   return named.size > 1 ? undefined : ([...named][0] ?? '');
 });
 
-/** @returns undefined if it may be any of several hosts */
+/**
+ * Normalizes a host to its short member name.
+ * @returns undefined if it may be any of several hosts
+ */
 export const nameHost = (host: string | undefined, evidence: Evidence): string | undefined =>
-  host === undefined ? getUnnamed(evidence) : shorten(findMemberAt(evidence, host)?.name ?? host);
+  host === undefined ? getDefaultHost(evidence) : shorten(findMemberAt(evidence, host)?.name ?? host);
 
 const SCHEME = /^\w+:\/\//;
 /** Without a scheme, a URL may have either. */

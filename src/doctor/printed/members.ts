@@ -1,4 +1,7 @@
-/** Members that a printed member list has, beside those whose settings a text shows. */
+/**
+ * Builds evidence about members from command output in a pasted text: a member list, failed health checks and a host's
+ * addresses.
+ */
 
 import { INIT_NAMES } from '../../base/facts.ts';
 import { findListed } from '../../etcd/members.ts';
@@ -7,8 +10,9 @@ import { parseUrl } from '../queries.ts';
 import { isSameUrl, listFacts } from './later.ts';
 import type { Printed } from './types.ts';
 
+/** Adds the members of the text's last member list to those whose settings it shows. */
 export function addListedMembers(shown: readonly MemberEvidence[], printed: readonly Printed[]): MemberEvidence[] {
-  // Several lists may be of several clusters; a later one may be that of the same cluster after a change.
+  // Only the last list counts: earlier ones may be outdated, or belong to other clusters.
   const memberList = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
   const known = shown.map((member) => (findListed(memberList, member) ? { ...member, memberList } : member));
   const others = memberList.filter(({ name }) => name !== '' && !shown.some((each) => each.name === name));
@@ -29,7 +33,10 @@ export function addListedMembers(shown: readonly MemberEvidence[], printed: read
   ];
 }
 
-/** Endpoints that did not answer as a client port does. Without a scheme they have that of the members. */
+/**
+ * Turns each endpoint whose last health check failed into a failed dial. A URL without a scheme gets that of the
+ * members.
+ */
 export function listFailedEndpoints({ members, printed = [] }: Pick<Evidence, 'members' | 'printed'>): DialEvidence[] {
   const scheme = members.find(({ clientUrl }) => clientUrl)?.clientUrl?.split(':')[0] ?? 'http';
   const answers = listFacts(printed, 'health').flatMap(({ fact }) => fact);
@@ -56,10 +63,13 @@ export function listFailedEndpoints({ members, printed = [] }: Pick<Evidence, 'm
     });
 }
 
-/** A container has addresses of its own. */
+/** The managers that run etcd directly on the host. A container has addresses of its own. */
 const ON_HOST: readonly Manager['kind'][] = [...INIT_NAMES, 'command'];
 
-/** With several members or hosts it is not known whose they are, unless the prompt names the member. */
+/**
+ * Gives members the addresses that `ip address` printed. With several members or outputs, the prompt has to name the
+ * member.
+ */
 export function addAddresses(members: readonly MemberEvidence[], printed: readonly Printed[]): MemberEvidence[] {
   const facts = listFacts(printed, 'addresses');
   const [only, ...others] = facts;

@@ -1,4 +1,7 @@
-/** Reads what certificates are made from: requests and profiles of cfssl, openssl's configuration, cert-manager, easy-rsa. */
+/**
+ * Reads, from a pasted text, the settings that certificates are issued from: cfssl's requests and profiles, openssl's
+ * configuration, cert-manager's resources and easy-rsa's commands.
+ */
 
 import { normalizeIp, parseIp } from '../../pki/ip.ts';
 import type { PlannedCertificate, PrintedFacts, PrintedOutput } from './types.ts';
@@ -6,8 +9,8 @@ import type { PlannedCertificate, PrintedFacts, PrintedOutput } from './types.ts
 /** Each tool has its own words for the two usages. */
 const SERVER = /^(?:server[ _-]?auth|TLS Web Server Authentication|1\.3\.6\.1\.5\.5\.7\.3\.1)$/i;
 const CLIENT = /^(?:client[ _-]?auth|TLS Web Client Authentication|1\.3\.6\.1\.5\.5\.7\.3\.2)$/i;
-/** A CA needs neither names nor these usages. */
-const OF_CA = /\bca\b|[_-]ca\b|authority|intermediate/i;
+/** Entries with such a name are skipped: a CA needs neither SANs nor these usages. */
+const CA_NAME = /\bca\b|[_-]ca\b|authority|intermediate/i;
 /** Longer JSON is not a certificate request. */
 const MAX_JSON = 20_000;
 
@@ -20,14 +23,14 @@ const toNames = (all: readonly string[]): NonNullable<PlannedCertificate['names'
   return { dnsNames: hosts.filter((host) => !isIp(host)), ipAddresses: hosts.filter(isIp).map(normalizeIp) };
 };
 
-/** Without a usage there is no limit, so nothing is said. */
-const withUsages = (name: string, all: readonly string[]): PlannedCertificate[] => {
+/** A profile with neither of the two usages is skipped, because it does not limit them. */
+const toCfsslProfile = (name: string, all: readonly string[]): PlannedCertificate[] => {
   const usages = listUsages(all);
-  return usages.length === 0 || OF_CA.test(name) ? [] : [{ tool: 'cfssl', name, usages }];
+  return usages.length === 0 || CA_NAME.test(name) ? [] : [{ tool: 'cfssl', name, usages }];
 };
 
-/** Values between a row that opens a bracket and the one that closes it. */
-function listObjects(rows: readonly string[]): unknown[] {
+/** Parses the JSON objects that span several rows, from a row that ends in "{" to its closing brace. */
+function listJsonObjects(rows: readonly string[]): unknown[] {
   const found: unknown[] = [];
   for (let start = 0; start < rows.length; start++) {
     if (!/(?:^|\s)\{\s*$/.test(rows[start] ?? '')) continue;
@@ -55,9 +58,12 @@ function readCfssl(value: unknown): PlannedCertificate[] {
   const { signing, CN, hosts, key, ca } = value;
   if (isRecord(signing)) {
     const profiles = isRecord(signing.profiles) ? Object.entries(signing.profiles) : [];
-    return profiles.flatMap(([name, profile]) => (isRecord(profile) ? withUsages(name, toTexts(profile.usages)) : []));
+    return profiles.flatMap(([name, profile]) =>
+      isRecord(profile) ? toCfsslProfile(name, toTexts(profile.usages)) : [],
+    );
   }
-  if (typeof CN !== 'string' || !isRecord(key) || ca !== undefined || OF_CA.test(CN) || hosts === undefined) return [];
+  if (typeof CN !== 'string' || !isRecord(key) || ca !== undefined || CA_NAME.test(CN) || hosts === undefined)
+    return [];
   return [{ tool: 'cfssl', name: CN, names: toNames(toTexts(hosts)) }];
 }
 
@@ -81,7 +87,7 @@ function readOpenssl(rows: readonly string[]): PlannedCertificate[] {
       names?.startsWith('@') === true
         ? sections.get(names.slice(1))?.flatMap(([key, value]) => (/^(?:DNS|IP)(?:\.\d+)?$/.test(key) ? value : []))
         : names?.split(',').filter((each) => /^\s*(?:DNS|IP):/.test(each));
-    if (OF_CA.test(name) || (usages.length === 0 && listed === undefined)) return [];
+    if (CA_NAME.test(name) || (usages.length === 0 && listed === undefined)) return [];
     return {
       tool: 'openssl' as const,
       name,
@@ -136,11 +142,13 @@ function readCommand(command: string): PlannedCertificate[] {
     const names = /--(?:subject-alt-name|san)=["']?([^\s"']+)/.exec(options)?.[1];
     return [{ tool: 'easy-rsa', name, usages, ...(names !== undefined && { names: toNames(names.split(',')) }) }];
   }
-  // openssl copies no extension of the request by itself.
+  // Without these options openssl copies no extensions from the request, so the certificate has no SANs.
   const isBare =
     /\bopenssl x509 .*-req\b/.test(command) && !/-extfile|-extensions|-copy_extensions|-signkey|\.\.\./.test(command);
   const file = /-out[= ](\S+)/.exec(command)?.[1];
-  return isBare && file !== undefined && !OF_CA.test(file) ? [{ tool: 'openssl', name: file, names: toNames([]) }] : [];
+  return isBare && file !== undefined && !CA_NAME.test(file)
+    ? [{ tool: 'openssl', name: file, names: toNames([]) }]
+    : [];
 }
 
 /** A backslash continues a command in the next row. */
@@ -153,7 +161,7 @@ const joinRows = (rows: readonly string[]): string[] =>
 export function readPlannedCertificates({ command, rows }: PrintedOutput): PrintedFacts {
   const text = rows.join('\n');
   const found = [
-    ...(/"(?:signing|CN)"/.test(text) ? listObjects(rows).flatMap(readCfssl) : []),
+    ...(/"(?:signing|CN)"/.test(text) ? listJsonObjects(rows).flatMap(readCfssl) : []),
     ...(/^\s*\[.*\]/m.test(text) && /extendedKeyUsage|subjectAltName/.test(text) ? readOpenssl(rows) : []),
     ...(/cert-manager\.io/.test(text) ? readCertManager(rows) : []),
     ...(/easyrsa|openssl x509/.test(`${command}\n${text}`) ? joinRows([command, ...rows]).flatMap(readCommand) : []),

@@ -3,7 +3,10 @@
 import type { LogLine, Program } from '../evidence.ts';
 import type { PrintedOutput } from './types.ts';
 
-/** Programs whose output is read, or that print logs. Without a mark of a prompt only these begin a command. */
+/**
+ * Commands whose output the doctor reads. A row without a clear prompt counts as a command only if it starts with one
+ * of these.
+ */
 const TOOL =
   /^(?:sudo (?:-u \S+ )?|[A-Z_]+=\S+ )*(?:etcd(?:ctl|utl) .*[a-z]|openssl (?:x509|verify|s_client|req|crl)\b|(?:ls|ss|netstat|df|stat|lsof|namei) -|(?:ls|cat|stat|df|nslookup|host|dig|ping|head|tail|grep) \S*[/.]\S|getent \w|journalctl\b|systemctl (?:status|cat|show)\b|rc-service \S+ status|ip (?:-\S+ )*a(?:ddr(?:ess)?)?\b|(?:kubectl|docker|podman|crictl|nerdctl|k3s|kubeadm|ssh|curl|snap|talosctl) \S|date(?: -u)?$|hostname\b)/;
 
@@ -15,13 +18,13 @@ const NAMED_PROMPT =
 /** A mark alone, a container's "/ #", "bash-5.1#", "PS C:\>" */
 const PLAIN_PROMPT =
   /^(?:(?:ba)?sh-[\d.]+|\/\S{0,60} ?|PS [A-Z]:\S{0,200}|[A-Z]:\\\S{0,200}|[➜❯] +\S{1,60})?[#$%>❯➜]? *(?<command>\S.*)$/;
-/** Neither comments nor quotations begin with it. */
-const DOLLAR = /^(?:\/\S{0,60} |(?:ba)?sh-[\d.]+)?\$ +(?<command>\S.*)$/;
+/** "$ command". Unlike "#" and ">", a dollar sign starts neither a comment nor a quotation, so any command counts. */
+const DOLLAR_PROMPT = /^(?:\/\S{0,60} |(?:ba)?sh-[\d.]+)?\$ +(?<command>\S.*)$/;
 
 const SSH = /^ssh (?:-[pilJFo] ?\S+ |-\w+ )*(?:[\w.-]+@)?(?<host>[\w.-]+) +["']?(?<command>.+?)["']?$/;
-const BEFORE = /^(?:sudo (?:-[ugh] \S+ |-\S+ )*|time |[A-Z_]{3,40}=\S* )+/;
+const COMMAND_PREFIX = /^(?:sudo (?:-[ugh] \S+ |-\S+ )*|time |[A-Z_]{3,40}=\S* )+/;
 
-interface Typed {
+interface TypedCommand {
   command: string;
   host?: string;
   folder?: string;
@@ -30,30 +33,30 @@ interface Typed {
 /** A whole path before the mark of a prompt. */
 const FOLDER = /^(?:\S{1,100}[:@])?(?<folder>\/[^\s#$%>:]*) ?[#$%>]/;
 
-export function readPrompt(row: string): Typed | undefined {
+export function readPrompt(row: string): TypedCommand | undefined {
   const named = (NAMED_PROMPT.exec(row) ?? HOST_PROMPT.exec(row))?.groups;
   if (named !== undefined) {
     const host = named.host ?? named.mac;
     return { command: named.command ?? '', ...(host !== undefined && { host }), ...findFolder(row) };
   }
-  const dollar = DOLLAR.exec(row)?.groups?.command;
+  const dollar = DOLLAR_PROMPT.exec(row)?.groups?.command;
   if (dollar !== undefined) return { command: dollar, ...findFolder(row) };
   const plain = PLAIN_PROMPT.exec(row)?.groups?.command ?? '';
   return TOOL.test(plain) ? { command: plain, ...findFolder(row) } : undefined;
 }
 
-function findFolder(row: string): Pick<Typed, 'folder'> {
+function findFolder(row: string): Pick<TypedCommand, 'folder'> {
   const folder = FOLDER.exec(row)?.groups?.folder;
   return folder === undefined ? {} : { folder };
 }
 
 /** What "ssh HOST" runs is printed by that host. */
-function unwrapCommand({ command, host, folder }: Typed): Typed {
-  const plain = command.replace(BEFORE, '');
+function unwrapCommand({ command, host, folder }: TypedCommand): TypedCommand {
+  const plain = command.replace(COMMAND_PREFIX, '');
   const remote = SSH.exec(plain)?.groups;
   return remote?.host === undefined || remote.command === undefined
     ? { command: plain, ...(host !== undefined && { host }), ...(folder !== undefined && { folder }) }
-    : { command: remote.command.replace(BEFORE, ''), host: remote.host };
+    : { command: remote.command.replace(COMMAND_PREFIX, ''), host: remote.host };
 }
 
 export function splitOutputs(rows: readonly string[]): PrintedOutput[] {
@@ -76,17 +79,17 @@ export function splitOutputs(rows: readonly string[]): PrintedOutput[] {
 }
 
 /** Commands that show what etcd on the same host has logged, or that start it. */
-const LOGS_HERE =
+const SHOWS_LOCAL_LOG =
   /^(?:journalctl|(?:docker|podman|nerdctl|crictl)(?:[ -]compose)? .*logs|(?:cat|tail|less|more|head|grep|zgrep|zcat) |systemctl status|(?:\S*\/)?(?:etcd|k3s|k0s|rke2) |service |rc-service )/;
 /** The kubelet names a pod after its node, a stateful set gives it a number. */
 const POD = /^kubectl .*\blogs\b.* (?:pod\/)?(?:etcd-(?!\d+(?: |$))(?<node>[\w.-]+)|(?<pod>[\w.-]*etcd-\d+))(?: |$)/;
 /** A client's output is about other hosts. */
 const CLIENTS: readonly Program[] = ['etcdctl', 'curl', 'openssl'];
 
-/** Its errors do not name the endpoint. */
-const ASKED = /^curl .*?(?<target>https?:\/\/[^\s"'/]+)/;
+/** curl's errors do not name the URL, so it is taken from the command. */
+const CURL_TARGET = /^curl .*?(?<target>https?:\/\/[^\s"'/]+)/;
 
-/** Tells from the prompts of a text which host printed a log line that does not name it, and what a client had asked. */
+/** Uses the command above a log line to find the host that logged it, or the URL that curl requested. */
 export function findPlace(
   { program, raw, target }: LogLine,
   row: number,
@@ -97,11 +100,12 @@ export function findPlace(
   const isClient = CLIENTS.includes(program) && !raw.startsWith('Error: ');
   if (output === undefined) return {};
   if (isClient) {
-    const asked = program === 'curl' && target === undefined ? ASKED.exec(output.command)?.groups?.target : undefined;
+    const asked =
+      program === 'curl' && target === undefined ? CURL_TARGET.exec(output.command)?.groups?.target : undefined;
     return asked === undefined ? {} : { target: asked };
   }
   const named = POD.exec(output.command)?.groups;
-  if (named === undefined && !LOGS_HERE.test(output.command)) return {};
+  if (named === undefined && !SHOWS_LOCAL_LOG.test(output.command)) return {};
   const host = named === undefined ? output.host : (named.node ?? named.pod);
   return { ...(host !== undefined && { host }), isLogged: true };
 }

@@ -6,7 +6,7 @@ export interface PrintedOutput {
   /** As typed, without prompt, "sudo" and "ssh HOST"; '' above the first prompt. */
   command: string;
   host?: string;
-  /** In which it was typed, if the prompt has its whole path. */
+  /** The folder in which the command was typed, if the prompt has its whole path. */
   folder?: string;
   rows: readonly string[];
   /** Number of the last row in the text. */
@@ -20,7 +20,7 @@ export interface PrintedFile {
   mode?: number;
   owner?: string;
   bytes?: number;
-  /** Of the last change: YYYY-MM-DD. */
+  /** The day of the last change: YYYY-MM-DD. */
   date?: string;
   isFolder?: boolean;
 }
@@ -79,5 +79,5 @@ export interface PrintedFacts {
   time?: number;
 }
 
-/** With the place in the text: what stands below was printed later. */
+/** The facts of one command, with its place in the text. Output further down is assumed to be newer. */
 export interface Printed extends PrintedFacts, Pick<PrintedOutput, 'command' | 'host' | 'end'> {}

@@ -11,7 +11,7 @@ import { forEachMember, inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence, MemberEvidence } from '../../evidence.ts';
 import { findUnusableAdvertisedUrl } from '../../log/advertised-urls.ts';
-import { namesOthersOnly } from '../../log/typed-command.ts';
+import { namesOnlyRemoteEndpoints } from '../../log/typed-command.ts';
 import { ifText } from '../../log/whole-text.ts';
 import { listFacts } from '../../printed/later.ts';
 import {
@@ -271,7 +271,7 @@ export const advertisedClientUrlWrong: Cause = {
       blames: 'other',
       when: ({ target = '' }) => !/^(?:0\.0\.0\.0|\[::\])?(?::|$)/.test(target),
     },
-    { match: /(?:127\.0\.0\.1|localhost|::1).{0,400}refused/, blames: 'other', when: ifText(namesOthersOnly) },
+    { match: /(?:127\.0\.0\.1|localhost|::1).{0,400}refused/, blames: 'other', when: ifText(namesOnlyRemoteEndpoints) },
     { match: /advertise client URLs are not set/, on: 'text' },
     { match: /cluster has no published client endpoints/, blames: 'nobody' },
   ],

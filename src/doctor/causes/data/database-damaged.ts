@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import { anyCaseOf, anyOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { citeLine, inPastedText } from '../../checks/helpers.ts';
-import { detectFaultyRelease, listSuspects } from '../../checks/known-faults.ts';
+import { detectFaultyRelease, listSuspectReleases } from '../../checks/known-faults.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import { canReplace } from '../../fix/conditions.ts';
 import { namesSystemError } from '../../log/system-errors.ts';
@@ -87,7 +87,7 @@ const detectDatabaseBehind: Check = inPastedText((evidence) => {
   const errorLines = lines.filter(({ raw }) => SNAPSHOT_FILE_MISSING.test(raw));
   const [line] = errorLines;
   const isKnownBug =
-    detectFaultyRelease(evidence).length > 0 || listSuspects({ lines: errorLines }, evidence).length > 0;
+    detectFaultyRelease(evidence).length > 0 || listSuspectReleases({ lines: errorLines }, evidence).length > 0;
   // Some releases log this for intact data.
   if (line === undefined || isKnownBug || findUpgradeFrom2(lines) !== undefined) return [];
   return {

@@ -9,7 +9,7 @@ import { unique } from '../../../base/unique.ts';
 import { normalizeUrl } from '../../../etcd/members.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { hasNeverLed } from '../../checks/joining.ts';
-import { checkNewMember, clusterIdOf, formatNames, isJoining, isNew } from '../../checks/membership.ts';
+import { checkNewMember, findClusterId, formatNames, isJoining, isNew } from '../../checks/membership.ts';
 import { quoteStatement } from '../../context/support.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence, MemberEvidence } from '../../evidence.ts';
@@ -39,7 +39,7 @@ type MemberValues = readonly (readonly [member: MemberEvidence, value: string])[
 function detectClusterIdMismatch(evidence: Evidence): Observation[] {
   const { members, lines } = evidence;
   const ids: MemberValues = members.flatMap((member) => {
-    const id = clusterIdOf(evidence, member);
+    const id = findClusterId(evidence, member);
     return id === undefined ? [] : [[member, id] as const];
   });
   if (unique(ids.map(([, id]) => id)).length > 1) return [describeDifferentIds(ids, members)];

@@ -2,7 +2,7 @@
 
 import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
-import { isListAllThereIs } from '../../checks/joining.ts';
+import { isListTheOnlyEvidence } from '../../checks/joining.ts';
 import { checkMembers } from '../../checks/membership.ts';
 import { listFacts } from '../../printed/later.ts';
 import { WIPE_TALOS } from '../remedies.ts';
@@ -11,7 +11,7 @@ import { type Cause, type Check, ifOthersHealthy, onlyIf } from '../types.ts';
 const detectListedLearner: Check = (evidence) => {
   const list = listFacts(evidence.printed ?? [], 'memberList').at(-1)?.fact ?? [];
   const learner = list.find(({ isLearner, name }) => isLearner && name !== '');
-  if (learner === undefined || !isListAllThereIs(evidence)) return [];
+  if (learner === undefined || !isListTheOnlyEvidence(evidence)) return [];
   return { text: t`The member list shows ${learner.name} as a learner.`, hosts: [learner.name] };
 };
 

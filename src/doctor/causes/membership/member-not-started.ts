@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import { findListed, getQuorum } from '../../../etcd/members.ts';
 import { clusterIsHealthy, memberIsListed } from '../../checks/contradictions.ts';
 import { inPastedText } from '../../checks/helpers.ts';
-import { detectJoinedAndGone, isListAllThereIs, isWithoutOnlyOther } from '../../checks/joining.ts';
+import { detectJoinedAndGone, isListTheOnlyEvidence, isOnlyPeerSilent } from '../../checks/joining.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence, LogLine } from '../../evidence.ts';
 import { ifText } from '../../log/whole-text.ts';
@@ -51,7 +51,7 @@ const detectFirstStart: Check = (evidence) => {
   const unstartedMembers = list.filter(({ name }) => name === '');
   const [member, ...others] = unstartedMembers;
   const hasQuorum = list.length - unstartedMembers.length >= getQuorum(list.length);
-  if (member === undefined || others.length > 0 || !hasQuorum || !isListAllThereIs(evidence)) return [];
+  if (member === undefined || others.length > 0 || !hasQuorum || !isListTheOnlyEvidence(evidence)) return [];
   return {
     title: t`The member at ${member.peerUrls[0] ?? ''} was added but has not started yet`,
     text: t`The other members work without it: ${list.length - 1} of ${list.length} are running.`,
@@ -114,7 +114,7 @@ export const memberNotStarted: Cause = {
     {
       match: /sent (?:Msg(?:Pre)?Vote|vote) request to [0-9a-f]{8,16}/,
       blames: 'nobody',
-      when: ifText(isWithoutOnlyOther),
+      when: ifText(isOnlyPeerSilent),
     },
   ],
   checks: [detectUnstartedMember, detectAddedAndStuck, detectJoinedAndGone, detectFirstStart],
