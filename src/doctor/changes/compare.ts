@@ -7,14 +7,14 @@ import type { HealthyCluster, HealthyHost } from '../../state/last-healthy.ts';
 export interface Change {
   /** Member name; absent for a change of the cluster's members. */
   host?: string;
-  /** "/etc/etcd/etcd.conf was changed". Untrusted, as all that comes from hosts. */
+  /** A sentence such as "/etc/etcd/etcd.conf was modified". It is untrusted, like everything that comes from hosts. */
   what: string;
   path?: string;
   /** Epoch milliseconds, this computer's clock. */
   at?: number;
-  /** A replay puts back files and settings. */
+  /** A replay would undo the change, because it concerns a file or a setting. */
   isReplayed?: true;
-  /** A step that the wizard prints has made it, so it is listed but not blamed. */
+  /** The change comes from a step that the wizard tells the user to take, so it is listed but not blamed. */
   isExpected?: true;
 }
 
@@ -39,14 +39,16 @@ export function compareHost(host: string, before: HealthyHost, present: PresentH
     ...compareFiles(before, present),
     ...compareUnits(before, now),
     ...compareSettings(before.settings, now.settings),
-    ...compareTexts(before.versions, now.versions, (name, was, is) =>
-      was && is ? t`${PROGRAMS[name] ?? ''} version changed from ${was} to ${is}`.trim() : undefined,
+    ...compareTexts(before.versions, now.versions, (name, oldValue, newValue) =>
+      oldValue && newValue
+        ? t`${PROGRAMS[name] ?? ''} version changed from ${oldValue} to ${newValue}`.trim()
+        : undefined,
     ),
     ...compareAddresses(before.addresses, now.addresses),
-    ...compareTexts(joinAll(before.names), joinAll(now.names), (name, was, is) =>
-      was === undefined || is === undefined
+    ...compareTexts(joinAll(before.names), joinAll(now.names), (name, oldValue, newValue) =>
+      oldValue === undefined || newValue === undefined
         ? undefined
-        : t`${name} now resolves to ${is || t`no address`}, previously ${was || t`none`}`,
+        : t`${name} now resolves to ${newValue || t`no address`}, previously ${oldValue || t`none`}`,
     ),
     ...compareBoots(before, now),
   ].map((change) => ({ host, ...change }));
@@ -55,48 +57,47 @@ export function compareHost(host: string, before: HealthyHost, present: PresentH
 function compareFiles(before: HealthyHost, { record, skewMs, asked, changedAt }: PresentHost): Change[] {
   const paths = new Set([...Object.keys(before.files), ...Object.keys(record.files)]);
   return [...paths].flatMap((path) => {
-    const [was, is] = [before.files[path], record.files[path]];
+    const [oldValue, newValue] = [before.files[path], record.files[path]];
     const changed = changedAt(path);
     const at = changed === undefined ? undefined : changed - skewMs;
     const toChange = (what: string): Change => ({ what, path, ...(at !== undefined && { at }), isReplayed: true });
-    if (is === undefined) return asked.has(path) ? [toChange(t`${path} was removed`)] : [];
+    if (newValue === undefined) return asked.has(path) ? [toChange(t`${path} was removed`)] : [];
     // An older file was just not inspected before.
-    if (was === undefined) return at !== undefined && at > before.at ? [toChange(t`${path} was added`)] : [];
+    if (oldValue === undefined) return at !== undefined && at > before.at ? [toChange(t`${path} was added`)] : [];
     const differs = (key: 'sum' | 'changedAt') =>
-      was[key] !== undefined && is[key] !== undefined && was[key] !== is[key];
+      oldValue[key] !== undefined && newValue[key] !== undefined && oldValue[key] !== newValue[key];
     if (differs('sum')) return [toChange(t`${path} was modified`)];
-    if (was.access !== is.access)
-      return [toChange(t`permissions on ${path} changed from ${was.access} to ${is.access}`)];
+    if (oldValue.access !== newValue.access)
+      return [toChange(t`permissions on ${path} changed from ${oldValue.access} to ${newValue.access}`)];
     return differs('changedAt') ? [toChange(t`${path} was rewritten`)] : [];
   });
 }
 
-/** Files about which the host is asked are compared by their content. */
-function compareUnits({ files, unitFiles: was }: HealthyHost, { unitFiles: is }: HealthyHost): Change[] {
-  const added = is.filter((path) => !was.includes(path) && files[path] === undefined);
-  const gone = was.filter((path) => !is.includes(path) && files[path] === undefined);
+/** Reports added and removed unit files. Those in `files` are skipped, because `compareFiles` covers them. */
+function compareUnits({ files, unitFiles: oldValue }: HealthyHost, { unitFiles: newValue }: HealthyHost): Change[] {
+  const added = newValue.filter((path) => !oldValue.includes(path) && files[path] === undefined);
+  const gone = oldValue.filter((path) => !newValue.includes(path) && files[path] === undefined);
   return [
     ...added.map((path) => ({ what: t`${path} was added`, path })),
     ...gone.map((path) => ({ what: t`${path} was removed`, path })),
   ];
 }
 
-/** Settings that are in the file count at the next start. */
-const compareSettings = (before: HealthyHost['settings'], now: HealthyHost['settings']): Change[] =>
-  before === undefined || now === undefined
-    ? []
-    : compareTexts(before, now, (flag, was, is) =>
-        is === undefined
-          ? t`${flag}=${was} was removed`
-          : was === undefined
-            ? t`${flag}=${is} was added`
-            : t`${flag} changed from ${was} to ${is}`,
-      ).map((change) => ({ ...change, isReplayed: true }));
+/** `now` holds the settings in the member's files, which take effect at its next start. */
+function compareSettings(before: HealthyHost['settings'], now: HealthyHost['settings']): Change[] {
+  if (before === undefined || now === undefined) return [];
+  const changes = compareTexts(before, now, (flag, oldValue, newValue) => {
+    if (newValue === undefined) return t`${flag}=${oldValue} was removed`;
+    if (oldValue === undefined) return t`${flag}=${newValue} was added`;
+    return t`${flag} changed from ${oldValue} to ${newValue}`;
+  });
+  return changes.map((change) => ({ ...change, isReplayed: true }));
+}
 
 function compareTexts(
   before: Readonly<Record<string, string>>,
   now: Readonly<Record<string, string>>,
-  describe: (name: string, was: string | undefined, is: string | undefined) => string | undefined,
+  describe: (name: string, oldValue: string | undefined, newValue: string | undefined) => string | undefined,
 ): Change[] {
   const names = new Set([...Object.keys(before), ...Object.keys(now)]);
   return [...names].flatMap((name) => {
@@ -113,15 +114,15 @@ function compareAddresses(before: readonly string[], now: readonly string[]): Ch
   return added === '' ? [] : [{ what: t`address ${added} was added` }];
 }
 
-const compareBoots = ({ bootedAt: was }: HealthyHost, { bootedAt: is }: HealthyHost): Change[] =>
-  was === undefined || is === undefined || is - was < BOOT_TOLERANCE_MS
+const compareBoots = ({ bootedAt: oldValue }: HealthyHost, { bootedAt: newValue }: HealthyHost): Change[] =>
+  oldValue === undefined || newValue === undefined || newValue - oldValue < BOOT_TOLERANCE_MS
     ? []
-    : [{ what: t`the host was rebooted`, at: is }];
+    : [{ what: t`the host was rebooted`, at: newValue }];
 
 const joinAll = (lists: Readonly<Record<string, readonly string[]>>): Record<string, string> =>
   Object.fromEntries(Object.entries(lists).map(([name, list]) => [name, list.join(', ')]));
 
-/** @param list the cluster's own; empty if no member tells it */
+/** @param list the cluster's current member list; empty if no member returned it */
 export function compareMembers(
   before: HealthyCluster['members'],
   list: readonly Pick<EtcdMember, 'name' | 'peerUrls'>[],

@@ -10,15 +10,15 @@ import { formatTime } from '../queries.ts';
 import type { Diagnosis, Finding } from '../types.ts';
 import type { Change } from './compare.ts';
 
-/** What the log says of the moment of a fault may be some seconds off. */
+/** The logged time of a fault may be off by a few seconds. */
 const TOLERANCE_MS = 5_000;
 
-/** They say that a member is down, not why. */
+/** Findings that say that a member is down, but not why. */
 export const UNEXPLAINED: ReadonlySet<string> = new Set<CauseId>(['member-down', 'service-restarts', 'start-timeout']);
 /** Id of the finding that blames what changed. */
 export const CHANGED = 'changed-since-healthy';
-/** It delays members, and stops none. */
-const DELAY: CauseId = 'slow-disk';
+/** A slow disk delays members but stops none, so it does not explain a member that is down. */
+const SLOW_DISK: CauseId = 'slow-disk';
 
 export function explainByChanges(diagnosis: Diagnosis, evidence: Evidence): Diagnosis {
   const { findings } = diagnosis;
@@ -33,19 +33,25 @@ export function explainByChanges(diagnosis: Diagnosis, evidence: Evidence): Diag
       what: cleanLine(what),
     })),
   };
-  const roots = findings.filter(({ certainty, under }) => certainty !== 'possible' && under === undefined);
-  const open = roots.filter((finding) => isUnexplained(finding, evidence));
-  const known = roots.filter((finding) => !open.includes(finding) && (finding.id !== DELAY || open.length === 0));
-  if (known.length > 0) return { ...diagnosis, sinceHealthy };
-  const hosts = open.flatMap((finding) => finding.hosts);
+  const rootFindings = findings.filter(({ certainty, under }) => certainty !== 'possible' && under === undefined);
+  const unexplainedFindings = rootFindings.filter((finding) => isUnexplained(finding, evidence));
+  const explainingFindings = rootFindings.filter(
+    (finding) =>
+      !unexplainedFindings.includes(finding) && (finding.id !== SLOW_DISK || unexplainedFindings.length === 0),
+  );
+  if (explainingFindings.length > 0) return { ...diagnosis, sinceHealthy };
+  const hosts = unexplainedFindings.flatMap((finding) => finding.hosts);
   const unexpected = since.changes.filter(({ isExpected }) => !isExpected);
-  const related = unexpected.filter(({ host = '' }) => open.length === 0 || hosts.includes(host));
-  const suspects = listSuspects(related, findFirstError(evidence, since.at));
+  const relatedChanges = unexpected.filter(({ host = '' }) => unexplainedFindings.length === 0 || hosts.includes(host));
+  const suspects = listSuspects(relatedChanges, findFirstError(evidence, since.at));
   if (suspects.length === 0) return { ...diagnosis, sinceHealthy };
-  const cause = blame(suspects, since.at, open);
+  const cause = buildFinding(suspects, since.at, unexplainedFindings);
   return {
     ...diagnosis,
-    findings: [cause, ...findings.map((each) => (open.includes(each) ? { ...each, under: cause.id } : each))],
+    findings: [
+      cause,
+      ...findings.map((each) => (unexplainedFindings.includes(each) ? { ...each, under: cause.id } : each)),
+    ],
     sinceHealthy,
   };
 }
@@ -57,7 +63,7 @@ const isUnexplained = ({ id, hosts }: Finding, { members }: Evidence): boolean =
     (member) => hosts.includes(member.name) && !/^inactive/.test(member.notRunning?.said ?? '') && !hasLostData(member),
   );
 
-/** By this computer's clock. */
+/** The time of the first logged error since the cluster was healthy, by this computer's clock. */
 function findFirstError({ lines, members }: Evidence, healthyAt: number): number | undefined {
   const skews = new Map(members.map(({ name, clock }) => [name, clock?.skewMs ?? 0]));
   const times = lines.flatMap(({ at, level, host = '' }) =>
@@ -67,13 +73,16 @@ function findFirstError({ lines, members }: Evidence, healthyAt: number): number
   return later.length === 0 ? undefined : Math.min(...later);
 }
 
-/** What changed before the first error, the latest first; then what has no time. */
+/**
+ * Lists the changes before the first error, the latest first and those without a time last. If there are none, all
+ * changes count.
+ */
 function listSuspects(changes: readonly Change[], firstError = Number.POSITIVE_INFINITY): Change[] {
   const before = changes.filter(({ at = 0 }) => at <= firstError + TOLERANCE_MS);
   return (before.length > 0 ? before : changes).toSorted((a, b) => (b.at ?? 0) - (a.at ?? 0));
 }
 
-function blame(suspects: readonly Change[], healthyAt: number, consequences: readonly Finding[]): Finding {
+function buildFinding(suspects: readonly Change[], healthyAt: number, consequences: readonly Finding[]): Finding {
   const isReplayed = suspects.some((change) => change.isReplayed);
   const isAutomatic = isReplayed || consequences.some(({ fix }) => fix.by === 'replay');
   return {

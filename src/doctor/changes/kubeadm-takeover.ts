@@ -1,9 +1,16 @@
-/** Recognizes what `kubeadm init` and `kubeadm join` change on the host of a static pod member. */
+/**
+ * Marks as expected what `kubeadm init` and `kubeadm join` change on the host of a static pod member, so that those
+ * changes are not blamed for a fault.
+ */
+
 import { KUBELET_DROP_IN, NODE_CONFIG } from '../../runtimes/static-pod/kubelet.ts';
 import type { HealthyHost } from '../../state/last-healthy.ts';
 import type { Change } from './compare.ts';
 
-/** A join copies the first host's pair. etcd itself does not read it. */
+/**
+ * The API server's client certificate and key. A join overwrites them with the first host's, and etcd does not read
+ * them.
+ */
 const API_SERVER_PAIR = /\/apiserver-etcd-client\.(?:crt|key)$/;
 
 export function markTakeover(changes: Change[], before: HealthyHost, now: HealthyHost): Change[] {

@@ -1,4 +1,4 @@
-/** Compares the gathered evidence with the record of the healthy cluster, and makes that record of a healthy one. */
+/** Records the state of a healthy cluster, and later lists what has changed since that record. */
 
 import { cleanTexts } from '../../base/clean.ts';
 import type { FactQuestions, HostFacts } from '../../base/facts.ts';
@@ -15,7 +15,7 @@ export function listChanges(
   { members, at }: Evidence,
   questions: ReadonlyMap<string, FactQuestions>,
 ): SinceHealthy {
-  const ofHosts = members.flatMap((member) => {
+  const hostChanges = members.flatMap((member) => {
     const { name, facts } = member;
     const known = before.hosts[name];
     if (facts === undefined || known === undefined) return [];
@@ -29,7 +29,10 @@ export function listChanges(
     });
     return markTakeover(changes, known, record);
   });
-  return { at: before.healthyAt, changes: [...ofHosts, ...compareMembers(before.members, getMemberList({ members }))] };
+  return {
+    at: before.healthyAt,
+    changes: [...hostChanges, ...compareMembers(before.members, getMemberList({ members }))],
+  };
 }
 
 /** Uses the settings of the next start, because a stopped member has no effective ones. */
@@ -47,15 +50,15 @@ function describePresent(member: MemberEvidence, facts: HostFacts, at: number): 
 export function recordHealthy(evidence: Evidence, before: HealthyCluster | undefined): HealthyCluster | undefined {
   const { members, dials, at } = evidence;
   const list = getMemberList(evidence);
-  const isWell =
+  const isHealthy =
     members.every(({ sample }) => sample?.healthy === true) &&
     // Members refuse a connection without a certificate.
     dials.every(({ certificate, stage }) => certificate === 'none' || stage === 'ok');
-  if (!isWell || list.length === 0) return undefined;
+  if (!isHealthy || list.length === 0) return undefined;
   const hosts = members.flatMap(({ name, facts }) =>
     facts === undefined || facts.privilege === 'none'
       ? []
-      : [[name, keepUnread(describeHost(facts, at), facts, before?.hosts[name])] as const],
+      : [[name, keepLastWorkingFiles(describeHost(facts, at), facts, before?.hosts[name])] as const],
   );
   return {
     healthyAt: at,
@@ -65,10 +68,10 @@ export function recordHealthy(evidence: Evidence, before: HealthyCluster | undef
 }
 
 /**
- * A running member has not read settings that were changed after its start: they may still keep it from starting. Certificates are read
- * at each handshake.
+ * Keeps the earlier record of each settings file that changed after the member started. The running member has not read
+ * it, so it may still break the next start. Certificates are exempt: etcd reads them at each handshake.
  */
-function keepUnread(now: HealthyHost, facts: HostFacts, before: HealthyHost | undefined): HealthyHost {
+function keepLastWorkingFiles(now: HealthyHost, facts: HostFacts, before: HealthyHost | undefined): HealthyHost {
   const started = Math.max(0, ...facts.etcdProcesses.map(({ startedAt = 0 }) => startedAt));
   const files = Object.entries(now.files).map(([path, file]) => {
     const { changedAt = 0, content = '' } = facts.files[path] ?? {};

@@ -1,4 +1,8 @@
-/** Explains why Go finds fewer PEM blocks in a file than a reader would. Sentences without a full stop. */
+/**
+ * Explains why Go finds fewer PEM blocks in a file than a person would see. The texts are clauses without a full stop,
+ * which callers build into their sentences.
+ */
+
 import { t } from '../../base/language.ts';
 import { isBase64 } from '../../pki/go-pem.ts';
 
@@ -9,12 +13,12 @@ const MAX_LINES = 20_000;
 
 /**
  * @param text file content, decoded as latin1
- * @param read number of blocks that Go reads
+ * @param readableCount number of blocks that Go reads
  * @returns undefined if Go reads every block
  */
-export function describePemDamage(text: string, read: number): string | undefined {
-  const seen = text.match(BEGIN_MARK)?.length ?? 0;
-  if (seen <= read) return undefined;
+export function describePemDamage(text: string, readableCount: number): string | undefined {
+  const beginCount = text.match(BEGIN_MARK)?.length ?? 0;
+  if (beginCount <= readableCount) return undefined;
   if (/^\xef\xbb\xbf-----BEGIN /.test(text))
     return t`a byte-order mark (UTF-8 BOM) precedes the first line, so Go skips the first block`;
   if (/-----BEGIN [A-Z0-9 ]{1,64}-----\\r?\\?n/.test(text))
@@ -22,8 +26,16 @@ export function describePemDamage(text: string, read: number): string | undefine
   return findDamagedLine(text.split('\n', MAX_LINES));
 }
 
+/** A block whose BEGIN line has been read, but not yet its END line. */
+interface OpenBlock {
+  label: string;
+  /** The number of its BEGIN line. */
+  number: number;
+  body: string[];
+}
+
 function findDamagedLine(lines: readonly string[]): string | undefined {
-  let open: { label: string; number: number; body: string[] } | undefined;
+  let open: OpenBlock | undefined;
   for (const [index, raw] of lines.entries()) {
     const line = raw.trim();
     const number = index + 1;
@@ -32,26 +44,40 @@ function findDamagedLine(lines: readonly string[]): string | undefined {
     const begin = /-----BEGIN ([A-Z0-9 ]{1,64})-----(.?)/.exec(line);
     const end = /^-----END ([A-Z0-9 ]{0,64})(-*)(.?)/.exec(line);
     if (begin) {
-      if (open) return t`the ${open.label} that starts on line ${open.number} has no END line`;
-      if (line.includes('-----END ')) return t`BEGIN and END are on one line (${number}); Go needs separate lines`;
-      if (begin[2] !== '') return t`there is extra text after BEGIN on line ${number}, so Go skips the block`;
-      if (/^[ \t]/.test(raw))
-        return t`line ${number} is indented, as in YAML: Go skips a block unless BEGIN starts the line`;
-      if (begin.index > 0) return t`there is text before BEGIN on line ${number}, so Go skips the block`;
+      const problem = describeBeginDamage(open, begin, raw, number);
+      if (problem) return problem;
       open = { label: begin[1] ?? '', number, body: [] };
     } else if (end) {
-      const problem = open
-        ? describeEndDamage(open, { raw, label: end[1] ?? '', dashes: end[2] ?? '', more: end[3] ?? '', number })
-        : undefined;
+      const [, label = '', dashes = '', more = ''] = end;
+      const problem = open && describeEndDamage(open, { raw, label, dashes, more, number });
       if (problem) return problem;
       open = undefined;
-    } else if (open && line !== '' && !line.includes(':')) open.body.push(line);
+    } else if (open && isBodyLine(line)) open.body.push(line);
   }
   return open && t`the ${open.label} that starts on line ${open.number} has no END line: the file is truncated`;
 }
 
+/** A line with a colon is a header, such as "Proc-Type: 4,ENCRYPTED". */
+const isBodyLine = (line: string): boolean => line !== '' && !line.includes(':');
+
+/** @param begin the match of the BEGIN mark in the trimmed line; its second group is the character after the mark */
+function describeBeginDamage(
+  open: OpenBlock | undefined,
+  begin: RegExpExecArray,
+  raw: string,
+  number: number,
+): string | undefined {
+  if (open) return t`the ${open.label} that starts on line ${open.number} has no END line`;
+  if (raw.trim().includes('-----END ')) return t`BEGIN and END are on one line (${number}); Go needs separate lines`;
+  if (begin[2] !== '') return t`there is extra text after BEGIN on line ${number}, so Go skips the block`;
+  if (/^[ \t]/.test(raw))
+    return t`line ${number} is indented, as in YAML: Go skips a block unless BEGIN starts the line`;
+  if (begin.index > 0) return t`there is text before BEGIN on line ${number}, so Go skips the block`;
+  return undefined;
+}
+
 function describeEndDamage(
-  open: { label: string; number: number; body: string[] },
+  open: OpenBlock,
   end: { raw: string; label: string; dashes: string; more: string; number: number },
 ): string | undefined {
   if (/^[ \t]/.test(end.raw)) return t`line ${end.number} is indented, so Go cannot find the block’s END`;
@@ -61,8 +87,8 @@ function describeEndDamage(
     return t`the END line (line ${end.number}) must end with exactly five dashes`;
   const body = open.body.join('').replace(/[ \t]+/g, '');
   if (isBase64(body)) return undefined;
-  const odd = /[^A-Za-z0-9+/=]/.test(body) || /=[^=]/.test(body);
-  return odd
+  const hasInvalidCharacters = /[^A-Za-z0-9+/=]/.test(body) || /=[^=]/.test(body);
+  return hasInvalidCharacters
     ? t`the text between BEGIN (line ${open.number}) and END is not valid base64: characters were altered`
     : t`the base64 that starts on line ${open.number} is truncated: characters are missing`;
 }
@@ -75,6 +101,7 @@ export function describeTextDamage(text: string): string | undefined {
   if (/^[{[]/.test(bare)) return t`it is JSON, not PEM`;
   const packed = bare.replace(/\s+/g, '');
   if (packed.length >= 40 && isBase64(packed)) {
+    // In base64, "-----BEGIN" starts with LS0tLS1CRUdJTi, and a DER certificate with MI.
     if (packed.startsWith('LS0tLS1CRUdJTi'))
       return t`the whole file is base64-encoded PEM, as stored in a Kubernetes Secret`;
     return packed.startsWith('MI')

@@ -1,3 +1,5 @@
+/** The etcd flag that names each of a member's TLS files, and whether the file is a private key. */
+
 import type { FileRole } from './types.ts';
 
 export const FILE_FLAGS: readonly [role: FileRole, flag: string, secret?: true][] = [

@@ -20,8 +20,8 @@ export const MAX_FILE_BYTES = 1024 * 1024;
 const MAX_CERTIFICATES = 500;
 
 /** Evidence for a missing file, or one that could not be read. */
-export const buildAbsentFileEvidence = (about: FileMetadata, unreadable?: string): FileEvidence => ({
-  ...about,
+export const buildAbsentFileEvidence = (metadata: FileMetadata, unreadable?: string): FileEvidence => ({
+  ...metadata,
   exists: unreadable !== undefined,
   ...(unreadable !== undefined && { unreadable }),
   certificates: [],
@@ -32,8 +32,8 @@ export const buildAbsentFileEvidence = (about: FileMetadata, unreadable?: string
  * the kind and the public half are kept. Names and labels from the file are not cleaned: callers clean them for
  * display.
  */
-export function buildFileEvidence(bytes: Buffer, about: FileMetadata): FileEvidence {
-  const evidence: FileEvidence = { ...about, exists: true, certificates: [] };
+export function buildFileEvidence(bytes: Buffer, metadata: FileMetadata): FileEvidence {
+  const evidence: FileEvidence = { ...metadata, exists: true, certificates: [] };
   if (bytes.length > MAX_FILE_BYTES) return { ...evidence, form: 'oversized' };
   const text = bytes.toString('latin1');
   if (text.trim() === '') return { ...evidence, form: 'empty' };
@@ -68,29 +68,31 @@ function readBinaryFile(bytes: Buffer, text: string): Partial<FileEvidence> {
 
 function readPemFile(text: string): Partial<FileEvidence> {
   const blocks = decodePemBlocks(text);
-  const kept: string[] = [];
+  const publicPems: string[] = [];
   const malformed: string[] = [];
   const certificates: CertificateInfo[] = [];
   let damage = describePemDamage(text, blocks.length);
   let crl: FileEvidence['crl'];
   for (const block of blocks) {
     const { label, der } = block;
-    if (/(?:^|X509 )CERTIFICATE$/.test(label) && certificates.length + malformed.length < MAX_CERTIFICATES) {
-      const read = readCertificate(der);
-      if (read.info) certificates.push(read.info);
-      if (read.info) kept.push(toPem('CERTIFICATE', der));
-      if (read.malformed) malformed.push(read.malformed);
-      if (!read.info) damage ??= describeBlockDamage(der);
-    } else if (label === 'X509 CRL') {
-      crl ??= parseCrl(der);
-      if (parseCrl(der)) kept.push(toPem(label, der));
-    } else if (/CERTIFICATE REQUEST$/.test(label) && isCertificateRequest(der)) kept.push(toPem(label, der));
+    const hasRoom = certificates.length + malformed.length < MAX_CERTIFICATES;
+    if (/(?:^|X509 )CERTIFICATE$/.test(label) && hasRoom) {
+      const parsed = readCertificate(der);
+      if (parsed.malformed) malformed.push(parsed.malformed);
+      if (parsed.info === undefined) {
+        damage ??= describeBlockDamage(der);
+        continue;
+      }
+      certificates.push(parsed.info);
+      publicPems.push(toPem('CERTIFICATE', der));
+    } else if (isPublicBlock(block)) publicPems.push(toPem(label, der));
+    if (label === 'X509 CRL') crl ??= parseCrl(der);
   }
   const key = blocks.find(({ label }) => /(?:^| )PRIVATE KEY$/.test(label));
   return {
     blocks: blocks.map(({ label }) => label),
     certificates,
-    ...(kept.length > 0 && { text: kept.join('') }),
+    ...(publicPems.length > 0 && { text: publicPems.join('') }),
     ...(malformed.length > 0 && { malformed }),
     ...optional('damage', damage),
     ...optional('key', key && readKey(key)),
@@ -98,7 +100,13 @@ function readPemFile(text: string): Partial<FileEvidence> {
   };
 }
 
-/** @returns both if Go rejects a certificate that this program can parse */
+/** Whether a block is a valid CRL or certificate request, whose text may go into the evidence. */
+function isPublicBlock({ label, der }: PemBlock): boolean {
+  if (label === 'X509 CRL') return Boolean(parseCrl(der));
+  return /CERTIFICATE REQUEST$/.test(label) && isCertificateRequest(der);
+}
+
+/** @returns both `info` and `malformed` if Go rejects a certificate that this program can parse */
 function readCertificate(der: Buffer): { info?: CertificateInfo; malformed?: string } {
   try {
     const { info, malformed } = parseCertificate(der);

@@ -1,3 +1,5 @@
+/** The types of the doctor's evidence about TLS files and data directories. */
+
 import type { Crl } from '../../pki/crl.ts';
 import type { CertificateInfo } from '../../pki/types.ts';
 
@@ -29,7 +31,7 @@ export interface FileEvidence {
   changedAt?: number;
   /** First folder or file on the path that the service user cannot access, with mode and owner. */
   denied?: string;
-  /** The same as data. */
+  /** The same obstacle as `denied`, in fields instead of a text. */
   blockedBy?: {
     path: string;
     mode: number;
@@ -77,7 +79,7 @@ export interface DataDirEvidence {
   path: string;
   /** Set if `path` is inside a container: where the host has it, or '' if that is not known. */
   hostPath?: string;
-  /** Of the data directory and a separate WAL directory on the host, with links resolved. They need not exist. */
+  /** The host's paths of the data directory and a separate WAL directory, with links resolved. They need not exist. */
   realPaths?: string[];
   exists: boolean;
   hasWal: boolean;
@@ -90,9 +92,12 @@ export interface DataDirEvidence {
   readOnly?: boolean;
   /** The running etcd has another database open than the one in this directory. */
   isNotInUse?: true | undefined;
-  /** Read only for a pasted command. A cluster that never had a leader has no version. */
+  /**
+   * The account and etcd version that wrote the data. It is gathered only for a pasted command. A cluster that never
+   * had a leader has no version.
+   */
   writtenBy?: { user: string; version: string | undefined };
-  /** Of its `member` folder, by the host's clock. Not every file system and `stat` knows it. */
+  /** When its `member` folder was created, by the host's clock. Not every file system and `stat` knows it. */
   createdAt?: number;
   /** Size of the database file. */
   dbBytes?: number;
