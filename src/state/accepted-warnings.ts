@@ -22,6 +22,10 @@ export class AcceptedWarnings {
     if (all.size > before.length) await writeJson(this.#path, [...all], 2);
   }
 
+  /**
+   * Sets `isAccepted` on the plan's warnings that the user has accepted before. Warnings of a loss, or of a setting
+   * that stays out of effect, are always shown again.
+   */
   async mark<Plan extends { findings: PreflightFinding[] }>(plan: Plan): Promise<Plan> {
     const known = new Set(await this.#read());
     const findings = plan.findings.map((each) =>

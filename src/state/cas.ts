@@ -1,6 +1,9 @@
 /**
- * CA certificates and keys in a cluster's state folder. During a rotation, its record says which CA signs and which are
- * trusted, so each phase begins with one atomic write. The files get their usual names back when it ends.
+ * Stores a cluster's CA certificates and keys in its state folder. An "anchor" says which port a CA is for: `client` or
+ * `peer`.
+ *
+ * During a CA rotation, `rotation.json` says which CA signs and which are trusted, so each phase begins with one atomic
+ * write. The new CAs get the usual file names when the rotation ends.
  */
 
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
@@ -25,13 +28,13 @@ export const getKeyFile = (anchor: Anchor): string => CA_FILES[anchor].key;
 /** Holds the key of a new CA until that CA has replaced the old one. */
 export const getNextKeyFile = (anchor: Anchor): string => `next-${getKeyFile(anchor)}`;
 
-const isPart = (value: unknown): boolean => isObject(value) && typeof value.certificatePem === 'string';
+const isCaPart = (value: unknown): boolean => isObject(value) && typeof value.certificatePem === 'string';
 const isRotation = (value: unknown): value is Rotation =>
   isObject(value) &&
   ROTATION_PHASES.some((phase) => phase === value.phase) &&
   typeof value.since === 'number' &&
   isObject(value.cas) &&
-  Object.values(value.cas).every((pair) => isObject(pair) && isPart(pair.from) && isPart(pair.to)) &&
+  Object.values(value.cas).every((pair) => isObject(pair) && isCaPart(pair.from) && isCaPart(pair.to)) &&
   (value.signer === undefined || caSchema.safeParse(value.signer).success);
 
 export class CaFiles {
@@ -48,7 +51,10 @@ export class CaFiles {
     return this.next ?? (await this.stored());
   }
 
-  /** Without a phase that is about to begin. @throws WizardError `state` when the record is damaged */
+  /**
+   * The saved rotation, ignoring `next`.
+   * @throws WizardError `state` when the record is damaged
+   */
   async stored(): Promise<Rotation | undefined> {
     return readJson(this.#path(ROTATION), isRotation);
   }
@@ -64,7 +70,12 @@ export class CaFiles {
     return certificatePem === undefined ? undefined : { certificatePem, hasKey: key !== undefined, chainPem };
   }
 
-  /** PEM of the CAs that clients trust. It lacks the old peer CA, which members keep while one CA replaces both of theirs. */
+  /**
+   * Returns the PEM of the CAs that clients trust.
+   *
+   * Guard: a client gets no peer CA, although members keep the old one while a single CA replaces both of theirs. Every
+   * export and every update of a client's files passes here.
+   */
   async readForClients(): Promise<string | undefined> {
     const rotation = await this.rotation();
     if (rotation === undefined) return readIfExists(this.path('client', 'certificate'));
@@ -89,14 +100,14 @@ export class CaFiles {
 
   /** PEM of the CAs that were replaced after a theft, and of those above them. */
   stolen(): Promise<string[]> {
-    return this.#readFormer([STOLEN]);
+    return this.#readFormer([STOLEN_FILE]);
   }
 
   async #readFormer(names: readonly string[]): Promise<string[]> {
-    const entries = await readdir(this.#path(FORMER), { withFileTypes: true }).catch(() => []);
+    const entries = await readdir(this.#path(FORMER_FOLDER), { withFileTypes: true }).catch(() => []);
     const changes = entries.flatMap((entry) => (entry.isDirectory() ? entry.name : [])).sort();
     const files = changes.flatMap((change) => names.map((name) => join(change, name)));
-    const texts = await Promise.all(files.map((file) => readIfExists(this.#path(join(FORMER, file)))));
+    const texts = await Promise.all(files.map((file) => readIfExists(this.#path(join(FORMER_FOLDER, file)))));
     return texts.filter((text) => text !== undefined);
   }
 
@@ -121,7 +132,7 @@ export class CaFiles {
     return this.#path(CA_FILES[anchor][what]);
   }
 
-  /** The key first: a certificate without its key would look like an external CA, which it is if none is given. */
+  /** Writes the key first, because a certificate without a key file is taken for an external CA. */
   async save(anchor: Anchor, ca: { certificatePem: string; keyPem?: string; chainPem?: string }): Promise<void> {
     if (ca.keyPem !== undefined) await writeAtomic(this.path(anchor, 'key'), ca.keyPem, 0o600);
     if (ca.chainPem !== undefined) await writeAtomic(this.path(anchor, 'chain'), ca.chainPem, 0o644);
@@ -163,7 +174,10 @@ export class CaFiles {
     }
   }
 
-  /** The cluster passed its verification. After the last phase the old CAs are moved aside; every step may be repeated. */
+  /**
+   * Call once the cluster has passed its verification. After the last phase, this moves the old CAs aside. Every step
+   * can be repeated after an interruption.
+   */
   async concludePhase(): Promise<void> {
     const rotation = await this.rotation();
     if (rotation === undefined || (rotation.verified && rotation.phase !== 'removal')) return;
@@ -173,7 +187,7 @@ export class CaFiles {
     await rm(this.#path(ROTATION), { force: true });
   }
 
-  /** No member trusts the old CAs any longer, so the new ones replace them immediately, whatever the phase. */
+  /** Ends the rotation at once, whatever its phase. Call it only when no member trusts the old CAs any longer. */
   async conclude(): Promise<void> {
     const rotation = await this.stored();
     if (rotation === undefined) return;
@@ -186,22 +200,24 @@ export class CaFiles {
     await mkdir(this.#path(former), { recursive: true, mode: 0o700 });
     const old = Object.values(rotation.cas).flatMap(({ from }) => [from.certificatePem, from.chainPem ?? '']);
     const pems = old.filter((pem) => pem !== '');
-    if (rotation.stolen && pems.length > 0) await writeAtomic(this.#path(join(former, STOLEN)), joinPem(pems), 0o644);
+    if (rotation.stolen && pems.length > 0)
+      await writeAtomic(this.#path(join(former, STOLEN_FILE)), joinPem(pems), 0o644);
     return former;
   }
 
+  /** Moves one anchor's old CA into the folder `former`, and gives the new CA's files the usual names. */
   async #replace(anchor: Anchor, pair: Rotation['cas'][Anchor], former: string): Promise<void> {
     const { certificate, key } = CA_FILES[anchor];
     const next = this.#path(getNextKeyFile(anchor));
     // A change that was interrupted before it was recorded may have left the key of a CA that does not exist.
     if (pair?.to.keyFile === undefined) await rm(next, { force: true });
-    const isNextHere = (await readIfExists(next)) !== undefined;
+    const hasNextKey = (await readIfExists(next)) !== undefined;
     const oldCertificate = pair?.from.certificatePem ?? (await readIfExists(this.path(anchor, 'certificate')));
     if (oldCertificate) await writeAtomic(this.#path(join(former, certificate)), oldCertificate, 0o644);
-    // Once the new key has the usual name, nothing is moved any more.
-    if (isNextHere || pair?.to.keyFile === undefined)
+    // If the new key already has the usual name, an earlier attempt has moved the old one.
+    if (hasNextKey || pair?.to.keyFile === undefined)
       await moveIfExists(this.#path(key), this.#path(join(former, key)));
-    if (isNextHere) await rename(next, this.#path(key));
+    if (hasNextKey) await rename(next, this.#path(key));
     if (pair?.to.chainPem === undefined) await rm(this.path(anchor, 'chain'), { force: true });
     else await writeAtomic(this.path(anchor, 'chain'), pair.to.chainPem, 0o644);
     if (pair === undefined) await rm(this.path(anchor, 'certificate'), { force: true });
@@ -213,10 +229,10 @@ export class CaFiles {
   }
 }
 
-/** Old CAs and their keys are kept there, a folder for each change. */
-const FORMER = 'former-ca';
-const STOLEN = 'stolen-ca.pem';
-const getFormerFolder = ({ since }: Pick<Rotation, 'since'>): string => join(FORMER, formatStamp(since));
+/** Old CAs and their keys are kept in this folder, with a subfolder for each rotation. */
+const FORMER_FOLDER = 'former-ca';
+const STOLEN_FILE = 'stolen-ca.pem';
+const getFormerFolder = ({ since }: Pick<Rotation, 'since'>): string => join(FORMER_FOLDER, formatStamp(since));
 
 async function moveIfExists(from: string, to: string): Promise<void> {
   if ((await readIfExists(from)) !== undefined) await rename(from, to);

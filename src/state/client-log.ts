@@ -15,7 +15,7 @@ interface Line {
   notAfter: number;
   /** As in CertificateInfo; absent in lines of 0.1. */
   serial?: string;
-  /** "./root", "k3s on 10.0.40.1"; absent when it was issued. */
+  /** Where the copy went: "./root", "k3s on 10.0.40.1". Absent in the line that logs the issuing. */
   to?: string;
   /** The `--host` of `handoff program`; absent for other copies, and in lines up to 1.6.0. */
   login?: string;
@@ -33,7 +33,11 @@ export class ClientLog {
     this.#path = path;
   }
 
-  /** Ignores what is no certificate. @param pem the leaf first @param to where a copy went */
+  /**
+   * Logs a certificate, and ignores a text that has none.
+   * @param pem the leaf first
+   * @param to where a copy went; absent when the certificate is issued
+   */
   async add(pem: string, to?: string, login?: string): Promise<void> {
     const { inspectCertificates } = await import('../pki/certificate.ts');
     let info: CertificateInfo | undefined;
@@ -66,7 +70,10 @@ export class ClientLog {
     await appendLine(this.#path, JSON.stringify(line));
   }
 
-  /** By certificate, the oldest first. A line that a full disk cut off is left out; the next one follows it without a break. */
+  /**
+   * Returns one entry for each certificate, the oldest first. A line that a full disk cut off is skipped. It lacks its
+   * line break, so the text is also split where a record starts.
+   */
   async read(): Promise<IssuedClient[]> {
     const known = new Map<string, IssuedClient>();
     for (const text of ((await readIfExists(this.#path)) ?? '').split(/\n|(?=\{"at":)/)) {
@@ -77,7 +84,7 @@ export class ClientLog {
       entry.serial ??= line.serial;
       known.set(line.fingerprint, entry);
       if (to === undefined) continue;
-      // A copy that was written again.
+      // A copy to the same place replaces the earlier one.
       entry.copies = [
         ...entry.copies.filter((copy) => copy.to !== to),
         { to, ...(typeof login === 'string' && { login }), at },

@@ -1,4 +1,9 @@
-/** Where this computer has put the files of clients, by the log of issued certificates. */
+/**
+ * Lists where this computer has put the files of clients, from the log of issued certificates.
+ *
+ * Guard, together with plan/client-places.ts: a client's folder comes from this record. Rotations, renewals,
+ * revocations, a restore, the doctor and the app's forms all use it.
+ */
 
 import { existsSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Keys and certificates of the clients on this machine: the only leaf keys stored here. */
+/**
+ * Stores the certificates, keys and passwords of clients on this computer, in `clients/`. A client's key and
+ * certificate share one file, its "bundle". Members' keys are never stored here.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
@@ -11,7 +14,7 @@ import type { CaFiles } from './cas.ts';
 import type { ClientLog } from './client-log.ts';
 import { listFolder, prepareFolder, readIfExists, writeAtomic } from './files.ts';
 
-/** No client of a profile can have these names. */
+/** The names of two internal bundles. They start with a dot, which no client's name can. */
 const PROBE = '.rotation';
 const REVOKED = '.revoked';
 
@@ -41,7 +44,10 @@ export class ClientBundles {
     await this.#write(spec.commonName, pair);
   }
 
-  /** The client certificate of the CA that does not sign now: it shows which members accept that CA. */
+  /**
+   * Saves a test certificate from the rotation's other CA, the one that does not sign now. It shows which members
+   * accept that CA.
+   */
   async saveProbe({ keyPem, certificatePem }: Pick<IssuedLeaf, 'keyPem' | 'certificatePem'>): Promise<void> {
     await this.#write(PROBE, { keyPem, certificatePem });
   }
@@ -114,18 +120,18 @@ export class ClientBundles {
     return Object.fromEntries(entries.flat());
   }
 
-  /** Of a client that logs in to etcd by name; made when it is first needed. */
+  /** Returns the password of a client that logs in to etcd by name, and creates it on first use. */
   async readPassword(name: string): Promise<string> {
     const path = this.getPasswordPath(name);
-    const known = (await readIfExists(path))?.trim();
-    if (known) return known;
-    const made = randomBytes(24).toString('base64url');
+    const savedPassword = (await readIfExists(path))?.trim();
+    if (savedPassword) return savedPassword;
+    const newPassword = randomBytes(24).toString('base64url');
     await prepareFolder(this.#cluster);
-    await writeAtomic(path, `${made}\n`, 0o600);
-    return made;
+    await writeAtomic(path, `${newPassword}\n`, 0o600);
+    return newPassword;
   }
 
-  /** The current one, if any, then those that it replaced, newest first. */
+  /** Lists a client's current password, then its former ones, newest first. The list is empty without a current one. */
   async listPasswords(name: string): Promise<string[]> {
     const current = await readIfExists(this.getPasswordPath(name));
     if (current === undefined) return [];
@@ -136,7 +142,7 @@ export class ClientBundles {
     return [current, ...former.reverse()].flatMap((text) => text?.trim() || []);
   }
 
-  /** Keeps the one that it replaces, which older backups may need. */
+  /** Saves a new password and keeps the old one, which older backups may need. */
   async replacePassword(name: string, password: string): Promise<void> {
     const path = this.getPasswordPath(name);
     const before = await readIfExists(path);

@@ -29,7 +29,7 @@ import { RequestFolder } from './requests/folder.ts';
 import { repairRevoked } from './revoked.ts';
 
 type Issued = ControllerState['issued'];
-/** Determined once; absent fields are not known yet. */
+/** The content of `cluster.json`. `ControllerState` describes the fields. */
 export interface ClusterRecord {
   resolved?: Partial<Resolved>;
   bootstrappedAt?: number;
@@ -76,7 +76,7 @@ export class ClusterState {
   readonly lastHealthy: LastHealthy;
   readonly copies: CopySecretFiles;
   readonly notifySecret: NotifySecret;
-  /** Planned as if it had been recorded, which happens when the plan is accepted. */
+  /** A revocation that is being planned. `read` includes it, although it is saved only when the plan is accepted. */
   revocation: { certificates: RevokedCertificate[] } | undefined;
   /** Hosts finish in parallel, and each update must see the previous one. */
   readonly #enqueue = createQueue();
@@ -179,17 +179,22 @@ export class ClusterState {
     });
   }
 
-  /** Call before hosts are changed, so that only a later verification counts. */
+  /**
+   * Forgets that the cluster was verified. Call it before hosts are changed, so that only a later verification counts.
+   */
   async forgetProof(): Promise<void> {
     await this.#update(({ provedAt: _, ...record }) => record);
   }
 
-  /** Before the first host is changed. */
+  /** Records the command of an uninstall, before it changes the first host. */
   async saveUninstall(command: string): Promise<void> {
     await this.#update((record) => ({ ...record, uninstall: command }));
   }
 
-  /** After the cluster was taken down on all hosts. The CA, the client certificates and the withheld hosts stay, for its successor. */
+  /**
+   * Forgets the cluster after it was removed from all hosts. The CA, the client certificates and the withheld hosts
+   * stay for its successor.
+   */
   async forgetCluster(): Promise<void> {
     await this.cas.conclude();
     await this.clients.deleteProbe();
@@ -200,7 +205,7 @@ export class ClusterState {
     }));
   }
 
-  /** Records that the trusted CAs of a running member are replaced, or that it was started since. */
+  /** Records whether a running member has yet to read its replaced CA file. etcd reads that file only at its start. */
   async saveUnreadTrust(host: string, isUnread: boolean): Promise<void> {
     await this.#update(({ unreadTrust = [], ...record }) => {
       const others = unreadTrust.filter((each) => each !== host);
@@ -255,7 +260,10 @@ export class ClusterState {
     await appendLine(this.#path('journal.ndjson'), JSON.stringify(entry, hideInValue));
   }
 
-  /** How many certificates a client was given, by the journal: 0.1 has no other record of those that were replaced. */
+  /**
+   * Counts the certificates that a client was given. It reads the journal, because version 0.1 kept no other record of
+   * replaced ones.
+   */
   async countIssued(client: string): Promise<number> {
     const text = (await readIfExists(this.#path('journal.ndjson'))) ?? '';
     const actions = ['issue', 'import'].map(
@@ -268,7 +276,7 @@ export class ClusterState {
   async listDone(kind: string): Promise<string[]> {
     const text = (await readIfExists(this.#path('journal.ndjson'))) ?? '';
     const hosts = text.split('\n').flatMap((line) => {
-      // Of several steps of a kind on one host each has more in its name: `stop-foreign:pi1:etcd`.
+      // An action's name is KIND:HOST, and may have a further part: `stop-foreign:pi1:etcd`.
       const [, action = '', host = ''] = /"action":"([a-z-]{1,40}):([^":]{1,100})[":]/.exec(line) ?? [];
       return action === kind && line.includes('"state":"done"') ? [host] : [];
     });
@@ -312,8 +320,9 @@ export async function readClientCredentials(
 }
 
 /**
- * How to ask the members. An adopted cluster without TLS has no CA yet, and until its first replay is over members may serve without
- * TLS only. @returns undefined if this machine has no client certificate that the members need
+ * Returns the credentials with which to query the members, and whether they may serve without TLS (`plain`). An adopted
+ * cluster may do so, and have no CA yet, until its first replay ends.
+ * @returns undefined if this machine has no client certificate that the members need
  */
 export async function readMemberAccess(
   profile: Profile,

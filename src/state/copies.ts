@@ -1,4 +1,8 @@
-/** Secrets for the snapshot copies outside the cluster. Hosts and a new computer get them from here. */
+/**
+ * Stores the secrets for the snapshot copies that are kept outside the cluster, one file each in `copies/`. Hosts and a
+ * new computer get the secrets from here.
+ */
+
 import { join } from 'node:path';
 import { COPY_SECRETS, type CopySecrets } from '../etcd/host-timers.ts';
 import { readIfExists, writeAtomic } from './files.ts';

@@ -1,4 +1,7 @@
-/** Reduces the facts of a host to what is compared later, when its cluster no longer works. No secret is in it. */
+/**
+ * Reduces the facts of a healthy host to the record that the doctor compares it with after a later fault. The record
+ * holds no secret.
+ */
 
 import { cleanTexts } from '../base/clean.ts';
 import type { EtcdProcess, FileFact, HostFacts } from '../base/facts.ts';
@@ -8,7 +11,7 @@ import { unique } from '../base/unique.ts';
 import { type EffectiveSetting, resolveSettings } from '../etcd/effective-settings.ts';
 import type { FileRecord, HealthyHost } from './last-healthy.ts';
 
-/** Enough to distinguish files. */
+/** This many digits of a SHA-256 are enough to notice that a file has changed. */
 const SUM_DIGITS = 16;
 
 export function describeHost(facts: HostFacts, at: number): HealthyHost {

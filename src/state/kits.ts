@@ -1,4 +1,7 @@
-/** Where recovery kits are. A kit is a snapshot and a pack of the same name. */
+/**
+ * Finds recovery kits on this computer. A kit is a snapshot (NAME.db) beside a pack (NAME.etcd-wizard), which holds the
+ * cluster's encrypted profile and state.
+ */
 
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
@@ -19,7 +22,7 @@ const locateList = ({ paths }: Place): string => join(paths.state, 'kit-folders.
 
 export const toKitPack = (snapshot: string): string => snapshot.replace(/\.db$/, '.etcd-wizard');
 
-/** @returns undefined for a pack by itself */
+/** @returns the snapshot beside a pack; undefined if there is none */
 export function findKitSnapshot(pack: string): string | undefined {
   const snapshot = pack.replace(/\.etcd-wizard$/, '.db');
   return snapshot !== pack && existsSync(snapshot) ? snapshot : undefined;
@@ -30,7 +33,10 @@ async function readRemembered(place: Place): Promise<string[]> {
   return Array.isArray(list) ? list.filter((each) => typeof each === 'string') : [];
 }
 
-/** The remembered folders, and those that the app proposes, which may have been copied to a new computer. */
+/**
+ * Lists the folders that kits were saved to, and those in the home folder that are named as the app proposes. The
+ * latter may have been copied to a new computer.
+ */
 export async function listKitFolders(place: Place): Promise<string[]> {
   const home = place.environment.HOME || homedir();
   const proposed = (await readdir(home).catch((): string[] => [])).filter((name) => /(?:^|-)kit$/.test(name));

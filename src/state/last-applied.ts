@@ -1,4 +1,8 @@
-/** `last-applied.json`: the members' record as this computer last knew it. It tells the user's own edits from another computer's. */
+/**
+ * `last-applied.json`: this computer's copy of the record, kept on the members, of the profile that was last applied.
+ * Comparing with it separates the user's own edits from changes that another computer made.
+ */
+
 import { join } from 'node:path';
 import { isObject } from '../base/objects.ts';
 import { BEFORE_FIRST, type SeenRecord, seenSchema } from '../plan/applied/record.ts';

@@ -14,7 +14,10 @@ const fileRecord = z.object({
   access: z.string(),
   /** Beginning of the SHA-256 of a public file. */
   sum: z.string().optional(),
-  /** For a secret file, instead of a checksum, from which a short password could be guessed. By the host's clock. */
+  /**
+   * When a secret file last changed, by the host's clock. It has no checksum, from which a short password could be
+   * guessed.
+   */
   changedAt: z.number().optional(),
 });
 
@@ -35,7 +38,7 @@ const hostRecord = z.object({
 });
 
 const schema = z.object({
-  /** `health` also updates it, without reading the hosts. */
+  /** When the cluster was last seen healthy. `health` also updates this time, without reading the hosts. */
   healthyAt: z.number(),
   /** Peer URL by member name. */
   members: texts,
@@ -46,7 +49,7 @@ export type FileRecord = z.infer<typeof fileRecord>;
 export type HealthyHost = z.infer<typeof hostRecord>;
 export type HealthyCluster = z.infer<typeof schema>;
 
-/** A pane samples every second, and a timer may do so every minute. */
+/** This limits writes: the health screen samples every second, and a timer may do so every minute. */
 const TOUCH_INTERVAL_MS = 10 * 60_000;
 
 export class LastHealthy {

@@ -1,4 +1,7 @@
-/** `last-pack.json`: digests of what the newest pack and the newest recovery kit hold, which show when they are no longer enough. */
+/**
+ * `last-pack.json`: digests of what went into the newest pack (an encrypted export of profile and state) and the newest
+ * recovery kit (a pack with a snapshot). They show when the user should save a new one.
+ */
 
 import { join } from 'node:path';
 import { t } from '../base/language.ts';
@@ -14,7 +17,7 @@ import { readJson, writeJson } from './files.ts';
 
 interface Digests {
   digest: string;
-  /** Of all but the clients with full access. Absent in records of 1.4.0 and earlier. */
+  /** A digest that leaves out the clients with full access. Absent in records of 1.4.0 and earlier. */
   essentials?: string;
 }
 
@@ -23,7 +26,7 @@ interface LastPack extends Digests {
   at: number;
   /** This computer got the cluster from that pack. */
   isImported?: true;
-  /** A later pack does not bring it up to date. */
+  /** The newest kit. It has its own digests, because a later pack does not bring it up to date. */
   kit?: Digests & { at: number; folder: string };
 }
 
@@ -53,7 +56,10 @@ async function computeDigests(state: ClusterState, profile: Profile): Promise<Re
   };
 }
 
-/** Such clients keep working after a recovery, since their certificates are from the same CA. A limit would be lost. */
+/**
+ * Leaves out the clients with full access: they keep working after a recovery, since their certificates are from the
+ * same CA. Clients with limited access stay, because an outdated pack would lose their limits.
+ */
 function omitOrdinaryClients({ consumers: _connected, certificates, ...settings }: Profile): object {
   const clients = certificates.clients.filter(({ access }) => access !== undefined);
   return { ...settings, certificates: { ...certificates, clients } };

@@ -1,4 +1,7 @@
-/** Where members were last seen, so that their host keys identify them at other addresses. */
+/**
+ * Adds to each host the address at which it was last seen. The host key that is known for that address then identifies
+ * the member at a new one.
+ */
 
 import { X509Certificate } from 'node:crypto';
 import type { ConnectHost } from '../hosts/connect.ts';

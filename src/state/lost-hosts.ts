@@ -1,4 +1,7 @@
-/** Former members that a restore went on without. They still have the cluster's old data, so the doctor looks out for them. */
+/**
+ * `lost-hosts.json`: former members that a restore left out. They still have the cluster's old data, so the doctor
+ * checks whether they come back.
+ */
 
 import { join } from 'node:path';
 import * as z from 'zod';
@@ -30,16 +33,16 @@ const schema = z.array(
 
 export type LostHost = z.infer<typeof schema>[number];
 
-const locate = ({ folder }: ClusterState): string => join(folder, 'lost-hosts.json');
+const getPath = ({ folder }: ClusterState): string => join(folder, 'lost-hosts.json');
 
-/** Everything else works without a usable file. */
+/** A missing or damaged file counts as empty, because nothing else depends on it. */
 export async function readLostHosts(state: ClusterState): Promise<LostHost[]> {
-  const text = await readIfExists(locate(state)).catch(() => undefined);
+  const text = await readIfExists(getPath(state)).catch(() => undefined);
   return schema.safeParse(parseJson(text ?? '')).data ?? [];
 }
 
 export async function recordLostHosts(state: ClusterState, hosts: readonly LostHost[]): Promise<void> {
   if (hosts.length === 0) return;
   const earlier = (await readLostHosts(state)).filter(({ name }) => hosts.every((host) => host.name !== name));
-  await writeJson(locate(state), [...earlier, ...hosts.map((host) => ({ ...host, since: Date.now() }))], 2);
+  await writeJson(getPath(state), [...earlier, ...hosts.map((host) => ({ ...host, since: Date.now() }))], 2);
 }

@@ -1,3 +1,8 @@
+/**
+ * Advises the user how to get a client certificate that this computer lacks. A replay normally issues it, but cannot
+ * without the CA's key, as after "profile recover".
+ */
+
 import { t } from '../base/language.ts';
 import { hasOwnAuthority } from '../profile/authority.ts';
 import type { Profile } from '../profile/schema.ts';

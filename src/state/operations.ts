@@ -34,18 +34,20 @@ export class OperationsFile {
 
   /** Replaces an entry about the same subject. An operation that is continued keeps its start time. */
   async begin(operation: UnfinishedOperation): Promise<void> {
-    const present = await this.read();
-    if (present.some(({ kind, command }) => kind === operation.kind && command === operation.command)) return;
-    await this.#save([...present.filter((each) => !hasSameSubject(each, operation)), operation]);
+    const operations = await this.read();
+    if (operations.some(({ kind, command }) => kind === operation.kind && command === operation.command)) return;
+    await this.#save([...operations.filter((each) => !hasSameSubject(each, operation)), operation]);
   }
 
   async end(isOver: (operation: UnfinishedOperation) => boolean): Promise<void> {
-    const present = await this.read();
-    const open = present.filter((each) => !isOver(each));
-    if (open.length < present.length) await this.#save(open);
+    const operations = await this.read();
+    const remaining = operations.filter((each) => !isOver(each));
+    if (remaining.length < operations.length) await this.#save(remaining);
   }
 
-  /** Records work that needs no replay, from the moment its plan is accepted until it succeeds. */
+  /**
+   * Keeps an entry for an operation that runs without a replay, from the moment its plan is accepted until it succeeds.
+   */
   async track<End extends { outcome: string }>(
     { kind, command }: Pick<UnfinishedOperation, 'kind' | 'command'>,
     run: RunContext,
@@ -70,6 +72,7 @@ export class OperationsFile {
 
 type Subject = Pick<UnfinishedOperation, 'kind' | 'members' | 'decided'>;
 
+/** Whether two operations are of one kind and for the same client. Changes of members must also share a member. */
 export const hasSameSubject = (one: Subject, other: Subject): boolean =>
   one.kind === other.kind &&
   one.decided.client === other.decided.client &&

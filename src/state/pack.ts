@@ -1,4 +1,7 @@
-/** A cluster's profile and state in one file that only a passphrase opens: for a second computer, or as a backup. */
+/**
+ * Encrypts a cluster's profile and state into one file, a "pack", that only a passphrase opens. It serves a second
+ * computer, or as a backup.
+ */
 
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from 'node:crypto';
 import { promisify } from 'node:util';
@@ -10,23 +13,28 @@ export interface PackedCluster {
   name: string;
   /** The profile's text. */
   profile: string;
-  /** Of the state folder, by path. In the file as base64. */
+  /** The files of the state folder, by path. The pack stores them as base64. */
   files: Record<string, Buffer>;
 }
 
 /** First line of the file. After it: salt, nonce, tag, and the encrypted, compressed JSON. */
 const MARK = Buffer.from('etcd-wizard cluster 1\n');
 const ENCODED_MARK = Buffer.from('etcd-wizard cluster ').toString('base64').slice(0, -2);
-const SALT = MARK.length;
-const NONCE = SALT + 16;
-const TAG = NONCE + 12;
-const CONTENT = TAG + 16;
+const SALT_OFFSET = MARK.length;
+const NONCE_OFFSET = SALT_OFFSET + 16;
+const TAG_OFFSET = NONCE_OFFSET + 12;
+const CONTENT_OFFSET = TAG_OFFSET + 16;
 /** 128 MiB and about half a second: what OWASP recommends for scrypt. */
-const COST = { N: 2 ** 17, r: 8, p: 1, maxmem: 2 ** 28 };
+const SCRYPT_COST = { N: 2 ** 17, r: 8, p: 1, maxmem: 2 ** 28 };
 export const MAX_PACKED_BYTES = 64 * 2 ** 20;
 
 const deriveKey = (passphrase: string, salt: Buffer): Promise<Buffer> =>
-  promisify<string, Buffer, number, typeof COST, Buffer>(scrypt)(passphrase.normalize('NFC'), salt, 32, COST);
+  promisify<string, Buffer, number, typeof SCRYPT_COST, Buffer>(scrypt)(
+    passphrase.normalize('NFC'),
+    salt,
+    32,
+    SCRYPT_COST,
+  );
 
 const isContent = (value: unknown): value is Omit<PackedCluster, 'files'> & { files: Record<string, string> } =>
   isObject(value) &&
@@ -40,7 +48,7 @@ export async function sealCluster(cluster: PackedCluster, passphrase: string): P
     Object.entries(cluster.files).map(([path, bytes]) => [path, bytes.toString('base64')]),
   );
   const content = await promisify<string, Buffer>(gzip)(JSON.stringify({ ...cluster, files }));
-  const [salt, nonce] = [randomBytes(NONCE - SALT), randomBytes(TAG - NONCE)];
+  const [salt, nonce] = [randomBytes(NONCE_OFFSET - SALT_OFFSET), randomBytes(TAG_OFFSET - NONCE_OFFSET)];
   const cipher = createCipheriv('aes-256-gcm', await deriveKey(passphrase, salt), nonce).setAAD(MARK);
   const encrypted = Buffer.concat([cipher.update(content), cipher.final()]);
   return Buffer.concat([MARK, salt, nonce, cipher.getAuthTag(), encrypted]);
@@ -65,12 +73,12 @@ export function explainOtherPack(bytes: Buffer): string | undefined {
  * @returns undefined for a wrong passphrase or a damaged file, which are indistinguishable
  */
 export async function openCluster(bytes: Buffer, passphrase: string): Promise<PackedCluster | undefined> {
-  if (bytes.length <= CONTENT) return undefined;
-  const key = await deriveKey(passphrase, bytes.subarray(SALT, NONCE));
+  if (bytes.length <= CONTENT_OFFSET) return undefined;
+  const key = await deriveKey(passphrase, bytes.subarray(SALT_OFFSET, NONCE_OFFSET));
   try {
-    const decipher = createDecipheriv('aes-256-gcm', key, bytes.subarray(NONCE, TAG)).setAAD(MARK);
-    decipher.setAuthTag(bytes.subarray(TAG, CONTENT));
-    const content = Buffer.concat([decipher.update(bytes.subarray(CONTENT)), decipher.final()]);
+    const decipher = createDecipheriv('aes-256-gcm', key, bytes.subarray(NONCE_OFFSET, TAG_OFFSET)).setAAD(MARK);
+    decipher.setAuthTag(bytes.subarray(TAG_OFFSET, CONTENT_OFFSET));
+    const content = Buffer.concat([decipher.update(bytes.subarray(CONTENT_OFFSET)), decipher.final()]);
     const text = (
       await promisify<Buffer, object, Buffer>(gunzip)(content, { maxOutputLength: MAX_PACKED_BYTES })
     ).toString();

@@ -1,7 +1,7 @@
 /**
  * Which files of a cluster's state folder go into a pack. A pack is untrusted: files and fields that are not listed
  * here are dropped, and commands are rebuilt. `vault.json` is excluded, since each computer must confirm where
- * credentials are sent.
+ * credentials are sent. Guard: every export, kit and import passes `selectFiles`, which takes fixed names only.
  */
 
 import { existsSync } from 'node:fs';
@@ -43,13 +43,13 @@ import { renderRequestsReadme } from './requests/readme.ts';
 /** Content by path in the state folder. */
 export type StateFiles = Record<string, Buffer>;
 /** @returns the content to keep; undefined to drop the file. @throws for a damaged file */
-type Read = (bytes: Buffer, cluster: string) => Buffer | string | undefined;
-/** Each field of T needs a decision. */
+type Sanitizer = (bytes: Buffer, cluster: string) => Buffer | string | undefined;
+/** Makes the compiler require a schema for each field of T. */
 type Fields<T> = Record<keyof T, z.ZodType>;
 
 const text = z.string().refine((value) => !isHostile(value));
-/** Only shown, never compared. */
-const shown = z.string().transform(cleanLine);
+/** Text that is only shown and never compared, so it can be cleaned instead of rejected. */
+const displayText = z.string().transform(cleanLine);
 /** Part of a file's name or of a printed command. */
 const word = z.string().regex(/^[\w*@+][\w*@+.:=,%/~-]{0,300}$/);
 const name = z.string().regex(/^[\w*@+][\w*@+.:=-]{0,253}$/);
@@ -64,14 +64,14 @@ const hasPem = (bytes: Buffer, { keys, certificates }: { keys: boolean; certific
   if (certificates) inspectCertificates(bytes.toString());
   return found.keys.length > 0 === keys && found.certificates.length > 0 === certificates;
 };
-const pem =
-  (kinds: { keys: boolean; certificates: boolean }): Read =>
+const pemFile =
+  (kinds: { keys: boolean; certificates: boolean }): Sanitizer =>
   (bytes) => {
     if (!hasPem(bytes, kinds)) throw new Error('other content');
     return bytes;
   };
-const CERTIFICATES = pem({ keys: false, certificates: true });
-const KEY = pem({ keys: true, certificates: false });
+const CERTIFICATES = pemFile({ keys: false, certificates: true });
+const KEY = pemFile({ keys: true, certificates: false });
 const certificatePem = z.string().refine((value) => {
   try {
     return hasPem(Buffer.from(value), { keys: false, certificates: true });
@@ -80,14 +80,14 @@ const certificatePem = z.string().refine((value) => {
   }
 });
 
-const json =
-  (getSchema: (cluster: string) => z.ZodType): Read =>
+const jsonFile =
+  (getSchema: (cluster: string) => z.ZodType): Sanitizer =>
   (bytes, cluster) =>
     `${JSON.stringify(getSchema(cluster).parse(JSON.parse(bytes.toString())), null, 2)}\n`;
 
 /** A full disk may have cut a line off; the next one follows it without a break. */
-const lines =
-  (schema: z.ZodType): Read =>
+const ndjsonFile =
+  (schema: z.ZodType): Sanitizer =>
   (bytes) =>
     bytes
       .toString()
@@ -110,7 +110,7 @@ export const revokedCertificates = z.array(
     serial,
     at: z.number(),
     authorities: z.array(sha256),
-    client: shown.optional(),
+    client: displayText.optional(),
     fingerprint: name.optional(),
   } satisfies Fields<RevokedCertificate>),
 );
@@ -198,10 +198,10 @@ const getOperationsSchema = (cluster: string) => {
       // Its name may mark it as the former host.
       retires: hostSchema.extend({ name: text }).optional(),
       formerUrls: z.array(httpUrl('')).optional(),
-      client: shown.optional(),
+      client: displayText.optional(),
     } satisfies Fields<UnfinishedOperation['decided']>),
   } satisfies Fields<UnfinishedOperation>);
-  // Their commands may name files of the first computer, and a replay finishes them as well.
+  // These become a replay, which finishes them too: their own commands may name files of the first computer.
   const replayed = entry.extend({
     kind: z.enum(['replay', 'revocation', 'alerts', 'release']),
     command: z.string().transform(() => quoteAll(['etcd-wizard', 'replay', cluster])),
@@ -252,48 +252,48 @@ const journalLine = z.object({
 });
 const clientLine = z.object({
   at: z.iso.datetime(),
-  client: shown,
+  client: displayText,
   fingerprint: name,
-  issuer: shown,
+  issuer: displayText,
   issuerKeyId: name.optional(),
   notAfter: z.number(),
   serial: serial.optional(),
-  to: shown.optional(),
-  login: shown.optional(),
+  to: displayText.optional(),
+  login: displayText.optional(),
 });
 
 /** What an external CA sent back, and the requests. */
-const readResponse: Read = (bytes) =>
+const readResponse: Sanitizer = (bytes) =>
   bytes.length <= MAX_RESPONSE_BYTES && parseCaResponse('', bytes).problem === undefined ? bytes : undefined;
 
 const INDEX = 'requests/index.json';
 const README = 'requests/README.txt';
 /** The first match applies. The CA's certificate is written last, since it marks the folder as a cluster. */
-const PACKED_FILES: readonly (readonly [RegExp, Read])[] = [
-  [/^cluster\.json$/, json(getRecordSchema)],
-  [/^operations\.json$/, json(getOperationsSchema)],
-  [/^issued\.json$/, json(() => z.record(word, z.object({ certificatePem, keySha256: sha256, imported: isSet })))],
-  [/^rotation\.json$/, json(() => rotation)],
-  [/^database-sizes\.json$/, json(() => z.array(z.object({ at: z.number(), bytes: z.number() })))],
-  [/^journal\.ndjson$/, lines(journalLine)],
-  [/^issued-clients\.ndjson$/, lines(clientLine)],
+const PACKED_FILES: readonly (readonly [RegExp, Sanitizer])[] = [
+  [/^cluster\.json$/, jsonFile(getRecordSchema)],
+  [/^operations\.json$/, jsonFile(getOperationsSchema)],
+  [/^issued\.json$/, jsonFile(() => z.record(word, z.object({ certificatePem, keySha256: sha256, imported: isSet })))],
+  [/^rotation\.json$/, jsonFile(() => rotation)],
+  [/^database-sizes\.json$/, jsonFile(() => z.array(z.object({ at: z.number(), bytes: z.number() })))],
+  [/^journal\.ndjson$/, ndjsonFile(journalLine)],
+  [/^issued-clients\.ndjson$/, ndjsonFile(clientLine)],
   // It is only compared with, and validated whenever it is read.
   [/^last-applied\.json$/, (bytes) => bytes.toString()],
-  [/^installed-clients\.json$/, json(() => installedClients)],
-  [/^clients\/[\w.][\w.:@-]*\.pem$/, pem({ keys: true, certificates: true })],
+  [/^installed-clients\.json$/, jsonFile(() => installedClients)],
+  [/^clients\/[\w.][\w.:@-]*\.pem$/, pemFile({ keys: true, certificates: true })],
   [/^clients\/\w[\w.:@-]*\.pending$/, KEY],
   [/^clients\/\w[\w.:@-]*\.password$/, (bytes) => password.parse(bytes.toString())],
-  [/^requests\/index\.json$/, json(getRequestsSchema)],
+  [/^requests\/index\.json$/, jsonFile(getRequestsSchema)],
   // Regenerated, since it contains commands.
   [/^requests\/README\.txt$/, () => undefined],
   [/^requests\/(?:done\/\w[\w.:-]*\/)?[^./\\\p{C}][^/\\\p{C}]{0,200}$/u, readResponse],
   [/^(?:former-ca\/\w+\/|next-)?(?:peer-)?ca-key\.pem$/, KEY],
   [/^(?:peer-)?ca-chain\.pem$/, CERTIFICATES],
-  ...Object.entries(COPY_SECRET_FORMS).map(([file, form]): [RegExp, Read] => [
+  ...Object.entries(COPY_SECRET_FORMS).map(([file, form]): [RegExp, Sanitizer] => [
     new RegExp(`^copies/${file}$`),
     (bytes) => z.string().regex(form).parse(bytes.toString()),
   ]),
-  [/^notify-secret\.json$/, json(() => z.object({ to: text, secret: text.max(4096) }))],
+  [/^notify-secret\.json$/, jsonFile(() => z.object({ to: text, secret: text.max(4096) }))],
   [/^vault-ca\.pem$/, CERTIFICATES],
   [/^profile-files\/(?:ca|ca-chain|vault-ca)\.pem$/, (bytes, name) => (bytes.length ? CERTIFICATES(bytes, name) : '')],
   [/^former-ca\/\w+\/(?:peer-|stolen-)?ca\.pem$/, CERTIFICATES],

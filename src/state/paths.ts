@@ -11,7 +11,10 @@ export interface ControllerPaths {
   knownHosts: string;
 }
 
-/** `~` as the shell has it. The shell leaves it alone in `--option=~/file`, and nothing expands what is typed on a screen. */
+/**
+ * Expands `~` as a shell does. Shells leave it alone in `--option=~/file`, and nothing expands what is typed on a
+ * screen.
+ */
 export const expandHome = (path: string, home = homedir()): string =>
   path === '~' || path.startsWith('~/') || path.startsWith(`~${sep}`) ? join(home, path.slice(2)) : path;
 

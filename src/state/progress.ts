@@ -1,4 +1,9 @@
-/** What runs on a cluster, what was interrupted and what waits. Everything that shows a cluster's status takes it from here. */
+/**
+ * Reads which operation is running on a cluster, which ones were interrupted, and whether a CA rotation is waiting.
+ *
+ * Guard, with the mark of running.ts: a running operation is not offered for resuming. The app, `health`, `doctor` and
+ * `certs list` all pass `readProgress`.
+ */
 
 import type { ControllerState } from '../plan/controller-state.ts';
 import type { JournalKinds } from '../plan/journal-kinds.ts';
@@ -19,10 +24,10 @@ export async function readProgress(
   kinds: JournalKinds | undefined,
 ): Promise<Progress & { known: ControllerState; unfinished: Unfinished[] }> {
   // A run that begins or ends while the records are read must not look interrupted.
-  const before = await findRunning(state.folder);
+  const runningBefore = await findRunning(state.folder);
   const known = await state.read();
-  const name = before ?? (await findRunning(state.folder));
+  const runningName = runningBefore ?? (await findRunning(state.folder));
   const unfinished = listUnfinished(known, profileArg, kinds);
-  if (name === undefined) return { known, unfinished, waitingRotation: findWaitingRotation(known, profileArg) };
-  return { known, unfinished, running: { name, what: describeRunning(name) } };
+  if (runningName === undefined) return { known, unfinished, waitingRotation: findWaitingRotation(known, profileArg) };
+  return { known, unfinished, running: { name: runningName, what: describeRunning(runningName) } };
 }

@@ -6,14 +6,17 @@ import { quote } from '../base/quote.ts';
 export const dropConsents = (command: string): string =>
   command.replace(/ --take-over [^\s']+| --despite-faults(?= |$)/g, '');
 
-/** A profile may have been named by its path. */
+/** One shell word, possibly quoted, since a profile may have been named by its path. */
 const PROFILE = String.raw`(?:'[^']*'|\\'|[^\s'\\])+`;
 const OPTION = '--(?:address|dns-name|name|to|remove-packages)';
-/** An IPv6 address in brackets and a host with its DNS names are quoted. */
+/**
+ * The allowed arguments: known options, plain words, and quoted ones such as an IPv6 address in brackets or a host with
+ * its DNS names.
+ */
 const WORDS = String.raw`(?: ${OPTION}| [\w:][\w@.:=-]*| '[\w:[][\w@.:=[\] -]*')*`;
 
 /**
- * For the imported profile, without consent flags.
+ * Rebuilds a command for the imported profile's name, without consent flags.
  * @param verb as a regular expression: `member (?:add|remove)`
  * @throws for any other command
  */

@@ -1,4 +1,8 @@
-/** The copy of the revoked certificates in etcd, which snapshots carry. By default every client can write it, so it is untrusted. */
+/**
+ * Parses the list of revoked certificates that is stored under a key in etcd, so that snapshots carry it. By default
+ * every client can write that key, so its value is untrusted.
+ */
+
 import { parseJson } from '../base/objects.ts';
 import type { RevokedCertificate } from '../plan/controller-state.ts';
 import { revokedCertificates } from './packed-files.ts';

@@ -29,12 +29,14 @@ export async function createRunId(
   pid: number,
   isAlive: (pid: number) => boolean = isProcessAlive,
 ): Promise<RunId> {
-  const own = sha256(`${await readMachineNumber(stateFolder)} ${machine}`).slice(0, 16);
+  const machineId = sha256(`${await readMachineNumber(stateFolder)} ${machine}`).slice(0, 16);
   return {
-    id: `${own}.${pid}.${randomBytes(6).toString('hex')}`,
+    id: `${machineId}.${pid}.${randomBytes(6).toString('hex')}`,
     hasEnded(id) {
-      const [theirs, process] = id.split('.');
-      return theirs === own && process !== undefined && /^\d+$/.test(process) && !isAlive(Number(process));
+      const [otherMachineId, process] = id.split('.');
+      return (
+        otherMachineId === machineId && process !== undefined && /^\d+$/.test(process) && !isAlive(Number(process))
+      );
     },
   };
 }
@@ -43,8 +45,8 @@ async function readMachineNumber(stateFolder: string): Promise<string> {
   const path = join(stateFolder, 'machine-number');
   const known = await readIfExists(path);
   if (known !== undefined && known !== '') return known.trim();
-  const made = randomUUID();
+  const newNumber = randomUUID();
   // If two runs create it at once, the later one wins; the other's locks then count as another machine's.
-  await writeAtomic(path, `${made}\n`, 0o600);
-  return made;
+  await writeAtomic(path, `${newNumber}\n`, 0o600);
+  return newNumber;
 }

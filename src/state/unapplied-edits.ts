@@ -1,4 +1,8 @@
-/** The profile's edits since this computer's last run, for screens and commands that do not read the hosts. */
+/**
+ * Lists the user's edits of the profile since this computer's last run, for screens and commands that do not connect to
+ * the hosts.
+ */
+
 import { canWait, listPendingEdits, takeFields, withoutBypassed } from '../plan/applied/pending-edits.ts';
 import type { Owns } from '../profile/owned-fields.ts';
 import type { Profile } from '../profile/schema.ts';
@@ -16,11 +20,13 @@ export async function readUnappliedEdits(
   state: { folder: string },
   owns?: Owns,
 ): Promise<UnappliedEdits> {
-  const seen = await readLastApplied(state);
-  if (seen === undefined) return { fields: [], applied: profile };
-  const edits = withoutBypassed(listPendingEdits(seen.profile, profile), seen).filter((edit) => !owns?.(edit));
+  const lastApplied = await readLastApplied(state);
+  if (lastApplied === undefined) return { fields: [], applied: profile };
+  const edits = withoutBypassed(listPendingEdits(lastApplied.profile, profile), lastApplied).filter(
+    (edit) => !owns?.(edit),
+  );
   return {
     fields: edits.map(({ path }) => path.join('.')),
-    applied: takeFields(profile, seen.profile, edits.filter(canWait)),
+    applied: takeFields(profile, lastApplied.profile, edits.filter(canWait)),
   };
 }

@@ -1,6 +1,7 @@
 /**
- * Hosts that a thief may have. `withheld` in cluster.json names such members. A client's host, and a member that leaves the
- * profile, gets a file in `withheld/` with its address.
+ * Stores which hosts are "withheld": a thief may have them, so the wizard must not log in to them. `withheld` in
+ * cluster.json names such members. A client's host, and a member that leaves the profile, gets a file in `withheld/`
+ * with its address.
  */
 
 import { rm } from 'node:fs/promises';
@@ -23,7 +24,7 @@ export interface WithheldRecord {
   file?: string;
 }
 
-const locate = (paths: ControllerPaths, cluster: string): string => join(paths.state, cluster, 'withheld');
+const getFolder = (paths: ControllerPaths, cluster: string): string => join(paths.state, cluster, 'withheld');
 
 /** @param known the hosts of the profile at hand, for names that neither the saved nor the last applied profile has */
 export async function readWithheld(
@@ -35,7 +36,7 @@ export async function readWithheld(
   // One cluster's damaged records must not block every other cluster. Its own commands report them.
   const [record, files] = await Promise.all([
     readJson(join(folder, 'cluster.json'), isObject).catch(() => undefined),
-    listFolder(locate(paths, cluster)).catch(() => []),
+    listFolder(getFolder(paths, cluster)).catch(() => []),
   ]);
   const names: unknown[] = Array.isArray(record?.withheld) ? record.withheld : [];
   if (names.length === 0 && files.length === 0) return [];
@@ -46,13 +47,13 @@ export async function readWithheld(
     import('../profile/schema.ts'),
     import('../profile/fields.ts'),
   ]);
-  const saved = (await openProfile({ paths }, cluster).catch(() => undefined))?.profile.hosts;
-  const applied = (await readLastApplied({ folder }))?.profile.hosts ?? [];
-  const isSaved = saved !== undefined;
+  const savedHosts = (await openProfile({ paths }, cluster).catch(() => undefined))?.profile.hosts;
+  const appliedHosts = (await readLastApplied({ folder }))?.profile.hosts ?? [];
+  const isSaved = savedHosts !== undefined;
   const records: WithheldRecord[] = [];
   for (const name of names) {
     const hasName = (host: Host) => host.name === name;
-    const recorded = [...(saved ?? []), ...applied].filter(hasName);
+    const recorded = [...(savedHosts ?? []), ...appliedHosts].filter(hasName);
     const hosts = uniqueBy(recorded.length > 0 ? recorded : known.filter(hasName), ({ address }) => address);
     records.push(...hosts.map((host) => ({ cluster, host, isSaved, isMember: true })));
   }
@@ -61,10 +62,10 @@ export async function readWithheld(
     .extend({ name: hostOrIp, address: hostOrIp })
     .pick({ name: true, address: true, ssh: true });
   for (const { name } of files) {
-    const file = join(locate(paths, cluster), name);
+    const file = join(getFolder(paths, cluster), name);
     const host = schema.safeParse(await readJson(file, isObject).catch(() => undefined)).data;
     if (host === undefined) continue;
-    const isMember = (saved ?? []).some((each) => each.name === host.name && each.address === host.address);
+    const isMember = (savedHosts ?? []).some((each) => each.name === host.name && each.address === host.address);
     records.push({ cluster, host, isSaved, isMember, file });
   }
   return records;
@@ -78,7 +79,7 @@ export async function listClusters(paths: ControllerPaths): Promise<string[]> {
 export function saveHostFile(paths: ControllerPaths, cluster: string, { name, address, ssh }: Host): Promise<void> {
   // Windows allows no colons in file names.
   const file = `${name}-${address}.json`.replaceAll(':', '-');
-  return writeJson(join(locate(paths, cluster), file), { name, address, ssh }, 2);
+  return writeJson(join(getFolder(paths, cluster), file), { name, address, ssh }, 2);
 }
 
 export async function deleteFiles(records: readonly WithheldRecord[]): Promise<void> {

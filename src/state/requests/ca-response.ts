@@ -19,27 +19,30 @@ export interface CaResponse {
 /** 1 MiB; no certificate is larger. */
 export const MAX_RESPONSE_BYTES = 1024 * 1024;
 
-/** Of a file that cannot be read. */
+/** The content of a file that cannot be read. */
 export const NOTHING = { certificates: [], privateKey: false, request: false };
 
 /** Never throws: `problem` holds the reason for an unreadable file. */
 export function parseCaResponse(name: string, bytes: Buffer): CaResponse {
   try {
     const { certificates, keys, pkcs12Files, others, hasRequest = false } = readPkiFile(bytes);
-    const opened = pkcs12Files.map(openContainer);
-    const found = [...certificates.flatMap(unwrapPkcs7), ...opened.flatMap((each) => each?.certificates ?? [])];
-    const privateKey = keys.length > 0 || opened.some((each) => each === undefined || each.keys.length > 0);
+    const pkcs12Contents = pkcs12Files.map(openWithoutPassword);
+    const allCertificates = [
+      ...certificates.flatMap(unwrapPkcs7),
+      ...pkcs12Contents.flatMap((each) => each?.certificates ?? []),
+    ];
+    const privateKey = keys.length > 0 || pkcs12Contents.some((each) => each === undefined || each.keys.length > 0);
     const [other] = others;
     return {
       name,
-      certificates: found,
+      certificates: allCertificates,
       privateKey,
       request: hasRequest,
-      ...(found.length === 0 &&
+      ...(allCertificates.length === 0 &&
         !privateKey &&
         !hasRequest &&
         other !== undefined && { problem: t`It contains ${other} but no certificate.` }),
-      ...(opened.includes(undefined) && {
+      ...(pkcs12Contents.includes(undefined) && {
         problem: t`This is a password-protected PKCS#12 file, which may contain a private key. Extract only the certificates: openssl pkcs12 -in FILE -nokeys -out FILE.pem`,
       }),
     };
@@ -50,7 +53,7 @@ export function parseCaResponse(name: string, bytes: Buffer): CaResponse {
 }
 
 /** @returns undefined if it needs a password */
-function openContainer(der: Buffer): Pkcs12Content | undefined {
+function openWithoutPassword(der: Buffer): Pkcs12Content | undefined {
   try {
     return openPkcs12(der, '');
   } catch {

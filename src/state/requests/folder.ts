@@ -32,7 +32,7 @@ const isIndex = (value: unknown): value is Records =>
   );
 
 /** Replaced files are moved to `done/STAMP/`; `profileArg` is for printed commands. */
-interface Run {
+interface RunInfo {
   /** Saved with each new request, since the run may be interrupted before it waits. */
   resume?: string | undefined;
   stamp: string;
@@ -62,7 +62,7 @@ export class RequestFolder {
    */
   async read(): Promise<Records> {
     const checked = await Promise.all(
-      Object.entries(await this.#records()).map(async ([id, record]) => {
+      Object.entries(await this.#readIndex()).map(async ([id, record]) => {
         const { spec, keySha256 } = record;
         const key = spec.host === undefined ? await this.clientKey(spec.commonName) : undefined;
         const lost = spec.host === undefined && (key === undefined || sha256(key) !== keySha256);
@@ -90,7 +90,7 @@ export class RequestFolder {
    * Records requests, whose keys are already stored where they will be used. A replaced request is moved to `done/`.
    * @param run its stamp and the profile argument
    */
-  async save(made: readonly { spec: LeafSpec; csrPem: string; keyPem: string }[], run: Run): Promise<void> {
+  async save(made: readonly { spec: LeafSpec; csrPem: string; keyPem: string }[], run: RunInfo): Promise<void> {
     const { readPublicKey } = await import('../../pki/private-key.ts');
     const fresh = made.map(({ spec, csrPem, keyPem }) => {
       const key = { publicKey: readPublicKey(keyPem), keySha256: sha256(keyPem) };
@@ -107,7 +107,7 @@ export class RequestFolder {
   }
 
   /** Records the command that continues once these requests are signed. */
-  async saveResume(ids: readonly string[], resume: string, run: Run): Promise<void> {
+  async saveResume(ids: readonly string[], resume: string, run: RunInfo): Promise<void> {
     await this.#change(run, (records) =>
       Object.fromEntries(
         Object.entries(records).map(([id, each]) => [id, ids.includes(id) ? { ...each, resume } : each]),
@@ -119,8 +119,8 @@ export class RequestFolder {
    * Closes the requests of installed certificates: moves their files to `done/STAMP/`, and with the last one all
    * returned files too.
    */
-  async archive(ids: readonly string[], run: Run): Promise<void> {
-    const before = await this.#records();
+  async archive(ids: readonly string[], run: RunInfo): Promise<void> {
+    const before = await this.#readIndex();
     if (!ids.some((id) => before[id] !== undefined)) return;
     await this.#change(run, (records) =>
       Object.fromEntries(Object.entries(records).filter(([id]) => !ids.includes(id))),
@@ -130,14 +130,14 @@ export class RequestFolder {
   /** Reads every file that this program did not write. */
   async readResponses(): Promise<CaResponse[]> {
     const { MAX_RESPONSE_BYTES, NOTHING, parseCaResponse } = await import('./ca-response.ts');
-    const ours = await this.#written();
+    const ours = await this.#readOwnRequests();
     const read = await Promise.all(
-      (await this.#files()).map(async (name): Promise<CaResponse[]> => {
+      (await this.#listFiles()).map(async (name): Promise<CaResponse[]> => {
         const path = join(this.folder, name);
         try {
           const { bytes } = await readRegularFile(path, MAX_RESPONSE_BYTES);
           // The CA's operator may have overwritten the request with the certificate.
-          return ours.get(name) === removeLineBreaks(bytes.toString('latin1')) ? [] : [parseCaResponse(name, bytes)];
+          return ours.get(name) === removeWhitespace(bytes.toString('latin1')) ? [] : [parseCaResponse(name, bytes)];
         } catch (cause) {
           if (!(cause instanceof UnreadableFileError)) throw cause;
           const problem = t`It cannot be read. ${cause.message}`;
@@ -148,10 +148,10 @@ export class RequestFolder {
     return read.flat();
   }
 
-  /** Changes when something in the folder does. */
+  /** Returns a text that changes whenever a file in the folder does, for polling. */
   async signature(): Promise<string> {
     const parts = await Promise.all(
-      (await this.#files()).map(async (name) => {
+      (await this.#listFiles()).map(async (name) => {
         try {
           const { size, mtimeMs } = await stat(join(this.folder, name));
           return `${name} ${size} ${mtimeMs}`;
@@ -168,7 +168,7 @@ export class RequestFolder {
   async add(path: string, bytes: Buffer): Promise<string> {
     const wanted = basename(path).replace(/^\.+/, '') || 'certificate.pem';
     // A request that is returned unsigned is reported as one, whatever its name.
-    const ours = [INDEX, README, ...(await this.#written()).keys()];
+    const ours = [INDEX, README, ...(await this.#readOwnRequests()).keys()];
     for (let number = 0; ; number += 1) {
       const name = number === 0 ? wanted : `${number}-${wanted}`;
       if (ours.includes(name)) continue;
@@ -188,27 +188,33 @@ export class RequestFolder {
     await rm(join(this.folder, name), { force: true });
   }
 
-  /** Requests first, then the index that makes them valid, then the README. */
-  async #change({ stamp, profileArg }: Run, change: (records: Records) => Records): Promise<void> {
+  /**
+   * Updates the folder in an order that survives an interruption: the requests, then the index that makes them valid,
+   * then the README.
+   */
+  async #change({ stamp, profileArg }: RunInfo, change: (records: Records) => Records): Promise<void> {
     return this.#enqueue(async () => {
       await mkdir(this.folder, { recursive: true, mode: 0o700 });
-      const before = await this.#records();
+      const before = await this.#readIndex();
       const after = sortRecords(change(before));
-      const gone = Object.entries(before).filter(([id, { csrPem }]) => after[id]?.csrPem !== csrPem);
-      const over = Object.keys(after).length === 0;
-      await this.#keep(stamp, over ? await this.#files() : gone.map(([, { spec }]) => getRequestFile(spec)));
+      const closedRequests = Object.entries(before).filter(([id, { csrPem }]) => after[id]?.csrPem !== csrPem);
+      const hasNoOpenRequests = Object.keys(after).length === 0;
+      await this.#moveToDone(
+        stamp,
+        hasNoOpenRequests ? await this.#listFiles() : closedRequests.map(([, { spec }]) => getRequestFile(spec)),
+      );
       for (const { spec, csrPem } of Object.values(after)) {
         const path = join(this.folder, getRequestFile(spec));
         if ((await readIfExists(path)) === undefined) await writeAtomic(path, csrPem, 0o644);
       }
       await writeJson(join(this.folder, INDEX), after, 2);
       const readme = join(this.folder, README);
-      if (over) await rm(readme, { force: true });
+      if (hasNoOpenRequests) await rm(readme, { force: true });
       else await writeAtomic(readme, renderRequestsReadme(this.#cluster, profileArg, Object.values(after)), 0o644);
     });
   }
 
-  async #keep(stamp: string, names: readonly string[]): Promise<void> {
+  async #moveToDone(stamp: string, names: readonly string[]): Promise<void> {
     const done = join(this.folder, 'done', stamp);
     const present = await readdir(this.folder);
     for (const name of names.filter((each) => present.includes(each))) {
@@ -217,19 +223,22 @@ export class RequestFolder {
     }
   }
 
-  async #records(): Promise<Records> {
+  async #readIndex(): Promise<Records> {
     return (await readJson(join(this.folder, INDEX), isIndex)) ?? {};
   }
 
   /** The requests that this program wrote, by file name. */
-  async #written(): Promise<Map<string, string>> {
+  async #readOwnRequests(): Promise<Map<string, string>> {
     return new Map(
-      Object.values(await this.#records()).map(({ spec, csrPem }) => [getRequestFile(spec), removeLineBreaks(csrPem)]),
+      Object.values(await this.#readIndex()).map(({ spec, csrPem }) => [
+        getRequestFile(spec),
+        removeWhitespace(csrPem),
+      ]),
     );
   }
 
   /** Names of files that are neither ours by name nor hidden. */
-  async #files(): Promise<string[]> {
+  async #listFiles(): Promise<string[]> {
     const entries = await listFolder(this.folder);
     return entries
       .filter((entry) => entry.isFile() || entry.isSymbolicLink())
@@ -244,8 +253,8 @@ export class RequestFolder {
   }
 }
 
-/** A mail or git may have changed the line ends. */
-const removeLineBreaks = (text: string): string => text.replace(/\s/g, '');
+/** Requests are compared without whitespace, because email or git may have changed their line ends. */
+const removeWhitespace = (text: string): string => text.replace(/\s/g, '');
 
 /** By host and certificate, pi2 before pi10, regardless of which host finished first. */
 const sortRecords = (records: Records): Records =>

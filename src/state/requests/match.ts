@@ -65,25 +65,27 @@ export function matchResponses(input: MatchInput): MatchResult {
   const candidates = answers.flatMap((answer) => parseCandidates(answer, refuse));
   const authorities = candidates.filter(({ info }) => info.isCa);
   const requests = Object.entries(input.requests);
-  const known = [...settled, ...requests.map(([, { publicKey }]) => publicKey)];
+  const knownKeys = [...settled, ...requests.map(([, { publicKey }]) => publicKey)];
   for (const { file, info } of candidates)
-    if (!info.isCa && !known.includes(info.publicKey))
+    if (!info.isCa && !knownKeys.includes(info.publicKey))
       refuse(file, t`${formatName(info)} does not match any open CSR: it has a different key.`);
   for (const [id, { spec, publicKey }] of requests) {
     // If several were returned, the one that expires last.
     const evaluated = uniqueCertificates(candidates.filter(({ info }) => info.publicKey === publicKey))
       .sort((a, b) => b.info.notAfter - a.info.notAfter)
       .map((candidate) => ({ candidate, ...evaluateCandidate(spec, candidate, authorities, input) }));
-    const good = evaluated.find(({ problems }) => problems.length === 0);
-    if (good === undefined) {
+    const accepted = evaluated.find(({ problems }) => problems.length === 0);
+    if (accepted === undefined) {
       for (const { candidate, problems } of evaluated)
         refuse(candidate.file, t`The certificate for ${id} cannot be used: ${problems.join('; ')}.`);
       continue;
     }
-    result.certificates[id] = good.pem;
-    result.used.push(good.candidate.file);
-    for (const text of good.notes) result.notes.push({ leaf: id, text: cleanLine(text) });
-    result.notes.push(...describeLifetime(spec, good.candidate.info, input.now).map((note) => ({ leaf: id, ...note })));
+    result.certificates[id] = accepted.pem;
+    result.used.push(accepted.candidate.file);
+    for (const text of accepted.notes) result.notes.push({ leaf: id, text: cleanLine(text) });
+    result.notes.push(
+      ...describeLifetime(spec, accepted.candidate.info, input.now).map((note) => ({ leaf: id, ...note })),
+    );
   }
   return result;
 }
@@ -123,9 +125,9 @@ function evaluateCandidate(
   authorities: readonly Candidate[],
   { anchors, chainPem = '', now }: MatchInput,
 ): { problems: string[]; notes: string[]; pem: string } {
-  const none = { notes: [], pem };
+  const emptyResult = { notes: [], pem };
   const roots = anchors[spec.anchor];
-  if (roots === undefined) return { ...none, problems: [t`the CA that should have signed it is unknown`] };
+  if (roots === undefined) return { ...emptyResult, problems: [t`the CA that should have signed it is unknown`] };
   // Go only fails on unreadable certificates that are sent; other CAs in the file are ignored.
   const usable = authorities.filter(
     (each) => each.certificate.malformed === undefined || each.certificate.rawSubject.equals(certificate.rawIssuer),
@@ -133,30 +135,34 @@ function evaluateCandidate(
   const intermediates = usable.map((each) => each.pem).join('') + chainPem;
   const verified = verifyForRole(spec.role, { leaf: pem, intermediates, roots, now });
   // Problems that the plan would find use its wording; chain problems use the verification's.
-  const faults = findLeafProblems(spec, info, now, undefined, [], true);
-  const chain = (verified.ok ? [] : verified.problems)
-    .filter(({ code }) => faults.length === 0 || !REPORTED_BY_PLAN.includes(code))
+  const leafProblems = findLeafProblems(spec, info, now, undefined, [], true);
+  const chainProblems = (verified.ok ? [] : verified.problems)
+    .filter(({ code }) => leafProblems.length === 0 || !REPORTED_BY_PLAN.includes(code))
     .map(({ message }) => message.replace(/\.$/, ''));
-  const problems = [...new Set([...faults, ...chain])];
+  const problems = [...new Set([...leafProblems, ...chainProblems])];
   if (!verified.ok && isIssuerMissing(certificate, roots, intermediates, now))
     problems.push(t`if that is an intermediate CA below the cluster’s CA, add its certificate to the returned files`);
-  if (problems.length > 0 || !verified.ok) return { ...none, problems };
+  if (problems.length > 0 || !verified.ok) return { ...emptyResult, problems };
   const path = verified.chain.slice(1);
-  const above = orderChain(path.at(-1) ?? certificate, [...parseChain(roots), ...parseChain(intermediates)], now).chain;
+  const upperChain = orderChain(
+    path.at(-1) ?? certificate,
+    [...parseChain(roots), ...parseChain(intermediates)],
+    now,
+  ).chain;
   return {
     problems,
     notes: listDifferences(spec, info),
     // From the leaf's issuer up to, but excluding, the root, which is never sent in a handshake.
-    pem: pem + toCertificatePem(...[...path, ...above].filter(({ info }) => !info.selfSigned)),
+    pem: pem + toCertificatePem(...[...path, ...upperChain].filter(({ info }) => !info.selfSigned)),
   };
 }
 
 /** The chain ends before it reaches a trusted CA, at an issuer whose name no known certificate has. */
 function isIssuerMissing(leaf: Certificate, roots: string, intermediates: string, now: number): boolean {
   const trusted = parseChain(roots);
-  const known = [...trusted, ...parseChain(intermediates)];
-  const { chain, missing } = orderChain(leaf, known, now);
-  if (missing === undefined || known.some(({ info }) => info.subject === missing)) return false;
+  const knownKeys = [...trusted, ...parseChain(intermediates)];
+  const { chain, missing } = orderChain(leaf, knownKeys, now);
+  if (missing === undefined || knownKeys.some(({ info }) => info.subject === missing)) return false;
   return !chain.some(({ info }) => trusted.some((each) => each.info.fingerprint === info.fingerprint));
 }
 

@@ -20,7 +20,7 @@ const USAGE_WORDS: Readonly<Record<string, string>> = {
  * Plain ASCII: it is read on other machines, by other people, in whatever editor they have.
  * @param called the profile argument, quoted
  */
-export function renderRequestsReadme(cluster: string, called: string, records: readonly RequestRecord[]): string {
+export function renderRequestsReadme(cluster: string, profileArg: string, records: readonly RequestRecord[]): string {
   const days = Math.max(...records.map(({ spec }) => spec.validityDays));
   return `${[
     `Certificate signing requests for the etcd cluster ${cluster}`,
@@ -30,7 +30,7 @@ export function renderRequestsReadme(cluster: string, called: string, records: r
     '',
     'Requests',
     '=================',
-    ...records.flatMap(({ spec }) => ['', ...requestLines(spec)]),
+    ...records.flatMap(({ spec }) => ['', ...describeRequest(spec)]),
     '',
     'Requirements for each certificate',
     '================================',
@@ -43,30 +43,30 @@ export function renderRequestsReadme(cluster: string, called: string, records: r
     'Ways to sign',
     '============',
     '',
-    ...openssl(days),
+    ...describeOpenssl(days),
     '',
-    ...step(days),
+    ...describeStep(days),
     '',
-    ...easyRsa(days),
+    ...describeEasyRsa(days),
     '',
-    ...operator(days),
+    ...describeCorporateCa(days),
     '',
     'Returning the certificates',
     '===============',
     '  Put them in this folder, under any name: PEM, DER, PKCS#7 or a single bundle, with or without the chain. Each',
     '  certificate is matched by its key. If an intermediate CA signed them, include its certificate. Then run again:',
     '',
-    ...listResumeCommands(records, called).map((command) => `    ${command}`),
+    ...listResumeCommands(records, profileArg).map((command) => `    ${command}`),
     '',
     '  or, from elsewhere:',
     '',
-    `    etcd-wizard certs import ${called} FILE...`,
+    `    etcd-wizard certs import ${profileArg} FILE...`,
     '',
     '  Never send a private key: none is needed.',
   ].join('\n')}\n`;
 }
 
-function requestLines(spec: LeafSpec): string[] {
+function describeRequest(spec: LeafSpec): string[] {
   const { host, role, commonName, organization, anonymous, ipAddresses, dnsNames, keyAlgorithm } = spec;
   const words = {
     server: `the client port of member ${host}`,
@@ -87,7 +87,7 @@ function requestLines(spec: LeafSpec): string[] {
 }
 
 /** `-copy_extensions` came with OpenSSL 3.0; older versions need an extension file. */
-const openssl = (days: number): string[] => [
+const describeOpenssl = (days: number): string[] => [
   "With openssl 3, on the machine that has the CA's certificate and key (CA.pem, CA-KEY.pem):",
   '',
   '    for csr in *.csr; do',
@@ -111,8 +111,11 @@ const openssl = (days: number): string[] => [
   '    done',
 ];
 
-/** @see step certificate sign: the profile `csr` keeps names and usages of the request; without a duration it signs for a day. */
-const step = (days: number): string[] => [
+/**
+ * In `step certificate sign`, the profile `csr` keeps the request's names and usages. Without a duration, it signs for
+ * a day.
+ */
+const describeStep = (days: number): string[] => [
   'With step (smallstep):',
   '',
   '    for csr in *.csr; do',
@@ -120,8 +123,11 @@ const step = (days: number): string[] => [
   '    done',
 ];
 
-/** Its type `server` lacks client authentication, and without `--copy-ext` it drops the names. It signs each name only once. */
-const easyRsa = (days: number): string[] => [
+/**
+ * easy-rsa's type `server` lacks client authentication, and without `--copy-ext` it drops the names. It signs each name
+ * only once, hence the timestamp.
+ */
+const describeEasyRsa = (days: number): string[] => [
   'With easy-rsa 3, in the folder that contains pki/, after copying the .csr files there:',
   '',
   '    for csr in *.csr; do',
@@ -132,7 +138,7 @@ const easyRsa = (days: number): string[] => [
   '    done',
 ];
 
-const operator = (days: number): string[] => [
+const describeCorporateCa = (days: number): string[] => [
   'With a corporate CA, such as Active Directory Certificate Services: send the .csr files and this text. The template must',
   `  - have both application policies, server authentication and client authentication, and ${days} days or less;`,
   '  - take the subject and alternative names, including IP addresses, from the request ("Supply in the request").',
