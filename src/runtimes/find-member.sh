@@ -1,4 +1,4 @@
-## Finds the process of our member by an argument, and prints its id.
+## Prints the ID of our member's process: the etcd that has one of the lines of $argument among its arguments.
 member() {
   for dir in /proc/[0-9]*; do
     { read -r comm <"$dir/comm"; } 2>/dev/null || continue

@@ -13,9 +13,9 @@ export interface Init {
   getUnitName(service: string): string;
   enable(service: string): string;
   start(service: string, verb: 'start' | 'restart' | 'stop'): string;
-  /** Stops it, too. */
+  /** The commands that disable the service and stop it. */
   disable(service: string): string[];
-  /** Makes it read changed files of services again. */
+  /** The commands that make the init system read changed service files. */
   reload: string[];
   /** For services that are not ours. `$1` is the service; `$2` of `startAgain` is `enabled` if it started at boot. */
   scripts: { stop: string; startAgain: string };
@@ -26,7 +26,7 @@ export interface Init {
   enableTimeService(facts: Pick<HostFacts, 'clock' | 'package'>): string[];
   restartTimeService(unit: string): string;
 
-  /** It has no timers of its own, so cron starts their scripts. */
+  /** The init system has no timers of its own, so cron starts their scripts. */
   needsCron: boolean;
   renderTimer(timer: HostTimer, starter: Starter): HostTimerFiles;
   /** The service that has to be enabled for a timer; undefined if its file is enough. */
@@ -51,7 +51,7 @@ export interface Starter {
   limits: Limits;
 }
 
-/** What systemd leaves to root's script. */
+/** The sandbox in which systemd runs the timer's script as root. */
 export interface Limits {
   /** Folders that it may change, beside that of the timer. */
   writes: readonly string[];

@@ -12,13 +12,17 @@ export const getDataPaths = ({ etcd: { dataDir, walDir } }: Profile): Pick<Layou
   ...(walDir !== undefined && { walDir }),
 });
 
-/** CIS 1.1.11 and 1.1.12. @param log owner of a separate log: etcd makes its folder again at the first start */
+/**
+ * The data directory and a separate WAL directory, with the mode and owner of the CIS Kubernetes Benchmark, 1.1.11 and
+ * 1.1.12.
+ * @param walOwner the owner of the WAL directory, which etcd creates again at its first start
+ */
 export const listDataFolderSpecs = (
   { etcd: { dataDir, walDir } }: Profile,
-  log: Partial<Ownership> = ETCD,
+  walOwner: Partial<Ownership> = ETCD,
 ): FolderSpec[] => [
   { path: dataDir, mode: 0o700, ...ETCD },
-  ...(walDir === undefined ? [] : [{ path: walDir, mode: 0o700, ...log }]),
+  ...(walDir === undefined ? [] : [{ path: walDir, mode: 0o700, ...walOwner }]),
 ];
 
 type CertificateLayout = Omit<Layout, 'kind' | 'confFile' | 'conf' | 'dataDir' | 'revocations'>;
@@ -42,8 +46,8 @@ export function buildPlainCertificateLayout(profile: Profile): CertificateLayout
 /** kubeadm's names and paths (its constants.go); owners and modes by the CIS Kubernetes Benchmark, 1.1.19 to 21. */
 export function buildKubeadmCertificateLayout(profile: Profile): CertificateLayout {
   const { directory } = profile.certificates;
-  const at = (name: string) => posix.join(directory, name);
-  const pair = (name: string) => ({ cert: at(`${name}.crt`), key: at(`${name}.key`) });
+  const resolvePath = (name: string) => posix.join(directory, name);
+  const pair = (name: string) => ({ cert: resolvePath(`${name}.crt`), key: resolvePath(`${name}.key`) });
   const folder = (path: string) => ({ path, mode: 0o755, ...ROOT, shared: true as const });
   return {
     naming: 'kubeadm',
@@ -54,19 +58,22 @@ export function buildKubeadmCertificateLayout(profile: Profile): CertificateLayo
       client: pair('etcd/healthcheck-client'),
       apiserver: pair('apiserver-etcd-client'),
     },
-    trust: { client: at('etcd/ca.crt'), peer: at(profile.ca.peers === 'same' ? 'etcd/ca.crt' : 'etcd/peer-ca.crt') },
+    trust: {
+      client: resolvePath('etcd/ca.crt'),
+      peer: resolvePath(profile.ca.peers === 'same' ? 'etcd/ca.crt' : 'etcd/peer-ca.crt'),
+    },
     // kube-apiserver, the kubelet and etcd read them as root, or by a capability.
     certificateFile: { mode: 0o600, ...ROOT },
     keyFile: { mode: 0o600, ...ROOT },
-    folders: [folder(directory), folder(at('etcd'))],
+    folders: [folder(directory), folder(resolvePath('etcd'))],
   };
 }
 
 export function getCertificatePaths(profile: Profile, folder: string): Pick<Layout, 'certificates' | 'trust'> {
-  const at = (name: string) => posix.join(folder, name);
-  const pair = (role: LeafRole) => ({ cert: at(`${role}.pem`), key: at(`${role}-key.pem`) });
+  const resolvePath = (name: string) => posix.join(folder, name);
+  const pair = (role: LeafRole) => ({ cert: resolvePath(`${role}.pem`), key: resolvePath(`${role}-key.pem`) });
   return {
     certificates: { server: pair('server'), peer: pair('peer'), client: pair('client') },
-    trust: { client: at('ca.pem'), peer: at(profile.ca.peers === 'same' ? 'ca.pem' : 'peer-ca.pem') },
+    trust: { client: resolvePath('ca.pem'), peer: resolvePath(profile.ca.peers === 'same' ? 'ca.pem' : 'peer-ca.pem') },
   };
 }

@@ -61,8 +61,8 @@ export interface Layout {
   /** Trusted CAs of the client and the peer port; one file for both if they share a CA. */
   trust: Record<Anchor, string>;
   /**
-   * The list of revoked certificates, if there are any. Beside the configuration where pods need not find it: other tools may switch the folder
-   * of certificates, too, and etcd refuses all clients while the list is missing.
+   * The CRL file. Outside static pods it lies beside the configuration, not among the certificates: other tools may
+   * replace that folder, and etcd refuses all clients while the CRL is missing.
    */
   revocations: string;
   /** Certificates and trust files. */
@@ -77,7 +77,7 @@ export interface Layout {
   backupRoot?: string;
 }
 
-/** Debian's package deletes it when it is purged. */
+/** Debian's etcd package deletes this folder when it is purged. */
 export const PACKAGE_HOME = '/var/lib/etcd';
 export const isInPackageHome = (path: string): boolean => `${path}/`.startsWith(`${PACKAGE_HOME}/`);
 /** Debian's package puts its default member's data here. */
@@ -95,8 +95,8 @@ export const listDataFolders = ({ dataDir, walDir }: Pick<Layout, 'dataDir' | 'w
   walDir === undefined || walDir.startsWith(`${dataDir}/`) ? [dataDir] : [dataDir, walDir];
 
 /**
- * etcd makes the folder of a separate log by renaming another one beside it (server/storage/wal, renameWAL), so it has to write into
- * the folder above.
+ * Lists the folders that etcd must be able to write to. For a separate WAL directory that is its parent, because etcd
+ * creates the directory by renaming another one beside it (server/storage/wal, renameWAL).
  */
 export const listWritablePaths = (layout: Pick<Layout, 'dataDir' | 'walDir'>): string[] =>
   listDataFolders(layout).map((path) => (path === layout.walDir ? posix.dirname(path) : path));

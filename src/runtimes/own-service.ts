@@ -1,4 +1,7 @@
-/** What runtimes have in common whose members are services of the host's init system. */
+/**
+ * The parts of `Runtime` that systemd and OpenRC share: under both, a member is a service of the host's init system.
+ */
+
 import { t } from '../base/language.ts';
 import { readProcessSettings } from '../etcd/setting.ts';
 import type { Init } from './init-types.ts';

@@ -60,8 +60,8 @@ export function buildMemberSettings(
   // the service manager restarts it until the address exists.
   const address = formatUrlHost(host.address);
   const { followsKubeadm } = getRuntime(layout);
-  const own = isLoopback(host.address) ? [] : [isIP(host.address) === 6 ? '[::1]' : '127.0.0.1'];
-  const addresses = followsKubeadm ? [...own, address] : [address, ...own];
+  const loopbackAddresses = isLoopback(host.address) ? [] : [isIP(host.address) === 6 ? '[::1]' : '127.0.0.1'];
+  const addresses = followsKubeadm ? [...loopbackAddresses, address] : [address, ...loopbackAddresses];
   // Static pods have the member's own https URL last, as kubeadm's annotation needs it.
   const schemes = profile.etcd.plainHttp ? ['http', 'https'] : ['https'];
   const clientUrls = schemes.flatMap((scheme) => addresses.map((each) => `${scheme}://${each}:${member.clientPort}`));
@@ -112,22 +112,23 @@ function getMetricsUrl({ etcd }: Profile, { address, metricsUrl }: ProfileHost, 
 
 /** 3.4 logs by capnslog by default, which omits why handshakes fail. zap is the default since 3.5. */
 function getLoggerSettings(profile: Profile, version: string): Setting[] {
-  const needed =
+  const needsZap =
     compareVersions(version, '3.4.0') >= 0 &&
     compareVersions(version, '3.5.0') < 0 &&
     profile.etcd.extraArgs.logger === undefined;
-  return needed ? [['logger', 'zap']] : [];
+  return needsZap ? [['logger', 'zap']] : [];
 }
 
 /**
- * etcd keeps every old revision until a client compacts, and few clients do. An hour of history is enough for watches that reconnect.
- * Kubernetes' API server compacts what is older than five minutes: then etcd finds nothing to do. Members of its control plane stay as
- * kubeadm writes them.
- * @returns none if the profile has settings of its own
+ * Enables compaction by default: etcd keeps every old revision until a client compacts, and few clients do. An hour of
+ * history is enough for watches that reconnect. It does no harm beside Kubernetes' API server, which compacts after
+ * five minutes.
+ * @returns none if the profile has settings of its own, or for a control plane's members, which stay as kubeadm writes
+ * them
  */
 export function getDefaultCompaction({ topology, etcd }: Profile): Setting[] {
-  const isOwn = Object.keys(etcd.extraArgs).some((flag) => flag.startsWith('auto-compaction-'));
-  return isOwn || topology === 'stacked' ? [] : COMPACTION;
+  const hasOwnCompaction = Object.keys(etcd.extraArgs).some((flag) => flag.startsWith('auto-compaction-'));
+  return hasOwnCompaction || topology === 'stacked' ? [] : COMPACTION;
 }
 
 const COMPACTION: Setting[] = [

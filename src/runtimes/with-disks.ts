@@ -1,11 +1,16 @@
+/** Adds the wait for the data disks to a member's service file or manifest, without causing a restart. */
+
 import type { RuntimeHost } from './types.ts';
 
-/** Renders a file that waits for the data disks, unless that alone would restart a member. It then waits for them from the next change on. */
+/**
+ * Renders the file with that wait. If the member has started and the wait would be the file's only change, it is left
+ * out until the file changes for another reason.
+ */
 export function withDisks(
   { disks, hasStarted, facts }: RuntimeHost,
   path: string,
   render: (disks: string[]) => string,
 ): string {
-  const before = render([]);
-  return hasStarted && facts.files[path]?.content === before ? before : render(disks);
+  const withoutDisks = render([]);
+  return hasStarted && facts.files[path]?.content === withoutDisks ? withoutDisks : render(disks);
 }

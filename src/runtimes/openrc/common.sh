@@ -1,12 +1,14 @@
-## $1 service, $2 arguments by which its process is recognized, a line for each. rc-service --ifexists reports nothing for a
-## service without script. A service whose supervisor is gone counts as started until `zap` resets it.
+## Shared by the scripts that start, stop and show an OpenRC member. $1: the service. $2: the arguments by which its
+## process is recognized, one on each line.
 set -u
 service=$1 argument=$2
 . ../find-member.sh
+## Prints OpenRC's state of the service. With --ifexists, a service without a script is no error.
 state() {
   rc-service --ifexists -- "$service" status >/dev/null 2>&1
   case $? in 0) echo started ;; 3) echo stopped ;; 4) echo stopping ;; 8) echo starting ;; 16) echo inactive ;; 32) echo crashed ;; 64) echo 'without its supervisor' ;; *) echo unknown ;; esac
 }
+## Stops the service. One whose supervisor is gone counts as started until `zap` resets it.
 halt() {
   [ "$(state)" = stopped ] && return 0
   rc-service --quiet -- "$service" stop || { [ -z "$(member)" ] && rc-service --quiet -- "$service" zap; }

@@ -7,7 +7,10 @@ export const renderCronJob = (timer: HostTimer, starter: Starter): HostTimerFile
   start: [],
 });
 
-/** Starts the script every two minutes. Alpine's cron starts what lies in its folders every quarter of an hour at most. */
+/**
+ * Starts the script every two minutes. Alpine's cron runs its folders at most every quarter of an hour, so that job
+ * loops seven times.
+ */
 const renderFrequentJob = ({ starters }: HostTimer, { header, isAlpine, script }: Starter) =>
   isAlpine
     ? {

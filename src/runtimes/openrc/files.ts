@@ -18,9 +18,12 @@ export const computeStartChecksum = (texts: readonly string[]): string =>
   sha256(texts.join('').replace(/^initial-.*\n/gm, ''));
 
 /**
- * The service script. Its text is fixed, comments included: a replay restarts every member whose script changed. supervise-daemon restarts etcd without limit, as systemd does: an address, the clock or the other members
- * may come minutes after boot. `use net`, not `need net` as in Alpine's own script: with that, restarting the network would
- * stop the member.
+ * Renders the service script. Its text must not change, comments included: a replay restarts every member whose script
+ * changed.
+ *
+ * supervise-daemon restarts etcd without limit, as systemd does, because an address, the clock or the other members may
+ * come minutes after boot. The script has `use net`: with Alpine's own `need net`, restarting the network would stop
+ * the member.
  * @param flags all settings, if etcd would not take one of them from its configuration file
  */
 export function renderServiceScript(
@@ -62,7 +65,10 @@ ${renderDiskWait(disks)}	checkpath -d -m 0750 -o etcd:etcd "\${error_log%/*}" ||
 `;
 }
 
-/** A line for each, since those that begin with `initial-` are no part of the checksum. The service's shell reads the words once more. */
+/**
+ * Puts each flag on its own line, so that the checksum can skip those that begin with `initial-`. Values are quoted,
+ * because OpenRC evaluates `command_args` again.
+ */
 const renderFlags = (flags: readonly Setting[]): string =>
   `$(sed 's/^/--/' <<'FLAGS'\n${flags.map(([flag, value]) => `${flag}=${quote(value)}\n`).join('')}FLAGS\n)`;
 

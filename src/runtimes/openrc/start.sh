@@ -1,6 +1,7 @@
-## $3 `start` or `restart`, $4 seconds, $5 the service script. etcd does not notify OpenRC when it is ready. With wrong settings it
-## ends within two seconds and its supervisor restarts it. Whether a running one joins its cluster is verified by dialling it.
-## Exits: 71 no script, 72 etcd keeps ending, 73 start timed out.
+## Starts the member's OpenRC service, and waits until the same etcd process is seen three times in a row. etcd does not
+## notify OpenRC when it is ready; with wrong settings it exits within two seconds and is restarted. The caller verifies
+## that it joins its cluster. Arguments after those of common.sh: $3 `start` or `restart`, $4 the timeout in seconds, $5
+## the service script. Exit codes: 70 rc-service failed, 71 no script, 72 etcd keeps exiting, 73 timeout.
 . ./common.sh
 
 limit=$4
@@ -8,6 +9,8 @@ limit=$4
 began=$(date +%s)
 if [ "$3" = restart ] || [ "$(state)" != stopped ]; then halt || exit 70; fi
 rc-service --quiet -- "$service" start || exit 70
+## seen: the last process ID. same: polls since it appeared. changes: different IDs so far. absent: polls without a
+## process.
 seen= same=0 changes=0 absent=0
 while :; do
   pid=$(member)

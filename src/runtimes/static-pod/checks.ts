@@ -11,11 +11,13 @@ import { MANIFESTS } from './layout.ts';
 
 export const checkKubelet: RuntimeCheck = (hosts, profile) => {
   const { install = 'present' } = profile.etcd;
-  const stacked = profile.topology === 'stacked';
-  const unknown = hosts.filter(({ version }) => version === undefined);
+  const isStacked = profile.topology === 'stacked';
+  const hostsWithoutVersion = hosts.filter(({ version }) => version === undefined);
   // Without systemd the kubelet cannot work anyway, and the missing systemd is reported.
-  const able = hosts.filter(({ facts }) => facts.init === SYSTEMD_INIT.name);
-  const missing = able.filter(({ facts, service }) => facts.kubelet === undefined || service?.exists !== true);
+  const systemdHosts = hosts.filter(({ facts }) => facts.init === SYSTEMD_INIT.name);
+  const hostsWithoutKubelet = systemdHosts.filter(
+    ({ facts, service }) => facts.kubelet === undefined || service?.exists !== true,
+  );
   return [
     install !== 'present' && {
       id: 'static-pod-install',
@@ -24,9 +26,9 @@ export const checkKubelet: RuntimeCheck = (hosts, profile) => {
       why: t`The kubelet runs etcd from a container image that it pulls automatically; nothing is installed on the host.`,
       remedy: [t`In the profile, set etcd.install to present and etcd.version to the image’s version.`],
     },
-    unknown.length > 0 && {
+    hostsWithoutVersion.length > 0 && {
       id: 'static-pod-version',
-      hosts: unknown,
+      hosts: hostsWithoutVersion,
       what: t`The profile does not specify an etcd version for the static pods.`,
       why: t`etcd’s settings and the image tag depend on the version.`,
       remedy: [
@@ -34,29 +36,31 @@ export const checkKubelet: RuntimeCheck = (hosts, profile) => {
         'kubeadm config images list',
       ],
     },
-    missing.length > 0 && {
+    hostsWithoutKubelet.length > 0 && {
       id: 'kubelet-missing',
-      hosts: missing,
-      what: t`The kubelet is not installed on ${formatList(missing)}, or has no service.`,
-      why: t`With ${stacked ? 'topology: stacked' : 'runtime: static-pod'}, the kubelet starts etcd.`,
+      hosts: hostsWithoutKubelet,
+      what: t`The kubelet is not installed on ${formatList(hostsWithoutKubelet)}, or has no service.`,
+      why: t`With ${isStacked ? 'topology: stacked' : 'runtime: static-pod'}, the kubelet starts etcd.`,
       remedy: [
-        t`Install the kubelet package from the Kubernetes repository, or ${stacked ? t`run etcd without it: set topology to external` : t`set runtime to systemd`} in the profile.`,
+        t`Install the kubelet package from the Kubernetes repository, or ${isStacked ? t`run etcd without it: set topology to external` : t`set runtime to systemd`} in the profile.`,
       ],
     },
-    checkContainerRuntime(able),
-    ...able.map(checkManifestFolder),
+    checkContainerRuntime(systemdHosts),
+    ...systemdHosts.map(checkManifestFolder),
   ];
 };
 
 function checkContainerRuntime(hosts: readonly RuntimeHost[]): Blocker | false {
-  const lacking = hosts.filter((host) => !isKubernetesNode(host) && findRuntimeSocket(host.facts) === undefined);
-  const [first] = lacking;
+  const hostsWithoutRuntime = hosts.filter(
+    (host) => !isKubernetesNode(host) && findRuntimeSocket(host.facts) === undefined,
+  );
+  const [first] = hostsWithoutRuntime;
   if (first === undefined) return false;
   const { install = 'apt-get install' } = getEtcdPackages(first.facts.package.manager) ?? {};
   return {
     id: 'runtime-missing',
-    hosts: lacking,
-    what: t`No container runtime is running on ${formatList(lacking)}.`,
+    hosts: hostsWithoutRuntime,
+    what: t`No container runtime is running on ${formatList(hostsWithoutRuntime)}.`,
     why: t`The kubelet starts etcd in a container. None of ${formatList(RUNTIME_SOCKETS)} exists.`,
     remedy: [
       t`Install and start one on the host, for example:`,
@@ -65,7 +69,7 @@ function checkContainerRuntime(hosts: readonly RuntimeHost[]): Blocker | false {
   };
 }
 
-/** The kubelet of a Kubernetes is not changed. */
+/** A kubelet that belongs to Kubernetes is never reconfigured, so it must already read our folder of manifests. */
 function checkManifestFolder(host: RuntimeHost): Blocker | false {
   const { name, facts } = host;
   const folder = isKubernetesNode(host) ? readStaticPodPath(facts.files[NODE_CONFIG]?.content ?? '') : MANIFESTS;

@@ -1,4 +1,7 @@
-## $1 manifest, $2 its waiting place, $3 data directory, $4 seconds. The host sees processes of containers. Exits: 71 no manifest, 72 etcd keeps ending, 73 start timed out, 74 stop timed out.
+## Shared by the scripts that start, stop and show a static pod member. They find etcd among the host's processes, which
+## include those of containers. Arguments: $1 the manifest, $2 where the manifest waits while the member is stopped, $3
+## the data directory, $4 the timeout in seconds. Exit codes: 70 a command failed, 71 no manifest, 72 etcd keeps
+## exiting, 73 the start timed out, 74 the stop timed out.
 set -u
 manifest=$1 waiting=$2 argument="--data-dir=$3" limit=$4
 folder=${manifest%/*}
@@ -14,6 +17,7 @@ is_api_down() {
   ! kubectl --kubeconfig "$kubeconfig" --request-timeout 3s get --raw /readyz </dev/null >/dev/null 2>&1
 }
 # A waiting manifest is newer than the active one.
+## Stops the member: takes its manifest out of the kubelet's folder, and waits until etcd has exited.
 out() {
   [ -e "$manifest" ] || return 0
   # The member of another tool has no waiting place yet.

@@ -7,8 +7,11 @@ import { KUBELET_DROP_IN } from './kubelet.ts';
 
 /** kubeadm's folder for static pods. The kubelet starts every file in it that is no dot file. */
 export const MANIFESTS = '/etc/kubernetes/manifests';
-/** Files for the kubelet that it must not start, and systemd must not read as a drop-in. */
-const BESIDE = '/etc/kubernetes/etcd-wizard';
+/**
+ * Holds a stopped member's manifest and our kubelet configuration, where neither the kubelet nor systemd picks them up
+ * by itself.
+ */
+const WIZARD_FOLDER = '/etc/kubernetes/etcd-wizard';
 
 export function buildStaticPodLayout(profile: Profile): Layout {
   const { folders, ...certificates } = buildKubeadmCertificateLayout(profile);
@@ -17,9 +20,9 @@ export function buildStaticPodLayout(profile: Profile): Layout {
     serviceName: 'kubelet',
     confFile: posix.join(MANIFESTS, 'etcd.yaml'),
     conf: { mode: 0o600, ...ROOT },
-    waitingFile: posix.join(BESIDE, 'etcd.yaml'),
+    waitingFile: posix.join(WIZARD_FOLDER, 'etcd.yaml'),
     kubelet: {
-      configFile: posix.join(BESIDE, 'kubelet.yaml'),
+      configFile: posix.join(WIZARD_FOLDER, 'kubelet.yaml'),
       dropIn: KUBELET_DROP_IN,
       file: { mode: 0o644, ...ROOT },
     },
@@ -28,7 +31,7 @@ export function buildStaticPodLayout(profile: Profile): Layout {
     ...certificates,
     folders: [
       { path: MANIFESTS, mode: 0o755, ...ROOT, shared: true },
-      { path: BESIDE, mode: 0o700, ...ROOT },
+      { path: WIZARD_FOLDER, mode: 0o700, ...ROOT },
       ...folders,
       // The container runs as root and can still read it.
       ...listDataFolderSpecs(profile, {}),

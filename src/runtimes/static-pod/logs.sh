@@ -1,5 +1,6 @@
-## Logs of the last two containers, since the newest may just have started, without the runtime's time stamps. If the manifest has led to
-## none, the kubelet's errors about etcd's pod, and those that ended the kubelet itself. $1 number of lines, $2 manifest.
+## Prints the logs of etcd's last two containers, since the newest may just have started. If the manifest has not led to
+## a container, it prints the kubelet's errors about etcd's pod, and those that ended the kubelet itself. $1: the number
+## of lines. $2: the manifest.
 . ./kubelet-flag.sh
 count=$1 manifest=$2
 

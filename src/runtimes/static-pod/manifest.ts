@@ -112,16 +112,16 @@ export function renderStaticPod({
 function buildProbes(version: string, metricsUrl: string) {
   const url = new URL(metricsUrl);
   const port = getPort(url);
-  const named = compareVersions(version, '3.6.0') >= 0;
-  const modern = compareVersions(version, '3.5.11') >= 0;
+  const usesNamedPort = compareVersions(version, '3.6.0') >= 0;
+  const hasLivez = compareVersions(version, '3.5.11') >= 0;
   const httpGet = (path: string) => ({
     host: url.hostname.replace(/^\[|\]$/g, ''),
     path,
-    port: named ? 'probe-port' : port,
+    port: usesNamedPort ? 'probe-port' : port,
     scheme: url.protocol === 'https:' ? 'HTTPS' : 'HTTP',
   });
   // The startup probe allows four minutes, as long as kubeadm waits for the control plane.
-  const slow = (path: string, failureThreshold: number) => ({
+  const buildSlowProbe = (path: string, failureThreshold: number) => ({
     failureThreshold,
     httpGet: httpGet(path),
     initialDelaySeconds: 10,
@@ -130,13 +130,13 @@ function buildProbes(version: string, metricsUrl: string) {
   });
   return {
     probes: {
-      liveness: slow(modern ? '/livez' : '/health?exclude=NOSPACE&serializable=true', 8),
-      startup: slow(modern ? '/readyz' : '/health?serializable=false', 24),
-      ...(modern && {
+      liveness: buildSlowProbe(hasLivez ? '/livez' : '/health?exclude=NOSPACE&serializable=true', 8),
+      startup: buildSlowProbe(hasLivez ? '/readyz' : '/health?serializable=false', 24),
+      ...(hasLivez && {
         readiness: { failureThreshold: 3, httpGet: httpGet('/readyz'), periodSeconds: 1, timeoutSeconds: 15 },
       }),
     },
-    ...(named && { ports: [{ containerPort: port, name: 'probe-port', protocol: 'TCP' }] }),
+    ...(usesNamedPort && { ports: [{ containerPort: port, name: 'probe-port', protocol: 'TCP' }] }),
   };
 }
 

@@ -1,5 +1,6 @@
-## The kubelet ignores dot files, so it never sees an incomplete manifest. An etcd with wrong settings ends within a second. Whether a
-## running one joins its cluster is verified by dialling it.
+## Starts a static pod member: moves its manifest into the kubelet's folder, and waits until the same etcd process is
+## seen twice in a row. With wrong settings, etcd exits within a second. The caller verifies that it joins its cluster.
+## $5 is `start` or `restart`; common.sh describes the other arguments and the exit codes.
 . ./common.sh
 . ./offline-kubelet.sh
 
@@ -10,6 +11,7 @@ if ! systemctl -q is-active kubelet.service; then
   systemctl reset-failed kubelet.service 2>/dev/null
   systemctl start kubelet.service || exit 70
 fi
+## The manifest arrives as a dot file first, which the kubelet ignores, so it never sees an incomplete one.
 install_manifest() {
   [ -e "$waiting" ] || return 0
   # Logs of containers that start from now on are newer.
@@ -38,6 +40,8 @@ finish() {
   bring_online
   exit "$1"
 }
+## seen: the last process ID. changes: different IDs so far. first: the number of the kubelet's first attempt. ended:
+## polls without a process during a later attempt.
 seen= changes=0 first= ended=0 next_check=$(($(elapsed) + 3))
 while :; do
   pid=$(member) number=$(attempt)

@@ -1,3 +1,5 @@
+/** Where a member's files are under systemd, with their owners and modes. */
+
 import { usesKubeadmLayout } from '../../profile/kubeadm.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { getBackupRoot, type Layout } from '../layout.ts';

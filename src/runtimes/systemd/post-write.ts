@@ -11,8 +11,8 @@ const getEnableCommand = (unit: string) =>
   `export SYSTEMCTL_SKIP_SYSV=1; [ ! -h /run/systemd/system/${unit} ] || systemctl --no-reload unmask --runtime ${unit} 2>/dev/null; systemctl --no-reload enable ${unit} 2>&1`;
 
 /**
- * systemd reads the file of a unit that it has not loaded by itself. A reload runs all its generators, which takes longer than writing all
- * files.
+ * Reloads systemd only if it has not loaded this unit file as it is now. A reload runs all generators, which takes
+ * longer than writing all files.
  */
 const getReloadCommand = (unit: string, unitFile: string) =>
   `[ "$(systemctl show -p FragmentPath -p NeedDaemonReload -- ${unit} | grep -cxF -e NeedDaemonReload=no -e FragmentPath=${quote(unitFile)})" = 2 ] || systemctl daemon-reload`;

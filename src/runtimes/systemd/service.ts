@@ -5,7 +5,10 @@ import { t } from '../../base/language.ts';
 import type { ServiceManager } from '../types.ts';
 import startTemplate from './start.sh';
 
-/** While a package is installed: lets systemd refuse to start and stop the member. A killed installation leaves it. */
+/**
+ * A drop-in that makes systemd refuse to start or stop the member while a package is installed. A killed installation
+ * leaves it behind.
+ */
 export const REFUSAL = '/run/systemd/system/etcd.service.d/etcd-wizard-installs.conf';
 
 /** `start` blocks until the unit is active. With Type=notify etcd reports that once it has joined its cluster. */

@@ -1,3 +1,5 @@
+## Starts the member's unit. $1: `start` or `restart`. $2: the unit. It first removes the drop-in that an interrupted
+## package installation may have left, reloads changed units, and resets a failed state.
 rm -f @REFUSAL@
 state=$(systemctl show -p ActiveState -p NeedDaemonReload -- "$2")
 case $state in *NeedDaemonReload=no*) ;; *) systemctl daemon-reload ;; esac

@@ -3,7 +3,10 @@ import { quoteUnitWord } from '../../base/quote.ts';
 import type { HostTimer, HostTimerFiles } from '../../etcd/host-timers.ts';
 import type { Limits, Starter } from '../init-types.ts';
 
-/** systemd 247 knows all of it. A folder may be missing while its disk is: the script reports that. */
+/**
+ * Renders the service's sandbox, with settings that systemd 247 supports. The "-" lets a folder be missing while its
+ * disk is; the script reports that.
+ */
 const renderLimits = (folder: string, { writes, capabilities, more = [] }: Limits): string =>
   [
     'NoNewPrivileges=yes',
@@ -26,7 +29,7 @@ const renderLimits = (folder: string, { writes, capabilities, more = [] }: Limit
     ...more,
   ].join('\n');
 
-const WATCHING = `OnCalendar=*:0/2
+const EVERY_TWO_MINUTES = `OnCalendar=*:0/2
 # All hosts look at the same moment, and so agree on which of them writes.
 AccuracySec=1s`;
 
@@ -49,7 +52,7 @@ ${renderLimits(folder, starter.limits)}
 Description=${starter.timerDescription}
 
 [Timer]
-${delayReason === undefined ? WATCHING : `OnCalendar=hourly\n# ${delayReason}\nRandomizedDelaySec=30min\nPersistent=true`}
+${delayReason === undefined ? EVERY_TWO_MINUTES : `OnCalendar=hourly\n# ${delayReason}\nRandomizedDelaySec=30min\nPersistent=true`}
 
 [Install]
 WantedBy=timers.target
