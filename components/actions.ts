@@ -1,4 +1,4 @@
-/** What can be done on the home screen and with a saved cluster. */
+/** The menu entries of the home screen, and the types and order of the entries in a saved cluster's menu. */
 import { t } from '../src/base/language.ts';
 import { KEYS } from './common-keys.ts';
 import type { AppOperation } from './operations.ts';
@@ -22,13 +22,14 @@ export const HOME_ACTIONS: readonly Action<HomeAction>[] = [
 
 /** An entry in the menu of a saved cluster. Features provide them. */
 export interface ClusterAction extends Action {
-  /** Starts at once. Without it, the entry opens the page that has its id. */
+  /** The operation that choosing the entry starts. Without one, the entry opens the page that has its id. */
   operation?: AppOperation;
-  /** The app's menu leaves it out, because a page has it. Its key still works everywhere. */
+  /** The app's menus omit the entry, because one of the pages offers it. Its key still works everywhere. */
   isOnPage?: true;
   /**
-   * Printed commands that become keys, by their words before the cluster's name, such as `snapshot restore`. Each gets
-   * the words after the name, and returns undefined if the app cannot do what they say.
+   * The commands that this entry can run inside the app. Where a message recommends one, the app shows a key instead.
+   * The record's keys are the words before the cluster's name, such as `snapshot restore`. Each function gets the
+   * words after the name, and returns undefined if the app cannot do what they say.
    */
   steps?: Readonly<Record<string, (args: readonly string[]) => AppStep | undefined>>;
 }
@@ -41,13 +42,16 @@ export interface AppStep {
   title: string;
   /** Default: the next free digit. */
   key?: string | undefined;
-  /** Starts at once, with its plan. */
+  /** The operation that the key starts. The user still confirms its plan. */
   operation?: AppOperation;
-  /** Opens if there is no operation. Default: what the menu entry does. */
+  /** The page that the key opens if there is no operation. Default: the key does what the menu entry does. */
   page?: string;
-  /** Selected first on that page. */
+  /** The member that is selected when that page opens. */
   member?: string;
-  /** When it becomes a key. Default: after a failure, because most commands in a result are for later or elsewhere. */
+  /**
+   * The run endings after which the command becomes a key. Default: only a failure, because most commands in a
+   * successful result are meant for later or for another computer.
+   */
   after?: readonly RunEnding[];
 }
 
@@ -70,21 +74,21 @@ export const MAIN_ACTIONS: readonly (readonly [id: string, hint: string])[] = [
 ];
 
 /** The first level of a cluster's menu, in this order. */
-const COMMON = ['diagnose', 'shell', 'handoffs', 'backups', 'members', 'certificates', 'settings', 'replay'];
-const ADVANCED: ClusterAction = {
+const FIRST_LEVEL_IDS = ['diagnose', 'shell', 'handoffs', 'backups', 'members', 'certificates', 'settings', 'replay'];
+const ADVANCED_ENTRY: ClusterAction = {
   id: 'advanced',
   title: t`Advanced`,
   detail: t`upgrade, alerts, profile, uninstall and more`,
 };
-/** Rarely needed, or destructive. */
-const LAST = ['profile', 'clone', 'delete', 'uninstall'];
+/** These entries end the advanced menu, because they are rarely needed or destructive. */
+const LAST_IDS = ['profile', 'clone', 'delete', 'uninstall'];
 
 export const listMenuActions = (actions: readonly ClusterAction[]): ClusterAction[] => [
-  ...COMMON.flatMap((id) => actions.filter((each) => each.id === id)),
-  ADVANCED,
+  ...FIRST_LEVEL_IDS.flatMap((id) => actions.filter((each) => each.id === id)),
+  ADVANCED_ENTRY,
 ];
 
 export const listAdvancedActions = (actions: readonly ClusterAction[]): ClusterAction[] =>
   actions
-    .filter(({ id, isOnPage }) => !isOnPage && !COMMON.includes(id))
-    .sort((one, other) => LAST.indexOf(one.id) - LAST.indexOf(other.id));
+    .filter(({ id, isOnPage }) => !isOnPage && !FIRST_LEVEL_IDS.includes(id))
+    .sort((one, other) => LAST_IDS.indexOf(one.id) - LAST_IDS.indexOf(other.id));

@@ -1,4 +1,7 @@
-/** Turns printed commands of this program into keys of the app. */
+/**
+ * Errors and summaries recommend commands such as `etcd-wizard doctor homelab`. Inside the app, this file replaces
+ * each command that the app can run itself with a key that runs it.
+ */
 import { createContext, useContext } from 'react';
 import { nameProgram } from '../src/base/program-name.ts';
 import { splitShellWords } from '../src/base/shell-words.ts';
@@ -27,7 +30,7 @@ export interface ClusterStep extends AppStep {
   cluster: string;
 }
 
-/** Absent outside the app, where commands stay commands. */
+/** The cluster menu's entries, and a function that runs a step. Undefined outside the app, which shows no keys. */
 export const ClusterMenu = createContext<
   { actions: readonly ClusterAction[]; open(step: ClusterStep): void } | undefined
 >(undefined);
@@ -51,7 +54,7 @@ function findStep(actions: readonly ClusterAction[], text: string): ClusterStep 
   for (const [command, id] of Object.entries(MENU_ENTRIES)) {
     const match = matchCommand(text, command);
     const action = actions.find((each) => each.id === id);
-    // The doctor's screen offers its fix.
+    // `doctor --fix` opens the same screen as `doctor`, because that screen offers the fix.
     const args = match?.args.filter((each) => command !== 'doctor' || each !== '--fix');
     if (action && match && args?.length === 0)
       return { title: action.title, key: action.key, action: id, cluster: match.cluster };
@@ -66,19 +69,21 @@ export function useCommandKeys(
 ): { keys: Map<string, Binding>; bindings: Binding[] } {
   const menu = useContext(ClusterMenu);
   const keys = new Map<string, Binding>();
-  const byStep = new Map<string, Binding>();
+  const bindingsByStep = new Map<string, Binding>();
   for (const text of lines) {
     const step = menu && findStep(menu.actions, nameProgram(text.trim()));
-    if (menu === undefined || step === undefined || !(step.after ?? ['failure']).includes(ending)) continue;
+    if (menu === undefined || step === undefined) continue;
+    const offeredAfter = step.after ?? ['failure'];
+    if (!offeredAfter.includes(ending)) continue;
     const id = JSON.stringify(step);
-    const taken = [...byStep.values()].flatMap((binding) => binding.keys);
-    const key = [step.key, ...'123456789'].find((each) => each !== undefined && !taken.includes(each));
-    if (key !== undefined && !byStep.has(id))
-      byStep.set(id, { keys: [key], help: step.title, run: () => menu.open(step) });
-    const binding = byStep.get(id);
+    const usedKeys = [...bindingsByStep.values()].flatMap((binding) => binding.keys);
+    const key = [step.key, ...'123456789'].find((each) => each !== undefined && !usedKeys.includes(each));
+    if (key !== undefined && !bindingsByStep.has(id))
+      bindingsByStep.set(id, { keys: [key], help: step.title, run: () => menu.open(step) });
+    const binding = bindingsByStep.get(id);
     if (binding !== undefined) keys.set(text, binding);
   }
-  return { keys, bindings: [...byStep.values()] };
+  return { keys, bindings: [...bindingsByStep.values()] };
 }
 
 export const renderKey = ({ keys, hint, help }: Omit<Binding, 'run'>): Line =>

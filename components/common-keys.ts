@@ -1,18 +1,18 @@
-/** The actions that many screens have. No screen may use one of these keys for anything else. */
+/** Keys for actions that many screens share. No screen may use one of these keys for anything else. */
 export const KEYS = {
   back: 'escape',
   checkAgain: 'r',
-  /** Settings, a host, an address or the profile. */
+  /** Edits settings, a host, an address or the profile. */
   edit: 'c',
-  /** A text field. */
+  /** Clears a text field. */
   clear: 'ctrl-u',
-  /** Of a member, or of the commands that have run. */
+  /** Shows the log of a member, or of the commands that have run. */
   log: 'l',
-  /** Those that the doctor suggests. */
+  /** Lists the commands that the doctor suggests. */
   listCommands: '$',
-  /** A command on the screen. */
+  /** Copies a command on the screen to the clipboard. */
   copy: 'C',
-  /** An unfinished operation. */
+  /** Finishes an unfinished operation. */
   resume: 'F',
   help: '?',
 } as const;
@@ -21,7 +21,7 @@ export const KEYS = {
 export const APPLY_KEY = 'a';
 /** Opens the page that also continues a CA rotation. */
 export const CERTIFICATES_KEY = 't';
-/** Like `--verbose`. */
+/** Shows the doctor's evidence, like `--verbose`. */
 export const EVIDENCE_KEY = 'v';
-/** The small letter moves up, as in vi. */
+/** Saves a recovery kit. It is a capital, because `k` moves up, as in vi. */
 export const KIT_KEY = 'K';

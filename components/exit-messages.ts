@@ -9,7 +9,7 @@ import type { ExitReport, RunResult } from './services.ts';
 interface Result {
   cluster: string;
   hasSucceeded: boolean;
-  /** Of a run that failed. */
+  /** Set only if the run failed. */
   exitCode: number | undefined;
   lines: readonly string[];
 }
@@ -26,19 +26,20 @@ export class ExitMessages {
     if (outcome === 'declined') return;
     const hasSucceeded = isSuccess(outcome);
     const command = getCommand(operation);
-    const isFollowed = (line: string) =>
+    // An earlier summary may recommend the command that has now succeeded. That line is dropped.
+    const recommendsThisRun = (line: string) =>
       hasSucceeded && command !== undefined && line.startsWith(nameProgram(`  etcd-wizard ${command} ${cluster} `));
     const isObsolete = (earlier: Result) =>
       earlier.cluster === cluster && (outcome === 'removed' || !earlier.hasSucceeded);
     this.#errors = [];
     this.#results = this.#results
       .filter((earlier) => !isObsolete(earlier))
-      .map((earlier) => ({ ...earlier, lines: earlier.lines.filter((line) => !isFollowed(line)) }));
+      .map((earlier) => ({ ...earlier, lines: earlier.lines.filter((line) => !recommendsThisRun(line)) }));
     const exitCode = outcome === 'failed' ? (error?.exitCode ?? EXIT.failed) : undefined;
     this.#results.push({ cluster, hasSucceeded, exitCode, lines: summary });
   }
 
-  /** That of a failed run which no later run has made obsolete. */
+  /** The exit code of the last failed run that no later run has made obsolete, else 0. */
   getExitCode(): number {
     return this.#results.findLast(({ exitCode }) => exitCode !== undefined)?.exitCode ?? EXIT.ok;
   }

@@ -6,43 +6,37 @@ import { KEYS } from './common-keys.ts';
 import { type Binding, useBindings } from './keys.tsx';
 import { type Rows, renderError } from './lines.ts';
 
-/** What the screen can do about a failure. */
+/** The keys that a screen provides itself: `retry` repeats the run, and `archive` installs etcd from an archive. */
 type FailureKeys = Partial<Record<Shortcut, Binding | false>>;
 
 /**
- * @param own the screen registers these keys itself
- * @param hasLog the screen shows the raw output on `l`
- * @returns the error without its raw output, and the keys of menu entries that it names
+ * @param screenKeys the screen registers these keys itself, so they are shown but not returned
+ * @param hasLog the screen shows the raw output on `l`, so the rows name that key instead of the output
+ * @returns the rendered error, and the keys of the menu entries that its next steps name
  */
 export function useFailure(
   error: WizardError | undefined,
   cells: number,
-  own: FailureKeys = {},
+  screenKeys: FailureKeys = {},
   hasLog = true,
 ): { rows: Rows; bindings: Binding[] } {
   const { retry, archive } = error?.shortcuts ?? {};
-  const isOwn = (step: string) => step === archive || (step === retry && Boolean(own.retry));
-  const { keys, bindings } = useCommandKeys((error?.next ?? []).filter((step) => !isOwn(step)));
+  const isHandledByScreen = (step: string) => step === archive || (step === retry && Boolean(screenKeys.retry));
+  const { keys, bindings } = useCommandKeys((error?.next ?? []).filter((step) => !isHandledByScreen(step)));
   if (error === undefined) return { rows: [], bindings: [] };
   const findKey = (step: string): Binding | false | undefined => {
-    if (step === retry && own.retry) return own.retry;
-    return step === archive ? own.archive : keys.get(step);
+    if (step === retry && screenKeys.retry) return screenKeys.retry;
+    return step === archive ? screenKeys.archive : keys.get(step);
   };
   const steps = error.next.map((step) => {
     const binding = findKey(step);
     return binding ? renderKey(binding) : step;
   });
-  const unlisted = archive !== undefined && !error.next.includes(archive) && own.archive;
-  const output = error.evidence.length > 0 && renderKey({ keys: [KEYS.log], help: t`show the raw output` });
-  return {
-    rows: renderError(
-      error,
-      cells,
-      [...(unlisted ? [renderKey(unlisted)] : []), ...steps],
-      hasLog ? output : undefined,
-    ),
-    bindings,
-  };
+  // The key for an archive is offered even if the error's next steps do not mention it.
+  const extraArchiveKey = archive !== undefined && !error.next.includes(archive) && screenKeys.archive;
+  const allSteps = extraArchiveKey ? [renderKey(extraArchiveKey), ...steps] : steps;
+  const logKey = error.evidence.length > 0 && renderKey({ keys: [KEYS.log], help: t`show the raw output` });
+  return { rows: renderError(error, cells, allSteps, hasLog ? logKey : undefined), bindings };
 }
 
 /** For a page that shows an error among its own content. */

@@ -5,7 +5,7 @@ import { quote } from '../src/base/quote.ts';
 import { displayWidth, wrap } from '../src/terminal/width.ts';
 import { foldForPowerShell } from './fold-powershell.ts';
 
-/** As written, with its quotes. */
+/** One word of a shell command, including its quotes and backslashes. */
 const SHELL_WORD = /(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s'"\\])+/g;
 
 /** @returns rows of at most `cells`, with their indent. A word that is too long continues in the first column. */
@@ -19,24 +19,25 @@ export function foldCommand(command: string, cells: number, indent = 0): string[
 }
 
 /**
- * Splits a command for a host into lines that work as pasted, however they are indented. A line break inside the quotes would
- * end the remote command, so each line is an argument of its own, which ssh joins with spaces.
+ * Splits a command for a host into lines that work as pasted, however they are indented. A line break inside the quotes
+ * would end the remote command, so each line is an argument of its own, which ssh joins with spaces.
  * @returns undefined if it fits, or is another kind of command
  */
 function foldSshCommand(command: string, cells: number): string[] | undefined {
-  // For this computer there is no ssh. A sentence about sudo ends with a period.
+  // A command for this computer starts with sudo or doas instead of ssh. A final period or colon marks a sentence.
   const isLocal = /^(?:sudo|doas) .*[^.:]$/.test(command);
   if (displayWidth(command) <= cells || !(isLocal || command.startsWith('ssh -t '))) return undefined;
   const words: string[] = command.match(SHELL_WORD) ?? [];
   if (words.join(' ') !== command) return undefined;
   const script = !isLocal && words.at(-1)?.startsWith("'") ? words.pop() : undefined;
   const remote = script?.slice(1, -1).replaceAll("'\\''", "'").split(' ') ?? [];
-  const lines = [...fill(words, cells - 2), ...fill(remote, cells - 2, quote)];
+  const lines = [...fillLines(words, cells - 2), ...fillLines(remote, cells - 2, quote)];
   if (lines.some((each) => displayWidth(each) > cells - 2)) return undefined;
   return lines.map((each, index) => (index < lines.length - 1 ? `${each} \\` : each));
 }
 
-function fill(words: readonly string[], cells: number, format = (text: string) => text): string[] {
+/** Puts as many words on each line as fit into `cells` once `format` is applied to the line. */
+function fillLines(words: readonly string[], cells: number, format = (text: string) => text): string[] {
   const lines: string[] = [];
   for (const word of words) {
     const joined = `${lines.at(-1)} ${word}`;
@@ -86,30 +87,33 @@ function splitWords(command: string): string[] {
   return scanner.isQuoted ? [command] : words.filter(Boolean);
 }
 
-/** Breaks anywhere: a shell removes a backslash with its line break, except between single quotes. */
+/**
+ * Breaks a row that is still too long, even inside a word: a shell removes a backslash together with its line break.
+ * That does not hold between single quotes, so those are closed before the break and reopened after it.
+ */
 function foldLongRow(row: string, cells: number, scanner: QuoteScanner): string[] {
   const rows = [''];
-  let left = displayWidth(row);
-  let used = 0;
+  let remainingCells = displayWidth(row);
+  let usedCells = 0;
   for (const character of row) {
     const current = rows.at(-1) ?? '';
-    const needed = displayWidth(character);
-    const isFull = used + left > cells && used + needed > cells - MARK_CELLS;
+    const characterCells = displayWidth(character);
+    const isFull = usedCells + remainingCells > cells && usedCells + characterCells > cells - MARK_CELLS;
     if (isFull && scanner.canBreak && current.trim().length > 1) {
-      const mark = scanner.isSingleQuoted ? "'" : '';
-      rows.splice(-1, 1, `${current}${mark}\\`, mark);
-      used = mark.length;
+      const quoteMark = scanner.isSingleQuoted ? "'" : '';
+      rows.splice(-1, 1, `${current}${quoteMark}\\`, quoteMark);
+      usedCells = quoteMark.length;
     }
     rows[rows.length - 1] += character;
-    used += needed;
-    left -= needed;
+    usedCells += characterCells;
+    remainingCells -= characterCells;
     scanner.read(character);
   }
   scanner.read('\n');
   return rows;
 }
 
-/** A quote and a backslash, and one character that a backslash before it keeps in this row. */
+/** Room at the end of a row: for a closing quote, the backslash, and an escaped character that cannot be moved. */
 const MARK_CELLS = 3;
 
 /** Follows a shell's quoting through a command. */

@@ -2,11 +2,12 @@
 
 import { displayWidth, take } from '../src/terminal/width.ts';
 
+/** One word of a command, including its quotes. */
 const WORD = /(?:'[^']*'|"[^"]*"|[^\s'"])+/g;
 /** A word in which PowerShell expands nothing. */
 const LITERAL = /^(?:'(?<quoted>(?:[^'‘’‚‛]|'')*)'|(?<bare>[\w%+=:./\\-]+))$/;
 const CONTINUATION = ' `';
-const HANG = '  ';
+const CONTINUATION_INDENT = '  ';
 /** The parenthesis and quotes around a piece of a long word, and what follows it. */
 const PIECE_MARK_CELLS = 6;
 
@@ -23,7 +24,7 @@ export function foldForPowerShell(command: string, cells: number): string[] | un
       row += ` ${word}`;
       continue;
     }
-    const pieces = splitLongWord(word, room - HANG.length).map((piece) => HANG + piece);
+    const pieces = splitLongWord(word, room - CONTINUATION_INDENT.length).map((piece) => CONTINUATION_INDENT + piece);
     rows.push(row + CONTINUATION, ...pieces.slice(0, -1));
     row = pieces.at(-1) ?? '';
   }

@@ -90,20 +90,20 @@ export function Frame(props: FrameProps): ReactNode {
   const active = keys.help ?? keys.bindings();
   const spell: typeof spellKey = terminal.hasUnicode ? (binding) => binding : spellKey;
   const bindings = active.map(spell);
-  const { head, tail, message: given, isFinal }: Partial<FrameProps> = keys.help ? {} : props;
-  const copying = useCopyKey();
-  const message = keys.help ? undefined : (copying.message ?? given);
+  const { head, tail, message: screenMessage, isFinal }: Partial<FrameProps> = keys.help ? {} : props;
+  const copyKey = useCopyKey();
+  const message = keys.help ? undefined : (copyKey.message ?? screenMessage);
 
-  const budget = terminal.isFullScreen ? rows : Math.max(1, rows - 1);
+  const maxRows = terminal.isFullScreen ? rows : Math.max(1, rows - 1);
   const footer = keys.help
     ? renderFooter([{ keys: [KEYS.back], hint: t`back`, run() {} }], columns, 1)
     : renderFooter(isFinal ? [] : bindings, columns, getFooterRows(rows));
   const title = flatten(props.title).flatMap((each) => wrapTitle(each, columns - 1));
   const above = flatten([title, getGapRows(rows) > 0 && BLANK, head]);
   // Leave room for some of the body.
-  const room = Math.max(0, budget - above.length - footer.length - 3);
+  const tailRows = Math.max(0, maxRows - above.length - footer.length - 3);
   const result = message !== undefined && [BLANK, paragraph(message, columns - 2, { indent: 1 })];
-  const below = flatten([tail, result]).slice(0, room);
+  const below = flatten([tail, result]).slice(0, tailRows);
   useBindings(
     [
       {
@@ -119,26 +119,26 @@ export function Frame(props: FrameProps): ReactNode {
     ],
     { level: LEVEL.help },
   );
-  const height = Math.max(1, budget - above.length - below.length - 1 - footer.length);
+  const height = Math.max(1, maxRows - above.length - below.length - 1 - footer.length);
   const content = flatten(typeof props.body === 'function' ? props.body(height) : props.body);
-  // Each has its own position, so that closing the help returns to the same lines.
+  // The screen and the help each keep a scroll position, so that closing the help returns to the same lines.
   const screen = useScroll(content, height, props);
   const help = useScroll(keys.help ? renderHelp(active, columns, spell, props.about) : [], height);
-  // Registered behind the screen's own keys. They also work while a prompt is open below the text.
-  useBindings([screen.bindings, copying.bind([above, content, tail], screen.lines)], { level: LEVEL.app });
+  // The screen's own keys take precedence over scrolling and copying. Both also work while a prompt is open.
+  useBindings([screen.bindings, copyKey.bind([above, content, tail], screen.lines)], { level: LEVEL.app });
   keys.helpScrolling = help.bindings;
   const visible = (keys.help ? help : screen).lines;
 
-  const used = above.length + visible.length + below.length + 1 + footer.length;
-  const spare = terminal.isFullScreen ? Math.max(0, budget - used) : 0;
-  const gap = isFinal ? [] : Array.from({ length: 1 + spare }, () => BLANK);
+  const usedRows = above.length + visible.length + below.length + 1 + footer.length;
+  const spareRows = terminal.isFullScreen ? Math.max(0, maxRows - usedRows) : 0;
+  const gap = isFinal ? [] : Array.from({ length: 1 + spareRows }, () => BLANK);
   const lines =
     columns < MIN_COLUMNS || rows < MIN_ROWS
       ? [line(t`window too small`), line(t`needs ${MIN_COLUMNS}x${MIN_ROWS}`)]
       : [...above, ...visible, ...below, ...gap, ...footer];
   const row = lines.findIndex((each) => each.cursor !== undefined);
-  useCursor(row === -1 || row >= budget ? undefined : { row, column: lines[row]?.cursor ?? 0 });
-  return <Lines lines={useTurningSpinners(lines.slice(0, budget))} />;
+  useCursor(row === -1 || row >= maxRows ? undefined : { row, column: lines[row]?.cursor ?? 0 });
+  return <Lines lines={useTurningSpinners(lines.slice(0, maxRows))} />;
 }
 
 /**
@@ -152,29 +152,31 @@ function useScroll(
 ) {
   const focus = findFocus(body);
   const offset = useRef(0);
-  /** The selected line when the user scrolled. */
-  const manual = useRef<{ line: number | undefined } | undefined>(startsAtTop ? { line: focus?.first } : undefined);
+  /** Set while the user has scrolled by hand. `line` is the line that was selected at that time. */
+  const manualScroll = useRef<{ line: number | undefined } | undefined>(
+    startsAtTop ? { line: focus?.first } : undefined,
+  );
   const [, redraw] = useState(0);
-  if (focus !== undefined && manual.current?.line !== focus.first) manual.current = undefined;
-  const isManual = manual.current !== undefined;
-  const most = Math.max(0, body.length - height);
+  if (focus !== undefined && manualScroll.current?.line !== focus.first) manualScroll.current = undefined;
+  const isManual = manualScroll.current !== undefined;
+  const maxOffset = Math.max(0, body.length - height);
   const visible = selectVisible(body, {
     height,
-    offset: !isManual && focus === undefined && followsEnd ? most : offset.current,
+    offset: !isManual && focus === undefined && followsEnd ? maxOffset : offset.current,
     focus: isManual ? undefined : focus,
   });
   offset.current = visible.offset;
   const move = (by: number) => {
-    offset.current = Math.max(0, Math.min(offset.current + by, most));
+    offset.current = Math.max(0, Math.min(offset.current + by, maxOffset));
     // Follow the log again once the user reaches its end.
-    manual.current = followsEnd && offset.current === most ? undefined : { line: focus?.first };
-    onFollow?.(manual.current === undefined);
+    manualScroll.current = followsEnd && offset.current === maxOffset ? undefined : { line: focus?.first };
+    onFollow?.(manualScroll.current === undefined);
     redraw((count) => count + 1);
   };
   const page = Math.max(1, height - 2);
   const bindings = flatten<Binding>(
-    most > 0 && [
-      // Otherwise the arrow keys move the selection.
+    maxOffset > 0 && [
+      // With a selected entry, the arrow keys move the selection instead.
       focus === undefined && [
         { keys: ['up'], label: '↑↓', hint: t`scroll`, help: t`one line up or down`, run: () => move(-1) },
         { keys: ['down'], run: () => move(1) },
@@ -188,7 +190,7 @@ function useScroll(
       { keys: ['page-up'], run: () => move(-page) },
       {
         keys: ['page-down', ' '],
-        hint: focus !== undefined && visible.offset < most ? t`more` : undefined,
+        hint: focus !== undefined && visible.offset < maxOffset ? t`more` : undefined,
         help: t`page down; PgUp goes back up`,
         run: () => move(page),
       },

@@ -50,6 +50,7 @@ export type Binding = BindingFields &
 /** Higher levels receive keys first. The footer uses the same order. */
 export const LEVEL = { help: -2, seldom: -1, app: 0, screen: 1, widget: 2, question: 3 } as const;
 
+/** The bindings that one component has registered. */
 interface Layer {
   level: number;
   /** Blocks the keys and hints of lower levels. */
@@ -66,7 +67,7 @@ export class KeyMap {
   #layers: Layer[] = [];
   readonly #listeners = new Set<() => void>();
   #version = 0;
-  /** The keys that the help lists: those of the screen that it covers. */
+  /** Set while the help is open. It holds the bindings of the screen that the help covers. */
   help: readonly Binding[] | undefined;
   /** The keys that scroll the help. Any other key closes it. */
   helpScrolling: readonly Binding[] = [];
@@ -128,33 +129,44 @@ export class KeyMap {
   dispatch(key: Key): void {
     const active = this.#active();
     if (this.help !== undefined) {
-      const name = key.name === 'text' ? (ALIASES[key.text] ?? key.text) : key.name;
-      const scroll = this.helpScrolling.find(({ keys }) => keys.includes(name));
-      if (scroll) scroll.run();
-      else {
-        this.help = undefined;
-        this.changed();
-      }
+      this.#scrollOrCloseHelp(key);
       return;
     }
-    const typing = this.isTyping;
+    const { isTyping } = this;
+    const isTextForField = isTyping && key.name === 'text';
     // Typed characters arrive one by one. Several at once are a paste without markers, which must not trigger
     // commands.
     const isPaste = key.name === 'paste' || (key.name === 'text' && [...key.text].length > 1);
-    const id = isPaste && !typing ? 'paste' : key.name === 'text' ? key.text : key.name;
+    const id = isPaste && !isTyping ? 'paste' : getKeyId(key);
     for (const layer of active) {
       if (layer.text?.(key)) return;
-      if (typing && key.name === 'text') continue;
+      if (isTextForField) continue;
       const binding = layer.bindings.find(({ keys }) => keys.includes(id));
       if (binding !== undefined) {
         binding.run(isPaste ? key.text : undefined);
         return;
       }
     }
-    const alias = typing || key.name !== 'text' ? undefined : ALIASES[key.text];
+    const alias = isTyping ? undefined : findAlias(key);
     if (alias !== undefined) this.dispatch({ name: alias });
   }
+
+  #scrollOrCloseHelp(key: Key): void {
+    const id = findAlias(key) ?? getKeyId(key);
+    const scroll = this.helpScrolling.find(({ keys }) => keys.includes(id));
+    if (scroll) {
+      scroll.run();
+      return;
+    }
+    this.help = undefined;
+    this.changed();
+  }
 }
+
+/** How a binding names the key: by the typed character, or by the name of a special key. */
+const getKeyId = (key: Key): string => (key.name === 'text' ? key.text : key.name);
+
+const findAlias = (key: Key): KeyName | undefined => (key.name === 'text' ? ALIASES[key.text] : undefined);
 
 const KeyMapContext = createContext(new KeyMap());
 
@@ -190,7 +202,7 @@ export function useBindings(
   const map = useContext(KeyMapContext);
   const bindings = flatten(nested);
   const layer = useRef<Layer>({ level, modal, bindings });
-  const typing = text !== undefined;
+  const hasTextField = text !== undefined;
   useLayoutEffect(() => {
     layer.current.bindings = bindings;
     layer.current.text = text;
@@ -201,11 +213,11 @@ export function useBindings(
     return map.add(layer.current);
   }, [map, active, level, modal]);
   // Rerender the footer only when its content changes.
-  const shown = bindings.map(({ keys, hint, label }) => `${keys.join(' ')}/${label}/${hint}`).join('\n');
-  // biome-ignore lint/correctness/useExhaustiveDependencies: `shown` and `typing` stand for the bindings
+  const footerSignature = bindings.map(({ keys, hint, label }) => `${keys.join(' ')}/${label}/${hint}`).join('\n');
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `footerSignature` and `hasTextField` stand for the bindings
   useLayoutEffect(() => {
     if (active) map.changed();
-  }, [map, active, shown, typing]);
+  }, [map, active, footerSignature, hasTextField]);
 }
 
 const KEY_NAMES: Record<string, string> = {

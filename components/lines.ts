@@ -1,6 +1,6 @@
 /**
  * Screens consist of lines, and lines of spans. So the height is known before rendering, tests can read the text, and
- * all text passes the same escaping.
+ * all text passes the same escaping. Widths are in `cells`, the columns of a terminal; a CJK character takes two.
  */
 
 import { cleanLine } from '../src/base/clean.ts';
@@ -85,18 +85,21 @@ export const spinner = '⠋';
 
 export const toText = (of: Line): string => of.spans.map((each) => each.text).join('');
 export const toTexts = (rows: Rows): string[] => flatten(rows).map(toText);
-export const width = (of: Line | Span | string): number =>
-  typeof of === 'string'
-    ? displayWidth(toShownText(of))
-    : 'spans' in of
-      ? of.spans.reduce((sum, each) => sum + displayWidth(each.text), 0)
-      : displayWidth(of.text);
+
+/** The width in terminal cells. */
+export function width(of: Line | Span | string): number {
+  if (typeof of === 'string') return displayWidth(toShownText(of));
+  if ('spans' in of) return of.spans.reduce((sum, each) => sum + displayWidth(each.text), 0);
+  return displayWidth(of.text);
+}
 
 /** Drops a partial last word and the punctuation before it, unless the word is long, like a path. */
-const dropCutWord = (text: string, whole: string): string =>
-  text === whole
-    ? text
-    : (/\s/.test(whole.charAt(text.length)) ? text : text.replace(/(?<=\S)\s+\S{0,12}$/, '')).replace(/[\s,:;(]+$/, '');
+function dropCutWord(text: string, whole: string): string {
+  if (text === whole) return text;
+  const isCutBetweenWords = /\s/.test(whole.charAt(text.length));
+  const completeWords = isCutBetweenWords ? text : text.replace(/(?<=\S)\s+\S{0,12}$/, '');
+  return completeWords.replace(/[\s,:;(]+$/, '');
+}
 
 /** Text that was cut ends in `mark`. */
 export function cut(of: Line, cells: number, mark = '…'): Line {
@@ -115,7 +118,7 @@ export function cut(of: Line, cells: number, mark = '…'): Line {
   return { ...of, spans, cursor: of.cursor !== undefined && of.cursor < cells ? of.cursor : undefined };
 }
 
-/** Pads or cuts. */
+/** Pads or cuts the text to exactly `cells`. `side` is where the padding goes. */
 export function fitWidth(of: Line | Span | string, cells: number, side: 'end' | 'start' = 'end'): Line {
   const whole = cut(line(of), cells);
   const gap = ' '.repeat(Math.max(0, cells - width(whole)));
@@ -218,25 +221,25 @@ export function highlightSelected(of: Line, cells: number): Line {
 
 /**
  * What happened, why, and what to do next. Commands and keys are indented below the sentences.
- * @param steps replace the error's own; a line is a key
- * @param output replaces the last lines of raw output
+ * @param steps shown instead of the error's next steps. A `Line` among them is a rendered key.
+ * @param output shown instead of the last lines of raw output
  */
 export function renderError(thrown: unknown, cells: number, steps?: readonly (string | Line)[], output?: Rows): Rows {
   const { headline, why, next, evidence } = asWizardError(thrown);
-  const shown = steps ?? next;
+  const nextSteps = steps ?? next;
   const isSentence = (step: string | Line) => typeof step === 'string' && !isCommand(step);
-  const indent = shown.some(isSentence) ? 5 : 3;
-  const raw = flatten(output ?? evidence.slice(-3).map((each) => line(dim(`| ${each}`))));
+  const indent = nextSteps.some(isSentence) ? 5 : 3;
+  const rawOutput = flatten(output ?? evidence.slice(-3).map((each) => line(dim(`| ${each}`))));
   return [
     notice('bad', headline, cells - 2),
     why?.split('\n').map((each) => paragraph(each, cells - 4, { indent: 3 })),
-    shown.length > 0 && [BLANK, line('   ', bold(t`Next:`))],
-    shown.map((step, index) => {
+    nextSteps.length > 0 && [BLANK, line('   ', bold(t`Next:`))],
+    nextSteps.map((step, index) => {
       if (typeof step === 'string') return renderStep(step, cells, isSentence(step) ? 3 : indent);
       // A key stands alone unless a sentence introduces it.
-      const before = shown[index - 1];
-      return line(' '.repeat(typeof before === 'string' && /[:：]$/.test(before) ? 5 : 3), step);
+      const previousStep = nextSteps[index - 1];
+      return line(' '.repeat(typeof previousStep === 'string' && /[:：]$/.test(previousStep) ? 5 : 3), step);
     }),
-    raw.length > 0 && [BLANK, raw.map((each) => cut(line('   ', each), cells - 1))],
+    rawOutput.length > 0 && [BLANK, rawOutput.map((each) => cut(line('   ', each), cells - 1))],
   ];
 }

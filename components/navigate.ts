@@ -26,7 +26,7 @@ export type Destination =
   | { to: 'import' }
   | { to: 'clone'; name: string }
   | { to: 'forget'; name: string }
-  /** Out of the app, which opens again afterwards. */
+  /** Closes the app to run a shell or an editor, and opens it again afterwards. */
   | { to: 'terminal'; aside: NonNullable<ExitReport['aside']> };
 
 export const UNCHANGED = t`Nothing was changed.`;
@@ -100,10 +100,10 @@ export function followAction(
   }
 }
 
+/** Chooses the screen after a run. A fix from the doctor leads back to the doctor. */
 export function followRun(name: string, options: RunOptions, result: RunResult): Destination {
   const { outcome } = result;
-  const { leaveAfter = false, operation, pane, fixes } = options;
-  const { renew } = operation?.kind === 'replay' ? operation : {};
+  const { leaveAfter = false, pane, fixes } = options;
   if (fixes !== undefined) {
     const target = pane === undefined ? { profile: name } : { embedded: pane.source.title };
     return {
@@ -115,14 +115,20 @@ export function followRun(name: string, options: RunOptions, result: RunResult):
       pane: pane && { ...pane, isFaultFixed: pane.isFaultFixed || outcome === 'healthy' },
     };
   }
-  // The pages of certificates and members show the result themselves.
-  const returnsToPage = renew !== undefined || ['rotate-ca', 'revoke', 'members'].includes(operation?.kind ?? '');
-  const hasLeftPage = leaveAfter || operation?.kind === 'settings' || operation?.kind === 'connect';
-  if (!returnsToPage && (outcome === 'healthy' || (outcome === 'nothing-to-do' && hasLeftPage)))
-    return { to: 'health', name };
-  if (outcome === 'saved' && operation?.kind === 'recovery-kit') return { to: 'health', name };
+  if (leadsToHealth(options, outcome)) return { to: 'health', name };
   if (outcome === 'removed') return { to: 'home' };
   if (outcome !== 'declined') return { to: 'back' };
-  const saved = t`${UNCHANGED} ${name} is saved; press Enter to set it up at any time.`;
-  return { to: 'back', message: leaveAfter ? saved : UNCHANGED };
+  const savedMessage = t`${UNCHANGED} ${name} is saved; press Enter to set it up at any time.`;
+  return { to: 'back', message: leaveAfter ? savedMessage : UNCHANGED };
+}
+
+/** Whether the cluster's health pane follows the run, instead of the page that started it. */
+function leadsToHealth({ leaveAfter = false, operation }: RunOptions, outcome: RunResult['outcome']): boolean {
+  const kind = operation?.kind;
+  // The pages of certificates and members show the result themselves.
+  const isRenewal = operation?.kind === 'replay' && operation.renew !== undefined;
+  if (isRenewal || kind === 'rotate-ca' || kind === 'revoke' || kind === 'members') return false;
+  if (outcome === 'nothing-to-do') return leaveAfter || kind === 'settings' || kind === 'connect';
+  if (outcome === 'saved') return kind === 'recovery-kit';
+  return outcome === 'healthy';
 }

@@ -1,4 +1,4 @@
-/** What the screen offers after the first run of a cluster. */
+/** The keys that the result screen offers after a cluster's first run, such as for scheduling backups. */
 import { t } from '../src/base/language.ts';
 import { KIT_KEY } from './common-keys.ts';
 import type { NextStep } from './screens/run-success.ts';
@@ -11,13 +11,13 @@ const STEPS: readonly (readonly [id: string, key: string, title: string])[] = [
   ['recovery-kit', KIT_KEY, t`save a recovery kit, in case this computer is lost`],
 ];
 
-/** In place of a timer that could not be set up. */
-const ALERTS = ['notify', 'A', t`get an alert before the certificates expire`] as const;
+/** Offered only if the renewal timer could not be set up, so that the certificates do not expire unnoticed. */
+const ALERTS_STEP = ['notify', 'A', t`get an alert before the certificates expire`] as const;
 
 export const buildNextSteps = (choose: (id: string, result: RunResult) => void): NextStep[] =>
-  [ALERTS, ...STEPS].map(([id, key, title]) => ({
+  [ALERTS_STEP, ...STEPS].map(([id, key, title]) => ({
     key,
     title,
-    needsTimerProblem: id === ALERTS[0],
+    needsTimerProblem: id === ALERTS_STEP[0],
     run: (result) => choose(id, result),
   }));

@@ -7,26 +7,31 @@ import type { ProfileFile } from '../src/profile/schema.ts';
 
 /** The options of each kind of operation. A feature adds its kinds with `declare module`. */
 export interface Operations {
-  /**
-   * renew: only certificates, those that are due or all. remediation: what to fix beyond the cluster's own files.
-   * downloadProblem: why the wizard could not download a newer etcd. preparesVault: sets up Vault first.
-   * fallbackRelease: what it proposed instead of an unpublished default.
-   * writesNames: also adds the members' names to their /etc/hosts.
-   */
   replay: {
+    /** Renews only certificates: those that are due, or all. */
     renew?: 'due' | 'all';
+    /** What to fix beyond the cluster's own files. */
     remediation?: Remediation | undefined;
+    /** Why the wizard could not download a newer etcd. */
     downloadProblem?: string;
+    /** The release that the wizard proposed, because its default is not published. */
     fallbackRelease?: string;
+    /** Sets up Vault first. */
     preparesVault?: boolean;
+    /** Also adds the members' names to their /etc/hosts. */
     writesNames?: true;
   };
   /** Rebuilds the cluster from the data that is left. */
   rescue: NoOptions;
-  /** The operation that waits for this client's certificate, else whichever the journal lists first. */
+  /** Resumes the operation that waits for this client's certificate. Without a client: the journal's first one. */
   resume: { client?: string };
-  /** Applied to the profile once the plan is accepted. fields: other edits of the profile wait. */
-  settings: { apply(file: ProfileFile): ProfileFile; fields?: readonly string[]; writesNames?: true };
+  settings: {
+    /** Changes the profile. The result is saved once the user accepts the plan. */
+    apply(file: ProfileFile): ProfileFile;
+    /** The fields that this run applies. Other edits of the profile stay pending. */
+    fields?: readonly string[];
+    writesNames?: true;
+  };
 }
 
 export type NoOptions = Record<never, never>;

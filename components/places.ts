@@ -10,6 +10,7 @@ import type { AppOperation } from './operations.ts';
 /** The screen that is open, and what an interruption has to stop or close. */
 export interface Place {
   screen: ReactNode;
+  /** Set while work is running that an interruption must stop before the app exits. */
   stop?: AbortController;
   /** What the run screen was opened with. */
   run?: { name: string; options: RunOptions };
@@ -47,6 +48,7 @@ export interface Pane {
 }
 
 export interface RunOptions {
+  /** Set for the run that follows the wizard, which has no cluster page to return to. */
   leaveAfter?: boolean;
   /** Default: a replay. */
   operation?: AppOperation | undefined;

@@ -35,11 +35,14 @@ export interface PasswordConsent {
 const compareNames = (one: string, other: string): number => one.localeCompare(other, 'en', { numeric: true });
 
 export class PromptQueue {
-  #open: Prompt[] = [];
-  #shown: Prompt | undefined;
-  /** Given with a password, for the other hosts of the same cluster. */
+  #openPrompts: Prompt[] = [];
+  #currentPrompt: Prompt | undefined;
+  /** What the user agreed to with the last password. It applies to the other hosts of the same cluster. */
   consent: PasswordConsent | undefined;
-  /** The user's last choice, which is the default for the next host. */
+  /**
+   * Whether to install the user's SSH key, for read-only logins and for logins that change hosts. The user's last
+   * choice becomes the default for the next host.
+   */
   readonly #usesKey = { reading: false, changing: true };
   #keyResults: KeyInstallation[] = [];
   readonly #listeners = new Set<() => void>();
@@ -102,7 +105,7 @@ export class PromptQueue {
     this.#keyResults = [];
   }
 
-  current = (): Prompt | undefined => this.#shown;
+  current = (): Prompt | undefined => this.#currentPrompt;
 
   subscribe = (listener: () => void): (() => void) => {
     this.#listeners.add(listener);
@@ -110,18 +113,18 @@ export class PromptQueue {
   };
 
   declineAll(): void {
-    for (const prompt of this.#open) decline(prompt);
+    for (const prompt of this.#openPrompts) decline(prompt);
   }
 
   #ask<T>(build: (answer: (value: T) => void) => Prompt, signal?: AbortSignal): Promise<T> {
     return new Promise((resolve) => {
       const prompt = build((value) => {
-        if (!this.#open.includes(prompt)) return;
-        this.#open = this.#open.filter((each) => each !== prompt);
+        if (!this.#openPrompts.includes(prompt)) return;
+        this.#openPrompts = this.#openPrompts.filter((each) => each !== prompt);
         resolve(value);
         this.#changed();
       });
-      this.#open = [...this.#open, prompt];
+      this.#openPrompts = [...this.#openPrompts, prompt];
       this.#changed();
       if (signal?.aborted) decline(prompt);
       else signal?.addEventListener('abort', () => decline(prompt), { once: true });
@@ -129,22 +132,22 @@ export class PromptQueue {
   }
 
   #changed(): void {
-    const [first] = this.#open;
-    if (first?.kind === 'host-key') this.#shown = mergeKeys(first, this.#open);
-    else if (first?.kind === 'changed-key') this.#shown = mergeKeys(first, this.#open);
-    else this.#shown = first;
+    const [first] = this.#openPrompts;
+    if (first?.kind === 'host-key') this.#currentPrompt = mergeKeys(first, this.#openPrompts);
+    else if (first?.kind === 'changed-key') this.#currentPrompt = mergeKeys(first, this.#openPrompts);
+    else this.#currentPrompt = first;
     for (const listener of [...this.#listeners]) listener();
   }
 }
 
 /** One prompt for the keys of all hosts that wait for the same kind of answer. */
 function mergeKeys<T extends Extract<Prompt, { keys: unknown }>>(first: T, open: readonly Prompt[]): T {
-  const alike = open.filter((each): each is T => each.kind === first.kind);
+  const sameKind = open.filter((each): each is T => each.kind === first.kind);
   return {
     ...first,
-    keys: alike.flatMap((each) => each.keys).sort((one, other) => compareNames(one.host, other.host)),
+    keys: sameKind.flatMap((each) => each.keys).sort((one, other) => compareNames(one.host, other.host)),
     answer(accepted: boolean) {
-      for (const each of alike) each.answer(accepted);
+      for (const each of sameKind) each.answer(accepted);
     },
   };
 }

@@ -22,7 +22,7 @@ export interface AppOptions {
   start?: StartAt;
   /** Polling interval of the health pane in milliseconds. */
   interval?: number;
-  /** Those from before a shell or an editor had the terminal. */
+  /** Exit messages collected before the app closed for a shell or an editor. */
   messages?: ExitMessages | undefined;
 }
 
@@ -32,13 +32,13 @@ export class Router {
   readonly doctorMemory = new DoctorMemory();
   readonly memory: HomeMemory;
   readonly messages: ExitMessages;
-  /** Not React state, because a service may answer before the next render. */
+  /** The open screen. It is not React state, because a service may answer before the next render. */
   place: Place | undefined;
   /** The cluster page that opened the current screen; going back returns there. */
   page: OpenPage | undefined;
   /** The open wizard has saved a draft. */
   hasDraft = false;
-  /** The doctor runs the steps for a cluster without a profile. */
+  /** The doctor is repairing a cluster without a profile. An interruption then says how to finish. */
   isRepairing = false;
   runCount = 0;
 

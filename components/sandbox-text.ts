@@ -1,4 +1,4 @@
-/** What the screens and the plain menu say about the embedded cluster. */
+/** Texts about the sandbox cluster of `try`, shared by the app and the plain-text menu. */
 
 import { basename, dirname } from 'node:path';
 import { t } from '../src/base/language.ts';
@@ -9,7 +9,7 @@ export const describeAccess = ({ endpoints, files: { ca, cert, key } }: Sandbox)
   t`Files: ${[ca, cert, key].map((path) => basename(path)).join(', ')} in ${dirname(ca)}`,
 ];
 
-/** The first one has no id: it is chosen at random. */
+/** The first choice has no id, which stands for a random fault. */
 export const listFaultChoices = ({ faults }: Sandbox): { id?: string; title: string }[] => [
   { title: t`Surprise me` },
   ...faults,

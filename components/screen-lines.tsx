@@ -56,12 +56,12 @@ function ScreenReaderLines({ lines }: { lines: readonly Line[] }): ReactNode {
 }
 
 function StyledSpan({ span, unicode }: { span: Span; unicode: boolean }): ReactNode {
-  const { text, role, bold: heavy, isInverse } = span;
+  const { text, role, bold: isBold, isInverse } = span;
   return (
     <Text
       color={role === undefined || role === 'dim' ? undefined : COLORS[role]}
       dimColor={role === 'dim'}
-      bold={heavy}
+      bold={isBold}
       inverse={isInverse}
     >
       {unicode ? text : toAscii(text)}

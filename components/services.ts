@@ -227,7 +227,11 @@ export interface AppServices {
   setUpTimer(name: string): Promise<TimerSetup>;
   /** @returns what was removed @throws WizardError */
   removeTimer(name: string): Promise<string[]>;
-  /** Imports certificates from an external CA. @param files separated by commas @throws WizardError for unusable files */
+  /**
+   * Imports certificates from an external CA.
+   * @param files separated by commas
+   * @throws WizardError for unusable files
+   */
   importCertificates(name: string, files: string): Promise<void>;
   /** Shows a plan before hosts are changed. A failed run also resolves. */
   operate(name: string, operation: AppOperation, run: RunContext): Promise<RunResult>;
@@ -260,7 +264,11 @@ export interface AppServices {
   findClientFolders(name: string): Promise<ReadonlyMap<string, string>>;
   /** Writes `ca.pem`, `CLIENT.pem` and `CLIENT-key.pem` (0600). @throws WizardError */
   exportClient(name: string, client: string, folder: string, replace: boolean): Promise<SaveResult>;
-  /** Writes a calendar file. @param rows absent: the records of this machine @throws WizardError if some certificates are not known */
+  /**
+   * Writes a calendar file.
+   * @param rows absent: the records of this machine
+   * @throws WizardError if some certificates are not known
+   */
   saveReminder(name: string, file: string, replace: boolean, rows?: readonly ExpiryRow[]): Promise<SaveResult>;
   /** @param check tests the files on the members @throws WizardError */
   renderHandoff(name: string, kind: HandoffKind, format: string, check: boolean): Promise<Rendered>;

@@ -1,4 +1,4 @@
-/** Chooses the service that a run screen calls. */
+/** Builds the function that a run screen calls to start its operation, on a saved cluster or in the sandbox. */
 
 import { findFallbackRelease } from '../src/wizard/automatic-install.ts';
 import type { Answers } from '../src/wizard/types.ts';
@@ -8,7 +8,7 @@ import type { PromptQueue } from './prompt-queue.ts';
 import type { RunScreenProps } from './screens/run-screen.tsx';
 import type { AppServices, RunResult } from './services.ts';
 
-/** @param answers of a cluster that the wizard has just saved */
+/** Builds the default operation, a replay. @param answers the wizard's answers, if it has just saved the cluster */
 export function toReplay(answers: Answers = {}): AppOperation {
   const { downloadProblem, caSource, vaultReady } = answers;
   const fallbackRelease = findFallbackRelease(answers);

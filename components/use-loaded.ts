@@ -10,17 +10,17 @@ export interface Loaded<T> {
  * @returns neither value nor error while it is loading
  */
 export function useLoaded<T>(load: () => Promise<T>, key = ''): Loaded<T> {
-  const [known, setKnown] = useState<Loaded<T> & { key?: string }>({});
+  const [lastLoad, setLastLoad] = useState<Loaded<T> & { key?: string }>({});
   // biome-ignore lint/correctness/useExhaustiveDependencies: the key stands for the function
   useEffect(() => {
-    let left = false;
+    let isStale = false;
     load().then(
-      (value) => left || setKnown({ key, value }),
-      (error: unknown) => left || setKnown({ key, error }),
+      (value) => isStale || setLastLoad({ key, value }),
+      (error: unknown) => isStale || setLastLoad({ key, error }),
     );
     return () => {
-      left = true;
+      isStale = true;
     };
   }, [key]);
-  return known.key === key ? known : {};
+  return lastLoad.key === key ? lastLoad : {};
 }

@@ -15,13 +15,13 @@ export async function prepareClone(
 }
 
 /** Warns about settings that a clone cannot take over and about a draft it replaces; undefined if nothing is lost. */
-function describeCloneLoss(name: string, dropped: readonly string[], unfinished: boolean): string | undefined {
-  const words = [
+function describeCloneLoss(name: string, dropped: readonly string[], replacesDraft: boolean): string | undefined {
+  const warnings = [
     dropped.length > 0 &&
       t`The new cluster gets the same settings as ${name}, except those the wizard does not ask about: ${dropped.join(', ')}. You can add them to the new profile later.`,
-    unfinished && t`The clone will replace your unfinished answers for another new cluster.`,
+    replacesDraft && t`The clone will replace your unfinished answers for another new cluster.`,
   ].filter((each) => each !== false);
-  return words.length === 0 ? undefined : words.join(' ');
+  return warnings.length === 0 ? undefined : warnings.join(' ');
 }
 
 export const withDraft = (services: AppServices, draft: WizardDraft): AppServices => ({

@@ -62,7 +62,11 @@ export function openDoctor(app: Router, start: DoctorStart, from: { pane?: Pane;
         app.isRepairing = isChanging;
       }}
       onPage={(name, page, member) => app.open({ to: 'page', page: { name, page, member } })}
-      onBack={() => (pane ? app.open({ to: 'sandbox', pane }) : leaveAfter ? app.exit() : app.goBack())}
+      onBack={() => {
+        if (pane) app.open({ to: 'sandbox', pane });
+        else if (leaveAfter) app.exit();
+        else app.goBack();
+      }}
     />
   );
   app.show({ screen, pane });

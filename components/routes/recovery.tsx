@@ -1,4 +1,4 @@
-/** Leads from a replay that lost hosts have blocked to the ways of recovery. */
+/** When lost hosts block a replay, the app offers a choice of recoveries, such as a rescue, instead of the error. */
 import { findRecovery } from '../../src/plan/recovery.ts';
 import { RecoveryScreen } from '../features/members/recovery.tsx';
 import type { RunOptions } from '../places.ts';
@@ -7,7 +7,9 @@ import type { RunScreenProps } from '../screens/run-screen.tsx';
 
 type Start = RunScreenProps['start'];
 
-/** The choices take the place of the failed run's screen, whose error only has commands for them. */
+/**
+ * Wraps a run's start function. The recovery screen replaces the failed run's screen, whose error only lists commands.
+ */
 export function withRecovery(app: Router, run: { name: string; options: RunOptions }, start: Start): Start {
   const { name, options } = run;
   if (options.pane !== undefined || (options.operation?.kind ?? 'replay') !== 'replay') return start;

@@ -14,8 +14,8 @@ import { MenuScreen } from '../screens/menu-screen.tsx';
 import { LoadingScreen } from '../screens/message-screens.tsx';
 import { SandboxPane } from '../screens/sandbox-pane.tsx';
 
-const STOPPED = t`Stopped; nothing is left running.`;
-const STOPPING = t`Stopping the members on this computer; nothing is left behind.`;
+const STOPPED_MESSAGE = t`Stopped; nothing is left running.`;
+const STOPPING_MESSAGE = t`Stopping the members on this computer; nothing is left behind.`;
 
 export function startEmbedded(app: Router, { members, leaveAfter, fault }: Extract<Destination, { to: 'try' }>): void {
   const { services, prompts } = app;
@@ -30,8 +30,8 @@ export function startEmbedded(app: Router, { members, leaveAfter, fault }: Extra
   };
   const onFailed = (error: unknown) => {
     if (!stop.signal.aborted) return leaveAfter ? app.exit({ failed: { error } }) : app.showError(error);
-    if (!signal.aborted && !leaveAfter) return app.goBack(STOPPED);
-    app.exit({ messages: [STOPPED] });
+    if (!signal.aborted && !leaveAfter) return app.goBack(STOPPED_MESSAGE);
+    app.exit({ messages: [STOPPED_MESSAGE] });
   };
   app.show({ screen: <EmbeddedStart {...{ services, prompts, stop, members, fault, onReady, onFailed }} />, stop });
 }
@@ -48,7 +48,7 @@ export function showSandbox(app: Router, { message, ...pane }: Pane): void {
       onShell={() => app.open({ to: 'terminal', aside: { run: 'sandbox', pane } })}
       onPractice={() => chooseFault(app, pane, sandbox)}
       onDiagnose={() => app.open({ to: 'doctor', start: { at: 'look', target: { embedded: source.title } }, pane })}
-      onHome={() => confirmStop(app, pane, () => app.open({ to: 'home', message: STOPPING }))}
+      onHome={() => confirmStop(app, pane, () => app.open({ to: 'home', message: STOPPING_MESSAGE }))}
       onQuit={() => confirmStop(app, pane, () => app.exit())}
     />
   );
@@ -60,7 +60,10 @@ function chooseFault(app: Router, pane: Pane, sandbox: Sandbox): void {
     <MenuScreen
       title={line(bold(t`Practice troubleshooting`))}
       head={[line(' ', t`Break the sandbox, then press d to diagnose and fix it.`), BLANK]}
-      entries={listFaultChoices(sandbox).map(({ id, title }) => ({ title, run: () => inject(app, pane, sandbox, id) }))}
+      entries={listFaultChoices(sandbox).map(({ id, title }) => ({
+        title,
+        run: () => injectFault(app, pane, sandbox, id),
+      }))}
       about={nameProgram(
         t`A fault affects only the sandbox cluster on this computer. "etcd-wizard try --fault list" lists many more.`,
       )}
@@ -70,8 +73,8 @@ function chooseFault(app: Router, pane: Pane, sandbox: Sandbox): void {
   app.show({ screen, pane });
 }
 
-/** A signal waits for the injection, which could otherwise restart a member after the cluster has been stopped. */
-function inject(app: Router, pane: Pane, sandbox: Sandbox, id: string | undefined): void {
+/** Ctrl-C waits until the fault is injected. Otherwise the injection could restart a member of a stopped cluster. */
+function injectFault(app: Router, pane: Pane, sandbox: Sandbox, id: string | undefined): void {
   const stop = new AbortController();
   const screen = <LoadingScreen name={pane.source.title} what={t`injecting the fault…`} />;
   app.show({ screen, stop, pane });

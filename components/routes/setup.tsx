@@ -1,4 +1,4 @@
-/** Routes to the wizard and to runs, which lead to each other. */
+/** Opens the wizard and the run screen. Saving the wizard's answers starts a run, and its plan can lead back. */
 import { t } from '../../src/base/language.ts';
 import type { ProfileFile } from '../../src/profile/schema.ts';
 import type { WizardDraft } from '../../src/wizard/types.ts';
@@ -38,24 +38,27 @@ export function openClone(app: Router, name: string): void {
   }, app.showError);
 }
 
-/** Writing the names continues the run that they blocked, with its answers or unsaved settings. */
+/**
+ * A run can be blocked because the members' names do not resolve, and then offers to write them to /etc/hosts.
+ * If `next` is that offer, the blocked run is repeated with it, so that its answers or unsaved settings are not lost.
+ */
 function continueBlockedRun({ place }: Router, name: string, next: RunOptions): RunOptions {
-  if (next.operation?.kind !== 'replay' || !next.operation.writesNames || place?.run?.name !== name) return next;
-  const { options } = place.run;
-  const { operation = toReplay(options.draft?.answers) } = options;
-  const isReplay = operation.kind === 'replay' && !operation.renew && !options.fixes;
-  return isReplay || operation.kind === 'settings'
-    ? { ...options, operation: { ...operation, writesNames: true } }
-    : next;
+  const writesNames = next.operation?.kind === 'replay' && next.operation.writesNames;
+  if (!writesNames || place?.run?.name !== name) return next;
+  const { options: blockedOptions } = place.run;
+  const { operation = toReplay(blockedOptions.draft?.answers) } = blockedOptions;
+  const isPlainReplay = operation.kind === 'replay' && !operation.renew && !blockedOptions.fixes;
+  if (!isPlainReplay && operation.kind !== 'settings') return next;
+  return { ...blockedOptions, operation: { ...operation, writesNames: true } };
 }
 
-export function openRun(app: Router, name: string, given: RunOptions = {}): void {
-  const options = continueBlockedRun(app, name, given);
+export function openRun(app: Router, name: string, requestedOptions: RunOptions = {}): void {
+  const options = continueBlockedRun(app, name, requestedOptions);
   const { services, prompts, memory } = app;
   const { signal } = app.options;
   const { draft, operation, pane } = options;
   const appliesProfile = operation === undefined || operation.kind === 'settings' || 'writesNames' in operation;
-  const isFirst = draft !== undefined || (appliesProfile && memory.statuses.get(name)?.state === 'new');
+  const isFirstRun = draft !== undefined || (appliesProfile && memory.statuses.get(name)?.state === 'new');
   const openNextStep = (action: string, result: RunResult) => {
     app.messages.addResult(name, operation, result);
     memory.statuses.delete(name);
@@ -75,7 +78,7 @@ export function openRun(app: Router, name: string, given: RunOptions = {}): void
       prompts={prompts}
       stop={stop}
       start={start}
-      // After a signal the user may be gone. The summary stays in the terminal.
+      // After a signal the user may be gone, so the screen closes itself. The summary stays in the terminal.
       shouldClose={(result) => result.outcome === 'declined' || signal.aborted}
       canChange={draft !== undefined}
       onDone={(result, change) =>
@@ -85,7 +88,7 @@ export function openRun(app: Router, name: string, given: RunOptions = {}): void
       }
       onRetry={() => openRun(app, name, options)}
       otherSource={appliesProfile ? { checkDownload: services.checkDownload, onDone: sendArchive } : undefined}
-      next={isFirst ? buildNextSteps(openNextStep) : undefined}
+      next={isFirstRun ? buildNextSteps(openNextStep) : undefined}
     />
   );
   app.show({ screen, stop, pane, run: { name, options } });

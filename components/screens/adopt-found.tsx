@@ -1,4 +1,4 @@
-/** Shows a running cluster that has been read, and saves it under the name that the user types. */
+/** Second step of adopting a cluster: shows what was read from its hosts, and saves it under a name. */
 
 import { type ReactNode, useState } from 'react';
 import { asWizardError } from '../../src/base/errors.ts';

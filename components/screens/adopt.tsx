@@ -1,4 +1,6 @@
-/** Reads a running cluster into a profile: asks for one of its hosts, shows what was found, and saves it under a name. */
+/**
+ * Reads a running cluster into a profile: asks for one of its hosts, shows what was found, and saves it under a name.
+ */
 
 import { type ReactNode, useCallback, useEffect, useRef, useState } from 'react';
 import { t } from '../../src/base/language.ts';
@@ -18,7 +20,7 @@ export interface AdoptProps {
   prompts: PromptQueue;
   /** A host that the user has already named. Reading starts at once. */
   login?: string | undefined;
-  /** Files that the user has already named. */
+  /** CA key files that the user has already named. */
   caKeys?: readonly string[] | undefined;
   /** Receives the updated list of saved profiles. */
   onAdopted(name: string, profiles: readonly SavedProfile[], repair?: FirstRepair): void;
@@ -27,11 +29,18 @@ export interface AdoptProps {
 
 const TITLE = line(bold(t`Adopt a cluster`), dim(t`   read-only`));
 
-export function Adopt({ services, prompts, login: given, caKeys = [], onAdopted, onBack }: AdoptProps): ReactNode {
-  const [login, setLogin] = useState<ClusterLogin>({ hosts: given ?? '', caKey: caKeys.join(', ') });
+export function Adopt({
+  services,
+  prompts,
+  login: initialLogin,
+  caKeys = [],
+  onAdopted,
+  onBack,
+}: AdoptProps): ReactNode {
+  const [login, setLogin] = useState<ClusterLogin>({ hosts: initialLogin ?? '', caKey: caKeys.join(', ') });
   const { hosts, found, error, read, clear } = useReading(services, prompts);
-  const readGiven = useRef(given === undefined ? undefined : () => read(login));
-  useEffect(() => readGiven.current?.(), []);
+  const readAtStart = useRef(initialLogin === undefined ? undefined : () => read(login));
+  useEffect(() => readAtStart.current?.(), []);
   const save = async (cluster: RunningCluster, name: string) => {
     await cluster.save(name);
     onAdopted(name, await services.listProfiles(), cluster.repair);

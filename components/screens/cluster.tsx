@@ -1,3 +1,5 @@
+/** Shows a page of a saved cluster: the page that a feature provides, or the cluster's menu. */
+
 import type { ReactNode } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
@@ -19,7 +21,7 @@ export interface ClusterScreensProps extends PageProps {
 
 export function ClusterScreens(props: ClusterScreensProps): ReactNode {
   const Page = PAGES[props.page ?? ''];
-  return Page ? <Page {...props} /> : <Overview key={props.page} {...props} />;
+  return Page ? <Page {...props} /> : <ClusterMenuScreen key={props.page} {...props} />;
 }
 
 function renderReleaseWarning({ status }: SavedCluster, columns: number) {
@@ -30,7 +32,15 @@ function renderReleaseWarning({ status }: SavedCluster, columns: number) {
   return notice('warn', text, columns - 1, 3);
 }
 
-function Overview({ name, page, services, memory, message, onAction, onBack }: ClusterScreensProps): ReactNode {
+function ClusterMenuScreen({
+  name,
+  page,
+  services,
+  memory,
+  message,
+  onAction,
+  onBack,
+}: ClusterScreensProps): ReactNode {
   const { columns } = useWindowSize();
   // A member may have joined or left since the home screen was open.
   memory.profiles = useLoaded(services.listProfiles).value ?? memory.profiles;
@@ -41,9 +51,9 @@ function Overview({ name, page, services, memory, message, onAction, onBack }: C
   const menu = (isAdvanced ? listAdvancedActions : listMenuActions)(services.clusterActions);
   const selected = memory.entry.get(name) ?? (cluster.status?.state === 'new' ? 'replay' : 'diagnose');
   const index = menu.findIndex(({ id }) => id === selected);
-  // The last entry leads to those that the first level does not have.
+  // If the remembered entry is not on the first level, its last entry, "Advanced", is selected instead.
   const fallback = isAdvanced ? 0 : menu.length - 1;
-  // A letter means the same here, also if its entry is on another page.
+  // The keys of entries that this menu does not list work too.
   useBindings(
     services.clusterActions
       .filter((action) => !menu.includes(action))

@@ -11,12 +11,12 @@ import { useReadingDelay } from '../widgets/reading-delay.ts';
 
 export interface ConfirmScreenProps {
   title: string;
-  /** Paragraphs, and values that stay whole; a list of them stays together. */
+  /** A string is a wrapped paragraph. A line is never wrapped. A list of lines has no blank rows between them. */
   what: readonly (string | Line | readonly Line[])[];
   question?: string;
   /** The text may need scrolling, so the question stays in sight below it. */
   isLong?: boolean;
-  /** Footer hints. */
+  /** The footer's hints for the keys y and n. */
   yes: string;
   no?: string;
   onAnswer(agreed: boolean): void;

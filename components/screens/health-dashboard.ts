@@ -47,10 +47,10 @@ const MIN_PANEL_ROWS = 10;
 const MAX_GRAPH_ROWS = 8;
 
 /** Fills the rows. Falls back to the compact form if the members and their warnings leave no room for panels. */
-export function renderDashboard(given: DashboardView, rows: number): Rows {
-  const { health, cells, source } = given;
+export function renderDashboard(dashboard: DashboardView, rows: number): Rows {
+  const { health, cells, source } = dashboard;
   if (health === undefined) return undefined;
-  const view = { ...given, health };
+  const view = { ...dashboard, health };
   const members = renderPanel(
     {
       title: t`Members`,
@@ -61,20 +61,20 @@ export function renderDashboard(given: DashboardView, rows: number): Rows {
   );
   const height = rows - members.length;
   if (height < MIN_PANEL_ROWS) return renderHealthBody(view);
-  const right = Math.min(60, Math.floor(cells * 0.45));
-  const left = cells - right;
-  const latency = renderPanel(buildLatency(view, getInnerCells(left), height), left);
-  const inner = getInnerCells(right);
+  const rightCells = Math.min(60, Math.floor(cells * 0.45));
+  const leftCells = cells - rightCells;
+  const latency = renderPanel(buildLatency(view, getInnerCells(leftCells), height), leftCells);
+  const rightInnerCells = getInnerCells(rightCells);
   const { profile } = source;
-  const side = flatten([
-    buildCertificates(view, inner),
-    profile && [buildBackups(view, profile, inner), buildAlerts(view, profile, inner)],
+  const sidePanels = flatten([
+    buildCertificates(view, rightInnerCells),
+    profile && [buildBackups(view, profile, rightInnerCells), buildAlerts(view, profile, rightInnerCells)],
   ]);
   return [
     members,
     joinColumns(
-      [...latency, ...renderPanel(buildEvents(view, getInnerCells(left)), left, height - latency.length)],
-      stackPanels(side, right, height),
+      [...latency, ...renderPanel(buildEvents(view, getInnerCells(leftCells)), leftCells, height - latency.length)],
+      stackPanels(sidePanels, rightCells, height),
     ),
   ];
 }
@@ -98,14 +98,18 @@ function buildLatency({ health, chosen, history, now }: View, cells: number, hei
   const name = health.members[chosen]?.name ?? '';
   const trend = (history.trends.get(name) ?? []).slice(SCALE - cells);
   const values = trend.map(({ latency }) => latency);
-  const over = summarizeValues(values);
+  const summary = summarizeValues(values);
   const rows = Math.min(MAX_GRAPH_ROWS, Math.floor(height / 2) - BORDER_ROWS - 1);
   const start = trend[0]?.at ?? now;
-  const since = line(now - start >= 60_000 && dim(formatRelativeTime(start, now)));
-  const axis = justify(since, line(dim(t`latest`)), Math.max(values.length, width(since) + width(t`latest`) + 2));
+  const startLabel = line(now - start >= 60_000 && dim(formatRelativeTime(start, now)));
+  const axis = justify(
+    startLabel,
+    line(dim(t`latest`)),
+    Math.max(values.length, width(startLabel) + width(t`latest`) + 2),
+  );
   return {
     title: t`Latency of ${name}`,
-    note: over && line(dim(t`peak ${formatMillis(over.max)}`)),
+    note: summary && line(dim(t`peak ${formatMillis(summary.max)}`)),
     body: [renderGraph(values, { cells, rows }), fitWidth(axis, cells, 'start')],
   };
 }
@@ -140,19 +144,22 @@ function buildCertificates(view: View, cells: number): Panel {
   const { health, source, now } = view;
   // The certificate of an unverified server may belong to anything.
   const verified = health.members.filter(({ sample }) => sample.tls === 'verified');
-  const [first] = [...health.members, ...(health.clientExpiry ? [health.clientExpiry] : [])]
+  const [nextToExpire] = [...health.members, ...(health.clientExpiry ? [health.clientExpiry] : [])]
     .filter(({ daysLeft }) => daysLeft !== undefined)
     .toSorted((one, other) => (one.daysLeft ?? 0) - (other.daysLeft ?? 0));
   const [ca] = verified
     .flatMap(({ sample }) => sample.chain.filter(({ isCa }) => isCa))
     .sort((one, other) => one.notAfter - other.notAfter);
-  const failing = renderFailure(health, 'renewalFailure');
+  const renewalFailure = renderFailure(health, 'renewalFailure');
   const renewal = source.profile?.ca.vault?.renewOnHosts
-    ? (failing ?? t`on, by the hosts`)
-    : renderTimer(view, first?.daysLeft);
+    ? (renewalFailure ?? t`on, by the hosts`)
+    : renderTimer(view, nextToExpire?.daysLeft);
   const clients = source.profile ? listConnected(source.profile).map(({ kind }) => CLIENT_TITLES[kind]) : [];
   const facts = renderFacts([
-    first && [t`next expiry`, line(renderExpiry(first.daysLeft ?? 0, first.isShortLived), dim(` (${first.name})`))],
+    nextToExpire && [
+      t`next expiry`,
+      line(renderExpiry(nextToExpire.daysLeft ?? 0, nextToExpire.isShortLived), dim(` (${nextToExpire.name})`)),
+    ],
     ca && [t`CA expiry`, renderExpiry(countDaysLeft(ca.notAfter, now), isShortLived(ca, now))],
     renewal !== undefined && [t`auto-renewal`, renewal],
     clients.length > 0 && [t`clients`, clients.join(', ')],
@@ -167,7 +174,7 @@ function buildCertificates(view: View, cells: number): Panel {
 /** Certificates that last this long need no reminder to renew them automatically. */
 const DISTANT_DAYS = 5 * 365;
 
-/** The warnings above the panels have the reason and the command. */
+/** The state of the renewal timer on this computer. The warnings above the panels give the reason for a failure. */
 function renderTimer(view: View, daysLeft = 0): Part {
   const { state, workedAt } = view.health.renewal ?? {};
   if (state === 'on') return t`on, ran ${formatRelativeTime(workedAt ?? view.now, view.now)}`;
@@ -185,7 +192,7 @@ function renderExpiry(days: number, isShort: boolean | undefined): Part {
   return isExpiryNear(days, isShort) ? warn(`▲ ${text}`) : text;
 }
 
-/** The members' warnings have the reason. */
+/** Names the members on which a job fails. Their warnings give the reason. */
 function renderFailure({ members }: ClusterHealth, field: keyof MemberHealth & `${string}Failure`): Part {
   const names = members.filter((member) => member[field] !== undefined).map(({ name }) => name);
   return names.length > 0 ? warn(t`▲ failing on ${names.join(', ')}`) : undefined;
@@ -196,7 +203,10 @@ function renderLastWorked({ health, now }: View, field: string, otherwise: strin
   return at === undefined ? dim(otherwise) : formatRelativeTime(at, now);
 }
 
-/** A command that wraps cannot be pasted from between the borders of a panel, so then only the copy key has it. */
+/**
+ * Recommends a command. A wrapped command cannot be pasted from between a panel's borders, so a long one is left out:
+ * only `fact` is shown, and the copy key still copies the command.
+ */
 function renderOffer(fact: string, offer: string, command: string, cells: number): Line[] {
   const rows = paragraph(command, cells, { indent: 2 });
   return rows.length === 1 ? [line(offer), ...rows] : [{ ...line(fact), command: nameProgram(command) }];

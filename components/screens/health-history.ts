@@ -28,14 +28,14 @@ export class HealthHistory {
   /** The latest first. */
   events: HealthEvent[] = [];
   /** By member name: the samples since the trend's last value. */
-  readonly #pending = new Map<string, Latency[]>();
-  /** The last sample before contact was lost, if it is. */
-  #last: ClusterHealth | undefined;
+  readonly #latenciesOfPeriod = new Map<string, Latency[]>();
+  /** The last sample in which this computer could reach the cluster. */
+  #lastWithContact: ClusterHealth | undefined;
   #hasContact = true;
 
   add(health: ClusterHealth, at: number): void {
     for (const member of health.members) this.#addLatency(member, at);
-    const changes = this.#advance(health);
+    const changes = this.#findChanges(health);
     // A warning that comes and goes is listed once, so that it does not push out the other events.
     const earlier = this.events.filter(
       (event) => event.severity !== 'warn' || !changes.some(({ text }) => isSameWarning(text, event.text)),
@@ -43,20 +43,23 @@ export class HealthHistory {
     this.events = [...changes.map((change) => ({ ...change, at })), ...earlier].slice(0, MAX_EVENTS);
   }
 
-  /** What happened without contact is unknown, so the next answers are compared with the last ones. */
-  #advance(health: ClusterHealth): Change[] {
-    const before = this.#last;
+  /**
+   * Lists what changed since the last sample with contact, and remembers this sample. What happened while this
+   * computer had no contact is unknown, so such samples are not compared.
+   */
+  #findChanges(health: ClusterHealth): Change[] {
+    const before = this.#lastWithContact;
     const hadContact = this.#hasContact;
-    const silent = listSilenced(before, health);
+    const silent = listMembersOutOfContact(before, health);
     this.#hasContact = silent.length === 0;
     if (!this.#hasContact) {
       const text = t`This computer lost contact with ${silent.join(', ')}`;
       return hadContact && before ? [{ severity: 'bad', text }] : [];
     }
-    this.#last = health;
+    this.#lastWithContact = health;
     const changes = before ? listChanges(before, health) : [];
     if (hadContact) return changes;
-    // A frozen member is just as silent at first, but then accepts a new connection.
+    // Frozen members look like lost contact at first, but then accept a new connection. That event is withdrawn.
     if (health.members.every(({ sample }) => sample.failure === 'silent')) {
       if (before) this.events = this.events.slice(1);
       return changes;
@@ -68,10 +71,10 @@ export class HealthHistory {
 
   #addLatency({ name, sample: { latencyMs } }: MemberHealth, at: number): void {
     this.latencies.set(name, [...(this.latencies.get(name) ?? []), latencyMs].slice(-MAX_VALUES));
-    const pending = [...(this.#pending.get(name) ?? []), latencyMs];
+    const pending = [...(this.#latenciesOfPeriod.get(name) ?? []), latencyMs];
     const trend = this.trends.get(name) ?? [];
     const isDue = Math.floor(at / PERIOD_MS) !== Math.floor((trend.at(-1)?.at ?? 0) / PERIOD_MS);
-    this.#pending.set(name, isDue ? [] : pending);
+    this.#latenciesOfPeriod.set(name, isDue ? [] : pending);
     if (!isDue) return;
     const latency = pending.every((each) => each !== undefined) ? Math.max(...pending) : undefined;
     this.trends.set(name, [...trend, { at, latency }].slice(-MAX_VALUES));
@@ -79,14 +82,14 @@ export class HealthHistory {
 }
 
 /** The names of the members that were up, if none of them can be reached now. */
-function listSilenced(before: ClusterHealth | undefined, after: ClusterHealth): string[] {
+function listMembersOutOfContact(before: ClusterHealth | undefined, after: ClusterHealth): string[] {
   const wereUp = after.members.filter(({ name }) => before?.members.some((each) => each.name === name && each.up));
   const expected = wereUp.length > 0 ? wereUp : after.members;
   const isSilent = after.state === 'unknown' && expected.every((member) => isOutOfContact(member, after));
   return isSilent ? expected.map(({ name }) => name) : [];
 }
 
-/** The measurements in a warning change with every sample. */
+/** Ignores numbers, because the measurements in a warning change with every sample. */
 function isSameWarning(one: string, other: string): boolean {
   const measurements = /(?<![\w.])[\d.]+/g;
   return one.replace(measurements, '') === other.replace(measurements, '');
@@ -95,14 +98,16 @@ function isSameWarning(one: string, other: string): boolean {
 const listNewWarnings = (before: readonly string[], after: readonly string[]): string[] =>
   after.filter((text) => !before.some((each) => isSameWarning(each, text)));
 
-/** A firewall that turns clients away looks like a failure, and the detour over SSH like its end. */
-const isWell = ({ state, members }: ClusterHealth): boolean => state === 'healthy' && listOverSsh(members).length === 0;
+/** A cluster that only answers over SSH has not recovered: a firewall may still turn its clients away. */
+const isHealthyWithoutSsh = ({ state, members }: ClusterHealth): boolean =>
+  state === 'healthy' && listOverSsh(members).length === 0;
 
 function listChanges(before: ClusterHealth, after: ClusterHealth): Change[] {
   const changes: Change[] = [];
   if (after.state === 'no-quorum' && before.state !== 'no-quorum')
     changes.push({ severity: 'bad', text: t`The cluster lost quorum` });
-  if (isWell(after) && !isWell(before)) changes.push({ severity: 'ok', text: t`The cluster is healthy again` });
+  if (isHealthyWithoutSsh(after) && !isHealthyWithoutSsh(before))
+    changes.push({ severity: 'ok', text: t`The cluster is healthy again` });
   // While every check failed, the leader was unknown rather than absent.
   if (after.leader !== undefined && after.leader !== before.leader && before.state !== 'unknown')
     changes.push({ severity: 'note', text: t`${after.leader} became the leader` });

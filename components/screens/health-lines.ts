@@ -1,3 +1,5 @@
+/** Renders the health pane's title, its table of members and the warnings below it. */
+
 import { formatDays, formatDaysLeft, formatSome } from '../../src/base/format.ts';
 import { groupBy } from '../../src/base/group.ts';
 import { t } from '../../src/base/language.ts';
@@ -34,9 +36,9 @@ import { type Cell, type Column, renderTable } from '../widgets/table.ts';
 import type { HealthHistory } from './health-history.ts';
 import { renderState } from './home-lines.ts';
 
-const BARS = 8;
+const SPARKLINE_CELLS = 8;
 /** Latency of a full bar: etcd's default heartbeat interval is 100 ms. */
-const FULL_MS = 100;
+const FULL_BAR_MS = 100;
 
 export interface HealthView {
   title: string;
@@ -81,7 +83,7 @@ const DOWN = t`✗ down`;
 export const ROLE_CELLS = Math.max(...[DOWN, ...Object.values(MEMBER_ROLES)].map(width));
 
 /** From this width on, a member's first warning is in its row. */
-const BESIDE = 120;
+const WIDE = 120;
 /** Below this width, titles and latency history are shorter. */
 const NARROW = 72;
 
@@ -93,10 +95,10 @@ const getColumns = (cells: number): Column[] => [
   { title: cells < NARROW ? t`certs` : t`certificates`, drop: 2 },
   { title: t`version`, drop: 5, min: 7 },
   // Without enough space for whole warnings, they follow below the table.
-  ...(cells >= BESIDE ? [{ title: '', drop: 0 }] : []),
+  ...(cells >= WIDE ? [{ title: '', drop: 0 }] : []),
 ];
 
-const getSparklineCells = (cells: number): number => (cells < NARROW ? BARS / 2 : BARS);
+const getSparklineCells = (cells: number): number => (cells < NARROW ? SPARKLINE_CELLS / 2 : SPARKLINE_CELLS);
 
 export function renderHealthBody(view: HealthView): Rows {
   const { health, cells } = view;
@@ -156,11 +158,11 @@ function renderLatency({ sample, up }: MemberHealth): Span {
   // For a member that is down this is only the time until it refused the connection.
   if (sample.latencyMs === undefined || !up) return dim('–'.padStart(8));
   const text = formatMillis(sample.latencyMs).padStart(8);
-  return sample.latencyMs > FULL_MS ? warn(text) : span(text);
+  return sample.latencyMs > FULL_BAR_MS ? warn(text) : span(text);
 }
 
 const renderMemberSparkline = (member: MemberHealth, { history, cells }: HealthView): Span =>
-  dim(renderSparkline(history.latencies.get(member.name) ?? [], getSparklineCells(cells), FULL_MS));
+  dim(renderSparkline(history.latencies.get(member.name) ?? [], getSparklineCells(cells), FULL_BAR_MS));
 
 function renderExpiry({ daysLeft, isShortLived }: MemberHealth, cells: number): Span {
   if (daysLeft === undefined) return dim('–');
@@ -186,8 +188,8 @@ function renderStackedMember(member: MemberHealth, view: HealthView, isChosen: b
   ];
 }
 
-/** A connection error names its member's address. This is the same error for several members. */
-function generalize({ sample: { error, failedAt, failure } }: MemberHealth, text: string): string {
+/** Rewords a connection error without its member's address, so that several members can share one warning. */
+function describeWithoutAddress({ sample: { error, failedAt, failure } }: MemberHealth, text: string): string {
   if (text !== error || failedAt !== 'tcp') return text;
   if (failure === 'refused') return t`connection refused: the hosts are up, but etcd is not listening`;
   if (failure === 'timeout')
@@ -214,32 +216,37 @@ function renderUnappliedEdits({ unappliedEdits }: ClusterHealth, { cells, hasAct
 function renderWarnings(health: ClusterHealth, { cells, hasFault, hasActions }: HealthView): Rows {
   const { members, remarks, state, release, running } = health;
   const resumable = hasActions ? findResumable(health) : undefined;
-  const first = resumable ? formatUnfinished(resumable) : running?.what;
-  const others = remarks.filter((each) => each !== first);
-  const pack = hasActions ? health.outdatedPack : undefined;
-  const say = (severity: 'bad' | 'warn', text: string) => notice(severity, text, cells - 1, cells < NARROW ? 1 : 3);
-  const ofMembers = members.flatMap((member) =>
+  const operationRemark = resumable ? formatUnfinished(resumable) : running?.what;
+  const otherRemarks = remarks.filter((each) => each !== operationRemark);
+  const outdatedPack = hasActions ? health.outdatedPack : undefined;
+  const renderNotice = (severity: 'bad' | 'warn', text: string) =>
+    notice(severity, text, cells - 1, cells < NARROW ? 1 : 3);
+  const memberWarnings = members.flatMap((member) =>
     listWarnings(member)
-      .slice(cells >= BESIDE ? 1 : 0)
-      .map((text) => ({ name: member.name, up: member.up, text, shared: generalize(member, text) })),
+      .slice(cells >= WIDE ? 1 : 0)
+      .map((text) => ({ name: member.name, up: member.up, text, shared: describeWithoutAddress(member, text) })),
   );
   const lines = flatten([
     // First, because it may be the cause of the other warnings.
-    running && say('warn', running.what),
-    resumable && say('warn', `${resumable.what} ${t`Press ${KEYS.resume} to finish it.`}`),
-    [...groupBy(ofMembers, ({ shared }) => shared)].map(([shared, alike]) => {
-      const names = alike.map(({ name }) => name).join(', ');
-      const text = alike.length === 1 ? alike[0]?.text : shared;
-      return say(alike.every(({ up }) => up) ? 'warn' : 'bad', `${names}: ${text}`);
+    running && renderNotice('warn', running.what),
+    resumable && renderNotice('warn', `${resumable.what} ${t`Press ${KEYS.resume} to finish it.`}`),
+    [...groupBy(memberWarnings, ({ shared }) => shared)].map(([shared, sameWarnings]) => {
+      const names = sameWarnings.map(({ name }) => name).join(', ');
+      const text = sameWarnings.length === 1 ? sameWarnings[0]?.text : shared;
+      return renderNotice(sameWarnings.every(({ up }) => up) ? 'warn' : 'bad', `${names}: ${text}`);
     }),
-    others.map((text) =>
-      text === pack?.remark ? say('warn', OUTDATED_PACK[pack.kind]) : say(state === 'no-quorum' ? 'bad' : 'warn', text),
+    otherRemarks.map((text) =>
+      text === outdatedPack?.remark
+        ? renderNotice('warn', OUTDATED_PACK[outdatedPack.kind])
+        : renderNotice(state === 'no-quorum' ? 'bad' : 'warn', text),
     ),
   ]);
-  const isFine =
+  const hasNoProblems =
     release === undefined && remarks.length === 0 && members.every((member) => listWarnings(member).length === 0);
-  if (isFine && hasFault) return [BLANK, say('warn', t`Health checks do not show this fault. Press d to find it.`)];
-  return isFine ? [BLANK, line('   ', ok(t`✓ no problems`))] : (lines.length > 0 || release) && [BLANK, lines];
+  if (hasNoProblems && hasFault)
+    return [BLANK, renderNotice('warn', t`Health checks do not show this fault. Press d to find it.`)];
+  if (hasNoProblems) return [BLANK, line('   ', ok(t`✓ no problems`))];
+  return (lines.length > 0 || release) && [BLANK, lines];
 }
 
 export const renderMemberTitle = ({ chosen, health }: HealthView, member: MemberHealth): Line =>

@@ -3,7 +3,7 @@
 import { type ReactNode, useCallback, useEffect, useRef, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import type { Nested } from '../../src/base/nested.ts';
-import type { ClusterHealth, HealthSource } from '../../src/health/types.ts';
+import type { ClusterHealth, HealthSource, MemberHealth } from '../../src/health/types.ts';
 import { findResumable } from '../../src/plan/unfinished.ts';
 import { useIsScreenReaderEnabled, useWindowSize } from '../../src/terminal/ink.ts';
 import { type ClusterAction, MAIN_ACTIONS, RESUME_BINDING, UPGRADE_KEY } from '../actions.ts';
@@ -28,7 +28,7 @@ const NARROW = 72;
 
 export interface HealthPaneProps {
   source: HealthSource;
-  /** Continued by the pane; default: an empty one. */
+  /** Earlier samples and events, to which the pane adds. Default: an empty history. */
   history?: HealthHistory | undefined;
   message?: string | undefined;
   /** Index of the member whose details are open at first. */
@@ -56,11 +56,11 @@ export interface HealthPaneProps {
 }
 
 export function HealthPane(props: HealthPaneProps): ReactNode {
-  const { source, interval, onQuit, onHome, onDiagnose, onPaste, onAction } = props;
+  const { source, interval, onQuit, onHome, onAction } = props;
   const { columns, rows } = useWindowSize();
   // Screen readers would read the panels across, line by line.
   const isLarge = !useIsScreenReaderEnabled() && fitsDashboard(columns, rows);
-  const [open, setOpen] = useState(props.member !== undefined);
+  const [wantsDetails, setWantsDetails] = useState(props.member !== undefined);
   const [isFinal, leave] = useFinalFrame();
   const [history] = useState(() => props.history ?? new HealthHistory());
   const polling = useHealth(source, interval, history, onAction && props.actions);
@@ -69,34 +69,23 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
   const [chosen, choose] = useSelect({
     count: members.length,
     initial: props.member,
-    active: !open,
+    active: !wantsDetails,
     verb: t`details`,
-    onChoose: () => setOpen(true),
+    onChoose: () => setWantsDetails(true),
   });
   const member = members[chosen];
-  const isOpen = open && member !== undefined;
-  const turn = (by: 1 | -1) => choose((chosen + by + members.length) % Math.max(1, members.length));
+  const isOpen = wantsDetails && member !== undefined;
+  const selectNeighbor = (by: 1 | -1) => choose((chosen + by + members.length) % Math.max(1, members.length));
   const log = useMemberLog(source, member?.name);
   useBindings([
-    isOpen && buildDetailBindings(turn, () => setOpen(false)),
+    isOpen && buildDetailBindings(selectNeighbor, () => setWantsDetails(false)),
     onAction && health && findResumable(health) && { ...RESUME_BINDING, run: () => onAction('resume') },
-    onDiagnose !== undefined && {
-      keys: ['d'],
-      hint: t`diagnose`,
-      help: t`find the cause of a problem, with evidence`,
-      run: () => leave(onDiagnose),
-    },
-    onPaste !== undefined && {
-      keys: ['paste'],
-      label: t`paste`,
-      help: t`explain a pasted error, and find its cause in this cluster`,
-      run: (text = '') => text.trim() !== '' && leave(() => onPaste(text)),
-    },
+    buildDoctorBindings(props, leave),
     log.binding,
     onAction !== undefined &&
       buildActionBindings(props.actions ?? [], onAction, columns < NARROW ? 4 : MAIN_ACTIONS.length),
     props.keys,
-    // The footer needs its room for the actions.
+    // Polling keys get no footer hints if actions need the room.
     buildPollingBindings(polling, onAction === undefined && props.keys === undefined),
     onHome !== undefined &&
       !isOpen && {
@@ -121,24 +110,9 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     cells: columns,
     hasFault: props.hasFault,
   };
+  if (isOpen) return renderMemberDetails(view, member, source, isFinal);
   const actions = (onAction && props.actions) ?? [];
   const dashboard = { ...view, source, actions, now: Date.now() };
-  if (isOpen)
-    return (
-      <Frame
-        key={member.name}
-        title={renderHealthTitle(view)}
-        head={renderMemberTitle(view, member)}
-        body={renderMember({
-          member,
-          latencies: history.latencies.get(member.name) ?? [],
-          recorded: source.recorded ?? [],
-          cells: columns,
-        })}
-        isFinal={isFinal}
-        about={t`Details of one member. The server certificate and its CA chain are shown as the member last presented them; the other certificates come from this computer’s records.`}
-      />
-    );
   return (
     <Frame
       key="overview"
@@ -154,6 +128,45 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     />
   );
 }
+
+const renderMemberDetails = (
+  view: HealthView,
+  member: MemberHealth,
+  source: HealthSource,
+  isFinal: boolean,
+): ReactNode => (
+  <Frame
+    key={member.name}
+    title={renderHealthTitle(view)}
+    head={renderMemberTitle(view, member)}
+    body={renderMember({
+      member,
+      latencies: view.history.latencies.get(member.name) ?? [],
+      recorded: source.recorded ?? [],
+      cells: view.cells,
+    })}
+    isFinal={isFinal}
+    about={t`Details of one member. The server certificate and its CA chain are shown as the member last presented them; the other certificates come from this computer’s records.`}
+  />
+);
+
+const buildDoctorBindings = (
+  { onDiagnose, onPaste }: HealthPaneProps,
+  leave: (next: () => void) => void,
+): Nested<Binding> => [
+  onDiagnose !== undefined && {
+    keys: ['d'],
+    hint: t`diagnose`,
+    help: t`find the cause of a problem, with evidence`,
+    run: () => leave(onDiagnose),
+  },
+  onPaste !== undefined && {
+    keys: ['paste'],
+    label: t`paste`,
+    help: t`explain a pasted error, and find its cause in this cluster`,
+    run: (text = '') => text.trim() !== '' && leave(() => onPaste(text)),
+  },
+];
 
 const buildDetailBindings = (turn: (by: 1 | -1) => void, close: () => void): Binding[] => [
   {
@@ -198,10 +211,11 @@ function buildActionBindings(actions: readonly ClusterAction[], run: (id: string
 
 function buildPollingBindings(polling: ReturnType<typeof useHealth>, hasHints: boolean): Binding[] {
   const { every, setEvery, paused, setPaused, retry } = polling;
+  const pauseHint = hasHints ? t`pause` : undefined;
   return [
     {
       keys: [' '],
-      hint: paused ? t`resume` : hasHints ? t`pause` : undefined,
+      hint: paused ? t`resume` : pauseHint,
       help: t`pause or resume refreshing`,
       run: () => setPaused(!paused),
     },
@@ -253,7 +267,7 @@ function useHealth(source: HealthSource, interval: number, history: HealthHistor
     });
   }, [source, latestSource, latestActions, history]);
   useEffect(refresh, [refresh]);
-  // Not a ticker: each of its ticks would draw the old state once more.
+  // `useTicker` is avoided here, because each of its ticks would draw the old state once more.
   useEffect(() => {
     if (paused) return undefined;
     const timer = setInterval(refresh, every);

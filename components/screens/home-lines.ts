@@ -1,3 +1,5 @@
+/** Renders the home screen's table of saved clusters, and the details of the selected one. */
+
 import { formatCount, formatDays, formatDaysLeft, formatTolerance } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import type { ProfileStatus } from '../../src/health/status.ts';
@@ -23,7 +25,7 @@ import type { SavedProfile } from '../services.ts';
 import type { Role } from '../theme.ts';
 import { type Cell, type Column, renderTable } from '../widgets/table.ts';
 
-/** Status undefined: not checked yet. */
+/** `status` is undefined until the cluster has been checked. */
 export interface SavedCluster extends SavedProfile {
   status?: ProfileStatus;
 }
@@ -52,12 +54,12 @@ const NARROW = 72;
 const WIDE = 110;
 
 export function renderClusters(clusters: readonly SavedCluster[], chosen: number, cells: number): Line[] {
-  const wide = cells >= WIDE;
+  const isWide = cells >= WIDE;
   const columns: Column[] = [
     { title: '', drop: 0, max: cells < NARROW ? 18 : 24, min: 7 },
     { title: '', drop: 0, min: 11 },
     { title: '', drop: 0, min: cells < NARROW ? undefined : 24 },
-    ...(wide ? [{ title: '', drop: 2, min: 24 }] : []),
+    ...(isWide ? [{ title: '', drop: 2, min: 24 }] : []),
     ...(cells < NARROW ? [] : [{ title: '', drop: 0 }]),
   ];
   const rows = clusters.map((cluster, row): Cell[] => {
@@ -65,12 +67,12 @@ export function renderClusters(clusters: readonly SavedCluster[], chosen: number
     const name = row === chosen ? bold(cluster.name) : cluster.name;
     if (cluster.problem !== undefined) return [name, warn(t`▲ settings`), t`are invalid; c to fix`, '', ''];
     if (status === undefined) return [name, dim(t`· checking`), '', '', ''];
-    const wrong = renderProblem(status);
-    const whole = span(status.text);
-    const text = { ...whole, short: whole.text.replace(/\s?[,;:(，；：（].*/, '') };
-    if (cells < NARROW) return [name, renderState(status), wrong ?? text];
+    const problem = renderProblem(status);
+    const statusText = span(status.text);
+    const text = { ...statusText, short: statusText.text.replace(/\s?[,;:(，；：（].*/, '') };
+    if (cells < NARROW) return [name, renderState(status), problem ?? text];
     const expiry = renderExpiry(status);
-    return [name, renderState(status), text, ...(wide ? [expiry ?? '', wrong ?? ''] : [wrong ?? expiry ?? ''])];
+    return [name, renderState(status), text, ...(isWide ? [expiry ?? '', problem ?? ''] : [problem ?? expiry ?? ''])];
   });
   return renderTable({
     columns,
@@ -107,7 +109,7 @@ const renderExpiry = ({ expiry }: ProfileStatus): Span | undefined =>
 
 /**
  * Details of the selected cluster.
- * @param hasRow it is a row of the table above them, which has its expiry already if the window is wide enough
+ * @param hasRow the cluster has a row in a table above, which shows its next expiry if the window is wide enough
  */
 export function renderSelectedCluster(cluster: SavedCluster, cells: number, hasRow = false): Line[] {
   const { problem, status, name } = cluster;
@@ -116,12 +118,12 @@ export function renderSelectedCluster(cluster: SavedCluster, cells: number, hasR
       ...paragraph(problem, cells - 2, { indent: 3, role: 'bad' }),
       ...renderStep(`etcd-wizard profile validate ${name}`, cells, 3),
     ];
-  const isInRow = hasRow && cells >= NARROW && status !== undefined && renderProblem(status) === undefined;
-  const shown = isInRow ? { ...cluster, status: { ...status, expiry: undefined } } : cluster;
+  const isExpiryInRow = hasRow && cells >= NARROW && status !== undefined && renderProblem(status) === undefined;
+  const describedCluster = isExpiryInRow ? { ...cluster, status: { ...status, expiry: undefined } } : cluster;
   const remarks = status ? listRemarks(status) : [];
-  const said = [...describeCluster(shown), ...describeNextKey(status)].join('; ');
+  const description = [...describeCluster(describedCluster), ...describeNextKey(status)].join('; ');
   return [
-    ...paragraph(said, cells - 2, { indent: 3, role: 'dim' }),
+    ...paragraph(description, cells - 2, { indent: 3, role: 'dim' }),
     ...remarks.flatMap((remark) => notice('warn', remark, cells - 2, 3)),
   ];
 }
@@ -153,8 +155,8 @@ function describeNextKey(status: ProfileStatus | undefined): string[] {
 
 /** Counts the healthy ones, as many clusters may not fit on the screen. */
 export function renderSavedHeading(clusters: readonly SavedCluster[]): Part {
-  const looked = clusters.flatMap(({ status }) => status?.state ?? []);
-  const healthy = looked.filter((state) => state === 'healthy').length;
-  if (looked.length < clusters.length) return dim(t`Saved clusters`);
+  const knownStates = clusters.flatMap(({ status }) => status?.state ?? []);
+  const healthy = knownStates.filter((state) => state === 'healthy').length;
+  if (knownStates.length < clusters.length) return dim(t`Saved clusters`);
   return line(dim(t`Saved clusters   `), ok(t`${healthy} healthy`), dim(t` of ${clusters.length}`));
 }

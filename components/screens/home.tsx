@@ -1,3 +1,5 @@
+/** The home screen: the saved clusters with their status, and the actions that add or troubleshoot a cluster. */
+
 import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import type { Nested } from '../../src/base/nested.ts';
@@ -43,7 +45,7 @@ const VERBS = { replay: t`set up`, health: t`open`, 'missing-state': t`open` };
 /** The most urgent state first. */
 const URGENCY: readonly (ProfileStatus['state'] | undefined)[] = ['no-quorum', 'degraded', 'unknown'];
 
-/** @returns the first cluster that needs the user, else the first one */
+/** @returns the index of the first cluster in the most urgent state, or 0 if all are well */
 function findUrgent(clusters: readonly SavedCluster[]): number {
   const ranks = clusters.map(({ status }) => URGENCY.indexOf(status?.state));
   const urgent = ranks.filter((rank) => rank >= 0);
@@ -62,14 +64,14 @@ export function Home(props: HomeProps): ReactNode {
   const clusters = saved.clusters ?? [];
   const isLoaded = saved.clusters !== undefined;
   const sudoHint = isLoaded && clusters.length === 0 ? services.sudoHint : undefined;
-  // Follows the clusters until the user selects something.
-  const [moved, setMoved] = useState<string | undefined>(memory.chosen);
+  // Until the user selects something, the selection follows the most urgent cluster.
+  const [selectedId, setSelectedId] = useState<string | undefined>(memory.chosen);
   const ids = [...clusters.map(({ name }) => name), ...entries.map(({ id }) => `/${id}`)];
-  const before = moved === undefined ? -1 : ids.indexOf(moved);
+  const selectedIndex = selectedId === undefined ? -1 : ids.indexOf(selectedId);
   const [index] = useSelect({
     count: ids.length,
-    index: before < 0 ? findUrgent(clusters) : before,
-    onMove: (at) => setMoved(ids[at]),
+    index: selectedIndex < 0 ? findUrgent(clusters) : selectedIndex,
+    onMove: (at) => setSelectedId(ids[at]),
     verb: (at) => {
       const cluster = clusters[at];
       const action = cluster && getDefaultAction(cluster);
@@ -119,7 +121,7 @@ export function Home(props: HomeProps): ReactNode {
 interface HomeList {
   clusters: readonly SavedCluster[];
   entries: readonly Action<HomeAction>[];
-  /** Of the selected cluster or, after those, entry. */
+  /** The selected row. The clusters are counted first, then the entries. */
   index: number;
   isLoaded: boolean;
 }
@@ -175,32 +177,29 @@ function renderDetails(cluster: SavedCluster | undefined, cells: number): Line[]
 const HINTS: Partial<Record<string, string>> = { diagnose: t`diagnose`, shell: t`shell` };
 
 /** A damaged profile can only be edited or forgotten. */
-const ON_DAMAGED = ['settings', 'delete'];
-/** Without certificates there is nothing else to act on. */
-const ON_NEW = ['replay', 'settings', 'delete'];
+const DAMAGED_PROFILE_ACTIONS = ['settings', 'delete'];
+/** A cluster without certificates on this computer can also be set up, but nothing else. */
+const NEW_CLUSTER_ACTIONS = ['replay', 'settings', 'delete'];
+
+function isActionAvailable(id: string, { problem, status }: SavedCluster): boolean {
+  if (problem !== undefined) return DAMAGED_PROFILE_ACTIONS.includes(id);
+  return getOpenAction(status) === 'health' || NEW_CLUSTER_ACTIONS.includes(id);
+}
 
 function buildClusterBindings(
   actions: readonly ClusterAction[],
-  { problem, status }: SavedCluster,
+  cluster: SavedCluster,
   run: (id: string) => void,
 ): Nested<Binding> {
-  const works = problem !== undefined ? ON_DAMAGED : getOpenAction(status) === 'health' ? undefined : ON_NEW;
+  const { problem, status } = cluster;
+  const toBinding = ({ id, key, title, detail }: ClusterAction): Binding[] => {
+    if (key === undefined) return [];
+    const hint = HINTS[id] ?? (problem === undefined ? undefined : title);
+    return [{ keys: [key], hint, help: `${title}: ${detail}`, run: () => run(id) }];
+  };
   return [
     status?.unfinished !== undefined && { ...RESUME_BINDING, run: () => run('resume') },
-    actions
-      .filter(({ id }) => works?.includes(id) ?? true)
-      .flatMap(({ id, key, title, detail }) =>
-        key === undefined
-          ? []
-          : [
-              {
-                keys: [key],
-                hint: HINTS[id] ?? (problem === undefined ? undefined : title),
-                help: `${title}: ${detail}`,
-                run: () => run(id),
-              },
-            ],
-      ),
+    actions.filter(({ id }) => isActionAvailable(id, cluster)).flatMap(toBinding),
     problem === undefined && {
       keys: ['o'],
       hint: t`more`,

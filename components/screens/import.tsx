@@ -49,6 +49,7 @@ export function Import({ services, onImported, onBack }: ImportProps): ReactNode
         onBack={() => onBack()}
       />
     );
+  // An encrypted file yields a function that opens it with the passphrase.
   if (typeof read === 'function')
     return (
       <PassphraseScreen
@@ -78,7 +79,7 @@ interface ReviewProps {
 
 function Review({ pending: { name, access, consent }, onSave, onBack }: ReviewProps): ReactNode {
   const { columns } = useWindowSize();
-  const [open, setOpen] = useState(consent);
+  const [pendingConsent, setPendingConsent] = useState(consent);
   const [{ isSaving, error }, setState] = useState<{ isSaving?: true; error?: unknown }>({});
   const isReadable = useReadingDelay();
   const save = () => {
@@ -88,14 +89,14 @@ function Review({ pending: { name, access, consent }, onSave, onBack }: ReviewPr
   useBindings(
     !isSaving && [
       isReadable &&
-        (open === undefined
+        (pendingConsent === undefined
           ? { keys: ['y'], hint: t`import`, run: save }
-          : { keys: ['y'], hint: t`allow`, run: () => setOpen(undefined) }),
+          : { keys: ['y'], hint: t`allow`, run: () => setPendingConsent(undefined) }),
       { keys: [KEYS.back, 'n', 'q'], hint: t`back`, run: onBack },
     ],
   );
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
-  const question = open ?? t`Import ${name}? Do this only if you trust the file. No host is changed.`;
+  const question = pendingConsent ?? t`Import ${name}? Do this only if you trust the file. No host is changed.`;
   return (
     <Frame
       title={line(bold(TITLE), dim(`   ${name}`))}
@@ -106,7 +107,10 @@ function Review({ pending: { name, access, consent }, onSave, onBack }: ReviewPr
   );
 }
 
-/** An entry wraps below its value, so that nothing of it is cut off. */
+/**
+ * Renders one line of what the profile would access: a label of ten columns and a value, which wraps instead of being
+ * cut.
+ */
 function renderAccess(text: string, columns: number): Line[] {
   const [, mark, value] = /^ {2}(.{10}) (\S.*)$/.exec(text) ?? [];
   return paragraph(value ?? text.trim(), columns - 1, { indent: text.startsWith(' ') ? 3 : 1, mark });

@@ -1,13 +1,15 @@
-/** One line of etcd's log, with the time, the message and the error before the other fields of its JSON. */
+/** One line of etcd's log, formatted for reading: time, message and error first, then the other JSON fields. */
 
 import { isObject, parseJson } from '../../src/base/objects.ts';
 import { cut, type Line, line, paragraph } from '../lines.ts';
 import type { Role } from '../theme.ts';
 
-/** etcd logs all of its settings in one line at each start. */
+/** A longer entry is cut, because etcd logs all of its settings in one line at each start. */
 const MAX_ROWS = 4;
-const FOLDED_ENTRIES = 8;
-const VARYING = /\d{4}[-/]\d\d[-/]\d\d[ T][\d:.]+|:\d{5}\b|\b\d[\d.]{0,20}(?:ns|µs|ms|s)\b/g;
+/** How many of the latest entries are searched for a repeat. */
+const REPEAT_WINDOW = 8;
+/** The parts in which repeats of a message differ: a timestamp, a five-digit source port, a duration. */
+const VARYING_PARTS = /\d{4}[-/]\d\d[-/]\d\d[ T][\d:.]+|:\d{5}\b|\b\d[\d.]{0,20}(?:ns|µs|ms|s)\b/g;
 const ROLES: Readonly<Record<string, Role>> = { warn: 'warn', error: 'bad', fatal: 'bad', panic: 'bad' };
 
 export class LogEntry {
@@ -33,16 +35,16 @@ export class LogEntry {
   }
 
   /** The same for repeats, which differ in times, durations and source ports. */
-  get #key(): string {
-    return this.#text.replace(VARYING, '');
+  get #repeatKey(): string {
+    return this.#text.replace(VARYING_PARTS, '');
   }
 
-  /** Folds a repeat into the entry that it repeats. Several messages may take turns. */
+  /** Adds a line. If it repeats a recent entry, it replaces that entry and raises its count. */
   static append(entries: LogEntry[], raw: string): void {
     const entry = new LogEntry(raw);
-    const key = entry.#key;
-    const first = Math.max(0, entries.length - FOLDED_ENTRIES);
-    const at = entries.slice(first).findLastIndex((each) => each.#key === key);
+    const key = entry.#repeatKey;
+    const first = Math.max(0, entries.length - REPEAT_WINDOW);
+    const at = entries.slice(first).findLastIndex((each) => each.#repeatKey === key);
     const earlier = at === -1 ? undefined : entries[first + at];
     if (earlier === undefined) entries.push(entry);
     else entries[first + at] = new LogEntry(raw, earlier.#count + 1);

@@ -1,3 +1,5 @@
+/** Renders the health pane's detail page for one member: warnings, raft state, alarms, latency and certificates. */
+
 import { formatCertificate } from '../../src/base/certificate-name.ts';
 import { t } from '../../src/base/language.ts';
 import { formatMemberId } from '../../src/etcd/members.ts';
@@ -50,11 +52,11 @@ const TLS_LABELS: Record<MemberHealth['sample']['tls'], string> = {
 
 function renderIdentity({ role, lag, sample }: MemberHealth, cells: number): Rows {
   const { raftIndex, raftAppliedIndex, term, dbBytes, dbInUseBytes } = sample;
-  const waiting = raftIndex === undefined || raftAppliedIndex === undefined ? 0 : raftIndex - raftAppliedIndex;
+  const unappliedEntries = raftIndex === undefined || raftAppliedIndex === undefined ? 0 : raftIndex - raftAppliedIndex;
   const raft = raftIndex !== undefined && [
     t`index ${groupDigits(raftIndex)}`,
     raftAppliedIndex !== undefined &&
-      t`applied ${groupDigits(raftAppliedIndex)}${waiting > 0 ? t` (${groupDigits(waiting)} to go)` : ''}`,
+      t`applied ${groupDigits(raftAppliedIndex)}${unappliedEntries > 0 ? t` (${groupDigits(unappliedEntries)} to go)` : ''}`,
     term !== undefined && t`term ${term}`,
     lag !== undefined && lag > 0 && t`${groupDigits(lag)} behind the leader`,
   ];
@@ -102,25 +104,25 @@ function renderAlarms({ sample, up }: MemberHealth, cells: number): Rows {
   });
 }
 
-const GRAPH = 4;
+const GRAPH_ROWS = 4;
 
 function renderLatency({ latencies, cells }: MemberView): Rows {
-  const over = summarizeValues(latencies);
+  const summary = summarizeValues(latencies);
   const failed = latencies.filter((value) => value === undefined).length;
-  if (over === undefined) return undefined;
+  if (summary === undefined) return undefined;
   const samples = t`last ${latencies.length === 1 ? t`sample` : t`${latencies.length} samples`}`;
   return [
     BLANK,
     line(' ', bold(t`Latency`), dim(`   ${samples}${failed > 0 ? t`, ${failed} failed` : ''}`)),
-    renderGraph(latencies, { cells: cells - 2, rows: GRAPH }),
+    renderGraph(latencies, { cells: cells - 2, rows: GRAPH_ROWS }),
     line(
       ' '.repeat(INDENT),
       dim(t`min `),
-      formatMillis(over.min),
+      formatMillis(summary.min),
       dim(t`   median `),
-      formatMillis(over.median),
+      formatMillis(summary.median),
       dim(t`   max `),
-      formatMillis(over.max),
+      formatMillis(summary.max),
     ),
   ];
 }
@@ -136,14 +138,14 @@ function renderPresentedChain({ member: { sample }, cells }: MemberView): Rows {
 
 /** Skips certificates that the member already presents. */
 function renderRecorded({ member: { name, sample }, recorded, cells }: MemberView): Rows {
-  const seen = new Set(sample.chain.map(({ fingerprint }) => fingerprint));
-  const other = t`The member presents a different certificate: it was renewed elsewhere or is not the file installed from this computer.`;
+  const presentedFingerprints = new Set(sample.chain.map(({ fingerprint }) => fingerprint));
+  const mismatchWarning = t`The member presents a different certificate: it was renewed elsewhere or is not the file installed from this computer.`;
   return recorded
-    .filter(({ member, certificate }) => member === name && !seen.has(certificate.fingerprint))
+    .filter(({ member, certificate }) => member === name && !presentedFingerprints.has(certificate.fingerprint))
     .map((each) => ({ ...each, word: formatCertificate(each.use) }))
     .map(({ use, certificate, word }) => [
       renderHeading(t`${word.charAt(0).toUpperCase()}${word.slice(1)} certificate, as installed`),
-      use === 'server' && seen.size > 0 && notice('warn', other, cells - 2, INDENT),
+      use === 'server' && presentedFingerprints.size > 0 && notice('warn', mismatchWarning, cells - 2, INDENT),
       renderCertificate(certificate, cells, sample.at),
     ]);
 }

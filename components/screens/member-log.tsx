@@ -14,9 +14,9 @@ import { useTextInput } from '../widgets/text-input.ts';
 import { LogEntry } from './log-entry.ts';
 import { PromptScreen } from './prompt-screen.tsx';
 
-/** Older ones are dropped, so that the screen can stay open. */
+/** Older entries are dropped, so that the screen can stay open for long. */
 const MAX_ENTRIES = 1000;
-/** The host sends its lines in bursts. Milliseconds. */
+/** The host sends its lines in bursts, so the screen is redrawn at most this often. */
 const BATCH_MS = 60;
 
 export interface MemberLogProps {
@@ -32,16 +32,16 @@ export function MemberLog({ name, follow, onBack }: MemberLogProps): ReactNode {
   const [prompts] = useState(() => new PromptQueue());
   const prompt = usePrompt(prompts);
   const { entries, progress, reconnect } = useLog(name, follow, prompts);
-  // Under a reader who has scrolled up, nothing is added, dropped or folded.
-  const [held, setHeld] = useState<readonly LogEntry[]>();
+  // While the user has scrolled up, the screen keeps showing these entries, so that the text does not move.
+  const [frozenEntries, setFrozenEntries] = useState<readonly LogEntry[]>();
   const [filter, setFilter] = useState('');
   const [isTyping, setTyping] = useState(false);
   const changeFilter = (text: string) => {
     setFilter(text);
-    setHeld(undefined);
+    setFrozenEntries(undefined);
   };
-  const typing = { level: LEVEL.question, active: isTyping && prompt === undefined };
-  const { field } = useTextInput({ value: filter, onChange: changeFilter, ...typing });
+  const filterLayer = { level: LEVEL.question, active: isTyping && prompt === undefined };
+  const { field } = useTextInput({ value: filter, onChange: changeFilter, ...filterLayer });
   const clearFilter = () => {
     changeFilter('');
     setTyping(false);
@@ -51,7 +51,7 @@ export function MemberLog({ name, follow, onBack }: MemberLogProps): ReactNode {
       { keys: ['enter'], hint: t`done`, run: () => setTyping(false) },
       { keys: [KEYS.back], hint: t`clear`, run: clearFilter },
     ],
-    { ...typing, modal: true },
+    { ...filterLayer, modal: true },
   );
   useBindings(
     [
@@ -62,20 +62,20 @@ export function MemberLog({ name, follow, onBack }: MemberLogProps): ReactNode {
     { level: LEVEL.question, modal: true, active: !isTyping && prompt === undefined },
   );
   if (prompt !== undefined) return <PromptScreen prompt={prompt} />;
-  const shown = (held ?? entries).filter((entry) => entry.matches(filter));
-  const isFilteredOut = shown.length === 0 && entries.length > 0;
+  const visibleEntries = (frozenEntries ?? entries).filter((entry) => entry.matches(filter));
+  const isFilteredOut = visibleEntries.length === 0 && entries.length > 0;
   return (
     <Frame
       key={filter}
-      title={line(bold(t`Log of ${name}`), progress.at === 'live' && dim(`   ${held ? t`paused` : t`live`}`))}
+      title={line(bold(t`Log of ${name}`), progress.at === 'live' && dim(`   ${frozenEntries ? t`paused` : t`live`}`))}
       head={(isTyping || filter !== '') && line(' ', dim('/ '), isTyping ? field(columns - 4) : filter)}
       body={[
-        shown.map((entry) => entry.render(columns)),
+        visibleEntries.map((entry) => entry.render(columns)),
         isFilteredOut && line(' ', dim(t`No line contains this text.`)),
         renderProgress(progress, entries.length, columns),
       ]}
       followsEnd
-      onFollow={(isFollowing) => setHeld((before) => (isFollowing ? undefined : (before ?? entries)))}
+      onFollow={(isFollowing) => setFrozenEntries((before) => (isFollowing ? undefined : (before ?? entries)))}
       about={t`etcd’s log on the member’s host, read over SSH. Scroll up to stop following it, and press End to follow it again.`}
     />
   );

@@ -1,3 +1,5 @@
+/** A screen with a list of entries, each with a title, a detail and an optional key. */
+
 import type { ReactNode } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';

@@ -1,3 +1,5 @@
+/** Two screens that only show a message: a spinner while something loads, and an error with its next steps. */
+
 import { type ReactNode, useState } from 'react';
 import { asWizardError } from '../../src/base/errors.ts';
 import { t } from '../../src/base/language.ts';

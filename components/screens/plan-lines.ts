@@ -1,4 +1,7 @@
-/** Renders a plan: what stops it, then its steps, then warnings and notes, and last its losses. Remedies open on request. */
+/**
+ * Renders a plan as a list: blocking findings, steps, warnings, notes, and last its losses (what the plan takes away,
+ * such as data). Each entry has details, which the plan screen opens on request.
+ */
 
 import { formatCount } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
@@ -58,9 +61,9 @@ export interface PlanRows {
   steps: PlanEntry[];
   warnings: PlanEntry[];
   notes: PlanEntry[];
-  /** They stand beside the confirmation, the gravest first. */
+  /** The losses that are shown right above the confirmation, the gravest first. */
   losses: PlanEntry[];
-  /** How many more there are. They come first in `steps`. */
+  /** How many losses did not fit there. Those come first in `steps`. */
   moreLosses: number;
   /** Set if the steps push warnings out of sight. */
   hidesWarnings: boolean;
@@ -73,9 +76,10 @@ const MAX_HOST_CELLS = 24;
 /** @param rows the height that the list and the losses share */
 export function renderPlan(plan: Plan, cells: number, rows: number): PlanRows {
   const parts = splitPlan(plan);
-  const of = (wanted: PreflightFinding['severity']) => parts.findings.filter(({ severity }) => severity === wanted);
-  const stops = of('stop');
-  const warnings = of('warn').map((finding) => foldFinding(finding, cells));
+  const withSeverity = (wanted: PreflightFinding['severity']) =>
+    parts.findings.filter(({ severity }) => severity === wanted);
+  const stops = withSeverity('stop');
+  const warnings = withSeverity('warn').map((finding) => foldFinding(finding, cells));
   const changes = parts.changes.map((change): PlanEntry => {
     const render = (wide: number) =>
       notice(change.loss ? 'warn' : 'note', formatChange(change), wide - POINTER_CELLS - 1, 0);
@@ -83,13 +87,16 @@ export function renderPlan(plan: Plan, cells: number, rows: number): PlanRows {
   });
   const allLosses = parts.losses.map((loss) => foldFinding({ ...loss, severity: 'warn' }, cells));
   // One row may have to count the warnings.
-  const fitted = fitLosses(parts.losses, cells - POINTER_CELLS - 1, warnings.length > 0 ? rows - 1 : rows);
-  const losses = allLosses.slice(0, fitted.length).map((entry, index) => ({ ...entry, lines: fitted[index] ?? [] }));
-  const moreLosses = allLosses.slice(fitted.length);
-  const room = rows - countRows(losses) - (moreLosses.length > 0 ? 1 : 0);
-  const actions = plan.state === 'new' && !plan.removal ? renderSetup(plan, cells, room) : renderChanges(plan, cells);
+  const fittedLosses = fitLosses(parts.losses, cells - POINTER_CELLS - 1, warnings.length > 0 ? rows - 1 : rows);
+  const losses = allLosses
+    .slice(0, fittedLosses.length)
+    .map((entry, index) => ({ ...entry, lines: fittedLosses[index] ?? [] }));
+  const moreLosses = allLosses.slice(fittedLosses.length);
+  const listRows = rows - countRows(losses) - (moreLosses.length > 0 ? 1 : 0);
+  const actions =
+    plan.state === 'new' && !plan.removal ? renderSetup(plan, cells, listRows) : renderChanges(plan, cells);
   const steps = [...moreLosses, ...changes, ...actions];
-  const notes = of('note').map((finding) => foldFinding(finding, cells));
+  const notes = withSeverity('note').map((finding) => foldFinding(finding, cells));
   return {
     stops: stops.length > 0 && [stops.map((finding) => renderFinding(finding, cells)), BLANK],
     steps,
@@ -98,7 +105,7 @@ export function renderPlan(plan: Plan, cells: number, rows: number): PlanRows {
     losses,
     moreLosses: moreLosses.length,
     // A blank line precedes the warnings, and the last row of a list that scrolls counts the rest.
-    hidesWarnings: warnings.length > 0 && countRows([...steps, ...warnings]) + (notes.length > 0 ? 2 : 1) > room,
+    hidesWarnings: warnings.length > 0 && countRows([...steps, ...warnings]) + (notes.length > 0 ? 2 : 1) > listRows,
   };
 }
 
@@ -106,17 +113,23 @@ const countRows = (entries: readonly PlanEntry[]): number => entries.flatMap(({ 
 
 const SEVERITIES = { stop: 'bad', warn: 'warn', note: 'note' } as const;
 
-/** A warning is wrapped, because its point may come last. A note is cut, but keeps the hosts that share it. */
+/**
+ * Shows what was found; the details add the reason and remedy. A warning is wrapped, because its point may come
+ * last. A note is cut to one line, but keeps its closing list of hosts.
+ */
 function foldFinding(finding: PreflightFinding, cells: number): PlanEntry {
   const { severity, what, hosts } = finding;
   const room = cells - POINTER_CELLS - 1;
   const details = (wide: number) => flatten(renderFinding(finding, wide));
   if (severity === 'warn') return { lines: notice('warn', what, room, 0), details };
-  const [whole = BLANK] = notice(SEVERITIES[severity], what, Number.POSITIVE_INFINITY, 0);
-  const names = ` (${hosts.join(', ')})`;
-  const end = what.slice(0, -1).endsWith(names) && width(names) < room / 2 ? names : '';
-  const shown = width(whole) <= room ? whole : line(cut(whole, room - width(end)), span(end, whole.spans.at(-1)?.role));
-  return { lines: [shown], details };
+  const [uncutLine = BLANK] = notice(SEVERITIES[severity], what, Number.POSITIVE_INFINITY, 0);
+  const hostSuffix = ` (${hosts.join(', ')})`;
+  const keptSuffix = what.slice(0, -1).endsWith(hostSuffix) && width(hostSuffix) < room / 2 ? hostSuffix : '';
+  const fittedLine =
+    width(uncutLine) <= room
+      ? uncutLine
+      : line(cut(uncutLine, room - width(keptSuffix)), span(keptSuffix, uncutLine.spans.at(-1)?.role));
+  return { lines: [fittedLine], details };
 }
 
 const renderFinding = ({ severity, what, why, remedy }: PreflightFinding, cells: number): Rows => [
@@ -176,8 +189,8 @@ function summarize(plan: Plan, groups: readonly Action[][]): Omit<Group, 'label'
     const hosts = listHosts(actions);
     const title = SETUP_TITLES[first.kind] ?? first.title;
     const isForAll = first.host === 'controller' || hosts.length === countMembers(plan);
-    const same = first.kind === 'measure-disk' ? steps.at(-1) : steps.find((step) => step.title === title);
-    if (same !== undefined) same.actions.push(...actions);
+    const stepToJoin = first.kind === 'measure-disk' ? steps.at(-1) : steps.find((step) => step.title === title);
+    if (stepToJoin !== undefined) stepToJoin.actions.push(...actions);
     else
       steps.push({
         title: isForAll || first.kind in SETUP_TITLES ? title : `${title} (${hosts.join(', ')})`,
@@ -232,7 +245,7 @@ function renderGroup({ label, title: words, actions }: Group, hostCells: number,
   const titles = paragraph(words, room);
   const end = line(titles.at(-1), '   ', count);
   if (count !== undefined) titles.splice(-1, 1, ...(width(end) <= room ? [end] : [line(titles.at(-1)), line(count)]));
-  // Only the reason of a step for etcd's users says which client may do what.
+  // Steps for etcd's users also show their reason, because only that says which client may do what.
   const rights = actions.flatMap((action) => (action.kind === 'users' && !action.pauses ? action.why : []));
   titles.push(
     ...[...rights, ...listDetails(actions)].flatMap((each) => paragraph(each, room - 2, { indent: 2, role: 'dim' })),
@@ -266,7 +279,10 @@ const CHANGE_LABELS: Record<FileChange['change'], string> = {
   mode: t`mode or owner`,
 };
 
-/** Colors a change. Commands continue on the next line, and lines of files stay whole, so that both can be copied. */
+/**
+ * Renders the text of `formatActionDiff`, with added lines in green and removed ones in red. Long commands continue
+ * on the next line, and lines of files stay whole, so that both can be copied.
+ */
 const renderDetails = (texts: readonly string[], cells: number): Line[] =>
   texts.flatMap((text) => {
     const isLong = width(text) + 1 > cells;
@@ -276,6 +292,7 @@ const renderDetails = (texts: readonly string[], cells: number): Line[] =>
       const [first = BLANK] = rows;
       return rows.with(0, { ...first, spans: line('   $ ', toText(first).trimStart()).spans });
     }
+    // Prose starts in the first or the third column.
     if (isLong && /^(?: {2}[^ $]|[\w/])/.test(text))
       return paragraph(text.trim(), cells - 2, { indent: text.startsWith(' ') ? 3 : 1 });
     if (text.startsWith('+')) return line(' ', ok(text));

@@ -1,13 +1,14 @@
-/** Fits what a plan takes away into the rows above its confirmation, which do not scroll. */
+/** Fits a plan's losses (what it takes away, such as data) into the fixed rows above its confirmation. */
 
 import type { PreflightFinding } from '../../src/plan/finding.ts';
 import { type Line, notice, paragraph } from '../lines.ts';
 
-/** The list of steps scrolls, so it can do with so few rows. */
+/** The list of steps scrolls, so it needs only this many rows. */
 const MIN_STEP_ROWS = 3;
 
 /**
- * Every loss comes before any reason. If some do not fit, one row stays free to count them.
+ * As many losses as possible are shown; their reasons get only the rows that remain. If some losses do not fit, one
+ * row stays free for the line that counts them.
  * @param rows shared by the steps and the losses
  * @returns the lines of the first losses, as many as fit, and at least one
  */

@@ -32,13 +32,13 @@ export interface PlanScreenProps {
 export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNode {
   const { plan, answer } = prompt;
   const { columns, rows } = useWindowSize();
-  const readable = useReadingDelay();
+  const canConfirm = useReadingDelay();
   // The confirmation and the step bar take two rows each.
   const room = getBodyRows(rows) - (onChange === undefined ? 2 : 4);
   const rendered = renderPlan(plan, columns, room);
   const { stops, steps, warnings, notes, losses, moreLosses } = rendered;
-  const listed = [...steps, ...warnings, ...notes];
-  const entries = [...listed, ...losses];
+  const scrollingEntries = [...steps, ...warnings, ...notes];
+  const entries = [...scrollingEntries, ...losses];
   const { details, open, close } = useDetails();
   const [chosen, choose] = useSelect({
     count: entries.length,
@@ -47,14 +47,14 @@ export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNo
     level: LEVEL.app,
     onChoose: open,
   });
-  const turn = (by: 1 | -1) => choose((chosen + by + entries.length) % entries.length);
+  const selectNeighbor = (by: 1 | -1) => choose((chosen + by + entries.length) % entries.length);
   const isBlocked = plan.findings.some(({ severity }) => severity === 'stop');
   const decline = () => answer(false);
   const change = (to: QuestionId) => {
     onChange?.(to);
     decline();
   };
-  const toSettings = onChange !== undefined && {
+  const settingsBinding = onChange !== undefined && {
     keys: [KEYS.edit],
     hint: t`settings`,
     help: t`change the name, DNS names, etcd version and more`,
@@ -63,7 +63,7 @@ export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNo
   useBindings(
     details === undefined
       ? [
-          readable &&
+          canConfirm &&
             !isBlocked && {
               keys: ['y'],
               hint: t`apply`,
@@ -73,7 +73,7 @@ export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNo
           entries.length > 0 && { keys: ['d'], help: t`show the details of the selected line`, run: open },
           onChange === undefined && { keys: [KEYS.back, 'n', 'q'], hint: t`cancel`, run: decline },
           onChange !== undefined && [
-            toSettings,
+            settingsBinding,
             {
               keys: [KEYS.back],
               hint: t`back`,
@@ -91,10 +91,10 @@ export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNo
       : [
           { keys: [KEYS.back, 'd', 'enter', 'q'], hint: t`back to the plan`, run: close },
           // Many warnings are resolved by changing a setting.
-          toSettings,
+          settingsBinding,
           entries.length > 1 && [
-            { keys: ['left'], label: '←→', hint: t`previous, next`, run: () => turn(-1) },
-            { keys: ['right'], run: () => turn(1) },
+            { keys: ['left'], label: '←→', hint: t`previous, next`, run: () => selectNeighbor(-1) },
+            { keys: ['right'], run: () => selectNeighbor(1) },
           ],
         ],
   );
@@ -108,6 +108,7 @@ export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNo
         body={entries[chosen]?.details(columns, details.formatActionDiff)}
       />
     );
+  const confirmation = canConfirm ? renderConfirmation(plan) : line();
   return (
     <Frame
       key="plan"
@@ -116,7 +117,7 @@ export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNo
         note !== undefined && [renderSummary(note.split('\n'), columns), BLANK],
         stops,
         plan.actions.length === 0 && line('   ', dim(t`nothing to do`)),
-        listed.map((entry, index) => [
+        scrollingEntries.map((entry, index) => [
           index === steps.length && index > 0 && BLANK,
           renderEntry(entry, index === chosen),
         ]),
@@ -124,10 +125,10 @@ export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNo
       startsAtTop={chosen === 0}
       tail={[
         BLANK,
-        losses.map((entry, index) => renderEntry(entry, listed.length + index === chosen)),
+        losses.map((entry, index) => renderEntry(entry, scrollingEntries.length + index === chosen)),
         moreLosses > 0 && line('   ', warn(t`▲ ${moreLosses} more at the top of the list`)),
         chosen < steps.length && renderHiddenWarnings(rendered),
-        isBlocked ? line(' ', warn(t`Fix this first.`)) : readable ? renderConfirmation(plan) : line(),
+        isBlocked ? line(' ', warn(t`Fix this first.`)) : confirmation,
       ]}
       about={t`These steps, and only these, will run in this order. Nothing has been applied yet. Press Enter to see the exact commands, a file’s diff or what to do about a warning.`}
     />
@@ -137,7 +138,10 @@ export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNo
 const renderEntry = ({ lines }: PlanEntry, isChosen: boolean): Rows =>
   lines.map((each, row) => line(' ', renderPointer(isChosen && row === 0), each));
 
-/** Nobody should confirm without knowing of the warnings. Beside losses they are only counted, so as not to distract. */
+/**
+ * Points out warnings that are scrolled out of sight, so that the user does not confirm without knowing of them.
+ * Beside losses they are only counted, so as not to distract from those.
+ */
 function renderHiddenWarnings({ hidesWarnings, warnings, losses }: PlanRows): Rows {
   if (!hidesWarnings) return [];
   const count = formatCount(warnings.length, 'warning');

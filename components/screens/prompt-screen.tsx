@@ -33,7 +33,7 @@ export function PromptScreen({ prompt, onChange, consent, onUser, note }: Prompt
   if (prompt.kind === 'name') return <NameScreen question={prompt} />;
   if (prompt.kind === 'host-key')
     return <HostKeyScreen key={prompt.keys.map(({ fingerprint }) => fingerprint).join()} question={prompt} />;
-  // A key that arrives later clears what was typed for the others.
+  // If another host's key arrives, the React key changes, which clears what the user has typed so far.
   if (prompt.kind === 'changed-key')
     return <ChangedKeysScreen key={prompt.keys.map(({ host }) => host).join()} question={prompt} />;
   if (prompt.kind === 'credentials') return <CredentialsScreen key={prompt.target.address} question={prompt} />;

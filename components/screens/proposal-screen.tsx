@@ -1,4 +1,4 @@
-/** Asks for one value and proposes some below the field. Shows beside it why a value cannot be used. */
+/** A screen with one text field and a list of suggested values. A value that is rejected shows its error below. */
 
 import { type ReactNode, useRef, useState } from 'react';
 import { t } from '../../src/base/language.ts';
@@ -17,13 +17,13 @@ export interface ProposalScreenProps {
   placeholder: string;
   /** Tab completes a path on this computer. */
   isPath?: boolean;
-  /** The first one is in the field at the start. */
+  /** The first proposal fills the field at the start. */
   proposals: readonly Proposal[];
   /** The value from an earlier visit. */
   initial?: string | undefined;
-  /** Above the proposals. */
+  /** Shown above the field. */
   warning?: string | undefined;
-  /** Below the proposals. */
+  /** Shown below the proposals. */
   hint?: string | undefined;
   message?: string | undefined;
   about: string;

@@ -66,7 +66,7 @@ interface RunFailure {
   rows: Rows;
   /** Absent unless the run has ended without finishing. */
   bindings?: Nested<Binding>;
-  /** Covers the run while the user answers a question about the way out. */
+  /** A screen to show instead of the run: the question of which etcd archive to send. */
   page?: ReactNode;
 }
 
@@ -108,7 +108,7 @@ export function useRunFailure(
         help: t`change the name, DNS names, etcd version and more`,
         run: () => onDone(result, 'review'),
       },
-      // As on the plan, whose place this screen takes.
+      // Esc goes back to the wizard, as it does on the plan screen that this error replaces.
       goesBack && {
         keys: [KEYS.back],
         hint: t`back`,

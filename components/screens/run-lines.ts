@@ -74,16 +74,16 @@ export function renderRunBody(view: RunView, end?: Rows): Rows {
       Number(b.host === 'controller') - Number(a.host === 'controller') ||
       a.host.localeCompare(b.host, 'en', { numeric: true }),
   );
-  const name = getNameCells(hosts) + 2;
-  const busy = hosts.filter(({ failed, activity }) => failed === undefined && activity !== undefined);
+  const nameCells = getNameCells(hosts) + 2;
+  const busyHosts = hosts.filter(({ failed, activity }) => failed === undefined && activity !== undefined);
   return [
     renderPhases(foldController(hosts), view),
     progress.outcome === undefined &&
-      (busy.length > 0 || !view.isStopping) && [
+      (busyHosts.length > 0 || !view.isStopping) && [
         BLANK,
-        busy.length === 0
+        busyHosts.length === 0
           ? line('   ', dim(describeIdle(progress)))
-          : busy.map((row) => renderActivity(row, name, view)),
+          : busyHosts.map((row) => renderActivity(row, nameCells, view)),
       ],
     !isSuccess(progress.outcome) && renderProof(view),
     !view.isErrorShown && renderHostFailures(hosts, cells),
@@ -95,26 +95,29 @@ export function renderRunBody(view: RunView, end?: Rows): Rows {
 const getNameCells = (hosts: readonly HostRow[]): number =>
   Math.min(20, Math.max(3, ...hosts.map((row) => width(formatPlace(row.host)))));
 
-/** This computer generates certificates on behalf of the hosts, so its progress is shown in their rows. */
+/** If this computer only generates certificates, it gets no row: its progress is shown in the rows of the hosts. */
 function foldController(hosts: readonly HostRow[]): readonly HostRow[] {
-  const own = hosts.find(({ host }) => host === 'controller')?.cells;
+  const controllerCells = hosts.find(({ host }) => host === 'controller')?.cells;
   const members = hosts.filter(({ host }) => host !== 'controller');
-  const [phase = 'certificates', ...others] = own?.keys() ?? [];
+  const [phase = 'certificates', ...others] = controllerCells?.keys() ?? [];
   if (members.length === 0 || others.length > 0 || (phase !== 'certificates' && phase !== 'renewal')) return hosts;
   return members.map((row) => {
     const cell =
-      row.cells.get(phase) ?? own?.get(phase) ?? (row.getsCertificates ? row.cells.get('distribute') : undefined);
+      row.cells.get(phase) ??
+      controllerCells?.get(phase) ??
+      (row.getsCertificates ? row.cells.get('distribute') : undefined);
     return cell === undefined ? row : { ...row, cells: new Map(row.cells).set(phase, cell) };
   });
 }
 
 function renderPhases(hosts: readonly HostRow[], view: RunView): Line[] {
   const phases = PHASES.filter((phase) => hosts.some((row) => row.cells.has(phase)));
-  const name = getNameCells(hosts);
+  const nameCells = getNameCells(hosts);
   /** "⠙ 1/3" needs space if a host has several actions in one step. */
   const getCountCells = (phase: Phase) => (hosts.some((row) => (row.cells.get(phase)?.total ?? 0) > 1) ? 5 : 1);
   const fits = (min: (phase: Phase) => number) =>
-    phases.reduce((sum, phase) => sum + 2 + Math.max(min(phase), width(PHASE_NAMES[phase])), 3 + name) < view.cells;
+    phases.reduce((sum, phase) => sum + 2 + Math.max(min(phase), width(PHASE_NAMES[phase])), 3 + nameCells) <
+    view.cells;
   const isFinished = (phase: Phase) => hosts.every((row) => (row.cells.get(phase)?.state ?? 'done') === 'done');
   const isTimed = view.cells >= TIMED_FROM && fits(() => TIMED_CELLS);
   // In a narrow window, the last word of a title moves to a second line.
@@ -127,7 +130,7 @@ function renderPhases(hosts: readonly HostRow[], view: RunView): Line[] {
       { title: '', drop: 0, max: 20 },
       ...phases.map((phase, index) => ({
         title: titles[index]?.[0] ?? '',
-        // A restore has more steps than fit. Finished ones give way, the first one first.
+        // A restore has more columns than fit. Finished ones are dropped, from the left.
         drop: phase === 'connect' || isFinished(phase) ? phases.length - index : 0,
         min: isTimed ? TIMED_CELLS : getCountCells(phase),
       })),
@@ -155,11 +158,15 @@ function describeIdle({ hosts, plan, isUnchanged }: RunProgress): string {
 const SHOW_TIME_AFTER_MS = 3000;
 
 /** For example "start etcd, 12 s". */
-function renderActivity({ host, activity = { text: '', since: 0 } }: HostRow, name: number, view: RunView): Line[] {
+function renderActivity(
+  { host, activity = { text: '', since: 0 } }: HostRow,
+  nameCells: number,
+  view: RunView,
+): Line[] {
   const ms = view.now - activity.since;
   const time = ms < SHOW_TIME_AFTER_MS ? '' : `, ${formatDuration(Math.floor(ms / 1000) * 1000).replace('.0', '')}`;
-  return wrap(`${activity.text}${time}`, Math.max(10, view.cells - 4 - name)).map((each, row) =>
-    line('   ', fitWidth(row === 0 ? formatPlace(host) : '', name - 2), '  ', accent(each)),
+  return wrap(`${activity.text}${time}`, Math.max(10, view.cells - 4 - nameCells)).map((each, row) =>
+    line('   ', fitWidth(row === 0 ? formatPlace(host) : '', nameCells - 2), '  ', accent(each)),
   );
 }
 

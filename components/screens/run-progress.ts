@@ -10,6 +10,7 @@ export const isSuccess = (outcome: string | undefined): boolean =>
   ['healthy', 'saved', 'removed', 'nothing-to-do'].includes(outcome ?? '');
 const isWork = (phase: Phase): boolean => phase !== 'connect' && phase !== 'verify';
 
+/** The progress of one host in one phase. `total` and `done` count actions. */
 export interface Cell {
   total: number;
   done: number;
@@ -55,7 +56,7 @@ export class RunProgress {
   /** The latest result of each check: the verification is repeated after an election. */
   readonly proofs = new Map<string, Proof>();
   plan: Plan | undefined;
-  /** The last note since a step ran. The next plan covers the notes, so it shows this one itself. */
+  /** The last note since a step ran. The plan screen hides the run's notes, so it repeats this one above the plan. */
   preface: string | undefined;
   outcome: Extract<RunEvent, { type: 'finished' }>['outcome'] | undefined;
   /** Progress as reported by a run that has no plan. */
@@ -111,7 +112,7 @@ export class RunProgress {
   get share(): number {
     if (isSuccess(this.outcome)) return 1;
     if (this.#share !== undefined) return this.#share;
-    const part = (isCounted: (phase: Phase) => boolean) => {
+    const getShareOf = (isCounted: (phase: Phase) => boolean) => {
       const cells = this.hosts.flatMap((row) =>
         [...row.cells].flatMap(([phase, cell]) => (isCounted(phase) ? cell : [])),
       );
@@ -119,7 +120,7 @@ export class RunProgress {
       return total === 0 ? 0 : cells.reduce((sum, { done }) => sum + done, 0) / total;
     };
     // Connecting counts as a tenth, because the remaining work is unknown before the plan. So does the verification.
-    return this.plan === undefined ? 0.1 * part((phase) => phase === 'connect') : 0.1 + 0.8 * part(isWork);
+    return this.plan === undefined ? 0.1 * getShareOf((phase) => phase === 'connect') : 0.1 + 0.8 * getShareOf(isWork);
   }
 
   #row(host: string): HostRow {
@@ -147,7 +148,7 @@ export class RunProgress {
     }
   }
 
-  /** The log opens at its end, where the user then finds them. */
+  /** Adds the full text of shortened notes to the end of the log, which is where the log opens. */
   #logLongNotes(): void {
     for (const text of this.briefs.keys())
       for (const line of text.split('\n')) this.#addToLog({ host: 'controller', stream: 'stdout', line });
@@ -203,8 +204,10 @@ export class RunProgress {
     if (elapsedMs !== undefined) cell.ms = (cell.ms ?? 0) + elapsedMs;
     if (state === 'done' || state === 'skipped') cell.done = Math.min(cell.total, cell.done + 1);
     if (state === 'failed') row.failed = detail ?? title;
-    if (cell.state !== 'failed')
-      cell.state = state === 'started' || (state !== 'failed' && cell.done < cell.total) ? 'running' : state;
+    if (cell.state !== 'failed') {
+      const hasMoreActions = state !== 'failed' && cell.done < cell.total;
+      cell.state = state === 'started' || hasMoreActions ? 'running' : state;
+    }
     if (state === 'started') return;
     const time =
       elapsedMs === undefined ? '' : `${state === 'failed' ? t` after` : t` in`} ${formatDuration(elapsedMs)}`;

@@ -30,7 +30,7 @@ export interface RunScreenProps extends FailureActions {
   stop: AbortController;
   /** Closes the screen without waiting for a key. Default: after a declined plan. */
   shouldClose?(result: RunResult): boolean;
-  /** Replaces the summary once the cluster is healthy. The summary is printed in the terminal. */
+  /** Keys that are offered instead of the summary once the cluster is healthy. The summary is printed on exit. */
   next?: readonly NextStep[] | undefined;
 }
 
@@ -46,26 +46,26 @@ export function RunScreen(props: RunScreenProps): ReactNode {
   const question = usePrompt(prompts);
   const { progress, result, elapsedMs, now } = useRun(start, stop, question !== undefined);
   const failure = useRunFailure(props, result, progress.isUnchanged, columns);
-  const commands = useCommandKeys(
+  const summaryKeys = useCommandKeys(
     result && isSuccess(result.outcome) && next.length === 0 ? result.summary : [],
     'success',
   );
   const [isLogShown, showLog] = useState(false);
   const [wantsToLeave, setWantsToLeave] = useState(false);
   const [isStopping, setStopping] = useState(stop.signal.aborted);
-  /** The question that the user wants to go back to from the plan. */
-  const change = useRef<QuestionId>(undefined);
+  /** The wizard's question that the user wants to go back to from the plan. */
+  const questionToReopen = useRef<QuestionId>(undefined);
   /** Set once the run has ended: a signal then closes the screen. */
-  const close = useRef<() => void>(undefined);
+  const closeScreen = useRef<() => void>(undefined);
   useAbort(stop.signal, () => {
     setStopping(true);
-    close.current?.();
+    closeScreen.current?.();
   });
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs once, when the run has ended
   useEffect(() => {
     if (result === undefined) return;
-    close.current = () => onDone(result);
-    if (shouldClose(result)) onDone(result, change.current);
+    closeScreen.current = () => onDone(result);
+    if (shouldClose(result)) onDone(result, questionToReopen.current);
   }, [result]);
   useBindings(
     [
@@ -80,7 +80,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
           },
           { keys: ['q', KEYS.back], help: t`asks before stopping`, run: () => setWantsToLeave(true) },
         ],
-      result !== undefined && (failure.bindings ?? [commands.bindings, buildResultBindings(props, result)]),
+      result !== undefined && (failure.bindings ?? [summaryKeys.bindings, buildResultBindings(props, result)]),
       {
         keys: [KEYS.log],
         hint: isLogShown ? t`hosts` : t`log`,
@@ -101,7 +101,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
 
   if (question !== undefined) {
     const changeTo = (to: QuestionId) => {
-      change.current = to;
+      questionToReopen.current = to;
     };
     const onChange = canChange ? changeTo : undefined;
     return <PromptScreen prompt={question} onChange={onChange} consent={{ isForAll: true }} note={progress.preface} />;
@@ -113,7 +113,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
     elapsedMs,
     now,
     isStopping,
-    // Shown here or, after the screen has closed, in the terminal.
+    // The full error is shown on this screen or, after it has closed, in the terminal.
     isErrorShown: result !== undefined && (result.summary.length > 0 || shouldClose(result)),
     cells: columns,
   };
@@ -125,13 +125,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
       key="run"
       title={[canChange && [renderSteps(getStep(progress, result), columns - 2), BLANK], renderRunTitle(view)]}
       body={
-        result === undefined
-          ? renderRunBody(view)
-          : isSuccess(result.outcome)
-            ? renderSuccess(view, result, listOffered(next, result), commands.keys)
-            : result.outcome === 'failed'
-              ? [failure.rows, status, renderNotes(view)]
-              : [renderRunBody(view, status), BLANK, failure.rows]
+        result === undefined ? renderRunBody(view) : renderResult(view, result, next, summaryKeys.keys, failure.rows)
       }
       tail={result === undefined && [status, stopPrompt]}
       message={prompts.keyNotice || undefined}
@@ -141,7 +135,20 @@ export function RunScreen(props: RunScreenProps): ReactNode {
   );
 }
 
-/** A blocked plan has no actions. */
+function renderResult(
+  view: RunView,
+  result: RunResult,
+  next: readonly NextStep[],
+  summaryKeys: ReadonlyMap<string, Binding>,
+  failureRows: Rows,
+): Rows {
+  if (isSuccess(result.outcome)) return renderSuccess(view, result, listOffered(next, result), summaryKeys);
+  const status = renderRunStatus(view);
+  if (result.outcome === 'failed') return [failureRows, status, renderNotes(view)];
+  return [renderRunBody(view, status), BLANK, failureRows];
+}
+
+/** The step that the title of a new cluster's run highlights. A blocked plan has no actions, so it stays at "plan". */
 function getStep({ plan }: RunProgress, result: RunResult | undefined): StepName | 'done' {
   if (isSuccess(result?.outcome)) return 'done';
   return plan?.actions.length || plan?.waiting ? 'start' : 'plan';
@@ -169,21 +176,21 @@ function buildResultBindings(props: RunScreenProps, result: RunResult): Nested<B
   ];
 }
 
-/** @param waiting a prompt is open; the clock stops meanwhile */
-function useRun(start: RunScreenProps['start'], stop: AbortController, waiting: boolean) {
+/** @param isPromptOpen a prompt is open; the clock stops meanwhile */
+function useRun(start: RunScreenProps['start'], stop: AbortController, isPromptOpen: boolean) {
   const [progress] = useState(() => new RunProgress());
   const [, redraw] = useState(0);
   const [result, setResult] = useState<RunResult>();
-  const began = useRef(performance.now());
-  const ended = useRef<number>(undefined);
-  const waited = useRef(0);
+  const startedAt = useRef(performance.now());
+  const endedAt = useRef<number>(undefined);
+  const pausedMs = useRef(0);
   useEffect(() => {
-    if (!waiting) return;
+    if (!isPromptOpen) return;
     const since = performance.now();
     return () => {
-      waited.current += performance.now() - since;
+      pausedMs.current += performance.now() - since;
     };
-  }, [waiting]);
+  }, [isPromptOpen]);
   useTicker(1000, result === undefined);
   // biome-ignore lint/correctness/useExhaustiveDependencies: a run is started once
   useEffect(() => {
@@ -196,11 +203,11 @@ function useRun(start: RunScreenProps['start'], stop: AbortController, waiting: 
       }, BATCH_MS);
     };
     void start(emit, stop.signal).then((outcome) => {
-      ended.current = performance.now();
+      endedAt.current = performance.now();
       setResult(outcome);
     });
     return () => clearTimeout(timer);
   }, []);
-  const now = ended.current ?? performance.now();
-  return { progress, result, now, elapsedMs: now - began.current - waited.current };
+  const now = endedAt.current ?? performance.now();
+  return { progress, result, now, elapsedMs: now - startedAt.current - pausedMs.current };
 }

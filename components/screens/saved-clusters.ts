@@ -13,9 +13,9 @@ const POLL_INTERVAL_MS = 10_000;
 export class HomeMemory {
   profiles: readonly SavedProfile[] | undefined;
   readonly statuses = new Map<string, SavedCluster['status']>();
-  /** Clusters whose page did not open the last time. */
+  /** Clusters whose health pane has not opened since the last attempt. Going back then skips that pane. */
   readonly unopened = new Set<string>();
-  /** Selected cluster, or an action after a slash. */
+  /** The selected row: a cluster's name, or a slash and an action's id. */
   chosen: string | undefined;
   /** Id of the selected entry in each cluster's menu. */
   readonly entry = new Map<string, string | undefined>();
@@ -49,7 +49,7 @@ export function useSavedClusters(
   services: Pick<AppServices, 'listProfiles' | 'checkStatus'>,
   memory: HomeMemory,
 ): { clusters?: SavedCluster[]; error?: string } {
-  // They may be edited elsewhere meanwhile.
+  // The profiles are reloaded at each interval, because another process may edit them.
   const { value, error } = useLoaded(services.listProfiles, `${useTicker(POLL_INTERVAL_MS)}`);
   memory.profiles = value ?? memory.profiles;
   const usable = (memory.profiles ?? []).filter(({ problem }) => problem === undefined).map(({ name }) => name);
@@ -67,28 +67,28 @@ export function usePolledStatuses(
   memory: HomeMemory,
 ): void {
   const [, redraw] = useState(0);
-  // The list is a new array each time, mostly with the same names.
-  const wanted = names.join(' ');
+  // The effect depends on this string, because `names` is a new array on every render.
+  const joinedNames = names.join(' ');
   useEffect(() => {
-    const left = new AbortController();
-    const busy = new Set<string>();
+    const unmount = new AbortController();
+    const namesInProgress = new Set<string>();
     const check = async (name: string) => {
-      if (busy.has(name)) return;
-      busy.add(name);
-      const status = await checkStatus(name, left.signal);
-      busy.delete(name);
-      if (left.signal.aborted) return;
+      if (namesInProgress.has(name)) return;
+      namesInProgress.add(name);
+      const status = await checkStatus(name, unmount.signal);
+      namesInProgress.delete(name);
+      if (unmount.signal.aborted) return;
       memory.statuses.set(name, status);
       redraw((count) => count + 1);
     };
     const checkAll = () => {
-      for (const name of wanted.split(' ').filter(Boolean)) void check(name);
+      for (const name of joinedNames.split(' ').filter(Boolean)) void check(name);
     };
     checkAll();
     const timer = setInterval(checkAll, POLL_INTERVAL_MS);
     return () => {
       clearInterval(timer);
-      left.abort();
+      unmount.abort();
     };
-  }, [wanted, checkStatus, memory]);
+  }, [joinedNames, checkStatus, memory]);
 }

@@ -30,13 +30,13 @@ const STEP = 20;
 
 export function TextPage({ title, head, body, keys, about }: TextPageProps): ReactNode {
   const { columns } = useWindowSize();
-  const [wanted, setShift] = useState(0);
+  const [wantedShift, setShift] = useState(0);
   const rows = flatten<Line | ScrollingText>(body);
   const widest = Math.max(0, ...rows.map((each) => ('text' in each ? width(each.text) : 0)));
-  const most = Math.max(0, Math.ceil((widest - columns) / STEP) * STEP);
-  const shift = Math.min(wanted, most);
+  const maxShift = Math.max(0, Math.ceil((widest - columns) / STEP) * STEP);
+  const shift = Math.min(wantedShift, maxShift);
   useBindings([
-    most > 0 && [
+    maxShift > 0 && [
       {
         keys: ['left'],
         label: '←→',
@@ -44,7 +44,7 @@ export function TextPage({ title, head, body, keys, about }: TextPageProps): Rea
         help: t`scroll sideways; long lines are never wrapped`,
         run: () => setShift(Math.max(0, shift - STEP)),
       },
-      { keys: ['right'], run: () => setShift(Math.min(most, shift + STEP)) },
+      { keys: ['right'], run: () => setShift(Math.min(maxShift, shift + STEP)) },
     ],
     keys,
   ]);
@@ -53,7 +53,7 @@ export function TextPage({ title, head, body, keys, about }: TextPageProps): Rea
       title={title}
       head={head}
       body={rows.map((each) => ('text' in each ? shiftText(each.text, shift) : each))}
-      tail={shift < most && [BLANK, line(' ', dim(t`Press the right arrow key to see the rest of long lines.`))]}
+      tail={shift < maxShift && [BLANK, line(' ', dim(t`Press the right arrow key to see the rest of long lines.`))]}
       about={about}
     />
   );

@@ -1,4 +1,4 @@
-/** One key copies the commands of a screen, one after another. */
+/** The copy key: each press copies the next command on the screen to the clipboard. */
 
 import { useEffect, useState } from 'react';
 import { t } from '../../src/base/language.ts';
@@ -10,7 +10,7 @@ import { KEYS } from '../common-keys.ts';
 import type { Binding } from '../keys.tsx';
 import type { Rows } from '../lines.ts';
 
-/** Milliseconds. */
+/** How long the confirmation stays on the screen. */
 const MESSAGE_MS = 6000;
 const SHOWN_CHARACTERS = 40;
 

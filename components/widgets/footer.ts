@@ -5,19 +5,22 @@ import { KEYS } from '../common-keys.ts';
 import { type Binding, formatKey, isMovementKey, type spellKey } from '../keys.tsx';
 import { accent, bold, dim, fitWidth, type Line, line, paragraph, toText, width } from '../lines.ts';
 
-/** If not all hints fit, the last one stays: it opens the help or quits. The help key never gets a row to itself. */
-export function renderFooter(bindings: readonly Binding[], columns: number, most: number): Line[] {
-  const shown = bindings.filter(({ hint }) => hint !== undefined);
-  const rows = packRows(shown, columns, '   ');
-  const isHelpAlone = shown.at(-1)?.keys[0] === KEYS.help && rows.length > 1 && rows.at(-1)?.length === 1;
-  if (rows.length <= most && !isHelpAlone) return rows.map((row) => joinHints(row, '   '));
-  if (shown.length < 3) return [joinHints(shown.slice(0, 1), '')];
-  if (rows.length > most + 1 || !isHelpAlone) return renderFooter(shown.toSpliced(-2, 1), columns, most);
-  const tight = packRows(shown, columns, '  ');
-  if (tight.length < rows.length) return tight.map((row) => joinHints(row, '  '));
+/**
+ * Fits the key hints into `maxRows` rows by dropping hints from the end. The very last hint stays, because it opens
+ * the help or quits. The help key never gets a row to itself: the gaps shrink, or another hint is dropped.
+ */
+export function renderFooter(bindings: readonly Binding[], columns: number, maxRows: number): Line[] {
+  const hints = bindings.filter(({ hint }) => hint !== undefined);
+  const rows = packRows(hints, columns, '   ');
+  const isHelpAlone = hints.at(-1)?.keys[0] === KEYS.help && rows.length > 1 && rows.at(-1)?.length === 1;
+  if (rows.length <= maxRows && !isHelpAlone) return rows.map((row) => joinHints(row, '   '));
+  if (hints.length < 3) return [joinHints(hints.slice(0, 1), '')];
+  if (rows.length > maxRows + 1 || !isHelpAlone) return renderFooter(hints.toSpliced(-2, 1), columns, maxRows);
+  const tightRows = packRows(hints, columns, '  ');
+  if (tightRows.length < rows.length) return tightRows.map((row) => joinHints(row, '  '));
   // The arrow keys are the easiest to guess, and the help still lists them.
-  const arrows = shown.findIndex(({ keys }) => keys[0] === 'up');
-  return renderFooter(shown.toSpliced(arrows === -1 ? -2 : arrows, 1), columns, most);
+  const arrowsIndex = hints.findIndex(({ keys }) => keys[0] === 'up');
+  return renderFooter(hints.toSpliced(arrowsIndex === -1 ? -2 : arrowsIndex, 1), columns, maxRows);
 }
 
 const joinHints = (row: readonly Binding[], gap: string): Line =>

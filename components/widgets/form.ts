@@ -27,6 +27,8 @@ export interface FormOptions {
   onEnd(): void;
 }
 
+const renderValue = (value: string, placeholder: string) => (value === '' ? dim(placeholder) : value);
+
 /** @returns the rendered lines, the index of the focused field, and a setter for it */
 export function useForm(
   fields: readonly FormField[],
@@ -65,7 +67,7 @@ export function useForm(
       ' ',
       renderPointer(row === index),
       fitWidth(row === index ? bold(label) : dim(label), labelCells),
-      row === index ? input.field(cells - labelCells - 5) : value === '' ? dim(placeholder) : value,
+      row === index ? input.field(cells - labelCells - 5) : renderValue(value, placeholder),
     ),
     error !== undefined && notice('bad', error, cells - 6, 5),
     error === undefined && warning !== undefined && notice('warn', warning, cells - 6, 5),

@@ -1,3 +1,5 @@
+/** Draws numbers as text: sparklines and graphs of latencies, and a progress bar. */
+
 import { accent, bad, decorative, dim, fitWidth, type Line, line, type Span, withAria } from '../lines.ts';
 
 const BARS = '▁▂▃▄▅▆▇█';
@@ -34,19 +36,20 @@ export function renderGraph(
   { cells, rows }: { cells: number; rows: number },
 ): Line[] {
   const latest = values.slice(-Math.max(1, cells - SCALE));
-  const top = roundUp(Math.max(...latest.map((value) => value ?? 0)));
+  const scaleMax = roundUp(Math.max(...latest.map((value) => value ?? 0)));
   const steps = BARS.length;
   const gap = ' '.repeat(Math.max(0, cells - SCALE - latest.length) + 2);
-  const cellOf = (value: number, above: number): string => {
-    const height = Math.max(1, Math.round((value / top) * rows * steps));
-    const filled = Math.min(steps, height - above * steps);
+  const renderBarCell = (value: number, rowsBelow: number): string => {
+    const height = Math.max(1, Math.round((value / scaleMax) * rows * steps));
+    const filled = Math.min(steps, height - rowsBelow * steps);
     return filled <= 0 ? ' ' : (BARS[filled - 1] ?? ' ');
   };
   return Array.from({ length: rows }, (_, row) => {
-    const above = rows - 1 - row;
-    const label = row === 0 ? `${top} ms` : above === 0 ? '0 ms' : '';
-    const drawn = latest.map((value) => (value === undefined ? undefined : cellOf(value, above)));
-    return line(fitWidth(dim(label), SCALE - 2, 'start'), gap, ...joinRuns(drawn, above === 0 ? '✗' : ' '));
+    const rowsBelow = rows - 1 - row;
+    const bottomLabel = rowsBelow === 0 ? '0 ms' : '';
+    const label = row === 0 ? `${scaleMax} ms` : bottomLabel;
+    const barCells = latest.map((value) => (value === undefined ? undefined : renderBarCell(value, rowsBelow)));
+    return line(fitWidth(dim(label), SCALE - 2, 'start'), gap, ...joinRuns(barCells, rowsBelow === 0 ? '✗' : ' '));
   });
 }
 

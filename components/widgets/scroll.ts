@@ -3,22 +3,22 @@ import { t } from '../../src/base/language.ts';
 import { dim, type Line, line } from '../lines.ts';
 
 /**
- * The outermost lines show how many are hidden.
- * @param options.focus lines that stay visible, the first one above all
- * @param options.offset first visible line so far
+ * If lines are hidden above or below, the first or last visible line is replaced by their count.
+ * @param options.focus lines that must stay visible. If they do not all fit, the first one does.
+ * @param options.offset index of the first visible line in the previous frame
  */
 export function selectVisible(
   lines: readonly Line[],
   { height, focus, offset }: { height: number; focus?: { first: number; last: number }; offset: number },
 ): { lines: readonly Line[]; offset: number } {
-  const most = Math.max(0, lines.length - height);
+  const maxOffset = Math.max(0, lines.length - height);
   // Keep one line of margin, because "more" may replace the outermost line.
-  const wanted = focus ? Math.min(Math.max(offset, focus.last - height + 2), focus.first - 1) : offset;
-  const first = Math.max(0, Math.min(wanted, most));
-  const seen = lines.slice(first, first + height);
+  const wantedOffset = focus ? Math.min(Math.max(offset, focus.last - height + 2), focus.first - 1) : offset;
+  const first = Math.max(0, Math.min(wantedOffset, maxOffset));
+  const visibleLines = lines.slice(first, first + height);
   if (height >= 3) {
-    if (first > 0) seen[0] = line('   ', dim(t`↑ ${first + 1} more`));
-    if (first < most) seen[height - 1] = line('   ', dim(t`↓ ${most - first + 1} more`));
+    if (first > 0) visibleLines[0] = line('   ', dim(t`↑ ${first + 1} more`));
+    if (first < maxOffset) visibleLines[height - 1] = line('   ', dim(t`↓ ${maxOffset - first + 1} more`));
   }
-  return { lines: seen, offset: first };
+  return { lines: visibleLines, offset: first };
 }

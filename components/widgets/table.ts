@@ -66,18 +66,18 @@ function selectColumns(columns: readonly Column[], rows: readonly (readonly Cell
       column.drop === 0 || column.min !== undefined || rows.some((each) => width(line(each[index])) > 0),
   );
   // The table's last column may be cut, so it only needs a minimum width.
-  const needed = () =>
-    kept.reduce(
-      (sum, { index, column, width: wide }, place) =>
-        sum +
-        (place > 0 ? GAP : 0) +
-        (index === columns.length - 1 ? Math.min(wide, Math.max(column.min ?? 0, 12)) : wide),
-      0,
-    );
-  while (needed() > cells && kept.length > 1) {
-    const worst = Math.max(...kept.map(({ column }) => column.drop));
-    if (worst === 0) break;
-    kept = kept.filter(({ column }) => column.drop !== worst);
+  const getNeededCells = () => {
+    const widths = kept.map(({ index, column, width: cellWidth }) => {
+      const isLast = index === columns.length - 1;
+      return isLast ? Math.min(cellWidth, Math.max(column.min ?? 0, 12)) : cellWidth;
+    });
+    const gaps = Math.max(0, kept.length - 1) * GAP;
+    return widths.reduce((sum, each) => sum + each, gaps);
+  };
+  while (getNeededCells() > cells && kept.length > 1) {
+    const highestDrop = Math.max(...kept.map(({ column }) => column.drop));
+    if (highestDrop === 0) break;
+    kept = kept.filter(({ column }) => column.drop !== highestDrop);
   }
   return kept;
 }

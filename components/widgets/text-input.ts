@@ -47,6 +47,7 @@ export function useTextInput({
     redraw((count) => count + 1);
   };
   const text = (key: Key): boolean => {
+    // A terminal that does not mark pastes sends them as text, which can hand over its remaining lines.
     const pasted = onPasteLines && (key.name === 'paste' ? key.text : key.name === 'text' && key.takeLines?.());
     if (typeof pasted === 'string' && pasted.trim().includes('\n')) {
       onPasteLines?.(pasted);
@@ -81,14 +82,10 @@ export const getAnswer = ({ value, proposal = '' }: Pick<TextInputOptions, 'valu
   value.trim() || proposal;
 
 /** For screen readers. Only reveals the length of a secret. */
-const describeField = (text: string, placeholder: string, secret: boolean): string =>
-  text === ''
-    ? placeholder === ''
-      ? t`empty`
-      : t`empty; hint: ${cleanLine(placeholder)}`
-    : secret
-      ? t`hidden, ${[...text].length} characters`
-      : cleanLine(text);
+function describeField(text: string, placeholder: string, isSecret: boolean): string {
+  if (text === '') return placeholder === '' ? t`empty` : t`empty; hint: ${cleanLine(placeholder)}`;
+  return isSecret ? t`hidden, ${[...text].length} characters` : cleanLine(text);
+}
 
 /** The visible part of the text around the cursor. */
 function renderField(

@@ -1,3 +1,5 @@
+/** The state of a one-line text field, and how keys edit it. The control keys are those of readline. */
+
 import { cleanLine, isHostile } from '../../src/base/clean.ts';
 import { t } from '../../src/base/language.ts';
 import { findPathMatches } from '../../src/terminal/complete-path.ts';
@@ -75,22 +77,22 @@ export function completePath(state: TextState): TextState {
   }
   const { typed, names } = findPathMatches(before);
   const head = before.slice(0, before.length - typed.length);
-  const shared = [...(names[0] ?? '')];
-  while (!names.every((name) => name.startsWith(shared.join('')))) shared.pop();
-  return result(`${head}${shared.join('')}`, names.length === 1 ? undefined : { head, names, index: -1 });
+  const commonPrefix = [...(names[0] ?? '')];
+  while (!names.every((name) => name.startsWith(commonPrefix.join('')))) commonPrefix.pop();
+  return result(`${head}${commonPrefix.join('')}`, names.length === 1 ? undefined : { head, names, index: -1 });
 }
 
 /** Removes control and invisible characters, and replaces line breaks and tabs by spaces. */
 function cleanInput(text: string): { text: string; remark?: string } {
-  const single = text.replace(/\s*[\n\t]\s*/g, ' ');
-  if (!isHostile(single)) return { text: single };
-  const kept = [...single].filter((character) => cleanLine(character) === character);
-  const gone = [...single].length - kept.length;
+  const singleLine = text.replace(/\s*[\n\t]\s*/g, ' ');
+  if (!isHostile(singleLine)) return { text: singleLine };
+  const kept = [...singleLine].filter((character) => cleanLine(character) === character);
+  const removedCount = [...singleLine].length - kept.length;
   return {
     text: kept.join(''),
     remark:
-      gone === 1
+      removedCount === 1
         ? t`one control or invisible character was removed`
-        : t`${gone} control or invisible characters were removed`,
+        : t`${removedCount} control or invisible characters were removed`,
   };
 }

@@ -1,4 +1,6 @@
-/** Runs the CA check and keeps its result while the user moves between questions. */
+/**
+ * The wizard tests the chosen CA (its files, or Vault) before the plan. This hook runs that check and keeps its result.
+ */
 
 import { useEffect, useRef, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
@@ -11,37 +13,37 @@ import type { AppServices, AuthorityProbe } from '../../services.ts';
 export type CaCheck = ReturnType<typeof useCaCheck>;
 
 export function useCaCheck(services: AppServices, prompts: PromptQueue, answers: Answers) {
-  const [found, setFound] = useState<{ key: string; lines?: AuthorityProbe['lines'] }>();
+  const [lastCheck, setLastCheck] = useState<{ key: string; lines?: AuthorityProbe['lines'] }>();
   const running = useRef<{ key: string; controller: AbortController }>(undefined);
   const profile = tryBuildProfile(answers);
   const key = getCheckKey(profile);
   const stop = () => {
     running.current?.controller.abort();
     running.current = undefined;
-    setFound((before) => (before?.lines === undefined ? undefined : before));
+    setLastCheck((before) => (before?.lines === undefined ? undefined : before));
   };
   const restart = () => {
     stop();
-    if (profile === undefined) return setFound({ key, lines: MISSING });
+    if (profile === undefined) return setLastCheck({ key, lines: UNANSWERED_LINES });
     const controller = new AbortController();
     running.current = { key, controller };
-    setFound({ key });
+    setLastCheck({ key });
     const interaction = prompts.createInteraction(controller.signal);
     void services.probeAuthority(profile, interaction, controller.signal).then(({ lines }) => {
       if (controller.signal.aborted) return;
       running.current = undefined;
-      setFound({ key, lines });
+      setLastCheck({ key, lines });
     });
   };
   useEffect(() => () => running.current?.controller.abort(), []);
-  const mine = found?.key === key ? found : undefined;
+  const currentCheck = lastCheck?.key === key ? lastCheck : undefined;
   return {
     /** Undefined before the check of these answers has finished. */
-    lines: mine?.lines,
-    isRunning: mine !== undefined && mine.lines === undefined,
+    lines: currentCheck?.lines,
+    isRunning: currentCheck !== undefined && currentCheck.lines === undefined,
     /** Does nothing if the check has already run for these answers. */
     start: () => {
-      if (mine === undefined) restart();
+      if (currentCheck === undefined) restart();
     },
     restart,
     stop,
@@ -61,6 +63,6 @@ function tryBuildProfile(answers: Answers): ProfileFile | undefined {
 const getCheckKey = (profile: ProfileFile | undefined): string =>
   JSON.stringify([profile?.name, profile?.addressing, profile?.hosts, profile?.ca]);
 
-const MISSING: AuthorityProbe['lines'] = [
+const UNANSWERED_LINES: AuthorityProbe['lines'] = [
   { state: 'failed', text: t`A question about the hosts or the CA is unanswered. Go back and answer it.`, next: [] },
 ];

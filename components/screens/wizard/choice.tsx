@@ -1,3 +1,5 @@
+/** A wizard question that offers a list, of which the user picks one choice or several. */
+
 import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
@@ -93,7 +95,8 @@ interface Option {
 /** @param checked undefined for a question with one answer, which has no checkboxes */
 function renderHead({ isRequired }: Choice, selected: boolean, checked: boolean | undefined): Line {
   if (checked === undefined) return line(' ', renderPointer(selected));
-  const box = isRequired ? dim('[x] ') : checked ? ok('[x] ') : span('[ ] ');
+  const optionalBox = checked ? ok('[x] ') : span('[ ] ');
+  const box = isRequired ? dim('[x] ') : optionalBox;
   return withAria(line(' ', renderPointer(selected), decorative(box)), {
     role: 'checkbox',
     state: { checked, selected },
@@ -116,15 +119,15 @@ export function renderOptions(options: readonly Option[], cells: number): Rows {
  * same height, so that nothing moves.
  */
 function renderPictures(choices: readonly Choice[], index: number, cells: number): Line[][] {
-  const drawn = choices.map(({ picture = [] }) => picture.map((each) => line('   ', accent(each))));
-  const told = choices.map(({ failure }) =>
+  const pictures = choices.map(({ picture = [] }) => picture.map((each) => line('   ', accent(each))));
+  const failureTexts = choices.map(({ failure }) =>
     failure === undefined ? [] : paragraph(failure, Math.min(cells - 4, 90), { indent: 3 }),
   );
-  const alike = (all: Line[][]): Line[] => {
+  const selectPadded = (all: Line[][]): Line[] => {
     const rows = Math.max(0, ...all.map((each) => each.length));
     const chosen = all[index] ?? [];
     return rows === 0 ? [] : [BLANK, ...chosen, ...Array.from({ length: rows - chosen.length }, () => BLANK)];
   };
-  const words = alike(told);
-  return [[...alike(drawn), ...words], words].filter((each) => each.length > 0);
+  const failureText = selectPadded(failureTexts);
+  return [[...selectPadded(pictures), ...failureText], failureText].filter((each) => each.length > 0);
 }

@@ -63,12 +63,12 @@ export function renderSanTable(answers: Answers, cells: number): Rows {
 /** @param commandCells longer commands are wrapped; plain-text mode wraps none, so that they can be copied */
 export function renderCheck(lines: AuthorityProbe['lines'], cells: number, commandCells = cells): Rows {
   const failed = lines.filter(({ state }) => state === 'failed').length;
+  const hasWarnings = lines.some(({ state }) => state === 'warn');
+  const allClear = hasWarnings ? t`No problems found, but read the warnings.` : t`No problems found.`;
   const summary =
     failed > 0
       ? t`${formatCount(failed, 'problem')} found. Change your answer, or fix the cause and press r to check again. You can also continue and fix it later; the plan checks again.`
-      : lines.some(({ state }) => state === 'warn')
-        ? t`No problems found, but read the warnings.`
-        : t`No problems found.`;
+      : allClear;
   return [
     lines.map(({ state, text, next }) => [
       notice(state === 'failed' ? 'bad' : state, text, cells - 2),

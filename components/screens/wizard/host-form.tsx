@@ -1,3 +1,5 @@
+/** The wizard's form for editing one host: its name, address, login, DNS names and zone. */
+
 import { useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
@@ -21,7 +23,7 @@ export function HostForm(props: HostFormProps) {
   const { hosts, index, field: first, resolvedNames, dispatch, onDone } = props;
   const { columns } = useWindowSize();
   const host = hosts[index];
-  const [before] = useState(host);
+  const [originalHost] = useState(host);
   const specs = HOST_FIELDS.map((each) => ({ ...each, index }));
   const { lines, isValid } = useHostFields(specs, {
     hosts,
@@ -29,9 +31,9 @@ export function HostForm(props: HostFormProps) {
     cells: columns,
     first: HOST_FIELDS.findIndex(({ field }) => field === first),
     onChange: ({ field }, typed, valid) => {
-      if (host === undefined || before === undefined) return;
-      // A valid prefix of the invalid text may already have been applied.
-      const text = valid ? typed : formatHostField({ ...host, [field]: before[field] }, field);
+      if (host === undefined || originalHost === undefined) return;
+      // Invalid text restores the original value, because a valid prefix of that text may already have been applied.
+      const text = valid ? typed : formatHostField({ ...host, [field]: originalHost[field] }, field);
       dispatch({ type: 'editHost', index, field, text });
     },
     onEnd: onDone,

@@ -39,10 +39,10 @@ export function renderHosts(
   row: number,
   { columns, rows }: WindowSize,
 ): Rows {
-  const name = Math.min(20, Math.max(6, ...hosts.map((each) => width(each.name))));
-  const address = Math.max(10, ...hosts.map((each) => width(formatLogin(each)))) + 2;
-  const dnsName = Math.min(MAX_NAME_CELLS, Math.max(0, ...hosts.map((each) => width(each.dnsNames[0] ?? ''))));
-  const zone = Math.min(12, Math.max(0, ...hosts.map((each) => width(each.zone ?? ''))));
+  const nameCells = Math.min(20, Math.max(6, ...hosts.map((each) => width(each.name))));
+  const loginCells = Math.max(10, ...hosts.map((each) => width(formatLogin(each)))) + 2;
+  const dnsNameCells = Math.min(MAX_NAME_CELLS, Math.max(0, ...hosts.map((each) => width(each.dnsNames[0] ?? ''))));
+  const zoneCells = Math.min(12, Math.max(0, ...hosts.map((each) => width(each.zone ?? ''))));
   const isOnlyFailure = hosts.filter((each) => probes.get(each)?.state === 'failed').length === 1;
   const renderHost = (each: HostAnswer, index: number, isOpen: boolean) => {
     const isChosen = index === row;
@@ -50,25 +50,29 @@ export function renderHosts(
     const left = line(
       ' ',
       renderPointer(isChosen),
-      fitWidth(isChosen ? bold(each.name) : each.name, name),
+      fitWidth(isChosen ? bold(each.name) : each.name, nameCells),
       '  ',
-      fitWidth(formatLogin(each), address),
-      dnsName > 0 && line(fitWidth(each.dnsNames[0] ?? '', dnsName), '  '),
-      zone > 0 && line(fitWidth(dim(each.zone ?? ''), zone), '  '),
+      fitWidth(formatLogin(each), loginCells),
+      dnsNameCells > 0 && line(fitWidth(each.dnsNames[0] ?? '', dnsNameCells), '  '),
+      zoneCells > 0 && line(fitWidth(dim(each.zone ?? ''), zoneCells), '  '),
     );
-    const found = renderProbe(probe);
+    const probeResult = renderProbe(probe);
     // If the result does not fit, omit an accurate clock. Otherwise it gets its own line.
-    const short = { ...found, text: found.text.replace(/, clock [+−]0\.\d s/, '') };
-    const fitting = [found, short].find((one) => width(left) + width(one) <= columns);
+    const shortResult = { ...probeResult, text: probeResult.text.replace(/, clock [+−]0\.\d s/, '') };
+    const fitting = [probeResult, shortResult].find((one) => width(left) + width(one) <= columns);
     return [
-      fitting === undefined ? [left, line('     ', width(found) + 5 <= columns ? found : short)] : line(left, fitting),
+      fitting === undefined
+        ? [left, line('     ', width(probeResult) + 5 <= columns ? probeResult : shortResult)]
+        : line(left, fitting),
       renderIdentity(each, hosts, columns),
       isChosen && renderAddresses(each, columns),
       renderProbeDetails(probe, isOpen || isChosen, isOpen || isChosen || isOnlyFailure, columns),
     ];
   };
-  const open = flatten<Line>(hosts.map((each, index) => renderHost(each, index, true)));
-  return fitsTallWindow(open.length, rows) ? open : hosts.map((each, index) => renderHost(each, index, false));
+  const expandedRows = flatten<Line>(hosts.map((each, index) => renderHost(each, index, true)));
+  return fitsTallWindow(expandedRows.length, rows)
+    ? expandedRows
+    : hosts.map((each, index) => renderHost(each, index, false));
 }
 
 export function renderNamesRow(answers: Answers, isChosen: boolean, columns: number): Rows {

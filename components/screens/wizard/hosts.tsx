@@ -106,8 +106,8 @@ function HostList(props: HostListProps): ReactNode {
     setRow(row + by);
   };
   const suggested = known === undefined || !isAdding ? [] : suggestHosts(known, hosts, typed);
-  const [first] = typed === '' ? [] : suggested;
-  const toImport = { hint: t`import`, help: t`pick from known hosts`, run: onImport };
+  const [topSuggestion] = typed === '' ? [] : suggested;
+  const importBinding = { hint: t`import`, help: t`pick from known hosts`, run: onImport };
   const move = (by: number) => {
     const to = (row === NAMES_ROW ? hosts.length + 1 : row) + by;
     setRow(to > hosts.length && hosts.length > 0 ? NAMES_ROW : Math.max(0, to));
@@ -117,22 +117,22 @@ function HostList(props: HostListProps): ReactNode {
       typed.trim() !== ''
         ? { keys: ['enter'], hint: t`add`, run: submit }
         : { keys: ['enter'], hint: hosts.length === 0 ? t`add` : t`next`, run: props.onDone },
-      first === undefined
-        ? { keys: ['tab'], ...toImport }
+      topSuggestion === undefined
+        ? { keys: ['tab'], ...importBinding }
         : {
             keys: ['tab'],
-            hint: t`add ${first.label}`,
+            hint: t`add ${topSuggestion.label}`,
             run: () => {
-              dispatch({ type: 'importHosts', hosts: [first.host] });
+              dispatch({ type: 'importHosts', hosts: [topSuggestion.host] });
               dispatch({ type: 'type', text: '' });
             },
           },
     ],
     row === NAMES_ROW && { keys: ['enter', KEYS.edit], hint: t`edit`, run: props.onNames },
     host !== undefined && [
-      // Its row says to press Enter.
+      // While a host waits for a password or for its key to be accepted, its row tells the user to press Enter.
       isAsking(probes.get(host)) && { keys: ['enter'], hint: t`next`, run: props.onDone },
-      { keys: ['i'], ...toImport },
+      { keys: ['i'], ...importBinding },
       {
         keys: [KEYS.edit, 'enter'],
         hint: t`edit`,
@@ -191,7 +191,7 @@ function useHostField({ state, dispatch, services, hosts, setRow }: HostListProp
     isPath,
     placeholder: hosts.length === 0 ? t`e.g. ${'pi@10.0.11.1'}` : t`another host, or press Enter when done`,
     onChange: (text) => dispatch({ type: 'type', text }),
-    // A corrected list replaces what was refused.
+    // A paste is appended to the typed text, unless that text was rejected: then the paste is its correction.
     onPasteLines: (text) => add(typed === '' || state.error !== undefined ? text : `${typed} ${text}`),
   });
   /** Describes the lookup in progress. */
@@ -201,9 +201,9 @@ function useHostField({ state, dispatch, services, hosts, setRow }: HostListProp
     setRow(Number.POSITIVE_INFINITY);
     if (!needsLookup(text, hosts)) return dispatch({ type: 'addHosts', text });
     const names = findUnresolvedNames(text, hosts);
-    // The field has one line, and an inventory may contain a password.
+    // A pasted list is shown only by its names: the field has one line, and an inventory may contain a password.
     const typed = text.includes('\n') ? names.join(', ') : text;
-    // The space keeps the next line apart from this one.
+    // The trailing space separates this text from what the user types during the lookup.
     dispatch({ type: 'type', text: names.length > 0 ? `${typed} ` : typed });
     setPending(names.length > 0 ? t`resolving ${names.join(', ')}…` : t`reading the file…`);
     void lookUpHosts(text, hosts, services).then((found) => {
@@ -214,14 +214,7 @@ function useHostField({ state, dispatch, services, hosts, setRow }: HostListProp
   // A name is valid here, because it will be resolved. A rejected line keeps its error until the text changes.
   const isLookup = state.error === undefined && needsLookup(typed, hosts);
   const names = isLookup ? findUnresolvedNames(typed, hosts) : [];
-  const status =
-    pending ||
-    (isLookup &&
-      (names.join() === THIS_COMPUTER
-        ? t`Press Enter to add this computer.`
-        : names.length > 0
-          ? t`Press Enter to resolve ${names.join(', ')}.`
-          : t`Press Enter to read this file.`));
+  const status = pending || (isLookup && describeLookup(names));
   // Lines that were entered during a lookup are added after it.
   const [isQueued, setQueued] = useState(false);
   useEffect(() => {
@@ -237,4 +230,10 @@ function useHostField({ state, dispatch, services, hosts, setRow }: HostListProp
     setQueued(true);
   };
   return { typed, input, status, submit };
+}
+
+/** Says what Enter will do with the typed text. Without names to resolve, that text is a file. */
+function describeLookup(names: readonly string[]): string {
+  if (names.join() === THIS_COMPUTER) return t`Press Enter to add this computer.`;
+  return names.length > 0 ? t`Press Enter to resolve ${names.join(', ')}.` : t`Press Enter to read this file.`;
 }

@@ -1,4 +1,4 @@
-/** Selects hosts that this computer knows. */
+/** Lets the user pick hosts from those that this computer already knows, such as from ~/.ssh/config. */
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';

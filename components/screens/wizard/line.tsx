@@ -1,3 +1,5 @@
+/** A wizard question that is answered with one line of text. */
+
 import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
@@ -10,18 +12,19 @@ import { QuestionFrame, type QuestionProps } from './question-frame.tsx';
 export function LineQuestion(props: QuestionProps): ReactNode {
   const { state, question, dispatch } = props;
   const { columns } = useWindowSize();
-  const standard = question.default(state.answers, state.context);
+  const defaultText = question.default(state.answers, state.context);
   const value =
     state.typed[question.id] ?? (state.answered.includes(question.id) ? question.format(state.answers) : '');
   const input = useTextInput({
     value,
-    proposal: standard,
+    proposal: defaultText,
     isPath: question.isPath,
     onChange: (text) => dispatch({ type: 'type', text }),
   });
+  const acceptHint = width(defaultText) > 30 ? t`accept` : t`use ${defaultText}`;
   useBindings({
     keys: ['enter'],
-    hint: value !== '' || standard === '' ? t`next` : width(standard) > 30 ? t`accept` : t`use ${standard}`,
+    hint: value !== '' || defaultText === '' ? t`next` : acceptHint,
     run: () => dispatch({ type: 'next', text: input.answer }),
   });
   const field = line(' ', renderPointer(true), input.field(columns - 4));

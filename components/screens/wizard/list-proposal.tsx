@@ -124,7 +124,7 @@ function toCells(candidate: Candidate): Cell[] {
   return [host.name ?? '', line(getShownAddress(candidate), more), dim(reason)];
 }
 
-/** A narrow window cuts the reason in the table. */
+/** Repeats the selected host's reason below the table, because a narrow window cuts it there. */
 function describe(candidate: Candidate): string {
   const { host, addresses, reason } = candidate;
   const about = `${host.name ?? getShownAddress(candidate)}: ${reason}`;

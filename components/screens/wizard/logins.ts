@@ -41,7 +41,8 @@ export function useLogins(
   useEffect(() => {
     if (isConnecting) return;
     const { consent } = prompts;
-    if (isWaiting && !hasRetried && consent?.isForAll && failed.length > 0 && failed.length < hosts.length) {
+    const haveSomeFailed = failed.length > 0 && failed.length < hosts.length;
+    if (isWaiting && !hasRetried && consent?.isForAll && haveSomeFailed) {
       setRetried(true);
       retry();
       return;

@@ -1,3 +1,5 @@
+/** The wizard's question for the hosts' DNS names, with one field for each host. */
+
 import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
@@ -11,7 +13,7 @@ export function NamesQuestion(props: QuestionProps & { resolvedNames: ResolvedNa
   const { state, dispatch, resolvedNames } = props;
   const { columns } = useWindowSize();
   const hosts = state.answers.hosts ?? [];
-  // Invalid text is kept for the next visit, one host a line.
+  // Invalid text is kept in `state.typed.names` for the next visit, as one line "HOST TEXT" for each host.
   const typed = new Map(
     (state.typed.names ?? '').split('\n').flatMap((each) => {
       const [, name, text] = /^(\S+) (.*)$/.exec(each) ?? [];
@@ -44,7 +46,10 @@ export function NamesQuestion(props: QuestionProps & { resolvedNames: ResolvedNa
   return <QuestionFrame {...props} lines={[lines, renderBelow(props, columns)]} />;
 }
 
-/** The same fields, opened from the host list. Names are optional there. Once all hosts have one, the user can choose to use them. */
+/**
+ * The same fields, opened from the host list. Names are optional there. Once all hosts have one, the user can choose to
+ * use them.
+ */
 export function HostNames({
   onDone,
   ...props

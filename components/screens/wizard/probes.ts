@@ -22,7 +22,7 @@ export function useProbes(
   onSeen: (host: HostAnswer, probe: Extract<HostProbe, { state: 'ok' }>) => void,
 ) {
   const [results, setResults] = useState<ReadonlyMap<string, ProbeState>>(new Map());
-  const [isHeld, hold] = useState(false);
+  const [isPaused, hold] = useState(false);
   const running = useRef(new Map<string, AbortController>());
   const latestOnSeen = useLatest(onSeen);
   const start = (host: HostAnswer) => {
@@ -48,7 +48,7 @@ export function useProbes(
   // biome-ignore lint/correctness/useExhaustiveDependencies: `wanted` stands for the hosts
   useEffect(() => {
     // A half-typed address or login would connect to another host or user.
-    if (isHeld) return;
+    if (isPaused) return;
     const keys = new Set(hosts.map(getProbeKey));
     for (const [key, controller] of running.current) {
       if (keys.has(key)) continue;
@@ -56,7 +56,7 @@ export function useProbes(
       running.current.delete(key);
     }
     for (const host of hosts) if (!running.current.has(getProbeKey(host))) start(host);
-  }, [wanted, isHeld]);
+  }, [wanted, isPaused]);
   // Leaving the wizard cancels running tests and their prompts.
   useEffect(
     () => () => {

@@ -23,7 +23,7 @@ export interface QuestionProps {
   message: string | undefined;
   /** Result of an earlier step; may be empty. */
   notice: string;
-  /** One setting for all questions. */
+  /** Whether the explanation is shown. The user toggles it for all questions at once. */
   isWhyShown: boolean;
   showWhy(shown: boolean): void;
 }
@@ -44,7 +44,7 @@ export function QuestionFrame(props: QuestionFrameProps): ReactNode {
     title,
     notice,
     onBack,
-    isWhyShown: shown,
+    isWhyShown,
     showWhy,
     extras = [],
     brief,
@@ -55,7 +55,7 @@ export function QuestionFrame(props: QuestionFrameProps): ReactNode {
   const lines = flatten(props.lines);
   const why = [BLANK, ...paragraph(question.why, Math.min(columns - 2, 90), { role: 'dim', indent: 1 })];
   const room = getBodyRows(rows) - heading.length - lines.length;
-  const selectExtra = (left: number) => extras.find((each) => each.length <= left) ?? [];
+  const selectExtra = (spareRows: number) => extras.find((each) => each.length <= spareRows) ?? [];
   useBindings(
     {
       keys: [KEYS.edit],
@@ -63,11 +63,11 @@ export function QuestionFrame(props: QuestionFrameProps): ReactNode {
       help: t`all other settings, such as the name, DNS names and etcd version`,
       run: () => dispatch({ type: 'edit', id: 'review' }),
     },
-    // Text fields need the letter.
+    // The key is a letter, so it is offered only in questions without a text field.
     { active: !state.editing && ['choice', 'many', 'check'].includes(question.kind) },
   );
   useBindings([
-    shown && { keys: [KEYS.back], hint: t`hide why`, run: () => showWhy(false) },
+    isWhyShown && { keys: [KEYS.back], hint: t`hide why`, run: () => showWhy(false) },
     { keys: [KEYS.back, 'shift-tab'], hint: t`back`, help: t`the previous question; answers are kept`, run: onBack },
   ]);
   // Listed after the question's own keys in the footer.
@@ -75,19 +75,19 @@ export function QuestionFrame(props: QuestionFrameProps): ReactNode {
     {
       // Not a letter, so that it also works in text fields.
       keys: ['ctrl-y'],
-      hint: shown ? undefined : t`why`,
+      hint: isWhyShown ? undefined : t`why`,
       help: t`show or hide the explanation for every question`,
-      run: () => showWhy(!shown),
+      run: () => showWhy(!isWhyShown),
     },
     { level: LEVEL.app },
   );
-  const left = room - (shown ? why.length : 0);
+  const spareRows = room - (isWhyShown ? why.length : 0);
   return (
     <Frame
       title={title}
-      body={[heading, shown && left < 0 && brief !== undefined ? brief : [lines, selectExtra(left)]]}
+      body={[heading, isWhyShown && spareRows < 0 && brief !== undefined ? brief : [lines, selectExtra(spareRows)]]}
       startsAtTop={startsAtTop}
-      tail={shown && why}
+      tail={isWhyShown && why}
       message={notice || undefined}
     />
   );

@@ -1,3 +1,5 @@
+/** Resolves the DNS names that the user types, so that the wizard can warn if one points to another address. */
+
 import { useEffect, useRef, useState } from 'react';
 import type { ResolvedNames } from '../../../src/wizard/types.ts';
 import type { AppServices } from '../../services.ts';
@@ -8,16 +10,16 @@ const PAUSE_MS = 400;
 /** @returns the addresses known so far, by name in lower case */
 export function useResolvedNames(services: Pick<AppServices, 'resolveNames'>, names: readonly string[]): ResolvedNames {
   const [known, setKnown] = useState<ResolvedNames>({});
-  const asked = useRef(new Set<string>());
-  const wanted = [...new Set(names.map((name) => name.toLowerCase()))].join('\n');
+  const requestedNames = useRef(new Set<string>());
+  const joinedNames = [...new Set(names.map((name) => name.toLowerCase()))].join('\n');
   useEffect(() => {
     const timer = setTimeout(() => {
-      const open = wanted.split('\n').filter((name) => name !== '' && !asked.current.has(name));
-      if (open.length === 0) return;
-      for (const name of open) asked.current.add(name);
-      void services.resolveNames(open).then((found) => setKnown((before) => ({ ...before, ...found })));
+      const newNames = joinedNames.split('\n').filter((name) => name !== '' && !requestedNames.current.has(name));
+      if (newNames.length === 0) return;
+      for (const name of newNames) requestedNames.current.add(name);
+      void services.resolveNames(newNames).then((found) => setKnown((before) => ({ ...before, ...found })));
     }, PAUSE_MS);
     return () => clearTimeout(timer);
-  }, [services, wanted]);
+  }, [services, joinedNames]);
   return known;
 }

@@ -15,13 +15,13 @@ export function SansQuestion(props: QuestionProps): ReactNode {
   const { state, question, dispatch } = props;
   const { columns } = useWindowSize();
   const text = getFieldText(state);
-  const [wanted, setRow] = useState(0);
-  const refused = question.validate(text, state.answers, state.context) !== undefined;
-  const answers = refused ? state.answers : { ...state.answers, ...question.parse(text, state.answers) };
+  const [wantedRow, setRow] = useState(0);
+  const isInvalid = question.validate(text, state.answers, state.context) !== undefined;
+  const answers = isInvalid ? state.answers : { ...state.answers, ...question.parse(text, state.answers) };
   const hints = listSanHints(answers);
-  const open = hints.filter(({ add }) => add !== undefined);
-  const row = Math.min(wanted, open.length - 1);
-  const pointed = open[row];
+  const addableHints = hints.filter(({ add }) => add !== undefined);
+  const row = Math.min(wantedRow, addableHints.length - 1);
+  const pointed = addableHints[row];
   const type = (next: string) => dispatch({ type: 'type', text: next });
   const input = useTextInput({
     value: text,
@@ -37,9 +37,9 @@ export function SansQuestion(props: QuestionProps): ReactNode {
         help: t`adds it to every server certificate`,
         run: () => type(`${text.trim()} ${pointed.add} `.trimStart()),
       },
-      open.length > 1 && [
+      addableHints.length > 1 && [
         { keys: ['up'], label: '↑↓', hint: t`move`, run: () => setRow(Math.max(0, row - 1)) },
-        { keys: ['down'], run: () => setRow(Math.min(open.length - 1, row + 1)) },
+        { keys: ['down'], run: () => setRow(Math.min(addableHints.length - 1, row + 1)) },
       ],
     ],
     { level: LEVEL.widget },

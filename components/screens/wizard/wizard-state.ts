@@ -23,7 +23,7 @@ export function useWizardState(options: WizardStateOptions, start: () => WizardS
   const latestOptions = useLatest(options);
   // Several fields may change before the next render, so actions apply to the latest state.
   const latest = useLatest(state);
-  /** A host that answers late must not bring the draft back. */
+  /** Set once the profile is being saved. A connection test that ends later must not save the draft again. */
   const isSubmitted = useRef(false);
 
   useEffect(() => {
@@ -40,6 +40,7 @@ export function useWizardState(options: WizardStateOptions, start: () => WizardS
         latest.current = shown;
         setState(shown);
       };
+      // A newly entered CA file is read before the wizard moves on.
       const file = findNewCaFile(latest.current, next);
       if (file !== undefined)
         void latestOptions.current.services.inspectCa(file).then((ca) => {
@@ -57,6 +58,7 @@ export function useWizardState(options: WizardStateOptions, start: () => WizardS
     [latest, latestOptions],
   );
 
+  // Like `apply`, but an answer that names a file of the CA is checked first, and rejected at its question.
   const dispatch = useCallback(
     (action: WizardAction) => {
       const before = latest.current;
