@@ -1,3 +1,5 @@
+/** Registers all features. A new feature is added to one of the two lists. */
+
 import type { FeatureHooks } from '../frontends/io.ts';
 import type { Feature } from '../runner/feature.ts';
 import { adopt } from './adopt/index.ts';

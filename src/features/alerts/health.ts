@@ -1,4 +1,4 @@
-/** Whether the hosts could send alerts, and what they found wrong with their disks, for the health report. */
+/** Adds to the health report whether the hosts can send alerts, and the disk problems that their timers found. */
 
 import { formatRelativeTime } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -18,10 +18,13 @@ const listDiskFailures = (results: ReadonlyMap<string, string>): Failure[] =>
     return { member, field: 'diskFailure', why, text: t`its host has a disk problem. ${why}` };
   });
 
+const describeLastCheck = (at: number) =>
+  ({ field: 'notify', at, text: t`The hosts last checked each other ${formatRelativeTime(at, Date.now())}.` }) as const;
+
 export function createAlertsCheck(profile: Profile, connections: Connections): FeatureCheck {
   const check = createTimerCheck(profile, connections, {
     timer: NOTIFY,
-    // In memory, because a full or read-only disk cannot record its own state.
+    // The timer keeps disk problems in memory, because a full or read-only disk cannot record its own state.
     more: [`${NOTIFY.memory}/disks`],
     findFailure: findAlertFailure,
     findLast(result) {
@@ -30,8 +33,8 @@ export function createAlertsCheck(profile: Profile, connections: Connections): F
     },
   });
   return async () => {
-    const { results, failures, lastAt: at, unknown } = await check();
-    const unable = [...failures].map(
+    const { results, failures, lastAt, unknown } = await check();
+    const alertFailures = [...failures].map(
       ([member, why]): Failure => ({
         member,
         field: 'notifyFailure',
@@ -40,17 +43,8 @@ export function createAlertsCheck(profile: Profile, connections: Connections): F
       }),
     );
     return {
-      failures: [...listDiskFailures(results), ...unable],
-      successes:
-        at === undefined
-          ? []
-          : [
-              {
-                field: 'notify',
-                at,
-                text: t`The hosts last checked each other ${formatRelativeTime(at, Date.now())}.`,
-              },
-            ],
+      failures: [...listDiskFailures(results), ...alertFailures],
+      successes: lastAt === undefined ? [] : [describeLastCheck(lastAt)],
       unchecked: unknown && t`could not check whether the hosts can send alerts: ${unknown}`,
     };
   };

@@ -1,4 +1,6 @@
-/** The files of the alerts job on a host. Pure, except for loading the language. */
+/**
+ * Renders the files that a host needs to send alerts: the settings with all message texts, the script and its timer.
+ */
 
 import { loadCatalogue } from '../../base/choose-language.ts';
 import type { HostFacts } from '../../base/facts.ts';
@@ -34,7 +36,10 @@ export async function renderAlertFiles(
 
 const noCopy = () => t`${'%s'} has no recent off-site copy of a snapshot.`;
 
-/** `%s` is filled in on the host. `next_` has the command that helps. */
+/**
+ * The shell variables with the alerts' texts. `say_KIND` is a printf format, whose `%s` the host fills in.
+ * `next_KIND` is the command that the alert recommends.
+ */
 const renderTexts = (cluster: string): Record<string, string> => ({
   say_down: t`${'%s'} is not responding.`,
   say_isolated: t`${'%s'} has lost contact with the other members and cannot serve requests.`,
@@ -82,10 +87,10 @@ const renderTexts = (cluster: string): Record<string, string> => ({
   ),
 });
 
-/** Faults that damage the data of every cluster, as the host's script reads them. */
+/** The known bugs of etcd that can damage any cluster's data, one line each: `fault MINOR FIRST_BAD FIXED SOURCE`. */
 const FAULTS = KNOWN_FAULTS.filter(({ severity, needs }) => severity === 'data' && needs === undefined)
   .flatMap(({ affected, source }) =>
-    Object.entries(affected).map(([minor, [first, mended = '-']]) => `fault ${minor} ${first} ${mended} ${source}`),
+    Object.entries(affected).map(([minor, [first, fixed = '-']]) => `fault ${minor} ${first} ${fixed} ${source}`),
   )
   .join('\n');
 
@@ -100,7 +105,7 @@ function renderFiles(
   const settings = {
     cluster: profile.name,
     me: host,
-    // By their addresses, which do not depend on DNS.
+    // The hosts check each other by IP address, so that alerts do not depend on DNS.
     members: listMembers({ ...profile, addressing: 'ip' })
       .map(({ name, clientUrl }) => `${name}=${clientUrl}`)
       .join(' '),
@@ -123,10 +128,10 @@ function renderFiles(
     description: 'Look after the etcd cluster of this host',
     timerDescription: 'Look after the etcd cluster of this host every two minutes',
     limits: {
-      // As they are outside of this unit: a disk with errors becomes read-only.
+      // The script must see whether these folders are really writable, because a disk with errors becomes read-only.
       writes: folders,
       capabilities: ['CAP_DAC_OVERRIDE', 'CAP_FOWNER'],
-      // Else the journal has three lines for each run.
+      // Without LogLevelMax, systemd writes three journal lines for each run.
       more: [`RuntimeDirectory=${NOTIFY.unit}`, 'RuntimeDirectoryPreserve=yes', 'LogLevelMax=notice'],
     },
   });

@@ -1,4 +1,7 @@
-/** Decides whether the secret that a host already has may be used for the profile's destination. Pure. */
+/**
+ * A host stores the password or token of the alert service. These functions decide whether that secret may be reused
+ * after the profile's destination changes, because it must never be sent to another server.
+ */
 
 import { sha256 } from '../../base/sha256.ts';
 import { readNotifySettings } from '../../plan/timer-settings.ts';
@@ -9,11 +12,14 @@ export function isSetUpFor(notify: NotifyDestination, settings: string | undefin
   try {
     return isSameServer(readNotifySettings(settings), notify);
   } catch {
-    // A damaged URL.
+    // The settings contain an invalid URL.
     return false;
   }
 }
 
-/** A host without a token has nothing to leak, so it can move to any server that may need none. @param sum of its secret */
-export const canMoveWithoutToken = (notify: NotifyDestination, sum: string | undefined): boolean =>
-  needsSecret(notify) === 'maybe' && sum === sha256('');
+/**
+ * A host with an empty secret has nothing to leak, so it can move to any server for which a token is optional.
+ * @param secretHash SHA-256 of the host's secret file
+ */
+export const canMoveWithoutToken = (notify: NotifyDestination, secretHash: string | undefined): boolean =>
+  needsSecret(notify) === 'maybe' && secretHash === sha256('');

@@ -1,3 +1,5 @@
+/** The alerts job during a run: it finds the alert service's secret, and installs the job on each host. */
+
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { registerSecret } from '../../base/secrets/known.ts';
@@ -26,7 +28,7 @@ export const alertsJob: HostJob = {
     return { notifySecret };
   },
   async readInput({ profile, state, notifySecret }, facts) {
-    // The hosts' secret comes first: another computer may have changed it.
+    // A secret on the hosts takes precedence over this computer's copy, because another computer may have changed it.
     const isOnHosts = facts.some((each) => profile.notify && hasSecretFor(profile.notify, each));
     const secret = notifySecret ?? (isOnHosts ? undefined : await state.notifySecret.read(profile));
     return {
@@ -40,7 +42,7 @@ export const alertsJob: HostJob = {
   steps: { 'host-notify': setUpAlerts },
 };
 
-/** Sends a test message, which shows that the service takes it from this host. */
+/** Installs the timer on a host and sends a test message, which shows that the service accepts alerts from there. */
 export async function setUpAlerts(context: ApplyContext, action: ActionOf<'host-notify'>): Promise<void> {
   const content = Buffer.from(context.notifySecret ?? (await findNotifySecret(context, action.host)));
   await setUpTimer(context, NOTIFY, action, {
@@ -53,7 +55,10 @@ export async function setUpAlerts(context: ApplyContext, action: ActionOf<'host-
   });
 }
 
-/** From a host that uses the same server, else this computer's copy. @throws WizardError if none fits the service */
+/**
+ * Takes the secret from a host that uses the same server, else from this computer's copy.
+ * @throws WizardError if no secret fits the service
+ */
 async function findNotifySecret(context: ApplyContext, host: string): Promise<string> {
   const { profile, signal } = context;
   const { notify } = profile;
@@ -70,7 +75,7 @@ async function findNotifySecret(context: ApplyContext, host: string): Promise<st
       // An editor may have added the line break.
       return code === 0 ? stdout.toString().replace(/\n$/, '') : undefined;
     };
-    // The settings first: this run may replace both files in the meantime.
+    // The settings are read first, because this run may replace both files in the meantime.
     const settings = await read(NOTIFY.settings);
     const secret = await read(SECRET_FILE);
     if (secret === undefined) return undefined;

@@ -8,17 +8,17 @@ import { t } from '../../base/language.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { alertsOperation } from './operations.ts';
 
-/** Runs `notify` with a service that is chosen. */
+/** The plain-text menu's entry for alerts: asks for a service and its settings, then runs `notify`. */
 export async function notifyWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
   const { notify } = (await services.loadProfile(name)).profile;
   const isUnfinished = await services.isUnfinished(name, 'alerts');
   if (notify) prompter.printText(describeAlerts(notify, isUnfinished));
   const channels = listChannels(name, notify);
   const choices = channels.map(({ service, title, detail }) => ({ value: service as string, label: title, detail }));
-  const end = { value: 'off', label: t`Turn off`, detail: t`stop sending alerts` };
+  const turnOff = { value: 'off', label: t`Turn off`, detail: t`stop sending alerts` };
   const finish = { value: 'finish', label: FINISH_SETUP.title, detail: FINISH_SETUP.detail };
-  const all = notify ? [...choices, end, ...(isUnfinished ? [finish] : [])] : choices;
-  const chosen = await prompter.choose(t`Which service should deliver the alerts? < to go back`, all, 'ntfy');
+  const allChoices = notify ? [...choices, turnOff, ...(isUnfinished ? [finish] : [])] : choices;
+  const chosen = await prompter.choose(t`Which service should deliver the alerts? < to go back`, allChoices, 'ntfy');
   if (chosen === '<') return;
   if (chosen === finish.value) return void (await alertsOperation.run(io, name, {}));
   const channel = channels.find(({ service }) => service === chosen);
@@ -28,7 +28,7 @@ export async function notifyWithPrompts({ io, services, prompter }: MenuTools, n
     const hint = field.value ? `[${field.value}]` : `(${describeBlank(field)})`;
     values.push((await prompter.text(`${field.label} ${hint}: `)) || field.value);
   }
-  // Anything else is read as the command reads it.
-  const options = channel?.build(values) ?? (chosen === end.value ? { off: true } : { to: chosen });
+  // An answer that is none of the choices is passed on as the value of --to.
+  const options = channel?.build(values) ?? (chosen === turnOff.value ? { off: true } : { to: chosen });
   await alertsOperation.run(io, name, options);
 }

@@ -45,7 +45,7 @@ const planRemoval = (host: JobHost, why: string): Action[] =>
 export const hasSecretFor = (notify: NotifyDestination, { files }: HostFacts): boolean =>
   files[SECRET_FILE] !== undefined && isSetUpFor(notify, files[NOTIFY.settings]?.content);
 
-/** A new host gets the secret from another one. */
+/** Whether the secret is available. One host is enough, because the others copy it from there. */
 const knowsSecret = ({ input, hosts }: ClusterView, notify: NotifyDestination): boolean =>
   input.notifySecret !== undefined ||
   needsSecret(notify) === 'no' ||
@@ -80,8 +80,9 @@ function planAlerts(cluster: ClusterView, view: HostView): Action[] {
 
 const checkEncryption: Check = ({ input: { profile, notifySecret }, hosts }) => {
   const [server = ''] = findService(profile.notify?.to ?? '')?.parts ?? [];
-  const sums = notifySecret === undefined ? hosts.map(({ facts }) => facts.files[SECRET_FILE]?.sha256) : [notifySecret];
-  if (!isUnencrypted(server) || sums.every((sum) => sum === undefined || sum === sha256(''))) return [];
+  const secretHashes =
+    notifySecret === undefined ? hosts.map(({ facts }) => facts.files[SECRET_FILE]?.sha256) : [notifySecret];
+  if (!isUnencrypted(server) || secretHashes.every((hash) => hash === undefined || hash === sha256(''))) return [];
   return warn('notify-token-unencrypted', hosts, {
     what: t`The hosts send the access token to ${server} unencrypted.`,
     why: t`Anyone on the network can read it and use the account.`,
@@ -89,7 +90,7 @@ const checkEncryption: Check = ({ input: { profile, notifySecret }, hosts }) => 
   });
 };
 
-/** The cluster works, so these are warnings. */
+/** Only warns, because the cluster itself works without alerts. */
 const checkAlerts: Check = (cluster) => {
   const { input, hosts, profileArg } = cluster;
   const { notify } = input.profile;

@@ -36,7 +36,7 @@ export interface NotifyOptions {
   dryRun?: boolean;
 }
 
-/** @throws WizardError `usage` for settings that cannot be, `bad-input` for a profile in a file of the user's own */
+/** @throws WizardError `usage` for invalid settings, `bad-input` if the profile is a file that the user maintains */
 export async function buildRequest(
   io: CommandIo,
   loaded: LoadedProfile,
@@ -79,25 +79,25 @@ export async function buildRequest(
   if (notify === undefined) return request;
   // A placeholder, so that the plan for a new server shows the setup without asking for the secret.
   if (options.dryRun) return { ...request, ...(!isSameServer(loaded.file.notify, notify) && { notifySecret: '' }) };
-  const given = options.secretFile && (await readSecret(io, options.secretFile));
+  const secretFromFile = options.secretFile && (await readSecret(io, options.secretFile));
   return {
     ...request,
     async around(converge, run) {
-      const notifySecret = given ?? (await askSecret(io, notify, profile.name, run.interaction));
+      const notifySecret = secretFromFile ?? (await askSecret(io, notify, profile.name, run.interaction));
       checkSecret(notify, notifySecret);
-      // The plan warns about the other services; it never sees a webhook's URL.
+      // The plan warns about other unencrypted services. A webhook's URL is its secret, which the plan never sees.
       if (notify.to === 'webhook' && isUnencrypted(notifySecret))
         run.emit({
           type: 'note',
           text: t`The webhook uses http://, so others on the network can read its secret URL. Use https:// if you can.`,
         });
       const { outcome, summary } = await converge({ ...request, notifySecret }, run);
-      const isSet = outcome !== 'declined' && outcome !== 'nothing-to-do';
+      const hasSentTest = outcome !== 'declined' && outcome !== 'nothing-to-do';
       return {
         outcome,
         summary: [
           ...summary,
-          ...(isSet
+          ...(hasSentTest
             ? [t`The service accepted a test message from each host. If one is missing, check your spam folder.`]
             : []),
         ],
@@ -106,7 +106,11 @@ export async function buildRequest(
   };
 }
 
-/** A replay needs no secret to finish, but it would apply the profile's other edits, too. @returns undefined for a replay */
+/**
+ * Chooses the command that finishes an interrupted run. A replay is best, because it asks for no secret. But it would
+ * also apply the profile's other pending edits, so with such edits `notify` is repeated instead.
+ * @returns undefined for a replay
+ */
 async function chooseResume(io: CommandIo, { profile }: LoadedProfile, reference: string, options: NotifyOptions) {
   const { fields } = await readUnappliedEdits(profile, new ClusterState(io.paths.state, profile.name));
   if (fields.every((field) => field.startsWith('notify'))) return undefined;

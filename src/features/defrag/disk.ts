@@ -1,4 +1,7 @@
-/** A defragmentation writes a second database beside the first. On a full disk it fails, and older releases then crash. */
+/**
+ * Checks that a member has enough disk space for a defragmentation, which writes a second database beside the first.
+ * On a full disk that fails, and older releases of etcd then crash.
+ */
 import { formatBytes, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { MemberHealth } from '../../health/types.ts';
@@ -6,7 +9,7 @@ import FREE_SPACE from '../../hosts/scripts/free-space.sh';
 import type { Transport } from '../../hosts/transport.ts';
 import { type Findings, note, stop, warn } from '../../plan/finding.ts';
 
-/** For the next segment of the write-ahead log, which etcd allocates at once. */
+/** Room for the next segment of the write-ahead log, which etcd allocates in one piece. */
 const RESERVE_BYTES = 64 * 2 ** 20;
 
 export const getNeededBytes = ({ sample }: MemberHealth): number =>
@@ -14,10 +17,10 @@ export const getNeededBytes = ({ sample }: MemberHealth): number =>
 
 /** @returns bytes; undefined if the host does not report it @throws WizardError */
 export async function readFreeBytes(transport: Transport, dataDir: string, signal: AbortSignal) {
-  const ask = (privileged: boolean) =>
+  const readSpace = (privileged: boolean) =>
     transport.exec(FREE_SPACE, { args: [dataDir], privileged, signal, label: t`check free disk space` });
-  // Root is only needed for a data directory that is a link or a mount of its own in a closed folder.
-  const { code, stdout } = await ask(true).catch(() => ask(false));
+  // Root is tried first, but is only needed if the data directory is a link or a separate mount in a closed folder.
+  const { code, stdout } = await readSpace(true).catch(() => readSpace(false));
   const kilobytes = /^\d+$/.exec(stdout.toString().trim())?.[0];
   return code === 0 && kilobytes !== undefined ? Number(kilobytes) * 1024 : undefined;
 }
@@ -30,14 +33,14 @@ export const describeShortage = (member: MemberHealth, freeBytes: number) => ({
 
 /**
  * @param freeBytes by member, where known
- * @param mayShrink the need is known only after the compaction, so it is checked again then
+ * @param mayShrink a compaction comes first and may lower the need, so a shortage only warns and is checked again then
  */
 export function checkDiskSpace(
   members: readonly MemberHealth[],
   freeBytes: ReadonlyMap<string, number | undefined>,
   mayShrink: boolean,
 ): Findings {
-  const unknown = members.filter(({ name }) => freeBytes.get(name) === undefined);
+  const uncheckedMembers = members.filter(({ name }) => freeBytes.get(name) === undefined);
   return [
     members.map((member) => {
       const free = freeBytes.get(member.name);
@@ -47,10 +50,10 @@ export function checkDiskSpace(
       const why = t`It may need less after compaction. Free space is checked again then, and the run stops if there is still not enough.`;
       return warn('disk-space', [member], { ...shortage, why });
     }),
-    unknown.length > 0 &&
-      note('disk-space-unknown', unknown, {
-        what: t`Free disk space was not checked on ${formatList(unknown)}: that requires a profile and SSH access.`,
-        why: t`Make sure that up to ${formatBytes(Math.max(...unknown.map(getNeededBytes)))} is free in each data directory. If the disk fills up, the member can crash.`,
+    uncheckedMembers.length > 0 &&
+      note('disk-space-unknown', uncheckedMembers, {
+        what: t`Free disk space was not checked on ${formatList(uncheckedMembers)}: that requires a profile and SSH access.`,
+        why: t`Make sure that up to ${formatBytes(Math.max(...uncheckedMembers.map(getNeededBytes)))} is free in each data directory. If the disk fills up, the member can crash.`,
       }),
   ];
 }

@@ -1,5 +1,6 @@
 /**
- * Frees space in the database while clients keep working. Any step may be interrupted: the next run plans from the current state.
+ * Carries out `defrag`: compacts the history, defragments one member at a time and clears the NOSPACE alarm, while
+ * clients keep working. Any step may be interrupted, because the next run plans from the current state.
  */
 import { WizardError, withResumeCommand } from '../../base/errors.ts';
 import { formatBytes } from '../../base/format.ts';
@@ -28,9 +29,9 @@ declare module '../../plan/events.ts' {
 export interface SpaceTarget extends ClusterTarget {
   /** The cluster's name, or its first endpoint. */
   cluster: string;
-  /** This command, and others for the same cluster. */
+  /** Commands that messages recommend for this cluster. `again` repeats this run. */
   commands: SpaceInput['commands'] & { again: string };
-  /** Of a member's data directory; undefined if its host cannot be asked. */
+  /** Reads the free space in a member's data directory. Resolves to undefined if its host cannot be asked. */
   readFreeBytes?(member: string): Promise<number | undefined>;
 }
 
@@ -48,11 +49,11 @@ export interface SpaceResult {
 /** An election, after a leader has handed over, ends within seconds. */
 const ELECTION_MS = 5000;
 const LEASE_SECONDS = 5;
-/** After a defragmentation a member applies what was written meanwhile. */
-const RETURN_MS = 10 * 60_000;
+/** How long a member may take after its defragmentation to apply what was written meanwhile. */
+const CATCH_UP_MS = 10 * 60_000;
 
 /** No member has this id: etcd derives ids from a hash. */
-const NO_MEMBER = '1';
+const UNUSED_MEMBER_ID = '1';
 /** etcd commits its database every 100 ms. */
 const COMMIT_MS = 300;
 
@@ -63,7 +64,7 @@ export async function readSpacePlan(
   target: SpaceTarget,
   { emit, signal }: Pick<SpaceRun, 'emit' | 'signal'>,
 ): Promise<{ plan: Plan; revision: number }> {
-  // During an election no member takes part.
+  // The members get time to finish an election, during which all of them would look unavailable.
   const health = await waitForQuorum(target, { emit, signal, timeoutMs: ELECTION_MS }).catch((thrown: unknown) => {
     if (signal.aborted) throw thrown;
     return sampleCluster(target);
@@ -97,18 +98,18 @@ export const describeNothing = ({ cluster }: SpaceTarget): string =>
 export async function freeSpace(target: SpaceTarget, run: SpaceRun): Promise<SpaceResult> {
   const { emit, signal, interaction } = run;
   const { plan, revision } = await readSpacePlan(target, run);
-  const obstacle = plan.findings.find(({ severity }) => severity === 'stop');
-  if (plan.actions.length === 0 && obstacle === undefined)
+  const blockingFinding = plan.findings.find(({ severity }) => severity === 'stop');
+  if (plan.actions.length === 0 && blockingFinding === undefined)
     return { outcome: 'nothing-to-do', summary: [describeNothing(target)] };
   emit({ type: 'plan', plan });
-  if (obstacle)
-    throw new WizardError('preflight', obstacle.what, {
-      why: obstacle.why,
-      next: [...obstacle.remedy, t`Then run this again:`, target.commands.again],
+  if (blockingFinding)
+    throw new WizardError('preflight', blockingFinding.what, {
+      why: blockingFinding.why,
+      next: [...blockingFinding.remedy, t`Then run this again:`, target.commands.again],
     });
   if (!(await interaction.acceptPlan(plan, false))) return { outcome: 'declined', summary: [t`Nothing was changed.`] };
   const before = await sampleCluster(target);
-  const work = new SpaceWork(target, run, revision);
+  const work = new SpaceReclaimer(target, run, revision);
   try {
     await work.carryOut(plan);
   } catch (thrown) {
@@ -122,7 +123,7 @@ export async function freeSpace(target: SpaceTarget, run: SpaceRun): Promise<Spa
   return { outcome: 'healthy', summary: describeGain(before, await sampleCluster(target)) };
 }
 
-class SpaceWork {
+class SpaceReclaimer {
   readonly #target: SpaceTarget;
   readonly #run: SpaceRun;
   readonly #revision: number;
@@ -137,15 +138,15 @@ class SpaceWork {
     const [compaction] = actions.filter(({ id }) => id === 'compact');
     if (compaction)
       await performAction(compaction, this.#run, () =>
-        this.#change(compaction.host, (client) => this.#compact(client)),
+        this.#changeThrough(compaction.host, (client) => this.#compact(client)),
       );
-    const waiting = actions.filter(isDefragmentation);
-    while (waiting.length > 0) {
-      const { leader } = await this.#awaitMembers(ELECTION_MS);
-      // Leadership may move while this runs.
-      const next = waiting.find(({ host }) => host !== leader) ?? waiting[0];
+    const pendingActions = actions.filter(isDefragmentation);
+    while (pendingActions.length > 0) {
+      const { leader } = await this.#waitForAllMembers(ELECTION_MS);
+      // The leader goes last. It is looked up in each round, because leadership may move.
+      const next = pendingActions.find(({ host }) => host !== leader) ?? pendingActions[0];
       if (next === undefined) break;
-      waiting.splice(waiting.indexOf(next), 1);
+      pendingActions.splice(pendingActions.indexOf(next), 1);
       await this.#defragment(next);
     }
     const [disarm] = actions.filter(({ id }) => id === 'disarm');
@@ -156,16 +157,16 @@ class SpaceWork {
     const { emit } = this.#run;
     const { host } = action;
     await performAction(action, this.#run, async () => {
-      // Each member deletes former values in its own time.
-      await this.#change(host, (client) => this.#compact(client));
-      const health = await this.#awaitMembers(ELECTION_MS);
+      // Each member compacts at its own pace, so this waits until this one has finished.
+      await this.#changeThrough(host, (client) => this.#compact(client));
+      const health = await this.#waitForAllMembers(ELECTION_MS);
       const member = health.members.find(({ name }) => name === host);
       if (member === undefined || !mayPay(health, member)) return t`too little space to reclaim`;
       await this.#assertDiskSpace(member, health);
-      if (health.leader === host) await this.#handOver(member, health);
-      await this.#awaitMembers(ELECTION_MS);
-      await this.#rewrite(member);
-      const after = (await this.#awaitMembers(RETURN_MS)).members.find(({ name }) => name === host);
+      if (health.leader === host) await this.#moveLeadership(member, health);
+      await this.#waitForAllMembers(ELECTION_MS);
+      await this.#sendDefragment(member);
+      const after = (await this.#waitForAllMembers(CATCH_UP_MS)).members.find(({ name }) => name === host);
       const bytes = { before: member.sample.dbBytes ?? 0, after: after?.sample.dbBytes ?? 0 };
       emit({ type: 'defragmented', host, ...bytes });
       return undefined;
@@ -176,7 +177,7 @@ class SpaceWork {
   async #assertDiskSpace(member: MemberHealth, health: ClusterHealth): Promise<void> {
     const free = await this.#target.readFreeBytes?.(member.name);
     if (free === undefined || free >= getNeededBytes(member)) return;
-    const recounted = hasNoSpace(health) ? await this.#recount(member) : member;
+    const recounted = hasNoSpace(health) ? await this.#refreshUsedBytes(member) : member;
     if (free >= getNeededBytes(recounted)) return;
     const { what, why, remedy } = describeShortage(recounted, free);
     const next = [...remedy, t`Then run this again:`, this.#target.commands.again];
@@ -184,35 +185,40 @@ class SpaceWork {
   }
 
   /**
-   * etcd 3.4 counts compacted pages as free only two commits later, and a full database takes no writes. Alarms are stored in it, too, so
-   * a second NOSPACE that is raised and cleared has that effect and no other.
+   * Makes a member report how much of its database is in use after a compaction. etcd 3.4 counts compacted pages as
+   * free only two commits later, and a full database takes no writes. But alarms are stored in it too, so raising and
+   * clearing a NOSPACE alarm for an unused member ID causes those commits, and has no other effect.
    */
-  async #recount(member: MemberHealth): Promise<MemberHealth> {
-    await this.#change(member.name, async (client) => {
-      await client.raiseNoSpace(NO_MEMBER);
+  async #refreshUsedBytes(member: MemberHealth): Promise<MemberHealth> {
+    await this.#changeThrough(member.name, async (client) => {
+      await client.raiseNoSpace(UNUSED_MEMBER_ID);
       await pause(COMMIT_MS);
-      await client.clearNoSpace(NO_MEMBER);
+      await client.clearNoSpace(UNUSED_MEMBER_ID);
       await pause(COMMIT_MS);
     });
-    const { members } = await this.#awaitMembers(ELECTION_MS);
+    const { members } = await this.#waitForAllMembers(ELECTION_MS);
     return members.find(({ name }) => name === member.name) ?? member;
   }
 
-  /** A member whose answer was lost carries on, and serves again when it is done. Its size then shows the result. */
-  async #rewrite(member: MemberHealth): Promise<void> {
+  /**
+   * If the answer is lost, the member keeps defragmenting. A retry therefore checks first whether its database has
+   * shrunk.
+   */
+  async #sendDefragment(member: MemberHealth): Promise<void> {
     const {
       name,
       sample: { dbBytes: before = 0 },
     } = member;
-    let sent = 0;
+    let sentRequests = 0;
     const rewrite = async (client: EndpointClient) => {
-      if (sent > 0 && (await client.status()).dbBytes < before) return;
-      // The defragmentation itself may be what ends the member, for lack of memory for example.
-      if (sent === 2) throw new EndpointError('etcd', 'etcd', t`defragmentation was interrupted twice`);
-      sent += 1;
+      if (sentRequests > 0 && (await client.status()).dbBytes < before) return;
+      // There is no third attempt, because the defragmentation itself may be what kills the member, e.g. for lack of
+      // memory.
+      if (sentRequests === 2) throw new EndpointError('etcd', 'etcd', t`defragmentation was interrupted twice`);
+      sentRequests += 1;
       await client.defragment();
     };
-    await this.#change(name, rewrite, RETURN_MS).catch((thrown: unknown) => {
+    await this.#changeThrough(name, rewrite, CATCH_UP_MS).catch((thrown: unknown) => {
       throw /no space left|quota exceeded/i.test(String(thrown)) ? this.#createDiskError(member, thrown) : thrown;
     });
   }
@@ -233,25 +239,25 @@ class SpaceWork {
     });
   }
 
-  /** Leases are renewed by the leader only: those of Patroni would end while it does not answer. */
-  async #handOver({ sample: { memberId: from } }: MemberHealth, { members }: ClusterHealth): Promise<void> {
+  /** Only the leader renews leases. While it is being defragmented, leases such as Patroni's would expire. */
+  async #moveLeadership({ sample: { memberId: from } }: MemberHealth, { members }: ClusterHealth): Promise<void> {
     const to = members.find(({ role }) => role === 'follower')?.sample.memberId;
     if (from && to) await transferLeadership(this.#target, { from, to }, this.#run.signal);
   }
 
   async #clearAlarm({ host }: Action): Promise<undefined> {
-    const { members } = await this.#awaitMembers(ELECTION_MS);
-    await this.#change(host, async (client) => {
+    const { members } = await this.#waitForAllMembers(ELECTION_MS);
+    await this.#changeThrough(host, async (client) => {
       for (const { memberId, kind } of await client.alarms())
         if (kind === 'NOSPACE') await client.clearNoSpace(memberId);
     });
-    // Each member checks its own database, and raises the alarm again if that is full. A lease needs space, too.
+    // A lease serves as a test write through each member. One whose database is still full raises the alarm again.
     for (const { name } of members.filter(({ role }) => role !== 'learner'))
-      await this.#change(name, async (client) => client.revokeLease(await client.grantLease(LEASE_SECONDS))).catch(
-        (thrown: unknown) => {
-          throw /space exceeded/.test(String(thrown)) ? this.#createFullError(name) : thrown;
-        },
-      );
+      await this.#changeThrough(name, async (client) =>
+        client.revokeLease(await client.grantLease(LEASE_SECONDS)),
+      ).catch((thrown: unknown) => {
+        throw /space exceeded/.test(String(thrown)) ? this.#createFullError(name) : thrown;
+      });
     return undefined;
   }
 
@@ -274,14 +280,14 @@ class SpaceWork {
     return undefined;
   }
 
-  /** Every member has to take part before another one is taken away, and after it came back. */
-  #awaitMembers(timeoutMs: number): Promise<ClusterHealth> {
+  /** All members must be serving before one is defragmented, and again afterwards. */
+  #waitForAllMembers(timeoutMs: number): Promise<ClusterHealth> {
     const { emit, signal } = this.#run;
     return waitForQuorum(this.#target, { emit, signal, timeoutMs });
   }
 
   /** Makes a change through one member. @throws WizardError `remote` */
-  async #change<T>(name: string, attempt: (client: EndpointClient) => Promise<T>, retryMs?: number): Promise<T> {
+  async #changeThrough<T>(name: string, attempt: (client: EndpointClient) => Promise<T>, retryMs?: number): Promise<T> {
     const { emit, signal } = this.#run;
     const { members, commands } = this.#target;
     const target = { ...this.#target, members: members.filter((each) => each.name === name) };

@@ -1,23 +1,26 @@
-/** All members of a cluster, of which some endpoints are known: each has to take part before another one is away. */
+/**
+ * Completes the given endpoints from the cluster's member list. `defrag` needs all members, because every one must be
+ * serving before another is defragmented.
+ */
 import { formatMemberId } from '../../etcd/members.ts';
 import { EndpointError } from '../../etcd-client/failure.ts';
 import { askFirst, type ClusterTarget, sampleLinks, withLinks } from '../../health/wait.ts';
 
-/** @returns the target with the cluster's own members; as it was if none of them answers */
+/** @returns the target with the members that the cluster lists, or unchanged if no endpoint answers */
 export const withAllMembers = <T extends ClusterTarget>(target: T): Promise<T> =>
   withLinks(target, async (links) => {
     const samples = await sampleLinks(links);
-    const able = links.filter((_, index) => samples[index]?.quorumRead);
+    const servingLinks = links.filter((_, index) => samples[index]?.quorumRead);
     try {
-      const { members } = await askFirst(able, ({ client }) => client.members());
+      const { members } = await askFirst(servingLinks, ({ client }) => client.members());
       return {
         ...target,
         members: members.map(({ id, name, clientUrls, peerUrls }) => {
-          const known = samples.find(({ memberId }) => memberId === id)?.endpoint;
-          const listed = target.members.find((each) => each.name === name);
-          // A member that was never started has no URL for clients; it does not answer at the other one either.
-          const clientUrl = known?.url ?? listed?.clientUrl ?? clientUrls[0] ?? peerUrls[0] ?? '';
-          return { name: listed?.name ?? (name || formatMemberId(id)), clientUrl };
+          const sampledEndpoint = samples.find(({ memberId }) => memberId === id)?.endpoint;
+          const givenMember = target.members.find((each) => each.name === name);
+          // A member that has never started has no client URL. Its peer URL stands in, and does not answer either.
+          const clientUrl = sampledEndpoint?.url ?? givenMember?.clientUrl ?? clientUrls[0] ?? peerUrls[0] ?? '';
+          return { name: givenMember?.name ?? (name || formatMemberId(id)), clientUrl };
         }),
       };
     } catch (thrown) {

@@ -14,10 +14,10 @@ import type { Plan } from '../../plan/types.ts';
 import { checkDiskSpace } from './disk.ts';
 
 /**
- * Changes whose former values stay. Kubernetes' API servers continue watches and long lists at a revision of some minutes ago; without
- * it they read everything again, all at once.
+ * A compaction keeps this many of the latest revisions. Kubernetes' API servers continue watches and long lists at a
+ * revision from some minutes ago. If that is gone, they all read everything again at once.
  */
-const KEPT_CHANGES = 10_000;
+const KEPT_REVISIONS = 10_000;
 
 const HISTORY_DELETED = note('history-deleted', [], {
   what: t`Old revisions are deleted permanently. Current values are kept.`,
@@ -31,7 +31,7 @@ export interface SpaceInput {
   health: ClusterHealth;
   /** The present revision. */
   revision: number;
-  /** In the data directories, by member. Absent: the hosts have not been asked yet. */
+  /** Free space in each member's data directory. Absent: the hosts have not been asked yet. */
   freeBytes?: ReadonlyMap<string, number | undefined>;
   /** Commands that check the cluster again, and show what fills it. */
   commands: { health: string; usage: string };
@@ -41,36 +41,38 @@ export const hasNoSpace = ({ members }: ClusterHealth): boolean =>
   members.some(({ sample }) => sample.alarms.includes('NOSPACE'));
 
 /**
- * In a full database all former values go: nothing was written since, so that no watch is behind.
- * @returns 0 if there are not enough changes
+ * Chooses the revision to compact up to. A full database loses its whole history: it has taken no writes since it
+ * filled up, so no watch is behind.
+ * @returns 0 if there are too few revisions to compact
  */
 export const chooseRevision = ({ health, revision }: Pick<SpaceInput, 'health' | 'revision'>): number =>
-  hasNoSpace(health) ? revision : Math.max(0, revision - KEPT_CHANGES);
+  hasNoSpace(health) ? revision : Math.max(0, revision - KEPT_REVISIONS);
 
 /**
- * Whether a member gets enough back for the time during which it does not answer.
- * @param compacts former values will be deleted, which may make all of the database unused
+ * Whether defragmenting a member frees enough space to be worth the time during which it does not answer.
+ * @param compacts a compaction comes first, which may leave almost all of the database unused
  */
 export function mayPay(health: ClusterHealth, { sample, quotaBytes }: MemberHealth, compacts = false): boolean {
   const { dbBytes = 0, dbInUseBytes = 0 } = sample;
-  // Without writes etcd does not count what a compaction has set free. An interrupted run may have defragmented some members.
+  // A full database takes no writes, so etcd has not counted what a compaction freed, and only the file's size tells.
+  // A member whose file is small has been defragmented already, by an interrupted run.
   if (hasNoSpace(health))
     return dbBytes >= 0.8 * (quotaBytes ?? Math.max(...health.members.map((each) => each.sample.dbBytes ?? 0)));
   return isWorthDefragmenting({ dbBytes, dbInUseBytes: compacts ? 0 : dbInUseBytes }, quotaBytes);
 }
 
-/** @param isCompacted former values up to the chosen revision are deleted already */
+/** @param isCompacted the history up to the chosen revision is already deleted */
 export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
   const { cluster, health } = input;
   const isFull = hasNoSpace(health);
-  const chosen = chooseRevision(input);
-  const compacts = !isCompacted && chosen > 0;
-  // The leader last: it hands its office over first, which costs an election if that fails.
-  // A learner still copies the data.
+  const compactionRevision = chooseRevision(input);
+  const compacts = !isCompacted && compactionRevision > 0;
+  // The leader goes last, because it must hand over leadership first, which costs an election if that fails.
+  // Learners are left out, because they are still copying the data.
   const members = health.members
     .filter(({ role }) => role !== 'learner')
     .sort((a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'));
-  const swollen = members.filter((member) => mayPay(health, member, compacts));
+  const membersToDefragment = members.filter((member) => mayPay(health, member, compacts));
   const base = {
     cluster,
     state: 'running' as const,
@@ -79,29 +81,29 @@ export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
       versions: Object.fromEntries(members.map(({ name, sample }) => [name, sample.version ?? ''])),
     },
   };
-  if (swollen.length === 0 && !isFull) return { ...base, findings: [], actions: [] };
+  if (membersToDefragment.length === 0 && !isFull) return { ...base, findings: [], actions: [] };
   const findings = flattenFindings([
     findObstacles(input),
-    input.freeBytes && checkDiskSpace(swollen, input.freeBytes, compacts || isFull),
-    warnOfFaults(swollen),
-    warnOfOutage(health, swollen),
+    input.freeBytes && checkDiskSpace(membersToDefragment, input.freeBytes, compacts || isFull),
+    warnOfFaults(membersToDefragment),
+    warnOfOutage(health, membersToDefragment),
   ]);
   if (findings.some(({ severity }) => severity === 'stop')) return { ...base, findings, actions: [] };
-  const place = health.leader ?? members[0]?.name ?? '';
+  const leaderOrFirst = health.leader ?? members[0]?.name ?? '';
   return {
     ...base,
     findings: compacts ? [...findings, HISTORY_DELETED] : findings,
     actions: [
       ...(compacts
-        ? planAction('mend', place, {
+        ? planAction('mend', leaderOrFirst, {
             id: 'compact',
             column: 'compact',
-            title: isFull ? t`delete all old revisions` : t`delete old revisions, keeping the last ${KEPT_CHANGES}`,
+            title: isFull ? t`delete all old revisions` : t`delete old revisions, keeping the last ${KEPT_REVISIONS}`,
             why: t`Current values are kept. Clients that read old revisions must start over.`,
-            commands: [quoteAll(['etcdctl', 'compact', String(chosen), '--physical'])],
+            commands: [quoteAll(['etcdctl', 'compact', String(compactionRevision), '--physical'])],
           })
         : []),
-      ...swollen.flatMap(({ name, url, sample }) =>
+      ...membersToDefragment.flatMap(({ name, url, sample }) =>
         planAction('mend', name, {
           id: `defragment:${name}`,
           column: 'defragment',
@@ -111,7 +113,7 @@ export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
         }),
       ),
       ...(isFull
-        ? planAction('mend', place, {
+        ? planAction('mend', leaderOrFirst, {
             id: 'disarm',
             title: t`clear the NOSPACE alarm`,
             why: t`etcd then accepts writes again.`,
@@ -123,19 +125,19 @@ export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
 }
 
 function findObstacles({ health, commands }: SpaceInput): Findings {
-  const missing = listWaitReasons(health);
+  const absentMembers = listWaitReasons(health);
   return [
-    missing.length > 0 &&
+    absentMembers.length > 0 &&
       stop(
         'members-off',
-        missing.map(({ host }) => host),
+        absentMembers.map(({ host }) => host),
         {
           what: t`${formatList(
-            missing.map(({ host }) => host),
+            absentMembers.map(({ host }) => host),
             t`does`,
             t`do`,
           )} not currently participate in the cluster, so no other member will be defragmented.`,
-          why: t`A member does not respond while it is being defragmented. ${missing.map(({ host, reason }) => `${host}: ${reason}.`).join(' ')}`,
+          why: t`A member does not respond while it is being defragmented. ${absentMembers.map(({ host, reason }) => `${host}: ${reason}.`).join(' ')}`,
           remedy: [t`Bring it back up, or remove it from the cluster:`, commands.health],
         },
       ),
@@ -148,8 +150,8 @@ function findObstacles({ health, commands }: SpaceInput): Findings {
   ];
 }
 
-/** They strike if a member ends in the middle, by a power cut for example. */
-const AFTER_KILL = ['killed-defragmentation', 'killed-compaction'];
+/** Known bugs that strike only if a member is killed during the work, for example by a power cut. */
+const FAULTS_AFTER_KILL = ['killed-defragmentation', 'killed-compaction'];
 
 function warnOfFaults(members: readonly MemberHealth[]): Findings {
   const versions = [...new Set(members.flatMap(({ sample }) => (sample.version ? cleanLine(sample.version) : [])))];
@@ -162,7 +164,7 @@ function warnOfFaults(members: readonly MemberHealth[]): Findings {
           why: t`${formatList(hosts, t`has`, t`have`)} etcd ${version}, which is affected.`,
           remedy: [t`Upgrade etcd first. Raising quota-backend-bytes buys time until then.`],
         });
-      if (!AFTER_KILL.includes(id)) return undefined;
+      if (!FAULTS_AFTER_KILL.includes(id)) return undefined;
       return warn(id, hosts, {
         what: harm,
         why: t`${formatList(hosts, t`has`, t`have`)} etcd ${version}, which is affected. Upgrade first if you can, or make sure that no host loses power now.`,

@@ -33,7 +33,8 @@ export async function runDefrag(io: CommandIo, given: string | undefined, option
       const hasNothing = plan.actions.length === 0 && !isStopped;
       if (hasNothing && !io.flags.json) io.out(describeNothing(target));
       else emit({ type: 'plan', plan });
-      return isStopped ? EXIT.failed : hasNothing ? EXIT.ok : EXIT.changes;
+      if (isStopped) return EXIT.failed;
+      return hasNothing ? EXIT.ok : EXIT.changes;
     }
     await runWithFrontend(io, target.cluster, (run) => defragment(target, state, run));
     return EXIT.ok;
@@ -49,6 +50,9 @@ const defragment = (target: SpaceTarget, state: ClusterState | undefined, run: R
   state?.operations.track({ kind: 'defrag', command: target.commands.again }, run, (by) => freeSpace(target, by)) ??
   freeSpace(target, run);
 
+/**
+ * Runs `work` on the saved cluster `name`. Without a name, it runs on the endpoints that flags or the environment give.
+ */
 async function withTarget<T>(
   io: CommandIo,
   name: string | undefined,
@@ -59,8 +63,10 @@ async function withTarget<T>(
     const { endpoints, credentials } = await readTarget(flags, io.environment);
     const members = endpoints.map((each) => ({ name: each.name, clientUrl: each.url }));
     const { endpoints: urls, cacert, cert, key } = flags;
-    const given = Object.entries({ endpoints: urls, cacert, cert, key });
-    const commands = buildCommands(given.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, value])));
+    const targetFlags = Object.entries({ endpoints: urls, cacert, cert, key });
+    const commands = buildCommands(
+      targetFlags.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, value])),
+    );
     return work(await withAllMembers({ cluster: members[0]?.name ?? 'etcd', members, credentials, commands }));
   }
   const { profile } = await openProfile(io, name);
@@ -70,13 +76,13 @@ async function withTarget<T>(
       try {
         return await readFreeBytes(await tunnels.open(member), getLayout(profile, { name: member }).dataDir, io.signal);
       } catch (thrown) {
-        // The plan says that it was not checked: nothing else here needs SSH.
+        // A failed login is no error, because nothing else needs SSH. The plan says that the space was not checked.
         if (thrown instanceof WizardError && !io.signal.aborted) return undefined;
         throw thrown;
       }
     };
-    const whole = await withAllMembers({ ...target, commands: buildCommands([name]), readFreeBytes: readFree });
-    return work(whole, new ClusterState(io.paths.state, profile.name));
+    const fullTarget = await withAllMembers({ ...target, commands: buildCommands([name]), readFreeBytes: readFree });
+    return work(fullTarget, new ClusterState(io.paths.state, profile.name));
   });
 }
 

@@ -10,18 +10,18 @@ import { sampleLinks, withLinks } from '../../health/wait.ts';
 import type { SpaceTarget } from './free-space.ts';
 import { formatPrefix, readUsage } from './usage.ts';
 
-/** The rest is one line; `--json` has all. */
-const SHOWN = 20;
+/** Further prefixes are only counted in one line. `--json` lists all of them. */
+const MAX_SHOWN_PREFIXES = 20;
 
 /** @returns 0 @throws WizardError `quorum` if no member can be asked */
 export async function showUsage(io: CommandIo, target: SpaceTarget): Promise<number> {
   return withLinks(target, async (links) => {
     const samples = await sampleLinks(links, io.signal);
-    // The leader has more to do than the others.
-    const able = samples
+    // A follower is asked if possible, because the leader is busier.
+    const usableSamples = samples
       .filter(({ failedAt, isLearner }) => failedAt === undefined && isLearner !== true)
       .sort((a, b) => Number(a.memberId === a.leaderId) - Number(b.memberId === b.leaderId));
-    const [sample] = able;
+    const [sample] = usableSamples;
     const link = links.find(({ endpoint }) => endpoint.name === sample?.endpoint.name);
     if (sample === undefined || link === undefined)
       throw new WizardError('quorum', t`No member of ${target.cluster} is responding.`, {
@@ -41,7 +41,7 @@ export async function showUsage(io: CommandIo, target: SpaceTarget): Promise<num
       return EXIT.ok;
     }
     const rows = usage.prefixes
-      .slice(0, SHOWN)
+      .slice(0, MAX_SHOWN_PREFIXES)
       .map(({ prefix, keys, bytes, writes }) => [
         formatPrefix(prefix),
         String(keys),
@@ -49,12 +49,12 @@ export async function showUsage(io: CommandIo, target: SpaceTarget): Promise<num
         String(writes),
       ]);
     for (const line of formatTable([[t`key prefix`, t`keys`, t`approx. size`, t`writes`], ...rows])) io.out(line);
-    const others = usage.prefixes.length - rows.length;
-    if (others > 0) io.out(t`${others} more (all smaller) not shown; use --json.`);
-    const live = usage.prefixes.reduce((sum, { bytes }) => sum + bytes, 0);
+    const hiddenCount = usage.prefixes.length - rows.length;
+    if (hiddenCount > 0) io.out(t`${hiddenCount} more (all smaller) not shown; use --json.`);
+    const liveBytes = usage.prefixes.reduce((sum, { bytes }) => sum + bytes, 0);
     io.out('');
     io.out(
-      t`Of the ${formatBytes(dbBytes)} on ${sample.endpoint.name}, these keys use about ${formatBytes(live)}, old revisions and etcd’s metadata use ${formatBytes(Math.max(0, dbInUseBytes - live))}, and ${formatBytes(dbBytes - dbInUseBytes)} is unused.`,
+      t`Of the ${formatBytes(dbBytes)} on ${sample.endpoint.name}, these keys use about ${formatBytes(liveBytes)}, old revisions and etcd’s metadata use ${formatBytes(Math.max(0, dbInUseBytes - liveBytes))}, and ${formatBytes(dbBytes - dbInUseBytes)} is unused.`,
     );
     return EXIT.ok;
   });

@@ -1,18 +1,18 @@
 /**
- * What fills a database, by the beginnings of its keys. All keys are read, in pages; of their values only a few of each kind, since a
- * member would have to send the whole database otherwise. No value is kept.
+ * Estimates what fills a database, by key prefix. It lists all keys, page by page. It reads only a sample of each
+ * prefix's values, because a member would otherwise have to send the whole database. No value is kept.
  */
 import { cleanLine } from '../../base/clean.ts';
 import type { EndpointClient } from '../../etcd-client/endpoint.ts';
 import type { KeyFacts } from '../../etcd-client/key-client.ts';
 
 export interface PrefixUsage {
-  /** "/registry/pods/"; as in the database. */
+  /** Such as "/registry/pods/". It is not escaped for display. */
   prefix: string;
   keys: number;
-  /** Of names and present values, by a sample of them. */
+  /** The size of the keys and their current values. That of the values is estimated from a sample. */
   bytes: number;
-  /** How often these keys were written since they exist. Their former values are kept until they are compacted. */
+  /** How often these keys were written since they were created. Old values take space until a compaction. */
   writes: number;
 }
 
@@ -24,11 +24,11 @@ export interface Usage {
 }
 
 const PAGE_KEYS = 1000;
-/** Values of one prefix that are read. etcd's limit of 1.5 MB for a value keeps the largest error small. */
-const SAMPLED = 20;
+/** How many values of each prefix are read. etcd's limit of 1.5 MB for a value bounds the estimate's error. */
+const SAMPLE_SIZE = 20;
 /** Further prefixes are counted together. */
-const MOST_PREFIXES = 300;
-const OTHERS = '*';
+const MAX_PREFIXES = 300;
+const OTHER_PREFIXES = '*';
 
 /** The first two names of a path, as in "/registry/pods/"; "" for keys without one. */
 export const getPrefix = (key: string): string => /^\/?[^/]*\/(?:[^/]+\/)?/.exec(key)?.[0] ?? '';
@@ -48,40 +48,40 @@ export async function readUsage(
   for (let from: Buffer | undefined = Buffer.from([0]); from !== undefined; ) {
     signal.throwIfAborted();
     const page: Awaited<ReturnType<EndpointClient['listKeys']>> = await client.listKeys(from, PAGE_KEYS);
-    // Later pages have later changes, too.
+    // The first page's revision is reported. Later pages may be of later revisions.
     revision ||= page.revision;
-    for (const each of page.keys) count(groups, each);
+    for (const each of page.keys) countKey(groups, each);
     keys += page.keys.length;
     from = page.next;
   }
   for (const group of groups.values()) {
-    let measured = 0;
+    let sampledBytes = 0;
     for (const { key } of group.sampled) {
       signal.throwIfAborted();
-      measured += await client.measure(key);
+      sampledBytes += await client.measure(key);
     }
-    group.bytes += Math.round((measured / Math.max(1, group.sampled.length)) * group.keys);
+    group.bytes += Math.round((sampledBytes / Math.max(1, group.sampled.length)) * group.keys);
   }
   const prefixes = [...groups.values()].map(({ sampled: _, ...usage }) => usage);
   return { prefixes: prefixes.sort((a, b) => b.bytes - a.bytes), keys, revision };
 }
 
-function count(groups: Map<string, Group>, fact: KeyFacts): void {
-  const found = getPrefix(fact.key.toString());
-  const prefix = groups.has(found) || groups.size < MOST_PREFIXES ? found : OTHERS;
+function countKey(groups: Map<string, Group>, fact: KeyFacts): void {
+  const ownPrefix = getPrefix(fact.key.toString());
+  const prefix = groups.has(ownPrefix) || groups.size < MAX_PREFIXES ? ownPrefix : OTHER_PREFIXES;
   const group = groups.get(prefix) ?? { prefix, keys: 0, bytes: 0, writes: 0, sampled: [] };
   groups.set(prefix, group);
   group.keys += 1;
   group.bytes += fact.key.length;
   group.writes += fact.version;
-  // Each key has the same chance, however many there are.
-  if (group.sampled.length < SAMPLED) group.sampled.push(fact);
+  // Reservoir sampling: each key has the same chance to be in the sample, however many there are.
+  if (group.sampled.length < SAMPLE_SIZE) group.sampled.push(fact);
   else {
     const at = Math.floor(Math.random() * group.keys);
-    if (at < SAMPLED) group.sampled[at] = fact;
+    if (at < SAMPLE_SIZE) group.sampled[at] = fact;
   }
 }
 
-/** Names of keys come from users of the cluster. */
+/** Escapes control characters, because any client of the cluster can choose a key's name. */
 export const formatPrefix = (prefix: string): string =>
-  prefix === '' ? '(no "/")' : `${cleanLine(prefix)}${prefix === OTHERS ? '' : '…'}`;
+  prefix === '' ? '(no "/")' : `${cleanLine(prefix)}${prefix === OTHER_PREFIXES ? '' : '…'}`;

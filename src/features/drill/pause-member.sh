@@ -1,8 +1,9 @@
-## Stops a member, and starts it again after a time. $1 seconds, $2 number of the words that follow the script that stops it, $3 that
-## script, its words, then the script that starts it, and its words.
+## Stops a member for a drill, and starts it again after a pause.
+## Arguments: SECONDS, the number of STOP_ARGS, STOP_SCRIPT, STOP_ARGS..., START_SCRIPT, START_ARGS...
 ##
-## The host does all of it in a session of its own: the member comes back also if the connection ends, or who opened it. Signals are
-## caught, not ignored, since etcd would inherit that. Prints `@stopped` and `@started`. Exits: 70 it was not stopped, 71 not started.
+## The work runs in a session of its own, so the member comes back even if the SSH connection or etcd-wizard dies. Signals are
+## caught, not ignored, because etcd would inherit an ignored signal.
+## Prints `@stopped` and `@started`. Exits with 70 if the member could not be stopped, and 71 if it could not be started.
 job='
 trap : HUP INT TERM PIPE
 seconds=$1 words=$2 stop=$3

@@ -49,13 +49,13 @@ export const DRILL: OperationPlan = {
     const resolved = { versions: {}, ...cluster.input.state.resolved, token: cluster.token };
     if (findings.some(({ severity }) => severity === 'stop')) return { findings, actions: [], resolved };
     const steps = [
-      // An interrupted drill may have left one.
+      // An interrupted drill may have left a member stopped.
       ...members.flatMap((view) => (isRunning(view) ? [] : [planStart(cluster, view, {})])),
       planRenewal(cluster),
       ...members.map((view) => planRestore(view)),
       ...members.map((view) => planPause(cluster, view)),
     ];
-    // One after another, so that the members never have more to do than one of them can leave to the others.
+    // Each step gets its own round, so that only one member is busy or down at a time.
     return {
       findings,
       resolved,
@@ -65,12 +65,12 @@ export const DRILL: OperationPlan = {
 };
 
 function planRenewal({ hosts, input: { profile } }: ClusterView): Action[] {
-  const own = planAction('drill-renewal', 'controller', {
+  const localTest = planAction('drill-renewal', 'controller', {
     column: 'renewal',
     title: t`test whether all certificates can be renewed`,
     why: t`Without renewal, the cluster fails when the first one expires. Nothing is replaced.`,
   });
-  if (!renewsOnHosts(profile)) return own;
+  if (!renewsOnHosts(profile)) return localTest;
   return hosts.flatMap(({ name }) =>
     planAction('drill-renewal', name, {
       column: 'renewal',
@@ -94,24 +94,26 @@ function planRestore({ name, facts, version = '' }: HostView): Action[] {
   });
 }
 
+function describePause(seconds: number, isLeader: boolean): string {
+  if (seconds === 0) return t`restart etcd while a client is writing`;
+  return isLeader
+    ? t`stop etcd (the leader) for ${seconds} s while a client is writing`
+    : t`stop etcd for ${seconds} s while a client is writing`;
+}
+
 function planPause({ hosts, input: { observed } }: ClusterView, { name }: HostView): Action[] {
-  // A single one is missed from the first moment on.
+  // A single member is only restarted: there is no failover to wait for, and a pause would prolong the outage.
   const seconds = hosts.length === 1 ? 0 : PAUSE_SECONDS;
   return planAction('drill-pause', name, {
     column: 'failover',
-    title:
-      seconds === 0
-        ? t`restart etcd while a client is writing`
-        : name === observed?.leader
-          ? t`stop etcd (the leader) for ${seconds} s while a client is writing`
-          : t`stop etcd for ${seconds} s while a client is writing`,
+    title: describePause(seconds, name === observed?.leader),
     why: t`This measures how long clients wait and verifies that the member recovers. The host restarts it automatically, even if this computer goes offline.`,
     seconds,
     starts: [name],
   });
 }
 
-/** One that is off is started first; one that runs without taking part is a fault. */
+/** A stopped member does not block the drill, which starts it first. A running member that does not serve blocks it. */
 function stopWithoutQuorum({ hosts, state, input, profileArg }: ClusterView): Findings {
   const remedy = [t`Diagnose the problem:`, `etcd-wizard doctor ${profileArg}`];
   if (state !== 'running')
@@ -120,11 +122,11 @@ function stopWithoutQuorum({ hosts, state, input, profileArg }: ClusterView): Fi
       why: t`A drill requires a working cluster.`,
       remedy,
     });
-  const apart = hosts.filter((view) => isRunning(view) && !input.observed?.serving.includes(view.name));
+  const isolatedMembers = hosts.filter((view) => isRunning(view) && !input.observed?.serving.includes(view.name));
   return (
-    apart.length > 0 &&
-    stop('drill-quorum', apart, {
-      what: t`${formatList(apart, t`does`, t`do`)} not currently participate in the cluster.`,
+    isolatedMembers.length > 0 &&
+    stop('drill-quorum', isolatedMembers, {
+      what: t`${formatList(isolatedMembers, t`does`, t`do`)} not currently participate in the cluster.`,
       why: t`A drill stops each member in turn, so all of them must be up first.`,
       remedy,
     })

@@ -1,4 +1,7 @@
-/** How the parts of a drill are done. */
+/**
+ * Carries out the three tests of a drill: certificate renewal, snapshot restore, and failover while a member is
+ * stopped.
+ */
 
 import { posix } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
@@ -32,7 +35,10 @@ import { type Writes, writeMeanwhile } from './writing-client.ts';
 
 declare module '../../plan/events.ts' {
   interface FeatureEvents {
-    /** A snapshot was restored on that host. `at`: when it was saved, ISO 8601; absent: just now. `verified`: it has the cluster's data. */
+    /**
+     * A snapshot was restored on that host. `at`: when it was saved, ISO 8601; absent: just now. `verified`: it has the
+     * cluster's data.
+     */
     restored: { host: string; revision: number; at?: string; elapsedMs: number; verified: boolean };
     /** That member was stopped. `pauseMs`: the longest time for which a client could not write. */
     outage: { host: string; pauseMs: number; writes: number };
@@ -45,7 +51,7 @@ interface Restored {
   elapsedMs: number;
   /** When it was saved, epoch milliseconds; absent: just now. */
   at?: number;
-  /** With the member's data at that revision. */
+  /** How the restored data compares with the member's data at the same revision. */
   comparison: ReturnType<typeof compareHashes>;
 }
 
@@ -85,7 +91,7 @@ export async function tryRenewal(
   const problem = findings.find(({ severity }) => severity === 'stop');
   if (problem !== undefined)
     throw new WizardError('pki', problem.what, { step: t`renewal`, why: problem.why, next: problem.remedy });
-  // Vault keeps a record of each certificate that it signs; its roles were checked.
+  // Signing is not tested with Vault, which keeps a record of every certificate. The inspection has checked its roles.
   if (signs === 'now' && !signsAfterLogin(profile)) await (await context.authority()).issue(leaves);
   report.renewal = signs === 'now' ? 'works' : 'by-hand';
 }
@@ -99,11 +105,11 @@ export async function tryRestore(
   const transport = getTransport(context, host);
   const { dataDir } = getLayout(profile, { name: host, init: transport.init });
   const place = { transport, folders: ['/var/tmp', posix.dirname(dataDir)], dataDir, privileged: true };
-  const seeDoctor = [t`Diagnose the problem:`, `etcd-wizard doctor ${profileArg}`];
+  const doctorSteps = [t`Diagnose the problem:`, `etcd-wizard doctor ${profileArg}`];
   const next = snapshot
     ? [t`The snapshot is unusable. Take a new one on that host:`, `sudo ${SAVE_SCRIPT} now`]
-    : seeDoctor;
-  const saved = snapshot && parseSnapshotName(posix.basename(snapshot.path))?.revision;
+    : doctorSteps;
+  const snapshotRevision = snapshot && parseSnapshotName(posix.basename(snapshot.path))?.revision;
   emit({ type: 'waiting', host, reason: t`restoring the copy into a temporary member` });
   const target = await getHealthTarget(context);
   const members = target.members.filter(({ name }) => name === host);
@@ -113,11 +119,11 @@ export async function tryRestore(
     const { client } = link;
     const hashes = failedAt
       ? []
-      : await unlessAborted(snapshot ? readPastHash(client, saved) : readHash(client), signal);
+      : await unlessAborted(snapshot ? readPastHash(client, snapshotRevision) : readHash(client), signal);
     const open = async function* () {
       for await (const part of client.snapshot({ idleMs: IDLE_MS, signal })) yield part.bytes;
     };
-    const began = performance.now();
+    const startedAt = performance.now();
     const restored = await restoreAside(place, {
       version,
       revision: 0,
@@ -131,7 +137,7 @@ export async function tryRestore(
     return {
       host,
       revision: Math.max(...restored.map(({ revision }) => revision)),
-      elapsedMs: Math.round(performance.now() - began),
+      elapsedMs: Math.round(performance.now() - startedAt),
       comparison: compareHashes(hashes, restored),
     };
   });
@@ -140,21 +146,24 @@ export async function tryRestore(
     throw new WizardError('proof', t`The restored data does not match the data on ${host}.`, {
       host,
       why: t`Its disk or database may be damaged.`,
-      next: seeDoctor,
+      next: doctorSteps,
     });
   report.restores.push({ ...result, comparison, ...(snapshot && { at: snapshot.at }) });
   const verified = comparison === 'equal';
   emit({ type: 'restored', ...result, verified, ...(snapshot && { at: new Date(snapshot.at).toISOString() }) });
 }
 
-/** An idle cluster is compacted up to its current revision, whose checksum etcd then gives only as the latest one. */
+/**
+ * Reads the member's checksum at a past revision. An idle cluster may be compacted up to its current revision, whose
+ * checksum etcd then gives only when asked for the latest one.
+ */
 async function readPastHash(client: EndpointClient, revision: number | undefined): Promise<KeysHash[]> {
   if (revision === undefined) return [];
   const past = await readHash(client, revision);
   return past.length > 0 ? past : (await readHash(client)).filter((latest) => latest.revision === revision);
 }
 
-/** Without a byte for this long the member is given up. */
+/** A snapshot download fails if no byte arrives for this long. */
 const IDLE_MS = 60_000;
 /** A Pi with a slow SD card is slow to start. */
 const START_SECONDS = 180;
@@ -185,7 +194,7 @@ export async function pauseMember(
     if (context.signal.aborted)
       throw new WizardError('interrupted', t`Interrupted; ${host} will restart etcd automatically.`, { host });
     if (failure === undefined) return void (await waitForMembers(context, before));
-    // Explains why it does not start.
+    // An ordinary start is tried, because its error explains why the member does not start.
     await startMember(context, { ...action, kind: 'start' }, before);
     throw failure;
   }).catch((thrown: unknown) => {

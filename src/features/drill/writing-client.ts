@@ -1,4 +1,7 @@
-/** A client that writes all the time, as a program does that knows all members: if one does not answer, through the next one. */
+/**
+ * Measures what a failover costs clients. It writes keys continuously during a drill, like a client that knows all
+ * endpoints and moves to the next one when a request fails.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { pause } from '../../base/parallel.ts';
@@ -13,11 +16,11 @@ const LEASE_SECONDS = 15 * 60;
 const INTERVAL_MS = 50;
 
 export interface Writes {
-  /** Acknowledged ones. */
+  /** How many writes the cluster acknowledged. */
   count: number;
-  /** Longest time between two of them, milliseconds. */
+  /** The longest time between two acknowledged writes. */
   pauseMs: number;
-  /** Acknowledged, but gone afterwards. */
+  /** How many acknowledged keys were missing afterwards. */
   lost: number;
 }
 
@@ -31,14 +34,16 @@ export const writeMeanwhile = (target: ClusterTarget, work: () => Promise<void>)
     try {
       await askFirst(links, ({ client }) => client.put(`${prefix}first`, '', lease));
       const writing = writeUntil(done.signal, links, (count) => [`${prefix}${count}`, lease]);
-      // The error of the work counts.
+      // If the work fails too, its error is the one to report. This avoids an unhandled rejection.
       writing.catch(() => undefined);
       await work().finally(() => done.abort());
       const writes = await writing;
-      return { ...writes, lost: writes.count + 1 - (await askFirst(links, ({ client }) => client.count(prefix))) };
+      const storedKeys = await askFirst(links, ({ client }) => client.count(prefix));
+      // The key "first" is stored too, but is not among the counted writes.
+      return { ...writes, lost: writes.count + 1 - storedKeys };
     } finally {
       await askFirst(links, async ({ client }) => {
-        // Those of a killed run, too.
+        // This also deletes the keys that a killed drill has left.
         await client.deleteAll(DRILL_PREFIX);
         await client.revokeLease(lease);
       }).catch(() => undefined);
@@ -50,20 +55,23 @@ async function writeUntil(
   links: readonly Link[],
   next: (count: number) => [key: string, lease: string],
 ): Promise<Omit<Writes, 'lost'>> {
-  let [count, pauseMs, at, last] = [0, 0, 0, performance.now()];
+  let count = 0;
+  let pauseMs = 0;
+  let linkIndex = 0;
+  let lastWriteAt = performance.now();
   while (!done.aborted) {
     const [key, lease] = next(count);
     try {
-      await links[at % links.length]?.client.put(key, '', lease);
+      await links[linkIndex % links.length]?.client.put(key, '', lease);
       count += 1;
       const now = performance.now();
-      pauseMs = Math.max(pauseMs, now - last);
-      last = now;
+      pauseMs = Math.max(pauseMs, now - lastWriteAt);
+      lastWriteAt = now;
     } catch (thrown) {
       if (!(thrown instanceof EndpointError)) throw thrown;
-      at += 1;
+      linkIndex += 1;
     }
     await pause(INTERVAL_MS, done).catch(() => undefined);
   }
-  return { count, pauseMs: Math.max(pauseMs, performance.now() - last) };
+  return { count, pauseMs: Math.max(pauseMs, performance.now() - lastWriteAt) };
 }

@@ -27,14 +27,14 @@ const EXIT_BY_STATE: Record<ClusterHealth['state'], number> = {
 };
 
 /** @returns 0 healthy, 3 degraded, 1 no quorum, 6 could not check; 0 after closing the pane, or the doctor's code */
-export async function runHealth(io: CommandIo, given: string | undefined, options: HealthOptions): Promise<number> {
+export async function runHealth(io: CommandIo, givenName: string | undefined, options: HealthOptions): Promise<number> {
   let name: string | undefined;
   let source: HealthSource;
   try {
-    name = await chooseProfile(io, 'health', given, options);
+    name = await chooseProfile(io, 'health', givenName, options);
     source = await openHealthSource(io, name, options);
   } catch (thrown) {
-    // Scripts that read `state` get one, with the reason.
+    // With --json, a cluster that could not be checked still gets a document with `state`, and the reason.
     if (!io.flags.json || !(thrown instanceof WizardError) || thrown.code !== 'not-looked') throw thrown;
     io.out(formatJsonLine({ state: 'unknown', members: [], ...thrown.toJSON() }));
     return thrown.exitCode;
@@ -48,15 +48,15 @@ export async function runHealth(io: CommandIo, given: string | undefined, option
       return (await io.runCommand?.(['doctor', ...listTargetArgs(io, name, options)])) ?? EXIT.ok;
     }
     if (options.watch) return await watchAsText(io, source, options.interval);
-    const look = await pollPastElection(() => source.sample(), isLeaderless, io.signal);
-    printHealth(io, look);
-    return EXIT_BY_STATE[look.state];
+    const health = await pollPastElection(() => source.sample(), isLeaderless, io.signal);
+    printHealth(io, health);
+    return EXIT_BY_STATE[health.state];
   } finally {
     source.close();
   }
 }
 
-/** The same cluster, as arguments of the doctor. */
+/** The arguments that point `doctor` at the same cluster. */
 function listTargetArgs(io: CommandIo, name: string | undefined, options: TargetFlags): string[] {
   if (name !== undefined) return ['--', name];
   const { cacert, cert, key } = options;
@@ -69,16 +69,16 @@ function listTargetArgs(io: CommandIo, name: string | undefined, options: Target
 /** Prints a table (with --json one document per line) every interval until interrupted. */
 async function watchAsText(io: CommandIo, source: HealthSource, interval: number): Promise<number> {
   let code: number = EXIT.unknown;
-  await watchHealth(source, interval * 1000, io.signal, (look) => {
-    code = EXIT_BY_STATE[look.state];
-    printHealth(io, look);
+  await watchHealth(source, interval * 1000, io.signal, (health) => {
+    code = EXIT_BY_STATE[health.state];
+    printHealth(io, health);
   });
   return code;
 }
 
-function printHealth(io: CommandIo, look: ClusterHealth): void {
-  if (io.flags.json) io.out(formatJsonLine({ ...look, lastWorkedLines: undefined }));
-  else for (const line of formatHealth(look)) io.out(line);
+function printHealth(io: CommandIo, health: ClusterHealth): void {
+  if (io.flags.json) io.out(formatJsonLine({ ...health, lastWorkedLines: undefined }));
+  else for (const line of formatHealth(health)) io.out(line);
 }
 
 async function openHealthSource(

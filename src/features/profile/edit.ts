@@ -1,4 +1,4 @@
-/** `profile edit`: the user's editor on a copy, which replaces the profile once it is valid. */
+/** `profile edit`: opens a copy of the profile in the user's editor. The copy replaces the profile once it is valid. */
 import { spawn } from 'node:child_process';
 import { readFile, realpath, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -17,12 +17,13 @@ import { ProfileStore } from '../../profile/store.ts';
 import { writeAtomic } from '../../state/files.ts';
 
 /**
- * The text is kept in a file of its own if it is not saved.
- * @returns 0; 65 if the user leaves it with errors, which changes nothing. @throws WizardError
+ * Edits that are not saved are kept in PROFILE.edited.
+ * @returns 0, or 65 if the user gives up on an invalid text, which changes nothing
+ * @throws WizardError
  */
 export async function editProfile(io: CommandIo, reference: string): Promise<number> {
   const store = new ProfileStore(io.paths.config);
-  const before = await store.text(reference);
+  const originalText = await store.text(reference);
   const { stored } = store.resolve(reference);
   const path = await realpath(store.resolve(reference).path);
   const { mode } = await stat(path);
@@ -30,17 +31,17 @@ export async function editProfile(io: CommandIo, reference: string): Promise<num
     throw new WizardError('no-terminal', t`The editor requires a terminal.`, {
       next: [t`Edit the file directly:`, path],
     });
-  // Beside the profile, so that it can replace it at once; the store lists no name with a dot.
+  // The copy lies beside the profile. Its leading dot keeps it out of the list of saved profiles.
   const copy = join(dirname(path), `.${basename(path).replace(/\.ya?ml$/i, '')}.edit.yaml`);
-  await writeAtomic(copy, before, 0o600);
+  await writeAtomic(copy, originalText, 0o600);
   const prompter = createPrompter(io);
-  let text = before;
+  let text = originalText;
   try {
     for (;;) {
-      const problem = await runEditor(io.environment, copy).catch((thrown: unknown) => thrown);
+      const editorError = await runEditor(io.environment, copy).catch((thrown: unknown) => thrown);
       text = decodeText(await readFile(copy));
-      if (problem !== undefined) throw problem;
-      if (text === before) return report(io, t`Nothing was changed.`);
+      if (editorError !== undefined) throw editorError;
+      if (text === originalText) return report(io, t`Nothing was changed.`);
       const error = findError(text, path, stored ? reference : undefined);
       if (error === undefined) break;
       for (const line of formatError(error)) io.err(line);
@@ -49,17 +50,18 @@ export async function editProfile(io: CommandIo, reference: string): Promise<num
         return EXIT.badInput;
       }
     }
-    if ((await store.text(reference)) !== before)
+    if ((await store.text(reference)) !== originalText)
       throw new WizardError(
         'state',
         t`Something else changed the profile while you were editing, so it was not overwritten.`,
       );
     await writeAtomic(path, text, mode & 0o777);
-    text = before;
+    // Nothing is left unsaved, so the copy is deleted below.
+    text = originalText;
     return report(io, t`Saved. To preview the changes on the hosts:`, `  etcd-wizard plan ${quote(reference)}`);
   } finally {
     prompter.close();
-    if (text === before) await rm(copy, { force: true });
+    if (text === originalText) await rm(copy, { force: true });
     else {
       await rename(copy, `${path}.edited`);
       report(io, t`Your edits are saved in ${`${path}.edited`}`);
@@ -88,10 +90,16 @@ function findError(text: string, path: string, name: string | undefined): Wizard
 
 const DEFAULT_EDITOR = process.platform === 'win32' ? 'notepad' : 'nano';
 
-/** As git does: $VISUAL, then $EDITOR, which may have arguments. @throws WizardError also if the editor reports a failure */
+/**
+ * As git does: $VISUAL, then $EDITOR, which may have arguments.
+ * @throws WizardError also if the editor reports a failure
+ */
 async function runEditor(environment: CommandIo['environment'], file: string): Promise<void> {
-  const wanted = environment.VISUAL || environment.EDITOR;
-  const [program = DEFAULT_EDITOR, ...args] = splitShellWords(wanted || DEFAULT_EDITOR, (name) => environment[name]);
+  const configuredEditor = environment.VISUAL || environment.EDITOR;
+  const [program = DEFAULT_EDITOR, ...args] = splitShellWords(
+    configuredEditor || DEFAULT_EDITOR,
+    (name) => environment[name],
+  );
   const start = (name: string) =>
     new Promise<string | number>((resolve, reject) => {
       const child = spawn(name, [...args, file], { stdio: 'inherit', env: { ...environment } });
@@ -102,15 +110,15 @@ async function runEditor(environment: CommandIo['environment'], file: string): P
       });
       child.on('close', (code, signal) => resolve(code ?? signal ?? 0));
     });
-  let end = await start(program);
-  if (end === 'ENOENT' && !wanted) end = await start('vi');
-  if (end === 'ENOENT')
+  let exitStatus = await start(program);
+  if (exitStatus === 'ENOENT' && !configuredEditor) exitStatus = await start('vi');
+  if (exitStatus === 'ENOENT')
     throw new WizardError('usage', t`Editor ${cleanLine(program)} was not found.`, {
       next: [t`Set your editor, then try again:`, 'export EDITOR=vim'],
     });
-  if (end !== 0)
+  if (exitStatus !== 0)
     throw new WizardError(
       'usage',
-      t`The editor ${cleanLine(program)} exited with an error (${end}). Nothing was changed.`,
+      t`The editor ${cleanLine(program)} exited with an error (${exitStatus}). Nothing was changed.`,
     );
 }

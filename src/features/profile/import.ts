@@ -1,4 +1,7 @@
-/** Reads a plain or packed profile for the command, the plain-text menu and the app. */
+/**
+ * Reads a profile to import, for the command, the plain-text menu and the app. The file is plain YAML or a pack: an
+ * encrypted file that also has the cluster's state, such as its CA.
+ */
 
 import type { PendingImport } from '../../../components/services.ts';
 import { cleanLine } from '../../base/clean.ts';
@@ -35,7 +38,7 @@ export async function readImport(
   name?: string,
 ): Promise<ReadImport | ((passphrase: string) => Promise<ReadImport>)> {
   const store = new ProfileStore(io.paths.config);
-  // What cannot be read is explained below.
+  // A read error is ignored here, because `store.load` below explains it.
   const { bytes } = await readRegularFile(file, MAX_PACKED_BYTES).catch(() => ({ bytes: undefined }));
   if (bytes && isPacked(bytes)) return (passphrase) => unpack(io, store, { bytes, path: file, passphrase }, name);
   const why = bytes && explainOtherPack(bytes);
@@ -44,6 +47,7 @@ export async function readImport(
   refuseSecrets(loaded.file);
   const { profile } = loaded;
   const target = name ?? profile.name;
+  // This throws if the name is not valid.
   store.path(target);
   const lacksCa =
     hasOwnAuthority(profile) && isSetUpElsewhere(profile, await new ClusterState(io.paths.state, target).read());

@@ -1,4 +1,6 @@
-/** What a recovery needs, but a pack does not hold. */
+/**
+ * Warns about what a recovery would need, but an exported pack (profile and state in one encrypted file) does not hold.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -10,8 +12,9 @@ import type { StateFiles } from '../../state/packed-files.ts';
 
 interface Packed {
   files: StateFiles;
+  /** Files that the profile names, but that could not be read into the pack. */
   unread: readonly string[];
-  /** Of an existing CA. It may be the certificate's file. */
+  /** The key file of an existing CA. It may be the same file as the CA's certificate. */
   keyFile: string | undefined;
 }
 
@@ -36,7 +39,7 @@ export function describeGaps(profile: Profile, pack: Packed): string[] {
   const kinds = profile.consumers.map((each) => (typeof each === 'string' ? each : each.kind));
   if (profile.topology === 'stacked' || kinds.includes('kubeadm'))
     lines.push(t`Not included: Kubernetes’ own keys in /etc/kubernetes. Back them up separately.`);
-  // Release archives are larger than a pack may be.
+  // Local release archives are never included, because they exceed a pack's size limit.
   const paths = [...pack.unread, ...profile.etcd.archives.flatMap(({ path }) => path ?? [])];
   if (paths.length > 0) lines.push(t`Not included, but named in the profile: ${paths.join(', ')}`);
   return lines.map(cleanLine);

@@ -1,4 +1,8 @@
-/** `--with-state` of `profile export` and `snapshot save`, and the import of what it wrote. */
+/**
+ * Writes and reads packs. A pack is an encrypted file with a profile and its state (CA, client certificates), for use
+ * on another computer. `--with-state` of `profile export` and `snapshot save` writes one, and `profile import` reads
+ * it. A recovery kit is a pack with a snapshot beside it.
+ */
 
 import { basename, dirname, join, resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
@@ -40,9 +44,9 @@ export interface OpenedCluster {
   profile: Profile;
   /** The profile's text. */
   text: string;
-  /** What is taken over of its state, in the order in which it is written. */
+  /** The state files to import, in the order in which they are written. */
   files: StateFiles;
-  /** The same cluster's profile, which is on this computer without its state. */
+  /** This computer's profile of the same cluster, which the import replaces. */
   saved?: LoadedProfile;
   /** This computer has an older state of the same cluster. */
   isUpdate?: true;
@@ -90,7 +94,7 @@ export async function preparePack(io: CommandIo, { profile, text, stored, path }
     { profile, files },
     { folder: state.folder, home: io.environment.HOME || undefined },
   );
-  // Earlier versions left it on the hosts only.
+  // Earlier versions stored the alert service's secret only on the hosts, so this computer may lack it.
   const lacksSecret = notify && needsSecret(notify) !== 'no' && (await state.notifySecret.read(profile)) === undefined;
   return async (target: string, passphrase: string): Promise<string[]> => {
     await writeAtomic(target, await sealCluster({ name, profile: text, files: pack.files }, passphrase), 0o600);
@@ -126,7 +130,7 @@ async function noteKit(io: Pick<PackIo, 'paths' | 'environment'>, pack: string):
   return folder;
 }
 
-/** Also reports the file. @param target absolute */
+/** Writes the pack, and prints its path and the notes about it. @param target an absolute path */
 export async function writePacked(
   io: CommandIo,
   loaded: LoadedProfile,
@@ -138,7 +142,11 @@ export async function writePacked(
   for (const note of notes) io.err(note);
 }
 
-/** @throws WizardError `bad-input` if it cannot be opened or is damaged, or a profile or a CA of its name is here; `bad-profile` */
+/**
+ * Decrypts and checks a pack. Saves nothing.
+ * @throws WizardError `bad-input` if it cannot be opened, is damaged, or would overwrite a profile or CA of the same
+ *   name on this computer; `bad-profile`
+ */
 export async function openPacked(
   io: Pick<PackIo, 'paths'>,
   store: ProfileStore,
@@ -170,7 +178,7 @@ export async function openPacked(
     const text = rewriteProfile(packed.profile, withOwnSsh(file, saved.file));
     return { name, profile: readProfile(text, path).profile, text, files, saved, isUpdate: true };
   }
-  // A profile that was imported without its state must not keep the state out.
+  // A profile of the same cluster that was imported without its state may be replaced. Any other may not.
   if (saved && !(isSameCluster(saved.profile, profile) && isUnknownHere(await state.read())))
     throw new WizardError('bad-input', t`A saved profile named ${name} already exists.`, {
       why: t`Overwriting a profile would permanently lose what it records about its cluster. Nothing was changed.`,
@@ -205,6 +213,6 @@ export async function savePacked(
   if (!isUpdate)
     for (const [path, content] of Object.entries(files)) await writeAtomic(join(state.folder, path), content, 0o600);
   await recordPack(state, profile, { isImported: true, kitFolder: await noteKit(io, source) });
-  // The profile last: without it an interrupted import has left nothing that counts.
+  // The profile is saved last, so that an interrupted import does not show up as a saved cluster.
   return store.saveText(text, source);
 }

@@ -1,4 +1,7 @@
-/** What the state of a packed cluster adds to its profile: a host that leaves, the CA that signs, and secrets that its sender knows. */
+/**
+ * Before an import, the user reviews what the profile would access (reach.ts). This file adds what a pack's state
+ * brings with it: a host that is being removed, the CA that signs, and secrets that the pack's author also knows.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { cleanLine } from '../../base/clean.ts';
@@ -10,7 +13,9 @@ import { NOTIFY_SECRET_FILE } from '../../state/notify-secret.ts';
 import type { OpenedCluster } from './pack.ts';
 import { formatHost, listAuthority } from './reach.ts';
 
-/** `isOther`: until a change of CAs is over, another CA signs than the profile's. */
+/**
+ * @returns the lines to show, and `isOther`: a CA rotation is in progress, so another CA signs than the profile names
+ */
 export function describeState({ profile, text, files, saved }: OpenedCluster): { lines: string[]; isOther: boolean } {
   const record = files['rotation.json']?.toString();
   const rotation = record === undefined ? undefined : (JSON.parse(record) as Rotation);

@@ -1,6 +1,9 @@
 /**
- * The certificate files that a profile names. A pack has them under fixed names, and an import writes them only into
- * the state folder.
+ * A profile can name certificate files on this computer: an existing CA's certificate and chain, or Vault's CA. An
+ * exported pack includes copies, so that the profile works on another computer.
+ *
+ * Guard, for every export, recovery kit and import: a pack takes only certificates from these files, never a key, and
+ * stores them under fixed names. An import writes them only into the state folder (see state/packed-files.ts).
  */
 
 import { existsSync } from 'node:fs';
@@ -38,7 +41,7 @@ interface PublicFile {
   recorded?: string | undefined;
 }
 
-/** Only those on this computer. */
+/** Lists the files that the profile names on this computer. A CA that lies on a host has none here. */
 function listPublicFiles({ ca: { existing, vault } }: Profile): PublicFile[] {
   const files: PublicFile[] = [];
   if (vault?.caFile)
@@ -55,7 +58,7 @@ function listPublicFiles({ ca: { existing, vault } }: Profile): PublicFile[] {
 
 function findCopy(files: StateFiles, { copy, recorded, section }: PublicFile): Buffer | undefined {
   if (files[copy]) return files[copy];
-  // A profile that was read from the hosts has left Vault's CA there.
+  // For a profile that was recovered from its hosts, Vault's CA is stored in the state under this name.
   if (section === 'vault') return files['vault-ca.pem'];
   // During a rotation, the state has other CAs than the profile.
   return recorded === undefined || 'rotation.json' in files ? undefined : files[recorded];
@@ -70,16 +73,21 @@ async function readCertificates(path: string): Promise<{ pem: string; hasKey: bo
       hasKey: keys.length > 0 || pkcs12Files.length > 0,
     };
   } catch {
-    // An unplugged file must not prevent a backup.
+    // A file on an unplugged drive must not prevent a backup.
     return { pem: '', hasKey: false };
   }
 }
 
-/** Without its key, the copy of such a file would pass for an offline CA. */
+/**
+ * Whether the CA's certificate file also holds its key. A copy without that key would be mistaken for an offline CA.
+ */
 const isKeyFile = ({ ca }: Profile, { field }: PublicFile, hasKey: boolean): boolean =>
   hasKey && field === 'certFile' && ca.existing?.keyFile === undefined;
 
-/** @returns the pack's files with the copies, the paths of those that it still lacks, and where the CA's key is */
+/**
+ * Adds the copies for an export.
+ * @returns the pack's files, the paths that could not be copied (`unread`), and the file with the CA's key
+ */
 export async function addPublicFiles({ profile, files: given }: Pack, { folder, home }: Folders) {
   const files = { ...given };
   const unread: string[] = [];
@@ -88,7 +96,7 @@ export async function addPublicFiles({ profile, files: given }: Pack, { folder, 
     const { pem, hasKey } = await readCertificates(expandHome(findOriginalOrCopy(file.path, folder, home), home));
     if (isKeyFile(profile, file, hasKey)) {
       keyFile = file.path;
-      // Empty, so that the state's record does not stand in either.
+      // An empty copy keeps `findCopy` from falling back to the state's record of that certificate.
       files[file.copy] = Buffer.of();
     } else if (pem !== '') files[file.copy] = Buffer.from(pem);
     if (findCopy(files, file) === undefined) unread.push(file.path);
@@ -97,8 +105,8 @@ export async function addPublicFiles({ profile, files: given }: Pack, { folder, 
 }
 
 /**
- * Writes nothing.
- * @returns the files to save, and the paths for which they have a copy
+ * Chooses the copies for an import: only those of files that this computer lacks. Writes nothing.
+ * @returns the files to save, and the profile's paths that a copy replaces
  */
 export function withPublicCopies({ profile, files }: Pack, home: string | undefined) {
   const copies: StateFiles = {};

@@ -41,7 +41,7 @@ export async function pullProfile(
   const state = new ClusterState(io.paths.state, name);
   const connect = buildConnectOptions(io, run.interaction, run.signal, access);
   const jobs = await io.features?.loadJobs();
-  // A pull takes exactly what a plan stops for.
+  // The cluster is inspected as for a plan, so that a pull takes exactly the changes that would block that plan.
   const cluster = await withMembers(loaded.profile, connect, run, (members) =>
     inspectCluster({ profile: loaded.profile, state, jobs, signal: run.signal }, members),
   );
@@ -49,13 +49,13 @@ export async function pullProfile(
   const { record, recordedSettings, effectiveSettings } = settings;
   if (record === undefined)
     return { outcome: 'nothing-to-do', summary: [t`The members have no record of their settings yet.`] };
-  const paths = listUnseenChanges(cluster, settings, loaded.profile, await readLastApplied(state)).map(
+  const changedPaths = listUnseenChanges(cluster, settings, loaded.profile, await readLastApplied(state)).map(
     ({ path }) => path,
   );
-  if (paths.length === 0)
+  if (changedPaths.length === 0)
     return { outcome: 'nothing-to-do', summary: [t`The saved profile has all changes from other computers.`] };
 
-  const file = copyFields(withDefaultLists(loaded), withOwnSsh(effectiveSettings, loaded.file), paths);
+  const file = copyFields(withDefaultLists(loaded), withOwnSsh(effectiveSettings, loaded.file), changedPaths);
   const { profile } = readProfile(writeProfile(file), t`${name} with this change`);
   const backup = `${loaded.path}.${formatStamp(Date.now())}`;
   const plan = {
@@ -75,28 +75,34 @@ export async function pullProfile(
       await store.record(loaded, () => file);
       await saveLastApplied(state, {
         serial: record.serial,
-        profile: copyFields(recordedSettings ?? effectiveSettings, effectiveSettings, paths),
+        profile: copyFields(recordedSettings ?? effectiveSettings, effectiveSettings, changedPaths),
       });
       return undefined;
     });
-  // A replay needs every host.
-  const isWhole = cluster.hosts.length === loaded.profile.hosts.length;
+  // A replay is recommended only if every host was reached, because it needs them all.
+  const hasAllHosts = cluster.hosts.length === loaded.profile.hosts.length;
   const summary = [
     t`The saved profile has all changes from other computers.`,
-    isWhole ? t`To apply it:` : t`Check the cluster:`,
-    `  etcd-wizard ${isWhole ? 'replay' : 'doctor'} ${quote(name)}`,
+    hasAllHosts ? t`To apply it:` : t`Check the cluster:`,
+    `  etcd-wizard ${hasAllHosts ? 'replay' : 'doctor'} ${quote(name)}`,
   ];
   return { outcome: 'saved', summary };
 }
 
-/** An entry that is added to an absent list must not replace the list's default. */
+/**
+ * Spells out the lists that the file leaves at their defaults. A pulled entry then extends a list instead of replacing
+ * it.
+ */
 const withDefaultLists = ({ file, profile }: LoadedProfile): ProfileFile => ({
   ...file,
   certificates: { ...file.certificates, clients: file.certificates?.clients ?? profile.certificates.clients },
   consumers: file.consumers ?? profile.consumers,
 });
 
-/** Root on a member can write anything into its record, so the user sees what an import would show. */
+/**
+ * Root on a member can write anything into its record of the settings, so new access gets the same review as in an
+ * import.
+ */
 function warnOfSource(record: FoundRecord, loaded: LoadedProfile, profile: Profile): Findings {
   const before = listReach(loaded);
   const added = listReach({ ...loaded, profile })

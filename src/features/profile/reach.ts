@@ -1,4 +1,7 @@
-/** What a profile from someone else would make this program contact, run and write to. */
+/**
+ * Lists what a profile would make this program contact, run and write to: its "reach". The user reviews this list
+ * before importing or pulling a profile that someone else may have written.
+ */
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -9,7 +12,7 @@ import { METRICS_URL } from '../../profile/names.ts';
 import type { Profile, ProfileHost, SshSettings } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 
-/** Lines for the user, cleaned. */
+/** @returns lines for the user, with control characters escaped */
 export function listReach({ profile, path: source }: Pick<LoadedProfile, 'profile' | 'path'>): string[] {
   const { hosts, etcd, ca, consumers, certificates } = profile;
   const metrics = new Set([etcd.metricsUrl, ...hosts.flatMap(({ metricsUrl }) => metricsUrl ?? [])]);
@@ -23,7 +26,7 @@ export function listReach({ profile, path: source }: Pick<LoadedProfile, 'profil
     ...listArchives(etcd),
     ...listAuthority(ca),
     ...(names.length === 0 ? [] : [t`  names      ${names.join(', ')}`]),
-    // Root changes their owners and modes.
+    // The folders are listed because root changes their owners and modes.
     t`  folders    ${unique(folders.flatMap((folder) => folder ?? [])).join(', ')}`,
     ...listDestinations(profile),
     ...(etcd.image === undefined ? [] : [t`  etcd image ${etcd.image}`]),
@@ -36,7 +39,7 @@ export function listReach({ profile, path: source }: Pick<LoadedProfile, 'profil
   ].map(cleanLine);
 }
 
-/** A release has an archive for each architecture, and its folder says where they all come from. */
+/** Archives from the same URL folder, one for each architecture, share one line. */
 function listArchives({ archives }: Profile['etcd']): string[] {
   const getFolder = (url: string) => /^https?:\/\/[^/]+\/(?:[^?#]*\/)?/.exec(url)?.[0] ?? url;
   const sources = archives.map(({ url, path = '', sha256 }) => {
@@ -59,11 +62,11 @@ function listDestinations({ snapshots, notify }: Profile): string[] {
   ];
 }
 
-/** Not cleaned. */
+/** The caller must escape control characters. */
 export const formatHost = (host: ProfileHost): string =>
   t`  host       ${host.name}  ${host.address}  ${formatSsh(host)}`;
 
-/** The CA outside this program that signs. */
+/** The lines about an external CA (Vault, or an existing CA's files). The caller must escape control characters. */
 export const listAuthority = ({ vault, existing, dedicated }: Profile['ca']): string[] => [
   ...(vault ? listVault(vault) : []),
   ...(existing
@@ -85,7 +88,7 @@ function listVault(vault: NonNullable<Profile['ca']['vault']>): string[] {
   ];
 }
 
-/** By the profile alone: no name from it is passed to ssh before the user has accepted it. */
+/** Decides from the profile alone, because none of its names may be passed to ssh before the user has accepted it. */
 function isThisComputer(address: string, { host = address, port = 22, user, jump = 'none' }: SshSettings): boolean {
   const login = { hostname: host, port, user, jump: jump.toLowerCase() === 'none' ? [] : [jump] };
   return isOwnLogin(login, { environment: process.env });
@@ -93,7 +96,9 @@ function isThisComputer(address: string, { host = address, port = 22, user, jump
 
 function formatSsh({ address, ssh }: { address: string; ssh: SshSettings }): string {
   if (isThisComputer(address, ssh)) return t`this computer`;
-  const way = `${ssh.user === undefined ? '' : `${ssh.user}@`}${ssh.host ?? address}${ssh.port === undefined ? '' : t` port ${ssh.port}`}`;
+  const user = ssh.user === undefined ? '' : `${ssh.user}@`;
+  const port = ssh.port === undefined ? '' : t` port ${ssh.port}`;
+  const way = `${user}${ssh.host ?? address}${port}`;
   const key = ssh.identityFile === undefined ? '' : t`, key ${ssh.identityFile}`;
   return t`over ssh ${way}${ssh.jump === undefined ? '' : t` through ${ssh.jump}`}${key}`;
 }

@@ -67,12 +67,11 @@ export async function validateProfile(io: ProfileIo, reference: string): Promise
   if (io.flags.json) {
     const problems = checked.ok
       ? []
-      : checked.problems.map(({ field, value, expected, line, isUnknown }) => ({
-          field,
-          value: value === undefined ? null : isUnknown ? HIDDEN_VALUE : formatValue(field, value),
-          expected,
-          line,
-        }));
+      : checked.problems.map(({ field, value, expected, line, isUnknown }) => {
+          if (value === undefined) return { field, value: null, expected, line };
+          // The value of an unknown field is hidden, because it may be a secret.
+          return { field, value: isUnknown ? HIDDEN_VALUE : formatValue(field, value), expected, line };
+        });
     io.out(formatJsonLine({ valid: checked.ok, path, problems }));
   } else if (checked.ok)
     io.out(
@@ -96,6 +95,7 @@ function checkText(io: ProfileIo, text: string, path: string): CheckedProfile | 
 /** Prints the path of its file. @returns 0 */
 export async function showProfilePath(io: ProfileIo, reference: string): Promise<number> {
   const store = openStore(io);
+  // This throws if the profile does not exist.
   await store.text(reference);
   const found = store.resolve(reference).path;
   io.out(io.flags.json ? formatJsonLine({ path: found }) : found);
@@ -105,6 +105,7 @@ export async function showProfilePath(io: ProfileIo, reference: string): Promise
 /** Hosts, certificates and the CA stay. @returns 0, also if declined */
 export async function deleteProfile(io: ProfileIo, name: string): Promise<number> {
   const store = openStore(io);
+  // Loading a missing profile throws the error that explains it.
   if (!(await store.has(name))) await store.load(name);
   const { what, question } = describeDeletion(name);
   io.err(what);
@@ -130,7 +131,7 @@ export async function importProfile(
   if (consent !== undefined && !(await confirmAction(io, consent))) return reportDeclined(io);
   if (!(await confirmAction(io, t`Save it as ${name}?`))) return reportDeclined(io);
   const path = await save();
-  // A pack may be years old, and a plan needs every host.
+  // After a pack, the doctor is recommended instead of a plan: the pack may be years old, and a plan needs every host.
   if (typeof read === 'function' && !io.flags.json && (await hasRun(io, name))) {
     io.out(t`Saved ${path}`);
     io.err(t`Check the cluster:`);
@@ -197,7 +198,7 @@ async function exportPacked(
   passphraseFile?: string,
 ): Promise<number> {
   const target = resolve(file);
-  // Another file under that name may be the only copy of something.
+  // An existing file is replaced only with consent, because it may be the only copy of a CA.
   if ((await readIfExists(target)) !== undefined && !(await confirmAction(io, t`Replace ${cleanLine(target)}?`)))
     return reportDeclined(io);
   const { askPassphrase, writePacked } = await import('./pack.ts');

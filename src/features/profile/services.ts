@@ -15,7 +15,7 @@ import { expandHome } from '../../state/paths.ts';
 /** Where a copied file usually ends up. */
 const FOLDERS = ['.', '~', '~/Downloads'];
 
-/** Copying a file changes its time, but a kit has its date in its name. */
+/** Prefers the date in a recovery kit's name, because copying a file changes its modification time. */
 async function readDate(pack: string): Promise<number> {
   const named = parseSnapshotName(basename(pack).replace(/\.etcd-wizard$/, '.db'))?.at.getTime();
   return named ?? (await stat(pack).catch(() => undefined))?.mtimeMs ?? 0;

@@ -1,4 +1,4 @@
-/** Printed when a cluster is healthy for the first time: what is worth doing next. Places are in docs/files.md. */
+/** The commands that are recommended when a cluster is healthy for the first time. */
 
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
@@ -17,19 +17,19 @@ const CONSUMERS: Partial<Record<string, string>> = {
  * @returns lines that a shell can read as they are
  */
 export function listNextSteps(profile: Profile, name: string): string[] {
-  const called = quote(name);
+  const profileArg = quote(name);
   const kinds = new Set(listConsumerKinds(profile));
   if (profile.topology === 'stacked') kinds.add('kubeadm');
   const steps: (readonly [command: string, why: string])[] = [
-    [`shell ${called}`, t`shell with etcdctl`],
+    [`shell ${profileArg}`, t`shell with etcdctl`],
     ...[...kinds].flatMap((kind) => {
       const why = CONSUMERS[kind];
-      return why === undefined ? [] : [[`handoff ${kind} ${called}`, why] as const];
+      return why === undefined ? [] : [[`handoff ${kind} ${profileArg}`, why] as const];
     }),
     profile.snapshots
-      ? [`snapshot list ${called}`, t`list the backups`]
-      : [`snapshot schedule ${called}`, t`daily backups`],
-    [`snapshot save ${called} --with-state`, t`save a recovery kit`],
+      ? [`snapshot list ${profileArg}`, t`list the backups`]
+      : [`snapshot schedule ${profileArg}`, t`daily backups`],
+    [`snapshot save ${profileArg} --with-state`, t`save a recovery kit`],
   ];
   // Not aligned, so that they fit into 80 columns.
   return ['', ...steps.map(([command, why]) => `  ${nameProgram(`etcd-wizard ${command}`)}  # ${why}`)];

@@ -1,4 +1,7 @@
-/** A replay in the plain-text wizard and menu, with the same way out as the app if the hosts cannot get etcd. */
+/**
+ * Runs a replay for the plain-text wizard and menu. If the hosts cannot get etcd, it offers to send an archive from
+ * this computer and tries again, as the app does.
+ */
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { checkDownload } from '../../engine/archive/newest-release.ts';

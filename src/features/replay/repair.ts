@@ -1,6 +1,7 @@
 /**
- * Fixes that only the doctor requests, beyond the cluster's own files: clocks, foreign drop-ins that override the member's
- * settings, folders that its user cannot enter, members that still run with older settings. A replay changes none of these. Pure.
+ * Turns the doctor's fix for a saved cluster into an operation. Besides renewals, these fix what a replay never
+ * touches: clocks, /etc/hosts, foreign systemd drop-ins that override a member's settings, folders that its user cannot
+ * enter, and members that still run with older settings. Pure.
  */
 
 import { posix } from 'node:path';
@@ -27,7 +28,7 @@ import { createRenewal } from '../certs/renew/operation.ts';
 import { NAME_FINDINGS, noteNamesFirst, planNames, WRITE_NAMES } from './write-names.ts';
 
 export interface Fix {
-  /** Certificates only: those that are due, or all. */
+  /** Renews only certificates: those that are due, or all. */
   renew?: 'due' | 'all';
   /** Verified faults outside the cluster's own files. */
   remediation?: Remediation;
@@ -58,7 +59,7 @@ const createRepair = (profileName: string, remediation: Remediation): Operation 
   },
   plan: planRepair(remediation),
   afterSigning: formatFix(profileName),
-  // A replay stops at peers without TLS.
+  // An interrupted repair resumes through the doctor, because a replay refuses peers without TLS.
   ...(remediation.peerTls && { resume: formatFix(profileName) }),
 });
 
@@ -67,18 +68,21 @@ const planRepair = (remediation: Remediation): OperationPlan => ({
   prepareHost: (cluster, view) => planMemberFixes(cluster, remediation, view),
 });
 
-/** Preflight stops at them: certificates issued by a wrong clock are wrong, too, and members dial each other by name. */
+/**
+ * Preflight findings that block a plan, but that a preliminary plan can fix: a wrong clock would issue wrong
+ * certificates, and members dial each other by name.
+ */
 const OBSTACLES: ReadonlySet<string> = new Set(['clock-skew', ...NAME_FINDINGS]);
 
 function planObstaclesFirst(cluster: ClusterView, remediation: Remediation, findings: readonly PreflightFinding[]) {
-  const others = findings.filter(({ id }) => !OBSTACLES.has(id));
-  if (others.some(({ severity }) => severity === 'stop')) return undefined;
+  const otherFindings = findings.filter(({ id }) => !OBSTACLES.has(id));
+  if (otherFindings.some(({ severity }) => severity === 'stop')) return undefined;
   const clocks = cluster.hosts.flatMap((view) => planClockFixes(cluster, remediation, view));
   const names = cluster.hosts.flatMap((view) => planNameFixes(cluster, remediation, view));
   const actions = [...clocks, ...names];
   if (actions.length === 0) return undefined;
   const listHosts = (steps: readonly Action[]) => steps.map(({ host }) => host);
-  const first = [
+  const notes = [
     ...(clocks.length === 0
       ? []
       : [
@@ -89,26 +93,26 @@ function planObstaclesFirst(cluster: ClusterView, remediation: Remediation, find
         ]),
     ...(names.length === 0 ? [] : [noteNamesFirst(names)]),
   ];
-  return { findings: [...others, ...first], actions, unfinished: true as const };
+  return { findings: [...otherFindings, ...notes], actions, unfinished: true as const };
 }
 
 function planClockFixes(cluster: ClusterView, { clocks }: Remediation, view: HostView): Action[] {
   const { name, facts } = view;
   const { service, unit, synchronised } = facts.clock;
   if (!clocks.includes(name)) return [];
-  const off = getClockError(facts.clock, findTrueClock(cluster.hosts.map((each) => each.facts.clock)));
-  if (off === 0) return [];
+  const errorMs = getClockError(facts.clock, findTrueClock(cluster.hosts.map((each) => each.facts.clock)));
+  if (errorMs === 0) return [];
   const commands = [
-    // By the difference, which stays true until the plan is accepted.
+    // The clock is shifted by its error, because an absolute time would be stale once the user accepts the plan.
     ...(service === undefined || synchronised === false
-      ? [`date -s "@$(($(date +%s) + ${Math.round(-off / 1000)}))"`]
+      ? [`date -s "@$(($(date +%s) + ${Math.round(-errorMs / 1000)}))"`]
       : []),
-    // The choice of a time service is left to the user.
+    // Only a time service that the host already has is used. Choosing one is left to the user.
     ...((service ?? unit) === undefined ? [] : getClockCommands({ ...facts, privilege: 'root' })),
   ];
   return planAction('mend', name, {
     id: `clock:${name}`,
-    title: t`set the clock, which is ${Math.round(Math.abs(off) / 1000)} s ${off < 0 ? t`behind` : t`ahead`}: ${commands.join('; ')}`,
+    title: t`set the clock, which is ${Math.round(Math.abs(errorMs) / 1000)} s ${errorMs < 0 ? t`behind` : t`ahead`}: ${commands.join('; ')}`,
     why: t`Members and clients validate certificates against their own clocks.`,
     commands,
   });
@@ -116,18 +120,18 @@ function planClockFixes(cluster: ClusterView, { clocks }: Remediation, view: Hos
 
 /** Opens folders that the member's user cannot enter, except those that directly contain files of this cluster. */
 function planFolderFixes(remediation: Remediation, { name, layout }: HostView): Action[] {
-  const own = new Set(layout.folders.map(({ path }) => path));
-  const used = [...own, layout.confFile, layout.certificateRoot];
-  const closed = remediation.closed.filter(
+  const ownFolders = new Set(layout.folders.map(({ path }) => path));
+  const usedPaths = [...ownFolders, layout.confFile, layout.certificateRoot];
+  const closedFolders = remediation.closed.filter(
     ({ host, path }) =>
       host === name &&
       path !== '/' &&
-      !HOME.test(path) &&
+      !HOME_FOLDER.test(path) &&
       posix.normalize(path) === path &&
-      !own.has(path) &&
-      used.some((each) => each.startsWith(`${path}/`)),
+      !ownFolders.has(path) &&
+      usedPaths.some((each) => each.startsWith(`${path}/`)),
   );
-  return [...new Set(closed.map(({ path }) => path))].flatMap((path) => {
+  return [...new Set(closedFolders.map(({ path }) => path))].flatMap((path) => {
     const command = quoteAll(['chmod', 'o+x', path]);
     return planAction('mend', name, {
       id: `passable:${name}:${path}`,
@@ -139,8 +143,8 @@ function planFolderFixes(remediation: Remediation, { name, layout }: HostView): 
 }
 
 /**
- * Lines of /etc/hosts come before the answers of name servers, and etcd reads them without a restart. Once one host needs them, they are
- * also written where the next boot would lose a name.
+ * Writes the members' names to /etc/hosts, which overrides DNS and which etcd reads without a restart. Once one host
+ * needs that, the names are also written on hosts that would lose one at their next boot.
  */
 function planNameFixes(cluster: ClusterView, { names = [] }: Remediation, view: HostView): Action[] {
   const isNeeded = cluster.hosts.some((target) =>
@@ -154,30 +158,35 @@ function planNameFixes(cluster: ClusterView, { names = [] }: Remediation, view: 
 }
 
 /** Home folders stay closed: the data should move elsewhere instead. */
-const HOME = /^(?:\/root|\/home|\/run\/user)(?:\/|$)/;
+const HOME_FOLDER = /^(?:\/root|\/home|\/run\/user)(?:\/|$)/;
 
 /** Drop-ins that override a setting of this cluster's file. */
 function findOverridingDropIns(cluster: ClusterView, { effective }: Remediation, view: HostView): string[] {
   const { layout, name } = view;
-  const given = effective[name];
+  const effectiveSettings = effective[name];
   const dropIns = view.runtime.listOverrides(view);
-  if (given === undefined || dropIns.length === 0) return [];
+  if (effectiveSettings === undefined || dropIns.length === 0) return [];
   const { variables } = renderMemberFiles(cluster, view);
-  const values = new Map(given.map(({ flag, value, from }) => [toVariableName(flag), { value, from, flag }]));
-  const wrong = [...values, ...Object.keys(variables).map((each) => [each, values.get(each)] as const)].filter(
-    ([variable, found]) =>
-      !variable.startsWith('ETCD_INITIAL_') &&
-      variable.startsWith('ETCD_') &&
-      found?.value !== variables[variable] &&
-      // Settings that a profile may set itself, such as a log level, are left alone.
-      (variables[variable] !== undefined || (found !== undefined && checkExtraArgs({ [found.flag]: '' }).length > 0)),
+  const values = new Map(
+    effectiveSettings.map(({ flag, value, from }) => [toVariableName(flag), { value, from, flag }]),
   );
-  if (wrong.length === 0) return [];
-  const places = wrong.map(([, found]) => found?.from.replace(/:\d+$/, '') ?? '');
+  const isOverridden = (variable: string, found: { value: unknown; flag: string } | undefined): boolean => {
+    if (!variable.startsWith('ETCD_') || variable.startsWith('ETCD_INITIAL_')) return false;
+    if (found?.value === variables[variable]) return false;
+    if (variables[variable] !== undefined) return true;
+    // An extra setting is left alone if a profile could also set it, such as a log level.
+    return found !== undefined && checkExtraArgs({ [found.flag]: '' }).length > 0;
+  };
+  const ownSettings = Object.keys(variables).map((each) => [each, values.get(each)] as const);
+  const overridden = [...values, ...ownSettings].filter(([variable, found]) => isOverridden(variable, found));
+  if (overridden.length === 0) return [];
+  // `from` is the file that sets the value, with an optional line number.
+  const places = overridden.map(([, found]) => found?.from.replace(/:\d+$/, '') ?? '');
   const named = dropIns.filter((path) => places.includes(path));
-  // The value is from a file that a drop-in loads, or missing because a drop-in removed our file: any of them may be the cause.
-  const elsewhere = places.some((path) => path !== layout.confFile && !dropIns.includes(path));
-  return elsewhere ? dropIns : named;
+  // The value is from a file that a drop-in loads, or missing because a drop-in removed our file: any of them may be
+  // the cause.
+  const hasUnknownSource = places.some((path) => path !== layout.confFile && !dropIns.includes(path));
+  return hasUnknownSource ? dropIns : named;
 }
 
 /** Drop-ins that the doctor reported and that still exist. */
@@ -196,7 +205,7 @@ function planMemberFixes(
   const dropIns = [
     ...new Set([...findOverridingDropIns(cluster, remediation, view), ...findReportedDropIns(remediation, view)]),
   ];
-  const aside = dropIns.flatMap((from) => {
+  const dropInMoves = dropIns.flatMap((from) => {
     const to = getAsidePath(view, from, cluster.input.stamp);
     return planAction('move-aside', name, {
       id: `move-aside:${name}:${from}`,
@@ -208,7 +217,7 @@ function planMemberFixes(
     });
   });
   return {
-    actions: [...planClockFixes(cluster, remediation, view), ...planFolderFixes(remediation, view), ...aside],
+    actions: [...planClockFixes(cluster, remediation, view), ...planFolderFixes(remediation, view), ...dropInMoves],
     restart: [
       ...(dropIns.length > 0 ? [t`${formatList(dropIns)} overrode its settings`] : []),
       ...remediation.restarts.filter(({ host }) => host === name).map(({ reason }) => reason),

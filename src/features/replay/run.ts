@@ -1,4 +1,4 @@
-/** `plan` and `replay`, and what the doctor has a replay do. */
+/** Builds the request for `plan` and `replay`. The doctor's fixes for a saved cluster run as variants of it. */
 
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -50,16 +50,16 @@ export async function buildRequest(
     ...request,
     async around(converge, run) {
       const newCaPassphrase = encryptCa ? await readNewPassphrase(io, profile.name, run) : undefined;
-      const replay = async (by: RunContext): Promise<RunEnd> => {
+      const replay = async (context: RunContext): Promise<RunEnd> => {
         const { bootstrappedAt } = await new ClusterState(io.paths.state, profile.name).read();
-        const { outcome, summary, skipped } = await converge({ ...request, newCaPassphrase, downloadProblem }, by);
+        const { outcome, summary, skipped } = await converge({ ...request, newCaPassphrase, downloadProblem }, context);
         // The next steps are shown after the first run only.
         if (outcome !== 'healthy' || bootstrappedAt !== undefined) return { outcome, summary, skipped };
         const { listNextSteps } = await import('./next-steps.ts');
         return { outcome, summary: [...summary, ...listNextSteps(profile, reference)] };
       };
       if (remediation === undefined) return replay(run);
-      // The CA is replaced if only that keeps the replay from running. This has a plan of its own.
+      // If only the CA blocks the doctor's fix, a CA rotation follows instead, with its own plan and confirmation.
       let findings: PreflightFinding[] = [];
       const emit: RunContext['emit'] = (event) => {
         if (event.type === 'plan') findings = event.plan.findings;
@@ -68,12 +68,12 @@ export async function buildRequest(
       return replay({ ...run, emit }).catch(async (thrown) => {
         const error = asWizardError(thrown);
         const hasUser = canAsk(io);
-        const found =
+        const caReplacement =
           error.code === 'preflight' && findCaReplacement(findings, { hasUser, members: profile.hosts.length });
-        if (!found) throw thrown;
+        if (!caReplacement) throw thrown;
         run.emit({ type: 'note', text: t`${error.message} A new CA fixes that:` });
         const { rotate } = await import('../certs/rotate-ca/run.ts');
-        return rotate(io, reference, { ...options, ...found, goesOn: hasUser }, converge, run);
+        return rotate(io, reference, { ...options, ...caReplacement, goesOn: hasUser }, converge, run);
       });
     },
   };

@@ -1,4 +1,4 @@
-/** Changed settings of a saved cluster: written into its profile once the user has accepted their plan. */
+/** Applies settings that the user has changed in the app. They are saved in the profile once the plan is accepted. */
 
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -12,9 +12,9 @@ import type { OperationRequest } from '../../runner/run.ts';
 import { WRITE_NAMES } from './write-names.ts';
 
 export interface SettingsOptions {
-  /** Called again with the profile as it is when it is written. */
+  /** Changes the profile. It is called for the plan, and again on the file's current content when that is saved. */
   apply(file: ProfileFile): ProfileFile;
-  /** For a page that edits only these. The settings screen applies the whole profile. */
+  /** The fields that this run applies. Absent: the whole profile, as on the settings screen. */
   fields?: readonly string[];
   writesNames?: true;
 }

@@ -16,7 +16,7 @@ export const NAME_FINDINGS = ['name-unresolved', 'name-elsewhere', 'name-loopbac
 
 export function planNames({ input, profileArg }: ClusterView, view: HostView): Action[] {
   const lines = listHostsLines(input.profile.hosts);
-  // Without names, the file has not been read.
+  // If the profile has no DNS names, the hosts' /etc/hosts files have not been read.
   const edits = lines.length > 0 ? editHostsFiles(input.profile, view.facts, input.facts) : [];
   if (edits.length === 0) return [];
   return planAction('mend', view.name, {
@@ -38,14 +38,14 @@ export function noteNamesFirst(actions: readonly Action[]): PreflightFinding {
 
 export const WRITE_NAMES: OperationPlan = {
   unblock(cluster, findings) {
-    const others = findings.filter(({ id }) => !NAME_FINDINGS.includes(id));
-    if (others.some(({ severity }) => severity === 'stop')) return { findings: others, actions: [] };
+    const otherFindings = findings.filter(({ id }) => !NAME_FINDINGS.includes(id));
+    if (otherFindings.some(({ severity }) => severity === 'stop')) return { findings: otherFindings, actions: [] };
     const names = cluster.hosts.flatMap((view) => planNames(cluster, view));
     if (names.length === 0) return undefined;
     // A run has only one preliminary plan, so it also installs packages whose version is not known yet.
-    const unlisted = cluster.hosts.filter((view) => view.needsPackage && view.version === undefined);
-    const actions = [...names, ...unlisted.flatMap(planInstallation)];
-    return { findings: [...others, noteNamesFirst(names)], actions, unfinished: true };
+    const hostsWithUnknownVersion = cluster.hosts.filter((view) => view.needsPackage && view.version === undefined);
+    const actions = [...names, ...hostsWithUnknownVersion.flatMap(planInstallation)];
+    return { findings: [...otherFindings, noteNamesFirst(names)], actions, unfinished: true };
   },
   prepareHost: (cluster, view) => ({ actions: planNames(cluster, view), restart: [] }),
 };

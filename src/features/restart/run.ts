@@ -30,7 +30,7 @@ export const RESTART: OperationPlan = {
           remedy: [t`To build the cluster:`, `etcd-wizard replay ${cluster.profileArg}`],
         }),
     ]);
-    // What else the profile asks for is decided by a replay.
+    // The versions stay as recorded, because only a replay applies the profile.
     const resolved = { versions: {}, ...cluster.input.state.resolved, token: cluster.token };
     const isStopped = findings.some(({ severity }) => severity === 'stop');
     return { findings, actions: isStopped ? [] : actions, resolved };

@@ -1,4 +1,7 @@
-/** Runs the command that the journal has recorded, so every kind of operation resumes in the same way, also from earlier releases. */
+/**
+ * Finishes an unfinished operation from the app. It runs the command line that the journal has recorded, so every kind
+ * of operation resumes in the same way, even one that an earlier release began.
+ */
 import type { OperationOf } from '../../../components/operations.ts';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -22,7 +25,7 @@ export async function resumeOperation(
   const { profile } = await openProfile(io, name);
   const state = new ClusterState(io.paths.state, profile.name);
   const progress = await readProgress(state, quote(name), io.features?.journalKinds);
-  // The screen that offered this may be several seconds old.
+  // The operation may be running again by now, because the screen that offered this can be several seconds old.
   if (progress.running) return { outcome: 'declined', summary: [progress.running.what] };
   const ownRequest = client === undefined ? undefined : progress.known.requests?.[`client/${client}`];
   const [unfinished] = ownRequest

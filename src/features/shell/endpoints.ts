@@ -1,4 +1,6 @@
-/** Client URLs that etcdctl can dial from this computer. */
+/**
+ * Chooses the client URLs for the shell's etcdctl: by DNS name if this computer can use the names, else by IP address.
+ */
 import { listMembers } from '../../etcd/members.ts';
 import { resolveAddresses } from '../../hosts/resolve.ts';
 import { isLoopback } from '../../pki/ip.ts';
@@ -6,10 +8,12 @@ import type { ControllerState } from '../../plan/controller-state.ts';
 import { isMulticastName } from '../../profile/names.ts';
 import type { Profile, ProfileHost } from '../../profile/schema.ts';
 
-/** The members' names may exist only in their own /etc/hosts. Their certificates also cover their addresses. */
+/**
+ * The names may exist only in the members' own /etc/hosts. Addresses work instead, because the certificates cover them.
+ */
 export async function listUsableEndpoints(profile: Profile, { adopted }: ControllerState): Promise<string[]> {
   const isUsable = async ({ name, address, dnsNames: [dnsName = ''] }: ProfileHost) => {
-    // The certificate of an adopted member may lack its address.
+    // An mDNS name is avoided, except for an adopted member, whose certificate may lack its address.
     if (isMulticastName(dnsName) && adopted?.[name] === undefined) return false;
     // Debian maps a host's own name to 127.0.1.1, where etcd does not listen.
     return (await resolveAddresses(dnsName)).some((each) => each === address || !isLoopback(each));

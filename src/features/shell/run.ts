@@ -18,7 +18,10 @@ import { ClusterState } from '../../state/cluster.ts';
 import { findBundle } from '../handoff/check.ts';
 import { listUsableEndpoints } from './endpoints.ts';
 
-/** @returns 0, whatever the last command in the shell returned. @throws WizardError without a client certificate or etcdctl */
+/**
+ * @returns 0, whatever the last command in the shell returned.
+ * @throws WizardError without a client certificate or etcdctl
+ */
 export async function openShell(io: CommandIo, name: string, { client }: { client?: string }): Promise<number> {
   const { profile } = await openProfile(io, name);
   const bundle = await findBundle(io, profile, quote(name), 'etcdctl', { client, format: 'env', check: false });
@@ -41,12 +44,12 @@ interface ShellCluster {
   name: string;
   endpoints: readonly string[];
   files: { ca: string; cert: string; key: string };
-  /** Of the members' etcd, as far as known. */
+  /** The members' etcd versions, as far as they are known. */
   versions: readonly string[];
   archives?: Resolved['archives'];
 }
 
-/** The release of the newest member; undefined for the default. */
+/** Chooses the etcd release to download etcdctl from: that of the newest member. Undefined means the default. */
 function findRelease({ versions, archives = {} }: ShellCluster): ReleaseSource | undefined {
   const version = versions
     .flatMap((each) => parseUpstreamVersion(each) ?? [])
@@ -54,7 +57,8 @@ function findRelease({ versions, archives = {} }: ShellCluster): ReleaseSource |
     .at(-1);
   // The default etcdctl has all commands of 3.4.
   if (version === undefined || compareVersions(version, '3.5.0') < 0) return undefined;
-  // A mirror has the release that the hosts got from it, but hardly the older one of a package.
+  // Hosts that run an archive got exactly this release, so a mirror has it too. A package's older patch may be missing
+  // there.
   if (Object.keys(archives).length > 0) return { baseUrl: RELEASES_URL, version };
   return { baseUrl: RELEASES_URL, version: findNewestPatch(getMinorVersion(version) ?? '') ?? version };
 }
@@ -99,7 +103,9 @@ export async function openEtcdctlShell(io: CommandIo, cluster: ShellCluster): Pr
   await runShell(io, { ...environment, ...api });
 }
 
-/** As etcdctl 3.3 does without ETCDCTL_API; 3.6 warns of that variable. */
+/**
+ * etcdctl 3.3 uses the v2 API unless ETCDCTL_API is 3. That is set only if needed, because etcdctl 3.6 warns about it.
+ */
 const speaksVersion2 = (env: NodeJS.ProcessEnv): Promise<boolean> =>
   new Promise((resolve) => {
     execFile('etcdctl', ['version'], { env, timeout: 10_000 }, (_error, stdout) =>
@@ -108,14 +114,9 @@ const speaksVersion2 = (env: NodeJS.ProcessEnv): Promise<boolean> =>
   });
 
 function runShell({ environment }: CommandIo, env: NodeJS.ProcessEnv): Promise<void> {
-  const [program = '/bin/sh', ...args] =
-    process.platform === 'win32'
-      ? [environment.COMSPEC ?? 'cmd.exe']
-      : environment.SHELL === undefined
-        ? ['/bin/sh']
-        : [environment.SHELL];
+  const program = process.platform === 'win32' ? (environment.COMSPEC ?? 'cmd.exe') : (environment.SHELL ?? '/bin/sh');
   return new Promise((resolve, reject) => {
-    const child = spawn(program, args, { env, stdio: 'inherit' });
+    const child = spawn(program, [], { env, stdio: 'inherit' });
     child.on('error', (cause) =>
       reject(new WizardError('usage', t`The shell ${program} could not be started.`, { why: cause.message, cause })),
     );

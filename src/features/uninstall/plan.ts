@@ -1,4 +1,7 @@
-/** Steps that take a cluster down: etcd is stopped for good on every host, and what was written there is moved aside. Pure. */
+/**
+ * Steps that take a cluster down: etcd is stopped for good on every host, and what was written there is moved aside.
+ * Pure.
+ */
 
 import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -31,12 +34,12 @@ export function planUninstall(
 ): Pick<Plan, 'actions' | 'findings' | 'removal'> {
   const { hosts } = cluster;
   const ours = hosts.filter(({ isOurs }) => isOurs);
-  // Only those that are still there.
-  const installed = hosts.filter(
+  // Packages that have been removed by hand since are left out.
+  const hostsWithPackages = hosts.filter(
     ({ name, facts }) => facts.package.installed !== undefined && options.installedOn.includes(name),
   );
-  const removed = options.removesPackages ? installed : [];
-  const released = hosts.filter(hasRelease);
+  const packageRemovals = options.removesPackages ? hostsWithPackages : [];
+  const hostsWithRelease = hosts.filter(hasRelease);
   const findings = flattenFindings([
     checkPrivileges(cluster),
     checkReadAccess(cluster),
@@ -45,8 +48,8 @@ export function planUninstall(
     warnOfUnreachable(cluster),
     warnOfEnd(cluster, ours),
     noteOthers(hosts),
-    removed.length < installed.length && notePackages(cluster, installed),
-    !options.removesPackages && released.length > 0 && noteRelease(cluster, released),
+    packageRemovals.length < hostsWithPackages.length && notePackages(cluster, hostsWithPackages),
+    !options.removesPackages && hostsWithRelease.length > 0 && noteRelease(cluster, hostsWithRelease),
   ]);
   if (findings.some(({ severity }) => severity === 'stop')) return { findings, actions: [], removal: true };
   return {
@@ -55,34 +58,38 @@ export function planUninstall(
     actions: hosts.flatMap((view) => [
       ...(view.isOurs ? planHost(cluster, view) : []),
       ...(isOfAnotherCluster(view) ? [] : planGuardRemoval(view, t`Part of the uninstall.`)),
-      ...(removed.includes(view) ? planPackageRemoval(view) : []),
-      ...(options.removesPackages && released.includes(view) ? planReleaseRemoval(view) : []),
+      ...(packageRemovals.includes(view) ? planPackageRemoval(view) : []),
+      ...(options.removesPackages && hostsWithRelease.includes(view) ? planReleaseRemoval(view) : []),
     ]),
   };
 }
 
-/** A member that the profile lacks would keep running, with its keys. The record stands in for a cluster that does not answer. */
+/**
+ * Blocks the uninstall if the cluster has a member that the profile lacks, because it would keep running with its keys.
+ * If the cluster does not answer, the settings recorded on the hosts stand in for its member list.
+ */
 function checkMembers({ input: { profile, observed, facts, state }, hosts, profileArg }: ClusterView): Findings {
   const record = findRecord(facts);
-  const recorded = record?.profile.name === profile.name ? record.profile.hosts : [];
-  const isHere = (name: string) => hosts.some((view) => view.name === name && view.isOurs);
-  const unknown = recorded
-    .filter(({ name, address }) => !isHere(name) && profile.hosts.every((host) => host.address !== address))
+  const recordedHosts = record?.profile.name === profile.name ? record.profile.hosts : [];
+  const isReachedHost = (name: string) => hosts.some((view) => view.name === name && view.isOurs);
+  const onlyInRecord = recordedHosts
+    .filter(({ name, address }) => !isReachedHost(name) && profile.hosts.every((host) => host.address !== address))
     .map(({ name }) => name);
   const members = observed?.members ?? [];
-  const urls = listMembers(profile).map(({ peerUrl }) => peerUrl);
-  // A replaced member keeps its name, so a host that is off is known by its URL. An adopted one may have any.
+  const profilePeerUrls = listMembers(profile).map(({ peerUrl }) => peerUrl);
+  // An unreachable host is recognized by its peer URL, because a replacement keeps the name. An adopted member may have
+  // any URL.
   const isKnown = (name: string, peerUrls: readonly string[]) =>
-    isHere(name) || peerUrls.some((url) => urls.includes(url)) || state.adopted?.[name] !== undefined;
+    isReachedHost(name) || peerUrls.some((url) => profilePeerUrls.includes(url)) || state.adopted?.[name] !== undefined;
   // A member without a name has never started.
-  const surplus = members
+  const onlyInCluster = members
     .filter(({ name, peerUrls }) => name !== '' && !isKnown(name, peerUrls))
     .map(({ name }) => name);
-  const missed = members.length > 0 ? surplus : unknown;
-  if (missed.length === 0) return [];
-  const canPull = missed.every((name) => unknown.includes(name));
+  const missingFromProfile = members.length > 0 ? onlyInCluster : onlyInRecord;
+  if (missingFromProfile.length === 0) return [];
+  const canPull = missingFromProfile.every((name) => onlyInRecord.includes(name));
   return stop('profile-outdated', [], {
-    what: t`${formatList(missed, t`is`, t`are`)} in the cluster but not in the profile.`,
+    what: t`${formatList(missingFromProfile, t`is`, t`are`)} in the cluster but not in the profile.`,
     why: t`An uninstall would leave etcd and its keys there.`,
     remedy: [
       t`Add the missing hosts to the profile, then run this again.`,
@@ -95,17 +102,19 @@ function planHost({ input }: ClusterView, view: HostView): Action[] {
   const { stamp } = input;
   const { name, layout, facts, former, runtime } = view;
   const exists = (path: string) => facts.files[path] !== undefined;
-  const aside = (paths: readonly (string | undefined)[]) =>
+  const moveAside = (paths: readonly (string | undefined)[]) =>
     paths.flatMap((path) => (path !== undefined && exists(path) ? planMoveAside(name, layout, path, stamp) : []));
   const serviceName = former?.service ?? layout.serviceName;
-  const data = listDataFolders(layout).filter((path) => facts.dataDirs[path]?.exists && !facts.dataDirs[path].empty);
+  const dataFolders = listDataFolders(layout).filter(
+    (path) => facts.dataDirs[path]?.exists && !facts.dataDirs[path].empty,
+  );
   const title = t`stop etcd permanently`;
-  const stopping = [
+  const stopActions = [
     ...planMemberStop(name, { ...layout, serviceName }, facts.init, title, t`Part of the uninstall.`),
-    ...data.flatMap((path) => planMoveAside(name, layout, path, stamp)),
+    ...dataFolders.flatMap((path) => planMoveAside(name, layout, path, stamp)),
   ];
-  // What others wrote for an adopted member stays as it is.
-  if (former !== undefined) return stopping;
+  // An adopted member's other files stay, because etcd-wizard did not write them.
+  if (former !== undefined) return stopActions;
   const removal = runtime.planRemoval(view);
   const reload = findInit(facts.init)?.reload ?? [];
   const { certificates, trust, certificateRoot, versionedFolder } = layout;
@@ -113,10 +122,10 @@ function planHost({ input }: ClusterView, view: HostView): Action[] {
     ...new Set([...Object.values(certificates).flatMap(({ cert, key }) => [cert, key]), ...Object.values(trust)]),
   ];
   return [
-    ...stopping,
+    ...stopActions,
     ...planJobRemovals(input, view, t`Part of the uninstall.`, { endsEverywhere: true }),
     ...removal.steps.flatMap((step) => planAction('mend', name, { ...step, id: `${step.id}:${name}` })),
-    ...aside([...(versionedFolder ? [certificateRoot] : files), layout.revocations, ...removal.files, RECORD_FILE]),
+    ...moveAside([...(versionedFolder ? [certificateRoot] : files), layout.revocations, ...removal.files, RECORD_FILE]),
     ...(reload.length > 0
       ? planAction('mend', name, {
           id: `daemon-reload:${name}`,
@@ -125,7 +134,7 @@ function planHost({ input }: ClusterView, view: HostView): Action[] {
           commands: reload,
         })
       : []),
-    // Last: by it the next run knows that the host was this cluster's.
+    // The configuration is moved last, because it tells the next run that the host belongs to this cluster.
     ...planMoveAside(name, layout, layout.waitingFile ?? layout.confFile, stamp),
   ];
 }
@@ -145,7 +154,7 @@ function planPackageRemoval({ name, facts }: HostView): Action[] {
 const isOfAnotherCluster = ({ isOurs, configuredCluster }: HostView): boolean =>
   !isOurs && configuredCluster !== undefined;
 
-/** From an archive, and neither another cluster nor another etcd on the host runs by it. */
+/** Whether the host has an etcd from a release archive that neither another cluster nor another etcd process uses. */
 const hasRelease = ({ isOurs, configuredCluster, foreign, facts }: HostView): boolean =>
   facts.files[CURRENT] !== undefined &&
   (isOurs || configuredCluster === undefined) &&
@@ -175,7 +184,7 @@ const notePackages = ({ profileArg }: ClusterView, views: readonly HostView[]): 
     remedy: [t`To remove them as well:`, `etcd-wizard uninstall ${profileArg} --remove-packages`],
   });
 
-/** Its member would keep running, or come back with its host. With no host at all there is nothing to do yet. */
+/** An unreachable host keeps its member, so that gets a warning. If no host is reachable, the run stops. */
 const warnOfUnreachable = ({ input: { unreachable }, command, hosts }: ClusterView): Findings =>
   unreachable.map(({ host, reason, next, isWithheld }) =>
     (hosts.length === 0 ? stop : warn)('unreachable', [host], {
@@ -186,9 +195,9 @@ const warnOfUnreachable = ({ input: { unreachable }, command, hosts }: ClusterVi
   );
 
 function warnOfEnd({ input: { profile }, serves, profileArg }: ClusterView, ours: readonly HostView[]): Findings {
-  const data = ours.filter(({ hasStarted }) => hasStarted);
-  if (data.length === 0) return [];
-  return warn('cluster-ends', data, {
+  const hostsWithData = ours.filter(({ hasStarted }) => hasStarted);
+  if (hostsWithData.length === 0) return [];
+  return warn('cluster-ends', hostsWithData, {
     what: t`${profile.name} ${serves ? t`is working but ` : ''}will be uninstalled: its clients lose the data they store in it.`,
     why: t`Nothing is deleted; each host keeps its data in ${ours[0]?.layout.backupRoot ?? t`a separate directory`}.`,
     remedy: serves

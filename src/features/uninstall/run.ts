@@ -1,4 +1,4 @@
-/** `uninstall`. */
+/** `uninstall`: has the user type the cluster's name, runs the plan, then forgets the cluster and says what remains. */
 
 import { WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
@@ -22,11 +22,14 @@ export interface UninstallOptions {
   confirm?: string;
   removePackages?: boolean;
   dryRun?: boolean;
-  /** The cluster's name can be asked for. */
+  /** Whether the user can be prompted for the cluster's name. */
   asks?: boolean;
 }
 
-/** @throws WizardError `usage` for another name, `no-terminal` without any */
+/**
+ * @throws WizardError `usage` if --confirm names another cluster, `no-terminal` if the name can neither be asked for
+ *   nor is given
+ */
 export async function buildRequest(
   io: CommandIo,
   loaded: LoadedProfile,
@@ -35,11 +38,11 @@ export async function buildRequest(
 ): Promise<OperationRequest> {
   const { name, hosts } = loaded.profile;
   const command = formatOwnCommand(['uninstall', reference], { '--remove-packages': removesPackages });
-  const before = new ClusterState(io.paths.state, loaded.profile.name);
-  const installedOn = await before.listDone('install-package');
-  const takenOver = await before.listDone('stop-foreign');
+  const clusterState = new ClusterState(io.paths.state, loaded.profile.name);
+  const installedOn = await clusterState.listDone('install-package');
+  const takenOver = await clusterState.listDone('stop-foreign');
   // The printed command that continues an uninstall must run without --confirm.
-  const isAgreed = confirm !== undefined || (await before.read()).uninstall !== undefined;
+  const isAgreed = confirm !== undefined || (await clusterState.read()).uninstall !== undefined;
   if (!dryRun && confirm !== undefined && confirm !== name)
     throw new WizardError('usage', t`--confirm specifies ${confirm}, but the cluster is named ${name}.`, {
       next: [t`To uninstall this cluster: ${formatRetry(command, { '--confirm': name })}`],
@@ -63,11 +66,11 @@ export async function buildRequest(
       plan: { replace: (cluster) => planUninstall(cluster, { installedOn, removesPackages }) },
       begin: ({ state }) => state.saveUninstall(command),
       async conclude({ state }, { findings, actions }) {
-        // A host that was off still has its member, which must not meet the next cluster.
-        const left = findings.flatMap(({ id, hosts }) => (id === 'unreachable' ? hosts : []));
-        if (left.length > 0)
+        // An unreachable host still has its member. The cluster is not forgotten until that is removed too.
+        const unreachableHosts = findings.flatMap(({ id, hosts }) => (id === 'unreachable' ? hosts : []));
+        if (unreachableHosts.length > 0)
           return [
-            t`${name} was uninstalled, except on ${formatList(left)}. To finish once you can connect again:`,
+            t`${name} was uninstalled, except on ${formatList(unreachableHosts)}. To finish once you can connect again:`,
             `  ${command}`,
           ];
         await state.forgetCluster();
@@ -95,8 +98,8 @@ function describeRemoval(name: string, actions: readonly Action[]): string[] {
 }
 
 /**
- * A member that was not reached must not meet the next cluster under the token that it knows. The CA is another one if the cluster ended
- * while it was being replaced.
+ * Removes the cluster token from the profile, so that a leftover member cannot join the next cluster. It also updates
+ * the CA's fingerprint, which is outdated if the cluster was uninstalled during a CA rotation.
  */
 async function forgetDecisions(io: CommandIo, loaded: LoadedProfile, caPem: string | undefined): Promise<void> {
   await new ProfileStore(io.paths.config).record(loaded, ({ etcd: { token: _, ...etcd } = {}, ca, ...file }) => ({
@@ -115,17 +118,19 @@ function listNextSteps(
   actions: readonly Action[],
 ): string[] {
   const { snapshots } = profile;
-  const savers = actions.filter(({ id }) => id.startsWith('host-snapshots-end:')).map(({ host }) => host);
-  const former = profile.hosts.filter(({ name }) => takenOver.includes(name));
+  const hostsWithSnapshots = actions.filter(({ id }) => id.startsWith('host-snapshots-end:')).map(({ host }) => host);
+  const takenOverHosts = profile.hosts.filter(({ name }) => takenOver.includes(name));
   return [
-    ...(former.length > 0
+    ...(takenOverHosts.length > 0
       ? [
-          t`Another etcd previously ran on ${formatList(former)}. If its data was not moved aside, run this there to start it again:`,
+          t`Another etcd previously ran on ${formatList(takenOverHosts)}. If its data was not moved aside, run this there to start it again:`,
           '  sudo systemctl enable --now etcd',
         ]
       : []),
-    ...(snapshots && savers.length > 0
-      ? [t`Existing snapshots remain in ${getSnapshotFolder(profile.name, snapshots)} on ${formatList(savers)}.`]
+    ...(snapshots && hostsWithSnapshots.length > 0
+      ? [
+          t`Existing snapshots remain in ${getSnapshotFolder(profile.name, snapshots)} on ${formatList(hostsWithSnapshots)}.`,
+        ]
       : []),
     ...(snapshots?.copies
       ? [

@@ -1,4 +1,4 @@
-/** The profile with archives of another release of etcd. Pure. */
+/** Changes a profile so that it names another release of etcd: its version, and its archives. Pure. */
 
 import { resolve } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
@@ -13,24 +13,28 @@ type Entry = NonNullable<NonNullable<ProfileFile['etcd']>['archives']>[number];
 export interface Release {
   /** Such as 3.5.33. Default: the version of the archives. */
   to?: string;
-  /** Files or URLs. Default: those of the profile, with the other version in their names; without any, etcd's own release. */
+  /**
+   * Files or URLs. Default: those of the profile, with the other version in their names; without any, etcd's own
+   * release.
+   */
   archives: string[];
 }
 
 /** @throws WizardError `bad-input` if the archives cannot be derived from the options and the profile */
-export function withRelease(file: ProfileFile, { to, archives: given }: Release): ProfileFile {
+export function withRelease(file: ProfileFile, { to, archives: givenArchives }: Release): ProfileFile {
   if (to !== undefined && !/^\d+\.\d+\.\d+$/.test(to))
     throw new WizardError('bad-input', t`"${to}" is not a valid etcd version.`, {
       next: [t`Specify the full version, such as 3.5.33.`],
     });
-  const before = file.etcd?.install === 'archive' ? (file.etcd.archives ?? []) : [];
-  if (given.length === 0 && before.length === 0) {
+  const currentArchives = file.etcd?.install === 'archive' ? (file.etcd.archives ?? []) : [];
+  if (givenArchives.length === 0 && currentArchives.length === 0) {
     if (to === undefined) throw createUnknownError();
     return { ...file, etcd: { ...omitArchives(file.etcd), install: 'archive', version: to } };
   }
-  const archives = given.length > 0 ? given.map(toEntry) : before.map((entry) => rename(entry, to));
-  const named = parseReleaseName(archives.map(getArchiveSource)[0] ?? '')?.version;
-  const version = to ?? named;
+  const archives =
+    givenArchives.length > 0 ? givenArchives.map(toEntry) : currentArchives.map((entry) => toOtherVersion(entry, to));
+  const archiveVersion = parseReleaseName(archives.map(getArchiveSource)[0] ?? '')?.version;
+  const version = to ?? archiveVersion;
   return {
     ...file,
     etcd: {
@@ -44,8 +48,8 @@ export function withRelease(file: ProfileFile, { to, archives: given }: Release)
 
 const omitArchives = ({ archives: _before, ...etcd }: NonNullable<ProfileFile['etcd']> = {}) => etcd;
 
-/** The checksum is that of the other archive. */
-function rename(entry: Entry, to: string | undefined): Entry {
+/** Puts the new version into an archive's name. Its checksum is dropped, because it belongs to the old archive. */
+function toOtherVersion(entry: Entry, to: string | undefined): Entry {
   const source = getArchiveSource(entry);
   const from = parseReleaseName(source)?.version;
   if (to === undefined || from === undefined)

@@ -3,22 +3,27 @@ import type { MenuTools } from '../../runner/feature.ts';
 import { chooseOrType } from '../../runner/menu-prompts.ts';
 import { upgradeOperation } from './operations.ts';
 
+/** The plain-text menu's entry for an upgrade. */
+
+/** The answer that upgrades to the hosts' latest package, instead of to a release. */
 const PACKAGE = 'package';
 
-/**
- * Runs `upgrade` with a release that is proposed or typed. Packages need none, unless their version has a problem. That question
- * is skipped in a pipe, because scripts written for earlier releases do not answer it.
- */
-export async function upgradeWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
+export async function upgradeWithPrompts(tools: MenuTools, name: string): Promise<void> {
+  const to = await askForTarget(tools, name);
+  if (to === undefined) return;
+  await upgradeOperation.run(tools.io, name, { to: to === PACKAGE ? undefined : to, archive: [] });
+}
+
+/** @returns a version, PACKAGE, or undefined if the user goes back */
+async function askForTarget({ io, services, prompter }: MenuTools, name: string): Promise<string | undefined> {
   const { present, releases, problem } = await services.listUpgrades(name);
-  const to =
-    present !== undefined
-      ? await chooseOrType(prompter, t`${name} runs etcd ${present}. Upgrade to? Enter a number or version`, releases)
-      : problem === undefined || !io.interactive
-        ? PACKAGE
-        : await chooseOrType(prompter, t`${problem} Upgrade to? Enter a number or version`, [
-            ...releases,
-            { value: PACKAGE, text: t`Latest package` },
-          ]);
-  if (to !== undefined) await upgradeOperation.run(io, name, { to: to === PACKAGE ? undefined : to, archive: [] });
+  if (present !== undefined)
+    return chooseOrType(prompter, t`${name} runs etcd ${present}. Upgrade to? Enter a number or version`, releases);
+  // With packages, the user is asked only if their version has a problem. Piped input is never asked, because scripts
+  // written for earlier releases do not answer this question.
+  if (problem === undefined || !io.interactive) return PACKAGE;
+  return chooseOrType(prompter, t`${problem} Upgrade to? Enter a number or version`, [
+    ...releases,
+    { value: PACKAGE, text: t`Latest package` },
+  ]);
 }

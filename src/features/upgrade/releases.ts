@@ -1,4 +1,4 @@
-/** What the app proposes to upgrade a saved cluster to. */
+/** Lists the etcd releases that the app and the plain-text menu propose for upgrading a saved cluster. */
 
 import { readdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
@@ -24,8 +24,9 @@ export async function listUpgrades(io: CommandIo, name: string): Promise<Upgrade
   const { install, archives: all } = loaded.profile.etcd;
   const archives = install === 'archive' ? all : [];
   const present = parseReleaseName(archives.map(getArchiveSource)[0] ?? '')?.version;
-  // Refuses what the command refuses.
+  // Building the request throws if `upgrade` would refuse this cluster.
   await buildRequest(io, loaded, name, { to: present });
+  // Without a version in an archive's name, the proposals start from the oldest version that the members run.
   if (present === undefined) {
     const { resolved } = await new ClusterState(io.paths.state, loaded.profile.name).read();
     if (resolved?.packageOnlyHosts?.length) return { releases: [] };
@@ -37,21 +38,25 @@ export async function listUpgrades(io: CommandIo, name: string): Promise<Upgrade
   const places = archives.flatMap(({ path, arch }) =>
     path === undefined ? [] : { arch, folder: dirname(resolve(expandHome(path, io.environment.HOME || undefined))) },
   );
-  // Each kind of processor needs its archive.
-  const local = await Promise.all(places.map(listLocalReleases));
-  const known = local.length === 0 ? undefined : local.reduce((both, each) => both.filter((one) => each.includes(one)));
+  // A local release is usable only if there is an archive for every CPU architecture.
+  const releasesByArch = await Promise.all(places.map(listLocalReleases));
+  const localReleases =
+    releasesByArch.length === 0
+      ? undefined
+      : releasesByArch.reduce((common, each) => common.filter((one) => each.includes(one)));
   const isOfficial = archives.every(({ url }) => url?.startsWith(`${RELEASES_URL}/`));
-  const next = listNextReleases(present, isOfficial ? await listPublished(io, present) : known);
-  const sound = next.filter((each) => rateRelease(each).isRecommended);
+  const next = listNextReleases(present, isOfficial ? await listPublished(io, present) : localReleases);
+  const recommended = next.filter((each) => rateRelease(each).isRecommended);
+  const describeQuality = (index: number): string => {
+    if (recommended.length === 0) return t` (has known bugs)`;
+    return index === 0 ? t` (recommended)` : '';
+  };
   return {
     present,
-    // Of local archives there may be no better one.
-    releases: (sound.length > 0 ? sound : next).map((value, index) => {
+    // Releases with known bugs are proposed only if there is no better one, as among local archives.
+    releases: (recommended.length > 0 ? recommended : next).map((value, index) => {
       const step = getMinorVersion(value) === getMinorVersion(present) ? t`bug fixes only` : t`next minor version`;
-      return {
-        value,
-        text: `${value}   ${step}${sound.length === 0 ? t` (has known bugs)` : index === 0 ? t` (recommended)` : ''}`,
-      };
+      return { value, text: `${value}   ${step}${describeQuality(index)}` };
     }),
     folder: places[0]?.folder,
   };

@@ -1,4 +1,4 @@
-/** `upgrade`: a snapshot, then a replay with other archives. Rolls back if a member does not start. */
+/** `upgrade`: takes a snapshot, then applies another etcd release or package. If a release fails, it rolls back. */
 
 import { join, posix, resolve } from 'node:path';
 import { asWizardError, WizardError } from '../../base/errors.ts';
@@ -45,20 +45,20 @@ export async function buildRequest(
   reference: string,
   options: UpgradeOptions,
 ): Promise<OperationRequest> {
-  const request = toRelease(loaded, reference, options);
-  return { ...request, around: (converge, run) => upgradeWith(io, { loaded, request, ...options }, converge, run) };
+  const request = buildUpgradeRequest(loaded, reference, options);
+  return { ...request, around: (converge, run) => runUpgrade(io, { loaded, request, ...options }, converge, run) };
 }
 
-const RELEASE = ownFields(...RELEASE_FIELDS);
+const OWNED_FIELDS = ownFields(...RELEASE_FIELDS);
 
 type UpgradeRequest = ConvergeRequest & { operation: Operation };
 
-function toRelease(
+function buildUpgradeRequest(
   loaded: LoadedProfile,
   reference: string,
-  { to, archive: named = [] }: UpgradeOptions,
+  { to, archive: givenArchives = [] }: UpgradeOptions,
 ): UpgradeRequest {
-  const archive = named.map((each) => expandHome(each));
+  const archive = givenArchives.map((each) => expandHome(each));
   const { name, etcd } = loaded.profile;
   const command = formatOwnCommand(['upgrade', reference], { '--to': to || undefined, '--archive': archive });
   const isPod = selectRuntime(loaded.profile).runsImage;
@@ -69,7 +69,7 @@ function toRelease(
       profileName: reference,
       operation: {
         command,
-        owns: RELEASE,
+        owns: OWNED_FIELDS,
         allowed: { packages: 'upgrade' },
         journal: { kind: 'packages' },
         unchangedHeadline: t`No newer etcd package is available on the hosts.`,
@@ -107,7 +107,7 @@ function toRelease(
   return {
     profile: { ...loaded, profile },
     profileName: reference,
-    operation: { command, owns: RELEASE, allowed: { upgradesRelease: true }, journal: { kind: 'release' } },
+    operation: { command, owns: OWNED_FIELDS, allowed: { upgradesRelease: true }, journal: { kind: 'release' } },
     edit: { apply: edit, when: 'planned' },
   };
 }
@@ -144,23 +144,26 @@ function listPreviousPrograms({ facts, profile, stamp }: PlanInput): Record<stri
   return Object.fromEntries(facts.flatMap(({ host, etcd }) => (etcd ? [[host, { ...etcd, backupFolder }]] : [])));
 }
 
-async function upgradeWith(
+async function runUpgrade(
   io: CommandIo,
   { loaded, request, snapshots }: { loaded: LoadedProfile; request: UpgradeRequest; snapshots?: string },
   converge: Converge,
   run: RunContext,
 ): Promise<RunEnd> {
   const isPackage = request.operation.allowed.packages === 'upgrade';
-  const given = snapshots ?? getUpgradeFolder(io, loaded.profile.name);
-  const place = { folder: resolve(expandHome(given, io.environment.HOME || undefined)), folderOption: '--snapshots' };
-  let saved: string | undefined;
+  const snapshotFolder = snapshots ?? getUpgradeFolder(io, loaded.profile.name);
+  const place = {
+    folder: resolve(expandHome(snapshotFolder, io.environment.HOME || undefined)),
+    folderOption: '--snapshots',
+  };
+  let snapshotFile: string | undefined;
   const begin: Operation['begin'] = async (run, transports) => {
     const { takeSnapshot } = await import('../snapshots/file/take.ts');
-    saved ??= (await takeSnapshot(run, transports, place)).file;
+    snapshotFile ??= (await takeSnapshot(run, transports, place)).file;
   };
-  let previous: Record<string, PreviousEtcd> | undefined;
+  let previousPrograms: Record<string, PreviousEtcd> | undefined;
   const onPlanned = (input: PlanInput) => {
-    previous ??= listPreviousPrograms(input);
+    previousPrograms ??= listPreviousPrograms(input);
   };
   try {
     const upgrade = { ...request, onPlanned, operation: { ...request.operation, begin, headline: describeUpgrade } };
@@ -169,42 +172,44 @@ async function upgradeWith(
       const advice = adviseBetterRelease(loaded.profile, quote(request.profileName), plan);
       return { outcome, summary: [...summary, PACKAGE_HINT, ...advice] };
     }
-    return { outcome, summary: [...summary, ...(saved ? [t`Pre-upgrade snapshot:`, `  ${saved}`] : [])] };
+    return { outcome, summary: [...summary, ...(snapshotFile ? [t`Pre-upgrade snapshot:`, `  ${snapshotFile}`] : [])] };
   } catch (thrown) {
     const error = asWizardError(thrown);
     // Package managers have no way back to the older package.
     if (error.code !== 'partly-applied' || run.signal.aborted || isPackage) throw error;
-    // The version is not the cause, and going back would restart more members.
+    // A member that restarted but came back as another one is no fault of the version. A rollback would restart more
+    // members.
     if (error.step === COMPARISON) throw error;
-    // An interrupted run or the user has put the new release into the profile, so going back to the profile would go on upgrading.
+    // The profile already names the new release, after an interrupted run or the user's edit. Applying it would not
+    // roll back.
     if (identifyRelease(loaded.profile) === identifyRelease(request.profile.profile)) throw error;
     run.emit({ type: 'note', text: t`${error.message} Rolling back to the previous etcd version.` });
-    const before: ConvergeRequest = {
+    const rollback: ConvergeRequest = {
       profile: loaded,
       profileName: request.profileName,
       edit: { apply: (file) => copyFields(file, loaded.file, RELEASE_FIELDS), when: 'planned' },
       operation: {
-        owns: RELEASE,
+        owns: OWNED_FIELDS,
         allowed: {
           ...(error.step === 'start' && { undoesUpgrade: true }),
-          ...(loaded.profile.etcd.install !== 'archive' && { packages: previous }),
+          ...(loaded.profile.etcd.install !== 'archive' && { packages: previousPrograms }),
         },
       },
     };
-    const agreed = { ...run, interaction: { ...run.interaction, acceptPlan: async () => true } };
-    const undone = await converge(before, agreed).then(
+    const runWithoutConfirmation = { ...run, interaction: { ...run.interaction, acceptPlan: async () => true } };
+    const rollbackResult = await converge(rollback, runWithoutConfirmation).then(
       () => [t`All members were rolled back to the previous etcd version.`],
       (failure: unknown) => [t`Could not roll back to the previous etcd version: ${asWizardError(failure).message}`],
     );
     throw new WizardError(error.code, error.message, {
       host: error.host,
       step: error.step,
-      why: [error.why, ...undone].filter(Boolean).join(' '),
+      why: [error.why, ...rollbackResult].filter(Boolean).join(' '),
       evidence: [...error.evidence],
       next: [
         t`Fix what kept it from starting, then run this again:`,
         ...(request.operation.command === undefined ? [] : [request.operation.command]),
-        ...(saved ? [t`The pre-upgrade snapshot is kept:`, saved] : []),
+        ...(snapshotFile ? [t`The pre-upgrade snapshot is kept:`, snapshotFile] : []),
       ],
       cause: error,
     });

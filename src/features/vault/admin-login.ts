@@ -1,4 +1,4 @@
-/** Logs in with the user's own token, which may set up Vault. */
+/** Logs in to Vault with the user's own token, which needs the rights to create mounts, roles and policies. */
 
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
@@ -32,7 +32,7 @@ export function createAdminLogin(io: CommandIo, { profile, name, interaction, si
   return {
     hasToken: async () => (await findCredential(ADMIN, sources)) !== undefined,
     async open() {
-      // Checked before asking for a token. To other requests, an uninitialised Vault answers "sealed".
+      // The health check comes before the token prompt. It also tells an uninitialized Vault from a sealed one.
       await readHealth(client);
       await confirmAddress({
         origin: client.origin,

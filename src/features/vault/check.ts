@@ -1,4 +1,4 @@
-/** `vault check`. */
+/** `vault check`: tests whether the profile's Vault can sign the cluster's certificates, and changes nothing. */
 import { cleanLine } from '../../base/clean.ts';
 import { EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -17,10 +17,14 @@ import { loadSecretFiles } from '../../runner/converge.ts';
 import { probeAuthority } from '../../runner/probe-authority.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 
-/** Checks a profile's Vault: connection, seal state, login, roles, their limits and the CA. @returns 0, or 1 if a replay would fail */
+/**
+ * Checks a profile's Vault: connection, seal state, login, roles, their limits and the CA.
+ * @returns 0, or 1 if a replay would fail
+ */
 export async function checkVault(given: CommandIo, name: string, options: AccessOptions): Promise<number> {
   const io = await loadSecretFiles(given, options);
   const loaded = await openProfile(io, name);
+  // This throws if the profile does not use Vault.
   getVaultSettings(loaded.profile);
   const { lines } = await probeAuthority(
     io,
@@ -48,7 +52,7 @@ async function checkTrustedCa(
   state: ClusterState,
 ): Promise<PreflightFinding[]> {
   const { ca, rotation } = await state.read();
-  // Another CA is expected during a rotation, and before one from the cluster's own CA to Vault.
+  // A different CA is expected during a rotation, and before a rotation from the cluster's own CA to Vault.
   if (facts.anchors.client === undefined || rotation !== undefined || ca.client?.hasKey) return [];
   const trusted = ca.client ? inspectCertificate(ca.client.certificatePem).fingerprint : profile.ca.fingerprint;
   const offered = inspectCertificate(facts.anchors.client).fingerprint;

@@ -1,4 +1,4 @@
-/** Hosts that `vault prepare` provides for before a saved profile has them. */
+/** `vault prepare --new-host`: includes hosts that are about to join, and are not in the saved profile yet. */
 
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -9,9 +9,9 @@ import type { LoadedProfile } from '../../profile/store.ts';
 import { describeFailures, parseHosts } from '../../wizard/host-lines.ts';
 
 /**
- * Hosts come into a saved profile when they join, and need their certificates before.
- * @param profileArg the profile in commands
- * @returns the profile with them, and the commands by which they join
+ * A host is added to the profile when it joins, but needs its Vault login and roles before that. Nothing is saved here.
+ * @param lines the values of --new-host
+ * @returns the profile with these hosts, and the `member add` or `member replace` commands that join them
  * @throws WizardError `usage`
  */
 export function withNewHosts(
@@ -26,18 +26,19 @@ export function withNewHosts(
     throw new WizardError('usage', `--new-host: ${describeFailures(failed)}`, {
       next: [t`For example:`, `--new-host 'pi4=10.0.11.4 pi4.home'`],
     });
-  // One of them may take the place, and the address, of another host.
-  const others = file.hosts.filter((host) =>
+  // A new host replaces an existing one that has its name or its address.
+  const remainingHosts = file.hosts.filter((host) =>
     hosts.every(({ name, address }) => name !== host.name && address !== host.address),
   );
-  const text = writeProfile({ ...file, hosts: [...others, ...hosts] });
+  const text = writeProfile({ ...file, hosts: [...remainingHosts, ...hosts] });
   const joinCommands = hosts.flatMap(({ name, address, dnsNames: [dnsName] }) => {
-    const former = file.hosts.find((host) => host.name === name) ?? file.hosts.find((host) => host.address === address);
-    if (former?.name === name && former.address === address) return [];
+    const replacedHost =
+      file.hosts.find((host) => host.name === name) ?? file.hosts.find((host) => host.address === address);
+    if (replacedHost?.name === name && replacedHost.address === address) return [];
     return quoteAll([
-      ...['member', former ? 'replace' : 'add', profileArg, former?.name ?? name, '--address', address],
+      ...['member', replacedHost ? 'replace' : 'add', profileArg, replacedHost?.name ?? name, '--address', address],
       ...(dnsName === undefined ? [] : ['--dns-name', dnsName]),
-      ...(former && former.name !== name ? ['--name', name] : []),
+      ...(replacedHost && replacedHost.name !== name ? ['--name', name] : []),
     ]);
   });
   return { loaded: { ...loaded, profile: readProfile(text, t`${file.name} with --new-host`).profile }, joinCommands };

@@ -1,4 +1,8 @@
-/** Puts the setup of Vault before a cluster's first run in the app. */
+/**
+ * In the wizard, the user can ask to have Vault set up for a new cluster. The app then does that before the first
+ * replay. The request is remembered until the setup has finished, so that it survives a declined plan or an
+ * interruption.
+ */
 
 import type { CommandIo } from '../../frontends/io.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
@@ -7,7 +11,7 @@ import { openProfile } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { beginPendingSetup, endPendingSetup, isSetupPending } from './setup-marker.ts';
 
-/** @param cluster.isRequested absent: only a setup that was requested earlier is resumed */
+/** @param cluster.isRequested true requests the setup, false withdraws the request, undefined keeps an earlier one */
 export async function withVaultSetup(
   io: CommandIo,
   { name, isRequested }: { name: string; isRequested?: boolean },

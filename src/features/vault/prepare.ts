@@ -1,4 +1,7 @@
-/** `vault prepare`. */
+/**
+ * `vault prepare`: compares Vault with what a profile needs, and creates the missing mounts, roles, policies and
+ * logins.
+ */
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -58,10 +61,11 @@ export async function prepareVault(io: CommandIo, name: string, options: Prepare
       return EXIT.changes;
     }
     const session = await login.open();
-    const saved = getSavedCredentialsPath(new ClusterState(io.paths.state, profile.name).folder);
-    const local = `./${profile.name}-vault-credentials.env`;
-    // Scripts pass the local file, whose secrets override the saved ones.
-    const credentialsPath = resolve(options.out ?? (existsSync(saved) && !existsSync(local) ? saved : local));
+    const savedFile = getSavedCredentialsPath(new ClusterState(io.paths.state, profile.name).folder);
+    const localFile = `./${profile.name}-vault-credentials.env`;
+    // An existing local file is preferred: scripts pass it to later runs, where its secrets override the saved ones.
+    const defaultFile = existsSync(savedFile) && !existsSync(localFile) ? savedFile : localFile;
+    const credentialsPath = resolve(options.out ?? defaultFile);
     const prepared = { loaded, joinCommands, name, settings, session, renewals, options, credentialsPath };
     return await applySteps(io, prepared, steps);
   } finally {
@@ -85,59 +89,59 @@ function parseNewCredentials(profile: Profile, named: readonly string[]): Set<st
 
 async function applySteps(io: CommandIo, prepared: PrepareRun, steps: readonly PrepareStep[]): Promise<number> {
   const { settings, session, renewals, options, loaded, name } = prepared;
-  const looked = await inspectSteps(session, steps, Date.now());
+  const inspectedSteps = await inspectSteps(session, steps, Date.now());
   // With --json, standard output is one final document, so the steps go to standard error.
-  printSteps(io.flags.json ? io.err : io.out, settings, looked);
-  assertNoConflict(looked);
-  const tasks: Task[] = looked.flatMap((each): Task[] => {
+  printSteps(io.flags.json ? io.err : io.out, settings, inspectedSteps);
+  assertNoConflict(inspectedSteps);
+  const tasks: Task[] = inspectedSteps.flatMap((each): Task[] => {
     if (each.state.state === 'missing') return [{ inspected: each, work: 'make' }];
     const isRenewed = each.step.kind === 'identity' && renewals.has(each.step.identity.name);
     return isRenewed ? [{ inspected: each, work: 'renew' }] : [];
   });
-  const changes = looked
+  const changes = inspectedSteps
     .filter(({ state }) => state.state === 'different')
     .map((each): Task => ({ inspected: each, work: 'change' }));
   if (options.dryRun) {
-    if (io.flags.json) io.out(formatJsonLine(toJsonDocument(settings, looked)));
+    if (io.flags.json) io.out(formatJsonLine(toJsonDocument(settings, inspectedSteps)));
     return tasks.length + changes.length > 0 ? EXIT.changes : EXIT.ok;
   }
   if (tasks.length > 0 && !(await confirmAction(io, formatQuestion(tasks)))) return reportDeclined(io);
-  const doChanges = changes.length > 0 && (await confirmChanges(io, changes, options));
-  const all = doChanges ? [...tasks, ...changes] : tasks;
-  await requireTaskRights(session, all);
-  await prepareCredentials(prepared, all);
+  const appliesChanges = changes.length > 0 && (await confirmChanges(io, changes, options));
+  const allTasks = appliesChanges ? [...tasks, ...changes] : tasks;
+  await requireTaskRights(session, allTasks);
+  await prepareCredentials(prepared, allTasks);
   const state = new ClusterState(io.paths.state, loaded.profile.name);
   const log = openLogFile(io);
-  // In the order of the plan: a role needs its mount, a login its policy.
-  const order = (task: Task) => looked.indexOf(task.inspected);
-  let done = 0;
+  // The tasks run in the order of the steps, because a role needs its mount, and a login its policy.
+  const order = (task: Task) => inspectedSteps.indexOf(task.inspected);
+  let doneCount = 0;
   try {
-    for (const task of [...all].sort((one, other) => order(one) - order(other))) {
-      await performTask(session, task, looked, Date.now());
-      done += 1;
+    for (const task of [...allTasks].sort((one, other) => order(one) - order(other))) {
+      await performTask(session, task, inspectedSteps, Date.now());
+      doneCount += 1;
       await recordLogin(state, task, prepared.credentialsPath);
       io.err(`✓ ${cleanLine(formatTask(task))}`);
       log?.event({ type: 'note', text: formatTask(task) });
     }
   } catch (thrown) {
-    const error = addRetryCommand(asWizardError(thrown), done, buildRetryCommand(name, options));
+    const error = addRetryCommand(asWizardError(thrown), doneCount, buildRetryCommand(name, options));
     log?.error(error);
     throw error;
   }
   await endPendingSetup(state);
-  reportOutcome(io, looked, prepared, {
-    all,
+  reportOutcome(io, inspectedSteps, prepared, {
+    all: allTasks,
     inFile: await listCredentialVariables(prepared.credentialsPath),
     saved: await listCredentialVariables(getSavedCredentialsPath(state.folder)),
     missing: await saveLoginName(io, loaded),
-    skipped: doChanges ? [] : changes,
+    skipped: appliesChanges ? [] : changes,
   });
   return EXIT.ok;
 }
 
 /** @throws WizardError `preflight` if something else in Vault is in the way */
-export function assertNoConflict(looked: readonly InspectedStep[]): void {
-  const stops = looked.filter(({ state }) => state.state === 'stop');
+export function assertNoConflict(inspectedSteps: readonly InspectedStep[]): void {
+  const stops = inspectedSteps.filter(({ state }) => state.state === 'stop');
   if (stops.length > 0)
     throw new WizardError('preflight', t`This Vault cannot be prepared with the current profile.`, {
       why: stops.map(({ state }) => state.seen ?? '').join('\n'),

@@ -1,4 +1,4 @@
-/** Tells later plans about a login that `vault prepare` has created or given a new secret. */
+/** Records a login that `vault prepare` has created or given a new secret, so that later runs use it. */
 
 import { digestSecret, updateLoginRecord } from '../../ca/vault/access/record.ts';
 import type { Task } from '../../ca/vault/prepare/perform.ts';
@@ -10,7 +10,7 @@ import {
 import { getSavedCredentialsPath } from '../../ca/vault/saved-credentials.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 
-/** @param file has the task's secret already */
+/** @param file the credentials file that already has the task's secret */
 export async function recordLogin(state: ClusterState, task: Task, file: string): Promise<void> {
   const { inspected, work, secret } = task;
   if (inspected.step.kind !== 'identity' || secret === undefined) return;
@@ -23,7 +23,8 @@ export async function recordLogin(state: ClusterState, task: Task, file: string)
       if (work === 'renew') record.replaced[subject] = digest;
     }
   });
-  // Runs without --vault-credentials would go on with the old secret.
+  // The credentials in the state folder are updated too. Otherwise runs without --vault-credentials would use the old
+  // secret.
   const path = getSavedCredentialsPath(state.folder);
   if (path !== file && (await listCredentialVariables(path))?.has(getLoginVariable(auth, identity)))
     await writeCredentials({ path, comment: [], auth, logins: [{ identity, renewed: true, secret }] });

@@ -41,20 +41,25 @@ export interface PrepareRun {
   credentialsPath: string;
 }
 
-export const formatTask = ({ inspected: { step }, work }: Task): string =>
-  work === 'renew' ? t`new credentials for ${step.title}` : work === 'change' ? `changed: ${step.title}` : step.title;
+export function formatTask({ inspected: { step }, work }: Task): string {
+  if (work === 'renew') return t`new credentials for ${step.title}`;
+  return work === 'change' ? `changed: ${step.title}` : step.title;
+}
 
-export function printSteps(say: (text: string) => void, settings: VaultProfile, steps: readonly StepReport[]): void {
-  const plain = settings.address.startsWith('http://') ? [t`▲ http: anyone on that network can read the token.`] : [];
-  for (const line of [t`Vault at ${settings.address}`, ...plain, '', ...formatEnvironment(settings), ''])
-    say(cleanLine(line));
+export function printSteps(print: (text: string) => void, settings: VaultProfile, steps: readonly StepReport[]): void {
+  const httpWarning = settings.address.startsWith('http://')
+    ? [t`▲ http: anyone on that network can read the token.`]
+    : [];
+  for (const line of [t`Vault at ${settings.address}`, ...httpWarning, '', ...formatEnvironment(settings), ''])
+    print(cleanLine(line));
   for (const step of steps) {
-    for (const line of formatPrepareStep(step)) say(line);
-    if (step.state?.state !== 'done') say('');
+    for (const line of formatPrepareStep(step)) print(line);
+    if (step.state?.state !== 'done') print('');
   }
 }
 
 interface Outcome {
+  /** The tasks that this run has performed. */
   all: readonly Task[];
   /** Variables in the credentials file, from this run or an earlier one that may have failed before its report. */
   inFile: ReadonlySet<string> | undefined;
@@ -68,19 +73,19 @@ interface Outcome {
 
 export function reportOutcome(
   io: CommandIo,
-  looked: readonly InspectedStep[],
+  inspectedSteps: readonly InspectedStep[],
   prepared: PrepareRun,
   outcome: Outcome,
 ): void {
-  const { settings, name, credentialsPath: file } = prepared;
-  const { all, inFile, saved, missing, skipped } = outcome;
+  const { settings, credentialsPath: file } = prepared;
+  const { all, missing, skipped } = outcome;
   const variables = all.flatMap(({ secret, inspected: { step } }) =>
     secret !== undefined && step.kind === 'identity' ? [getLoginVariable(settings.auth, step.identity)] : [],
   );
   if (io.flags.json) {
     const credentials = variables.length === 0 ? null : { file, variables };
     const made = all.map(({ inspected: { step } }) => step.id);
-    io.out(formatJsonLine({ ...toJsonDocument(settings, looked), made, credentials }));
+    io.out(formatJsonLine({ ...toJsonDocument(settings, inspectedSteps), made, credentials }));
     return;
   }
   if (all.length === 0 && skipped.length === 0) io.out(t`Nothing to do: everything already exists.`);
@@ -94,34 +99,50 @@ export function reportOutcome(
     );
   if (missing !== undefined) io.out(t`Add under ca.vault in the profile: ${missing}`);
   // A new mount has no other roles. For an older one only the user knows.
-  const isOwn = all.some(
+  const hasCreatedMount = all.some(
     ({ inspected: { step } }) => step.kind === 'mount' && step.mount === fillMount(settings.mount),
   );
-  if (isOwn && !prepared.loaded.profile.ca.dedicated)
+  if (hasCreatedMount && !prepared.loaded.profile.ca.dedicated)
     io.out(
       t`This mount signs only for this etcd. As long as that is true, add under ca in the profile: dedicated: true`,
     );
-  const elsewhere = looked.flatMap(({ step }) =>
-    step.kind === 'identity' &&
-    ![inFile, saved].some((each) => each?.has(getLoginVariable(settings.auth, step.identity)))
-      ? [step.identity.name]
-      : [],
-  );
-  if (elsewhere.length > 0)
-    io.out(
-      [
-        t`The ${elsewhere.length === 1 ? t`secret` : t`secrets`} for ${formatList(elsewhere)} ${elsewhere.length === 1 ? t`was` : t`were`} provided by an earlier run${inFile === undefined ? '' : t`, in another file: merge all lines into one file`}.`,
-        t`To get a new secret, run: etcd-wizard vault prepare ${quote(name)} --new-credentials HOST`,
-      ].join(' '),
-    );
-  const credentials = inFile === undefined || settings.auth === 'token' ? '' : ` --vault-credentials ${quote(file)}`;
+  const loginsWithoutSecret = listLoginsWithoutSecret(inspectedSteps, settings, outcome);
+  if (loginsWithoutSecret.length > 0) io.out(describeEarlierSecrets(loginsWithoutSecret, prepared, outcome));
+  // `vault check` needs every secret, a replay only those that it uses.
+  const canCheck = variables.length === 0 || loginsWithoutSecret.length === 0;
+  io.out(['', 'Next:', ...listTokenCommands(prepared), ...listNextCommands(prepared, outcome, canCheck)].join('\n'));
+}
+
+/** The logins whose secret is neither in the credentials file nor in the state folder. */
+function listLoginsWithoutSecret(
+  inspectedSteps: readonly InspectedStep[],
+  { auth }: VaultProfile,
+  { inFile, saved }: Outcome,
+): string[] {
+  return inspectedSteps.flatMap(({ step }) => {
+    if (step.kind !== 'identity') return [];
+    const variable = getLoginVariable(auth, step.identity);
+    return inFile?.has(variable) || saved?.has(variable) ? [] : [step.identity.name];
+  });
+}
+
+function describeEarlierSecrets(logins: string[], { name }: PrepareRun, { inFile }: Outcome): string {
+  const [noun, verb] = logins.length === 1 ? [t`secret`, t`was`] : [t`secrets`, t`were`];
+  const mergeHint = inFile === undefined ? '' : t`, in another file: merge all lines into one file`;
+  return [
+    t`The ${noun} for ${formatList(logins)} ${verb} provided by an earlier run${mergeHint}.`,
+    t`To get a new secret, run: etcd-wizard vault prepare ${quote(name)} --new-credentials HOST`,
+  ].join(' ');
+}
+
+function listNextCommands(prepared: PrepareRun, { inFile }: Outcome, canCheck: boolean): string[] {
+  const { settings, name, joinCommands, credentialsPath } = prepared;
+  const hasCredentialsFile = inFile !== undefined && settings.auth !== 'token';
+  const flag = hasCredentialsFile ? ` --vault-credentials ${quote(credentialsPath)}` : '';
+  const check = canCheck ? [`vault check ${quote(name)}`] : [];
   // The profile's file does not have joining hosts yet, so a replay would leave them out.
-  const { joinCommands } = prepared;
-  // The check needs every secret, a replay only those that it uses.
-  const check = variables.length > 0 && elsewhere.length > 0 ? [] : [`vault check ${quote(name)}`];
   const commands = joinCommands.length > 0 ? joinCommands : [...check, `replay ${quote(name)}`];
-  const next = commands.map((command) => `  etcd-wizard ${command}${credentials}`);
-  io.out(['', 'Next:', ...listTokenCommands(prepared), ...next].join('\n'));
+  return commands.map((command) => `  etcd-wizard ${command}${flag}`);
 }
 
 /** With token authentication there are no logins: the user creates tokens with the policy. */

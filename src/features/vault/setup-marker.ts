@@ -1,4 +1,7 @@
-/** Remembers that Vault needs setup, which the profile does not say, for a user who postpones or interrupts it. */
+/**
+ * A marker file that says the user has asked for Vault to be set up, and that this has not finished. The profile does
+ * not record that, and the user may postpone or interrupt the setup.
+ */
 
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** `vault prepare` on the app's plan screen. */
+/** Does what `vault prepare` does, inside the app: the steps are shown and confirmed as plans. */
 
 import { t } from '../../base/language.ts';
 import { type InspectedStep, inspectSteps } from '../../ca/vault/prepare/inspect.ts';

@@ -1,5 +1,5 @@
-## `member_cause` prints why this host's member is unwell, and `disk_cause` why a disk is; nothing if the log does not tell. They use
-## `runtime`, `unit` and `log` of the settings.
+## Adds a cause to an alert. `member_cause` prints why this host's member is failing, and `disk_cause` why a disk is.
+## Both print nothing if the log has no clue. They use the variables `runtime`, `unit` and `log` from the settings file.
 member_log() {
   case $runtime in
     systemd) timeout 10 journalctl -q --no-pager -o cat -u "$unit" --since -10min -n 400 ;;

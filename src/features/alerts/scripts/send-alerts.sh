@@ -1,4 +1,4 @@
-## How the alert script talks to the alert service.
+## Sends alerts through ntfy, Matrix, a webhook, mail or a program on the host. It is included in watch.sh.
 ##
 ## `send FILE` and `check_login` fail unless the service has accepted the request; `why` then prints the reason.
 . ../../../hosts/scripts/root-only.sh

@@ -1,4 +1,7 @@
-/** How the alert script finds the cause of a problem in the host's logs. */
+/**
+ * The awk program with which a host picks the most telling line of its etcd's log, to quote it in an alert.
+ * find-cause.sh runs it.
+ */
 
 /** Lowercase patterns of log lines that name a cause, by priority: etcd exits, a file fails, a connection fails. */
 const CAUSES = [
@@ -17,7 +20,10 @@ const CAUSES = [
   ['x509: ', 'tls: ', 'dial tcp', 'i.o timeout'],
 ];
 
-/** Prints the latest line of the highest priority, among the first `depth` groups. */
+/**
+ * Prints the latest line of the highest priority, among the first `depth` groups of CAUSES. Of a JSON line it prints
+ * only the fields `msg` and `error`.
+ */
 const PICK_CAUSE = `
 # Lines about requests quote keys, which must not leave the host.
 /key:|took too long/ { next }

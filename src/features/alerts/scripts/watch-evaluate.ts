@@ -1,9 +1,9 @@
-/** The awk program by which the alert script decides what to report. */
+/** The awk program with which a host decides, from its checks of all members, which alerts begin and which are over. */
 
 import { fillScript } from '../../../base/fill-script.ts';
 import evaluateTemplate from './watch-evaluate.awk';
 
-/** Each has the texts `say_KIND` and `next_KIND` in the script's settings. */
+/** The kinds of alerts. Each has the texts `say_KIND` and `next_KIND` in the script's settings. */
 export const ALERT_KINDS = [
   'down',
   'isolated',
@@ -23,16 +23,21 @@ export const ALERT_KINDS = [
 export type AlertKind = (typeof ALERT_KINDS)[number];
 
 /**
- * Every host draws the same conclusions from what it sees, so they need not talk to each other: the first healthy host sends the alert, and
- * all others note that it did. Input, by the first word of a line:
- * - `cause TEXT`: why this host's own member is unhealthy, if its log shows that. Comes first
- * - `member NAME RANK HAS_LEADER VERSION PERCENT STARTED ALARM EXPIRY`, in the order of the profile. Rank 3: up for a quarter of an hour, and so
- *   aware of what was sent before; 2: up; 1: its host answers; 0: silent
- * - `own KIND NAME DETAIL`: a problem that this host finds on itself; of kind `copy` all hosts find the same
- * - `fault MINOR FIRST FIXED SOURCE`: releases of etcd with a grave fault
- * - `state KIND NAME LEVEL CALM NEED WRITER SINCE`: what was known before. A problem is reported once its level is 3, and over after NEED
- *   quiet checks in a row, which double with each return, so that a flapping host is reported a few times a day at most
+ * The hosts do not coordinate. Each draws the same conclusions from the same checks: the first healthy host sends the
+ * alert, and the others record it as sent.
  *
- * Output: new lines of state; `begin` and `over` with what this host has to send; and `works` or `stands` with the members that serve.
+ * Input lines, by their first word:
+ * - `cause TEXT`: why this host's own member is unhealthy, if its log shows that. This line comes first.
+ * - `member NAME RANK HAS_LEADER VERSION PERCENT STARTED ALARM EXPIRY`: one for each member, in the profile's order.
+ *   RANK is 3 if it has been up for 15 minutes, and so knows what was sent before; 2 if it is up; 1 if only its host
+ *   answers; 0 if nothing answers.
+ * - `own KIND NAME DETAIL`: a problem that this host finds on itself. All hosts find the same problem of kind `copy`.
+ * - `fault MINOR FIRST FIXED SOURCE`: a range of etcd releases with a bug that damages data.
+ * - `state KIND NAME LEVEL CALM NEED WRITER SINCE`: a problem that the previous run knew. It is reported once LEVEL
+ *   is 3, and is over after NEED checks in a row without it. NEED doubles each time it returns, so that a flapping
+ *   host is reported a few times a day at most.
+ *
+ * Output lines: the new `state` lines; `begin` and `over` for the messages that this host has to send; and `works`
+ * (the cluster accepts writes) or `stands` (it does not), with the members that serve.
  */
 export const EVALUATE_ALERTS = fillScript(evaluateTemplate, { ALERT_KINDS: ALERT_KINDS.join('|') });

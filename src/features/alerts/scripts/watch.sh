@@ -1,5 +1,8 @@
 #!/bin/sh
 # shellcheck disable=SC2154 # Variables come from the file `settings`.
+## Runs on every host, every two minutes. It checks all members (`look`) and this host's disks and timers (`own`). An awk
+## program then decides which alerts begin or end (see watch-evaluate.ts), and `finish` sends them. With the argument `first`,
+## it only tests the alert service. watch.ts fills in the names between at signs. Lines like this one do not reach the hosts.
 # Written by etcd-wizard. Looks after the members of this host's cluster, and writes to its owner when one needs help.
 set -u
 umask 077
@@ -52,6 +55,7 @@ if [ "$how" = first ] || grep -q '^unready ' last 2>/dev/null; then
   for program_needed in curl openssl; do command -v $program_needed >/dev/null || fail "$program_needed is not installed there"; done
   . ../../../hosts/scripts/has-cron.sh
   has_cron || fail 'No cron runs here, so nothing would be noticed. On Alpine: rc-update add crond; rc-service crond start'
+  ## `proof` identifies the destination and its secret. The test message is sent only if that differs from the last test.
   # Once for each way, and not again with each new version of this script.
   proof=$(printf '%s\n' "$service ${url-} ${topic-} ${to-} ${program-}" | cat - secret | cksum)
   # Earlier versions took a redirect for a delivery. For the other services the login check finds that.

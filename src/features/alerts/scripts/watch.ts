@@ -8,9 +8,9 @@ import { CAUSE_VALUES } from './watch-cause.ts';
 import { ALERT_KINDS, EVALUATE_ALERTS } from './watch-evaluate.ts';
 
 /**
- * Reads shell variables from `settings` in its folder, and the service's password, token or address from `secret`. Its last result stays in
- * `last`, which every user of the host can read, as the other timers have it. The timer starts it every two minutes, and each run ends
- * within one. With the argument `first` it only tests the alert service.
+ * The script reads shell variables from `settings` in its folder, and the service's password, token or URL from
+ * `secret`. It writes its result to `last`, which every user of the host can read. The timer starts it every two
+ * minutes, and each run ends within one minute. With the argument `first` it only tests the alert service.
  */
 export const WATCH_SCRIPT = fillScript(watchTemplate, {
   FIXED_PATH,
