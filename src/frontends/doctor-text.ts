@@ -1,9 +1,12 @@
+/** Formats the doctor's diagnosis as plain text. */
+
 import { renderMatrices, renderSections } from '../../components/features/doctor/lines.ts';
 import { BLANK, toText } from '../../components/lines.ts';
 import { t } from '../base/language.ts';
 import type { Matrix } from '../doctor/report/matrix.ts';
 import { type ReportSection, text } from '../doctor/report/sections.ts';
 
+/** Where a screen offers a key for more details, plain text names the flag. */
 const nameFlag = (section: ReportSection): ReportSection =>
   section.kind === 'more' ? text(t`${section.text}: --verbose`) : section;
 
@@ -19,5 +22,5 @@ export const formatDiagnosis = (
   [
     ...renderSections(sections.map(nameFlag), cells + 1, Number.POSITIVE_INFINITY),
     ...(matrices.length === 0 ? [] : [BLANK, ...renderMatrices(matrices, cells + 1)]),
-    // Without the screen's margin.
+    // `slice` drops the first column, which is the screen's margin.
   ].map((line) => toText(line).slice(1).trimEnd());

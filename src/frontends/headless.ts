@@ -53,7 +53,7 @@ export const SECRETS: Record<SecretKind, { what: string; flags: string[] }> = {
   'copy-login': { what: t`The S3 access key`, flags: ['--copy-login-file FILE'] },
 };
 
-/** Flags have answered what they can. A prompt that gets here fails with `no-terminal` (exit 64) and names its flag. */
+/** Gets the prompts that no flag has answered. Each fails with `no-terminal` (exit code 64) and names its flag. */
 export const REFUSE_PROMPTS: Interaction = {
   acceptPlan: () => Promise.reject(createMissingAnswerError(t`The plan requires confirmation.`, ['--yes'])),
   typeName: (cluster) =>

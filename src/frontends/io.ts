@@ -26,7 +26,10 @@ export interface GlobalFlags {
   logFile?: string;
 }
 
-/** Secrets from the environment, which is cleared of them at start, or from files; and those that hosts accepted. */
+/**
+ * Secrets from files or from the environment, from which they are removed at start. `accepted`: passwords that hosts
+ * accepted.
+ */
 export interface Secrets {
   accepted?: AcceptedSecrets;
   sudoPassword?: string;
@@ -47,6 +50,7 @@ export interface HealthAccess {
   throttle<T>(read: () => Promise<T>): () => Promise<T>;
 }
 
+/** What a feature gets to update the files of the cluster's clients during a run. */
 export interface ClientAccess {
   /** With the signal of the run. */
   io: CommandIo;
@@ -67,7 +71,10 @@ export interface FeatureHooks {
 }
 
 export interface CommandIo {
-  /** Data for scripts: whole lines, already escaped. A terminal gets them wrapped, except `as-is`: files and finished layouts. */
+  /**
+   * Data for scripts: whole lines, already escaped. A terminal gets them wrapped, except `as-is`: files and finished
+   * layouts.
+   */
   out(text: string, wrapping?: 'as-is'): void;
   /** Progress, warnings and errors; as `out`. */
   err(text: string, wrapping?: 'as-is'): void;
@@ -83,7 +90,10 @@ export interface CommandIo {
   interactive: boolean;
   /** Secrets for the CA that were typed in the wizard; the following run uses them again. */
   remembered?: RememberedSecrets;
-  /** The host that the user has just called stolen. It gets no login, and is recorded as withheld once a plan is accepted. */
+  /**
+   * The host that the user has just reported as stolen. No login goes to it, and an accepted plan records that
+   * permanently.
+   */
   stolen?: { cluster: string; profileName: string; host: Pick<ProfileHost, 'name' | 'address' | 'ssh'> };
   /** Aborted by the first Ctrl-C, SIGTERM or SIGHUP. */
   signal: AbortSignal;
@@ -91,7 +101,11 @@ export interface CommandIo {
   runCommand?(args: readonly string[], io?: CommandIo): Promise<number>;
   /** Adds the typed flags for passwords and logins to a line that repeats the command. */
   completeRetry?(line: string): string;
-  /** Opens the app's doctor on a pasted error. @param profile the saved cluster that it is about @returns the exit code */
+  /**
+   * Opens the app's doctor on a pasted error.
+   * @param profile the saved cluster that it is about
+   * @returns the exit code
+   */
   explainInApp?(text: string, profile: string | undefined): Promise<number>;
   /** Set for a command that runs inside the app, whose run screen shows its events and prompts. */
   appRun?: RunContext & { onEnd(end: RunEnd): void };
@@ -103,7 +117,10 @@ export interface CommandIo {
   program: readonly string[];
 }
 
-/** Names this program as the user can type it, in everything but data. */
+/**
+ * Rewrites `etcd-wizard` in messages to the command that starts this program here. JSON and `as-is` output stay
+ * unchanged.
+ */
 export const nameCommands = (io: CommandIo): CommandIo => ({
   ...io,
   out: (text, wrapping) => io.out(io.flags.json || wrapping === 'as-is' ? text : nameProgram(text), wrapping),

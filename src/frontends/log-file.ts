@@ -22,7 +22,7 @@ export interface LogFile {
 export function openLogFile(io: Pick<CommandIo, 'flags' | 'err'>): LogFile | undefined {
   const { logFile } = io.flags;
   if (logFile === undefined) return undefined;
-  const refuse = (cause: unknown) =>
+  const createError = (cause: unknown) =>
     new WizardError('state', t`Cannot write to log file ${logFile}.`, {
       why: (cause as Error).message,
       next: [t`Specify another file, or omit --log-file.`],
@@ -32,7 +32,7 @@ export function openLogFile(io: Pick<CommandIo, 'flags' | 'err'>): LogFile | und
   try {
     file = openSync(logFile, 'a', 0o600);
   } catch (cause) {
-    throw refuse(cause);
+    throw createError(cause);
   }
   const write = (entry: Record<string, unknown>) => {
     if (file === undefined) return;
@@ -41,7 +41,7 @@ export function openLogFile(io: Pick<CommandIo, 'flags' | 'err'>): LogFile | und
     } catch (cause) {
       // A full disk must not stop a run halfway: warn once and continue without the log.
       file = undefined;
-      io.err(t`${refuse(cause).message} ${cleanLine((cause as Error).message)}. Continuing without it.`);
+      io.err(t`${createError(cause).message} ${cleanLine((cause as Error).message)}. Continuing without it.`);
     }
   };
   return { event: (event) => write({ event: toEventJson(event) }), error: (error) => write(error.toJSON()) };

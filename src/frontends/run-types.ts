@@ -1,3 +1,5 @@
+/** How a run starts and ends, for all front ends. */
+
 import { t } from '../base/language.ts';
 import type { RunContext } from '../plan/interaction.ts';
 

@@ -30,8 +30,8 @@ export async function runWithFrontend(io: CommandIo, title: string, start: Start
   // Loaded on demand, because it imports the rendering of plans.
   const log = io.flags.logFile === undefined ? undefined : (await import('./log-file.ts')).openLogFile(io);
   /** Logs every event, and ends with the outcome. */
-  const recorded: StartRun = async ({ emit, ...run }) => {
-    const began = performance.now();
+  const runWithLog: StartRun = async ({ emit, ...run }) => {
+    const startedAt = performance.now();
     const record: Emit = (event) => {
       log?.event(event);
       emit(event);
@@ -40,7 +40,7 @@ export async function runWithFrontend(io: CommandIo, title: string, start: Start
       outcome: Extract<RunEvent, { type: 'finished' }>['outcome'],
       summary: string[],
       skipped?: string[],
-    ) => record({ type: 'finished', outcome, elapsedMs: Math.round(performance.now() - began), summary, skipped });
+    ) => record({ type: 'finished', outcome, elapsedMs: Math.round(performance.now() - startedAt), summary, skipped });
     try {
       const end = await start({ ...run, emit: record });
       finish(end.outcome, end.summary, end.skipped);
@@ -55,7 +55,7 @@ export async function runWithFrontend(io: CommandIo, title: string, start: Start
   if (await canUseInk(io)) {
     const { openRun } = await import('./ink/open.ts');
     const end = await openRun(io, title, (run) =>
-      recorded({ ...run, interaction: answerFromFlags(io, run.interaction) }),
+      runWithLog({ ...run, interaction: answerFromFlags(io, run.interaction) }),
     );
     const { markHeadline } = await import('./text.ts');
     for (const line of end.outcome === 'declined' ? end.summary : markHeadline(end.summary)) io.out(cleanLine(line));
@@ -63,7 +63,7 @@ export async function runWithFrontend(io: CommandIo, title: string, start: Start
   }
   const { createEventPrinter } = await import('./event-printer.ts');
   try {
-    return await recorded({
+    return await runWithLog({
       interaction: await createInteraction(io),
       emit: createEventPrinter(io),
       signal: io.signal,
@@ -73,7 +73,7 @@ export async function runWithFrontend(io: CommandIo, title: string, start: Start
   }
 }
 
-/** Not every error is a failure. */
+/** An interruption and a wait for signed certificates are thrown as errors, but do not count as failures. */
 export const getFailureOutcome = ({ code }: WizardError): 'interrupted' | 'waiting' | 'failed' =>
   code === 'interrupted' || code === 'waiting' ? code : 'failed';
 
@@ -104,10 +104,10 @@ export async function createInteraction(
   return answerFromFlags(io, (await import('./headless.ts')).REFUSE_PROMPTS);
 }
 
-/** Flags and files answer first. The user is asked for a secret that was rejected. */
+/** Answers prompts from flags and files where possible. A secret that was rejected is passed on to `interaction`. */
 function answerFromFlags(io: Pick<CommandIo, 'flags' | 'secrets'>, interaction: Interaction): Interaction {
   const { sudoPassword, sshPassword, caPassphrase } = io.secrets;
-  const given: Partial<Record<Parameters<Interaction['secret']>[0]['kind'], string>> = {
+  const givenSecrets: Partial<Record<Parameters<Interaction['secret']>[0]['kind'], string>> = {
     'sudo-password': sudoPassword,
     'ssh-password': sshPassword,
     'keyboard-interactive': sshPassword,
@@ -122,8 +122,8 @@ function answerFromFlags(io: Pick<CommandIo, 'flags' | 'secrets'>, interaction: 
     replaceHostKey: async (key) => (await interaction.replaceHostKey?.(key)) ?? false,
     sendCredentials: (target) => interaction.sendCredentials(target),
     secret: (question) => {
-      const known = given[question.kind];
-      return known !== undefined && !question.retry ? Promise.resolve(known) : interaction.secret(question);
+      const givenSecret = givenSecrets[question.kind];
+      return givenSecret !== undefined && !question.retry ? Promise.resolve(givenSecret) : interaction.secret(question);
     },
   };
 }

@@ -17,7 +17,7 @@ import { displayWidth, pad, wrap } from '../terminal/width.ts';
 /** Lines of raw output after an error. --verbose and --json have more. */
 const LAST_LINES = 8;
 
-/** Evidence may hold the logs of all members. The failed one's matters most. */
+/** The evidence may hold the logs of all members. The lines of the host that failed are preferred. */
 function selectLastLines({ host, evidence }: WizardError): readonly string[] {
   const own = evidence.filter((line) => line.startsWith(`${host}: `));
   return (own.length > 0 ? own : evidence).slice(-LAST_LINES);
@@ -40,11 +40,10 @@ export function formatError(error: WizardError, cells = Number.POSITIVE_INFINITY
 
 /** Commands stay whole, indented below the sentences. */
 function formatSteps({ next, shortcuts }: WizardError, cells: number): string[] {
-  const steps = next.flatMap((step, index) =>
-    index > 0 && step === shortcuts.retry && isCommand(step) && !/[:：]$/.test(next[index - 1] ?? '')
-      ? [t`Then try again:`, step]
-      : step,
-  );
+  // The command that repeats the run gets an introduction, unless the step before it ends in a colon.
+  const needsIntroduction = (step: string, index: number) =>
+    index > 0 && step === shortcuts.retry && isCommand(step) && !/[:：]$/.test(next[index - 1] ?? '');
+  const steps = next.flatMap((step, index) => (needsIntroduction(step, index) ? [t`Then try again:`, step] : step));
   const gap = steps.every(isCommand) ? '' : '  ';
   return steps
     .map(cleanLine)
@@ -55,7 +54,7 @@ const indent = (lines: readonly string[], by: string): string[] => lines.map((li
 
 type Finished = Extract<RunEvent, { type: 'finished' }>;
 
-/** Outcomes without a result of their own. `%` stands for the duration. */
+/** The status line of runs that did not succeed. `%` stands for the duration. */
 const OUTCOMES: Partial<Record<Finished['outcome'], string>> = {
   declined: t`· declined: nothing was changed`,
   waiting: t`· waiting for certificates, after %`,

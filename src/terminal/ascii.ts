@@ -17,12 +17,12 @@ const REPLACEMENTS: readonly (readonly [ascii: string, symbols: string])[] = [
   ['!', '▲'],
   ['*', '●•'],
   ['o', '○'],
-  // Bars of charts and progress, then the spinner.
+  // The bars of charts and progress, and then the spinner's frames, each map to the character at the same position.
   ...[...'▁▂▃▄▅▆▇█░'].map((bar, height) => ['_.,-=+*#.'[height] ?? '', bar] as const),
   ...[...'⠋⠙⠸⠴⠦⠇'].map((frame, turn) => ['|/-\\|/'[turn] ?? '', frame] as const),
 ];
 const ASCII = new Map(REPLACEMENTS.flatMap(([ascii, symbols]) => [...symbols].map((symbol) => [symbol, ascii])));
-const OURS = new RegExp(`[${[...ASCII.keys()].join('')}]`, 'g');
+const SYMBOL_PATTERN = new RegExp(`[${[...ASCII.keys()].join('')}]`, 'g');
 
 /** Replaces only the program's own symbols. Letters in user data stay as they are. */
-export const toAscii = (text: string): string => text.replace(OURS, (symbol) => ASCII.get(symbol) ?? symbol);
+export const toAscii = (text: string): string => text.replace(SYMBOL_PATTERN, (symbol) => ASCII.get(symbol) ?? symbol);

@@ -63,16 +63,14 @@ export function detectCapabilities(
   const isTerminal = stdin.isTTY === true && stdout.isTTY === true;
   const hasScreenReader = env.INK_SCREEN_READER === 'true' || env.ETCD_WIZARD_SCREEN_READER === '1';
   const isSerial = /^(vt\d+|ansi|sun)/.test(term);
+  const defaultRefreshMs = isSerial ? SERIAL_REFRESH_MS : 0;
   return {
     canUseInk: isTerminal && !isDumb && !hasScreenReader,
     hasColour: hasColour(env, stdout, isDumb, choice),
     hasUnicode: hasUnicode(env, isSerial, system),
     hasScreenReader,
     isSerial,
-    refreshMs: Math.max(
-      FRAME_MS,
-      choice.refresh === undefined ? (isSerial ? SERIAL_REFRESH_MS : 0) : choice.refresh * 1000,
-    ),
+    refreshMs: Math.max(FRAME_MS, choice.refresh === undefined ? defaultRefreshMs : choice.refresh * 1000),
     canSynchronise: !isSerial && term !== 'linux',
     mayHaveClipboard: !isSerial && term !== 'linux',
     // GNU screen has it only if configured; tmux may also set TERM=screen.
@@ -102,5 +100,8 @@ function hasUnicode(env: Environment, serial: boolean, { platform, release }: Sy
   return /utf-?8/i.test(locale);
 }
 
-/** Its programs open in Windows Terminal, which does not always say so. The classic console before it has fonts with few symbols. */
+/**
+ * Windows 11 opens programs in Windows Terminal, which does not always set WT_SESSION. The older console lacks most
+ * symbols.
+ */
 const isWindows11 = (release: string): boolean => Number(release.split('.')[2]) >= 22_000;

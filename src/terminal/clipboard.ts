@@ -3,7 +3,10 @@
 import { spawn } from 'node:child_process';
 import type { Environment } from './capabilities.ts';
 
-/** `sent`: the terminal was asked, and does not answer. `tmux`: it is at least in tmux's buffer. */
+/**
+ * `sent`: the text went to the terminal by OSC 52, which gives no confirmation.
+ * `tmux`: the text is in tmux's paste buffer, and perhaps in the clipboard too.
+ */
 export type CopyResult = 'copied' | 'tmux' | 'sent' | 'unavailable';
 
 const TIMEOUT_MS = 2000;
@@ -24,8 +27,8 @@ const ignoresOsc52 = (env: Environment): boolean =>
   Boolean(env.VTE_VERSION || env.STY || env.TMUX) || env.TERM_PROGRAM === 'Apple_Terminal';
 
 /**
- * clip.exe reads UTF-8 in the console's code page, which garbles all but ASCII. It recognizes UTF-16 without a byte order mark,
- * and would copy such a mark as part of the text.
+ * clip.exe reads UTF-8 in the console's code page, which garbles all but ASCII. It recognizes UTF-16 without a byte
+ * order mark, and would copy such a mark as part of the text.
  */
 const encodeFor = (program: string, text: string): Buffer =>
   Buffer.from(text, program === 'clip.exe' ? 'utf16le' : 'utf8');
@@ -34,7 +37,7 @@ function pipeTo([program = '', ...args]: readonly string[], text: string, env: E
   return new Promise((resolve) => {
     const child = spawn(program, args, { env, stdio: ['pipe', 'ignore', 'ignore'], timeout: TIMEOUT_MS });
     child.on('error', () => resolve(false));
-    // xclip and wl-copy leave a process behind that holds the selection.
+    // This waits for `exit`, not `close`, because xclip and wl-copy leave a process behind that holds the selection.
     child.on('exit', (code) => resolve(code === 0));
     // The exit code reports a program that did not read its input.
     child.stdin.on('error', () => undefined);

@@ -80,8 +80,8 @@ function splitKeys(key: Key): Key[] {
 }
 
 /**
- * Without bracketed paste, pasted lines look like typing ahead. So they stay separate keys, unless the receiver of the
- * first key takes them all.
+ * Without bracketed paste, several pasted lines look like keys typed ahead. They stay separate keys, but the first one
+ * gets a `takeLines` function, with which a text field can take them all as one paste.
  */
 function offerLines(keys: Key[], queue: Key[]): Key[] {
   const [first, ...rest] = keys;

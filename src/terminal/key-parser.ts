@@ -30,7 +30,7 @@ export type Key =
   | { name: 'text'; text: string; takeLines?(): string }
   | { name: 'paste'; text: string };
 
-const FINAL_LETTER: Record<string, KeyName> = {
+const KEYS_BY_FINAL_LETTER: Record<string, KeyName> = {
   A: 'up',
   B: 'down',
   C: 'right',
@@ -39,7 +39,7 @@ const FINAL_LETTER: Record<string, KeyName> = {
   F: 'end',
   Z: 'shift-tab',
 };
-const TILDE: Record<string, KeyName> = {
+const KEYS_BY_TILDE_CODE: Record<string, KeyName> = {
   1: 'home',
   3: 'delete',
   4: 'end',
@@ -48,7 +48,7 @@ const TILDE: Record<string, KeyName> = {
   7: 'home',
   8: 'end',
 };
-const CONTROL: Record<string, KeyName> = {
+const KEYS_BY_CONTROL: Record<string, KeyName> = {
   '\r': 'enter',
   '\n': 'enter',
   '\t': 'tab',
@@ -83,23 +83,23 @@ export class KeyParser {
         this.#paste = [];
         rest = rest.slice(PASTE_START.length);
       } else if (rest[0] === '\x1b') {
-        const length = this.#escape(rest, keys);
+        const length = this.#readEscape(rest, keys);
         if (length === 0) return keys;
         rest = rest.slice(length);
-      } else rest = plain(rest, keys);
+      } else rest = readPlainKey(rest, keys);
     }
     return keys;
   }
 
   /** One ESC is the Esc key, two are two presses. Any other incomplete sequence is dropped. */
   flush(): Key[] {
-    const alone = /^\x1b{1,2}$/.exec(this.#pending)?.[0].length ?? 0;
+    const escapeCount = /^\x1b{1,2}$/.exec(this.#pending)?.[0].length ?? 0;
     this.#pending = '';
-    return Array.from({ length: alone }, () => ({ name: 'escape' }));
+    return Array.from({ length: escapeCount }, () => ({ name: 'escape' }));
   }
 
   /** @returns the length of the sequence; 0 if it is incomplete and kept for the next chunk */
-  #escape(rest: string, keys: Key[]): number {
+  #readEscape(rest: string, keys: Key[]): number {
     const found = SEQUENCE.exec(rest);
     if (found === null) {
       // After two ESC characters the first one was the Esc key.
@@ -112,7 +112,8 @@ export class KeyParser {
       return 0;
     }
     const [whole, parameters = '', final, ss3] = found;
-    const name = final === '~' ? TILDE[parameters.split(';')[0] ?? ''] : FINAL_LETTER[final ?? ss3 ?? ''];
+    const name =
+      final === '~' ? KEYS_BY_TILDE_CODE[parameters.split(';')[0] ?? ''] : KEYS_BY_FINAL_LETTER[final ?? ss3 ?? ''];
     if (name !== undefined) keys.push({ name });
     return whole.length;
   }
@@ -131,15 +132,15 @@ export class KeyParser {
   }
 }
 
-/** @returns the remaining input */
-function plain(rest: string, keys: Key[]): string {
+/** Reads a run of text or one control character into `keys`. @returns the remaining input */
+function readPlainKey(rest: string, keys: Key[]): string {
   const run = /^[^\x00-\x1f\x7f]+/.exec(rest)?.[0];
   if (run !== undefined) {
     keys.push({ name: 'text', text: run });
     return rest.slice(run.length);
   }
   const first = rest[0] ?? '';
-  const known = CONTROL[first];
+  const known = KEYS_BY_CONTROL[first];
   if (known !== undefined) keys.push({ name: known });
   else if (first > '\x00' && first < '\x1b')
     keys.push({ name: `ctrl-${String.fromCharCode(first.charCodeAt(0) + 0x60)}` });

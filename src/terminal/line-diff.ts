@@ -9,10 +9,12 @@ interface Cell {
   style: string;
 }
 
-/** Skipping fewer equal cells takes more bytes than writing them again. */
+/** The cursor skips only runs of at least this many unchanged cells. A shorter run takes fewer bytes to write again. */
 const MIN_SKIP = 5;
 
-/** Expects the cursor at the beginning of the line, and no style. */
+/**
+ * @returns the output that turns `before` into `line`, if the cursor is at the start of the line and no style is set
+ */
 export function replaceLine(before: string | undefined, line: string): string {
   if (before === undefined) return line;
   const [old, cells] = [splitCells(before), splitCells(line)];
@@ -43,8 +45,11 @@ export function replaceLine(before: string | undefined, line: string): string {
 export const measureLine = (line: string): number => displayWidth(line.replace(/\x1b\[[0-9;]*m/g, ''));
 
 /** The code that ends a style, for the styles of this program: bold, dim, inverse and the standard colors. */
-const getEndCode = (code: number): number | undefined =>
-  code === 1 || code === 2 ? 22 : code === 7 ? 27 : code >= 30 && code <= 37 ? 39 : undefined;
+function getEndCode(code: number): number | undefined {
+  if (code === 1 || code === 2) return 22;
+  if (code === 7) return 27;
+  return code >= 30 && code <= 37 ? 39 : undefined;
+}
 
 /** @returns undefined for other styles, and for wide or combining characters, which terminals measure differently */
 function splitCells(line: string): Cell[] | undefined {

@@ -1,31 +1,41 @@
-/** Wraps plain output at the terminal's width. */
+/**
+ * Wraps plain output at the terminal's width, and tells commands from sentences, because commands must not be wrapped.
+ */
 import { displayWidth, wrap } from './width.ts';
 
 /** Unlimited for a file or a pipe. */
 export const getLineWidth = ({ isTTY, columns }: { isTTY?: boolean; columns?: number }): number =>
   isTTY === true ? (columns || 80) - 1 : Number.POSITIVE_INFINITY;
 
-/**
- * Commands, paths and settings, which stay whole so that they can be copied. Unlike sentences they have no commas and colons between
- * words, unlike rows of a table no columns two spaces apart.
- */
-const isCopied = (line: string): boolean =>
-  /^ *(?:[a-z~./$#([]|[A-Z_]+=)/.test(line) && !/^[^'"]*(?:[:,] |[，；：])|\S {2,}[^ #]|[.:。：]$/.test(line);
+/** Starts like a command, a path or a variable assignment. A sentence starts with a capital instead. */
+const STARTS_LIKE_CODE = /^ *(?:[a-z~./$#([]|[A-Z_]+=)/;
+/** Has a comma or colon between words before any quote, or columns two spaces apart, or ends like a sentence. */
+const SENTENCE_OR_TABLE = /^[^'"]*(?:[:,] |[，；：])|\S {2,}[^ #]|[.:。：]$/;
+/** A flag such as `--yes`, or a line of a profile such as `etcd: {`. */
+const FLAG_OR_YAML = /^ *(?:--\w|[a-z][\w.]*: [{[])/;
+/** `ssh -t …`, or `sudo …` unless it ends like a sentence. */
+const HOST_COMMAND = /^ *(?:ssh -t |(?:sudo|doas) .*[^.:]$)/;
+/** A first word that is no comment, section or label, and a second word. */
+const HAS_ARGUMENTS = /^ *[^\s#[]\S*[^\s:] +\S/;
+/** Starts with a path or a known program, or has a word that begins like a flag, a path or shell syntax. */
+const SHELL_SYNTAX = /^ *(?:[./~]|(?:etcd-wizard|env|\w+ctl) )| (?:--?\w|[./~$"'|&<>])/;
 
-/** Among the next steps of an error: a command, a flag or a line of a profile, as opposed to a sentence. */
-export const isCommand = (step: string): boolean => isCopied(step) || /^ *(?:--\w|[a-z][\w.]*: [{[])/.test(step);
+/** Commands, paths and settings stay on one line, so that they can be copied. */
+const isForCopying = (line: string): boolean => STARTS_LIKE_CODE.test(line) && !SENTENCE_OR_TABLE.test(line);
 
-/** A program with arguments, as opposed to a path, a line of a file, or a phrase in lower case. */
+/** Whether a next step of an error is a command, a flag or a line of a profile, as opposed to a sentence. */
+export const isCommand = (step: string): boolean => isForCopying(step) || FLAG_OR_YAML.test(step);
+
+/** Whether the text is a program with arguments, as opposed to a path, a line of a file, or a phrase in lower case. */
 export function isShellCommand(text: string): boolean {
-  if (/^ *(?:ssh -t |(?:sudo|doas) .*[^.:]$)/.test(text)) return true;
-  if (!isCopied(text) || !/^ *[^\s#[]\S*[^\s:] +\S/.test(text)) return false;
-  return /^ *(?:[./~]|(?:etcd-wizard|env|\w+ctl) )| (?:--?\w|[./~$"'|&<>])/.test(text);
+  if (HOST_COMMAND.test(text)) return true;
+  return isForCopying(text) && HAS_ARGUMENTS.test(text) && SHELL_SYNTAX.test(text);
 }
 
 /** Breaks at words, with a hanging indent. Words that are longer than a line stay whole, too. */
 export const wrapLines = (lines: readonly string[], cells: number): string[] =>
   lines.flatMap((line) => {
-    if (displayWidth(line) <= cells || isCopied(line)) return [line];
+    if (displayWidth(line) <= cells || isForCopying(line)) return [line];
     const text = line.trimStart();
     const lead = line.length - text.length;
     return wrap(text, cells - lead - 2, { breaksWords: false }).map((each, row) =>

@@ -11,12 +11,12 @@ interface Process {
 }
 
 /** @param choice settings from flags */
-export function prepareTerminal(choice: TerminalChoice = {}, on: Process = process): Capabilities {
-  const can = detectCapabilities(on.env, on.stdin, on.stdout, choice);
-  on.env.FORCE_COLOR = can.hasColour ? '1' : '0';
-  if (can.canUseInk) {
-    delete on.env.CI;
-    delete on.env.CONTINUOUS_INTEGRATION;
+export function prepareTerminal(choice: TerminalChoice = {}, target: Process = process): Capabilities {
+  const capabilities = detectCapabilities(target.env, target.stdin, target.stdout, choice);
+  target.env.FORCE_COLOR = capabilities.hasColour ? '1' : '0';
+  if (capabilities.canUseInk) {
+    delete target.env.CI;
+    delete target.env.CONTINUOUS_INTEGRATION;
   }
-  return can;
+  return capabilities;
 }

@@ -17,29 +17,29 @@ export interface CursorPosition {
 }
 
 const CSI = '\x1b[';
-const HIDE = `${CSI}?25l`;
-const SHOW = `${CSI}?25h`;
+const HIDE_CURSOR = `${CSI}?25l`;
+const SHOW_CURSOR = `${CSI}?25h`;
 /** Without line wrapping, a character that is wider than expected cannot push the frame down. */
 const NO_WRAP = `${CSI}?7l`;
 const WRAP = `${CSI}?7h`;
 /** Switches to the alternate screen and back; it has no scrollback. */
-const PAGE = `${CSI}?1049h`;
-const BACK = `${CSI}?1049l`;
+const ENTER_ALTERNATE_SCREEN = `${CSI}?1049h`;
+const LEAVE_ALTERNATE_SCREEN = `${CSI}?1049l`;
 /** Saves the cursor position: after the window shrinks there may be no row below it. */
-const SAVE = '\x1b7';
-const RESTORE = '\x1b8';
+const SAVE_CURSOR = '\x1b7';
+const RESTORE_CURSOR = '\x1b8';
 
 export class Screen {
   readonly #sink: Sink;
   readonly #synchronised: boolean;
-  readonly #page: boolean;
+  readonly #usesAlternateScreen: boolean;
   #lines: string[] = [];
   /** Cursor row, relative to the frame's first line. */
   #row = 0;
   /** Lowest existing row, relative to the frame's first line. Reaching a lower one needs a line feed. */
-  #deepest = 0;
+  #lowestRow = 0;
   #cursor: CursorPosition | undefined;
-  #started = false;
+  #hasStarted = false;
 
   /**
    * @param options.page uses the alternate screen. When the window is resized, terminals rewrap lines and move some
@@ -48,36 +48,37 @@ export class Screen {
   constructor(sink: Sink, options: { synchronised: boolean; page?: boolean }) {
     this.#sink = sink;
     this.#synchronised = options.synchronised;
-    this.#page = options.page ?? false;
+    this.#usesAlternateScreen = options.page ?? false;
   }
 
   /** Cuts a frame that is taller than the window, so that the scrollback stays intact. */
   draw(frame: string, cursor?: CursorPosition): void {
     const lastRow = Math.max(1, (this.#sink.rows ?? 24) - 1);
     // Below shell output, the last row stays free for the cursor.
-    const lines = frame.split('\n').slice(0, this.#page ? lastRow + 1 : lastRow);
+    const lines = frame.split('\n').slice(0, this.#usesAlternateScreen ? lastRow + 1 : lastRow);
     let out = '';
     for (const [row, line] of lines.entries()) {
       const before = this.#lines[row];
       if (line !== before) out += this.#goTo(row) + replaceLine(before, line);
     }
     if (lines.length < this.#lines.length) out += `${this.#goTo(lines.length)}${CSI}J`;
-    if (out === '' && cursor?.row === this.#cursor?.row && cursor?.column === this.#cursor?.column && this.#started)
-      return;
+    const hasSameCursor = cursor?.row === this.#cursor?.row && cursor?.column === this.#cursor?.column;
+    if (out === '' && hasSameCursor && this.#hasStarted) return;
     const place = cursor !== undefined && cursor.row < lines.length ? cursor : undefined;
     out += this.#goTo(place?.row ?? Math.min(lines.length, lastRow));
     if (place !== undefined && place.column > 0) out += `${CSI}${place.column}C`;
-    const page = this.#page && !this.#started ? `${PAGE}${CSI}2J${CSI}H` : '';
-    const before = page + (this.#started && this.#cursor === undefined ? NO_WRAP : HIDE + NO_WRAP);
-    this.#write(before + out + WRAP + (place === undefined ? '' : SHOW));
+    const opening = this.#usesAlternateScreen && !this.#hasStarted ? `${ENTER_ALTERNATE_SCREEN}${CSI}2J${CSI}H` : '';
+    const isCursorHidden = this.#hasStarted && this.#cursor === undefined;
+    const prefix = opening + (isCursorHidden ? '' : HIDE_CURSOR) + NO_WRAP;
+    this.#write(prefix + out + WRAP + (place === undefined ? '' : SHOW_CURSOR));
     this.#lines = lines;
     this.#cursor = place;
-    this.#started = true;
+    this.#hasStarted = true;
   }
 
   /** Removes the old frame as the terminal has rewrapped it after a resize. */
   resized(): void {
-    if (this.#page) {
+    if (this.#usesAlternateScreen) {
       this.repaint();
       return;
     }
@@ -87,7 +88,7 @@ export class Screen {
       .reduce((rows, line) => rows + Math.max(1, Math.ceil(measureLine(line) / columns)), 0);
     // A part of a frame that no longer fits is already in the scrollback. tmux restores it in a larger window unless
     // the window is cleared.
-    const erase = this.#deepest < (this.#sink.rows ?? 24) ? this.#eraseDown() : `${CSI}J`;
+    const erase = this.#lowestRow < (this.#sink.rows ?? 24) ? this.#eraseDown() : `${CSI}J`;
     this.#write(`\r${above > 0 ? `${CSI}${above}A` : ''}${erase}`);
     this.#forget();
   }
@@ -100,12 +101,15 @@ export class Screen {
 
   /** Restores the terminal. `keep` leaves the last frame and puts the cursor below it. */
   finish(keep: boolean): void {
-    if (!this.#started) return;
+    if (!this.#hasStarted) return;
     // Clear first, in case the terminal has no alternate screen.
-    if (this.#page) this.#write(`${CSI}2J${CSI}H${BACK}${SHOW}`);
-    else this.#write(keep ? this.#goTo(this.#lines.length) + SHOW : `${this.#goTo(0)}${this.#eraseDown()}${SHOW}`);
+    if (this.#usesAlternateScreen) this.#write(`${CSI}2J${CSI}H${LEAVE_ALTERNATE_SCREEN}${SHOW_CURSOR}`);
+    else
+      this.#write(
+        keep ? this.#goTo(this.#lines.length) + SHOW_CURSOR : `${this.#goTo(0)}${this.#eraseDown()}${SHOW_CURSOR}`,
+      );
     this.#forget();
-    this.#started = false;
+    this.#hasStarted = false;
   }
 
   /**
@@ -113,24 +117,24 @@ export class Screen {
    * erase from the top left cell as clearing the window and keeps the frame in its scrollback.
    */
   #eraseDown(): string {
-    return this.#deepest > 0 ? `${CSI}K${SAVE}${CSI}B${CSI}J${RESTORE}` : `${CSI}K`;
+    return this.#lowestRow > 0 ? `${CSI}K${SAVE_CURSOR}${CSI}B${CSI}J${RESTORE_CURSOR}` : `${CSI}K`;
   }
 
   #forget(): void {
     this.#lines = [];
     this.#row = 0;
-    this.#deepest = 0;
+    this.#lowestRow = 0;
   }
 
   #goTo(row: number): string {
-    const existing = Math.min(row, this.#deepest);
+    const existing = Math.min(row, this.#lowestRow);
     const distance = existing - this.#row;
     let moves = '\r';
     if (distance < 0) moves += `${CSI}${-distance}A`;
     if (distance > 0) moves += `${CSI}${distance}B`;
     moves += '\n'.repeat(row - existing);
     this.#row = row;
-    this.#deepest = Math.max(this.#deepest, row);
+    this.#lowestRow = Math.max(this.#lowestRow, row);
     return moves;
   }
 

@@ -1,3 +1,5 @@
+/** Formats sizes, times and durations for display. */
+
 import { t } from '../base/language.ts';
 import { formatMoment } from '../base/time.ts';
 

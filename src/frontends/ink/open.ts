@@ -43,7 +43,10 @@ export async function openHealthPane(io: InkIo, source: HealthSource, interval: 
   return renderHealthPane(io, capabilities, source, interval);
 }
 
-/** Shows a command's run; the last frame stays in the terminal. @throws errors of `start`, after the screen has closed */
+/**
+ * Shows a command's run; the last frame stays in the terminal.
+ * @throws errors of `start`, after the screen has closed
+ */
 export async function openRun(io: InkIo, title: string, start: StartRun): Promise<RunEnd> {
   const { capabilities, renderRun } = await loadInk(io);
   return renderRun(io, capabilities, title, start);

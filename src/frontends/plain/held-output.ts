@@ -1,4 +1,6 @@
-/** Other hosts make progress while one asks for its password. Their lines wait, so that they do not overwrite the prompt. */
+/**
+ * Holds back output while a prompt is open. Otherwise the progress of other hosts would overwrite a password prompt.
+ */
 
 type Output = Pick<NodeJS.WritableStream, 'write'>;
 

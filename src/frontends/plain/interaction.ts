@@ -29,7 +29,7 @@ async function confirmPlan(prompter: Prompter, question: string, plan: Plan): Pr
 export function createPlainInteraction(io: Parameters<typeof createPrompter>[0]): Interaction {
   const prompter = createPrompter(io);
   const enqueue = createQueue();
-  /** Asked once, for all hosts. */
+  /** Whether to install the user's SSH key. It is asked once, for all hosts. */
   let usesKey: boolean | undefined;
   return {
     readsPlans: true,
@@ -66,7 +66,7 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
     secret: (question) =>
       enqueue(async () => {
         const typed = await askSecret(prompter, question);
-        // --yes promises a run without confirmations, and does not cover the key.
+        // With --yes there is no question about the key, and no key is installed: the flag does not cover that.
         if (typed !== undefined && question.answerKeyOffer && !io.flags?.yes) {
           usesKey ??= await prompter.confirm(
             t`Use an SSH key from now on instead of a password?`,

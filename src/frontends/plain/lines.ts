@@ -21,19 +21,21 @@ export interface LineStreams {
 const sources = new WeakMap<object, LineSource>();
 
 export function getLineSource(streams: LineStreams): LineSource {
-  const known = sources.get(streams.input);
-  if (known !== undefined) return known.with(streams);
-  const made = new LineSource(streams);
-  sources.set(streams.input, made);
-  return made;
+  const existing = sources.get(streams.input);
+  if (existing !== undefined) return existing.with(streams);
+  const created = new LineSource(streams);
+  sources.set(streams.input, created);
+  return created;
 }
 
 export class LineSource {
   #streams: LineStreams;
-  #early: string[] = [];
-  #unfinished = '';
+  /** Complete lines that arrived before their prompt. */
+  #bufferedLines: string[] = [];
+  /** The end of a paste, which has no line break yet. */
+  #partialLine = '';
   #pipe: Interface | undefined;
-  #ended = false;
+  #hasEnded = false;
 
   constructor(streams: LineStreams) {
     this.#streams = streams;
@@ -46,14 +48,14 @@ export class LineSource {
 
   /** Buffered lines will answer the next prompt. */
   get hasPending(): boolean {
-    return this.#early.length > 0;
+    return this.#bufferedLines.length > 0;
   }
 
   /** The other lines of a paste. A pipe gives none, as it may already hold the answers to later questions. */
   takePasted(): string[] {
     if (this.#streams.input.isTTY !== true) return [];
-    const lines = [...this.#early.splice(0), this.#unfinished];
-    this.#unfinished = '';
+    const lines = [...this.#bufferedLines.splice(0), this.#partialLine];
+    this.#partialLine = '';
     return lines;
   }
 
@@ -63,10 +65,10 @@ export class LineSource {
    */
   async ask(prompt: string, rejected = ''): Promise<string> {
     const { output, input } = this.#streams;
-    const early = this.#early.shift();
-    if (early !== undefined) {
-      output.write(`${prompt}${early}\n`);
-      return early;
+    const bufferedLine = this.#bufferedLines.shift();
+    if (bufferedLine !== undefined) {
+      output.write(`${prompt}${bufferedLine}\n`);
+      return bufferedLine;
     }
     if (input.isTTY !== true) output.write(prompt);
     return input.isTTY === true ? this.#askTerminal(prompt, rejected) : this.#askPipe();
@@ -83,10 +85,10 @@ export class LineSource {
         if (!isInputEnded(thrown)) throw thrown;
         return undefined;
       });
-      const isAlone = this.#early.length === 0 && this.#unfinished === '';
+      const isAlone = this.#bufferedLines.length === 0 && this.#partialLine === '';
       if (line === undefined || (line === '' && isAlone && lines.length > 0)) return lines.join('\n');
       if (line !== '' || !isAlone) lines.push(line);
-      for (const each of this.#early.splice(0)) lines.push(each);
+      for (const each of this.#bufferedLines.splice(0)) lines.push(each);
     }
   }
 
@@ -108,12 +110,12 @@ export class LineSource {
   /** Releases a pipe so that the process can exit. A terminal is released after every prompt. */
   close(): void {
     // Since Node 24, pausing a closed reader throws.
-    if (!this.#ended) this.#pipe?.pause();
+    if (!this.#hasEnded) this.#pipe?.pause();
   }
 
   #askTerminal(prompt: string, rejected: string): Promise<string> {
     const { input, output, signal, canEdit } = this.#streams;
-    // A reader would wait forever: the end is reported only once.
+    // A new reader would wait forever, because a stream reports its end only once.
     if (input.readableEnded) return Promise.reject(createInputEndedError());
     const reader = createInterface({ input, output, terminal: canEdit, historySize: 0, completer: completePath });
     return new Promise<string>((resolve, reject) => {
@@ -121,9 +123,9 @@ export class LineSource {
       const closeAnd = (finish: () => void) => {
         signal.removeEventListener('abort', onAbort);
         // A paste arrives in one piece, so all its lines have been read by now.
-        this.#unfinished = reader.line ?? '';
+        this.#partialLine = reader.line ?? '';
         reader.close();
-        this.#early.push(...lines);
+        this.#bufferedLines.push(...lines);
         finish();
       };
       let done = false;
@@ -139,7 +141,7 @@ export class LineSource {
       };
       reader.on('line', (line) => {
         lines.push(removePasteMarks(line));
-        once(() => resolve(this.#early.shift() ?? ''));
+        once(() => resolve(this.#bufferedLines.shift() ?? ''));
       });
       reader.on('SIGINT', onAbort);
       reader.on('close', () => once(() => reject(createInputEndedError())));
@@ -147,9 +149,9 @@ export class LineSource {
       if (signal.aborted) return onAbort();
       reader.setPrompt(prompt);
       reader.prompt();
-      const present = this.#unfinished || (canEdit ? rejected : '');
+      const present = this.#partialLine || (canEdit ? rejected : '');
       if (present !== '') reader.write(present);
-      this.#unfinished = '';
+      this.#partialLine = '';
     });
   }
 
@@ -157,9 +159,9 @@ export class LineSource {
     const { input, output, signal } = this.#streams;
     if (this.#pipe === undefined) {
       this.#pipe = createInterface({ input, terminal: false });
-      this.#pipe.on('line', (line) => this.#early.push(line));
+      this.#pipe.on('line', (line) => this.#bufferedLines.push(line));
       this.#pipe.on('close', () => {
-        this.#ended = true;
+        this.#hasEnded = true;
       });
     }
     const pipe = this.#pipe;
@@ -167,11 +169,11 @@ export class LineSource {
       const stop = () => {
         for (const event of ['line', 'close'] as const) pipe.off(event, poll);
         signal.removeEventListener('abort', poll);
-        if (!this.#ended) pipe.pause();
+        if (!this.#hasEnded) pipe.pause();
       };
       const poll = () => {
-        const line = this.#early.shift();
-        if (line === undefined && !this.#ended && !signal.aborted) return;
+        const line = this.#bufferedLines.shift();
+        if (line === undefined && !this.#hasEnded && !signal.aborted) return;
         stop();
         output.write('\n');
         if (signal.aborted) reject(createPromptInterruptedError());
@@ -180,7 +182,7 @@ export class LineSource {
       };
       for (const event of ['line', 'close'] as const) pipe.on(event, poll);
       signal.addEventListener('abort', poll, { once: true });
-      if (!this.#ended) pipe.resume();
+      if (!this.#hasEnded) pipe.resume();
       poll();
     });
   }
@@ -192,7 +194,19 @@ function completePath(line: string): [names: string[], typed: string] {
   return [names, typed];
 }
 
-/** Reads up to Enter. Ctrl-C interrupts, Backspace deletes a character, Ctrl-U the line. */
+const CTRL_C = '\x03';
+const CTRL_D = '\x04';
+const CTRL_U = '\x15';
+const BACKSPACES = ['\x7f', '\b'];
+
+/** Backspace deletes a character, and Ctrl-U the line. Other control characters are ignored. */
+function editSecret(typed: string, character: string): string {
+  if (BACKSPACES.includes(character)) return [...typed].slice(0, -1).join('');
+  if (character === CTRL_U) return '';
+  return character >= ' ' ? typed + character : typed;
+}
+
+/** Reads up to Enter from a terminal in raw mode. */
 function readSecret(input: LineStreams['input'], signal: AbortSignal): Promise<string> {
   return new Promise((resolve, reject) => {
     let typed = '';
@@ -207,11 +221,9 @@ function readSecret(input: LineStreams['input'], signal: AbortSignal): Promise<s
     const onData = (chunk: Buffer | string) => {
       for (const character of chunk.toString('utf8').replace(/\x1b\[20[01]~/g, '')) {
         if (character === '\r' || character === '\n') return stop(() => resolve(typed));
-        if (character === '\x03') return stop(() => reject(createPromptInterruptedError()));
-        if (character === '\x04' && typed === '') return stop(() => reject(createInputEndedError()));
-        if (character === '\x7f' || character === '\b') typed = [...typed].slice(0, -1).join('');
-        else if (character === '\x15') typed = '';
-        else if (character >= ' ') typed += character;
+        if (character === CTRL_C) return onAbort();
+        if (character === CTRL_D && typed === '') return onEnd();
+        typed = editSecret(typed, character);
       }
     };
     input.on('data', onData);

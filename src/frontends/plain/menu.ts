@@ -39,48 +39,52 @@ const HELP = t`Type a number or name, or press Enter for the default in [ ]. < g
  * @throws WizardError `interrupted`; `no-terminal` when the input ends during a prompt
  */
 export async function runMenu(prompter: Prompter, menu: Menu): Promise<boolean> {
-  const first = { chosen: false };
-  return (await walk(prompter, menu, 'quit', first)) === 'left' || first.chosen;
+  const session = { hasChosen: false };
+  return (await showMenu(prompter, menu, 'quit', session)) === 'left' || session.hasChosen;
 }
 
-/** @returns ended: there is no more input, so every menu closes */
-async function walk(
+/** `left`: the user left this menu. `ended`: there is no more input, so every menu closes. */
+type MenuEnd = 'left' | 'ended';
+
+/** Shows the menu and opens the chosen entries, until the user leaves it. */
+async function showMenu(
   prompter: Prompter,
   menu: Menu,
   leave: 'quit' | 'back',
-  first: { chosen: boolean },
-): Promise<'left' | 'ended'> {
-  let known: PlainMenuEntry[] | undefined;
-  for (let again = false; ; ) {
-    const entries: PlainMenuEntry[] = known ?? (await menu.entries());
-    known = undefined;
-    if (entries.length === 0) return 'left';
-    if (!again) prompter.print('', menu.title);
-    const choices = entries.map(({ label, name = label, detail }) => ({
-      value: name,
-      label: cleanLine(label),
-      ...(detail !== undefined && { detail: cleanLine(detail) }),
-    }));
-    const shown = [...choices, { value: BACK, label: leave === 'quit' ? t`quit` : t`back` }];
-    const picked = await undefinedAtEnd(prompter.choose(t`Number`, shown, shown[0]?.value ?? BACK, again));
-    // A pipe has no more answers.
+  session: { hasChosen: boolean },
+): Promise<MenuEnd> {
+  let entries = await menu.entries();
+  let isListed = false;
+  while (entries.length > 0) {
+    if (!isListed) prompter.print('', menu.title);
+    const choices = [...entries.map(toChoice), { value: BACK, label: leave === 'quit' ? t`quit` : t`back` }];
+    const picked = await undefinedAtEnd(prompter.choose(t`Number`, choices, choices[0]?.value ?? BACK, isListed));
     if (picked === undefined) return 'ended';
-    first.chosen = true;
+    session.hasChosen = true;
+    if (picked === BACK) return 'left';
     const entry = entries.find(({ label, name = label }) => name === picked);
-    if (picked === BACK || (entry === undefined && leave === 'quit' && /^(q|quit|exit)$/i.test(picked))) return 'left';
-    again = entry === undefined && picked !== '?';
     if (entry === undefined) {
-      if (again) prompter.printText(`✗ ${HELP}`);
-      known = entries;
-    } else {
-      if ((await openEntry(prompter, entry, first)) === 'ended') return 'ended';
-      again = menu.isListedOnce === true;
-      if (again) prompter.print('', t`${menu.title} (? shows the list again)`);
+      if (leave === 'quit' && /^(q|quit|exit)$/i.test(picked)) return 'left';
+      // "?" lists the entries again. Any other unknown answer gets the help.
+      isListed = picked !== '?';
+      if (isListed) prompter.printText(`✗ ${HELP}`);
+      continue;
     }
+    if ((await openEntry(prompter, entry, session)) === 'ended') return 'ended';
+    isListed = menu.isListedOnce === true;
+    if (isListed) prompter.print('', t`${menu.title} (? shows the list again)`);
+    entries = await menu.entries();
   }
+  return 'left';
 }
 
-/** Without a required answer the end of the input is no error. @returns undefined then */
+const toChoice = ({ label, name = label, detail }: PlainMenuEntry) => ({
+  value: name,
+  label: cleanLine(label),
+  ...(detail !== undefined && { detail: cleanLine(detail) }),
+});
+
+/** Resolves to undefined at the end of the input, for prompts where that is no error. */
 const undefinedAtEnd = (answer: Promise<string>): Promise<string | undefined> =>
   answer.catch((thrown: unknown) => {
     if (isInputEnded(thrown)) return undefined;
@@ -91,8 +95,8 @@ const undefinedAtEnd = (answer: Promise<string>): Promise<string | undefined> =>
 async function openEntry(
   prompter: Prompter,
   { run, menu }: Pick<PlainMenuEntry, 'run' | 'menu'>,
-  first = { chosen: true },
-) {
+  session = { hasChosen: true },
+): Promise<MenuEnd> {
   try {
     await run?.();
   } catch (thrown) {
@@ -101,7 +105,7 @@ async function openEntry(
     prompter.print('', ...formatError(error, prompter.cells));
     return 'left';
   }
-  return menu === undefined ? 'left' : walk(prompter, menu, 'back', first);
+  return menu === undefined ? 'left' : showMenu(prompter, menu, 'back', session);
 }
 
 /**
@@ -116,25 +120,29 @@ export async function runHealthPrompt(
   diagnose?: Pick<PlainMenuEntry, 'run' | 'menu'>,
 ): Promise<void> {
   const prompt = t`Enter refreshes, a name shows that member,${diagnose ? t` d diagnoses,` : ''} < goes back> `;
+  const printHealth = async (): Promise<ClusterHealth> => {
+    const health = await source.sample();
+    for (const line of formatHealth(health)) out(line);
+    return health;
+  };
+  const printMember = (member: ClusterHealth['members'][number]) => {
+    // One sample is not enough for a graph.
+    const page = renderMember({ member, latencies: [], recorded: source.recorded ?? [], cells: prompter.cells });
+    for (const line of ['', member.name, ...toTexts(page), '']) out(line.trimEnd());
+  };
   try {
-    for (let health: ClusterHealth | undefined; ; ) {
-      if (health === undefined) {
-        health = await source.sample();
-        for (const line of formatHealth(health)) out(line);
-      }
+    let health = await printHealth();
+    for (;;) {
       const typed = await undefinedAtEnd(prompter.text(prompt));
       if (typed === undefined || typed === BACK) return;
       const member = health.members.find(({ name }) => name === typed);
-      if (member !== undefined) {
-        // One sample is not enough for a graph.
-        const page = renderMember({ member, latencies: [], recorded: source.recorded ?? [], cells: prompter.cells });
-        for (const line of ['', member.name, ...toTexts(page), '']) out(line.trimEnd());
-      } else if (typed === 'd' && diagnose !== undefined) {
+      if (member !== undefined) printMember(member);
+      else if (typed === 'd' && diagnose !== undefined) {
         if ((await openEntry(prompter, diagnose)) === 'ended') return;
-        health = undefined;
+        health = await printHealth();
       } else if (typed === '') {
         source.retry?.();
-        health = undefined;
+        health = await printHealth();
       } else prompter.print(t`No member named ${cleanLine(typed)}.`);
     }
   } finally {

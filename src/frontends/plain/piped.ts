@@ -1,13 +1,14 @@
 import type { PlainWizardOptions } from './wizard-options.ts';
 
 /**
- * Scripts answer by position, so they get the questions and defaults of the first release. Questions read
- * `context.isPiped`, and the connection test withholds what would add a question or change a default.
+ * Adapts the plain-text wizard to answers from a pipe. Scripts answer by position, so they must keep getting the
+ * questions and defaults of the first release. Questions check `context.isPiped`, and the connection test here drops
+ * every result that would add a question or change a default.
  */
 export const adaptToPipe = ({ listFailed: _listFailed, ...options }: PlainWizardOptions): PlainWizardOptions => ({
   ...options,
   context: { ...options.context, isPiped: true },
-  // After a rejected file, the script's next line would be read as its path.
+  // CA files are not checked at their question: after a rejection, the script's next line would be read as the path.
   checkCaAnswer: undefined,
   async probeHost(host) {
     const { lines, ca, arch, addresses } = await options.probeHost(host);

@@ -58,7 +58,7 @@ export function createPrompter(
   io: Pick<CommandIo, 'stdin' | 'stderr' | 'signal' | 'environment' | 'interactive'> &
     Partial<Pick<CommandIo, 'flags'>>,
 ): Prompter {
-  // Ink has unreferenced it on exit. Without this, Node would exit before the answer.
+  // Ink unreferences stdin when it exits. Without `ref`, Node would exit before the user answers.
   if (io.stdin.isTTY) io.stdin.ref?.();
   const canDraw =
     detectCapabilities(io.environment, io.stdin, io.stderr).canUseInk && typeof io.stdin.setRawMode === 'function';
@@ -92,7 +92,7 @@ function openPrompter(streams: LineStreams): Prompter {
   const text = async (prompt: string, rejected?: string): Promise<string> =>
     (await lines.ask(clean(prompt), rejected && cleanLine(rejected))).trim();
   // Buffered lines answer the next prompt, whatever its kind.
-  const prompts = () => canEdit && !lines.hasPending;
+  const usesInquirer = () => canEdit && !lines.hasPending;
   const list = (choices: readonly PromptChoice[]) =>
     choices.forEach(({ label, detail }, index) => {
       const indent = `${choices.length}`.length + 4;
@@ -108,7 +108,7 @@ function openPrompter(streams: LineStreams): Prompter {
     takePasted: () => lines.takePasted(),
     paste: () => lines.paste(),
     async secret(prompt) {
-      const typed = prompts()
+      const typed = usesInquirer()
         ? await runPrompt(output, ({ password }) =>
             password({ message: cleanLine(prompt), mask: false }, toPromptContext(streams)),
           )
@@ -117,7 +117,7 @@ function openPrompter(streams: LineStreams): Prompter {
       return typed;
     },
     async confirm(question, byDefault) {
-      if (prompts())
+      if (usesInquirer())
         return runPrompt(output, ({ confirm }) =>
           confirm({ message: clean(question), default: byDefault }, toPromptContext(streams)),
         );

@@ -1,3 +1,5 @@
+/** What all questions of the plain-text wizard share: the default answer, the shortcuts ? and <, and errors. */
+
 import { getFieldText, getQuestion, reduce } from '../../wizard/reducer.ts';
 import type { WizardState } from '../../wizard/types.ts';
 import type { Prompter } from './prompter.ts';
@@ -8,7 +10,7 @@ export const getPreset = (state: WizardState): string => getFieldText({ ...state
 /**
  * Handles `?` and `<`.
  * @param rejected text that was offered for editing
- * @returns the same state after `?`: ask the question again
+ * @returns the same state after `?`, so that the question is asked again; undefined if the answer is no shortcut
  */
 export function handleShortcut(
   prompter: Prompter,
@@ -17,12 +19,12 @@ export function handleShortcut(
   rejected = '',
 ): WizardState | undefined {
   // The user may have typed the command behind the rejected text. No rejected answer ends in either character.
-  const is = (command: string) => typed === command || (rejected !== '' && typed.endsWith(command));
-  if (is('?')) {
+  const isTyped = (command: string) => typed === command || (rejected !== '' && typed.endsWith(command));
+  if (isTyped('?')) {
     explainQuestion(prompter, state);
     return state;
   }
-  return is('<') ? goBack(state) : undefined;
+  return isTyped('<') ? goBack(state) : undefined;
 }
 
 /** Prints why the question is asked, and each choice's diagram and failure behavior. */
@@ -46,7 +48,7 @@ export function printError(prompter: Prompter, after: WizardState): WizardState 
   return after;
 }
 
-/** Enter alone corrects nothing: after rejected text was confirmed unchanged, the next prompt is empty again. */
+/** If the user confirms rejected text unchanged, it is not offered a third time: the next prompt is empty. */
 export const dropRepeated = (after: WizardState, typed: string, rejected: string | undefined): WizardState =>
   after.error !== undefined && typed === rejected
     ? { ...after, typed: { ...after.typed, [after.current]: '' } }

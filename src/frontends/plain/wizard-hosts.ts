@@ -1,3 +1,5 @@
+/** The plain-text wizard's questions about hosts: the host list, their DNS names, and the certificates' other names. */
+
 import { toTexts } from '../../../components/lines.ts';
 import { renderSanTable } from '../../../components/screens/wizard/common.ts';
 import { cleanLine } from '../../base/clean.ts';
@@ -30,34 +32,14 @@ export async function askHosts(
   again: boolean,
 ): Promise<WizardState> {
   const rejected = before.typed.hosts;
-  // A command replaces the rejected text, too.
+  // The rejected text is offered once. It is dropped even if the user types a command instead of correcting it.
   const state = { ...before, typed: { ...before.typed, hosts: '' } };
   const hosts = state.answers.hosts ?? [];
   if (state.proposal !== undefined) return probeAdded(prompter, state, hosts.length, options);
-  if (!again || state.error === undefined) {
-    if (again) prompter.print('');
-    hosts.forEach((host, index) => {
-      prompter.print(`  ${index + 1}. ${cleanLine(formatHost(host))}`);
-    });
-    if (again) prompter.printText(getQuestion(state).hint(state.answers));
-    if (hosts.length > 0) prompter.printText(HOST_HELP);
-    if (!again) prompter.printText(IMPORT_HELP);
-  }
+  if (!again || state.error === undefined) printHostList(prompter, state, again);
   const typed = await prompter.text(t`host ${hosts.length + 1}> `, rejected);
   const command = /^([xuet])\s*(\d{1,2})$/.exec(typed);
-  if (command) {
-    const index = Number(command[2]) - 1;
-    const host = hosts[index];
-    if (host === undefined) return printError(prompter, { ...state, error: t`There is no host ${command[2]}.` });
-    if (command[1] === 'x') return reduce(state, { type: 'removeHost', index });
-    if (command[1] === 'u') return reduce(state, { type: 'moveHost', index, by: -1 });
-    if (command[1] === 't') return probeHosts(prompter, state, [host], options);
-    const edited = await editHostFields(prompter, state, index);
-    const changed = (edited.answers.hosts ?? []).filter(
-      (each, place) => place === index && getProbeKey(each) !== getProbeKey(host),
-    );
-    return probeHosts(prompter, edited, changed, options);
-  }
+  if (command) return runHostCommand(prompter, state, { letter: command[1], number: command[2] }, options);
   if (typed === 'i') return askImports(prompter, state, options);
   const jump = handleShortcut(prompter, state, typed, rejected);
   if (jump !== undefined) return jump;
@@ -72,6 +54,36 @@ export async function askHosts(
       t`Enter the hosts one per line, or use --hosts with --select-hosts.`,
     );
   return probeAdded(prompter, dropRepeated(added, typed, rejected), hosts.length, options);
+}
+
+function printHostList(prompter: Prompter, state: WizardState, again: boolean): void {
+  const hosts = state.answers.hosts ?? [];
+  if (again) prompter.print('');
+  for (const [index, host] of hosts.entries()) prompter.print(`  ${index + 1}. ${cleanLine(formatHost(host))}`);
+  if (again) prompter.printText(getQuestion(state).hint(state.answers));
+  if (hosts.length > 0) prompter.printText(HOST_HELP);
+  if (!again) prompter.printText(IMPORT_HELP);
+}
+
+/** Runs a command such as "x 2" on one host: x removes it, u moves it up, t tests it again, and e edits it. */
+async function runHostCommand(
+  prompter: Prompter,
+  state: WizardState,
+  { letter, number }: Record<'letter' | 'number', string | undefined>,
+  options: PlainWizardOptions,
+): Promise<WizardState> {
+  const index = Number(number) - 1;
+  const host = state.answers.hosts?.[index];
+  if (host === undefined) return printError(prompter, { ...state, error: t`There is no host ${number}.` });
+  if (letter === 'x') return reduce(state, { type: 'removeHost', index });
+  if (letter === 'u') return reduce(state, { type: 'moveHost', index, by: -1 });
+  if (letter === 't') return probeHosts(prompter, state, [host], options);
+  const edited = await editHostFields(prompter, state, index);
+  // The host is tested again only if its address or login has changed.
+  const changedHosts = (edited.answers.hosts ?? []).filter(
+    (each, place) => place === index && getProbeKey(each) !== getProbeKey(host),
+  );
+  return probeHosts(prompter, edited, changedHosts, options);
 }
 
 /** Lets the user select from an imported list, then tests the new hosts. @param known how many hosts are not new */
@@ -97,8 +109,8 @@ async function finishHosts(prompter: Prompter, state: WizardState, options: Plai
   const choice = await prompter.choose(t`Number`, choices, 'retry');
   if (choice === 'continue') return next();
   if (choice === 'remove') return removeFailed(hosts, failed).reduce(reduce, state);
-  const again = failed.map(({ host }) => host);
-  return choice === 'retry' ? probeHosts(prompter, state, again, options) : state;
+  const failedHosts = failed.map(({ host }) => host);
+  return choice === 'retry' ? probeHosts(prompter, state, failedHosts, options) : state;
 }
 
 /** Tests hosts one after the other and stores the results. */
@@ -124,28 +136,28 @@ async function probeHosts(
 async function askOtherUser(
   prompter: Prompter,
   state: WizardState,
-  refusing: readonly HostAnswer[],
+  refusingHosts: readonly HostAnswer[],
   options: PlainWizardOptions,
 ): Promise<WizardState> {
-  const names = formatList(refusing.map(({ name }) => cleanLine(name)));
+  const names = formatList(refusingHosts.map(({ name }) => cleanLine(name)));
   const user = await prompter.text(t`Another user for ${names}, or Enter to skip> `);
   if (user === '') return state;
   let changed = state;
-  const again: number[] = [];
+  const changedIndexes: number[] = [];
   for (const [index, host] of (state.answers.hosts ?? []).entries()) {
-    if (refusing.every((each) => getProbeKey(each) !== getProbeKey(host))) continue;
+    if (refusingHosts.every((each) => getProbeKey(each) !== getProbeKey(host))) continue;
     changed = printError(
       prompter,
       reduce(changed, { type: 'editHost', index, field: 'ssh', text: formatOtherUser(host, user) }),
     );
-    if (changed.error !== undefined) return askOtherUser(prompter, state, refusing, options);
-    again.push(index);
+    if (changed.error !== undefined) return askOtherUser(prompter, state, refusingHosts, options);
+    changedIndexes.push(index);
   }
   const hosts = changed.answers.hosts ?? [];
   return probeHosts(
     prompter,
     changed,
-    again.flatMap((index) => hosts[index] ?? []),
+    changedIndexes.flatMap((index) => hosts[index] ?? []),
     options,
   );
 }
@@ -214,17 +226,17 @@ export async function askNames(
   state: WizardState,
   { resolveNames }: PlainWizardOptions,
 ): Promise<WizardState> {
-  let named = state;
+  let updated = state;
   for (const [index, host] of (state.answers.hosts ?? []).entries()) {
-    const next = await editField(prompter, named, { index, field: 'dnsNames', label: cleanLine(host.name) });
-    if (next === undefined) return goBack(named);
-    named = next;
-    const now = named.answers.hosts?.[index];
-    if (now === undefined) continue;
-    const warning = describeDnsMismatch(now, await resolveNames(now.dnsNames));
+    const next = await editField(prompter, updated, { index, field: 'dnsNames', label: cleanLine(host.name) });
+    if (next === undefined) return goBack(updated);
+    updated = next;
+    const updatedHost = updated.answers.hosts?.[index];
+    if (updatedHost === undefined) continue;
+    const warning = describeDnsMismatch(updatedHost, await resolveNames(updatedHost.dnsNames));
     if (warning !== undefined) prompter.printText(`▲ ${warning}`);
   }
-  return printError(prompter, reduce(named, { type: 'next', text: '' }));
+  return printError(prompter, reduce(updated, { type: 'next', text: '' }));
 }
 
 /** `a` adds a suggested name; other input adds the typed names. */
@@ -233,10 +245,10 @@ export async function askSans(prompter: Prompter, state: WizardState): Promise<W
   const answers = previewAnswers(state, text);
   prompter.print(...toTexts(renderSanTable(answers, prompter.cells)));
   const hints = listSanHints(answers);
-  const open = hints.flatMap(({ add }) => add ?? []);
+  const suggestions = hints.flatMap(({ add }) => add ?? []);
   for (const { severity, text: hint, add } of hints)
     prompter.printText(
-      `${severity === 'warn' ? '▲' : '·'} ${cleanLine(hint)}${add === undefined ? '' : t` Type a ${open.indexOf(add) + 1} to add it.`}`,
+      `${severity === 'warn' ? '▲' : '·'} ${cleanLine(hint)}${add === undefined ? '' : t` Type a ${suggestions.indexOf(add) + 1} to add it.`}`,
     );
   if (text !== '') prompter.printText(t`Added: ${cleanLine(text)} (type - to undo all).`);
   for (let rejected = ''; ; ) {
@@ -244,14 +256,14 @@ export async function askSans(prompter: Prompter, state: WizardState): Promise<W
     const jump = handleShortcut(prompter, state, typed, rejected);
     if (jump !== undefined) return jump;
     if (typed === '') return printError(prompter, reduce(state, { type: 'next', text }));
-    const number = /^a\s*(\d{1,3})?$/.exec(typed);
-    const further = number === null ? typed : open[Number(number[1] ?? 1) - 1];
-    const more = typed === '-' ? '' : `${text} ${further}`.trim();
+    const suggestionCommand = /^a\s*(\d{1,3})?$/.exec(typed);
+    const addedNames = suggestionCommand === null ? typed : suggestions[Number(suggestionCommand[1] ?? 1) - 1];
+    const allNames = typed === '-' ? '' : `${text} ${addedNames}`.trim();
     const problem =
-      further === undefined
+      addedNames === undefined
         ? t`No suggestion has that number.`
-        : getQuestion(state).validate(more, state.answers, state.context);
-    if (problem === undefined) return reduce(state, { type: 'type', text: more });
+        : getQuestion(state).validate(allNames, state.answers, state.context);
+    if (problem === undefined) return reduce(state, { type: 'type', text: allNames });
     printError(prompter, { ...state, error: problem });
     rejected = typed;
   }

@@ -39,10 +39,10 @@ export async function askProposal(
 }
 
 /** @returns undefined if a word refers to no host */
-function select(all: readonly Candidate[], words: readonly string[]): Candidate[] | undefined {
-  const isNumber = (word: string) => /^\d+$/.test(word) && all[Number(word) - 1] !== undefined;
+function select(allCandidates: readonly Candidate[], words: readonly string[]): Candidate[] | undefined {
+  const isNumber = (word: string) => /^\d+$/.test(word) && allCandidates[Number(word) - 1] !== undefined;
   const [numbers, names] = [words.filter(isNumber).map(Number), words.filter((word) => !isNumber(word))];
-  const { candidates, used } = selectByWords(all, names);
+  const { candidates, used } = selectByWords(allCandidates, names);
   return names.every((word) => used.has(word))
     ? candidates.map((each, index) => ({ ...each, isSelected: each.isSelected || numbers.includes(index + 1) }))
     : undefined;

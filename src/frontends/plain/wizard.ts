@@ -32,7 +32,7 @@ import type { PlainWizardOptions } from './wizard-options.ts';
 
 const HELP = t`Enter accepts the default in [ ], ? explains a question, < goes back. Ctrl-C quits and saves your answers.`;
 
-const KEPT = t`Your answers are saved. Run etcd-wizard new to resume.`;
+const DRAFT_SAVED = t`Your answers are saved. Run etcd-wizard new to resume.`;
 
 /**
  * @returns undefined if the user left. The draft is kept then
@@ -46,39 +46,49 @@ export async function askWizardQuestions(
   prompter.print(t`New cluster`);
   prompter.printText(HELP);
   let shownStep = '';
-  let before: WizardState | undefined;
+  let previous: WizardState | undefined;
   while (state.status === 'asking') {
-    const steps = listSteps(state);
-    const now = steps.findIndex((step) => step.state === 'now');
-    const step = steps[now];
-    // Three questions need no steps.
-    if (step !== undefined && step.id !== shownStep && !state.context.isGuided)
-      prompter.print('', t`Step ${now + 1} of ${steps.length}: ${step.title}`);
-    shownStep = step?.id ?? '';
-    // After a declined plan the wizard goes on at the review.
-    const isDue = step?.id === 'install' || step?.id === 'review';
-    const download = isDue ? findUncheckedDownload(state.answers) : undefined;
+    shownStep = printStepTitle(prompter, state, shownStep);
+    // The download is also checked at the review, where the wizard continues after a declined plan.
+    const needsDownload = shownStep === 'install' || shownStep === 'review';
+    const download = needsDownload ? findUncheckedDownload(state.answers) : undefined;
     if (download !== undefined)
       state = reduce(state, { type: 'seenDownload', ...(await options.checkDownload(download)) });
     // After an error or an added host the question is still visible.
-    const again: boolean = state !== before && state.current === before?.current;
-    before = state;
+    const again: boolean = state !== previous && state.current === previous?.current;
+    previous = state;
     try {
       state = endWithReview(state, await askQuestion(prompter, state, options, again));
     } catch (error) {
-      if (!(error instanceof WizardError)) throw error;
-      const hasEnded = isInputEnded(error);
-      if ((hasEnded || error.code === 'interrupted') && toDraft(state) !== undefined) prompter.print(KEPT);
-      if (!hasEnded) throw error;
-      const others = [t`You can also pass the answers as flags or in a file:`, 'etcd-wizard new --help'];
-      throw new WizardError(error.code, error.message, { next: [...error.next, ...others] });
+      throw explainEarlyEnd(prompter, state, error);
     }
     // The caller deletes the draft after it has saved the profile.
     if (state.status !== 'done') await options.saveDraft(toDraft(state));
   }
   if (state.status === 'done') return state.answers;
-  if (toDraft(state) !== undefined) prompter.print(KEPT);
+  if (toDraft(state) !== undefined) prompter.print(DRAFT_SAVED);
   return undefined;
+}
+
+/** Prints the title of the current step, unless it is `shownStep`. @returns the current step's id */
+function printStepTitle(prompter: Prompter, state: WizardState, shownStep: string): string {
+  const steps = listSteps(state);
+  const index = steps.findIndex((step) => step.state === 'now');
+  const step = steps[index];
+  // The guided wizard has only three questions, which need no titles.
+  if (step !== undefined && step.id !== shownStep && !state.context.isGuided)
+    prompter.print('', t`Step ${index + 1} of ${steps.length}: ${step.title}`);
+  return step?.id ?? '';
+}
+
+/** After Ctrl-C or the end of the input, says that the answers are saved. @returns the error to throw */
+function explainEarlyEnd(prompter: Prompter, state: WizardState, error: unknown): unknown {
+  if (!(error instanceof WizardError)) return error;
+  const hasEnded = isInputEnded(error);
+  if ((hasEnded || error.code === 'interrupted') && toDraft(state) !== undefined) prompter.print(DRAFT_SAVED);
+  if (!hasEnded) return error;
+  const alternatives = [t`You can also pass the answers as flags or in a file:`, 'etcd-wizard new --help'];
+  return new WizardError(error.code, error.message, { next: [...error.next, ...alternatives] });
 }
 
 /** Plain text has no key that opens the settings, so the guided questions end with their list. */
@@ -141,7 +151,8 @@ async function askText(prompter: Prompter, state: WizardState, options: PlainWiz
     `${preset === '' ? '' : `[${cleanLine(preset)}]`}${mayBeNone ? t` (- for none)` : ''}> `,
     rejected,
   );
-  const text = typed === '' ? preset : typed === '-' && mayBeNone ? '' : typed;
+  const typedText = typed === '-' && mayBeNone ? '' : typed;
+  const text = typed === '' ? preset : typedText;
   const jump = handleShortcut(prompter, state, typed, rejected);
   if (jump !== undefined) return jump;
   const accepted = reduce(state, { type: 'next', text });
@@ -169,7 +180,7 @@ async function inspectNamedCa(
   return updated;
 }
 
-/** Continues whatever the result is. */
+/** Runs the CA check. The user can continue whatever its result is. */
 async function askCheck(prompter: Prompter, state: WizardState, { checkCa }: PlainWizardOptions): Promise<WizardState> {
   for (let typed = 'r'; ; ) {
     if (typed.toLowerCase() === 'r') prompter.print(...(await checkCa(acceptDefaults(state).answers)));
@@ -194,16 +205,17 @@ async function askChoice(prompter: Prompter, state: WizardState, again: boolean)
 
 async function askMany(prompter: Prompter, state: WizardState, again: boolean): Promise<WizardState> {
   const choices = getQuestion(state).choices?.(state.answers) ?? [];
-  const open = listOptional(choices);
-  const always = choices.filter((each) => each.isRequired);
+  const optionalChoices = listOptional(choices);
+  const requiredChoices = choices.filter((each) => each.isRequired);
   if (!again) {
-    prompter.list(open);
-    if (always.length > 0) prompter.printText(t`Always on: ${always.map(({ label }) => label).join(', ')}.`);
+    prompter.list(optionalChoices);
+    if (requiredChoices.length > 0)
+      prompter.printText(t`Always on: ${requiredChoices.map(({ label }) => label).join(', ')}.`);
   }
   const preset = getPreset(state);
   const chosen = listChosen(choices, preset);
-  const present = open.flatMap((each, index) => (chosen.includes(each) ? [index + 1] : [])).join(' ');
-  const typed = await prompter.text(t`Numbers, such as 1 2; 0 for none [${present || '0'}]: `);
+  const presetNumbers = optionalChoices.flatMap((each, index) => (chosen.includes(each) ? [index + 1] : [])).join(' ');
+  const typed = await prompter.text(t`Numbers, such as 1 2; 0 for none [${presetNumbers || '0'}]: `);
   const text = typed === '' ? preset : parseNumbers(choices, typed);
   if (text === typed && /^[\d\s,;]+$/.test(typed))
     return printError(prompter, { ...state, error: t`Type numbers from the list, such as 1 2, or 0.` });
