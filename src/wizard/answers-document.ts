@@ -1,4 +1,4 @@
-/** Writes answers in the format that {@link fillWizard} of answers-file.ts reads back. */
+/** Builds the document of `profile export --answers`, in the format that `fillWizard` in answers-file.ts reads back. */
 import { toProfileHost } from './hosts.ts';
 import { ANSWERABLE_QUESTIONS } from './preset-answers.ts';
 import { listAskedQuestions } from './sequence.ts';
@@ -12,8 +12,8 @@ export function buildAnswersDocument(answers: Answers): Record<string, unknown> 
     if (question.kind === 'names') return [];
     if (question.kind === 'hosts') return [[question.id, (answers.hosts ?? []).map(toProfileHost)]];
     const text = question.format(answers);
-    // An empty answer is written only where reading the file back would otherwise apply a default. A question that
-    // depends on a check may not be asked yet.
+    // A question with an answer is always written, even if it depends on a check that has not run yet. An empty answer
+    // is written only where reading the file back would otherwise apply a default.
     const isWritten = text !== '' || (asked.includes(question) && isEmptyIntended(question, answers));
     return isWritten ? [[question.id, toDocumentValue(question, text)]] : [];
   });

@@ -64,13 +64,14 @@ export async function fillWizard(
     const download = question.id === 'archives' && answer === undefined && findUncheckedDownload(state.answers);
     if (download && lookups.checkDownload)
       state = reduce(state, { type: 'seenDownload', ...(await lookups.checkDownload(download)) });
-    // Given names replace the hosts' .local names, which alone would default to IP addresses.
+    // Given DNS names are meant to be used, even if the hosts' own .local names would make the default "ip".
     if (question.id === 'addressing' && given.has('names') && hasDnsNames(state.answers.hosts))
       state = reduce(state, { type: 'type', id: 'addressing', text: 'dns' });
-    const before: WizardState = { ...state, current: question.id };
-    const attempt = answer === undefined ? acceptDefault(before) : await applyAnswer(before, question, answer, lookups);
+    const atQuestion: WizardState = { ...state, current: question.id };
+    const attempt =
+      answer === undefined ? acceptDefault(atQuestion) : await applyAnswer(atQuestion, question, answer, lookups);
     warnings.push(...(attempt.warnings ?? []));
-    if (attempt.state.proposal !== before.proposal)
+    if (attempt.state.proposal !== atQuestion.proposal)
       open.push({ id: question.id, label: question.label, why: attempt.state.proposal?.doubt ?? '' });
     if (attempt.problems.length === 0) state = attempt.state;
     else if (answer === undefined)

@@ -12,12 +12,12 @@ import { type HostLookups, readAnyList, resolveInOrder } from './host-lookups.ts
 import { editHost } from './hosts.ts';
 import type { HostAnswer, HostField, ResolvedNames } from './types.ts';
 
-/** Without the value, which may be a password. */
+/** A problem never includes the rejected value, which may be a password. */
 interface HostProblem {
   /** Position in the list, such as `[1].address`. */
   where: string;
   expected: string;
-  /** DNS names without an address yet, if nothing else is wrong. */
+  /** The DNS names that still need resolving. Set only if nothing else is wrong with the entry. */
   names?: string[];
 }
 
@@ -42,24 +42,24 @@ export async function readHostAnswers(
   { readHostFile, resolveNames }: Partial<HostLookups>,
   options: SelectionOptions = {},
 ): Promise<HostAnswers> {
-  const read: Entry[] = [];
+  const givenEntries: Entry[] = [];
   if (isObject(value)) {
     const list = (await import('./host-lists/documents.ts')).readValue(value);
-    read.push({ where: '', value, list: list && noteUnusedJumpHost(JSON.stringify(value), list) });
+    givenEntries.push({ where: '', value, list: list && noteUnusedJumpHost(JSON.stringify(value), list) });
   } else
     for (const [index, entry] of (Array.isArray(value) ? value : [value ?? '']).entries())
-      read.push({
+      givenEntries.push({
         where: Array.isArray(value) ? `[${index}]` : '',
         value: entry,
         list: typeof entry === 'string' ? await readAnyList(entry, readHostFile) : undefined,
       });
   const { lists, proposal } = selectFromLists(
-    read.map(({ list }) => list),
+    givenEntries.map(({ list }) => list),
     options,
   );
-  const entries = read.map((each, index) => ({ ...each, list: lists[index] }));
+  const entries = givenEntries.map((each, index) => ({ ...each, list: lists[index] }));
   const parsed = parseEntries(entries, {});
-  // While anything else is wrong, no word is looked up.
+  // Names are resolved only if nothing else is wrong, because a misread word may be a password.
   const names = parsed.problems.every((each) => each.names) ? parsed.problems.flatMap((each) => each.names ?? []) : [];
   const resolved = names.length > 0 && resolveNames !== undefined && (await resolveInOrder(names, resolveNames));
   return { ...(resolved ? parseEntries(entries, resolved) : parsed), ...(proposal && { proposal }) };
@@ -96,7 +96,7 @@ function addParsed({ hosts, failed, note }: ParsedHosts, where: string, parsed: 
 
 /** Validates each field like the wizard's host form. */
 function addObject(entry: Record<string, unknown>, where: string, parsed: HostAnswers): void {
-  const before = parsed.problems.length;
+  const earlierProblemCount = parsed.problems.length;
   const report = (field: string, expected: string) => parsed.problems.push({ where: `${where}${field}`, expected });
   for (const key of Object.keys(entry))
     if (!FIELDS.includes(key)) report(`.${key}`, t`Unknown field; expected one of ${FIELDS.join(', ')}.`);
@@ -107,7 +107,7 @@ function addObject(entry: Record<string, unknown>, where: string, parsed: HostAn
 
   const names = [entry.dnsNames ?? []].flat().map(toText).join(' ');
   const base = parseHosts(`${toText(entry.address)} ${names}`.replace(/[,;\r\n]/g, ' '), parsed.hosts);
-  // A field that is invalid here is reported by its own check below.
+  // The host starts as a placeholder, and each field is then set as in the form, which reports its own problem.
   const draft = base.hosts[parsed.hosts.length];
   let hosts: HostAnswer[] = [
     ...parsed.hosts,
@@ -131,7 +131,7 @@ function addObject(entry: Record<string, unknown>, where: string, parsed: HostAn
     const problem = validateWord(toText(path));
     if (problem !== undefined) report(`.ssh.${key}`, problem);
   }
-  if (parsed.problems.length > before) return;
+  if (parsed.problems.length > earlierProblemCount) return;
   const texts = Object.fromEntries(paths.map(([key, path]) => [key, toText(path)]));
   parsed.hosts = hosts.map((host, index) =>
     index < parsed.hosts.length ? host : { ...host, ssh: { ...host.ssh, ...texts } },

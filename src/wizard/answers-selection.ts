@@ -1,4 +1,8 @@
-/** Applies `--select-hosts` to the lists in preset answers, or finds the proposal that the user has to confirm. */
+/**
+ * Hosts given by flags or an answers file may be a whole inventory, of which only some should run etcd. This file
+ * applies
+ * `--select-hosts` to such lists. Without that flag, it returns the proposal that the user has to confirm.
+ */
 import { t } from '../base/language.ts';
 import { joinNotes } from './host-lists/notes.ts';
 import { describeOpenAddress, needsReview, proposeHosts } from './host-lists/propose.ts';
@@ -14,7 +18,7 @@ export interface SelectionOptions {
 }
 
 export interface SelectedLists {
-  /** Those that are part of the proposal are empty. */
+  /** One result for each given list. A list is empty here if its hosts are in the proposal instead. */
   lists: (ListResult | undefined)[];
   proposal?: HostProposal;
 }
@@ -35,10 +39,10 @@ export function selectFromLists(
     return { list, proposal, isOpen: isList && proposal !== undefined && needsReview(list, proposal) };
   });
   if (selection !== undefined) return applySelection(read, selection);
-  const open = read.filter(({ isOpen, proposal }) => isOpen && (canReview || proposal?.doubt !== undefined));
+  const listsToConfirm = read.filter(({ isOpen, proposal }) => isOpen && (canReview || proposal?.doubt !== undefined));
   return {
-    lists: read.map((each) => (open.includes(each) ? EMPTY : each.list)),
-    proposal: join(open.flatMap(({ proposal }) => proposal ?? [])),
+    lists: read.map((each) => (listsToConfirm.includes(each) ? EMPTY : each.list)),
+    proposal: joinProposals(listsToConfirm.flatMap(({ proposal }) => proposal ?? [])),
   };
 }
 
@@ -48,21 +52,22 @@ function applySelection(
 ): SelectedLists {
   const results = read.map(({ proposal }) => proposal && selectByWords(proposal.candidates, words));
   const candidates = results.flatMap((each) => each?.candidates ?? []);
-  const unknown = words.find((word) => !results.some((each) => each?.used.has(word)));
+  const unknownWord = words.find((word) => !results.some((each) => each?.used.has(word)));
   const doubt =
-    unknown === undefined
+    unknownWord === undefined
       ? describeOpenAddress(candidates)
-      : t`The list has no host or group "${abbreviate(unknown)}".`;
+      : t`The list has no host or group "${abbreviate(unknownWord)}".`;
   return {
     lists: read.map(({ list }, index) => {
       const result = results[index];
-      return result === undefined ? list : doubt === undefined ? toChosenList(result.candidates) : EMPTY;
+      if (result === undefined) return list;
+      return doubt === undefined ? toChosenList(result.candidates) : EMPTY;
     }),
     ...(doubt !== undefined && candidates.length > 0 && { proposal: { candidates, doubt } }),
   };
 }
 
-const join = (proposals: readonly HostProposal[]): HostProposal | undefined =>
+const joinProposals = (proposals: readonly HostProposal[]): HostProposal | undefined =>
   proposals[0] && {
     candidates: proposals.flatMap(({ candidates }) => candidates),
     doubt: proposals.find(({ doubt }) => doubt !== undefined)?.doubt,

@@ -45,7 +45,10 @@ function parseArchive(word: string): NamedArchive {
 
 const isVersion = (text: string): boolean => /^v?\d+\.\d+\.\d+$/.test(text);
 
-/** etcd's own release for every processor, as a version alone names it. */
+/**
+ * Whether these are the official archives of one release for all architectures, which is what a typed version stands
+ * for.
+ */
 export function isWholeRelease(archives: readonly ArchiveAnswer[]): boolean {
   const version = findArchiveVersion(archives);
   const urls = version === undefined ? [] : listReleaseArchives(version).map(({ url }) => url);
@@ -55,14 +58,14 @@ export function isWholeRelease(archives: readonly ArchiveAnswer[]): boolean {
 /** @returns an error message; undefined if the profile accepts these archives */
 export function validateArchives(text: string): string | undefined {
   if (isVersion(text.trim())) return validateEtcdVersion(text);
-  const named = splitSources(text).map(parseArchive);
-  if (named.length === 0) return t`Type the URL or path of an archive, such as ${EXAMPLE}.`;
-  const problem = named.map(validateArchive).find((each) => each !== undefined);
+  const archives = splitSources(text).map(parseArchive);
+  if (archives.length === 0) return t`Type the URL or path of an archive, such as ${EXAMPLE}.`;
+  const problem = archives.map(validateArchive).find((each) => each !== undefined);
   if (problem !== undefined) return problem;
-  const arches = named.map(({ arch }) => arch);
-  const twice = arches.find((arch, index) => arches.indexOf(arch) < index);
-  if (twice !== undefined) return t`Two archives are for ${twice}; specify one per architecture.`;
-  const versions = [...new Set(named.flatMap(({ release }) => release?.version ?? []))];
+  const arches = archives.map(({ arch }) => arch);
+  const repeatedArch = arches.find((arch, index) => arches.indexOf(arch) < index);
+  if (repeatedArch !== undefined) return t`Two archives are for ${repeatedArch}; specify one per architecture.`;
+  const versions = [...new Set(archives.flatMap(({ release }) => release?.version ?? []))];
   return versions.length > 1
     ? t`The archives contain etcd ${formatList(versions)}; all members must get the same version.`
     : undefined;

@@ -1,4 +1,7 @@
-/** What the answer "automatic" installs: the distribution's package, or a better release of etcd. */
+/**
+ * Decides what the install answer "automatic" means for the user's hosts. It is the distribution's package, unless that
+ * is missing, outdated or faulty. Then it is an official etcd release, if this computer can download one.
+ */
 import { t } from '../base/language.ts';
 import { isReleasedArch } from '../etcd/arch.ts';
 import {
@@ -12,7 +15,10 @@ import { usesStaticPods } from '../profile/kubeadm.ts';
 import { findArchiveVersion } from './archives.ts';
 import type { Answers, DownloadCheck, Hint } from './types.ts';
 
-/** Two or three sentences that say why the hosts' packages are not the first choice; undefined if they are, or nothing is known. */
+/**
+ * Says why the hosts' packages should not be used. Undefined if they are fine or unavoidable, or no host has been
+ * checked.
+ */
 function findObjection({ hosts = [] }: Answers): string | undefined {
   const sources = hosts.flatMap(({ etcd }) => etcd ?? []);
   // An etcd from another source was installed deliberately, and 32-bit systems have only the package.
@@ -36,8 +42,8 @@ export const getOfferedRelease = ({ newestRelease = NEW_CLUSTER_RELEASE }: Answe
 /** @returns the release to install instead of the package; undefined if the package is fine, or cannot be avoided */
 export function findBetterRelease(answers: Answers): string | undefined {
   const { install = 'auto', downloadProblem = '' } = answers;
-  const isOpen = install === 'auto' && !usesStaticPods(answers) && downloadProblem === '';
-  return isOpen && findObjection(answers) !== undefined ? getOfferedRelease(answers) : undefined;
+  const canUseRelease = install === 'auto' && !usesStaticPods(answers) && downloadProblem === '';
+  return canUseRelease && findObjection(answers) !== undefined ? getOfferedRelease(answers) : undefined;
 }
 
 /** @returns the release that the hosts get because the default is not published */
@@ -51,8 +57,8 @@ export function findFallbackRelease(answers: Answers): string | undefined {
 /** The release to check before it is offered: whether it can be downloaded, and whether it has a newer patch. */
 export function findUncheckedDownload(answers: Answers): string | undefined {
   if (answers.downloadProblem !== undefined) return undefined;
-  const isToBeNamed = answers.install === 'archive' && answers.archives === undefined && !usesStaticPods(answers);
-  return isToBeNamed ? NEW_CLUSTER_RELEASE : findBetterRelease(answers);
+  const asksForRelease = answers.install === 'archive' && answers.archives === undefined && !usesStaticPods(answers);
+  return asksForRelease ? NEW_CLUSTER_RELEASE : findBetterRelease(answers);
 }
 
 /** Adds the result of that check. */

@@ -1,4 +1,4 @@
-/** The questions about the CA alone, for a profile that has all other answers. */
+/** Runs only the wizard's questions about the CA, for giving a saved profile another CA. */
 import { hasOwnAuthority } from '../profile/authority.ts';
 import type { ProfileFile } from '../profile/schema.ts';
 import { buildAnswersDocument } from './answers-document.ts';
@@ -23,7 +23,7 @@ export async function answerCaQuestions(
   return fillWizard({ ...context, takenNames: [] }, preset.given, lookups);
 }
 
-/** The profile's `ca` section that follows from the answers. Separate CAs for peers stay, where the new CA allows them. */
+/** Builds the profile's new `ca` section. A separate peer CA is kept if the wizard itself holds the new CA. */
 export function buildCaSection(file: ProfileFile, { state }: FilledWizard): NonNullable<ProfileFile['ca']> {
   const { ca: before, ...rest } = file;
   // The wizard rejects some hosts that a profile may have, such as loopback addresses; they do not affect the CA.

@@ -1,10 +1,12 @@
-/** What the answers about an existing CA allow. */
+/** Decides from the answers about an existing CA what it can be used for, and which use the wizard proposes. */
 
 import type { ProfileFile } from '../profile/schema.ts';
 import { isPkcs12 } from './file-paths.ts';
 import type { Answers } from './types.ts';
 
-/** A PKCS#12 file with the key, so that nothing else is asked. Its content decides, as far as it is known. */
+/**
+ * Whether the CA file is a PKCS#12 bundle that includes the key. Until the file has been read, its extension decides.
+ */
 export const isCaBundle = ({ caFile, caSeen }: Answers): boolean =>
   isPkcs12(caFile) && (caSeen === undefined || caSeen.keyFile === caFile);
 
@@ -30,7 +32,8 @@ export function proposeCaUse(answers: Answers): NonNullable<Answers['caUse']> {
  */
 export function getSharedUse(answers: Answers): 'named' | 'shared' | undefined {
   const { caSource, caUse, vaultReady, vaultUse } = answers;
-  const use = caSource === 'existing' ? caUse : caSource === 'vault' && vaultReady !== 'prepare' ? vaultUse : undefined;
+  const vaultMountUse = caSource === 'vault' && vaultReady !== 'prepare' ? vaultUse : undefined;
+  const use = caSource === 'existing' ? caUse : vaultMountUse;
   return use === 'named' || use === 'shared' ? use : undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Which files of an existing CA are checked when a question is answered. */
+/** The wizard checks each file of an existing CA as soon as its path is entered. This file decides what to check. */
 
 import type { CaAnswer } from '../ca/existing/check-answer.ts';
 import type { WizardState } from './types.ts';

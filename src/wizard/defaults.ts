@@ -1,4 +1,4 @@
-/** Answers questions by their defaults. */
+/** Fills in the default answer of questions that the user was not asked. */
 import { QUESTIONS } from './questions.ts';
 import type { Answers, Question, WizardContext } from './types.ts';
 

@@ -1,3 +1,5 @@
+/** Compares the DNS names that the user gives a host with what they resolve to. */
+
 import { cleanLine } from '../base/clean.ts';
 import { t } from '../base/language.ts';
 import type { HostAnswer, ResolvedNames } from './types.ts';

@@ -46,8 +46,10 @@ const host = z.looseObject({
   etcd: z.looseObject({ from: z.enum(['package', 'elsewhere', 'nowhere']), version: text.optional() }).optional(),
   addresses: z.array(z.looseObject({ address: text, interface: text })).optional(),
 });
-const getSchema = ({ kind }: Question): z.ZodType =>
-  kind === 'number' ? z.number() : MULTI_VALUE_KINDS.includes(kind) ? z.array(text) : text;
+function getSchema({ kind }: Question): z.ZodType {
+  if (kind === 'number') return z.number();
+  return MULTI_VALUE_KINDS.includes(kind) ? z.array(text) : text;
+}
 const questionId = z.enum(QUESTIONS.map(({ id }) => id));
 const draftSchema = z.looseObject({
   version: z.literal(1),

@@ -1,4 +1,4 @@
-/** What the wizard asks before it leaves the host list while a connection test has failed. */
+/** The wizard's question when connection tests have failed: retry those hosts, remove them, or continue. */
 import { formatCount, formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { getProbeKey } from './hosts.ts';

@@ -17,7 +17,7 @@ export function normalizePath(text: string): string {
 }
 
 /** A profile is used from any folder, so a relative path is stored as an absolute one. */
-export const toFullPath = (path: string): string => (path === '' || isWhole(path) ? path : resolve(path));
+export const toFullPath = (path: string): string => (path === '' || isFullPath(path) ? path : resolve(path));
 
 /** What the questions for one file have in common. */
 export const PATH_QUESTION = {
@@ -42,8 +42,8 @@ export function validatePath(text: string, example: string): string | undefined 
   return /[/\\]$|^(~|\.\.?)$/.test(path) ? t`"${abbreviate(path)}" is a folder; specify a file in it.` : undefined;
 }
 
-/** On Windows `C:\Users\pi\ca.crt` or `\\nas\keys\ca.crt`. */
-const isWhole = (path: string): boolean => (isWindows() ? /^(?:[a-z]:[\\/]|\\\\[^\\]|~[\\/])/i : /^~?\//).test(path);
+/** An absolute path, or one below `~`. On Windows: `C:\Users\pi\ca.crt` or `\\nas\keys\ca.crt`. */
+const isFullPath = (path: string): boolean => (isWindows() ? /^(?:[a-z]:[\\/]|\\\\[^\\]|~[\\/])/i : /^~?\//).test(path);
 
 /** Rules for every line of text in a profile. */
 export const validateLine = (text: string): string | undefined => {

@@ -43,7 +43,7 @@ function readAnswer(question: Question, file: ProfileFile, answers: Answers): Pa
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Answers that belong to the original cluster or stop being true with a second one. */
+/** Answers that a clone does not copy: they identify the original cluster, or are no longer true with a second one. */
 const NOT_CLONED: readonly QuestionId[] = [
   'name',
   'hosts',
@@ -53,7 +53,9 @@ const NOT_CLONED: readonly QuestionId[] = [
   'allowedClient',
   'allowedPeer',
 ];
-/** Prefilled for confirmation: the address that receives credentials, and the mount that signs for the original cluster. */
+/**
+ * Prefilled for confirmation: the address that receives credentials, and the mount that signs for the original cluster.
+ */
 const TO_CONFIRM: readonly QuestionId[] = ['vaultAddress', 'vaultMount'];
 
 /** Settings without a question that suit any answers. Alerts and off-site copies are left out: they need secrets. */
@@ -90,7 +92,7 @@ export function buildCloneDraft(
       .map((question) => [question.id, question.format(answers)])
       .filter(([, text]) => text !== ''),
   );
-  const asked: QuestionId[] = [
+  const questionsToAsk: QuestionId[] = [
     ...NOT_CLONED,
     ...TO_CONFIRM,
     // Extra names resolve to the original cluster.
@@ -105,31 +107,33 @@ export function buildCloneDraft(
     ...(caSource === undefined ? (['caSource'] as const) : []),
   ];
   const cloned = pickClonedSettings(file, dropped);
-  const lost = findDroppedFields(file, { ...answers, cloned, caSeen: ASSUMED_CA });
-  const given = omit({ ...answers, cloned }, asked);
-  const kept = addDefaults(
-    given,
-    (question, now) =>
-      !asked.includes(question.id) && !(question.id in given) && question.when({ ...now, caSeen: ASSUMED_CA }),
+  const lostFields = findDroppedFields(file, { ...answers, cloned, caSeen: ASSUMED_CA });
+  const copiedAnswers = omit({ ...answers, cloned }, questionsToAsk);
+  const cloneAnswers = addDefaults(
+    copiedAnswers,
+    (question, answersSoFar) =>
+      !questionsToAsk.includes(question.id) &&
+      !(question.id in copiedAnswers) &&
+      question.when({ ...answersSoFar, caSeen: ASSUMED_CA }),
   );
   return {
     draft: {
       version: 1,
-      answers: kept,
-      answered: QUESTIONS.map(({ id }) => id).filter((id) => id in kept),
+      answers: cloneAnswers,
+      answered: QUESTIONS.map(({ id }) => id).filter((id) => id in cloneAnswers),
       typed,
       current: 'name',
       editing: true,
     },
     // The clone gets new hosts, so their settings are not lost.
-    dropped: lost.filter((field) => !field.startsWith('hosts')),
+    dropped: lostFields.filter((field) => !field.startsWith('hosts')),
   };
 }
 
 const omit = (answers: Answers, ids: readonly string[]): Answers =>
   Object.fromEntries(Object.entries(answers).filter(([id, value]) => value !== undefined && !ids.includes(id)));
 
-/** Values that get lost without effect: recorded by a run, or equal to the default. */
+/** Fields that are not reported as dropped: a run records them, or they have the listed default value. */
 const LOSSLESS_VALUES: Readonly<Record<string, readonly unknown[] | 'recorded'>> = {
   'etcd.token': 'recorded',
   'etcd.version': 'recorded',
@@ -145,22 +149,26 @@ const LOSSLESS_VALUES: Readonly<Record<string, readonly unknown[] | 'recorded'>>
 
 /** Fields that a profile built from these answers would lack. */
 function findDroppedFields(file: ProfileFile, answers: Answers): string[] {
-  const made = flattenValues(buildProfile(answers));
-  // A new cluster gets its own.
-  if (!made.has('etcd.dataDir')) made.set('etcd.dataDir', getOwnDataDir(file.name));
+  const rebuiltValues = flattenValues(buildProfile(answers));
+  // The wizard's own data directory is no loss, because a new cluster gets one too.
+  if (!rebuiltValues.has('etcd.dataDir')) rebuiltValues.set('etcd.dataDir', getOwnDataDir(file.name));
   const { consumers = [], ...rest } = file;
-  const lost = [...flattenValues(rest)].flatMap(([path, value]) => {
+  const lostFields = [...flattenValues(rest)].flatMap(([path, value]) => {
     const field = path.replace(/\[\d+\]/g, '[]');
-    const harmless = LOSSLESS_VALUES[field];
-    return made.get(path) === value || harmless === 'recorded' || harmless?.includes(value)
+    const losslessValues = LOSSLESS_VALUES[field];
+    return rebuiltValues.get(path) === value || losslessValues === 'recorded' || losslessValues?.includes(value)
       ? []
       : [shortenField(field)];
   });
-  const reached = consumers.some((each) => typeof each !== 'string' && (each.hosts?.length || each.members?.length));
-  return [...new Set([...lost, ...(reached ? ['consumers[].hosts'] : [])])];
+  const hasConsumerHosts = consumers.some(
+    (each) => typeof each !== 'string' && (each.hosts?.length || each.members?.length),
+  );
+  return [...new Set([...lostFields, ...(hasConsumerHosts ? ['consumers[].hosts'] : [])])];
 }
 
-/** Reports `etcd.extraArgs` once instead of each of its flags. A client's name is kept, so its other fields are named. */
+/**
+ * Reports `etcd.extraArgs` once instead of each of its flags. A client's name is kept, so its other fields are named.
+ */
 function shortenField(field: string): string {
   const depth = field.startsWith('certificates.clients[]') ? 3 : 2;
   return field.split('.').slice(0, depth).join('.');

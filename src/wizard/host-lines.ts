@@ -38,11 +38,12 @@ export interface ParsedHosts {
 }
 
 /**
- * Adds the preselected hosts of a list, or none if the list is ambiguous. Missing names become pi1, pi2, …; a line without a login takes it from the host before. Names
- * and addresses must be unique.
- * @param list its text, or what a reader made of it
+ * Adds the preselected hosts of a list, or none if the list is ambiguous. Missing names become pi1, pi2, …; a typed
+ * line without a login takes that of the host before it. Names and addresses must be unique.
+ * @param list the list's text, or the result of reading it
  * @param resolved addresses of DNS names that are used as addresses
- * @param marksUnnamed generated names may be replaced by the hosts' own. Scripts rely on the generated ones.
+ * @param marksUnnamed marks generated names, so that the hosts' own hostnames replace them later. It is off for
+ *   scripts, which rely on the generated names.
  */
 export function parseHosts(
   list: string | ListResult,
@@ -92,13 +93,7 @@ function addEntries(
   const names = entries.flatMap(({ host }) => ('problem' in host ? [] : (host.name ?? [])));
   const renamed: string[] = [];
   for (const [index, { host, text = '', line, hasUnusableName }] of entries.entries()) {
-    const login = text === '' ? undefined : hosts.at(-1)?.ssh.user;
-    const outcome =
-      'problem' in host
-        ? fail(host.problem)
-        : text !== '' && isThisComputer(host)
-          ? toOwnHost(host, hosts, resolved)
-          : toHostAnswer({ ...host, name: host.name ?? pickFreeName(hosts, names) }, hosts, resolved, login);
+    const outcome = validateEntry({ host, text }, hosts, names, resolved);
     if (outcome.ok) {
       const isNamed = 'name' in host && host.name === outcome.value.name;
       hosts.push(marksUnnamed && !isNamed ? { ...outcome.value, isUnnamed: true } : outcome.value);
@@ -119,14 +114,35 @@ function addEntries(
       ? undefined
       : t`Member names must be unique and use Latin letters, so these hosts got new ones: ${formatSome(renamed, 5)}.`,
   );
-  // The first of such hosts was alone when it got its name.
+  renameEarlierHosts(hosts, existing);
+  return { hosts, failed, ...(notes !== undefined && { note: notes }) };
+}
+
+/** @param reservedNames names that other entries of the list have, which a generated name must avoid */
+function validateEntry(
+  { host, text }: { host: HostList['entries'][number]['host']; text: string },
+  hosts: readonly HostAnswer[],
+  reservedNames: readonly string[],
+  resolved: ResolvedNames,
+): Result<HostAnswer> {
+  if ('problem' in host) return fail(host.problem);
+  const isTyped = text !== '';
+  if (isTyped && isThisComputer(host)) return toOwnHost(host, hosts, resolved);
+  const login = isTyped ? hosts.at(-1)?.ssh.user : undefined;
+  return toHostAnswer({ ...host, name: host.name ?? pickFreeName(hosts, reservedNames) }, hosts, resolved, login);
+}
+
+/**
+ * While it was alone, etcd.az1.home was named "etcd". Once etcd.az2.home has been added as "etcd-az2", this renames the
+ * first one to "etcd-az1". Changes `hosts`, which begins with `existing`.
+ */
+function renameEarlierHosts(hosts: HostAnswer[], existing: readonly HostAnswer[]): void {
   const added = hosts.slice(existing.length);
   for (const [index, host] of existing.entries()) {
-    const alike = added.filter(({ name }) => name.startsWith(`${host.name}-`));
-    const distinct = withDistinctName(host, alike);
-    if (hosts.every(({ name }) => name !== distinct.name)) hosts[index] = distinct;
+    const similarHosts = added.filter(({ name }) => name.startsWith(`${host.name}-`));
+    const renamedHost = withDistinctName(host, similarHosts);
+    if (hosts.every(({ name }) => name !== renamedHost.name)) hosts[index] = renamedHost;
   }
-  return { hosts, failed, ...(notes !== undefined && { note: notes }) };
 }
 
 /** The name under which this computer's network addresses are looked up. */
@@ -136,7 +152,9 @@ export const THIS_COMPUTER = 'localhost';
 const isThisComputer = ({ address, ssh }: ListedHost): boolean =>
   /^(localhost|127\.0\.[01]\.1|::1)$/i.test(address) && ssh?.port === undefined && ssh?.jump === undefined;
 
-/** It keeps the current user instead of taking the login of the host before it. */
+/**
+ * Turns "localhost" into a host with this computer's network address. It does not take the login of the host before it.
+ */
 function toOwnHost(host: ListedHost, hosts: readonly HostAnswer[], resolved: ResolvedNames): Result<HostAnswer> {
   const found = resolved[THIS_COMPUTER];
   if (found === undefined) return { ok: false, message: validateAddress(host.address) ?? '', name: THIS_COMPUTER };

@@ -1,3 +1,7 @@
+/**
+ * The part of the wizard's reducer that changes the host list: adding, importing, editing, removing and moving hosts.
+ */
+
 import { formatCount } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { describeFailures, parseHosts } from './host-lines.ts';
@@ -18,7 +22,7 @@ export function changeHosts(
   >,
 ): WizardState {
   const hosts = state.answers.hosts ?? [];
-  const set = (changed: typeof hosts, more: Partial<WizardState> = {}): WizardState => ({
+  const withHosts = (changed: typeof hosts, more: Partial<WizardState> = {}): WizardState => ({
     ...clearError(state),
     ...more,
     answers: { ...state.answers, hosts: changed },
@@ -29,42 +33,42 @@ export function changeHosts(
       // The path of a file that cannot be read stays in the field.
       if (typeof list !== 'string' && 'problem' in list) return { ...clearError(state), error: list.problem };
       // Keeps what was typed while names were being resolved.
-      const later =
+      const typedMeanwhile =
         action.resolved === undefined ? '' : getTypedSince(state.typed.hosts ?? '', action.typed ?? action.text);
       const proposal = findProposal(typeof list === 'string' ? readList(list) : list);
       if (proposal !== undefined && !state.context.isPiped)
         return {
           ...clearError(state),
-          typed: { ...state.typed, hosts: later },
+          typed: { ...state.typed, hosts: typedMeanwhile },
           proposal: prepareReview(proposal, hosts),
         };
-      const { hosts: all, failed, note } = parseHosts(list, hosts, action.resolved, !state.context.isPiped);
-      const lines = [...failed.map((each) => each.line), later].filter((each) => each !== '');
-      const others = failed.filter(({ line }) => line !== '').length - 1;
-      const more = others > 0 ? t` Left to fix after that: ${formatCount(others, 'host')}.` : '';
+      const { hosts: allHosts, failed, note } = parseHosts(list, hosts, action.resolved, !state.context.isPiped);
+      const lines = [...failed.map((each) => each.line), typedMeanwhile].filter((each) => each !== '');
+      const otherFailedCount = failed.filter(({ line }) => line !== '').length - 1;
+      const more = otherFailedCount > 0 ? t` Left to fix after that: ${formatCount(otherFailedCount, 'host')}.` : '';
       const problem = describeFailures(failed);
       return {
-        ...set(all, { typed: { ...state.typed, hosts: lines.join(', ') } }),
+        ...withHosts(allHosts, { typed: { ...state.typed, hosts: lines.join(', ') } }),
         ...(problem !== undefined && { error: `${problem}${more}` }),
-        ...(note !== undefined && all.length > hosts.length && { notice: note }),
+        ...(note !== undefined && allHosts.length > hosts.length && { notice: note }),
       };
     }
     case 'dropProposal':
       return clearError(state);
     case 'importHosts': {
-      const { hosts: all, refused } = importHosts(action.hosts, hosts);
-      return { ...set(all), ...(refused[0] === undefined ? {} : { error: refused.join(' ') }) };
+      const { hosts: allHosts, refused } = importHosts(action.hosts, hosts);
+      return { ...withHosts(allHosts), ...(refused[0] === undefined ? {} : { error: refused.join(' ') }) };
     }
     case 'editHost': {
       const outcome = editHost(hosts, action.index, action.field, action.text);
-      return outcome.ok ? set(outcome.value) : { ...state, error: outcome.message };
+      return outcome.ok ? withHosts(outcome.value) : { ...state, error: outcome.message };
     }
     case 'removeHost':
-      return set(hosts.filter((_, index) => index !== action.index));
+      return withHosts(hosts.filter((_, index) => index !== action.index));
     case 'moveHost': {
       const [from, to] = [hosts[action.index], hosts[action.index + action.by]];
       if (from === undefined || to === undefined) return state;
-      return set(hosts.with(action.index, to).with(action.index + action.by, from));
+      return withHosts(hosts.with(action.index, to).with(action.index + action.by, from));
     }
   }
 }

@@ -11,7 +11,10 @@ export interface HostLookups {
   resolveNames(names: readonly string[]): Promise<ResolvedNames>;
 }
 
-/** The path, if the text names a file instead of hosts. The endings of inventories and exports are no domains. */
+/**
+ * @returns the path, if the text names a file instead of hosts. A bare name counts if it ends like an inventory or
+ *   export.
+ */
 function findHostFile(text: string): string | undefined {
   const path = normalizePath(text);
   const isPath =

@@ -1,3 +1,5 @@
+/** Validates, formats and edits the hosts in the wizard's host list. */
+
 import { isIP } from 'node:net';
 import { cleanLine, isHostile } from '../base/clean.ts';
 import { t } from '../base/language.ts';
@@ -73,8 +75,9 @@ export function formatHost(host: HostAnswer): string {
 
 /** `user@address:port` without missing parts. */
 export function formatLogin({ address, ssh }: Pick<HostAnswer, 'address' | 'ssh'>): string {
-  const bracket = isIP(address) === 6 && ssh.port !== undefined;
-  return `${ssh.user === undefined ? '' : `${ssh.user}@`}${bracket ? `[${address}]` : address}${ssh.port === undefined ? '' : `:${ssh.port}`}`;
+  const user = ssh.user === undefined ? '' : `${ssh.user}@`;
+  if (ssh.port === undefined) return `${user}${address}`;
+  return `${user}${isIP(address) === 6 ? `[${address}]` : address}:${ssh.port}`;
 }
 
 /** The login of the same host with another user, as text of its field. */

@@ -47,7 +47,7 @@ export function suggestHosts(
   return listOfferedHosts(known, present)
     .filter(({ host, model }) => (text === '' ? host.name !== '' || model !== undefined : begins(host)))
     .map(({ host, model, from }) => ({
-      // A model says it already.
+      // The source is omitted for a nameless host whose label already shows its model.
       ...((host.name !== '' || model === undefined) && { from }),
       host: user === undefined ? host : { ...host, ssh: { ...host.ssh, user } },
       label: host.name || (model === undefined ? host.address : `${host.address} (${model})`),

@@ -1,4 +1,4 @@
-/** Reads the hosts that join a cluster, by the rules of the wizard's question. */
+/** Parses the hosts that the user types to join an existing cluster, by the same rules as the wizard's host list. */
 
 import { t } from '../base/language.ts';
 import type { Profile } from '../profile/schema.ts';
@@ -53,7 +53,10 @@ export function describeMissingName({ addressing }: Addressed, hosts: readonly H
   return t`The members connect to each other by name. Type the full DNS name of ${host.address}, such as pi4.home.`;
 }
 
-/** For reading its hostname. As in the run, the host gets the key and the bastion of its predecessor. */
+/**
+ * The login with which a joining host's hostname is read. As in the run, it inherits its predecessor's user, key and
+ * jump host.
+ */
 export function toProbedHost(host: HostAnswer, predecessor: HostAnswer | undefined): HostAnswer {
   const { host: _host, port: _port, ...login } = predecessor?.ssh ?? {};
   // Prompts and errors show this name. An IPv6 address is not a valid one.

@@ -17,19 +17,20 @@ export function findDistinctHostname(host: HostAnswer, hosts: readonly HostAnswe
 
 /** Names that the user gave stay. A host without a distinct name of its own keeps a generated one. */
 export function applyHostnames(hosts: readonly HostAnswer[]): HostAnswer[] {
-  const given = hosts.filter(({ isUnnamed }) => !isUnnamed).map(({ name }) => name);
-  const wanted = hosts.map((host) => {
+  const userGivenNames = hosts.filter(({ isUnnamed }) => !isUnnamed).map(({ name }) => name);
+  const preferredNames = hosts.map((host) => {
     if (!host.isUnnamed) return host.name;
     const hostname = findDistinctHostname(host, hosts);
-    return given.some((name) => isSame(name, hostname)) ? undefined : hostname;
+    return userGivenNames.some((name) => isSame(name, hostname)) ? undefined : hostname;
   });
-  const kept = hosts.map(({ name, hostname }, index) => {
-    const isFree = ![hostname, ...wanted].some((other) => isSame(name, other));
-    return wanted[index] ?? (isFree ? name : undefined);
+  // A generated name is kept, unless it is the host's unusable hostname or another host is about to get it.
+  const decidedNames = hosts.map(({ name, hostname }, index) => {
+    const isFree = ![hostname, ...preferredNames].some((other) => isSame(name, other));
+    return preferredNames[index] ?? (isFree ? name : undefined);
   });
-  const reserved = kept.filter((name) => name !== undefined);
+  const reserved = decidedNames.filter((name) => name !== undefined);
   const named: HostAnswer[] = [];
   for (const [index, host] of hosts.entries())
-    named.push({ ...host, name: kept[index] ?? pickFreeName(named, reserved) });
+    named.push({ ...host, name: decidedNames[index] ?? pickFreeName(named, reserved) });
   return named;
 }

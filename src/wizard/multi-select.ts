@@ -26,10 +26,11 @@ export const listOptional = (choices: readonly Choice[]): Choice[] =>
  */
 export function parseNumbers(choices: readonly Choice[], text: string): string {
   const numbers = splitWords(text);
-  const open = listOptional(choices);
-  if (numbers.length === 0 || !numbers.every((each) => /^\d+$/.test(each) && Number(each) <= open.length)) return text;
+  const optionalChoices = listOptional(choices);
+  if (numbers.length === 0 || !numbers.every((each) => /^\d+$/.test(each) && Number(each) <= optionalChoices.length))
+    return text;
   return formatChoices(
     choices,
-    numbers.flatMap((each) => open[Number(each) - 1]?.value ?? []),
+    numbers.flatMap((each) => optionalChoices[Number(each) - 1]?.value ?? []),
   );
 }

@@ -59,7 +59,10 @@ function describeUnknownQuestion(name: string): string {
   return near === undefined ? t`Unknown question.` : t`Unknown question; did you mean ${near}?`;
 }
 
-/** The fewest choices, at most `most`, that make the wizard ask a question. */
+/**
+ * Finds the fewest choices in other questions that make the wizard ask this one, by a breadth-first search.
+ * @param most the largest number of choices to combine
+ */
 export function findEnablingChoices(
   question: Question,
   present: Answers,

@@ -1,4 +1,7 @@
-/** The wizard as a pure state machine that all front ends share. */
+/**
+ * The wizard as a pure state machine that all front ends share. It moves through the questions in order (sequence.ts).
+ * From the review, the user can also edit one answer; the wizard then asks what has become open, and returns there.
+ */
 
 import { t } from '../base/language.ts';
 import { recordDownload } from './automatic-install.ts';
@@ -36,17 +39,17 @@ export function startWizard(context: WizardContext = { takenNames: [] }, draft?:
   const fresh: WizardDraft = { version: 1, answers: {}, answered: [], typed: {}, current: first };
   const { answered, typed, current, editing = false, proposal, ...kept } = draft ?? fresh;
   // The CA on this machine and access to etcd's releases are checked again at each start.
-  const { caHere: _then, downloadProblem: _before, newestRelease: _older, ...before } = kept.answers;
+  const { caHere: _caHere, downloadProblem: _problem, newestRelease: _release, ...savedAnswers } = kept.answers;
   // The user may have installed a missing kubelet in the meantime.
-  if (before.hosts) before.hosts = before.hosts.map(({ hasKubelet: _found, ...host }) => host);
-  const answers = context.caHere === undefined ? before : { ...before, caHere: context.caHere };
-  const known = isAsked(findQuestion(current), answers) ? current : first;
+  if (savedAnswers.hosts) savedAnswers.hosts = savedAnswers.hosts.map(({ hasKubelet: _hasKubelet, ...host }) => host);
+  const answers = context.caHere === undefined ? savedAnswers : { ...savedAnswers, caHere: context.caHere };
+  const firstToShow = isAsked(findQuestion(current), answers) ? current : first;
   return {
     context,
     answers,
     answered,
     typed,
-    current: known,
+    current: firstToShow,
     editing,
     status: 'asking',
     ...(proposal && { proposal }),
@@ -97,19 +100,24 @@ function accept(state: WizardState, typed: string): WizardState {
   const question = getQuestion(state);
   const text = normalizeAnswer(question, typed, state.answers);
   const error = question.validate(text, state.answers, state.context);
-  const other = question.choices?.(state.answers).find(({ value }) => value === text)?.nextQuestion;
-  if (error !== undefined && other !== undefined) return { ...state, current: other, error };
+  const redirect = question.choices?.(state.answers).find(({ value }) => value === text)?.nextQuestion;
+  if (error !== undefined && redirect !== undefined) return { ...state, current: redirect, error };
   if (error !== undefined) return { ...state, typed: { ...state.typed, [question.id]: text }, error };
-  const { [question.id]: _accepted, ...others } = state.typed;
-  const given = { ...state.answers, ...question.parse(text, state.answers) };
-  const changed = question.format(given) !== question.format(state.answers);
-  const answers = changed ? updateDependentAnswers(question.id, state.answers, given) : given;
+  const { [question.id]: _accepted, ...remainingTyped } = state.typed;
+  const parsedAnswers = { ...state.answers, ...question.parse(text, state.answers) };
+  const hasChanged = question.format(parsedAnswers) !== question.format(state.answers);
+  const answers = hasChanged ? updateDependentAnswers(question.id, state.answers, parsedAnswers) : parsedAnswers;
   const answered = QUESTIONS.map((each) => each.id)
     .filter((id) => id === question.id || state.answered.includes(id))
-    .filter((id) => !(changed && question.step === 'authority' && isReopenedBy(question.id, id)));
-  const next: WizardState = { ...clearError(state), answers: applyOnlyChoices(answers), answered, typed: others };
+    .filter((id) => !(hasChanged && question.step === 'authority' && isReopenedBy(question.id, id)));
+  const next: WizardState = {
+    ...clearError(state),
+    answers: applyOnlyChoices(answers),
+    answered,
+    typed: remainingTyped,
+  };
   if (question.kind === 'review') return finish(next);
-  return forward(changed && question.id === 'caFile' ? dropProposedKey(state, next) : next);
+  return forward(hasChanged && question.id === 'caFile' ? dropProposedKey(state, next) : next);
 }
 
 /** A key path that was only proposed follows the certificate's path. One that the user chose is kept. */
@@ -144,22 +152,22 @@ function recordHostProbe(
   return hosts === undefined ? state : { ...state, answers: { ...state.answers, hosts: applyHostnames(hosts) } };
 }
 
-/** After an edit, returns to where it began unless another question is open. */
+/** Moves to the next question. After an edit, it returns to where the edit began, unless another question is open. */
 function forward(state: WizardState): WizardState {
   if (state.editing) {
-    const open = isAside(state) ? undefined : findOpenQuestion(state);
+    const open = isEditOutsideReview(state) ? undefined : findOpenQuestion(state);
     return open === undefined ? endEdit(state) : { ...state, current: open.id };
   }
   const sequence = listSequence(state);
   const at = sequence.findIndex((each) => each.id === state.current);
-  const next = at < 0 ? findNew(sequence, state) : sequence[at + 1];
+  const next = at < 0 ? findUnanswered(sequence, state) : sequence[at + 1];
   return next === undefined ? finish(state) : { ...state, current: next.id };
 }
 
-const findNew = (sequence: readonly Question[], { answered }: WizardState): Question | undefined =>
+const findUnanswered = (sequence: readonly Question[], { answered }: WizardState): Question | undefined =>
   sequence.find(({ id, kind }) => kind !== 'review' && !answered.includes(id));
 
-/** From the review or another page. Opening the review itself is not an edit. */
+/** Opens a question for editing, from the review or another page. Opening the review itself is not an edit. */
 function openQuestion({ origin: _before, ...state }: WizardState, id: QuestionId): WizardState {
   const beforeEdit = { id, answers: state.answers, answered: state.answered };
   if (id !== 'review') return { ...state, current: id, editing: true, origin: state.current, beforeEdit };
@@ -168,8 +176,8 @@ function openQuestion({ origin: _before, ...state }: WizardState, id: QuestionId
   return { ...state, answered: [...state.answered, ...(isSeen ? [state.current] : [])], current: id, editing: false };
 }
 
-/** A question outside the guided sequence. */
-const isAside = ({ origin = 'review' }: WizardState): boolean => origin !== 'review';
+/** The edit began on another page than the review, such as the host list, and returns there at once. */
+const isEditOutsideReview = ({ origin = 'review' }: WizardState): boolean => origin !== 'review';
 
 const endEdit = ({ origin = 'review', beforeEdit: _done, ...state }: WizardState): WizardState => ({
   ...state,
@@ -177,7 +185,10 @@ const endEdit = ({ origin = 'review', beforeEdit: _done, ...state }: WizardState
   editing: false,
 });
 
-/** A choice such as Vault is useless without the answers that follow it. */
+/**
+ * Going back from a follow-up question cancels the edit, because a choice such as Vault is useless without those
+ * answers.
+ */
 function undoIncompleteEdit(state: WizardState): WizardState {
   const { beforeEdit } = state;
   const { id, step, kind } = getQuestion(state);
@@ -187,16 +198,17 @@ function undoIncompleteEdit(state: WizardState): WizardState {
 }
 
 function back(state: WizardState): WizardState {
-  const plain = clearError(state);
+  const clearedState = clearError(state);
   const { isGuided } = state.context;
   // A clone without hosts has nothing to return to.
-  if (state.editing && isGuided) return state.answers.hosts === undefined ? plain : endEdit(undoIncompleteEdit(plain));
-  // Neither has a review with open questions.
-  if (state.editing && findOpenQuestion(state) === undefined) return endEdit(plain);
+  if (state.editing && isGuided)
+    return state.answers.hosts === undefined ? clearedState : endEdit(undoIncompleteEdit(clearedState));
+  // An edit returns to the review only if no question is open. Otherwise it goes to the previous question.
+  if (state.editing && findOpenQuestion(state) === undefined) return endEdit(clearedState);
   const sequence = listSequence(state);
   const at = sequence.findIndex((each) => each.id === state.current);
-  const before = at < 0 ? (findNew(sequence, state) ?? sequence.at(-1)) : sequence[at - 1];
-  return before === undefined ? plain : { ...plain, current: before.id };
+  const previousQuestion = at < 0 ? (findUnanswered(sequence, state) ?? sequence.at(-1)) : sequence[at - 1];
+  return previousQuestion === undefined ? clearedState : { ...clearedState, current: previousQuestion.id };
 }
 
 /** Ends the wizard only if every question has a valid answer. */
@@ -216,7 +228,10 @@ const findOpenQuestion = (state: WizardState): Question | undefined =>
     (each) => needsUser(each, state) || (state.answered.includes(each.id) && validateStored(each, state) !== undefined),
   );
 
-/** The stored hosts would clash with themselves, so only the presence of hosts is checked. */
+/**
+ * Validates an accepted answer again. The host list is validated as empty text, or its hosts would clash with
+ * themselves.
+ */
 const validateStored = (question: Question, { answers, context }: WizardState): string | undefined =>
   question.validate(question.kind === 'hosts' ? '' : question.format(answers), answers, context);
 
@@ -241,7 +256,7 @@ export function getFieldText(state: WizardState): string {
     : kept;
 }
 
-/** Such as `pi@` or `10.0.`, which is no mistake until it is entered. */
+/** Text such as `pi@` or `10.0.` is still being typed, so it gets no error message before Enter. */
 const endsInPartialAddress = (typed: string): boolean =>
   /(?:[@=]|(?:^|[\s,@=])(?:\d{1,3}\.){0,2}\d{1,3}\.?)$/.test(typed);
 
@@ -259,11 +274,10 @@ export function getMessage(state: WizardState): string | undefined {
 
 /** Shown at the file's question and the next one, because later answers depend on this certificate. */
 function describeUnreadableCa({ unreadableCa, answers, current }: WizardState): string | undefined {
-  return unreadableCa !== undefined &&
-    unreadableCa === answers.caFile &&
-    (current === 'caFile' || current === 'caSigner')
-    ? t`Cannot read a certificate from ${unreadableCa}${current === 'caFile' ? '' : t`: go back and choose another file, or put it there and continue`}.`
-    : undefined;
+  if (unreadableCa === undefined || unreadableCa !== answers.caFile) return undefined;
+  if (current !== 'caFile' && current !== 'caSigner') return undefined;
+  const advice = current === 'caFile' ? '' : t`: go back and choose another file, or put it there and continue`;
+  return t`Cannot read a certificate from ${unreadableCa}${advice}.`;
 }
 
 /** Questions with a single choice are shown but cannot be edited. */

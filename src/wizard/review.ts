@@ -1,3 +1,5 @@
+/** The warnings and notes that the wizard shows below its list of all answers. */
+
 import { formatAlternatives } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { flatten } from '../base/nested.ts';
@@ -54,8 +56,8 @@ function listVersionHints(answers: Answers): Hint[] {
   const { install = 'auto', archives = [], etcdVersion } = answers;
   const { latest } = KUBEADM_MINIMUM;
   const release = findBetterRelease(answers);
-  const isNamed = usesStaticPods(answers) || install === 'archive' || release !== undefined;
-  if (!isNamed)
+  const isVersionKnown = usesStaticPods(answers) || install === 'archive' || release !== undefined;
+  if (!isVersionKnown)
     return [
       note(
         t`kubeadm requires etcd ${latest} or later, and packages are often older. The plan checks the version. An official release avoids this.`,

@@ -7,7 +7,7 @@ import { isDnsName } from '../profile/names.ts';
 import { getSharedUse } from './ca-capabilities.ts';
 import type { Answers, Hint, HostAnswer } from './types.ts';
 
-/** Adding `add` to the certificates resolves it. */
+/** `add` is the address that resolves the hint when it is added to the certificates. */
 export interface SanHint extends Hint {
   add?: string;
 }
@@ -21,7 +21,7 @@ export const listExtraSans = ({ certificates, extraSans = [], sanTable = [] }: A
 /** In every server certificate. */
 export const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 
-/** Must match what is issued later. */
+/** The SANs of each host's certificates, for display. They must match the certificates that are issued later. */
 export function listSanRows(answers: Answers) {
   const { allowedClient, allowedPeer } = answers;
   const kubeadm = usesStaticPods(answers);

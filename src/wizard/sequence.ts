@@ -1,4 +1,7 @@
-/** Which questions are asked, and in which order. */
+/**
+ * Decides which questions are asked, and in which order. The guided wizard asks only about hosts, topology and CA, and
+ * leaves the rest at their defaults. Otherwise every question that applies is asked.
+ */
 import { addDefaults } from './defaults.ts';
 import { QUESTIONS, STEPS } from './questions.ts';
 import type { Answers, Question, QuestionId, WizardState, WizardStep } from './types.ts';
@@ -22,13 +25,13 @@ export function applyOnlyChoices(answers: Answers): Answers {
   return all;
 }
 
-/** Asked of every new cluster. */
+/** The guided wizard always starts with these questions. */
 const MAIN: readonly QuestionId[] = ['hosts', 'topology'];
 
 const isSkipped = ({ id, isGenerated }: Question, { answers, answered }: WizardState): boolean =>
   isGenerated?.(answers) === true && !answered.includes(id);
 
-/** The guided sequence of questions. */
+/** The questions that "next" and "back" move through. */
 export function listSequence(state: WizardState): Question[] {
   const asked = listAskedQuestions(state.answers);
   if (!state.context.isGuided) return asked;
@@ -39,13 +42,14 @@ export function listSequence(state: WizardState): Question[] {
   ];
 }
 
-/** False if the default is enough. Any CA but the cluster's own needs decisions. */
+/** Whether the user still has to answer the question, as opposed to the guided wizard accepting its default. */
 export function needsUser(question: Question, { context, answers, answered, typed }: WizardState): boolean {
   if (question.kind === 'review' || answered.includes(question.id)) return false;
   if (!context.isGuided || typed[question.id] !== undefined) return true;
-  return question.step === 'authority' && question.id !== 'caSource' && !question.isGenerated?.(answers)
-    ? true
-    : question.validate(question.default(answers, context), answers, context) !== undefined;
+  // Every detail of an existing CA or of Vault needs a decision, except names that the wizard generates.
+  const isCaDetail = question.step === 'authority' && question.id !== 'caSource';
+  if (isCaDetail && !question.isGenerated?.(answers)) return true;
+  return question.validate(question.default(answers, context), answers, context) !== undefined;
 }
 
 /** What was not asked keeps its default. */
@@ -66,7 +70,8 @@ export function listSteps(
   const asked = listAskedQuestions(state.answers);
   const now = findQuestion(state.current)?.step;
   return STEPS.filter((step) => asked.some((each) => each.step === step.id)).map((step) => {
-    const done = asked.filter((each) => each.step === step.id).every((each) => state.answered.includes(each.id));
-    return { ...step, state: step.id === now ? 'now' : done ? 'done' : 'later' };
+    if (step.id === now) return { ...step, state: 'now' };
+    const isDone = asked.filter((each) => each.step === step.id).every((each) => state.answered.includes(each.id));
+    return { ...step, state: isDone ? 'done' : 'later' };
   });
 }

@@ -1,4 +1,7 @@
-/** The answers of a saved cluster, and what a change of them means for its profile. */
+/**
+ * The settings page of a saved cluster reuses the wizard. This file turns a profile into answers, and changed answers
+ * back.
+ */
 import { isObject } from '../base/objects.ts';
 import { restoreClientFields } from '../profile/client-access.ts';
 import type { ProfileFile } from '../profile/schema.ts';
@@ -12,7 +15,7 @@ import type { Answers, QuestionId, WizardDraft } from './types.ts';
 /** Fixed once a cluster exists; members have a page of their own. */
 export const FIXED: readonly QuestionId[] = ['name', 'topology', 'runtime', 'hosts'];
 
-/** At the review, with every answer that the profile has or implies. */
+/** Builds a draft that opens at the review, with every answer that the profile has or implies. */
 export function openSettings(file: ProfileFile): WizardDraft {
   const { answers: read } = buildAnswers(file);
   const keepsValidity = read.caSource === 'self-signed' && file.certificates?.validityDays === undefined;
@@ -22,15 +25,17 @@ export function openSettings(file: ProfileFile): WizardDraft {
   return { version: 1, answers, answered: QUESTIONS.map(({ id }) => id), typed: {}, current: 'review' };
 }
 
-/** Fields that no question knows stay as they are. */
+/**
+ * Applies to the profile only what differs between the two sets of answers. Fields without a question stay as they are.
+ */
 export function changeSettings(file: ProfileFile, before: Answers, after: Answers): ProfileFile {
   // A connection test must not give an existing cluster another data directory.
   const build = (answers: Answers) => ({
-    // Compared field by field even if no answer is left in it: it may have fields without a question.
+    // This section is always present, so that it is merged field by field. It may have fields without a question.
     certificates: {},
     ...buildProfile({ ...answers, hosts: answers.hosts?.map((host) => ({ ...host, hasDataDisk: undefined })) }),
   });
-  const edited = change(file, build(before), build(after)) as ProfileFile;
+  const edited = mergeChange(file, build(before), build(after)) as ProfileFile;
   const changed = edited === file ? file : restoreClientFields(edited, file.certificates?.clients);
   if (changed !== file && Object.keys(changed.certificates ?? {}).length === 0) delete changed.certificates;
   if (changed.consumers === undefined || changed.consumers === file.consumers) return changed;
@@ -42,19 +47,22 @@ export function changeSettings(file: ProfileFile, before: Answers, after: Answer
   return { ...changed, consumers };
 }
 
-function change(present: unknown, before: unknown, after: unknown): unknown {
+/**
+ * A three-way merge: applies the change from `before` to `after` to `present`. List entries are matched by their name.
+ */
+function mergeChange(present: unknown, before: unknown, after: unknown): unknown {
   if (JSON.stringify(before) === JSON.stringify(after)) return present;
   if (isNamedList(present) && isNamedList(before) && isNamedList(after))
     return after.map((each) => {
       const of = (list: readonly Named[]) => list.find(({ name }) => name === each.name);
-      return change(of(present) ?? {}, of(before) ?? {}, each);
+      return mergeChange(of(present) ?? {}, of(before) ?? {}, each);
     });
   if (!isObject(after) || !isObject(before ?? {}) || !isObject(present ?? {})) return after;
   const [now, old] = [(present ?? {}) as Fields, (before ?? {}) as Fields];
   const keys = new Set([...Object.keys(now), ...Object.keys(old), ...Object.keys(after)]);
   return Object.fromEntries(
     [...keys]
-      .map((key) => [key, change(now[key], old[key], (after as Fields)[key])] as const)
+      .map((key) => [key, mergeChange(now[key], old[key], (after as Fields)[key])] as const)
       .filter(([, value]) => value !== undefined),
   );
 }

@@ -1,3 +1,5 @@
+/** Validates the etcd version that the user types, for a static pod's image or for a release. */
+
 import { t } from '../base/language.ts';
 import { STATIC_POD_VERSION } from '../etcd/release-table.ts';
 import { abbreviate } from './hosts.ts';

@@ -38,7 +38,10 @@ export function buildProfile(answers: Answers): ProfileFile {
 /** Outside /var/lib/etcd, which "kubeadm reset" empties on any host. */
 export const getOwnDataDir = (name: string): string => `/var/lib/etcd-data/${name}`;
 
-/** Only a connection test shows that no disk is mounted for etcd. kubeadm finds a static pod's data wherever it is. */
+/**
+ * A new cluster gets its own data directory only if the connection tests showed that no host has a disk mounted at
+ * /var/lib/etcd. Static pods keep the default, because "kubeadm reset" would find their data anywhere.
+ */
 function chooseDataDir({ name = '', hosts = [], topology, runtime }: Answers): Fields {
   if (topology === 'stacked' || runtime === 'static-pod' || hosts.some(({ hasDataDisk }) => hasDataDisk !== false))
     return {};

@@ -17,25 +17,29 @@ const listNames = ({ hosts = [] }: Answers): string[] =>
 export function illustrateExternal(answers: Answers): Illustration {
   const names = listNames(answers);
   const boxes = drawHosts(names, ['etcd']);
+  // This row has a vertical line above the middle of each box.
   const links = boxes[0]?.replace(/┌[^┐]*┐/g, (box) => '│'.padStart((box.length + 1) / 2).padEnd(box.length)) ?? '';
-  const failure =
-    names.length === 1
-      ? t`One host has no fault tolerance: if ${names[0]} fails, etcd is down.`
-      : names.length === 2
-        ? t`Both hosts must be up: if either fails, etcd is down.`
-        : t`Losing a host costs only one member. ${describeTolerance(names)}`;
+  const failure = describeByCount(names, {
+    one: t`One host has no fault tolerance: if ${names[0]} fails, etcd is down.`,
+    two: t`Both hosts must be up: if either fails, etcd is down.`,
+    more: t`Losing a host costs only one member. ${describeTolerance(names)}`,
+  });
   return { picture: [t`  Kubernetes, K3s, your apps`, links.trimEnd(), ...boxes], failure };
 }
 
 export function illustrateStacked(answers: Answers): Illustration {
   const names = listNames(answers);
-  const failure =
-    names.length === 1
-      ? t`One host has no fault tolerance: if ${names[0]} fails, etcd and the API server are down.`
-      : names.length === 2
-        ? t`Both hosts must be up: if either fails, etcd and the Kubernetes API are down.`
-        : t`Losing a host costs an API server and a member. ${describeTolerance(names)}`;
+  const failure = describeByCount(names, {
+    one: t`One host has no fault tolerance: if ${names[0]} fails, etcd and the API server are down.`,
+    two: t`Both hosts must be up: if either fails, etcd and the Kubernetes API are down.`,
+    more: t`Losing a host costs an API server and a member. ${describeTolerance(names)}`,
+  });
   return { picture: drawHosts(names, [names.length > 3 ? 'API' : 'API server', 'etcd']), failure };
+}
+
+function describeByCount({ length }: readonly string[], texts: Record<'one' | 'two' | 'more', string>): string {
+  if (length === 1) return texts.one;
+  return length === 2 ? texts.two : texts.more;
 }
 
 /** What runs on the first host, in a box with its name. */

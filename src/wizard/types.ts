@@ -109,7 +109,9 @@ export interface Answers {
   newestRelease?: string;
   /** Settings of the original cluster that no question covers. */
   cloned?: ProfilePart;
-  /** A saved profile with the wizard's own CA names no lifetime, so the one for new clusters does not apply. */
+  /**
+   * Set for a saved profile with the wizard's own CA and no `validityDays`. It keeps that default, not the longer one.
+   */
   keepsValidity?: true;
 }
 
@@ -166,7 +168,9 @@ export interface Choice {
   failure?: string;
 }
 
-/** A question as its file in `questions/` writes it. What is left out follows from its kind: see questions/common.ts. */
+/**
+ * A question as its file in `questions/` writes it. What is left out follows from its kind: see questions/common.ts.
+ */
 export type QuestionEntry = Partial<Question> & Pick<Question, 'id' | 'kind' | 'title' | 'label' | 'why' | 'hint'>;
 
 export interface Question {
@@ -234,7 +238,10 @@ export interface WizardContext {
   caHere?: FoundCa;
   /** `VAULT_ADDR`. */
   vaultAddress?: string;
-  /** Only hosts, topology and CA are asked about. Every other question keeps its default until the user changes it in the review. */
+  /**
+   * Only hosts, topology and CA are asked about. Every other question keeps its default until the user changes it in
+   * the review.
+   */
   isGuided?: true;
   /** The answers come from a script, which expects the questions of earlier releases. */
   isPiped?: boolean;
@@ -273,8 +280,8 @@ export type WizardAction =
   | { type: 'back' }
   | { type: 'edit'; id: QuestionId }
   /**
-   * Adds hosts; rejected lines stay in the field, and an imported list becomes a `proposal`. typed: what the field showed
-   * during the lookup, if not the text.
+   * Adds hosts; rejected lines stay in the field, and an imported list becomes a `proposal`. typed: what the field
+   * showed during the lookup, if not the text.
    */
   | {
       type: 'addHosts';

@@ -7,7 +7,7 @@ export const OWN_CA_DAYS = 7300;
 /** What a profile without `certificates.validityDays` means. */
 const PROFILE_DEFAULT_DAYS = 1825;
 
-/** Any other CA has a lifetime and a policy of its own. */
+/** The long default applies only to the wizard's own CA, because any other has a lifetime and a policy of its own. */
 export const hasLongDefault = ({ caSource = 'self-signed', keepsValidity }: Answers): boolean =>
   caSource === 'self-signed' && keepsValidity !== true;
 

@@ -1,11 +1,16 @@
-/** Validates Vault's address, and names in it. Whether they exist is checked later. */
+/**
+ * Validates the wizard's answers about Vault: its address, and the names of mounts, roles and logins. Nothing is
+ * contacted.
+ */
 
 import { isHostile } from '../base/clean.ts';
 import { t } from '../base/language.ts';
 import { validateLine } from './file-paths.ts';
 import { abbreviate } from './hosts.ts';
 
-/** Without the path of Vault's web page or API, which browsers and curl add. A name alone means https on Vault's port. */
+/**
+ * Without the path of Vault's web page or API, which browsers and curl add. A name alone means https on Vault's port.
+ */
 export function normalizeUrl(text: string): string {
   const address = text
     .trim()

@@ -1,4 +1,7 @@
-/** Orders the addresses of a host by how likely other members reach it there. */
+/**
+ * An imported list may give a host several addresses: LAN, VPN, container bridges. This file ranks them by how likely
+ * the other members can reach the host there.
+ */
 import { isIPv4 } from 'node:net';
 import { uniqueBy } from '../../base/unique.ts';
 import { validateAddress } from '../hosts.ts';
@@ -11,24 +14,27 @@ const CONTAINER_ADDRESS =
   /^(?:172\.(?:1[7-9]|2\d)\.0\.1|10\.88\.0\.1|10\.(?:42|244)\.\d+\.[01]|192\.168\.122\.1|10\.0\.2\.15)$/;
 const PRIVATE = /^(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\./;
 /** 100.64.0.0/10, which VPNs use. */
-const SHARED = /^100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./;
+const CARRIER_GRADE_NAT = /^100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./;
 const WIRELESS_OR_VPN = /^(?:wl|tailscale|wg|zt|tun)/i;
 
 export const isPublicAddress = (address: string): boolean =>
-  isIPv4(address) && !PRIVATE.test(address) && !SHARED.test(address);
+  isIPv4(address) && !PRIVATE.test(address) && !CARRIER_GRADE_NAT.test(address);
 
 export const isContainerInterface = (name: string): boolean => CONTAINER_INTERFACE.test(name);
 
 /** The /24 of an IPv4 address; any other address is returned unchanged. */
 export const getNetwork = (address: string): string => address.replace(/\.\d+$/, '');
 
-/** Lower is better. */
+/** From the best address to the worst. `secondary`: the list marks another address as the host's main one. */
+const RANK = { private: 0, public: 1, wirelessOrVpn: 2, ipv6: 3, container: 4, secondary: 5, secondaryContainer: 6 };
+
 function rank({ address, label, isSecondary }: ListedAddress): number {
-  if (label === undefined ? CONTAINER_ADDRESS.test(address) : isContainerInterface(label)) return isSecondary ? 6 : 4;
-  if (isSecondary) return 5;
-  if (!isIPv4(address)) return 3;
-  if (WIRELESS_OR_VPN.test(label ?? '')) return 2;
-  return PRIVATE.test(address) ? 0 : 1;
+  const isContainer = label === undefined ? CONTAINER_ADDRESS.test(address) : isContainerInterface(label);
+  if (isContainer) return isSecondary ? RANK.secondaryContainer : RANK.container;
+  if (isSecondary) return RANK.secondary;
+  if (!isIPv4(address)) return RANK.ipv6;
+  if (WIRELESS_OR_VPN.test(label ?? '')) return RANK.wirelessOrVpn;
+  return PRIVATE.test(address) ? RANK.private : RANK.public;
 }
 
 /**
@@ -39,25 +45,28 @@ export function rankAddresses(
   hosts: readonly (readonly ListedAddress[])[],
 ): { addresses: ListedAddress[]; hasOpenAddress: boolean }[] {
   const unique = hosts.map((all) => uniqueBy([...all], ({ address }) => address));
-  const owners = new Map<string, number>();
-  for (const { address } of unique.flat()) owners.set(address, (owners.get(address) ?? 0) + 1);
+  const hostCounts = new Map<string, number>();
+  for (const { address } of unique.flat()) hostCounts.set(address, (hostCounts.get(address) ?? 0) + 1);
   const sorted = unique.map((all) => {
-    const own = all.filter(({ address }) => validateAddress(address) === undefined && owners.get(address) === 1);
-    const usable = own.some(({ isSecondary }) => !isSecondary) ? own : all.slice(0, 1);
+    const exclusiveAddresses = all.filter(
+      ({ address }) => validateAddress(address) === undefined && hostCounts.get(address) === 1,
+    );
+    const usable = exclusiveAddresses.some(({ isSecondary }) => !isSecondary) ? exclusiveAddresses : all.slice(0, 1);
     return usable.toSorted((a, b) => rank(a) - rank(b));
   });
-  const best = sorted.map((all) => all.filter((each) => rank(each) === rank(all[0] ?? each)));
-  const networks = new Set(
-    best.flatMap((all) => (all.length === 1 ? all : [])).map(({ address }) => getNetwork(address)),
+  const topRanked = sorted.map((all) => all.filter((each) => rank(each) === rank(all[0] ?? each)));
+  // The networks of hosts with only one best address break the ties of the other hosts.
+  const certainNetworks = new Set(
+    topRanked.flatMap((all) => (all.length === 1 ? all : [])).map(({ address }) => getNetwork(address)),
   );
   return sorted.map((all, index) => {
-    const tied = best[index] ?? [];
-    const near = tied.filter(({ address }) => networks.has(getNetwork(address)));
+    const tied = topRanked[index] ?? [];
+    const inCertainNetwork = tied.filter(({ address }) => certainNetworks.has(getNetwork(address)));
     // Members should not talk over the internet just because the private address has an unknown title.
     const hasPrivate =
       isPublicAddress(all[0]?.address ?? '') &&
-      all.some((each) => each.isSecondary && rank({ ...each, isSecondary: false }) === 0);
-    const hasOpenAddress = hasPrivate || (tied.length > 1 && near.length !== 1);
-    return { addresses: [...new Set([...near, ...all])], hasOpenAddress };
+      all.some((each) => each.isSecondary && rank({ ...each, isSecondary: false }) === RANK.private);
+    const hasOpenAddress = hasPrivate || (tied.length > 1 && inCertainNetwork.length !== 1);
+    return { addresses: [...new Set([...inCertainNetwork, ...all])], hasOpenAddress };
   });
 }

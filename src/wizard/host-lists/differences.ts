@@ -1,4 +1,7 @@
-/** What sets the hosts of a list apart. Titles vary too much to list them all, so the values of every field are compared. */
+/**
+ * Finds the roles and states of the hosts in an imported table or inventory, by comparing their values column by
+ * column. This also works for columns with unknown titles, such as one that says "etcd" for three of ten hosts.
+ */
 import { isStateTitle, OUT_OF_USE, WORKING } from './evidence.ts';
 import { findRole } from './groups.ts';
 import { SMALLEST_CLUSTER } from './preselect.ts';
@@ -16,8 +19,8 @@ const YES = /^(?:true|yes|y|x|1|✓|✔|✅)$/i;
 /** @returns for each host, its groups and what else its values show */
 export function compareRecords(hosts: readonly { record: Values; groups?: readonly string[] }[]): Evidence[] {
   const records = hosts.map(({ record }) => record);
-  const hasChoice = records.length > SMALLEST_CLUSTER;
-  const roleTitles = [...ROLE_TITLES, ...(hasChoice ? NOTE_TITLES : [])].filter((title) =>
+  const hasSpareHosts = records.length > SMALLEST_CLUSTER;
+  const roleTitles = [...ROLE_TITLES, ...(hasSpareHosts ? NOTE_TITLES : [])].filter((title) =>
     records.some((record) => listRoles(record, title).some((word) => findRole(word) !== 'server')),
   );
   const groups = hosts.map(({ record, groups: given = [] }) => [
@@ -26,20 +29,25 @@ export function compareRecords(hosts: readonly { record: Values; groups?: readon
     ...given,
   ]);
   const titles = [...new Set(records.flatMap(Object.keys))].slice(0, 100);
-  const unknown = hasChoice ? titles.filter((title) => findField(title) === undefined) : [];
+  const unknownTitles = hasSpareHosts ? titles.filter((title) => findField(title) === undefined) : [];
   const hasEtcd = groups.flat().some((name) => findRole(name) === 'etcd');
-  const etcdTitle = (hasEtcd ? [] : unknown).find((title) => {
+  // Without a group for etcd, an unknown column can stand in: one that says "etcd" for a cluster's worth of hosts, not
+  // all.
+  const etcdTitle = (hasEtcd ? [] : unknownTitles).find((title) => {
     const { length } = records.filter((record) => saysEtcd(record, title));
     return length >= SMALLEST_CLUSTER && length < records.length;
   });
-  const hintTitle = unknown.find((title) => new Set(records.flatMap((each) => findHint(each, title) ?? [])).size > 1);
-  const states = titles.filter(
+  const hintTitle = unknownTitles.find(
+    (title) => new Set(records.flatMap((each) => findHint(each, title) ?? [])).size > 1,
+  );
+  // A state column counts only if it shows some host as working. Any other value in it then means offline.
+  const stateTitles = titles.filter(
     (title) => isStateTitle(title) && records.some((each) => WORKING.test(each[title] ?? '')),
   );
   return records.map((record, index) => {
     const isOffline =
-      states.some((title) => record[title] && !WORKING.test(record[title])) ||
-      (hasChoice && NOTE_TITLES.some((title) => OUT_OF_USE.test(record[title] ?? '')));
+      stateTitles.some((title) => record[title] && !WORKING.test(record[title])) ||
+      (hasSpareHosts && NOTE_TITLES.some((title) => OUT_OF_USE.test(record[title] ?? '')));
     return {
       groups: [...(etcdTitle && saysEtcd(record, etcdTitle) ? ['etcd'] : []), ...(groups[index] ?? [])],
       hint: hintTitle && findHint(record, hintTitle),
@@ -63,7 +71,7 @@ const listFlaggedRoles = (record: Values): string[] =>
     YES.test(text) ? (/^(?:is)?(etcd|controlplane|master|worker)$/.exec(title)?.[1] ?? []) : [],
   );
 
-/** A list may have a field named "constructor". */
+/** Reads own properties only, because a list may have a field named "constructor". */
 const getText = (record: Values, title: string): string => (Object.hasOwn(record, title) && record[title]) || '';
 
 /** `runs_etcd: true`, or "PostgreSQL + etcd". */

@@ -10,17 +10,19 @@ const listLabels = ({ dnsNames = [] }: ListedHost): string[] => dnsNames[0]?.toL
 
 /** Changes only a name that is the first label of the host's DNS name. */
 export function withDistinctName<Host extends ListedHost>(host: Host, others: readonly ListedHost[]): Host {
-  const own = listLabels(host);
-  const [first] = own;
+  const ownLabels = listLabels(host);
+  const [first] = ownLabels;
   if (first === undefined || first !== host.name?.toLowerCase()) return host;
-  const alike = others
+  const similarLabels = others
     .map(listLabels)
-    .filter((labels) => labels[0] === first && labels.length === own.length && labels.at(-1) === own.at(-1));
-  const differing = own.filter((label, index) => alike.some((labels) => labels[index] !== label));
-  // pi1.wifi.home and pi1.lan.home are probably one host.
-  if (/\d/.test(first) && !differing.some(isZoneName)) return host;
-  const name = [host.name, ...differing].join('-');
-  return differing.length > 0 && MEMBER_NAME.test(name) ? { ...host, name } : host;
+    .filter(
+      (labels) => labels[0] === first && labels.length === ownLabels.length && labels.at(-1) === ownLabels.at(-1),
+    );
+  const differingLabels = ownLabels.filter((label, index) => similarLabels.some((labels) => labels[index] !== label));
+  // pi1.wifi.home and pi1.lan.home are probably one host, so a numbered name is extended only by a zone.
+  if (/\d/.test(first) && !differingLabels.some(isZoneName)) return host;
+  const name = [host.name, ...differingLabels].join('-');
+  return differingLabels.length > 0 && MEMBER_NAME.test(name) ? { ...host, name } : host;
 }
 
 /** A name that was typed as `NAME=` stays. */

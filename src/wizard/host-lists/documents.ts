@@ -36,7 +36,7 @@ export const readDocument: ListReader = (text) => {
       if (list !== undefined && 'problem' in list) return list;
       if (list !== undefined) lists.push(list);
     }
-    // Other documents of the file may mention an address, too.
+    // The document with the most hosts wins, because others in the same file may mention an address too.
     return lists.sort((a, b) => b.entries.length - a.entries.length)[0];
   } catch (error) {
     if (error instanceof ReferenceError)
@@ -58,23 +58,23 @@ export function explainSyntaxError(text: string): string | undefined {
 export function readValue(value: unknown): ListResult | undefined {
   if (Array.isArray(value)) return readArray(value, {}) ?? readTree(value);
   if (!isObject(value)) return undefined;
-  const place = isObject(value.spec) ? value.spec : value;
-  const hosts = place.hosts ?? place.nodes ?? place.servers;
+  const container = isObject(value.spec) ? value.spec : value;
+  const hosts = container.hosts ?? container.nodes ?? container.servers;
   // In `masters: […]`, `nodes: […]`, the nodes are only some of the hosts.
-  const hasOthers = Object.entries(place).some(
+  const hasOtherRoleLists = Object.entries(container).some(
     ([key, each]) => each !== hosts && Array.isArray(each) && !['other', undefined].includes(findRole(key)),
   );
-  if (Array.isArray(hosts)) return (hasOthers ? readTree(place) : undefined) ?? readArray(hosts, place);
+  if (Array.isArray(hosts)) return (hasOtherRoleLists ? readTree(container) : undefined) ?? readArray(hosts, container);
   return readGroupsOfHosts(value) ?? readPairs(value) ?? readTree(value);
 }
 
-/** @param around the mapping that has the list; it may have defaults for the hosts, and KubeKey's names by group */
-function readArray(items: readonly unknown[], around: Readonly<Record<string, unknown>>): ListResult | undefined {
+/** @param container the mapping that has the list; it may have defaults for the hosts, and KubeKey's names by group */
+function readArray(items: readonly unknown[], container: Readonly<Record<string, unknown>>): ListResult | undefined {
   if (items.length === 0) return undefined;
   if (items.every((each) => typeof each === 'string')) return readLines(items.join('\n'));
   if (!items.every(isObject)) return undefined;
-  const [, defaults] = Object.entries(around).find(([key]) => /defaults$/i.test(key)) ?? [];
-  const byRole = Object.entries(isObject(around.roleGroups) ? around.roleGroups : {}).map(
+  const [, defaults] = Object.entries(container).find(([key]) => /defaults$/i.test(key)) ?? [];
+  const byRole = Object.entries(isObject(container.roleGroups) ? container.roleGroups : {}).map(
     ([role, names]): [string, Set<string>] => [
       role,
       new Set([names].flat().flatMap((each) => expandRange(String(each)))),
@@ -111,7 +111,7 @@ function readGroupsOfHosts(groups: Readonly<Record<string, unknown>>): HostList 
     }
     const hosts = [...listMembers(content.hosts), ...listMembers(content.hostvars)];
     for (const [host, variables] of hosts) inventory.addHost(name, host, isObject(variables) ? flatten(variables) : {});
-    // Other programs have lines of /etc/hosts under this key.
+    // Ansible's host names have no spaces. Other programs put lines of /etc/hosts under a key "hosts".
     hasHosts ||= hosts.some(([host]) => !/\s/.test(host));
   }
   return hasHosts ? inventory.toList() : undefined;
@@ -131,7 +131,7 @@ function readPairs(value: Readonly<Record<string, unknown>>): ListResult | undef
     Array.isArray(each) && each.length === 1 ? each[0] : each,
   ]);
   if (pairs.length === 0) return undefined;
-  // Other texts are settings, perhaps with a password.
+  // Every value must be an address. Other pairs are settings, which may include a password.
   if (pairs.every(([, each]) => typeof each === 'string' && isAddressLike(trimAddress(each.replace(/^.*@/, ''))))) {
     const list = readLines(
       pairs.map(([name, address]) => (isPlaceTitle(name) ? address : `${name}=${address}`)).join('\n'),

@@ -1,4 +1,7 @@
-/** Recognizes what kind of device a host is, from its MAC address, operating system, manufacturer, state and name. */
+/**
+ * Word lists that suggest what kind of device a host of an imported list is, from its MAC address, operating system,
+ * manufacturer, state and name. preselect.ts uses this to leave out routers, phones and hosts that are down.
+ */
 import { t } from '../../base/language.ts';
 import type { Evidence } from './types.ts';
 

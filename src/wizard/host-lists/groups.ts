@@ -1,4 +1,6 @@
-/** What the name of a group, a role or a host says about etcd. */
+/**
+ * Guesses a host's role from the name of the host or of its group in an imported list: etcd, control plane, agent, …
+ */
 import { APPLIANCES, matchWords, OTHER_PURPOSES } from './evidence.ts';
 
 const ETCD = /(?<![a-z])etcd(?!ctl)/i;

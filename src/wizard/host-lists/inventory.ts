@@ -1,3 +1,5 @@
+/** Reads an Ansible inventory in INI form. documents.ts uses the same `Inventory` class for the YAML form. */
+
 import { splitShellWords } from '../../base/shell-words.ts';
 import { findRole } from './groups.ts';
 import { describeOtherLines } from './notes.ts';
@@ -6,7 +8,10 @@ import { type HostRecord, toEntries } from './records.ts';
 import { normalizeTitle } from './titles.ts';
 import type { HostList, ListReader } from './types.ts';
 
-/** Ranges let a short file stand for a million hosts. */
+/**
+ * Limits the hosts of one inventory, because ranges let a short file stand for a million. Likely members are kept
+ * first.
+ */
 const MAX_LISTED = 1000;
 
 interface Group {
@@ -82,7 +87,7 @@ export class Inventory {
   }
 }
 
-/** A group may have the name of a host. */
+/** The prefix keeps hosts and groups apart, because a group may have the name of a host. */
 const toHostKey = (name: string): string => `host ${name}`;
 
 const SECTION = /^\[([\w.-]+)(?::(children|vars|hosts))?\]\s*(?:[#;].*)?$/;
@@ -92,8 +97,8 @@ export const readIniInventory: ListReader = (text) => {
   if (!lines.some((each) => SECTION.test(each) || /\sansible_\w+\s*=/.test(each))) return undefined;
   const inventory = new Inventory();
   let [section, kind] = ['ungrouped', 'hosts'];
-  let hosts = 0;
-  const misplaced: number[] = [];
+  let hostCount = 0;
+  const settingLines: number[] = [];
   for (const [index, line] of lines.entries()) {
     const [, name, what = 'hosts'] = SECTION.exec(line) ?? [];
     if (name !== undefined) {
@@ -110,9 +115,9 @@ export const readIniInventory: ListReader = (text) => {
       // The value of a group's variable needs no quotes.
       const words = /^\w+_args=/.test(first) ? [[first, ...others].join(' ')] : [first, ...others];
       Object.assign(inventory.group(section).variables, readVariables(words));
-    } else if (first.includes('=')) misplaced.push(index + 1);
+    } else if (first.includes('=')) settingLines.push(index + 1);
     else {
-      hosts++;
+      hostCount++;
       const [, host = first, port] = /^([^:]+):(\d{1,5})$/.exec(first) ?? [];
       inventory.addHost(
         section,
@@ -123,10 +128,10 @@ export const readIniInventory: ListReader = (text) => {
     }
   }
   // TOML and other INI files have sections, too.
-  const isOther =
-    misplaced.length > 0 && (hosts <= misplaced.length || /=\s*\[/.test(text)) && !text.includes('ansible_');
-  if (isOther) return undefined;
-  return { ...inventory.toList(), note: describeOtherLines(misplaced) };
+  const isOtherIniFile =
+    settingLines.length > 0 && (hostCount <= settingLines.length || /=\s*\[/.test(text)) && !text.includes('ansible_');
+  if (isOtherIniFile) return undefined;
+  return { ...inventory.toList(), note: describeOtherLines(settingLines) };
 };
 
 const readVariables = (words: readonly string[]): Record<string, string> =>

@@ -27,51 +27,71 @@ import {
 
 type Parsed = ListEntry['host'];
 
-/** A host with its name, login and names in a profile has 400. */
+/** The longest line that can be a host. One with name, login and DNS names at the profile's limits has about 400. */
 const MAX_LENGTH = 512;
 
 /** `pi@10.0.11,3` is one host. */
 const HAS_MISTYPED_DOT = /^([\w.-]+[=@]){0,2}\d{1,3}([.,]\d{1,3}){3}\s*$/;
 
+/** `Servers:` */
+const HEADING = /^[^\d@]*[^\d@:]:\s*$/;
+/** `# etcd nodes`. A comment with a dot may be a host that was commented out. */
+const COMMENT_HEADING = /^\s*#[^.]*$/;
+/** `ips = [`, or a line of closing brackets. */
+const BRACKET_LINE = /^[^.@]*[[({]\s*$|^[\s\])}]+$/;
+const COMMENT = /(^|\s)(?:#|\/\/).*$/;
+/** `(SSD, 8 GB)` after an address. Parentheses around another address do not match. */
+const NOTE_AFTER_ADDRESS = /(?<=\d\s+)\((?![^()]*\d\.\d)[^()]*\)/g;
+/** `- `, `1. ` or a shell's prompt. */
+const BULLET = /^\s*(?:[-*•·–—$%>]|\d{1,3}[.)])\s+/;
+
 export function readLines(text: string): ListResult {
   const entries: ListEntry[] = [];
-  const own: ListEntry[] = [];
-  let heading: string[] = [];
+  const loopbackEntries: ListEntry[] = [];
+  let headingRoles: string[] = [];
   for (const [index, raw] of text.split('\n').entries()) {
-    if (/^\s*#[^.]*$|^[^\d@]*[^\d@:]:\s*$/.test(raw)) heading = listRoles(raw);
-    const groups = [...listRoles(/\d.*\s#(.*)/.exec(raw.slice(0, MAX_LENGTH))?.[1] ?? ''), ...heading];
+    if (COMMENT_HEADING.test(raw) || HEADING.test(raw)) headingRoles = listRoles(raw);
+    const comment = /\d.*\s#(.*)/.exec(raw.slice(0, MAX_LENGTH))?.[1] ?? '';
+    const groups = [...listRoles(comment), ...headingRoles];
     const isOffline = OUT_OF_USE.test(/\s[#(].*/.exec(raw)?.[0] ?? '');
-    // `Servers:` above them is a heading, and so is `ips = [`.
-    const parts = raw
-      .replace(/^[^\d@]*[^\d@:]:\s*$|^[^.@]*[[({]\s*$|^[\s\])}]+$/, '')
-      .replace(/(^|\s)(?:#|\/\/).*$/, '')
-      // A note after an address: `(SSD, 8 GB)`.
-      .replace(/(?<=\d\s+)\((?![^()]*\d\.\d)[^()]*\)/g, '')
-      .split(HAS_MISTYPED_DOT.test(raw) ? ';' : /[,;]+/)
-      .flatMap(splitSentence)
-      .map((each) => each.replace(/^\s*(?:[-*•·–—$%>]|\d{1,3}[.)])\s+/, '').trim())
-      .filter((each) => each !== '');
-    for (const part of parts)
+    for (const part of splitLine(raw))
       for (const each of splitHosts(part).flatMap(expandLine)) {
         const entry = { text: each, line: index + 1, host: parseLine(each), evidence: { groups, isOffline } };
-        (isOwnLine(each) ? own : entries).push(entry);
+        (isLoopbackLine(each) ? loopbackEntries : entries).push(entry);
       }
   }
-  if (entries.length === 0) return { entries: own, scope: 'chosen' };
+  if (entries.length === 0) return { entries: loopbackEntries, scope: 'chosen' };
   if (isProse(entries)) return { problem: LIST_EXPECTED };
-  const named = own.filter(({ text: line = '' }) => !/^(0\.0\.0\.0|::)\s|\s(localhost|ip6-|broadcasthost)/.test(line));
+  // A line such as `127.0.1.1 pi1` names a real host, so the user is told that it was skipped.
+  const skippedHost = loopbackEntries.find(
+    ({ text: line = '' }) => !/^(0\.0\.0\.0|::)\s|\s(localhost|ip6-|broadcasthost)/.test(line),
+  );
+  const isSurvey = loopbackEntries.length > 0 || /\{\s*$/m.test(text) || isScan(entries);
+  const writtenScope = isTyped(entries) ? 'chosen' : 'inventory';
   return {
-    // Three hosts are a cluster, whatever else they are used for.
+    // Up to three hosts are all meant for the cluster, so their roles are ignored.
     entries: dropLabels(entries).map((each) => (entries.length > 3 ? each : { ...each, evidence: {} })),
-    scope:
-      own.length > 0 || /\{\s*$/m.test(text) || isScan(entries) ? 'survey' : isTyped(entries) ? 'chosen' : 'inventory',
-    ...(named.length > 0 && {
-      note: t`Skipped line ${named[0]?.line}: its address works only on the host itself. Add the host with its network address.`,
+    scope: isSurvey ? 'survey' : writtenScope,
+    ...(skippedHost !== undefined && {
+      note: t`Skipped line ${skippedHost.line}: its address works only on the host itself. Add the host with its network address.`,
     }),
   };
 }
 
-/** The roles in a heading or a short comment. Its other words may be a password. */
+/** Removes comments, notes and bullets from a line, and splits the rest at commas, semicolons and "and". */
+function splitLine(raw: string): string[] {
+  if (HEADING.test(raw)) return [];
+  return raw
+    .replace(BRACKET_LINE, '')
+    .replace(COMMENT, '')
+    .replace(NOTE_AFTER_ADDRESS, '')
+    .split(HAS_MISTYPED_DOT.test(raw) ? ';' : /[,;]+/)
+    .flatMap(splitSentence)
+    .map((each) => each.replace(BULLET, '').trim())
+    .filter((each) => each !== '');
+}
+
+/** The role words in a heading or a short comment. Other words are dropped, because one may be a password. */
 function listRoles(text: string): string[] {
   const words = text.replace(/control plane/i, 'control-plane').match(/[\p{L}\d_-]*\p{L}[\p{L}\d_-]*/gu) ?? [];
   return words.length > 3 ? [] : words.filter((word) => /^[a-z_-]+$/i.test(word) && findRole(word) !== undefined);
@@ -89,7 +109,10 @@ function isScan(entries: readonly ListEntry[]): boolean {
   );
 }
 
-/** Lines such as `10.0.11.1 nas` and `NAS_IP="10.0.11.1"` were written for another purpose. */
+/**
+ * Whether the user typed these hosts for the wizard. Lines such as `10.0.11.1 nas` or `NAS_IP="10.0.11.1"` come from a
+ * file.
+ */
 function isTyped(entries: readonly ListEntry[]): boolean {
   if (entries.at(-1)?.line === entries[0]?.line) return true;
   if (entries.length > 3 && new Set(entries.map(({ evidence }) => evidence?.groups?.join())).size > 1) return false;
@@ -125,7 +148,7 @@ function isProse(entries: readonly ListEntry[]): boolean {
 }
 
 /** Lines of /etc/hosts that every computer has: `127.0.0.1 localhost`, `ff02::1 ip6-allnodes`; and blocked names. */
-const isOwnLine = (line: string): boolean =>
+const isLoopbackLine = (line: string): boolean =>
   /^(127\.[\d.]+|::1?|0\.0\.0\.0|f[ef]0[\da-f]::\d?|fe80::1%lo0|255\.255\.255\.255)\s+\w/i.test(line);
 
 /** `10.0.11.1 and 10.0.11.2`. Behind an address, `/` may also separate a password. */
@@ -190,16 +213,16 @@ function parseWords(first: string, rest: readonly string[]): Parsed {
   if (equals >= 0) return buildHost(first.slice(equals + 1), [first.slice(0, equals)], rest);
   const [second, ...more] = rest;
   if (second === undefined) return buildHost(first, [], []);
-  const isFirst = isAddressLike(parseTarget(first));
-  const hasAddress = isFirst || isAddressLike(parseTarget(second));
-  const dotted = [first, ...rest].filter((each) => each.includes('.'));
-  if (!hasAddress && dotted.length !== 1)
+  const isAddressFirst = isAddressLike(parseTarget(first));
+  const hasAddress = isAddressFirst || isAddressLike(parseTarget(second));
+  const dottedWords = [first, ...rest].filter((each) => each.includes('.'));
+  if (!hasAddress && dottedWords.length !== 1)
     return {
       problem: t`An address is missing. Type one, such as pi1=10.0.11.1, or separate names with commas: pi1, pi2.`,
     };
   // `pi1 10.0.11.1`, `attic pi1.home`: the address may come second.
-  const isSecond = hasAddress || dotted[0] === second;
-  const [endpoint, title, others] = isSecond && !isFirst ? [second, [first], more] : [first, [], rest];
+  const isAddressSecond = hasAddress || dottedWords[0] === second;
+  const [endpoint, title, others] = isAddressSecond && !isAddressFirst ? [second, [first], more] : [first, [], rest];
   return placeOthers(buildHost(endpoint, title, others), title.length > 0, others);
 }
 
@@ -227,10 +250,10 @@ function buildHost(endpoint: string, given: readonly string[], others: readonly 
 function placeOthers(host: Parsed, isTable: boolean, others: readonly string[]): Parsed {
   if ('problem' in host) return host;
   const labels = [host.name, ...(host.dnsNames ?? []).map((each) => each.split('.')[0])];
-  const open = others.filter((each) => !each.includes('.') && !labels.includes(each));
-  const user = open.find(isUsualLogin);
-  const zone = open.find(isZoneName);
-  if (isTable && open.some((each) => each !== user && each !== zone))
+  const unexplainedWords = others.filter((each) => !each.includes('.') && !labels.includes(each));
+  const user = unexplainedWords.find(isUsualLogin);
+  const zone = unexplainedWords.find(isZoneName);
+  if (isTable && unexplainedWords.some((each) => each !== user && each !== zone))
     return {
       problem: t`The last words were not recognized: type a login as pi@10.0.11.1 and a zone as zone=az1.`,
     };

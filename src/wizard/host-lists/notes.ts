@@ -22,7 +22,9 @@ const UNUSED_JUMP_HOST = t`The list mentions a jump host that was not imported. 
 
 const JUMP_HOST = /proxy[ _-]?(?:jump|command)|ssh[ _-]?proxy|bastion|(?<![a-z])jump|["'\s]-J|跳板|堡垒|бастион/i;
 
-/** Lists name jump hosts in more ways than the readers know. */
+/**
+ * Adds a note if the text mentions a jump host that no entry got, because lists name those in more ways than are read.
+ */
 export function noteUnusedJumpHost(text: string, list: ListResult): ListResult {
   if ('problem' in list || !JUMP_HOST.test(text) || list.note?.includes(IGNORED_PROXY)) return list;
   const isHandled = list.entries.some(({ host, note, text: line = '' }) => {

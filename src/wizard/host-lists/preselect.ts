@@ -1,4 +1,8 @@
-/** Decides which hosts of a list are meant to run etcd. Each rule narrows down the hosts that the previous ones left. */
+/**
+ * Decides which hosts of an imported list (an inventory, a network scan, a DHCP table) are meant to run etcd. The rules
+ * run from the strongest evidence to the weakest, and each narrows down the hosts that the previous ones left. A
+ * `doubt` means that the user has to confirm the result. A "series" is a set of names such as pi1, pi2 and pi3.
+ */
 import { isIP } from 'node:net';
 import { t } from '../../base/language.ts';
 import { abbreviate, validateAddress } from '../hosts.ts';
@@ -12,22 +16,27 @@ export interface FoundHost extends Evidence {
   groups: readonly string[];
 }
 
-/** etcd recommends no more members. */
+/** etcd recommends at most this many members. */
 export const LARGEST_CLUSTER = 7;
-/** A list of so few hosts leaves nothing to choose. */
+/** A list with at most this many hosts leaves nothing to choose. */
 export const SMALLEST_CLUSTER = 3;
 
+/** What one rule has decided. */
 interface Verdict {
   kept: readonly FoundHost[];
+  /** The reason that is shown beside a host. */
   explain(host: FoundHost, isKept: boolean): string | undefined;
+  /** Why the user has to confirm the selection. */
   doubt?: string | false;
   /** The group that decided. */
   group?: string;
+  /** No later rule runs. */
   isFinal?: boolean;
 }
 
 interface Context {
   all: readonly FoundHost[];
+  /** The list has whatever is on a network, instead of hosts that someone wrote down. */
   isSurvey: boolean;
 }
 
@@ -66,7 +75,9 @@ export function preselect(all: readonly FoundHost[], isSurvey: boolean): Presele
   return { selected, reasons, group, doubt: doubt ?? findMissingSibling(all, { selected, reasons, group }) };
 }
 
-/** A member that is switched off or lacks an address would silently leave the cluster one short. */
+/**
+ * Raises a doubt if a likely member was left out because it is off or lacks an address. The cluster would be one short.
+ */
 function findMissingSibling(all: readonly FoundHost[], { selected, reasons, group }: Preselection) {
   const stems = new Set([...selected].map(getStem));
   const isSibling = (each: FoundHost) =>
@@ -81,6 +92,7 @@ function findMissingSibling(all: readonly FoundHost[], { selected, reasons, grou
 
 const hasAddress = ({ host }: FoundHost): boolean => isAddressLike(host.address);
 
+/** Drops what cannot be a member: offline hosts, other kinds of devices, jump hosts and routers. */
 const byFacts: Rule = (hosts, { isSurvey }) => {
   const addresses = new Set(hosts.map(({ host }) => host.address));
   const jumps = new Set(hosts.map(({ host }) => host.ssh?.jump?.replace(/^.*@|:\d+$/g, '')).filter(Boolean));
@@ -125,7 +137,7 @@ function keepGroup(hosts: readonly FoundHost[], find: (host: FoundHost) => strin
     isFinal: true,
     explain: (each, isKept) =>
       isKept ? t`in group ${abbreviate(find(each) ?? '')}` : t`not in group ${abbreviate(group)}`,
-    // Such as etcd_prod and etcd_test; but not one server that initializes the cluster and two that join it.
+    // Groups such as etcd_prod and etcd_test raise a doubt. One server that initializes and two that join do not.
     doubt: !isOneGroup && kept.length > SMALLEST_CLUSTER && SEVERAL_GROUPS,
   };
 }
@@ -140,8 +152,8 @@ const byControlPlane: Rule = (hosts) => {
   if (!verdict?.isFinal) return verdict;
   const kept = new Set(verdict.kept);
   const others = hosts.filter((each) => !kept.has(each));
-  const unknown = others.filter(({ groups }) => groups.length > 0 && !groups.some(findRole));
-  const hasRival = unknown.length >= SMALLEST_CLUSTER || others.some((each) => getRole(each) === 'etcd');
+  const inUnknownGroups = others.filter(({ groups }) => groups.length > 0 && !groups.some(findRole));
+  const hasRival = inUnknownGroups.length >= SMALLEST_CLUSTER || others.some((each) => getRole(each) === 'etcd');
   return { ...verdict, doubt: verdict.doubt || (hasRival && SEVERAL_GROUPS) };
 };
 
@@ -157,7 +169,9 @@ function findControlPlane(hosts: readonly FoundHost[]): Verdict | undefined {
   return others.every((each) => findGroup(each, 'appliance')) ? { ...servers, isFinal: false } : undefined;
 }
 
-/** Hosts in different groups, none of which is known to run etcd. */
+/**
+ * For hosts in different groups, none of which is known to run etcd. It selects a group only if just one could be it.
+ */
 const byOtherGroups: Rule = (hosts) => {
   const isGroup = (name: string) => !/^(?:all|ungrouped)$/.test(name) && !(isZoneName(name) && /[-_\d]/.test(name));
   const sizes = new Map<string, number>();
@@ -167,13 +181,15 @@ const byOtherGroups: Rule = (hosts) => {
   const getGroup = ({ groups }: FoundHost) => groups.find((name) => couldBeCluster(name)) ?? groups.find(isGroup);
   if (hosts.length <= SMALLEST_CLUSTER || new Set(hosts.map(getGroup)).size === 1) return undefined;
   // One series of hosts in small groups without a known meaning, such as cities.
-  const isSpread =
+  const isOneSpreadCluster =
     findSeries(hosts).length === hosts.length &&
     hosts.map((each) => getGroup(each) ?? '').every((name) => !findRole(name) && !couldBeCluster(name));
-  if (isSpread && hosts.length <= LARGEST_CLUSTER && hosts.length % 2 === 1) return undefined;
-  const open = hosts.filter((each) => !['other', 'appliance'].includes(findRole(getGroup(each) ?? '') ?? ''));
+  if (isOneSpreadCluster && hosts.length <= LARGEST_CLUSTER && hosts.length % 2 === 1) return undefined;
+  const possibleMembers = hosts.filter(
+    (each) => !['other', 'appliance'].includes(findRole(getGroup(each) ?? '') ?? ''),
+  );
   return {
-    kept: new Set(open.map(getGroup)).size === 1 ? open : [],
+    kept: new Set(possibleMembers.map(getGroup)).size === 1 ? possibleMembers : [],
     explain: (each) =>
       getGroup(each) === undefined ? t`in no group` : t`in group ${abbreviate(getGroup(each) ?? '')}`,
     doubt: t`The list has several groups, but none for etcd.`,
@@ -183,13 +199,18 @@ const byOtherGroups: Rule = (hosts) => {
 
 const getRole = ({ host }: FoundHost): Role | undefined => findRole(host.name ?? '');
 
+/**
+ * Keeps the hosts with "etcd" in their name. Without any, keeps those named like servers, if others are named like
+ * agents.
+ */
 const byRoleInName: Rule = (hosts, { isSurvey }) => {
-  const list = (...roles: Role[]) => hosts.filter((each) => roles.some((role) => role === getRole(each)));
-  const named = list('etcd');
-  if (hosts.length <= SMALLEST_CLUSTER && !(isSurvey && named.length > 0)) return undefined;
-  const kept = named.length > 0 || list('agent').length === 0 ? named : list('control-plane', 'server');
+  const withRoles = (...roles: Role[]) => hosts.filter((each) => roles.some((role) => role === getRole(each)));
+  const etcdHosts = withRoles('etcd');
+  if (hosts.length <= SMALLEST_CLUSTER && !(isSurvey && etcdHosts.length > 0)) return undefined;
+  const kept =
+    etcdHosts.length > 0 || withRoles('agent').length === 0 ? etcdHosts : withRoles('control-plane', 'server');
   if (kept.length === 0 || kept.length === hosts.length) return undefined;
-  const reason = named.length > 0 ? t`has etcd in its name` : t`control plane, judging by its name`;
+  const reason = etcdHosts.length > 0 ? t`has etcd in its name` : t`control plane, judging by its name`;
   const isClear = kept.length >= SMALLEST_CLUSTER && findSeries(kept).length === kept.length;
   return {
     kept,
@@ -199,6 +220,7 @@ const byRoleInName: Rule = (hosts, { isSurvey }) => {
   };
 };
 
+/** Drops hosts whose names suggest an appliance or another job, such as "printer" or "nas". */
 const byPurpose: Rule = (hosts, { all, isSurvey }) => {
   const isShort = all.length <= SMALLEST_CLUSTER;
   const kept = hosts.filter((each) => getRole(each) !== 'appliance' && (isShort || getRole(each) !== 'other'));
@@ -217,14 +239,16 @@ const byLikeness: Rule = (hosts, context) => {
   const isAlike = context.isSurvey ? isOneCluster(hosts, series, context) : isPlainInventory(hosts, series);
   const isClear = isAlike && new Set(hosts.map(({ hint }) => hint)).size === 1;
   const isBySeries = series.length >= SMALLEST_CLUSTER || pis.length === 0 || pis.length === hosts.length;
-  const alike = isBySeries ? series : pis;
+  const similarHosts = isBySeries ? series : pis;
   const inSeries = new Set(series);
+  const fallback = similarHosts.length > LARGEST_CLUSTER ? [] : similarHosts;
   return {
-    kept: isClear ? hosts : alike.length > LARGEST_CLUSTER ? [] : alike,
+    kept: isClear ? hosts : fallback,
     explain: (each, isKept) => {
       if (isKept && each.isPi) return 'Raspberry Pi';
       if (isKept) return inSeries.has(each) ? t`named like the other selected hosts` : undefined;
-      if (alike.length === 0 || alike.length > LARGEST_CLUSTER) return each.isPi ? 'Raspberry Pi' : t`purpose unknown`;
+      if (similarHosts.length === 0 || similarHosts.length > LARGEST_CLUSTER)
+        return each.isPi ? 'Raspberry Pi' : t`purpose unknown`;
       return isBySeries ? t`not named like the selected hosts` : t`not a Raspberry Pi`;
     },
     doubt: !isClear && UNCLEAR,
@@ -240,24 +264,27 @@ function isPlainInventory(hosts: readonly FoundHost[], series: readonly FoundHos
   return hosts.length % 2 === 1 || stems.size * 2 >= hosts.length;
 }
 
+/** Whether the hosts that remain of a network scan or a similar survey look like exactly one cluster. */
 function isOneCluster(hosts: readonly FoundHost[], series: readonly FoundHost[], { all }: Context): boolean {
   if (hosts.length > LARGEST_CLUSTER) return false;
-  const named = hosts.filter(({ host }) => host.name !== undefined);
+  if (series.length === hosts.length) return true;
+  const namedHosts = hosts.filter(({ host }) => host.name !== undefined);
   const vendors = new Set(hosts.map(({ vendor, isPi }) => (isPi ? 'pi' : vendor)));
   const hasVendors = hosts.some(({ vendor }) => vendor !== undefined);
   const isSameHardware = hasVendors && vendors.size === 1;
-  if (series.length === hosts.length) return true;
+  const isRemainder = hosts.length < all.length;
   // One or two hosts that merely remain, or bare addresses inside settings, are no sign of a cluster.
-  const isRest = hosts.length < all.length;
-  const isBare = named.length === 0 && (isRest || hosts.some(({ groups }) => groups.length > 0));
-  const isWeak = isBare || hosts.length * 2 < all.length;
-  if (hosts.length < SMALLEST_CLUSTER && isWeak && !hosts.every(({ isPi }) => isPi)) return false;
-  const hasOtherNames = named.length > Math.max(1, series.length);
-  if (hasVendors ? isSameHardware && !hasOtherNames : areAdjacent(hosts) && !(hasOtherNames && series.length > 0))
-    return true;
+  const areBareAddresses = namedHosts.length === 0 && (isRemainder || hosts.some(({ groups }) => groups.length > 0));
+  const isWeakEvidence = areBareAddresses || hosts.length * 2 < all.length;
+  if (hosts.length < SMALLEST_CLUSTER && isWeakEvidence && !hosts.every(({ isPi }) => isPi)) return false;
+  // The same hardware is a sign of a cluster. Without MAC addresses, consecutive IP addresses are one.
+  const hasNamesOutsideSeries = namedHosts.length > Math.max(1, series.length);
+  if (isSameHardware && !hasNamesOutsideSeries) return true;
+  const breaksSeries = hasNamesOutsideSeries && series.length > 0;
+  if (!hasVendors && areAdjacent(hosts) && !breaksSeries) return true;
   if (hosts.length > SMALLEST_CLUSTER) return false;
-  if (isRest) return series.length === 0 && (hasVendors ? isSameHardware : named.length > 0);
-  return !hasVendors || named.length === hosts.length;
+  if (isRemainder) return series.length === 0 && (hasVendors ? isSameHardware : namedHosts.length > 0);
+  return !hasVendors || namedHosts.length === hosts.length;
 }
 
 /** An odd number of hosts with consecutive addresses. */
@@ -279,7 +306,10 @@ function findSeries(hosts: readonly FoundHost[]): FoundHost[] {
   const byStem = new Map<string, FoundHost[]>();
   for (const each of hosts) {
     const stem = getStem(each);
-    if (stem !== undefined && byStem.get(stem)?.push(each) === undefined) byStem.set(stem, [each]);
+    if (stem === undefined) continue;
+    const sameStem = byStem.get(stem) ?? [];
+    sameStem.push(each);
+    byStem.set(stem, sameStem);
   }
   const [longest = [], second = []] = [...byStem.values()].sort((a, b) => b.length - a.length);
   return longest.length > Math.max(1, second.length) ? longest : [];

@@ -1,6 +1,7 @@
 /**
- * Hosts in the output of any program: leases, neighbors, scans, members of another cluster. Takes the lines that have an address in
- * the same place, and the word beside it if that can only be the host's name.
+ * The fallback reader for an imported list in an unknown format: DHCP leases, ARP tables, scans, or any program's
+ * output. It takes the lines that have an address in the same place, and the word beside it if that can only be the
+ * host's name.
  */
 import { t } from '../../base/language.ts';
 import { uniqueBy } from '../../base/unique.ts';
@@ -13,6 +14,7 @@ import { findField } from './titles.ts';
 import type { Evidence, ListReader } from './types.ts';
 import { findAddresses, isHardwareAddress, isInterface, trimSetting } from './words.ts';
 
+/** One address in a line of the text, with the words around it. */
 interface Row {
   /** From 1. */
   line: number;
@@ -33,7 +35,7 @@ interface Row {
 }
 
 /** What programs print beside an address: prepositions, protocols, states. */
-const NO_NAME = new RegExp(
+const NOT_A_NAME = new RegExp(
   `^(?:${[
     'for|at|on|of|to|from|is|are|via|dev|by|in|and|with|the|local|none|null|unknown|true|false|yes|no',
     'ipv?[46]|inet6?|ether|tcp|udp|https?|ssh|mac',
@@ -43,57 +45,68 @@ const NO_NAME = new RegExp(
   'i',
 );
 
-/** Long enough for every name beside an address. */
-const REACH = 100;
-const MARKS = `\\s"'(),;|[\\]<>=`;
-const LAST_WORD = new RegExp(`([^${MARKS}]+?):?[${MARKS}]*$`);
-const FIRST_WORD = new RegExp(`^[${MARKS}]*([^${MARKS}]+)`);
-/** Between two hosts of a list. Two addresses with only spaces between them may be columns. */
-const BETWEEN = new RegExp(
-  `^(?:[:/][^${MARKS}]*)?["')\\s]*(?:[,;|&+]|(?:and|et|und|и|和)\\s)[${MARKS}]*(?:[\\w.-]+@)?$`,
+/** How many characters beside an address are searched for a name. */
+const NAME_DISTANCE = 100;
+const SEPARATORS = `\\s"'(),;|[\\]<>=`;
+const LAST_WORD = new RegExp(`([^${SEPARATORS}]+?):?[${SEPARATORS}]*$`);
+const FIRST_WORD = new RegExp(`^[${SEPARATORS}]*([^${SEPARATORS}]+)`);
+/** What stands between two hosts in one line: a comma, "and" or the like. Spaces alone may separate columns instead. */
+const LIST_SEPARATOR = new RegExp(
+  `^(?:[:/][^${SEPARATORS}]*)?["')\\s]*(?:[,;|&+]|(?:and|et|und|и|和)\\s)[${SEPARATORS}]*(?:[\\w.-]+@)?$`,
 );
 
 function pickName(given: string | undefined): string | undefined {
   const word = given === undefined ? '' : trimSetting(given.replace(/^\//, ''));
   const isName = isDnsName(word) || MEMBER_NAME.test(word);
-  const isOther = NO_NAME.test(word) || isInterface(word) || isHardwareAddress(word) || findField(word) !== undefined;
+  const isOther =
+    NOT_A_NAME.test(word) || isInterface(word) || isHardwareAddress(word) || findField(word) !== undefined;
   return isName && !isOther ? word : undefined;
 }
 
-/** One row for each host of the line; none if it is unclear which address is the host's. */
+/**
+ * Whether the addresses of a line are one host each, as opposed to a host's address among others, such as a gateway's.
+ */
+function isListOfHosts(text: string, addresses: ReturnType<typeof findAddresses>): boolean {
+  if (addresses.length < 2) return true;
+  const networks = new Set(addresses.map(({ address }) => getNetwork(address)));
+  if (addresses.length > 2 && networks.size === 1) return true;
+  // Words behind the last address are columns of a table.
+  const endsWithAddress = /^(?:[:/]\w*)*[\s"'\])}.,;]*$/.test(text.slice(addresses.at(-1)?.end));
+  const getGapBefore = (index: number, start: number) =>
+    text.slice(addresses[index - 1]?.end, start).slice(0, NAME_DISTANCE);
+  return (
+    endsWithAddress &&
+    addresses.every(({ start }, index) => index === 0 || LIST_SEPARATOR.test(getGapBefore(index, start)))
+  );
+}
+
+/** @returns a row for each address of the line that may be a host's */
 function readRow(text: string, line: number): Row[] {
   if (/^\s*[#;]/.test(text)) return [];
   const all = findAddresses(text).filter(({ address }) => /^[\d.]+$/.test(address) || !validateAddress(address));
   const isSetting = ({ start }: { start: number }) =>
     NETWORK_SETTINGS.test(LAST_WORD.exec(text.slice(Math.max(0, start - 30), start))?.[1]?.split('.')[0] ?? '');
-  const own = all.filter((each) => !isSetting(each) && !each.address.startsWith('255.'));
-  const usable = own.length > 0 ? own : all.slice(0, 1);
-  const short = usable.filter(({ address }) => !address.includes(':'));
+  const hostAddresses = all.filter((each) => !isSetting(each) && !each.address.startsWith('255.'));
+  const usable = hostAddresses.length > 0 ? hostAddresses : all.slice(0, 1);
+  const ipv4Addresses = usable.filter(({ address }) => !address.includes(':'));
   // A host often has an IPv6 address beside the other one.
-  const found = short.length === 1 ? short : usable;
-  // Words behind the last one are columns of a table.
-  const isList =
-    found.length < 2 ||
-    (found.length > 2 && new Set(found.map(({ address }) => getNetwork(address))).size === 1) ||
-    (/^(?:[:/]\w*)*[\s"'\])}.,;]*$/.test(text.slice(found.at(-1)?.end)) &&
-      found.every(
-        ({ start }, index) => index === 0 || BETWEEN.test(text.slice(found[index - 1]?.end, start).slice(0, REACH)),
-      ));
+  const found = ipv4Addresses.length === 1 ? ipv4Addresses : usable;
+  const isList = isListOfHosts(text, found);
   return found.map(({ address, start, end }) => {
-    const beside = text.slice(Math.max(0, start - REACH), start);
+    const beside = text.slice(Math.max(0, start - NAME_DISTANCE), start);
     const user = /[\w.-]+(?=@$)/.exec(beside)?.[0];
     const left = user === undefined ? beside : beside.slice(0, -user.length - 1);
-    const right = text.slice(end, end + REACH).replace(/^[:/][^\s,;|]*/, '');
+    const right = text.slice(end, end + NAME_DISTANCE).replace(/^[:/][^\s,;|]*/, '');
     const isAlone = found.length === 1 || !isList;
     return {
       line,
       address,
       user,
-      first: isAlone ? pickName(FIRST_WORD.exec(text.slice(0, REACH))?.[1]) : undefined,
+      first: isAlone ? pickName(FIRST_WORD.exec(text.slice(0, NAME_DISTANCE))?.[1]) : undefined,
       before: isAlone ? pickName(LAST_WORD.exec(left.replace(/\w+:\/\/$/, ''))?.[1]) : undefined,
       after: isAlone ? pickName(FIRST_WORD.exec(right)?.[1]) : undefined,
       isClear: isList,
-      isSetting: own.length === 0 && !MAC.test(text),
+      isSetting: hostAddresses.length === 0 && !MAC.test(text),
       isSure: /\($/.test(left) || /^\s*\(/.test(right) || MAC.test(text),
       kinds: [`${text.slice(0, start).trim().split(/\s+/).length}`, /^\s*([a-z]\S*)\s/i.exec(text)?.[1] ?? `${line}.`],
     };
@@ -129,51 +142,52 @@ export const readPrinted: ListReader = (text) => {
   const byLine = lines.map((each, index) => readRow(each, index + 1));
   const evidence = describeLines(lines, byLine);
   const all = byLine.flat();
-  const live = all.filter(
+  // Network settings, offline hosts, and unspecified, loopback, link-local and multicast addresses cannot be members.
+  const liveRows = all.filter(
     ({ address, line, isSetting }) =>
       !isSetting && !evidence[line - 1]?.isOffline && !/^(?:0|127|169\.254|22[4-9]|2[3-5]\d)\./.test(address),
   );
-  const alike = selectKind(live);
+  const similarRows = selectKind(liveRows);
   // Where most lines have several addresses, no position is known to be the host's.
-  const covered = new Set(alike.map(({ line }) => line));
-  const open = uniqueBy(
-    live.filter(({ line, isClear }) => !isClear && !covered.has(line)),
+  const coveredLines = new Set(similarRows.map(({ line }) => line));
+  const ambiguousRows = uniqueBy(
+    liveRows.filter(({ line, isClear }) => !isClear && !coveredLines.has(line)),
     ({ line }) => line,
   );
-  const isOpen = open.length > covered.size;
-  const rows = uniqueBy(isOpen ? open : alike, ({ address }) => address);
+  const isMostlyAmbiguous = ambiguousRows.length > coveredLines.size;
+  const rows = uniqueBy(isMostlyAmbiguous ? ambiguousRows : similarRows, ({ address }) => address);
   if (rows.length === 0) return undefined;
   const sides = SIDES.filter((each) => isNameColumn(rows, each));
-  // One of two different words may be a password.
-  const isUnclear = rows.some((row) => new Set(sides.flatMap((each) => row[each] ?? [])).size > 1);
-  const side = isUnclear ? undefined : sides[0];
-  const [taken, isLive] = [new Set(rows.map(({ line }) => line)), new Set(live)];
-  const others = all.filter(({ line }) => !taken.has(line));
-  const isMain = new Set(rows);
+  // If a line has two different words that could be its name, neither is used, because one may be a password.
+  const hasTwoNames = rows.some((row) => new Set(sides.flatMap((each) => row[each] ?? [])).size > 1);
+  const side = hasTwoNames ? undefined : sides[0];
+  const [mainLines, liveSet] = [new Set(rows.map(({ line }) => line)), new Set(liveRows)];
+  const otherRows = all.filter(({ line }) => !mainLines.has(line));
+  const mainSet = new Set(rows);
   const listed = uniqueBy(
-    [...rows, ...others.filter((row) => row.isClear || row === byLine[row.line - 1]?.[0])],
+    [...rows, ...otherRows.filter((row) => row.isClear || row === byLine[row.line - 1]?.[0])],
     ({ address }) => address,
   );
   const records = listed
     .sort((a, b) => a.line - b.line)
     .map((row): ListedRecord => {
       const { address, user = '', line, isClear, kinds } = row;
-      const name = side !== undefined && (isMain.has(row) || kinds[0] === rows[0]?.kinds[0]) ? row[side] : undefined;
-      const further = isClear
+      const name = side !== undefined && (mainSet.has(row) || kinds[0] === rows[0]?.kinds[0]) ? row[side] : undefined;
+      const furtherAddresses = isClear
         ? []
-        : (byLine[line - 1] ?? []).map((each) => ({ address: each.address, isSecondary: !isOpen }));
-      const isStray = isLive.has(row) && !isMain.has(row);
+        : (byLine[line - 1] ?? []).map((each) => ({ address: each.address, isSecondary: !isMostlyAmbiguous }));
+      const isStray = liveSet.has(row) && !mainSet.has(row);
       return {
         ...evidence[line - 1],
         // The rest of the line may say what the host is for.
         record: { ip: address, name: name ?? '', user, rest: isClear ? removeHost(lines[line - 1] ?? '', name) : '' },
         line,
-        addresses: [{ address }, ...further],
+        addresses: [{ address }, ...furtherAddresses],
         ...(isStray && { objection: t`its line differs from the others` }),
         ...(row.isSetting && { objection: t`a gateway or other network setting` }),
       };
     });
-  const strays = listed.filter((row) => isLive.has(row) && !isMain.has(row));
+  const strays = listed.filter((row) => liveSet.has(row) && !mainSet.has(row));
   return {
     entries: toEntries(records),
     scope: 'survey',
@@ -182,7 +196,7 @@ export const readPrinted: ListReader = (text) => {
         ? t`Only the addresses in this text were used.`
         : t`Only the addresses and names in this text were used.`,
     doubt:
-      isUnclear || isOpen || strays.length * 2 >= rows.length
+      hasTwoNames || isMostlyAmbiguous || strays.length * 2 >= rows.length
         ? t`The format of this list was not recognized, so it may have been misread.`
         : undefined,
   };
@@ -190,7 +204,7 @@ export const readPrinted: ListReader = (text) => {
 
 const removeHost = (text: string, name = ''): string =>
   text
-    .slice(0, 5 * REACH)
+    .slice(0, 5 * NAME_DISTANCE)
     .replaceAll(name, '')
     .replace(/[\d.]{7,}/g, '');
 

@@ -1,4 +1,7 @@
-/** Turns what a reader found into a proposal: each host once, with its best address, selected or not, and why. */
+/**
+ * Turns the entries of an imported list into the proposal that the user reviews: each host once, with its best address,
+ * selected or not, and why.
+ */
 import { isIP } from 'node:net';
 import { formatCount, formatSome, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -15,7 +18,7 @@ interface MergedHost extends FoundHost {
   addresses: readonly ListedAddress[];
 }
 
-/** Only ranges can make a list longer, and such a list is rejected for its number of hosts. */
+/** Only a list with address ranges can be longer. It gets no proposal, and is rejected for its number of hosts. */
 const MAX_CANDIDATES = 10_000;
 
 /** @returns undefined if some entries are not hosts; the user corrects those first */
@@ -78,19 +81,22 @@ function mergeRepeated(found: readonly MergedHost[], isSurvey: boolean): MergedH
   const [byAddress, byName] = [new Map<string, MergedHost>(), new Map<string | undefined, MergedHost>()];
   for (const each of found) {
     const { name, address, dnsNames = [] } = each.host;
-    const twin = isIP(address) !== 0 && validateAddress(address) === undefined ? byAddress.get(address) : undefined;
-    const namesake = name === undefined ? undefined : byName.get(name);
+    const sameAddress =
+      isIP(address) !== 0 && validateAddress(address) === undefined ? byAddress.get(address) : undefined;
+    const sameName = name === undefined ? undefined : byName.get(name);
     // In a list that someone wrote, two hosts with one address are a typo.
-    const isAlias = isSurvey && (each.entry.line !== undefined || name === undefined || twin?.host.name === undefined);
-    const isRepeated = twin?.host.name === name && twin?.host.ssh?.host === each.host.ssh?.host && !each.entry.text;
-    const isTwin = isAlias || isRepeated;
-    const isOtherFamily = namesake && isIP(namesake.host.address) + isIP(address) === 4 + 6;
-    const first = (isTwin && twin) || (isOtherFamily && namesake);
-    if (first) {
-      const names = [...(first.host.dnsNames ?? []), ...dnsNames];
-      first.host = { ...first.host, name: first.host.name ?? name, dnsNames: names };
-      first.groups = [...new Set([...first.groups, ...each.groups])];
-      first.addresses = [...first.addresses, ...each.addresses];
+    const isAlias =
+      isSurvey && (each.entry.line !== undefined || name === undefined || sameAddress?.host.name === undefined);
+    const isRepeated =
+      sameAddress?.host.name === name && sameAddress?.host.ssh?.host === each.host.ssh?.host && !each.entry.text;
+    const isSameHost = isAlias || isRepeated;
+    const isOtherFamily = sameName && isIP(sameName.host.address) + isIP(address) === 4 + 6;
+    const earlierHost = (isSameHost && sameAddress) || (isOtherFamily && sameName);
+    if (earlierHost) {
+      const names = [...(earlierHost.host.dnsNames ?? []), ...dnsNames];
+      earlierHost.host = { ...earlierHost.host, name: earlierHost.host.name ?? name, dnsNames: names };
+      earlierHost.groups = [...new Set([...earlierHost.groups, ...each.groups])];
+      earlierHost.addresses = [...earlierHost.addresses, ...each.addresses];
     } else {
       hosts.push(each);
       byAddress.set(address, each);
@@ -128,12 +134,12 @@ function summarize(candidates: readonly Candidate[], group: string | undefined):
       : [],
   );
   const reasons = skipped.map((each) => `${getLabel(each)} (${each.reason})`);
+  const describeSkipped = (): string =>
+    isByGroup
+      ? t`Only the hosts in group ${abbreviate(group)} are used; ${formatCount(others, 'other host')} in the list ${pluralize(others, t`is`, t`are`)} skipped.`
+      : t`Skipped: ${formatSome(reasons, 5)}.`;
   return joinNotes(
-    others === 0
-      ? undefined
-      : isByGroup
-        ? t`Only the hosts in group ${abbreviate(group)} are used; ${formatCount(others, 'other host')} in the list ${pluralize(others, t`is`, t`are`)} skipped.`
-        : t`Skipped: ${formatSome(reasons, 5)}.`,
+    others === 0 ? undefined : describeSkipped(),
     chosen.length === 0 ? undefined : t`Chosen from several addresses: ${formatSome(chosen, 5)}.`,
   );
 }

@@ -1,14 +1,16 @@
-/** Several hosts in one pattern: `node[01:03]`, `10.0.11.[1-3]`, `pi{1..3}.home`, `10.0.11.1-3`. */
+/** Expands a pattern that stands for several hosts: `node[01:03]`, `10.0.11.[1-3]`, `pi{1..3}.home`, `10.0.11.1-3`. */
 import { MAX_HOSTS } from '../hosts.ts';
 
 const RANGE = /[[{](\d{1,9})(?:[:–-]|\.\.)(\d{1,9})[\]}]/;
-/** The last number of an address, or both addresses in full. */
-const ADDRESSES =
+/**
+ * A range of addresses: `10.0.11.1-3`, `10.0.11.1-10.0.11.3`, or `10.0.11.1 to 10.0.11.3` in one of several languages.
+ */
+const ADDRESS_RANGE =
   /\b(\d{1,3}\.\d{1,3}\.\d{1,3}\.)(\d{1,3})(?:[–-]|\.\.| (?:[–-]|to|à|до|至|到) (?=\1))(?:\1)?(\d{1,3})(?![\w.])/;
 /** `10.0.11.1/2/3`; with one number it is the size of a network. */
-const ENDS = /^(.*\d{1,3}\.\d{1,3}\.\d{1,3}\.)(\d{1,3}(?:\/\d{1,3}){2,})$/;
+const SLASHED_ADDRESSES = /^(.*\d{1,3}\.\d{1,3}\.\d{1,3}\.)(\d{1,3}(?:\/\d{1,3}){2,})$/;
 /** `pi1-3`: a single name, unless it is paired with as many addresses. */
-const BARE = /^([a-z][\w-]*?)(\d{1,9})(?:[–-]|\.\.)(\d{1,9})$/i;
+const BARE_NAME_RANGE = /^([a-z][\w-]*?)(\d{1,9})(?:[–-]|\.\.)(\d{1,9})$/i;
 
 /** @returns the pattern itself if it has no range that counts up */
 export function expandRange(pattern: string): string[] {
@@ -26,11 +28,11 @@ export function expandRange(pattern: string): string[] {
 
 /** Ranges of the same length count together: `pi[1-3]=10.0.11.[1-3]`. */
 export function expandLine(line: string): string[] {
-  const words = line.replace(ADDRESSES, '$1[$2-$3]').split(/(\s+|=)/);
-  const known = words.map(expandWord);
-  const count = Math.max(...known.map((each) => each.length));
-  const parts = known.map((part, index) => {
-    const named = expandRange((words[index] ?? '').replace(BARE, '$1[$2-$3]'));
+  const words = line.replace(ADDRESS_RANGE, '$1[$2-$3]').split(/(\s+|=)/);
+  const expandedWords = words.map(expandWord);
+  const count = Math.max(...expandedWords.map((each) => each.length));
+  const parts = expandedWords.map((part, index) => {
+    const named = expandRange((words[index] ?? '').replace(BARE_NAME_RANGE, '$1[$2-$3]'));
     return part.length === 1 && named.length === count ? named : part;
   });
   if (count === 1 || parts.some(({ length }) => length > 1 && length < count)) return [line];
@@ -38,6 +40,6 @@ export function expandLine(line: string): string[] {
 }
 
 function expandWord(word: string): string[] {
-  const [, start = '', ends] = ENDS.exec(word) ?? [];
+  const [, start = '', ends] = SLASHED_ADDRESSES.exec(word) ?? [];
   return ends === undefined ? expandRange(word) : ends.split('/').map((end) => start + end);
 }

@@ -1,4 +1,7 @@
-/** Recognizes the form of a list of hosts: typed lines, /etc/hosts, inventories, tables, settings, what programs print. */
+/**
+ * Entry point for reading a list of hosts that the user has typed, pasted or named as a file. It recognizes the format
+ * (typed lines, /etc/hosts, inventories, tables, settings, a program's output) and calls the reader for it.
+ */
 
 import { t } from '../../base/language.ts';
 import { readAssignments } from './assignments.ts';
@@ -13,7 +16,9 @@ import { normalizeText } from './text.ts';
 import type { ListReader, ListResult } from './types.ts';
 import { isAddressLike } from './words.ts';
 
-/** In this order: each recognizes its form, and the last one takes everything. */
+/**
+ * The readers are tried in this order. Each declines text in another format, except the last, which takes everything.
+ */
 const READERS: readonly ListReader[] = [readIniInventory, readAssignments, readSettings, readTable, readLines];
 
 export function readList(text: string): ListResult {
@@ -27,9 +32,11 @@ const finishList = (text: string, list: ListResult): ListResult =>
 function readText(text: string): ListResult {
   const list = applyReaders(text, READERS);
   const printed = isUnclear(text, list) ? readPrinted(text) : undefined;
-  // A header row keeps the names and logins that a guess would lose.
-  const isGuess = printed !== undefined && 'doubt' in printed && printed.doubt !== undefined;
-  return (isGuess && 'problem' in list && readTable(text) !== undefined ? list : printed) ?? list;
+  if (printed === undefined) return list;
+  // The error of a table is more helpful than a guess: with a header row, its names and logins are not lost.
+  const isGuess = 'doubt' in printed && printed.doubt !== undefined;
+  const prefersTableError = isGuess && 'problem' in list && readTable(text) !== undefined;
+  return prefersTableError ? list : printed;
 }
 
 /** YAML with a block or a list of fields, or JSON. `pi1: 10.0.11.1` is a line like any other. */
@@ -80,7 +87,9 @@ const isPrintedLine = (line: string): boolean =>
 
 const isStructured = (list: ListResult): boolean => !('problem' in list) && list.entries[0]?.text === undefined;
 
-/** A few typed lines with a mistake are better corrected than read another way. */
+/**
+ * Whether the readers' result is so poor that the fallback reader should try. A few typed lines with a mistake are not.
+ */
 function isUnclear(text: string, list: ListResult): boolean {
   // A line of a program, such as `node.vm.network "private_network", ip: "10.0.11.1"`.
   if (/^[ \t]*[\w.]+ ["':]\w+["']?, *:?\w+(?::| *=>) /m.test(text) && !isStructured(list)) return true;
@@ -90,10 +99,24 @@ function isUnclear(text: string, list: ListResult): boolean {
   return list.entries.some(({ host }) => 'problem' in host) && hosts.length * 2 < list.entries.length;
 }
 
-/** True for a line that has a meaning only with the lines after it, or is one of many: a title, a group, a comment. */
+/** First lines of a paste that are not one typed host. */
+const LIST_STARTS = [
+  // A comment, a YAML document, or an INI section.
+  /^(?:#|---|\[[a-z][\w.-]*(?::\w+)?\](?:\s*[#;].*)?$)/i,
+  // The border of a table, or XML.
+  /^(?:\+-|┌|<\w)/,
+  // A shell's prompt with the command that printed the list.
+  /^(?:\$ (?!ssh)|\S+@\S+[$#] )/i,
+  // The loopback lines of /etc/hosts.
+  /^(?:127\.|::1\s)/,
+  // A YAML key, or a block of ~/.ssh/config or of OpenWrt's configuration.
+  /^(?:["'\w-]+:(?:\s|$)|(?:host|config) \S+$)/i,
+  // A line that opens a bracket.
+  /^.*[[{(]$/,
+];
+
+/**
+ * Whether a line has a meaning only with the lines after it, or is one of many, so that the whole paste must be read.
+ */
 export const isListStart = (line: string): boolean =>
-  /^(#|---|\[[a-z][\w.-]*(:\w+)?\](\s*[#;].*)?$|\+-|┌|<\w|\$ (?!ssh)|\S+@\S+[$#] |[[{]$|127\.|::1\s|["'\w-]+:(\s|$)|(host|config) \S+$|.*[[{(]$)/i.test(
-    line,
-  ) ||
-  isPrintedLine(line) ||
-  isTitleLine(line);
+  LIST_STARTS.some((pattern) => pattern.test(line)) || isPrintedLine(line) || isTitleLine(line);

@@ -1,4 +1,7 @@
-/** Hosts described by named values: columns of a table, variables of an inventory, fields of a document. */
+/**
+ * Turns records into hosts. A record has the values of one host by their titles: a row of a table, the variables of an
+ * inventory, or the fields of a YAML object. titles.ts says which titles mean name, address, user and so on.
+ */
 import { isIP } from 'node:net';
 import { t } from '../../base/language.ts';
 import { isObject } from '../../base/objects.ts';
@@ -15,7 +18,7 @@ import { findAddresses, findLabeledAddresses, isAddressLike, isInterface, splitV
 /** Values by title, see {@link normalizeTitle}. */
 export type HostRecord = Readonly<Record<string, string>>;
 
-/** The first value of a field that is usable; Ansible's templates have no value before it runs. */
+/** Reads a field by its most specific title that has a usable value. Ansible's `{{ … }}` templates are not usable. */
 const readField = (record: HostRecord, field: ListField, isFine = (_value: string) => true): string | undefined =>
   FIELD_TITLES[field]
     .map((title) => record[title]?.trim() ?? '')
@@ -49,20 +52,22 @@ export interface ListedRecord extends Evidence {
   line?: number;
 }
 
-/** Titles that may also name what all the hosts run on, or get their addresses from. */
+/**
+ * Titles that may name the hypervisor or DHCP server of all hosts. They are ignored if every host has the same value.
+ */
 const SHARED_TITLES = ['server', 'node', 'machine', 'host'];
 
 export function toEntries(records: readonly ListedRecord[]): ListEntry[] {
   const [first, second] = records;
   // An address that all hosts have, such as a group's `bind_address`, belongs to none of them.
-  const places = Object.keys(first?.record ?? {}).filter(
+  const addressTitles = Object.keys(first?.record ?? {}).filter(
     (title) => findAddresses(first?.record[title] ?? '').length > 0,
   );
-  const shared = [
+  const sharedTitles = [
     ...SHARED_TITLES,
-    ...(places.length > 1 ? places.filter((title) => findField(title) === 'address') : []),
+    ...(addressTitles.length > 1 ? addressTitles.filter((title) => findField(title) === 'address') : []),
   ].filter((title) => second !== undefined && records.every(({ record }) => record[title] === first?.record[title]));
-  const blanks = Object.fromEntries(shared.map((title) => [title, '']));
+  const blanks = Object.fromEntries(sharedTitles.map((title) => [title, '']));
   const compared = compareRecords(records);
   return records.map(({ record, ...others }, index) =>
     toEntry({ ...others, ...compared[index], record: { ...record, ...blanks } }),
@@ -94,7 +99,10 @@ function describeIgnored(record: HostRecord, { ssh = {} }: ListedHost): string |
 /** etcd, Kubernetes, web servers, databases, metrics, Consul and Proxmox. */
 const SERVICE_PORTS = [2379, 2380, 2381, 4001, 6443, 80, 8080, 8443, 3306, 5432, 6379, 9090, 9100, 8301, 8500, 8006];
 
-/** A program that reports the state of its hosts prints its own port. Other SSH ports usually contain 22. */
+/**
+ * Whether the record's port is that of a service instead of SSH. A program that reports its hosts' state prints its own
+ * port, so in such a list a port counts as SSH's only if it contains "22".
+ */
 function hasServicePort(record: HostRecord): boolean {
   const port = readPort(record.port) ?? 0;
   return (
@@ -125,31 +133,34 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
     .map(trimAddress)
     .filter((each) => each.includes('.') && isDnsName(each));
   const isTarget = (value: string) => isIP(trimAddress(value)) !== 0 || isDnsName(trimAddress(value));
-  // KubeKey connects to `address` where there is also an internal one.
-  const login =
+  // Without a title for SSH, `address` is the SSH address: KubeKey uses it so beside an internal one.
+  const sshAddress =
     readField(record, 'login', isTarget) ??
     [record.address ?? ''].find((each) => isIP(each) !== 0) ??
     [record.ipv4 ?? ''].find(isPublicAddress);
-  const ownText = readField(record, 'address', (value) => pickAddress(value) !== undefined) ?? '';
-  const own = pickAddress(ownText);
-  const named = readField(record, 'name', (value) => isIP(trimAddress(value)) !== 0);
-  const alias = readField(record, 'address', (value) => value.includes('.') && isDnsName(trimAddress(value)));
-  // It is returned for its error: the host's name may resolve to another address than the one that was meant.
-  const mistyped = readField(record, 'login', isAddressLike);
-  const others = Object.entries(record).flatMap(([key, text]) =>
+  const etcdAddressText = readField(record, 'address', (value) => pickAddress(value) !== undefined) ?? '';
+  const etcdAddress = pickAddress(etcdAddressText);
+  const addressAsName = readField(record, 'name', (value) => isIP(trimAddress(value)) !== 0);
+  const dnsAddress = readField(record, 'address', (value) => value.includes('.') && isDnsName(trimAddress(value)));
+  // A mistyped address is kept so that it is reported. The host's name might resolve to another one than was meant.
+  const mistypedLogin = readField(record, 'login', isAddressLike);
+  const otherAddresses = Object.entries(record).flatMap(([key, text]) =>
     isAddressTitle(key) ? findLabeledAddresses(text) : [],
   );
   // Ansible connects to the host's name, whatever its other variables are.
-  const given = own ?? login ?? named ?? mistyped ?? alias ?? record.inventoryhostname;
-  const address = own ?? trimAddress(given ?? others[0]?.address ?? dnsNames[0] ?? title ?? '');
-  const main =
-    given === undefined ? others : findLabeledAddresses(ownText).filter((each) => !isUnspecified(each.address));
+  const mainAddress =
+    etcdAddress ?? sshAddress ?? addressAsName ?? mistypedLogin ?? dnsAddress ?? record.inventoryhostname;
+  const address = etcdAddress ?? trimAddress(mainAddress ?? otherAddresses[0]?.address ?? dnsNames[0] ?? title ?? '');
+  const mainAddresses =
+    mainAddress === undefined
+      ? otherAddresses
+      : findLabeledAddresses(etcdAddressText).filter((each) => !isUnspecified(each.address));
   const port = readPort(readField(record, 'port', (value) => /^\d[\d.,' ]*$/.test(value)));
   // SSH connects to a host that is listed by its address, also if a variable gives etcd another one.
-  const target = login ?? (record.inventoryhostname === undefined ? undefined : named);
+  const sshTarget = sshAddress ?? (record.inventoryhostname === undefined ? undefined : addressAsName);
   const ssh = {
-    host: target === undefined || trimAddress(target) === address ? undefined : trimAddress(target),
-    user: readField(record, 'user') ?? /^([^@\s]+)@/.exec(ownText)?.[1],
+    host: sshTarget === undefined || trimAddress(sshTarget) === address ? undefined : trimAddress(sshTarget),
+    user: readField(record, 'user') ?? /^([^@\s]+)@/.exec(etcdAddressText)?.[1],
     port: hasServicePort(record) && port === readPort(record.port) ? undefined : port,
     identityFile: readField(record, 'identityFile'),
     jump: readJump(record),
@@ -161,18 +172,20 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
     zone: readField(record, 'zone'),
     ssh,
   };
-  const unknown = Object.entries(record).flatMap(([key, text]) =>
+  const untitledAddresses = Object.entries(record).flatMap(([key, text]) =>
     isPublicAddress(address) && findField(key) === undefined && /^\d/.test(text) ? findLabeledAddresses(text) : [],
   );
-  const secondary = [...others, ...unknown].map((each) => ({ ...each, isSecondary: true }));
-  return { host, addresses: [...main, { address }, ...secondary] };
+  const secondary = [...otherAddresses, ...untitledAddresses].map((each) => ({ ...each, isSecondary: true }));
+  return { host, addresses: [...mainAddresses, { address }, ...secondary] };
 }
 
 /** Spreadsheets write 2222 as "2222.0", "2222,00" or "2,222". Any other number is returned as NaN, for its error. */
 const readPort = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : Number(text.replace(/[.,]0{1,2}$/, '').replace(/^(\d{1,2})[.,' ](\d{3})$/, '$1$2'));
 
-/** Some lists give the IPv4 and the IPv6 address of a host in one value. A mistyped address is returned for its error. */
+/**
+ * Some lists give the IPv4 and the IPv6 address of a host in one value. A mistyped address is returned for its error.
+ */
 function pickAddress(text: string): string | undefined {
   const mistyped = splitValues(text).find((each) => /^\d+(\.\d*)+$/.test(each));
   const [found] = findAddresses(text);

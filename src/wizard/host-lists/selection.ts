@@ -1,4 +1,6 @@
-/** Changes the preselection of a proposal, and turns the result into hosts to add. */
+/**
+ * Applies the user's choice among the hosts of an imported list, turns it into hosts to add, and formats it as text.
+ */
 import { t } from '../../base/language.ts';
 import { joinNotes } from './notes.ts';
 import { getShownAddress, withAddress } from './propose.ts';

@@ -1,6 +1,7 @@
 /**
- * Hosts as groups of settings: `~/.ssh/config`, corosync's nodes, a DHCP server's reservations, a form with a value on each line.
- * A group ends with its bracket, with its indentation, or where one of its settings comes again.
+ * Reads hosts from blocks of settings: `~/.ssh/config`, corosync's nodes, a DHCP server's reservations, or a form with
+ * one value on each line. The settings of one host form a group, which ends at a bracket, where its indentation ends,
+ * or where one of its settings comes again.
  */
 import { t } from '../../base/language.ts';
 import { isEvidenceTitle, MAC, NETWORK_SETTINGS } from './evidence.ts';
@@ -14,7 +15,7 @@ import { findAddresses, isAddressLike } from './words.ts';
 const SETTING =
   /^(?:option |set )?\s*(?:(?<path>[\w.@[\]-]{1,80})\.)?["']?(?:(?<title>[\p{L}\d][\p{L}\d _-]{0,40})["']?\s*(?:=|:(?=\s|$))|(?<word>[\p{L}\d][\p{L}\d_-]{0,40})["']?(?:\s|:|$))\s*(?<value>.*)$/u;
 
-/** Longer ones do not describe hosts. */
+/** Longer settings are ignored, because they do not describe hosts. */
 const MAX_LENGTH = 512;
 
 interface Group {
@@ -26,7 +27,7 @@ interface Group {
   details?: Record<string, string>;
 }
 
-/** XML elements and INI sections as blocks in brackets, on the same lines. */
+/** Rewrites XML elements and INI sections as settings and blocks in braces, without changing the number of lines. */
 const toBlocks = (line: string): string =>
   line
     .replace(/<!\[CDATA\[|\]\]>/g, '')
@@ -35,72 +36,114 @@ const toBlocks = (line: string): string =>
     .replace(/<([\w-]+)(?: uuid="[\w-]*")?>|^\[{1,2}(?:[\w-]+\.)*([\w-]+)\]{1,2}\s*$/g, '$1$2 {');
 
 export const readSettings: ListReader = (text) => {
-  const groups: Group[] = [];
-  let group: Group | undefined;
-  let wasIndented = false;
-  let lastPath: string | undefined;
-  for (const [index, line] of text.split('\n').entries()) {
-    const isIndented = /^\s/.test(line);
-    if (line.trim() !== '' && wasIndented && !isIndented) group = undefined;
-    if (line.trim() !== '') wasIndented = isIndented;
-    // `<host name='pi1' ip='10.0.11.1'/>`
-    const pairs = [...line.matchAll(/([\w-]{1,40})=("[^"]*"|'[^']*'|[^\s,;"']+)/g)].filter(([, key = '']) =>
-      findField(key),
-    );
-    if (pairs.length > 1) {
-      const values = pairs.map(([, key = '', value = '']) => [normalizeTitle(key), value.replace(/["']/g, '')]);
-      groups.push({ values: Object.fromEntries(values), line: index + 1, details: { mac: MAC.exec(line)?.[0] ?? '' } });
-      continue;
-    }
-    const parts = toBlocks(line)
-      .replace(/(^|\s)(?:#|\/\/).*$/, '')
-      .split(/(?<=[{}])|(?=})|;/);
-    for (const part of parts.map((each) => each.trim()).filter((each) => each.length <= MAX_LENGTH)) {
-      const opens = /[[{(]$/.test(part);
-      if (opens || /^[\]})]/.test(part)) group = undefined;
-      const {
-        path,
-        title,
-        word = '',
-        value = '',
-      } = SETTING.exec(opens ? part.slice(0, -1).trimEnd() : part)?.groups ?? {};
-      const plain = value.replace(/^["'[]+|["'\],]+$/g, '');
-      const own = normalizeTitle(title ?? word);
-      // `Server: 10.0.11.1`
-      const key = title !== undefined && findField(own) === 'name' && isAddressLike(plain) ? 'ip' : own;
-      if (key === '' || part === '') continue;
-      if (path !== lastPath || (findField(key) !== undefined && group?.values[key] !== undefined)) group = undefined;
-      lastPath = path;
-      if (group === undefined) {
-        group = { values: {}, line: index + 1 };
-        groups.push(group);
-      }
-      // `Host pi1 pi1.home` has aliases; `"pi1" = {` has the name alone.
-      if (findField(key) !== undefined) group.values[key] = title === undefined ? (plain.split(/\s+/)[0] ?? '') : plain;
-      else if (opens && plain === '') group.title = title ?? word;
-      else if (opens && isAddressLike(plain)) group.values.ip = plain;
-      else if (MAC.test(plain)) group.details = { ...group.details, mac: plain };
-      else if (isEvidenceTitle(key) || key === 'proxycommand') group.details = { ...group.details, [key]: plain };
-    }
-  }
-  const list = toList(groups);
-  // The configuration of a single host mentions others in ways that no group of settings describes.
-  const mentioned = text.split('\n').filter((each) => findAddresses(each).length > 0 && !NETWORK_SETTINGS.test(each));
-  return list?.entries.length === 1 && mentioned.length > 3 ? undefined : list;
+  const collector = new GroupCollector();
+  for (const [index, line] of text.split('\n').entries()) collector.readLine(line, index + 1);
+  const list = toList(collector.groups);
+  // A single group among many lines with addresses is one host's own configuration, not a list of hosts.
+  const addressLines = text
+    .split('\n')
+    .filter((each) => findAddresses(each).length > 0 && !NETWORK_SETTINGS.test(each));
+  return list?.entries.length === 1 && addressLines.length > 3 ? undefined : list;
 };
 
+/** Reads settings line by line, and decides where the settings of the next host begin. */
+class GroupCollector {
+  readonly groups: Group[] = [];
+  /** The group that takes the next setting. Undefined: that setting starts a new group. */
+  #openGroup: Group | undefined;
+  #wasIndented = false;
+  #lastPath: string | undefined;
+
+  readLine(text: string, line: number): void {
+    if (text.trim() !== '') {
+      const isIndented = /^\s/.test(text);
+      if (this.#wasIndented && !isIndented) this.#openGroup = undefined;
+      this.#wasIndented = isIndented;
+    }
+    const oneLineGroup = readOneLineGroup(text, line);
+    if (oneLineGroup !== undefined) this.groups.push(oneLineGroup);
+    else for (const statement of splitStatements(text)) this.#readStatement(statement, line);
+  }
+
+  #readStatement(statement: string, line: number): void {
+    const opensBlock = /[[{(]$/.test(statement);
+    if (opensBlock || /^[\]})]/.test(statement)) this.#openGroup = undefined;
+    const setting = parseSetting(opensBlock ? statement.slice(0, -1).trimEnd() : statement);
+    if (setting === undefined) return;
+    const isRepeated = findField(setting.key) !== undefined && this.#openGroup?.values[setting.key] !== undefined;
+    if (this.#openGroup === undefined || setting.path !== this.#lastPath || isRepeated) {
+      this.#openGroup = { values: {}, line };
+      this.groups.push(this.#openGroup);
+    }
+    this.#lastPath = setting.path;
+    addSetting(this.#openGroup, setting, opensBlock);
+  }
+}
+
+/** Reads a whole host from the attributes of one line: `<host name='pi1' ip='10.0.11.1'/>`. */
+function readOneLineGroup(text: string, line: number): Group | undefined {
+  const attributes = [...text.matchAll(/([\w-]{1,40})=("[^"]*"|'[^']*'|[^\s,;"']+)/g)];
+  const knownAttributes = attributes.filter(([, key = '']) => findField(key));
+  if (knownAttributes.length < 2) return undefined;
+  const values = knownAttributes.map(([, key = '', value = '']) => [normalizeTitle(key), value.replace(/["']/g, '')]);
+  return { values: Object.fromEntries(values), line, details: { mac: MAC.exec(text)?.[0] ?? '' } };
+}
+
+/** Drops a comment, and splits the rest of the line at braces and semicolons. */
+const splitStatements = (text: string): string[] =>
+  toBlocks(text)
+    .replace(/(^|\s)(?:#|\/\/).*$/, '')
+    .split(/(?<=[{}])|(?=})|;/)
+    .map((each) => each.trim())
+    .filter((each) => each.length <= MAX_LENGTH);
+
+interface Setting {
+  /** What precedes the name, such as `dhcp.@host[0]`. Another path means another host. */
+  path: string | undefined;
+  /** The name as written. */
+  name: string;
+  /** The normalized name. */
+  key: string;
+  value: string;
+  /** False if only a space separates name and value, as in `Host pi1`. */
+  isAssignment: boolean;
+}
+
+function parseSetting(text: string): Setting | undefined {
+  const { path, title, word = '', value: quotedValue = '' } = SETTING.exec(text)?.groups ?? {};
+  const value = quotedValue.replace(/^["'[]+|["'\],]+$/g, '');
+  const name = title ?? word;
+  const isAssignment = title !== undefined;
+  const normalName = normalizeTitle(name);
+  // In `Server: 10.0.11.1`, the title of a name holds the address.
+  const key = isAssignment && findField(normalName) === 'name' && isAddressLike(value) ? 'ip' : normalName;
+  return key === '' ? undefined : { path, name, key, value, isAssignment };
+}
+
+function addSetting(group: Group, { name, key, value, isAssignment }: Setting, opensBlock: boolean): void {
+  // In `Host pi1 pi1.home`, the words after the first are aliases.
+  if (findField(key) !== undefined) group.values[key] = isAssignment ? value : (value.split(/\s+/)[0] ?? '');
+  // `"pi1" = {` gives its block a title.
+  else if (opensBlock && value === '') group.title = name;
+  // `lease 10.0.11.1 {` gives it an address.
+  else if (opensBlock && isAddressLike(value)) group.values.ip = value;
+  else if (MAC.test(value)) group.details = { ...group.details, mac: value };
+  else if (isEvidenceTitle(key) || key === 'proxycommand') group.details = { ...group.details, [key]: value };
+}
+
 function toList(groups: readonly Group[]): HostList | undefined {
-  const listed = groups.filter(({ values }) => hasAddress(values));
-  // One of several typed lines may have a host named "server".
-  if (!listed.some(({ values, title }) => Object.keys(values).length > (title === undefined ? 1 : 0))) return undefined;
-  // Settings for several hosts of `~/.ssh/config` are no host.
+  const groupsWithAddress = groups.filter(({ values }) => hasAddress(values));
+  // Some group must have more than an address. Otherwise these are typed lines, such as one with a host named "server".
+  if (!groupsWithAddress.some(({ values, title }) => Object.keys(values).length > (title === undefined ? 1 : 0)))
+    return undefined;
+  // A `Host` of ~/.ssh/config is listed even without an address, unless it is a pattern such as `*`.
   const hosts = groups.filter(({ values }) => hasAddress(values) || !/^$|[*?]/.test(values.host ?? ''));
-  const titles = listed.map(({ title }) => title);
-  // A DHCP server notes each renewal.
-  const latest = new Map(hosts.map((each) => [JSON.stringify(each.values), each]));
-  const records = [...latest.values()].map(({ values, line, title, details }) => {
-    const isOwn = titles.indexOf(title) === titles.lastIndexOf(title);
-    const name = readName(values) === undefined && isOwn ? title : undefined;
+  const titles = groupsWithAddress.map(({ title }) => title);
+  // Equal groups count once, because a DHCP server records each renewal of a lease.
+  const distinctHosts = new Map(hosts.map((each) => [JSON.stringify(each.values), each]));
+  const records = [...distinctHosts.values()].map(({ values, line, title, details }) => {
+    const hasUniqueTitle = titles.indexOf(title) === titles.lastIndexOf(title);
+    const name = readName(values) === undefined && hasUniqueTitle ? title : undefined;
     return {
       record: { ...details, ...values, ...(name && { name }) },
       line,

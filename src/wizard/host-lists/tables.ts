@@ -1,4 +1,7 @@
-/** Tables from spreadsheets, wikis and CSV exports, with or without titles. */
+/**
+ * Reads hosts from tables, with or without a header row: CSV, spreadsheets, wiki tables and the aligned output of
+ * commands.
+ */
 import { t } from '../../base/language.ts';
 import { isDnsName } from '../../profile/names.ts';
 import { isObservedTitle, readEvidence } from './evidence.ts';
@@ -14,7 +17,7 @@ interface Row {
   line: number;
 }
 
-/** Lines above the titles: the name of the sheet, a date. */
+/** How many lines are searched for the header row. A sheet's name or a date may come before it. */
 const MAX_LINES_ABOVE = 10;
 const MAX_COLUMNS = 50;
 const DELIMITERS = ['\t', ';', '|', ','] as const;
@@ -31,13 +34,18 @@ export const readTable: ListReader = (text) => {
   return readAligned(text);
 };
 
-/** A sentence may have a mark and a word like a table: then the addresses are not where the titles say. */
+/**
+ * A sentence with a comma and a word such as "name" can look like a table. Its addresses are then in no address column.
+ */
 const isMisread = (text: string, list: ListResult): boolean =>
   !('problem' in list) &&
   findAddresses(text).length > 0 &&
   !list.entries.some(({ host }) => !('problem' in host) && isAddressLike(host.address));
 
-/** Reads CSV: a quoted cell may contain the delimiter and line breaks. Drops rows without text, and lines of a wiki's table. */
+/**
+ * Reads CSV: a quoted cell may contain the delimiter and line breaks. Drops rows without text, and lines of a wiki's
+ * table.
+ */
 function splitRows(text: string, delimiter: string): Row[] {
   const rows: Row[] = [];
   let cells: string[] = [];
@@ -127,56 +135,87 @@ function isTitleRow(cells: readonly string[]): boolean {
 export const isTitleLine = (line: string): boolean =>
   isTitleRow(line.split(/[\t;|,]|\s+/)) && line.split(/[\t;|,]|\s+/).filter(findField).length > 1;
 
-/** Columns with only spaces between them, as commands print them. Cells may be empty, and long ones push the others aside. */
+/**
+ * Columns with only spaces between them, as commands print them. Cells may be empty, and long ones push the others
+ * aside.
+ */
 function readAligned(text: string): ListResult | undefined {
   const lines = text
     .split('\n')
     .flatMap((each, index) => (/[\p{L}\d]/u.test(each) ? [{ text: each, line: index + 1 }] : []));
-  const titles = lines.slice(0, MAX_LINES_ABOVE).map((each) => splitColumns(each.text));
-  const at = titles.findIndex(
-    (columns) => isTitleRow(columns.map(({ cell }) => cell)) && !columns[0]?.cell.endsWith(':'),
-  );
-  const columns = titles[at] ?? [];
-  const fields = columns.map(({ cell }) => findField(cell));
-  const known = fields.findIndex((each) => each === 'address' || each === 'login');
-  const address =
-    known < 0 ? columns.findIndex(({ cell }) => cell.split(' ').length < 3 && isAddressTitle(cell)) : known;
-  const isSpaced = WIDE_GAP.test(lines[at]?.text ?? '');
-  if (at < 0 || (columns.length > 1 && (address < 0 || (!isSpaced && fields.filter(Boolean).length < 2))))
-    return undefined;
-  const others: number[] = [];
+  const header = findAlignedHeader(lines.slice(0, MAX_LINES_ABOVE).map((each) => each.text));
+  if (header === undefined) return undefined;
+  const { addressColumn } = header;
+  const skippedLines: number[] = [];
   const rows: Row[] = [];
-  for (const { text: row, line } of lines.slice(at + 1)) {
-    const words = row.trim().split(/\s+/);
-    const above = rows.at(-1)?.cells;
-    if (above !== undefined && address > 0 && /^\s/.test(row) && words.length === 1 && isAddressLike(words[0] ?? '')) {
-      above[address] += ` ${words[0]}`;
+  for (const { text: row, line } of lines.slice(header.index + 1)) {
+    const previousCells = rows.at(-1)?.cells;
+    // An indented address on a line of its own is another address of the host above it.
+    if (previousCells !== undefined && addressColumn > 0 && /^\s/.test(row) && isAddressLike(row.trim())) {
+      previousCells[addressColumn] += ` ${row.trim()}`;
       continue;
     }
-    const isWhole = !isSpaced || words.length === columns.length;
-    const placements = [...(isSpaced ? placeWords(row, columns) : []), ...(isWhole ? [words] : [])];
-    const placed =
-      placements.find((each) => address < 0 || isAddressCell(each[address] ?? '')) ??
-      (readEvidence(row).isOffline && findAddresses(row).length === 0 ? placements[0] : undefined);
-    // A single word continues the cell above it. A neighbor without a hardware address did not answer.
-    const isRow = (words.length > 1 || columns.length === 1) && !words.includes('(incomplete)');
-    const cells = isRow ? (placed ?? findCells(row, fields, address)) : undefined;
-    if (cells === undefined) others.push(line);
+    const cells = splitAlignedRow(row, header);
+    if (cells === undefined) skippedLines.push(line);
     else rows.push({ cells, line });
   }
-  return rows.length === 0
-    ? undefined
-    : readRecords(
-        columns.map(({ cell }) => normalizeTitle(cell)),
-        rows,
-        others,
-      );
+  if (rows.length === 0) return undefined;
+  const titles = header.columns.map(({ cell }) => normalizeTitle(cell));
+  return readRecords(titles, rows, skippedLines);
+}
+
+interface AlignedHeader {
+  /** Its position among the lines. */
+  index: number;
+  columns: ReturnType<typeof splitColumns>;
+  /** What each column holds, if its title is known. */
+  fields: ReturnType<typeof findField>[];
+  /** -1 for a table whose only column has names. */
+  addressColumn: number;
+  /** The titles are at least two spaces apart, so their positions show where the cells are. */
+  isSpaced: boolean;
+}
+
+function findAlignedHeader(lines: readonly string[]): AlignedHeader | undefined {
+  const candidates = lines.map(splitColumns);
+  const index = candidates.findIndex(
+    (columns) => isTitleRow(columns.map(({ cell }) => cell)) && !columns[0]?.cell.endsWith(':'),
+  );
+  const columns = candidates[index];
+  if (columns === undefined) return undefined;
+  const fields = columns.map(({ cell }) => findField(cell));
+  let addressColumn = fields.findIndex((each) => each === 'address' || each === 'login');
+  if (addressColumn < 0)
+    addressColumn = columns.findIndex(({ cell }) => cell.split(' ').length < 3 && isAddressTitle(cell));
+  const isSpaced = WIDE_GAP.test(lines[index] ?? '');
+  // Words with single spaces between them may be a sentence, so two of them must be known titles.
+  const looksLikeHeader = isSpaced || fields.filter(Boolean).length >= 2;
+  if (columns.length > 1 && (addressColumn < 0 || !looksLikeHeader)) return undefined;
+  return { index, columns, fields, addressColumn, isSpaced };
+}
+
+/** @returns undefined if the line is no host */
+function splitAlignedRow(
+  row: string,
+  { columns, fields, addressColumn, isSpaced }: AlignedHeader,
+): string[] | undefined {
+  const words = row.trim().split(/\s+/);
+  // A single word continues the cell above it. `arp` prints "(incomplete)" for a neighbor that did not answer.
+  if ((words.length === 1 && columns.length > 1) || words.includes('(incomplete)')) return undefined;
+  // The cells are found by their position below the titles, or else by taking one word for each.
+  const placements = isSpaced ? placeWords(row, columns) : [];
+  if (!isSpaced || words.length === columns.length) placements.push(words);
+  const withAddress = placements.find((each) => addressColumn < 0 || isAddressCell(each[addressColumn] ?? ''));
+  if (withAddress !== undefined) return withAddress;
+  // A host that is switched off may have no address.
+  if (findAddresses(row).length === 0) return readEvidence(row).isOffline ? placements[0] : undefined;
+  return findCells(row, fields, addressColumn);
 }
 
 const isAddressCell = (cell: string): boolean =>
   findAddresses(cell).length > 0 || (cell.includes('.') && isDnsName(trimAddress(cell)));
 
-/** Of a row that is out of line: its addresses, and its first word if names come first. */
+/** Salvages a row that does not line up with the titles: its addresses, and its first word if names come first. */
 function findCells(row: string, fields: readonly unknown[], address: number): string[] | undefined {
   const found = findAddresses(row).map((each) => each.address);
   if (found.length === 0) return undefined;
@@ -196,7 +235,7 @@ function splitColumns(line: string): { cell: string; start: number }[] {
 
 /**
  * Puts each word below the title that begins at or before it; a copied table may lack the first space.
- * @returns no way to do so if a cell would have a wide gap
+ * @returns a list with the row's cells, or an empty list if a cell would contain a wide gap
  */
 function placeWords(row: string, columns: readonly { start: number }[]): string[][] {
   const cells = columns.map(() => '');
@@ -249,7 +288,8 @@ function readUntitled(rows: readonly Row[], delimiter: string): ListResult | und
   // /etc/hosts has tabs, too.
   const isHostsFile =
     titles[0] === 'ip' && delimiter === '\t' && !others.some((each) => ['user', 'port', 'zone'].includes(each));
-  // Several rows of bare words may be names and passwords, which would be looked up as names. Not so `pi1, pi2` and `pi3, pi4`.
+  // Rows of bare words may be names with passwords, which must not be sent to a resolver. One series (pi1, pi2, …) is
+  // safe.
   const stems = new Set(rows.flatMap(({ cells }) => cells.filter(Boolean).map((each) => each.replace(/\d+$/, ''))));
   const isUnclear =
     rows.length > 1 &&

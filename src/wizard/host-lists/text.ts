@@ -27,8 +27,8 @@ const REPLACEMENTS: readonly [RegExp, string][] = [
   [/\uff1a/g, ':'],
   [/[\u201c-\u201f\u00ab\u00bb]/g, '"'],
   [/[\u2018-\u201b]/g, "'"],
-  // The lookbehind tries a run of blank lines once. Trying it from each of its lines takes quadratic time.
-  // `ETCDCTL_ENDPOINTS=https://10.0.11.1:2379,…`, `--endpoints=…`
+  // Keeps only the URLs of `ETCDCTL_ENDPOINTS=https://10.0.11.1:2379,…` and `--endpoints=…`. The lookbehind makes a run
+  // of blank lines match only from its start, because trying it from each line takes quadratic time.
   [
     /^(?<!^[^\S\n]*\n)\s*(?:- +|export +)?(?:ETCDCTL_ENDPOINTS|--(?:etcd-servers|endpoints))[= ] *["']?([^"'\n]*?)["']?[ \\]*$/gm,
     '$1',

@@ -1,7 +1,9 @@
+/** The column titles and setting names that the host list readers know, and what each one means. */
+
 /**
- * Titles of values by what they mean, the more specific first: variables of Ansible and kubespray, fields of KubeKey, k0sctl,
- * RKE and profiles, keys of configuration files, titles of spreadsheets in the program's languages and in German.
- * etcd listens on the private address; SSH may use another one.
+ * Titles of values by what they mean, the more specific first: variables of Ansible and kubespray, fields of KubeKey,
+ * k0sctl, RKE and profiles, keys of configuration files, titles of spreadsheets in the program's languages and in
+ * German. etcd listens on the private address; SSH may use another one.
  */
 const TITLES = {
   name: [

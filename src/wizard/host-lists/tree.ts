@@ -1,4 +1,8 @@
-/** Finds hosts at any depth of nested data, such as a Compose file, Terraform's outputs or the JSON of an API. */
+/**
+ * Finds hosts at any depth of nested data, such as a Compose file, Terraform's outputs or the JSON of an API. It
+ * collects every value that is an IP address, joins those of one object into one host, and takes names and groups from
+ * the keys.
+ */
 import { isIP } from 'node:net';
 import { isObject } from '../../base/objects.ts';
 import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
@@ -14,6 +18,7 @@ import { isInterface, trimAddress } from './words.ts';
 
 type Path = readonly (string | number)[];
 
+/** An address in the data, or a host that was joined from several. */
 interface Found {
   record: HostRecord;
   path: Path;
@@ -42,15 +47,17 @@ export function readTree(value: unknown): HostList | undefined {
   const records = found.map(({ record, path, group }) => {
     const keys = path.flatMap((key, index) => (typeof key === 'string' && !isGeneric(key) ? [{ key, index }] : []));
     // The outermost key that has only this host below it is its name, unless that key holds a list.
-    const own = found.length === 1 ? keys.at(-1) : keys.find(({ index }) => hostsBelow.get(toKey(path, index)) === 1);
-    const isList =
-      own !== undefined &&
-      typeof path.slice(own.index + 1).find((key) => key !== 'value') === 'number' &&
-      (found.length > 1 || isRole(own.key) || isAddressTitle(own.key));
-    const name = isList || readName(record) !== undefined ? undefined : own?.key.replace(ADDRESS_WORDS, '');
+    const nameKey =
+      found.length === 1 ? keys.at(-1) : keys.find(({ index }) => hostsBelow.get(toKey(path, index)) === 1);
+    const isKeyOfList =
+      nameKey !== undefined &&
+      typeof path.slice(nameKey.index + 1).find((key) => key !== 'value') === 'number' &&
+      (found.length > 1 || isRole(nameKey.key) || isAddressTitle(nameKey.key));
+    const name = isKeyOfList || readName(record) !== undefined ? undefined : nameKey?.key.replace(ADDRESS_WORDS, '');
     const groups = keys
       .filter(
-        ({ key, index }) => index < (own?.index ?? MAX_DEPTH) || (index === own?.index && (isList || isRole(key))),
+        ({ key, index }) =>
+          index < (nameKey?.index ?? MAX_DEPTH) || (index === nameKey?.index && (isKeyOfList || isRole(key))),
       )
       .map(({ key }) => key);
     return { record: { ...record, ...(name && { name }) }, groups: [...(group ? [group] : []), ...groups.reverse()] };
@@ -87,20 +94,26 @@ function addGroup(hosts: Found[], name = ''): Found[] {
 }
 
 /** @returns undefined if the addresses inside the object belong to several hosts */
-function findOneHost(object: Record<string, unknown>, record: HostRecord, inner: readonly Found[], path: Path) {
+function findOneHost(
+  object: Record<string, unknown>,
+  record: HostRecord,
+  innerAddresses: readonly Found[],
+  path: Path,
+) {
   const name = readName(record);
-  if (inner.some((each) => (readName(each.record) ?? name) !== name)) return undefined;
-  const fields = inner.filter(({ isField }) => isField);
+  if (innerAddresses.some((each) => (readName(each.record) ?? name) !== name)) return undefined;
+  const fields = innerAddresses.filter(({ isField }) => isField);
   const isNamed = name !== undefined;
-  const hasOwn = fields.some(
+  const hasDirectField = fields.some(
     (each) => each.path.length === path.length + 1 && findField(String(each.path.at(-1))) !== undefined,
   );
   // One host rarely has two addresses in the same network.
-  const addresses = new Set(inner.map(({ address }) => address));
+  const addresses = new Set(innerAddresses.map(({ address }) => address));
   const isOneHost = new Set([...addresses].map(getNetwork)).size === addresses.size;
   const [first] = fields;
-  if (first === undefined || !(isNamed || hasOwn) || !(isOneHost || (isNamed && hasOwn && inner.length < 3)))
-    return undefined;
+  if (first === undefined || !(isNamed || hasDirectField)) return undefined;
+  const isClearlyOneHost = isNamed && hasDirectField && innerAddresses.length < 3;
+  if (!isOneHost && !isClearlyOneHost) return undefined;
   const values: Record<string, string> = {};
   for (const [title, text] of fields.flatMap((each) => Object.entries(each.record)))
     if (isAddressTitle(title)) values[title] = `${values[title] ?? ''} ${text}`;
@@ -126,7 +139,8 @@ function readLeaf(text: string, path: Path): Found[] {
   const meaning = splitTitle(isPlaceTitle(key) && typeof path.at(-1) === 'number' ? keys.slice(-2).join(' ') : key);
   if (!isHostsLine && (NETWORK_SETTINGS.test(meaning) || /\b(?:pools?|allowed|version)\b/.test(meaning))) return [];
   const isPublic = PUBLIC.test(splitTitle(keys.slice(-2).join(' ')));
-  const title = isPublic ? 'publicip' : isPlaceTitle(key) ? normalizeTitle(key) : 'ip';
+  const privateTitle = isPlaceTitle(key) ? normalizeTitle(key) : 'ip';
+  const title = isPublic ? 'publicip' : privateTitle;
   const label = keys.findLast(isInterface);
   return parts.flatMap(([word = '', ...names], index): Found[] => {
     const [, user, target = ''] = /^(?:([\w.-]+)@)?(.*)$/.exec(word) ?? [];
@@ -155,9 +169,11 @@ function joinPublicAndPrivate(found: readonly Found[]): Found[] {
   for (const each of found) {
     const key = each.path.map((part) => String(part).replace(ADDRESS_WORDS, '').replace(/^[-_]/, '')).join('\n');
     const other = hosts.get(key);
+    const isPublic = 'publicip' in each.record;
     if (other === undefined) hosts.set(key, each);
-    else if ('publicip' in other.record === 'publicip' in each.record) hosts.set(each.path.join('\0'), each);
-    else hosts.set(key, { ...('publicip' in each.record ? other : each), record: { ...other.record, ...each.record } });
+    // Two public or two private addresses are different hosts.
+    else if ('publicip' in other.record === isPublic) hosts.set(each.path.join('\0'), each);
+    else hosts.set(key, { ...(isPublic ? other : each), record: { ...other.record, ...each.record } });
   }
   return [...hosts.values()];
 }

@@ -1,3 +1,9 @@
+/**
+ * Types for importing a list of hosts. A reader turns text into a `HostList` (read.ts). `proposeHosts` turns that into
+ * a
+ * `HostProposal` with a preselection (propose.ts), which the user confirms or changes (selection.ts).
+ */
+
 import type { ProfileFile } from '../../profile/schema.ts';
 
 /** A host as a list describes it. The address may be a DNS name; nothing is validated yet. */

@@ -1,4 +1,4 @@
-/** Single words of a list of hosts. */
+/** Recognizes and trims single words in a list of hosts: addresses, logins, zones and network interfaces. */
 import { isIP } from 'node:net';
 
 /** Ports of etcd. In a list of its URLs they say nothing about SSH. */
@@ -37,14 +37,15 @@ export function trimAddress(word: string): string {
 }
 
 /**
- * IP addresses anywhere in a text, each once, with their place: `(10.0.11.1)`, `v2:10.0.11.1:3300/0`. Networks, MAC addresses and
- * versions are none.
+ * IP addresses anywhere in a text, each once, with their place: `(10.0.11.1)`, `v2:10.0.11.1:3300/0`. Networks, MAC
+ * addresses and versions are none.
  */
 export function findAddresses(text: string): { address: string; start: number; end: number }[] {
   const found = new Map<string, { address: string; start: number; end: number }>();
   const candidates = [
     ...text.matchAll(/(?<![\w.-])\d{1,3}(?:\.\d{1,3}){3}(?!\.?[\w]|-\d|\/\d+\.)/g),
-    // A client's id and an InfiniBand address have pairs of digits.
+    // The second pattern finds IPv6 addresses. Eight pairs of hex digits are a client ID or an InfiniBand address
+    // instead.
     ...[...text.matchAll(/(?<![\w:.-])[\da-f:]{2,39}(?![\w:.])/gi)].filter(
       ([word]) => !/^[\da-f]{2}(?::[\da-f]{2}){7}$/i.test(word),
     ),

@@ -132,12 +132,12 @@ export const AUTHORITY: readonly QuestionEntry[] = [
     title: t`How should this CA be used?`,
     label: t`CA usage`,
     why: t`etcd accepts any certificate from the CA it trusts and checks nothing else. If your CA also signs for web servers, a VPN or colleagues, any of them could read and change everything in etcd. The best option is a separate CA for etcd, signed by yours, so members trust only that CA. Its key stays on this computer. If that is not possible, etcd can accept only certificates with a specific name.`,
-    hint: (answers) =>
-      canIssueIntermediate(answers)
-        ? t`a separate CA for etcd: your CA’s other certificates are rejected`
-        : proposeCaUse(answers) === 'named'
-          ? t`this CA cannot sign another CA (path length 0); requiring specific names is the next best option`
-          : t`select "only for etcd" only if it signs nothing else`,
+    hint: (answers) => {
+      if (canIssueIntermediate(answers)) return t`a separate CA for etcd: your CA’s other certificates are rejected`;
+      return proposeCaUse(answers) === 'named'
+        ? t`this CA cannot sign another CA (path length 0); requiring specific names is the next best option`
+        : t`select "only for etcd" only if it signs nothing else`;
+    },
     when: isExisting,
     default: proposeCaUse,
     choices: (answers) => [

@@ -1,3 +1,5 @@
+/** The wizard's questions about certificates: key type, validity, clients and extra names. */
+
 import { parseDuration, SECONDS_PER_DAY } from '../../base/duration.ts';
 import { formatCount } from '../../base/format.ts';
 import { getLocale, t } from '../../base/language.ts';
@@ -173,7 +175,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     when: hasOwnCertificates,
     validate: validateNames,
     parse: (text) => ({ extraSans: splitNames(text) }),
-    // The next question writes them.
+    // There is no `toProfile`, because the next question writes these names together with its own.
     fromProfile: ({ certificates }) => ({ extraSans: certificates?.extraSans }),
   },
   {

@@ -1,3 +1,5 @@
+/** The wizard's questions about the cluster as a whole: its name, topology, runtime and clients. */
+
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { removeAccents } from '../../base/remove-accents.ts';
@@ -32,7 +34,7 @@ function pickFreeClusterName(taken: readonly string[]): string {
 export const getClusterName = ({ name }: Answers, context?: WizardContext): string =>
   name ?? pickFreeClusterName(context?.takenNames ?? []);
 
-/** A host that has not been checked may have a kubelet. */
+/** Lists only hosts whose connection test found no kubelet. An unchecked host may have one. */
 const listWithoutKubelet = ({ hosts = [] }: Answers): string[] =>
   hosts.filter(({ hasKubelet }) => hasKubelet === false).map(({ name }) => name);
 
@@ -41,7 +43,9 @@ function describeMissingKubelet(answers: Answers): string | undefined {
   return names.length === 0 ? undefined : t`Needs kubeadm’s kubelet, which is missing on ${formatSome(names)}.`;
 }
 
-/** The plan would refuse these hosts, but only after the remaining questions. */
+/**
+ * Rejects static pods on hosts without a kubelet. The plan would refuse them too, but only after all other questions.
+ */
 function requireKubelet(answers: Answers, { fixed, isPiped }: WizardContext): string | undefined {
   // A saved cluster cannot choose again, and a script would give its next answer to this question.
   if (fixed?.includes('topology') || isPiped) return undefined;

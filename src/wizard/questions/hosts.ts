@@ -1,3 +1,5 @@
+/** The wizard's question for the host list. host-lines.ts parses what the user types there. */
+
 import { t } from '../../base/language.ts';
 import { describeFailures, parseHosts } from '../host-lines.ts';
 import { formatHost, toProfileHost } from '../hosts.ts';

@@ -1,3 +1,5 @@
+/** The wizard's questions about where etcd comes from: a package, a release archive or a container image. */
+
 import { t } from '../../base/language.ts';
 import { describeFallback, isFallbackRelease } from '../../etcd/new-cluster-release.ts';
 import { STATIC_POD_VERSION } from '../../etcd/release-table.ts';
@@ -64,7 +66,7 @@ export const INSTALL: readonly QuestionEntry[] = [
       },
       { value: 'present', label: t`already installed`, detail: t`Install nothing; stop if a host has no etcd.` },
     ],
-    // The CA check may need a profile before the archives are named.
+    // "archive" is written only once the archives are named, because the CA check may build a profile before that.
     toProfile: (answers) => {
       const { install = 'auto', archives } = answers;
       const release = findBetterRelease(answers);

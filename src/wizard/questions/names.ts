@@ -1,3 +1,5 @@
+/** The wizard's questions about addressing: whether members use IP addresses or DNS names, and each host's names. */
+
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { isMulticastName } from '../../profile/names.ts';

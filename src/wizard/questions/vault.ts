@@ -271,7 +271,8 @@ export const VAULT: readonly QuestionEntry[] = [
     fromProfile: ({ ca }) => {
       const [role, ...others] = new Set(Object.values(ca?.vault?.roles ?? {}));
       if (others.length > 0) return { vaultRoles: 'own' };
-      return { vaultRoles: role === SHARED_ROLE ? 'one' : role === ROLE_PER_HOST ? 'host' : 'own' };
+      if (role === SHARED_ROLE) return { vaultRoles: 'one' };
+      return { vaultRoles: role === ROLE_PER_HOST ? 'host' : 'own' };
     },
   },
   defineRole(
