@@ -131,13 +131,13 @@ function findAuthor({ files }: HostFacts): RunningMember['builtAs'] {
   return undefined;
 }
 
-function findProgram({ process, manager }: EtcdInstance, facts: HostFacts): string {
-  if (process === undefined) {
+function findProgram({ process: etcdProcess, manager }: EtcdInstance, facts: HostFacts): string {
+  if (etcdProcess === undefined) {
     const started = manager?.launch.command.find(({ value }) => /^\/.*\/etcd$/.test(value));
     return started?.value ?? facts.etcd?.path ?? '';
   }
-  const command = process.argv[0] ?? '';
-  return command.startsWith('/') ? command : (process.exe ?? '');
+  const command = etcdProcess.argv[0] ?? '';
+  return command.startsWith('/') ? command : (etcdProcess.exe ?? '');
 }
 
 function* listProblems(etcd: EtcdInstance, settings: Record<string, string>, program: string): Generator<string> {
