@@ -1,6 +1,6 @@
 /**
  * Finds the hosts of a cluster that are off, have moved or were reinstalled, and decides whether the rest can be
- * repaired or needs a rescue.
+ * repaired or needs a rescue, which rebuilds the cluster from the data that is left. A dial is a connection attempt.
  */
 
 import { getQuorum } from '../../etcd/members.ts';
@@ -13,8 +13,8 @@ export const isUnanswered = ({ stage, code = '' }: DialEvidence): boolean =>
   stage === 'tcp' && NO_ANSWER_CODE.test(code);
 
 /**
- * Whether all dials to a member fail in that way. Failed name lookups are ignored, because they say nothing about the
- * host.
+ * Whether `fails` holds for all dials to a member. Failed name lookups may be among them, because they say nothing
+ * about the host.
  */
 function failsEveryDial({ dials }: Evidence, name: string, fails: (dial: DialEvidence) => boolean): boolean {
   const own = dials.filter(({ to }) => to === name);
@@ -22,7 +22,8 @@ function failsEveryDial({ dials }: Evidence, name: string, fails: (dial: DialEvi
 }
 
 /**
- * A withheld host (one that may be stolen) is never tried over SSH, so only its etcd ports show whether it is there.
+ * Whether SSH did not reach the host. The doctor never tries SSH on a withheld host (one that may be stolen), so only
+ * its etcd ports show whether it is there.
  */
 const lacksSsh = (sshError: MemberEvidence['sshError']): boolean =>
   sshError === 'connect' || sshError === 'host-withheld';
@@ -59,6 +60,7 @@ export const isSkipped = ({ sshError, isReinstalled }: MemberEvidence): boolean 
 
 /** A repair needs a majority of the members to start, and cannot run while hosts have swapped addresses. */
 export function canRepair({ members }: Evidence): boolean {
+  // `answersAs` is set if another member's host answers at this member's address.
   if (members.some(({ answersAs }) => answersAs !== undefined)) return false;
   const present = members.filter((member) => !isSkipped(member) || member.sample?.quorumRead);
   return present.length >= getQuorum(members.length) || present.length === members.length;
@@ -85,8 +87,9 @@ export function findLostHosts(evidence: Evidence): Recovery | undefined {
   if (absentHosts.length > 0) return describe('unreachable', absentHosts);
   // Members that are only stopped can still form a quorum, and a host that was not inspected may have the data.
   const isInspected = members.every(({ sshError }) => sshError === undefined);
-  const isDecided = hasQuorum || (isInspected && members.length - reinstalledHosts.length < getQuorum(members.length));
-  return reinstalledHosts.length > 0 && isDecided ? describe('reinstalled', reinstalledHosts) : undefined;
+  const isOutcomeKnown =
+    hasQuorum || (isInspected && members.length - reinstalledHosts.length < getQuorum(members.length));
+  return reinstalledHosts.length > 0 && isOutcomeKnown ? describe('reinstalled', reinstalledHosts) : undefined;
 }
 
 /** Reports former members that answer again, but only to a cluster with a quorum: they could not join any other. */
@@ -99,15 +102,14 @@ export function findReturned(evidence: Evidence): Recovery | undefined {
 export interface RescueDecision {
   /** `may-form-quorum`: enough members are left for a quorum, so a rescue would give up writes for nothing. */
   verdict: 'has-quorum' | 'may-form-quorum' | 'needed';
-  /** The members that serve, or else those that answer or may have the data. */
+  /** With `has-quorum`, the members that serve. Otherwise, those whose hosts are neither absent nor reinstalled. */
   members: string[];
 }
 
 /**
  * Decides whether a cluster needs a rescue. A member that only another member's host can reach counts like any other.
- *
- * Guard: the doctor passes here, and so does `assertRescueNeeded`, before a rescue's plan and after its confirmation,
- * also when it is resumed.
+ * Guard: the doctor and `assertRescueNeeded` both decide with this function. The latter calls it before a rescue's plan
+ * and after its confirmation, also when the rescue is resumed.
  */
 export function decideOnRescue(evidence: Evidence): RescueDecision {
   const absent = listAbsentHosts(evidence);

@@ -29,7 +29,7 @@ const readPairs = (text = ''): ListedMember[] =>
     return url === undefined ? [] : { name: name ?? '', url: normalizeUrl(url) };
   });
 
-/** kubeadm: {NAME URL} */
+/** Reads kubeadm's format, which has {NAME URL} for each member. */
 const readBraces = (text = ''): ListedMember[] =>
   [...text.matchAll(/\{(?<name>[\w.-]*) (?<url>https?:\/\/[^\s}]+)\}/g)].map(({ groups }) => ({
     name: groups?.name ?? '',
@@ -55,7 +55,7 @@ function readLogged(line: LogLine): MemberList | [] {
   return [];
 }
 
-/** In the order of the text: first what commands printed, then what logs have. */
+/** The lists that commands printed come first, then those in log lines. */
 export const listMemberLists = memoize(({ lines, printed = [] }: Evidence): MemberList[] => [
   ...listFacts(printed, 'memberList').map(({ fact }) => ({
     members: fact.map(({ id, name, peerUrls }) => ({

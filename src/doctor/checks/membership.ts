@@ -65,7 +65,7 @@ export const findClusterId = ({ dials }: Evidence, { name, sample }: MemberEvide
   dials.find(({ to, etcd }) => to === name && etcd?.clusterId !== undefined)?.etcd?.clusterId ??
   (sample?.clusterId === undefined ? undefined : formatMemberId(sample.clusterId));
 
-/** What is wrong in a new member's own list: etcd checks that before it asks the others. */
+/** Says what is wrong in a new member's --initial-cluster. etcd checks that before it contacts the other members. */
 function checkInitialCluster(member: MemberEvidence, advertised: readonly string[]): string | undefined {
   const ownName = getSettingValue(member, 'name');
   const pairs = parseInitialCluster(member).map(({ name, url }) => ({ name, url: normalizeUrl(url) }));
@@ -137,10 +137,11 @@ function checkRemoval(member: MemberEvidence, evidence: Evidence): Problem {
   );
   const own = findClusterId(evidence, member);
   if (isInitialised(member) !== true || others.length === 0) return undefined;
-  // A member of another cluster was never in that list: its cluster ID or its initial members show that.
+  // A member with another cluster ID was not removed: it was never in this cluster.
   if (own !== undefined && others.every((each) => findClusterId(evidence, each) !== own)) return undefined;
   const entries = others.flatMap(({ memberList = [] }) => memberList);
   const initialUrls = parseInitialCluster(member).map(({ url }) => normalizeUrl(url));
+  // The same holds if none of its initial members is in the others' lists.
   const sharesNoMember = !entries.some(({ peerUrls }) =>
     peerUrls.some((url) => initialUrls.includes(normalizeUrl(url))),
   );
@@ -152,20 +153,22 @@ function checkRemoval(member: MemberEvidence, evidence: Evidence): Problem {
 }
 
 /**
- * A member leads a cluster of its own and dropped the others, which still count on it. Members that dial one started with
- * --force-new-cluster are told that they were removed, and stop.
+ * Finds a member that leads a cluster of its own, without the other members. If it was started with
+ * --force-new-cluster, it tells the others that they were removed, and they stop, so their lists cannot be compared.
  */
 function checkSplit(member: MemberEvidence, { members }: Evidence): Problem {
   const { name, sample, memberList } = member;
   if (sample?.healthy !== true || memberList === undefined) return undefined;
   const flag = isFlagOn(member, 'force-new-cluster') ? findSetting(member, 'force-new-cluster') : undefined;
-  // Both are healthy and have the same cluster ID. Data of another cluster is another cause.
-  const isSame = ({ sample: other }: MemberEvidence) => other?.healthy === true && other.clusterId === sample.clusterId;
+  // A member with another cluster ID is reported by another check.
+  const isHealthyInSameCluster = ({ sample: other }: MemberEvidence) =>
+    other?.healthy === true && other.clusterId === sample.clusterId;
   const droppedMembers = members.filter(
     (other) =>
       other !== member &&
       findListed(memberList, other) === undefined &&
-      (flag !== undefined || (isSame(other) && findListed(other.memberList ?? [], member) !== undefined)),
+      (flag !== undefined ||
+        (isHealthyInSameCluster(other) && findListed(other.memberList ?? [], member) !== undefined)),
   );
   if (droppedMembers.length === 0) return undefined;
   const why = flag ? t`: it was started with ${formatSetting(flag)}` : t`, where it is still listed as a member`;
@@ -185,10 +188,11 @@ function checkPeerUrl(member: MemberEvidence, evidence: Evidence): Problem {
   const listening = getSettingUrls(member, 'listen-peer-urls');
   const advertised = getSettingUrls(member, 'initial-advertise-peer-urls').map(({ url }) => normalizeUrl(url));
   const isHealthy = evidence.members.some(({ sample }) => sample?.healthy === true);
-  // A proxy may forward from any address. If the settings match the list, they are not the cause.
+  // In a container's own network, ports may be forwarded from any address.
   if (!isHealthy || isInitialised(member) !== true || listening.length === 0 || container?.network) return undefined;
   const isOwn = (host: string): boolean =>
     addresses.length === 0 || isLoopback(host) || addresses.some((each) => normalizeIp(each) === host);
+  // A DNS name may lead anywhere, and a proxy may serve the advertised URL, so both count as reachable.
   const isReachableAsListed = listed.some(
     ({ url, host, port }) =>
       !isIpAddress(host) ||
@@ -202,7 +206,7 @@ function checkPeerUrl(member: MemberEvidence, evidence: Evidence): Problem {
   ];
 }
 
-/** A learner is a problem only if it is the only endpoint: next to voting members clients use those. */
+/** Reports a learner if it is unhealthy, or if the user's endpoints have no voting member that clients could use. */
 function checkLearner({ name, sample }: MemberEvidence, { source, members }: Evidence): Problem {
   const hasOnlyLearners = source === 'endpoints' && members.every((each) => each.sample?.isLearner === true);
   if (sample?.isLearner !== true || !(hasOnlyLearners || !sample.healthy)) return undefined;

@@ -30,7 +30,7 @@ export interface MovedPeer {
   isLogged: boolean;
 }
 
-/** The peer URLs that its settings give it. `peerUrl` is the one that the others dial. */
+/** The peer URLs in the member's settings: the advertised ones, else the specific addresses that it listens on. */
 export function listConfiguredPeerUrls(member: MemberEvidence): UrlParts[] {
   const flag = 'initial-advertise-peer-urls';
   const advertised = findSetting(member, flag)?.kind === 'default' ? [] : getSettingUrls(member, flag);
@@ -42,6 +42,7 @@ const hasAddress = ({ addresses }: MemberEvidence, host: string): boolean =>
   addresses.some((each) => normalizeIp(each) === host);
 
 export const listMovedMembers = memoize((evidence: Evidence): MovedPeer[] =>
+  // The source `lines` is a pasted text, which does not show the hosts' addresses.
   evidence.source === 'lines' ? [] : evidence.members.flatMap((member) => findMove(member, evidence) ?? []),
 );
 
@@ -68,7 +69,10 @@ interface Entry {
   isLogged: boolean;
 }
 
-/** A client that rejects the old certificate cannot read the list, but the peer ports and the logs have it, too. */
+/**
+ * Finds the member's entry in the member list. A client that rejects the old certificate cannot read the list, so the
+ * peer ports and then the logs are used instead.
+ */
 function findEntry(member: MemberEvidence, evidence: Evidence): Entry | undefined {
   const known = getMemberList(evidence);
   const list = known.length > 0 ? known : evidence.dials.flatMap(({ etcd }) => etcd?.members ?? []);
@@ -78,7 +82,7 @@ function findEntry(member: MemberEvidence, evidence: Evidence): Entry | undefine
   return { id: known.length > 0 ? formatMemberId(listed.id) : listed.id, peerUrls: listed.peerUrls, isLogged: false };
 }
 
-/** The entries of a log have no names. The member's certificate shows which address it had. */
+/** Logged entries have no names, so the member's entry is the one whose address is in its peer certificate. */
 function findLoggedEntry(member: MemberEvidence, { members }: Evidence): Entry | undefined {
   const [leaf] = member.files['peer-cert']?.certificates ?? [];
   const logged = members.flatMap(({ resources }) => resources?.peers ?? []);

@@ -2,8 +2,8 @@
  * Predicts what the next start of an inspected member would change or break, by comparing its files with its running
  * process and its data. The rules are in etcd/next-start/compare.ts; this file gives them the doctor's evidence.
  *
- * Guard: a repair, its undo and printed start commands pass here. So they respect the problems that stop a start, and
- * start no member whose data disk is missing.
+ * Guard: a repair, its undo and every printed start command are checked here first. None of them starts a member that
+ * has a blocking problem (`isStop`), such as a missing data disk.
  */
 
 import { cleanLine } from '../../base/clean.ts';
@@ -34,11 +34,12 @@ export function checkNextStart(evidence: Evidence, member: MemberEvidence): Star
   if (nextStart === undefined) return [];
   const { next, copies = [], running } = nextStart;
   const version = process?.version ?? sample?.version;
-  const runningVersions = process ? [] : evidence.members.map((each) => ({ version: each.process?.version }));
+  const isRunning = process !== undefined;
+  const runningVersions = isRunning ? [] : evidence.members.map((each) => ({ version: each.process?.version }));
   // `planned` holds what a stopped member is compared with: the other members' versions, and its last logged start.
   const expectations = {
     running: running && { ...running, ...(running.settings ? {} : observeSettings(evidence, member)), version },
-    planned: [...runningVersions, ...(process ? [] : readLastStart(evidence, member))],
+    planned: [...runningVersions, ...(isRunning ? [] : readLastStart(evidence, member))],
     data: describeData(evidence, member),
     isAlone: isAlone(evidence),
   };
@@ -46,8 +47,8 @@ export function checkNextStart(evidence: Evidence, member: MemberEvidence): Star
 }
 
 /**
- * Returns the text of the first problem that forbids printing a start command. A setting that etcd refuses does not
- * count, because the printed fix corrects it.
+ * Returns the text of the first problem that forbids printing a start command: a blocking one, or that another account
+ * would run etcd (`isOfUser`). A setting that etcd refuses does not count, because the printed fix corrects it.
  */
 export const findHarm = (problems: readonly StartProblem[]): string | undefined =>
   problems.find((each) => each.isOfUser || (isStop(each) && each.kind !== 'refused'))?.text;
@@ -85,6 +86,7 @@ export const warnOfNextStarts = (evidence: Evidence): string[] =>
     return cleanLine(`${member.name}: ${first.text} ${advice} ${adviseOnStart(first, member, evidence)}`.trimEnd());
   });
 
+/** Whether the cluster has one member, according to both the inspected hosts and the member list. */
 export const isAlone = (evidence: Evidence): boolean =>
   evidence.members.length === 1 && listKnownMembers(evidence).length === 1;
 
@@ -114,6 +116,7 @@ export function describeData(evidence: Evidence, member: MemberEvidence): Expect
   if (findMissingDisks(member)?.isInUse === false) return { state: 'unmounted', path };
   // A member publishes its client URLs once it has joined.
   const hasJoined = (findListed(getMemberList(evidence), member)?.clientUrls.length ?? 0) > 0;
+  // `isNotInUse`: the running etcd has another database open than the one in this directory.
   if (hasWal) return isNotInUse && { state: 'replaced', path };
   return isNotInUse || hasJoined ? { state: 'lost', path } : undefined;
 }
@@ -136,6 +139,7 @@ function observeSettings(evidence: Evidence, member: MemberEvidence): ExpectedSt
       listeners.some(({ address, port }) => String(port) === url.port && isReachableAt(address, url.host));
     const urls = getSettingUrls(member, flag).filter(({ host }) => host !== 'localhost');
     const isMoved = listeners.length > 0 && !urls.every(isServed);
+    // The port speaks TLS. If the settings have other addresses or only http, the process uses the dialed URL instead.
     if (dial && (isMoved || urls.every(({ scheme }) => scheme === 'http'))) settings[flag] = dial.url;
     const prefix = port === 'peer' ? 'peer-' : '';
     // A trusted CA alone makes etcd ask for a certificate.

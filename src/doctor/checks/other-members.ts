@@ -1,4 +1,4 @@
-/** Faults of the members without a login, as seen from a host with one. */
+/** Faults of the members whose hosts the doctor has no SSH login for, as seen from a host that it did log in to. */
 
 import type { Check } from '../causes/types.ts';
 import type { Evidence } from '../evidence.ts';
@@ -19,8 +19,8 @@ export const checkOtherMembers =
   (evidence) =>
     (evidence.otherMembers ?? [])
       .filter(({ state }) => state === wanted && (state === 'expired' || isListCurrent(evidence)))
-      .map(({ name, said = '', host = name, peerPort = '2380' }) => ({
+      .map(({ name, said: message = '', host = name, peerPort = '2380' }) => ({
         hosts: [name],
-        text: said,
+        text: message,
         ...(wanted === 'unreachable' && { values: { remote: host, remotePort: peerPort } }),
       }));

@@ -4,9 +4,14 @@ import type { Evidence, LogLine } from '../evidence.ts';
 import { CLIENT, findMember, getSettingValue, isLoopback } from '../queries.ts';
 import { simulateHandshakes } from './handshakes.ts';
 
-/** A slow port is also probed in plain text and then abandoned, and endpoints may be tried without a certificate. */
+/**
+ * What etcd logs for the doctor's probes: it tries a slow port in plain text and hangs up, and may try an endpoint
+ * without a certificate.
+ */
 const PROBE_ERROR = /first record does not look like a TLS handshake|didn't provide a certificate|broken pipe/;
-/** An inspection leaves two or three such lines per address. Peers and services that keep retrying soon exceed this. */
+/**
+ * One run of the doctor causes two or three such lines per address. A real client that keeps retrying soon causes more.
+ */
 const MAX_PROBES = 15;
 
 export const mayBeOwnProbe = ({ isFromWizard, error, count }: LogLine): boolean =>
@@ -15,8 +20,8 @@ export const mayBeOwnProbe = ({ isFromWizard, error, count }: LogLine): boolean 
 const EXPIRY = / is after (\d[\w:-]{1,30})/;
 
 /**
- * The doctor presents the user's certificate from this computer and from every host. If that certificate is at fault, the
- * members log rejections of each other's addresses.
+ * Whether a logged rejection was caused by the doctor itself. It presents the user's certificate from this computer and
+ * from every host, so a fault in that certificate makes the members log rejections of each other's addresses.
  */
 export function isOwnRejection(evidence: Evidence, { host, side, port, error, isFromWizard }: LogLine): boolean {
   if (side !== 'acceptor' || port === 'peer' || !error.includes('x509: ')) return false;
@@ -27,11 +32,13 @@ export function isOwnRejection(evidence: Evidence, { host, side, port, error, is
   const expiry = EXPIRY.exec(error)?.[1];
   if (expiry !== undefined)
     return problems.some(({ code, go }) => code === 'expired' && EXPIRY.exec(go)?.[1] === expiry);
+  // `go` is the error as Go words it. Its end, with details such as the current time, is left out of the comparison.
   return isFromWizard === true && problems.some(({ go }) => error.includes(go.replace(/(?: \(|: current time).*/, '')));
 }
 
 /**
- * With an allowed name for clients, the gateway checks that name on its own member, too. That always fails, because it
+ * Whether the line is about etcd's JSON gateway failing to connect to its own member. With
+ * --client-cert-allowed-hostname, the gateway checks that name on the member, too. That always fails, because it
  * verifies no chain (transport.TLSInfo.baseConfig). Both ends of the connection log it.
  */
 export function isLockedOutGateway(evidence: Evidence, { host = '', remote = '', side, port, raw }: LogLine): boolean {

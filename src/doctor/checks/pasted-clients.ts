@@ -57,9 +57,9 @@ function detectChangingAnswers({ printed = [], lines }: Evidence): Verdict | [] 
   const groups = groupBy(asked, ({ command, host = '' }) => `${host} ${command}`);
   for (const runs of groups.values()) {
     const outcomes = runs.flatMap(({ outcome }) => outcome ?? []);
-    const other = outcomes.find((each) => each !== 'answered');
-    if (other === undefined || !outcomes.includes('answered') || !changesBack(outcomes)) continue;
-    const found = CAUSE_BY_OUTCOME[other];
+    const badOutcome = outcomes.find((each) => each !== 'answered');
+    if (badOutcome === undefined || !outcomes.includes('answered') || !changesBack(outcomes)) continue;
+    const found = CAUSE_BY_OUTCOME[badOutcome];
     const command = runs[0]?.command ?? '';
     const answeredCount = outcomes.filter((each) => each === 'answered').length;
     return {
@@ -81,6 +81,7 @@ const KUBERNETES_CAS: readonly (readonly [given: RegExp, own: (folder: string) =
   ],
   [/(?<folder>\/var\/lib\/k0s\/pki)\/ca\.crt/, (folder) => `${folder}/etcd/ca.crt`],
 ];
+/** A flag, variable or key that names a client's CA file, with its path. */
 const GIVES_CA =
   /(?:--(?:etcd-)?ca-?(?:cert|file)|ETCDCTL_CA(?:CERT|_FILE)|\bcacert|etcd_?ca\w*)["']?[= :]+["']?(?<path>\/\S+)/i;
 const UNKNOWN_AUTHORITY =
@@ -88,6 +89,7 @@ const UNKNOWN_AUTHORITY =
 
 /** The client was given the CA of the Kubernetes API instead of etcd's. */
 function detectForeignCa({ source, lines }: Evidence): Verdict | [] {
+  // Port 6443 is the Kubernetes API server, for which the Kubernetes CA is the right one.
   const refused = lines.filter(
     ({ raw, side, program }) =>
       program !== 'etcd' && side !== 'acceptor' && UNKNOWN_AUTHORITY.test(raw) && !/:6443\b/.test(raw),
@@ -134,10 +136,11 @@ function detectOldEtcdctl({ source, lines }: Evidence): Verdict | [] {
     lines.filter(({ raw, program }) => program !== 'etcd' && V2_TLS_ERROR.exec(raw)?.groups?.[kind] !== undefined);
   const typed = lines.filter(({ isProse }) => isProse !== true);
   const has = (pattern: RegExp): boolean => typed.some(({ raw }) => pattern.test(raw));
-  const [id, refused, isGiven] = has(V2_CA_FLAG)
+  // With a CA file, the client certificate may be missing. Without one, the CA file itself is.
+  const [id, refused, isFileGiven] = has(V2_CA_FLAG)
     ? (['client-without-certificate', find('refused'), has(V2_CERTIFICATE_FLAG)] as const)
     : (['client-without-ca', find('unknown'), false] as const);
-  if (source !== 'lines' || refused.length === 0 || isGiven) return [];
+  if (source !== 'lines' || refused.length === 0 || isFileGiven) return [];
   const hasV3Flags = has(V3_FLAGS);
   return {
     id,
@@ -149,7 +152,7 @@ function detectOldEtcdctl({ source, lines }: Evidence): Verdict | [] {
       ...(hasV3Flags ? [t`This etcdctl uses the v2 API and ignores --cacert and ETCDCTL_CACERT.`] : []),
       ...refused.slice(0, 2).map(quoteLine),
     ],
-    // Without the command it may have been given the file, but a wrong one.
+    // If the paste lacks the command line, etcdctl may have been given a wrong file instead of none.
     ...(listTyped(typed).length > 0 ? { lines: refused } : { certainty: 'possible' as const }),
     instructions: [
       t`This etcdctl uses the v2 API, so give it --ca-file, --cert-file and --key-file, or ETCDCTL_CA_FILE, ETCDCTL_CERT_FILE and ETCDCTL_KEY_FILE. The cluster itself may be fine.`,

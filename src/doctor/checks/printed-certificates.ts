@@ -34,7 +34,7 @@ export const describeCertificate = ({ path, subject }: PrintedCertificate): stri
 export const nameFile = ({ path }: PrintedCertificate): Record<string, string> =>
   path === undefined ? {} : { file: path };
 
-/** Whether the text has nothing but certificates. */
+/** Whether the text shows its certificates without any error message. */
 export const isShownAlone = ({ lines }: Evidence): boolean =>
   !lines.some(({ error, raw }) => error !== '' || /\bx509: |\btls: /.test(raw));
 
@@ -44,6 +44,7 @@ export const allowsUsage = ({ usages = [] }: PrintedCertificate, usage: string):
 /** One end refused the other's certificate, and the line does not say why. */
 const VAGUE_REFUSAL =
   /remote error: tls: (?:bad certificate|unknown certificate)|certificate verify failed$|^(?:EOF|context deadline exceeded)$/;
+/** Lists the refusals without a reason; none if another line has an x509 error, which names the reason. */
 export const listVagueRefusals = ({ lines }: Evidence): LogLine[] =>
   lines.some(({ error }) => error.startsWith('x509: ')) ? [] : lines.filter(({ error }) => VAGUE_REFUSAL.test(error));
 
@@ -58,14 +59,14 @@ export const detectPrintedNameMissing =
     );
     const dialedHosts = refused.flatMap(({ remote = '' }) => (remote === '' || isLoopback(remote) ? [] : remote));
     const [first] = dialedHosts;
-    // With several certificates it is open which one was presented.
+    // With several certificates, it is unknown which one was presented.
     if (leaf === undefined || names === undefined || others.length > 0 || first === undefined) return [];
     if (dialedHosts.some((host) => isValidForHost(names, host))) return [];
-    const has = [...names.dnsNames, ...names.ipAddresses];
+    const sans = [...names.dnsNames, ...names.ipAddresses];
     return [
       {
         text: [
-          t`Connecting to ${first}; ${describeCertificate(leaf)} is valid for ${has.length === 0 ? t`no host` : formatList(has)}.`,
+          t`Connecting to ${first}; ${describeCertificate(leaf)} is valid for ${sans.length === 0 ? t`no host` : formatList(sans)}.`,
           ...refused.map(quoteLine),
         ],
         hosts: [first],
@@ -76,6 +77,7 @@ export const detectPrintedNameMissing =
   };
 
 const BAD_CERTIFICATE = /remote error: tls: (?:bad certificate|unknown certificate$)/;
+/** A message about traffic between members. */
 const OF_PEERS = /(?<!reset by )\bpeers?\b|^prober |rafthttp/i;
 const TIMED_OUT = /deadline exceeded|is unhealthy/;
 
@@ -168,6 +170,7 @@ function checkNames(planned: readonly PlannedCertificate[], evidence: Evidence):
   const refused = listRefusals(evidence).filter(({ side, message }) => side === 'acceptor' || OF_PEERS.test(message));
   const timedOut = evidence.lines.filter(({ raw, program }) => program === 'etcdctl' && TIMED_OUT.test(raw));
   const hasReason = evidence.lines.some(({ error }) => /\b(?:x509|tls): |refused|no such host/.test(error));
+  // etcdctl hides a wrong name behind a timeout, so timeouts count if no line has a better reason.
   const lines = refused.length > 0 || hasReason ? refused : timedOut;
   const [first] = certificatesWithNames;
   if (first === undefined || lines.length === 0) return [];
@@ -180,6 +183,7 @@ function checkNames(planned: readonly PlannedCertificate[], evidence: Evidence):
   );
   // A certificate with one address may be for one host, and the others may have their own.
   const isOfSeveral = (first.names?.ipAddresses ?? []).filter((each) => !isLoopback(each)).length > 1;
+  // The names to add: '' if they are unknown, undefined if the certificate is not at fault.
   let name: string | undefined;
   if (hasNoSans) name = members.length > 0 ? formatList(members) : '';
   else if (isOfSeveral) name = missing.find(isIpAddress);

@@ -64,6 +64,7 @@ const checkRecreation: Check = (evidence, member) => {
 
   // A new container starts without the files that the previous one wrote outside its mounts.
   const isMounted = container?.mounts?.some(({ hostPath }) => `${dataDir.path}/`.startsWith(`${hostPath}/`));
+  // The prefix "container:" marks a path that is in no mount.
   const isDataInContainer = !isMounted || present.settings['wal-dir']?.startsWith('container:');
   if (isDataInContainer && (dataDir.hasWal || hasOwnLog || process !== undefined))
     return t`A new container would delete etcd’s data, which is not in a volume. Move the data to one first.`;
@@ -80,6 +81,7 @@ const checkRecreation: Check = (evidence, member) => {
 const checkManualStart: Check = (evidence, member) => {
   const { manualStart, dataDir, process } = member;
   const { program = 'etcd', user, version, directory, isDirectoryAssumed } = manualStart ?? {};
+  // An empty value is an unset flag, not a relative path.
   const relativePath = ['data-dir', 'wal-dir']
     .map((flag) => getSettingValue(member, flag))
     .find((path) => /^[^/]/.test(path));

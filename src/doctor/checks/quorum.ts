@@ -21,7 +21,9 @@ interface QuorumVerdict {
 
 const MAY_BE_UP: readonly OtherMember['state'][] = ['serving', 'unseen', 'unreachable'];
 
-/** Whether the members without a login, which `health` does not count, may have a quorum by themselves. */
+/**
+ * Whether the members on hosts without an SSH login, which `health` does not count, may have a quorum by themselves.
+ */
 function canOthersFormQuorum({ members, otherMembers = [] }: Evidence): boolean {
   const possible = otherMembers.filter(({ state }) => MAY_BE_UP.includes(state));
   return possible.length >= getQuorum(members.length + otherMembers.length);
@@ -32,6 +34,7 @@ export const evaluateQuorum = memoize((evidence: Evidence): QuorumVerdict => {
   const samples = members.flatMap(({ sample }) => sample ?? []);
   if (samples.length === 0) return {};
   const known = getMemberList(evidence);
+  // A profile says which members to expect, even if none of them returns the member list.
   const options = { now, ...(known.length > 0 && { known }), ...(source === 'profile' && { expected: members }) };
   const health = evaluateHealth(samples, options);
   if (health.up === 0 && canOthersFormQuorum(evidence)) return { health };

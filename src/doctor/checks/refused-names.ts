@@ -75,6 +75,7 @@ function isOfOneHost(names: readonly string[]): boolean {
   return significantNames.length > 0 && hosts.size <= 1 && addresses.length <= 2;
 }
 
+/** Whether the refusal happened between two members. */
 const isOfPeers = ({ line: { port, message }, isByAcceptor }: NameRefusal): boolean =>
   isByAcceptor ? port !== 'client' : port === 'peer' || /peer|prober/.test(message);
 
@@ -90,6 +91,7 @@ function listSharedCertificates(all: readonly NameRefusal[], evidence: Evidence)
     all.filter((each) => isOfPeers(each) && isOfOneHost(each.names)),
     toNamesKey,
   );
+  // Presenters are the hosts that sent a certificate with these names. Owners are the members that it names.
   const shared = [...byNames].filter(([, alike]) => {
     const presenters = [...new Set(alike.flatMap(({ wanted }) => (wanted === undefined ? [] : identify(wanted))))];
     const owners = unique((alike[0]?.names ?? []).flatMap((name) => findMemberAt(evidence, name)?.name ?? []));
@@ -102,7 +104,10 @@ function listSharedCertificates(all: readonly NameRefusal[], evidence: Evidence)
   return new Set(shared.map(([key]) => key));
 }
 
-/** Equal names do not prove a copy; an equal key does. False if a certificate is not known. */
+/**
+ * Whether each of these members has a peer certificate with a key of its own, so that none is a copy. False if a
+ * certificate is not known.
+ */
 function haveOwnKeys(names: readonly string[], evidence: Evidence): boolean {
   const members = evidence.members.filter(({ name }) => names.includes(name));
   const keys = members.flatMap(
@@ -118,7 +123,10 @@ interface Decision {
   id: CauseId;
   /** Absent if the message itself names the fault. */
   certainty?: Exclude<Certainty, 'proved'>;
-  /** The member that printed it cannot resolve the names. */
+  /**
+   * Set if the fault lies with the member that logged the line, which cannot resolve the names. Otherwise the remote
+   * host is blamed.
+   */
   blames?: 'printer';
 }
 
@@ -170,6 +178,7 @@ export function matchRefusedNames(lines: readonly LogLine[], evidence: Evidence)
     const isStated = verdict.certainty === undefined;
     return {
       id: verdict.id,
+      // `isOwn`: etcd or its client logged the line about what it saw itself.
       certainty: isStated && group.some(({ refusal: { line } }) => line.isOwn) ? 'proved' : 'likely',
       ...(isStated && { isDecisive: true }),
       ...(verdict.id === 'peer-san-missing' && isForLoopbackOnly(refusal) && { remedy: FOR_LOOPBACK_ONLY }),

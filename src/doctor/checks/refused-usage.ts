@@ -10,6 +10,7 @@ type Lines = readonly LogLine[];
 
 const INCOMPATIBLE_USAGE =
   /x509: (?:certificate specifies an incompatible key usage|a root or intermediate certificate is not authorized for an extended key usage)/;
+/** The start of a message about a failed connection to a peer. */
 const PROBE = /^(?:prober |health check for peer|failed to (?:reach the peer|dial)|rafthttp)/;
 
 /** etcd's JSON gateway dials its own client port: the refused client is then this host itself. */
@@ -21,7 +22,9 @@ export const isFromItself = ({ remote, host, message }: LogLine, lines: Lines): 
 export const isOwnUsageRefused = (line: LogLine, lines: Lines): boolean =>
   INCOMPATIBLE_USAGE.test(line.error) && isFromItself(line, lines);
 
-/** Which kinds of rejected callers have logged an error of their own. That shows who presented the certificate. */
+/**
+ * Whether the gateway, a client or a peer has logged a TLS error of its own. That shows who presented the certificate.
+ */
 const listComplaints = memoizeByLog((lines) => ({
   ofGateway: lines.some(
     ({ program, raw }) =>
@@ -74,7 +77,7 @@ export const buildUsagePatterns = (presenter: Presenter): Pattern[] =>
     match: INCOMPATIBLE_USAGE,
     on: 'error',
     certainty,
-    // The gateway is the member that refuses it.
+    // The gateway is part of the member that logged the refusal (the "printer").
     blames: presenter === 'gateway' ? 'printer' : 'other',
     when: (line, _match, lines) =>
       findPresenters(line, lines).some(
@@ -82,7 +85,7 @@ export const buildUsagePatterns = (presenter: Presenter): Pattern[] =>
       ),
   }));
 
-/** etcd dials its own client port and logs errors in the words of its gRPC release. */
+/** What etcd logs when it fails to dial its own client port. The wording depends on its gRPC release. */
 const DIALS_ITSELF =
   /(?:^|[\s"])(?:etcdserver\/api\/v3rpc: |embed: )?Failed to dial \S{1,200}: connection error|addrConn\.createTransport failed to connect|^.{0,400}\[Channel #\d/;
 /** Only a server dials the address that it listens on. */

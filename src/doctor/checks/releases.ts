@@ -38,7 +38,10 @@ export const WORKS =
 /** "3.4.16 works" */
 const IS_FINE = /(?<![\w.])v?(?<release>[23]\.\d\.\d{1,2}) (?:still )?(?:works|worked|is (?:fine|ok))\b/i;
 
-/** Releases that the text names, without those that an upgrade has replaced, and those that work. */
+/**
+ * The named releases that may be at fault. Left out are releases that an upgrade has replaced, and releases that the
+ * user says are fine.
+ */
 export function listBlamedReleases({ lines, userContext = [] }: Pick<Evidence, 'lines' | 'userContext'>): string[] {
   const cleared = [
     ...userContext.flatMap(({ versions }) => versions?.from ?? []),
@@ -61,7 +64,7 @@ export const findRunningRelease = ({
 }: Pick<Evidence, 'lines' | 'userContext'>): string | undefined => {
   const running = lines.map(({ raw }) => RUNNING_VERSION.exec(raw)?.groups).findLast((each) => each !== undefined);
   const named = listNamedReleases(lines);
-  // After an upgrade the newer one runs.
+  // If the user describes a change of version, the target version is the one that runs.
   const changed = userContext.findLast(({ versions }) => versions?.to !== undefined && named.includes(versions.to))
     ?.versions?.to;
   return running?.tag ?? running?.log ?? changed ?? (named.length === 1 ? named[0] : undefined);

@@ -19,13 +19,14 @@ export function leadsToCa(pem: string, cas: readonly StoredCertificate[]): boole
 }
 
 /**
- * A CA file can hold several CAs, as during a change of CA. One that only a single member has does not count.
+ * Chooses the first set of CAs that has signed most server certificates: those in most client CA files, those in most
+ * peer CA files, or a single root. A CA file can hold several CAs, as during a change of CA.
  * @param chains the server certificate of each member, as PEM
  * @returns none if no known CA has signed most of the certificates
  */
 export function chooseServerCas(evidence: Evidence, chains: readonly string[]): StoredCertificate[] {
   const cas = listCas(evidence);
-  // A CA whose key the user has named may have just taken over from a CA that is in no member's CA file.
+  // The user may have given the key of a new CA, whose predecessor is in no member's CA file. It is added to each root.
   const named = cas.filter((ca) => listKeyCopies(evidence, ca).some(({ isGiven }) => isGiven));
   const candidates = [
     listCommonCas(evidence, 'client-ca'),

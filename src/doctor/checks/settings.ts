@@ -35,7 +35,11 @@ export const isYaml = (member: MemberEvidence, from: string): boolean => {
   return (file !== '' && from.startsWith(file)) || /\.ya?ml(?::\d+)?$/.test(from);
 };
 
-/** Names that etcd does not know, filtered by their source. */
+/**
+ * Builds a check that reports settings that etcd does not know.
+ * @param fits selects them; `from` is where the setting is written
+ * @param text builds the sentence from "NAME (FROM)"
+ */
 export const checkUnknownSettings = (
   fits: (member: MemberEvidence, name: string, from: string) => boolean,
   text: (named: string) => string,
@@ -46,7 +50,7 @@ export const checkUnknownSettings = (
       .map(({ name, from }) => ({ text: text(`${name} (${from})`), values: { name, flag: name } })),
   );
 
-/** Flags whose misspelled variables are reported. */
+/** The variables that the user may have meant: a misspelling of one of these is reported. */
 export const MEANT_VARIABLES =
   'name data-dir listen-client-urls advertise-client-urls listen-peer-urls initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token cert-file key-file trusted-ca-file client-cert-auth client-crl-file peer-cert-file peer-key-file peer-trusted-ca-file peer-client-cert-auth peer-crl-file quota-backend-bytes election-timeout heartbeat-interval'
     .split(' ')
@@ -54,7 +58,7 @@ export const MEANT_VARIABLES =
 /** At most one wrong letter in four, and three in total. */
 const getMaxTypos = (meant: string): number => Math.min(3, Math.floor((meant.length - 'ETCD_'.length) / 4));
 
-/** Other variables with this prefix, such as ETCD_ENDPOINTS, are harmless. */
+/** Only a near miss counts, because other ETCD_ variables, such as ETCD_ENDPOINTS, are harmless. */
 const isMisspelt = (name: string): boolean =>
   MEANT_VARIABLES.some((meant) => name !== meant && countEdits(name, meant) <= getMaxTypos(meant));
 

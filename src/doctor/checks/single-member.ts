@@ -13,6 +13,7 @@ import { getSettingUrls, getSettingValue } from '../queries.ts';
  * settings of a cluster's first member stay the same when others join.
  */
 export function hasIdlePlainPeerPort(evidence: Evidence, member: MemberEvidence): boolean {
+  // This applies only to a cluster that the user named by its endpoints, not to one with a profile.
   if (evidence.source !== 'endpoints' || member.process === undefined) return false;
   if (getSettingUrls(member, 'listen-peer-urls').some(({ scheme }) => scheme === 'https')) return false;
   const answered = evidence.dials.find(({ to, etcd }) => to === member.name && etcd?.members)?.etcd?.members;

@@ -26,7 +26,7 @@ export const findRefusedDials = memoize((evidence: Evidence): DialEvidence[] =>
  */
 export const isRefusedByCa = ({ alert }: DialEvidence): boolean => alert === 48 || alert === 42;
 
-/** A CA file that was changed after etcd read it. Both times are by the same host's clock. */
+/** Finds a CA file that was changed after etcd read it. The file's time and the start time come from the same clock. */
 export const detectOutdatedCa = forEachMember(({ name, files, process }, evidence) =>
   (['client', 'peer'] as const).flatMap((port) => {
     const file = files[`${port}-ca`];
@@ -47,7 +47,7 @@ export const detectOutdatedCa = forEachMember(({ name, files, process }, evidenc
   }),
 );
 
-/** Reasons in the client's own certificate. */
+/** Faults of the client's own certificate. They explain a refusal without an outdated CA file. */
 const CLIENT_FAULTS: readonly CauseId[] = [
   'wrong-ca',
   'ca-same-name-other-key',
@@ -64,6 +64,7 @@ export const detectTlsInterception = forEachDial((dial, evidence) => {
   const [leaf] = dial.chain;
   const [own] = file?.certificates ?? [];
   if (member === undefined || file === undefined || own === undefined || leaf === undefined) return undefined;
+  // Only certificates from files count. Those without a path were seen on a connection.
   const known = collectCertificates(evidence).flatMap(({ path, certificates }) =>
     path === undefined ? [] : certificates,
   );

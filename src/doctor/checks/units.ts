@@ -14,6 +14,7 @@ export const COMMAND_STEPS = {
 
 export const formatDirective = ({ key, value, from }: Directive): string => `${key}=${value} (${from})`;
 
+/** The fix for faulty lines of a unit. Each command is a function that picks it from the member's service commands. */
 export const correctLines = (lines: string): Pick<Observation, 'instructions' | 'commands'> => ({
   instructions: t`Fix or remove this line, or create what it refers to: ${lines}. Then reload systemd and start etcd.`,
   commands: [({ settings }) => settings, ({ reload }) => reload, ({ restart }) => restart],

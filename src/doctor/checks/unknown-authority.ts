@@ -19,8 +19,8 @@ import {
   verifyHandshake,
 } from './handshakes.ts';
 
-/** Builds a verdict about the refused handshake. `more` overrides its default text, hosts and values. */
-export type BuildVerdict = (id: Verdict['id'], comparison?: Partial<Verdict>) => Verdict;
+/** Builds a verdict about the refused handshake. `overrides` replaces its default text, hosts and values. */
+export type BuildVerdict = (id: Verdict['id'], overrides?: Partial<Verdict>) => Verdict;
 
 export function explainUnknownAuthority(
   evidence: Evidence,
@@ -33,10 +33,10 @@ export function explainUnknownAuthority(
   if (handshake.problems.some(({ code }) => ISSUER_PROBLEMS.has(code))) return undefined;
   const [leaf] = presented.certificates;
   if (trusted === undefined || leaf === undefined) return undefined;
-  const link = findMissingIntermediate(evidence, handshake, now);
-  if (link !== undefined) {
+  const intermediateSource = findMissingIntermediate(evidence, handshake, now);
+  if (intermediateSource !== undefined) {
     return buildVerdict('intermediate-missing', {
-      text: t`${presented.label} has ${presented.certificates.length === 1 ? t`only one certificate` : t`${presented.certificates.length} certificates`}, and ${trusted.label} does not contain the issuer "${leaf.issuer}"; ${link.label} does, and completes the chain.`,
+      text: t`${presented.label} has ${presented.certificates.length === 1 ? t`only one certificate` : t`${presented.certificates.length} certificates`}, and ${trusted.label} does not contain the issuer "${leaf.issuer}"; ${intermediateSource.label} does, and completes the chain.`,
     });
   }
   if (!trusted.certificates.some(canBeCa) && !leaf.selfSigned) {
@@ -124,6 +124,7 @@ function findUnusedRoot(evidence: Evidence, { presented, trusted }: Handshake): 
     );
 }
 
+/** Problems of an issuer that was found. Other checks report them. */
 const ISSUER_PROBLEMS: ReadonlySet<VerifyCode> = new Set<VerifyCode>([
   'bad-signature',
   'issuer-not-ca',
@@ -141,10 +142,13 @@ function findMissingIntermediate(evidence: Evidence, handshake: Handshake, now: 
   const remainingProblems = verifyHandshake(handshake, now, unique(known.map(({ pem }) => pem)).join(''));
   if (remainingProblems.some(({ code }) => code === 'unknown-authority')) return undefined;
   const last = handshake.presented.certificates.at(-1) ?? leaf;
-  // A root links to nothing. It passes the check above if the certificate has expired, since that ends the verification.
+  // A root is no intermediate. It has to be excluded here, because an expired certificate ends the verification above
+  // before it can report an unknown authority.
   const isLink = ({ subject, isCa, selfSigned }: CertificateInfo) => isCa && !selfSigned && subject === last?.issuer;
   return known.find(({ certificates }) => certificates.some(isLink));
 }
+
+const MAX_CHAIN_LENGTH = 10;
 
 /** The chain ends in another known root, so no intermediate is missing. A self-signed certificate needs none. */
 function isForeign(evidence: Evidence, { presented, trusted }: Handshake): boolean {
@@ -153,7 +157,7 @@ function isForeign(evidence: Evidence, { presented, trusted }: Handshake): boole
   const trustedFingerprints = new Set(trusted?.certificates.map(({ fingerprint }) => fingerprint));
   const cas = collectCertificates(evidence).flatMap(({ certificates }) => certificates.filter(canBeCa));
   let subject = leaf?.issuer;
-  for (let steps = 0; steps < 10; steps++) {
+  for (let steps = 0; steps < MAX_CHAIN_LENGTH; steps++) {
     const issuer = cas.find((each) => each.subject === subject);
     if (issuer === undefined) return false;
     if (issuer.selfSigned) return !trustedFingerprints.has(issuer.fingerprint);
