@@ -29,6 +29,7 @@ const BRACKETED_LIST = /^\[(?![\da-f:.]+\])(.*)\]$/i;
 
 /** Splits a list of addresses. */
 export function splitItems(text: string): string[] {
+  // The text is untrusted, so its length is limited here and below.
   const list = text.slice(0, 9999).replace(BRACKETED_LIST, '$1');
   // A password may contain commas, so a list with a login is split only before a scheme.
   const separator = list.includes('@') ? /,\s*(?=https?:\/\/)/ : /[\s,;'"]+/;
@@ -97,7 +98,8 @@ export function changeAddresses(
       );
     if (address === addresses.at(-1)) return splices;
   }
-  // The addresses come from a variable, or a new IPv6 address needs quotes.
+  // The loop stopped early: an address comes from a variable, or a new IPv6 address needs quotes. So the whole value is
+  // replaced, unless it has a login or a query.
   if (/[@?]/.test(value.text)) return undefined;
   const text = addresses
     .map((each) => formatAddress(each, changeOf(each)) + each.item.slice(formatAddress(each).length))
@@ -107,7 +109,8 @@ export function changeAddresses(
 
 /** The splice that gives a setting a new value. The user is shown the whole setting, unless that may hold a secret. */
 export function replaceValue(source: Source, field: Field, value: Value, text: string): Splice {
-  // The value comes from the environment. etcdctl refuses a flag whose variable is set, so the variable has to change.
+  // A negative offset means that the value comes from the environment. etcdctl refuses a flag whose variable is set, so
+  // the variable has to change.
   if (value.start < 0) return { after: -1, text: `export ${field.name}=${value.write(text)}` };
   const isShown = field.start <= value.start && value.end <= field.end && !/[\n@?]/.test(slice(source, field));
   return {

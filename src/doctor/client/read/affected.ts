@@ -20,6 +20,7 @@ import { contains, createSource, locate, type Source, slice } from './source.ts'
 import { isShellFile } from './strict/script.ts';
 import { readUnit } from './unit.ts';
 
+/** The edits of one of the source's files. An edit that names no file is for the first, which starts at offset 0. */
 const listEditsOf = ({ start, path }: Source['part'], edits: readonly Edit[]): Edit[] =>
   edits.filter(({ file }) => (file === undefined ? start === 0 : file === path));
 
@@ -28,6 +29,7 @@ const listEditsOf = ({ start, path }: Source['part'], edits: readonly Edit[]): E
  * @returns undefined if they do not fit
  */
 function readEdited(source: Source, edits: readonly Edit[]): Source | undefined {
+  // The launcher is the unit, manifest or script that starts the program with this file.
   const launcher = source.launcher ?? source;
   const files = new Map(launcher.files);
   const texts = source.parts.map((part) => {

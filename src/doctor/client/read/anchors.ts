@@ -32,7 +32,7 @@ function listPlaces(source: Source): Place[] | undefined {
   for (const parent of places) {
     if (places.length > MAX_NODES) return undefined;
     for (const [index, node] of parent.node.children.entries()) {
-      // Compose ignores its extensions, and merged keys are children of their own.
+      // Skips Compose's top-level extensions (x-…), and the merge key, whose keys are listed as children anyway.
       if (node.key === '<<' || (parent.name === '' && node.key.startsWith('x-'))) continue;
       places.push({
         path: `${parent.path}.${node.key || index}`,

@@ -27,6 +27,10 @@ const withRules =
   (source) =>
     format(source).map((section) => ({ ...section, rules }));
 
+/**
+ * Patroni takes each setting as a variable or as a YAML key.
+ * @param section "etcd3", or "etcd" for the v2 API
+ */
 const patroniSettings = (section: string): Rules['settings'] =>
   spell(
     {
@@ -81,6 +85,7 @@ const readCaFile =
       fields: section.fields.map((field) => {
         const [value] = field.values;
         if (field.key !== APISIX_CA || value === undefined) return field;
+        // If the list has only one file besides "system", the fix keeps that file.
         const [text = '', ...others] = value.text
           .split(',')
           .map((path) => path.trim())
@@ -99,6 +104,7 @@ function locatePrometheusConfig({ executable, args }: CommandLine): string {
   return listOptionValues(args, '--config.file')[0] ?? usual;
 }
 
+/** The fields of `program` are described at `ClientProgram` in ../types.ts, and the others in row.ts and source.ts. */
 export const CLIENTS: readonly Client[] = [
   {
     program: {

@@ -88,10 +88,11 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
   if (source.isFile && !isFlag && isMentioned) return undefined;
   const wordsBefore = command.words.slice(0, index);
   const words = command.words.slice(isFlag ? 0 : index + 1);
-  const isSudo = dropsVariables(wordsBefore);
+  const isEnvironmentDropped = dropsVariables(wordsBefore);
 
   const inheritedVariables: Field[] = [];
-  if (program.prefix !== undefined && (!isSudo || usesContainer(wordsBefore))) {
+  if (program.prefix !== undefined && (!isEnvironmentDropped || usesContainer(wordsBefore))) {
+    // Only a command that is typed in the user's shell gets that shell's variables.
     const hasOwnEnvironment = isFlag || command.container || source.launch || readUnit(source);
     if (!hasOwnEnvironment) inheritedVariables.push(...readEnvironment(source, program.prefix));
     inheritedVariables.push(...command.variables);
@@ -99,7 +100,8 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
   // Flags are often spread over several variables, so all such lists are read together.
   const flagLists = isFlag && isFlagList(command) ? readCommands(source).commands.filter(isFlagList).slice(0, 50) : [];
   const unknown = findUnknownFlags(words);
-  const unreadFile = program.prefix && !isSudo ? command.sourced : undefined;
+  // The TLS settings may be in a file that the script sources and that the doctor has not read.
+  const unreadFile = program.prefix && !isEnvironmentDropped ? command.sourced : undefined;
   const section: Section = {
     start: anchor.start,
     elsewhere: unknown ? { ...unknown, key: '', name: unknown.text, values: [] } : unreadFile,
@@ -125,7 +127,7 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
 
 /**
  * One section for each command that runs the program.
- * @param marker a quick test that spares other texts the shell reader
+ * @param marker a quick test; a text that does not match it is not parsed
  */
 export const commandLines =
   (marker: RegExp, program: Program): Format =>
@@ -144,6 +146,7 @@ export const commandLines =
 /** New variables go beside an existing one, in its style. */
 function addVariables(source: Source, beside: Field, settings: SettingPair[]): Splice[] {
   const line = getLineSpan(source, beside.end);
+  // The text before the existing variable in its line, such as "export ".
   const lead = getLead(source, beside.start);
   const write = ([key, value]: SettingPair) =>
     /^(?:Environment=|\s*- )/.test(lead) ? quoteUnitWord(`${key}=${value}`) : `${key}=${quote(value)}`;

@@ -42,7 +42,7 @@ function findAddresses(
     const fields = /^[A-Z\d]+_/.test(found.key) ? [found] : section.fields.filter(({ key }) => key === found.key);
     return { addresses: fields.flatMap(listAddresses), assumptions: [] };
   }
-  // An excerpt often lacks the address, while the error below it has one.
+  // `knownOnly` marks pasted text. An excerpt often lacks the address, while the error below it has one.
   const loggedUrl = source.knownOnly ? /\bhttps?:\/\/[\w.-]{1,253}:2379\b/.exec(source.text) : null;
   const text = loggedUrl?.[0] ?? defaultEndpoint;
   const key = chooseKey(section, keys) ?? '';
@@ -52,17 +52,20 @@ function findAddresses(
   return { addresses: listAddresses(field), assumptions: [t`No endpoint is set, so ${text} was assumed.`] };
 }
 
-/** Where a path in the settings leads on the host. In a container, it is followed through the mounts. */
+/**
+ * Where a path in the settings leads on the host. In a container, it is followed through the mounts.
+ * @param base set if relative paths start at the configuration file's folder
+ */
 function placeFile(
   source: Source,
   { container }: Section,
   path: string,
   base: Rules['base'],
 ): Pick<ClientFile, 'path' | 'isInContainer'> {
-  if (container === undefined)
-    return { path: base && source.part.start > 0 ? joinPath(getFolder(source), path) : path };
-  const config = base && followMounts(container.mounts, source.part.path ?? '', 'host');
-  const inside = joinPath(config ? `${config}/..` : (container.folder ?? ''), path);
+  const isFurtherFile = source.part.start > 0;
+  if (container === undefined) return { path: base && isFurtherFile ? joinPath(getFolder(source), path) : path };
+  const configInContainer = base && followMounts(container.mounts, source.part.path ?? '', 'host');
+  const inside = joinPath(configInContainer ? `${configInContainer}/..` : (container.folder ?? ''), path);
   const onHost = followMounts(container.mounts, inside, 'inside');
   return onHost === undefined ? { path, isInContainer: true } : { path: onHost };
 }
@@ -97,6 +100,7 @@ function readFiles(
       ...placeFile(source, section, value.text, base),
     };
   }
+  // If no file is named here, they may all be set in a part that could not be read, such as an included file.
   const { elsewhere } = section;
   if (elsewhere === undefined || Object.keys(files).length > 0) return files;
   return { unread: FILE_ROLES.map((role) => ({ role, setting: toSetting(source, elsewhere, undefined) })) };
@@ -222,6 +226,7 @@ function readContext(source: Source, section: Section): Partial<ReadSettings> {
 /** The facts about a connection that are either true or absent. */
 function readSwitches(section: Section, { settings }: Rules, addresses: ConfiguredAddress[]): Partial<ReadSettings> {
   const switches: Partial<ReadSettings> = {};
+  // A program with a `pinned` setting switches to the members' advertised URLs, unless that setting is on.
   if (settings.pinned && isFalse(findText(section, settings.pinned) ?? 'false')) switches.followsMembers = true;
   if (findField(section, settings.passphrase)) switches.hasPassphrase = true;
   if (section.hasLogin || findField(section, settings.login) || addresses.some(({ login }) => login !== ''))

@@ -37,6 +37,7 @@ export interface Consumer {
 type Own = readonly ConnectionSettings[];
 
 const toValues = (fields: readonly Field[]) => fields.map(({ key, values }) => [key, values.map(({ text }) => text)]);
+/** A field with a `lost` note is in the file, but does not reach the program. */
 const isReceived = ({ note }: Field): boolean => note?.kind !== 'lost';
 
 const listAllSections = parseOnce((source) =>
@@ -62,6 +63,7 @@ function listTargets(section: Section, { settings }: Rules, own: Own): Consumer[
     const text = formatAddress(address);
     const isEtcd =
       !ownConnection?.rules.isGeneral || ownConnection.targets.some((each) => formatAddress(each.address) === text);
+    // Another job or backend is reported by its name, and anything else by its address.
     const name = !isOwn && label && !section.words ? label : text;
     return { kind: 'address', at, name, settings: [text, values], isOwn: isOwn && isEtcd };
   });
@@ -124,7 +126,8 @@ function repeatsConnection(command: ShellCommand, { section, targets }: Connecti
 }
 
 /**
- * The shell commands. One that is a connection is marked as own here, because `listConnections` already compares it.
+ * Lists the shell commands. A command that is an etcd connection gets `isOwn`, so that it is not reported twice:
+ * `listConnections` already compares it.
  */
 function listCommands(source: Source, own: Own): Consumer[] {
   const hasCommand = own.some(({ section }) => section.words !== undefined);

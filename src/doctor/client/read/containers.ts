@@ -92,6 +92,7 @@ function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): Manif
   };
   const variables = listItems(node, 'env').map((item): Field => {
     const key = getText(item, 'name') ?? '';
+    // A variable without `value` comes from `valueFrom`. It is kept as an unresolved ${NAME}.
     const unknown = { ...item, values: [{ start: item.start, end: item.end, text: `\${${key}}`, write: String }] };
     return { ...(getChild(item, 'value') ?? unknown), key, name: key };
   });
@@ -167,6 +168,7 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
   const ownVariables = isMap ? environment.children : readAssignments(source, items);
   const inherited = getChild(node, 'extends') ?? getChild(node, 'volumes_from');
   if (inherited) notes.push(unseen(inherited.start, t`${inherited.name} could not be read.`));
+  // Compose merges NAME.override.yaml into NAME.yaml. The doctor only notes that it has the same service.
   const overridePattern = source.part.path?.replace(/\.ya?ml$/, '.override.*') ?? '';
   const overrideFiles = overridePattern.endsWith('*') ? openFiles(source, overridePattern, { at: -1, notes }) : [];
   const override = overrideFiles
@@ -249,6 +251,7 @@ export function readContainerCommand(source: Source, command: Launch & { words: 
   const createsContainer =
     run !== undefined &&
     /(?:docker|podman|nerdctl|container) (?:run|create)$/.test(`${command.words[verb - 1]?.text} ${run.text}`);
+  // A variable among the options, or --volumes-from, may add mounts that are not visible here.
   const hasAllMounts = createsContainer && !options.some(({ text }) => /^\$[^:]*$|^--volumes-from/.test(text));
   const passedVariables = list('-e', '--env');
   const networks = list('--network', '--net').map(({ text }) => text);

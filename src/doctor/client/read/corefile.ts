@@ -21,7 +21,7 @@ import {
   type Value,
 } from './source.ts';
 
-/** The meaning of the arguments of CoreDNS's `tls`, by their number. */
+/** The meaning of the arguments of CoreDNS's `tls` directive. The index is the number of arguments. */
 const TLS_ARGUMENTS = [[], ['CACERT'], ['CERT', 'KEY'], ['CERT', 'KEY', 'CACERT']];
 
 /** The directives of the snippets and files that other blocks import too. */
@@ -69,6 +69,7 @@ function readEtcdBlock(source: Source, block: ConfigDirective): Section {
     shared: { fields: listSharedImports(source, block), warning: describeUnknownUsers() },
     add: (settings) => addRows(settings.map(([key, value]) => `${key} ${value}`)),
     rewrite: { keys: ['CERT', 'KEY', 'CACERT'], write: rewriteTls },
+    // A Corefile in a ConfigMap is used in a pod whose mounts are unknown.
     container: isInConfigMap ? { mounts: [] } : undefined,
     ...(tls && { rules: { usesTls: ({ scheme }) => scheme !== 'http' } }),
   };

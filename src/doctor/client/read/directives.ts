@@ -105,7 +105,9 @@ class DirectiveParser {
   }
 }
 
-/** nginx allows the value on the next line. This is recognized for the directives that matter to a connection. */
+/**
+ * Whether the directive continues on the next line. nginx allows that for any, but only proxy_* and grpc_* matter here.
+ */
 const awaitsValue = (directive: ConfigDirective | undefined): boolean =>
   directive?.values.length === 0 && /^(?:proxy|grpc)_/.test(directive.key);
 
@@ -116,7 +118,10 @@ function addValue(directive: ConfigDirective, token: string, start: number): voi
   directive.end = end;
 }
 
-/** All directives in order, with those of included files. A line break ends a directive, so that a log line never joins one. */
+/**
+ * All directives in order, with those of included files. A line break ends a directive, so that a pasted log line does
+ * not become part of one.
+ */
 export const parseDirectives = parseOnce((source) => {
   const parser = new DirectiveParser(source);
   return { all: parser.all, notes: parser.notes, unmatchedAt: parser.findUnmatchedBrace() };

@@ -10,6 +10,7 @@ import type { ContainerNetworks, Source } from './source.ts';
 const ATTACHMENT = /^(?<network>\S+) (?<address>\S+) \/(?<names>\S*) (?<project>\S*) (?<folder>.*)$/;
 
 function listAttachments({ findHostValue }: Source) {
+  // The host's answer is one line, with "|" between the attachments.
   return (findHostValue?.('docker containers') ?? '').split('|').flatMap((row) => {
     const { network = '', address = '', names = '', project = '', folder } = ATTACHMENT.exec(row)?.groups ?? {};
     return isIP(address) === 0 ? [] : { network, address, names: names.split(','), project, folder };

@@ -44,6 +44,7 @@ function getStyle(key: string): Section['style'] {
 export const chooseKey = ({ style }: Section, keys: readonly string[] = []): string | undefined =>
   keys.find((key) => getStyle(key) === style);
 
+/** New values, each with the purpose of its setting, such as `ca` or `port`. */
 type Values = [role: keyof Rules['settings'], value: string][];
 
 /**
@@ -156,6 +157,7 @@ function planAddress(
   }
   if (scheme === undefined || endpoint.url.startsWith(`${scheme}:`)) return addressChange;
 
+  // A `hosts` setting takes no scheme, so the scheme has to go into a setting of its own.
   const isHostOnly = settings.hosts?.includes(address.field.key);
   const writtenScheme = isHostOnly && !settings.scheme ? undefined : scheme;
   if (connection.getScheme(writtenScheme, change) !== scheme) return undefined;
@@ -166,7 +168,9 @@ function planAddress(
 }
 
 /**
- * @param isNarrow overrides inherited settings instead of changing them
+ * Returns the splices (changes to the text) that apply the change to one connection.
+ * @param isNarrow overrides inherited settings for this connection alone, instead of changing them where they are
+ * written
  * @returns undefined if the program has no setting for a part of the change
  */
 export function planChange(

@@ -43,9 +43,12 @@ function expandPattern(source: Source, pattern: string): string[] {
 }
 
 interface Reference {
-  /** Where the file is named. */
+  /** The offset at which the file is named; -1 if the text does not name it. */
   at: number;
-  /** What a missing file means. Default: a gap, because the doctor may have looked in the wrong place. */
+  /**
+   * What a missing file means: nothing, or that the program refuses to start. By default it is reported as unchecked,
+   * because the doctor may have looked in the wrong place.
+   */
   ifMissing?: 'ignore' | 'refuse';
   /** Receives what could not be read. */
   notes: Note[];

@@ -69,6 +69,7 @@ function findComputedSetting(source: Source, role: string, name: string): Field 
   const use = new RegExp(`${notInComment}\\b(?:${name})\\b(?!${empty})`, 'm').exec(source.text);
   if (use === null) return undefined;
   const end = use.index + use[0].length;
+  // The suffix "Data" marks a file that is set, but not by a path that could be checked.
   return { key: `${role}Data`, name: /\w+$/.exec(use[0])?.[0] ?? name, start: end, end, values: [] };
 }
 
@@ -80,6 +81,7 @@ export function readLibraryUse(source: Source, library: Library | undefined): Pi
   if (!tls) return { fields };
   const [, name = '', variable] = tls;
   const place = { name, start: tls.index, end: tls.index };
+  // TLS is on, which the readers express as the setting `plain` with the value false.
   fields.push({ ...place, key: 'plain', values: [{ ...place, text: 'false', write: String }] });
   return { fields, elsewhere: variable ? { ...place, key: '', values: [] } : undefined };
 }

@@ -30,6 +30,7 @@ const isAboutEtcd = (literal: Literal): boolean => describe(literal).includes('e
 
 /** Picks the literals that are etcd's addresses. `choices` has the possible sets, the most certain first. */
 function findEndpoints(literals: Literal[], isCode: boolean): Literal[] {
+  // Leaves out the settings of the program's own listener and its peers.
   const usable = literals.filter((each) => !OTHER_SIDE.test(describe(each)));
   const addresses = usable.filter(({ text }) => ADDRESS.test(text));
   const hosts = usable.filter(({ name, text }) => /\bhost(?:s|name)?$/.test(splitName(name)) && !ADDRESS.test(text));
@@ -87,6 +88,7 @@ function assignFiles(source: Source, related: Literal[]): Map<ClientFileRole, Li
   );
   const roles = new Map<ClientFileRole, Literal>();
   const byName = (file: Literal, index: number) => {
+    // `PAIR` matches a call that takes the certificate first and the key second.
     if (!PAIR.test(file.name)) return guessRole(file.name);
     return files[index - 1]?.name === file.name ? 'key' : 'certificate';
   };
@@ -151,6 +153,7 @@ export const guessed =
       );
       return guessSection(source, literals, library);
     }
+    // The flags and variables that a command or container is given come before the rest of the text.
     const passed = listPassed(source).flatMap((literals) => guessSection(source, literals));
     if (passed.length > 0 || ETCD_SERVER.test(getOwnText(source))) return passed;
     return guessSection(source, listEffective(source));

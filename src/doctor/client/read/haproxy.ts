@@ -70,6 +70,7 @@ function readHaproxyServer(
   // In TCP mode only the health check may be a client of etcd.
   const checkScheme =
     checkSsl && !isHttp ? [toSchemeField(checkSsl, checkSsl, true, ['no-check-ssl', 'check-ssl'])] : [];
+  // Otherwise HAProxy only passes the TCP connection through, and there is nothing to check.
   const isClient =
     isHttp || proxy.endsTls || checksThisPort || checkScheme.length > 0 || findText(section, ['scheme']) === 'https';
   const checkPath = getArguments(check).find((word) => word.startsWith('/'));
@@ -97,6 +98,7 @@ function readHaproxyServer(
 }
 
 export const haproxyConfig: Format = (source) => {
+  // Only top-level lines count: directives inside braces belong to another program's format.
   const all = /^[ \t]*server[ \t]+\S+[ \t]+\S/m.test(source.text)
     ? readDirectives(source).filter(({ parent }) => !parent?.parent)
     : [];
@@ -127,7 +129,8 @@ export const haproxyConfig: Format = (source) => {
     };
     const hasTemplate = ownLines.some(({ key }) => key === 'server-template');
     let inherited: Field[] = [];
-    // A "defaults" section also applies to the files that HAProxy reads after this one.
+    // The options that may also apply to servers that the doctor does not see: those of a server-template, or those in
+    // files that HAProxy reads after this "defaults" section.
     let shared: Field[] = [];
     return lines.flatMap((line) => {
       if (line.key === 'default-server') {

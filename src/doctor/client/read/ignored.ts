@@ -35,6 +35,7 @@ function planCorrection(
   const { source } = connection;
   const parent = field.key.slice(0, -field.name.length);
   const meantName = meant.key.slice(parent.length);
+  // A field with a negative offset comes from the environment, so it cannot be renamed in the text.
   if (field.start >= 0 && meant.key.startsWith(parent) && !meantName.includes('.')) {
     const start = field.start + slice(source, field).indexOf(field.name);
     return [{ start, end: start + field.name.length, text: meantName, context: field }];

@@ -34,6 +34,7 @@ const MAX_CHARACTERS = 512 * 1024;
  * itself.
  */
 function describeProgram({ program }: Client, { container }: Section): ClientProgram {
+  // `mount` is set only for a container whose whole definition was read.
   if (container?.mount === undefined) return program;
   const { service: _, ...contained } = program;
   return container.isPod ? { ...contained, reload: 'automatic' } : contained;
@@ -138,8 +139,8 @@ function markAlternatives(source: Source, candidates: Candidate[]): void {
 }
 
 /**
- * Builds the final list. A connection that cannot be tested is listed if it has faults, and its gaps go to the first
- * one.
+ * Builds the final list. A connection that cannot be tested is listed only if it has faults. What could not be checked
+ * in it is reported with the first testable connection.
  */
 function combine(source: Source, candidates: Candidate[]): ClientConfig[] {
   markAlternatives(source, candidates);
@@ -166,6 +167,7 @@ export function readClientText(text: string, options: ReadOptions = {}): Reading
   const source = createSource(text.length > MAX_CHARACTERS ? '' : text, options);
   // A unit or a Compose file may pass further configuration files to its programs.
   const files = source.isFile ? listLaunchedFiles(source) : [];
+  // The user's file starts at offset 0. It is among these if reading began at the unit or Compose file that uses it.
   const givenFile = files.find(({ part }) => part.start === 0);
   if (givenFile !== undefined) return readSource(givenFile);
   const ownReading = readSource(source);
@@ -195,14 +197,16 @@ function readSource(source: Source): Reading {
     return { configs: [], problem: { ...locate(source, errorAt), message: describeInvalidYaml() } };
   if (source.isFile && configs.length > 0) return { configs };
   if (toEtcd[0] !== undefined) return { configs: [], problem: explainObstacle(source, toEtcd[0]) };
+  // In pasted text, nothing is guessed.
   if (source.knownOnly) return { configs: [] };
   // No port or name points to etcd. But the user says that this is a client of etcd, which may listen on any port.
   const usable = ofKnownPrograms.filter(isUsable);
   const likely = usable.filter(({ config: { ca, certificate, program, endpoints } }) => {
     const hasFiles = Boolean(ca ?? certificate);
-    const hasOwnPort = !/:(?:80|443)$/.test(endpoints[0]?.url ?? '');
-    if (program.reload !== 'rerun') return hasFiles && hasOwnPort;
-    return hasFiles || (hasOwnPort && usable.length === 1);
+    const hasNonWebPort = !/:(?:80|443)$/.test(endpoints[0]?.url ?? '');
+    const isOneOffCommand = program.reload === 'rerun';
+    if (!isOneOffCommand) return hasFiles && hasNonWebPort;
+    return hasFiles || (hasNonWebPort && usable.length === 1);
   });
   for (const { config } of likely) config.assumptions.push(t`Assuming ${config.endpoints[0]?.url} is etcd.`);
   if (likely.length > 0) return { configs: mergeGroups(likely) };

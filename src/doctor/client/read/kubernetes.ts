@@ -14,6 +14,7 @@ const KUBEADM_FILES = {
   key: '/etc/kubernetes/pki/apiserver-etcd-client.key',
 };
 
+/** The fields of `program` are described at `ClientProgram` in ../types.ts. `GO` has the rules of etcd's Go client. */
 export const KUBERNETES: Client[] = [
   {
     program: {

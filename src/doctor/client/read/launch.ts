@@ -27,11 +27,12 @@ function findLaunch(source: Source, at: number): Launch | undefined {
 function applyLaunch(source: Source, section: Section): Section {
   const launch = section.launch ?? findLaunch(source, section.start);
   if (launch === undefined) return section;
-  const fromFile = section.style === 'key' ? source.launch?.variables : undefined;
+  // A program that reads a configuration file also gets the variables of whatever starts it.
+  const launchVariables = section.style === 'key' ? source.launch?.variables : undefined;
   return {
     ...section,
     launch,
-    fields: [...(fromFile ?? []), ...section.fields],
+    fields: [...(launchVariables ?? []), ...section.fields],
     container: launch.container ?? section.container,
     elsewhere: section.elsewhere ?? launch.elsewhere,
     user: launch.user,
@@ -57,6 +58,7 @@ export function listLaunchedFiles(source: Source): Source[] {
   const filesByPath = new Map<string | undefined, Source>();
   for (const launch of [...listContainers(source), ...commands].slice(0, 200)) {
     const mounts = launch.container?.mounts;
+    // For `--config=PATH`, only the path is kept.
     const words = 'words' in launch ? launch.words.map(({ text }) => text.replace(/^-[\w.-]+=/, '')) : [];
     const namedPaths = words.flatMap((word) => (mounts ? (followMounts(mounts, word, 'inside') ?? []) : word));
     const mountedPaths = mounts?.flatMap(({ host }) => host ?? []) ?? [];

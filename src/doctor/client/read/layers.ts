@@ -50,6 +50,7 @@ export const k3sSettings: Format = (source) => {
   );
   if (!isConfigFile && command === undefined) return inThisFile;
   const fromCommand = command ? [...command.variables, ...readFlags(source, command.words, /^$/)] : [];
+  // A drop-in in config.yaml.d/ leads back to its config.yaml.
   const configPath = isConfigFile
     ? path.replace(/(?<=\.ya?ml)\.d\/[^/]+$/, '')
     : (findText({ fields: fromCommand }, ['--config', '-c', 'K3S_CONFIG_FILE']) ?? K3S_CONFIG);
@@ -61,6 +62,7 @@ export const k3sSettings: Format = (source) => {
   const merged = mergeFiles(files, /^datastore-/, notes);
   const section = merged ?? inThisFile[0];
   if (section === undefined) return [];
+  // This file's YAML keys are already in `merged`, if there is one, but its flags are not.
   const unmergedFields = inThisFile[0]?.style === 'flag' || merged === undefined ? (inThisFile[0]?.fields ?? []) : [];
   const fields = [...fromCommand, ...unmergedFields, ...(merged?.fields.map(checkEndpointList) ?? [])];
   return [{ ...section, notes, fields: [...new Map(fields.map((field) => [field.key, field])).values()] }];
@@ -79,6 +81,7 @@ export const patroniFolder: Format = (source) => {
   const files = openYamlFolder(source, folder, notes);
   const countFilesWith = (...paths: string[]) =>
     files.filter((file) => paths.some((path) => getChild(readYaml(file).roots[0], path))).length;
+  // Several files have etcd settings but only one has addresses, so they are parts of one configuration.
   const isSplit =
     countFilesWith('etcd3') > 1 && countFilesWith('etcd3.hosts', 'etcd3.host', 'etcd3.url', 'etcd3.proxy') === 1;
   const isLikely =

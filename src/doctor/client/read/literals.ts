@@ -41,7 +41,7 @@ export const CERTIFICATE_FILE = /\.(?:pem|crt|cer|cert|key|pk8|p8)$/i;
 export const PATH = /^(?:\.{0,2}|~|\$\{?\w+\}?)\/[\w.-]+\/[\w./ -]+$/;
 /** Calls that take the certificate and then the key. */
 export const PAIR = /keyManager|KeyPair|load_cert_chain|^cert$/;
-/** Names whose value has no shape of its own. */
+/** Names of settings whose value is an ordinary word or number, so that only the name identifies it. */
 export const WORD_SETTING =
   /\b(?:hosts?|hostname|port|scheme|protocol|server ?name|domain name|authority|sni|user|username|enabled?|ssl|tls|insecure|verify)$/;
 export const SECRET = /pass(?:w|phrase|$)|pwd|token|secret(?:.?(?:access.?)?key)?$|api.?key/i;
@@ -159,6 +159,7 @@ class LineScanner {
     const name = this.#name;
     const fromName = source.text.slice(this.#nameStart, Math.min(start, this.#nameStart + 200));
     const followsName = this.#nameStart >= 0 && /^["']?[\w.-]+["']?[\s:=]*$/.test(fromName);
+    // A "{" is a placeholder in a format string.
     const isOpaque = isPem(token) || /(?<!\$)\{/.test(text) || PATH_PREFIX.test(before);
     const write = (next: string) => quoteLike(mark, (BACKEND.exec(written)?.[0] ?? '') + next);
     const values = [{ start, end, text, write }];

@@ -33,6 +33,7 @@ function isPartOf({ node, variables }: ManifestContainer, at: number): boolean {
   );
 }
 
+/** Gives a command the mounts, user and variables of the container in which it runs. */
 function placeIn(around: ManifestContainer, command: ShellCommand): ShellCommand {
   const { container, user, notes, elsewhere, variables, expand } = around;
   const words = command.words.map(expand);
@@ -60,8 +61,8 @@ export const readCommands = parseOnce((source) => {
     ...toCommand(source, lists),
     container: { mounts: [] },
   }));
-  // The shell reader also sees the lines of those lists. A line with one flag is dropped there, but one with a script
-  // stays.
+  // The shell reader has also read the items of those lists as commands. An item that is a flag is dropped from its
+  // result, but one that holds a script stays.
   const flagLines = new Set(
     listCommands.flatMap(({ words }) =>
       words
@@ -72,7 +73,7 @@ export const readCommands = parseOnce((source) => {
   const shellCommands = commands.filter(({ words }) => !flagLines.has(getLine(source, words[0]?.start ?? 0)));
   // Compose ignores its "x-" extensions, except for the parts that a service merges.
   const extensions = roots.flatMap(({ children }) => children).filter(({ key }) => key.startsWith('x-'));
-  const place = (command: ShellCommand, index: number): ShellCommand[] => {
+  const assignToContainers = (command: ShellCommand, index: number): ShellCommand[] => {
     // The first commands are those of the containers themselves, in the same order.
     const owner = containers[index];
     if (owner !== undefined) return [placeIn(owner, command)];
@@ -81,5 +82,5 @@ export const readCommands = parseOnce((source) => {
     if (around.length > 0) return around.map((each) => placeIn(each, command));
     return containers.length > 0 && extensions.some((each) => contains(each, at)) ? [] : [command];
   };
-  return { ...shell, commands: [...listCommands, ...shellCommands].flatMap(place) };
+  return { ...shell, commands: [...listCommands, ...shellCommands].flatMap(assignToContainers) };
 });

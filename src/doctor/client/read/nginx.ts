@@ -94,6 +94,7 @@ function readNginxPass(
   const addressValue = { ...target, start: addressStart, end: addressStart + address.length, text: address };
   fields.push(...listServers(pass, addressValue, upstreams.get(address)));
 
+  // Without a path in the target, requests keep that of the enclosing `location`.
   const path = uri !== undefined && uri !== '/' ? uri : (getArguments(pass.parent).at(-1) ?? '');
   const endsTls = directives.some((each) => each.key === 'listen' && getArguments(each).includes('ssl'));
   const toRow = ([key, value]: SettingPair) => {
@@ -108,6 +109,7 @@ function readNginxPass(
     fields,
     label: address,
     notes: parseDirectives(source).notes,
+    // An include that could not be read may hold the TLS settings, if its name suggests that.
     elsewhere: directives.find(
       (each) => each.key === 'include' && !each.isFollowed && /ssl|tls|cert|etcd/.test(getArguments(each)[0] ?? ''),
     ),

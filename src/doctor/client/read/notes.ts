@@ -30,6 +30,7 @@ export const unclear = (at: number, fact: string, doubt: Doubt = 'everything'): 
   doubt,
 });
 
+/** The warning for an edit of a setting that other connections or programs may use too. */
 export const describeUnknownUsers = (): string =>
   t`The doctor cannot tell what else uses this setting. Check that before you change it.`;
 
@@ -114,6 +115,7 @@ export function unmatchedQuote(source: Source, at: number): Note {
 function toFault(source: Source, { name }: ClientProgram, notes: Note[], note: Note): ClientFault {
   const edits = notes
     .filter((each) => each.fact === note.fact)
+    // A note with `name` corrects only a setting's name, so its edit shows no value.
     .filter((each) => each.name !== undefined || !SECRET_LINE.test(slice(source, getLineSpan(source, each.at))))
     .flatMap((each) => each.edits ?? toEdits(source, each.splices ?? []))
     .filter(({ old = '' }) => !SECRET_VALUE.test(old));
@@ -132,6 +134,7 @@ function toFault(source: Source, { name }: ClientProgram, notes: Note[], note: N
 
 function describeGap(source: Source, { at, fact }: Note): string {
   const { line, file } = locate(source, at);
+  // Line 0 stands for something that has no position in the text.
   if (line === 0) return fact;
   return file === undefined ? t`Line ${line}: ${fact}` : t`${file}, line ${line}: ${fact}`;
 }

@@ -22,7 +22,10 @@ function isExpanded({ text }: Source, { key }: Field): boolean {
   return new RegExp(`${notInOwnAssignment}\\$[{(]?${name}\\b`).test(text);
 }
 
-/** The values of this file and of the variables that it loads, without those that a later line replaces. */
+/**
+ * The literals (address-like and path-like values) of this file and of the variables that it loads, without those that
+ * a later line replaces.
+ */
 export function listEffective(source: Source): Literal[] {
   if (!source.isFile) return listLiterals(source);
   const { commands, variables, replaced } = readCommands(source);
@@ -72,6 +75,7 @@ export function listPassed(source: Source): Literal[][] {
   for (const { variables, words } of isShell ? commands : containers) {
     const fields = [...readFlags(source, words, /^$/), ...readAssignments(source, words)];
     if ([...fields, ...variables].some(({ key }) => ETCD_SERVER.test(key))) continue;
+    // The last value of each variable, unless the command sets that variable itself.
     const last = new Map(variables.map((each) => [each.key, each]));
     for (const { key } of fields) last.delete(key);
     const inherited = [...last.values()].flatMap(toLiteral).filter((each) => !isExpanded(source, each));

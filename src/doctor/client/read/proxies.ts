@@ -23,7 +23,8 @@ function formatNginxTest({ executable, args }: CommandLine): string[] {
   const paths = ['-p', '-c', '-e'].flatMap((option) =>
     listOptionValues(args, option).flatMap((path) => [option, path]),
   );
-  // A running nginx shows its arguments without their quotes. The usual directives do not matter for the test.
+  // A running nginx shows the directives of -g without their quotes, so they are taken up to the last semicolon.
+  // `daemon` and `master_process` do not matter for the test.
   const [, given = ''] = /(?:^| )-g ?(.*;)/.exec(args.join(' ')) ?? [];
   const directives = given.replace(/\b(?:daemon|master_process) +\w+ *;/g, '').trim();
   return [executable, '-t', '-q', ...paths, ...(directives === '' ? [] : ['-g', directives])];

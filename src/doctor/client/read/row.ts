@@ -19,6 +19,7 @@ export interface Client extends Rules {
   isLibrary?: true;
 }
 
+/** How programs that use OpenSSL differ from Go: they match the Common Name, and need a chain that ends at a root. */
 export const OPENSSL: ClientLimits = { acceptsCommonName: true, needsRoot: true };
 
 /** The rules of etcd's Go client, which uses TLS for an address without a scheme if it has TLS settings. */

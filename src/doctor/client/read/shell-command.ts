@@ -6,7 +6,9 @@ import type { Field, Launch, Splice, Value } from './source.ts';
 
 export interface ShellCommand extends Launch {
   words: Word[];
+  /** The statement of the script that has this command. Absent for a YAML list of arguments. */
   statement?: Statement | undefined;
+  /** Set if the command is inside a word of another one, as in `sh -c "…"`. */
   nesting?: Nesting | undefined;
   /** For a nested command, how many of `words` belong to the command around it. */
   outerCount?: number | undefined;

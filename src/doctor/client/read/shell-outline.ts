@@ -54,8 +54,10 @@ export const listAssigned = (words: string[]): string[] => words.flatMap((word) 
 function listWrites(words: string[]): string[] {
   const [name, ...rest] = words.filter((word) => !ASSIGNED.test(word));
   if (name === undefined) return listAssigned(words);
+  // eval, a computed name and a name reference (-n) can set any variable.
   if (name === 'eval' || (DECLARES.test(name) && rest.some((word) => /[$`{]|^-n$/.test(word)))) return [ANY_VARIABLE];
   if (DECLARES.test(name) || READS_INPUT.test(name)) return [...listAssigned(words), ...rest];
+  // So can sourcing a stream, such as `source <(…)`.
   if (/^(?:\.|source)$/.test(name) && /^(?:<|\/dev\/)/.test(rest[0] ?? '<')) return [ANY_VARIABLE];
   if (name === 'set' && rest.includes('--')) return [ARGUMENTS];
   if (/^(?:cd|pushd|popd)$/.test(name)) return ['PWD'];
@@ -76,6 +78,7 @@ export class Outline {
   readonly #source: Source;
   #blocks: Block[] = [];
   #isFunctionNext = false;
+  // An earlier statement may have ended the script, so that later ones may not run.
   #mayHaveEnded = false;
   #hereDocument: Block | undefined;
 

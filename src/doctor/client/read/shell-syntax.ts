@@ -26,6 +26,7 @@ const TOKEN = new RegExp(
 );
 export const ASSIGNMENT = /^([A-Za-z_]\w*)=/;
 
+/** A "#" before a client's command, which may be root's prompt instead of a comment. */
 const ROOT_PROMPT = /^# +(?=\S*(?:etcdctl|curl|wget|ETCDCTL_)|export |sudo )/;
 /** A comment, a continuation, or the ">" that a shell prints before a continuation line. */
 const NO_WORD = /^(?:#|[\\`^]\s*\n|>$)/;
@@ -119,7 +120,10 @@ export function readFlags(source: Source, words: Word[], switches: RegExp): Fiel
   });
 }
 
-/** Whether a reference to a string or an array yields all of its words separately. */
+/**
+ * Whether a reference such as `$NAME` or `"${NAME[@]}"` yields all words of the variable separately.
+ * @param value the variable's value; that of an array starts with "("
+ */
 export function splitsInShell(reference: string, value = ''): boolean {
   if (value.startsWith('(') && !reference.includes('[')) return false;
   return !reference.startsWith('"') || reference.includes('[@]');
@@ -131,6 +135,10 @@ export function splitsInShell(reference: string, value = ''): boolean {
  */
 export type Nesting = 'substitution' | 'stored' | 'argument' | 'script';
 
+/**
+ * @param opening the word up to its opening quote or bracket
+ * @param inner the text inside
+ */
 export function findNesting(opening: string, inner: string): Nesting {
   if (/(?:^|[;\s])(?:if|case|while|until) |\(\)|\|\|(?! *(?:true|echo|exit|:))/.test(inner)) return 'script';
   if (opening.includes('$')) return 'substitution';

@@ -69,6 +69,7 @@ class ShellReader {
   /** Variables that hold several words. */
   readonly #lists = new Map<string, Word[]>();
   readonly #notes: Note[];
+  // Every assignment counts as exported: after `set -a`, in a crontab, in a unit's directives and in pasted text.
   #exportsAll: boolean;
   /** The latest line that loads variables from something that could not be read. */
   #sourced: Field | undefined;
@@ -140,10 +141,10 @@ class ShellReader {
       const [value] = field.values;
       this.#lists.delete(field.key);
       if (!value?.text.trimStart().startsWith('-')) continue;
-      const inset = Number(/^["']/.test(slice(source, value)));
+      const quoteLength = Number(/^["']/.test(slice(source, value)));
       // In Environment="NAME=…", the value's span includes the name.
-      const start = value.start + inset + (value.start === field.start ? field.key.length + 1 : 0);
-      const spans = splitCommands(source, { start, end: value.end - inset }).flat();
+      const start = value.start + quoteLength + (value.start === field.start ? field.key.length + 1 : 0);
+      const spans = splitCommands(source, { start, end: value.end - quoteLength }).flat();
       this.#lists.set(
         field.key,
         spans.slice(0, 200).flatMap((span) => this.#expand(span, quote)),
@@ -168,6 +169,7 @@ class ShellReader {
    */
   #expand(span: TextRange, write: Value['write'], outer?: Word[]): Word | Word[] {
     const source = this.#source;
+    // systemd runs a command without a shell, unless it is nested in one, as in `sh -c "…"`.
     const hasShell = !this.#unit || outer !== undefined;
     const isOnHost = hasShell && runsOnHost(source, outer);
     const lookUp = (name: string) =>
@@ -184,6 +186,7 @@ class ShellReader {
     const text = /["'\\$]/.test(raw) ? splitShellWords(raw, lookUp).join(' ').slice(0, 9999) : raw;
     const name = WHOLE_VARIABLE.exec(raw)?.[1] ?? '';
     const list = this.#lists.get(name);
+    // systemd splits $NAME into words, but not ${NAME}.
     const isSplit = hasShell ? splitsInShell(raw, lookUp(name)) : !raw.includes('{');
     if (list && (isSplit || list.length === 1)) return list;
     return name !== '' && isSplit && text === '' ? [] : { ...span, text, write };
@@ -287,6 +290,7 @@ class ShellReader {
       .slice(0, MAX_WORDS)
       .flatMap((span) => this.#expand(span, write, outer))
       .slice(0, MAX_WORDS);
+    // Only one level of nesting is followed, and only in words that are written here, not those from a variable.
     for (const [index, word] of outer === undefined ? words.entries() : [])
       if (spans.some(({ start }) => start === word.start))
         this.#visitNested(word, words.slice(Math.max(0, index - 50), index));

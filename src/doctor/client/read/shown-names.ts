@@ -65,6 +65,7 @@ function listSiblings(source: Source, rows: Row[], endpoint: Literal): { indent:
   const endpointRow = above.findLast(({ text, isComment }) => !isComment && text.includes(endpoint.name));
   const [indent = 0] = endpointRow?.indents ?? [];
   if (endpointRow === undefined) return { indent, siblings: [] };
+  // A block ends at a [header], at another file, or at a line with less indent. Of comments, only "# name:" counts.
   const endsBlock = ({ text, indents, isComment, start }: Row) =>
     /^[\s#;]*\[[\w. "-]+\]+\s*$/.test(text) ||
     locate(source, start).file !== locate(source, endpointRow.start).file ||

@@ -3,7 +3,7 @@
  * - A `Source` is the text being read. Everything in it is identified by offsets.
  * - A `Format` is a function that finds the connections in a source. It returns a `Section` for each.
  * - A section has `Field`s, which are its settings, and each field has `Value`s.
- * - `Rules` say what the fields mean to one program.
+ * - `Rules` say what the fields mean to one program. They are part of its row in the table of clients (clients.ts).
  * - A `Note` records a mistake, or something that cannot be checked. A `Splice` is a change to the text.
  */
 
@@ -37,6 +37,7 @@ export interface ReadOptions {
   entry?: string;
 }
 
+/** One file within the source's text. */
 interface Part extends TextRange {
   path: string | undefined;
   hasCrlf: boolean;
@@ -67,6 +68,7 @@ export interface Note {
   name?: string;
   splices?: Splice[] | undefined;
   edits?: Edit[] | undefined;
+  /** Advice for the user, in place of the default. */
   words?: string;
 }
 
@@ -149,7 +151,7 @@ export interface Rules {
   defaultEndpoint?: string;
   /** A general HTTP client: the default ports are 80 and 443, and not every address is etcd's. */
   isGeneral?: true;
-  /** Default: the working directory. */
+  /** Set if relative paths start at the configuration file's folder. Default: the working directory. */
   base?: 'config';
   /** Wrong places for TLS settings, where the program ignores them. */
   misplaced?: RegExp;
@@ -218,8 +220,9 @@ export interface Section {
   label?: string;
   /** Sections of one group become one connection if their TLS settings are the same. */
   group?: unknown;
-  /** It logs in without a setting for that, such as with a header. */
+  /** The client logs in to etcd without a setting for that, such as with a header. */
   hasLogin?: boolean;
+  /** The request is not about etcd's keys, such as one for the member list. */
   usesNoKeys?: boolean;
   /** Addresses to dial in place of "host:port". */
   resolved?: Map<string, string>;

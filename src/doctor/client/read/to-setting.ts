@@ -12,6 +12,7 @@ export function toSetting(
 ): ClientSetting {
   const at = value?.start ?? field.start;
   const isOneLine = field.start >= getLineSpan(source, at).start && field.end <= getLineSpan(source, at).end;
+  // A negative offset means that the value comes from the environment, not from the text.
   const raw = at < 0 || !isOneLine ? '' : slice(source, field);
   // The setting is shown as written only if it cannot hold a password or a token, as a URL can.
   const isSafe = raw !== '' && shown !== '' && raw.length < 999 && !/[@?]|passw|credentials /i.test(raw);

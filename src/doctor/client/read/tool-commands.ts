@@ -54,6 +54,7 @@ export function readRequest(section: Section, words: Word[]): Section | undefine
     rules: isGateway
       ? { api: 'gateway' }
       : { path: /^\/(?:(?:health|metrics|livez|readyz)\b.*|v2\/keys)/.exec(path)?.[0] ?? '/version' },
+    // The label "etcd" marks the request as one to etcd, whatever its port is.
     label: isGateway || path.startsWith('/v2/keys') || /:2379\b/.test(targets[0]?.text ?? '') ? 'etcd' : '',
   };
 }
@@ -129,8 +130,9 @@ export const readEtcdctl =
       ]),
     );
     const fields = section.fields.filter(({ key }) => hasTls || !/skip.tls/i.test(key));
-    const isUnknown = section.elsewhere && !fields.some(({ key }) => /endpoint|peers/i.test(key));
-    const obstacle = isUnknown
+    // `elsewhere` is a part of the script that could not be read, such as a sourced file.
+    const areEndpointsUnknown = section.elsewhere && !fields.some(({ key }) => /endpoint|peers/i.test(key));
+    const obstacle = areEndpointsUnknown
       ? t`The endpoints come from a variable or another file. Check the file that sets them.`
       : undefined;
     const assumptions =
@@ -139,5 +141,5 @@ export const readEtcdctl =
         : [];
     // "endpoint health" and "endpoint status" connect to each address separately.
     const rules = isV2 && v2 ? v2 : { sharesScheme: !words.some(({ text }) => text === 'endpoint') };
-    return { ...section, fields, obstacle, assumptions, rules, isDynamic: isUnknown };
+    return { ...section, fields, obstacle, assumptions, rules, isDynamic: areEndpointsUnknown };
   };

@@ -40,7 +40,7 @@ const ansibleLookup = guessed({
   isInTemplate: true,
 });
 
-/** The part of a row that all libraries share. */
+/** The part of a row that all libraries share. Their format is `guessed`, whose options guess-library.ts describes. */
 const library = (
   id: string,
   name: string,
@@ -55,6 +55,7 @@ const library = (
   isLibrary: true as const,
 });
 
+/** The fields of `program` are described at `ClientProgram` in ../types.ts. `GO` has the rules of etcd's Go client. */
 export const TOOLS: Client[] = [
   {
     program: {

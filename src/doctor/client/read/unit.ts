@@ -12,7 +12,7 @@ const DIRECTIVES = toWords('Environment EnvironmentFile ExecStart User WorkingDi
 
 type EnvironmentReader = 'systemd' | 'docker' | 'compose';
 
-/** One assignment. A value in double quotes may span lines; `rest` is what follows it. */
+/** One assignment. A value in double quotes may span lines. `rest` is the text after the closing quote. */
 const ENVIRONMENT_LINE =
   /^(?<indent>[ \t]*)(?<keyword>export +)?(?<key>[A-Za-z_]\w*)(?<equals>[ \t]*=[ \t]*)(?<value>"[^"=]*"|"\s*-[^"]*"|(?:\\\n|.)*)(?<rest>.*)/gm;
 
@@ -89,6 +89,7 @@ export const readUnit = parseOnce((source) => {
       .replace(/%[Np]/g, name)
       .replaceAll('%n', `${name}.service`)
       .replace(/%\w/g, '$$INSTANCE');
+    // A leading "-" makes the file optional.
     const ifMissing = value.startsWith('-') ? 'ignore' : 'refuse';
     return openFiles(source, path, { at: start, ifMissing, notes }).flatMap((file) =>
       readEnvironmentFile(file, 'systemd'),

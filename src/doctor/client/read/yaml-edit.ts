@@ -6,6 +6,7 @@ import { getLead, type Source, type Splice, slice } from './source.ts';
 import type { YamlNode } from './yaml.ts';
 import { getChild } from './yaml.ts';
 
+/** The spaces that indent a new line to the column of this offset. */
 const getColumn = (source: Source, offset: number): string => ' '.repeat(getLead(source, offset).length);
 
 /** Writes data as an indented block. Each item of a list gets one line, which keeps a fix short. */
@@ -35,6 +36,7 @@ export function addYaml(source: Source, node: YamlNode, data: object): Splice[] 
   }
   if (entries.length === 0) return splices;
   const rest = Array.isArray(data) ? data : Object.fromEntries(entries);
+  // In `{…}` or `[…]`, the new entries go directly after the opening bracket, which is at `node.at`.
   if (node.isFlow) {
     const text = JSON.stringify(rest).slice(1, -1) + (node.children.length > 0 ? ', ' : '');
     return [...splices, { start: node.at + 1, end: node.at + 1, text, context: { start: node.at, end: node.at + 1 } }];

@@ -10,6 +10,8 @@ import { addYaml, overrideYaml } from './yaml-edit.ts';
 
 /** Bounds the work that aliases can cause. */
 const MAX_FIELDS = 2000;
+/** How many levels below a map's own keys are read. */
+const MAX_DEPTH = 3;
 
 /** Lists the nodes below a map as fields with dotted keys, such as "etcd3.cacert". Items of lists have the key of their list. */
 function flatten(node: YamlNode, prefix: string, depth: number, budget: { left: number }): Field[] {
@@ -38,8 +40,8 @@ function nest(settings: SettingPair[]): object {
 }
 
 /**
- * One section for each map that `matches`, which may also return parts of that section.
- * @param marker a quick test that spares other texts the parser
+ * One section for each map that `matches` accepts. Instead of true, it may return properties to set on that section.
+ * @param marker a quick test; a text that does not match it is not parsed
  */
 export const yamlMaps =
   (marker: RegExp, matches: (map: YamlNode, source: Source) => boolean | Partial<Section>): Format =>
@@ -54,7 +56,7 @@ export const yamlMaps =
         start: map.start,
         style: 'key',
         isYaml: true,
-        fields: flatten({ ...map, children }, '', 3, { left: MAX_FIELDS }),
+        fields: flatten({ ...map, children }, '', MAX_DEPTH, { left: MAX_FIELDS }),
         add: (settings) => addYaml(source, map, nest(settings)),
         override: (settings) => overrideYaml(source, map, nest(settings)),
         container: map.isInConfigMap ? { mounts: [] } : undefined,

@@ -91,6 +91,7 @@ export function findDocuments(source: Source): { start: number; text: string; er
     const text = source.text.slice(start, end);
     const error = parse(text)[0]?.errors[0];
     if (error !== undefined && !SETTING_START.test(text)) continue;
+    // Entries with the same shape form one document. Each JSON object is a document of its own.
     const shape = kind === '{' ? `${start}` : `${kind} ${indent}`;
     if (documents.at(-1)?.shape !== shape) documents.push({ start, text: '', shape });
     const document = documents.at(-1) as (typeof documents)[number];

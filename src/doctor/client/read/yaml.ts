@@ -79,7 +79,7 @@ function convertBlock(source: Source, block: TextRange, all: YamlNode[]): void {
 }
 
 /**
- * Converts one document of the parser into our nodes.
+ * Converts one of the parser's documents into `YamlNode`s.
  * @param offset where the parsed text starts in the source
  * @param all receives every map and list
  */

@@ -47,6 +47,7 @@ function checkNames(source: Source, code: string, isPython: boolean): Note[] {
     // A name that occurs more than once is no typo, but one that the author chose.
     const meant = counts.get(name) === 1 ? findMeant(name, names) : undefined;
     const end = start + name.length;
+    // The word has to stand where the meant name would: `new` before a class, any other before "=", ":" or "(".
     const isUsed = (meant === 'new' ? /^ [A-Z]/ : /^ ?[=:(]/).test(code.slice(end, end + 2));
     return meant && isUsed && !meant.startsWith(name) ? rename(source, { name, start, end }, meant) : [];
   });
@@ -99,6 +100,7 @@ function checkValue(code: string, field: Field, isPython: boolean): Note[] {
   const [value] = field.values;
   if (value === undefined || value.start === value.end) return [];
   const isQuoted = code[value.start] === MASK;
+  // The value directly follows a string, so a quotation mark is in the wrong place.
   if (code[value.start - 1] === MASK && !isQuoted) return [invalid(field)];
   if (!isQuoted && /\/|^\d+\.\d+\./.test(value.text))
     return [invalid(field, replace(value, JSON.stringify(value.text)))];
@@ -136,9 +138,9 @@ export function checkCode(source: Source, section: Section): Note[] {
   const fields = section.fields.filter(({ start }) => contains(source.part, start)).slice(0, 50);
   const notes = fields.flatMap((field) => checkLine(source, code, field, { isPython, isData }));
   // Of these programming languages, only Python continues a line with a backslash.
-  const start = isPython || isData ? -1 : code.search(/\\$/m);
-  const backslash = { name: '\\', start, end: start + 1 };
-  if (start >= 0) notes.push({ ...notAllowed(backslash), splices: replace(backslash, '') });
+  const backslashAt = isPython || isData ? -1 : code.search(/\\$/m);
+  const backslash = { name: '\\', start: backslashAt, end: backslashAt + 1 };
+  if (backslashAt >= 0) notes.push({ ...notAllowed(backslash), splices: replace(backslash, '') });
   // The comma between two arguments may have slipped into the string before it.
   const comma = [...code.matchAll(/§§(?=\n +\w+[=:])/g)].find(({ index }) => source.text[index] === ',');
   if (comma && !isData && listOpenBrackets(code.slice(0, comma.index)).length > 0)

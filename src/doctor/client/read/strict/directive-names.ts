@@ -26,7 +26,7 @@ export const HAPROXY_KEYWORDS = toWords(`
   tcp-request
 `);
 
-/** Of HAProxy's server lines; these take a value. */
+/** The options of HAProxy's `server` lines that take a value. */
 export const SERVER_OPTIONS = toWords(`
   addr agent-addr agent-inter agent-port agent-send alpn ca-file check-alpn check-proto check-sni ciphers ciphersuites
   cookie crl-file crt downinter error-limit fall fastinter id init-addr inter log-proto max-reuse maxconn maxqueue
@@ -35,6 +35,7 @@ export const SERVER_OPTIONS = toWords(`
   ssl-max-ver ssl-min-ver tcp-ut track usesrc verify verifyhost weight ws
 `);
 
+/** The options of HAProxy's `server` lines that take none. */
 export const SERVER_SWITCHES = toWords(`
   agent-check allow-0rtt backup check check-send-proxy check-ssl check-via-socks4 disabled enabled force-sslv3
   force-tlsv10 force-tlsv11 force-tlsv12 force-tlsv13 no-agent-check no-backup no-check no-check-send-proxy

@@ -53,8 +53,10 @@ function findOpenString(source: Source, all: ConfigDirective[], quotes: string):
 }
 
 /**
- * Checks quotes and braces. A string that spans lines is no fault, but ends the checks.
- * @returns undefined if the directives can be checked one by one
+ * Checks quotes and braces. A string that spans lines is valid, but the parser cannot follow it, so nothing is
+ * reported.
+ * @param quotes the characters that start a string in this format
+ * @returns undefined if the structure is sound, so that the directives can be checked one by one
  */
 function checkStructure(source: Source, quotes: string): Note[] | undefined {
   const { all, unmatchedAt } = parseDirectives(source);
@@ -79,6 +81,7 @@ function isMisplacedInNginx({ key, parent, open }: ConfigDirective, isMainFile: 
   const block = parent?.key ?? '';
   // The top level of a partial file is not known, because another file may include it anywhere.
   if (block === '' && !isMainFile) return false;
+  // `server` without a block belongs in an upstream. With a block, it is a virtual server.
   if (key === 'server') return open === undefined ? block !== 'upstream' : !/^(?:http|stream|mail)$/.test(block);
   if (/^(?:proxy|grpc)_pass$/.test(key) && (block === 'http' || parent?.parent?.key === 'http')) return true;
   return NGINX_PLACES.some(([name, blocks]) => name.test(key) && !blocks.test(block));
@@ -127,12 +130,14 @@ export const checkNginx = parseOnce((source): Note[] => {
 });
 
 function checkServerOptions(source: Source, line: ConfigDirective): Note[] {
+  // A server line starts with a name and an address.
   const words = line.values.slice(line.key === 'server' ? 2 : 0);
   const notes: Note[] = [];
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     if (SERVER_SWITCHES.includes(word.text)) continue;
     const name = toName(word);
     if (!SERVER_OPTIONS.includes(word.text)) {
+      // A TLS option of another program, or a path without an option, is certainly wrong. Any other may be newer.
       const isForeign = /^(?:key|cert|ca-?cert)(?:-?file)?$|^\//.test(word.text);
       return [
         checkSpelling(source, name, [...SERVER_OPTIONS, ...SERVER_SWITCHES]) ??
@@ -207,6 +212,7 @@ const ETCD_PROPERTIES = toWords(
 
 function checkCorefileLine(source: Source, line: ConfigDirective): Note | [] {
   const { key, parent, values } = line;
+  // The file itself is the outermost block, so a line without a grandparent is at the top level.
   if (key === 'import' || parent?.parent === undefined) return [];
   if (parent.key === 'etcd') {
     if (!ETCD_PROPERTIES.includes(key)) return checkSpelling(source, line, ETCD_PROPERTIES) ?? notAllowed(line);

@@ -40,6 +40,7 @@ export function findCommand(source: Source, { launch, start }: Section): ShellCo
   );
 }
 
+/** The doubt about a command that the reader cannot follow. */
 const notFollowed = (at: number): Note => unclear(at, t`The doctor cannot tell how this command is run.`);
 
 /** Whether the word is a key, a value, a backup file or a redirection, none of which affects the connection. */
@@ -73,9 +74,10 @@ function checkVariables(outline: Outline, command: ShellCommand | undefined, inh
   const ownStatement = command?.statement;
   const { blocks = [], words = [] } = ownStatement ?? {};
   const isAlias = words[0] === 'alias';
-  const isCalled = isAlias || blocks.some(({ kind }) => kind === 'function');
+  const isInFunctionOrAlias = isAlias || blocks.some(({ kind }) => kind === 'function');
   // A function, an alias or a stored command runs where it is used, so later lines count too.
-  const isDeferred = isCalled || command?.nesting === 'stored';
+  const isDeferred = isInFunctionOrAlias || command?.nesting === 'stored';
+  // Variables without a command, and an alias that the file never uses, take effect after the last line.
   const runsLast =
     ownStatement === undefined || (isAlias && !statements.some((each) => defined.has(each.words[0] ?? '')));
   const position = runsLast ? statements.length : statements.indexOf(ownStatement);
@@ -85,7 +87,7 @@ function checkVariables(outline: Outline, command: ShellCommand | undefined, inh
     const isLater = index > position;
     const sharesLoop = each.blocks.some((block) => block.kind === 'loop' && blocks.includes(block));
     if (each === ownStatement || (isLater && !isDeferred && !sharesLoop)) continue;
-    const name = [...each.writes, ...(isCalled ? listPassed(outline, each) : [])].find((one) =>
+    const name = [...each.writes, ...(isInFunctionOrAlias ? listPassed(outline, each) : [])].find((one) =>
       relevantVariables.has(one),
     );
     if (name === undefined) continue;
@@ -119,9 +121,11 @@ function checkStart(source: Source, { defined }: Outline, { start }: Section, co
     .map(({ text }) => text)
     .filter((text) => !ASSIGNMENT.test(text) && !KEYWORD.test(text));
   const [first] = before;
+  // The time fields of a crontab line are no wrapper.
   const isSchedule = /^[\d*@]/.test(first ?? '');
   // A line that starts with a flag is reported as a fault.
   if (first === undefined || first.startsWith('-') || isSchedule || command.container) return [];
+  // `env` with options, a variable and ssh can change the command in ways that the reader does not follow.
   const isKnown = WRAPPERS.includes(first.replace(/.*\//, '')) && !/\benv -|(?:^| )(?:\$|ssh )/.test(before.join(' '));
   return isKnown && !before.some((text) => defined.has(text)) ? [] : [notFollowed(start)];
 }
@@ -152,9 +156,11 @@ export function listDoubts({ source, section, rules }: ConnectionSettings, confi
   const isWholeScript = isScript(source) || isShellFile(source) || readUnit(source) !== undefined;
   if (!isWholeScript && !(section.words && command?.statement)) return [];
   if (outline.statements.length > MAX_STATEMENTS) return [notFollowed(section.start)];
+  // The settings that are environment variables. "URL" is only the reader's key for the argument of curl or wget.
   const inherited = Object.values(rules.settings)
     .flat()
     .filter((key) => /^[A-Z\d_]+$/.test(key) && key !== 'URL');
+  // A relative path also depends on the working directory.
   if (FILE_ROLES.some((role) => config[role]?.value.startsWith('/') === false)) inherited.push('PWD');
   // One reason is enough. Those that can affect everything come first.
   return [

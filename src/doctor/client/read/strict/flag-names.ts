@@ -3,7 +3,7 @@ import { toWords } from '../notes.ts';
 
 const toFlags = (text: string): string[] => toWords(text).map((name) => `--${name}`);
 
-/** etcdctl's commands, each with the subcommands that are checked. */
+/** etcdctl's commands, each with its subcommands. An empty list means that the next word is not checked. */
 export const ETCDCTL_COMMANDS = new Map<string, string[]>([
   ...toWords(`get put del txn watch lease auth user role defrag compaction move-leader lock elect check make-mirror
     downgrade migrate diagnosis version help completion`).map((name): [string, string[]] => [name, []]),

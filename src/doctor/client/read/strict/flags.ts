@@ -62,8 +62,8 @@ function completeName(text: string, known: string[]): string {
 const MOVED_COMMAND = /\betcdctl .*\b(snapshot (?:status|restore)|defrag(?= .*--data-dir))/;
 
 /**
- * Warns of commands that etcd 3.6 has moved to etcdutl. That is only a gap, because a script does not show its version
- * of etcdctl.
+ * Warns of commands that etcd 3.6 has moved to etcdutl. That is not reported as a fault, because a script does not show
+ * its version of etcdctl.
  */
 const checkMovedCommands = parseOnce((source): Note[] =>
   readCommands(source).commands.flatMap(({ words }) => {
@@ -139,6 +139,7 @@ function checkConflict(source: Source, section: Section, flag: Field): Note[] {
   const fact = t`etcdctl does not start if both ${variable.key} and ${flag.key} are set.`;
   // The variable comes from the user's shell, and the script may run without it.
   if (variable.start < 0) return [unseen(flag.start, fact)];
+  // The fix removes the flag with the space after it, but only if the variable has the same value.
   const end = flag.end + Number(source.text[flag.end] === ' ');
   const isSame = variable.values[0]?.text === flag.values[0]?.text;
   const note = refused(flag.start, fact, isSame ? replace({ start: flag.start, end }, '') : undefined);
@@ -149,6 +150,7 @@ export function checkEtcdctl(source: Source, section: Section): Note[] {
   // The v2 API has other flags, which are not checked.
   if (section.rules?.api === 'http') return [];
   const api = findField(section, ['ETCDCTL_API']);
+  // Long flags that are written with one dash, such as -cacert.
   const oneDash = section.fields.filter(({ key }) => ETCDCTL_FLAGS.includes(`-${key}`));
   return [
     ...(api && !api.note && !/^3$|\$/.test(api.values[0]?.text ?? '') ? [invalid(api)] : []),
@@ -166,6 +168,7 @@ const PATHS = toWords(`/health /metrics /version /livez /readyz /v3/kv/range /v3
 
 function checkBody(body: Field, path: string): Note[] {
   const text = body.values[0]?.text ?? '';
+  // A body from a file or a variable cannot be checked.
   if (/^@|^$|[$`]/.test(text)) return [];
   try {
     const { key } = JSON.parse(text);
@@ -203,11 +206,11 @@ function checkDownloader(source: Source, section: Section, known: string[]): Not
 export const checkWget = (source: Source, section: Section): Note[] => checkDownloader(source, section, WGET_FLAGS);
 
 export function checkCurl(source: Source, section: Section): Note[] {
-  const joined = listFlags(section).filter(({ key, start }) => source.text.startsWith(`${key}=`, start));
+  const flagsWithEquals = listFlags(section).filter(({ key, start }) => source.text.startsWith(`${key}=`, start));
   const file = findField(section, ['-K', '--config']);
   return [
     ...checkDownloader(source, section, CURL_FLAGS),
-    ...joined.map(({ key, start }) => ({
+    ...flagsWithEquals.map(({ key, start }) => ({
       ...refused(
         start,
         t`Before version 8.16, curl needs a space instead of "=" after a flag.`,

@@ -29,6 +29,7 @@ function checkSyntax(source: Source, isYaml: boolean | undefined): Note[] {
 
 export function listNotes(connection: ConnectionSettings, config: ReadSettings): Note[] {
   const { source, section, rules } = connection;
+  // `knownOnly` marks a paste that was only searched for known programs. It gets no notes.
   if (source.knownOnly) return [];
   const { notes: readerNotes = [], obstacle, isDynamic, start } = section;
   const obstacleNotes = obstacle && isDynamic ? [unseen(start, obstacle)] : [];

@@ -31,6 +31,7 @@ export function findUnmatchedQuote(text: string): number | undefined {
   // The first string that ran past the end of its line is the likeliest culprit.
   let suspect: number | undefined;
   for (let at = 0; at < text.length; at++) {
+    // `within` is the innermost open quote or bracket, or '' if there is none.
     const [character, within] = [text.charAt(at), text.charAt(open.at(-1) ?? -1)];
     if (within === '"' || within === "'") {
       if (character === within) open.pop();
@@ -49,6 +50,7 @@ export function findUnmatchedQuote(text: string): number | undefined {
 
 export const checkScript = parseOnce((source): Note[] => {
   const { start, hasCrlf, path = '' } = source.part;
+  // Only a file with a Unix path is known to be run by a Unix shell.
   if (hasCrlf && path.startsWith('/')) {
     const note = refused(start, t`The file has Windows line endings, which a shell reads as part of each line.`);
     return [{ ...note, words: t`Save it with Unix line endings (LF).` }];

@@ -14,8 +14,9 @@ import { contains, findField, type Note, slice } from '../source.ts';
 import { findCommand } from './doubts.ts';
 
 /**
- * The directives that change what a service can access. `paths` limits a rule to clients with files there. A directive
- * without `doubt` only restricts, so it cannot explain away a failure.
+ * The directives that change what a service can access. `paths` limits a rule to clients with files there. `doubt` says
+ * which failures of the doctor's test the real service may not have. A directive without it only restricts the service,
+ * so a failed test stays valid.
  */
 const SANDBOX: { directive: RegExp; paths?: RegExp; doubt?: Doubt }[] = [
   { directive: /^ProtectHome=(?!read-only)/, paths: /^\/(?:home|root|run\/user)\// },
@@ -54,10 +55,10 @@ export function checkUnitVariables({ source, section, rules }: ConnectionSetting
   return values.flatMap((value) => {
     const written = slice(source, value);
     const names = listReferences(written);
-    const isAssigned = variables.some((each) => contains(each, value.start));
+    const isInAssignment = variables.some((each) => contains(each, value.start));
     // Within "sh -c", the shell expands what systemd has left.
-    if (names.length === 0 || (command?.nesting && !isAssigned)) return [];
-    const assigned = isAssigned
+    if (names.length === 0 || (command?.nesting && !isInAssignment)) return [];
+    const assigned = isInAssignment
       ? value
       : variables.find((each) => names.includes(each.key) && slice(source, each).includes('$'));
     if (assigned !== undefined) {

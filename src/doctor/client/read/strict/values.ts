@@ -99,7 +99,10 @@ function checkAddressForm(connection: ConnectionSettings, config: ReadSettings):
 /** A container's image has its own copy of the system's CA bundle. */
 const SYSTEM_CAS = /\/(?:ca-certificates\.crt|ca-bundle\.\w+|ssl\/cert\.pem)$/;
 
-/** A file that no volume covers may be in the image. If the host has it, a mount was forgotten. */
+/**
+ * Reports a TLS file that no volume covers. Such a file may be in the image, so a forgotten mount is assumed only if
+ * the host has the file, or the image is known to have no certificates.
+ */
 function checkMounts({ source, section, rules }: ConnectionSettings, config: ReadSettings): Note[] {
   const { container } = section;
   if (container?.mount === undefined) return [];
@@ -111,7 +114,6 @@ function checkMounts({ source, section, rules }: ConnectionSettings, config: Rea
     return { path, field: findField(section, rules.settings[role]), isOnHost: source.findRole?.(path) !== undefined };
   });
   const onHost = outside.filter(({ isOnHost }) => isOnHost);
-  // A bare image contains no certificates, so the file is missing even if the host lacks it too.
   const first = onHost[0] ?? (config.program.hasBareImage ? outside[0] : undefined);
   if (first?.field === undefined) return [];
   const folders = unique(onHost.map(({ path }) => posix.dirname(path)));
@@ -144,7 +146,7 @@ function listAddressFields({ section }: ConnectionSettings, addressKeys: string[
   return section.fields.filter((each) => (isVariable ? each === last : each.key === last.key));
 }
 
-/** Some programs have a setting of its own for `http` or `https`. */
+/** Some programs have a separate setting for `http` or `https`. */
 function checkSchemeSetting({ section, rules }: ConnectionSettings): Note[] {
   const field = findField(section, rules.settings.scheme);
   const value = field?.values[0];

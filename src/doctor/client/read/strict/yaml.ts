@@ -36,7 +36,7 @@ function checkListIndents(source: Source): Note[] {
   });
 }
 
-/** Whether as many brackets close as open, and no line has a single quotation mark. */
+/** Whether as many brackets close as open, and no line has exactly one quotation mark. */
 const isBalanced = (text: string): boolean =>
   text.split(/[[{]/).length === text.split(/[\]}]/).length && !/^[^#'"\n]*['"][^'"\n]*$/m.test(text);
 
@@ -55,7 +55,7 @@ export const checkYaml = parseOnce((source): Note[] => {
     });
   if (error === undefined) return checkListIndents(source);
   const at = start + Math.min(error.pos[0], text.trimEnd().length - 1);
-  // The error is only a gap in a template, which is filled in first, or if other parsers accept the indentation.
+  // The error is uncertain in a template, which is filled in first, or if other parsers accept the indentation.
   const isTemplate = /\{[{%]|^#!/.test(text);
   const isUncertain = isTemplate || (error.message.includes('sufficiently indented') && isBalanced(text));
   return [isUncertain ? unseen(at, describeInvalidYaml()) : refused(at, describeInvalidYaml())];
@@ -65,7 +65,8 @@ export const checkYaml = parseOnce((source): Note[] => {
 type Schema = Record<string, string[]>;
 
 /**
- * Checks a map and the maps below it. An unknown key is a fault if it is a typo or belongs elsewhere, otherwise a gap.
+ * Checks a map and the maps below it. An unknown key is a fault if it is a typo or belongs elsewhere. Any other is only
+ * reported as unchecked.
  */
 function checkKeys(source: Source, map: YamlNode, path: string, schema: Schema): Note[] {
   const known = schema[path] ?? [];
@@ -86,6 +87,7 @@ function checkKeys(source: Source, map: YamlNode, path: string, schema: Schema):
   return [...repeated, ...notes];
 }
 
+/** The keys that Prometheus accepts both in `global` and in a job. */
 const SCRAPE = `scrape_interval scrape_timeout scrape_protocols body_size_limit sample_limit label_limit target_limit
   label_name_length_limit label_value_length_limit keep_dropped_targets metric_name_validation_scheme`;
 const PROMETHEUS: Schema = {
