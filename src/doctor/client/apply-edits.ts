@@ -3,7 +3,11 @@ import type { Edit } from '../types.ts';
 
 const splitLines = (text: string): string[] => text.split(/(?<=\n)/);
 
-/** Replaces from right to left, so that the earlier offsets stay valid. */
+/**
+ * Replaces `old` with `text`, from right to left so that the earlier offsets stay valid. An edit without `old` adds a
+ * line, and is skipped here.
+ * @returns undefined if an `old` is missing or overlaps another
+ */
 function editLine(row: string, edits: readonly Edit[]): string | undefined {
   const changes = edits.flatMap(({ old, text }) => (old === undefined ? [] : { at: row.indexOf(old), old, text }));
   let changedRow = row;

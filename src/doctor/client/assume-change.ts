@@ -7,6 +7,7 @@ export function assumeChange(config: ClientConfig, change: ClientChange): Client
   const changed = { ...config };
   for (const role of FILE_ROLES) {
     const path = change[role];
+    // The setting is not written anywhere yet, so it has no line and no text.
     if (path !== undefined) changed[role] = { name: role, value: path, path, base: 'cwd', line: 0, text: '' };
   }
   return changed;

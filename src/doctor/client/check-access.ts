@@ -36,6 +36,7 @@ import {
 
 /**
  * Whether etcd may have refused the client's certificate: the port may ask for one, and no answer has proved otherwise.
+ * `plain` is what a plain HTTP request showed the port to speak.
  */
 const mayBeRefused = ({ port, answer }: Probe): boolean =>
   port.asksCertificate !== false && port.plain === 'tls' && (answer === undefined || answer.kind === 'closed');
@@ -125,7 +126,7 @@ function explainRefusal(
       fact: t`It was signed by "${issuer}", but etcd accepts only ${accepted}.`,
     };
   }
-  // The saved cluster's record needs no request, so this also works if the doctor may not use the key.
+  // The saved cluster lists its revoked serial numbers, so this works even if the doctor could not send a request.
   if (test.cluster?.revoked?.includes(leaf.serial))
     return {
       id: 'certificate-revoked',
@@ -179,8 +180,8 @@ function explainLockedGateway({ config, cluster }: ClientTest): Failure {
 }
 
 /**
- * Explains a 4xx status. The test sends neither the client's password nor its body, so their absence may be the only
- * reason.
+ * Explains a 4xx status. The doctor's test request has neither the client's password nor its body, which may be the
+ * only reason for the refusal.
  */
 function explainRefusedRequest(
   { config }: ClientTest,
@@ -210,13 +211,13 @@ export const checkRequest: ClientCheck = (test, probe) => {
   if (REFUSES_COMMON_NAME.test(text) && isSecure(probe)) return 'skipped';
   if (api === 'gateway' && REJECTS_OWN_MEMBER.test(text)) return explainLockedGateway(test);
   const address = formatProbeAddress(probe);
-  const blameServer = (id: CauseId, title: string, fact: string, words: string): Failure => ({
+  const blameServer = (id: CauseId, title: string, fact: string, advice: string): Failure => ({
     id,
     title,
     fact,
     certainty: 'likely',
     isOnServer: true,
-    fix: fixServer(test, words),
+    fix: fixServer(test, advice),
   });
   const [leaf] = port.chain;
   if (api === 'gateway' && status !== 404 && port.asksCertificate && leaf && !hasUsage(leaf, 'clientAuth'))

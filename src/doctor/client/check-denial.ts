@@ -1,7 +1,8 @@
 /**
- * Guard: a request that etcd's users and roles deny is no success. Every check of a client passes `checkDenial`. The
- * denial is reported as a fault only if the client has no login, or its user has no permissions; otherwise the check
- * counts as skipped.
+ * Evaluates a test request that etcd's authentication has denied. A login is an etcd username and password.
+ *
+ * Guard: every denial goes through `checkDenial`. It is a fault only if the client has no login, or its user has no
+ * permissions. It passes only if the user may read another key. Otherwise the check counts as skipped.
  */
 
 import { t } from '../../base/language.ts';
@@ -37,11 +38,13 @@ export function getCertificateUser(
 export function checkDenial(test: ClientTest, probe: Probe, text: string): ReturnType<ClientCheck> {
   const { hasLogin, usesNoKeys, program } = test.config;
   // The user's role allows some key, so only the key of the test was wrong.
-  if (typeof probe.access === 'object') return undefined;
+  const mayReadOtherKey = typeof probe.access === 'object';
+  if (mayReadOtherKey) return undefined;
   if (hasLogin || usesNoKeys || program.isProxy) return 'skipped';
   if (WANTS_LOGIN.test(text)) return describeMissingLogin(test, text);
   const { certificate } = test.files;
-  // A guessed program may log in without the doctor seeing it, unless a repair has just chosen its identity.
+  // A program that the doctor only guessed may have a login that it cannot see. That is ruled out only if the
+  // certificate was issued for this very client.
   if (program.isGuessed && !(certificate && isOwnPair(test, certificate))) return 'skipped';
   const user = getCertificateUser(test, probe.port);
   if (user === undefined) return describeMissingLogin(test, text);

@@ -56,15 +56,16 @@ function replaceFile(test: ClientTest, probe: Probe, role: ClientFileRole): Reme
 const findUnreadable: FileCheck = (test, probe, role, file) => {
   const { name } = test.config.program;
   if (!file.exists) {
+    // If none of the files exists on this computer, the client probably runs on another host.
     const isElsewhere = test.host === undefined && Object.values(test.files).every(({ exists }) => !exists);
     const isInAssumedFolder = test.workingFolder === undefined && isRelative(test.config[role]);
-    const words = t`If ${name} runs on another host, add --ssh USER@HOST. Otherwise correct the path.`;
+    const advice = t`If ${name} runs on another host, add --ssh USER@HOST. Otherwise correct the path.`;
     return {
       id: 'file-missing',
       certainty: isElsewhere || isInAssumedFolder ? 'likely' : 'proved',
       title: t`${name}’s ${ROLE_NAMES[role]} does not exist`,
       fact: file.target ? t`${file.path} is a broken link to ${file.target}.` : t`${file.path} does not exist.`,
-      fix: isElsewhere && test.nearby.length === 0 ? { words } : replaceFile(test, probe, role),
+      fix: isElsewhere && test.nearby.length === 0 ? { words: advice } : replaceFile(test, probe, role),
     };
   }
   if (file.denied !== undefined)
@@ -102,8 +103,8 @@ function provideAccess(test: ClientTest, probe: Probe, role: ClientFileRole, fil
       words: t`Use copies that ${test.account.name} can read: opening ${toCopy[0]?.blockedAt?.path} could expose other keys.`,
       ...copyFiles(test, toCopy),
     };
-  const isLogin = test.account.basis === 'login';
-  const words = isLogin ? t`Run it with sudo, or grant that user access.` : t`Grant that user access.`;
+  const isRunFromShell = test.account.basis === 'login';
+  const words = isRunFromShell ? t`Run it with sudo, or grant that user access.` : t`Grant that user access.`;
   const opensKey = !file.key && unreadableFiles.some(({ key }) => key);
   const note = opensKey ? [t`It cannot read its key either.`] : [];
   const access = grantAccess(test, unreadableFiles);
@@ -123,6 +124,7 @@ function findAlternativeToAccess(
   file: ClientFileEvidence,
 ): Remedy | undefined {
   const { account, files, sudoEdits } = test;
+  // `unreadable`: the doctor itself cannot read the file, so it cannot tell whose it is.
   if (file.unreadable !== undefined) return { words: t`Run this check as root.` };
   if (sudoEdits !== undefined && account.basis === 'login')
     return {
@@ -133,10 +135,12 @@ function findAlternativeToAccess(
     return { words: t`If this is the client’s own key, let ${account.name} read it.` };
   const isOwnKey = file.key?.publicKey === files.certificate?.certificates[0]?.publicKey;
   const fitsRole = role === 'key' ? file.key !== undefined : file.certificates.length > 0;
+  // A reserved key is that of a CA or a member.
   const usesReservedKey =
     hasReservedKey(test, file) || (role === 'certificate' && hasReservedKey(test, files.key ?? file));
   if (!fitsRole || (file.key && !isOwnKey) || usesReservedKey) return replaceFile(test, probe, role);
   const isInHome = /^\/(?:root|home\/[^/]+)$/.test(file.blockedAt?.path ?? '');
+  // A home folder, or a folder on the way to a link's target, is not opened to another account.
   if (isInHome || (file.target && isBlockedAtFolder(file)))
     return { words: t`Copy the file to a directory that ${account.name} can read, and use the copy.` };
   return undefined;

@@ -82,6 +82,7 @@ export function moveToLocalMember({ endpoint, localMember }: Probe): ClientChang
   return { endpoint: { of: endpoint, host: getHost(localMember), port: parsePort(localMember) || undefined } };
 }
 
+/** Nothing listens at the endpoint, but the etcd on the client's own host listens at `url`. */
 function explainLocalMember(test: ClientTest, probe: Probe, url: string): Failure {
   const address = formatProbeAddress(probe);
   const tls = probe.port.plain === 'tls' && !isSecure(probe) ? turnOnTls(test, probe) : undefined;
@@ -127,6 +128,7 @@ const hasInternalError = ({ port, answer }: Probe): boolean =>
 export const checkProtocol: ClientCheck = (test, probe) => {
   const { config } = test;
   const { name } = config.program;
+  // `plain`: the protocol that the port speaks. `stage`: where the connection failed. `said`: the error message.
   const { plain, stage, said } = probe.port;
   const address = formatProbeAddress(probe);
   const setting = config.scheme ?? probe.endpoint.setting;
@@ -184,13 +186,14 @@ function findClientPort({ cluster }: ClientTest, { peers, endpoint: { url } }: P
 
 export const checkClientPort: ClientCheck = (test, probe): Failure | undefined => {
   const { endpoint, peers, answer } = probe;
-  // A peer port also serves /version, which may be all that a command asks for. A proxy passes on any request.
+  // A successful answer usually ends this check, since a command may ask only for /version, which a peer port serves
+  // too. That is not enough for a proxy, which passes on any request. `peers` is set if the port listed the members.
   const isProxy = test.config.api === 'http' && test.config.program.reload !== 'rerun';
   if (answer?.kind === 'ok' && !(isProxy && peers)) return undefined;
   const clientPort = findClientPort(test, probe);
   // A peer port with its own CA rejects clients before it answers, so only the port number identifies it.
-  const isByNumber = answer?.kind !== 'error' && (clientPort !== undefined || parsePort(endpoint.url) === 2380);
-  if (peers === undefined && !isByNumber) return undefined;
+  const hasPeerPortNumber = answer?.kind !== 'error' && (clientPort !== undefined || parsePort(endpoint.url) === 2380);
+  if (peers === undefined && !hasPeerPortNumber) return undefined;
   const address = formatProbeAddress(probe);
   return {
     id: 'client-dials-peer-port',

@@ -24,6 +24,7 @@ import {
 } from './failure.ts';
 import { findCaFile, getServerIssuer, isTrusted, listCaFiles, listChainProblems, provideCa } from './find-files.ts';
 
+/** Whether the client verifies server certificates, and the port has presented one. */
 export const isVerified = ({ config }: ClientTest, { port }: Probe): boolean =>
   config.verifies && port.chain.length > 0;
 
@@ -52,6 +53,7 @@ export const checkChain: ClientCheck = (test, probe) => {
   if (!isVerified(test, probe) || isUnread(test.config, 'ca')) return 'skipped';
   const { name } = test.config.program;
   const roots = getRoots(test, probe);
+  // A client that trusts no CA has nothing to verify with, which counts as an unknown authority.
   const problems = roots === '' ? undefined : listChainProblems(test, probe, roots);
   const chainFault = problems?.find(({ code }) => code in CHAIN_CAUSES);
   const id = chainFault && CHAIN_CAUSES[chainFault.code];
@@ -109,6 +111,7 @@ function describeMissingCa(test: ClientTest, probe: Probe): Failure {
 
 function describeWrongCa(test: ClientTest, probe: Probe): Omit<Failure, 'fix'> {
   const trusted = formatSome(test.files.ca?.certificates.map(({ subject }) => `"${shortenName(subject)}"`) ?? [], 2);
+  // A missing intermediate is ruled out if the right CA file is nearby, or the server sends its root.
   const isKnown = findCaFile(test, probe) !== undefined || probe.port.chain.at(-1)?.selfSigned;
   return {
     id: 'wrong-ca',
@@ -228,13 +231,17 @@ export function provideName(test: ClientTest, { endpoint, alias, port, advertise
   const [dnsName] = port.chain[0]?.dnsNames.filter((name) => !name.includes('*')) ?? [];
   const words = t`Use a name that is in the certificate.`;
   const isSettable = dnsName !== undefined && config.edit({ serverName: dnsName }).length > 0;
+  // Another host in the URL helps only if the client verifies the name that it dials.
   const isDialed = config.serverName === undefined && endpoint.url.includes(endpoint.name ?? '');
   if (alias !== undefined && isDialed) return { words, change: { endpoint: { of: endpoint, host: alias } } };
   // The server name setting applies to all endpoints, so every member's certificate has to have that name.
-  const isShared = test.probes.every((each) => each.port.chain[0]?.dnsNames.includes(dnsName ?? '') ?? true);
-  return isSettable && isShared ? { words, change: { serverName: dnsName } } : undefined;
+  const isInEveryCertificate = test.probes.every(
+    (each) => each.port.chain[0]?.dnsNames.includes(dnsName ?? '') ?? true,
+  );
+  return isSettable && isInEveryCertificate ? { words, change: { serverName: dnsName } } : undefined;
 }
 
+/** Whether the program matches the name with the Common Name. Some always do, others only if there is no DNS SAN. */
 export function acceptsCommonName({ config }: ClientTest, leaf: CertificateInfo, name: string): boolean {
   const accepts = config.program.limits.acceptsCommonName;
   const isCompared = accepts === 'always' || (accepts === true && leaf.dnsNames.length === 0);

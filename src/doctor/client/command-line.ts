@@ -10,7 +10,12 @@ const LAUNCHER_ARGUMENT = /^(?:-|\w+=|\d+$)/;
 /** nginx replaces its arguments with one title. */
 const MASTER_TITLE = /^nginx: master process /;
 
-/** @returns undefined if the words run another program, even one that names this one, as `logrotate /etc/logrotate.d/nginx` does */
+/**
+ * Finds one of `executables` in a command line, also behind launchers such as `env` or `sh -c`.
+ * @param given the arguments; a single one is taken as a whole command line
+ * @returns undefined if it runs another program, even one that only mentions the name, as `logrotate
+ * /etc/logrotate.d/nginx` does
+ */
 export function findCommand(
   given: readonly string[],
   executables: readonly string[],

@@ -16,7 +16,9 @@ import { type ClientShell, type ClientTest, FILE_ROLES } from './evidence.ts';
 import { isRelative } from './failure.ts';
 import { isConnected, listFailures, listOutcomes } from './run-checks.ts';
 
-/** How far a client gets. Causes within one stage are not compared, because one message has several. */
+/**
+ * How far a client gets. Only stages are compared, because one error message can have several causes within a stage.
+ */
 type Stage = 'open-files' | 'parse-files' | 'network' | 'tls' | 'login';
 
 const BY_CAUSE: Partial<Record<string, Stage>> = {
@@ -52,8 +54,7 @@ export function compareWithPaste(pasted: string, tests: readonly ClientTest[]): 
   // Findings alone prove no error: pasted settings get them too.
   const errors = matchPatterns([...CATALOGUE.causes, ...CATALOGUE.symptoms], evidence.lines);
   if (errors.length === 0 || diagnosis.findings.length === 0) return undefined;
-  // The program does not know which server it has reached, so the comparison leaves out what the doctor found out about
-  // that.
+  // The program's error cannot say that the server is not etcd, so the tests are evaluated without that knowledge.
   const outcomes = tests.flatMap((test) =>
     listOutcomes({ ...test, probes: test.probes.map((probe) => ({ ...probe, otherServer: undefined })) }),
   );
@@ -67,7 +68,7 @@ export function compareWithPaste(pasted: string, tests: readonly ClientTest[]): 
     testedStages.some((stage) => pastedStages.includes(stage))
   )
     return undefined;
-  // Many programs report every fault as a timeout.
+  // A paste with causes in both stages is a timeout, which many programs report for every fault.
   const isVague = pastedStages.includes('network') && pastedStages.includes('tls');
   return isVague && findAssumedContext(tests) === undefined ? undefined : 'different';
 }

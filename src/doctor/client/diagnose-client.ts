@@ -37,6 +37,7 @@ export function diagnoseClient(
   const isUnchecked = gaps.length > 0 || isGuessed;
   const verdictWithoutFailure = isUnchecked ? 'unchecked' : 'works';
   const verdict = failed.length > 0 ? 'fails' : verdictWithoutFailure;
+  // `access` is an object if etcd denied the test read, but the user's role allows another key.
   const access = outcomes.map(({ probe }) => probe?.access).find((each) => typeof each === 'object');
   const limit = access && { allowedKey: cleanLine(access.reads) };
   return {
@@ -65,6 +66,7 @@ function createFinding(group: FailureGroup, causes: readonly Cause[], trial: Tri
       id: failure.id,
       title: toSentence(failure.title, test.config.program),
       certainty: failure.certainty ?? 'proved',
+      // The empty host stands for the client's own.
       hosts: isOnServer ? unique(group.map(({ probe }) => (probe ? formatProbeAddress(probe) : ''))) : [''],
       ...((setting || !isOnServer) && { source: describeSource(test, failure) }),
       evidence: unique(group.map((each) => toSentence(each.failure.fact, each.test.config.program))),
@@ -123,7 +125,7 @@ const summarizeTrial = ({ connected, endpoints, next }: FixTrial, program: Progr
   ...(next && { next: toSentence(next, program) }),
 });
 
-/** A fix that did not help in its trial keeps only its words. */
+/** A fix that did not help in its trial keeps only its advice. `next` is the failure that remained. */
 const withdrawEdits = ({ words }: Remedy, next: string | undefined): Remedy => ({
   words: next === undefined ? words : `${words} ${t`That alone is not enough: ${next}.`}`,
 });

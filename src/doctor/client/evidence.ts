@@ -33,7 +33,10 @@ export interface ClientAccount {
   basis: 'named' | 'login' | 'process' | 'guess';
   /** Nothing shows which account runs the client. */
   isAssumed?: true | undefined;
-  /** Absent for root, for this process's own user, and for an account that the host does not know. */
+  /**
+   * Absent for root, for this process's own user, and for an account that the host does not know. `group` is the name
+   * of the primary group, and `isGroupShared` says that other accounts are in it.
+   */
   ids?: { uid: string; gid: string; groups: string; group: string; isGroupShared: boolean } | undefined;
 }
 
@@ -73,7 +76,10 @@ export interface ClientPlace {
   folder: string;
   /** The account that gets a new key. */
   owner: string;
-  /** The login's home folder, if the folder is in it and root is not needed. Otherwise only root can change the folder. */
+  /**
+   * Set if `folder` is in the home folder of the account that the doctor logged in with, so that writing needs no root.
+   * It holds that home folder. If absent, only root can change `folder`.
+   */
   home?: string;
 }
 
@@ -106,7 +112,7 @@ export interface ClientTest extends ClientContext {
   /** Absent for this computer, and for settings that were pasted. */
   host?: string | undefined;
   file?: string | undefined;
-  /** The folder of its file. For pasted settings, the login's working folder. */
+  /** The folder of the settings file. For pasted settings, the working folder of the doctor's login. */
   folder: string;
   place: ClientPlace;
   /** The time on the client's host, in epoch milliseconds. */
@@ -117,13 +123,14 @@ export interface ClientTest extends ClientContext {
   service?: ClientService | undefined;
   /** The main processes that are shown to use this file. */
   pids?: number[] | undefined;
+  /** What starts the client, if that is known. */
   launch?: ClientLaunch | undefined;
   shell?: ClientShell | undefined;
   /**
    * Set for a pasted command, whose fix is to add sudo instead of giving `account` access. Empty if no edit can add it.
    */
   sudoEdits?: Edit[] | undefined;
-  /** It runs in a container, and the doctor cannot see all that it has there. */
+  /** The client runs in a container, whose files the doctor cannot all see. */
   isInContainer: boolean;
   /** Sentences about what could not be checked. */
   gaps: string[];
@@ -171,7 +178,7 @@ export interface Probe {
   advertised?: string[];
   /** The client has this endpoint from the member list, not from its settings. */
   isDiscovered?: true;
-  /** The request timed out, although this member serves the controller. */
+  /** The request timed out, although this member answers the computer that runs etcd-wizard. */
   isServing?: true;
   /** A name or address from the server's certificate that leads to the same server. Tried only after a failure. */
   alias?: string;

@@ -14,6 +14,7 @@ import type { ClientChange, ClientConfig, ClientFile, ClientSetting } from './ty
 
 /** How to fix a failure. */
 export interface Remedy {
+  /** The advice, as sentences for the user. */
   words: string;
   commands?: string[];
   /** The files and folders to which `commands` give the client access. */
@@ -82,6 +83,7 @@ export const isRelative = (file: ClientFile | undefined): boolean =>
 
 export const isPermitted = ({ denied, isWithheld }: ClientFileEvidence): boolean => !denied && !isWithheld;
 
+/** Whether a folder on the way keeps the client out, and not the file's own permissions. */
 export const isBlockedAtFolder = ({ blockedAt, path, target }: ClientFileEvidence): boolean =>
   blockedAt !== undefined && blockedAt.path !== (target ?? path);
 
@@ -108,7 +110,10 @@ export function choosePath({ files, nearby, place }: ClientTest, name: string): 
 /** The command that creates the client's folder. Unlike mkdir, install makes it readable whatever the umask is. */
 export const createFolder = ({ sudo, place }: ClientTest): string => `${sudo}install -d ${quote(place.folder)}`;
 
-/** The command that gives new files to the client's account. There is none if that account creates them itself. */
+/**
+ * The command that gives new files to the client's account. None is needed in a home folder (`place.home`), where the
+ * account creates them itself, or for root.
+ */
 export const handOver = ({ sudo, place }: ClientTest, paths: string[]): string[] =>
   place.home !== undefined || place.owner === 'root' ? [] : [`${sudo}${quoteAll(['chown', place.owner, ...paths])}`];
 
@@ -138,8 +143,9 @@ export function convertFile(test: ClientTest, role: ClientFileRole, suffix: stri
     run('openssl', ...openssl, '-in', from, '-out', to),
     ...(role === 'key' ? handOver(test, [to]) : []),
   ];
-  if (role !== 'key' || test.config.key !== undefined || from !== test.files.certificate?.path)
-    return { commands, change: { [role]: to } };
+  const isKeyInCertificateFile =
+    role === 'key' && test.config.key === undefined && from === test.files.certificate?.path;
+  if (!isKeyInCertificateFile) return { commands, change: { [role]: to } };
   // The program reads both from one file, and openssl has written only the key.
   const append = runShell(test, `sed -n "/BEGIN CERT/,/END CERT/p" ${quote(from)} >> ${quote(to)}`);
   return { commands: [...commands, append], change: { certificate: to } };

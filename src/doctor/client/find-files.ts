@@ -11,7 +11,10 @@ import type { ClientFileEvidence, ClientTest, Probe } from './evidence.ts';
 import { choosePath, hasUsage, isInside, isPermitted, type Remedy, shortenName } from './failure.ts';
 import { describeIssuing } from './issue-certificate.ts';
 
-/** Verifies the chain that the server presents, without its name. */
+/**
+ * Verifies the chain that the server presents, without its name.
+ * @param more further intermediates, as PEM
+ */
 export function listChainProblems({ now }: ClientTest, { port }: Probe, roots: string, more = ''): VerifyProblem[] {
   const result = verifyLikeGo({ leaf: port.chainPem ?? '', intermediates: more, roots, purpose: 'server', now });
   return result.ok ? [] : result.problems;
@@ -80,7 +83,7 @@ export function findKeyFile(test: ClientTest, { certificates }: ClientFileEviden
     );
 }
 
-/** Whether one of the certificates was signed by a CA that the port asks for. A port may also name none. */
+/** Whether one of the certificates was signed by a CA that the port asks for. True also if the port names no CA. */
 export const isAcceptable = ({ certificates }: ClientFileEvidence, { port: { acceptableCas = [] } }: Probe): boolean =>
   acceptableCas.length === 0 || certificates.some(({ issuer }) => acceptableCas.includes(issuer));
 
@@ -99,7 +102,10 @@ function isFitForClient(test: ClientTest, probe: Probe, file: ClientFileEvidence
   return !isOfServer(leaf) && isValid && isAcceptable(file, probe) && !hasCaWithSameName(test, file);
 }
 
-/** Whether an installer or an earlier repair made the file for this very client. */
+/**
+ * Whether the certificate was made for this very client: by a repair, which puts it in `place.folder`, or by the
+ * program's installer.
+ */
 export const isOwnPair = ({ config, place }: ClientTest, { path }: ClientFileEvidence): boolean =>
   isInside(place.folder, path) || path === config.program.ownFiles?.certificate;
 

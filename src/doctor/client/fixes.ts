@@ -21,6 +21,7 @@ export interface ClientFix {
   test: ClientTest;
   /** Absent for settings that name no endpoint. */
   probe: Probe | undefined;
+  /** The advice, as sentences for the user. */
   words: string;
   change: ClientChange;
   files: FileEdits[];
@@ -28,8 +29,9 @@ export interface ClientFix {
   warnings?: string[];
   /** Commands for the client's host. They create the files in `change`, or give access to `opened`. */
   commands: string[];
+  /** The files and folders that `commands` make accessible to the client. */
   opened: string[];
-  /** The files in `change` that the planner has to provide. */
+  /** The files in `change` that the planner has to provide. `isAnonymous`: the certificate must have no Common Name. */
   needs: { ca: boolean; certificate: boolean; isAnonymous: boolean };
   /** It names the files that a saved cluster has just installed for this client. */
   isInstalled?: boolean;

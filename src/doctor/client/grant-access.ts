@@ -53,10 +53,12 @@ export function copyFiles(test: ClientTest, files: readonly ClientFileEvidence[]
  */
 function chooseCommands({ name, ids }: ClientTest['account'], file: ClientFileEvidence, owner: string): string[][] {
   const right = isBlockedAtFolder(file) ? 'x' : 'r';
+  // A file without a key is no secret, so any group may read it.
   const isPublic = right === 'r' && file.key === undefined;
   // A group that is not named after this account may get other members later.
   const isOwnGroup = ids?.group === name && !ids.isGroupShared;
   const suitsGroup = ids?.group && (isPublic || isOwnGroup);
+  // The group or the owner is replaced only if it is root, which keeps its access anyway.
   if (owner.endsWith(':root') && suitsGroup)
     return [
       ['chgrp', ids.group],

@@ -3,7 +3,7 @@
  * settings, so only a certificate of the cluster together with its private key is proof.
  *
  * Guard: without that proof, the user has to agree before the client gets the identity (`findDoubt`,
- * `buildIdentityQuestion`). `planProgram` and `installClientFiles` pass it.
+ * `buildIdentityQuestion`). `planProgram` and `installClientFiles` both check that.
  */
 
 import { cleanLine } from '../../base/clean.ts';
@@ -46,13 +46,14 @@ export interface Identity {
 export interface IdentityQuestion {
   facts: string[];
   question: string;
-  /** `--replace` with this value answers it. */
+  /** The value that the user passes to `--replace` to answer yes without a prompt. */
   path: string;
 }
 
 /** Whether the client's account can read the key without any help from the repair. */
 export function canReadKey({ files: { key }, place }: ClientTest): boolean {
   if (key === undefined || !key.exists || key.unreadable !== undefined) return false;
+  // `isWithheld`: the doctor could not test the access, so it relies on the file's owner.
   return isPermitted(key) || (key.isWithheld === true && key.owner === place.owner);
 }
 
@@ -74,6 +75,8 @@ export function findDoubt(
   if (!isOfCluster) return 'foreign';
   if (!holdsKey(test)) return 'keyless';
   const { key } = test.files;
+  // A world-readable key still counts as proof if the client's files go into a home folder, or its account owns the
+  // key.
   if (isExposed(key) && test.place.home === undefined && key?.owner !== test.place.owner) return 'exposed';
   return isRevoked === undefined ? 'unchecked' : undefined;
 }

@@ -21,6 +21,7 @@ export function describeIssuing(test: ClientTest, { port }: Probe, isAnonymous: 
 
   const signer = findSigner(test, issuer);
   const request = certificate.replace(/\.pem$/, '.csr');
+  // An anonymous certificate has no Common Name, so the name goes into the organization.
   const subject = `/${isAnonymous ? 'O' : 'CN'}=${nameNewClient(test)}`;
   const requestOptions = quoteAll(['-subj', subject, '-keyout', key, '-out', request]);
   const signingOptions = quoteAll([

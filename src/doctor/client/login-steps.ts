@@ -15,7 +15,7 @@ export function describeLoginSteps({ id, name }: ClientProgram): { words: string
       words: `${t`Configure ${name} with an etcd username and password.`} ${t`etcd’s administrator creates them:`}`,
       adminCommands: ['etcdctl user add NAME', 'etcdctl user grant-role NAME ROLE'],
     };
-  // A user with the program's own name often exists for its certificate, and can never get a password.
+  // The suffix avoids the program's own name: that user often exists for its certificate, created with --no-password.
   const user = `${id}-login`;
   return {
     words: t`As etcd’s administrator, create the user ${user} with access to the namespace of ${name} (default: ${login.prefix}). Set its name as ${login.user} and its password as ${login.password}, and restart ${name}.`,

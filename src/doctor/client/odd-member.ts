@@ -37,7 +37,7 @@ function blameMember(test: ClientTest, probe: Probe, failure: CheckFailure, othe
   const [passingProbe] = passing;
   if (passingProbe === undefined) return undefined;
   const isMinority = failing <= passing.length;
-  const blame = (words: string) => toMemberFault(test, failure, words);
+  const blame = (advice: string) => toMemberFault(test, failure, advice);
   if (check === 'protocol' && !failure.isOnServer && passing.some((each) => isSecure(each) === isSecure(probe)))
     return blame(t`Check the port, and that this member’s --listen-client-urls has the same scheme as the others.`);
   if (check === 'name' && isMinority && isByAddress(probe) && passing.every(isByAddress))
@@ -48,11 +48,11 @@ function blameMember(test: ClientTest, probe: Probe, failure: CheckFailure, othe
   return check === 'chain' ? compareChains(test, probe, failure, { passingProbe, isMinority }) : undefined;
 }
 
-const toMemberFault = (test: ClientTest, failure: Failure, words: string): Failure => ({
+const toMemberFault = (test: ClientTest, failure: Failure, advice: string): Failure => ({
   ...failure,
   setting: undefined,
   isOnServer: true,
-  fix: fixServer(test, words),
+  fix: fixServer(test, advice),
 });
 
 /** Explains why the client trusts one member's chain and not this one: it lacks an intermediate, or has another CA. */
@@ -65,6 +65,7 @@ function compareChains(
   const { id, certainty = 'proved' } = failure;
   const [issuer, trusted] = [getServerIssuer(probe), getServerIssuer(passingProbe)];
   const passingChain = passingProbe.port.chain;
+  // The passing member sends the intermediate CA that this member's chain lacks.
   const isSentByOthers = passingChain.length > 1 && passingChain[0]?.issuer === probe.port.chain.at(-1)?.issuer;
   const lacksIntermediate =
     id === 'intermediate-missing' ? certainty === 'proved' || isSentByOthers : id === 'wrong-ca' && isSentByOthers;

@@ -16,7 +16,10 @@ const ETCDCTL_COMMAND =
 export const findEtcdctlCommand = (text: string): string | undefined =>
   ETCDCTL_COMMAND.exec(text.slice(-MAX_SEARCHED))?.[1];
 
-/** The same for etcdctl, curl or wget. Their error messages do not match, because those have a colon after the name. */
+/**
+ * An etcdctl, curl or wget command, in the same positions as `ETCDCTL_COMMAND`. The tools' error messages do not match,
+ * because those have a colon after the name.
+ */
 const TOOL_COMMAND = /(?:^ *|[$#%] )((?:sudo |[A-Z_]+=\S* )*(?:[\w./-]*\/)?(?:etcdctl|curl|wget) (?:.*\\\r?\n)*.*)/m;
 
 function splitAtCommand(text: string) {

@@ -29,7 +29,8 @@ function runsFile(command: string, file: string): boolean {
 export function findPastedShell(text: string, script?: string): ClientShell | undefined {
   for (const row of text.slice(0, MAX_SEARCHED).split('\n')) {
     const line = row.trim();
-    // readPrompt takes a bare "#" for a prompt only before a known program, so comments are skipped.
+    // The text after the prompt. A comment yields none, because readPrompt accepts a bare "#" as a prompt only before a
+    // known program.
     const command = readPrompt(line)?.command ?? '';
     if (command === '' || command === line || command.startsWith('ssh ')) continue;
     const isClient = script === undefined ? TOOL.test(command) : runsFile(command, script);

@@ -2,7 +2,7 @@
  * Decides how a client loads its changed files: by a reload, a restart or a start of its service.
  *
  * Guard: a service is restarted only if it is the one service that uses the client's file (`chooseLoading`). Every
- * restart of a client that the doctor prints or runs passes it.
+ * restart of a client that the doctor prints or runs is decided there.
  */
 
 import { formatList } from '../../base/format.ts';
@@ -42,7 +42,8 @@ export function chooseLoading({ config, service, file }: Client, edited: Edited 
   if (service === undefined || service.others.length > 0) return undefined;
   if (service.state === 'stopped' || service.state === 'unused') return undefined;
   const { reloadSign } = config.program.daemon ?? {};
-  // Only systemd's journal can be searched for the message that confirms a reload.
+  // A reload is used only if its success can be confirmed: by new worker processes, or by a message in systemd's
+  // journal.
   const isCheckable = reloadSign === 'new-workers' || (reloadSign !== undefined && service.init === 'systemd');
   if (service.state === 'running' && service.canReload && isCheckable && !edited.some(isUnitFile))
     return { service, kind: 'reload', commands: [formatServiceCommand(service, 'reload')] };

@@ -2,7 +2,8 @@
  * Runs the checks of a client against each of its endpoints, in order, until one fails. The checks are pure: they only
  * evaluate what the test has measured.
  *
- * Guard: what the doctor cannot see is no finding. Every failure passes `applyDoubts`.
+ * Guard: a failure is not reported if a part of the settings that the doctor could not follow may explain it. Every
+ * failure goes through `applyDoubts`.
  */
 
 import { groupBy } from '../../base/group.ts';
@@ -69,8 +70,8 @@ function applyDoubts({ config }: ClientTest, failure: Failure, probe: Probe | un
   if (doubts.includes('container') && !isInSettings && !isOfAnsweringMember(failure, probe)) return undefined;
   if (doubts.includes('access') && failure.id === 'file-unreadable') return undefined;
   if (!doubts.includes('additions')) return failure;
-  // The program may get more settings. A fault in a file that is named, or in the server, still stands, but without
-  // edits.
+  // The program may get more settings. A fault in a file that the known settings name, or in the server, is still
+  // reported, but without edits.
   const isOfNamedFile = [ca, certificate, key].some((file) => file !== undefined && file === failure.setting);
   if (failure.id === 'key-pair-incomplete' || !(isOfNamedFile || failure.isOnServer)) return undefined;
   const certainty = failure.certainty === 'possible' ? 'possible' : 'likely';
@@ -115,6 +116,7 @@ function adviseInstalling({ ca, certificate, key }: ClientConfig, failure: Failu
  */
 function blameAdvertisedUrl(test: ClientTest, { endpoint }: Probe, { setting, ...failure }: Failure): Failure {
   const lacksFile = failure.fix.change?.ca !== undefined || failure.fix.change?.certificate !== undefined;
+  // A missing CA file or certificate, and a fault in any setting but the address, remain the client's.
   if (lacksFile || (setting !== endpoint.setting && setting !== test.config.scheme)) return { ...failure, setting };
   const { name } = test.config.program;
   const fix = failure.isOnServer ? failure.fix : fixServer(test, t`Correct this member’s --advertise-client-urls.`);

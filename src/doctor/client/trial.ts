@@ -2,6 +2,7 @@
 import type { Edit, FixTrial } from '../types.ts';
 import { CHECKS, type FailureGroup, isConnected, type Outcome } from './run-checks.ts';
 
+/** The result of trying a fix. `next` is the title of the first failure that remains. */
 export type Trial = { warnings?: string[] } & (
   | ({ isHelpful: true; edits: Edit[] } & FixTrial)
   | { isHelpful: false; next?: string | undefined; isCertificateRefused?: boolean }
@@ -27,6 +28,7 @@ export function judgeTrial(
     if (failure.check !== target.check) return getRank(failure.check) < getRank(target.check);
     return !STEPWISE.includes(target.check) || failure.title === target.title;
   };
+  // Each fault in the settings counts separately, so that correcting one of several is progress.
   const countStuck = (outcomes: readonly Outcome[]) =>
     outcomes.filter(isStuck).reduce((sum, { test }) => sum + (test.config.faults?.length || 1), 0);
   const countPassing = (outcomes: readonly Outcome[], url: string | undefined) =>

@@ -54,7 +54,7 @@ export interface ClientDaemon {
 }
 
 export interface ClientProgram {
-  /** Stable, for JSON: "patroni". "other" for a program without a row in the table. */
+  /** Stable, for JSON: "patroni". "other" for a program that is not in the table of clients (read/clients.ts). */
   id: string;
   /** For sentences: "Patroni". */
   name: string;
@@ -77,7 +77,7 @@ export interface ClientProgram {
   staysConnected?: true;
   /** It passes on the requests of other clients, with their logins. */
   isProxy?: true;
-  /** It has no row, or is a library in source code. The doctor only infers what it does with its settings. */
+  /** The program is unknown, or is a library in source code. The doctor only infers what it does with its settings. */
   isGuessed?: true;
   /** Users run it by hand, so a pasted text may show its options. */
   isTool?: true;
@@ -199,7 +199,7 @@ export interface ClientConfig {
   assumptions: string[];
   /** The most basic one first. With a fault, the other fields show what the author probably meant. */
   faults?: ClientFault[];
-  /** Sentences about what the doctor cannot see. With any, the verdict is not that the client works. */
+  /** Sentences about what the doctor cannot see. With any, the verdict is at best "unchecked". */
   unchecked?: string[];
   /** A failure that one of these can explain is not a finding. `unchecked` has the reasons. */
   doubts?: Doubt[];
