@@ -45,6 +45,7 @@ export function editCompose(member: MemberEvidence, flag: string, value: string)
   // etcd ignores flags and variables beside a configuration file, and refuses a setting that is both.
   if (member.configFile !== undefined) return undefined;
   if (place?.value === value) return [];
+  // A setting that the member gets from somewhere else must not be added a second time.
   const isGiven = (findSetting(member, flag)?.kind ?? 'default') !== 'default';
   const template = place ?? (isGiven ? undefined : addition);
   if (template === undefined) return undefined;
@@ -67,6 +68,7 @@ function getAppended({ old, text }: Edit): string | undefined {
  */
 export function combineEdits(all: readonly Edit[]): Edit[] | undefined {
   const distinctEdits = uniqueBy(all, (edit) => JSON.stringify(edit));
+  // Edits collide if they replace the same text, or add the same setting at the same line.
   const getPlaceKey = ({ file, line, old, text }: Edit) => `${file}:${line}:${old ?? text.replace(/(?:=|: ).*/, '')}`;
   const edits: Edit[] = [];
   for (const [first, ...others] of groupBy(distinctEdits, getPlaceKey).values()) {

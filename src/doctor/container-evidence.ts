@@ -22,7 +22,7 @@ export interface ContainerEvidence {
   extraHosts?: Record<string, string> | undefined;
   /** How its host reaches what the container knows by these names and addresses. */
   routes?: ContainerRoute[];
-  /** The member's URLs that lead to it only from its host. */
+  /** The member's URLs that work only on its own host, not from other hosts. */
   innerUrls?: string[];
   mounts?: readonly Mount[] | undefined;
   compose?: ComposeEvidence | undefined;
@@ -38,7 +38,7 @@ export interface ContainerRoute {
   obstacle?: 'stopped' | 'unreachable';
 }
 
-/** Holds only the places of etcd's TLS settings and URLs: the rest of the files may be secret. */
+/** The Compose service of a member. Only its TLS settings and URLs are recorded, because the rest may be secret. */
 export interface ComposeEvidence extends ComposeService {
   /** The names of all services in its files. */
   services: string[];
@@ -64,6 +64,7 @@ export interface Recreation {
   hasOwnLog: boolean;
 }
 
+/** What etcd starts with in one container. */
 export interface StartState {
   /** The settings that are compared before a start, by flag. Paths are those of the host. */
   settings: Record<string, string>;
@@ -71,6 +72,7 @@ export interface StartState {
   version?: string | undefined;
 }
 
+/** Where one setting is written in a Compose file, as the edit that would change it. */
 export interface ComposePlace extends EditTemplate {
   /** As the file has it: "ETCD_AUTO_TLS", "--cert-file". */
   name: string;
@@ -82,7 +84,9 @@ export interface ComposePlace extends EditTemplate {
 export interface EditTemplate {
   file: string;
   line: number;
+  /** The text that `text` replaces. Absent if `text` is a new line after `line`. */
   old?: string;
   text: string;
+  /** The whole line after the edit, if it is safe to show. */
   result?: string;
 }

@@ -4,6 +4,7 @@ import type { ContainerRoute } from './container-evidence.ts';
 import type { MemberEvidence } from './evidence.ts';
 import { parseUrl } from './queries.ts';
 
+/** A route without a port applies to every port. */
 export const matchRoute = ({ container }: MemberEvidence, host: string, port: number): ContainerRoute | undefined =>
   container?.routes?.find((each) => each.host === host.toLowerCase() && (each.port ?? port) === port);
 

@@ -24,6 +24,7 @@ const HEALTHY = anyCaseOf([
 const RESTARTS = /\betcd\b.*(?:restart|crash|exit|stop|die|kill)|(?:restart|crash|exit|stop|die|kill).*\betcd\b/i;
 const STOPPED = /^received (?:signal; shutting down|\w+ signal, shutting down)|^closed etcd server|^Stopped /;
 
+/** The number of the last row that matches, or -1. */
 const findLastRow = (lines: readonly LogLine[], pattern: RegExp): number =>
   Math.max(
     -1,
@@ -44,10 +45,10 @@ export function matchComplaints(
 ): RuleMatch[] {
   const complaints = userContext.filter(({ event }) => event === 'complains' || event === 'repeats');
   if (complaints.length === 0) return [];
-  const restarts = complaints.some(({ event, quote }) => event === 'repeats' && RESTARTS.test(quote));
+  const hasRepeatedRestarts = complaints.some(({ event, quote }) => event === 'repeats' && RESTARTS.test(quote));
   const suggested = suggestCauses(causes, { userContext });
   let ids: CauseId[] = [NOT_SHOWN];
-  if (restarts) ids = ['service-restarts'];
+  if (hasRepeatedRestarts) ids = ['service-restarts'];
   else if (suggested.length > 0) ids = suggested;
   const evidence = unique(userContext.filter(({ event }) => event !== 'asks').map(quoteStatement)).slice(0, MAX_QUOTES);
   return ids.map((id) => ({ id, certainty: 'possible', hosts: [], evidence }));

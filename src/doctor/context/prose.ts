@@ -5,23 +5,24 @@ import { isStart } from '../log/rejoin.ts';
 import { findSettings } from '../log/settings-block.ts';
 
 /** The "expected behavior" section of an issue template describes what did not happen. */
-
 const EXPECTED =
   /^\W*(?:(?:what|which)\b.{0,30}\bexpect\w*|expected?\b(?: \w+){0,2}|what should (?:have )?happen\w*|(?:erwartetes|gewünschtes) (?:Verhalten|Ergebnis)|comportement attendu|ожидаем\S+ (?:поведение|результат)|期望(?:结果|行为)|预期(?:结果|行为)?)\b.{0,40}$/iu;
 const MARKDOWN_HEADING = /^\s*(?:#{1,6}\s|\*\*|__)/;
 const TEMPLATE_HEADING = /^\s*(?:#{1,6}\s+\S|\*\*[^*]+\*\*:?\s*$|[A-Z][\w ]{2,40}(?:\?|:)?\s*$)/;
 const MAX_HEADING_LENGTH = 80;
 
-/** @returns for each row, whether it is in such a section */
+/** @returns for each row, whether it is in an "expected behavior" section */
 export function findExpected(rows: readonly string[]): boolean[] {
   let isExpected = false;
-  let isMarked = false;
+  let usesMarkdownHeadings = false;
   return rows.map((row) => {
     const isHeading =
-      row.length <= MAX_HEADING_LENGTH && TEMPLATE_HEADING.test(row) && (!isMarked || MARKDOWN_HEADING.test(row));
+      row.length <= MAX_HEADING_LENGTH &&
+      TEMPLATE_HEADING.test(row) &&
+      (!usesMarkdownHeadings || MARKDOWN_HEADING.test(row));
     if (row.length <= MAX_HEADING_LENGTH && EXPECTED.test(row) && (isHeading || MARKDOWN_HEADING.test(row))) {
       isExpected = true;
-      isMarked = MARKDOWN_HEADING.test(row);
+      usesMarkdownHeadings = MARKDOWN_HEADING.test(row);
       return true;
     }
     if (isHeading || FENCE.test(row)) isExpected = false;
@@ -69,7 +70,7 @@ interface Row {
   text: string;
   isFence: boolean;
   isFenced: boolean;
-  /** A log line, a prompt, a setting, a table … */
+  /** The row is certainly not prose: a blank line, a log line, a prompt, a setting or a table. */
   isOther: boolean;
 }
 
@@ -83,6 +84,9 @@ const QUOTATION = /`[^`]+`|(?<=\s)["“][^"”]+["”]/g;
 
 const listWords = (text: string): string[] => text.trim().split(/\s+/);
 
+/**
+ * Whether the row is clearly the user's: it has a personal word or is a question, and is long enough for a sentence.
+ */
 const hasOwnVoice = ({ text, isOther }: Row): boolean =>
   !isOther &&
   listWords(text).length > (text.trimEnd().endsWith(':') ? 1 : 2) &&
@@ -124,9 +128,9 @@ function readRows(rows: readonly string[]): Row[] {
 }
 
 /**
+ * Finds the rows that the user wrote. That needs a personal word, a question, a code fence or a technical row somewhere
+ * in the text. Otherwise the text may be the message of an unknown program, and no row counts as prose.
  * @param rows of a short paste
- * @returns for each row, whether the user wrote it. Without first-person words, a code fence or a log, nothing counts
- * as prose: it may be a message of an unknown program.
  */
 export function findProse(rows: readonly string[]): boolean[] {
   const all = readRows(rows);

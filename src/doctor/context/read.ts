@@ -29,8 +29,8 @@ function listSentences(rows: readonly string[], isProse: readonly boolean[]): st
   const paragraphs: string[] = [];
   rows.forEach((row, index) => {
     if (isProse[index] !== true) return;
-    const goesOn = index > 0 && isProse[index - 1] === true;
-    if (goesOn) paragraphs[paragraphs.length - 1] += `\n${row}`;
+    const continuesParagraph = index > 0 && isProse[index - 1] === true;
+    if (continuesParagraph) paragraphs[paragraphs.length - 1] += `\n${row}`;
     else paragraphs.push(row);
   });
   return paragraphs
