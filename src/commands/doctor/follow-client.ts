@@ -1,8 +1,7 @@
 /**
  * `doctor --client … --fix`: repairs the client. If `chooseNextStep` finds the fault on the members, it repairs them
- * first.
- * Guard: `--yes` for a client is no consent to repair a saved cluster, or to log in to other hosts. Every such command
- * that leads to the members passes here.
+ * first. `--yes` covers only the client: it is no consent to repair a saved cluster, or to log in to other hosts.
+ * `fixMembers` enforces that.
  */
 
 import { EXIT, WizardError } from '../../base/errors.ts';
@@ -28,6 +27,7 @@ import { printReport } from './report.ts';
 
 /** @returns 0 if the client works afterward, otherwise 5; 1 if it works, but a repair failed */
 export async function troubleshootClient(io: CommandIo, target: ClientTarget, options: DoctorOptions): Promise<number> {
+  // The first `--ssh` is the client's host. Any further logins are for members.
   const logins = [...options.ssh.slice(1), ...(options.member ?? [])];
   const end = await testClient(io, target, await createInspectOptions(io, options), { logins });
   return followClient(io, target, options, end);
@@ -42,9 +42,10 @@ export async function followClient(
 ): Promise<number> {
   const options = { ...given, ssh: given.ssh.slice(0, 1), member: result.allowedLogins };
   let step = chooseNextStep(result);
+  // The user gave etcd's own settings instead of a client's. Below, a step of kind `stay` does not lead to the members.
   if (found instanceof MemberSettingsError) {
     if (step.kind === 'stay') throw found;
-    // A script that names a client has not agreed to a replay of the whole cluster.
+    // A script that names a client has not agreed to apply the saved profile to the whole cluster.
     if (step.kind === 'check-profile' && !canAsk(io))
       throw new WizardError('bad-input', found.message, { next: [formatFixCommand(step.profile)] });
     io.err(t`These are etcd’s own settings, so the doctor checks the members.`);
@@ -59,7 +60,7 @@ export async function followClient(
     printSections(io, [BLANK, text(t`The command runs in a container, so the doctor checks the members.`)]);
     const end = await fixMembers(io, step, options);
     if (end !== undefined && (end.hadPlan || found.diagnosis.findings.length === 0)) return end.code;
-    // The faulty member is on another host.
+    // The check on the client's host had nothing to repair, so the search goes on with other hosts.
     step = chooseNextStep({ ...result, isHostChecked: true });
     if (step.kind === 'stay') return fixClient(io, target, options, inspectOptions, found);
   }
@@ -84,13 +85,15 @@ async function fixMembers(io: CommandIo, step: MembersStep, options: DoctorOptio
   }
   const { logins, needsConsent } = step;
   // An empty login stands for this computer.
-  const memberOptions = logins[0] === '' ? await locateMembers(io, undefined, options) : withLogins(options, logins);
+  const isOnThisComputer = logins[0] === '';
+  const memberOptions = isOnThisComputer ? await locateMembers(io, undefined, options) : withLogins(options, logins);
   const mayLogIn = !needsConsent || (canAsk(io) && (await confirmAction(io, t`Log in to ${formatList(logins)}?`)));
   if (!mayLogIn) {
     printSections(io, [text(t`The repair needs logins to the members:`), command(repeatCommand(memberOptions))]);
     return undefined;
   }
   const end = await fixEndpoints(io, memberOptions);
+  // The members may turn out to belong to a saved cluster, which is repaired through its profile.
   const profile = getSavedProfile(end.after.diagnosis);
   if (profile === undefined || !canAsk(io)) return end;
   return fixMembers(io, { kind: 'check-profile', profile }, options);

@@ -5,6 +5,7 @@ import type { EndpointOptions } from './options.ts';
 
 export function formatDoctorCommand(given: EndpointOptions): string {
   const { endpoints, cacert, cert, key, ssh, instance, clientArguments } = given;
+  // In a command that names a client, `--ssh` is the client's host, so the members' logins go into `--member`.
   const target =
     clientArguments === undefined
       ? [...formatFlags({ endpoints, cacert, cert, key }), ...ssh.map((host) => `--ssh ${quote(host)}`)]

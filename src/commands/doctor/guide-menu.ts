@@ -33,6 +33,7 @@ export interface GuideTools extends MenuTools {
   openReport(checked: Checked): Promise<Menu>;
 }
 
+/** Creates the callbacks through which the guide's work prints text and asks the user. */
 export async function createJob({ io, prompter }: MenuTools): Promise<DoctorJob> {
   const { interaction, emit, signal } = await createInspectOptions(io, { ssh: [], timeout: 60 });
   return {
@@ -49,6 +50,7 @@ export async function createJob({ io, prompter }: MenuTools): Promise<DoctorJob>
   };
 }
 
+/** The prompts and progress lines of a repair. At any prompt, "<" means "go back". */
 export const createRepairHooks = ({ prompter }: MenuTools): RepairHooks => ({
   acceptPlan(plan) {
     prompter.print(...formatPlan(plan));
@@ -73,14 +75,14 @@ export const createRepairHooks = ({ prompter }: MenuTools): RepairHooks => ({
 });
 
 export function printReport({ io }: Pick<MenuTools, 'io'>, report: DoctorReport, full = io.flags.verbose): void {
-  const cells = io.stdout.isTTY ? Math.min(io.stdout.columns, 110) - 1 : undefined;
-  for (const line of formatDiagnosis(full ? report.details : report.summary, full ? report.matrices : [], cells))
+  const width = io.stdout.isTTY ? Math.min(io.stdout.columns, 110) - 1 : undefined;
+  for (const line of formatDiagnosis(full ? report.details : report.summary, full ? report.matrices : [], width))
     io.out(line, 'as-is');
 }
 
 export function printAdoption({ prompter }: MenuTools, { login, caKeys }: NonNullable<DoctorReport['adoption']>): void {
-  const words = [...splitSshHosts(login), ...caKeys.flatMap((path) => ['--ca-key', path])];
-  const command = `etcd-wizard adopt ${quoteAll(words)}`;
+  const args = [...splitSshHosts(login), ...caKeys.flatMap((path) => ['--ca-key', path])];
+  const command = `etcd-wizard adopt ${quoteAll(args)}`;
   prompter.printText(`${explainNextStep(command)}:`);
   prompter.print(`  ${command}`);
 }
@@ -121,6 +123,7 @@ async function advance(tools: GuideTools, step: GuideStep): Promise<Stop | undef
     const next = await askText(tools, step);
     return next && advance(tools, next);
   }
+  // The guide ends with a checked cluster, whose report has its own menu.
   if (step.kind === 'exit') return { kind: 'menu', menu: await tools.openReport(step) };
   if (step.kind === 'choice') for (const each of step.intro) prompter.printText(cleanLine(each));
   else {
@@ -159,11 +162,12 @@ function buildGuideMenu(tools: GuideTools, position: { stop?: Stop | undefined }
         return stop.choices.map(({ label, detail, next }, index) => ({
           label,
           ...(detail !== '' && { detail }),
-          // One program may have several files on a host.
+          // Names must be unique. Labels repeat if one program has several files on a host.
           name: stop.choices.findIndex((each) => each.label === label) === index ? label : `${label} ${detail}`,
           ...buildGuideEntry(tools, next),
         }));
       const actions = stop.actions.map(({ label, detail, next, replaces }): PlainMenuEntry => {
+        // An action with `replaces` changes this menu instead of opening a submenu.
         const replace = async () => {
           position.stop = (await advance(tools, next())) ?? stop;
         };

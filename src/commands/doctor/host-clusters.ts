@@ -28,6 +28,7 @@ function describeState(cluster: HostCluster): string {
 
 function describeCluster(cluster: HostCluster): string {
   const { instances } = cluster;
+  // The first instance stands for the whole cluster.
   const instanceDetails = instances
     .slice(0, 1)
     .flatMap((etcd) => [getSetting(etcd, 'advertise-client-urls'), etcd.label]);

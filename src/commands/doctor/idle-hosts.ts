@@ -30,7 +30,7 @@ export async function withIdleHosts<T>(
     const hosts = [...opened.values()].filter((each): each is Transport => !(each instanceof WizardError));
     // Errors are ignored here, because the inspection reports a host that does not answer.
     await Promise.allSettled(hosts.map((each) => waitForEarlierTask(each, options.signal)));
-    const gather = (present: EndpointOptions) => gatherEndpoints(io, present, { located, opened }, options);
+    const gather = (current: EndpointOptions) => gatherEndpoints(io, current, { located, opened }, options);
     return work({ opened, gather });
   });
 }
@@ -45,6 +45,7 @@ const gatherNothing = async (): Promise<GatheredEndpoints> => ({
 
 /** The members' hosts, on which no step is running. */
 export interface IdleHosts {
+  /** For each host, its connection or the error that prevented it. */
   opened: OpenedHosts;
   gather(given: EndpointOptions): Promise<GatheredEndpoints>;
 }

@@ -10,24 +10,25 @@ import type { InspectOptions } from './inspect.ts';
 import type { DoctorOptions } from './options.ts';
 
 export async function createInspectOptions(io: CommandIo, options: DoctorOptions): Promise<InspectOptions> {
-  const withFiles = await (await import('../../runner/converge.ts')).loadSecretFiles(io, options);
+  const ioWithSecrets = await (await import('../../runner/converge.ts')).loadSecretFiles(io, options);
   return {
     access: options,
-    interaction: asReadOnly(await createInteraction(withFiles)),
+    interaction: asReadOnly(await createInteraction(ioWithSecrets)),
     emit: createCheckReporter(io),
     choose: canAsk(io) ? async (question) => (await import('./ask-choice.ts')).askOnTerminal(io, question) : undefined,
     signal: io.signal,
     timeout: options.timeout,
-    caPassphrase: withFiles.secrets.caPassphrase,
+    caPassphrase: ioWithSecrets.secrets.caPassphrase,
   };
 }
 
 /** Prints each finished check in a terminal. Scripts get only the result. */
 function createCheckReporter(io: CommandIo): EmitCheck {
+  // `appRun` is set if the full-screen app runs this command.
   if (io.flags.json || io.appRun || !io.stderr.isTTY) return () => undefined;
   return ({ host, check, state, detail }) => {
     if (state === 'running') return;
-    const words = detail === undefined ? check : `${check}: ${detail}`;
-    io.err(`${state === 'done' ? '✓' : '✗'} ${cleanLine(host)}  ${cleanLine(words)}`);
+    const description = detail === undefined ? check : `${check}: ${detail}`;
+    io.err(`${state === 'done' ? '✓' : '✗'} ${cleanLine(host)}  ${cleanLine(description)}`);
   };
 }

@@ -18,6 +18,8 @@ export async function inspectPrograms(
   opened: ReadonlyMap<string, Transport | WizardError>,
   { interaction, signal, access }: { interaction: Interaction; signal: AbortSignal; access: AccessOptions },
 ): Promise<Pick<Diagnosis, 'findings' | 'gaps'>> {
+  // A stacked cluster runs on Kubernetes control plane nodes, so kubeadm is always its client. Of the consumers, only
+  // those saved as objects have hosts to inspect.
   const hasPrograms = profile.topology === 'stacked' || profile.consumers.some((each) => typeof each === 'object');
   if (!hasPrograms) return { findings: [], gaps: [] };
   const { diagnosePrograms } = await import('../../features/handoff/connect/doctor.ts');

@@ -56,7 +56,7 @@ export interface InspectOptions {
   before?: (Inspection & { fixedAt?: number }) | undefined;
 }
 
-/** An embedded cluster of `try` on this machine. */
+/** An "embedded" cluster: the practice cluster that the `try` command runs on this machine. */
 export interface LocalCluster {
   state: ClusterState;
   /** Member folders by name. */
@@ -93,12 +93,13 @@ export async function inspectProfile(
 ): Promise<Inspection> {
   const { profile } = loaded;
   const state = embedded?.state ?? new ClusterState(io.paths.state, profile.name);
-  const kinds = io.features?.journalKinds;
-  const { known: savedState, unfinished, running } = await readProgress(state, quote(profile.name), kinds);
+  const journalKinds = io.features?.journalKinds;
+  const { known: savedState, unfinished, running } = await readProgress(state, quote(profile.name), journalKinds);
   const scope = await buildProfileScope(io, profile, state, savedState);
   const located = locateProfile(profile, embedded?.folders);
   located.hosts = withLastSeen(located.hosts, savedState);
   const [gathered, programs, hasOutdatedCa] = await withHosts(io, located, options, async (opened) => {
+    // "Withheld" hosts get no login, because they may have been stolen. See returned-hosts.ts for "returned" ones.
     const sources = embedded ? SANDBOX : readWarningSources(io, loaded, state, opened);
     const returnedHosts = findReturnedHosts({ profile, state }, opened, options.signal);
     const warnings = returnedHosts.then((hosts) => [...warnOfWithheld(opened), ...hosts.warnings]);
@@ -146,7 +147,7 @@ export async function inspectProfile(
   if (running) diagnosis.running = running;
   const [firstUnfinished] = unfinished;
   if (firstUnfinished !== undefined)
-    diagnosis.unfinished = { ...firstUnfinished, isBlocking: isBlockingReplay(savedState, kinds) };
+    diagnosis.unfinished = { ...firstUnfinished, isBlocking: isBlockingReplay(savedState, journalKinds) };
   const lostHosts = firstUnfinished === undefined ? listHostsToGiveUp(inspection.evidence) : [];
   if (lostHosts.length > 0)
     diagnosis.rescue = { hosts: lostHosts, command: formatRescueCommand(profile.name, lostHosts) };
@@ -219,7 +220,9 @@ export interface EndpointsInspection extends Inspection {
 /** @throws WizardError `usage` */
 export async function locateEndpoints(io: CommandIo, given: EndpointOptions): Promise<MemberHosts> {
   const hasTlsFiles = Object.values(getFiles(io, given)).some((path) => path !== undefined && path !== '');
+  // `isGuided`: the values were typed into the doctor's guide, where a blank field means "none".
   const text = given.isGuided ? given.endpoints : given.endpoints || io.environment.ETCDCTL_ENDPOINTS;
+  // With SSH hosts and no endpoints, the members are found on the hosts. With neither, etcdctl's default applies.
   const endpoints = text || given.ssh.length === 0 ? parseEndpoints(text || '127.0.0.1:2379', hasTlsFiles) : [];
   const embeddedMembers = await findRunningMembers(
     io.paths.cache,
@@ -244,6 +247,7 @@ export async function locateEndpoints(io: CommandIo, given: EndpointOptions): Pr
 
 const loadDiagnosis = () => import('./diagnosis.ts');
 
+/** By host name: its connection, or the error that prevented it. */
 export type OpenedHosts = ReadonlyMap<string, Transport | WizardError>;
 
 /**
@@ -289,13 +293,14 @@ function gather(
     now: Date.now,
     before: before && { evidence: before.evidence, hosts: listFaultyHosts(before) },
   });
+  // Loads the diagnosis code while waiting for the hosts.
   whileHostsAnswer(() => void loadDiagnosis().catch(() => undefined)); // the later await reports a failure
   return gathered;
 }
 
 /**
- * The hosts to inspect again after a fix. All members report an alarm, although its finding names only the one that
- * raised it.
+ * The hosts to inspect again after a fix: those with a finding or an alarm. All members report an alarm, although its
+ * finding names only the one that raised it.
  */
 function listFaultyHosts({ diagnosis, evidence }: Inspection): string[] {
   const alarmed = evidence.members.flatMap(({ name, sample }) => (sample?.alarms.length ? name : []));

@@ -1,8 +1,8 @@
 /**
  * Installs a saved cluster's CA, certificate and key for a failing client. `repair-saved-client.ts` then edits the
- * client's settings.
- * Guard: a client gets a certificate only if it has proved who it is, or the user agrees. Every installation passes
- * `prepareInstallation`, which asks.
+ * client's settings. A client gets a certificate only if it has proved who it is, or the user agrees:
+ * `prepareInstallation` enforces that. A "place" is the folder, file names and owner of the installed files. A program
+ * with `handoff` is one that the `handoff` command supports, and has a standard place.
  */
 
 import { homedir } from 'node:os';
@@ -77,14 +77,16 @@ function choosePlace(test: ClientTest, cluster: string, client: string | undefin
   const { id, limits, handoff } = config.program;
   if (handoff !== undefined) {
     const handoffPlace = getInstallPlace(handoff, cluster);
-    // Another instance of the program may use the files there, and must stay who it is.
-    const isFree =
+    // Another instance of the program may use the files there, so they must not be replaced with another client's.
+    const canReusePlace =
       client === undefined || client === OWN_CLIENT[handoff] || files.certificate?.path === handoffPlace.files.cert;
-    if (isFree && (service?.user === undefined || service.group === handoffPlace.group)) return handoffPlace;
+    if (canReusePlace && (service?.user === undefined || service.group === handoffPlace.group)) return handoffPlace;
   }
   const access = service === undefined ? { owner: place.owner } : { group: service.group };
+  // The key goes into the certificate's file if the program reads it there and has no setting for a key file.
   const isCombined = limits.readsKeyFromCertificate === true && config.edit({ key: '/key.pem' }).length === 0;
-  // The settings may name the folder of `handoff program`, or the one that all clients of a kind shared up to 1.4.0.
+  // Keeps a folder that the settings already use: the one that the command `handoff program` creates, or the one that
+  // all clients of a kind shared up to etcd-wizard 1.4.0.
   const earlierPlaces = [client ?? id, id].map((name) => getOtherPlace(`${cluster}-${name}`, access, isCombined));
   const placeInUse = earlierPlaces.find((each) => files.key?.path === each.files.key && files.key.owner === each.owner);
   if (placeInUse !== undefined) return placeInUse;
@@ -236,6 +238,7 @@ function planFiles(
   const details = identity === undefined ? [files.ca] : unique([files.ca, files.cert, files.key]);
   const plan = buildPlan(EMPTY_EVIDENCE, {
     entries: [{ ...step, details }],
+    // A plan's `losses` are the side effects that it warns of: here, the access that the client gains.
     losses: identity === undefined ? [] : [{ ...describeAccess(title, identity), hosts: [] }],
     notes: caFinding === undefined ? [] : [caFinding],
   });
@@ -253,16 +256,16 @@ function describeChange(test: ClientTest, { ca, cert, key }: ClientFiles, isCaOn
     ...(config.endpoints.some(({ url }) => url.startsWith('http:')) && { scheme: 'https' }),
     ...(test.probes[0] && moveToLocalMember(test.probes[0])),
   };
-  const isDone = Object.keys(change).length === 0;
-  const edits = isDone ? [] : config.edit(change);
+  const isUpToDate = Object.keys(change).length === 0;
+  const edits = isUpToDate ? [] : config.edit(change);
   const { reload } = config.program;
   const place = cleanLine([host, file].filter((each) => each !== undefined).join(':'));
   const restart = reload === 'restart' ? formatRestart(test) : undefined;
   const instruction = file === undefined ? t`Now update the client’s settings:` : t`Now update ${place}:`;
   const sections = [
     head('ok', t`The files are installed.`),
-    text(isDone ? t`The client’s settings already point to them.` : instruction),
-    ...(isDone || edits.length > 0 ? [] : reportUnwritten(test, change)),
+    text(isUpToDate ? t`The client’s settings already point to them.` : instruction),
+    ...(isUpToDate || edits.length > 0 ? [] : reportUnwritten(test, change)),
     ...[...listWarnings([config], edits), ...describeMounts([config], change)].map((warning) => text(warning)),
     ...reportFileChange({ words: [], commands: [], edits, ...(restart && { restart }) }),
     ...(reload === 'restart' && restart === undefined ? [text(adviseRestart(test))] : []),

@@ -40,6 +40,7 @@ export function describeLeftEdits(inspection: ClientInspection): LeftEdits | und
   }));
   const edits =
     correctedCommand === undefined ? reportLeftFixes(fixes) : [{ ...command(correctedCommand), item: t`Run:` }];
+  // `trial` is a test with the corrected settings. It counts the endpoints that were tried, and those that connected.
   if (isPastedCommand(test) && trial !== undefined && trial.connected === trial.endpoints) {
     const { client } = inspection.diagnosis;
     // The account of the test is not named if the fix itself may have put sudo before the command.
@@ -75,8 +76,8 @@ export const listLeftFixes = ({ program, steps }: Repair): ClientFix[] =>
   steps.length === 0 ? (program?.left ?? []) : [];
 
 /**
- * Removes these fixes from the findings. The notes show all edits together, whereas a finding has only those for the
- * first fault.
+ * Clears the advice of the findings that have one of these fixes. The notes after the report show all edits together,
+ * whereas a finding has only those for the first fault.
  */
 export function dropLeftFixes(diagnosis: Diagnosis, left: readonly ClientFix[]): Diagnosis {
   const findings = diagnosis.findings.map((finding) =>
@@ -87,16 +88,16 @@ export function dropLeftFixes(diagnosis: Diagnosis, left: readonly ClientFix[]):
 
 /** A line that several fixes change is shown only in its last form. */
 function listEdits(fixes: readonly ClientFix[]): Edit[] {
-  const rounds = fixes.map(({ files }) =>
+  const editsByFix = fixes.map(({ files }) =>
     files.flatMap(({ path, edits }) => edits.map((edit): Edit => ({ ...edit, ...(path && { file: path }) }))),
   );
-  // A new line shifts the numbers of the later edits.
-  if (rounds.flat().some(({ old }) => old === undefined)) return rounds.flat();
+  // An edit without `old` inserts a line. That shifts the later line numbers, so edits cannot be matched by line.
+  if (editsByFix.flat().some(({ old }) => old === undefined)) return editsByFix.flat();
   const replaces = (later: Edit, edit: Edit) =>
     later.result !== undefined && later.text !== '' && later.file === edit.file && later.line === edit.line;
-  return rounds.flatMap((edits, index) => {
-    const later = rounds.slice(index + 1).flat();
-    return edits.filter((edit) => !later.some((each) => replaces(each, edit)));
+  return editsByFix.flatMap((edits, index) => {
+    const laterEdits = editsByFix.slice(index + 1).flat();
+    return edits.filter((edit) => !laterEdits.some((each) => replaces(each, edit)));
   });
 }
 
@@ -137,7 +138,8 @@ export function reportUnwritten({ config }: ClientTest, change: ClientChange): R
 
 /** Says who owns the key if nothing shows which account runs the program. */
 export function describeKeyOwner({ config, account, place }: ClientTest): ReportSection[] {
-  if (!config.program.isGuessed || account.basis === 'named' || place.home !== undefined) return [];
+  const isInUsersHome = place.home !== undefined;
+  if (!config.program.isGuessed || account.basis === 'named' || isInUsersHome) return [];
   return [
     text(cleanLine(t`The key belongs to ${place.owner}. Unless that user or root runs the program, change its owner.`)),
   ];

@@ -10,7 +10,7 @@ export async function listClients(
   opened: ReadonlyMap<string, Transport | WizardError>,
   signal: AbortSignal,
 ) {
-  const found = hosts.map(async (host) => {
+  const searches = hosts.map(async (host) => {
     const transport = opened.get(host.name);
     if (transport === undefined || transport instanceof WizardError) return [];
     const { findClientFiles } = await import('../../doctor/gather/find-clients.ts');
@@ -19,5 +19,5 @@ export async function listClients(
     const files = await findClientFiles(transport, signal).catch(() => []);
     return files.map((file) => ({ ...file, login: formatLogin(host) }));
   });
-  return (await Promise.all(found)).flat();
+  return (await Promise.all(searches)).flat();
 }

@@ -16,8 +16,8 @@ const LOCAL_ENDPOINT = 'https://127.0.0.1:2379';
 const MAX_LOGINS = 8;
 
 /**
- * Clears the client's options. Empty values also override ETCDCTL_* of this shell, which may be for another cluster, or
- * be the fault.
+ * Clears the client's options. The empty strings also override this shell's ETCDCTL_* variables, which may be for
+ * another cluster or be the fault. `isGuided` makes an empty value mean "none".
  */
 const withoutClient = (options: DoctorOptions): DoctorOptions => ({
   ...options,
@@ -34,7 +34,7 @@ export const withLogins = (options: DoctorOptions, ssh: readonly string[]): Doct
   ssh,
 });
 
-/** @param host default: this computer */
+/** Returns the options that inspect the etcd on one host. @param host default: this computer */
 export async function locateMembers(
   io: CommandIo,
   host: ClientTarget['ssh'],
@@ -54,20 +54,22 @@ export async function findLocalMember(io: CommandIo, options: DoctorOptions): Pr
   const given = { ...withLogins(options, []), endpoints: LOCAL_ENDPOINT };
   const quietOptions = { ...(await createInspectOptions(io, options)), emit: () => undefined };
   const { evidence } = await inspectEndpoints(io, given, quietOptions);
+  // A process, a service or any setting shows that etcd is installed here.
   const member = evidence.members.find(({ process, manager, settings }) => process ?? manager ?? settings[0]);
   return member && { ...given, endpoints: findEndpoint(member) };
 }
 
 function findEndpoint(member: MemberEvidence): string {
   const [url] = getSettingUrls(member, 'listen-client-urls');
+  // In a container with its own network, etcd's listen address is not the one to dial from the host.
   if (url === undefined || member.container?.network !== undefined) return LOCAL_ENDPOINT;
   const host = isWildcardAddress(url.host) ? '127.0.0.1' : url.host;
   return `${url.scheme}://${host.includes(':') ? `[${host}]` : host}:${url.port}`;
 }
 
 /**
- * Proposes SSH logins for the hosts of a client's endpoints, with the user and port of the client's own host. '' is
- * this computer.
+ * Proposes SSH logins for the hosts of a client's endpoints, with the user and port of the client's own host. An empty
+ * string in the result stands for this computer. Endpoints whose name does not resolve are skipped.
  */
 export function listMemberLogins({ tests }: ClientInspection, target: ClientTarget): string[] {
   const login = formatClientLogin(target);

@@ -66,6 +66,7 @@ function buildSymptomMenu(tools: MenuTools): Menu {
   const memory = getMemory(tools);
   const toEntry = ({ id, ...shown }: SymptomChoice): PlainMenuEntry => {
     const explain = () => services.doctor.explainSymptom(id);
+    // Piped answers have no `memory` (what the guide keeps between its steps), and get only the report.
     if (memory === undefined) return { name: id, ...shown, run: async () => printReport(tools, await explain()) };
     const answer = async () => showAnswer(services.doctor, await explain(), memory);
     return { name: id, ...shown, ...buildStepEntry(tools, answer) };
@@ -78,7 +79,10 @@ function buildSymptomMenu(tools: MenuTools): Menu {
   return { title: t`What do you see?`, entries: async () => [...(await list('everyday')), more] };
 }
 
-/** What follows a pasted text for piped answers, which expect that no host is contacted unasked. */
+/**
+ * The entries after a pasted text, for piped answers: scripts expect that no host is contacted unless they choose so.
+ * Checks are offered only while every finding is a mere possibility.
+ */
 function listPipedEntries(tools: MenuTools, pasted: DoctorReport): PlainMenuEntry[] {
   const { inspectable, findings } = pasted;
   if (inspectable === undefined || findings.some(({ certainty }) => certainty !== 'possible')) return [];

@@ -15,7 +15,8 @@ import { findOtherLogins } from './other-members.ts';
 const DEFAULT_TIMEOUT = 60;
 
 /**
- * Returns the user's command with --ssh added for each host that was only dialed, unless its login was already tried.
+ * Returns the user's command with --ssh added for each member that was only reached over its client port, unless a
+ * login to its host was already tried.
  */
 export function buildSshCommand({ members }: Evidence, given: EndpointOptions): string | undefined {
   const triedHosts = given.ssh.map((each) => parseSshHost(each).host.toLowerCase());
@@ -35,9 +36,10 @@ export const suggestNext = (inspection: EndpointsInspection, given: EndpointOpti
   ),
 ];
 
-/** Suggests more logins if they could settle the cause, and `adopt` for a running cluster with findings. */
+/** Suggests more logins if they could confirm the cause, and `adopt` for a running cluster with findings. */
 function suggestForCluster({ evidence, diagnosis }: Inspection, given: EndpointOptions): string[] {
   const { findings, ownCluster } = diagnosis;
+  // etcd-wizard built this cluster, and the report already names the command for that case.
   if (ownCluster !== undefined) return [];
   const otherLogins = findOtherLogins({ evidence, diagnosis }, given);
   const sshCommand = otherLogins || findings.every(isProved) ? undefined : buildSshCommand(evidence, given);
@@ -61,7 +63,7 @@ export const canAdopt = ({ members, clusters }: Evidence): boolean =>
 const isProved = ({ certainty }: Finding): boolean => certainty === 'proved';
 const isPossible = ({ certainty }: Finding): boolean => certainty === 'possible';
 
-/** The same command with --fix, if the findings have steps. */
+/** The same command with --fix, if a finding has automatic repair steps. */
 export function suggestFix({ diagnosis }: Inspection, given: EndpointOptions): string | undefined {
   const hasSteps = diagnosis.ownCluster === undefined && diagnosis.findings.some(({ fix }) => fix.steps !== undefined);
   return hasSteps ? repeatCommand({ ...given, fix: true }) : undefined;

@@ -17,9 +17,9 @@ export interface EndpointOptions extends TargetFlags {
   caKey?: readonly string[];
   /** The folder for a new CA, if the cluster's key is lost. */
   newCa?: string | undefined;
-  /** The logins cover every member, if the cluster cannot say so itself. */
+  /** The user's confirmation that `ssh` covers every member. It is needed if the member list cannot be read. */
   allMembers?: boolean | undefined;
-  /** Files that a repair may replace although they may not be this cluster's alone. */
+  /** Files that a repair may replace, although other programs or clusters may use them too. */
   replace?: readonly string[];
   /** Typed in the guide instead of given as flags: the files are optional, and a host may be a saved one. */
   isGuided?: boolean;
@@ -39,7 +39,7 @@ export interface DoctorOptions extends AccessOptions, EndpointOptions {
   client?: string | undefined;
   /** With `client` and `fix`: logins to members. */
   member?: readonly string[];
-  /** A client that could not be fully checked is no success. */
+  /** Counts it as a failure if a client could not be fully checked. */
   strict?: boolean;
   /** Seconds. Checks that take longer are reported as gaps. */
   timeout: number;
@@ -55,7 +55,10 @@ export interface DoctorOptions extends AccessOptions, EndpointOptions {
   bundle?: string;
 }
 
-/** Later inspections and printed commands stay with the cluster that was chosen on a host with several. */
+/**
+ * Sets `instance`, so that later inspections and printed commands stay with the cluster that was chosen on a host with
+ * several. `clusters` is set only for such a host, and starts with the chosen one.
+ */
 export function keepInstance<Options extends EndpointOptions>(given: Options, { clusters }: Evidence): Options {
   return clusters === undefined || given.ssh.length === 0 ? given : { ...given, instance: clusters[0] };
 }

@@ -22,7 +22,8 @@ export interface OtherLogins {
 export function findOtherLogins({ evidence, diagnosis }: Inspection, given: EndpointOptions): OtherLogins | undefined {
   const reachedMember = evidence.members.find(({ login }) => login !== undefined);
   if (reachedMember?.login === undefined || diagnosis.ownCluster !== undefined) return undefined;
-  // The user may come from an alias in ~/.ssh/config, which does not apply to the other addresses.
+  // Without an explicit SSH user, takes the one from the connection's label (user@host). That user may come from an
+  // alias in ~/.ssh/config, which does not apply to the other addresses.
   const { user = /^(.+)@/.exec(reachedMember.host ?? '')?.[1], port } = reachedMember.login.ssh;
   const triedHosts = given.ssh.map((login) => parseSshHost(login).host.toLowerCase());
   const namesByHost = new Map<string, string>();

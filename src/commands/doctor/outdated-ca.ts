@@ -1,6 +1,6 @@
 /**
- * Handles a CA that was rotated from another computer. Every fix from this computer would stop at its outdated CA, so
- * the doctor shows the advice of that error in place of the fixes.
+ * Handles a CA that was rotated from another computer. Automatic fixes from this computer would fail because its CA is
+ * outdated, so the doctor shows how to get up to date instead.
  */
 
 import { WizardError } from '../../base/errors.ts';
@@ -13,7 +13,8 @@ import type { ControllerState } from '../../plan/controller-state.ts';
 import { identifyAuthority } from '../../plan/revocation.ts';
 
 /**
- * Whether the record on the hosts names none of this computer's CAs. It is read only after a failed handshake.
+ * Whether the hosts' record (the file with the settings that the last run applied) names none of this computer's CAs.
+ * The record is read only after a failed TLS handshake.
  * @throws the signal's reason
  */
 export async function hasNewerCa(
@@ -27,6 +28,7 @@ export async function hasNewerCa(
   const { readRecord } = await import('../../engine/applied-record.ts');
   const hosts = [...opened].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError));
   const record = await readRecord(new Map(hosts), signal);
+  // A record counts only if most of the inspected members have it.
   if (!record?.isAgreed || record.authorities.length === 0) return false;
   const localCaIds = inspectCertificates(ca.client.certificatePem).map(identifyAuthority);
   return localCaIds.every((id) => !record.authorities.includes(id));
@@ -36,7 +38,8 @@ export function adviseOnNewerCa(findings: readonly Finding[], name: string): Fin
   const { what, advice, commands } = describeNewerCa(name);
   return findings.map((finding) => {
     const { by } = finding.fix;
-    // Manual fixes still apply, and so does a new CA, which replaces whichever one the members have.
+    // `by` names the automatic fix. Manual fixes, which have none, still apply. So does a new CA, which replaces
+    // whichever one the members have.
     if (by === undefined || by === 'new-ca') return finding;
     return { ...finding, fix: { words: [`${what} ${advice}`], commands } };
   });

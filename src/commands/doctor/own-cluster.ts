@@ -15,11 +15,13 @@ export async function withOwnCluster(io: CommandIo, inspection: Inspection): Pro
 }
 
 async function findOwnCluster(io: CommandIo, { evidence, diagnosis }: Inspection): Promise<OwnCluster | undefined> {
+  // `builtAs` is the cluster name that etcd-wizard left on the host.
   const member = evidence.members.find(({ builtAs }) => builtAs !== undefined);
   if (member?.builtAs === undefined || member.login === undefined) return undefined;
   const { builtAs: name, addresses = [] } = member;
   const { listSavedClusters } = await import('./explain.ts');
   const savedCluster = (await listSavedClusters(io)).find((each) => each.name === name);
+  // A saved profile of the same name is this cluster's only if it shares an address with the member.
   if (savedCluster?.addresses.some((address) => addresses.includes(address))) {
     if (diagnosis.findings.length === 0) return undefined;
     return { name, isSaved: true, command: `etcd-wizard doctor ${name}` };

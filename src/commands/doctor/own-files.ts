@@ -26,7 +26,9 @@ export function getFiles({ environment }: CommandIo, given: EndpointOptions) {
 
 /**
  * Gathers evidence with the user's certificate files. Files from flags are under test, so a missing one is a finding.
- * Files that were typed in the guide are optional: if they are missing or not enough, the doctor gathers without them.
+ * Files that were typed in the doctor's guide (`isGuided`) are optional: if they are missing or not enough, the doctor
+ * gathers without them.
+ * @param gather its `withoutClient` names the checks that are skipped for lack of files
  */
 export async function gatherWithFiles(
   io: CommandIo,
@@ -43,7 +45,8 @@ export async function gatherWithFiles(
   const missingPath = paths.find((path) => !existsSync(path));
   if (missingPath !== undefined)
     return gather(NO_FILES, t`health and client access (${missingPath} is not on this computer)`);
-  if (paths.length > 0 && Boolean(files.cert) === Boolean(files.key)) {
+  const hasBothOrNeitherOfPair = Boolean(files.cert) === Boolean(files.key);
+  if (paths.length > 0 && hasBothOrNeitherOfPair) {
     // Only the members can show whether the blank fields are needed.
     const evidence = await gather(files);
     const failedDials = evidence.dials.filter(
@@ -65,6 +68,7 @@ export function withReplaceable(gathered: RepairEvidence, { replace = [], allMem
   const evidence: RepairEvidence = allMembers ? { ...gathered, hasAllMembers: true } : gathered;
   if (replace.length === 0) return evidence;
   const test = evidence.failing?.test;
+  // A failing client without `host` runs on this computer, so its paths are local too.
   const programPaths =
     test?.host === undefined ? [test?.file, test?.files.ca?.path, test?.files.certificate?.path] : [];
   const localPaths = [evidence.client?.ca?.path, evidence.client?.certificate?.path, ...programPaths].flatMap(

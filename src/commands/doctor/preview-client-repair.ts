@@ -18,7 +18,7 @@ interface RepairPreview {
   /** Absent if the doctor can make no edit. */
   plan?: Plan;
   stepCount: number;
-  /** The user's answer, if the question came up. */
+  /** Whether the user agreed to restart the client, if that question came up. */
   restart: EndpointOptions['restart'];
 }
 
@@ -51,7 +51,9 @@ class PreviewedClient extends TestedClient {
   override async findFixes(): Promise<ClientFixes | undefined> {
     const allFixes = await super.findFixes();
     if (allFixes === undefined) return undefined;
+    // The settings already point to the files that will be installed, so only a restart is needed.
     if (Object.keys(this.installed ?? {}).length === 0) return requireRestart(allFixes.test);
+    // `isInstalled` marks the fix that points the settings to the installed files. It has to come first.
     if (!allFixes.fixes[0]?.isInstalled) return undefined;
     // The list ends before the next fault in the client's files, because the installation replaces those files.
     const end = allFixes.fixes.findIndex((fix) => !fix.isInstalled && concernsFiles(fix));

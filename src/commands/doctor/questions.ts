@@ -54,6 +54,7 @@ export async function askQuestions(
 ): Promise<number | undefined> {
   const answeredQuestions: Question[] = [];
   let step: GuideStep | undefined = first;
+  // A `work` step runs here, or in `carryOut` if it names a task. The other kinds in the loop are questions.
   while (step !== undefined && step.kind !== 'exit' && step.kind !== 'repair') {
     let next: GuideStep | undefined;
     if (step.kind !== 'work') {
@@ -74,6 +75,7 @@ export async function askQuestions(
   return undefined;
 }
 
+/** The exit code when the user quits at this question. @returns undefined if no check has given a result */
 function getExitCode(last: Question): number | undefined {
   if (last.kind !== 'report') return undefined;
   const hasFault = last.report.summary.some((section) => section.kind === 'head' && section.mark === 'bad');

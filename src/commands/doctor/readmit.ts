@@ -17,6 +17,7 @@ export async function offerReadmission(io: CommandIo, profile: Profile, referenc
   if (!canAsk(io)) return;
   const records = await readWithheld(io.paths, profile.name, profile.hosts);
   for (const { name, address } of profile.hosts) {
+    // A record that is not about a member must match by address too, because another host may have reused the name.
     const hostRecords = records.filter(
       ({ host, isMember }) => host.name === name && (isMember || host.address === address),
     );
@@ -43,7 +44,8 @@ export function adviseOnWithheld(
 ): Finding[] {
   return findings.map((finding) => {
     const [name = '', ...others] = finding.hosts;
-    if (finding.fix.by === undefined || others.length > 0 || !withheld.includes(name)) return finding;
+    const isManualFix = finding.fix.by === undefined;
+    if (isManualFix || others.length > 0 || !withheld.includes(name)) return finding;
     const advice = t`${name} gets no login. If it was stolen, remove its member. If it is yours, run this in a terminal:`;
     return { ...finding, fix: { words: [advice], commands: [`etcd-wizard doctor ${quote(cluster)} --fix --plain`] } };
   });

@@ -43,7 +43,7 @@ import { explainNoRepair } from './repair-notes.ts';
 export interface ClientRepairResult extends Pick<RepairResult, 'outcome' | 'notes' | 'undoId'> {
   before: ClientInspection;
   after: ClientInspection;
-  /** No fault is left, and nothing shows that the running program fails. Only the verdict says whether its settings work. */
+  /** No fault is left, and nothing shows that the running program fails. That does not prove that its settings work. */
   isResolved: boolean;
 }
 
@@ -91,8 +91,7 @@ export function repairClient(
     const after = hasRun ? await client.waitForProgram(wasRestarted) : before;
     const end = evaluateOutcome(before, after);
     const hint = end.isResolved || outcome === 'declined' ? [] : members.hint;
-    // If nothing has run, the hint comes first: with the members' logins, the question in the other notes may not come
-    // up.
+    // If nothing has run, the hint to add logins comes first, because it may make the other notes obsolete.
     const notes = [
       ...(hasRun ? [...result.notes, ...hint] : [...hint, ...result.notes]),
       ...(hasRun ? describeEnd(before, after) : []),
@@ -111,11 +110,12 @@ export function toRepairOptions(target: ClientTarget, given: EndpointOptions, { 
   return { ...given, endpoints: '', isGuided: true, clientArguments: formatClientArguments(target), clientUrls };
 }
 
+/** `before` and `after` are the same object if no step has run. */
 function evaluateOutcome(before: ClientInspection, after: ClientInspection) {
   const { state = 'unused' } = after.tests[0]?.service ?? {};
-  const isMissing = before !== after && isDisconnected(after) && state !== 'unused';
+  const failedToConnect = before !== after && isDisconnected(after) && state !== 'unused';
   const needsUnitReload = before !== after && after.diagnosis.client?.unitReload !== undefined;
-  return { before, after, isResolved: decideVerdict(after).result !== 'fails' && !isMissing && !needsUnitReload };
+  return { before, after, isResolved: decideVerdict(after).result !== 'fails' && !failedToConnect && !needsUnitReload };
 }
 
 function isDisconnected({ tests: [test], diagnosis: { client } }: ClientInspection): boolean {
@@ -131,7 +131,7 @@ function connectsByItself({ tests: [test], diagnosis: { client } }: ClientInspec
   return client?.process !== 'stopped' || test.service !== undefined || isStaticPod(test.file);
 }
 
-/** Whether only guesses are left. A repaired member's JSON gateway causes those while it waits to reconnect. */
+/** Whether all findings are merely `possible`, as while a repaired member's JSON gateway waits to reconnect. */
 const hasOnlyGuesses = ({ diagnosis: { findings } }: ClientInspection): boolean =>
   findings.length > 0 && findings.every(({ certainty }) => certainty === 'possible');
 
@@ -188,7 +188,7 @@ function describeStopped(test: ClientTest): ReportSection[] {
 export class TestedClient implements ClientUnderRepair {
   readonly transport: Transport;
   readonly login: string;
-  /** The fixes whose edits are in the notes. */
+  /** The fixes that the user has to make by hand. The notes show their edits. */
   left: ClientFix[] = [];
   /** The changes to its settings that a saved cluster's files need. */
   protected readonly installed: ClientTarget['installed'];
@@ -197,7 +197,7 @@ export class TestedClient implements ClientUnderRepair {
   #latest: ClientInspection | undefined;
   #fixes: Promise<ClientFixes | undefined> | undefined;
   /** Steps of the repair have run. */
-  #isUsed = false;
+  #hasRunSteps = false;
 
   constructor(io: CommandIo, transport: Transport, target: ClientTarget, options: InspectOptions) {
     this.transport = transport;
@@ -213,19 +213,19 @@ export class TestedClient implements ClientUnderRepair {
     return this.#latest;
   }
 
-  /** A program with working files may still need its restart. */
+  /** A program with working files may still need a restart: it has new files, or is `stale` (runs with old ones). */
   async findFixes(): Promise<ClientFixes | undefined> {
     const latest = this.#latest ?? (await this.inspect());
     const [test] = latest.tests;
     const hasNewFiles = this.installed !== undefined && latest.diagnosis.findings.length === 0;
     if (test && (hasNewFiles || latest.diagnosis.client?.process === 'stale'))
-      return this.#isUsed ? undefined : requireRestart(test);
+      return this.#hasRunSteps ? undefined : requireRestart(test);
     this.#fixes ??= latest.listFixes();
     return this.#fixes;
   }
 
   async test(isChanged: boolean): Promise<FailingClient | undefined> {
-    this.#isUsed ||= isChanged;
+    this.#hasRunSteps ||= isChanged;
     if (isChanged) await this.inspect();
     const fixes = await this.findFixes();
     if (fixes === undefined) return undefined;
@@ -239,7 +239,7 @@ export class TestedClient implements ClientUnderRepair {
     this.left = listLeftFixes(repair);
   }
 
-  /** The user's own files on this computer need neither root nor a shell. */
+  /** The user's own files on this computer (`place.home`) need neither root nor a shell; CLIENT stands for them. */
   #describeHost({ test }: ClientFixes): FailingClient['host'] {
     const { host: name, label, login, privilege = 'sudo' } = this.transport;
     if (this.login !== '') return { name, host: label, login, facts: { privilege } };

@@ -13,10 +13,12 @@ import type { StepEvent } from './repair-run.ts';
 export interface RepairJob extends PathQuestions {
   /** @param words the changes, a sentence for each */
   acceptPlan(plan: Plan, words?: readonly string[]): Promise<boolean>;
-  /** Asks before a file is replaced that may not be this cluster's alone. Absent if there is no user to ask. */
+  /** Asks for consent, such as to replace a file that other programs may use. Absent if there is no user to ask. */
   confirm?(facts: readonly string[], question: string): Promise<boolean>;
   onStep(event: StepEvent): void;
-  /** The time in the names of backups, if an earlier plan has shown them. Default: that of the inspection. */
+  /**
+   * The timestamp for the names of backups, if an earlier plan has shown those names. Default: the inspection's time.
+   */
   plannedAt?: number;
   /** Gets the first diagnosis, before any question. */
   onDiagnosis?(inspection: EndpointsInspection): Promise<void>;
@@ -30,17 +32,17 @@ export interface RepairResult {
   notes: ReportSection[];
   /** Absent if there is nothing to undo. */
   undoId: string | undefined;
-  /** With the CA key and the files that the user has named meanwhile. */
+  /** The options, extended by the CA key and the files that the user named during the repair. */
   given: EndpointOptions;
 }
 
 /** The client that a repair starts from. */
 export interface ClientUnderRepair {
   transport: Transport;
-  /** '' is this computer. */
+  /** The SSH login of the client's host; empty for this computer. */
   login: string;
   /** @param isChanged steps have run since the last test @returns undefined if it works */
   test(isChanged: boolean): Promise<FailingClient | undefined>;
-  /** Gets each plan whose notes the result may show. */
+  /** Called with a round's plan, so that the client can keep the edits that the plan leaves to the user. */
   onPlan(repair: Repair): void;
 }

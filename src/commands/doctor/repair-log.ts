@@ -60,7 +60,7 @@ export async function openRecord(io: CommandIo, id: string | undefined): Promise
   });
 }
 
-/** One record covers all rounds of a run. */
+/** Writes the undo record. A repair may take several rounds of diagnosing and fixing; one record covers them all. */
 export class RepairLog {
   readonly #io: CommandIo;
   readonly #clientLogin: string;
@@ -79,14 +79,17 @@ export class RepairLog {
   }
 
   /**
-   * Sets the time that names this round's backup folder. The name has whole seconds, so it advances even after a
-   * shorter round.
+   * Sets the time that names this round's backup folder. The name has whole seconds, so the time is at least one second
+   * after the previous round's.
    */
   withNewStamp(evidence: RepairEvidence, plannedAt = evidence.at): RepairEvidence {
     return { ...evidence, stampedAt: Math.max(plannedAt, this.#stampedAt + 1000) };
   }
 
-  /** Records how to undo the step that is about to run. */
+  /**
+   * Records how to undo the step that is about to run. `undo` holds scripts for hosts, and `files` the local files with
+   * their backups. `isOfProgram` marks a step for the failing client instead of a member.
+   */
   async beforeStep(
     { undo = [], files = [], isOfProgram }: Step,
     repair: Repair,
@@ -112,6 +115,7 @@ export class RepairLog {
   async afterStep({ undo = [], files = [], isOfProgram }: Step): Promise<void> {
     const record = this.#record;
     if (record === undefined || undo.length + files.length === 0) return;
+    // `beforeStep` has put this step's files first.
     for (const file of record.files.slice(0, files.length)) file.sha256 = await hashFile(file.path);
     for (const { host, scripts } of undo) {
       const login = isOfProgram ? PROGRAM : (record.stages.find((stage) => stage.host === host)?.login ?? '');

@@ -72,8 +72,8 @@ export function describeLeftOver(repair: Repair, given: EndpointOptions): Report
   // The client's own report has the edits that remain.
   if (program === undefined || failing === undefined || !hasWork(failing)) return [];
   const notes: ReportSection[] = program.obstacles.map((each) => text(cleanLine(each)));
-  const asked = program.consents.find((each) => each.asked)?.asked;
-  if (asked !== undefined) return explainIdentity(asked, given);
+  const identityQuestion = program.consents.find((each) => each.asked)?.asked;
+  if (identityQuestion !== undefined) return explainIdentity(identityQuestion, given);
   if (program.left.length === 0) return notes;
   notes.push(...reportLeftFixes(listLeftFixes(repair)));
   const paths = program.consents.map(({ path }) => path).filter((path) => !cluster.mayReplace(path));
@@ -91,6 +91,8 @@ export function describeClients(repair: Repair, { clients = [] }: EndpointsInspe
   const isRenewal = ({ certificates }: Installation) => certificates.some((each) => !isValid(each, cluster.now));
   const hasNewCa =
     changesServerCa(changes, cluster) || changes.some(({ installations }) => installations.some(isRenewal));
+  // Clients are affected by their own files, and by a CA file (which has no `issuance`) that is new or that other
+  // programs share with etcd.
   const isForClients = (each: Installation) =>
     each.isOfClient || (each.issuance === undefined && (hasNewCa || each.isShared));
   const notes = changes.flatMap((change) => describeRestart(change, change.installations.filter(isForClients)));
@@ -105,7 +107,7 @@ export function describeClients(repair: Repair, { clients = [] }: EndpointsInspe
 
 const toItem = (note: string): ReportSection => ({ ...quoted(cleanLine(note)), item: '-' });
 
-const CONTROL_PLANE = 'pkill -x "kube-apiserver|kube-controller|kube-scheduler"';
+const RESTART_CONTROL_PLANE = 'pkill -x "kube-apiserver|kube-controller|kube-scheduler"';
 const COPY_KUBECONFIG = 'install -o "$(id -u)" -m 600 -b /etc/kubernetes/admin.conf ~/.kube/config';
 
 /** What kubeadm needs after its certificates were renewed or its manifests were edited. */
@@ -113,13 +115,13 @@ function describeKubeadm({ changes, program }: Repair): ReportSection[] {
   const notes = changes.flatMap(({ member, renewed }) => {
     const { name, login, facts } = member;
     if (!renewed.includes('/etc/kubernetes/admin.conf') || facts === undefined) return [];
-    const formatAsRoot = (words: string) => {
-      const commands = toRootCommands(facts, [words]);
+    const formatAsRoot = (commandLine: string) => {
+      const commands = toRootCommands(facts, [commandLine]);
       return command(login ? formatOnHost(login, commands, facts) : commands.join(''));
     };
     return [
       toItem(t`On ${name}, restart kube-apiserver, kube-controller-manager and kube-scheduler.`),
-      formatAsRoot(CONTROL_PLANE),
+      formatAsRoot(RESTART_CONTROL_PLANE),
       toItem(t`~/.kube/config has expired too, if it is a copy of admin.conf. To copy it again:`),
       formatAsRoot(COPY_KUBECONFIG),
       toItem(t`kubeadm does not renew the kubelet’s certificate. If the node stays NotReady, check that one.`),
@@ -146,6 +148,7 @@ const editsManifest = ({ member, settings, registration }: MemberChange): boolea
   member.resources?.tools.kubeadm !== undefined &&
   (settings.size > 0 || registration?.isToHttps === true);
 
+/** `spares` is a file that the repair left alone, by giving etcd a new file instead. */
 const describeSparedFiles = ({ member: { name }, installations }: MemberChange): string[] =>
   installations.flatMap(({ spares, target: { path } }) =>
     spares === undefined
@@ -176,6 +179,7 @@ function describeRestart({ member }: MemberChange, installations: readonly Insta
     unique(users.filter((each) => each.kind === kind).map((each) => each.name));
   const [processes, configs] = [listNames('process'), listNames('file')];
   const hasClientFile = installations.some(({ isOfClient }) => isOfClient);
+  // Leaves out etcd's own configuration files.
   const otherConfigs = configs.filter((path) => !/etcd[^/]*$/.test(path));
   return [
     ...(processes.length > 0 ? [t`On ${name}, restart ${formatSome(processes, MAX_NAMED)}, to load ${files}.`] : []),

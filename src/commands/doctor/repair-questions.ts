@@ -1,6 +1,6 @@
 /**
- * The questions that a repair asks before its plan: whether it may replace files that may not be this cluster's alone,
- * or give a client an identity. `--replace` answers them in advance.
+ * The questions that a repair asks before its plan: whether it may replace files that other programs or clusters may
+ * use, or give a client an identity. `--replace` answers them in advance.
  */
 
 import { cleanLine } from '../../base/clean.ts';
@@ -18,7 +18,8 @@ interface Question {
 }
 
 /**
- * Builds one question for each kind of consent. An unused certificate may be another person's, so each gets its own.
+ * Builds one question for each kind of consent. The exception is an expired certificate that no program uses: it may be
+ * another person's, so each such file gets its own question.
  */
 export const listQuestions = (consents: readonly HostConsent[]): Question[] =>
   [...groupBy(consents, ({ kind, path }) => (kind === 'unused' ? path : kind)).values()].map((group) => {

@@ -17,10 +17,10 @@ import { formatUndoCommand, type RepairLog } from './repair-log.ts';
 import { describeClients } from './repair-notes.ts';
 
 export interface StepEvent {
-  /** From 0. */
+  /** The step's position, from 0. */
   index: number;
   count: number;
-  /** '' is this computer. */
+  /** Empty for this computer. */
   host: string;
   text: string;
   state: 'running' | 'done' | 'failed' | 'skipped';
@@ -64,6 +64,7 @@ export async function runRepair(repair: Repair, context: RunContext): Promise<Ru
       const next = [t`Run the repair again to finish it.`, ...undo];
       throw new WizardError('interrupted', t`The repair was interrupted.`, { next, cause: thrown });
     });
+    // The snapshot is only a precaution, so the repair goes on without it.
     if (step.snapshot !== undefined) {
       onStep({ ...event, state: status === 0 ? 'done' : 'skipped' });
       const saved = t`A snapshot from before the repair is in ${event.host}:${step.snapshot}.`;
@@ -72,6 +73,7 @@ export async function runRepair(repair: Repair, context: RunContext): Promise<Ru
       );
       continue;
     }
+    // UNCONFIRMED: a step for the failing client has run, but its effect could not be verified.
     const isUnconfirmed = step.isOfProgram === true && status === UNCONFIRMED;
     if (isUnconfirmed) stepNotes.push(...output.slice(-1).map((line) => text(line)));
     const isDone = status === 0 || isUnconfirmed;
@@ -96,15 +98,16 @@ export async function runRepair(repair: Repair, context: RunContext): Promise<Ru
 }
 
 export const describeManualStarts = ({ steps }: Repair): ReportSection[] =>
-  steps.flatMap(({ text: words, manualStart }) => {
+  steps.flatMap(({ text: instruction, manualStart }) => {
     if (manualStart === undefined) return [];
-    return manualStart.command === undefined ? [text(words)] : [text(words), command(manualStart.command)];
+    return manualStart.command === undefined ? [text(instruction)] : [text(instruction), command(manualStart.command)];
   });
 
 /** Lists the commands that create the etcd user which the client still lacks. The short report has no room for them. */
 export function describeLeftLogin({ cluster, program }: Repair): ReportSection[] {
   const login = findLoginSteps(cluster.evidence);
   if (login === undefined) return [];
+  // `left` holds the edits that the user has to make by hand.
   const words = program?.left.length ? login.words : t`etcd’s administrator creates them:`;
   return [head('warn', login.what), text(words), ...login.adminCommands.map((each) => reportCommand(each))];
 }

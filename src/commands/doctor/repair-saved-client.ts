@@ -41,9 +41,9 @@ export async function repairSavedClient(io: CommandIo, request: SavedRepairReque
   if (confirmEach !== undefined)
     return (await installation.install({ confirm: confirmEach })) ? leaveEdits() : { kind: 'declined' };
 
-  const timedJob = { ...job, plannedAt: Date.now() };
+  const jobWithBackupTime = { ...job, plannedAt: Date.now() };
   const preview = isEditable(test)
-    ? await previewClientRepair(io, target, request.given, options, timedJob)
+    ? await previewClientRepair(io, target, request.given, options, jobWithBackupTime)
     : undefined;
   const plan = preview?.plan === undefined ? installation.plan : joinPlans(installation.plan, preview.plan);
   if (!(await installWithConsent(installation, plan, preview?.stepCount ?? 0, job))) return { kind: 'declined' };
@@ -51,8 +51,9 @@ export async function repairSavedClient(io: CommandIo, request: SavedRepairReque
 
   // The edits are planned again with the real files. Only a change that the user has not seen needs another consent.
   const result = await repairClient(io, target, { ...request.given, restart: preview.restart }, options, {
-    ...timedJob,
+    ...jobWithBackupTime,
     acceptPlan: async (next, words) => includesPlan(plan, next) || job.acceptPlan(next, words),
+    // The installation was the first step.
     onStep: (step) => job.onStep({ ...step, index: step.index + 1, count: step.count + 1 }),
   });
   return result.outcome === 'declined' || result.outcome === 'nothing' ? leaveEdits() : { kind: 'edited', result };
@@ -94,6 +95,7 @@ const dropRestartNote = (plan: Plan): Plan => ({
   findings: plan.findings.filter(({ id }) => id !== 'no-restart'),
 });
 
+/** Appends the second plan's actions to the last round of the first. */
 function joinPlans(first: Plan, second: Plan): Plan {
   const round = Math.max(1, ...first.actions.map((action) => action.round ?? 1));
   return {
@@ -110,7 +112,7 @@ const listChanges = ({ actions, losses = [] }: Plan): string[] => [
   ...losses.map(({ what }) => what),
 ];
 
-/** Whether the user has already seen every action and loss of the `next` plan. */
+/** Whether the user has already seen every action of the `next` plan, and every side effect that it warns of (`losses`). */
 function includesPlan(accepted: Plan, next: Plan): boolean {
   const acceptedChanges = listChanges(accepted);
   return listChanges(next).every((change) => acceptedChanges.includes(change));

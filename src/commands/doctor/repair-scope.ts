@@ -19,18 +19,19 @@ export function addFailingClient(evidence: Evidence, failing: FailingClient | un
   return { ...evidence, failing: { ...failing, host: { ...failing.host, name: member?.name ?? failing.host.name } } };
 }
 
-/** @returns undefined if there is nothing to plan */
+/** Selects the evidence from which a round is planned. @returns undefined if there is nothing to plan */
 export function chooseWork(inspection: EndpointsInspection, given: EndpointOptions): RepairEvidence | undefined {
   const { diagnosis } = inspection;
   const evidence: RepairEvidence = inspection.evidence;
   const isBuiltByWizard = diagnosis.ownCluster !== undefined;
-  if (given.clientArguments === undefined) {
+  const startsFromClient = given.clientArguments !== undefined;
+  if (!startsFromClient) {
     if (isBuiltByWizard) return undefined;
     const hasWork = canRepair(diagnosis) || warnOfExpiredClients(evidence).length > 0;
     return hasWork ? evidence : undefined;
   }
   if (evidence.failing === undefined) return undefined;
-  // A replay would undo changes to the members of a cluster that etcd-wizard built.
+  // The members of a cluster that etcd-wizard built are left alone: applying its profile would undo the changes.
   const memberFaults = isBuiltByWizard ? [] : evidence.failing.memberFaults;
   return { ...evidence, failing: { ...evidence.failing, memberFaults, mayRestart: given.restart } };
 }
@@ -41,6 +42,7 @@ export function chooseWork(inspection: EndpointsInspection, given: EndpointOptio
  */
 export function listFaults({ diagnosis, evidence }: EndpointsInspection): string[] {
   const { fixes = [], memberFaults = [] } = (evidence as RepairEvidence).failing ?? {};
+  // A finding is planned if it has steps, or if its fix is part of another finding's steps.
   const plannedFindings = diagnosis.findings.filter(({ fix }) => (fix.steps ?? fix.partOf) !== undefined);
   return [
     ...plannedFindings.flatMap(({ id, hosts }) => (hosts.length > 0 ? hosts.map((host) => `${id} ${host}`) : id)),
@@ -70,6 +72,7 @@ export function dropTriedSteps(inspection: EndpointsInspection, tried: ReadonlyS
 
 /** @throws NoStepsError if a member would be restarted before the previous one is known to be back */
 export function assertVerifiable({ steps }: Repair): void {
+  // A step without tasks is one that the doctor cannot run itself.
   const firstManualCheck = steps.findIndex(({ tasks }) => tasks.length === 0);
   if (firstManualCheck >= 0 && steps.slice(firstManualCheck).some(({ restarts }) => restarts))
     throw new NoStepsError(

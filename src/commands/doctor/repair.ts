@@ -1,8 +1,6 @@
 /**
  * Repairs a cluster without a profile, or a client, in rounds. Each round plans, asks for what is missing, runs the
- * steps, and inspects again over the same connections.
- * Guard: a round that leaves all its faults in place is the last one. Every repair of members or of a client passes
- * here.
+ * steps, and inspects again over the same connections. A round that leaves all its faults in place is the last one.
  */
 
 import { existsSync } from 'node:fs';
@@ -92,12 +90,14 @@ class RepairSession {
   readonly #options: InspectOptions;
   readonly #job: RepairJob;
   readonly #notes: ReportSection[] = [];
-  /** The plans that have run, each as its joined `words`. A plan that comes up again has not helped. */
-  readonly #tried = new Set<string>();
+  /**
+   * The plans that have run, each as its joined `words` (a sentence for each change). One that recurs has not helped.
+   */
+  readonly #triedPlans = new Set<string>();
   /** For each finished round, the faults that it set out to repair. */
-  readonly #rounds: string[][] = [];
+  readonly #faultsByRound: string[][] = [];
   /** The plans not to offer again: they ran to their end, or to a step that would fail again. */
-  readonly #useless = new Set<string>();
+  readonly #exhaustedPlans = new Set<string>();
   /** The files that the user was asked about, by their path or the question's text. */
   readonly #asked = new Set<string>();
   readonly #log: RepairLog;
@@ -105,9 +105,9 @@ class RepairSession {
   /** What the last plan could not do for the failing client. */
   #leftOver: ReportSection[] = [];
   /** The commands for members that are started by hand, once their files are ready. */
-  #starts: ReportSection[] = [];
-  /** The steps for the client's user and password. A later plan no longer knows of them. */
-  #login: ReportSection[] = [];
+  #manualStarts: ReportSection[] = [];
+  /** The manual steps that create the client's etcd user and password. Kept here, because later plans lack them. */
+  #authSteps: ReportSection[] = [];
 
   constructor(io: CommandIo, given: EndpointOptions, hosts: RepairHosts, options: InspectOptions, job: RepairJob) {
     this.#io = io;
@@ -134,14 +134,14 @@ class RepairSession {
       outcome = result === 'outdated' ? 'failed' : result;
       gathered = await this.#gatherSettled(before);
       // Until the user has started etcd, another round would find the same faults.
-      if (result === 'failed' || this.#starts.length > 0) break;
+      if (result === 'failed' || this.#manualStarts.length > 0) break;
     }
     const hasRun = outcome === 'repaired' || outcome === 'failed';
     const review = async (now: EndpointsInspection) =>
-      dismissGuesses(before.diagnosis, dropTriedSteps(now, this.#useless));
+      dismissGuesses(before.diagnosis, dropTriedSteps(now, this.#exhaustedPlans));
     const after = hasRun ? await this.#withKeys(gathered, review) : before;
     const replaceNotes = explainOtherCluster(after.diagnosis, this.#given);
-    const notes = [...this.#notes, ...this.#starts, ...this.#leftOver, ...this.#login, ...replaceNotes];
+    const notes = [...this.#notes, ...this.#manualStarts, ...this.#leftOver, ...this.#authSteps, ...replaceNotes];
     return { outcome, before, after, notes, undoId: this.#log.id, given: this.#given };
   }
 
@@ -169,7 +169,7 @@ class RepairSession {
   ): Promise<T> {
     const io = this.#io;
     const folder = this.#locateNewCa();
-    // An interrupted run has already created it.
+    // An interrupted run may already have created the new CA's key.
     const createdKey = folder && existsSync(locateNewKey(folder)) ? [locateNewKey(folder)] : [];
     const names = [...(this.#given.caKey ?? []), ...extraKeys, ...createdKey];
     const { signal } = this.#options;
@@ -246,7 +246,7 @@ class RepairSession {
     if (work === undefined) return 'nothing';
     const evidence = this.#log.withNewStamp(work, this.#job.plannedAt);
     const faults = listFaults(inspection);
-    const isStalled = this.#rounds.some((earlier) => earlier.every((fault) => faults.includes(fault)));
+    const isStalled = this.#faultsByRound.some((earlier) => earlier.every((fault) => faults.includes(fault)));
     if (!isStalled && (await this.#askForConsents(listOpenConsents(evidence, diagnosis.findings)))) return 'asked';
     try {
       const firstPlan = planRepair(evidence, diagnosis.findings);
@@ -283,7 +283,7 @@ class RepairSession {
       return 'nothing';
     }
     const planKey = repair.words.join();
-    if (this.#tried.has(planKey)) return 'nothing';
+    if (this.#triedPlans.has(planKey)) return 'nothing';
     assertVerifiable(repair);
     const plan = toPlan(repair, newCa && this.#locateNewCa());
     if (!(await this.#job.acceptPlan(plan, repair.words))) return 'declined';
@@ -292,28 +292,30 @@ class RepairSession {
     const context = { options: this.#options, onStep: this.#job.onStep, log: this.#log, given: this.#given };
     const { outcome, notes, wouldFailAgain } = await runRepair(repair, { ...context, transports, inspection });
     this.#notes.push(...notes);
-    if (outcome !== 'outdated') this.#tried.add(planKey);
+    if (outcome !== 'outdated') this.#triedPlans.add(planKey);
     if (outcome === 'repaired') {
-      this.#rounds.push(faults);
+      this.#faultsByRound.push(faults);
       this.#leaveToUser(repair);
     }
-    const isComplete = outcome === 'repaired' && this.#starts.length === 0;
-    if (isComplete || wouldFailAgain) this.#useless.add(planKey);
+    const isComplete = outcome === 'repaired' && this.#manualStarts.length === 0;
+    if (isComplete || wouldFailAgain) this.#exhaustedPlans.add(planKey);
     return outcome;
   }
 
   /** Another plan for the same faults would only add more files and keys. */
   #giveUp({ words, program }: Repair): RoundOutcome {
-    this.#useless.add(words.join());
+    this.#exhaustedPlans.add(words.join());
     if (program !== undefined) this.#notes.push(text(t`The same repair was just tried, and did not help.`));
     return 'nothing';
   }
 
-  /** Keeps the manual steps for the notes. Their start command replaces a pasted one in the last inspection. */
+  /**
+   * Keeps the manual steps for the notes. The final inspection sees their start commands instead of the pasted text.
+   */
   #leaveToUser(repair: Repair): void {
     const login = describeLeftLogin(repair);
-    if (login.length > 0) this.#login = login;
-    this.#starts = describeManualStarts(repair);
+    if (login.length > 0) this.#authSteps = login;
+    this.#manualStarts = describeManualStarts(repair);
     const commands = repair.steps.flatMap(({ manualStart }) => manualStart?.command ?? []);
     if (commands.length > 0) this.#given = { ...this.#given, pasted: commands.join('\n') };
   }

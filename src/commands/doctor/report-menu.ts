@@ -37,10 +37,10 @@ import {
   printReport,
 } from './guide-menu.ts';
 
-/** Menus rebuild their entries after every choice, so the memory belongs to the command. */
+/** What the user has typed so far. Kept per command run, because menus rebuild their entries after every choice. */
 const memories = new WeakMap<CommandIo, DoctorMemory>();
 
-/** @returns undefined for piped answers, which expect every question */
+/** @returns undefined if a script pipes the answers, because it expects to be asked every question */
 export function getMemory({ io }: MenuTools): DoctorMemory | undefined {
   if (io.interactive && !memories.has(io)) memories.set(io, new DoctorMemory());
   return memories.get(io);
@@ -99,6 +99,8 @@ export function buildEndpointsEntry(tools: MenuTools, known: EndpointsTarget): P
 
 /**
  * The menu for a cluster without a profile. `check` inspects it, and `show` prints a report and rebuilds the entries.
+ * Their `before` is the report to compare with.
+ * @param pasted the report on the error text that the user started from
  */
 function createEndpointsMenu(tools: MenuTools, pasted?: DoctorReport) {
   const memory = getMemory(tools);
@@ -152,8 +154,8 @@ async function askEndpoints({ io, prompter }: MenuTools, known: EndpointsTarget)
   for (const { id, title, example } of io.interactive ? GUIDED_FIELDS : ENDPOINT_FIELDS) {
     const typed = await prompter.text(`${title} [${target[id] || t`none; e.g. ${example}`}]: `);
     if (typed !== '') target[id] = expandHome(typed, io.environment.HOME || undefined);
-    const isEnough = io.interactive && id === 'ssh' && target.ssh !== '';
-    if (isEnough && !(await prompter.confirm(t`Also enter endpoints and certificate files?`, false))) break;
+    const hasSshHosts = io.interactive && id === 'ssh' && target.ssh !== '';
+    if (hasSshHosts && !(await prompter.confirm(t`Also enter endpoints and certificate files?`, false))) break;
   }
   return target;
 }
@@ -166,7 +168,10 @@ async function diagnose(tools: MenuTools, target: DiagnoseTarget, before?: Docto
   return tools.services.doctor.diagnose(target, interaction, emit, signal, before, choose);
 }
 
-/** Inspects a saved or the embedded cluster, then offers all evidence and the fix. @param checked shown in place of a first inspection */
+/**
+ * Inspects a saved cluster or the embedded one of `try`, then offers all evidence and the fix.
+ * @param checked shown in place of a first inspection
+ */
 export function buildDiagnosisEntry(
   tools: MenuTools,
   cluster: string | { embedded: string },
@@ -177,8 +182,12 @@ export function buildDiagnosisEntry(
   const name = isSaved ? cluster : cluster.embedded;
   const pasted = checked?.pasted;
   let report: DoctorReport | undefined;
+  /** The earlier report with which the current one is compared. */
   let comparedReport: DoctorReport | undefined;
-  /** @param before the report that a fix was for @param previous the report that is checked again */
+  /**
+   * @param before after a fix: the report that led to it
+   * @param previous after "Check again": the report that was shown until then
+   */
   const inspect = async (before?: DoctorReport, previous?: DoctorReport) =>
     show(await diagnose(tools, isSaved ? { profile: name } : cluster, before), before, previous);
   const show = async (found: DoctorReport, before?: DoctorReport, previous?: DoctorReport) => {
@@ -187,7 +196,7 @@ export function buildDiagnosisEntry(
     printContext(tools, { ...report, pasted }, previous && comparedReport);
     if (before !== undefined)
       for (const line of toTexts(renderChange(before, report, tools.prompter.cells))) io.out(line);
-    // Piped answers expect the usual menu.
+    // For a cluster that needs recovery, a menu of its own replaces the report, except for scripts.
     const offersRecovery = report.recovery !== undefined && io.interactive;
     recoveryMenu = offersRecovery ? await import('../../features/members/recovery-menu.ts') : undefined;
     if (!offersRecovery) printReport(tools, report);

@@ -34,7 +34,7 @@ export const dropProfileCommands = (diagnosis: Diagnosis): Diagnosis => mapFindi
 
 /**
  * Fills in the profile's name if a pasted log is about a saved cluster.
- * @param next the result of `suggestNextSteps`, which names it
+ * @param next the suggested commands; the name is taken from `etcd-wizard doctor NAME` among them
  */
 export function nameCluster(diagnosis: Diagnosis, next: readonly string[]): Diagnosis {
   const [savedName] = next.flatMap((each) => /^etcd-wizard doctor ([a-z0-9-]+)$/.exec(each)?.[1] ?? []);
@@ -48,17 +48,19 @@ export interface ReportInput {
   next: string[];
   /** Path of the support bundle. */
   bundle?: string | undefined;
+  /** The profile's content, for the support bundle. */
   profile?: unknown;
   /** The name of a saved cluster, whose findings `--fix` may repair. */
   name?: string;
-  /** Applies the first finding's fix. Default: `--fix` of the saved cluster, if that can. */
+  /** The command that applies the first finding's fix. Default: `doctor NAME --fix`, if that fix is automatic. */
   fixCommand?: string | undefined;
-  /** For a pasted text: checks its cause and repairs it. */
+  /** For a pasted text: the command that checks its cause and repairs it. */
   repairCommand?: string | undefined;
-  /** Ends a report that shows no fault of a member, and leads on to the failing program. It is not part of the JSON. */
+  /** The command that goes on to the failing client, shown if no member has a fault. It is not part of the JSON. */
   checkCommand?: string | undefined;
+  /** A prompt follows the report. */
   isQuestionNext?: boolean | undefined;
-  /** The run whose plan follows. */
+  /** The automatic fix whose plan is shown after the report. */
   nextFix?: FixChoice | undefined;
 }
 
@@ -66,7 +68,7 @@ export interface ReportInput {
 export const areMembersSound = ({ diagnosis }: { diagnosis: Diagnosis }): boolean =>
   diagnosis.findings.every(({ certainty, isOnlyLogged }) => certainty === 'possible' || isOnlyLogged === true);
 
-/** @returns what the run does, if it fixes the finding that a short report shows */
+/** @returns what the chosen fix does; undefined unless it is for the first finding, which a short report shows */
 export function describePlannedFix(
   { evidence, diagnosis }: Inspection,
   choice: FixChoice | undefined,
@@ -99,7 +101,7 @@ export async function printReport(io: CommandIo, input: ReportInput): Promise<nu
   const { evidence, diagnosis, next, bundle, repairCommand } = input;
   const matrices = buildMatrices(evidence, diagnosis.findings, CATALOGUE);
   const fixCommand = input.fixCommand ?? findFixCommand(input);
-  const formatReport = (full: boolean, cells?: number) =>
+  const formatReport = (full: boolean, width?: number) =>
     formatDiagnosis(
       buildReportSections({
         evidence,
@@ -114,15 +116,15 @@ export async function printReport(io: CommandIo, input: ReportInput): Promise<nu
         environment: io.environment,
       }),
       full ? matrices : [],
-      cells,
+      width,
     );
   const error = findUntestedError(diagnosis);
   if (io.flags.json)
     io.out(formatJsonLine({ ...toDiagnosisJson(input), matrices, next, repairCommand, ...error?.toJSON() }));
   else {
     // Not wrapped in a pipe, so that grep finds whole sentences.
-    const cells = io.stdout.isTTY ? Math.min(io.stdout.columns ?? 80, 110) - 1 : undefined;
-    for (const line of formatReport(io.flags.verbose, cells)) io.out(line, 'as-is');
+    const width = io.stdout.isTTY ? Math.min(io.stdout.columns ?? 80, 110) - 1 : undefined;
+    for (const line of formatReport(io.flags.verbose, width)) io.out(line, 'as-is');
   }
   if (bundle !== undefined) await writeBundle(io, bundle, { ...input, report: formatReport(true, 100) });
   return error?.exitCode ?? getExitCode(evidence, diagnosis);
@@ -133,7 +135,7 @@ export const toDiagnosisJson = (inspection: VerdictInput) => ({
   verdict: decideVerdict(inspection),
 });
 
-/** A partial check exits with 0, as released, unless it saw nothing or left out an etcd that has crashed. */
+/** A partial check exits with 0, as in earlier releases, unless it saw nothing or left out a crashed etcd. */
 export function getExitCode(evidence: Evidence, diagnosis: Diagnosis): number {
   const verdict = decideVerdict({ evidence, diagnosis });
   if (verdict.result === 'fails') return EXIT.findings;

@@ -58,9 +58,10 @@ export async function findReturnedHosts(
   ]);
   for (const [index, host] of lostHosts.entries()) {
     const { name, address } = host;
-    // `member add` takes the login from the recorded entry.
+    // If the host's former profile entry was saved, `member add` takes the login from it, and needs only the address.
     const login = host.entry ? address : (host.login ?? address);
     const hostDials = dials.filter(({ to }) => to === name);
+    // `stage` is where a dial ended. Anything past TCP means that the peer port is open.
     const hasEtcd = hostDials.some(({ stage }) => stage !== 'tcp');
     if (hostDials.some(({ chain }) => isClusterCertificate(chain)))
       returnedHosts.running = { ...returnedHosts.running, [name]: login };
@@ -86,8 +87,8 @@ function hasSshServer({ address, login = address }: LostHost, signal: AbortSigna
 }
 
 /**
- * Creates a test for certificates from this cluster's present or former CAs. A host without one may have been
- * reinstalled for another cluster.
+ * Creates a test for certificates from this cluster's present or former CAs. A host that presents another certificate
+ * may have been reinstalled for another cluster.
  */
 async function createCertificateTest({ ca, formerCas = [] }: ControllerState) {
   const [{ inspectCertificates }, { chainsTo }, { inspectChain }] = await Promise.all([
@@ -97,6 +98,6 @@ async function createCertificateTest({ ca, formerCas = [] }: ControllerState) {
   ]);
   const pems = [...Object.values(ca).map(({ certificatePem }) => certificatePem), ...formerCas];
   const cas = pems.flatMap((pem) => inspectChain({ inspect: inspectCertificates }, pem));
-  return ([leaf, ...sent]: readonly CertificateInfo[]): boolean =>
-    leaf !== undefined && cas.some((anchor) => chainsTo(leaf, anchor, sent));
+  return ([leaf, ...intermediates]: readonly CertificateInfo[]): boolean =>
+    leaf !== undefined && cas.some((anchor) => chainsTo(leaf, anchor, intermediates));
 }

@@ -61,6 +61,7 @@ async function diagnoseClient(io: CommandIo, profile: string | undefined, file: 
     if (thrown instanceof MemberSettingsError) return thrown;
     throw thrown;
   });
+  // The user gave etcd's own settings instead of a client's.
   if (inspection instanceof MemberSettingsError) {
     const { locateMembers } = await import('./locate-members.ts');
     io.err(t`These are etcd’s own settings, so the doctor checks the members.`);
@@ -85,9 +86,9 @@ async function explainLog(io: CommandIo, options: DoctorOptions): Promise<number
   const { nameCluster, printReport } = await import('./report.ts');
   const steps = await import('../../doctor/report/next-step.ts');
   const { explainKeyPrefixLimit } = await import('../../doctor/report/limited-cluster.ts');
-  const read = await explainInput(io, explain, explainFile);
+  const input = await explainInput(io, explain, explainFile);
   const saved = await listSavedClusters(io);
-  const explained = explainKeyPrefixLimit(read, saved);
+  const explained = explainKeyPrefixLimit(input, saved);
   const { evidence, diagnosis, text } = explained;
   const next = steps.suggestNextSteps(explained, saved);
   const repairCommand = steps.suggestRepair(explained, saved);

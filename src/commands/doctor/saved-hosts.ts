@@ -16,12 +16,12 @@ async function listSavedProfiles(io: CommandIo): Promise<Profile[]> {
 export const listSavedHosts = async (io: CommandIo): Promise<ConnectHost[]> =>
   (await listSavedProfiles(io)).flatMap(listClientHosts);
 
-/** @returns undefined also if several saved clusters have a member on that host */
+/** Finds the saved cluster's member on this host. @returns undefined if there is none, or more than one */
 export async function findSavedMember(io: CommandIo, { address }: ConnectHost) {
-  const [only, other] = (await listSavedProfiles(io)).flatMap(({ name: profile, hosts }) =>
+  const [first, second] = (await listSavedProfiles(io)).flatMap(({ name: profile, hosts }) =>
     hosts.filter((host) => host.address === address).map(({ name }) => ({ profile, name })),
   );
-  return other === undefined ? only : undefined;
+  return second === undefined ? first : undefined;
 }
 
 /** A typed user or port replaces the saved one. A name that clusters use for different hosts matches none. */

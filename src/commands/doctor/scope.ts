@@ -31,9 +31,9 @@ export async function buildProfileScope(
   // Only the paths are taken, because a damaged file must become evidence instead of an error here.
   const clientBundles = profile.certificates.clients.map(({ commonName }) => state.clients.paths(commonName));
   const usableBundle = clientBundles.find(({ cert }) => existsSync(cert));
+  // "Questions" are the facts to collect from each host; these are the ones that planning a run would need.
   const planQuestions = listFactQuestions(profile, undefined, { adopted, issued: {} }, await io.features?.loadJobs());
-  // Public keys are not requested: the inspection of etcd's files derives them anyway, and each costs a start of
-  // openssl.
+  // Public keys are not requested: the inspection of etcd's files derives them anyway, and each costs an openssl run.
   const questions = new Map([...planQuestions].map(([name, asked]) => [name, { ...asked, publicKeys: false }]));
   const uncheckedPart = t`health and client access (no client certificate for ${profile.name} on this computer)`;
   return {

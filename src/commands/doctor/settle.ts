@@ -1,4 +1,7 @@
-/** The inspection after a repair: waits for the members to settle, and does not count guesses as new faults. */
+/**
+ * The inspection after a repair. It waits for the members to "settle": to get over the passing errors of a restart. It
+ * does not count "guesses", findings that are only possible, as new faults.
+ */
 
 import { t } from '../../base/language.ts';
 import { letHostsSettle } from '../../base/parallel.ts';
@@ -52,10 +55,14 @@ function isSettling(before: Diagnosis, now: Inspection): boolean {
   return now.evidence.members.some(({ hostAnswers }) => hostAnswers !== undefined && hasFailingGateway(hostAnswers));
 }
 
-/** If every member serves, new guesses become one warning, which does not affect the exit code. */
+/**
+ * If every member serves, replaces the guesses that appeared after the repair by one warning, which does not affect the
+ * exit code.
+ */
 export function dismissGuesses<T extends Inspection>(before: Diagnosis, now: T): T {
   const { diagnosis } = now;
   const newFindings = listNewFindings(before.findings, diagnosis.findings);
+  // Keeps the real new faults, and those that were there before. The rest are new guesses.
   const findings = diagnosis.findings.filter(
     (each) => newFindings.includes(each) || before.findings.some(({ id }) => id === each.id),
   );
@@ -67,6 +74,7 @@ export function dismissGuesses<T extends Inspection>(before: Diagnosis, now: T):
 
 function isServing(inspection: Inspection): boolean {
   const verdict = decideVerdict(inspection);
+  // A read that could not be tested does not count as a failure.
   const hasAnswered = verdict.isServed || isUnseen(verdict, 'read');
   return hasAnswered && verdict.failing.length === 0 && !isUnseen(verdict, 'member');
 }

@@ -97,6 +97,7 @@ class Troubleshooter {
     const checked: Checked = { kind: 'exit', target, report };
     const context = { ...this.#context, ssh };
     const step = chooseNextStep(toMembersResult(context, checked, end.hadPlan));
+    // `stay`: there is nothing further to check.
     if (step.kind === 'stay') return end.code;
     if (step.kind !== 'ask-client') io.out('');
     if (step.kind === 'check-profile') return this.checkProfile(step.profile, ssh);
@@ -129,20 +130,21 @@ class Troubleshooter {
     return members === undefined || isOtherCluster || isSound(members) ? code : undefined;
   }
 
-  /** @returns undefined to ask for another login */
+  /** Checks the cluster that the user has named. @returns the exit code; undefined to ask for another login */
   async #check(target: ClusterTarget): Promise<number | undefined> {
     if ('profile' in target) return this.checkProfile(target.profile);
     const io = this.#io;
     const options = { ...this.#options, instance: undefined };
     const logins = splitSshHosts(target.ssh);
     if (logins.length === 0) return this.#checkThisComputer(target, options);
+    // Only validates the logins.
     try {
       for (const login of logins) toConnectHost(login);
     } catch (thrown) {
       return reportMistake(io)(thrown);
     }
     return this.checkHosts(withLogins(options, logins)).catch(async (thrown: unknown) => {
-      // Starting over would lose the pasted text.
+      // A failed login can be retried here, because starting over would lose the pasted text.
       if (!(thrown instanceof NoLoginError)) throw thrown;
       for (const line of formatError(thrown, io.stdout.columns)) io.err(line);
       return (await offer(io, t`Try another login?`)) ? undefined : thrown.exitCode;
@@ -157,7 +159,10 @@ class Troubleshooter {
     return (await this.#ask(askClient(this.#services, this.#context, checked))) ?? EXIT.findings;
   }
 
-  /** @returns undefined to ask for other settings */
+  /**
+   * Tests the client that the user has named, and repairs it.
+   * @returns the exit code, a further question, or undefined to ask for other settings
+   */
   async #test({ test: request, ask }: Exclude<GuideTask, { check: unknown }>): Promise<number | GuideStep | undefined> {
     const io = this.#io;
     const options = { ...this.#options, ssh: [] };

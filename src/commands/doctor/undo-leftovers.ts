@@ -41,6 +41,7 @@ export async function describeLeftovers(context: Context): Promise<ReportSection
 /** Warns of the client certificates that the repair issued. */
 function describeIssued({ program, files }: RepairRecord): ReportSection[] {
   if (!program?.issued?.length) return [];
+  // On a host, the undo moves files next to its undo scripts. On this computer, it moves them next to their backups.
   const folders = program.scripts.map((path) => posix.dirname(path));
   const localBackups = files.map(({ backup, isNew }) => (isNew ? backup : `${backup}.undone`));
   const places = formatList(unique(folders.length > 0 ? folders : localBackups));
@@ -57,8 +58,8 @@ function describeIssued({ program, files }: RepairRecord): ReportSection[] {
 }
 
 /**
- * Warns of the key that a saved cluster installed. That happened before the recorded repair, which only edited the
- * settings.
+ * Warns of the key that was installed from a saved cluster. The undo leaves it in place, because the recorded repair
+ * only edited the client's settings.
  */
 async function describeInstalled(context: Context): Promise<ReportSection[]> {
   const { installed } = context.record.program ?? {};

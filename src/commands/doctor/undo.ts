@@ -31,7 +31,10 @@ import { formatUndoCommand, saveRecord } from './repair-log.ts';
 import { describeLeftovers } from './undo-leftovers.ts';
 
 export interface UndoResult {
-  /** `partly`: a host could not be reached or has no backups, or a step failed. `refused`, `declined` and `nothing` changed nothing. */
+  /**
+   * `partly`: a host could not be reached or has no backups, or a step failed. With `refused`, `declined` and
+   * `nothing`, nothing was changed.
+   */
   outcome: 'undone' | 'partly' | 'refused' | 'declined' | 'nothing';
   after: EndpointsInspection;
   notes: ReportSection[];
@@ -58,7 +61,7 @@ export function undoRepair(
   job: UndoJob,
 ): Promise<UndoResult> {
   const { target, program, stages } = record;
-  // Members that the repair of a client only read are left alone.
+  // `program` is the repaired client, and `stages` are the changes on members. Without any, no member is contacted.
   const isOnlyClient = program !== undefined && stages.length === 0;
   const given = isOnlyClient ? { ...target, ssh: [], endpoints: '', clientArguments: '' } : target;
   const undo = (client?: Transport) =>
@@ -118,6 +121,7 @@ async function planAndRun({ evidence, diagnosis }: EndpointsInspection, context:
   };
 }
 
+/** Reads the state of the repaired files, by login. CLIENT is this computer, and PROGRAM the repaired client's host. */
 async function readStates({ record, transports, client, signal }: UndoContext): Promise<Map<string, UndoState>> {
   const states = new Map([[CLIENT, await readOwnState(record.files)]]);
   const programState = client && (await readHostState(client, record.program?.scripts ?? [], signal));
@@ -138,6 +142,7 @@ async function runUndo(undo: Undo, { io, record, transports, client, job, signal
   const allTransports = new Map(transports);
   if (client && record.program) allTransports.set(nameProgramHost(record.program), client);
   const runner = new RepairRunner(undo, { transports: allTransports, askPassphrase: async () => undefined, signal });
+  // `stale` lists the members that keep the repair's settings until they restart. It is saved in case of an interrupt.
   const progress = { ...record, stale: unique([...record.stale, ...stale.map(toStaleKey)]) };
   await saveRecord(io, progress);
   const failedHosts = new Set<string>();

@@ -25,7 +25,7 @@ export interface WarningSources {
 /** For a cluster without a profile. */
 export const ONLY_SAMPLES: WarningSources = { options: {}, extras: { features: [] } };
 
-/** For the embedded cluster, whose release does not matter. */
+/** For the throwaway cluster of `try`, which needs no warnings about its etcd release. */
 export const SANDBOX: WarningSources = { ...ONLY_SAMPLES, options: { isThrowaway: true } };
 
 /** Reads what the warnings of a saved cluster need. It runs in parallel with the gathering of evidence. */
@@ -53,13 +53,13 @@ export async function readWarningSources(
 }
 
 /**
- * Warns of hosts that get no login after a theft. As gaps they would be missed: the short report shows one gap, without
- * its next steps.
+ * Warns of "withheld" hosts, which get no login because they may have been stolen. Listing them among the unchecked
+ * parts (gaps) is not enough: the short report shows only one gap, without its next steps.
  */
 export function warnOfWithheld(opened: ReadonlyMap<string, Transport | WizardError>): string[] {
   return [...opened.values()].flatMap((each) => {
     if (!(each instanceof WizardError) || each.code !== 'host-withheld') return [];
-    // The last step lets the host back in.
+    // The error's last two next steps say how to let the host back in.
     return cleanLine([each.message, ...each.next.slice(-2)].join(' '));
   });
 }
@@ -84,9 +84,9 @@ export async function addWarnings(
     members: memberListFromHere,
     usesAuth: members.find(({ usesAuth }) => usesAuth !== undefined)?.usesAuth,
   };
-  // Without a client certificate no member was asked, which the report lists as a gap.
-  const scope = samples.length === 0 ? { ...options, expected: undefined, recorded: undefined } : options;
-  const healthWarnings = listAllWarnings(await buildHealthReport(scope, observation, extras)).map(cleanLine);
+  // Without a client certificate there are no samples. No members are expected then, or all would seem to be missing.
+  const reportOptions = samples.length === 0 ? { ...options, expected: undefined, recorded: undefined } : options;
+  const healthWarnings = listAllWarnings(await buildHealthReport(reportOptions, observation, extras)).map(cleanLine);
   const diskWarnings = warnOfMisplacedData(evidence, profileArg);
   return { ...evidence, warnings: [...(await leadingWarnings), ...diskWarnings, ...healthWarnings] };
 }

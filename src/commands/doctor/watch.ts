@@ -42,11 +42,11 @@ import type { EndpointOptions } from './options.ts';
  * How long the watch goes on after the first rejection, so that the client's tries on other members are included. Hosts
  * report every second.
  */
-const SETTLE_MS = 1500;
+const GRACE_MS = 1500;
 /** How many rejected clients the short answer shows. */
 const MAX_SHOWN = 2;
 
-/** @param name the profile as the user typed it */
+/** A saved cluster, with `name` as the user typed it, or endpoints and SSH hosts. */
 export type WatchTarget = { name: string; profile: Profile } | EndpointOptions;
 
 export interface WatchOptions extends InspectOptions {
@@ -175,6 +175,7 @@ async function follow(
   const end = new AbortController();
   const signal = AbortSignal.any([given, end.signal]);
   const timers: NodeJS.Timeout[] = [];
+  // setTimeout accepts at most 2^31 - 1 ms.
   const endIn = (ms: number) => timers.push(setTimeout(() => end.abort(), Math.min(ms, 2 ** 31 - 1)));
   const members: string[] = [];
   const pendingSources = new Set(sources);
@@ -192,6 +193,7 @@ async function follow(
       await followLogs(source.transport, {
         name,
         logs: source.logs ?? [],
+        // The host's own time limit. The margin covers the wait for the other hosts.
         seconds: Math.ceil(timeout) + 30,
         signal,
         onReady() {
@@ -200,9 +202,10 @@ async function follow(
         },
         onLine(line) {
           const rejection = log.add(line);
+          // Only the first occurrence of a rejection counts. A vague one, a mere hang-up, does not end the watch.
           if (rejection?.count !== 1) return;
           if (rejection.reason.isVague) onNote(t`${formatOrigin(rejection)} connected to ${name} and hung up.`);
-          else endIn(SETTLE_MS);
+          else endIn(GRACE_MS);
         },
       });
       if (!members.includes(name)) gaps.push({ host: name, what: t`etcd’s log was not found or requires root access` });
@@ -216,7 +219,7 @@ async function follow(
   return { members, seconds: Math.round((Date.now() - startedAt) / 1000) };
 }
 
-/** The answer without the next step, which the app offers by a key. */
+/** Describes the result of the watch. The next step is left out, because the app offers it as a key. */
 export function describeWatch(
   { diagnosis, members, seconds, membersRejectEachOther }: WatchResult,
   full: boolean,
@@ -272,8 +275,8 @@ export async function runWatch(io: CommandIo, target: WatchTarget, options: Insp
     );
   } else {
     const step = [text(describeNextStep(result)), ...next.map((each) => command(nameProgram(each, io.environment)))];
-    const cells = io.stdout.isTTY ? Math.min(io.stdout.columns ?? 80, 110) - 1 : undefined;
-    for (const line of formatDiagnosis([...describeWatch(result, io.flags.verbose), ...step], [], cells))
+    const width = io.stdout.isTTY ? Math.min(io.stdout.columns ?? 80, 110) - 1 : undefined;
+    for (const line of formatDiagnosis([...describeWatch(result, io.flags.verbose), ...step], [], width))
       io.out(line, 'as-is');
   }
   return verdict.result === 'fails' ? EXIT.findings : EXIT.ok;
