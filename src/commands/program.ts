@@ -17,7 +17,10 @@ import { addTryCommand } from './try/command.ts';
 
 type MakeIo = (flags: GlobalFlags) => CommandIo;
 
-/** The whole command line. @param start runs a command's function; without it the definitions can be read */
+/**
+ * Defines the whole command line.
+ * @param start runs the chosen command's function; a caller that only reads the definitions passes a no-op
+ */
 export function createProgram(version: string, start: ConstructorParameters<typeof CliCommand>[0]): CliCommand {
   const program = new CliCommand(start, 'etcd-wizard')
     .description('Sets up etcd clusters over SSH, with TLS on every connection, and keeps them healthy.')
@@ -77,7 +80,10 @@ function groupCommands(program: CliCommand): void {
   program.commandsGroup(OTHER_GROUP).helpCommand('help [command]', 'show help for a command');
 }
 
-/** A user who has lost their computer looks under recovery, not under profiles. The entry is only shown, and never parsed. */
+/**
+ * Also lists `profile recover` in the help's recovery group, where a user who has lost their computer would look. The
+ * added entry is only shown, and never parsed.
+ */
 function listProfileRecover(program: CliCommand): void {
   const entry = new Command('profile recover')
     .argument('<user@host...>')
@@ -99,6 +105,7 @@ export async function runProgram(argv: readonly string[], makeIo: MakeIo): Promi
   let code: number = EXIT.ok;
   const { version } = makeIo(parseGlobalFlags({}));
   const program = createProgram(version, async (work, args, command) => {
+    // Completes the retry commands that an error suggests with what the user has typed.
     const completeRetry = createRetryCompleter(command);
     const io = nameCommands({ ...makeIo(parseGlobalFlags(program.opts())), completeRetry });
     try {
@@ -123,7 +130,7 @@ export async function runProgram(argv: readonly string[], makeIo: MakeIo): Promi
   }
   try {
     const { operands, unknown } = program.parseOptions([...argv]);
-    // Without a command, flags open the app.
+    // Only global flags and no command: open the app.
     if (operands.length === 0 && unknown.length === 0)
       return await (await import('./app/run.ts')).runApp(makeIo(parseGlobalFlags(program.opts())));
     await program.parseAsync([...argv], { from: 'user' });
@@ -170,7 +177,7 @@ const rewordParserError = (message: string, path: string): string =>
     .replace(/^required option '([^']*)' not specified$/, (_, option) => t`"${path}" requires ${option}`)
     .replace(/^missing required argument '(.*)'$/, (_, argument) => t`"${path}" requires the ${argument} argument`)
     .replace(/^unknown command '(.*)'$/m, (_, name) => t`unknown command "${name}"`)
-    // Its value may be a secret.
+    // Drops the value of an unknown option, because it may be a secret.
     .replace(/^unknown option '([^=]*)(?:=[\s\S]*)?'$/m, (_, name) => t`unknown option "${name}"`)
     .replace(/^too many arguments.*$/, t`too many arguments for "${path}"`);
 

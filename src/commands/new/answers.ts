@@ -34,8 +34,9 @@ export interface NewOptions extends AccessOptions {
 const MAX_BYTES = 1_000_000;
 
 /**
- * Answers the wizard's questions until one is open.
- * @throws WizardError `bad-input` with every problem, `no-terminal` if questions are open and `mayAsk` is false
+ * Fills in the wizard's questions from the file and the flags, up to the first one without an answer.
+ * @param mayAsk whether the user can be prompted for the rest
+ * @throws WizardError `bad-input` with every problem, `no-terminal` if answers are missing and `mayAsk` is false
  */
 export async function readPresetAnswers(
   io: CommandIo,
@@ -59,6 +60,7 @@ export async function readPresetAnswers(
   const canReview = mayAsk && !given.has('names');
   const hostSelection = { canReview, ...(selectedHosts.length > 0 && { selection: selectedHosts }) };
   const filled = await fillWizard(await services.loadWizardContext(), given, { ...services, hostSelection });
+  // A `proposal` is a selection from the host list that the user has yet to confirm.
   if (filled.state.proposal !== undefined && !canReview) throw createSelectionError(filled.state.proposal);
   const problems = [...fileAnswers.problems, ...flagAnswers.problems, ...filled.problems];
   const openQuestions = filled.open.map(({ id, why }) => t`${id}: not answered. ${why}`);
@@ -99,8 +101,8 @@ function createSelectionError(proposal: HostProposal): WizardError {
 }
 
 export function formatRemarks({ warnings, state }: FilledWizard): string[] {
-  const remarks = listHints(state.answers).map(({ severity, text }) => `${severity === 'warn' ? '▲' : '·'} ${text}`);
-  return [...warnings.map((text) => `▲ ${text}`), ...remarks].map(cleanLine);
+  const hints = listHints(state.answers).map(({ severity, text }) => `${severity === 'warn' ? '▲' : '·'} ${text}`);
+  return [...warnings.map((text) => `▲ ${text}`), ...hints].map(cleanLine);
 }
 
 /** Such as: validityDays is "soon": Type a number of days from 1 to 36500. */

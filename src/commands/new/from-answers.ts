@@ -22,10 +22,10 @@ import { needsVaultSetup, runPlainWizard, setUpTimer } from './plain.ts';
  * question or at the review.
  * @returns 0. @throws WizardError `bad-input` with every problem, `no-terminal` for open questions without a terminal
  */
-export async function createFromAnswers(given: CommandIo, options: NewOptions): Promise<number> {
+export async function createFromAnswers(commandIo: CommandIo, options: NewOptions): Promise<number> {
   // Answers on standard input leave no input for prompts.
-  const interactive = given.interactive && options.answers !== '-';
-  const io: CommandIo = { ...given, interactive, remembered: new RememberedSecrets() };
+  const interactive = commandIo.interactive && options.answers !== '-';
+  const io: CommandIo = { ...commandIo, interactive, remembered: new RememberedSecrets() };
   const services = createAppServices(io);
   const mayAsk = canAsk(io) && options.saveOnly !== true;
   const filled = await readPresetAnswers(io, options, services, mayAsk);
@@ -36,6 +36,7 @@ export async function createFromAnswers(given: CommandIo, options: NewOptions): 
     return (await import('../app/open.ts')).openAppAt(io, { start: 'new', draft: draft });
   }
   if (!io.flags.yes && options.saveOnly !== true) throw createConsentError();
+  // Confirms the wizard's last page, the review, as a user would.
   const { answers, status, error } = reduce(filled.state, { type: 'next' });
   if (status !== 'done')
     throw new WizardError('bad-input', t`The answers do not produce a valid profile.`, { why: error });
@@ -47,6 +48,7 @@ export async function createFromAnswers(given: CommandIo, options: NewOptions): 
   else io.err(t`Saved as ${path}`);
   if (needsVaultSetup(answers)) throw createVaultSetupError(profile.name);
   const code = await replayOperation.run(io, profile.name, { ...options, downloadProblem: answers.downloadProblem });
+  // The user chose to have this computer renew the certificates on a timer.
   if (answers.certificates === 'renewed') await setUpTimer(io, profile.name, options);
   return code;
 }

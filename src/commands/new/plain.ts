@@ -27,9 +27,10 @@ import { prepareThenReplay } from '../app/prepare-then-replay.ts';
 import { createAppServices } from '../app/services.ts';
 
 /**
- * @param preset answers given beforehand; absent: a wizard that was left unfinished is offered
- * @param savedName name of the profile that these answers were saved as; saving replaces it
- * @returns 0, also if the user quit, or the exit code of a failed replay in a terminal. @throws its failures otherwise
+ * @param preset answers given beforehand; without them, the wizard offers to resume an unfinished setup
+ * @param savedName the name under which these answers were already saved; saving again replaces that profile
+ * @returns 0, also if the user quit; in a terminal, the exit code of a failed run
+ * @throws the run's error if there is no terminal
  */
 export async function runPlainWizard(
   given: CommandIo,
@@ -86,9 +87,10 @@ export async function setUpTimer(io: CommandIo, name: string, access: AccessOpti
 }
 
 /**
- * The first run of a new cluster. After a declined or failed run the user can retry, or change an answer as long as no host
- * was changed.
- * @returns the exit code. @throws the run's error without a terminal
+ * Applies the new profile to the hosts (a "replay"). After a declined or failed run the user can retry, or change an
+ * answer as long as no host was changed.
+ * @returns the exit code, or `change` to return to the questions
+ * @throws the run's error if there is no terminal
  */
 async function replayUntilDone(
   io: CommandIo,
@@ -112,6 +114,7 @@ async function replayUntilDone(
       if (!io.interactive || ['interrupted', 'waiting', 'no-terminal'].includes(error.code)) throw thrown;
       prompter.print('', ...formatError(error, prompter.cells));
       code = error.exitCode;
+      // `partial`: the run changed a host before it failed.
       mayChange &&= !error.partial;
     }
     prompter.print('', t`${name} is saved. To continue at any time:`, `  etcd-wizard replay ${name}`);

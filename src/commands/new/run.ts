@@ -6,13 +6,13 @@ import { openAppAt } from '../app/open.ts';
 import type { NewOptions } from '../new/answers.ts';
 
 /** @returns 0, also if the user quit, or 130 after a signal */
-export async function createCluster(plainIo: CommandIo, options: NewOptions = { given: {} }): Promise<number> {
+export async function createCluster(commandIo: CommandIo, options: NewOptions = { given: {} }): Promise<number> {
   const { answers, given, saveOnly, selectHosts, ...access } = options;
   // Secrets from files and flags are also used while hosts are tested in the wizard.
   const io =
     Object.keys(access).length === 0
-      ? plainIo
-      : await (await import('../../runner/converge.ts')).loadSecretFiles(plainIo, access);
+      ? commandIo
+      : await (await import('../../runner/converge.ts')).loadSecretFiles(commandIo, access);
   const hasPresetAnswers = saveOnly === true || (answers ?? selectHosts) !== undefined || Object.keys(given).length > 0;
   if (!hasPresetAnswers && (await canUseInk(io))) return openAppAt(io, { start: 'new' });
   return hasPresetAnswers

@@ -61,11 +61,11 @@ export async function startCluster(
   let injector: Promise<FaultInjector> | undefined;
 
   const cluster = {
-    /** Results of the health checks. */
+    /** The summary of the checks that verified the cluster after its start. */
     proof: [] as string[],
     access: describeAccess(profile, embedded),
     health: () => openHealthSource(profile, state),
-    /** Injects faults into this cluster; created once. */
+    /** Returns this cluster's fault injector, which is created on first use. */
     openFaultInjector: () => {
       injector ??= import('../../sandbox/faults/fault-injector.ts').then(({ openFaultInjector }) =>
         openFaultInjector({ profile, embedded, service, state }),
@@ -77,7 +77,7 @@ export async function startCluster(
       const folders = new Map(profile.hosts.map(({ name }) => [name, join(folder.path, name)]));
       return inspectProfile(commandIo, { profile }, options, { state, folders });
     },
-    /** Applies the cluster's profile, as a replay does. @throws WizardError of the run */
+    /** Makes the members match the profile, with the fix if one is given. @throws WizardError of the run */
     converge: (run: RunContext, fix?: AppOperation) =>
       converge({
         ...run,

@@ -69,7 +69,7 @@ export async function tryFault(io: CommandIo, options: TryFaultOptions): Promise
       printProgress(line);
     const isFixWanted = io.interactive && !io.flags.json && (await waitForEnter(io));
     const code = isFixWanted ? await fixCluster(io, cluster) : EXIT.ok;
-    // A listener alone does not keep the program alive; the members' pipes do.
+    // Waits for Ctrl-C. The pipes to the members keep Node running meanwhile.
     if (!isFixWanted && !io.signal.aborted) await once(io.signal, 'abort');
     if (!options.tell) printProgress(t`The injected fault was: ${fault.description}`);
     return code;
@@ -111,7 +111,7 @@ function listFaults(io: CommandIo): number {
     id: fault.id,
     cause: getCauseId(fault),
     title: CATALOGUE.causes.find(({ id }) => id === getCauseId(fault))?.title ?? '',
-    // etcd's version is only known after the start.
+    // Why the fault cannot be injected here. The etcd version is left empty, since no cluster has started.
     obstacle: fault.findObstacle?.(''),
   }));
   if (io.flags.json) io.out(formatJsonLine({ faults: rows }));

@@ -7,13 +7,13 @@ import { type Fault, injectFault } from '../../sandbox/faults/fault.ts';
 import type { DialOptions } from '../../sandbox/faults/fault-injector.ts';
 import type { EmbeddedCluster } from './cluster.ts';
 
-/** Seconds until all members are affected by most faults. */
+/** The default wait for a fault to affect all members. */
 const SETTLE_SECONDS = 2;
 
 /**
  * Injects a fault into the healthy cluster and waits until all members are affected.
- * @returns how a client dials the cluster then
- * @throws WizardError `usage` if this machine does not support it
+ * @returns the endpoints and TLS files that a client uses afterward
+ * @throws WizardError `usage` if the fault cannot be injected on this machine
  */
 export async function injectAndSettle(
   cluster: EmbeddedCluster,

@@ -1,4 +1,4 @@
-/** The embedded cluster in the plain-text menu, with the choices of its pane. */
+/** The plain-text menu for the throwaway cluster of `try`. It has the same choices as the full-screen view. */
 
 import { describeAccess, listFaultChoices, STOP_SANDBOX } from '../../../components/sandbox-text.ts';
 import { t } from '../../base/language.ts';
@@ -11,6 +11,7 @@ import { buildDiagnosisEntry } from '../doctor/report-menu.ts';
 /** Closes the source at the end, which stops the cluster. */
 export async function runSandboxMenu(tools: MenuTools, source: HealthSource): Promise<void> {
   const { io, prompter } = tools;
+  // `tried` is set if the source is the cluster of `try`.
   const sandbox = source.tried;
   // Scripts that pipe their answers expect the health prompt instead of this menu.
   if (!io.interactive || sandbox === undefined) return runHealthPrompt(prompter, source, (line) => io.out(line));
@@ -29,6 +30,7 @@ export async function runSandboxMenu(tools: MenuTools, source: HealthSource): Pr
 function listEntries(tools: MenuTools, source: HealthSource, sandbox: Sandbox): PlainMenuEntry[] {
   const { io, prompter } = tools;
   const diagnosis = buildDiagnosisEntry(tools, { embedded: source.title });
+  // The health prompt closes its source when it ends, which must not stop the cluster here.
   const watch = () => runHealthPrompt(prompter, { ...source, close() {} }, (line) => io.out(line), diagnosis);
   const reveal = async () => io.out(t`Injected fault: ${sandbox.fault}`);
   return [

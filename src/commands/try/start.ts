@@ -1,4 +1,4 @@
-/** Starts the embedded cluster for the app, optionally with a fault. */
+/** Starts the throwaway cluster of `try` for the full-screen app, optionally with a practice fault. */
 import { randomInt } from 'node:crypto';
 import type { PracticeFault } from '../../../components/services.ts';
 import { WizardError } from '../../base/errors.ts';
@@ -16,7 +16,11 @@ export interface AppCluster extends Pick<EmbeddedCluster, 'inspect' | 'converge'
   reopen(): Promise<void>;
 }
 
-/** @param fault injected once the cluster is healthy. @throws if the start or the injection fails */
+/**
+ * Starts the cluster, and injects `fault` once it is healthy.
+ * @param onStop gets the promise of the shutdown when the source is closed
+ * @throws if the start or the injection fails
+ */
 export async function startAppCluster(
   io: CommandIo,
   { members, fault }: { members: number; fault?: PracticeFault | undefined },
@@ -58,6 +62,7 @@ export async function startAppCluster(
       async inject(chosenId, stopSignal) {
         if ((await healthSource.sample()).state !== 'healthy')
           throw new WizardError('state', t`The cluster already has a problem. Diagnose and fix that one first.`);
+        // Without a choice, the fault is random, and is not revealed.
         const id = chosenId ?? PRACTICE_FAULTS[randomInt(PRACTICE_FAULTS.length)]?.id ?? '';
         await inject({ id, isRevealed: chosenId !== undefined }, () => undefined, stopSignal);
       },
