@@ -19,7 +19,7 @@ const SYMPTOMS: readonly Symptom[] = [
 
 export const CATALOGUE: Catalogue = {
   causes: Object.values(definitions).toSorted((a, b) => CAUSE_IDS.indexOf(a.id) - CAUSE_IDS.indexOf(b.id)),
-  // A symptom does not show which end is at fault, unless its pattern says so.
+  // `blames` names the end of a connection that is at fault. A symptom blames neither, unless its pattern says so.
   symptoms: SYMPTOMS.map(({ patterns = [], ...symptom }) => ({
     ...symptom,
     patterns: withDefaults({ blames: 'nobody' }, patterns),

@@ -1,6 +1,6 @@
 /**
- * The ids of all causes and symptoms. They are listed here, because a type derived from the causes could not be used in
- * them.
+ * The IDs of all causes and symptoms. They are listed by hand: causes refer to each other by ID, so a type derived from
+ * their definitions would be circular.
  */
 
 /** Faults of certificates and keys, which make handshakes fail. */

@@ -70,7 +70,7 @@ function toPathRules(directive: Directive): PathRule[] {
 const isInFolder = (path: string, folder: string): boolean =>
   folder === '/' || path === folder || path.startsWith(`${folder}/`);
 
-/** The longest path counts; for the same path the strictest rule, as systemd mounts them. */
+/** Finds the rule that applies to a path, as systemd does: the longest path wins, and then the strictest rule. */
 function findPathRule(path: string, directives: readonly Directive[]): PathRule | undefined {
   const strictness: readonly Access[] = ['none', 'read', 'write'];
   const coveringRules = directives.flatMap(toPathRules).filter((rule) => isInFolder(path, rule.path));
@@ -104,6 +104,7 @@ const detectSystemdPathRules = forEachMember((member, evidence) => {
         ? t`gives etcd on ${name} read-only access to ${path}`
         : t`hides ${path} from etcd on ${name}`;
     return {
+      // If systemd has not reloaded the edited unit, the directive may not be in effect.
       certainty: needsReload === true ? ('likely' as const) : ('proved' as const),
       text: t`systemd ${restriction}: ${key}=${value} (${from}).`,
     };
@@ -122,11 +123,12 @@ function findNetworkBlock(directives: readonly Directive[]): Directive | undefin
   if (denyAll !== undefined && listByKey('IPAddressAllow').length === 0) return denyAll;
   const families = listByKey('RestrictAddressFamilies');
   const allowed = families.map(({ value }) => value).join(' ');
+  // With "~", the list names the denied families instead of the allowed ones.
   const forbidsIp = allowed !== '' && !allowed.includes('~') && !/\bAF_INET6?\b/.test(allowed);
   return forbidsIp ? families.at(-1) : undefined;
 }
 
-/** Restrictions of a systemd unit that apply although owners and modes are right (systemd.exec, "Sandboxing"). */
+/** Reports a network block, unless the member is healthy or systemd has not loaded the edited unit yet. */
 const detectSystemdNetworkRules = forEachMember(({ name, directives = [], sample, needsReload }) => {
   const directive = findNetworkBlock(directives);
   if (directive === undefined || sample?.healthy === true || needsReload === true) return undefined;
@@ -143,7 +145,10 @@ const ERRORS_OF_LIMITS: readonly (readonly [error: RegExp, keys: RegExp])[] = [
   [/\bopen \S+: permission denied/, /^Group$/],
 ];
 
-/** Whether a unit commonly has this line. The group matters only for files that others may not read. */
+/**
+ * Whether the directive is common, and so no suspect. Group= is common if it matches the user's name or a file's group.
+ * It is also no suspect if a file is already known to be denied.
+ */
 function isUsual({ key, value }: Directive, { files, directives = [] }: MemberEvidence): boolean {
   if (key !== 'Group') return /^(?:infinity|@system-service)$/.test(value);
   const memberFiles = Object.values(files);

@@ -19,6 +19,7 @@ import {
 } from './auth-permission-denied/logins.ts';
 import { OWN_LOGIN } from './shared.ts';
 
+/** A member denied the doctor's own test request. CLIENT stands for the client on this computer. */
 const detectDenial = forEachMember(({ name, sample }) =>
   sample?.denied === undefined
     ? undefined
@@ -87,7 +88,7 @@ export const authPermissionDenied: Cause = {
     ...REFUSED_LOGINS,
     CHANGED_USERS,
     ENDED_LOGIN,
-    // A JWT key that differs between members, or an expired token.
+    // With JWT, this means that the key differs between members, or that the token has expired.
     { match: /invalid auth token/i, blames: 'nobody', when: ifText(usesJwt) },
     // API v2 has its own users.
     {

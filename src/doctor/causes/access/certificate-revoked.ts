@@ -7,7 +7,8 @@ import type { Cause, Check } from '../types.ts';
 import { forEachCaller } from './shared.ts';
 
 /**
- * etcd compares only serials, of every presented certificate, and never checks the list's dates or issuer (checkCRL).
+ * Finds clients and peers whose certificate is revoked. Like etcd's checkCRL, it compares only the serial numbers of
+ * all presented certificates, and ignores the list's dates and issuer.
  */
 const listRevokedCallers = forEachCaller(({ acceptor, port, held }) => {
   const list = acceptor.files[port === 'peer' ? 'peer-crl' : 'client-crl'];
@@ -19,7 +20,10 @@ const listRevokedCallers = forEachCaller(({ acceptor, port, held }) => {
   ];
 });
 
-/** If this computer's certificate is revoked, it has no newer one to export. */
+/**
+ * Adds advice for a saved cluster if the revoked certificate is this computer's own (CLIENT). The usual advice, to
+ * export a newer one, does not work then.
+ */
 const detectRevokedCertificate: Check = (evidence) =>
   listRevokedCallers(evidence).map((observation) =>
     evidence.source === 'profile' && observation.hosts.includes(CLIENT)

@@ -18,7 +18,7 @@ const NAMED_PROXY: Pattern = {
 const detectNameNotAllowed = forEachCaller(({ acceptor, port, leaf }) =>
   ['hostname', 'cn'].flatMap((kind) => {
     const setting = findSetting(acceptor, `${port}-cert-allowed-${kind}`);
-    // A list since 3.5.14 and 3.6, a single value before. No value contains a comma.
+    // The setting is a list since etcd 3.5.14, and a single value before. Splitting is safe: no name has a comma.
     const allowed = splitList(setting?.value ?? '');
     const matchesCertificate = (each: string) =>
       kind === 'cn' ? leaf.commonName === each : isValidForHost(leaf, each);

@@ -14,8 +14,9 @@ import { CLIENT, memoize } from '../../queries.ts';
 interface Caller {
   acceptor: MemberEvidence;
   port: 'client' | 'peer';
-  /** Member, or '' for this computer. */
+  /** The calling member's name, or CLIENT for this computer. */
   host: string;
+  /** The certificate chain that the caller presents, and where it comes from. */
   held: CertificateSource;
   leaf: CertificateInfo;
 }

@@ -29,6 +29,7 @@ import {
 import { isUnconnected } from '../network/shared.ts';
 import { type Cause, type Check, ifContainer } from '../types.ts';
 
+/** Loopback listeners count only if there are no others. */
 const servesPlainHttp = (member: MemberEvidence): boolean => {
   const urls = getSettingUrls(member, 'listen-client-urls');
   const outside = urls.filter(({ host }) => !isLoopback(host));
@@ -78,7 +79,7 @@ const detectWrongAdvertisedUrl = forEachMember((member, evidence) => {
   const urls = listed === undefined ? configuredUrls : listed.clientUrls.flatMap((url) => parseUrl(url) ?? []);
   const listening = getSettingUrls(member, 'listen-client-urls');
   const listenNote = listening.length > 0 ? t`; it listens on ${getSettingValue(member, 'listen-client-urls')}` : '';
-  // This member's clients reach another member, so the error shows only when that one is down.
+  // A URL that belongs to another member works as long as that member is up, so the fault is easy to miss.
   for (const url of urls) {
     const owner = members.find((each) => each !== member && listensAt(each, url));
     if (owner !== undefined && !listensAt(member, url))
@@ -94,6 +95,7 @@ const detectWrongAdvertisedUrl = forEachMember((member, evidence) => {
   const isUnusable = (url: UrlParts): boolean =>
     listening.length > 0 &&
     (!listening.some(({ scheme }) => scheme === url.scheme) || isUnserved(url, member, listening, evidence));
+  // Advertising only local addresses is wrong if the member listens for other hosts too.
   const wrongUrl =
     advertisesOnlyLocalUrls && !listensOnLoopbackOnly && !isOnOneMachine ? urls[0] : urls.find(isUnusable);
   if (wrongUrl === undefined) return undefined;
@@ -134,10 +136,10 @@ const detectAdvertisedContainerAddress = forEachMember((member, { members, dials
 });
 
 const isOnOtherHost = (other: MemberEvidence, { host, addresses }: MemberEvidence): boolean => {
-  const at = other.peerUrl === undefined ? undefined : parseUrl(other.peerUrl)?.host;
+  const peerHost = other.peerUrl === undefined ? undefined : parseUrl(other.peerUrl)?.host;
   if (other.host !== undefined) return other.host !== host;
   // Without an SSH host to compare, only a peer URL with a foreign IP address counts.
-  return at !== undefined && !isLoopback(at) && !addresses.includes(at) && !/[a-z]/i.test(at);
+  return peerHost !== undefined && !isLoopback(peerHost) && !addresses.includes(peerHost) && !/[a-z]/i.test(peerHost);
 };
 
 const REQUEST_FAILED = /deadline exceeded|refused|unhealthy|unreachable|timed? ?out|reset|Failed to get the status/i;
@@ -178,7 +180,8 @@ const detectDialledElsewhere: Check = inPastedText(({ lines }) => {
   const [first] = given;
   const failed = clientLines.filter(({ raw }) => DIALS_LOCAL_HOST.test(raw));
   const address = DIALS_LOCAL_HOST.exec(failed[0]?.raw ?? '')?.groups?.address;
-  // A configured loopback address explains the error. A logged one may have come from etcd.
+  // A loopback address in the client's settings explains the error by itself. One in a log line (which has a level, or
+  // speaks of connecting) may have come from etcd's member list.
   const hasLoopbackSetting = given.some(
     ({ line, name }) => isLoopback(name) && line.level === undefined && !/create|connect/i.test(line.raw),
   );
@@ -265,7 +268,7 @@ export const advertisedClientUrlWrong: Cause = {
       certainty: 'possible',
       blames: 'nobody',
     },
-    // The endpoint answered with a list of members.
+    // The client dials a wildcard address that is not its configured target, so it got it from the member list.
     {
       match: /dial tcp (?:0\.0\.0\.0|\[::\]):\d/,
       blames: 'other',
@@ -284,6 +287,7 @@ export const advertisedClientUrlWrong: Cause = {
     detectDialledElsewhere,
   ],
   ruledOutBy: [endedEtcdIsRunning],
+  // This cause's rank among the suspects (1 is the likeliest) if the user says that an address has changed.
   suggestedBy: { 'address-changed': 7 },
   leadsTo: ['http-to-tls-port', 'peer-unreachable'],
   instructions: [

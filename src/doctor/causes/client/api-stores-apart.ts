@@ -31,6 +31,7 @@ const detectSeparateStores: Check = inPastedText(({ lines }) => {
   const found = findSeparateStores(lines);
   if (found === undefined) return [];
   const { written: writingApi, key, isTyped } = found;
+  // `isTyped`: the key was read with a typed command instead of by a program.
   const readerRemedy = isTyped ? READ_WITH_V3 : LET_CLIENT_USE_V3;
   const text =
     writingApi === 2
@@ -50,7 +51,7 @@ const detectSeparateStores: Check = inPastedText(({ lines }) => {
   };
 });
 
-/** CoreDNS reads v3 since its release 1.2. */
+/** Finds a DNS record that was written only with v2. CoreDNS reads v3 since its release 1.2. */
 const detectRecordOfV2: Check = inPastedText(({ lines }) => {
   const { written = [], name, path = '' } = readDnsRecords(lines) ?? {};
   const [first] = written;

@@ -57,6 +57,7 @@ function detectBareEtcdctl(evidence: Evidence): Observation | [] {
     const groups = ETCDCTL_COMMAND.exec(raw)?.groups;
     return groups === undefined ? [] : [groups];
   });
+  // Prefers a line with a shell prompt. Otherwise a line with a colon is skipped, since it may be an error message.
   const typedCommand =
     commands.find(({ prompt }) => prompt !== undefined) ?? commands.find(({ rest = '' }) => !rest.includes(':'));
   if (
@@ -65,6 +66,7 @@ function detectBareEtcdctl(evidence: Evidence): Observation | [] {
     outputLines.some(({ raw }) => CERTIFICATES_IN_ENVIRONMENT.test(raw) || SIGN_OF_PLAIN_HTTP.test(raw))
   )
     return [];
+  // Inserts the missing flags between "etcdctl" and its arguments.
   const { command = '', rest = '' } = typedCommand;
   const flags = [/--endpoints/.test(rest) ? '' : ' --endpoints=https://127.0.0.1:2379', ` ${formatClientFlags(files)}`];
   const correctedCommand = `${command.slice(0, command.length - rest.length)}${flags.join('')}${rest || ' endpoint health'}`;
@@ -142,7 +144,7 @@ export const clientWithoutCertificate: Cause = {
       certainty: 'proved',
       when: ifText((lines) => !mayWithholdCertificate(lines)),
     },
-    // The client's command line is above its error.
+    // These errors are vague, and count only if a pasted command shows that no certificate was given.
     {
       match: anyCaseOf([
         /^curl: \(\d+\).{0,200}(?:alert handshake failure|reset by peer)/,

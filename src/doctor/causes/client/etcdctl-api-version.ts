@@ -86,20 +86,20 @@ const detectOldClient: Check = inPastedText(({ lines }) => {
   const isRefused = ({ raw }: LogLine) => V2_NOT_SERVED.test(raw) || (asksV2 && /^404 page not found$/.test(raw));
   const refused = lines.filter(isRefused);
   const isNamed = (client: RegExp) => lines.some(({ raw }: LogLine) => client.test(raw));
-  const step = refused.length === 0 ? undefined : V2_CLIENTS.find(({ match }) => isNamed(match))?.instructions;
-  if (step === undefined) return [];
+  const clientAdvice = refused.length === 0 ? undefined : V2_CLIENTS.find(({ match }) => isNamed(match))?.instructions;
+  if (clientAdvice === undefined) return [];
   return {
     title: t`The client uses API v2, which is disabled by default since etcd 3.4`,
     text: refused.slice(0, 3).map(quoteLine),
     lines: refused,
-    instructions: [step, ENABLE_V2],
+    instructions: [clientAdvice, ENABLE_V2],
     commands: ['etcd --version'],
   };
 });
 
 /**
- * This is a check rather than a pattern, so that it takes the line before `routine-warnings` does: the same warning
- * about other variables is harmless.
+ * Finds v2's certificate variables. As a check instead of a pattern, it claims the line before the cause
+ * `routine-warnings` can, which treats the same warning about other variables as harmless.
  */
 const detectOldVariables = matchFirst([
   {
@@ -184,6 +184,7 @@ export const etcdctlApiVersion: Cause = {
     },
   ],
   checks: [detectOldVariables, detectOldClient, detectOldServer],
+  // This cause's rank among the suspects (1 is the likeliest) if the user mentions an upgrade.
   suggestedBy: { upgraded: 5 },
   instructions: [
     t`Set ETCDCTL_API=3 for etcdctl before 3.4, and use the current commands, flags and variables: endpoint health, --cacert, --cert, --key, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY. Switch other clients to v3 (Patroni: the etcd3 section).`,

@@ -15,8 +15,9 @@ const LEASE_LOST = anyOf([
   /Failed to keepalive\/grant lease/,
   /session (?:is )?expired.{0,40}etcd/,
 ]);
-/** Only failures count. Revoking a lease twice is harmless. */
+/** A line counts only if it reports a failure. */
 const FAILURE_WORD = /Error\b|\b(?:error|fatal|warning|fail(?:ed|s)?|can ?not|lost|panic|exception|unable)\b/i;
+/** Revoking a lease that is already gone is harmless. */
 const IS_HARMLESS = /revok\w+ (?:lease|session)|closing session/i;
 
 const reportsLostLease = ({ raw, program }: LogLine): boolean =>

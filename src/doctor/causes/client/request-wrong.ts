@@ -75,7 +75,7 @@ const SIGN_OF_ETCD_3 = /:2379\b|\betcd\b[^\d\n]{0,24}v?3\.\d/i;
 const OLD_PORT: Pattern = {
   match: /(?:port=|:)4001\b.{0,400}(?:[Cc]onnection refused|ECONNREFUSED)/,
   blames: 'nobody',
-  // etcd 2 listened on that port, and may just be down.
+  // Needs a sign of etcd 3 in another line: etcd 2 did listen on 4001, and may just be down.
   when: ({ program, raw }, _match, lines) =>
     program !== 'etcd' && !SIGN_OF_ETCD_3.test(raw) && lines.some((line) => SIGN_OF_ETCD_3.test(line.raw)),
   title: t`The client connects to port 4001, but etcd listens on 2379`,
@@ -98,7 +98,10 @@ const ENDED_WATCH: Pattern = {
   commands: ['etcdctl --version', 'etcdctl --timeout 24h watch KEY', 'curl "http://{target}/v2/keys/KEY?wait=true"'],
 };
 
-/** 0.0.0.0 is a listen address, not an endpoint. Only Linux takes it for the local host. */
+/**
+ * Finds a client without an endpoint, or with a listen address such as 0.0.0.0, which only Linux takes for the local
+ * host.
+ */
 const detectMissingEndpoint: Check = ({ source, members, dials }) => {
   if (source !== 'endpoints') return [];
   if (members.length === 0 && dials.length === 0)
@@ -146,9 +149,9 @@ const GATEWAY_FAULTS: readonly Pattern[] = [
 /** Malformed requests to etcd's JSON gateway. */
 const detectGatewayRequest: Check = inPastedText(({ lines }) => {
   const usesGateway = lines.some(({ raw }) => GATEWAY_PATH.test(raw));
-  const isAnswer = ({ raw }: LogLine) => GATEWAY_ERROR.test(raw) || (usesGateway && HTTP_STATUS_TEXT.test(raw));
-  const answers = lines.filter(isAnswer);
-  return answers.flatMap((line: LogLine) => {
+  const isResponse = ({ raw }: LogLine) => GATEWAY_ERROR.test(raw) || (usesGateway && HTTP_STATUS_TEXT.test(raw));
+  const responses = lines.filter(isResponse);
+  return responses.flatMap((line: LogLine) => {
     const { instructions, commands } = GATEWAY_FAULTS.find(({ match }) => match.test(line.raw)) ?? {};
     if (instructions === undefined) return [];
     return {

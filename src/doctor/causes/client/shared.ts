@@ -20,12 +20,14 @@ const HAS_NO_RECORD = anyCaseOf([
   /\b(?:can(?:'t|not)|(?:does|do|did) ?n[o']t|not|fail\w*)\b/,
 ]);
 
-/** "nas.home.local" is at /skydns/local/home/nas, or below. */
+/** Returns the etcd key under which CoreDNS looks for a name: /skydns/local/home/nas for "nas.home.local". */
 export const toRecordKey = (path: string, name: string): string =>
   [path, ...name.toLowerCase().split('.').toReversed()].join('/');
 
 interface Records {
+  /** The pasted commands that write a key below `path`. */
   written: ApiUse[];
+  /** The key prefix of CoreDNS's records. */
   path: string;
   /** Name that was looked up. */
   name?: string;
@@ -49,7 +51,7 @@ export const HEADER_TIMEOUT = /exceeded header timeout/;
 /** Whether the line is a header timeout, and the last command above it is a watch. */
 export function isEndedWatch({ raw }: LogLine, lines: readonly LogLine[]): boolean {
   if (!HEADER_TIMEOUT.test(raw)) return false;
-  const first = lines.findIndex((line) => HEADER_TIMEOUT.test(line.raw));
-  const lastCommand = lines.slice(0, first).findLast((line) => CLIENT_COMMAND.test(line.raw));
+  const timeoutIndex = lines.findIndex((line) => HEADER_TIMEOUT.test(line.raw));
+  const lastCommand = lines.slice(0, timeoutIndex).findLast((line) => CLIENT_COMMAND.test(line.raw));
   return lastCommand !== undefined && WATCH_COMMAND.test(lastCommand.raw);
 }

@@ -4,7 +4,10 @@ import { t } from '../../../base/language.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import { type Cause, ifOthersHealthy, onlyIf } from '../types.ts';
 
-/** Deleted files exist as long as a process has them open: etcd serves, but cannot restart. */
+/**
+ * Finds a healthy member without a write-ahead log on disk. Deleted files exist as long as a process has them open, so
+ * etcd still serves, but cannot restart.
+ */
 const detectDeletedData = forEachMember(({ name, process, sample, dataDir, container }) => {
   if (process === undefined || sample?.healthy !== true || container !== undefined) return undefined;
   if (dataDir === undefined || dataDir.hasWal) return undefined;

@@ -10,8 +10,8 @@ import { quoteLine } from '../../engine/patterns.ts';
 import { type Cause, DOWN, ifContainer } from '../types.ts';
 
 /**
- * The unit's user does not own the data. Without User= it is root, which cannot open other users' files if the unit
- * drops its capabilities.
+ * Finds a stopped member whose systemd user does not own the data. Without User=, etcd runs as root, and even root
+ * cannot open other users' files if the unit drops its capabilities.
  */
 const detectWrongUnitUser = forEachMember((member, { lines }) => {
   const { name, manager, notRunning, dataDir, directives = [] } = member;
@@ -24,8 +24,8 @@ const detectWrongUnitUser = forEachMember((member, { lines }) => {
   );
   if (owner === 'root' || notRunning.user === owner || (deniedLines.length === 0 && denied === undefined))
     return undefined;
-  // Only a missing User=, or one in a drop-in, is blamed. If the unit itself names the user, the data's owner is what
-  // is outdated.
+  // Only a missing User=, or one in a drop-in (*.conf), is blamed. If the unit file itself names the user, the data has
+  // the wrong owner, which the other checks report.
   if (user !== undefined && !user.from.includes('.conf')) return undefined;
   return {
     text:
@@ -47,13 +47,16 @@ const OWNER_CAN_CREATE = 0o300;
 const GROUP_CAN_CREATE = 0o030;
 const OTHERS_CAN_CREATE = 0o003;
 
-/** The user's groups are unknown, so a group that may write counts as sufficient. */
+/**
+ * Checks the directory's owner and mode. The service user's groups are unknown, so if it is not the owner, any write or
+ * execute bit of the group or of others counts as sufficient.
+ */
 const detectUnwritableDataDir = forEachMember(({ name, process, notRunning, facts, dataDir }) => {
   if (dataDir?.exists !== true) return undefined;
   const { path, denied, owner, mode } = dataDir;
   const values = { path, file: path };
   const user = process?.user ?? facts?.etcdProcesses.find((each) => each.dataDir === path)?.user;
-  // The gatherer tested this as the service user.
+  // `denied` is the result of a real access test on the host, as the service user.
   if (denied !== undefined)
     return {
       text: t`${user ?? notRunning?.user ?? t`etcd’s user`} cannot write to ${path} on ${name}: ${denied}.`,
@@ -124,8 +127,9 @@ export const dataDirNotWritable: Cause = {
         /(?:mkdir|open|rename|chmod|unlinkat|remove|stat|lstat|fdatasync|flock) (?<dir>[^\s:"]{1,300}): (?:permission denied|operation not permitted)/,
       on: 'text',
       values: ({ groups }) => ({ path: groups?.dir ?? '' }),
-      when: ({ raw }, { 0: text, groups }) =>
-        text.startsWith('mkdir') ||
+      // Counts only a failed mkdir, a path that looks like etcd's data, or a line that mentions the data directory.
+      when: ({ raw }, { 0: matchedText, groups }) =>
+        matchedText.startsWith('mkdir') ||
         /\.(?:wal|snap|tmp|touch|db)$|\/(?:member|wal|snap|data)(?:\/|$)|\.etcd(?:\/|$)|\/var\/lib\/etcd/.test(
           groups?.dir ?? '',
         ) ||

@@ -26,10 +26,10 @@ const detectRenamedFolder: Check = inPastedText(({ lines }) => {
   const complaint = lines.find(({ isProse, raw }) => isProse === true && DATA_GONE.test(raw));
   const startLine = lines.find(({ raw }) => START_COMMAND.test(raw));
   const name = START_COMMAND.exec(startLine?.raw ?? '')?.groups?.name;
-  const folders = unique(
+  const namesOfDataDirs = unique(
     lines.flatMap(({ raw }) => [...raw.matchAll(DEFAULT_DATA_DIR)].flatMap(({ groups }) => groups?.name ?? [])),
   );
-  const formerName = folders.find((each) => each !== name);
+  const formerName = namesOfDataDirs.find((each) => each !== name);
   if (complaint === undefined || name === undefined || formerName === undefined) return [];
   if (lines.some(({ raw }) => ANY_DATA_DIR.test(raw))) return [];
   return {
@@ -49,9 +49,10 @@ const detectVolatileData: Check = inPastedText(({ lines }) => {
   if (complaint === undefined || definesContainer(lines)) return [];
   const settingLine = lines.find(({ raw, isProse }) => isProse !== true && ANY_DATA_DIR.test(raw));
   const path = ANY_DATA_DIR.exec(settingLine?.raw ?? '')?.groups?.path;
-  const folder = lines.flatMap(({ raw }) => /^WorkingDirectory=-?(\S+)$/.exec(raw)?.[1] ?? [])[0];
+  const workingDirectory = lines.flatMap(({ raw }) => /^WorkingDirectory=-?(\S+)$/.exec(raw)?.[1] ?? [])[0];
+  // Neither an absolute Unix or Windows path, nor a variable.
   const isRelative = path !== undefined && !/^(?:\/|[A-Z]:|\$\{?\w+\}?$)/i.test(path);
-  const isEmptied = EMPTIED_AT_BOOT.test(path ?? '') || (isRelative && EMPTIED_AT_BOOT.test(folder ?? ''));
+  const isEmptied = EMPTIED_AT_BOOT.test(path ?? '') || (isRelative && EMPTIED_AT_BOOT.test(workingDirectory ?? ''));
   if (settingLine === undefined || path === undefined || (!isRelative && !isEmptied)) return [];
   return {
     title: isEmptied

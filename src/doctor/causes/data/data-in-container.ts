@@ -6,7 +6,7 @@ import { quoteLine } from '../../engine/patterns.ts';
 import type { Cause, Check } from '../types.ts';
 import { DATA_GONE, findContainerRows } from './shared.ts';
 
-/** "- ./data:/etcd-data", "-v kv:/data", "target: /data" */
+/** Captures a mount's path in the container: "- ./data:/etcd-data", "-v kv:/data", "target: /data". */
 const MOUNTS =
   /(?:^-\s+|\s-v[= ]?|--volume[= ])["']?[\w./~${}-]+:(?<path>\/[\w./-]+)|\b(?:target|dst|destination)[:=]\s*(?<target>\/[\w./-]+)/gm;
 const DATA_DIR = /(?:--data-dir|ETCD_DATA_DIR)["']?[=: ,]+["']?(?<path>\/[\w./-]+)/;
@@ -17,6 +17,7 @@ const detectDataInContainer: Check = inPastedText(({ lines }) => {
   const complaint = lines.find(({ isProse, raw }) => isProse === true && DATA_GONE.test(raw));
   const rows = findContainerRows(lines);
   if (complaint === undefined || rows.length === 0) return [];
+  // Drops the backslashes that continue a shell command.
   const text = rows.map(({ raw }) => raw.replace(/\\$/, '')).join('\n');
   const mountPaths = [...text.matchAll(MOUNTS)].flatMap(({ groups }) => groups?.path ?? groups?.target ?? []);
   const folder = DATA_DIR.exec(text)?.groups?.path ?? (text.includes('bitnami') ? BITNAMI_DATA_DIR : undefined);

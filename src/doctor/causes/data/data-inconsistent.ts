@@ -33,11 +33,11 @@ const readHash = ({ raw }: LogLine): Hash | [] => {
   return url === undefined ? [] : { url, hash, revision };
 };
 
-/** @returns the members whose hash is rarer than that of the others, or all */
+/** @returns the endpoints whose hash is not the most common one; all of them if every hash is equally common */
 function listOutliers(hashes: readonly Hash[]): string[] {
   const count = ({ hash }: Hash): number => hashes.filter((each) => each.hash === hash).length;
-  const most = Math.max(...hashes.map(count));
-  const rareHashes = hashes.filter((each) => count(each) < most);
+  const highestCount = Math.max(...hashes.map(count));
+  const rareHashes = hashes.filter((each) => count(each) < highestCount);
   return unique((rareHashes.length > 0 ? rareHashes : hashes).map(({ url }) => url));
 }
 

@@ -88,7 +88,7 @@ const detectDatabaseBehind: Check = inPastedText((evidence) => {
   const [line] = errorLines;
   const isKnownBug =
     detectFaultyRelease(evidence).length > 0 || listSuspectReleases({ lines: errorLines }, evidence).length > 0;
-  // Some releases log this for intact data.
+  // The data may be intact: some releases have a bug with this message, and an upgrade from etcd 2 causes it too.
   if (line === undefined || isKnownBug || findUpgradeFrom2(lines) !== undefined) return [];
   return {
     title: t`This member’s database is older than its log: the last writes did not reach the disk`,
@@ -108,8 +108,8 @@ const BUS_ERROR = /SIGBUS|unexpected fault address|fatal error: fault|\bb?bolt\b
 const DISK_ERROR = /input\/output error|I\/O error|EXT4-fs error|read-only file system|no space left/i;
 
 /**
- * The database is mapped into memory, where reading past the end of its file raises SIGBUS. A failing disk logs more
- * than that.
+ * Finds a truncated database: the file is mapped into memory, so reading past its end raises SIGBUS. A failing disk
+ * raises that too, but also logs I/O errors.
  */
 const detectShortDatabase: Check = ({ lines }) => {
   const crash = lines.find(({ raw }) => raw.includes('SIGBUS'));
@@ -210,6 +210,8 @@ export const databaseDamaged: Cause = {
         /failed to unmarshal (?:snap|raftpb)/,
         'Verification failed',
       ]),
+      // Not for routine log levels, errors of the operating system, or the missing snapshot file after an upgrade from
+      // etcd 2.
       when: ({ raw, level }, _match, lines) =>
         level !== 'info' &&
         level !== 'debug' &&

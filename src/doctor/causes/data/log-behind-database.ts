@@ -13,6 +13,7 @@ import { type Cause, type Check, DOWN, type Observation, onlyIf } from '../types
 import { CHECK_DISK } from './shared.ts';
 
 const RAFT_STATE = /^newRaft .{1,400} lastindex: (\d+),/;
+/** Other log messages that this fault explains. */
 const FOLLOW_UP_LINE = /^(?:repaired|failed to publish local member)/;
 /**
  * Each attempt to publish the member adds one entry to the log, and takes this long with the default election timeout.
@@ -27,6 +28,7 @@ const detectShortLog: Check = (evidence) =>
 function compareIndexes(lines: readonly LogLine[], member: MemberEvidence | undefined): Observation | undefined {
   const databaseLine = lines.findLast(({ message }) => message === 'restore consistentIndex');
   const raftLine = lines.findLast(({ message }) => RAFT_STATE.test(message));
+  // A member that reports its ID has finished starting.
   if (databaseLine === undefined || raftLine === undefined || member?.sample?.memberId !== undefined) return undefined;
   const databaseIndex = Number(databaseLine.fields.index);
   const logIndex = Number(RAFT_STATE.exec(raftLine.message)?.[1]);
@@ -34,7 +36,9 @@ function compareIndexes(lines: readonly LogLine[], member: MemberEvidence | unde
   // Only a leader is affected: a follower gets the entries back from its leader.
   const isLeader = linesSinceStart.some(({ message }) => message.includes(' became leader at term '));
   const isReady = linesSinceStart.some(({ message }) => message === 'ready to serve client requests');
+  // The negated comparison also covers an index that could not be parsed (NaN).
   if (!(databaseIndex > logIndex) || !isLeader || isReady) return undefined;
+  // The host's label has the form user@host:port.
   const [, login = 'HOST', sshPort = '22'] = /^(\S+@\S+):(\d+)\b/.exec(member?.host ?? '') ?? [];
   return {
     certainty: member?.process === undefined ? 'likely' : 'proved',

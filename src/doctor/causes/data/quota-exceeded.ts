@@ -25,7 +25,7 @@ const DEFRAGMENTED = anyCaseOf([
 ]);
 const IS_DISARMED = /\balarm disarm\b|\bdisarm(?:ed|ing)\b/i;
 
-/** etcd never disarms the alarm by itself, even after the database has shrunk. */
+/** Finds a text that mentions a defragmentation but no disarming: etcd never disarms the alarm by itself. */
 const detectForgottenAlarm: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const fullLines = lines.filter(({ raw, isProse }) => isProse !== true && IS_FULL.test(raw));
@@ -52,7 +52,7 @@ const detectForgottenAlarm: Check = inPastedText((evidence) => {
 const ALARM_RETURNS =
   /\b(?:alarm|nospace|error|it)\b[^.;]{0,60}\b(?:is back|came back|comes back|back again|returns?|returned|again|re-?appear\w*|raised again)\b/i;
 
-/** One member over its own quota raises the alarm for all. */
+/** Finds an alarm that came back after it was disarmed. One member over its own quota raises it for all. */
 const detectReturningAlarm: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const fullLines = lines.filter(({ raw, isProse }) => isProse !== true && IS_FULL.test(raw));

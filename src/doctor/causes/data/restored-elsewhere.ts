@@ -20,7 +20,7 @@ const trimSlashes = (path: string): string => path.replace(/(?<=.)\/+$/, '');
 /** Files that a command writes in a container stay there, unless the directory is mounted. */
 const IN_CONTAINER = /\b(?:docker|podman|nerdctl) (?:run|exec)\b|\bkubectl\b.* exec\b|\bcrictl exec\b/;
 const VOLUME_FLAG = /\s(?:-v|--volume)[= ]["']?(?<host>[^\s:"']+):(?<inside>\/[^\s:"']*)/g;
-/** The same command moves the directory into place. */
+/** A restore that is followed on the same line by a command that moves or copies its result. */
 const MOVES_RESULT = /\bsnapshot restore\b.*[;&]\s*(?:sudo )?(?:mv|cp|rsync)\s/;
 
 interface Target {
@@ -29,7 +29,7 @@ interface Target {
   isLeftInContainer: boolean;
 }
 
-/** Last folder that a typed restore wrote to. */
+/** Finds the directory that the last pasted restore command wrote to. */
 function findTarget(lines: readonly LogLine[]): Target | undefined {
   const command = findRestoreCommand(lines);
   // Without --data-dir, a restore writes to NAME.etcd in the working directory.
@@ -40,6 +40,7 @@ function findTarget(lines: readonly LogLine[]): Target | undefined {
   if (path === undefined || MOVES_RESULT.test(command)) return undefined;
   if (!IN_CONTAINER.test(command)) return { path: trimSlashes(path), isLeftInContainer: false };
   const containerPath = trimSlashes(path.replace(/^(?!\/)/, '/'));
+  // Translates the path in the container to the host's, if a mounted volume contains it.
   for (const { groups: { host = '', inside = '' } = {} } of command.matchAll(VOLUME_FLAG))
     if (`${containerPath}/`.startsWith(`${trimSlashes(inside)}/`))
       return { path: trimSlashes(host) + containerPath.slice(trimSlashes(inside).length), isLeftInContainer: false };
@@ -73,6 +74,7 @@ const detectOtherFolder: Check = (evidence) => {
   const dataDirs = members
     .map((member) => trimSlashes(getSettingValue(member, 'data-dir')))
     .filter((path) => path !== '');
+  // A line that names the target, but is not about the restore, may show that etcd was pointed at it.
   const isTargetUsedElsewhere = lines.some(
     ({ raw }) =>
       !/\brestor/.test(raw) &&
@@ -80,8 +82,8 @@ const detectOtherFolder: Check = (evidence) => {
       new RegExp(`${target.replaceAll('.', '\\.')}(?![\\w-])`).test(raw),
   );
   const hasComplaint = userContext.some(({ event }) => event === 'complains');
-  const [path, ...others] = new Set(dataDirs);
-  if (target === undefined || path === undefined || others.length > 0 || isTargetUsedElsewhere || !hasComplaint)
+  const [path, ...otherDataDirs] = new Set(dataDirs);
+  if (target === undefined || path === undefined || otherDataDirs.length > 0 || isTargetUsedElsewhere || !hasComplaint)
     return [];
   if (path === target || target.startsWith(`${path}/`)) return [];
   return {

@@ -22,7 +22,7 @@ function listRaftIndexes(rows: readonly string[]): string[] {
   );
 }
 
-/** A command names a revision that etcd does not have yet, often another number of the table above it. */
+/** Finds a command with a future revision, and tells whether that number is a raft index from pasted status output. */
 const detectLaterRevision: Check = inPastedText(({ lines }) => {
   const refused = lines.filter(({ raw }) => FUTURE_REVISION.test(raw));
   const commandLine = lines.find(({ raw }) => COMMAND_WITH_REVISION.test(raw));

@@ -18,7 +18,7 @@ function listAlarmed({ members, dials }: Evidence, alarm: string): MemberEvidenc
   return raisingMembers.length > 0 ? raisingMembers : reportingMembers;
 }
 
-/** Builds a check for an active alarm. @param describeMember names a member in the evidence */
+/** Builds a check for an active alarm. @param describeMember formats a member for the finding's text */
 export const detectAlarm =
   (alarm: string, describeMember: (member: MemberEvidence) => string): Check =>
   (evidence) => {
@@ -49,6 +49,7 @@ export function findContainerRows(lines: readonly LogLine[]): readonly LogLine[]
   const imageIndex = rows.findIndex(({ raw }) => ETCD_IMAGE.test(raw));
   if (imageIndex >= 0) {
     const nextImageIndex = rows.findIndex((line, index) => index > imageIndex && isImage(line));
+    // The row before etcd's service keys: its name, or else the previous service's image.
     const start = rows.findLastIndex(
       (line, index) => index < imageIndex && (isImage(line) || isServiceName(line, rows[index + 1])),
     );

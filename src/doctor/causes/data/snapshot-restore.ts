@@ -19,11 +19,12 @@ const HAS_SEVERAL =
 const detectRestoredAlone: Check = ({ lines, printed = [], userContext = [] }) => {
   const restoreCommands = lines.filter(({ raw }) => TYPED_RESTORE.test(raw));
   const restoreMentions = userContext.filter(({ event }) => event === 'restored');
+  // A command that ends in a backslash may have the flags on its next line.
   const mayHaveMemberFlags = restoreCommands.some(({ raw }) => raw.includes('--initial-cluster') || raw.endsWith('\\'));
-  const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
-  const [firstMember, ...others] = list;
+  const printedMembers = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
+  const [firstMember, ...others] = printedMembers;
   // The defaults that a restore without names writes.
-  const isDefault =
+  const hasDefaultMember =
     firstMember?.name === 'default' || firstMember?.peerUrls.some((url) => /localhost|127\.0\.0\.1/.test(url));
   const mentionsSeveralHosts = [...lines.map(({ raw }) => raw), ...userContext.map(({ quote }) => quote)].some((text) =>
     HAS_SEVERAL.test(text),
@@ -31,13 +32,13 @@ const detectRestoredAlone: Check = ({ lines, printed = [], userContext = [] }) =
   if (!mentionsSeveralHosts || mayHaveMemberFlags || restoreCommands.length + restoreMentions.length === 0) return [];
   // Members that were not restored log connections from the default member ID.
   const defaultIdLine = lines.find(({ raw }) => raw.includes(DEFAULT_MEMBER_ID));
-  if (others.length > 0 || (isDefault !== true && (defaultIdLine === undefined || restoreCommands.length === 0)))
-    return [];
+  const logsDefaultIdAfterRestore = defaultIdLine !== undefined && restoreCommands.length > 0;
+  if (others.length > 0 || (hasDefaultMember !== true && !logsDefaultIdAfterRestore)) return [];
   return {
     title: t`Each restored host is now a separate cluster`,
     certainty: 'likely',
     text:
-      isDefault === true
+      hasDefaultMember === true
         ? t`The snapshot was restored without --initial-cluster, and the member list has only ${firstMember?.name ?? ''}.`
         : [
             t`The snapshot was restored without --initial-cluster.`,

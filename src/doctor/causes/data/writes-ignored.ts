@@ -12,6 +12,7 @@ const detectIgnoredWrites = forEachMember(
     sample?.ignoresWrites && t`${name} serves reads, but skips new entries in its log without answering the requests.`,
 );
 
+/** Shows the step only under the condition `writes-ignored`, so that no restore is advised on a mere suspicion. */
 const ifIgnored = (text: string) => onlyIf('writes-ignored', text);
 
 export const writesIgnored: Cause = {

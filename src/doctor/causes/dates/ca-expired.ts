@@ -13,6 +13,7 @@ export const caExpired: Cause = {
   confusedWith: {
     'certificate-expired': t`If the expiry in the log line matches the certificate’s own notAfter, only the certificate has expired.`,
   },
+  // From "openssl verify": error 10 means expired, and any depth above 0 is a CA.
   patterns: [{ match: /error 10 at [1-9] depth/, certainty: 'proved', blames: 'nobody' }],
   checks: [checkHandshakes],
   ruledOutBy: [certificateIsValid],

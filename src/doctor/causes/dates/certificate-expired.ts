@@ -18,7 +18,10 @@ import { wrongCa } from '../trust/wrong-ca.ts';
 import type { Cause, Check, Suspicion } from '../types.ts';
 import { buildDatePattern, DATE_ERROR, DATE_WITHOUT_TIMES } from './shared.ts';
 
-/** A member logs the certificates that it rejects, which are never its own. */
+/**
+ * A member logs the certificates that it rejects, which are never its own. In a pattern's `instructions`, '…' stands
+ * for the cause's general instructions.
+ */
 const RENEW_REMOTES = t`Renew the certificates of {remotes}: they are the ones being rejected.`;
 
 /**
@@ -32,7 +35,7 @@ const listNewestDates = ({ printed = [] }: Evidence): PrintedCertificate[] =>
     return certificates.filter(({ path }) => path === undefined || !reprinted.some((each) => each.path === path));
   });
 
-/** Compares with the newest time in the text, or with the present if the text has none. */
+/** Finds an expired certificate in pasted output. `evidence.at` is the newest time in the text, or else the present. */
 const detectPrintedExpiry: Check = (evidence) => {
   const isDated = evidence.lines.some(({ at }) => at !== undefined);
   if (!isDated && !isShownAlone(evidence)) return [];
@@ -47,8 +50,8 @@ const detectPrintedExpiry: Check = (evidence) => {
 };
 
 /**
- * A rejection names only an address. If the member at that address has valid certificates, it is about a client beside
- * it.
+ * A logged rejection names only an address. If the member at that address has valid certificates, the expired one
+ * belongs to a client on the same host.
  */
 const detectClientsOnMembers: Check = (evidence) =>
   (evidence.source === 'lines' ? [] : evidence.lines).flatMap((line) => {
@@ -108,7 +111,7 @@ const API_SERVER_SUSPICION: Suspicion = {
 function suspectApiServer(evidence: Evidence): Suspicion | undefined {
   const refused = listRefusedClients(evidence);
   if (refused.length === 0 || refused.some(isScraping) || !mayBeKubeadm(evidence)) return undefined;
-  // Another CA is likelier after a change of certificates.
+  // If the user mentions something that points to the wrong CA, such as changed certificates, that is likelier.
   if (findSupportRank(wrongCa, evidence) !== undefined) return undefined;
   return evidence.lines.some(({ raw }) => API_SERVER.test(raw)) ? API_SERVER_SUSPICION : undefined;
 }

@@ -14,13 +14,13 @@ import { CLIENT, findMember, formatSide, formatTime } from '../../queries.ts';
 import type { Cause, Check, Remedy } from '../types.ts';
 import { DATE_ERROR, isAbsurdTime } from './shared.ts';
 
-/** A member compares its clock with that of each peer. */
+/** Warnings about clock drift. A member compares its clock with that of each peer. */
 const DRIFT = /found high clock drift|the clock difference against peer \S+ is too high|clock (?:skew|drift)/i;
 const hasErrors = memoizeByLog((lines) => lines.some(({ error }) => error !== ''));
 
 /**
- * From this error on, a clock is certainly wrong, even if all certificates are still valid. No HTTP date is this
- * imprecise.
+ * A clock that is off by this much is certainly wrong, even if all certificates are still valid. Measuring by an HTTP
+ * Date header is never this imprecise.
  */
 const CERTAIN_ERROR_MS = 300_000;
 
@@ -28,8 +28,8 @@ const CERTAIN_ERROR_MS = 300_000;
 const EXPIRED_ALERT = 45;
 
 /**
- * A member refuses a certificate by its dates that is valid by our clock. If nothing else is known of its clock, that clock is
- * wrong.
+ * Finds a member that rejects the dates of a certificate that is in fact valid. Its clock is then probably wrong.
+ * Members whose clock was measured are skipped.
  */
 const detectRefusalByDates: Check = (evidence) =>
   findRefusedDials(evidence).flatMap((dial) => {
@@ -56,6 +56,7 @@ const detectClockDrift: Check = (evidence) =>
       hosts: [host],
       text: t`The clock on ${formatSide(host)} is ${formatDuration(errorMs)} ${errorMs > 0 ? t`ahead` : t`behind`}${syncNote}; etcd warns at 1 s or more.`,
       ...(synchronised === false && {
+        // '…' stands for the cause's general instructions.
         instructions: [
           '…',
           t`If no time server is reachable, set the current UTC time manually: sudo date -u -s "YYYY-MM-DD hh:mm:ss"`,
@@ -64,7 +65,7 @@ const detectClockDrift: Check = (evidence) =>
     };
   });
 
-/** From this clock error on, leases and elections are affected. */
+/** A clock that is off by this much affects leases and elections. */
 const MIN_ERROR_SECONDS = 2;
 const NTP_OFFSET = /\bSystem time *: (?<seconds>[\d.]+) seconds (?<way>slow|fast) of NTP time/;
 

@@ -7,6 +7,7 @@ import { forEachMember } from '../../checks/helpers.ts';
 import type { Cause } from '../types.ts';
 
 const detectRenewalFailure = forEachMember(({ name, facts, files }, evidence) => {
+  // Only the server certificate itself is examined, without the rest of its chain.
   const why =
     facts &&
     findRenewalFailure(files['server-cert']?.certificates.slice(0, 1) ?? [], getTrueTime(evidence), facts.files);

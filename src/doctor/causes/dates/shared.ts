@@ -2,7 +2,7 @@
 
 import type { Pattern } from '../types.ts';
 
-/** Go prints the clock of the side that refuses, and the limit that it compared with. */
+/** Go's error for both cases. `now` is the clock of the rejecting side, and `limit` the certificate's date. */
 export const DATE_ERROR =
   /certificate has expired or is not yet valid(?:: current time (?<now>\S+) is (?<order>after|before) (?<limit>\S+?))?(?=["\s),]|$)/;
 

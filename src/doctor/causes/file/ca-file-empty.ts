@@ -33,6 +33,7 @@ export const caFileEmpty: Cause = {
       ]),
     },
     {
+      // Go adds "(possibly because …)" if it has a CA of that name, so the file is not empty then.
       match: /^x509: certificate signed by unknown authority(?! \(p)/,
       on: 'error',
       certainty: 'possible',

@@ -24,6 +24,7 @@ export const certificateNotPem: Cause = {
       certainty: 'proved',
     },
     {
+      // Go's errors for a malformed certificate. The lookaheads leave out those about CRLs, keys and signatures.
       match: anyOf([
         /x509: (?:malformed (?!(?:tbs )?crl|reasonCode)|negative serial number|invalid (?!signature|private|\w+ private|elliptic|CRL\b(?! dist)|crl|MaxPathLen|simple)|trailing data(?! after CRL)|(?:authority|subject) (?:key identifier|info access) incorrectly|empty name constraints|IP constraint contained|public key contains|wrong Ed25519|(?:Ed|X)25519 key encoded|duplicate extension|certificate contains duplicate extension|cannot parse (?:dnsName|rfc822Name|URI|IP address)|SAN \w{1,30} is malformed|inner and outer signature|RSA (?:modulus|public exponent|key)|unhandled critical extension)/,
         /tls: failed to parse (?:client )?certificate/,
@@ -36,6 +37,7 @@ export const certificateNotPem: Cause = {
     { match: /remote error: tls: error decoding message/, on: 'text' },
   ],
   checks: [checkFiles, checkHandshakes],
+  // Finer faults that the shared checks distinguish, and that are reported as this cause.
   covers: ['key-not-pem', 'certificate-malformed'],
   ruledOutBy: [endedEtcdIsRunning],
   leadsTo: DOWN,

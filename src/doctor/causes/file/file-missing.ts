@@ -26,7 +26,7 @@ const listConfiguredPaths = (lines: readonly LogLine[]): string[] => [
   ),
 ];
 
-/** The same directory, or a typo of it. */
+/** Whether two directories have the same parent, or differ only by a typo. */
 const isSimilarFolder = (one: string, other: string): boolean =>
   posix.dirname(one) === posix.dirname(other) || countEdits(one, other) <= MAX_TYPOS;
 
@@ -75,7 +75,7 @@ export const fileMissing: Cause = {
     },
     { match: new RegExp(`\\bread ${FILE_PATH}: is a directory`), on: 'text', certainty: 'proved', isManual: true },
     { match: new RegExp(`ENOENT: no such file or directory, open '${FILE_PATH}'`), certainty: 'proved' },
-    // ls, cat and openssl. The lookbehind avoids slow matching on a text of slashes.
+    // The errors of ls, cat and openssl. The path is matched in a lookbehind, which is fast even on a text of slashes.
     { match: /: No such file(?<=(?<file>\/[^\s:"']{1,300}\.(?:pem|crt|key|cer|cert))['’]?[^:]{0,40}: No such file)/ },
     {
       match: anyCaseOf([
@@ -94,6 +94,7 @@ export const fileMissing: Cause = {
     },
   ],
   checks: [checkFiles, detectUnlistedFile],
+  // A finer fault that the shared checks distinguish, and that is reported as this cause.
   covers: ['file-is-directory'],
   ruledOutBy: [fileExists, endedEtcdIsRunning],
   leadsTo: DOWN,

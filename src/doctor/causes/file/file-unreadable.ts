@@ -10,8 +10,8 @@ import { FILE_PATH, isNotDataFile } from './shared.ts';
 const CONFIG_FILE_DENIED = /\bopen (?<file>\/[^\s:"]{1,300}\.(?:ya?ml|conf|json|env)): permission denied/;
 
 /**
- * Finds an unreadable configuration file. This is a check, so that it takes the line before the patterns for the data
- * directory do: a path such as /var/snap/etcd looks like one.
+ * Finds an unreadable configuration file. As a check instead of a pattern, it claims the line before the patterns for
+ * the data directory can, which would mistake a path such as /var/snap/etcd for that directory.
  */
 const detectUnreadableConfig: Check = ({ lines }) =>
   lines.flatMap((line): Observation | [] => {

@@ -7,7 +7,7 @@ import { checkHandshakes } from '../../checks/handshake-causes.ts';
 import { listFacts } from '../../printed/later.ts';
 import { type Cause, type Check, DOWN } from '../types.ts';
 
-/** Digests of the public keys, as "openssl … -modulus | openssl md5" prints them for both files. */
+/** Compares the pasted digests of a certificate's and a key's public key ("openssl … -modulus | openssl md5"). */
 const detectOtherKey: Check = ({ printed = [] }) => {
   const keys = listFacts(printed, 'publicKey').map(({ fact }) => fact);
   const certificate = keys.findLast(({ isCertificate }) => isCertificate);
@@ -38,6 +38,7 @@ export const keyMismatch: Cause = {
     { match: /remote error: tls: error decrypting message/, on: 'text', when: ({ side }) => side !== 'acceptor' },
   ],
   checks: [checkFiles, checkHandshakes, detectOtherKey],
+  // A finer fault that the shared checks distinguish, and that is reported as this cause.
   covers: ['certificate-order'],
   ruledOutBy: [endedEtcdIsRunning],
   suggestedBy: { 'certificates-changed': 3 },

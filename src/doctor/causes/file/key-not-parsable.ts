@@ -57,6 +57,7 @@ export const keyNotParsable: Cause = {
     },
   ],
   checks: [checkFiles],
+  // A finer fault that the shared checks distinguish, and that is reported as this cause.
   covers: ['key-kind-unsupported'],
   ruledOutBy: [endedEtcdIsRunning],
   leadsTo: [...DOWN, 'self-signed-server', 'certificate-not-pem'],

@@ -12,14 +12,15 @@ import { SETTING_REMEDIES } from '../remedies.ts';
 import { type Cause, type Check, DOWN } from '../types.ts';
 
 /**
- * etcd refuses to start: "TLS key/cert must be provided for client url"; for a peer listener: "KeyFile and CertFile are not
- * presented".
+ * Finds an https listener with neither certificate nor key. etcd then refuses to start: "TLS key/cert must be provided
+ * for client url", or for peers "KeyFile and CertFile are not presented".
  */
 const detectHttpsWithoutFiles = forEachPort((member, port, prefix) => {
   const url = getSettingUrls(member, `listen-${port}-urls`).find(({ scheme }) => scheme === 'https');
   const [certificate, key] = [`${prefix}cert-file`, `${prefix}key-file`];
   if (url === undefined || hasAutoTls(member, port) || [certificate, key].some((flag) => isSettingGiven(member, flag)))
     return undefined;
+  // In a Compose file, auto-TLS may have been meant to come from a variable that has no value.
   const unsetVariable = findUnsetVariable(member, `${prefix}auto-tls`);
   if (unsetVariable !== undefined)
     return t`should listen on ${url.url}, but its container got no value for ${unsetVariable.name} (${unsetVariable.file}:${unsetVariable.line})`;
@@ -30,14 +31,16 @@ const detectIncompleteKeyPair = forEachMember((member) =>
   ['', 'peer-', 'client-', 'peer-client-'].flatMap((prefix) => {
     const files = [`${prefix}cert-file`, `${prefix}key-file`];
     const missingFlags = files.filter((flag) => !isSettingGiven(member, flag));
-    const setting = findSetting(member, files.find((flag) => !missingFlags.includes(flag)) ?? '');
+    const givenFlag = files.find((flag) => !missingFlags.includes(flag));
+    const setting = findSetting(member, givenFlag ?? '');
     if (missingFlags.length !== 1 || setting === undefined) return [];
     return t`${member.name} has ${formatSetting(setting)}, but --${missingFlags[0]} is not set.`;
   }),
 );
 
 const detectIncompleteClientPair: Check = ({ client: { certificate, key } = {} }) => {
-  if ((certificate === undefined) === (key === undefined)) return [];
+  const hasBothOrNeither = (certificate === undefined) === (key === undefined);
+  if (hasBothOrNeither) return [];
   const presentHalf = certificate
     ? t`certificate ${certificate.path} but no key`
     : t`key ${key?.path} but no certificate`;

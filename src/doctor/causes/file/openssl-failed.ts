@@ -8,11 +8,13 @@ import { ifText } from '../../log/whole-text.ts';
 import { isIpAddress } from '../../queries.ts';
 import { type Cause, withDefaults } from '../types.ts';
 
+/** cfssl's own errors, which say more than cfssljson's complaint about its input. */
 const CFSSL_REASON = /"code":|no such file|Must specify/;
 
-const addSection = (section = 'NAME'): string =>
+const adviseOnSection = (section = 'NAME'): string =>
   t`Add a [${section}] section to the -config or -extfile file, with one entry per line: DNS.1 = NAME, IP.1 = ADDRESS, IP.2 = 127.0.0.1.`;
 
+/** Prefixes a subjectAltName entry with IP: or DNS:, unless it has a type. */
 const addType = (entry: string): string =>
   /^\w+:/.test(entry) ? entry : `${isIpAddress(entry) ? 'IP' : 'DNS'}:${entry}`;
 
@@ -37,7 +39,7 @@ export const opensslFailed: Cause = {
         /invalid extension string.{0,120}name=\w{1,40}, ?section=@(?<section>[\w.-]{1,80})/,
         /error in extension.{0,160}value=@(?<other>[\w.-]{1,80})/,
       ]),
-      values: ({ groups: { section, other } = {} }) => ({ step: addSection(section ?? other) }),
+      values: ({ groups: { section, other } = {} }) => ({ step: adviseOnSection(section ?? other) }),
     },
     {
       match: /error in extension.{0,120}name=subjectAltName, ?value=(?<list>[^@\s][^"]{0,400})$/,

@@ -11,8 +11,8 @@ const DENIED = /\bopen (?<file>\/[^\s:"']{1,300}): permission denied/i;
 const OTHERS_READ = 0o004;
 
 /**
- * Access that is denied although the file's own mode allows it: a folder above it, SELinux, or the mount of a
- * container.
+ * Finds a denied file whose own mode allows reading. The obstacle is then a parent directory, SELinux, or a container's
+ * mount.
  */
 const detectClosedPath: Check = ({ lines, printed = [] }) => {
   // If the text changes a mode or owner, the error may be from before that change.

@@ -17,16 +17,17 @@ export const isNotDataFile: Pattern['when'] = ({ raw }, { groups }) =>
 
 /** Socket errors use the same wording. */
 const SOCKET_ERROR = /\b(?:listen|dial|accept4?|read|write) (?:tcp|udp)|\bbind:|\bsocket\b/;
-/** The message must name a file. A failed rename of a new WAL directory means an unsuitable file system. */
+/** The message contains a path, or a word for one of etcd's files. */
 const NAMES_FILE = /[\\/]\S|\b(?:wal|snap|database|backend|db|file)\b/i;
+/** A failed rename of a new WAL directory, which has its own cause: an unsuitable file system. */
 const RENAMES_NEW_FOLDER = /\.tmp \S+wal: /;
 
 const isAboutFile = ({ raw }: LogLine): boolean =>
   NAMES_FILE.test(raw) && !SOCKET_ERROR.test(raw) && !RENAMES_NEW_FOLDER.test(raw);
 
 /**
- * Finds failed writes by the operating system's reason, mostly in the wording of Windows. Claiming these lines excludes
- * the other causes of a failed write.
+ * Builds a check for file errors with the given reason from the operating system, mostly in the wording of Windows. The
+ * lines that it matches are no longer available to the other causes of a failed write.
  */
 export const detectSystemError =
   (reason: RegExp): Check =>

@@ -13,8 +13,9 @@ import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 type Files = Partial<Record<'ca' | 'certificate' | 'key', string>>;
 
 /**
- * Finds a CA setting that names the certificate or key file. The certificate as CA is only a possible fault, since a
- * self-signed certificate can be its own CA, unless another port has a real CA file. One file for all three is valid.
+ * Finds a CA setting that names the certificate or key file. A self-signed certificate can be its own CA, so that case
+ * is only a possible fault. One file for all three is valid.
+ * @param otherCa a real CA file that the member's other port uses, which makes the fault likely
  */
 function compareFiles({ ca, certificate, key }: Files, setting: string, otherCa?: string): Observation | [] {
   if (!ca || (ca !== certificate && ca !== key) || certificate === key) return [];

@@ -37,8 +37,8 @@ const detectDiskError = forEachMember((member) => {
 });
 
 /**
- * A unit can make the directory read-only for etcd alone. That error is the same as on a failed disk, and stays in the
- * log.
+ * Finds "read-only file system" errors although the disk is writable. A systemd unit can make the directory read-only
+ * for etcd alone, which gives the same error as a failed disk.
  */
 const detectWritableDisk = forEachMember((member, { lines }) => {
   const { name, dataDir, notRunning } = member;
@@ -61,13 +61,14 @@ const detectWritableDisk = forEachMember((member, { lines }) => {
   };
 });
 
-/** RFC 8446, 6.2. etcd sends it if it cannot read its certificate, which it does for every handshake. */
+/** TLS alert internal_error (RFC 8446, 6.2). etcd sends it if it cannot read its certificate during a handshake. */
 const INTERNAL_ERROR_ALERT = 80;
 
 /** Once the root file system has failed, etcd keeps running, but no file can be read and no program starts. */
 const detectFailedRoot = forEachMember(({ name, host, facts, sshError }, { dials, gaps }) => {
   const ioErrorGap = gaps.find((gap) => gap.host === name && /input\/output error|I\/O error/i.test(gap.what));
   if (ioErrorGap !== undefined) return { certainty: 'likely', text: `${name}: ${ioErrorGap.what}` };
+  // The SSH login worked, but commands on the host fail.
   const isUninspectable = sshError === 'remote' || (host !== undefined && facts === undefined);
   if (!isUninspectable || !dials.some(({ to, alert }) => to === name && alert === INTERNAL_ERROR_ALERT))
     return undefined;
@@ -105,8 +106,8 @@ export const diskError: Cause = {
     {
       match: DISK_ERROR,
       certainty: 'proved',
-      // In a container, systemd gets this error for control groups and continues. Without settings, etcd writes to its
-      // working directory. A "sink" is a log file, which a unit's sandbox may forbid.
+      // Three cases are no disk fault: systemd in a container gets this error for control groups; etcd without settings
+      // writes to its working directory; and a unit's sandbox may forbid the log file ("sink").
       when: ({ program, raw }) => program !== 'systemd' && !WITHOUT_DATA_DIR.test(raw) && !raw.includes('open sink'),
     },
   ],

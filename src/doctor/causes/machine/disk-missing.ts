@@ -10,6 +10,7 @@ const detectMissingDisk = forEachMember((member) => {
   const missing = findMissingDisks(member);
   if (missing === undefined || missing.isInUse) return undefined;
   const { name, facts } = member;
+  // `points` are the empty mount points. `isMisplaced`: etcd has written data there, onto the system's own disk.
   const { points, isMisplaced } = missing;
   if (isMisplaced)
     return {
@@ -48,6 +49,7 @@ export const diskMissing: Cause = {
   instructions: t`Plug the disk in and mount it.`,
   remedies: {
     profile: {
+      // '…' stands for the general instructions above.
       instructions: ['…', t`A replay then starts the member, or shows the steps.`],
       commands: ['etcd-wizard replay PROFILE'],
     },

@@ -7,8 +7,8 @@ import { detectSystemError } from '../file/shared.ts';
 import { type Cause, DOWN, type Pattern } from '../types.ts';
 
 /**
- * etcd reserves this many descriptors and does not start with fewer. Further clients wait without an error (embed,
- * reservedInternalFDNum).
+ * etcd reserves this many file descriptors for itself, and does not start with a lower limit (embed,
+ * reservedInternalFDNum). Once clients have used up the rest, further ones wait without an error.
  */
 const RESERVED_FILES = 150;
 /** etcd itself warns at 80 percent (etcdserver, monitorFileDescriptor). */

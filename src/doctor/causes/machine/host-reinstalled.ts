@@ -7,7 +7,10 @@ import { findLostHosts } from '../../checks/lost-hosts.ts';
 import { REPLACE_WITH_PROFILE, RESCUE, RESTORE_WITH_PROFILE } from '../remedies.ts';
 import { type Cause, type Check, DOWN, ifOthersHealthy, ifQuorumLost, type Remedy } from '../types.ts';
 
-/** The remedy depends on the state of the other members. `down`: they are stopped, but may still form a quorum. */
+/**
+ * The remedy for each state of the other members. `none`: all hosts are affected. `down`: they are stopped, but may form a
+ * quorum again.
+ */
 const REMEDIES: Record<Recovery['others'] | 'down', Remedy> = {
   quorum: {
     instructions: ifOthersHealthy(t`Replace the member: it rejoins and copies the data from the other members.`),
@@ -36,7 +39,7 @@ const detectBlankHosts: Check = (evidence) => {
   };
 };
 
-/** Until the new key is confirmed, the host cannot be inspected. */
+/** Finds unhealthy members whose SSH host key has changed. They cannot be inspected until the user confirms the key. */
 const detectChangedKeys: Check = ({ members }) => {
   const hosts = members.flatMap(({ name, hasNewHostKey, sample }) => (hasNewHostKey && !sample?.healthy ? name : []));
   if (hosts.length === 0) return [];

@@ -77,12 +77,12 @@ const detectNoStartAtBoot: Check = inPastedText((evidence) => {
   const mention = findBootMention(evidence);
   if (mention === undefined) return [];
   const isDead = lines.some(({ message }) => /^Active: inactive \(dead\)/.test(message));
-  const unit = isDead ? lines.find(({ message }) => DISABLED.test(message)) : undefined;
+  const disabledUnitLine = isDead ? lines.find(({ message }) => DISABLED.test(message)) : undefined;
   const container = lines.find(({ raw }) => CONTAINER_STOPPED.test(raw) && /etcd/.test(raw));
   const isPodman = lines.some(({ raw }) => /\bpodman\b/.test(raw));
   return [
     ...citeEvent(
-      unit,
+      disabledUnitLine,
       {
         title: t`The etcd service is not enabled, so it does not start at boot`,
         instructions: t`Enable it; "--now" also starts it immediately.`,
@@ -91,7 +91,7 @@ const detectNoStartAtBoot: Check = inPastedText((evidence) => {
       [quoteStatement(mention)],
     ),
     ...citeEvent(
-      unit === undefined ? container : undefined,
+      disabledUnitLine === undefined ? container : undefined,
       {
         title: t`The etcd container stopped with its host, and nothing restarts it`,
         ...(isPodman ? PODMAN_REMEDY : DOCKER_REMEDY),
@@ -129,7 +129,7 @@ const DESCRIBES_STOP = anyCaseOf([
   '停止',
   '退出',
 ]);
-/** A deliberate stop comes later than this after the start, or its command is in the text. */
+/** A stop within this time after the start is unlikely to be deliberate. */
 const SOON_MS = 5 * 60_000;
 
 const COMMANDS: Partial<Record<Manager['kind'], Remedy['commands']>> = {
@@ -169,14 +169,15 @@ const chooseRemedy = (kind: Manager['kind'] | undefined): Remedy | undefined => 
   };
 };
 
-/** Logged right before the signal by whatever sends it. */
+/** What a program may log right before it sends the signal. */
 const ANNOUNCES_STOP = /\b(?:re-?start|kill|reload|stop|terminat|upgrad|re-?creat)\w*/i;
 const ROWS_BEFORE = 3;
 
+/** Finds the log line of the program that stopped etcd, among the rows just above the signal. */
 const findSender = ({ row = 0 }: LogLine, lines: readonly LogLine[]): LogLine | undefined =>
   lines.find(
-    ({ row: at = Number.POSITIVE_INFINITY, isProse, message }) =>
-      at < row && at >= row - ROWS_BEFORE && isProse === undefined && ANNOUNCES_STOP.test(message),
+    ({ row: otherRow = Number.POSITIVE_INFINITY, isProse, message }) =>
+      otherRow < row && otherRow >= row - ROWS_BEFORE && isProse === undefined && ANNOUNCES_STOP.test(message),
   );
 
 const isComplaint = ({ event, quote }: UserStatement): boolean =>
@@ -203,7 +204,7 @@ const detectUnwantedStop: Check = inPastedText(({ lines, userContext = [], manag
   const isStaticPod = manager?.kind === 'static-pod';
   if (complaints.length === 0 && !(isSoon && (isRepeated || isStaticPod))) return [];
   const sender = findSender(stop, lines);
-  const steps =
+  const remedy =
     sender === undefined
       ? chooseRemedy(manager?.kind)
       : {
@@ -223,7 +224,7 @@ const detectUnwantedStop: Check = inPastedText(({ lines, userContext = [], manag
     hosts: stop.host === undefined ? [] : [stop.host],
     lines: stops,
     ...(sender && { values: { sender: sender.message } }),
-    ...steps,
+    ...remedy,
   };
 });
 

@@ -33,6 +33,7 @@ const detectFarMembers: Check = inPastedText(({ lines }) => {
   const [slowest] = slowPings.toSorted((a, b) => b.mean - a.mean);
   const instabilityLine = lines.find(({ raw, isProse }) => isProse !== true && UNSTABLE_LEADERSHIP.test(raw));
   if (slowest === undefined || instabilityLine === undefined) return [];
+  // Suggests the round trip plus 20 percent, rounded up to 50 ms, and at least the default.
   const heartbeat = Math.max(HEARTBEAT_MS, Math.ceil((slowest.mean * 1.2) / 50) * 50);
   return {
     text: [quoteLine(slowest.line), quoteLine(instabilityLine)],

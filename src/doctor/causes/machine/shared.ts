@@ -7,7 +7,7 @@ import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine, MemberEvidence } from '../../evidence.ts';
 import type { Observation } from '../types.ts';
 
-/** The mount with the longest path above the data directory. */
+/** Finds the mount that holds the data directory: of those that contain it, the one with the longest path. */
 export function findMount({ facts, dataDir }: MemberEvidence): Mount | undefined {
   const path = dataDir?.path ?? '';
   const above = (facts?.mounts ?? []).filter(

@@ -14,7 +14,10 @@ import type { Cause, Check, Observation, Remedy } from '../types.ts';
 import { findLogged, PAUSE, STALLS } from './shared.ts';
 
 const ROLE_CHANGE = /became (?:leader|follower|candidate|pre-candidate) at term/;
-/** With etcd's default election timeout. Newer releases log the value. */
+/**
+ * How long a member tries to publish its name to the cluster, with the default election timeout. Newer releases log the
+ * value.
+ */
 const PUBLISH_TIMEOUT_SECONDS = 7;
 
 /** Each host's last change of its raft role. */
@@ -25,8 +28,8 @@ const getLastRoles = memoizeByLog((lines) => {
 });
 
 /**
- * Publishing also times out while there is no leader, as on the first member to start. Only a leader waits for its
- * disk.
+ * Whether the member was the leader during its whole last attempt to publish itself. Only then is the disk to blame:
+ * publishing also times out while there is no leader, as on the first member to start.
  */
 function wasLeaderThroughout({ host, at, lastAt, count, fields }: LogLine, lines: readonly LogLine[]): boolean {
   const role = getLastRoles(lines).get(host);
@@ -46,7 +49,7 @@ const NO_JOB = /\b(?:restor\w+|from|no|without|old|a) (?:the |a |an |our )?(?:\w
 
 /** Messages that only a slow disk causes. The other STALLS have many reasons. */
 const DISK_STALLS = /slow fdatasync|sync duration of|took too long|likely from slow disk|failed to send out heartbeat/i;
-/** The user says that both happen at the same time. */
+/** The user says that the job and the stalls happen at the same time. */
 const SAME_TIME =
   /\b(?:when(?:ever)?|while|during|since|every (?:night|day|sunday|hour|time)|nightly|each night|at (?:night|midnight|\d\d?[:.]\d\d)|same time|exactly)\b/i;
 
@@ -110,7 +113,7 @@ const detectDiskLoad: Check = (evidence) => {
   return 'text' in fromMetrics ? fromMetrics : detectNamedJob(evidence);
 };
 
-/** etcd’s own advice: 99 of 100 fsyncs take less (hardware recommendations). */
+/** etcd's hardware recommendations: 99% of fsyncs should take less than this. */
 const SLOW_FSYNC_MS = 10;
 
 const BUSY_PERCENT = 90;
@@ -123,12 +126,12 @@ const USE_FASTER_DISK: Remedy = {
   commands: ['sudo iotop -obn 3', 'iostat -x 1 5'],
 };
 
-/** fio prints the unit first, and the percentiles in the rows below or behind it. */
+/** Reads the 99th percentile of fdatasync from fio's output, where a heading with the unit precedes the percentiles. */
 function readFio(lines: readonly LogLine[]): Observation | [] {
   let unit: string | undefined;
   let isSync = false;
   for (const line of sortByRow(lines)) {
-    // Indented rows also come joined as one line, in which the times of the writes stand before those of the syncs.
+    // Indented rows also appear joined into one line. There the write latencies come first, so such a line is skipped.
     if (/\bc?lat percentiles/.test(line.raw)) isSync = false;
     else if (/fsync\/fdatasync|sync percentiles/.test(line.raw)) isSync = true;
     unit = /\bpercentiles \((?<unit>[num]sec)\)/.exec(line.raw)?.groups?.unit ?? unit;
@@ -187,7 +190,7 @@ function readRaid(lines: readonly LogLine[]): Observation | [] {
 
 /** Evaluates pasted output of mdstat, fio and iostat. */
 const detectMeasuredDisk: Check = inPastedText(({ lines }) => {
-  // The rebuild is why the disk is busy.
+  // A RAID rebuild comes first, because it explains the other measurements.
   const [found] = [readRaid(lines), readFio(lines), readIostat(lines)].flat();
   return found === undefined ? [] : [found];
 });

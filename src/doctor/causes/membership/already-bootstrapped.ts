@@ -64,10 +64,10 @@ const ALREADY_BOOTSTRAPPED: readonly Pattern[] = [
   { match: /member \S{1,40} has already been bootstrapped/, on: 'text', certainty: 'proved' },
 ];
 
-/** Several members, or a cluster that goes on without this one. */
+/** The user's words imply that the cluster has other members. */
 const HAS_OTHERS =
   /\b(?:(?:re-?)?join(?:s|ed|ing)?|(?:second|third|other|remaining|another|one of|[2-9]|three|five) (?:\w+ ){0,3}(?:nodes?|masters?|members?|servers?|control[- ]planes?))\b/i;
-/** etcd does not answer on the host itself, or the member list is not what it should be. */
+/** A client's errors when etcd does not answer on its own host. */
 const LOCAL_ETCD_DOWN =
   /(?:127\.0\.0\.1|localhost|\[::1\]):(?:2379|2380|4001)\b.{0,120}refused|etcd cluster is unavailable/;
 
@@ -98,9 +98,7 @@ const detectLostMember: Check = inPastedText(({ lines, userContext = [], printed
   };
 });
 
-/**
- * raft's panic when the leader expects many entries that this member had confirmed, but its log is empty or nearly so.
- */
+/** raft's panic when the leader's commit index is 10 or more, but this member's log has fewer than 10 entries. */
 const EMPTY_LOG_PANIC = /tocommit\(\d{2,}\) is out of range \[lastIndex\(\d\)\]/;
 
 /** Only a leader logs this, about a member that lost entries it had acknowledged. */
@@ -133,6 +131,7 @@ const detectEmptyFollower: Check = inPastedText((evidence) => {
   };
 });
 
+/** The same fault as seen in the log of the member that lost its data. */
 const detectEmptyReturn: Check = ({ lines, userContext = [] }) => {
   const panicLines = lines.filter(({ raw }) => EMPTY_LOG_PANIC.test(raw));
   const [line] = panicLines;

@@ -43,9 +43,10 @@ function detectClusterIdMismatch(evidence: Evidence): Observation[] {
     return id === undefined ? [] : [[member, id] as const];
   });
   if (unique(ids.map(([, id]) => id)).length > 1) return [describeDifferentIds(ids, members)];
-  // After the first start these settings have no effect, but if IDs differ they show the reason.
+  // The bootstrap settings matter only at the first start. Members with data are compared too if a mismatch was logged,
+  // because their settings may show its reason.
   const isMismatchLogged = lines.some(({ message }) => /cluster.ID mismatch/i.test(message));
-  // A member that joins takes the ID of the others: its list grows with the cluster.
+  // Joining members are left out: they take the cluster's ID, and have a longer --initial-cluster by design.
   const foundingMembers = members.filter((member) => isNew(member) && !isJoining(member));
   const membersToCompare = isMismatchLogged ? members.filter(hasKnownSettings) : foundingMembers;
   const membersWithData = members.filter((member) => hasKnownSettings(member) && isInitialised(member) === true);
@@ -87,7 +88,7 @@ function describeOldData(
 function describeDifferentIds(ids: MemberValues, members: readonly MemberEvidence[]): Observation {
   const minority = listMinority(ids);
   const minorityWithData = minority.length === members.length ? [] : minority.filter(({ dataDir }) => dataDir?.hasWal);
-  // All clusters are healthy, so only the intention was different.
+  // Every member is healthy, but lacks another one in its member list: these are separate, working clusters.
   const areSeparateClusters = ids.every(
     ([one]) => one.sample?.healthy === true && ids.some(([other]) => !hasListedMember(one, other)),
   );
@@ -117,7 +118,7 @@ function compareSetting(
   return { hosts, text: t`${flag} differs: ${valuesText}; the cluster ID is computed from it.` };
 }
 
-/** The members with the least common value; all of them if none is rarer. */
+/** The members whose value is not the most common one; all of them if every value is equally common. */
 function listMinority(values: MemberValues): MemberEvidence[] {
   const count = (value: string) => values.filter(([, other]) => other === value).length;
   const most = Math.max(...values.map(([, value]) => count(value)));
@@ -127,7 +128,9 @@ function listMinority(values: MemberValues): MemberEvidence[] {
 
 const MISMATCH = /cluster ID mismatch/i;
 
-/** In a single-member cluster, no other member can have different settings. */
+/**
+ * Finds a single-member cluster that logs mismatches. They must come from a former cluster that still lists this host.
+ */
 const detectFormerCluster: Check = ({ lines, members }) => {
   const [singleMember, ...others] = members.filter((member) => parseInitialCluster(member).length > 0);
   const mismatchLines = lines.filter(({ message }) => MISMATCH.test(message));
@@ -187,7 +190,7 @@ const detectRestoredCluster: Check = ({ lines, manager, userContext = [] }) => {
   };
 };
 
-/** After --force-new-cluster the others are new members, and have data of the former cluster. */
+/** After --force-new-cluster on one member, the others still have the former cluster's data, and must join again. */
 const detectForcedCluster: Check = ({ lines }) => {
   const mismatchLines = lines.filter(({ message }) => MISMATCH.test(message));
   if (mismatchLines.length === 0 || !lines.some(({ raw }) => FORCE_NEW_CLUSTER.test(raw))) return [];
@@ -221,6 +224,7 @@ const SETTINGS = {
 
 const FOLLOW_UP_ERROR = /no endpoints available|cluster is unavailable|no leader|timed out|deadline exceeded/;
 
+/** The distinct values of --name, --initial-cluster and its token in pasted start commands; --data-dir if all agree. */
 interface Starts {
   names: string[];
   lists: string[];

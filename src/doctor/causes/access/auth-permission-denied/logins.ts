@@ -59,6 +59,7 @@ export const detectFormerlyFreeRequest: Check = inPastedText(({ lines }) => {
   // If a user was given but etcd received none, the client is at fault.
   if (requiresLogin(lines) === false || lines.some(({ raw }) => WITH_USER.test(raw))) return [];
   const requestLine = lines.find(({ raw }) => FORMERLY_OPEN_REQUEST.test(raw));
+  // etcdctl's error does not repeat the request, so after an etcdctl command any line counts.
   const isAboutRequest = (line: LogLine): boolean =>
     FORMERLY_OPEN_REQUEST.test(line.raw) || /\betcdctl\b/.test(requestLine?.raw ?? '');
   const refused = lines.filter((line) => NO_LOGIN_ERROR.test(line.raw) && isAboutRequest(line));
@@ -87,11 +88,12 @@ const GRANT_PREFIX: Remedy = {
 
 /** The role allows one key, but the client requests the keys below it. */
 export const detectSingleKeyRole: Check = inPastedText(({ lines }) => {
-  const start = lines.findIndex(({ raw }) => /^KV (?:Read|Write):$/.test(raw));
+  const headingIndex = lines.findIndex(({ raw }) => /^KV (?:Read|Write):$/.test(raw));
   const denied = lines.filter(({ raw }) => /permission denied/i.test(raw));
-  if (start < 0 || denied.length === 0) return [];
-  const grantedKeys = lines.slice(start + 1).flatMap(({ raw }) => SINGLE_KEY.exec(raw)?.groups?.key ?? []);
+  if (headingIndex < 0 || denied.length === 0) return [];
+  const grantedKeys = lines.slice(headingIndex + 1).flatMap(({ raw }) => SINGLE_KEY.exec(raw)?.groups?.key ?? []);
   const requestedKeys = lines.flatMap(({ raw }) => REQUESTED_KEY.exec(raw)?.groups?.key ?? []);
+  // The first granted key that is a prefix of a requested key (`below`).
   const pair = grantedKeys.flatMap((key) => {
     const below = requestedKeys.find((each) => each !== key && each.startsWith(key));
     return below === undefined ? [] : { key, below };
@@ -160,7 +162,7 @@ export const detectCommonNameAtGateway: Check = ({ lines }) => {
 
 export const usesJwt = (lines: readonly LogLine[]): boolean => lines.some(({ raw }) => /\bjwt\b/i.test(raw));
 
-/** A wrong user name or password has another message, so this client was logged in. */
+/** An expired token. The client was logged in before, since a wrong user name or password has another message. */
 export const ENDED_LOGIN: Pattern = {
   match: /invalid auth token/i,
   blames: 'nobody',
@@ -183,7 +185,10 @@ export const LOGIN_OF_V2: Remedy = {
   commands: ['ETCDCTL_API=2 etcdctl --username root user list', 'ETCDCTL_API=2 etcdctl --username root user add NAME'],
 };
 
-/** In a pod, the login is usually that of the chart's probes, which has its own remedy. */
+/**
+ * Excludes etcd-wizard's own test login, and pods: there the login is usually that of the Helm chart's probes, which
+ * has its own remedy.
+ */
 const notInPod: Pattern['when'] = ({ raw }, _match, lines) =>
   !OWN_LOGIN.test(raw) && detectManager(lines)?.kind !== 'pod';
 /** Commands that require the root role. */

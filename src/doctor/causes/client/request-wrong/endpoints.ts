@@ -1,6 +1,6 @@
 /**
- * Patterns for the cause `request-wrong`: size limits, and missing or wrong endpoints. Each supplies its remedy as
- * {step}.
+ * Patterns for the cause `request-wrong`: size limits, duplicate members, and missing or wrong endpoints. Each supplies
+ * its remedy as `values.step`, which fills the placeholder {step} in the cause's instructions.
  */
 
 import { t } from '../../../../base/language.ts';
@@ -85,7 +85,7 @@ export const ENDPOINT_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, 
       'dns resolver: missing address',
     ]),
     values: { step: NAME_ENDPOINTS },
-    // Otherwise the client has endpoints, but etcd publishes none that it can use.
+    // With that message, the client does have endpoints: it is etcd that publishes no usable ones.
     when: ifText((lines) => !lines.some(({ raw }) => raw.includes('has no published client endpoints'))),
   },
   {

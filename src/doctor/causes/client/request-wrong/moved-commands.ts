@@ -15,14 +15,14 @@ const OLD_HELP = /Restores an etcd member snapshot|Gets backend snapshot status/
 
 export const detectMovedCommand: Check = inPastedText(({ lines }) => {
   const commandLine = lines.find(({ raw }) => MOVED_COMMAND.test(raw) && !raw.includes('etcdutl'));
-  const answers = lines.filter(({ raw }) => REFUSED_FLAG.test(raw) || HELP.test(raw));
-  if (commandLine === undefined || answers.length === 0 || lines.some(({ raw }) => OLD_HELP.test(raw))) return [];
+  const refusals = lines.filter(({ raw }) => REFUSED_FLAG.test(raw) || HELP.test(raw));
+  if (commandLine === undefined || refusals.length === 0 || lines.some(({ raw }) => OLD_HELP.test(raw))) return [];
   const command = MOVED_COMMAND.exec(commandLine.raw)?.groups?.command;
   return {
     title: t`Since etcd 3.6, this command is in etcdutl instead of etcdctl`,
-    text: [commandLine, ...answers.slice(0, 1)].map(quoteLine),
+    text: [commandLine, ...refusals.slice(0, 1)].map(quoteLine),
     isDecisive: true,
-    lines: [commandLine, ...answers],
+    lines: [commandLine, ...refusals],
     values: {
       step: t`Run "etcdutl ${command}" with the same arguments, but without endpoints and certificates: it works on local files. etcdutl is in the etcd release archive.`,
     },

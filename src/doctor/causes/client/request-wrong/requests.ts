@@ -1,5 +1,7 @@
 /**
- * Patterns for the cause `request-wrong`: requests that etcd or its client refuses. Each supplies its remedy as {step}.
+ * Patterns for the cause `request-wrong`: requests that etcd or its client refuses. Each supplies its remedy as
+ * `values.step`, which fills the placeholder {step} in the cause's instructions. `ifText` makes a pattern depend on the
+ * whole pasted text; `isProse` marks the user's own words in it.
  */
 
 import { t } from '../../../../base/language.ts';
@@ -95,6 +97,7 @@ export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
     values: { step: t`Specify only one endpoint: a snapshot is taken from a single member.` },
   },
   {
+    // The same URL twice in a row.
     match: /(https?:\/\/[\w.:-]{1,200})[, ]\1(?:[, \]]|$)/,
     values: { step: t`List each member only once, by its own address: the endpoint list has a duplicate.` },
   },
@@ -256,6 +259,7 @@ export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
     values: {
       step: t`Correct the command; "etcdctl COMMAND --help" shows its syntax, and "etcdctl member list" the member IDs in its first column.`,
     },
+    // Not for the output of a started service or container (`isLogged`). The excluded messages belong to other causes.
     when: ({ raw, isLogged }, _match, lines) =>
       !isLogged &&
       !(raw.includes('member not found') && isOfStartScript(lines)) &&
