@@ -17,9 +17,12 @@ function renderMark(index: number, currentIndex: number): Span {
   return index === currentIndex ? accent('●') : dim(`${index + 1}`);
 }
 
-/** Check marks replace the numbers of finished steps. A narrow window only shows the current step. */
-export function renderSteps(now: StepName | 'done', cells: number): Line {
-  const currentIndex = now === 'done' ? STEPS.length : STEPS.findIndex(([name]) => name === now);
+/**
+ * Check marks replace the numbers of finished steps. A narrow window only shows the current step.
+ * @param cells available width, in terminal columns
+ */
+export function renderSteps(currentStep: StepName | 'done', cells: number): Line {
+  const currentIndex = currentStep === 'done' ? STEPS.length : STEPS.findIndex(([name]) => name === currentStep);
   const renderRow = (gap: string) =>
     line(
       ...STEPS.flatMap(([, title], index) => [
@@ -28,7 +31,7 @@ export function renderSteps(now: StepName | 'done', cells: number): Line {
         index === currentIndex ? bold(` ${title}`, 'accent') : dim(` ${title}`),
       ]),
     );
-  // The last step stays the current one in a narrow window.
+  // When all steps are done, a narrow window keeps showing the last one.
   const shownIndex = Math.min(currentIndex, STEPS.length - 1);
   const titledRow = line(bold(t`New cluster`), '   ', renderRow('   '));
   return (

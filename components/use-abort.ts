@@ -1,6 +1,6 @@
 import { useEffect } from 'react';
 
-/** Runs once the signal is aborted, or at once if it is already. */
+/** Calls `onAbort` when the signal is aborted, or at once if it already is. */
 export function useAbort(signal: AbortSignal, onAbort: () => void): void {
   // biome-ignore lint/correctness/useExhaustiveDependencies: only the signal may change
   useEffect(() => {

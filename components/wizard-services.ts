@@ -1,17 +1,23 @@
-/** Services for a wizard that starts with given answers. */
+/**
+ * Prepares the wizard to start with answers filled in: those of a cloned cluster, or of a saved profile. A "draft" is a
+ * set of wizard answers.
+ */
 import { t } from '../src/base/language.ts';
 import { buildCloneDraft } from '../src/wizard/from-profile.ts';
 import type { WizardDraft } from '../src/wizard/types.ts';
 import type { AppServices } from './services.ts';
 
-/** @returns the draft of the clone, and a warning about what it loses or replaces */
+/**
+ * @returns the clone's answers, and in `loss` a warning if settings are not copied or an unfinished draft is
+ * overwritten
+ */
 export async function prepareClone(
   services: AppServices,
   name: string,
 ): Promise<{ draft: WizardDraft; loss: string | undefined }> {
-  const [{ file }, replaced] = await Promise.all([services.loadProfile(name), services.loadDraft()]);
+  const [{ file }, unfinishedDraft] = await Promise.all([services.loadProfile(name), services.loadDraft()]);
   const { draft, dropped } = buildCloneDraft(file);
-  return { draft, loss: describeCloneLoss(name, dropped, replaced !== undefined) };
+  return { draft, loss: describeCloneLoss(name, dropped, unfinishedDraft !== undefined) };
 }
 
 /** Warns about settings that a clone cannot take over and about a draft it replaces; undefined if nothing is lost. */

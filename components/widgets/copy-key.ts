@@ -16,6 +16,10 @@ const SHOWN_CHARACTERS = 40;
 
 const listCommands = (rows: Rows): string[] => unique(flatten(rows).flatMap(({ command }) => command ?? []));
 
+/**
+ * `message` confirms the last copy. `bind` takes all rows of the page and those in view, and returns the key's binding,
+ * or false if there is nothing to copy.
+ */
 export function useCopyKey(): { message: string | undefined; bind(all: Rows, visible: Rows): Binding | false } {
   const { copy } = useTerminal();
   const [last, setLast] = useState<{ command: string; message?: string }>();
@@ -30,6 +34,7 @@ export function useCopyKey(): { message: string | undefined; bind(all: Rows, vis
     const run = () => {
       const previous = commands.indexOf(last?.command ?? '');
       const firstVisible = Math.max(0, commands.indexOf(listCommands(visible)[0] ?? ''));
+      // The first press copies the first command in view; later presses cycle through all commands.
       const index = previous < 0 ? firstVisible : (previous + 1) % commands.length;
       const command = commands[index] ?? '';
       setLast({ command });

@@ -14,8 +14,11 @@ export function renderFooter(bindings: readonly Binding[], columns: number, maxR
   const rows = packRows(hints, columns, '   ');
   const isHelpAlone = hints.at(-1)?.keys[0] === KEYS.help && rows.length > 1 && rows.at(-1)?.length === 1;
   if (rows.length <= maxRows && !isHelpAlone) return rows.map((row) => joinHints(row, '   '));
+  // With two hints or fewer, none can be dropped from the middle, so only the first is shown.
   if (hints.length < 3) return [joinHints(hints.slice(0, 1), '')];
+  // `toSpliced(-2, 1)` drops the hint before the last one.
   if (rows.length > maxRows + 1 || !isHelpAlone) return renderFooter(hints.toSpliced(-2, 1), columns, maxRows);
+  // From here on, the only problem is that the help key is alone in the last row.
   const tightRows = packRows(hints, columns, '  ');
   if (tightRows.length < rows.length) return tightRows.map((row) => joinHints(row, '  '));
   // The arrow keys are the easiest to guess, and the help still lists them.
@@ -24,7 +27,7 @@ export function renderFooter(bindings: readonly Binding[], columns: number, maxR
 }
 
 const joinHints = (row: readonly Binding[], gap: string): Line =>
-  line(...row.map((each, place) => line(place === 0 ? ' ' : gap, accent(formatKey(each)), ' ', dim(each.hint ?? ''))));
+  line(...row.map((each, index) => line(index === 0 ? ' ' : gap, accent(formatKey(each)), ' ', dim(each.hint ?? ''))));
 
 function packRows(bindings: readonly Binding[], columns: number, gap: string): Binding[][] {
   const rows: Binding[][] = [];
@@ -36,7 +39,10 @@ function packRows(bindings: readonly Binding[], columns: number, gap: string): B
   return rows;
 }
 
-/** @param spell names a key for this terminal */
+/**
+ * @param spell names a key for this terminal
+ * @param about a paragraph shown below the shortcuts
+ */
 export function renderHelp(
   bindings: readonly Binding[],
   columns: number,
@@ -46,20 +52,22 @@ export function renderHelp(
   const entries = bindings.flatMap((binding) => {
     const text = binding.help ?? binding.hint;
     const [first = '', ...others] = binding.keys;
-    // Only a pair of arrows shares an entry.
+    // An entry lists the binding's first key, and its other keys unless they are movement keys. A movement key is shown
+    // by the binding's label, such as "↑↓".
     const names = [first, ...others.filter((key) => !isMovementKey(key))].map((key) =>
       formatKey(spell({ keys: [key], label: isMovementKey(key) ? binding.label : undefined })),
     );
     return text === undefined ? [] : [{ name: names.join(' '), text }];
   });
   entries.push({ name: '^C', text: t`stop; press again to quit immediately (^C is Ctrl-C)` });
-  const label = Math.max(0, ...entries.map(({ name }) => width(name)));
+  const keyCells = Math.max(0, ...entries.map(({ name }) => width(name)));
   const movement = t`Tab, Home, End and the vi keys (j k g G) also move around, unless they are listed above.`;
   return [
     line(' ', bold(t`Keyboard shortcuts`)),
+    // Each entry has an indent of 3 cells, the key, a gap of 3 cells, and the wrapped text.
     ...entries.flatMap(({ name, text }) =>
-      paragraph(text, columns - 1, { indent: label + 6 }).map((each, row) =>
-        row > 0 ? each : line('   ', fitWidth(accent(name), label + 3), toText(each).trimStart()),
+      paragraph(text, columns - 1, { indent: keyCells + 6 }).map((each, row) =>
+        row > 0 ? each : line('   ', fitWidth(accent(name), keyCells + 3), toText(each).trimStart()),
       ),
     ),
     ...paragraph(movement, columns - 1, { indent: 3, role: 'dim' }),

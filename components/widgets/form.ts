@@ -19,7 +19,9 @@ export interface FormField extends Pick<TextInputOptions, 'placeholder' | 'propo
 }
 
 export interface FormOptions {
+  /** Available width, in terminal columns. */
   cells: number;
+  /** Index of the field that has the focus at first. */
   first?: number;
   /** Footer hint of Enter in the last field. */
   verb?: string;
@@ -27,15 +29,18 @@ export interface FormOptions {
   onEnd(): void;
 }
 
+/** Cells of a row that are left for the pointer and the margins. */
+const FIELD_MARGIN_CELLS = 5;
+
 const renderValue = (value: string, placeholder: string) => (value === '' ? dim(placeholder) : value);
 
-/** @returns the rendered lines, the index of the focused field, and a setter for it */
+/** @returns the rendered lines, the index of the focused field, and a setter for that index */
 export function useForm(
   fields: readonly FormField[],
   { cells, first = 0, verb = t`done`, onChange, onEnd }: FormOptions,
 ): { lines: Rows[]; index: number; setIndex(index: number): void } {
-  const [wanted, setIndex] = useState(Math.max(0, first));
-  const index = Math.min(wanted, fields.length - 1);
+  const [requestedIndex, setIndex] = useState(Math.max(0, first));
+  const index = Math.min(requestedIndex, fields.length - 1);
   const focused = fields[index];
   const isLast = index === fields.length - 1 || focused?.isEnough === true;
   const isPath = focused?.isPath === true && focused.value !== '';
@@ -46,28 +51,29 @@ export function useForm(
     proposal: focused?.proposal,
     onChange: (text) => onChange(index, text),
   });
-  const goOn = () => {
+  const submitField = () => {
     if (focused?.error !== undefined) return;
-    const wrong = fields.findIndex(({ error }) => error !== undefined);
+    const firstInvalidIndex = fields.findIndex(({ error }) => error !== undefined);
     if (!isLast) setIndex(index + 1);
-    else if (wrong !== -1) setIndex(wrong);
+    else if (firstInvalidIndex !== -1) setIndex(firstInvalidIndex);
     else onEnd();
   };
   useBindings(
     [
-      { keys: ['enter'], hint: isLast ? verb : t`next`, run: goOn },
+      { keys: ['enter'], hint: isLast ? verb : t`next`, run: submitField },
       { keys: ['up', 'shift-tab'], label: '↑↓', hint: t`field`, run: () => setIndex(Math.max(0, index - 1)) },
       { keys: isPath ? ['down'] : ['down', 'tab'], run: () => setIndex(Math.min(fields.length - 1, index + 1)) },
     ],
     { level: LEVEL.widget },
   );
   const labelCells = Math.max(0, ...fields.map(({ label }) => width(label))) + 2;
+  const fieldCells = cells - labelCells - FIELD_MARGIN_CELLS;
   const lines = fields.map(({ label, value, proposal = '', placeholder = proposal, error, warning }, row) => [
     line(
       ' ',
       renderPointer(row === index),
       fitWidth(row === index ? bold(label) : dim(label), labelCells),
-      row === index ? input.field(cells - labelCells - 5) : renderValue(value, placeholder),
+      row === index ? input.field(fieldCells) : renderValue(value, placeholder),
     ),
     error !== undefined && notice('bad', error, cells - 6, 5),
     error === undefined && warning !== undefined && notice('warn', warning, cells - 6, 5),

@@ -5,14 +5,15 @@ import { accent, bad, decorative, dim, fitWidth, type Line, line, type Span, wit
 const BARS = '▁▂▃▄▅▆▇█';
 
 /**
- * The latest value is on the right; failed samples leave a gap. `full` fixes the scale, so that samples are
- * comparable.
+ * The latest value is on the right; failed samples (undefined) leave a gap.
+ * @param cells width in terminal columns, one for each sample
+ * @param fullScale the value of the tallest bar. It is fixed, so that sparklines are comparable
  */
-export function renderSparkline(values: readonly (number | undefined)[], cells: number, full: number): string {
+export function renderSparkline(values: readonly (number | undefined)[], cells: number, fullScale: number): string {
   const latest = values.slice(-cells);
   const bars = latest.map((value) => {
     if (value === undefined) return ' ';
-    const step = Math.round((Math.min(Math.max(value, 0), full) / full) * (BARS.length - 1));
+    const step = Math.round((Math.min(Math.max(value, 0), fullScale) / fullScale) * (BARS.length - 1));
     return BARS[step] ?? ' ';
   });
   return bars.join('').padStart(cells);
@@ -37,11 +38,12 @@ export function renderGraph(
 ): Line[] {
   const latest = values.slice(-Math.max(1, cells - SCALE));
   const scaleMax = roundUp(Math.max(...latest.map((value) => value ?? 0)));
-  const steps = BARS.length;
+  const stepsPerRow = BARS.length;
+  // The labels take `SCALE - 2` cells; the other two separate them from the bars.
   const gap = ' '.repeat(Math.max(0, cells - SCALE - latest.length) + 2);
   const renderBarCell = (value: number, rowsBelow: number): string => {
-    const height = Math.max(1, Math.round((value / scaleMax) * rows * steps));
-    const filled = Math.min(steps, height - rowsBelow * steps);
+    const height = Math.max(1, Math.round((value / scaleMax) * rows * stepsPerRow));
+    const filled = Math.min(stepsPerRow, height - rowsBelow * stepsPerRow);
     return filled <= 0 ? ' ' : (BARS[filled - 1] ?? ' ');
   };
   return Array.from({ length: rows }, (_, row) => {
@@ -53,14 +55,18 @@ export function renderGraph(
   });
 }
 
-/** Joins neighbors with the same style, because every span costs an escape sequence. */
-function joinRuns(drawn: readonly (string | undefined)[], failed: string): Span[] {
+/**
+ * Joins neighboring cells with the same style, because every span costs an escape sequence.
+ * @param barCells one character for each sample; undefined for a failed one, which is drawn as `failureMark`
+ */
+function joinRuns(barCells: readonly (string | undefined)[], failureMark: string): Span[] {
   const spans: Span[] = [];
   let run = '';
-  for (const [place, cell] of drawn.entries()) {
-    run += cell ?? failed;
-    const next = drawn[place + 1];
-    if (place + 1 < drawn.length && (next === undefined) === (cell === undefined)) continue;
+  for (const [index, cell] of barCells.entries()) {
+    run += cell ?? failureMark;
+    const next = barCells[index + 1];
+    const continuesRun = index + 1 < barCells.length && (next === undefined) === (cell === undefined);
+    if (continuesRun) continue;
     spans.push(cell === undefined ? bad(run) : accent(run));
     run = '';
   }
@@ -81,8 +87,8 @@ export function summarizeValues(
 
 /** @param share from 0 to 1 */
 export function renderProgressBar(share: number, cells: number): Line {
-  const full = Math.round(Math.min(Math.max(share, 0), 1) * cells);
-  return withAria(line(decorative(accent('█'.repeat(full))), decorative(dim('░'.repeat(cells - full)))), {
+  const filledCells = Math.round(Math.min(Math.max(share, 0), 1) * cells);
+  return withAria(line(decorative(accent('█'.repeat(filledCells))), decorative(dim('░'.repeat(cells - filledCells)))), {
     role: 'progressbar',
   });
 }

@@ -15,7 +15,7 @@ export const BORDER_ROWS = 2;
 const LEFT = dim('│ ');
 const RIGHT = dim(' │');
 
-/** Width of the text in a panel of this width. */
+/** Width of the text in a panel that is `cells` columns wide: each side has a border and a space. */
 export const getInnerCells = (cells: number): number => cells - 4;
 
 /** @param rows height including the border; lines that do not fit are dropped. Default: as tall as the body */
@@ -23,7 +23,9 @@ export function renderPanel({ title, note, body }: Panel, cells: number, rows?: 
   const inner = getInnerCells(cells);
   const lines = flatten(body);
   const heading = cut(line(bold(title)), inner);
-  const end = line(note !== undefined && width(heading) + width(note) + 4 <= inner && line(' ', note, ' '));
+  // The note needs a space on each side, and at least two cells of the border before it.
+  const noteFits = note !== undefined && width(heading) + width(note) + 4 <= inner;
+  const end = line(noteFits && line(' ', note, ' '));
   const rule = '─'.repeat(inner - width(heading) - width(end));
   return [
     line(dim('╭ '), heading, dim(` ${rule}`), end, dim('╮')),
@@ -39,11 +41,12 @@ export function stackPanels(panels: readonly Panel[], cells: number, rows: numbe
   const heights = panels.map(({ body }) => flatten(body).length + BORDER_ROWS);
   const spare = rows - heights.reduce((sum, each) => sum + each, 0);
   if (spare < 0 && panels.length > 1) return stackPanels(panels.slice(0, -1), cells, rows);
+  // Adding the index before the division gives the remainder of the spare rows to the last panels, one row each.
   return panels.flatMap((panel, index) =>
     renderPanel(panel, cells, (heights[index] ?? 0) + Math.floor((spare + index) / panels.length)),
   );
 }
 
-/** Both columns have the same height. */
+/** Puts two columns of the same height side by side. */
 export const joinColumns = (left: readonly Line[], right: readonly Line[]): Line[] =>
   left.map((each, row) => line(each, right[row]));

@@ -12,7 +12,8 @@ export function selectVisible(
   { height, focus, offset }: { height: number; focus?: { first: number; last: number }; offset: number },
 ): { lines: readonly Line[]; offset: number } {
   const maxOffset = Math.max(0, lines.length - height);
-  // Keep one line of margin, because "more" may replace the outermost line.
+  // Scrolls just enough to show the focus with one line of margin on each side, because a count such as "↑ 3 more" may
+  // replace the outermost line.
   const wantedOffset = focus ? Math.min(Math.max(offset, focus.last - height + 2), focus.first - 1) : offset;
   const first = Math.max(0, Math.min(wantedOffset, maxOffset));
   const visibleLines = lines.slice(first, first + height);

@@ -8,12 +8,14 @@ export interface SelectOptions {
   count: number;
   onChoose(index: number): void;
   initial?: number;
-  /** The caller keeps the selection, and changes it in `onMove`. */
+  /** The selected index, if the caller stores it. The caller then updates it in `onMove`. */
   index?: number;
   onMove?(index: number): void;
+  /** False turns the list's keys off. */
   active?: boolean;
   /** Footer hint of Enter; undefined if it does nothing with the selected item. */
   verb?: string | ((index: number) => string | undefined);
+  /** Priority of the key bindings; see `LEVEL`. */
   level?: number;
 }
 
@@ -22,15 +24,15 @@ export function useSelect({
   count,
   onChoose,
   initial = 0,
-  index: given,
+  index: callerIndex,
   onMove,
   active = true,
   verb = t`choose`,
   level = LEVEL.widget,
 }: SelectOptions): [number, (index: number) => void] {
-  const [kept, keep] = useState(initial);
-  const setIndex = onMove ?? keep;
-  const index = Math.max(0, Math.min(given ?? kept, count - 1));
+  const [ownIndex, setOwnIndex] = useState(initial);
+  const setIndex = onMove ?? setOwnIndex;
+  const index = Math.max(0, Math.min(callerIndex ?? ownIndex, count - 1));
   const move = (by: 1 | -1) => setIndex((index + by + count) % count);
   const hint = typeof verb === 'string' ? verb : verb(index);
   useBindings(

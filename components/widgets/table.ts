@@ -3,7 +3,7 @@ import { cut, dim, fitWidth, type Line, line, type Part, toText, width, withAria
 
 export interface Column {
   title: string;
-  /** Higher values are dropped first; 0 is never dropped. */
+  /** Order in which a narrow window drops columns: the highest value first. A column with 0 is never dropped. */
   drop: number;
   align?: 'start' | 'end';
   /** Minimum width, so that the table does not move when its content changes. */
@@ -16,39 +16,43 @@ export type Cell = Exclude<Part, undefined | false>;
 export interface TableOptions {
   columns: readonly Column[];
   rows: readonly (readonly Cell[])[];
+  /** Available width, in terminal columns. */
   cells: number;
   indent?: number;
-  /** Replaces the indent of a row, such as by a pointer. */
+  /** What a row shows in place of its indent, such as the selection pointer. */
   lead?(row: number): Part;
 }
 
 const GAP = 2;
+const MIN_LAST_COLUMN_CELLS = 12;
 
 /** The last column uses the remaining space. */
 export function renderTable({ columns, rows, cells, indent = 3, lead }: TableOptions): Line[] {
-  const kept = selectColumns(columns, rows, cells - indent);
-  const row = (of: readonly Cell[], before: Part, heading = false): Line => {
-    let result = fitWidth(line(before), indent);
-    kept.forEach(({ index, width: wide, column }, place) => {
-      const last = place === kept.length - 1;
-      const cell = line(heading ? dim(column.title) : (of[index] ?? ''));
+  const visibleColumns = selectColumns(columns, rows, cells - indent);
+  const renderRow = (rowCells: readonly Cell[], prefix: Part, isHeading = false): Line => {
+    let result = fitWidth(line(prefix), indent);
+    visibleColumns.forEach(({ index, width: columnWidth, column }, position) => {
+      const isLast = position === visibleColumns.length - 1;
+      const cell = line(isHeading ? dim(column.title) : (rowCells[index] ?? ''));
       result = line(
         result,
-        last && column.align !== 'end'
+        isLast && column.align !== 'end'
           ? cut(cell, Math.max(1, cells - width(result)))
-          : fitWidth(cell, wide, column.align === 'end' ? 'start' : 'end'),
-        !last && ' '.repeat(GAP),
+          : fitWidth(cell, columnWidth, column.align === 'end' ? 'start' : 'end'),
+        !isLast && ' '.repeat(GAP),
       );
     });
     // Screen readers need the column title with each cell.
-    const label = kept
-      .map(({ index, column }) => (heading ? column.title : `${column.title} ${toText(line(of[index] ?? ''))}`.trim()))
+    const label = visibleColumns
+      .map(({ index, column }) =>
+        isHeading ? column.title : `${column.title} ${toText(line(rowCells[index] ?? ''))}`.trim(),
+      )
       .filter((each) => each !== '')
       .join(', ');
-    return withAria(result, heading ? { role: 'table', label } : { ...result.aria, label });
+    return withAria(result, isHeading ? { role: 'table', label } : { ...result.aria, label });
   };
-  const heading = columns.some(({ title }) => title !== '') ? [row([], '', true)] : [];
-  return [...heading, ...rows.map((each, index) => row(each, lead?.(index)))];
+  const heading = columns.some(({ title }) => title !== '') ? [renderRow([], '', true)] : [];
+  return [...heading, ...rows.map((each, index) => renderRow(each, lead?.(index)))];
 }
 
 function selectColumns(columns: readonly Column[], rows: readonly (readonly Cell[])[], cells: number) {
@@ -60,24 +64,24 @@ function selectColumns(columns: readonly Column[], rows: readonly (readonly Cell
       Math.max(column.min ?? 0, width(column.title), ...rows.map((each) => width(line(each[index])))),
     ),
   }));
-  // Drop empty columns.
-  let kept = all.filter(
+  // Empty columns are dropped, unless they must stay or have a minimum width.
+  let visibleColumns = all.filter(
     ({ index, column }) =>
       column.drop === 0 || column.min !== undefined || rows.some((each) => width(line(each[index])) > 0),
   );
   // The table's last column may be cut, so it only needs a minimum width.
   const getNeededCells = () => {
-    const widths = kept.map(({ index, column, width: cellWidth }) => {
+    const widths = visibleColumns.map(({ index, column, width: cellWidth }) => {
       const isLast = index === columns.length - 1;
-      return isLast ? Math.min(cellWidth, Math.max(column.min ?? 0, 12)) : cellWidth;
+      return isLast ? Math.min(cellWidth, Math.max(column.min ?? 0, MIN_LAST_COLUMN_CELLS)) : cellWidth;
     });
-    const gaps = Math.max(0, kept.length - 1) * GAP;
+    const gaps = Math.max(0, visibleColumns.length - 1) * GAP;
     return widths.reduce((sum, each) => sum + each, gaps);
   };
-  while (getNeededCells() > cells && kept.length > 1) {
-    const highestDrop = Math.max(...kept.map(({ column }) => column.drop));
+  while (getNeededCells() > cells && visibleColumns.length > 1) {
+    const highestDrop = Math.max(...visibleColumns.map(({ column }) => column.drop));
     if (highestDrop === 0) break;
-    kept = kept.filter(({ column }) => column.drop !== highestDrop);
+    visibleColumns = visibleColumns.filter(({ column }) => column.drop !== highestDrop);
   }
-  return kept;
+  return visibleColumns;
 }

@@ -16,12 +16,13 @@ export interface TextInputOptions extends Pick<LayerOptions, 'active'> {
   onPasteLines?(text: string): void;
   /** Shown while the field is empty: an instruction, or an example that begins with "e.g.". Never a bare value. */
   placeholder?: string;
-  /** Shown while the field is empty, and then its `answer`. */
+  /** The default answer: shown while the field is empty, and used if the user types nothing. */
   proposal?: string | undefined;
   /** The text is a path on this computer, or a list of paths: Tab completes it. */
   isPath?: boolean;
-  /** Replaces every character. */
+  /** For secrets: the character that is shown in place of each typed one. */
   mask?: string;
+  /** Priority of the key bindings; see `LEVEL`. */
   level?: number;
 }
 
@@ -46,8 +47,9 @@ export function useTextInput({
     if (changed) onChange(next.text);
     redraw((count) => count + 1);
   };
-  const text = (key: Key): boolean => {
-    // A terminal that does not mark pastes sends them as text, which can hand over its remaining lines.
+  /** @returns whether the field used the key */
+  const handleKey = (key: Key): boolean => {
+    // Some terminals send a paste as ordinary typed text. `takeLines` then fetches all of its lines.
     const pasted = onPasteLines && (key.name === 'paste' ? key.text : key.name === 'text' && key.takeLines?.());
     if (typeof pasted === 'string' && pasted.trim().includes('\n')) {
       onPasteLines?.(pasted);
@@ -63,7 +65,7 @@ export function useTextInput({
       hint: t`complete`,
       run: () => update(completePath(state.current)),
     },
-    { level, active, text },
+    { level, active, text: handleKey },
   );
   return {
     /** @param cells width of the field */
@@ -73,7 +75,7 @@ export function useTextInput({
         label: describeField(state.current.text, placeholder, mask !== undefined),
       }),
     warning: state.current.warning,
-    /** What Enter takes. */
+    /** The value to submit: the trimmed text, or the proposal if there is none. */
     answer: getAnswer({ value, proposal }),
   };
 }
@@ -97,14 +99,15 @@ function renderField(
   if (characters.length === 0)
     return { ...line(dim(take(options.placeholder, cells))), cursor: options.active ? 0 : undefined };
   let start = 0;
-  // The cursor needs one cell.
+  // Scrolls until the text before the cursor (`state.at`) fits, with one cell left for the cursor. Skipping an eighth
+  // of that text at a time keeps this fast for long texts.
   while (displayWidth(characters.slice(start, state.at).join('')) > cells - 1)
     start += Math.max(1, Math.floor((state.at - start) / 8));
   start = Math.min(start, state.at);
   const shown = take(characters.slice(start).join(''), cells);
   const cursor = displayWidth(characters.slice(start, state.at).join(''));
   const matches = options.active ? renderMatches(state, cells - displayWidth(shown)).spans : [];
-  // Typed text stays as it is, so that the cursor fits.
+  // The span is built directly, so that the text is not reformatted and the cursor position stays right.
   return { spans: [{ text: cleanLine(shown) }, ...matches], cursor: options.active ? cursor : undefined };
 }
 

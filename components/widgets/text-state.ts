@@ -12,7 +12,10 @@ export interface TextState {
   at: number;
   /** Reports characters that were removed from the input. */
   warning?: string;
-  /** After Tab: the text before the name, the matching names, and the index of the one in the field, or -1. */
+  /**
+   * Set after Tab. `head` is the text before the file name, and `names` are the matching files. `index` is the match in
+   * the field, or -1 while the field holds only their common prefix.
+   */
   completion?: { head: string; names: readonly string[]; index: number };
 }
 
@@ -30,8 +33,8 @@ export function editText(state: TextState, key: Key): TextState | undefined {
   switch (key.name) {
     case 'text':
     case 'paste': {
-      const { text, remark } = cleanInput(key.text);
-      return result([...before, ...text], after, remark);
+      const { text, warning } = cleanInput(key.text);
+      return result([...before, ...text], after, warning);
     }
     case 'backspace':
       return result(before.slice(0, -1), after);
@@ -83,14 +86,14 @@ export function completePath(state: TextState): TextState {
 }
 
 /** Removes control and invisible characters, and replaces line breaks and tabs by spaces. */
-function cleanInput(text: string): { text: string; remark?: string } {
+function cleanInput(text: string): { text: string; warning?: string } {
   const singleLine = text.replace(/\s*[\n\t]\s*/g, ' ');
   if (!isHostile(singleLine)) return { text: singleLine };
   const kept = [...singleLine].filter((character) => cleanLine(character) === character);
   const removedCount = [...singleLine].length - kept.length;
   return {
     text: kept.join(''),
-    remark:
+    warning:
       removedCount === 1
         ? t`one control or invisible character was removed`
         : t`${removedCount} control or invisible characters were removed`,
