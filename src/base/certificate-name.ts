@@ -1,7 +1,7 @@
 /** Localized names of certificates and of the ports that present them. */
 import { t } from './language.ts';
 
-const WORDS: Readonly<Record<string, string>> = {
+const TRANSLATED_NAMES: Readonly<Record<string, string>> = {
   CA: t`CA`,
   'peer CA': t`peer CA`,
   client: t`client`,
@@ -15,5 +15,5 @@ export const getClientName = (certificate: string): string | undefined => /^clie
 /** @param name as in JSON: `server`, `peer`, `client`, `client NAME`, `CA`, `peer CA`, `apiserver` */
 export function formatCertificate(name: string): string {
   const client = getClientName(name);
-  return client === undefined ? (WORDS[name] ?? name) : t`client ${client}`;
+  return client === undefined ? (TRANSLATED_NAMES[name] ?? name) : t`client ${client}`;
 }

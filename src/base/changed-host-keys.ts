@@ -13,7 +13,10 @@ export interface ChangedHostKey {
   fingerprint: string;
   /** The key that was known before. `place` is its file and line in known_hosts. */
   old: { fingerprint: string; place: string };
-  /** Commands that remove the host's old keys, one for each file. `isOwn`: the wizard's file, which ssh does not read. */
+  /**
+   * Commands that remove the host's old keys, one for each known_hosts file. `isOwn` marks the wizard's own file, which
+   * ssh does not read.
+   */
   removals: { command: string; isOwn: boolean }[];
 }
 
@@ -29,7 +32,7 @@ const listFingerprintCommands = (keys: readonly ChangedHostKey[]): string[] =>
 
 /** The texts of the confirmation, for screens and plain text. */
 export function describeKeyPrompt(keys: readonly ChangedHostKey[]) {
-  const removals = keys.flatMap((key) => key.removals.flatMap(({ command, isOwn }) => (isOwn ? [] : command)));
+  const removals = keys.flatMap((key) => key.removals.filter(({ isOwn }) => !isOwn).map(({ command }) => command));
   return {
     title:
       keys.length === 1 ? t`The host key for ${keys[0]?.host} has changed` : t`${keys.length} host keys have changed`,

@@ -22,14 +22,15 @@ export function chooseLanguage({ argv, environment, isUnicodeTerminal }: Languag
   if (argv.includes('--json')) return 'en';
   const index = argv.findIndex((argument) => /^--lang(?:=|$)/.test(argument));
   if (index >= 0) {
+    // Either --lang=fr or --lang fr.
     const requestedLanguage = argv[index]?.slice('--lang='.length) || argv[index + 1];
     return isLanguage(requestedLanguage) ? requestedLanguage : 'en';
   }
   const { LC_ALL, LC_MESSAGES, LANG } = environment;
-  const locale = (LC_ALL || LC_MESSAGES || LANG || readWindowsLocale())?.slice(0, 2);
+  const localeLanguage = (LC_ALL || LC_MESSAGES || LANG || readWindowsLocale())?.slice(0, 2);
   // Linux' own console has no Chinese characters.
-  const canDisplay = isUnicodeTerminal && !(locale === 'zh' && environment.TERM === 'linux');
-  return canDisplay && isLanguage(locale) ? locale : 'en';
+  const canDisplay = isUnicodeTerminal && !(localeLanguage === 'zh' && environment.TERM === 'linux');
+  return canDisplay && isLanguage(localeLanguage) ? localeLanguage : 'en';
 }
 
 /** Windows has no environment variable for the locale. */

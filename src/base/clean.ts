@@ -17,7 +17,7 @@ export function clean(text: string): string {
   return text.replace(/\r\n/g, '\n').replace(HOSTILE, escapeCharacter);
 }
 
-/** Like {@link clean}, on one line: newlines and tabs become visible too. */
+/** Like {@link clean}, on one line: a newline becomes a visible `\n`, and a tab a space. */
 export function cleanLine(text: string): string {
   return clean(text).replace(/\n/g, '\\n').replace(/\t/g, ' ');
 }
@@ -30,7 +30,7 @@ export function cleanTexts<Value>(value: Value): Value {
   return Object.fromEntries(Object.entries(value).map(([name, inner]) => [clean(name), cleanTexts(inner)])) as Value;
 }
 
-/** True when the text holds anything that {@link clean} would change, or a line break. */
+/** True when the text holds anything that {@link clean} would change, a line break or a tab. */
 export function isHostile(text: string): boolean {
   return cleanLine(text) !== text;
 }

@@ -20,7 +20,7 @@ export const decodeText = (bytes: Uint8Array): string => new TextDecoder(detectE
  */
 export function decodeAnyText(bytes: Uint8Array): string {
   const text = decodeText(bytes);
-  // If other non-ASCII letters decode, the text is UTF-8 with a damaged character.
+  // U+FFFD marks bytes that are invalid. If other non-ASCII letters decode, the text is UTF-8 with a damaged character.
   if (!text.includes('\ufffd') || /[^\0-\x7f\ufffd]/.test(text)) return text;
   const westernText = new TextDecoder('windows-1252').decode(bytes);
   // Western text has only isolated non-ASCII letters. Longer runs mean another script, and Shift JIS yields "ƒ" and "‚".

@@ -33,10 +33,11 @@ export function parseDuration(text: string, defaultUnit: number): number | undef
   // Anything else must be a series of numbers, each followed by its unit.
   if (!/^(\d+(\.\d+)?\s*\p{L}+[\s,]*)+$/u.test(input)) return undefined;
   let seconds = 0;
-  for (const [, count, name = ''] of input.matchAll(/(\d+(?:\.\d+)?)\s*(\p{L}+)/gu)) {
-    const unit = UNITS.find(([names]) => names.test(name));
+  for (const [, count, unitName = ''] of input.matchAll(/(\d+(?:\.\d+)?)\s*(\p{L}+)/gu)) {
+    const unit = UNITS.find(([spellings]) => spellings.test(unitName));
     if (unit === undefined) return undefined;
-    seconds += Number(count) * unit[1];
+    const [, unitSeconds] = unit;
+    seconds += Number(count) * unitSeconds;
   }
   return seconds;
 }

@@ -30,6 +30,7 @@ const CODES = {
   interrupted: EXIT.interrupted,
   'partly-applied': EXIT.partly,
   waiting: EXIT.partly,
+  // The hosts could not be examined, so the result is unknown.
   'not-looked': EXIT.unknown,
   preflight: EXIT.failed,
   connect: EXIT.failed,
@@ -54,7 +55,10 @@ const CODES = {
   bug: EXIT.failed,
 } as const;
 
-/** `retry` starts the same run again; `archive` sends etcd from this computer instead of installing a package. */
+/**
+ * A next step that the interactive app offers as a key. `retry` starts the same run again; `archive` sends etcd from
+ * this computer instead of installing a package.
+ */
 export type Shortcut = 'retry' | 'archive';
 
 export interface ErrorDetails {
@@ -99,6 +103,7 @@ export class WizardError extends Error {
     this.shortcuts = Object.fromEntries(
       Object.entries(details.shortcuts ?? {}).map(([id, line]) => [id, formatStep(line)]),
     );
+    // `partly-applied` only wraps the real failure, whose kind decides the advice.
     const failureCode = code === 'partly-applied' && details.cause instanceof WizardError ? details.cause.code : code;
     this.next = withFirstStep((details.next ?? []).map(formatStep), this.shortcuts.retry, failureCode);
     this.evidence = hideInLines(details.evidence ?? []);
@@ -114,7 +119,7 @@ export class WizardError extends Error {
     return this.message.startsWith(`${this.host}: `) ? this.message.slice(`${this.host}: `.length) : this.message;
   }
 
-  /** The message, which names its host once. */
+  /** The message, with its host in front unless it names the host already. "controller" is this computer. */
   get headline(): string {
     const { host, message } = this;
     const words = message.split(/[^\w.-]+|\.(?!\w)/);
@@ -155,7 +160,10 @@ export class WizardError extends Error {
   }
 }
 
-/** Lines that only introduce the command that repeats a run. A function, because this file is loaded before the language. */
+/**
+ * Lines that only introduce the command that repeats a run. A function, because this file is loaded before the user's
+ * language is set.
+ */
 export const getRetryHeadings = () => ({
   again: t`Then run this again:`,
   resume: t`Completed steps are kept. To resume:`,
@@ -166,9 +174,9 @@ export const getRetryHeadings = () => ({
 const TEMPORARY_FAILURES: readonly ErrorCode[] = ['timeout', 'connect', 'locked'];
 
 /**
- * Guard: a failed run never recommends only itself. If the next steps do nothing but repeat the run, a step is put
- * before them: wait, or fix the cause. Every WizardError passes this in its constructor, so it holds in every front end
- * and in JSON.
+ * Keeps a failed run from recommending only itself. If the next steps do nothing but repeat the run, a step is put
+ * before them: wait, or fix the cause.
+ * @param retry the line of `steps` that repeats the run
  */
 function withFirstStep(steps: string[], retry: string | undefined, failureCode: ErrorCode): string[] {
   if (retry === undefined || !steps.includes(retry) || failureCode === 'interrupted') return steps;

@@ -30,7 +30,7 @@ export interface FileFact {
   content?: string;
   /** The content in base64, if it is binary. */
   base64?: string;
-  /** Set for a private key asked for by public key: the SPKI, base64 DER, derived on the host. */
+  /** For a private key, with the question `publicKeys`: its public key as base64 DER (SPKI), derived on the host. */
   publicKey?: string;
   /** The file exists but could not be read without more rights. */
   unreadable?: boolean;
@@ -220,8 +220,8 @@ export interface HostFacts {
   etcdctl?: { path: string; version: string };
   kubelet?: { path: string };
   /**
-   * The distribution's package: installed and available version, upstream and revision. `none`: the manager has package
-   * lists, and etcd is not in them.
+   * The distribution's etcd package. `installed` and `candidate` are the installed and the available version. `none:
+   * true` means that the package manager has package lists, and etcd is not in them.
    */
   package: {
     manager: 'apt' | 'apk' | 'dnf' | 'none';
@@ -234,7 +234,7 @@ export interface HostFacts {
     canBePurged?: true;
     none?: true;
   };
-  /** Installed version of the distribution's package. */
+  /** Installed version of the distribution's OpenSSL package. */
   openssl?: string;
   etcdProcesses: EtcdProcess[];
   listeners: Listener[];
@@ -245,8 +245,9 @@ export interface HostFacts {
   files: Record<string, FileFact>;
   dataDirs: Record<string, DataDirFact>;
   services: Record<string, ServiceFact>;
-  /** If asked for. */
+  /** What the next start of the services would use; only with the question `launch`. */
   launch?: LaunchFacts;
+  /** Whether the host has an account for etcd. */
   etcdUser: boolean;
   cores: number;
   memoryBytes: number;
@@ -263,7 +264,7 @@ export interface HostFacts {
   /** With a firewall: the address that the SSH connection comes from. */
   sshClient?: string;
   selinux?: 'enforcing' | 'permissive';
-  /** Paths of private keys in the folders that were asked for as `replaced`. */
+  /** Paths of the private keys found in the folders of the question `replaced`. */
   replacedKeys?: string[];
   /** When a run last released this host's lock, by the host's clock; absent while the lock is held, or if unknown. */
   lastRelease?: string;
@@ -286,6 +287,7 @@ export interface FactQuestions {
   replaced?: string[];
   dataDirs: string[];
   mounts: string[];
+  /** DNS names that the host resolves. */
   names: string[];
   /** Destinations for which the source address is reported. */
   routes?: string[];

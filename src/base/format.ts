@@ -1,7 +1,10 @@
 /** Lists, counts and amounts in messages. */
 import { t, translateCount, translateRelativeTime } from './language.ts';
 
-/** "pi1", "pi1 and pi2", "pi1, pi2 and pi3"; with the two forms of a verb "pi1 has", "pi1 and pi2 have". */
+/**
+ * "pi1", "pi1 and pi2", "pi1, pi2 and pi3". Given a verb's singular and plural, it appends the right one: "pi1 has",
+ * "pi1 and pi2 have".
+ */
 export function formatList(items: readonly (string | { name: string })[], ...verb: [one: string, many: string] | []) {
   const words = items.map((item) => (typeof item === 'string' ? item : item.name));
   const list = words.length < 2 ? (words[0] ?? '') : t`${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
@@ -22,17 +25,17 @@ export const formatCount = translateCount;
 export const formatTolerance = (spare: number): string =>
   spare > 0 ? t`tolerates ${formatCount(spare, 'failure')}` : t`no fault tolerance`;
 
-const TWO_YEARS = 730;
-/** A year that lacks less than a month counts as whole. */
+const TWO_YEARS_IN_DAYS = 730;
+/** Whole years, rounded up if at most a month is missing. */
 const countYears = (days: number): number => Math.floor((days + 31) / 365.25);
 
 /** "90 days", and from two years on "20 years". */
 export const formatDays = (days: number): string =>
-  days < TWO_YEARS ? formatCount(days, 'day') : formatCount(countYears(days), 'year');
+  days < TWO_YEARS_IN_DAYS ? formatCount(days, 'day') : formatCount(countYears(days), 'year');
 
 /** "in 90 days", and from two years on "in 20 years". */
 export const formatInDays = (days: number): string =>
-  days < TWO_YEARS ? translateRelativeTime(days, 'day') : translateRelativeTime(countYears(days), 'year');
+  days < TWO_YEARS_IN_DAYS ? translateRelativeTime(days, 'day') : translateRelativeTime(countYears(days), 'year');
 
 /** "12 days left", "expired 3 days ago". @param days until the end; negative after it */
 export function formatDaysLeft(days: number): string {

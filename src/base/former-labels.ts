@@ -1,9 +1,12 @@
-/** Answers files, flags and piped input may choose by label, so the labels of earlier releases stay valid. */
+/**
+ * Users may select a choice by its label in an answers file, a flag or piped input, so the labels of earlier releases
+ * stay valid.
+ */
 
 import { t } from './language.ts';
 import { normalizeName } from './nearest.ts';
 
-/** Former English label → current label. When you reword a label, add it here and update its existing rows. */
+/** Former English label → current label. When you reword a label, add a row, and update the rows that point to it. */
 const listFormerLabels = (): Record<string, string> => ({
   // Wizard choices
   'the CA on this machine': t`the CA on ${t`this computer`}`,
@@ -50,7 +53,7 @@ const listFormerLabels = (): Record<string, string> => ({
   'It still fails': t`Still failing`,
 });
 
-/** Former label or id of a symptom → its current id. */
+/** Former label or id of a symptom in the doctor's menu → its current id. */
 const FORMER_SYMPTOMS: Record<string, string> = {
   'Another member called this one on the peer port and refused its certificate. Only that other member knows why.':
     'peer-refused-here',

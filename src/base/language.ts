@@ -38,7 +38,7 @@ export const getLanguage = (): Language => language;
 /** The locale in which dates are formatted. */
 export const getLocale = (): string => (language === 'en' ? 'en-GB' : language);
 
-/** Id of a message in the catalogs: placeholders are numbered. */
+/** The id of a message in the catalogs: its English text with numbered placeholders, such as "Copied {0}.". */
 const toMessageId = (texts: readonly string[]): string =>
   texts.reduce((id, text, index) => `${id}{${index - 1}}${text}`);
 
@@ -69,7 +69,10 @@ export function translateCount(count: number, noun: string): string {
   return fillPlaceholders(forms[Math.min(form, forms.length - 1)] ?? '', [count]);
 }
 
-/** "3 days ago", "in 3 days". Some languages inflect the noun here, so {@link translateCount} does not fit. */
+/**
+ * "3 days ago", "in 3 days". Some languages inflect the noun here, so {@link translateCount} does not fit.
+ * @param count negative for the past
+ */
 export function translateRelativeTime(count: number, unit: 'minute' | 'hour' | 'day' | 'year'): string {
   if (catalogue !== undefined) return new Intl.RelativeTimeFormat(language).format(count, unit);
   const amount = translateCount(Math.abs(count), unit);

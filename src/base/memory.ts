@@ -1,6 +1,6 @@
 import { asWizardError } from './errors.ts';
 
-// Not in the compiler's libraries for Node.
+// TypeScript's libraries for Node do not declare it.
 declare const WebAssembly: { Memory: new (descriptor: { initial: number }) => unknown };
 
 /**

@@ -36,6 +36,7 @@ export const adviseNewAddresses = (count: number): string =>
 
 /** The host at a member's address has the SSH key of another member. */
 export class OtherMemberError extends WizardError {
+  /** The member whose SSH key the host presented. */
   readonly owner: string;
 
   constructor(host: string, address: string, owner: string) {

@@ -1,6 +1,6 @@
 /** Suggestions for misspelled names. Pure. */
 
-/** The candidate with the fewest edits, if they are few for its length. Case, "-" and "_" do not count. */
+/** The candidate with the fewest edits: at most a third of its length, or one. Case, "-" and "_" do not count. */
 export function findNearestName(name: string, candidates: readonly string[]): string | undefined {
   return candidates
     .map((candidate) => ({ candidate, edits: countEdits(normalizeName(name), normalizeName(candidate)) }))

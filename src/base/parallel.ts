@@ -8,9 +8,9 @@ import { createInterruptedError, WizardError } from './errors.ts';
  */
 export async function forEachHost<T>(items: readonly T[], work: (item: T) => Promise<void>, limit = 50): Promise<void> {
   const failures: { index: number; error: unknown }[] = [];
-  let next = 0;
+  let nextIndex = 0;
   const worker = async () => {
-    for (let index = next++; index < items.length; index = next++) {
+    for (let index = nextIndex++; index < items.length; index = nextIndex++) {
       try {
         await work(items[index] as T);
       } catch (error) {
@@ -32,8 +32,8 @@ export async function forEachHost<T>(items: readonly T[], work: (item: T) => Pro
 }
 
 /**
- * Makes one error of several. Hosts that failed like the first share its headline; other failures are listed after its
- * reason.
+ * Merges the errors of several hosts. Hosts with the same failure as `first` are named together in the message; the
+ * other failures are appended to `why`.
  */
 function mergeErrors(first: WizardError, all: readonly WizardError[]): WizardError {
   const isSame = ({ withoutHost, why }: WizardError) => withoutHost === first.withoutHost && why === first.why;
@@ -49,16 +49,16 @@ function mergeErrors(first: WizardError, all: readonly WizardError[]): WizardErr
 /** Resolves after `ms` milliseconds, or rejects at once when interrupted. */
 export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
-    const interrupted = () => {
+    const onAbort = () => {
       clearTimeout(timer);
       reject(createInterruptedError());
     };
     const timer = setTimeout(() => {
-      signal?.removeEventListener('abort', interrupted);
+      signal?.removeEventListener('abort', onAbort);
       resolve();
     }, ms);
-    if (signal?.aborted) interrupted();
-    else signal?.addEventListener('abort', interrupted, { once: true });
+    if (signal?.aborted) onAbort();
+    else signal?.addEventListener('abort', onAbort, { once: true });
   });
 }
 
@@ -99,9 +99,12 @@ export function createQueue(): Queue {
 }
 
 /**
- * Scales the pauses of {@link letHostsSettle}. Quick tests lower the factor, because their fake hosts settle at once.
+ * Scales the pauses of {@link letHostsSettle}. Unit tests lower the factor, because their fake hosts change at once.
  */
 export const SETTLING = { factor: 1 };
 
-/** A pause between a fixed number of readings, in which the hosts can settle. @throws WizardError `interrupted` */
+/**
+ * A pause between two polls, which gives the hosts time to reach a stable state.
+ * @throws WizardError `interrupted`
+ */
 export const letHostsSettle = (ms: number, signal?: AbortSignal): Promise<void> => pause(ms * SETTLING.factor, signal);

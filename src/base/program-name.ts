@@ -32,10 +32,12 @@ export function setExecutable(name: string): void {
 function getProgramName(environment: NodeJS.ProcessEnv): string {
   if (executable !== undefined) {
     if (!isPowerShell(environment)) return quote(executable);
+    // PowerShell runs a quoted path only with the call operator "&".
     return /^[\w.:\\-]+$/.test(executable) ? executable : `& ${quoteForPowerShell(executable)}`;
   }
   const { npm_lifecycle_event: event, npm_package_name: name } = environment;
-  if (event !== 'start' || name !== 'etcd-wizard') return 'etcd-wizard';
+  const isNpmStart = event === 'start' && name === 'etcd-wizard';
+  if (!isNpmStart) return 'etcd-wizard';
   // PowerShell's own `npm` is a script, which it may refuse to run and which loses the "--" (npm/cli#4903).
   return isWindows() ? 'npm.cmd start --silent --' : 'npm start --silent --';
 }
@@ -57,7 +59,10 @@ export function findOwnCommand(text: string): string | undefined {
   return at >= 0 && /(?:^|[:：]) *$/.test(text.slice(0, at)) ? text.slice(at) : undefined;
 }
 
-/** On Windows, this program and ssh run in PowerShell. Other commands, and scripts with comments, are for a host's shell. */
+/**
+ * Whether a printed command is meant for PowerShell. On Windows, that holds for this program and ssh. Other commands,
+ * and scripts with several lines or comments, are for a host's shell.
+ */
 export function runsInPowerShell(text: string): boolean {
   if (!isPowerShell() || /\n| #/.test(text)) return false;
   return text.startsWith('ssh ') || findOwnCommand(text) === text;

@@ -12,7 +12,8 @@ export function quote(word: string): string {
 /** Quotes a path of this machine. `~/` stays outside the quotes, where the shell expands it. */
 export function quotePath(path: string): string {
   const [, home = '', rest = ''] = /^(~\/+)?(.*)$/s.exec(path) ?? [];
-  return home !== '' && rest === '' ? home : `${home}${quote(rest)}`;
+  const isHomeItself = home !== '' && rest === '';
+  return isHomeItself ? home : `${home}${quote(rest)}`;
 }
 
 export function quoteAll(words: readonly string[]): string {

@@ -36,6 +36,7 @@ export function formatRetry(command: string, changes: Flags): string {
   let groups = splitAtFlags(command);
   for (const [flag, value] of Object.entries(changes)) {
     if (value === undefined) continue;
+    // A single value replaces every occurrence of the flag. A list only removes the values that it adds again.
     const isReplaced = ([name, presentValue = '']: string[]) =>
       name === flag && (typeof value !== 'object' || value.includes(presentValue));
     groups = groups.filter((group) => !isReplaced(group));

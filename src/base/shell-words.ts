@@ -44,7 +44,7 @@ const REFERENCE = /^\$(?:\{([A-Za-z_]\w*)(?:(:?[-=])([^}]*))?\}|([A-Za-z_]\w*))/
 
 /** The variable's value, or the default if it is empty or unknown. An unknown variable without a default stays as written. */
 function expandReference(reference: RegExpExecArray, variable: (name: string) => string | undefined): string {
-  const [asWritten, bracedName, , defaultValue, plainName] = reference;
+  const [asWritten, bracedName, _operator, defaultValue, plainName] = reference;
   const value = variable(bracedName ?? plainName ?? '');
   if (value !== undefined && value !== '') return value;
   return defaultValue ?? value ?? asWritten;

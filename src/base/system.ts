@@ -42,6 +42,7 @@ export const listMissingPermissions = (): string[] =>
  * sudo usually changes to root's.
  */
 export function describeSudo({ SUDO_USER: user }: NodeJS.ProcessEnv): string | undefined {
+  // Undefined unless sudo made another user root, and also changed the home folder to root's.
   if (!user || user === 'root' || process.getuid?.() !== 0 || homedir() !== userInfo().homedir) return undefined;
   return t`With sudo, you see only the clusters of root. To see those of ${user}, start without sudo.`;
 }

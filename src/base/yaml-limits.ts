@@ -4,7 +4,10 @@ import { type CST, type Document, isAlias, isNode, Lexer, Parser, visit } from '
 /** Far above any real file. */
 const MAX_NESTING = 500;
 
-/** The lexer's marker before a plain scalar, and the first characters of other keys and values. */
+/**
+ * Matches a token that starts a key or value: 0x1f, which the lexer emits before a plain scalar, a quote, an alias or a
+ * bracket.
+ */
 const VALUE_START = /^[\x1f"'*[{]/;
 
 /** Whether the YAML has more keys and values than the limit. Stops reading as soon as it is exceeded. */
@@ -17,8 +20,8 @@ export function hasMoreValues(text: string, limit: number): boolean {
 }
 
 /**
- * Call this before parsing. The composer recurses, and V8 aborts the process if it compiles a regular expression on a
- * nearly full stack. The lexer used here does not recurse.
+ * Call this before `parseDocument`. That function recurses, and V8 aborts the process if it compiles a regular
+ * expression on a nearly full stack. The low-level `Parser` used here does not recurse.
  */
 export function isNestedTooDeeply(text: string): boolean {
   // Each level needs at least one character.
@@ -42,6 +45,7 @@ export function findEndlessAlias(document: Document): string | undefined {
   let aliasName: string | undefined;
   visit(document, {
     Alias(_key, alias, path) {
+      // A cheap test first: does any ancestor have an anchor of this name?
       if (!path.some((node) => isNode(node) && !isAlias(node) && node.anchor === alias.source)) return undefined;
       const target = alias.resolve(document);
       if (target === undefined || !path.some((node) => node === target)) return undefined;

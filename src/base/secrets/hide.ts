@@ -25,16 +25,18 @@ export function hideSecrets(text: string): string {
   return result;
 }
 
-/** Registered secrets come last, since one may be part of a longer secret. */
-const hide = (text: string): string => hideKnown(hideByForm(text), HIDDEN);
+/**
+ * Registered secrets (those that this run has read, see known.ts) come last, since one may be part of a longer secret.
+ */
+const hide = (text: string): string => hideKnown(hideByFormatOrName(text), HIDDEN);
 
-const hideByForm = (text: string): string => hideNamed(hideForms(hideKeys(text), HIDDEN), HIDDEN);
+const hideByFormatOrName = (text: string): string => hideNamed(hideForms(hideKeys(text), HIDDEN), HIDDEN);
 
 /**
  * Whether the text has a secret by its format or name. Registered secrets do not count, since a password may be an
  * ordinary word.
  */
-export const looksSecret = (text: string): boolean => hideByForm(text) !== text;
+export const looksSecret = (text: string): boolean => hideByFormatOrName(text) !== text;
 
 /** Results for short texts, which a screen draws many times a second. */
 const cache = new Map<string, string>();

@@ -23,20 +23,22 @@ const LONGEST_LINE = 2000;
 
 /** The position of a private key's BEGIN or END marker in a text. */
 export interface Mark {
+  /** True for BEGIN, false for END. */
   begins: boolean;
   start: number;
   end: number;
 }
 
 export function* findKeyMarks(text: string): Generator<Mark> {
-  for (const { index, 0: found } of text.matchAll(MARKER_TAIL)) {
+  for (const { index, 0: tail } of text.matchAll(MARKER_TAIL)) {
     const from = Math.max(0, index - 200);
     const head = MARKER_HEAD.exec(text.slice(from, index));
-    // An END marker without a BEGIN marker ends a key whose start was truncated.
+    // An END marker without a BEGIN marker ends a key whose start was truncated. A marker whose head is missing counts
+    // as END.
     yield {
       begins: head?.[1]?.startsWith('B') === true,
       start: head === null ? index : from + head.index,
-      end: index + found.length,
+      end: index + tail.length,
     };
   }
 }
@@ -44,24 +46,27 @@ export function* findKeyMarks(text: string): Generator<Mark> {
 /** Replaces private keys with a placeholder. @param marks the text's markers, if already found */
 export function hideKeys(text: string, marks: readonly Mark[] = [...findKeyMarks(text)]): string {
   let redacted = '';
-  let at = 0;
+  let copiedUntil = 0;
   for (const [index, { begins, start, end }] of marks.entries()) {
-    if (start < at) continue;
+    if (start < copiedUntil) continue;
     const next = marks[index + 1];
     const hasEndMarker = begins && next?.begins === false && next.start - end < LONGEST_KEY;
-    redacted += `${text.slice(at, begins ? start : findBodyStart(text, at, start))}${HIDDEN_KEY}`;
-    if (hasEndMarker) at = next.end;
-    else if (begins) at = findBodyEnd(text, end, true);
-    else at = end;
+    redacted += `${text.slice(copiedUntil, begins ? start : findBodyStart(text, copiedUntil, start))}${HIDDEN_KEY}`;
+    if (hasEndMarker) copiedUntil = next.end;
+    else if (begins) copiedUntil = findBodyEnd(text, end, true);
+    else copiedUntil = end;
   }
-  return hideEncodedKeys(redacted + text.slice(at));
+  return hideEncodedKeys(redacted + text.slice(copiedUntil));
 }
 
 /** The last word on a line of a key, with any suffix from a log, JSON or YAML. */
 const BODY_WORD = /(?:^|[^A-Za-z0-9+/=])([A-Za-z0-9+/]{1,1000}={0,2})(?:\\[nrt]|["',|\s]){0,20}$/;
 const BODY_HEADER = /(?:Proc-Type|DEK-Info|Comment): /;
 
-/** A line of base64, perhaps behind the prefix of a log. */
+/**
+ * Whether the line ends in at least 40 characters of base64, perhaps behind a log's prefix, or is little more than one
+ * base64 word, like a key's short last line.
+ */
 export function isBodyLine(line: string): boolean {
   if (line.length >= LONGEST_LINE) return false;
   const word = BODY_WORD.exec(line)?.[1] ?? '';
@@ -76,26 +81,31 @@ function findBodyEnd(text: string, from: number, followsMarker: boolean): number
   let end = findLineEnd(text, from);
   const sameLine =
     /^(?:[A-Za-z0-9+/=]|\\[nrt]|[ \t\r])*/.exec(text.slice(from, Math.min(end, from + LONGEST_KEY)))?.[0] ?? '';
+  // Other text follows on the same line, so the key ends there.
   if (from + sameLine.length < end) return from + sameLine.length;
   // Blank lines belong to the key only if more of it follows.
-  for (let [isFirstLine, at] = [followsMarker, end]; at < text.length && at - from < LONGEST_KEY; isFirstLine = false) {
+  for (
+    let [isLineAfterMarker, at] = [followsMarker, end];
+    at < text.length && at - from < LONGEST_KEY;
+    isLineAfterMarker = false
+  ) {
     const next = findLineEnd(text, at + 1);
     const line = text.slice(at + 1, next);
     const isEmpty = line.trim() === '';
-    if (!isFirstLine && !isEmpty && !isBodyLine(line) && !BODY_HEADER.test(line)) break;
+    if (!isLineAfterMarker && !isEmpty && !isBodyLine(line) && !BODY_HEADER.test(line)) break;
     at = next;
     if (!isEmpty) end = next;
   }
   return end;
 }
 
-/** Finds the first line of a key whose end is known. */
+/** Finds where a key starts that has no BEGIN marker, by walking back from its END marker at `from`. */
 function findBodyStart(text: string, lowerLimit: number, from: number): number {
   let start = from;
   while (start > lowerLimit && from - start < LONGEST_KEY) {
     const precedingText = text.slice(Math.max(lowerLimit, start - LONGEST_LINE), start);
     const line = precedingText.slice(precedingText.slice(0, -1).lastIndexOf('\n') + 1);
-    // The mark may follow the last word of the key on its line.
+    // The first piece is the marker's own line up to the marker, which may be blank.
     if (!(isBodyLine(line) || (start === from && line.trim() === ''))) break;
     start -= line.length;
   }
@@ -113,8 +123,8 @@ const MIN_BASE64_RUN = 40;
 const IS_BASE64 = Array.from({ length: 128 }, (_, code) => /[A-Za-z0-9+/]/.test(String.fromCharCode(code)));
 
 /**
- * Finds long runs of base64. Each includes a position divisible by 40, so only those are tested: logs can have many
- * megabytes.
+ * Finds runs of at least 40 base64 characters. Such a run cannot lie between two probes that are 40 apart, so only
+ * those positions are tested: logs can have many megabytes.
  */
 function* findBase64Runs(text: string): Generator<{ start: number; end: number }> {
   const isEncoded = (at: number): boolean => IS_BASE64[text.charCodeAt(at)] === true;
@@ -153,7 +163,10 @@ function holdsKey(base64: string): boolean {
  */
 function isPrivateDer(bytes: Buffer): boolean {
   if (bytes[0] !== 0x30 || bytes[1] === undefined) return false;
-  const head = bytes.subarray(bytes[1] < 0x80 ? 2 : 2 + (bytes[1] & 0x0f)).subarray(0, 16);
+  // The content follows the tag and the length byte. From 0x80 on, that byte counts further length bytes.
+  const contentStart = bytes[1] < 0x80 ? 2 : 2 + (bytes[1] & 0x0f);
+  const head = bytes.subarray(contentStart).subarray(0, 16);
+  // An INTEGER (0x02) of one byte.
   const isVersion = head[0] === 0x02 && head[1] === 0x01 && [0, 1, 3].includes(head[2] ?? -1);
   return isVersion || (head[0] === 0x30 && head.includes(Buffer.from('2a864886f70d0105', 'hex')));
 }

@@ -4,7 +4,7 @@
 const MIN_LENGTH = 4;
 /** Plain words and numbers occur by chance more often, so they must be longer. */
 const MIN_WORD_LENGTH = 6;
-/** Words in this program's own texts that are also weak passwords. */
+/** Weak passwords that are also words in this program's own texts. They are never redacted. */
 const OWN_WORDS = /^(?:password|passphrase|secret|token|cluster|member|healthy)$/i;
 
 const secrets = new Set<string>();
@@ -13,11 +13,12 @@ const publicNames = new Set<string>();
 let pattern: RegExp | undefined;
 let changeCount = 0;
 
-/** Call it where a secret enters the program. */
+/** Has the value redacted from now on. Call it where a secret enters the program. */
 export function registerSecret(value: string | undefined): void {
   const secret = value?.trim() ?? '';
   if (secrets.has(secret) || secret.length < MIN_LENGTH || OWN_WORDS.test(secret)) return;
-  if (secret.length < MIN_WORD_LENGTH && /^[a-z]*\d*$/i.test(secret)) return;
+  const isShortWord = secret.length < MIN_WORD_LENGTH && /^[a-z]*\d*$/i.test(secret);
+  if (isShortWord) return;
   secrets.add(secret);
   invalidatePattern();
 }
@@ -54,7 +55,8 @@ export function hideKnown(text: string, placeholder: string): string {
 
 function buildPattern(): RegExp {
   const forms = [...secrets].filter((secret) => !publicNames.has(secret)).flatMap(listForms);
-  // An empty pattern would match everywhere.
+  // Longer forms come first, so that they win over their prefixes. `(?!)` never matches; an empty pattern would match
+  // everywhere.
   return new RegExp([...new Set(forms)].sort((a, b) => b.length - a.length).join('|') || '(?!)', 'g');
 }
 
@@ -66,7 +68,7 @@ function listForms(secret: string): string[] {
     encodeURIComponent(secret),
     secret.replaceAll("'", "'\\''"),
   ].map(escapePattern);
-  // A plain word may be a part of a name: the password "raspberry" on the host raspberrypi.
+  // A plain word is redacted only as a whole word: the password "raspberry" must not damage the host name raspberrypi.
   const isWord = /^(?:[a-z]+|\d+)$/i.test(secret);
   return [...(isWord ? textForms.map((each) => `(?<![\\w./-])${each}(?![\\w.-])`) : textForms), ...listBase64(secret)];
 }

@@ -35,9 +35,9 @@ const PROSE = /^[\p{L}’]+ +[\p{L}"“]/u;
 
 export function hideNamed(text: string, placeholder: string): string {
   let redacted = '';
-  let at = 0;
+  let copiedUntil = 0;
   for (const { index, 0: name } of text.matchAll(SECRET_NAME)) {
-    if (index < at) continue;
+    if (index < copiedUntil) continue;
     if (name === 'token' && PROFILE_TOKEN.test(text.slice(Math.max(0, index - 2000), index))) continue;
     const start = findValueStart(text, index, index + name.length);
     if (start === undefined) continue;
@@ -46,14 +46,17 @@ export function hideNamed(text: string, placeholder: string): string {
     const [from, to] = block ?? measureValue(text, start, isSettingLine);
     // In a block a dash is text, not standard input.
     const startsWithBlockDash = block !== undefined && text[from] === '-';
-    if (from === to || (!startsWithBlockDash && PUBLIC_VALUE.test(text.slice(from, from + 80)))) continue;
-    if (!isSettingLine && text[from - 1] === ' ' && PROSE.test(text.slice(from, from + 80))) continue;
-    redacted += `${text.slice(at, from)}${placeholder}`;
-    at = to;
+    const isPublic = !startsWithBlockDash && PUBLIC_VALUE.test(text.slice(from, from + 80));
+    if (from === to || isPublic) continue;
+    const isProse = !isSettingLine && text[from - 1] === ' ' && PROSE.test(text.slice(from, from + 80));
+    if (isProse) continue;
+    redacted += `${text.slice(copiedUntil, from)}${placeholder}`;
+    copiedUntil = to;
   }
-  return at === 0 ? text : redacted + text.slice(at);
+  return copiedUntil === 0 ? text : redacted + text.slice(copiedUntil);
 }
 
+/** Where the value after a secret's name starts; undefined if no separator follows the name. */
 function findValueStart(text: string, nameStart: number, nameEnd: number): number | undefined {
   const isFlag = /(?:^|[\s"'[,])--?[\w-]{0,40}$/.test(text.slice(Math.max(0, nameStart - 44), nameStart));
   for (const pattern of isFlag ? [ASSIGNMENT, FLAG_SEPARATOR] : [ASSIGNMENT]) {
@@ -88,7 +91,7 @@ function measureBlock(text: string, nameStart: number, start: number): [from: nu
 }
 
 /** @returns start and end without quotation marks */
-function measureValue(text: string, start: number, isSetting: boolean): [from: number, to: number] {
+function measureValue(text: string, start: number, isSettingLine: boolean): [from: number, to: number] {
   const [quote = ''] = /^(?:\\"|["'])/.exec(text.slice(start, start + 2)) ?? [];
   const from = start + quote.length;
   // This quotation mark closes a string that contains the name, so there is no value.
@@ -97,7 +100,7 @@ function measureValue(text: string, start: number, isSetting: boolean): [from: n
   for (; to < text.length; to++) {
     const character = text[to] ?? '';
     if (character === '\n' || character === '\r') break;
-    if (quote === '' ? endsBareValue(text, to, isSetting) : text.startsWith(quote, to)) break;
+    if (quote === '' ? endsBareValue(text, to, isSettingLine) : text.startsWith(quote, to)) break;
     // The next character is escaped.
     if (character === '\\' && quote !== "'") to++;
   }
@@ -108,9 +111,10 @@ function measureValue(text: string, start: number, isSetting: boolean): [from: n
  * Whether an unquoted value ends at this position: at a space, an escape, or punctuation that closes the text around
  * it.
  */
-function endsBareValue(text: string, at: number, isSetting: boolean): boolean {
+function endsBareValue(text: string, at: number, isSettingLine: boolean): boolean {
   const [character = '', next = ''] = text.slice(at, at + 2);
-  if (/\s/.test(character)) return !isSetting || next === '#';
+  // In a setting's line a value may contain spaces, and only a comment ends it.
+  if (/\s/.test(character)) return !isSettingLine || next === '#';
   if (character === '\\') return /["'nrt]/.test(next);
   return /["',;)}\]]/.test(character) && (next === '' || /[\s"',;)}\]\\]/.test(next));
 }

@@ -5,7 +5,7 @@ const LONG_WORDS =
   'password|(?<!no)passwd|passphrase|passcode|secret|token|requirepass|api[-_]?key|access[-_]?key' +
   '|passwort|kennwort|geheimnis|mot[-_ ]?de[-_ ]?passe|contrase[ñn]a|senha|parola|wachtwoord|has[łl]o' +
   '|парол[ья]|секрет|密码|密碼|口令|パスワード|비밀번호';
-/** Only between separators: `DB_PASS`, but not `bypass`. */
+/** These count only as a whole word: `DB_PASS`, but not `bypass`. */
 const SHORT_WORDS = 'pass|pw|mdp|psk';
 /** A name with such an ending does not hold the secret itself: `password_file`, `token_ttl`. */
 const PUBLIC_ENDING =
@@ -25,7 +25,10 @@ const SECRET_NAME = new RegExp(`${SECRET_WORD}|credential(?!s)|^authorization$`,
 
 export const isSecretName = (name: string): boolean => SECRET_NAME.test(name);
 
-/** Removes the variables that may hold a secret. It is for programs that need most of the environment, such as ssh. */
+/**
+ * Removes the variables that may hold a secret, including etcdctl's and proxy URLs. It is for programs that need most
+ * of the environment, such as ssh.
+ */
 export const dropSecretVariables = (environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
   Object.fromEntries(
     Object.entries(environment).filter(([name]) => !isSecretName(name) && !/^ETCDCTL_|_proxy$/i.test(name)),

@@ -1,7 +1,10 @@
 import { WizardError } from '../errors.ts';
 import { t } from '../language.ts';
 
-/** The user has skipped the prompt for a CA key's passphrase. Without a terminal, the prompt itself fails. */
+/**
+ * The error for a user who skipped the prompt for a CA key's passphrase. It has the same code as a prompt that cannot
+ * be shown, `no-terminal`.
+ */
 export const createSkippedPassphraseError = (
   what = t`The CA key needs a passphrase, but none was entered.`,
   why?: string,

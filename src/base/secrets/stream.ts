@@ -45,7 +45,7 @@ function findHoldPosition(text: string, marks: readonly Mark[]): number {
   return Math.min(findBase64Start(text, lastLine), text.lastIndexOf('\n', keyStart) + 1);
 }
 
-/** The start of the base64 lines that end at `end`. A single word on a line does not count. */
+/** The start of the base64 lines that end at `end`; `end` itself if none of them has 40 base64 characters in a row. */
 function findBase64Start(text: string, end: number): number {
   let start = end;
   while (start > 0 && end - start < LONGEST_KEY) {
