@@ -34,7 +34,7 @@ export function createOwnSource({ profile, state, ask, now }: OwnSourceOptions):
   };
 }
 
-/** The step of every error about a passphrase that is missing or was rejected. */
+/** The `step` field of every error about a passphrase that is missing or was rejected. */
 export const UNLOCK_STEP = 'ca-passphrase';
 
 /**
@@ -68,7 +68,9 @@ export async function openOwnCa(
         return decryptKey(keyPem, passphrase);
       } catch (cause) {
         passphrase = undefined;
-        if (getErrorCode(cause) === 'bad-input' || tries === 2) throw cause;
+        const isKeyDamaged = getErrorCode(cause) === 'bad-input';
+        const isThirdTry = tries === 2;
+        if (isKeyDamaged || isThirdTry) throw cause;
       }
     }
   };

@@ -19,7 +19,9 @@ export async function readPublishedChain(
   return (await import('./vault/published-chain.ts')).readVaultChain(ca.vault, hosts[0]?.name, signal);
 }
 
-/** Whether a plan can be expected to create the login of a new client, once the user enters an admin token. */
+/**
+ * Whether a plan can create a Vault login for a new client, given an admin token: only if the wizard set up that Vault.
+ */
 export async function canAddLogins({ ca, name }: Profile, state: ClusterState): Promise<boolean> {
   if (ca.vault === undefined) return false;
   return (await import('./vault/access/record.ts')).isPreparedByWizard(name, state);

@@ -13,7 +13,10 @@ const REMEMBERED_KINDS: readonly Kind[] = [
 export class RememberedSecrets {
   readonly #answers = new Map<string, string>();
 
-  /** Repeats earlier answers unless they were refused or a new secret is chosen, and prompts for all others. */
+  /**
+   * Wraps the prompts, so that an earlier answer is reused. The user is still asked after a wrong answer (`retry`) and
+   * when choosing a new secret (`isNew`).
+   */
   wrap(interaction: Interaction): Interaction {
     return {
       ...interaction,

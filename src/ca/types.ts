@@ -18,7 +18,10 @@ export interface CaSource {
    * @throws WizardError `interrupted`, `no-terminal` (a secret is needed, and there is no terminal)
    */
   inspect(due: readonly LeafSpec[]): Promise<AuthorityFacts>;
-  /** Creates a CA of the cluster's own. @throws WizardError `pki`, `bug` where the profile does not want one */
+  /**
+   * Creates a CA of the cluster's own: a root, or an intermediate.
+   * @throws WizardError `pki`; `bug` if the profile has no such CA
+   */
   mint(anchor: Anchor, options: { commonName: string; validityDays: number }): Promise<CaMaterials>;
   /** Offers to encrypt the keys that `mint` creates. @returns the passphrase; undefined for none */
   offerPassphrase?(): Promise<string | undefined>;
@@ -34,8 +37,10 @@ export interface CaSource {
 
 export interface CaAccessControl {
   /**
-   * Plans the missing roles and logins; changes nothing. May prompt for an admin token. From now on, `inspect` counts them as present.
-   * @param renewing hosts whose own login is to be installed
+   * Plans the missing roles and logins; changes nothing. May prompt for an admin token. From then on,
+   * `CaSource.inspect` counts them as present.
+   * @param due the certificates to be issued
+   * @param renewing hosts that renew their own certificates, and so need a login installed
    */
   plan(due: readonly LeafSpec[], renewing: readonly string[]): Promise<AccessPlan>;
   /** Carries out one action of the last plan. */
@@ -49,7 +54,10 @@ export interface AccessPlan extends Pick<Plan, 'actions' | 'findings'> {
   withoutLogin: string[];
 }
 
-/** Empty facts about a CA, which its source then fills in. */
+/**
+ * Empty facts about a CA, which its source then fills in.
+ * @param signs 'now': this run signs; 'requests': it writes CSRs for an external CA
+ */
 export const createFacts = (name: string, signs: AuthorityFacts['signs'] = 'now'): AuthorityFacts => ({
   name,
   anchors: {},
@@ -64,7 +72,7 @@ export interface SourceOptions {
   profile: Profile;
   /** The profile as an argument of a command, quoted. */
   profileArg: string;
-  /** A host that joins and is not in the saved profile yet, as `vault prepare --new-host` takes it. */
+  /** A host that joins and is not in the saved profile yet, in the format of `vault prepare --new-host`. */
   newHost?: string;
   state: ClusterState;
   /** Connected hosts, for a CA whose files are on one of them. */

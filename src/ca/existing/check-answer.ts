@@ -30,7 +30,7 @@ interface CheckOptions extends Pick<LoadOptions, 'environment' | 'signal' | 'now
 /** Ids of findings that do not reject the answer: the user may still create the file, or unlock it later. */
 const TOLERATED_FINDINGS = ['ca-file-missing', 'ca-file-unreadable', 'ca-file-failed', 'ca-passphrase'];
 
-/** @returns why no later answer can make this file work, and what to enter; undefined if it may work */
+/** @returns a message that says why the file cannot work and what to enter instead; undefined if it may work */
 export async function checkCaAnswer(
   { field, ...files }: CaAnswer,
   { passphrase, ...rest }: CheckOptions,
@@ -39,14 +39,17 @@ export async function checkCaAnswer(
     ...rest,
     existing: { ...files, intermediate: false },
     transports: new Map(),
+    // Never prompts: offers the known passphrase once.
     ask: async ({ retry }) => (retry ? undefined : passphrase),
   };
   try {
     if (field === 'certFile') return await checkCertificateFile(options);
     const { ca, findings } = await loadExistingCa(options);
+    // The key has selected the CA, which can now be evaluated. For a chain file, loading reports the faults.
     const fault = field === 'keyFile' ? findFault(ca, options) : findings.find(isStop);
     return fault && `${fault.what} ${ADVICE[field]}`;
   } catch (thrown) {
+    // The file needs a passphrase, so it is checked later.
     if (thrown instanceof WizardError && thrown.code === 'no-terminal') return undefined;
     if (!(thrown instanceof CaFileError)) throw thrown;
     return TOLERATED_FINDINGS.includes(thrown.finding.id) ? undefined : `${thrown.finding.what} ${ADVICE[field]}`;
@@ -78,6 +81,7 @@ async function checkCertificateFile(options: LoadOptions): Promise<string | unde
   return `${fault.what} ${t`Enter the certificate of its issuer, "${cleanLine(ca.info.issuer)}".`}`;
 }
 
+/** Whether the finding would block the run. */
 const isStop = ({ severity }: PreflightFinding): boolean => severity === 'stop';
 
 /** Finds a fault that rules out the CA, regardless of how it will be used and which names it will sign. */

@@ -15,7 +15,9 @@ export interface CaFileContent extends Omit<PkiFile, 'certificates' | 'pkcs12Fil
   certificates: Certificate[];
 }
 
-const formatOther = ({ others: [other] }: CaFileContent): string => (other === undefined ? '' : t` (found ${other})`);
+/** Names the first thing in the file that is neither a certificate nor a key, as " (found …)"; '' if there is none. */
+const formatOtherContent = ({ others: [other] }: CaFileContent): string =>
+  other === undefined ? '' : t` (found ${other})`;
 
 export function createNoCertificateError(
   certFile: CaFile,
@@ -45,7 +47,7 @@ export function createNoCertificateError(
       remedy: [t`Specify the certificate that was issued for this CSR.`],
     });
   return createFileError(certFile, 'ca-certificate-missing', {
-    what: t`${name} contains no certificate${formatOther(certContent)}.`,
+    what: t`${name} contains no certificate${formatOtherContent(certContent)}.`,
     why,
     remedy: [t`Check its contents:`, 'openssl storeutl -noout -text FILE'],
   });
@@ -57,7 +59,7 @@ export function createNoKeyError(keyFile: CaFile, keyContent: CaFileContent): Ca
   return createFileError(keyFile, isCertificate ? 'ca-key-is-certificate' : 'ca-key-missing', {
     what: isCertificate
       ? t`${name} contains a certificate but no private key.`
-      : t`${name} contains no private key${formatOther(keyContent)}.`,
+      : t`${name} contains no private key${formatOtherContent(keyContent)}.`,
     why: t`ca.existing.keyFile must point to the signing key.`,
     remedy: [
       t`Specify the key file. If you have no access to the key, remove ca.existing.keyFile to generate certificate signing requests (CSRs) instead.`,
@@ -66,14 +68,14 @@ export function createNoKeyError(keyFile: CaFile, keyContent: CaFileContent): Ca
 }
 
 /**
- * Reports the certificates of the chain file that are not above the CA. They are ignored with a warning, unless the
- * chain is incomplete and other CAs stand in the place of the missing issuer: that stops the run.
+ * Reports the "strays": certificates of the chain file that are not above the CA. They are ignored with a warning. But
+ * if an issuer is missing and the file has stray CAs, it is probably the wrong file, which stops the run.
  */
 export function evaluateChainFile(
   chainFile: CaFile,
   certificates: readonly Certificate[],
   ca: Certificate,
-  { strays, missing, chain }: OrderedChain,
+  { strays, missing: missingIssuer, chain }: OrderedChain,
 ): PreflightFinding[] {
   const strayCertificates = certificates.filter((each) => strays.includes(each));
   const [strayCas, strayLeaves] = [
@@ -97,7 +99,7 @@ export function evaluateChainFile(
     strayLeaves,
     t`It is not a CA. A chain contains only the CAs above the signing CA.`,
   );
-  if (missing === undefined)
+  if (missingIssuer === undefined)
     return [
       ...findings,
       ...warnIgnored('ca-chain-stray', strayCas, t`It is not in the chain of ${formatCertificateName(ca)}.`),
@@ -111,7 +113,7 @@ export function evaluateChainFile(
       what: isUnrelated
         ? t`${name} does not contain the issuer of ${topCaName}.`
         : t`The chain in ${name} ends at ${topCaName}.`,
-      why: t`${topCaName} was signed by "${cleanLine(missing)}", which is not in the file. The file contains ${formatList(strayCas.map(formatCertificateName))}.`,
+      why: t`${topCaName} was signed by "${cleanLine(missingIssuer)}", which is not in the file. The file contains ${formatList(strayCas.map(formatCertificateName))}.`,
       remedy: [t`Add that CA’s certificate, or remove ca.existing.chainFile (etcd does not need it).`],
     }),
   ];

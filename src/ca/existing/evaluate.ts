@@ -71,6 +71,7 @@ const checkIsCa: Rule = (input) => {
         'openssl req -x509 -new -key KEY -subj SUBJECT -days 3650 -out CERTIFICATE',
       ],
     });
+  // SANs, or an EKU on a certificate that another one has signed, suggest a leaf rather than a faulty CA.
   if (rawSan !== undefined || (info.extendedKeyUsage !== undefined && !info.selfSigned))
     return stop('ca-is-leaf', hosts, {
       what: t`${formatCertificateName(ca)} is a server or client certificate, not a CA certificate.`,
@@ -106,6 +107,7 @@ const checkPathLength: Rule = ({ ca, chain, intermediate, hosts }) => {
       ],
     });
   return chain.flatMap((parent, index) => {
+    // The CAs of the chain below this one, the signing CA, and etcd's intermediate if there is one.
     const casBelow = index + 1 + (intermediate ? 1 : 0);
     const maxCasBelow = parent.info.pathLength;
     if (maxCasBelow === undefined || casBelow <= maxCasBelow) return [];
@@ -117,7 +119,7 @@ const checkPathLength: Rule = ({ ca, chain, intermediate, hosts }) => {
   });
 };
 
-/** Applies one check to the signing CA, where a fault stops, and to those above it, where the same fault is a warning. */
+/** Applies one check to the signing CA, where a fault stops the run, and to the CAs above it, where it is a warning. */
 function checkCaAndChain(
   { ca, chain, hosts }: RuleInput,
   id: string,
@@ -152,6 +154,7 @@ const checkExtendedUsage: Rule = (input) =>
 /** Checks every name on its own, so that one finding lists all excluded names. */
 const checkNameConstraints: Rule = (input) =>
   checkCaAndChain(input, 'names', (certificate) => {
+    // Tests a made-up leaf that has only these names.
     const isExcluded = (dnsNames: string[], ipAddresses: string[]) =>
       findConstraintViolation([{ info: { dnsNames, ipAddresses }, rawSan: Buffer.alloc(0) }, certificate]);
     const excluded = input.due.flatMap(({ dnsNames, ipAddresses }) => [
@@ -204,13 +207,13 @@ const checkDates: Rule = ({ ca, chain, due, now, hosts }) => {
         remedy: [t`Renew the CA first, or set a shorter lifetime in the profile (certificates.validityDays).`],
       }),
     chain.map((each) => {
-      const dates = getValidity(each.info, now);
-      const end = t`expired on ${formatDay(each.info.notAfter)}`;
-      const begin = t`is not valid before ${formatDay(each.info.notBefore)}`;
+      const chainValidity = getValidity(each.info, now);
+      const expiredText = t`expired on ${formatDay(each.info.notAfter)}`;
+      const notYetValidText = t`is not valid before ${formatDay(each.info.notBefore)}`;
       return (
-        dates !== 'valid' &&
+        chainValidity !== 'valid' &&
         warn('ca-chain-expired', hosts, {
-          what: t`${formatCertificateName(each)}, in the chain of ${formatCertificateName(ca)}, ${dates === 'expired' ? end : begin}.`,
+          what: t`${formatCertificateName(each)}, in the chain of ${formatCertificateName(ca)}, ${chainValidity === 'expired' ? expiredText : notYetValidText}.`,
           why: ONLY_ROOT_CLIENTS_AFFECTED,
           remedy: [t`Set ca.existing.chainFile to its renewed certificate.`],
         })

@@ -60,6 +60,7 @@ export async function loadExistingCa(options: LoadOptions): Promise<ExistingCa> 
   for (const storedKey of (keyContent ?? certContent).keys)
     keys.push(
       await unlock(fileWithKey, storedKey.encrypted ? 'key' : 'plain', (passphrase) => storedKey.open(passphrase)),
+      // Several CAs may be in the file. The key selects one; without a key, the lowest of the chain is used.
     );
   const candidates = certContent.certificates;
   const { ca, key } =
@@ -127,14 +128,14 @@ export async function readContent(file: CaFile, options: CaReadOptions, unlock: 
   const bytes = await readCaFile(file, options);
   try {
     const { certificates, keys, pkcs12Files, others, hasRequest } = readPkiFile(bytes);
-    const found: KeyFile[] = [...keys];
+    const allKeys: KeyFile[] = [...keys];
     const allCertificates = [...certificates];
     for (const container of pkcs12Files) {
       const content = await unlock(file, 'pkcs12', (password) => openPkcs12(container, password ?? ''));
       allCertificates.push(...content.certificates);
-      found.push(...content.keys.map((key) => ({ encrypted: false, open: () => key })));
+      allKeys.push(...content.keys.map((key) => ({ encrypted: false, open: () => key })));
     }
-    return { certificates: allCertificates.map(parseCertificate), keys: found, others, hasRequest };
+    return { certificates: allCertificates.map(parseCertificate), keys: allKeys, others, hasRequest };
   } catch (thrown) {
     throw toFileError(file, thrown);
   }

@@ -12,13 +12,18 @@ import type { SourceOptions } from '../types.ts';
 
 type Options = Pick<SourceOptions, 'profile' | 'interaction' | 'caPassphrase' | 'signal'>;
 
-/** @returns undefined if the user wants none, or flags answer the prompts @throws WizardError `interrupted` */
+/**
+ * @returns undefined if the user wants no passphrase, or is not asked: in a non-interactive run, or when a flag or the
+ * environment gives one
+ * @throws WizardError `interrupted`
+ */
 export async function offerPassphrase({
   profile,
   interaction,
   caPassphrase,
   signal,
 }: Options): Promise<string | undefined> {
+  // `readsPlans`: a user is present and reviews the plan.
   if (!interaction.readsPlans || caPassphrase !== undefined) return undefined;
   const title = t`Protect the intermediate CA’s key?`;
   const ask = async (id: string, prompt: string, text: readonly string[]) => {
@@ -36,7 +41,8 @@ export async function offerPassphrase({
     const passphrase = await ask(`new-ca:${attempt}`, t`New passphrase, or Enter for none:`, text);
     if (!passphrase) return undefined;
     text = describeWeakness(passphrase);
-    if (text.length > 0) continue;
+    const isTooWeak = text.length > 0;
+    if (isTooWeak) continue;
     if ((await ask(`ca:${profile.name}`, t`Confirm passphrase:`, [])) === passphrase) return passphrase;
     text = [t`The passphrases do not match. Nothing was written.`];
   }

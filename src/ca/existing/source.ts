@@ -42,8 +42,10 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
   if (existing === undefined) throw new WizardError('bug', t`The profile does not specify an existing CA.`);
   const { intermediate } = existing;
   const fileName = formatFileName({ path: existing.certFile, host: existing.host });
+  // Without a key, an external CA signs CSRs ('requests'); with one, certificates are signed in this run ('now').
   const defaultFacts = createFacts(t`the CA in ${fileName}`, existing.keyFile === undefined ? 'requests' : 'now');
 
+  // The existing CA is the "parent" of the cluster's intermediate. A prompt for its key shows that it is encrypted.
   let parentHasPassphrase = false;
   const ask: AskPassphrase = (question) => {
     parentHasPassphrase = true;
@@ -90,6 +92,7 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
   return {
     async inspect(due): Promise<AuthorityFacts> {
       const savedCas = (await state.read()).ca;
+      // The cluster has one CA for client traffic, and optionally another for peer traffic.
       const anchors: Anchor[] = profile.ca.peers === 'same' ? ['client'] : ['client', 'peer'];
       // Once the intermediates exist they do all the signing, so the parent's files need not be read.
       if (intermediate && anchors.every((anchor) => savedCas[anchor] !== undefined))
@@ -215,6 +218,8 @@ async function withPackedCopies(
   const find = (path: string) => findOriginalOrCopy(path, state.folder, environment.HOME);
   const certFile = find(existing.certFile);
   const withCopies = { ...existing, certFile, chainFile: existing.chainFile && find(existing.chainFile) };
+  // Without a copy in use there is nothing to compare. With an intermediate, the cluster trusts that instead of this
+  // CA.
   if (certFile === existing.certFile || existing.intermediate) return withCopies;
   // The CA may have been replaced since the import, so the copy counts only if it has the key that the cluster trusts.
   const trusted = await state.cas.read('client');
@@ -244,6 +249,7 @@ function listChecks({ ca, key, chain }: ExistingCa, now: number): string[] {
   return [
     t`${formatCertificateName(ca)} is a CA (${info.publicKeyAlgorithm}), valid until ${end}${years > 0 ? t`, ${formatCount(years, 'year')} from now` : ''}.`,
     ...(key === undefined ? [] : [t`etcd will accept its certificates (verified with in-memory test certificates).`]),
+    // A CA that is not self-signed, and whose issuers are unknown.
     ...(chain.length === 0 && !info.selfSigned
       ? [t`It is an intermediate CA and the only CA that members trust.`]
       : []),

@@ -14,7 +14,10 @@ interface TrialOptions extends Omit<RuleInput, 'certFile'> {
   key: NonNullable<ExistingCa['key']>;
 }
 
-/** One certificate of each role, with all names due for it. P-256 keys are fast, and the key type does not affect the result. */
+/**
+ * Signs and verifies one certificate of each role, with all names that are to be issued for that role. P-256 keys are
+ * fast, and the key type does not affect the result.
+ */
 export async function signTrialCertificates({
   ca,
   key,

@@ -54,6 +54,7 @@ function tryToOpen<Result>(file: CaFile, kind: Protection, open: () => Result): 
   try {
     return { result: open() };
   } catch (thrown) {
+    // For an encrypted file, the code `pki` means a wrong passphrase; damaged content is `bad-input`.
     if (kind !== 'plain' && thrown instanceof WizardError && thrown.code === 'pki') return undefined;
     throw toFileError(file, thrown);
   }

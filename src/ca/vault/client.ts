@@ -47,7 +47,7 @@ export interface ClientOptions {
 }
 
 export interface RequestOptions extends Omit<RequestContext, 'namespace' | 'authenticated'> {
-  /** Escaped by `buildPath`. */
+  /** Below `/v1/`, and already escaped by `buildPath`. */
   path: string;
   /** A secret; sent to this client’s origin only. */
   token?: string;
@@ -103,11 +103,13 @@ export class VaultClient {
       }
       this.#consistency.learn(options, answer);
       const isAccepted = answer.status < 400 || options.accept?.includes(answer.status) === true;
+      // Even an accepted status is retried if a standby lags behind, or if the CA is too new to sign.
       const retryPolicy =
         this.#consistency.findLag(options.path, answer) ??
         findNewCa(answer) ??
         (isAccepted ? undefined : findTemporaryError(answer));
       const pauseMs = options.isFinal ? undefined : retryPolicy?.pauses[retries];
+      // No policy applies, or its retries are used up.
       if (retryPolicy === undefined || pauseMs === undefined) {
         if (isAccepted || options.isFinal) return answer;
         throw this.createError(answer, options);
@@ -119,7 +121,7 @@ export class VaultClient {
     }
   }
 
-  /** As {@link request}, but sent once: a successful answer is kept for the whole run. */
+  /** Like {@link request}, but a successful response is cached for the rest of the run. */
   read(options: RequestOptions): Promise<VaultResponse> {
     const key = JSON.stringify([options.token, options.method, options.path, options.body]);
     const cached = this.#cachedResponses.get(key);
@@ -133,7 +135,7 @@ export class VaultClient {
     return answer;
   }
 
-  /** After a change in Vault, {@link read} has to ask again. */
+  /** Clears the cache of {@link read}. Call it after a change in Vault. */
   forgetAnswers(): void {
     this.#cachedResponses.clear();
   }
@@ -143,6 +145,7 @@ export class VaultClient {
     (await this.#agent?.catch(() => undefined))?.destroy();
   }
 
+  /** The error that explains a response with a status of 400 or above. */
   createError(answer: VaultResponse, { path, token, isRootNamespace, ...request }: RequestOptions): VaultError {
     const namespace = isRootNamespace ? undefined : this.namespace;
     const context = { ...request, path: decodeURIComponent(path), namespace, authenticated: token !== undefined };
@@ -179,14 +182,14 @@ export class VaultClient {
     registerSecrets(options);
     this.#agent ??= this.#createAgent();
     const agent = await this.#agent;
-    const began = now();
+    const startedAt = now();
     const send = () => sendRequest(url, agent, this.#buildHeaders(options), options, { signal, timeouts });
     try {
       // Vault had closed the reused connection: repeats the request on a new one.
       const received = await send().catch((error: unknown) =>
         error instanceof StaleConnectionError ? send() : Promise.reject(error),
       );
-      return parseResponse(url, received, began, now());
+      return parseResponse(url, received, startedAt, now());
     } catch (thrown) {
       if (signal.aborted) throw createInterruptedError();
       throw await toConnectionError(

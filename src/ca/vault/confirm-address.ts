@@ -1,6 +1,7 @@
 /**
- * Profiles may come from others, so credentials are sent only to an address that the user confirmed or set in the environment. The
- * same applies to the CA file of the profile: with a CA of its own choice it could make an attacker's server look trusted.
+ * Has the user confirm where Vault credentials are sent. A profile may come from someone else, so its address counts
+ * only if the user confirmed it or set it in the environment. The same applies to the profile's CA file, which could
+ * make an attacker's server look trusted.
  */
 
 import { join } from 'node:path';

@@ -26,6 +26,7 @@ export async function toConnectionError(error: unknown, url: URL, caFile?: strin
   if (error instanceof VaultError) return error;
   const { code = '', reason, message: text } = toDialError(error);
   const message = cleanLine(text.split('\n')[0] ?? '');
+  // ERR_TOO_LARGE and ERR_NO_ANSWER come from http-request.ts, and HPE_… from Node's HTTP parser.
   if (code === 'ERR_TOO_LARGE') return createNotVaultError(url, t`It sends an endless response.`);
   if (code === 'ERR_NO_ANSWER')
     return new VaultError('timeout', t`Vault at ${url.origin} accepts the connection but is not responding.`, {
@@ -52,7 +53,7 @@ export const createNotVaultError = (url: URL, why: string): VaultError =>
 const formatHealthCommand = ({ origin }: URL): string => `curl -sS -m 5 ${origin}/v1/sys/health`;
 const getHost = (url: URL): string => stripBrackets(url.hostname);
 
-/** DNS, routing and TCP. */
+/** Explains a failure of DNS, routing or TCP; undefined for any other. */
 function explainRoute(reason: DialError['reason'], message: string, url: URL): Explanation | undefined {
   const [host, port] = [getHost(url), getPort(url)];
   const explain = (kind: VaultKind, why: string, next: string[]): Explanation => [
@@ -87,7 +88,7 @@ function explainRoute(reason: DialError['reason'], message: string, url: URL): E
   }
 }
 
-/** What is wrong with a certificate that OpenSSL refused, by its error code; the others come from an untrusted CA. */
+/** The kind of failure for each error code with which OpenSSL or Node refuses a certificate. */
 const CERTIFICATE_KINDS: Record<string, VaultKind> = {
   CERT_NOT_YET_VALID: 'tls-not-yet-valid',
   CERT_HAS_EXPIRED: 'tls-expired',
@@ -112,35 +113,36 @@ async function explainCertificate(
   if (kind === undefined) return undefined;
   const certificate = await fetchCertificate(url);
   const isSelfSigned = certificate !== undefined && certificate.subject === certificate.issuer;
-  const what = t`The certificate for Vault at ${url.origin}`;
+  const certificateText = t`The certificate for Vault at ${url.origin}`;
   const why = certificate === undefined ? t`OpenSSL reports ${code}.` : describeCertificate(certificate, isSelfSigned);
   if (kind === 'tls-not-yet-valid' || kind === 'tls-expired')
     return [
       kind,
-      `${what} ${kind === 'tls-expired' ? t`has expired` : t`is not valid yet`}.`,
+      `${certificateText} ${kind === 'tls-expired' ? t`has expired` : t`is not valid yet`}.`,
       t`${why} The time on this computer is ${formatMoment(Date.now())}.`,
       [t`If the clock is wrong, correct it. Otherwise, renew the certificate or its CA and reload Vault:`, RELOAD],
     ];
   if (kind === 'tls-name')
     return [
       kind,
-      t`${what} is not valid for ${getHost(url)}.`,
+      t`${certificateText} is not valid for ${getHost(url)}.`,
       why,
       [t`Set ca.vault.address to a name in the certificate, or reissue it with this name and reload Vault:`, RELOAD],
     ];
-  // OpenSSL reports a CA certificate used by a server as a wrong purpose; a self-signed one is an unknown CA.
+  // Here the kind `tls` is OpenSSL's INVALID_PURPOSE. For a self-signed certificate, that is reported as an unknown CA
+  // below.
   if (kind === 'tls' && !isSelfSigned)
     return [
       kind,
-      t`${what} is not a server certificate.`,
+      t`${certificateText} is not a server certificate.`,
       t`Its extended key usage lacks serverAuth, or its issuer is not a CA.`,
       [t`Configure Vault with a server certificate (listener: tls_cert_file).`],
     ];
   return [
     'tls-unknown-ca',
     caFile === undefined
-      ? t`${what} was issued by a CA that this computer does not trust.`
-      : t`${what} was not signed by the CA in ${caFile}.`,
+      ? t`${certificateText} was issued by a CA that this computer does not trust.`
+      : t`${certificateText} was not signed by the CA in ${caFile}.`,
     t`${why} An attacker on the network could present a similar certificate, so you need to verify it first.`,
     [
       t`On the Vault host, check that the fingerprint matches (the listener’s tls_cert_file):`,

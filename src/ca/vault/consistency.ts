@@ -45,11 +45,12 @@ export const findNewCa = ({ errors }: ParsedResponse): RetryPolicy | undefined =
 
 /** Read-after-write consistency across the nodes of a Vault cluster. */
 export class Consistency {
-  /** Paths of mounts that this client made. */
+  /** Paths of the mounts that this client has created, each with a trailing slash. */
   readonly #newMounts: string[] = [];
+  /** The latest X-Vault-Index: Vault's storage state after this client's last change. */
   #index: string | undefined;
 
-  /** A node that has not reached this state refuses with 412 or 429 (Vault Enterprise; OpenBao since 2.7). */
+  /** Makes a node refuse with 412 or 429 until it has replicated that state (Vault Enterprise; OpenBao since 2.7). */
   get headers(): Record<string, string> {
     return this.#index === undefined ? {} : { 'x-vault-index': this.#index };
   }
@@ -58,9 +59,9 @@ export class Consistency {
   learn({ method, path }: Pick<RequestContext, 'method' | 'path'>, { status, index }: ParsedResponse): void {
     if (status >= 400) return;
     this.#index = index ?? this.#index;
-    // Matches sys/mounts/NAME and sys/auth/NAME, but not their /tune.
-    const mount = /^sys\/(?:mounts\/|(auth\/))(?!.*\/tune$)(.+)$/.exec(path);
-    if (method === 'POST' && mount) this.#newMounts.push(`${mount[1] ?? ''}${mount[2]}/`);
+    // Matches sys/mounts/NAME and sys/auth/NAME, but not their /tune. They are served at NAME/ and auth/NAME/.
+    const [, authPrefix = '', name] = /^sys\/(?:mounts\/|(auth\/))(?!.*\/tune$)(.+)$/.exec(path) ?? [];
+    if (method === 'POST' && name !== undefined) this.#newMounts.push(`${authPrefix}${name}/`);
   }
 
   /** Standbys of OpenBao 2.5 and 2.6 briefly report a new mount as missing, with one of two messages. */

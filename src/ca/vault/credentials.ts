@@ -24,6 +24,7 @@ export interface Credential {
 export interface VaultCredentialSources {
   profile: string;
   origin: string;
+  /** The secrets from the environment and from credentials files. */
   given: VaultSecrets | undefined;
   environment: Readonly<Record<string, string | undefined>>;
   interaction: Pick<Interaction, 'secret'>;

@@ -77,10 +77,11 @@ export interface RequestContext {
   /** Completes "Vault refused to …": "sign pi1/server". */
   purpose?: string;
   namespace?: string;
-  /** The identity: "etcd-pi1 (userpass)". */
+  /** The login that sends the request, as named in messages: "etcd-pi1 (userpass)". */
   as?: string;
   /** Member name. */
   host?: string;
+  /** The request carried a token. */
   authenticated?: boolean;
 }
 
@@ -153,7 +154,8 @@ export function createResponseError(
         : []),
     ]);
   if (status === 403) {
-    // Vault answers an unknown token before it checks policies: with this text alone instead of a list of errors.
+    // For an unknown token, the error is exactly "permission denied". A policy's refusal wraps that text in a list ("1
+    // error occurred: …").
     const isUnknownToken =
       context.authenticated === true && errors.some((error) => error.trim() === 'permission denied');
     if (isUnknownToken || /invalid token|bad token|token.*expired/i.test(message))

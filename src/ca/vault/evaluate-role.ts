@@ -32,6 +32,10 @@ export interface Limits {
   now: number;
 }
 
+/**
+ * `checks` are sentences about what passed. By certificate id, `keyAlgorithms` has the key types that the role forces,
+ * and `cappedDays` the validities that it shortens.
+ */
 type RoleReport = Pick<AuthorityFacts, 'checks' | 'findings' | 'keyAlgorithms' | 'cappedDays'>;
 
 /** A role setting that etcd cannot work with. */
@@ -48,14 +52,14 @@ interface Mismatch {
 
 /** @param leaves certificates that this role is to sign */
 export function evaluateRole(role: VaultRole, leaves: readonly LeafSpec[], limits: Limits): RoleReport {
-  const keys = leaves.map((leaf) => [leaf, selectKeyAlgorithm(role, leaf.keyAlgorithm)] as const);
+  const algorithmByLeaf = leaves.map((leaf) => [leaf, selectKeyAlgorithm(role, leaf.keyAlgorithm)] as const);
   const maxDays = getMaxDays(role, limits);
   const mismatches = [
     ...listRefusedNames(role, leaves),
     ...listRefusedAddresses(role, leaves, limits.version),
     ...listMissingUsages(role, leaves),
   ];
-  if (keys.some(([, algorithm]) => algorithm === undefined))
+  if (algorithmByLeaf.some(([, algorithm]) => algorithm === undefined))
     mismatches.push({
       id: 'key',
       what: t`accepts only key types that etcd-wizard cannot generate`,
@@ -78,8 +82,9 @@ export function evaluateRole(role: VaultRole, leaves: readonly LeafSpec[], limit
     });
   const hosts = [...new Set(leaves.flatMap(({ host }) => host ?? []))];
   const findings = mismatches.map((each) => createFinding(role, each, hosts, limits.namespace));
+  // Lists only the certificates that get another key type than the profile asks for.
   const keyAlgorithms = Object.fromEntries(
-    keys.flatMap(([leaf, algorithm]) =>
+    algorithmByLeaf.flatMap(([leaf, algorithm]) =>
       algorithm === undefined || algorithm === leaf.keyAlgorithm ? [] : [[leaf.id, algorithm]],
     ),
   );
@@ -94,21 +99,22 @@ export function evaluateRole(role: VaultRole, leaves: readonly LeafSpec[], limit
   };
 }
 
+/** The sentence that the plan shows for a usable role. */
 function formatCheck(
   { name, isTemplated }: VaultRole,
   leaves: readonly LeafSpec[],
-  keys: readonly KeyAlgorithm[],
+  forcedAlgorithms: readonly KeyAlgorithm[],
   maxDays: number,
 ): string {
   const kinds = formatList([...new Set(leaves.map(({ role }) => role))]);
   const names = new Set(leaves.flatMap((leaf) => [leaf.commonName, ...leaf.dnsNames, ...leaf.ipAddresses]));
-  const wanted = Math.max(...leaves.map(({ validityDays }) => validityDays));
+  const wantedDays = Math.max(...leaves.map(({ validityDays }) => validityDays));
   return [
     t`Role ${cleanLine(name)} signs ${kinds} certificates for ${formatList([...names].map(cleanLine))}`,
     isTemplated ? t` (only Vault can resolve its templates)` : '',
-    keys.length > 0 ? t`; it requires ${formatList([...new Set(keys)])} keys` : '',
-    maxDays < wanted
-      ? t`; certificates will be valid for ${formatCount(Math.floor(maxDays), 'day')}, not ${wanted}`
+    forcedAlgorithms.length > 0 ? t`; it requires ${formatList([...new Set(forcedAlgorithms)])} keys` : '',
+    maxDays < wantedDays
+      ? t`; certificates will be valid for ${formatCount(Math.floor(maxDays), 'day')}, not ${wantedDays}`
       : '',
     '.',
   ].join('');
@@ -120,6 +126,7 @@ function createFinding(
   hosts: string[],
   namespace: string | undefined,
 ): PreflightFinding {
+  // Leases only cause a warning; every other mismatch stops the run.
   const create = id === 'lease' ? warn : stop;
   const current = Object.keys(settings).map((setting) => role.format(setting));
   return create(`vault-role-${id}`, hosts, {
@@ -137,6 +144,7 @@ function createFinding(
   });
 }
 
+/** For each reason to refuse a name, the setting that allows it. */
 const NAME_SETTINGS: Record<Exclude<NameRefusal, 'domains'>, Mismatch['settings']> = {
   wildcard: { allow_wildcard_certificates: true },
   hostname: { enforce_hostnames: false },
@@ -186,13 +194,14 @@ function listRefusedAddresses(role: VaultRole, leaves: readonly LeafSpec[], vers
   return [{ id: 'ranges', what, settings }];
 }
 
-/** Settings that add a usage, and its other names: Vault accepts `ServerAuth` and `ExtKeyUsageServerAuth`, in any case. */
+/** The three ways in which a role grants an EKU: a flag (`setting`), its name in ext_key_usage, or its OID. */
 const USAGES = [
   { usage: 'serverAuth', setting: 'server_flag', oid: '1.3.6.1.5.5.7.3.1' },
   { usage: 'clientAuth', setting: 'client_flag', oid: '1.3.6.1.5.5.7.3.2' },
 ];
 
 function listMissingUsages(role: VaultRole, leaves: readonly LeafSpec[]): Mismatch[] {
+  // Vault accepts both `ServerAuth` and `ExtKeyUsageServerAuth`, in any case.
   const simplify = (name: string) => name.toLowerCase().replace(/^(?:ext)?keyusage/, '');
   const usageNames = role.list('ext_key_usage').map(simplify);
   const isIssued = ({ usage, setting, oid }: (typeof USAGES)[number]) =>
@@ -249,6 +258,7 @@ export function selectKeyAlgorithm(role: VaultRole, wanted: KeyAlgorithm): KeyAl
   return acceptedAlgorithms.includes(wanted) ? wanted : acceptedAlgorithms[0];
 }
 
+/** The longest validity that the role grants, in days; may be a fraction. */
 function getMaxDays(role: VaultRole, { maxLease, now }: Limits): number {
   const notAfter = role.text('not_after');
   // A fixed end overrides all other limits.

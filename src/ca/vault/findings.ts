@@ -10,7 +10,7 @@ export function toFinding(error: unknown, hosts: readonly string[]): PreflightFi
   return stop(`vault-${kind}`, hosts, { what: message, why, remedy: [...next] });
 }
 
-/** Merges equal findings of several hosts, and findings with the same reason and remedy. */
+/** Merges findings with the same id: first those with the same message, then those with the same reason and remedy. */
 export const mergeFindings = (findings: readonly PreflightFinding[]): PreflightFinding[] =>
   mergeBy(
     mergeBy(findings, ({ what }) => what),

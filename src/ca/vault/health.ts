@@ -63,8 +63,9 @@ export function evaluateVaultHealth(
         why: t`This works as long as it can reach that node.`,
       }),
     );
-  // 2 s for the rounding of the Date header.
-  if (aheadMs >= backdate * 1000 - 2000)
+  // Beyond the backdating, new certificates are not valid yet here. The margin covers the rounding of the Date header.
+  const marginMs = 2000;
+  if (aheadMs >= backdate * 1000 - marginMs)
     findings.push(
       stop('vault-clock', [], {
         what: t`Vault’s clock is ${formatDuration(aheadMs)} ahead of this computer’s.`,
@@ -72,7 +73,8 @@ export function evaluateVaultHealth(
         remedy: CLOCK_REMEDY,
       }),
     );
-  if (aheadMs < -3_600_000)
+  const isOverAnHourBehind = aheadMs < -3_600_000;
+  if (isOverAnHourBehind)
     findings.push(
       warn('vault-clock', [], {
         what: t`Vault’s clock is ${formatDuration(aheadMs)} behind this computer’s.`,

@@ -33,7 +33,7 @@ export interface HostRenewalInput {
   vault: VaultProfile;
   host: string;
   init: InitSystem;
-  /** Types that the roles require, by leaf id. */
+  /** Key types that Vault's roles require, by certificate id. */
   keyAlgorithms?: Readonly<Record<string, KeyAlgorithm>>;
   /** The CA of Vault's own TLS certificate. If it is absent, the host's system CAs are used. */
   caPem?: string;
@@ -46,13 +46,15 @@ export function renderHostRenewal(input: HostRenewalInput): HostTimerFiles {
   const layout = getLayout(profile, { name: host, init });
   const url = new URL(vault.address);
   const vaultHost = url.hostname.replace(/^\[|\]$/g, '');
-  const isAddress = /^[\d.]+$|:/.test(vaultHost);
+  const isIpAddress = /^[\d.]+$|:/.test(vaultHost);
   const inRenewalFolder = (name: string) => posix.join(RENEWAL.folder, name);
+  // Shell variables for the script. `connect` and `verify` are arguments of `openssl s_client`; `validity` is in
+  // seconds.
   const settings = {
     host: url.host,
     connect: `${url.hostname}:${url.port || '443'}`,
     verify: [
-      isAddress ? `-verify_ip ${vaultHost}` : `-verify_hostname ${vaultHost} -servername ${vaultHost}`,
+      isIpAddress ? `-verify_ip ${vaultHost}` : `-verify_hostname ${vaultHost} -servername ${vaultHost}`,
       ...(caPem === undefined ? [] : [`-CAfile ${inRenewalFolder('vault-ca.pem')}`]),
     ].join(' '),
     base: url.pathname.replace(/\/+$/, ''),
@@ -64,6 +66,8 @@ export function renderHostRenewal(input: HostRenewalInput): HostTimerFiles {
     folder: layout.certificateRoot,
     validity: String(profile.certificates.validityDays * 86_400),
   };
+  // One line for each certificate and key of this host: file name, Vault's sign path, the trusted CA file, key options,
+  // and the names.
   const pairLines = listLeafSpecs(profile, keyAlgorithms)
     .filter((leaf) => leaf.host === host)
     .map((leaf) =>
@@ -78,7 +82,8 @@ export function renderHostRenewal(input: HostRenewalInput): HostTimerFiles {
       ].join('|'),
     );
   const header = renderHeader(profile.name);
-  const createFile = (path: string, lines: string, mode = 0o600) => ({ path, text: lines, mode });
+  const createFile = (path: string, text: string, mode = 0o600) => ({ path, text, mode });
+  // The systemd timer or cron job that starts the script.
   const starter = renderStarter(RENEWAL, {
     header,
     init,

@@ -9,7 +9,7 @@ import { type RequestContext, VaultError } from './errors.ts';
 import { getStrings, type VaultResponse } from './response.ts';
 
 /** Far above any expected response. */
-const MAX_BYTES = 4 << 20;
+const MAX_BYTES = 4 * 1024 * 1024;
 
 /** Milliseconds: for connecting, and for the request after that. */
 export interface VaultTimeouts {
@@ -18,6 +18,7 @@ export interface VaultTimeouts {
 }
 
 export interface ParsedResponse extends VaultResponse {
+  /** The target of a redirect. */
   location?: string;
   /** Milliseconds that Vault asks to wait. */
   retryMs?: number;
@@ -121,6 +122,7 @@ export function parseResponse(
     ...EMPTY_RESPONSE,
     ...clock,
     status,
+    // Retry-After is honored up to 10 seconds.
     ...(retryAfterSeconds > 0 && { retryMs: Math.min(retryAfterSeconds, 10) * 1000 }),
     ...(typeof index === 'string' && { index }),
   };

@@ -21,7 +21,7 @@ export interface VaultIdentity {
   mount: string;
   /** Role id or user name; absent for a token. */
   name?: string;
-  /** Names of members, and common names of clients of the controller. */
+  /** The members and clients that this login signs for: member names, and the common names of clients. */
   subjects: string[];
   /** "etcd-pi1 (userpass)". */
   label: string;
@@ -29,7 +29,10 @@ export interface VaultIdentity {
   variable?: string;
 }
 
-/** The secret of each kind of login: its name, its prompt, and the end of its variables. */
+/**
+ * The secret of each auth method: its name in messages, the kind of its prompt, and the suffix of its environment
+ * variables.
+ */
 export const SECRETS = {
   token: { noun: t`token`, kind: 'vault-token', suffix: 'TOKEN' },
   approle: { noun: 'secret ID', kind: 'vault-secret-id', suffix: 'SECRET_ID' },
@@ -59,6 +62,7 @@ export function listIdentities(
     const sharedVariable = getVariable(vault.auth);
     const variable = [ownVariable, sharedVariable].find((name) => byVariable[name] !== undefined);
     const otherSubject = subjectByVariable.get(ownVariable);
+    // Two subjects such as pi-1 and pi.1 map to the same variable, which matters only if that variable is set.
     if (variable === ownVariable && otherSubject !== undefined)
       throw new VaultError(
         'credentials-variable',

@@ -43,6 +43,7 @@ export async function inspectLogin(
     session.lookup(),
     session.capabilities([...signPaths, ...byRole.map(([path]) => path)]),
   ]);
+  // If Vault did not report a path's capabilities, the request is assumed to be allowed.
   const isAllowed = (path: string, capability: string): boolean =>
     capabilities.get(path)?.some((each) => each === capability || each === 'root') ?? true;
   const forbiddenPaths = signPaths.filter((path) => !isAllowed(path, 'update'));
@@ -51,7 +52,7 @@ export async function inspectLogin(
     hosts: listLeafHosts(assignments),
     forbiddenPaths,
     // One request for the capabilities, one for each role, and one for each certificate.
-    needed: 1 + byRole.length + assignments.length,
+    neededRequests: 1 + byRole.length + assignments.length,
   });
   const reports = byRole.map(async ([path, roleAssignments]): Promise<Partial<AuthorityFacts>> => {
     try {
@@ -86,7 +87,7 @@ export async function requireMounts(client: VaultClient, assignments: readonly R
     });
 }
 
-/** Undefined for a role that may not be read. */
+/** Reads the role that these assignments share. Undefined if the login may not read it. */
 async function readRole(
   session: VaultSession,
   [assignment]: readonly RoleAssignment[],
@@ -103,6 +104,8 @@ async function readRole(
   const response = await session.read({ ...request, accept: [403, 404] });
   if (response.status < 400) return new VaultRole(mount, role, response.data);
   if (response.status === 403) return undefined;
+  // A 404 without messages means that the role is missing; one with messages has another cause, such as a missing
+  // mount.
   if (response.errors.length > 0) throw session.createError(response, request);
   throw createUnknownRoleError(session.client, mount, role, {
     why: t`It is needed to sign ${leaf.role} certificates (${field}).`,
@@ -119,14 +122,22 @@ async function readMaxLease(session: VaultSession, mount: string): Promise<numbe
 
 const formatPolicies = ({ policies }: TokenInfo): string => formatList(policies.map(cleanLine));
 
-/** @param needed requests after the token lookup */
+/**
+ * Reports missing permissions to sign, and a token with too few uses left. `neededRequests` counts the requests after
+ * the token lookup.
+ */
 function evaluateLogin(
   identity: VaultIdentity,
   session: VaultSession,
   token: TokenInfo | undefined,
-  { hosts, forbiddenPaths, needed }: { hosts: readonly string[]; forbiddenPaths: readonly string[]; needed: number },
+  {
+    hosts,
+    forbiddenPaths,
+    neededRequests,
+  }: { hosts: readonly string[]; forbiddenPaths: readonly string[]; neededRequests: number },
 ): PreflightFinding[] {
-  const { usesLeft = needed } = token ?? {};
+  // A token without a use limit always has enough.
+  const { usesLeft = neededRequests } = token ?? {};
   const path = `auth/${identity.mount}/${identity.auth === 'approle' ? 'role/ROLE' : 'users/USER'}`;
   return flattenFindings([
     forbiddenPaths.length > 0 &&
@@ -141,9 +152,9 @@ function evaluateLogin(
           ...forbiddenPaths.map((each) => formatPolicyRule(each, 'update')),
         ],
       }),
-    usesLeft < needed &&
+    usesLeft < neededRequests &&
       stop('vault-token-uses', hosts, {
-        what: t`${session.label} has a token that allows ${formatCount(usesLeft, 'more request')}, but ${needed} are needed.`,
+        what: t`${session.label} has a token that allows ${formatCount(usesLeft, 'more request')}, but ${neededRequests} are needed.`,
         why: t`The token has a use limit (token_num_uses).`,
         remedy: [
           t`Raise the limit, or remove it (0):`,

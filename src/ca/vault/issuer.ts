@@ -35,11 +35,9 @@ export async function readIssuer(client: VaultClient, mount: string, reference: 
   let response = await get(path);
   let chain = getList(response.data, 'ca_chain').join('\n');
   // Vault before 1.11 has one issuer per mount and lacks this path.
-  if (
-    response.status === 404 &&
-    reference === 'default' &&
-    /unsupported path/i.test(formatVaultErrors(response.errors))
-  ) {
+  const isOldVault =
+    response.status === 404 && reference === 'default' && /unsupported path/i.test(formatVaultErrors(response.errors));
+  if (isOldVault) {
     response = await get(buildPath(mount, 'cert/ca'));
     if (response.status < 400)
       chain = getText((await get(buildPath(mount, 'cert/ca_chain'))).data, 'certificate') ?? '';
@@ -87,6 +85,7 @@ function createIssuerError(
         ],
       },
     );
+  // A successful response gets here only if it has no certificate.
   if (response.status < 400 || /issuer|no default|not found|CA certificate/i.test(message))
     return new VaultError(
       'no-issuer',
@@ -132,6 +131,7 @@ export function evaluateIssuers(
     t`Have that CA reissued, or use a different issuer or mount. To list issuers:`,
     `vault list${formatNamespaceFlag(namespace)} ${mount}/issuers`,
   ];
+  // The usual remedies are about CA files, so they are replaced by Vault's. The one for an early expiry fits both.
   const findings = evaluateCa({ ca, chain, intermediate: false, due, certFile: '', hosts: [], now }).map((finding) =>
     finding.id === 'ca-ends-early' ? finding : { ...finding, remedy },
   );

@@ -20,7 +20,10 @@ export class Logins {
   readonly #client: VaultClient;
   readonly #sources: VaultCredentialSources;
   readonly #sessions = new Map<string, Promise<VaultSession>>();
-  /** The secrets that Vault accepted, by identity. Hosts that renew their own certificates are given theirs. */
+  /**
+   * The secrets that Vault accepted, by identity. They are kept for installation on hosts that renew their own
+   * certificates.
+   */
   readonly #secrets = new Map<string, string>();
   /** The last prompt; the next one waits for it. */
   #lastPrompt: Promise<unknown> = Promise.resolve();
@@ -88,7 +91,7 @@ export class Logins {
 
   #ask(identity: VaultIdentity, retry: boolean): Promise<Credential> {
     const answer = this.#lastPrompt.then(() => promptCredential(identity, retry, this.#sources));
-    // An unanswered prompt rejects the waiting ones too.
+    // If the user leaves a prompt unanswered, the prompts queued behind it are rejected too.
     this.#lastPrompt = answer;
     answer.catch(() => undefined);
     return answer;
@@ -122,6 +125,7 @@ export class Logins {
     return new VaultSession(this.#client, token, { label, obtained: true });
   }
 
+  /** @param from the variable or file that supplied the secret; undefined if it was typed */
   #createRefusalError(
     { auth, mount, label, name }: VaultIdentity,
     answer: VaultResponse,
@@ -133,6 +137,7 @@ export class Logins {
     const { origin, namespace } = this.#client;
     const flag = formatNamespaceFlag(namespace);
     const listCommand = `vault auth list${flag}`;
+    // These errors are about Vault's state, not about the login.
     if (/namespace not found|is sealed|not active/i.test(message))
       return this.#client.createError(answer, { method: 'POST', path: buildPath('auth', mount, 'login') });
     if (status === 404)
@@ -141,6 +146,7 @@ export class Logins {
         next: [t`Correct ca.vault.authMount in the profile. Existing auth methods:`, listCommand],
       });
     if (status === 403)
+      // A 403 means a missing mount or a locked login. After a failed try, a lock is more likely.
       return new VaultError(tries > 1 ? 'login-locked' : 'login-mount', t`Vault denied the login for ${label}.`, {
         why: t`It returned "${message}": either nothing is mounted at auth/${mount}, or the ${auth === 'userpass' ? t`user` : t`role`} is locked out for 15 minutes after too many failed attempts.`,
         next: [
@@ -149,6 +155,7 @@ export class Logins {
           ...(auth === 'userpass' ? [t`Locked users:`, `vault read${flag} sys/locked-users`] : []),
         ],
       });
+    // The login is restricted to other addresses, so the secret itself may be right.
     if (/source address|CIDR/.test(message))
       return new VaultError('login', t`Vault denied the login for ${label}.`, { why: t`Vault reports: ${message}` });
     return new WrongSecretError(

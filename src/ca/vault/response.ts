@@ -1,4 +1,6 @@
 /** A response of Vault, and typed access to its fields. */
+
+/** A JSON object. */
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** Text in it is raw: clean it before showing it. */

@@ -63,7 +63,7 @@ export class VaultRole {
     return (this.isOn('allowed_domains_template') && hasTemplates) || this.isOn('allow_token_displayname');
   }
 
-  /** Seconds that certificates begin before the signing. */
+  /** Seconds by which the role backdates certificates. */
   get backdate(): number {
     return getNumber(this.#data, 'not_before_duration') ?? DEFAULT_BACKDATE;
   }
@@ -77,6 +77,10 @@ const LABEL = '[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?';
 const HOSTNAME = new RegExp(`^(?:\\*\\.)?(?:${LABEL}\\.)*${LABEL}\\.?$`);
 export const isHostname = (name: string): boolean => HOSTNAME.test(name);
 
+/**
+ * Why a role refuses a name. `hostname`: it is malformed. `domains`: it is not in allowed_domains. `validation`:
+ * cn_validations forbids its type. The others name the allow_… setting that is off.
+ */
 export type NameRefusal =
   | 'wildcard'
   | 'hostname'
@@ -92,12 +96,14 @@ export type NameRefusal =
  * @returns undefined where the role signs it
  */
 export function checkRoleName(role: VaultRole, name: string): NameRefusal | undefined {
+  // An email address has two parts: mailbox and domain.
   const parts = name.split('@');
   let domain = parts.at(-1) ?? '';
   const isWildcard = domain.includes('*');
   if (parts.length > 2 || (parts.length === 2 && isWildcard)) return 'hostname';
   if (isWildcard) {
     if (!role.isOn('allow_wildcard_certificates')) return 'wildcard';
+    // Drops the first label, the only one in which a wildcard is allowed.
     const dot = domain.indexOf('.');
     domain = dot < 0 ? '' : domain.slice(dot + 1);
     if (domain.includes('*')) return 'hostname';
@@ -150,7 +156,7 @@ export function checkCommonName(role: VaultRole, name: string): NameRefusal | un
 }
 
 /** Up to version 2.6.1, OpenBao does not check the IP addresses that it takes from the CSR (GHSA-g892-p242-8g86). */
-const isRequestUnchecked = (version = ''): boolean =>
+const skipsCsrAddressCheck = (version = ''): boolean =>
   /^v?\d+\.\d+\.\d+/.test(version) && compareVersions(version.replace(/^v/, ''), '2.6.2') < 0;
 
 /**
@@ -159,7 +165,7 @@ const isRequestUnchecked = (version = ''): boolean =>
  */
 export function filterRefusedAddresses(role: VaultRole, addresses: readonly string[], version?: string): string[] {
   const allowed = role.list('allowed_ip_sans_cidr');
-  if (allowed.length === 0 || (role.isOn('use_csr_sans') && isRequestUnchecked(version))) return [];
+  if (allowed.length === 0 || (role.isOn('use_csr_sans') && skipsCsrAddressCheck(version))) return [];
   const ranges = new BlockList();
   const family = (address: string) => (isIPv4(address) ? 'ipv4' : 'ipv6');
   for (const range of allowed) {

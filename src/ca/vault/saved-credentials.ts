@@ -1,4 +1,7 @@
-/** The logins that the app or a plan created in Vault. They stay in the cluster's state folder, like the key of its own CA. */
+/**
+ * The secrets of the Vault logins that the wizard created. They are saved in the cluster's state folder on this
+ * computer.
+ */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -9,7 +9,7 @@ export type SessionRequest = Omit<RequestOptions, 'token' | 'as'>;
 export interface TokenInfo {
   displayName?: string;
   policies: string[];
-  /** Seconds; absent without an end. */
+  /** Seconds until it expires; absent if it never does. */
   ttl?: number;
   /** Remaining uses; absent without a limit. */
   usesLeft?: number;
@@ -35,7 +35,7 @@ export class VaultSession {
     return this.client.request(this.#withToken(options));
   }
 
-  /** As `request`, but sent only once in a run. */
+  /** Like `request`, but a successful response is cached for the rest of the run. */
   read(options: SessionRequest): Promise<VaultResponse> {
     return this.client.read(this.#withToken(options));
   }
@@ -70,6 +70,7 @@ export class VaultSession {
     return {
       policies: [...getStrings(data.policies), ...getStrings(data.identity_policies)],
       displayName: getText(data, 'display_name'),
+      // Vault reports 0 for "unlimited".
       ttl: getNumber(data, 'ttl') || undefined,
       usesLeft: getNumber(data, 'num_uses') || undefined,
     };

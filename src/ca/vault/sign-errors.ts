@@ -22,7 +22,10 @@ export interface SignAttempt {
   role: string;
 }
 
-/** Vault's messages for each kind of refusal. The plan predicts these, unless the login may not read its role. */
+/**
+ * Vault's messages for each kind of refusal. The plan normally predicts these; they occur if the login may not read its
+ * role.
+ */
 const REFUSALS: readonly [VaultKind, RegExp][] = [
   [
     'name-not-allowed',

@@ -59,16 +59,16 @@ export async function signLeaf(spec: LeafSpec, options: SignOptions): Promise<Is
     accept: [400, 403, 404, 500],
   });
   if (response.status >= 400) throw createSignError(response, { session, request, spec, mount, role });
-  const above = [getText(response.data, 'issuing_ca') ?? '', ...getList(response.data, 'ca_chain')].join('\n');
+  const chainPem = [getText(response.data, 'issuing_ca') ?? '', ...getList(response.data, 'ca_chain')].join('\n');
   const pem = getText(response.data, 'certificate') ?? '';
-  const chain = verifyCertificate(spec, { pem, above, keyPem, anchor, now: now() }, `${mount}/roles/${role}`);
+  const chain = verifyCertificate(spec, { pem, chainPem, keyPem, anchor, now: now() }, `${mount}/roles/${role}`);
   return { spec, certificatePem: toCertificatePem(...chain), keyPem };
 }
 
 interface SignedCertificate {
   pem: string;
   /** PEM of the CAs that Vault sent with it. */
-  above: string;
+  chainPem: string;
   keyPem: string;
   anchor: Certificate;
   now: number;
@@ -80,7 +80,7 @@ interface SignedCertificate {
  */
 function verifyCertificate(
   spec: LeafSpec,
-  { pem, above, keyPem, anchor, now }: SignedCertificate,
+  { pem, chainPem, keyPem, anchor, now }: SignedCertificate,
   rolePath: string,
 ): Certificate[] {
   const createError = (what: string, why: string, next: string[] = [], kind: VaultKind = 'wrong-certificate') =>
@@ -89,7 +89,7 @@ function verifyCertificate(
   let leaf: Certificate;
   let others: Certificate[];
   try {
-    [leaf, ...others] = [...parseCertificates(pem), ...parseChain(above)];
+    [leaf, ...others] = [...parseCertificates(pem), ...parseChain(chainPem)];
   } catch (cause) {
     throw createError(t`Vault returned no valid certificate for ${spec.id}.`, asWizardError(cause).message);
   }
@@ -109,6 +109,7 @@ function verifyCertificate(
     );
   const chain = orderChain(leaf, others, now).chain.filter((each) => !each.info.selfSigned);
   const sentChain = chain.map((each) => each.info);
+  // With 'usages', the certificate may have more EKUs than were asked for.
   const differences = findLeafProblems(spec, info, now, anchor.info, sentChain, 'usages');
   if (differences.length > 0)
     throw createError(

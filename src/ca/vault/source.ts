@@ -60,6 +60,10 @@ class VaultSource implements CertificateAuthority {
     this.access = new VaultAccess(options, vault, this.#client);
   }
 
+  /**
+   * Implements `CaSource.inspect`: checks Vault's health, the logins, their roles and the issuers.
+   * @param due the certificates to be issued
+   */
   async examine(due: readonly LeafSpec[]): Promise<AuthorityFacts> {
     const { origin, isPlainHttp } = this.#client;
     const mounts = this.#listMounts(due);
@@ -85,6 +89,7 @@ class VaultSource implements CertificateAuthority {
     const { anchors, chainPem } = facts;
     if (anchors.client !== undefined) this.#inspectedCa = { anchors, chainPem };
     const backdate = Math.min(DEFAULT_BACKDATE, ...[...this.access.roles.values()].map((role) => role.backdate));
+    // A standby is mentioned only once a login has shown that it forwards requests.
     const isForwarding = health.standby && isLoggedIn;
     facts.findings = mergeFindings([
       ...facts.findings,
@@ -104,24 +109,30 @@ class VaultSource implements CertificateAuthority {
       return false;
     }
     await this.access.confirm(identities);
-    const work = identities.map((identity) => ({
+    const loginChecks = identities.map((identity) => ({
       identity,
-      own: assignments.filter(({ subject }) => identity.subjects.includes(subject)),
+      ownAssignments: assignments.filter(({ subject }) => identity.subjects.includes(subject)),
     }));
-    const inspections = await Promise.allSettled(work.map(({ identity, own }) => this.access.inspect(identity, own)));
+    const inspections = await Promise.allSettled(
+      loginChecks.map(({ identity, ownAssignments }) => this.access.inspect(identity, ownAssignments)),
+    );
     for (const [index, result] of inspections.entries()) {
       if (result.status === 'fulfilled') for (const report of result.value) addToFacts(facts, report);
-      else facts.findings.push(toFinding(result.reason, listLeafHosts(work[index]?.own ?? [])));
+      else facts.findings.push(toFinding(result.reason, listLeafHosts(loginChecks[index]?.ownAssignments ?? [])));
     }
     return inspections.some(({ status }) => status === 'fulfilled');
   }
 
-  /** Checks the CAs that sign; members will trust them. @param mounts used when no certificate is due */
+  /**
+   * Checks the CAs that sign; members will trust them. Read errors are added to the given facts' `findings`.
+   * @param mounts used when no certificate is due
+   */
   async #inspectIssuers(
     assignments: readonly RoleAssignment[],
     mounts: readonly string[],
     { findings, cappedDays }: AuthorityFacts,
   ): Promise<Partial<AuthorityFacts>> {
+    // Pairs of mount and issuer name. The map only removes duplicates.
     const issuerReferences = new Map(
       assignments.length === 0
         ? mounts.map((mount) => [mount, [mount, 'default'] as const])
@@ -147,7 +158,10 @@ class VaultSource implements CertificateAuthority {
   #getIssuer = (assignment: RoleAssignment): string =>
     this.access.roles.get(getRolePath(assignment))?.issuer ?? 'default';
 
-  /** Signs in parallel, as many as keys can be created at once. @throws VaultError, WizardError `no-terminal`, `interrupted` */
+  /**
+   * Signs in parallel, limited by how many keys can be generated at once.
+   * @throws VaultError, WizardError `no-terminal`, `interrupted`
+   */
   async issue(specs: readonly LeafSpec[]): Promise<IssuedLeaf[]> {
     const assignments = specs.map((leaf) => assignRole(this.#vault, leaf));
     const [first] = assignments;
@@ -188,7 +202,7 @@ class VaultSource implements CertificateAuthority {
   }
 
   async close(): Promise<void> {
-    // With generate_lease Vault revokes certificates together with their token.
+    // The tokens are not revoked if a role has generate_lease: Vault would revoke the certificates with them.
     await this.access.logins.close({
       revoke: ![...this.access.roles.values()].some((role) => role.isOn('generate_lease')),
     });

@@ -19,6 +19,7 @@ export function listLoginRemovals(profile: Profile, removedHost?: string): strin
   const { vault } = profile.ca;
   if (profile.ca.source !== 'vault' || vault === undefined || vault.auth === 'token') return [];
   const subjects = unique(listLeafSpecs(profile).map(getSubject));
+  // After a removal, a login that other hosts or clients share must stay. After an uninstall, none is in use.
   const keysInUse = removedHost === undefined ? [] : listIdentities(vault, subjects, {}).map(({ key }) => key);
   return listIdentities(vault, removedHost === undefined ? subjects : [removedHost], {})
     .filter(({ key }) => !keysInUse.includes(key))

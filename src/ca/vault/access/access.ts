@@ -24,6 +24,7 @@ import { LoginTests } from './login-tests.ts';
 import { AccessProvider, type Gap } from './provider.ts';
 
 export type VaultSourceOptions = Omit<SourceOptions, 'transports' | 'caPassphrase'>;
+/** What inspecting a login reports about the CA, in parts that the caller merges. */
 type Reports = Partial<AuthorityFacts>[];
 
 export class VaultAccess implements CaAccessControl {
@@ -56,6 +57,7 @@ export class VaultAccess implements CaAccessControl {
 
   async plan(due: readonly LeafSpec[], renewing: readonly string[]): Promise<AccessPlan> {
     const assignments = due.map((leaf) => assignRole(this.#vault, leaf));
+    // The hosts that still need a working login.
     const hosts = renewing.filter((host) => !this.#loginTests.working.has(host));
     const emptyPlan = { actions: [], findings: [], withoutLogin: hosts };
     if (assignments.length === 0 && hosts.length === 0) return emptyPlan;
@@ -73,8 +75,8 @@ export class VaultAccess implements CaAccessControl {
     }
     const gapByIdentity = await Promise.all(identities.map((identity) => this.#findGap(identity, assignments, hosts)));
     const gaps = gapByIdentity.filter((gap) => gap !== undefined);
-    // No new secret is planned if the user supplies one by flag or environment, since that would override it in every
-    // later run.
+    // No new secret is planned if the user supplies one by flag or environment: the supplied one would override the new
+    // one in every later run.
     const accessPlan = await this.#provider.plan(
       gaps.filter(({ identity, lacks }) => lacks !== 'secret' || !this.#isSecretFromUser(identity)),
     );
@@ -112,6 +114,7 @@ export class VaultAccess implements CaAccessControl {
       if (findingIds.includes('vault-unknown-role') || findingIds.includes('vault-role-domains'))
         return { ...gap, lacks: 'role' };
     } catch (thrown) {
+      // Any other error is reported when `inspect` awaits the same promise.
       if (thrown instanceof WrongSecretError) return { ...gap, lacks: 'secret' };
     }
     return undefined;
@@ -127,6 +130,7 @@ export class VaultAccess implements CaAccessControl {
 
   /** What the identity may do once the planned actions are done. @throws as {@link open} */
   async inspect(identity: VaultIdentity, ownAssignments: readonly RoleAssignment[]): Promise<Reports> {
+    // If the admin's session signs in place of this login, the earlier inspection of the login does not apply.
     const earlierInspection = this.#provider.getSubstitute(identity) ? undefined : this.#inspections.get(identity.key);
     this.#inspections.delete(identity.key);
     // Without the mount, Vault is not set up, and a prompt would ask for a secret that does not exist.
@@ -138,6 +142,7 @@ export class VaultAccess implements CaAccessControl {
     }));
   }
 
+  /** `variable` names the environment variable with the login's secret; without one, the user has to type it. */
   #needsSecretPrompt = ({ auth, variable }: VaultIdentity): boolean => auth !== 'token' && variable === undefined;
 
   async #inspectWith(

@@ -27,6 +27,7 @@ export const ADMIN: VaultIdentity = {
 
 const TRIES = 3;
 
+/** An admin's session, and the setup steps with the state that each has in Vault. */
 interface AdminView {
   session: VaultSession;
   steps: InspectedStep[];
@@ -54,7 +55,7 @@ export class Admin {
     if (this.#typedToken !== undefined) return this.#readWith(this.#typedToken, steps);
     const credential = await findCredential(ADMIN, this.#sources).catch(ignoreBadToken);
     const view = credential && (await this.#readWith(credential.value, steps).catch(ignoreBadToken));
-    // A token that happens to be set is no consent to change a Vault that its owner manages.
+    // `isManaged`: the wizard set up this Vault. A token that happens to be set is no consent to change any other.
     if (view && isManaged(view.steps)) return view;
     if (this.#hasAsked || subjects.length === 0) return undefined;
     this.#hasAsked = true;

@@ -49,7 +49,8 @@ export class LoginTests {
     const result = await this.test(host, secret);
     if (result === 'works') this.working.set(host, secret);
     if (result !== 'limited') return result;
-    // A secret that cannot be tested still counts as refused if the record shows that another one has replaced it.
+    // A secret that cannot be tested still counts as refused if the saved login record shows that another one has
+    // replaced it.
     const replacementDigest = (await readLoginRecord(this.#options.state)).replaced[host];
     return replacementDigest === undefined || replacementDigest === digestSecret(host, secret) ? result : 'refused';
   }
@@ -63,8 +64,8 @@ export class LoginTests {
   }
 
   /**
-   * Clears the record's doubts about a host. Call it when Vault has accepted the secret, and the host is about to get
-   * it.
+   * Removes the saved notes that this secret was refused and that the host's secret was replaced. Call it when Vault
+   * has accepted the secret, and the host is about to get it.
    */
   recordDelivery(host: string, secret: string): Promise<void> {
     return updateLoginRecord(this.#options.state, ({ refused, replaced }) => {
@@ -76,6 +77,7 @@ export class LoginTests {
   async #test(subject: string, secret: string): Promise<LoginState> {
     const { profile, state, now } = this.#options;
     if (this.#vault.auth === 'approle') {
+      // A secret ID is tried only if the wizard created it without a use limit.
       // Only an administrator can read how many uses a secret ID has left.
       const isReusable = isReusableSecretId(secret) && (await isPreparedByWizard(profile.name, state));
       if (!isReusable) return 'limited';

@@ -46,6 +46,7 @@ export class AccessProvider {
   readonly #sources: VaultCredentialSources;
   readonly #admin: Admin;
   #adminSession: VaultSession | undefined;
+  /** The gaps that the last plan closes, each with its changes to Vault. */
   #plannedGaps: (Gap & { tasks: Task[] })[] = [];
   /** Hosts whose secret only `vault prepare` may replace. */
   needingReset: string[] = [];
@@ -96,12 +97,14 @@ export class AccessProvider {
     return gap && needsSubstitute(gap) ? this.#adminSession : undefined;
   }
 
+  /** Whether the plan creates a secret for this login. A step of the kind `identity` is the login itself. */
   getsSecret = (identity: VaultIdentity): boolean => this.#hasPlannedTask(identity, 'identity');
 
   /** Whether the planned actions remove the cause of this finding about the identity. */
   resolves(identity: VaultIdentity, { id }: PreflightFinding): boolean {
     if (id === 'vault-unknown-role' || id === 'vault-role-domains') return this.#hasPlannedTask(identity, 'role');
     if (id !== 'vault-permission') return false;
+    // With the admin's token standing in, the missing permission counts as fixed only if the identity gets a new login.
     return this.getSubstitute(identity) ? this.getsSecret(identity) : this.#hasPlannedTask(identity, 'policy');
   }
 
@@ -112,6 +115,7 @@ export class AccessProvider {
     const secret = await this.#createSecret(task);
     await performTask(this.#adminSession, { ...task, secret }, [], this.#options.now());
     this.#client.forgetAnswers();
+    // The login now has a secret, so its gap is closed, and the admin's token no longer signs in its place.
     if (secret !== undefined) this.#plannedGaps = this.#plannedGaps.filter(({ tasks }) => !tasks.includes(task));
   }
 
@@ -144,10 +148,13 @@ export class AccessProvider {
     if (gaps.length === 0 || isUnattended) return undefined;
     const steps = listAccessSteps(profile);
     if (steps === undefined) return undefined;
-    const mayAsk = (await isPreparedByWizard(profile.name, state)) || (await this.#hasNewLogin(gaps));
-    this.wantsAdmin = mayAsk;
-    if (!mayAsk && this.#sources.given?.token === undefined) return undefined;
-    const adminView = await this.#admin.read(steps, mayAsk ? gaps.flatMap(({ identity }) => identity.subjects) : []);
+    const mayAskForToken = (await isPreparedByWizard(profile.name, state)) || (await this.#hasNewLogin(gaps));
+    this.wantsAdmin = mayAskForToken;
+    if (!mayAskForToken && this.#sources.given?.token === undefined) return undefined;
+    const adminView = await this.#admin.read(
+      steps,
+      mayAskForToken ? gaps.flatMap(({ identity }) => identity.subjects) : [],
+    );
     // A missing auth method is a mistake in the profile, or a task for `vault prepare`.
     const lacksMethod = adminView?.steps.some((each) => each.step.kind === 'auth' && each.state.state !== 'done');
     return lacksMethod ? undefined : adminView;
@@ -159,8 +166,9 @@ export class AccessProvider {
   async #hasNewLogin(gaps: readonly Gap[]): Promise<boolean> {
     const { bootstrappedAt, clients, resolved } = await this.#options.state.read();
     if (bootstrappedAt === undefined) return false;
+    // `resolved.versions` has an entry for each host that an earlier run has set up.
     const isKnown = (name: string) => name in clients || name in (resolved?.versions ?? {});
-    const loginsWithoutSecret = gaps.flatMap(({ identity, lacks }) => (lacks === 'secret' ? identity.name : []));
+    const loginsWithoutSecret = gaps.filter(({ lacks }) => lacks === 'secret').map(({ identity }) => identity.name);
     return listLogins(this.#options.profile).some(
       ({ name, principals }) => loginsWithoutSecret.includes(name) && !principals.some(isKnown),
     );
@@ -207,7 +215,10 @@ const hasTask = (tasks: readonly Task[], kind: PrepareStep['kind']): boolean =>
 const needsSubstitute = ({ identity, lacks }: Gap): boolean =>
   lacks === 'secret' || (lacks === 'permission' && identity.auth === 'token');
 
-/** @returns undefined for a layout that `vault prepare` cannot create, such as one mount for each host */
+/**
+ * The steps of `vault prepare`, without those that create CAs.
+ * @returns undefined for a layout that it cannot create, such as one mount for each host
+ */
 function listAccessSteps(profile: Profile): PrepareStep[] | undefined {
   try {
     return planSteps(profile).filter(({ kind }) => kind !== 'root' && kind !== 'intermediate');

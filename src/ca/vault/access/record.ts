@@ -14,7 +14,7 @@ interface LoginRecord {
   isPrepared?: boolean;
   /** When Vault last rejected a secret, by its digest. Epoch milliseconds. */
   refused: Record<string, number>;
-  /** By host: the digest of the secret that replaced all earlier ones, until the host has it. */
+  /** By host: the digest of a new secret that has invalidated the host's old one. Removed once the host has it. */
   replaced: Record<string, string>;
 }
 
@@ -23,13 +23,15 @@ const isRecord = (value: unknown): value is LoginRecord =>
 
 const getPath = ({ folder }: ClusterState): string => join(folder, 'vault-logins.json');
 
-/** Tells secrets apart in the record. It has only 32 bits, so that many passwords share each value. */
+/** Tells secrets apart in the record. Only 32 bits of the hash are kept, so the digest does not reveal a password. */
 export const digestSecret = (subject: string, secret: string): string => sha256(`${subject}\n${secret}`).slice(0, 8);
 
 export const readLoginRecord = async (state: ClusterState): Promise<LoginRecord> =>
   (await readJson(getPath(state), isRecord)) ?? { refused: {}, replaced: {} };
 
-/** Hosts are handled in parallel, and no update may overwrite another. */
+/**
+ * Updates are queued behind this one, because hosts are handled in parallel and would overwrite each other's changes.
+ */
 let lastUpdate: Promise<unknown> = Promise.resolve();
 
 export function updateLoginRecord(state: ClusterState, change: (record: LoginRecord) => void): Promise<void> {

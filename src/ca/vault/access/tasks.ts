@@ -29,17 +29,21 @@ export interface Need {
  */
 export const isManaged = (steps: readonly InspectedStep[]): boolean => steps.some(isOwnPolicy);
 
+/** Whether the step is a policy that the wizard wrote: Vault has the wanted text, or an earlier generated one. */
 function isOwnPolicy({ step, state }: InspectedStep): boolean {
   if (step.kind !== 'policy') return false;
   return state.state === 'done' || state.differences.some(({ has }) => isGeneratedPolicy(String(has)));
 }
 
-/** @returns in the order in which they depend on each other */
+/**
+ * The tasks that give the login its roles, its policy and a secret, in the order in which they depend on each other.
+ */
 export function selectTasks(steps: readonly InspectedStep[], need: Need): Task[] {
   const { login } = need;
   const roles = steps.filter(({ step }) => login.roles.some((role) => step.id === `role:${role}`));
   const tasks = roles.flatMap((inspected): Task[] => {
     if (inspected.state.state === 'missing') return [{ inspected, work: 'make' }];
+    // An existing role is extended only in a Vault that the wizard manages.
     return isManaged(steps) ? planAddedNames(inspected) : [];
   });
   const account = steps.find(({ step }) => step.kind === 'identity' && step.identity.name === login.name);
@@ -50,14 +54,14 @@ export function selectTasks(steps: readonly InspectedStep[], need: Need): Task[]
   if (account?.step.kind !== 'identity' || !need.lacksSecret) return tasks;
   if (account.state.state === 'missing') tasks.push({ inspected: account, work: 'make' });
   else if (account.step.type === 'approle') tasks.push({ inspected: account, work: 'add-secret' });
-  // A user has one password, so a new one locks out every other computer.
+  // A userpass login has only one password, so a new one locks out every other computer.
   else if (need.mayResetPassword) tasks.push({ inspected: account, work: 'renew' });
   return tasks;
 }
 
 /**
- * Whether Vault's owner created this login by hand: it has other policies or another role ID, or it has a secret
- * although it is not under the expected name.
+ * Whether Vault's owner created this login by hand. Either nothing exists at the expected path although this computer
+ * has a working secret, or the login there has other policies or another role ID.
  */
 function isCreatedByOwner({ state }: InspectedStep, { lacksSecret }: Need): boolean {
   if (state.state === 'missing') return !lacksSecret;
@@ -80,6 +84,7 @@ function planAddedNames({ step, state, object = {} }: InspectedStep): Task[] {
 
 export const getActionId = ({ inspected }: Task): string => `ca-access:${inspected.step.id}`;
 
+/** The task as an action of the plan, which runs on this computer (the "controller"). */
 export const toAction = (task: Task): Action[] =>
   planAction('ca-access', 'controller', { id: getActionId(task), column: 'vault', ...describeTask(task) });
 

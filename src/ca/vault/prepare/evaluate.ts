@@ -14,6 +14,7 @@ import type { ApiRequest, Difference, PrepareStep, StepData, StepState } from '.
 
 const NO_CHANGE = { differences: [], commands: [], requests: [] };
 const MISSING: StepState = { state: 'missing', ...NO_CHANGE };
+// `seen` tells the user what Vault has. `stop` is the state of a step that is impossible.
 const done = (seen?: string): StepState => ({ state: 'done', seen, ...NO_CHANGE });
 const stop = (seen: string): StepState => ({ state: 'stop', seen, ...NO_CHANGE });
 
@@ -133,7 +134,8 @@ function evaluateLogin(step: Extract<PrepareStep, { kind: 'identity' }>, vaultDa
   if (step.type === 'approle') {
     const actual = getText(vaultData.roleId ?? {}, 'role_id');
     if (actual !== step.identity.name) {
-      // An interrupted run left this AppRole behind. It has no secret ID, so nothing uses its random role ID yet.
+      // An interrupted run left this AppRole half created. It has no secret ID, so nothing uses its random role ID, and
+      // it is simply created again.
       if (!hasSecret(vaultData) && differences.length === 0) return MISSING;
       differences.push({ field: 'role_id', has: actual, wanted: step.identity.name });
       write(`${step.path}/role-id`, { role_id: step.identity.name });
@@ -176,6 +178,7 @@ function isAcceptable(field: string, actual: Fields, wanted: unknown): boolean {
   }
   if (field === 'key_bits' && actual.key_type === 'any') return true;
   if (field === 'key_type' && actualValue === 'any') return true;
+  // A max_ttl of 0 leaves the limit to the mount.
   if (field === 'max_ttl') return actualValue === 0 || parseSeconds(actualValue) >= parseSeconds(wanted);
   if (DURATION_FIELDS.has(field)) return parseSeconds(actualValue) === parseSeconds(wanted);
   // An older server that lacks a setting behaves as if it were off.

@@ -11,6 +11,7 @@ export interface StepReport {
   state?: StepState;
 }
 
+/** The shell lines that must run before the printed `vault` commands. */
 export function formatEnvironment({
   address,
   caFile,
@@ -76,7 +77,8 @@ function formatValue(value: unknown): string {
 /** The state is `unknown` when Vault was not inspected. */
 export function toStepJson({ step, state }: StepReport): Record<string, unknown> {
   const { id, title, why, hcl } = step;
-  const isToDo = state === undefined || state.state === 'missing' || state.state === 'stop';
+  // A step that exists in Vault lists only the commands that correct it; any other lists those that create it.
+  const needsCreation = state === undefined || state.state === 'missing' || state.state === 'stop';
   return {
     id,
     title,
@@ -84,8 +86,8 @@ export function toStepJson({ step, state }: StepReport): Record<string, unknown>
     state: state?.state ?? 'unknown',
     seen: state?.seen,
     differences: state?.differences ?? [],
-    commands: isToDo ? step.commands : state.commands,
+    commands: needsCreation ? step.commands : state.commands,
     hcl,
-    requests: isToDo ? step.createRequests : state.requests,
+    requests: needsCreation ? step.createRequests : state.requests,
   };
 }

@@ -26,8 +26,8 @@ export async function inspectSteps(
   now: number,
 ): Promise<InspectedStep[]> {
   const reads = steps.flatMap(({ readRequests }) => Object.values(readRequests));
-  // If a right to read is missing, the error also lists the missing rights to create, so that one policy edit is
-  // enough. Reading CAs and the list of issuers needs no rights.
+  // Requires the rights to read; reading CAs and the list of issuers needs none. If one is missing, the error also
+  // lists the missing rights to create, so that one policy edit is enough.
   await requireRights(
     session,
     reads
@@ -40,7 +40,9 @@ export async function inspectSteps(
       reads.some((each) => each.path === path) ? readIfThere(session, { method: 'GET', path }) : undefined,
     ),
   );
-  /** Vault answers "permission denied" below a missing mount to all but root tokens. */
+  /**
+   * Paths below a missing mount are not read, because Vault would answer "permission denied" to all but root tokens.
+   */
   const isMounted = (path: string): boolean =>
     path.startsWith('sys/') ||
     Object.keys(path.startsWith('auth/') ? auths : mounts).some((mount) =>
@@ -59,7 +61,8 @@ export async function inspectSteps(
   const intermediate = inspected.find(({ step }) => step.kind === 'intermediate');
   if (intermediate?.step.kind !== 'intermediate' || intermediate.state.state !== 'done') return inspected;
   const { root } = intermediate.step;
-  return inspected.filter(({ step }) => !((step.kind === 'root' || step.kind === 'mount') && step.mount === root));
+  const isForRootCa = (step: PrepareStep) => (step.kind === 'root' || step.kind === 'mount') && step.mount === root;
+  return inspected.filter(({ step }) => !isForRootCa(step));
 }
 
 /** The statuses with which Vault answers if the object at this path does not exist. */

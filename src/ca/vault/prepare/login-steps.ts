@@ -21,6 +21,7 @@ export function listLogins(profile: Profile): PlannedLogin[] {
   const namePattern = configuredName ?? (hasRolePerHost ? `${profile.name}-{host}` : profile.name);
   const loginsByName = new Map<string, { principals: string[]; roles: string[] }>();
   for (const leaf of listLeafSpecs(profile)) {
+    // A "principal" is the member or client that the certificate is for.
     const principal = getSubject(leaf);
     const name = fillHost(namePattern, principal);
     if (!API_NAME.test(name))
@@ -33,6 +34,7 @@ export function listLogins(profile: Profile): PlannedLogin[] {
     entry.roles = unique([...entry.roles, `${fillMount(mount, principal)}/${fillHost(roles[leaf.role], principal)}`]);
     loginsByName.set(name, entry);
   }
+  // Without {host} in its name, one login serves all members and clients.
   const shared = !namePattern.includes('{host}');
   return [...loginsByName].map(([name, { principals, roles: usableRoles }]) => ({
     name,
@@ -60,6 +62,7 @@ export function createPolicyStep(profile: Profile, mount: string, identity: Plan
   };
 }
 
+/** The steps that enable the auth method and create the logins. Token auth needs none. */
 export function createLoginSteps(profile: Profile, identities: readonly PlannedLogin[]): PrepareStep[] {
   const vault = getVaultSettings(profile);
   const { auth } = vault;

@@ -11,7 +11,7 @@ import { update } from './parts.ts';
 import { requireRights } from './rights.ts';
 import type { ApiRequest, PrepareStep, Right } from './types.ts';
 
-/** Distance to the CA's end: Vault refuses a certificate that would outlive its CA by a second. */
+/** The intermediate ends this long before its root: Vault refuses a certificate that would outlive its CA. */
 const MARGIN_MS = 3_600_000;
 
 export interface Task {
@@ -61,6 +61,7 @@ export async function performTask(
     return;
   }
   if (step.kind === 'intermediate') return makeIntermediate(session, step, allSteps, now);
+  // The work is `make`. A userpass login gets its password with the first request, an AppRole its secret ID at the end.
   const [first, ...rest] = step.createRequests;
   if (first === undefined) return;
   const password = step.kind === 'identity' && step.type === 'userpass' ? { password: secret } : {};
@@ -73,6 +74,7 @@ export async function performTask(
 const formatPurpose = ({ kind, title }: PrepareStep): string =>
   ['role', 'policy', 'identity'].includes(kind) ? t`create ${title}` : title;
 
+/** Has Vault generate a key and a CSR, sign the CSR with the root CA, and import the certificate. */
 async function makeIntermediate(
   session: VaultSession,
   step: Extract<PrepareStep, { kind: 'intermediate' }>,
@@ -86,7 +88,7 @@ async function makeIntermediate(
   const keys = await session.request({ method: 'LIST', path: `${step.mount}/keys`, accept: [404, 405], purpose });
   const keyInfos = isObject(keys.data.key_info) ? Object.values(keys.data.key_info) : [];
   const hasKey = keyInfos.some((key) => isObject(key) && key.key_name === step.keyName);
-  const { data: request } = hasKey
+  const { data: csrData } = hasKey
     ? await session.write(
         `${step.mount}/intermediate/generate/existing`,
         { common_name: generateRequest.body?.common_name, key_ref: step.keyName },
@@ -99,7 +101,7 @@ async function makeIntermediate(
   const ttl = `${Math.floor(days * 24)}h`;
   const { data: signedData } = await session.write(
     signRequest.path,
-    { ...signRequest.body, csr: request.csr, ttl },
+    { ...signRequest.body, csr: csrData.csr, ttl },
     purpose,
   );
   const certificate = getText(signedData, 'certificate');
@@ -107,6 +109,7 @@ async function makeIntermediate(
     throw new VaultError('wrong-certificate', t`Vault returned no certificate when asked to ${purpose}.`);
   const caChain = getList(signedData, 'ca_chain').filter((pem) => pem.trim() !== certificate.trim());
   const issuingCa = getText(signedData, 'issuing_ca');
+  // If ca_chain has no CA above the certificate, issuing_ca is used.
   const chain = caChain.length > 0 || issuingCa === undefined ? caChain : [issuingCa];
   await session.write(
     importRequest.path,
@@ -139,5 +142,5 @@ async function renewSecret(session: VaultSession, step: PrepareStep, secret: str
     await session.write(`${step.path}/secret-id-accessor/destroy`, { secret_id_accessor: accessor }, purpose);
 }
 
-const registerSecretId = (session: VaultSession, role: string, secret: string) =>
-  session.write(`${role}/custom-secret-id`, { secret_id: secret }, t`set a secret ID`);
+const registerSecretId = (session: VaultSession, rolePath: string, secret: string) =>
+  session.write(`${rolePath}/custom-secret-id`, { secret_id: secret }, t`set a secret ID`);

@@ -15,7 +15,7 @@ import { createLoginSteps, createPolicyStep, listLogins } from './login-steps.ts
 import { createObjectParts, formatFields, get, getVaultSettings, list, update } from './parts.ts';
 import type { PrepareStep } from './types.ts';
 
-const HOUR = 3600;
+const SECONDS_PER_HOUR = 3600;
 
 /** Key type and size as Vault names them. */
 const KEYS: Record<KeyAlgorithm, { key_type: 'ec' | 'rsa'; key_bits: number }> = {
@@ -141,7 +141,7 @@ function createMountStep(mount: string, days: number, why: string): PrepareStep 
     id: `mount:${mount}`,
     kind: 'mount',
     mount,
-    maxLeaseSeconds: days * 24 * HOUR,
+    maxLeaseSeconds: days * 24 * SECONDS_PER_HOUR,
     title: t`mount a PKI engine at ${mount}`,
     why,
     commands: [`vault secrets enable -path=${mount} -max-lease-ttl=${lease} pki`],

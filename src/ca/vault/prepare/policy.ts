@@ -9,6 +9,7 @@ export function formatPolicy(
 ): string {
   const lines = [`# etcd cluster ${cluster}: certificates of ${principals.join(', ')}.`];
   for (const role of roles) {
+    // `role` is MOUNT/ROLE.
     const name = role.slice(mount.length + 1);
     lines.push(
       formatRule(`${mount}/sign/${name}`, ['update']),
@@ -26,6 +27,7 @@ export function isGeneratedPolicy(text: string): boolean {
   const [, mount] = /^path "(.+)\/cert\/ca_chain"/m.exec(text) ?? [];
   if (cluster === undefined || mount === undefined) return false;
   const roles = [...text.matchAll(/^path ".+\/sign\/([^/"]+)"/gm)].map(([, name]) => `${mount}/${name}`);
+  // Formats the policy again from the parts found in the text, and compares.
   return text.trim() === formatPolicy(cluster, mount, { principals: [principals], roles }).trim();
 }
 

@@ -65,6 +65,7 @@ export type PrepareStep = Base &
 
 export interface Difference {
   field: string;
+  /** The value that Vault has now. */
   has: unknown;
   wanted: unknown;
 }

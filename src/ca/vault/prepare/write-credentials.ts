@@ -37,7 +37,7 @@ interface NewLogin {
 export const hasUseLimit = ({ object }: InspectedStep): boolean => Boolean(object?.secret_id_num_uses);
 
 /**
- * Prefix of secret IDs without a use limit. It tells any computer that a test login does not use the secret up.
+ * Prefix of secret IDs without a use limit. It shows, on any computer, that a test login cannot use the secret up.
  * Releases up to 1.5.0 wrote no prefix, so their secret IDs may have a limit.
  */
 const REUSABLE_PREFIX = 'unlimited-';
@@ -83,6 +83,7 @@ export async function writeCredentials({ path, comment, auth, logins }: Credenti
     const secret = savedSecret ?? chosenSecret ?? createSecret(auth, isLimited);
     secrets.set(identity.name, secret);
     if (savedSecret !== undefined) continue;
+    // Comments out the variable's old line, and appends the new one.
     const oldLineStart = new RegExp(`^(?=[ \\t]*(?:export\\s+)?${variable}=)`, 'gm');
     text = `${text.replace(oldLineStart, REPLACED_PREFIX).replace(/\n*$/, '\n')}${variable}=${secret}\n`;
   }
@@ -90,7 +91,7 @@ export async function writeCredentials({ path, comment, auth, logins }: Credenti
   return secrets;
 }
 
-/** Undefined without a usable file. */
+/** The names of the variables that the file sets; undefined if it is missing or unusable. */
 export async function listCredentialVariables(path: string): Promise<ReadonlySet<string> | undefined> {
   try {
     const text = await readExistingFile(path);
