@@ -76,8 +76,8 @@ export async function runCommandLine({ argv, environment, ...streams }: Invocati
   const { FEATURE_HOOKS } = await import('./features/index.ts');
   const makeIo = (flags: GlobalFlags): CommandIo => ({
     ...streams,
-    out: print(stdout, flags),
-    err: print(stderr, flags),
+    out: createPrinter(stdout, flags),
+    err: createPrinter(stderr, flags),
     environment,
     secrets,
     flags,
@@ -100,10 +100,10 @@ export async function runCommandLine({ argv, environment, ...streams }: Invocati
 }
 
 /**
- * Creates the function that prints all plain output. That has no colors, so any control character in it is foreign and
- * is cleaned.
+ * Creates the function that prints all plain output. The program writes no colors there, so any control character comes
+ * from outside and is escaped.
  */
-const print =
+const createPrinter =
   (stream: NodeJS.WriteStream, { json }: GlobalFlags): CommandIo['out'] =>
   (text, wrapping) => {
     const cells = json || wrapping === 'as-is' ? Number.POSITIVE_INFINITY : getLineWidth(stream);
@@ -184,10 +184,12 @@ function takeSecrets(environment: NodeJS.ProcessEnv): Secrets {
 /** No flag takes a secret, but users try. Such a value is registered so that the error about it does not show it. */
 function registerSecretsInArguments(argv: readonly string[]): void {
   for (const [index, word] of argv.entries()) {
+    // The value follows "=", or is the next argument.
     const [, name, value = argv[index + 1]] = /^--?([\w-]+)(?:=(.*))?$/s.exec(word) ?? [];
     if (name !== undefined && isSecretName(name)) registerSecret(value);
-    // A client's name may contain ":" and "@" too, without being a login.
-    if (!/\s/.test(word) && argv[index - 1] !== '--client') registerLogins(word.replace(/^--?[\w-]+=/, ''));
+    // The value of --client may contain ":" and "@" without being a login, and so may a pasted text with spaces.
+    const mayBeLogin = !/\s/.test(word) && argv[index - 1] !== '--client';
+    if (mayBeLogin) registerLogins(word.replace(/^--?[\w-]+=/, ''));
   }
 }
 

@@ -5,6 +5,7 @@ import { createProgram } from './program.ts';
 
 /** What a command's definition does not say. */
 interface Entry {
+  /** The exit codes, as printed in the table. */
   codes: string;
   /** The page that explains it. */
   page?: string;
@@ -122,7 +123,7 @@ const ENTRIES: Record<string, Entry> = {
 
 const runNothing = async (): Promise<void> => undefined;
 
-/** The page lists these once, below the table. */
+/** The flags for access to hosts. The page lists them once, below the table. */
 const ACCESS_FLAGS = new CliCommand(runNothing).accessOptions().options.map(({ long }) => long);
 
 /** @throws Error if a command has no entry, or an entry names a flag that its command lacks */

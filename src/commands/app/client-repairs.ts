@@ -19,12 +19,15 @@ import { describeLeftEdits, type LeftEdits } from '../doctor/left-edits.ts';
 import type { ClientRepairResult } from '../doctor/repair-client.ts';
 import { buildReport, prependNotes, toReport } from './doctor-report.ts';
 
+/**
+ * Derives the options of an inspection from a job: one task of the app, with its prompts, progress and abort signal.
+ */
 type ToOptions = (job: DoctorJob) => InspectOptions;
 
 interface Tested {
   target: ClientTarget & { ssh: ConnectHost | undefined };
   inspection: ClientInspection;
-  /** Logins to the members that the user has already allowed. */
+  /** SSH logins to the members' hosts that the user has already allowed. */
   members: readonly string[];
 }
 
@@ -40,6 +43,7 @@ export function offerClientRepairs(
 
 /** Replaces the first finding's advice, which names other files than those that the offered repair installs. */
 function adviseInstalling(inspection: ClientInspection, cluster: string): ClientInspection {
+  // `words` are the sentences of the advice.
   const fix = { words: [t`Install the client’s files from ${cluster}.`], commands: [] };
   const findings = inspection.diagnosis.findings.map((each, index) => (index === 0 ? { ...each, fix } : each));
   return { ...inspection, diagnosis: { ...inspection.diagnosis, findings } };
@@ -60,6 +64,7 @@ class ClientRepairs {
   }
 
   describe(inspection: ClientInspection): DoctorReport {
+    // The edits of the client's settings that the user has to make by hand, if nothing else is left to do.
     const leftEdits = describeLeftEdits(inspection);
     if (leftEdits !== undefined) return this.#describeEdits(inspection, leftEdits);
     const clientRepair = chooseClientRepair(inspection);
@@ -72,6 +77,7 @@ class ClientRepairs {
     return { ...buildReport(this.#io, this.#title, inspection, []), inspection, repair };
   }
 
+  /** Repairs the client by installing certificate files from a saved cluster. */
   async #install(before: ClientInspection, test: FixableTest, job: DoctorJob & RepairHooks): Promise<RepairEnd> {
     const { repairSavedClient } = await import('../doctor/repair-saved-client.ts');
     const end = await repairSavedClient(this.#io, {
@@ -82,16 +88,17 @@ class ClientRepairs {
     if (end.kind === 'declined') return { outcome: 'declined', report: this.describe(before) };
     if (end.kind === 'edited') return this.#describeEnd(before.target, end.result);
 
-    const { now, installation } = end;
-    if (now.diagnosis.findings[0]?.id !== before.diagnosis.findings[0]?.id)
-      return { outcome: 'repaired', report: prependNotes(this.describe(now), installation.sections) };
+    const { now: after, installation } = end;
+    const isFaultGone = after.diagnosis.findings[0]?.id !== before.diagnosis.findings[0]?.id;
+    if (isFaultGone) return { outcome: 'repaired', report: prependNotes(this.describe(after), installation.sections) };
     // The fault remains until the user edits the settings. For a pasted command, the report shows the corrected one.
-    const isCorrected = isPastedCommand(test) && chooseClientRepair(now).kind === 'edit';
-    const report = isCorrected ? this.describe(now) : toReport(this.#title, installation.sections);
+    const isCorrected = isPastedCommand(test) && chooseClientRepair(after).kind === 'edit';
+    const report = isCorrected ? this.describe(after) : toReport(this.#title, installation.sections);
     return { outcome: 'repaired', report, isPending: true };
   }
 
   #describeEdits(inspection: ClientInspection, { sections, diagnosis }: LeftEdits): DoctorReport {
+    // Without a diagnosis, the sections show a corrected command that works, and nothing else needs saying.
     if (diagnosis === undefined)
       return toReport(this.#title, [...reportPastedError(inspection.diagnosis), ...sections]);
     const report = buildReport(this.#io, this.#title, { ...inspection, diagnosis }, []);
@@ -126,8 +133,8 @@ class ClientRepairs {
       const options = this.#toOptions(job);
       const { outcome, notes } = await undoRepair(io, await openRecord(io, id), options, job);
       const report = prependNotes(this.describe(await inspectClient(io, target, options)), notes);
-      const isOver = outcome === 'undone' || outcome === 'nothing';
-      return { outcome, report: { ...report, undo: isOver ? undefined : { id, run } } };
+      const isNothingLeftToUndo = outcome === 'undone' || outcome === 'nothing';
+      return { outcome, report: { ...report, undo: isNothingLeftToUndo ? undefined : { id, run } } };
     };
     return { id, run };
   }

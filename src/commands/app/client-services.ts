@@ -22,6 +22,9 @@ import { describeWatch, watchClients } from '../doctor/watch.ts';
 import { offerClientRepairs } from './client-repairs.ts';
 import { toReport } from './doctor-report.ts';
 
+/**
+ * Derives the options of an inspection from a job: one task of the app, with its prompts, progress and abort signal.
+ */
 type ToOptions = (job: DoctorJob) => InspectOptions;
 
 export async function testClient(
@@ -31,6 +34,7 @@ export async function testClient(
   toOptions: ToOptions,
 ): ReturnType<DoctorServices['testClient']> {
   const target = await toClientTarget(io, request);
+  // `found` is the inspection, or an error if the given settings are etcd's own instead of a client's.
   const { found, result, mismatch } = await runClientTest(io, target, toOptions(job), request);
   if (found instanceof MemberSettingsError) {
     // Scripts that pipe their answers get the error, because they do not expect a check of the members.
@@ -45,23 +49,24 @@ export async function testClient(
 export const listHosts = async (io: CommandIo, profile: string): ReturnType<DoctorServices['listHosts']> =>
   listClientHosts((await openProfile(io, profile)).profile);
 
-/** Sets up etcdctl on this member, in addition to the hosts that have it. If none has, it is set up on every member. */
+/** Sets up etcdctl on this member, in addition to the hosts that have it. If no host has it, every member gets it. */
 export async function setUpEtcdctl(
   io: CommandIo,
   { profile: name, name: member }: Parameters<DoctorServices['setUpEtcdctl']>[0],
   job: DoctorJob,
 ): ReturnType<DoctorServices['setUpEtcdctl']> {
   const { profile } = await openProfile(io, name);
-  const connectedHosts = listConsumerHosts(profile, 'etcdctl').map(
+  const hostsWithEtcdctl = listConsumerHosts(profile, 'etcdctl').map(
     (host) => profile.hosts.find(({ address }) => address === host.address)?.name ?? host.name,
   );
   const hosts =
-    connectedHosts.length > 0 ? unique([...connectedHosts, member]) : profile.hosts.map((host) => host.name);
+    hostsWithEtcdctl.length > 0 ? unique([...hostsWithEtcdctl, member]) : profile.hosts.map((host) => host.name);
   const request = await connectOperation.build(io, name, { program: 'etcdctl', hosts: hosts.join(',') });
   if (!(await runInJob(io, request, t`Set up etcdctl?`, { access: {}, job }))) return undefined;
   return { account: profile.hosts.find((host) => host.name === member)?.ssh.user };
 }
 
+/** Follows the members' logs while the user runs a client, and reports what they show. */
 export async function watch(
   io: CommandIo,
   cluster: Parameters<DoctorServices['watch']>[0],

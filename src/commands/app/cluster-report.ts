@@ -1,4 +1,7 @@
-/** The app's check of a saved or the embedded cluster, with the fix that `doctor --fix` would choose. */
+/**
+ * The app's check of a saved cluster, or of the "embedded" one: the sandbox that `try` runs on this computer. It offers
+ * the fix that `doctor --fix` would choose.
+ */
 
 import type { DoctorReport } from '../../../components/features/doctor/services.ts';
 import { t } from '../../base/language.ts';
@@ -23,7 +26,7 @@ import { buildReport, evaluateMembers, listFindingsToActOn } from './doctor-repo
 interface ClusterCheck {
   target: { profile: string } | { embedded: string };
   sandbox: AppCluster | undefined;
-  /** The report that a fix was for. */
+  /** The previous report, if this check follows a fix or repeats a check. */
   before: DoctorReport | undefined;
   /**
    * By cluster name: the fixes that ran, and whose findings remain. They are not offered again. Each check updates the
@@ -41,12 +44,13 @@ export async function checkCluster(io: CommandIo, check: ClusterCheck, options: 
   const diagnosis = isSaved ? fillProfileName(inspection.diagnosis, name) : dropProfileCommands(inspection.diagnosis);
   const namedInspection = { ...inspection, diagnosis };
   const { unfinished, running } = diagnosis;
+  // No fix is offered while another operation is running, or an interrupted one has to be finished first.
   if (unfinished && (running || unfinished.isBlocking))
     return { ...buildReport(io, name, namedInspection, []), commands: [], inspection: inspection };
 
   const lastFix = before?.fix?.choice;
   const earlierFixes = [...(failedFixes.get(name) ?? []), ...(lastFix ? [lastFix] : [])];
-  const tried = earlierFixes.filter((each) => hasLeftFinding(each, diagnosis));
+  const tried = earlierFixes.filter((each) => hasRemainingFinding(each, diagnosis));
   failedFixes.set(name, tried);
   const choice = chooseFix(inspection, { tried, isSaved, isAttended: canAsk(io) });
   const command = isSaved ? `etcd-wizard doctor ${quote(name)} --fix` : undefined;
@@ -64,6 +68,7 @@ export async function checkCluster(io: CommandIo, check: ClusterCheck, options: 
       text: describeChoice(choice, inspection.evidence, CATALOGUE.causes),
       choice,
     },
+    // The pages of the app on which the user can act on these findings.
     opens: isSaved ? listPages(listFindingsToActOn(inspection)) : [],
     inspection: inspection,
   };
@@ -71,9 +76,12 @@ export async function checkCluster(io: CommandIo, check: ClusterCheck, options: 
   // The choices for a missing host are shown only once the other members are repaired, or their repair has not helped.
   const hasUntriedFix = choice !== undefined && before?.findings[0]?.id !== report.findings[0]?.id;
   const lostHosts = hasUntriedFix ? undefined : findLostHosts(inspection.evidence);
+  // `recovery` is about hosts that moved, are unreachable or were reinstalled, or else about former members that are
+  // back.
   return { ...report, members: evaluateMembers(inspection), recovery: lostHosts ?? findReturned(inspection.evidence) };
 }
 
+/** Inspects the cluster. After a fix, it repeats the failed checks until the results are stable. */
 async function inspect(io: CommandIo, { target, sandbox, before }: ClusterCheck, options: InspectOptions) {
   const run = async (earlier: InspectOptions['before']): Promise<Inspection> => {
     const given = { ...options, before: earlier };
@@ -81,9 +89,12 @@ async function inspect(io: CommandIo, { target, sandbox, before }: ClusterCheck,
     if (sandbox === undefined) throw new Error(t`the sandbox is no longer running`);
     return sandbox.inspect(io, given);
   };
-  const last = before?.inspection;
-  if (last === undefined || before?.fix === undefined) return run(last);
-  return dismissGuesses(last.diagnosis, await inspectAfterFix(last.diagnosis, last, run, options.signal));
+  const lastInspection = before?.inspection;
+  if (lastInspection === undefined || before?.fix === undefined) return run(lastInspection);
+  return dismissGuesses(
+    lastInspection.diagnosis,
+    await inspectAfterFix(lastInspection.diagnosis, lastInspection, run, options.signal),
+  );
 }
 
 const isSameFinding = (one: Finding, other: Finding): boolean =>
@@ -93,5 +104,5 @@ const isSameFinding = (one: Finding, other: Finding): boolean =>
  * Whether a finding of that fix remains. Otherwise the fix is forgotten, so that it is offered again if its fault
  * returns.
  */
-const hasLeftFinding = ({ findings }: FixChoice, now: Diagnosis): boolean =>
-  findings.some((one) => now.findings.some((other) => isSameFinding(one, other)));
+const hasRemainingFinding = ({ findings }: FixChoice, diagnosis: Diagnosis): boolean =>
+  findings.some((one) => diagnosis.findings.some((other) => isSameFinding(one, other)));

@@ -30,6 +30,7 @@ export async function explainSymptom(io: CommandIo, id: string, defaultTarget: E
   const next = [profile === undefined ? 'etcd-wizard doctor' : `etcd-wizard doctor ${quote(profile)}`];
   const explained = { evidence, diagnosis: diagnoseSymptom(id, CATALOGUE) };
   const report = buildAnswer(io, t`Possible causes`, explained, { next, profile });
+  // `inspectable` is what the app offers to check next.
   return { ...report, cluster, inspectable: profile === undefined ? defaultTarget : { profile } };
 }
 

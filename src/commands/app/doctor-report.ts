@@ -15,7 +15,7 @@ import type { CommandIo } from '../../frontends/io.ts';
 import type { Inspection } from '../doctor/diagnosis.ts';
 import { areMembersSound, dropProfileCommands, fillProfileName } from '../doctor/report.ts';
 
-/** The findings to act on. Possible causes count if there is nothing better. */
+/** The findings to act on. Those that are only `possible` count if there are no others. */
 export function listFindingsToActOn({ evidence, diagnosis: { findings } }: Inspection): readonly Finding[] {
   const sureFindings = findings.filter(({ certainty }) => certainty !== 'possible');
   return sureFindings.length > 0 ? listActionable(sureFindings, evidence, CATALOGUE.causes) : findings;
@@ -23,12 +23,17 @@ export function listFindingsToActOn({ evidence, diagnosis: { findings } }: Inspe
 
 /** Drops the commands that the app has a key for, each with the sentence that introduces it. */
 function dropCommands(sections: readonly ReportSection[], commands: readonly string[]): ReportSection[] {
+  // Only the arguments are compared, because the program may be printed under another name.
   const isDropped = (section?: ReportSection): boolean =>
     section?.kind === 'command' && commands.some((each) => section.text.endsWith(each.replace('etcd-wizard', '')));
   return sections.filter((section, index) => !isDropped(section) && !isDropped(sections[index + 1]));
 }
 
-/** @param fix set if the app offers the automatic fix; `command` runs it from a shell, `planned` says what it does about the first finding */
+/**
+ * @param next commands to suggest as next steps
+ * @param fix set if the app offers the automatic fix; `command` runs it from a shell, `planned` says what it does about
+ * the first finding
+ */
 export function buildReport(
   { environment }: CommandIo,
   title: string,
@@ -66,8 +71,9 @@ export function buildAnswer(
 }
 
 /**
- * Sums up whether the members work.
- * @returns undefined if a member has a fault, or the check could not show that none has
+ * Sums up whether the members work: `sound` if they do, `unconfirmed` if none fails but the check could not verify that
+ * they work, and `absent` if the hosts have no etcd.
+ * @returns undefined if a member has a fault, the check is incomplete, or no connection succeeded
  */
 export function evaluateMembers({ evidence, diagnosis }: Inspection): DoctorReport['members'] {
   const { members, dials, source } = evidence;
@@ -81,6 +87,7 @@ export function evaluateMembers({ evidence, diagnosis }: Inspection): DoctorRepo
   return result === 'works' ? 'sound' : 'unconfirmed';
 }
 
+/** Whether the host was inspected, and has no trace of etcd: no process, service, proxy or other instance. */
 const hasNoEtcd = ({ facts, process, manager, notRunning, proxy, others }: MemberEvidence): boolean =>
   facts !== undefined && (process ?? manager ?? notRunning ?? proxy ?? others?.[0]) === undefined;
 

@@ -60,8 +60,9 @@ export function createDoctorServices(
       const { inspectEndpoints } = await import('../doctor/inspect.ts');
       const given = { ...target, ssh: splitSshHosts(target.ssh) };
       const { buildEndpointsReport, checkThisComputer } = await import('./endpoints-report.ts');
-      if (given.isGuided && given.ssh.length === 0 && given.endpoints === '')
-        return checkThisComputer(io, given, options, toOptions);
+      // In the doctor's guide, the user named neither a host nor an endpoint.
+      const isForThisComputer = given.isGuided && given.ssh.length === 0 && given.endpoints === '';
+      if (isForThisComputer) return checkThisComputer(io, given, options, toOptions);
       const inspection = await inspectEndpoints(io, given, options);
       return buildEndpointsReport(io, keepInstance(given, inspection.evidence), inspection, toOptions);
     },

@@ -13,6 +13,7 @@ export function withDownloadCleanup(services: DisposableServices): DisposableSer
   const downloadedFiles = new Set<string>();
   /** The files of failed restores. They are kept, because the command that resumes a restore names its file. */
   const filesToKeep = new Set<string>();
+  /** Runs `work`, and notes the file for deletion if it is a backup that `work` has downloaded from a host. */
   async function trackDownload<T>(file: string, work: () => Promise<T>): Promise<T> {
     const isRemote = (await import('../../features/snapshots/backups/fetch.ts')).isBackupName(file);
     try {

@@ -16,6 +16,9 @@ import { findOtherLogins } from '../doctor/other-members.ts';
 import { dropProfileCommands } from '../doctor/report.ts';
 import { buildReport, evaluateMembers, prependNotes, toReport } from './doctor-report.ts';
 
+/**
+ * Derives the options of an inspection from a job: one task of the app, with its prompts, progress and abort signal.
+ */
 type ToOptions = (job: DoctorJob) => InspectOptions;
 
 export function buildEndpointsReport(
@@ -24,8 +27,9 @@ export function buildEndpointsReport(
   inspection: EndpointsInspection,
   toOptions: ToOptions,
 ): DoctorReport {
+  // SSH logins for the members that were not inspected yet.
   const otherLogins = findOtherLogins(inspection, given);
-  // A key or a menu entry takes the place of the command.
+  // In a terminal, a key or a menu entry adds those logins, so the command for it is not shown.
   const next = suggestNext(inspection, given).filter(
     (each) => !(otherLogins && io.interactive && isLoginCommand(each)),
   );
@@ -33,6 +37,7 @@ export function buildEndpointsReport(
   // Scripts that pipe their answers are offered no repair.
   const offersRepair = io.interactive && canRepair(inspection.diagnosis);
   const hasSteps = inspection.diagnosis.findings.some(({ fix }) => fix.steps !== undefined);
+  // The repair is offered by a key only, without a command for the shell.
   const fix = offersRepair && hasSteps ? { command: undefined } : undefined;
   const members = evaluateMembers(inspection);
   const report = {
@@ -43,6 +48,7 @@ export function buildEndpointsReport(
   };
   if (!offersRepair) return report;
   const reportWithRepair: DoctorReport = { ...report, repair: (job) => repair(io, given, job, toOptions) };
+  // `replaces` lists files that may not be this cluster's alone, which the repair changes only if the user agrees.
   const needsConsent = inspection.diagnosis.findings.some(({ fix }) => fix.replaces !== undefined);
   if (!hasSteps) return needsConsent ? { ...reportWithRepair, needsConsent } : reportWithRepair;
   return {
@@ -77,12 +83,13 @@ async function repair(
   const { repairEndpoints } = await import('../doctor/repair.ts');
   const result = await repairEndpoints(io, given, toOptions(job), {
     ...job,
-    askCaKey: (question) => job.askCaKey(question).then((place) => place && expandPath(io, place)),
+    askCaKey: (question) => job.askCaKey(question).then((path) => path && expandPath(io, path)),
   });
   const { outcome, after, notes, undoId } = result;
   const report = prependNotes(buildEndpointsReport(io, result.given, after, toOptions), notes);
   const { caKey = [], newCa } = result.given;
   const keys = newCa === undefined ? caKey : [...caKey, (await import('../doctor/ca-keys.ts')).locateNewKey(newCa)];
+  // Once nothing is left to repair, the user is offered to adopt the cluster: to manage it with a profile.
   const isAdoptable = outcome === 'repaired' && report.repair === undefined && canAdopt(after.evidence);
   return {
     outcome,
@@ -105,8 +112,8 @@ const createUndo = (io: CommandIo, id: string, toOptions: ToOptions): NonNullabl
     ]);
     const { outcome, after, notes, given } = await undoRepair(io, await openRecord(io, id), toOptions(job), job);
     const report = prependNotes(buildEndpointsReport(io, given, after, toOptions), notes);
-    const isOver = outcome === 'undone' || outcome === 'nothing';
-    return { outcome, report: { ...report, undo: isOver ? undefined : createUndo(io, id, toOptions) } };
+    const isNothingLeftToUndo = outcome === 'undone' || outcome === 'nothing';
+    return { outcome, report: { ...report, undo: isNothingLeftToUndo ? undefined : createUndo(io, id, toOptions) } };
   },
 });
 

@@ -62,6 +62,7 @@ async function readSshConfig(home: string, environment: NodeJS.ProcessEnv): Prom
       }
     });
   const results = await Promise.all(pendingAliases);
+  // A result is a host, a warning (a string), or undefined for a Git server.
   return {
     hosts: results.filter((each) => typeof each === 'object'),
     warnings: [...new Set(results.filter((each) => typeof each === 'string').map(cleanLine))],
@@ -89,6 +90,7 @@ async function readAlias(alias: string, environment: NodeJS.ProcessEnv): Promise
       name: toMemberName(alias),
       address,
       dnsNames: isName && hostname.includes('.') && isDnsName(hostname) ? [hostname] : [],
+      // Only a user and port that differ from ssh's defaults are stored.
       ssh: { host: alias, ...(user !== localUser && { user }), ...(port !== 22 && { port }) },
     },
   };
@@ -105,6 +107,7 @@ interface KnownHosts {
 function addEntry(knownHosts: KnownHosts, entry: ReturnType<typeof parseKnownHosts>[number]): void {
   // A marker stands for a CA or a revoked key, not for a host.
   if (entry.marker !== undefined) return;
+  // Hashed names start with "|1|".
   if (entry.names.startsWith('|')) knownHosts.hashed++;
   const plainNames = listPlainNames(entry);
   if (plainNames.some(({ name }) => CODE_HOSTS.test(name))) return;

@@ -51,19 +51,20 @@ async function listHomeEntries(tools: AppTools): Promise<PlainMenuEntry[]> {
   };
   const details: Partial<Record<HomeAction, string>> = { troubleshoot: t`find the cause of a problem, with evidence` };
   if (draft !== undefined) details.new = t`resume the unfinished setup${formatDraftName(draft)} or start over`;
-  const [create, ...others] = HOME_ACTIONS.map(
+  const [newClusterEntry, ...others] = HOME_ACTIONS.map(
     ({ id, title, detail }): PlainMenuEntry => ({ label: title, detail: details[id] ?? detail, ...workByAction[id] }),
   );
   // The order must stay, because scripts that pipe their answers choose by number.
   return [
-    ...(create === undefined ? [] : [create]),
+    ...(newClusterEntry === undefined ? [] : [newClusterEntry]),
     ...clusters.map((cluster) => buildClusterEntry(tools, cluster)),
     ...others,
   ];
 }
 
+/** The saved clusters with their status; with `onlyName`, just that one. A profile that is invalid has no status. */
 async function checkClusters({ io, services, prompter }: MenuTools, onlyName?: string): Promise<SavedCluster[]> {
-  const saved = (await services.listProfiles()).filter(({ name }) => name === (onlyName ?? name));
+  const saved = (await services.listProfiles()).filter(({ name }) => onlyName === undefined || name === onlyName);
   if (saved.length > 0) prompter.print('', t`Checking saved clusters…`);
   else if (services.sudoHint !== undefined) prompter.printText(`▲ ${services.sudoHint}`);
   return Promise.all(
@@ -81,6 +82,7 @@ function buildClusterEntry(tools: MenuTools, cluster: SavedCluster): PlainMenuEn
     name,
     label,
     ...(status && { detail: [...describeCluster(cluster), status.remark, rotation].filter(Boolean).join('; ') }),
+    // `elsewhere`: the cluster was set up from another computer, and this one lacks its certificates.
     run: async () => status?.state === 'elsewhere' && tools.prompter.printText(explainMissingState(name)),
     menu: {
       title: label,
@@ -93,7 +95,7 @@ function buildClusterEntry(tools: MenuTools, cluster: SavedCluster): PlainMenuEn
   };
 }
 
-/** Opens the cluster's menu after its import. */
+/** The entry that imports a profile, and then opens that cluster's menu. The menu is empty until `run` fills it. */
 function buildImportWork(tools: MenuTools): MenuWork {
   const menu: Menu = { title: '', entries: () => [] };
   const run = async () => {
@@ -115,9 +117,11 @@ function listClusterEntries(tools: MenuTools, { name, problem }: SavedCluster): 
     diagnose: diagnosis,
     clone: { run: () => cloneProfile(tools, name) },
   };
+  // `problem` says why the profile is invalid. Such a profile can only be edited or deleted.
   const isOffered = (id: string) => problem === undefined || id === 'delete' || id === 'settings';
   const entries = CLUSTER_MENU.filter(({ id }) => isOffered(id)).map((item): PlainMenuEntry => {
     const shown = { label: item.title, detail: item.detail };
+    // A feature's item brings its own plain-text action (`plain`); the app's own items use `appWork`.
     return 'plain' in item ? { ...shown, ...item.plain(tools, name) } : { ...shown, ...appWork[item.id] };
   });
   if (problem === undefined) return entries;
@@ -146,7 +150,8 @@ async function runEmbeddedCluster(tools: AppTools): Promise<void> {
   const { io, services, prompter } = tools;
   const { runSandboxMenu } = await import('../try/menu.ts');
   const { createEventPrinter } = await import('../../frontends/event-printer.ts');
-  const source = await services.startEmbedded(3, createEventPrinter(io), io.signal);
+  const memberCount = 3;
+  const source = await services.startEmbedded(memberCount, createEventPrinter(io), io.signal);
   try {
     await runSandboxMenu(tools, source);
   } finally {

@@ -40,23 +40,23 @@ export function parseHostsFile(text: string): ImportableHost[] {
   const byAddress = new Map<string, string[]>();
   for (const line of splitLines(text)) {
     const [address = '', ...names] = line.replace(/#.*/, '').trim().split(/\s+/);
-    if (!isIPv4(address) || UNUSABLE_ADDRESS.test(address) || (byAddress.size >= MAX_NAMED && !byAddress.has(address)))
-      continue;
+    const isOverLimit = byAddress.size >= MAX_NAMED && !byAddress.has(address);
+    if (!isIPv4(address) || UNUSABLE_ADDRESS.test(address) || isOverLimit) continue;
     // Docker Desktop writes names of its own.
     const validNames = names.filter((name) => isDnsName(name) && !name.endsWith('.docker.internal'));
     if (validNames.length > 0) byAddress.set(address, [...(byAddress.get(address) ?? []), ...validNames]);
   }
   return [...byAddress].map(([address, names]) => {
-    const [short = ''] = names[0]?.split('.') ?? [];
+    const [shortName = ''] = names[0]?.split('.') ?? [];
     const dnsNames = [...new Set(names.filter((name) => name.includes('.')))];
     return {
       from: '/etc/hosts',
-      host: { name: MEMBER_NAME.test(short) ? short : '', address, dnsNames, ssh: {} },
+      host: { name: MEMBER_NAME.test(shortName) ? shortName : '', address, dnsNames, ssh: {} },
     };
   });
 }
 
-/** @param text table of Linux, or what `arp` prints on macOS and Windows */
+/** @param text the content of /proc/net/arp, or what `arp` prints on macOS and Windows */
 export function parseNeighbours(text: string): ImportableHost[] {
   const found = splitLines(text).flatMap((line) => {
     const address = /(?<![\d.])\d+\.\d+\.\d+\.\d+(?![\d.])/.exec(line)?.[0] ?? '';

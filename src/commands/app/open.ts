@@ -1,6 +1,6 @@
 /**
- * Opens the full-screen app. For a shell or an editor, which need the terminal, the app closes with an `aside` and
- * opens again afterward.
+ * Opens the full-screen app. A shell or an editor needs the terminal, so the app closes with a request to run it (an
+ * `aside`), and opens again afterward.
  */
 
 import { ExitMessages } from '../../../components/exit-messages.ts';
@@ -21,10 +21,11 @@ export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> 
   const messages = new ExitMessages();
   let exitReport = await openApp(services, io, start, messages);
   while (exitReport.aside !== undefined && !io.signal.aborted) {
-    // The app unreferenced stdin on exit.
+    // When the app closed, it called `unref` on stdin, which would let Node exit while waiting for input.
     if (io.stdin.isTTY) io.stdin.ref();
     exitReport = await openApp(services, io, await runAside(io, exitReport.aside, messages), messages);
   }
+  // A signal came before the sandbox's shell could run, so its health pane is still open.
   if (exitReport.aside?.run === 'sandbox') exitReport.aside.pane.source.close();
   const { failed } = exitReport;
   const isStoppingSandbox = services.isStopping();
@@ -75,5 +76,6 @@ async function runAside(
     }
   }
   await (await import('../../features/profile/edit.ts')).editProfile({ ...io, err }, name).catch(fail);
+  // The home screen repeats the last two lines of the edit, which state its result.
   return { start: 'home', name, message: printedLines.slice(-2).join(' ') };
 }

@@ -25,17 +25,20 @@ export async function buildPasteReport(
   const saved = await listSavedClusters(io);
   const openedCluster = 'profile' in defaultTarget ? defaultTarget.profile : undefined;
   const cluster = chooseCluster(explained, saved, openedCluster);
-  // Commands and piped answers name a saved cluster only if the text or the dashboard does.
+  // A saved cluster is named in commands only if the text names it, or it was pasted on a cluster's dashboard.
   const [namedCluster] = listNamedClusters(explained, saved);
   const profile = openedCluster !== undefined && cluster.kind === 'saved' ? cluster.name : namedCluster;
+  // Adds an explanation if the error may come from a client's access being limited to a key prefix.
   const answer = explainKeyPrefixLimit(explained, saved, cluster);
   const report = buildAnswer(io, t`Pasted text`, answer, { next: suggestNextSteps(explained, saved), profile });
   const endpoints = suggestEndpoints(evidence);
   const targetWithoutProfile = endpoints.endpoints === '' ? defaultTarget : endpoints;
+  // What the app offers to check next.
   const inspectable = profile === undefined ? targetWithoutProfile : { profile };
   const { program } = evidence;
   const paths = CLIENTS.find((each) => each.program.id === program?.id)?.paths;
-  // Scripts that pipe their answers do not expect an entry for a script, nor a check after a text without a fault.
+  // A pasted line that starts a script counts as settings only in a terminal: piped answers do not expect that menu
+  // entry.
   const settings = findSettings(text) ?? (io.interactive ? findScriptCommand(text) : undefined);
   const offersCheck = openedCluster !== undefined || settings !== undefined || showsFault(diagnosis);
   return {
@@ -43,6 +46,7 @@ export async function buildPasteReport(
     ...(offersCheck && { inspectable }),
     cluster,
     showsFault: showsFault(diagnosis),
+    // The pasted line that the first finding cites as its evidence.
     cited: evidence.lines.find(({ raw }) => diagnosis.findings[0]?.evidence[0] === raw)?.raw,
     program: program && { ...program, path: paths?.find((path) => !path.includes('*')) },
     settings,
@@ -56,5 +60,6 @@ export async function buildPasteReport(
 function findSettings(text: string): string | undefined {
   if (readClientConfigs(text, { knownOnly: true }).length === 0) return undefined;
   const command = findEtcdctlCommand(text);
+  // The text stays whole if there are ETCDCTL_ variables outside the command.
   return command !== undefined && !/ETCDCTL_\w+=/.test(text.replace(command, '')) ? command : text;
 }

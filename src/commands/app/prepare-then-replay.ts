@@ -1,4 +1,7 @@
-/** After a plain-text wizard whose Vault is not set up yet: prepares Vault, then replays, each after confirmation. */
+/**
+ * Follows the plain-text wizard if its Vault is not set up yet: prepares Vault, then applies the profile (a "replay"),
+ * each after confirmation.
+ */
 
 import { existsSync } from 'node:fs';
 import { EXIT } from '../../base/errors.ts';
@@ -30,7 +33,7 @@ export async function prepareThenReplay(io: CommandIo, name: string, access: Acc
   }
   // Default output of "vault prepare".
   const credentials = `./${name}-vault-credentials.env`;
-  // "vault prepare" has just printed the next steps.
+  // If the user declines, no advice is needed: "vault prepare" has just printed the next steps.
   if (!(await prompter.confirm(t`Check the hosts and show the plan now?`, true))) return EXIT.ok;
   return replayOperation.run(io, name, {
     ...access,

@@ -48,6 +48,7 @@ export async function probeHost(
   const { gatherFacts } = await import('../../hosts/facts.ts');
   let hasEnded = false;
   let isWatching = false;
+  // A connection is queued while it waits for its turn at the password prompt.
   const onQueued = (isQueued: boolean) => onWait?.(isQueued ? t`waiting for a password` : t`checking the system`);
   const transport = await openTransport(hostSchema.parse(host), {
     ...buildConnectOptions(io, { ...questions, onQueued }, signal),
@@ -71,6 +72,7 @@ export async function probeHost(
       },
       { signal },
     );
+    // The number of stored keys tells the empty member that a package starts from an etcd that is in use.
     if (facts.etcdProcesses.length > 0)
       await (await import('../../engine/gather.ts')).countForeignKeys(transport, facts);
     const ca = await findCaInFacts(facts.files);
@@ -122,8 +124,10 @@ function listReachableAddresses(facts: HostFacts): HostAddress[] {
     facts.listeners.some((each) => ETCD_PORTS.includes(each.port) && each.address === address);
   return facts.addresses
     .filter(({ address, interface: device, dynamic }) => {
+      // `validateAddress` returns an error for an address that a member cannot have.
       if (INTERNAL_INTERFACE.test(device) || validateAddress(address) !== undefined) return false;
-      return !(dynamic && address.includes(':')) || isUsedByEtcd(address);
+      const isTemporaryIpv6 = dynamic && address.includes(':');
+      return !isTemporaryIpv6 || isUsedByEtcd(address);
     })
     .map(({ address, interface: device }) => ({
       address,
@@ -135,6 +139,7 @@ function listReachableAddresses(facts: HostFacts): HostAddress[] {
 const ETCD_PORTS = [2379, 2380];
 
 function listWarnings(facts: HostFacts, address: string): HostWarning[] {
+  // The reference is the host's clock if a time server sets it, and else this computer's.
   const trueClock = findTrueClock([facts.clock]);
   const hostClockError = getClockError(facts.clock, trueClock, MAX_SKEW_MS);
   const localClockError = getClockError(CONTROLLER_CLOCK, trueClock, MAX_SKEW_MS);
@@ -163,7 +168,7 @@ function listWarnings(facts: HostFacts, address: string): HostWarning[] {
         text: t`etcd cannot listen on ${address}: the host does not have that address (it has ${reachableAddresses.length > 0 ? reachableAddresses.join(', ') : t`none that other hosts can reach`}). Edit the address or assign it to the host.`,
         remedy: [],
       },
-    // The plan replaces the empty member that the package starts, so there is nothing to decide.
+    // Warns once of a running etcd, except for the empty member that the package starts: the plan replaces that one.
     facts.etcdProcesses
       .filter((each) => !isPackageDefault(each))
       .slice(0, 1)

@@ -26,6 +26,7 @@ export const createProbeServices = (
       ]);
       const userInteraction = acceptTypedAddress(remembered.wrap(interaction), profile);
       const probe = await probeAuthority(io, profile, userInteraction, signal);
+      // After a failure, the typed secrets may be wrong, so they are asked for again.
       if (probe.lines.some(({ state }) => state === 'failed')) remembered.forget();
       return probe;
     } catch (thrown) {

@@ -39,13 +39,13 @@ export async function readProfileStatus(
       running,
       waitingRotation,
     } = await readProgress(clusterState, profileArg, io.features?.journalKinds);
-    const status = await checkCluster({ io, profile, kept: clusterState, state: savedState }, signal);
+    const status = await checkCluster({ io, profile, clusterState, state: savedState }, signal);
     if (running) return { ...status, remark: running.what, running: running.what };
     // A cluster that is new, or was set up from another computer, needs no remark: opening it shows its next step.
     if (status.state === 'new' || status.state === 'elsewhere') return status;
+    // CSRs that wait for an external CA.
     const waitingRequests = listWaiting(savedState, profileArg);
-    // The external CA may never answer, so a waiting request replaces another warning only once a signed file has
-    // arrived.
+    // The external CA may never answer, so waiting CSRs replace another warning only once a signed file has arrived.
     const showsWaiting =
       waitingRequests.length > 0 && (!status.remark || (await clusterState.requests.readResponses()).length > 0);
     const shownOperation = unfinished[0] ?? (showsWaiting ? waitingRequests[0] : undefined);
@@ -64,12 +64,14 @@ export async function readProfileStatus(
 interface SavedCluster {
   io: HealthAccess['io'];
   profile: Profile;
-  kept: ClusterState;
+  /** The cluster's state folder on this computer. */
+  clusterState: ClusterState;
+  /** What has been read from that folder. */
   state: ControllerState;
 }
 
 async function checkCluster(
-  { io, profile, kept: clusterState, state }: SavedCluster,
+  { io, profile, clusterState, state }: SavedCluster,
   signal: AbortSignal,
 ): Promise<ProfileStatus> {
   const [access, { inspectCertificates: inspect }] = await Promise.all([
@@ -81,8 +83,10 @@ async function checkCluster(
   const expiryField = expiry === undefined ? {} : { expiry };
   const wasSetUp = state.bootstrappedAt !== undefined;
   const { resolved } = state;
-  // An uninstall removes the token, and keeps the other resolved values for the next cluster.
+  // `resolved` holds the values that a run has chosen. An uninstall removes the cluster token, and keeps the others for
+  // the next cluster.
   const isTakenDown = !wasSetUp && resolved !== undefined && resolved.token === undefined;
+  // This computer has no client certificate, so the members cannot be dialed.
   if (access === undefined) {
     if (wasSetUp) return { state: 'unknown', text: t`no local client certificate`, ...expiryField };
     if (isSetUpElsewhere(profile, state)) return { state: 'elsewhere', text: t`needs its certificates` };
@@ -103,5 +107,6 @@ async function checkCluster(
 /** Checks automatic renewal. The home screen is where a user first sees that it has stopped. */
 async function checkRenewal(io: HealthAccess['io'], profile: Profile, state: ClusterState): Promise<FeatureHealth> {
   const { createRenewalCheck } = await import('../../features/certs/auto-renewal/health.ts');
+  // This check runs only once, so its reads need no throttling.
   return createRenewalCheck({ io, profile, profileArg: quote(profile.name), state, throttle: (read) => read })();
 }

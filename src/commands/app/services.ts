@@ -24,9 +24,12 @@ import { checkOperation, operate } from './operate.ts';
 import { createProbeServices } from './probe-services.ts';
 
 export interface DisposableServices extends AppServices {
-  /** Members of `try` are being stopped. */
+  /** Whether the members of the sandbox cluster (the command `try`) are being stopped. */
   isStopping(): boolean;
-  /** Waits until `try` has stopped and the draft is saved. @throws if a member could not be stopped */
+  /**
+   * Waits until the sandbox has stopped and the wizard's answers are saved.
+   * @throws if a member could not be stopped
+   */
   waitForCleanup(): Promise<void>;
 }
 
@@ -34,7 +37,7 @@ export interface DisposableServices extends AppServices {
 export function createAppServices(io: CommandIo): DisposableServices {
   const pendingStops: Promise<void>[] = [];
   let stoppingCount = 0;
-  const remembered = io.remembered ?? new RememberedSecrets();
+  const rememberedSecrets = io.remembered ?? new RememberedSecrets();
   const openDrafts = async () => new (await import('../../wizard/drafts.ts')).DraftStore(io.paths.state);
   const writeDraft = createLatestWriter(async (draft: WizardDraft | undefined) => (await openDrafts()).save(draft));
   let draftWritten = Promise.resolve();
@@ -42,13 +45,14 @@ export function createAppServices(io: CommandIo): DisposableServices {
   const openStore = async () => new (await import('../../profile/store.ts')).ProfileStore(io.paths.config);
   return {
     ...createWizardLookups(io),
-    ...createProbeServices(io, remembered),
+    ...createProbeServices(io, rememberedSecrets),
     ...createCertificateServices(io),
     ...createTransferServices(io),
     ...createPageServices(io),
     clusterActions: CLUSTER_MENU,
     isStopping: () => stoppingCount > 0,
     waitForCleanup: async () => void (await Promise.all([...pendingStops, draftWritten])),
+    // Without the commit after "+".
     version: io.version.replace(/\+.*/, ''),
     sudoHint: describeSudo(io.environment),
     listProfiles: async () => (await openStore()).list(),
@@ -59,7 +63,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
       await confirmTyped(io, profile);
       return path;
     },
-    doctor: createDoctorServices(io, remembered, () => sandbox),
+    doctor: createDoctorServices(io, rememberedSecrets, () => sandbox),
     loadDraft: async () => (await openDrafts()).load(),
     saveDraft: (draft) => {
       draftWritten = writeDraft(draft);
@@ -100,7 +104,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
     },
     operate: (name, operation, run) =>
       runToOutcome(run.emit, () =>
-        operate(io, name, operation, { ...run, interaction: remembered.wrap(run.interaction) }),
+        operate(io, name, operation, { ...run, interaction: rememberedSecrets.wrap(run.interaction) }),
       ),
     checkOperation: (name, operation) => checkOperation(io, name, operation),
     fixEmbedded: (operation, run) =>
@@ -112,11 +116,12 @@ export function createAppServices(io: CommandIo): DisposableServices {
       }),
     async startEmbedded(members, emit, signal, fault) {
       const { startAppCluster } = await import('../try/start.ts');
+      // The callback runs when the sandbox begins to stop; `ended` settles when it has stopped.
       sandbox = await startAppCluster(io, { members, fault }, emit, signal, (ended) => {
         sandbox = undefined;
         stoppingCount++;
         const stopped = ended.finally(() => stoppingCount--);
-        // waitForCleanup() reports it; without this, Node would end on an unhandled rejection.
+        // waitForCleanup() reports a failure; without this, Node would end on an unhandled rejection.
         stopped.catch(() => undefined);
         pendingStops.push(stopped);
       });
@@ -125,7 +130,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
   };
 }
 
-/** What the pages of features read. */
+/** The services that the pages for snapshots, upgrades, adoption and clients use. */
 const createPageServices = (
   io: CommandIo,
 ): Pick<
@@ -187,13 +192,13 @@ async function runToOutcome(emit: Emit, run: () => Promise<RunResult>): Promise<
  * @returns resolves when the value, or a later one, is written
  */
 function createLatestWriter<T>(write: (value: T) => Promise<void>): (value: T) => Promise<void> {
-  let next: { value: T } | undefined;
+  let pending: { value: T } | undefined;
   let writing: Promise<void> | undefined;
   const run = async () => {
     try {
-      while (next !== undefined) {
-        const { value } = next;
-        next = undefined;
+      while (pending !== undefined) {
+        const { value } = pending;
+        pending = undefined;
         await write(value);
       }
     } finally {
@@ -201,7 +206,7 @@ function createLatestWriter<T>(write: (value: T) => Promise<void>): (value: T) =
     }
   };
   return (value) => {
-    next = { value };
+    pending = { value };
     writing ??= run();
     return writing;
   };

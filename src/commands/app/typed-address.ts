@@ -15,6 +15,7 @@ const getTypedOrigin = ({ ca }: ProfileFile): string | undefined =>
     ? new URL(ca.vault.address).origin
     : undefined;
 
+/** Wraps the prompts, so that the profile's Vault address is confirmed without asking. */
 export function acceptTypedAddress(interaction: Interaction, profile: ProfileFile): Interaction {
   const typed = getTypedOrigin(profile);
   return {

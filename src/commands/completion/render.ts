@@ -43,7 +43,11 @@ function listEntries(command: Command, path: string): Entry[] {
  */
 const LIST_PROFILES = `sh -c 'cd "\${XDG_CONFIG_HOME:-$HOME/.config}/etcd-wizard/profiles" 2>/dev/null && ls' | sed -nE 's/^([a-z0-9-]+)\\.yaml$/\\1/p'`;
 
-/** The script for bash, which zsh also runs through bashcompinit. */
+/**
+ * The script for bash, which zsh also runs through bashcompinit. In it, `at` is the command path typed so far,
+ * `position` counts the arguments after it, and `words` are the candidates, where PROFILE stands for the saved
+ * profiles.
+ */
 const renderBash = (entries: readonly Entry[], isZsh: boolean): string =>
   `${isZsh ? 'autoload -Uz bashcompinit && bashcompinit\n' : ''}_etcd_wizard() {
   local word index at= words= options= position=0 current=\${COMP_WORDS[COMP_CWORD]}
@@ -72,6 +76,7 @@ function renderCase({ path, subcommands, options, takesProfile }: Entry): string
 const listGlobalOptions = ([program]: readonly Entry[]): string =>
   ['--help', ...(program?.options ?? []).map(({ name }) => name)].join(' ');
 
+/** The script for fish. `__etcd_wizard_at PATH` tests whether the command path typed so far is PATH. */
 const renderFish = (entries: readonly Entry[]): string =>
   [
     'function __etcd_wizard_at',
@@ -83,13 +88,13 @@ const renderFish = (entries: readonly Entry[]): string =>
     'end',
     'complete -c etcd-wizard -e',
     ...entries.flatMap(({ path, subcommands, options, takesProfile }) => {
-      const here = `complete -c etcd-wizard -n ${quote(`__etcd_wizard_at ${quote(path)}`)}`;
+      const completeAtPath = `complete -c etcd-wizard -n ${quote(`__etcd_wizard_at ${quote(path)}`)}`;
       return [
-        ...subcommands.map(({ name, description }) => `${here} -f -a ${name} -d ${quote(description)}`),
-        ...(takesProfile ? [`${here} -a ${quote(`(${LIST_PROFILES})`)} -d profile`] : []),
+        ...subcommands.map(({ name, description }) => `${completeAtPath} -f -a ${name} -d ${quote(description)}`),
+        ...(takesProfile ? [`${completeAtPath} -a ${quote(`(${LIST_PROFILES})`)} -d profile`] : []),
         ...options.map(
           ({ name, description, takesValue }) =>
-            `${here} -l ${name.slice(2)}${takesValue ? ' -r' : ''} -d ${quote(description)}`,
+            `${completeAtPath} -l ${name.slice(2)}${takesValue ? ' -r' : ''} -d ${quote(description)}`,
         ),
       ];
     }),

@@ -20,8 +20,9 @@ export const listOwnAddresses = (): string[] =>
   Object.values(networkInterfaces()).flatMap((each) => each?.map(({ address }) => address) ?? []);
 
 /**
- * Names each SSH host after the endpoint that it serves: one with the same host name, else one that resolves to the same address.
- * @param keepsNames renames the member instead, so that prompts and progress show the host as it was typed
+ * Names each SSH host after the member that it serves: the one whose endpoint has the same host name, else one that
+ * resolves to the same address. A host whose name is already taken is dropped.
+ * @param keepsNames renames the member in `members` instead, so that prompts and progress show the host as it was typed
  */
 export async function matchSshHosts(
   given: readonly ConnectHost[],
@@ -32,9 +33,9 @@ export async function matchSshHosts(
   const hosts: ConnectHost[] = [];
   for (const host of given) {
     const unmatchedMembers = members.filter(({ name }) => !takenNames.has(name));
-    const found = await findMemberOnHost(host, unmatchedMembers);
-    if (found !== undefined && keepsNames && !takenNames.has(host.name)) found.name = host.name;
-    const name = found?.name ?? host.name;
+    const member = await findMemberOnHost(host, unmatchedMembers);
+    if (member !== undefined && keepsNames && !takenNames.has(host.name)) member.name = host.name;
+    const name = member?.name ?? host.name;
     if (takenNames.has(name)) continue;
     takenNames.add(name);
     hosts.push({ ...host, name });

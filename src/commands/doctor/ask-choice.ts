@@ -8,6 +8,7 @@ import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createPrompter, type Prompter } from '../../frontends/plain/prompter.ts';
 
+/** The value of the entry "None of these". */
 const NO_CHOICE = '<';
 
 /** @returns the label; undefined if the user chose none, which is the default */

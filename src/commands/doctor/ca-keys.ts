@@ -23,7 +23,9 @@ import { createCa } from '../../pki/ca.ts';
 import { writeAtomic } from '../../state/files.ts';
 import { expandHome } from '../../state/paths.ts';
 
+/** By host: its connection, or the error of the login. */
 type OpenedHosts = ReadonlyMap<string, Transport | WizardError>;
+/** Runs while all connections are open. */
 type Work<T> = (evidence: Evidence, transports: ReadonlyMap<string, Transport>) => Promise<T>;
 
 interface KeyRequest {
@@ -45,14 +47,16 @@ const REMOTE_FILE = /^((?:[^@/:]+@)?(?:\[[^\]]+\]|[^/\\:]{2,})(?::\d+)?):(.+)$/;
 const NEW_CA_DAYS = 7300;
 
 /**
- * Adds the keys to the evidence. The work gets the connections by the hosts' names in that evidence.
+ * Reads the keys, adds them to the evidence, and runs `work` with it. `work` also gets the connections, by the host
+ * names that the evidence uses.
  * @throws WizardError `bad-input`, or why a key's host cannot be reached
  */
 export function withCaKeys<T>(request: KeyRequest, work: Work<T>): Promise<T> {
   const { evidence, opened, clientTransport } = request;
   const transports = mapTransports(evidence, opened);
-  const name = evidence.failing?.host.name;
-  if (name && clientTransport && !transports.has(name)) transports.set(name, clientTransport);
+  const clientHostName = evidence.failing?.host.name;
+  if (clientHostName && clientTransport && !transports.has(clientHostName))
+    transports.set(clientHostName, clientTransport);
   return addKeys(request, transports, work);
 }
 
@@ -78,9 +82,11 @@ async function addKeys<T>(request: KeyRequest, transports: ReadonlyMap<string, T
     return addKeys({ ...request, names: remainingNames, evidence: evidenceWithKey }, allTransports, work);
   };
 
+  // An existing local file wins over reading its name as HOST:FILE.
   const [, login, path] = existsSync(name) ? [] : (REMOTE_FILE.exec(name) ?? []);
   if (login === undefined || path === undefined) {
     const files = await readLocalCaKey(expandHome(name, io.environment.HOME || undefined));
+    // The host name `CLIENT` stands for this computer.
     return continueWithKey({ host: { name: CLIENT }, ...files }, transports);
   }
   const member = findMemberName(evidence, login);
@@ -107,6 +113,7 @@ async function addKeys<T>(request: KeyRequest, transports: ReadonlyMap<string, T
 
 /** @returns undefined if the login cannot become root */
 async function readKeyAsRoot(transport: Transport, path: string, signal: AbortSignal) {
+  // Undefined makes the transport find out how to become root.
   transport.privilege = undefined;
   try {
     const files = await readHostCaKey(transport, path, signal);
@@ -130,6 +137,7 @@ function assertCaKey(name: string, { key: file }: GivenCaKey, evidence: Evidence
   };
   if (!file.exists) refuse(t`The file does not exist.`);
   if (file.unreadable !== undefined) refuse(t`It cannot be read: ${file.unreadable}`);
+  // `unread`: the key is on a host that could not parse it.
   if (file.key?.unread) refuse(t`Its host has no openssl.`);
   if (file.key?.encrypted) return;
   const publicKey = file.key?.publicKey ?? refuse(t`It does not contain a private key in PEM format.`);
@@ -137,6 +145,7 @@ function assertCaKey(name: string, { key: file }: GivenCaKey, evidence: Evidence
     refuse(t`It belongs to none of the members’ CAs, and to no CA certificate beside it.`);
 }
 
+/** The path of a new CA's key in its folder. */
 export const locateNewKey = (folder: string): string => join(folder, 'ca-key.pem');
 
 export interface NewCa {

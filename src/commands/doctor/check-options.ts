@@ -40,9 +40,14 @@ function assertClusterOptionsFit(profile: string | undefined, options: DoctorOpt
       undefined,
       'etcd-wizard doctor --explain-file etcd.log',
     );
-  const other = Object.entries({ explain, 'explain-file': explainFile, fix, bundle }).find(([, value]) => value);
-  if (options.watch && other !== undefined)
-    refuse(t`Use either --watch or ${`--${other[0]}`}, not both.`, undefined, 'etcd-wizard doctor homelab --watch');
+  const [conflictingFlag] =
+    Object.entries({ explain, 'explain-file': explainFile, fix, bundle }).find(([, value]) => value) ?? [];
+  if (options.watch && conflictingFlag !== undefined)
+    refuse(
+      t`Use either --watch or ${`--${conflictingFlag}`}, not both.`,
+      undefined,
+      'etcd-wizard doctor homelab --watch',
+    );
   if (options.watch && profile === undefined && endpoints === undefined && ssh.length === 0)
     refuse(
       t`--watch needs a profile or the members’ hosts.`,
@@ -75,7 +80,7 @@ function assertClusterOptionsFit(profile: string | undefined, options: DoctorOpt
 function assertUndoOptionsFit(profile: string | undefined, options: DoctorOptions): void {
   const { endpoints, cacert, cert, key, client, explain, explainFile, watch, fix, newCa, script, bundle, strict } =
     options;
-  const values = [
+  const otherOptions = [
     profile,
     endpoints,
     cacert,
@@ -92,7 +97,7 @@ function assertUndoOptionsFit(profile: string | undefined, options: DoctorOption
     bundle,
     strict,
   ];
-  if (values.some(Boolean) || [options.ssh, options.caKey, options.replace].some((list) => list?.length))
+  if (otherOptions.some(Boolean) || [options.ssh, options.caKey, options.replace].some((list) => list?.length))
     throw new WizardError('usage', t`--undo needs no other options: it uses the logins and files of the repair.`, {
       next: ['etcd-wizard doctor --undo'],
     });
@@ -100,19 +105,19 @@ function assertUndoOptionsFit(profile: string | undefined, options: DoctorOption
 
 function assertRepairOptionsFit(profile: string | undefined, options: DoctorOptions): void {
   const { caKey = [], replace = [], member = [], restart, newCa, script, ssh, fix, client, watch, bundle } = options;
-  const isOfClient = client !== undefined && fix === true;
-  if (!isOfClient && (member.length > 0 || restart))
+  const isClientRepair = client !== undefined && fix === true;
+  if (!isClientRepair && (member.length > 0 || restart))
     throw new WizardError('usage', t`--${restart ? 'restart' : 'member'} works only with --client and --fix.`);
-  // A client's own check refuses --script.
+  // A client's repair accepts the flags below. --script with --client is refused by `assertClientOptionsFit`.
   if (client !== undefined && (fix || script !== undefined)) return;
-  const flags = {
+  const repairFlags = {
     'ca-key': caKey[0],
     'new-ca': newCa,
     'all-members': options.allMembers || undefined,
     replace: replace[0],
     script,
   };
-  const [flag] = Object.entries(flags).find(([, value]) => value !== undefined) ?? [];
+  const [flag] = Object.entries(repairFlags).find(([, value]) => value !== undefined) ?? [];
   if (flag === undefined) return;
   if (client !== undefined) throw new WizardError('usage', t`With --client, --${flag} needs --fix.`);
   const next = ['etcd-wizard doctor --ssh pi@10.0.11.1 --ca-key pi@10.0.11.1:/root/ca-key.pem --fix'];
@@ -129,6 +134,7 @@ function assertClientOptionsFit(options: DoctorOptions): void {
   const { endpoints, cacert, cert, key, explain, explainFile, watch, script, ssh } = options;
   const others = { endpoints, cacert, cert, key, explain, 'explain-file': explainFile, watch, script };
   const [flag] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
+  // With --fix, further --ssh hosts are logins to members.
   if (flag === undefined && (ssh.length <= 1 || options.fix)) return;
   throw new WizardError(
     'usage',

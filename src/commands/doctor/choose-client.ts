@@ -40,19 +40,24 @@ export async function chooseClient(
   const { profile } = loaded;
   const { certificate: file } = test.files;
   const clientNames = listClientsByRights(profile).map(({ commonName }) => commonName);
+  // The first client has the most rights. It is the one that the wizard itself uses.
   const [wizardClient = 'root'] = clientNames;
   const [leaf] = file?.certificates ?? [];
   // Anyone can put a name into a certificate, so the name counts only if this computer's log shows that it was issued.
   const issueRecord = (await state.clientLog.read()).find(({ fingerprint }) => fingerprint === leaf?.fingerprint);
   const isRevoked = (await state.read()).resolved?.revoked?.some(({ serial }) => serial === leaf?.serial) ?? false;
+  // The client that the program's present certificate was issued to.
   const currentClient = isRevoked ? undefined : clientNames.find((name) => name === issueRecord?.client);
+  // Why that certificate does not prove who the program is, such as a missing key; undefined if it does.
   const doubt = leaf && findDoubt(test, { isOfCluster: issueRecord !== undefined, isRevoked });
   const isProved = currentClient !== undefined && doubt === undefined;
 
   const describeChoice = (name: string): ChosenClient => {
     const isNew = !clientNames.includes(name);
-    // The user who runs the doctor has all keys of the cluster anyway.
+    // The user who runs the doctor has all private keys of the cluster anyway.
     const isUserCommand = ownName === undefined && !hasLimitedClients(profile);
+    // No consent is needed if the program has proved to be this client or the wizard's. Without proof, that holds only
+    // for the user's own command, and for a new client of a program that has no certificate.
     const isEntitled = isProved
       ? [name, wizardClient].includes(currentClient)
       : isUserCommand || (leaf === undefined && isNew);
@@ -64,17 +69,19 @@ export async function chooseClient(
     return { name, isNew, identity };
   };
 
+  // All clients have the same rights, so one is chosen without asking.
   if (!hasLimitedClients(profile)) {
     // A program is better off with its own certificate than with the wizard's.
     if (currentClient !== undefined && currentClient !== wizardClient) return describeChoice(currentClient);
-    // A new login needs an admin token, which a script may not have.
+    // With Vault, a new client needs a new login, and that needs an admin token, which a script may not have.
     const getsLogin = ask !== undefined && (await canAddLogins(profile, state));
-    return describeChoice(
-      ownName !== undefined && (clientNames.includes(ownName) || canIssue(loaded, getsLogin)) ? ownName : wizardClient,
-    );
+    const canUseOwnName = ownName !== undefined && (clientNames.includes(ownName) || canIssue(loaded, getsLogin));
+    return describeChoice(canUseOwnName ? ownName : wizardClient);
   }
+  // The clients have different rights. The program stays the client that it is, but root only with proof.
   if (currentClient !== undefined && (currentClient !== 'root' || isProved)) return describeChoice(currentClient);
   const claimedName = clientNames.find((name) => name === (leaf?.commonName ?? leaf?.organization)) ?? ownName;
+  // It gets its own existing client unless its certificate is revoked or names another one.
   if (ownName !== undefined && claimedName === ownName && clientNames.includes(ownName) && !isRevoked)
     return describeChoice(ownName);
   const question = buildQuestion(profile);

@@ -36,8 +36,8 @@ const hasHostAmong = (addresses: readonly string[], url: string): boolean =>
   addresses.some((each) => each.toLowerCase() === getUrlHost(url));
 
 /**
- * Whether the URL has a member's port, or none. Another port may be a second etcd's; a missing port is only the
- * client's mistake.
+ * Whether the URL has a member's port, or none. Another port may belong to a second etcd on that host, whereas a
+ * missing port is just a mistake in the client's settings.
  */
 function hasMemberPort({ members }: SavedTarget, url: string): boolean {
   const port = parseUrl(url)?.port;
@@ -54,6 +54,7 @@ export async function findClusterByCa(io: CommandIo, test: ClientTest): Promise<
   for (const { name, addresses } of await listSavedClusters(io)) {
     // Several clusters can share a CA, so the certificate must also name one of this cluster's hosts.
     const matchingProbes = test.probes.filter(({ port }) => {
+      // `port` is the result of probing the endpoint, with the certificates that it presented.
       const [leaf] = port.chain;
       return leaf !== undefined && addresses.some((address) => isValidForHost(leaf, address));
     });
@@ -79,6 +80,9 @@ async function openCluster(io: CommandIo, name: string): Promise<SavedTarget> {
   const { profile } = await (await import('../../profile/store.ts')).openProfile(io, name);
   const { ca, resolved } = await new ClusterState(io.paths.state, profile.name).read();
   const revoked = resolved?.revoked?.map(({ serial }) => serial);
-  const limitedClients = profile.certificates.clients.flatMap(({ commonName, access }) => (access ? commonName : []));
+  // Clients whose access is limited to some key prefixes.
+  const limitedClients = profile.certificates.clients
+    .filter(({ access }) => access)
+    .map(({ commonName }) => commonName);
   return { name, members: listMembers(profile), caPem: ca.client?.certificatePem, revoked, limitedClients };
 }

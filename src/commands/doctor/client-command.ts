@@ -20,9 +20,11 @@ export function formatClientArguments(target: ClientTarget): string {
 
 const formatClientFix = (target: ClientTarget): string => `etcd-wizard doctor ${formatClientArguments(target)} --fix`;
 
+/** The failures of all checks, without those that are only possible. */
 const listSureFailures = ({ tests }: ClientInspection) =>
   tests.flatMap(listOutcomes).flatMap(({ failure }) => (failure && failure.certainty !== 'possible' ? failure : []));
 
+/** The test of a connection to a saved cluster, which can provide certificate files. */
 export type FixableTest = ClientTest & { cluster: NonNullable<ClientTest['cluster']> };
 
 /**
@@ -37,13 +39,13 @@ export type ClientRepair =
   | { kind: 'repair' | 'none' };
 
 /**
- * Chooses the smallest repair that addresses the findings.
- * Guard: a repair is offered only if its plan has work. Every front end asks here after every test of a client.
+ * Chooses the smallest repair that addresses the findings. A repair is offered only if its plan would change something.
  */
 export function chooseClientRepair(inspection: ClientInspection): ClientRepair {
   const { diagnosis, tests, preview } = inspection;
+  // `preview` lists what a repair would do. It is absent if no check has failed.
   if (preview === undefined) {
-    // No check has failed, but the running program may be older than its files.
+    // The running program may still be older than its files.
     const needsRestart = diagnosis.client?.process === 'stale' && tests[0]?.service !== undefined;
     return { kind: needsRestart ? 'repair' : 'none' };
   }
@@ -54,16 +56,17 @@ export function chooseClientRepair(inspection: ClientInspection): ClientRepair {
 }
 
 /**
- * Whether the client can do with files that are already on its host. Another client's certificate does not count if the
- * doctor would write it into the settings itself, because it can install the client's own instead.
+ * Whether the files that are already on the client's host are enough. Another client's certificate does not count if
+ * the doctor can edit the settings, because it can then install the client's own instead.
  */
 function hasWorkingFiles({ fixes, trial, isEditable }: ClientFixes): boolean {
   if (fixes.some((fix) => fix.isInstalled)) return true;
   if (fixes.some(changesFiles) || (isEditable && fixes.some(findBorrowedIdentity))) return false;
+  // `trial` is a test with all fixes applied. It has connected, or has found no further fault.
   return trial !== undefined && (trial.connected > 0 || trial.next === undefined);
 }
 
-/** Checks whose failure the right files cure. */
+/** Ids of the checks whose failures are fixed by installing the right certificate files. */
 const FILE_CHECKS = ['files', 'roles', 'key', 'protocol', 'chain', 'dates', 'client-certificate'];
 
 /** @returns the connection whose first fault is in the client's own files, if a saved cluster has the right ones */
@@ -72,15 +75,18 @@ function findFixableTest({ diagnosis: { findings, client }, tests }: ClientInspe
   const test = tests.find((each) => listFailures(each).some(({ id }) => id === findings[0]?.id));
   const needsFilesForLocalMember =
     test && listFailures(test).some(({ probe, needsFiles }) => probe.localMember && needsFiles);
-  if (test?.cluster === undefined || !(hasFileFault || needsFilesForLocalMember) || !findings[0]?.hosts.includes(''))
-    return undefined;
+  // In a finding's hosts, '' stands for the client's side.
+  const isClientFault = findings[0]?.hosts.includes('');
+  if (test?.cluster === undefined || !(hasFileFault || needsFilesForLocalMember) || !isClientFault) return undefined;
   const { config, host, account, cluster, probes } = test;
   const speaksTls = probes.some(({ port }) => port.plain !== 'http');
-  // The paths inside a container are unknown, and nothing is installed as root on this computer.
-  const isOutOfReach =
-    [config.ca, config.certificate].some((file) => file?.isInContainer || file?.installCommand) ||
-    (host === undefined && account.ids);
-  return speaksTls && !isOutOfReach ? { ...test, cluster } : undefined;
+  // Paths inside a container are unknown. A file with an `installCommand` is installed by that command instead.
+  const hasUnreachableFile = [config.ca, config.certificate].some(
+    (file) => file?.isInContainer || file?.installCommand,
+  );
+  // Installing for another account of this computer would need root. `ids` is set only for such an account.
+  const isOtherLocalAccount = host === undefined && account.ids !== undefined;
+  return speaksTls && !hasUnreachableFile && !isOtherLocalAccount ? { ...test, cluster } : undefined;
 }
 
 /** Whether the client fails because of a member, so that only a check of the members can explain or repair it. */

@@ -22,6 +22,7 @@ export interface TestContext {
 }
 
 export interface ClientEnd {
+  /** The inspection, or an error if the given settings are etcd's own instead of a client's. */
   found: ClientInspection | MemberSettingsError;
   result: ClientResult;
   /**
@@ -55,6 +56,7 @@ export async function testClient(
   };
   if (found instanceof MemberSettingsError) return { found, result: baseResult };
   const profile = found.tests.find(({ cluster }) => cluster !== undefined)?.cluster?.name;
+  // A saved cluster has its own logins; without one, those of the members just inspected are reused.
   const knownLogins = profile === undefined ? listKnownLogins(found, members) : [];
   const result: ClientResult = {
     ...baseResult,

@@ -57,9 +57,9 @@ export interface ClientTarget {
   ssh?: string | ConnectHost | undefined;
   /** Default: the saved cluster with the client's endpoints, if there is one. */
   profile?: string | undefined;
-  /** A saved cluster has just installed these files, which the settings have yet to name. */
+  /** Files that were just installed from a saved cluster. The client's settings do not point to them yet. */
   installed?: ClientChange | undefined;
-  /** Where the user starts it. Default: what a prompt in `text` shows. */
+  /** The user and folder with which the client is started. Default: what a shell prompt in `text` shows. */
   shell?: ClientShell | undefined;
 }
 
@@ -114,7 +114,7 @@ export async function inspectClient(
   const inspection = await withClientHost(io, target, options, (transport) =>
     inspectOver(io, transport, { ...target, pasted }, options),
   );
-  // The running program's older settings explain any difference.
+  // `stale`: the program still runs with older settings, which explains why its pasted error differs from the test.
   if (inspection.diagnosis.client?.process === 'stale') inspection.diagnosis.pastedError = undefined;
   return inspection;
 }
@@ -186,6 +186,7 @@ async function checkRunningProgram(
   if (processState !== undefined) diagnosis.client.process = processState;
   const rotationDiagnosis =
     test.cluster && (await diagnoseRotation(io, test.cluster.name, { test, transport, names, signal }));
+  // `gaps` are the things that could not be checked.
   const { findings = [], gaps = [] } = rotationDiagnosis ?? {};
   if (findings.length === 0 && processState === 'stale') findings.push(describeStale(test));
   const unitReload = await findUnitReload(transport, test, signal);
@@ -229,11 +230,11 @@ async function testSettings(
   const shell = given.shell && (await resolveShell(host, given.shell));
   const readOptions = { fileName: file, environment, shell };
   const { configs, problem, texts } = await readClient(host, text, readOptions);
-  const place = cleanLine(problem?.file ?? file ?? t`the input`);
+  const input = cleanLine(problem?.file ?? file ?? t`the input`);
   if (problem !== undefined)
-    throw new WizardError('bad-input', t`Line ${problem.line} of ${place} is not usable.`, { why: problem.message });
+    throw new WizardError('bad-input', t`Line ${problem.line} of ${input} is not usable.`, { why: problem.message });
   if (hasTooManyEndpoints(configs))
-    throw new WizardError('bad-input', t`Found more than ${MAX_ENDPOINTS} etcd endpoints in ${place}.`, {
+    throw new WizardError('bad-input', t`Found more than ${MAX_ENDPOINTS} etcd endpoints in ${input}.`, {
       why: t`Check a copy that contains only the failing connection.`,
     });
   const cluster = await findSavedCluster(io, configs, profile);
@@ -257,7 +258,7 @@ async function testSettings(
   const tests = await Promise.all(pendingTests).catch(explainFailure);
   const [first, ...others] = tests;
   if (first === undefined)
-    throw new WizardError('bad-input', t`No etcd endpoint was found in ${place}.`, {
+    throw new WizardError('bad-input', t`No etcd endpoint was found in ${input}.`, {
       why: t`--client expects the client’s configuration file or command line, not its log.`,
       next: [
         'etcd-wizard doctor --explain-file client.log',
@@ -272,6 +273,7 @@ async function testSettings(
     test.cluster ??= await findClusterByCa(io, test);
     if (isPastedCommand(test) && host.getSudo('root') === 'sudo ') test.sudoEdits = addSudo(text);
   }
+  // Parses the settings again with some files' texts replaced, to try a fix in memory.
   const reread = async (overrides: ReadonlyMap<string, string>) => {
     const read = await readClient(host, overrides.get(file ?? '') ?? text, { ...readOptions, overrides });
     return hasTooManyEndpoints(read.configs) ? [] : read.configs;
@@ -302,7 +304,7 @@ function isContainerName(url: string, { isInContainer, config, probes }: ClientT
   return isInContainer && (isUnknownToHost || config.containerAddresses?.has(getUrlHost(url)) === true);
 }
 
-/** For a remote client, loopback is the client's host and not this computer. So is the name of another container. */
+/** The SSH host of an endpoint's member. For a remote client, loopback and container names mean the client's host. */
 function findMemberLogin(url: string, ssh: ClientTarget['ssh'], test: ClientTest): string {
   const host = isContainerName(url, test) ? 'localhost' : getUrlHost(url);
   if (ssh === undefined || !/^(?:localhost$|127\.|\[?::1\]?$)/.test(host)) return host;

@@ -29,6 +29,7 @@ export interface Inspection {
 
 /** Diagnoses evidence and fills this cluster's values into the commands. */
 export function diagnoseEvidence(evidence: Evidence): Inspection {
+  // The catalog's findings get their commands and repair steps, and are then related to recent changes on the hosts.
   const catalogDiagnosis = fillCommands(diagnose(evidence, CATALOGUE), evidence);
   const diagnosis = explainByChanges(addFixSteps(catalogDiagnosis, evidence), evidence);
 
@@ -46,7 +47,10 @@ export function diagnoseEvidence(evidence: Evidence): Inspection {
   return { evidence, diagnosis: { ...diagnosis, ...(warnings && { warnings }) } };
 }
 
-/** Drops log lines from before a fix. Remaining failures are logged again or show when members are dialled. */
+/**
+ * Drops log lines from before a fix, by each host's own clock. A failure that remains is logged again, or shows when
+ * the members are dialed.
+ */
 export function dropEarlierLines(evidence: Evidence, fixedAt: number | undefined): Evidence {
   if (fixedAt === undefined) return evidence;
   const skews = new Map(evidence.members.map(({ name, clock }) => [name, clock?.skewMs ?? 0]));

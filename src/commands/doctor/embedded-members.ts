@@ -9,6 +9,7 @@ export function matchEmbeddedMembers(
   embeddedMembers: readonly RunningMember[],
 ): GatherTarget[] {
   const getPort = (url: string): string => (URL.canParse(url) ? new URL(url).port : '');
+  // All embedded members are on this computer, so the port alone identifies one.
   const serves = ({ clientUrl, peerUrl }: RunningMember, url: string): boolean =>
     [clientUrl, peerUrl].some((each) => each !== '' && getPort(each) === getPort(url));
   const unmatchedMembers = embeddedMembers.filter((each) => !endpoints.some(({ url }) => serves(each, url)));

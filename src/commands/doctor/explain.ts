@@ -123,6 +123,7 @@ export async function listSavedClusters(io: Pick<CommandIo, 'paths'>): Promise<S
         addresses: hosts.flatMap(({ address, dnsNames }) => [address, ...dnsNames]),
         aliases: hosts.flatMap((host) => [host.name, `${host.name}.local`, host.ssh.host ?? host.address]),
         ports: hosts.flatMap(({ clientPort = etcd.clientPort, peerPort = etcd.peerPort }) => [clientPort, peerPort]),
+        // Clients whose access is limited to some key prefixes.
         limitedClients: certificates.clients.flatMap(({ commonName, access }) => (access ? commonName : [])),
       };
     }),

@@ -1,6 +1,6 @@
 /**
- * Guard: if every SSH login fails, or lacks its sudo password, there is nothing to diagnose, so the login error is the
- * answer. Every check, repair and watch without a profile passes here.
+ * Stops the doctor if every SSH login fails or lacks its sudo password. There is nothing to diagnose then, so the login
+ * error is reported instead. Used for every check, repair and watch without a profile.
  */
 
 import { WizardError } from '../../base/errors.ts';
@@ -30,7 +30,9 @@ export function assertAnyLogin(opened: Logins): void {
 
 /** Requires one usable login, unless there are endpoints, which can be diagnosed without any. @throws NoLoginError */
 export function assertInspectable(io: CommandIo, given: EndpointOptions, opened: Logins, { members }: Evidence): void {
-  if (given.endpoints || (!given.isGuided && io.environment.ETCDCTL_ENDPOINTS)) return;
+  // ETCDCTL_ENDPOINTS counts on the command line, but not for answers typed in the doctor's guide.
+  const hasEndpoints = given.endpoints || (!given.isGuided && io.environment.ETCDCTL_ENDPOINTS);
+  if (hasEndpoints) return;
   // Only the inspection shows that sudo needs a password.
   const lacksPassword = (host: string) =>
     members.some(({ name, sshError }) => name === host && sshError === 'no-terminal');

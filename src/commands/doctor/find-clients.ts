@@ -19,8 +19,8 @@ import { findSavedHost, findSavedMember, listSavedHosts } from './saved-hosts.ts
 
 /**
  * @param ssh look only on this host
- * @param profile also look on its members and consumers
- * @throws WizardError if the host `ssh` cannot be inspected; other hosts become gaps
+ * @param profile also look on this cluster's members, and on the hosts of its clients
+ * @throws WizardError if the host `ssh` cannot be searched. Failures on other hosts are returned as `gaps`
  */
 export async function findClients(
   io: CommandIo,
@@ -52,6 +52,7 @@ export async function findClients(
       }),
     ),
   );
+  // If ETCDCTL_ENDPOINTS is set, etcdctl in the user's shell counts as a client, too.
   const etcdctlOfShell = {
     id: 'etcdctl',
     name: 'etcdctl',

@@ -42,11 +42,13 @@ export async function fixClient(
   }
   printSections(io, reportPastedError(before.diagnosis));
   io.err(`✗ ${before.diagnosis.findings[0]?.title}`);
+  // The first --ssh is the client's host; any others are logins to members.
   const memberOptions = { ...given, ssh: [...given.ssh.slice(1), ...(given.member ?? [])] };
   // With --json, the steps go to standard error: scripts expect the diagnosis as the only document on standard output.
   const stepIo = io.flags.json ? { ...io, out: io.err } : io;
   const job = createJob(stepIo, t`Repair the client?`);
   let declinedQuestion: IdentityQuestion | undefined;
+  // Asks whether the program may have a client's rights that it has not proved to have.
   const confirmIdentity = async (asked: IdentityQuestion) => {
     const isAgreed =
       isNamedByReplace(asked.path, given, target) || (await job.confirm?.(asked.facts, asked.question)) === true;
@@ -64,6 +66,7 @@ export async function fixClient(
     job,
     confirmIdentity,
   });
+  // `edited`: the repair has also changed the settings. `installed`: the user still has to change them.
   if (end.kind === 'edited') return printResult(io, end.result);
   if (end.kind === 'installed') return printLeftEdits(io, end.installation, before, end.now);
   if (declinedQuestion !== undefined) {
@@ -83,6 +86,7 @@ const isNamedByReplace = (path: string, { replace = [] }: DoctorOptions, { ssh }
 
 async function printResult(io: CommandIo, result: ClientRepairResult): Promise<number> {
   const { outcome, after, undoId, isResolved } = result;
+  // The edits of the settings that the user has to make by hand, if nothing else is left to do.
   const leftEdits = describeLeftEdits(after);
   const notes = [...result.notes, ...(leftEdits?.sections ?? [])];
   const repairCode = outcome === 'failed' ? EXIT.failed : EXIT.ok;
@@ -95,6 +99,7 @@ async function printResult(io: CommandIo, result: ClientRepairResult): Promise<n
   }
   io.out('');
   const diagnosis = leftEdits === undefined ? after.diagnosis : leftEdits.diagnosis;
+  // Without a diagnosis, the notes show a corrected command that works, and replace the report.
   if (diagnosis === undefined) printSections(io, reportPastedError(after.diagnosis));
   else await printReport(io, { ...after, diagnosis, next: [] });
   printSections(io, [...(diagnosis && notes.length > 0 ? [BLANK] : []), ...notes, ...offerUndo(result)]);
@@ -102,11 +107,17 @@ async function printResult(io: CommandIo, result: ClientRepairResult): Promise<n
 }
 
 /** Reports installed files whose settings the user still has to edit. @returns the exit code */
-async function printLeftEdits(io: CommandIo, installed: Installation, before: ClientInspection, now: ClientInspection) {
-  const leftEdits = describeLeftEdits(now);
+async function printLeftEdits(
+  io: CommandIo,
+  installed: Installation,
+  before: ClientInspection,
+  after: ClientInspection,
+) {
+  const leftEdits = describeLeftEdits(after);
+  // A corrected command that works (it comes without a diagnosis) is shown instead of the installation's notes.
   const { sections } = leftEdits !== undefined && leftEdits.diagnosis === undefined ? leftEdits : installed;
   printSections(io.flags.json ? { ...io, out: io.err } : io, sections);
   // The fault remains until the user has changed the settings; another fix for it would only confuse.
-  const isPending = now.diagnosis.findings[0]?.id === before.diagnosis.findings[0]?.id;
-  return isPending && !io.flags.json ? EXIT.findings : printReport(io, now);
+  const isPending = after.diagnosis.findings[0]?.id === before.diagnosis.findings[0]?.id;
+  return isPending && !io.flags.json ? EXIT.findings : printReport(io, after);
 }

@@ -28,8 +28,10 @@ import type { StepEvent } from './repair-run.ts';
 import { areMembersSound, dropProfileCommands, getExitCode, printReport, toDiagnosisJson } from './report.ts';
 
 /**
+ * Repairs a cluster without a profile.
  * @param isQuestionNext the caller goes on to ask which program fails
- * @returns with code 0 without findings afterwards, 5 if some remain, also after a declined plan; 1 without findings if a step failed
+ * @returns the exit code in `code`: 0 if no findings remain; 5 if some do, also after a declined plan; 1 if none
+ * remain, but a step failed
  */
 export async function fixEndpoints(
   io: CommandIo,
@@ -67,8 +69,10 @@ export async function fixEndpoints(
 
 /** @returns 0 undone, declined or nothing to undo; 1 refused; 4 partly undone */
 export async function undoOnCommandLine(io: CommandIo, given: DoctorOptions): Promise<number> {
+  // A bare --undo (true) means the latest repair.
   const record = await openRecord(io, given.undo === true ? undefined : given.undo);
   const { undoRepair } = await import('./undo.ts');
+  // `program` is set if the repair changed a client, whose host is then named first.
   const logins = unique([...(record.program ? [record.program.ssh || t`this computer`] : []), ...record.target.ssh]);
   if (!io.flags.json) io.out(cleanLine(t`Undoing the repair ${record.id} on ${formatList(logins)}.`));
   const job = createJob(io, t`Undo the repair?`);
@@ -97,9 +101,9 @@ export function createJob(io: CommandIo, question: string): RepairJob {
   const askFolder: RepairJob['askFolder'] = ({ facts, problem }) =>
     askPath(io, problem ?? facts, t`Their folder on those hosts (leave blank if they are lost)`);
   return {
-    acceptPlan(plan, words) {
+    acceptPlan(plan, changes) {
       if (io.flags.json)
-        io.out(formatJsonLine({ type: 'repair', changes: words ?? [], losses: plan.losses, plan: toPlanJson(plan) }));
+        io.out(formatJsonLine({ type: 'repair', changes: changes ?? [], losses: plan.losses, plan: toPlanJson(plan) }));
       else for (const line of ['', ...formatPlan(plan)]) io.out(line);
       return confirmAction(io, question);
     },
@@ -115,9 +119,10 @@ export const toTexts = (notes: readonly ReportSection[]): string[] =>
 export const offerUndo = ({ undoId }: Pick<RepairResult, 'undoId'>): ReportSection[] =>
   undoId === undefined ? [] : [{ ...command(formatUndoCommand(undoId)), item: t`To undo the repair:` }];
 
-function printStep(io: CommandIo, { index, count, host, text: words, state }: StepEvent): void {
-  if (io.flags.json) io.out(formatJsonLine({ type: 'step', number: index + 1, count, host, text: words, state }));
-  else if (state === 'running') io.out(cleanLine(`[${index + 1}/${count}] ${host || t`this computer`}: ${words}`));
+function printStep(io: CommandIo, { index, count, host, text: description, state }: StepEvent): void {
+  if (io.flags.json) io.out(formatJsonLine({ type: 'step', number: index + 1, count, host, text: description, state }));
+  else if (state === 'running')
+    io.out(cleanLine(`[${index + 1}/${count}] ${host || t`this computer`}: ${description}`));
 }
 
 async function askPath(io: CommandIo, reason: string, label: string): Promise<string> {
@@ -131,11 +136,12 @@ async function askPath(io: CommandIo, reason: string, label: string): Promise<st
 }
 
 export function printSections(io: CommandIo, sections: readonly ReportSection[]): void {
+  // Wraps at the terminal's width, but at most at 110 columns, and leaves the last column free.
   const cells = io.stdout.isTTY ? Math.min(io.stdout.columns ?? 80, 110) - 1 : undefined;
-  const named = sections.map((each) =>
+  const withProgramName = sections.map((each) =>
     each.kind === 'command' ? { ...each, text: nameProgram(each.text, io.environment) } : each,
   );
-  for (const line of formatDiagnosis(named, [], cells)) io.out(line, 'as-is');
+  for (const line of formatDiagnosis(withProgramName, [], cells)) io.out(line, 'as-is');
 }
 
 const toJson = ({ evidence, diagnosis }: EndpointsInspection) =>
@@ -143,10 +149,13 @@ const toJson = ({ evidence, diagnosis }: EndpointsInspection) =>
 
 function printJson(io: CommandIo, result: RepairResult): number {
   const { outcome, before, after, notes, undoId } = result;
-  const [first, last] = [before, after].map(toJson);
+  const [beforeJson, afterJson] = [before, after].map(toJson);
+  // The JSON field `mended` says that a repair has run, whether or not it succeeded.
   const mended = outcome === 'repaired' || outcome === 'failed';
   const lines = toTexts([...notes, ...offerUndo(result)]);
-  io.out(formatJsonLine({ type: 'diagnosis', mended, outcome, notes: lines, undoId, before: first, after: last }));
+  io.out(
+    formatJsonLine({ type: 'diagnosis', mended, outcome, notes: lines, undoId, before: beforeJson, after: afterJson }),
+  );
   return getExitCode(after.evidence, after.diagnosis);
 }
 
@@ -155,6 +164,7 @@ async function printResult(io: CommandIo, result: RepairResult, isQuestionNext: 
   const { evidence, diagnosis } = after;
   if (outcome === 'declined') io.err(t`Nothing was changed.`);
   if (outcome === 'declined' || outcome === 'nothing') {
+    // Neither a note nor the hint that etcd-wizard built this cluster (`ownCluster`) says why nothing was repaired.
     const isUnexplained = outcome === 'nothing' && notes.length === 0 && diagnosis.ownCluster === undefined;
     const goesOnToClient = isQuestionNext && areMembersSound(after);
     if (isUnexplained && !goesOnToClient && diagnosis.findings.length > 0) io.out(explainNoRepair(diagnosis));

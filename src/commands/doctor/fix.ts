@@ -58,10 +58,11 @@ export interface FixTarget extends Omit<FixLimits, 'tried'> {
 
 /** How the check and repair of the members ended. */
 export interface MembersEnd<Found = Inspection> {
+  /** The exit code. */
   code: number;
   /** The last inspection. */
   after: Found;
-  /** A plan was shown, whatever came of it. */
+  /** A repair was planned, whether it was applied, declined or failed. */
   hadPlan: boolean;
 }
 
@@ -95,16 +96,16 @@ async function perform(io: CommandIo, name: string, operation: FixOperation, opt
 }
 
 /**
- * @param named fills this cluster's names into commands
- * @returns 0 without findings afterwards, 5 if some remain, also after a declined plan; 1 without findings if the last run failed
+ * @param fillNames fills this cluster's names into commands
+ * @returns 0 if no findings remain; 5 if some do, also after a declined plan; 1 if none remain, but the last run failed
  * @throws WizardError of a run that stopped before it changed anything
  */
 export async function fixAndReport(
   io: CommandIo,
   cluster: FixTarget,
-  named: (diagnosis: Diagnosis) => Diagnosis,
+  fillNames: (diagnosis: Diagnosis) => Diagnosis,
 ): Promise<number> {
-  return (await fixMembers(io, cluster, named)).code;
+  return (await fixMembers(io, cluster, fillNames)).code;
 }
 
 async function fixMembers(
@@ -125,20 +126,21 @@ async function fixMembers(
     onFailure: (error) => io.err(cleanLine([error.message, error.why].filter(Boolean).join(' '))),
   });
   const end = { after: now, hadPlan: runs > 0 };
+  // The members needed no fix, and the caller goes on to the client, so nothing more is printed.
   if (isQuestionNext && runs === 0 && areMembersSound(now))
     return { ...end, code: getExitCode(now.evidence, now.diagnosis) };
   const after = { evidence: now.evidence, diagnosis: fillNames(now.diagnosis), next: [], checkCommand };
   const code = await reportFixes(io, report, after, runs > 0);
-  if (!io.flags.json) explainOpenFix(io, after, cluster, runs > 0);
+  if (!io.flags.json) explainSkippedFix(io, after, cluster, runs > 0);
   if (failure === undefined || code !== EXIT.ok) return { ...end, code };
-  // The report above has no finding, so it would pass for a success.
+  // The last run failed although no finding remains. Without its error, the report would look like a success.
   if (!io.flags.json) for (const line of formatError(failure, getLineWidth(io.stdout))) io.err(line);
   return { ...end, code: EXIT.failed };
 }
 
 /**
  * Repeats fixing and inspecting until no automatic fix is left.
- * @returns with `failure` if the last run failed
+ * @returns `now`, the last inspection; `runs`, the number of fixes tried; `failure`, if the last one failed
  * @throws WizardError of a run that stopped before it changed anything
  */
 export async function applyFixes(
@@ -152,7 +154,7 @@ export async function applyFixes(
 ): Promise<{ now: Inspection; runs: number; failure: WizardError | undefined }> {
   let now = first;
   let failure: WizardError | undefined;
-  // No fix is tried twice, so the loop ends. The app, whose user starts each fix, forgets those that helped.
+  // No fix is tried twice, so the loop ends.
   const tried: FixChoice[] = [];
   for (;;) {
     const choice = chooseFix(now, { ...cluster, tried });
@@ -174,13 +176,19 @@ async function runFix(cluster: FixTarget, choice: FixChoice): Promise<'done' | '
     return outcome === 'declined' ? outcome : 'done';
   } catch (thrown) {
     const error = asWizardError(thrown);
-    // An inspection cannot see that data is missing, and the next fix would start the member again.
+    // A failed comparison of the members' data also ends the repair: an inspection cannot see that data is missing, and
+    // the next fix would start the member again.
     if (NOTHING_CHANGED.has(error.code) || error.step === COMPARISON) throw error;
     return error;
   }
 }
 
-/** @param report the current findings, with this cluster's names in commands */
+/**
+ * Prints the findings before and after the fixes.
+ * @param report the current findings, with this cluster's names in commands
+ * @param mended whether any fix was tried
+ * @returns the exit code
+ */
 async function reportFixes(io: CommandIo, before: Inspection, report: ReportInput, mended: boolean): Promise<number> {
   const { evidence, diagnosis: after } = report;
   const code = getExitCode(evidence, after);
@@ -198,13 +206,19 @@ async function reportFixes(io: CommandIo, before: Inspection, report: ReportInpu
   return printReport(io, report);
 }
 
+/** Commands of the fixes that run only while a user is present ("attended"). */
 const ATTENDED_COMMAND = /^etcd-wizard (?:defrag|member replace) /;
 
 /**
  * Says why no fix ran. A defragmentation or a replacement needs a user's confirmation, so a script gets its command
  * instead.
  */
-function explainOpenFix(io: CommandIo, now: Inspection, { isSaved, isAttended }: FixTarget, hasRunFix: boolean): void {
+function explainSkippedFix(
+  io: CommandIo,
+  now: Inspection,
+  { isSaved, isAttended }: FixTarget,
+  hasRunFix: boolean,
+): void {
   const attendedFix = isAttended ? undefined : chooseFix(now, { isSaved, isAttended: true });
   const command = attendedFix?.findings[0]?.fix.commands.find((each) => ATTENDED_COMMAND.test(each));
   if (command && (attendedFix?.run === 'defrag' || attendedFix?.run === 'replace'))
@@ -218,7 +232,10 @@ const toCheckResult = (inspection: Inspection) => ({
   verdict: decideVerdict(inspection),
 });
 
-/** One line per finding: fixed, remaining or new. */
+/**
+ * One line per finding: fixed, not fixed, new, or not confirmed (it is gone, but the second inspection could not verify
+ * the fix).
+ */
 export function compareFindings(first: Inspection, now: Inspection): string[] {
   const [before, after] = [toCheckResult(first), toCheckResult(now)];
   const isFixed = (finding: Finding) => confirmsRepair(finding, before, after);
@@ -227,6 +244,7 @@ export function compareFindings(first: Inspection, now: Inspection): string[] {
   const hasUnchecked = before.findings.some((each) => !isFixed(each) && !remainingIds.has(each.id));
   const width = Math.max(...[remains, fixed, added, hasUnchecked ? unchecked : ''].map(displayWidth));
   const formatLine = (mark: string, word: string, { title, hosts }: Finding) => {
+    // '' stands for this computer or the client, and is not named.
     const where = hosts.filter((host) => host !== '' && !title.includes(host)).join(', ');
     return cleanLine(`${mark} ${pad(word, width)}  ${where === '' ? '' : `${where}: `}${title}`);
   };
