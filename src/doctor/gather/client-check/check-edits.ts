@@ -38,6 +38,7 @@ interface Proposal {
   host: ClientHost;
   /** The tests of all connections in the client's files. */
   tests: readonly ClientTest[];
+  /** The contents of the client's settings files, by path. */
   texts: ReadonlyMap<string, string>;
   /** The failures that the edits correct. */
   group: FailureGroup;
@@ -48,15 +49,16 @@ interface Proposal {
 export async function checkEdits({ host, tests, texts, group, edits }: Proposal): Promise<string[]> {
   const [first] = group;
   if (first === undefined || edits.length === 0) return [];
-  // Another connection to this cluster may share the settings, unless it works with them as they are.
+  // Other failing connections to this cluster may share the edited settings, so a change to them is no side effect.
   const isFailing = (test: ClientTest) => !listOutcomes(test).every(isConnected);
   const relatedTests = tests.filter((test) => isSameCluster(first.test, test) && isFailing(test));
   const editedConfigs = [...group.map(({ test }) => test), ...relatedTests].map(({ config }) => config);
-  // Each outcome has its own copy of the configuration, but the copies share their `edit` function.
+  // A connection's configuration may be listed as several copies. They are recognized by their common `edit` function.
   const warnings = listWarnings(
     uniqueBy(editedConfigs, ({ edit }) => edit),
     edits,
   );
+  // An edit without a file is for the client's main file. Pasted text has the path ''.
   const paths = unique(edits.map(({ file }) => file ?? first.test.file ?? ''));
   return [
     ...(warnings.length > 0 ? warnings : await describeOtherUnits(host, paths, texts)),

@@ -17,6 +17,7 @@ const MAX_NEARBY = 40;
 const MAX_SUBFOLDERS = 12;
 const PKI_FILE = /\.(?:pem|crt|cer|cert|key)$/;
 
+/** The path functions for the host. Only this computer, which has no name, may run Windows. */
 export const getPathRules = (host: ClientHost) => (host.name === undefined ? nativePath : posix);
 
 type Client = Pick<ClientTest, 'config' | 'folder' | 'account' | 'workingFolder'>;
@@ -24,7 +25,7 @@ type Client = Pick<ClientTest, 'config' | 'folder' | 'account' | 'workingFolder'
 /** Files that a fix has yet to create, by path, with their content if that is known. */
 export type PlannedFiles = ReadonlyMap<string, ClientFileEvidence | undefined>;
 
-/** @returns also the configuration, in which files that could not be read count as `unread` */
+/** @returns the files, the gaps, and the configuration with the files that could not be read added to `unread` */
 export async function readClientFiles(
   host: ClientHost,
   client: Client,
@@ -36,6 +37,7 @@ export async function readClientFiles(
   const unread = [...(client.config.unread ?? [])];
   for (const role of FILE_ROLES) {
     const file = files[role];
+    // A key without a setting of its own comes with the certificate.
     const setting = client.config[role] ?? client.config.certificate;
     if (file === undefined || setting === undefined) continue;
     if (planned?.has(file.path) && !file.exists) {
@@ -48,6 +50,7 @@ export async function readClientFiles(
       unread.push({ role, setting });
       gaps.push(t`${host.login} cannot read ${file.path}. Run this check as root.`);
     } else if (access === 'denial-uncertain') {
+      // `isWithheld`: the client may not be allowed to read this file, so the doctor does not connect with it.
       files[role] = { ...file, denied: undefined, isWithheld: true };
       gaps.push(t`${account.name} cannot read ${file.path}, but the program may run with other rights.`);
     } else if (access === 'not-tested') {
@@ -59,7 +62,10 @@ export async function readClientFiles(
   return { config, files, gaps };
 }
 
-/** `known`: the evidence shows whether the program can read the file, so the checks can evaluate it. */
+/**
+ * `known`: the evidence shows whether the program can read the file, so the checks can evaluate it.
+ * `denial-uncertain`: the tested account cannot read it, but the program may have other rights.
+ */
 type FileAccess = 'known' | 'doctor-cannot-read' | 'denial-uncertain' | 'not-tested';
 
 function assessAccess(
@@ -82,10 +88,12 @@ function assessAccess(
 /** Whether an access test as this account gives the same result as the program's own attempt. */
 function isAccessKnown({ name, basis }: Client['account'], setting: ClientFile, file: ClientFileEvidence): boolean {
   if (basis === 'guess') return false;
+  // Signs of a container: a numeric user, or an absolute path in the settings that is another path on the host.
   const isInContainer = /^\d+$/.test(name) || (setting.value.startsWith('/') && setting.value !== setting.path);
   if (!isInContainer) return true;
   // The image may choose the user and its groups, and a mount bypasses the folders above it.
-  return basis === 'named' && ((file.mode ?? 0) & 0o040) === 0 && !isBlockedAtFolder(file);
+  const isGroupReadable = ((file.mode ?? 0) & 0o040) !== 0;
+  return basis === 'named' && !isGroupReadable && !isBlockedAtFolder(file);
 }
 
 const describeUnreadSettings = (config: ClientConfig): string[] => [
@@ -119,6 +127,7 @@ async function locateFiles(host: ClientHost, client: Client): Promise<ClientTest
     files[role] = withKey ?? candidates.find(({ exists }) => exists) ?? candidates[0];
   }
   const paths = Object.values(files).map(({ path }) => path);
+  // Notes whether a folder that denies access holds only the client's files, so that opening it exposes nothing else.
   for (const file of Object.values(files).filter(isBlockedAtFolder)) {
     const entries = await host.listFolder(file.blockedAt?.path ?? '');
     file.isInOwnFolder = entries.includes(file.path) && entries.every((each) => each === '' || paths.includes(each));
@@ -155,10 +164,11 @@ export async function readNearbyFiles(host: ClientHost, test: ClientTest) {
   const usualPaths = [...Object.values(config.program.ownFiles ?? {}), ...(await listNamesakes(host, test))];
   const guessedPaths = unique(usualPaths).filter((path) => !listedPaths.includes(path));
   if (listedPaths.length + guessedPaths.length === 0) return [];
-  const read = await host.readFiles([...listedPaths, ...guessedPaths], account);
-  return read.filter(({ path, exists }) => exists || !guessedPaths.includes(path));
+  const candidates = await host.readFiles([...listedPaths, ...guessedPaths], account);
+  return candidates.filter(({ path, exists }) => exists || !guessedPaths.includes(path));
 }
 
+/** Takes every entry without a dot in its name for a folder. */
 async function listSubfolders(host: ClientHost, parent: string): Promise<string[]> {
   const { basename } = getPathRules(host);
   const entries = (await host.listFolder(parent)).filter((each) => each !== '' && !basename(each).includes('.'));
@@ -173,9 +183,10 @@ async function listNamesakes(host: ClientHost, { files, folder }: ClientTest): P
   const { basename, dirname, join } = getPathRules(host);
   const missing = Object.values(files).flatMap(({ exists, path }) => (exists ? [] : path));
   const folders = [folder];
-  for (const own of unique(missing.map((path) => dirname(path)))) {
-    folders.push(dirname(own), dirname(dirname(own)));
-    for (const parent of [own, dirname(own)]) folders.push(...(await listSubfolders(host, parent)));
+  for (const expectedFolder of unique(missing.map((path) => dirname(path)))) {
+    folders.push(dirname(expectedFolder), dirname(dirname(expectedFolder)));
+    for (const parent of [expectedFolder, dirname(expectedFolder)])
+      folders.push(...(await listSubfolders(host, parent)));
   }
   return unique(folders).flatMap((each) => missing.map((path) => join(each, basename(path))));
 }

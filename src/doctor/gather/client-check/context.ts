@@ -19,20 +19,25 @@ type Client = Pick<ClientTest, 'config' | 'file' | 'service' | 'launch' | 'shell
 interface AccountChoice {
   /** "name" or "name:group". */
   user: string;
+  /**
+   * How the account is known. `named`: the settings, a service or the caller name it. `login`: the user runs the
+   * client as a command. `process`: only a running process shows it. `guess`: nothing shows it.
+   */
   basis: ClientAccount['basis'];
-  /** Nothing shows the account, so it is the login's or the owner's of the file. */
+  /** Nothing shows the account, so the login or the owner of the file is assumed. */
   isAssumed?: true;
+  /** Sentences about what could not be checked. */
   gaps?: string[];
 }
 
-/** @param given the account, if the caller knows it */
+/** @param knownUser the account, if the caller knows it */
 export async function findContext(
   host: ClientHost,
   client: Client,
-  given?: string,
+  knownUser?: string,
 ): Promise<{ context: ClientContext; gaps: string[] }> {
   const { config, launch, shell } = client;
-  const choice: AccountChoice = given ? { user: given, basis: 'named' } : await chooseUser(host, client);
+  const choice: AccountChoice = knownUser ? { user: knownUser, basis: 'named' } : await chooseUser(host, client);
   const { user, basis, isAssumed, gaps = [] } = choice;
   const name = getUserName(user);
   const ids = name === 'root' ? undefined : await host.findIds(user);
@@ -67,6 +72,7 @@ const getUserName = (user: string): string => user.replace(/:.*/, '').replace(/^
 
 const getShellUser = (shell: ClientShell | undefined) => (shell?.hasSudo ? 'root' : shell?.user);
 
+/** Whether root probably runs the file: neither its group nor others may read it, or it is where root's jobs are. */
 const isRunByRoot = (file: string | undefined, mode: number): boolean =>
   (mode & 0o044) === 0 || RUN_BY_ROOT.test(file ?? '');
 
@@ -107,6 +113,7 @@ async function chooseUser(host: ClientHost, client: Client): Promise<AccountChoi
   if (user !== undefined) return { user, basis: 'named' };
   const isOfRoot = owner === 'root' && isRunByRoot(file, mode);
   if (service !== undefined || isOfRoot || program.runsAsRoot) return { user: 'root', basis: 'named' };
+  // `rerun` marks a command, which the login probably runs itself. A daemon's account remains a guess.
   return { user: host.login, basis: program.reload === 'rerun' ? 'login' : 'guess', isAssumed: true };
 }
 

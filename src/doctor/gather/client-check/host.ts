@@ -9,7 +9,7 @@ export interface TlsRequest {
   /** For SNI. */
   name: string;
   alpn: 'h2' | 'http/1.1';
-  /** `ca` is given to a library that completes the client's chain from it. */
+  /** The client's files. `ca` is included only if the client's library uses it to complete its own chain. */
   files: ClientTest['files'];
   account: ClientAccount;
 }

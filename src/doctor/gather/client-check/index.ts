@@ -42,6 +42,7 @@ export async function testClient({
 }: ClientTestRequest): Promise<ClientTest> {
   const path = getPathRules(host);
   const folder = file === undefined ? host.workingFolder : path.dirname(file);
+  // The service, processes or unit that use the file. `launch` describes what starts the client.
   const use = file === undefined ? {} : await host.findUse(writtenConfig, file);
   // A script that the user has started by hand gets nothing from a unit that also runs it.
   const launch = shell === undefined || use.service !== undefined ? use.launch : undefined;
@@ -54,8 +55,10 @@ export async function testClient({
   ]);
   const dialed = await probeAll(config.endpoints, (each) => prober.probe({ ...clientFiles, account }, each));
   const probes = await findLocalMember(host, config, dialed, signal);
+  // `place`: the folder and owner for any new files. Only a folder in the login's home can do without root.
   const place = await findPlace(host, { ...clientFiles, ...use, file, account });
-  const sudo = host.getSudo(place.home === undefined ? 'root' : (clientFiles.files.key ?? clientFiles.files.ca)?.owner);
+  const needsRoot = place.home === undefined;
+  const sudo = host.getSudo(needsRoot ? 'root' : (clientFiles.files.key ?? clientFiles.files.ca)?.owner);
   const test: ClientTest = {
     ...clientFiles,
     gaps: [...clientFiles.gaps, ...gaps],
@@ -78,7 +81,8 @@ export async function testClient({
   };
   const dialer = enterNetwork(host, config);
   for (const probe of probes) probe.otherServer = await findOtherServer(dialer, test, probe, signal);
-  // A timeout looks like a lost quorum. If the member serves this computer, it is only a gap.
+  // A timeout looks like a lost quorum. If the member serves this computer, it is reported only as not checked (a
+  // gap).
   for (const { probe, id } of listFailures(test)) {
     if (id !== 'majority-lost' || !probe.isServing) continue;
     probe.answer = undefined;
@@ -97,7 +101,10 @@ export async function testClient({
   return test;
 }
 
-/** Tests edited settings with the account of the original ones. `earlier` holds the probes of the original settings. */
+/**
+ * Tests edited settings again. `planned` holds the files that a fix would create, and `earlier` the probes of the
+ * original settings.
+ */
 export async function retestClient(
   host: ClientHost,
   changed: ClientTest,

@@ -21,7 +21,7 @@ export function listLoadedFiles({ executable, args }: CommandLine): string[] {
   return [executable, ...(script === undefined ? [] : [script]), ...listOptionValues(args, ...options)];
 }
 
-/** su runs its command as another account, and may move to that account's home folder. */
+/** su and runuser run their command as another account, and may move to that account's home folder. */
 const switchesUser = ({ executable }: CommandLine): boolean => ['su', 'runuser'].includes(posix.basename(executable));
 
 function describeSwitch({ executable, args }: CommandLine): Pick<ClientLaunch, 'user' | 'folder'> {
@@ -29,7 +29,7 @@ function describeSwitch({ executable, args }: CommandLine): Pick<ClientLaunch, '
   return { user: findSwitchedUser(words), folder: undefined };
 }
 
-/** @returns undefined if the unit's command is not known */
+/** @returns undefined if `next`, the command that the unit's next start runs, is not known */
 export function describeUnit({ name, user = 'root', group, next, ownFiles }: Candidate): ClientLaunch | undefined {
   if (next === undefined) return undefined;
   return {
@@ -46,7 +46,7 @@ export function describeUnit({ name, user = 'root', group, next, ownFiles }: Can
 
 /** @returns undefined unless all of the processes have the same account and working folder */
 export function describeProcesses(processes: readonly Process[]): ClientLaunch | undefined {
-  // A container's paths and accounts are not the host's. They are read from the file that describes it.
+  // Only a process in a container has a `root`. It is left out, because its paths and accounts are not the host's.
   const onHost = processes.filter(({ root }) => root === '');
   const [first, ...others] = onHost.filter(({ command }) => !switchesUser(command));
   if (first === undefined || others.some(({ user, folder }) => user !== first.user || folder !== first.folder))
@@ -54,6 +54,7 @@ export function describeProcesses(processes: readonly Process[]): ClientLaunch |
   return {
     kind: 'process',
     name: `${posix.basename(first.command.executable)}[${first.pid}]`,
+    // stat prints UNKNOWN for a user ID without a name.
     user: first.user === 'UNKNOWN' ? undefined : first.user,
     // A daemon moves to the root folder after it has read its settings.
     folder: first.folder === '/' ? undefined : first.folder,

@@ -36,6 +36,7 @@ export function isEditable({ file, config }: ClientTest): boolean {
 }
 
 interface FixRequest extends TrialRequest {
+  /** The paths of files that were just installed for the client. The first fix points the settings to them. */
   installed?: ClientChange | undefined;
   /** Stops at the first fix that changes files: trying it may use a key that the client cannot read yet. */
   isPreview?: boolean;
@@ -58,8 +59,8 @@ export async function listFixes(request: FixRequest): Promise<ClientFixes | unde
     const fix = describeFix(failures, texts);
     if (fix === undefined) break;
     fix.isInstalled = installedRemedy !== undefined;
-    // After a fix has opened files, the tests run as root to simulate that access. Later fixes are for the real
-    // account.
+    // `opened` lists the paths that a fix makes accessible to the client. After such a fix, the tests run as root to
+    // simulate that access, but later fixes are still for the real account.
     if (result.fixes.some(({ opened }) => opened.length > 0)) fix.test = { ...fix.test, account };
     account = fix.test.account;
     result.fixes.push(fix);
@@ -75,8 +76,9 @@ export async function listFixes(request: FixRequest): Promise<ClientFixes | unde
     fix.warnings = warnings.length > 0 ? warnings : describeBroken(testsBeforeFix, tests);
   }
   const outcomes = tests.flatMap(listOutcomes);
-  const next = outcomes.find(({ failure }) => failure)?.failure?.title;
-  result.trial = { connected: outcomes.filter(isConnected).length, endpoints: outcomes.length, next };
+  const nextFault = outcomes.find(({ failure }) => failure)?.failure?.title;
+  result.trial = { connected: outcomes.filter(isConnected).length, endpoints: outcomes.length, next: nextFault };
+  // Pasted text has the path ''.
   if (isPastedCommand(test)) result.command = formatCorrectedCommand(request.texts.get('') ?? '', texts.get('') ?? '');
   return result;
 }
@@ -87,19 +89,19 @@ export async function listFixes(request: FixRequest): Promise<ClientFixes | unde
  */
 function findNextGroup(tests: readonly ClientTest[], result: ClientFixes, seen: Set<string>): FailureGroup | undefined {
   const outcomes = tests.flatMap((test) => {
-    const own = listOutcomes(test);
-    const memberFailures = own.flatMap(({ failure, probe }) =>
+    const testOutcomes = listOutcomes(test);
+    const memberFailures = testOutcomes.flatMap(({ failure, probe }) =>
       failure?.isOnServer && probe ? { failure, probe } : [],
     );
     result.memberFaults.push(...memberFailures.map(({ failure: { id }, probe }) => ({ id, probe })));
     // A rejected server certificate ends the checks early, so they are repeated without verification.
     const mayHideClientFaults = memberFailures.some(({ failure }) => SERVER_CERTIFICATE_CHECKS.includes(failure.check));
     return mayHideClientFaults
-      ? [...own, ...listOutcomes({ ...test, config: { ...test.config, verifies: false } })]
-      : own;
+      ? [...testOutcomes, ...listOutcomes({ ...test, config: { ...test.config, verifies: false } })]
+      : testOutcomes;
   });
-  const own = outcomes.filter(({ failure }) => !failure?.isOnServer && failure?.certainty !== 'possible');
-  const [group] = groupFailures(own).values();
+  const clientOutcomes = outcomes.filter(({ failure }) => !failure?.isOnServer && failure?.certainty !== 'possible');
+  const [group] = groupFailures(clientOutcomes).values();
   const key = JSON.stringify([group?.[0]?.failure.title, group?.[0]?.failure.setting?.line]);
   if (seen.has(key)) return undefined;
   seen.add(key);
@@ -112,9 +114,10 @@ function chooseRemedy({ test, probe, failure }: FailureGroup[number]): Remedy {
   if (probe !== undefined && isOfCertificate && failure.check === 'dates') return renewCertificate(test, probe);
   const isLocked = test.files.key?.key?.encrypted && failure.id === 'key-not-parsable';
   if (probe === undefined || !isLocked) return failure.fix;
+  // The proposed certificate may be an existing one nearby. It is used only if it is this client's own.
   const issued = provideCertificate(test, probe);
-  const other = test.nearby.find(({ path }) => path === issued.change?.certificate);
-  return other && isOwnPair(test, other) ? issued : describeIssuing(test, probe, false);
+  const existingCertificate = test.nearby.find(({ path }) => path === issued.change?.certificate);
+  return existingCertificate && isOwnPair(test, existingCertificate) ? issued : describeIssuing(test, probe, false);
 }
 
 /**
@@ -126,14 +129,15 @@ function toInstalledRemedy({ config }: ClientTest, change: ClientChange = {}): R
 }
 
 /**
- * New files suit only one cluster, so the connections to another one wait for their own repair.
- * @param given takes the place of the group's own remedy
+ * Gives each failure of the group its remedy. New files suit only one cluster, so the connections to another one are
+ * left out and wait for their own repair.
+ * @param override takes the place of the group's own remedy
  */
-function chooseRemedies(group: FailureGroup, earlier: readonly ClientFix[], given?: Remedy): FailureGroup {
-  const chosen = group.map((each) => ({ ...each, failure: { ...each.failure, fix: given ?? chooseRemedy(each) } }));
+function chooseRemedies(group: FailureGroup, earlier: readonly ClientFix[], override?: Remedy): FailureGroup {
+  const chosen = group.map((each) => ({ ...each, failure: { ...each.failure, fix: override ?? chooseRemedy(each) } }));
   const firstWithNewFiles = earlier.find(({ needs }) => needs.ca || needs.certificate)?.test ?? chosen[0]?.test;
   const hasNewFiles =
-    given !== undefined || chosen.some(({ failure: { fix } }) => fix.needsFiles || fix.commands?.length);
+    override !== undefined || chosen.some(({ failure: { fix } }) => fix.needsFiles || fix.commands?.length);
   return hasNewFiles && firstWithNewFiles
     ? chosen.filter(({ test }) => isSameCluster(firstWithNewFiles, test))
     : chosen;
@@ -149,18 +153,18 @@ function describeFix(chosen: FailureGroup, texts: ReadonlyMap<string, string>): 
   const { test, probe, failure } = first;
   const { words, change = {}, opened = [] } = failure.fix;
   const isNew = (path: string | undefined) => path !== undefined && test.nearby.every((each) => each.path !== path);
-  const isProvided = failure.fix.needsFiles === true || failure.fix.plannedCa !== undefined;
+  const providesFiles = failure.fix.needsFiles === true || failure.fix.plannedCa !== undefined;
   const needs = {
-    ca: isProvided && isNew(change.ca),
-    certificate: isProvided && isNew(change.certificate),
+    ca: providesFiles && isNew(change.ca),
+    certificate: providesFiles && isNew(change.certificate),
     isAnonymous: failure.check === 'limits' && failure.id === 'auth-permission-denied',
   };
-  const commands = isProvided ? [] : (failure.fix.commands ?? []);
+  const commands = providesFiles ? [] : (failure.fix.commands ?? []);
   const files = groupEdits(mergeEdits(chosen), test.file ?? '', texts);
   if (files === undefined) return undefined;
-  // A setting without a place in the file is still a fix, which the result leaves to the user.
-  if (files.length + commands.length + Object.keys(change).length === 0 && !isProvided) return undefined;
-  // An undo could not take an ACL back.
+  // A change that cannot be written to the file still counts as a fix: the user has to make it.
+  if (files.length + commands.length + Object.keys(change).length === 0 && !providesFiles) return undefined;
+  // Undoing the repair could not remove an ACL.
   if (commands.some((each) => each.startsWith('setfacl '))) return undefined;
   if (opened.length > 0 && isPastedCommand(test)) return undefined;
   return {
@@ -183,15 +187,21 @@ function opensOnlySome({ test, opened }: ClientFix): boolean {
   return opened.length > 0 && blocked.some((path) => !opened.includes(path));
 }
 
-/** @returns undefined if the edits do not fit */
+/**
+ * Groups the edits by file, in the order of their lines, and from right to left within a line.
+ * @param main the file of edits that name none
+ * @returns undefined if the edits do not fit the texts
+ */
 function groupEdits(all: readonly Edit[], main: string, texts: ReadonlyMap<string, string>): FileEdits[] | undefined {
   const files: FileEdits[] = [];
-  for (const [path, own] of groupBy(all, ({ file }) => file ?? main)) {
+  for (const [path, fileEdits] of groupBy(all, ({ file }) => file ?? main)) {
     const text = texts.get(path) ?? '';
-    if (applyEdits(text, own) === undefined) return undefined;
+    if (applyEdits(text, fileEdits) === undefined) return undefined;
     const rows = text.replace(/\n$/, '').split('\n');
-    const locate = ({ line, old }: Edit) => (old === undefined ? -1 : (rows[line - 1]?.indexOf(old) ?? 0));
-    const edits = addCorrectedCommands(text, own).toSorted((a, b) => a.line - b.line || locate(b) - locate(a));
+    const findColumn = ({ line, old }: Edit) => (old === undefined ? -1 : (rows[line - 1]?.indexOf(old) ?? 0));
+    const edits = addCorrectedCommands(text, fileEdits).toSorted(
+      (a, b) => a.line - b.line || findColumn(b) - findColumn(a),
+    );
     files.push({ path, edits, lineCount: rows.length, isCrlf: text.includes('\r\n') });
   }
   return files;
@@ -211,6 +221,7 @@ async function retest(
   const retests = (await reread(texts)).flatMap((config, index) => {
     const before = tests[index] ?? tests[0];
     if (before === undefined) return [];
+    // For a program that was only guessed, changes that edit no file are applied to the parsed settings instead.
     const unwritten = fixes.filter(({ files, test }) => files.length === 0 && isSameCluster(test, before));
     const changes = config.program.isGuessed ? unwritten.map(({ change }) => change) : [];
     return { before, changed: { ...before, config: changes.reduce(assumeChange, config) } };

@@ -20,6 +20,7 @@ export function createLocalHost(
   /** Services and their users are looked up by the same scripts as on other hosts. */
   scripts: Pick<ClientHost, 'findUse' | 'findLaunch' | 'findIds' | 'findValue' | 'readFiles' | 'listMemberUrls'>,
 ): ClientHost {
+  // The contents of the files that were read, by path. `connect` takes the key from here, since evidence holds none.
   const texts = new Map<string | undefined, string>();
   const isRoot = process.getuid?.() === 0;
   const dial = (host: string, port: number, timeoutMs = DIAL_TIMEOUT_MS) => dialFromHere(host, port, { timeoutMs });
@@ -40,14 +41,15 @@ export function createLocalHost(
       return isLinux ? scripts.findValue(name) : undefined;
     },
     async readFiles(paths, account) {
-      const isOther = account !== undefined && ![login, 'root'].includes(account.name);
+      const needsAccessTest = account !== undefined && ![login, 'root'].includes(account.name);
       const [files, access] = await Promise.all([
         Promise.all(paths.map(readLocalFile)),
-        isOther && isLinux ? scripts.readFiles(paths, account) : [],
+        needsAccessTest && isLinux ? scripts.readFiles(paths, account) : [],
       ]);
       return files.map(({ evidence, text }, index) => {
         texts.set(evidence.path, text);
-        if (!isOther) return evidence;
+        if (!needsAccessTest) return evidence;
+        // Another account's access is tested only on Linux. `isWithheld` marks it as not tested.
         const { denied, blockedAt, target, isWithheld } = access[index] ?? { isWithheld: true as const };
         return { ...evidence, denied, blockedAt, target, isWithheld };
       });
@@ -69,8 +71,8 @@ export function createLocalHost(
     dial,
     async connect(request) {
       const { ca, certificate, key } = request.files;
-      const own = { ca: ca?.text, cert: certificate?.text, key: texts.get(key?.path) };
-      return connectTls(await dial(request.host, request.port), request, own);
+      const credentials = { ca: ca?.text, cert: certificate?.text, key: texts.get(key?.path) };
+      return connectTls(await dial(request.host, request.port), request, credentials);
     },
   };
 }
@@ -85,11 +87,15 @@ function getLogin(): string {
 }
 
 /** @throws EndpointError if the handshake fails */
-export async function connectTls(raw: Duplex, request: TlsRequest, own: SecureContextOptions): Promise<Channel> {
+export async function connectTls(
+  raw: Duplex,
+  request: TlsRequest,
+  credentials: SecureContextOptions,
+): Promise<Channel> {
   // Whether a key is strong enough is for etcd to decide.
-  const context = createSecureContext({ ...own, ca: own.ca ?? [], ciphers: 'DEFAULT:@SECLEVEL=0' });
+  const context = createSecureContext({ ...credentials, ca: credentials.ca ?? [], ciphers: 'DEFAULT:@SECLEVEL=0' });
   const secured = await openTls(raw, { host: request.name, port: request.port, secure: true }, context, {
-    clientCertificate: own.cert !== undefined,
+    clientCertificate: credentials.cert !== undefined,
     timeoutMs: TIMEOUTS.tls,
     chain: [],
     isHttp2: request.alpn === 'h2',
@@ -98,6 +104,7 @@ export async function connectTls(raw: Duplex, request: TlsRequest, own: SecureCo
   const { socket } = secured;
   // Over an SSH channel, an alert does not close the socket by itself.
   for (const event of ['error', 'end']) socket.once(event, () => socket.destroy());
+  // In TLS 1.3, the server rejects a client certificate only after the handshake.
   if (socket.getProtocol() === 'TLSv1.3') await waitForVerdict(socket);
   return { socket, readFailure: async () => String(secured.ending) };
 }

@@ -29,6 +29,7 @@ export async function listMemberUrls(transport: Transport, signal: AbortSignal):
   });
   if (report === undefined) return [];
   const { member, others } = chooseEtcd(parseDiscovery(report), { name: '' });
+  // Only an etcd that runs, or is meant to run, counts.
   const [etcd, second] = [...(member ? [member] : []), ...others].filter(
     ({ process, manager }) => process !== undefined || manager?.isIdle === false,
   );
@@ -67,6 +68,7 @@ export async function findLocalMember(
       return { url, port, isValid: leaf !== undefined && isValidForHost(leaf, name) };
     }),
   );
+  // `plain` is the protocol that the port turned out to speak.
   const answering = candidates.filter(({ port }) => port.plain === 'tls' || port.plain === 'http');
   const chosen = answering.find(({ isValid }) => isValid) ?? answering[0];
   return chosen === undefined ? probes : [{ endpoint, port: chosen.port, localMember: chosen.url }];

@@ -38,17 +38,18 @@ export interface LoginScript {
   installCommand?: string;
 }
 
-/** @param given the client's file, which is or sources this text */
+/** @param clientFile the client's file, which is or sources this text */
 export async function resolveLoginScript(
   host: ClientHost,
   raw: string,
-  given: string | undefined,
+  clientFile: string | undefined,
 ): Promise<LoginScript> {
   const text = raw.replace(TABLE_FUNCTION, keepOnlyLineBreaks);
   const match = KEY_BRANCHES.exec(text);
   if (match?.groups === undefined) return { text };
+  // `own`, `ofHost` and `common` are the `export` lines for the account's key, for the host's key and for both cases.
   const { folder, cluster = '', ownKey, own = '', hostKey = '', ofHost = '', common = '' } = match.groups;
-  const name = await findScriptUser(host, given);
+  const name = await findScriptUser(host, clientFile);
   if (!/^[\w.@-]+$/.test(name)) return { text };
   const account = { name, basis: 'named', ids: name === 'root' ? undefined : await host.findIds(name) } as const;
   const keys = await host.readFiles(
@@ -59,6 +60,7 @@ export async function resolveLoginScript(
   // Without either key the script sets nothing, and the files that are meant for the account are the ones to report.
   const usesOwn = hasOwnKey || (!hasHostKey && name !== 'root');
   const files = usesOwn ? `${own}\n${keepOnlyLineBreaks(ofHost)}` : `${keepOnlyLineBreaks(own)}\n${ofHost}`;
+  // The line breaks stand in for the dropped `if`, `elif`, `else`, `fi` and `unset` lines.
   const resolved = `etcd_wizard_own=${folder}/${name}\n\n${files}\n\n\n\n${common}\n\n`;
   const words = usesOwn ? ['handoff', 'etcdctl', cluster, '--install', '--user', name] : ['doctor', cluster, '--fix'];
   return { text: text.replace(KEY_BRANCHES, () => resolved), installCommand: quoteAll(['etcd-wizard', ...words]) };
@@ -72,12 +74,12 @@ export async function resolveLoginScript(
 export function markInstalledFiles(
   config: ClientConfig,
   scripts: ReadonlyMap<string | undefined, LoginScript>,
-  given: string | undefined,
+  clientFile: string | undefined,
 ): ClientConfig {
   const marked = { ...config };
   for (const role of FILE_ROLES) {
     const file = config[role];
-    const installCommand = file && scripts.get(file.file ?? given)?.installCommand;
+    const installCommand = file && scripts.get(file.file ?? clientFile)?.installCommand;
     if (file && installCommand) marked[role] = { ...file, installCommand };
   }
   return marked;

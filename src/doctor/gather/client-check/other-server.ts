@@ -20,6 +20,10 @@ const GRPC_UNIMPLEMENTED = 12;
 
 const getPort = (url: string): number => parseAddress(url).port;
 
+/**
+ * @returns the kind of server that answers, and the port where the member listens instead; undefined if the server may
+ * be the right one
+ */
 export async function findOtherServer(
   host: ClientHost,
   test: ClientTest,
@@ -38,7 +42,8 @@ export async function findOtherServer(
 
 /**
  * Whether the Kubernetes API server answers. Some guides give etcd the API server's certificate, so only a response
- * decides. The request is sent only if the certificate has that name, because etcd would log it as rejected.
+ * decides. The request is sent only if the certificate names kubernetes.default, because etcd would log it as
+ * rejected.
  */
 async function isApiServer(host: ClientHost, test: ClientTest, probe: Probe): Promise<boolean> {
   if (!probe.port.chain[0]?.dnsNames.some((name) => name.startsWith('kubernetes.default'))) return false;
@@ -55,6 +60,9 @@ const trustsIssuer = (test: ClientTest, probe: Probe): boolean =>
   probe.port.chainPem !== undefined &&
   [test.systemCas, test.files.ca?.text, test.files.certificate?.text].some((roots) => isTrusted(test, probe, roots));
 
+/**
+ * Only etcd's peer port lists `peers`. A gRPC error other than "unimplemented" also shows that etcd's API is served.
+ */
 function isEtcdAnswer({ config }: ClientTest, { answer, peers }: Probe): boolean {
   if (peers !== undefined || answer?.kind === 'ok') return true;
   return config.api === 'grpc' && answer?.kind === 'error' && answer.status !== GRPC_UNIMPLEMENTED;
@@ -69,6 +77,7 @@ function cannotUseServer(test: ClientTest, probe: Probe): boolean {
   if (failure === undefined) return false;
   if (failure.id === 'proxy-without-http2') return true;
   if (test.config.api === 'grpc' && probe.answer?.kind === 'other') return true;
+  // `plain` is the protocol that the port turned out to speak.
   if (probe.port.plain !== (isSecure(probe) ? 'tls' : 'http')) return true;
   return isSecure(probe) && test.config.verifies && !trustsIssuer(test, probe);
 }
@@ -86,6 +95,7 @@ async function classifyServer(host: ClientHost, test: ClientTest, probe: Probe) 
     ...endpoint,
     url: endpoint.url.replace(/^https?/, port.plain === 'tls' ? 'https' : 'http'),
   };
+  // No answer means that the client's request was never sent. It is sent now, in the port's scheme and without files.
   const client = answer === undefined ? { ...test, files: {} } : test;
   if (
     answer === undefined &&
@@ -102,11 +112,11 @@ async function classifyServer(host: ClientHost, test: ClientTest, probe: Probe) 
 
 /** @returns a member's client port at the address that the client dials */
 async function findMemberPort(host: ClientHost, { cluster }: ClientTest, { endpoint }: Probe, signal: AbortSignal) {
-  const saved = cluster?.members.map(({ clientUrl }) => clientUrl) ?? [];
-  const known = [...saved, ...(await host.listMemberUrls())].map(getPort);
-  const dialed = getPort(endpoint.url);
-  if (known.includes(dialed)) return undefined;
-  for (const number of unique([...known, CLIENT_PORT]).filter((each) => each !== dialed)) {
+  const savedUrls = cluster?.members.map(({ clientUrl }) => clientUrl) ?? [];
+  const memberPorts = [...savedUrls, ...(await host.listMemberUrls())].map(getPort);
+  const dialedPort = getPort(endpoint.url);
+  if (memberPorts.includes(dialedPort)) return undefined;
+  for (const number of unique([...memberPorts, CLIENT_PORT]).filter((each) => each !== dialedPort)) {
     const moved = { ...endpoint, url: endpoint.url.replace(/:\d+$/, `:${number}`) };
     const port = await inspectEndpoint(host, moved, signal);
     if (port.plain === 'tls' || port.plain === 'http') return { endpoint: moved, port };

@@ -26,6 +26,7 @@ export async function describeOtherUnits(
   paths: string[],
   texts: ReadonlyMap<string, string>,
 ): Promise<string[]> {
+  // An environment file has assignments, and is neither a script nor a unit. The path '' is pasted text.
   const isEnvironment = (text = '') => /^[A-Z][A-Z\d_]*=/m.test(text) && !/^#!|^\[Service\]/m.test(text);
   const environmentFiles = paths.filter((path) => path !== '' && isEnvironment(texts.get(path)));
   if (environmentFiles.length === 0) return [];
@@ -48,6 +49,7 @@ export async function describeOtherUnits(
     unitTexts.set(path, (await host.readText(path)).text ?? '');
   return environmentFiles.flatMap((file) => {
     const readers = [...unitTexts].filter(([, text]) => loadsFile(text, file));
+    // A drop-in (NAME.service.d/FILE) counts for its unit.
     const names = unique(readers.map(([path]) => posix.basename(path.replace(/\.d\/[^/]+$/, ''))));
     if (names.length < 2) return [];
     return cleanLine(t`Several units read ${file}: ${formatSome(names)}. First give this client its own copy.`);

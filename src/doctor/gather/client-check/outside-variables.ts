@@ -27,8 +27,12 @@ async function findLoginFile(
   shell?: ClientShell,
 ): Promise<string | undefined> {
   const home = await host.findValue(`~${await findScriptUser(host, file, shell)}`);
-  const shared = (await host.listFolder('/etc/profile.d')).filter((path) => /etcd/.test(path)).slice(0, 5);
-  const paths = [...shared, '/etc/environment', ...(home ? SHELL_STARTUP_FILES.map((name) => `${home}/${name}`) : [])];
+  const systemScripts = (await host.listFolder('/etc/profile.d')).filter((path) => /etcd/.test(path)).slice(0, 5);
+  const paths = [
+    ...systemScripts,
+    '/etc/environment',
+    ...(home ? SHELL_STARTUP_FILES.map((name) => `${home}/${name}`) : []),
+  ];
   for (const path of paths.filter((each) => each !== file))
     if (SETS_VARIABLE.test((await host.readText(path)).text ?? '')) return path;
   return undefined;
@@ -44,7 +48,8 @@ export async function doubtLoginVariables(
   file: string | undefined,
   shell?: ClientShell,
 ) {
-  if (host.name === undefined || RUNS_WITHOUT_LOGIN.test(file ?? '') || !configs.some(mayInherit)) return configs;
+  const isThisComputer = host.name === undefined;
+  if (isThisComputer || RUNS_WITHOUT_LOGIN.test(file ?? '') || !configs.some(mayInherit)) return configs;
   const path = await findLoginFile(host, file, shell);
   if (path === undefined) return configs;
   const gap = t`${path} sets etcdctl’s variables, but only in a login shell. Test that file with --client, and set them in scripts that run without a login.`;
@@ -56,6 +61,7 @@ export function doubtLaunchVariables(config: ClientConfig, launch: ClientLaunch 
   if (launch === undefined) return config;
   const { name, path, variables } = launch;
   const variable = variables.find((each) => config.unreadVariables?.includes(each));
+  // `loginVariables` are those that give the program a login.
   const hasLogin = variables.some((each) => config.loginVariables?.includes(each));
   if (variable === undefined) return hasLogin ? { ...config, hasLogin } : config;
   const gap =

@@ -1,6 +1,5 @@
 /**
- * Chooses the folder and the owner for a client's new files.
- *
+ * Chooses the "place" for a client's new files: their folder and their owner.
  * Guard, together with writers.ts: root may write there, so no path from the client's settings chooses the folder.
  * Every fix that names a new file passes `findPlace`.
  */
@@ -28,6 +27,7 @@ export async function findPlace(host: ClientHost, client: Client): Promise<Clien
 
 /** @returns the account that gets the new files */
 function chooseOwner(host: ClientHost, { account, files }: Client, settingsOwner: string): string {
+  // `basis` is how the client's account is known: reliably (named, login), only from a process, or by a guess.
   if (account.basis === 'named' || account.basis === 'login') return account.name;
   if (account.basis === 'process') return files.key?.owner ?? settingsOwner;
   // Any other owner of the settings could name a key of its choice, and so decide which account gets the new one.
@@ -42,6 +42,7 @@ function chooseOwner(host: ClientHost, { account, files }: Client, settingsOwner
  */
 function nameFolder(host: ClientHost, { config, file, account }: Client): string {
   const { id } = config.program;
+  // A script or an unknown program is named after its file, and a daemon after its program.
   const isCommand = id === 'other' || config.program.reload === 'rerun';
   const label = isCommand && file !== undefined ? getPathRules(host).parse(file).name : id;
   const safeLabel = label.replace(/[^a-z\d]+/gi, '-').replace(/^-|-$/g, '');

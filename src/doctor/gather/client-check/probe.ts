@@ -36,6 +36,7 @@ const BROKEN_GATEWAY_MS = 400;
 /** Over SSH, a request first waits for sudo and openssl to start, several at once on what may be a Raspberry Pi. */
 const REMOTE_REQUEST_MS = 10_000;
 
+/** @param isLocal the client is on this computer, the only host without a name */
 const getRequestMs = (isLocal: boolean): number => (isLocal ? TIMEOUTS.request : REMOTE_REQUEST_MS);
 
 /** @throws WizardError `remote` if the host has no way to open a connection; the signal's reason */
@@ -82,7 +83,8 @@ export async function reprobeEndpoint(
   const known = earlier.find(({ endpoint: { url, name } }) => url === endpoint.url && name === endpoint.name);
   if (known?.localMember !== undefined || known?.otherServer) return { ...known, endpoint };
   const probe = { endpoint, port: known?.port ?? (await inspectEndpoint(host, endpoint, signal)) };
-  // The program would not present a certificate to a server that it cannot verify.
+  // The program would not present a certificate to a server that it cannot verify. A check that passes returns
+  // undefined.
   const isVerified = [checkChain, checkName].every((check) => (check(test, probe) ?? 'irrelevant') === 'irrelevant');
   if (!isVerified) return probe;
   return known?.answer?.kind === 'timeout' ? { ...probe, answer: known.answer } : sendRequests(host, test, probe);
@@ -95,6 +97,7 @@ export async function reprobeEndpoint(
 export async function sendRequests(host: ClientHost, client: Client, { endpoint, port }: Probe): Promise<Probe> {
   const address = parseAddress(endpoint.url);
   const { certificate, key, ca } = client.files;
+  // `plain` is the protocol that the port turned out to speak.
   if (port.plain !== (address.secure ? 'tls' : 'http')) return { endpoint, port };
   if (address.secure && !canUseKeyPair(client)) return { endpoint, port };
   const files = {
@@ -121,16 +124,17 @@ export async function sendRequests(host: ClientHost, client: Client, { endpoint,
     sendClientRequest(open, client, { endpoint, port }, host.name === undefined),
     requestHttp('/members'),
   ]);
+  // The response is a JSON array, and `parseFields` reads only objects.
   const serverTime = Date.parse(membersResponse?.headers.date ?? '');
   // Only a peer port answers /members, so a list here shows that the client dials the wrong port.
   const peers =
     membersResponse?.status === 200 ? parseMembers(parseFields(`{"list":${membersResponse.body}}`).list) : undefined;
   const { followsMembers, api, path } = client.config;
-  const askForList = () => {
+  const requestMemberList = () => {
     if (api === 'gateway') return requestHttp('/v3/cluster/member/list', '{}');
     return path === '/v2/members' ? requestHttp(path) : undefined;
   };
-  const memberListResponse = followsMembers && answer.kind === 'ok' ? await askForList() : undefined;
+  const memberListResponse = followsMembers && answer.kind === 'ok' ? await requestMemberList() : undefined;
   const advertised = parseMembers(parseFields(memberListResponse?.body ?? '').members)?.flatMap(
     ({ clientUrls }) => clientUrls,
   );
@@ -190,10 +194,11 @@ async function sendClientRequest(
   let channel: Channel | undefined;
   try {
     channel = await open(api === 'grpc' ? 'h2' : 'http/1.1');
+    // The server has closed the connection already. `describeFailure` below reads its alert.
     if (channel.socket.destroyed) throw { code: 'ECONNRESET' };
     if (api === 'grpc') return await callRange(channel, endpoint.url, timeoutMs);
     const address = parseAddress(endpoint.url);
-    // The gateway dials its own member with the server certificate, which fails without the client usage.
+    // The gateway dials its own member with the server certificate, which fails if that lacks clientAuth.
     const isGatewayBroken = isLocal && port.asksCertificate && port.chain[0] && !hasUsage(port.chain[0], 'clientAuth');
     const { status, body } = await (api === 'gateway'
       ? requestOnce(
@@ -257,6 +262,7 @@ async function describeFailure(thrown: unknown, channel: Channel | undefined): P
   // A response above the size limit, such as /metrics, is still a success.
   if (code === 'ERR_TOO_LARGE') return { kind: 'ok', status: 200, text: '' };
   if (code === 'ETIMEDOUT') return { kind: 'timeout' };
+  // The server answered in another protocol. HPE_ starts the codes of Node's HTTP parser.
   if (/^(?:HPE_|ERR_NOT_GRPC|ERR_HTTP2_ERROR)/.test(code)) return { kind: 'other' };
   channel?.socket.destroy();
   const failure = `${(thrown as Error).cause} ${await channel?.readFailure()}`;
@@ -284,10 +290,10 @@ export async function findAlias(host: ClientHost, { endpoint, port }: Probe, con
   const listed = [...leaf.dnsNames.filter((name) => /^[\w.-]+$/.test(name)), ...addresses];
   // In a container with its own network, loopback is that container and not the host.
   const names = config.mayHaveOwnNetwork ? listed.filter((name) => !isLoopback(name)) : listed;
-  const reach = async (name: string): Promise<DialEvidence['chain'] | undefined> => {
+  const readChainAt = async (name: string): Promise<DialEvidence['chain'] | undefined> => {
     const socket = await host.dial(name, parseAddress(endpoint.url).port, ALIAS_TIMEOUT_MS);
     return (await toDialEvidence(await sendHello(socket, stripBrackets(name), ALIAS_TIMEOUT_MS))).chain;
   };
-  const chains = await Promise.all(names.slice(0, MAX_ALIASES).map((name) => reach(name).catch(() => undefined)));
+  const chains = await Promise.all(names.slice(0, MAX_ALIASES).map((name) => readChainAt(name).catch(() => undefined)));
   return names[chains.findIndex((chain) => chain?.[0]?.fingerprint === leaf.fingerprint)];
 }

@@ -15,6 +15,7 @@ export class Prober {
   readonly #host: ClientHost;
   readonly #signal: AbortSignal;
   readonly #isServing: ((url: string) => Promise<boolean>) | undefined;
+  /** Each lane runs one probe at a time. */
   readonly #lanes: Queue[] = Array.from({ length: PARALLEL_PROBES }, createQueue);
   readonly #retryQueue = createQueue();
   readonly #probes = new Map<string, Promise<Probe>>();
@@ -31,6 +32,7 @@ export class Prober {
   /** Services with the same settings share one probe. @throws as `probeEndpoint` */
   async probe(client: Client, endpoint: ClientEndpoint): Promise<Probe> {
     const { config, files, account } = client;
+    // The key holds everything that can affect the result.
     const request = [config.program.id, config.api, config.path, config.followsMembers, config.certificate?.value];
     const key = JSON.stringify([
       endpoint.url,
@@ -46,12 +48,15 @@ export class Prober {
   }
 
   async #run(send: () => Promise<Probe>): Promise<Probe> {
-    if (this.#host.name === undefined) return send();
+    const isThisComputer = this.#host.name === undefined;
+    if (isThisComputer) return send();
+    // The lanes take turns. The fallback only satisfies the type checker.
     const lane = this.#lanes[this.#firstTries.length % PARALLEL_PROBES] ?? this.#retryQueue;
     const trying = lane(send);
     this.#firstTries.push(trying);
     const first = await trying;
     if (!hasTimedOut(first)) return first;
+    // The retry waits until the host is idle.
     await Promise.allSettled(this.#firstTries);
     const second = await this.#retryQueue(async () => {
       const probe = this.#isRetryUseful ? await send() : first;

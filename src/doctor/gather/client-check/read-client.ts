@@ -15,6 +15,7 @@ import type { ClientHost } from './host.ts';
 import { type LoginScript, markInstalledFiles, resolveLoginScript } from './login-script.ts';
 import { doubtLoginVariables } from './outside-variables.ts';
 
+/** The most files whose role is inspected, and the most values that are looked up. */
 const MAX_INSPECTED = 20;
 const MAX_FILES = 60;
 /** Each level takes a round: a unit names a configuration, which names a folder, whose files name others. */
@@ -30,21 +31,26 @@ function describeRole({ certificates: [first], key }: FileEvidence): ClientFileR
   return key && 'key';
 }
 
-/** Lists the files that may start the program with this file, or include it: units, Compose files, nginx.conf. */
+/**
+ * Lists the "entry files": those that may start the program with this file, or include it, such as units, Compose
+ * files and nginx.conf.
+ */
 async function listEntryFiles(host: ClientHost, file: string): Promise<string[]> {
   const folder = dirname(file);
   const listUnits = (name: string) => (file.startsWith('/etc/') ? UNIT_FOLDERS.map((each) => `${each}/${name}`) : []);
+  // NAME.service.env and the drop-ins in NAME.service.d belong to that unit.
   const unit = /^(.*\.service)\.(?:env|d\/[^/]+)$/.exec(file)?.[1];
   if (unit !== undefined) return [unit, ...listUnits(basename(unit))];
   if (file.startsWith(K3S_CONFIG)) return [`${UNIT_FOLDERS[0]}/k3s.service`];
   if (/\/nginx\/[^/]+$/.test(folder)) return [resolve(folder, '../nginx.conf')];
   const name = `${basename(file, '.env')}.service`;
-  const beside = (await host.listFolder(folder)).filter(
+  const siblings = (await host.listFolder(folder)).filter(
     (path) => path !== file && (/\/(?:docker-)?compose\.ya?ml$/.test(path) || basename(path) === name),
   );
-  return /\.env$|^\/etc\/(?:default|sysconfig)\//.test(file) ? [...beside, ...listUnits(name)] : beside;
+  return /\.env$|^\/etc\/(?:default|sysconfig)\//.test(file) ? [...siblings, ...listUnits(name)] : siblings;
 }
 
+/** Runs the parsers in rounds, and fetches what they ask for in between. */
 async function readWithFiles(host: ClientHost, givenText: string, options: ClientReadOptions) {
   const { fileName, overrides, entry, shell } = options;
   const scripts = new Map<string | undefined, LoginScript>();
@@ -101,9 +107,10 @@ async function readWithFiles(host: ClientHost, givenText: string, options: Clien
     }
     // One at a time: sshd limits the sessions of a connection.
     for (const path of newFiles) await load(path);
+    // A bare "~" is the home folder of the account that runs the script.
     for (const name of newValues)
       values.set(name, await host.findValue(name === '~' ? `~${await findScriptUser(host, fileName, shell)}` : name));
-    // For an empty folder, a shell lists its own wildcard.
+    // The folder is listed by a shell wildcard, which stays unexpanded if the folder is empty.
     for (const path of newFolders)
       folders.set(
         path,
@@ -122,9 +129,9 @@ const listNew = (wanted: Set<string>, known: ReadonlyMap<string, unknown>, limit
  * Reads the settings through the first entry file that uses the given file, or else from that file alone.
  * @returns also `texts`: every file that was read, by absolute path. They may hold secrets.
  */
-export async function readClient(host: ClientHost, given: string, options: ClientReadOptions) {
+export async function readClient(host: ClientHost, givenText: string, options: ClientReadOptions) {
   const { fileName, overrides } = options;
-  const text = overrides?.get(fileName ?? '') ?? given;
+  const text = overrides?.get(fileName ?? '') ?? givenText;
   for (const entry of fileName?.startsWith('/') ? await listEntryFiles(host, fileName) : []) {
     const result = await readWithFiles(host, text, { ...options, entry });
     if (result.usesGivenFile && result.configs.length > 0) return result;

@@ -29,6 +29,7 @@ import { connectTls } from './local-host.ts';
 import { listMemberUrls } from './local-member.ts';
 import { ServiceFinder } from './service.ts';
 
+/** A transport's label is "user@host". */
 const getLogin = ({ label }: Transport): string => /^(.*)@/.exec(label)?.[1] ?? '';
 
 /** Runs scripts as root if the login may, and otherwise as the login's user. */
@@ -98,6 +99,7 @@ export class HostScripts {
   async readFiles(paths: readonly string[], account?: ClientAccount): Promise<ClientFileEvidence[]> {
     const { name = 'root', ids } = account ?? {};
     const report = await this.inspectFiles([
+      // These two questions make the script test access as that account.
       ...(ids ? [['ids', `${ids.uid} ${ids.gid}`, ids.groups] as const, ['user', name] as const] : []),
       ...paths.flatMap((path) => [['public', path] as const, ['key', path] as const]),
     ]);
@@ -106,10 +108,13 @@ export class HostScripts {
     const isTested = readsAsAccount || report.testedUser !== undefined;
     return paths.map((path) => {
       const keyFile = buildKeyFile(report, path);
+      // The key's details come from `keyFile` alone.
       const { key: _emptied, ...file } = buildPublicFile(report, path);
+      // The second word of the details is the owner of the path that denies access.
       const [blockedPath, details = ''] = report.all('denied', path)[0] ?? [];
       return {
         ...file,
+        // `isWithheld` marks that the account's access was not tested.
         ...(!isTested && { isWithheld: true }),
         ...(keyFile.key && { form: 'pem', key: keyFile.key, blocks: keyFile.blocks, damage: keyFile.damage }),
         ...(blockedPath !== undefined && { blockedAt: { path: blockedPath, owner: details.split(' ')[1] ?? '' } }),
@@ -147,6 +152,7 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
     hasRoot: scripts.options.privileged === true && transport.privilege !== 'none',
     workingFolder,
     now: () => Date.now() + skewMs,
+    // The root form of an empty command is just its prefix, such as "sudo ".
     getSudo: (owner) => (transport.label.startsWith(`${owner}@`) ? '' : (toRootCommands(transport, [''])[0] ?? '')),
     findUse: (config, path) => scripts.findUse(config, path),
     findLaunch: (path) => scripts.findLaunch(path),
@@ -159,9 +165,11 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
     findIds: (user) => scripts.findIds(user),
     readFiles: (paths, account) => scripts.readFiles(paths, account),
     async readText(path) {
-      const found = await scripts.run(CLIENT_CONFIG_SCRIPT, { args: [path] });
-      const data = found.find(({ key }) => key === 'config')?.data;
-      return data ? { text: decodeText(data) } : { refusal: found.find(({ key }) => key === 'refused')?.fields[1] };
+      const fileRecords = await scripts.run(CLIENT_CONFIG_SCRIPT, { args: [path] });
+      const data = fileRecords.find(({ key }) => key === 'config')?.data;
+      return data
+        ? { text: decodeText(data) }
+        : { refusal: fileRecords.find(({ key }) => key === 'refused')?.fields[1] };
     },
     async listFolder(folder) {
       const { stdout } = await transport.exec(LIST_FOLDER_SCRIPT, { ...scripts.options, args: [folder] });
@@ -174,9 +182,11 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
     listMemberUrls: () => scripts.listMemberUrls(),
     dial,
     async connect(request) {
+      // Without a certificate no key is needed, so TLS can run on this computer.
       if (request.files.certificate === undefined)
         return connectTls(await dial(request.host, request.port), request, {});
       const { name, ids } = request.account;
+      // The script switches to this account before it runs openssl. Empty arguments mean no switch.
       const account = ids && scripts.options.privileged ? [name, ids.uid, ids.gid, ids.groups] : ['', '', '', ''];
       const { socket, ended } = openPipe(transport, TLS_PIPE_SCRIPT, {
         ...scripts.options,

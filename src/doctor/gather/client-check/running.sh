@@ -11,6 +11,7 @@
 ## - etcd's ports, in hexadecimal as in /proc/net/tcp.
 ## All further lines are the paths of its files.
 read -r main_pids && read -r reload_sign && read -r reload_message && read -r ports || exit 71
+## The four lines above are in $main_pids, $reload_sign, $reload_message and $ports. Exit code 71: incomplete input.
 files=$(cat)
 
 ## Prints the largest of the numbers on standard input.
@@ -73,6 +74,7 @@ has_logged_reload() {
   done | grep -qF -e "$reload_message"
 }
 
+## $running lists the main processes that exist, and $children their child processes.
 running=
 children=
 for pid in $main_pids; do

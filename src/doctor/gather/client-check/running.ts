@@ -22,10 +22,12 @@ export async function inspectProcess(scripts: HostScripts, test: ClientTest): Pr
   const { config, file, files, service, pids, probes } = test;
   // One of several services may be connected while another is not.
   if (pids === undefined || file === undefined || service?.others.length) return undefined;
+  // /proc/net/tcp shows ports as four hexadecimal digits.
   const hexPorts = probes.map(({ endpoint }) =>
     parseAddress(endpoint.url).port.toString(16).toUpperCase().padStart(4, '0'),
   );
   const paths = [file, ...Object.values(files).map(({ path }) => path)].filter((path) => !path.includes('\n'));
+  // A reload shows either by new worker processes (a string) or by a log message (an object). Each has its own line.
   const { reloadSign = '' } = config.program.daemon ?? {};
   const reloadLines = typeof reloadSign === 'object' ? ['', reloadSign.message] : [reloadSign, ''];
   // running.sh describes these lines.
@@ -63,6 +65,7 @@ export function describeStale(test: ClientTest): Finding {
     id: 'settings-not-in-force',
     title: t`${name} still runs with its previous settings`,
     certainty: 'likely',
+    // The host '' is the client's own host, which `source` names.
     hosts: [''],
     source: { ...(host && { host }), ...(file && { file }) },
     evidence: [t`Its files work, but they changed after it started, and it has no connection to etcd.`],
@@ -75,6 +78,7 @@ function describeRemedy(test: ClientTest): string {
   const { name } = test.config.program;
   if (explainNoRestart(test) !== undefined) return adviseRestart(test);
   const action = chooseLoading(test)?.kind === 'reload' ? t`Reload ${name}.` : t`Restart ${name}.`;
+  // `service.test` is the command that tests the program's configuration.
   if (test.service?.test === undefined) return action;
   return `${action} ${t`If its configuration test fails, correct that first.`}`;
 }

@@ -32,7 +32,7 @@ export interface Candidate extends Omit<ClientService, 'others' | 'test' | 'sudo
   process: Process | undefined;
   /** Its unit or init script, drop-ins and environment files. May have wildcards. */
   ownFiles: string[];
-  /** The configuration that its init script names. */
+  /** The configuration files that its OpenRC script or that script's settings name. */
   named: string[];
   /** The service's reload tests the configuration first. A test outside the unit would lack the unit's variables. */
   testsItself?: boolean;
@@ -103,18 +103,20 @@ function parseSystemd({ fields, data }: FactRecord, texts: Texts, findCommand: F
   const name = get('Id');
   const paths = [get('FragmentPath'), ...get('DropInPaths').split(' ')].filter(Boolean);
   const unit = paths.map((path) => ({ path, text: texts.get(path) ?? '' }));
-  const launch = parseUnit({ name, hostname: '', texts: unit, file: (path) => texts.get(path) });
-  const words = launch?.image === undefined ? (launch?.command.map(({ value }) => value) ?? []) : [];
-  const variables = Object.fromEntries(launch?.environment.map((each) => [each.name, each.value]) ?? []);
+  const parsedUnit = parseUnit({ name, hostname: '', texts: unit, file: (path) => texts.get(path) });
+  // A unit with an image starts a container, whose command does not run on the host.
+  const words = parsedUnit?.image === undefined ? (parsedUnit?.command.map(({ value }) => value) ?? []) : [];
+  const variables = Object.fromEntries(parsedUnit?.environment.map((each) => [each.name, each.value]) ?? []);
   const command = findCommand(words, variables);
   const user = get('User') || 'root';
-  const folder = launch?.workingDirectory ?? '/';
+  const folder = parsedUnit?.workingDirectory ?? '/';
   const environmentFiles = list('EnvironmentFiles').map((value) => value.replace(/ \(ignore_errors=.*/, ''));
   return {
     init: 'systemd',
     name,
     state: readSystemdState(get),
     user: user === 'root' ? undefined : user,
+    // Without Group=, the record's first field has the user's primary group.
     group: get('Group') || fields[0] || undefined,
     canReload: get('CanReload') === 'yes',
     isOneShot: get('Type') === 'oneshot',
@@ -123,7 +125,7 @@ function parseSystemd({ fields, data }: FactRecord, texts: Texts, findCommand: F
     next: command && {
       command,
       folder: folder.startsWith('/') ? folder : undefined,
-      user: launch?.dynamicUser ? undefined : user,
+      user: parsedUnit?.dynamicUser ? undefined : user,
       root: '',
     },
     // systemd may not have loaded a new drop-in yet.
@@ -145,6 +147,7 @@ function readSystemdState(get: (key: string) => string): ClientService['state'] 
   if (state === 'active' || state === 'reloading') return 'running';
   // A program that is killed because it takes too long to stop also leaves its unit failed.
   if (state === 'activating' || (state === 'failed' && get('Result') !== 'timeout')) return 'failing';
+  // An instance of a template unit (NAME@) that is neither active nor enabled is not in use.
   return state === 'inactive' && get('Id').includes('@') && get('UnitFileState') !== 'enabled' ? 'unused' : 'stopped';
 }
 
@@ -153,13 +156,14 @@ function parseOpenrc({ fields }: FactRecord, texts: Texts): Service {
   const ownFiles = [`/etc/init.d/${name}`, `/etc/conf.d/${name}`];
   const [script = '', settings = ''] = ownFiles.map((path) => texts.get(path)?.replace(/#.*/g, ''));
   const [scriptPaths = [], settingsPaths = []] = [script, settings].map(listConfigPaths);
-  const state = pid ? 'running' : 'failing';
+  const stateIfStarted = pid ? 'running' : 'failing';
   return {
     init: 'openrc',
     name,
-    state: started ? state : 'stopped',
+    state: started ? stateIfStarted : 'stopped',
     user: user && user !== 'root' ? user : undefined,
     group: group || undefined,
+    // The script has a function reload(), or a case branch for it.
     canReload: /^\s*(?:[\w|-]*\|)?reload\s*[(|)]/m.test(script),
     pid: started ? Number(pid) : 0,
     pidFile,

@@ -35,6 +35,7 @@ interface Scripts {
   run(script: string, options: ExecOptions): Promise<FactRecord[]>;
 }
 
+/** What uses one file, together with all processes of the program. */
 interface Survey extends ClientUse {
   processes: Process[];
 }
@@ -74,6 +75,7 @@ export class ServiceFinder {
 
   async #searchLaunch(file: string): Promise<ClientUse['launch']> {
     const { base, name } = posix.parse(file);
+    // The script takes a pattern for the processes, and two names under which to look for services.
     const records = await this.#run(SERVICE_SCRIPT, [base.replace(/[^\w-]/g, '.'), name, name]);
     const toCommand: FindCommand = ([executable, ...args], variables = {}) =>
       executable === undefined ? undefined : { executable, args, variables };
@@ -115,12 +117,14 @@ export class ServiceFinder {
     const loadingProcesses = processes.filter(loads);
     const pids = loadingProcesses.map(({ pid }) => pid);
     if (first === undefined) {
+      // No service uses the file, so the account of the program's usual service is the best hint.
       const { user, group = '' } =
         candidates.find(({ name }) => [usualService, `${usualService}.service`].includes(name)) ?? {};
       const usualAccount = user && SYSTEM_FOLDER.test(file) ? `${user}:${group}` : undefined;
       return { processes, pids, usualAccount, launch: describeProcesses(loadingProcesses) };
     }
-    const { init, name, state, user, group, canReload, pidFile, process, pid } = first;
+    const { init, name, state, user, group, canReload, pidFile, process, pid: mainPid } = first;
+    // The root form of an empty command is just its prefix, such as "sudo ".
     const [sudo = ''] = toRootCommands(this.#scripts.transport, ['']);
     const startedServices = others.filter((each) => each.state === 'running' || each.state === 'failing');
     const test = first.testsItself ? undefined : await this.#findTest(first.next ?? process, daemon);
@@ -128,7 +132,7 @@ export class ServiceFinder {
       processes,
       launch: describeUnit(first),
       // The user may run the program by hand while its service is stopped.
-      pids: pid > 0 ? [process?.pid ?? pid] : pids,
+      pids: mainPid > 0 ? [process?.pid ?? mainPid] : pids,
       service: {
         init,
         name,
@@ -144,13 +148,17 @@ export class ServiceFinder {
     };
   }
 
-  /** @returns those of the paths that lead to the file */
+  /**
+   * @param entries paths in the form "ROOT:PATH" (see `listConfigs`)
+   * @returns those of them that are the file, or include it
+   */
   async #listUsed(
     file: string,
     { includes = '' }: Pick<ClientDaemon, 'includes'>,
-    given: readonly string[],
+    entries: readonly string[],
   ): Promise<Set<string>> {
-    const paths = unique(given).filter((path) => cleanLine(path) === path);
+    // Paths with control characters would break the script's input, which has one path on each line.
+    const paths = unique(entries).filter((path) => cleanLine(path) === path);
     if (paths.length === 0) return new Set();
     const records = await this.#run(USES_SCRIPT, [file, includes], `${paths.join('\n')}\n`);
     return new Set(records.flatMap(({ key, fields }) => (key === 'uses' ? (paths[Number(fields[0])] ?? []) : [])));
@@ -183,6 +191,7 @@ export class ServiceFinder {
   }
 }
 
+/** The "ROOT:PATH" form of a path outside any container. */
 const toHostEntry = (path: string): string => `:${path}`;
 
 /** Lists the files that a start loads, as "ROOT:PATH" for client-uses.sh. ROOT is empty outside a container. */
@@ -194,18 +203,21 @@ function listConfigs({ command, folder, root }: Start, daemon: Pick<ClientDaemon
 }
 
 interface FileTests {
+  /** Whether that start of the program loads the client's file. */
   loads(start: Start): boolean;
+  /** Whether one of the paths is the client's file, or includes it. */
   isAmong(paths: readonly string[]): boolean;
 }
 
 /** @param usual the name of the program's usual service */
 function usesFile(candidate: Candidate, usual: string, { loads, isAmong }: FileTests): boolean {
   const { name, state, pid, next, process, ownFiles, named } = candidate;
+  // Without a main process, nothing shows what a running service runs.
   if (state === 'running' && pid === 0) return false;
   const starts = [next, process].filter((start) => start !== undefined);
   // If the running process and the next start have different files, a restart would switch from one to the other.
   if (starts.length > 0) return isAmong(ownFiles) || starts.every(loads);
-  // Only the name shows that the init script of a program without a process runs that program.
+  // Neither a process nor a command is known, so only the service's name can show that it runs this program.
   const isOfProgram = name === usual || name.startsWith(`${usual}.`);
   return candidate.init === 'openrc' && pid === 0 && isOfProgram && isAmong([...ownFiles, ...named]);
 }

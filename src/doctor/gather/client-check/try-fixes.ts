@@ -59,12 +59,13 @@ async function tryFix(request: TrialRequest, group: FailureGroup, before: Outcom
   if (first === undefined || proposed.length === 0) return undefined;
   const overrides = new Map<string, string>();
   const edits: Edit[] = [];
-  for (const [path, own] of groupBy(proposed, ({ file }) => file ?? first.test.file ?? '')) {
+  // An edit without a file is for the client's main file.
+  for (const [path, fileEdits] of groupBy(proposed, ({ file }) => file ?? first.test.file ?? '')) {
     const text = texts.get(path) ?? '';
-    const changed = applyEdits(text, own);
+    const changed = applyEdits(text, fileEdits);
     if (changed === undefined) return { isHelpful: false };
     overrides.set(path, changed);
-    edits.push(...addCorrectedCommands(text, own));
+    edits.push(...addCorrectedCommands(text, fileEdits));
   }
   const configs = await request.reread(overrides);
   const options = { planned: listPlannedFiles(group), earlier: tests.flatMap(({ probes }) => probes), signal };
@@ -79,6 +80,7 @@ async function tryFix(request: TrialRequest, group: FailureGroup, before: Outcom
   return { ...trial, warnings: await checkEdits({ host, tests, texts, group, edits }) };
 }
 
+/** The files that the group's fixes would create, each with the planned CA's content if there is one. */
 function listPlannedFiles(group: FailureGroup): PlannedFiles {
   const fixes = group.map(({ failure }) => failure.fix).filter((fix) => fix.needsFiles || fix.commands?.length);
   return new Map(

@@ -1,6 +1,8 @@
 ## Arguments: absolute paths. For each one, prints `entry UID GID MODE OWNER` for every folder and link on the way to it and for the
 ## file itself, then `end`. A path that leads nowhere ends with `broken` instead.
 
+## Resolves the path $1 part by part, as the kernel does. $reached is the resolved beginning, $rest what remains, and
+## $links the number of links followed (Linux allows 40).
 list_entries() {
   rest=$1 reached='' links=0
   while [ -n "$rest" ]; do

@@ -25,14 +25,16 @@ interface PathEntry {
 
 /** Asks about every existing file that the fixes may change. @throws WizardError if the host fails */
 export async function findWriters(transport: Transport, { fixes }: ClientFixes, signal: AbortSignal): Promise<Writers> {
-  const all = fixes.flatMap(({ test, files, opened }) => [
+  // `opened` lists the paths whose permissions a fix changes.
+  const affectedPaths = fixes.flatMap(({ test, files, opened }) => [
     ...[...Object.values(test.files), ...files].map(({ path }) => path),
     ...opened,
   ]);
-  const paths = unique(all).filter((path) => path.startsWith('/'));
+  const paths = unique(affectedPaths).filter((path) => path.startsWith('/'));
   if (paths.length === 0) return new Map();
   const privileged = transport.privilege !== 'none';
   const { stdout } = await transport.exec(WRITERS, { args: paths, privileged, signal, label: t`test the client` });
+  // One report for each path, each ending in the line "end" or "broken".
   const reports = stdout.toString().split(/(?<=^(?:end|broken)\n)/m);
   const writers = new Map<string, string>();
   for (const [index, path] of paths.entries()) {
@@ -51,6 +53,7 @@ const parseEntries = (report: string): PathEntry[] =>
     owner,
   }));
 
+/** Whether a folder is writable by a group other than root's (mode[5]), or by everyone (mode[8]). */
 const isWritableByOthers = ({ gid, mode }: PathEntry): boolean =>
   mode.startsWith('d') && ((mode[5] === 'w' && gid !== '0') || mode[8] === 'w');
 
@@ -69,5 +72,7 @@ function chooseWriter(entries: readonly PathEntry[]): string | undefined {
   // If the file's owner also owns those folders, a write as that account reaches nothing that it could not change
   // anyway.
   const ownsAllNonRootParents = file.uid !== '0' && nonRootParents.every(({ uid }) => uid === file.uid);
-  return ownsAllNonRootParents && file.mode[2] === 'w' && file.owner !== 'UNKNOWN' ? file.owner : undefined;
+  const canOwnerWrite = file.mode[2] === 'w';
+  // stat prints UNKNOWN for a user ID without a name.
+  return ownsAllNonRootParents && canOwnerWrite && file.owner !== 'UNKNOWN' ? file.owner : undefined;
 }
