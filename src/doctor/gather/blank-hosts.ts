@@ -11,18 +11,19 @@ import { getMemberList } from '../queries.ts';
 function isBlank({ name, facts, files, sample, notRunning }: MemberEvidence, profile: Profile): boolean {
   if (facts === undefined || facts.privilege === 'none' || sample?.memberId !== undefined) return false;
   const { dataDir, walDir, trust, certificates } = getLayout(profile, { name, init: facts.init });
-  const paths = [...Object.values(trust), ...Object.values(certificates).map(({ cert }) => cert)];
+  const certificatePaths = [...Object.values(trust), ...Object.values(certificates).map(({ cert }) => cert)];
   const folders = [dataDir, walDir].flatMap((path) => (path === undefined ? [] : (facts.dataDirs[path] ?? [])));
   return (
+    // A masked unit was disabled on purpose, so the host is not new.
     notRunning?.said !== 'masked' &&
     folders.length > 0 &&
     folders.every(({ hasWal, unreadable }) => !hasWal && !unreadable) &&
-    paths.every((path) => facts.files[path] === undefined) &&
+    certificatePaths.every((path) => facts.files[path] === undefined) &&
     Object.keys(files).length === 0
   );
 }
 
-/** Whether any host shows that a member has run there. */
+/** Whether any member responds, or has data on its host. */
 export const hasAnyMember = ({ members }: Evidence): boolean =>
   members.some(({ sample, dataDir }) => sample?.reachable === true || dataDir?.hasWal === true);
 
@@ -37,6 +38,7 @@ export function markBlankHosts(evidence: Evidence, profile: Profile, wasBuilt: b
   const memberList = getMemberList(evidence);
   const dropEtcdEvidence = (member: MemberEvidence): MemberEvidence => {
     const { name, host, clientUrl, peerUrl, facts, addresses, clock, sample } = member;
+    // A member publishes its client URLs at its first start.
     const hasRun =
       memberList.length > 0 ? memberList.some((each) => each.name === name && each.clientUrls.length > 0) : wasBuilt;
     const hostEvidence = { name, host, clientUrl, peerUrl, facts, addresses, clock, sample };

@@ -28,6 +28,7 @@ export async function readInstanceFiles(
     ...mounts.map(({ containerPath, hostPath }): HostQuestion => ['mount', containerPath, hostPath]),
     ...roots.map((root): HostQuestion => ['root', root]),
     ...files.map(({ secret, place: { path, inside, from } }): HostQuestion => {
+      // For a file in a container, the question also names its path there and the source of its mount, if any.
       const inContainer = inside === undefined ? [] : [inside, from ?? []].flat();
       return [secret ? 'key' : 'public', path, ...inContainer];
     }),
@@ -48,10 +49,11 @@ function listSettingsFiles({ instances }: Candidate): string[] {
 
 /** The paths of a cluster's certificates and keys on the host, and the targets of those that are links. */
 function listTlsFiles({ instances, files }: Candidate): string[] {
+  // A file inside a container is also on the host only if it comes `from` a mount.
   const onHost = instances.flatMap(listFiles).filter(({ place }) => place.inside === undefined || place.from);
   const paths = onHost.map(({ place }) => place.path);
-  const read = files.flatMap((own) => Object.values(own)).filter(({ path }) => paths.includes(path));
-  return [...paths, ...read.flatMap(({ target }) => target ?? [])];
+  const inspectedFiles = files.flatMap((own) => Object.values(own)).filter(({ path }) => paths.includes(path));
+  return [...paths, ...inspectedFiles.flatMap(({ target }) => target ?? [])];
 }
 
 /**
@@ -71,8 +73,10 @@ export function markBystanders(inspection: HostEvidence, chosen: Candidate, all:
     const paths = unique([...listSettingsFiles(each), ...listTlsFiles(each)]);
     return paths.map((path): FileUser => ({ path, kind: 'etcd', name: each.name }));
   });
+  // `fellows` are the cluster's further members on the same host.
   for (const { member } of [inspection, ...(inspection.fellows ?? [])]) {
     member.resources?.users?.push(...users);
+    // The wizard's configuration on this host belongs to a bystander, so it does not name this member's cluster.
     if (bystanders.some(isBuiltByWizard) && !isBuiltByWizard(chosen)) member.builtAs = undefined;
   }
 }

@@ -26,13 +26,18 @@ const readFiles = async (paths: readonly string[]): Promise<FileEvidence[]> =>
 const listEntries = (folder: string) => readdir(folder, { withFileTypes: true }).catch(() => []);
 
 /**
- * Lists the key files in the certificate's folder, and one level below, that are named after the certificate or a CA.
- * Other keys are not read, because they may be unrelated secrets.
+ * Lists the key files in the certificate's folder, and one level below, that are named after the certificate or end in
+ * "ca", such as ca.key or root-ca-key.pem. Other keys are not read, because they may be unrelated secrets.
  */
 async function listKeyPaths(certificatePath: string): Promise<string[]> {
-  const top = dirname(certificatePath);
-  const subfolders = (await listEntries(top)).filter((each) => !each.isFile() && !each.name.startsWith('.'));
-  const folders = subfolders.length > MAX_SUBFOLDERS ? [top] : [top, ...subfolders.map(({ name }) => join(top, name))];
+  const certificateFolder = dirname(certificatePath);
+  const subfolders = (await listEntries(certificateFolder)).filter(
+    (each) => !each.isFile() && !each.name.startsWith('.'),
+  );
+  const folders =
+    subfolders.length > MAX_SUBFOLDERS
+      ? [certificateFolder]
+      : [certificateFolder, ...subfolders.map(({ name }) => join(certificateFolder, name))];
   const isCandidate = (name: string): boolean =>
     /key(?:\.pem)?$/i.test(name) && (getStem(name) === getStem(certificatePath) || /ca$/i.test(getStem(name)));
   const paths = folders.map(async (folder) =>
@@ -65,8 +70,8 @@ export async function readLocalCaKey(path: string): Promise<KeyFiles> {
   ];
   const folder = dirname(path);
   const folders = [folder, join(folder, '..'), join(folder, '../certs')];
-  const others = folders.flatMap((each) => names.map((name) => join(each, name)));
-  const nearby = await readFiles(others.filter((each) => resolve(each) !== resolve(path)));
+  const certificatePaths = folders.flatMap((each) => names.map((name) => join(each, name)));
+  const nearby = await readFiles(certificatePaths.filter((each) => resolve(each) !== resolve(path)));
   const { evidence: key } = await readLocalFile(path);
   return { key, nearby: nearby.filter(({ certificates }) => certificates.length > 0) };
 }

@@ -41,13 +41,14 @@ export function selectClusters(all: readonly Candidate[], evidence: UserEvidence
   const { instance = '', fellows, client } = evidence;
   const text = (evidence.text ?? '').slice(0, MAX_CHARACTERS);
   const words = splitWords(text);
-  const isSettings = isMemberSettings(text);
+  const isTextEtcdSettings = isMemberSettings(text);
   const endpoints = evidence.endpoints.flatMap((url) => parseUrl(url) ?? parseUrl(`https://${url}`) ?? []);
   const isMentionedInText = (cluster: Candidate) => listUniqueWords(cluster, all).some((word) => words.has(word));
   // The tests go from the strongest evidence to the weakest.
   const tests: ((cluster: Candidate) => boolean)[] = [
     ({ names }) => names.includes(instance),
-    (cluster) => isSettings && isMentionedInText(cluster),
+    (cluster) => isTextEtcdSettings && isMentionedInText(cluster),
+    // A rival competes for the port of another etcd on this host.
     (cluster) => !cluster.isRival || isBlockedByPlainEtcd(cluster, all),
     ({ instances }) => instances.some((etcd) => hasAddress(etcd, endpoints)),
     ({ instances }) => instances.flatMap(listHostPorts).some((own) => endpoints.some(({ port }) => port === own.port)),
@@ -68,8 +69,8 @@ export function selectClusters(all: readonly Candidate[], evidence: UserEvidence
 const hasTls = ({ instances }: Candidate): boolean => instances.some((etcd) => getSetting(etcd, 'cert-file') !== '');
 
 /**
- * Whether a TLS etcd that competes for a port is still the one that the user means. An etcd without TLS, such as the
- * one that a package starts, may hold its port.
+ * Whether a rival (an etcd that competes for another's port) may still be the one that the user means: it has TLS, is
+ * meant to run, and only instances without TLS, such as the one that a package starts, hold the ports.
  */
 function isBlockedByPlainEtcd(rival: Candidate, all: readonly Candidate[]): boolean {
   if (!hasTls(rival) || rival.instances.every(({ manager }) => manager?.isIdle)) return false;
@@ -129,7 +130,10 @@ function listUniqueWords(cluster: Candidate, all: readonly Candidate[]): string[
   return cluster.instances.flatMap(listIdentifyingWords).filter((word) => !ofOthers.includes(word));
 }
 
-/** Ignores dates and names, so that a faulty certificate still shows its cluster. */
+/**
+ * Whether the file's certificate chains to a CA in `caFile`. Ignores dates and names, so that a faulty certificate
+ * still shows its cluster.
+ */
 function isSignedIn(file: FileEvidence | undefined, caFile: FileEvidence | undefined): boolean {
   const [first, ...rest] = readCertificates(file, '');
   return first !== undefined && findChain(first, readCertificates(caFile, ''), rest) !== undefined;

@@ -20,7 +20,7 @@ export interface DialCredentials {
 /** A path, or a PEM text (of a saved cluster's bundle) with a display name. */
 export type CredentialSource = string | { pem: string; path: string };
 
-/** etcdctl's flags. Defaults: ETCDCTL_CACERT, _CERT and _KEY. */
+/** The values of etcdctl's flags. Defaults: ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY. */
 export interface CredentialSources {
   cacert?: CredentialSource | undefined;
   cert?: CredentialSource | undefined;
@@ -31,13 +31,13 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns evidence and the credentials to dial with. File problems become evidence, not errors. Only `credentials` contains the key. */
 export async function readLocalClientFiles(
-  given: CredentialSources,
+  sources: CredentialSources,
   environment: Environment,
 ): Promise<{ evidence: ClientEvidence; credentials: DialCredentials }> {
   const [ca, certificate, key] = await Promise.all([
-    readCredentialFile(given.cacert ?? environment.ETCDCTL_CACERT),
-    readCredentialFile(given.cert ?? environment.ETCDCTL_CERT),
-    readCredentialFile(given.key ?? environment.ETCDCTL_KEY),
+    readCredentialFile(sources.cacert ?? environment.ETCDCTL_CACERT),
+    readCredentialFile(sources.cert ?? environment.ETCDCTL_CERT),
+    readCredentialFile(sources.key ?? environment.ETCDCTL_KEY),
   ]);
   return {
     evidence: {
@@ -48,7 +48,8 @@ export async function readLocalClientFiles(
     },
     credentials: {
       ...(ca && { caPem: ca.text }),
-      // An encrypted key is unusable without its passphrase, and each attempt takes a second.
+      // An encrypted key is left out: it is unusable without its passphrase, and each attempt to load it takes a
+      // second.
       ...(certificate && {
         certPem: certificate.text,
         keyPem: key?.evidence.key?.encrypted === true ? '' : (key?.text ?? ''),
@@ -100,9 +101,9 @@ function selectVariables(environment: Environment): Record<string, string> {
   return Object.fromEntries(
     Object.entries(environment).flatMap(([name, value]) => {
       if (!REPORTED_VARIABLES.test(name) || value === undefined || value === '') return [];
-      const secret = SECRET_NAME.test(name) || value.includes('-----BEGIN');
+      const isSecret = SECRET_NAME.test(name) || value.includes('-----BEGIN');
       // Proxy URLs may contain a user and password.
-      return [[name, secret ? 'set' : value.replace(/\/\/[^/@]*@/, '//…@')] as const];
+      return [[name, isSecret ? 'set' : value.replace(/\/\/[^/@]*@/, '//…@')] as const];
     }),
   );
 }

@@ -1,6 +1,6 @@
 /**
- * Finds out who a cluster's members are when there is no profile, by way of the hosts that the user can log in to.
- * Members without a login are then observed from those hosts.
+ * Finds the members of a cluster that has no profile, using the hosts that the user can log in to. Members without a
+ * login are then observed from those hosts.
  */
 
 import { t } from '../../base/language.ts';
@@ -20,6 +20,7 @@ interface Context {
   /** By member name. */
   transports: ReadonlyMap<string, Transport>;
   credentials: DialCredentials;
+  /** Runs one step of the inspection and shows its progress. It returns undefined if the step fails. */
   runCheck: RunCheck;
 }
 
@@ -32,8 +33,8 @@ export async function askOnHosts(evidence: Evidence, { transports, runCheck }: C
 }
 
 /**
- * Reads the member list from the databases if only settings name the members so far. Then observes the listed members
- * that have no login.
+ * If the members are known only from etcd's settings so far, reads the member list from the databases. Then observes
+ * the listed members that have no login.
  */
 export async function addOtherMembers(known: Evidence, context: Context): Promise<Evidence> {
   const { transports, credentials, runCheck } = context;

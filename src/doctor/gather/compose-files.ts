@@ -18,9 +18,12 @@ import type { ComposeEvidence, EditTemplate } from '../container-evidence.ts';
 import { EDITABLE_FLAG } from './setting-places.ts';
 
 interface WrittenSetting {
+  /** The setting as etcd's flag, without dashes. */
   flag: string;
+  /** The flag or variable as the file spells it. */
   name: string;
   value: string;
+  /** The replacement in the file that gives the setting a new value. */
   splice: Splice;
 }
 
@@ -28,6 +31,7 @@ const BOOLEAN_FLAG = /(?:auto-tls|cert-auth)$/;
 
 const rewrite = ({ start, end, write }: Value, text: string): Splice => ({ start, end, text: write(text) });
 
+/** Lists the service's `environment`, which is either a list of NAME=VALUE or a map. */
 function listVariables(source: Source, { node, expand }: ManifestContainer): WrittenSetting[] {
   const environment = getChild(node, 'environment');
   if (environment?.kind !== 'map')
@@ -79,15 +83,16 @@ function planAddition(source: Source, service: ManifestContainer): Splice[] | un
   return environment && addYaml(source, environment, [`${MARKERS.variable}=${MARKERS.value}`]);
 }
 
+/** @returns undefined unless the splices make exactly one edit */
 function toTemplate(source: Source, file: string, splices: readonly Splice[] = []): EditTemplate | undefined {
   const [edit, second] = toEdits(source, splices);
   return edit && second === undefined ? { ...edit, file } : undefined;
 }
 
-export function readComposeFiles(compose: ComposeService, found: Discovery): ComposeEvidence {
+export function readComposeFiles(compose: ComposeService, discovery: Discovery): ComposeEvidence {
   const evidence: ComposeEvidence = { ...compose, services: [], places: {}, hasVariables: false };
   for (const file of compose.files) {
-    const source = createSource(found.findText(file, 'compose')?.text ?? '', { fileName: file });
+    const source = createSource(discovery.findText(file, 'compose')?.text ?? '', { fileName: file });
     const services = listContainers(source);
     evidence.services = unique([...evidence.services, ...services.map(({ node }) => node.key)]);
     evidence.hasVariables ||= source.text.includes('$');
@@ -97,6 +102,7 @@ export function readComposeFiles(compose: ComposeService, found: Discovery): Com
     for (const { flag, name, value, splice } of [...variables, ...listFlags(source, service)]) {
       if (!/^[a-z-]+$/.test(flag) || !EDITABLE_FLAG.test(flag)) continue;
       const template = toTemplate(source, file, [splice]);
+      // A later file overrides an earlier one, so the earlier place is wrong even if this one cannot be edited.
       if (template === undefined) delete evidence.places[flag];
       else evidence.places[flag] = { ...template, name, value };
     }

@@ -1,4 +1,6 @@
-/** Works out the container that Compose would create, from the output of `compose config` and `inspect`. Pure. */
+/**
+ * Works out the container that Compose would create, from the output of `compose config` and `inspect`. Does no I/O.
+ */
 
 import { posix } from 'node:path';
 import { splitShellWords } from '../../base/shell-words.ts';
@@ -29,6 +31,7 @@ function toWords(value: unknown): string[] | undefined {
 }
 
 export function describeComposeLaunch(compose: ComposeService, answers: ComposeAnswers): LaunchConfig {
+  // The origin that is reported for each setting.
   const from = compose.files.join(', ');
   const getServiceField = (name: string) => getField(answers.service, name);
   const getImageField = (name: string) => getField(getField(answers.image, 'Config'), name);
@@ -82,11 +85,13 @@ function listMounts(compose: ComposeService, answers: ComposeAnswers): Mount[] {
       .flat()
       .map((each) => ({ type: 'tmpfs', source: '', target: toText(each).replace(/:.*/, '') })),
   ];
+  // Of several volumes with one target, the last wins.
   const byTarget = new Map(volumes.map((each) => [posix.resolve('/', each.target), each]));
   const mounts = [...byTarget].map(([target, each]) => ({
     containerPath: target,
     hostPath: locateVolume({ ...each, target }, compose, answers),
   }));
+  // The longest path comes first, so that a nested mount is found before its parent.
   return mounts.toSorted((a, b) => b.containerPath.length - a.containerPath.length);
 }
 
@@ -99,7 +104,7 @@ function locateVolume(volume: Volume, compose: ComposeService, { project, contai
   if (type === 'bind') return posix.resolve(compose.folder, source);
   const declared = getField(getField(project, 'volumes'), source);
   const name = toText(getField(declared, 'name')) || `${compose.project}_${source}`;
-  // Compose hands an anonymous volume on to the new container.
+  // An anonymous volume is found by its target, because Compose hands it on to the new container.
   const [key, wanted] = source === '' ? ['Destination', target] : ['Name', name];
   const present = toArray(getField(container, 'Mounts')).find(
     (each) => type === 'volume' && getField(each, 'Type') === type && getField(each, key) === wanted,

@@ -13,11 +13,12 @@ import type { DialEvidence, MemberEvidence } from '../evidence.ts';
 import { isIpAddress, isLoopback, isWildcardAddress, parseInitialCluster, parseUrl } from '../queries.ts';
 import type { GatherTarget } from './request.ts';
 
-/** A container's place on a network that the member is also on. */
+/** A member's container that shares a network with the container in question, which counts as its own neighbor. */
 interface Neighbor {
   member: MemberEvidence;
+  /** The neighbor's address and names on that network. */
   network: ContainerNetwork;
-  /** The asking member's place on that network. */
+  /** The same for the container in question. */
   own: ContainerNetwork;
 }
 
@@ -50,11 +51,13 @@ function listRoutes(member: MemberEvidence, neighbors: readonly Neighbor[], give
       ...findDialAddress(neighbor),
     }));
   });
+  // Entries of --add-host take precedence. One that points to a neighbor's address gets that neighbor's route.
   for (const [host, address] of Object.entries(member.container?.extraHosts ?? {}))
     routes.unshift({ address, ...routes.find((each) => each.host === address), host });
   // A loopback URL means the container itself, or the port that its host publishes. It never means this computer.
   const itself = neighbors.find((each) => each.member === member);
   for (const url of [member.clientUrl, member.peerUrl]) {
+    // '-' stands for a missing URL: it is neither loopback nor a wildcard.
     const { host = '-', port = '' } = parseUrl(url ?? '') ?? {};
     if (itself === undefined || url === givenUrl || !(isLoopback(host) || isWildcardAddress(host))) continue;
     const isPublished = member.container?.network?.ports.some(({ outside }) => String(outside) === port);
@@ -76,11 +79,13 @@ export function correctFacts(member: MemberEvidence, members: readonly MemberEvi
   const resolves = { ...member.facts.resolves };
   const sources = { ...member.facts.sources };
   const reverse = { ...member.facts.reverse };
+  // Reversed, so that the container's first network wins.
   for (const { member: other, network, own } of listNeighbors(member, members).toReversed()) {
     const { address = network.fixedAddress, aliases, name } = network;
     // A stopped container's aliases count too: it has them as soon as it is started.
     for (const alias of aliases) resolves[alias] = address === undefined ? [] : [address];
     if (address === undefined) continue;
+    // Docker's DNS answers a reverse lookup with "CONTAINER.NETWORK".
     reverse[address] = aliases.length === 0 ? [] : [`${other.container?.name}.${name}`];
     const source = own.address ?? own.fixedAddress;
     if (source === undefined) delete sources[address];
@@ -123,6 +128,7 @@ export function addContainerRoutes(
 function listLoopbackUrls({ login, clientUrl, peerUrl }: MemberEvidence, given: GatherTarget | undefined): string[] {
   if (login === undefined) return [];
   return [clientUrl ?? [], peerUrl ?? []].flat().filter((url) => {
+    // '-' stands for an invalid URL: it is neither loopback nor a wildcard.
     const { host = '-' } = parseUrl(url) ?? {};
     return url !== given?.clientUrl && url !== given?.peerUrl && (isLoopback(host) || isWildcardAddress(host));
   });

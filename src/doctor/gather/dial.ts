@@ -39,7 +39,7 @@ export interface PortInspectionOptions {
   certificates?: readonly Certificate[];
 }
 
-/** After this silence the other protocol is probed in parallel. */
+/** If the first probe gets no response for this long, the other protocol is probed in parallel. */
 const SILENCE_MS = 800;
 
 /**
@@ -60,7 +60,9 @@ export async function inspectPort(target: DialTarget, options: PortInspectionOpt
 
 /** Answer to a plain-text request. */
 interface PlainAnswer {
+  /** The protocol that the port speaks, or how it failed to answer. */
   plain: NonNullable<DialEvidence['plain']>;
+  /** A sentence about it for the user. */
   said: string;
 }
 type PartialDial = Partial<DialEvidence>;
@@ -101,14 +103,15 @@ class PortInspection {
     }
   }
 
-  #toEvidence(certificate: Certificate, found: PartialDial, began = this.#startedAt): DialEvidence {
+  #toEvidence(certificate: Certificate, result: PartialDial, began = this.#startedAt): DialEvidence {
     return {
       ...this.#target,
       certificate,
       stage: 'ok',
       chain: [],
       ...(this.#reachedAddress !== undefined && { address: this.#reachedAddress }),
-      ...found,
+      ...result,
+      // Rounded to a tenth of a millisecond.
       tookMs: Math.round((performance.now() - began) * 10) / 10,
     };
   }
@@ -141,6 +144,7 @@ class PortInspection {
       const chain = await readChain(await this.#connect(), this.#address, credentials, this.#timeouts.tls);
       return await this.#attemptAll({ ...helloEvidence, ...(await toChainEvidence(chain)), plain: 'tls' });
     }
+    // The response was too long or malformed, so reading it was cut off.
     if (hello.answer === 'cut')
       return [
         this.#toEvidence(reportedCertificate, {
@@ -161,12 +165,17 @@ class PortInspection {
     }
     // The server may reject only this ClientHello: a normal handshake decides.
     if (hello.answer === 'closed') return await this.#attemptAll({ plain });
-    const silent =
+    const description =
       plain === 'silent'
         ? t`accepts connections but does not respond: etcd may be waiting for its peers (no quorum yet), or something else is listening`
         : t`responds to short requests but not to handshakes: large packets seem to be dropped`;
     return [
-      this.#toEvidence(reportedCertificate, { stage: 'tls', code: 'ETIMEDOUT', plain, said: this.#describe(silent) }),
+      this.#toEvidence(reportedCertificate, {
+        stage: 'tls',
+        code: 'ETIMEDOUT',
+        plain,
+        said: this.#describe(description),
+      }),
     ];
   }
 
@@ -240,6 +249,7 @@ class PortInspection {
     return cleanLine(t`${this.#address.host} port ${this.#address.port} ${what}`);
   }
 
+  /** Makes a full handshake with each certificate. `base` is what the probes have found so far. */
   async #attemptAll(base: PartialDial): Promise<DialEvidence[]> {
     const { credentials, certificates = await selectCredentials(this.#target.port, credentials, base) } = this.#options;
     if (certificates.length === 0) return [this.#toEvidence('none', base)];
@@ -253,16 +263,16 @@ class PortInspection {
     const began = performance.now();
     const { caPem, peerCaPem, certPem, keyPem } = this.#options.credentials;
     const ca = this.#target.port === 'peer' ? peerCaPem : caPem;
-    const own = certificate === 'client' && certPem !== undefined && { certPem, keyPem: keyPem ?? '' };
+    const keyPair = certificate === 'client' && certPem !== undefined && { certPem, keyPem: keyPem ?? '' };
     const attempt = {
       address: this.#address,
       port: this.#target.port,
-      credentials: { caPem: ca, ...own },
+      credentials: { caPem: ca, ...keyPair },
       isVerified: this.#target.port === 'client' || peerCaPem !== undefined,
       timeouts: this.#timeouts,
     };
-    const found = await attemptHandshake(() => this.#connect(), attempt).catch(toFailure);
-    return this.#toEvidence(certificate, { ...base, ...found }, began);
+    const result = await attemptHandshake(() => this.#connect(), attempt).catch(toFailure);
+    return this.#toEvidence(certificate, { ...base, ...result }, began);
   }
 }
 

@@ -39,21 +39,22 @@ interface Job {
   certificates?: PortInspectionOptions['certificates'];
   /** Dials from its host; absent: from this computer. */
   transport?: Transport;
+  /** The results, once the job has run. */
   dials: DialEvidence[];
 }
 
 /**
- * From this computer: as far as each port allows. From hosts: client ports with the client certificate, peer ports only
- * up to the ServerHello, since peer keys never leave their host. A host without a direct route is dialed through its
- * own SSH connection, as in health checks: a firewall in front of this computer is not a cluster fault.
+ * From this computer, each port is inspected as far as it allows. From hosts, client ports are dialed with the client
+ * certificate, and peer ports only up to the ServerHello, since peer keys never leave their host. A host without a
+ * direct route is dialed through its own SSH connection: a firewall in front of this computer is not a cluster fault.
  * @returns results in order of from, to, port; connection errors are results
  * @throws the signal's reason when aborted
  */
-export async function gatherDials(given: DialsRequest): Promise<DialEvidence[]> {
+export async function gatherDials(originalRequest: DialsRequest): Promise<DialEvidence[]> {
   // Each inspection adds a listener; a separate signal avoids Node's leak warning for the caller's.
-  const signal = given.signal && AbortSignal.any([given.signal]);
+  const signal = originalRequest.signal && AbortSignal.any([originalRequest.signal]);
   if (signal) setMaxListeners(0, signal);
-  const request = { ...given, signal };
+  const request = { ...originalRequest, signal };
   const { members, via = new Map<string, Transport>(), credentials } = request;
   const fromHere = members.flatMap((member) => listJobs('controller', member));
   const certificate = credentials.certPem === undefined ? 'none' : 'client';
@@ -61,7 +62,7 @@ export async function gatherDials(given: DialsRequest): Promise<DialEvidence[]> 
     members
       .filter(({ name }) => name !== from)
       .flatMap((member) => listJobs(from, member))
-      // Only this computer asks a peer port for its members.
+      // An empty list of certificates stops at the ServerHello. Only this computer goes further on a peer port.
       .map((job): Job => ({ ...job, transport, certificates: job.target.port === 'peer' ? [] : [certificate] })),
   );
   const inspect = async (job: Job) => recordDials(job, await runJob(job, request), request);
@@ -125,18 +126,19 @@ async function dialWithoutForwarding(jobs: readonly Job[], request: DialsRequest
     const { to, port } = job.target;
     const outcome = facts.find((fact) => fact.to === to && fact.port === port)?.outcome;
     if (outcome === undefined || outcome === 'unchecked') continue;
-    const found = outcome === 'open' ? ({ stage: 'tls', code: 'prohibited' } as const) : { code: outcome };
+    // An open port got as far as TLS, which could not be tested.
+    const result = outcome === 'open' ? ({ stage: 'tls', code: 'prohibited' } as const) : { code: outcome };
     const what = outcome === 'open' ? t`the port is open` : outcome;
     const said = t`${what}; TLS was not checked from that host because its SSH server does not allow forwarding`;
     recordDials(
       job,
-      job.dials.map((dial) => ({ ...dial, ...found, said })),
+      job.dials.map((dial) => ({ ...dial, ...result, said })),
       request,
     );
   }
 }
 
-/** The host's own tools dial only IP addresses. */
+/** @returns none unless both ports are on one IP address, because the host's own tools dial only IP addresses */
 function toMatrixTarget({ name, clientUrl, peerUrl }: DialsRequest['members'][number]) {
   const [client, peer] = [clientUrl ?? peerUrl, peerUrl ?? clientUrl].flatMap((url = '') =>
     /^https?:/.test(url) && URL.canParse(url) ? parseAddress(url) : [],

@@ -1,6 +1,6 @@
 /**
- * Inspects a member of a `try` cluster like a host: settings, files, data and log. Everything is in the user's own
- * folder, so neither SSH nor scripts are needed.
+ * Inspects a member of a cluster that `etcd-wizard try` runs on this computer: its settings, files, data and log.
+ * Everything is in the user's own folder, so neither SSH nor scripts are needed.
  */
 
 import { readdir, readFile, stat, statfs } from 'node:fs/promises';
@@ -23,11 +23,11 @@ const LOG_BYTES = 4_000_000;
  * @param folder the member's folder
  * @throws errors on reading the user's own files
  */
-export async function gatherEmbedded(folder: string, about: HostTarget): Promise<HostEvidence> {
-  const conf = join(folder, 'etcd.conf');
-  const [running, config, args, log] = await Promise.all([
+export async function gatherEmbedded(folder: string, target: HostTarget): Promise<HostEvidence> {
+  const environmentFile = join(folder, 'etcd.conf');
+  const [running, environmentText, args, log] = await Promise.all([
     findProcess(folder),
-    readText(conf),
+    readText(environmentFile),
     readText(join(folder, ARGUMENTS_FILE)),
     readText(join(folder, LOG_FILE)),
   ]);
@@ -35,10 +35,11 @@ export async function gatherEmbedded(folder: string, about: HostTarget): Promise
   const configFiles = new Map<string, string>();
   for (const path of words.filter((word) => word.endsWith('.yaml')))
     configFiles.set(path, await readText(resolve(folder, path)));
+  // The first form is that of JSON logs, the second that of older text logs.
   const version = /"etcd-version":"([\d.]+)"|etcd Version: ([\d.]+)/.exec(log)?.slice(1).find(Boolean);
   const { settings, unknown, configFile } = resolveSettings({
     args: words.map((value) => ({ value, from: 'command line' })),
-    environment: parseVariables(config, conf),
+    environment: parseVariables(environmentText, environmentFile),
     configFile: (path) => {
       const text = configFiles.get(path);
       return text === undefined ? undefined : { path, text };
@@ -49,14 +50,14 @@ export async function gatherEmbedded(folder: string, about: HostTarget): Promise
   const files: MemberEvidence['files'] = {};
   for (const [role, flag] of FILE_FLAGS)
     if (settingOf(flag) !== '') files[role] = await readFileEvidence(resolve(folder, settingOf(flag)));
-  const collector = new LogCollector({ host: about.name, program: 'etcd', tracksLast: true });
+  const collector = new LogCollector({ host: target.name, program: 'etcd', tracksLast: true });
   collector.push(log);
   return {
     member: {
-      name: about.name,
+      name: target.name,
       host: t`this computer`,
-      clientUrl: about.clientUrl,
-      peerUrl: about.peerUrl,
+      clientUrl: target.clientUrl,
+      peerUrl: target.peerUrl,
       clock: { skewMs: 0, errorMs: 0 },
       addresses: Object.values(networkInterfaces()).flatMap((each) => each?.map(({ address }) => address) ?? []),
       process: running && { ...running, user: userInfo().username, manager: TRY_MANAGER, version },
@@ -84,12 +85,13 @@ async function readText(path: string): Promise<string> {
 /** @returns undefined if not running */
 async function findProcess(folder: string): Promise<{ pid: number; startedAt: number } | undefined> {
   const path = join(folder, PID_FILE);
-  const [text, about] = await Promise.all([readText(path), stat(path).catch(() => undefined)]);
+  const [text, stats] = await Promise.all([readText(path), stat(path).catch(() => undefined)]);
   const pid = Number(text);
-  if (about === undefined || !(pid > 0)) return undefined;
+  if (stats === undefined || !(pid > 0)) return undefined;
   try {
+    // Signal 0 only tests whether the process exists.
     process.kill(pid, 0);
-    return { pid, startedAt: about.mtimeMs };
+    return { pid, startedAt: stats.mtimeMs };
   } catch {
     // The process ended, or its id now belongs to another user.
     return undefined;
@@ -100,19 +102,20 @@ async function readFileEvidence(path: string): Promise<FileEvidence> {
   const { evidence } = await readLocalFile(path);
   const { unreadable, ...known } = evidence;
   if (unreadable === undefined) return evidence;
+  // An unreadable path has `damage` if it is a directory. Otherwise the permission is missing.
   return known.damage ? { ...known, form: 'binary' } : { ...evidence, denied: t`no permission to read ${path}` };
 }
 
 async function readDataDir(path: string): Promise<NonNullable<MemberEvidence['dataDir']>> {
-  const about = await stat(path).catch(() => undefined);
-  if (about === undefined) return { path, exists: false, hasWal: false };
+  const stats = await stat(path).catch(() => undefined);
+  if (stats === undefined) return { path, exists: false, hasWal: false };
   const wal = await readdir(join(path, 'member/wal')).catch((): string[] => []);
   const { bavail, bsize } = await statfs(path);
   return {
     path,
     exists: true,
     hasWal: wal.some((name) => name.endsWith('.wal')),
-    mode: about.mode & 0o7777,
+    mode: stats.mode & 0o7777,
     freeBytes: bavail * bsize,
   };
 }

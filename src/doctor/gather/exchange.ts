@@ -24,7 +24,7 @@ const LATER_TIMEOUT_MS = 1500;
 export const GRPC_ONLY = { stage: 'ok', answered: true, etcd: { grpcOnly: true } } as const;
 
 /**
- * @param port client port: version, health and gateway; peer port: members
+ * @param port decides what is requested: a client port's version, health and JSON gateway, or a peer port's members
  * @param timeoutMs limit of the first answer
  * @throws the connection's error before the first answer; later failures only omit their part
  */
@@ -44,6 +44,7 @@ export async function queryEtcd(
     });
     if (first === undefined) return GRPC_ONLY;
     const limit = Math.min(timeoutMs, LATER_TIMEOUT_MS);
+    // A failed request gets the status 0.
     const askOptional = async (...parts: Parameters<typeof ask>): Promise<Answer> =>
       await ask(...parts).catch((error: unknown) => ({
         status: 0,
@@ -85,14 +86,19 @@ export async function requestOnce(socket: Duplex, target: RequestOptions, timeou
 /** Uses the open connection for every request; does not reconnect after the server closes. */
 function createAgent(socket: Duplex): Agent {
   // Node expects socket methods, which an SSH channel lacks.
-  const nothing = () => socket;
+  const returnSocket = () => socket;
   if (!('setKeepAlive' in socket))
-    Object.assign(socket, { setKeepAlive: nothing, setTimeout: nothing, ref: nothing, unref: nothing });
+    Object.assign(socket, {
+      setKeepAlive: returnSocket,
+      setTimeout: returnSocket,
+      ref: returnSocket,
+      unref: returnSocket,
+    });
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
-  let unused: Duplex | undefined = socket;
+  let unusedSocket: Duplex | undefined = socket;
   agent.createConnection = (_options, callback) => {
-    const connection = unused;
-    unused = undefined;
+    const connection = unusedSocket;
+    unusedSocket = undefined;
     // Node's types require a stream beside an error, but Node ignores it.
     if (!connection) callback?.(Object.assign(new Error(), { code: 'ECONNRESET' }), undefined as unknown as Duplex);
     return connection;
@@ -109,7 +115,10 @@ function isHttp2Error(error: unknown): boolean {
   return getErrorCode(error).startsWith('HPE_') && Buffer.isBuffer(rawPacket) && isHttp2Frame(rawPacket);
 }
 
-/** Whether the bytes start with an HTTP/2 SETTINGS frame (type 4) on stream 0. */
+/**
+ * Whether the bytes start with an HTTP/2 SETTINGS frame. Its 9-byte header has a short length (byte 0 is zero), the
+ * type 4 (byte 3) and the stream 0 (from byte 5).
+ */
 export const isHttp2Frame = (bytes: Buffer): boolean =>
   bytes.length >= 9 && bytes[0] === 0 && bytes[3] === 4 && bytes.readUInt32BE(5) === 0;
 
@@ -169,10 +178,11 @@ function parseGateway({ status, body }: Answer): NonNullable<DialAnswers['gatewa
   };
 }
 
-/** etcd's membership.Member as sent between peers: ids are numbers that may exceed JavaScript's safe integers. */
+/** Parses a peer port's /members. The IDs may exceed JavaScript's safe integers, so they are quoted before parsing. */
 function parseMembers({ headers, body, status }: Answer): DialAnswers {
-  const quoted = body.replace(/"id":\s?(\d{1,20})([,}])/g, '"id":"$1"$2');
-  const list: unknown = status === 200 ? Object.values(parseFields(`{"list":${quoted}}`))[0] : undefined;
+  const bodyWithQuotedIds = body.replace(/"id":\s?(\d{1,20})([,}])/g, '"id":"$1"$2');
+  // The body is a JSON array, and `parseFields` reads only objects.
+  const list: unknown = status === 200 ? Object.values(parseFields(`{"list":${bodyWithQuotedIds}}`))[0] : undefined;
   const members = Array.isArray(list) ? list.slice(0, 100) : undefined;
   return {
     clusterId: toText(headers['x-etcd-cluster-id']) || undefined,
@@ -184,5 +194,5 @@ function parseMembers({ headers, body, status }: Answer): DialAnswers {
   };
 }
 
-/** Format of etcd's log and etcdctl. */
+/** etcd's log and etcdctl show IDs in hexadecimal. */
 const toHexadecimal = (decimal: string): string => (/^\d+$/.test(decimal) ? BigInt(decimal).toString(16) : '');

@@ -20,9 +20,10 @@ const TIMEOUT_MS = 15_000;
 
 /** Read-only. @throws WizardError as `exec` does */
 export async function findClientFiles(transport: Transport, signal: AbortSignal): Promise<ClientConfigFile[]> {
-  const processes = CLIENTS.flatMap(({ program }) => program.service ?? []).join('|');
+  // A pattern for the names of the known clients' processes.
+  const processPattern = CLIENTS.flatMap(({ program }) => program.service ?? []).join('|');
   const records = await new HostScripts(transport, signal).run(FIND_CLIENTS_SCRIPT, {
-    args: [processes, ...CLIENTS.flatMap(({ paths }) => paths)],
+    args: [processPattern, ...CLIENTS.flatMap(({ paths }) => paths)],
     timeoutMs: TIMEOUT_MS,
     label: t`find clients`,
     // On this computer, clients are tested as the current user.

@@ -10,11 +10,12 @@ import { parseLine } from '../log/read.ts';
 import { encodeQuestions, type HostQuestion } from './host-questions.ts';
 
 interface FollowOptions {
+  /** The logs to follow, each as a line of the script's input, such as a journal unit or a file. */
   logs: readonly HostQuestion[];
   /** The script ends by itself after this time, in case the connection is lost without notice. */
   seconds: number;
   signal: AbortSignal;
-  /** Called once everything that etcd logs will be seen. Never called if no log is readable. */
+  /** Called once the logs are open, so that no later line is missed. Never called if no log is readable. */
   onReady(): void;
 }
 
@@ -25,7 +26,10 @@ export interface FollowRequest extends FollowOptions {
 }
 
 interface TextRequest extends FollowOptions {
-  /** Every line, starting with the latest ones. Default: only new lines about rejected connections. */
+  /**
+   * Reports every line, starting with the most recent existing ones. Default: only new lines about rejected
+   * connections.
+   */
   isWhole?: boolean;
   onText(text: string): void;
 }
@@ -39,6 +43,7 @@ export function followLogs(transport: Transport, { name, onLine, ...options }: F
     ...options,
     onText(text) {
       const line = parseLine(text, { host: name, program: 'etcd' });
+      // The accepting side of a connection logs the rejection.
       if (line?.side === 'acceptor') onLine(line);
     },
   });
@@ -48,18 +53,20 @@ export function followLogs(transport: Transport, { name, onLine, ...options }: F
 export async function followLogText(transport: Transport, request: TextRequest): Promise<void> {
   const { logs, seconds, signal, isWhole, onReady, onText } = request;
   const decoder = new StringDecoder();
-  let rest = '';
+  let unfinishedRow = '';
   await transport.exec(BOOT, {
     input: scriptThenInput(FOLLOW_LOGS_SCRIPT, encodeQuestions(logs)),
     args: [String(seconds), ...(isWhole ? ['whole'] : [])],
     privileged: transport.privilege !== 'none',
+    // Twice the script's own limit, capped at the longest delay that Node's timers accept.
     timeoutMs: Math.min(seconds * 2000, 2 ** 31 - 1),
     signal,
     label: t`follow etcd’s log`,
     onData(bytes) {
-      const rows = `${rest}${decoder.write(bytes)}`.split('\n');
-      rest = (rows.pop() ?? '').slice(0, MAX_ROW);
+      const rows = `${unfinishedRow}${decoder.write(bytes)}`.split('\n');
+      unfinishedRow = (rows.pop() ?? '').slice(0, MAX_ROW);
       for (const row of rows) {
+        // "ready" is followed by the number of logs that are followed.
         if (/^ready\t[1-9]/.test(row)) onReady();
         if (/^line\t./.test(row)) onText(row.slice('line\t'.length));
       }

@@ -29,7 +29,10 @@ export interface HandshakeAttempt {
 
 /** How long to wait for a TLS 1.3 server's verdict. Its alert or its session ticket arrives within a round trip. */
 const TICKET_TIMEOUT_MS = 150;
-/** A write that crosses the alert resets the connection and loses it: retry before concluding "no alert". */
+/**
+ * If our request crosses the server's alert, the connection is reset and the alert lost. So a connection that closes
+ * without an alert is tried again.
+ */
 const MAX_ATTEMPTS = 2;
 
 /**
@@ -43,15 +46,17 @@ export async function attemptHandshake(
 ): Promise<Partial<DialEvidence>> {
   const tlsSetup = createContext(attempt.credentials);
   for (let retriesLeft = MAX_ATTEMPTS - 1; ; retriesLeft--) {
-    const { refusal, ...found } = await tryOnce(await open(), tlsSetup.context, attempt);
-    const isClosedWithoutAlert = found.stage === 'after-handshake' && found.alert === undefined;
+    const { refusal, ...outcome } = await tryOnce(await open(), tlsSetup.context, attempt);
+    const isClosedWithoutAlert = outcome.stage === 'after-handshake' && outcome.alert === undefined;
+    // A port that serves only gRPC also closes an HTTP/1.1 connection without an alert.
     const isGrpcOnly =
       isClosedWithoutAlert &&
       retriesLeft > 0 &&
       attempt.port === 'client' &&
       (await tryGrpc(open, tlsSetup.context, attempt));
     if (retriesLeft > 0 && isClosedWithoutAlert && !isGrpcOnly) continue;
-    const result = isGrpcOnly ? { protocol: found.protocol, cipher: found.cipher, ...GRPC_ONLY } : found;
+    const result = isGrpcOnly ? { protocol: outcome.protocol, cipher: outcome.cipher, ...GRPC_ONLY } : outcome;
+    // Our own rejection of the server: the CA file is unusable, or the certificate does not verify.
     const rejection = attempt.isVerified ? (tlsSetup.failure ?? refusal) : undefined;
     return { ...result, ...(rejection && toFailure(rejection)) };
   }
@@ -70,17 +75,17 @@ function tryGrpc(
 
 /**
  * Reads the server's certificates, leaf first, if its ServerHello did not show them; [] if none.
- * @param own client certificate, presented if usable so that the server logs no error
+ * @param credentials the client certificate is presented if usable, so that the server logs no error
  */
 export async function readChain(
   raw: Duplex,
   address: EndpointAddress,
-  own: Partial<TlsCredentials>,
+  credentials: Partial<TlsCredentials>,
   timeoutMs: number,
 ): Promise<string[]> {
   const chain: string[] = [];
-  const context = createChainContext(own);
-  const clientCertificate = own.certPem !== undefined;
+  const context = createChainContext(credentials);
+  const clientCertificate = credentials.certPem !== undefined;
   try {
     const { socket } = await openTls(raw, address, context, { clientCertificate, timeoutMs, chain, tolerant: true });
     await waitForVerdict(socket);
@@ -91,17 +96,23 @@ export async function readChain(
   return chain;
 }
 
-/** Without a CA, Node adds nothing to the received chain. The actual handshake reports unusable key pairs. */
+/**
+ * Uses no CA, so that Node adds nothing to the received chain. An unusable key pair is left out here, and reported by
+ * the actual handshake.
+ */
 function createChainContext({ certPem, keyPem }: Partial<TlsCredentials>): SecureContext {
-  const bare: SecureContextOptions = { ca: [], minVersion: 'TLSv1.2' };
+  const baseOptions: SecureContextOptions = { ca: [], minVersion: 'TLSv1.2' };
   try {
-    return createSecureContext({ ...bare, cert: certPem, key: keyPem });
+    return createSecureContext({ ...baseOptions, cert: certPem, key: keyPem });
   } catch {
-    return createSecureContext(bare);
+    return createSecureContext(baseOptions);
   }
 }
 
-/** Without a client certificate, an unusable CA file counts as our rejection and does not stop the inspection. */
+/**
+ * Without a client certificate, an unusable CA file does not stop the inspection. It is returned as `failure`, which
+ * counts as our rejection of the server.
+ */
 function createContext(credentials: Partial<TlsCredentials>): { context: SecureContext; failure?: EndpointError } {
   try {
     return { context: getSecureContext(credentials) };
@@ -134,6 +145,7 @@ async function tryOnce(
     return { ...session, ...(await queryEtcd(socket, address, port, timeouts.request)) };
   } catch (error) {
     const code = getErrorCode(error);
+    // These errors are of HTTP, so the server has accepted the handshake. HPE_ starts the codes of Node's parser.
     if (/^(?:ETIMEDOUT|ERR_TOO_LARGE|ERR_CUT_OFF|HPE_.*)$/.test(code))
       return { ...session, ...toFailure(createHttpError(error, address.host)) };
     const failure = createTlsError(secured.ending ?? error, { host: address.host, clientCertificate, finished: true });
@@ -154,7 +166,7 @@ export function waitForVerdict(socket: TLSSocket): Promise<void> {
   });
 }
 
-/** @throws anything else than an EndpointError */
+/** @throws the error itself unless it is an EndpointError */
 export function toFailure(error: unknown): Partial<DialEvidence> {
   if (!(error instanceof EndpointError)) throw error;
   const { stage, code, message, cause } = error;
@@ -165,7 +177,7 @@ export function toFailure(error: unknown): Partial<DialEvidence> {
     code,
     said: message,
     ...(alert > 0 && { alert }),
-    // If the ServerHello was unreadable, only this alert shows that a certificate is required (RFC 8446, 4.4.2.4).
+    // Alert 116 is certificate_required. Without a readable ServerHello, nothing else shows that (RFC 8446, 4.4.2.4).
     ...(alert === 116 && { asksCertificate: true }),
   };
 }

@@ -38,7 +38,7 @@ const PROTOCOLS: Readonly<Record<number, string>> = { 768: 'SSLv3', 769: 'TLSv1'
 
 /** Offers every version and cipher; the real handshake decides whether the server's choice is acceptable. */
 const OFFER: SecureContextOptions = { ca: [], minVersion: 'TLSv1', maxVersion: 'TLSv1.2', ciphers: 'ALL:@SECLEVEL=0' };
-let offer: SecureContext | undefined;
+let cachedContext: SecureContext | undefined;
 
 /**
  * Unknown protocols, which servers ignore (RFC 7301, 3.2). With them the ClientHello fills one packet of a usual network
@@ -51,26 +51,26 @@ const PADDING = ['1', '2', '3', '4', '5'].map((name) => name.padEnd(226, '-'));
  * @param name server name; IP addresses are not sent (RFC 6066, 3)
  */
 export function sendHello(raw: Duplex, name: string, timeoutMs: number): Promise<Hello> {
-  offer ??= createSecureContext(OFFER);
-  const secureContext = offer;
+  cachedContext ??= createSecureContext(OFFER);
+  const secureContext = cachedContext;
   return new Promise((resolve) => {
     const bytes = Buffer.alloc(MAX_BYTES);
     let length = 0;
-    // The client never sees an answer, so it sends nothing else.
+    // Node's client only writes the ClientHello. The server's answer is not passed to it, so it sends nothing else.
     const client = connect({
       socket: new Duplex({ read: () => undefined, write: (hello, _, done) => void raw.write(hello, done) }),
       secureContext,
       servername: isIP(name) === 0 ? name.replace(/\.$/, '') : '',
       ALPNProtocols: ['h2', 'http/1.1', ...PADDING],
     }).on('error', () => undefined);
-    const done = (otherwise: 'silent' | 'closed') => {
+    const done = (answerWithoutData: 'silent' | 'closed') => {
       clearTimeout(timer);
       client.destroy();
       raw.destroy();
       const { answer, ...read } = parseAnswer(bytes.subarray(0, length));
-      resolve({ ...read, answer: answer ?? (length < RECORD_HEADER ? otherwise : 'cut') });
+      resolve({ ...read, answer: answer ?? (length < RECORD_HEADER ? answerWithoutData : 'cut') });
     };
-    // Reads received data first: a busy computer may have been late.
+    // setImmediate lets data that has already arrived be read first, in case this computer was busy.
     const timer = setTimeout(() => setImmediate(done, 'silent'), timeoutMs);
     raw.on('data', (chunk: Buffer) => {
       length += chunk.copy(bytes, length);
@@ -85,6 +85,7 @@ const RECORD_HEADER = 5;
 
 /** Parses the bytes so far and checks all lengths. `answer` is undefined while more has to come. */
 function parseAnswer(bytes: Buffer): HelloContent & { answer?: Hello['answer'] } {
+  // A record starts with its type and the major version, which is 3 for all of TLS.
   const [kind, major = 3] = bytes;
   const content: HelloContent = { chain: [], settings: {} };
   if (kind === undefined) return content;
@@ -98,12 +99,14 @@ function parseAnswer(bytes: Buffer): HelloContent & { answer?: Hello['answer'] }
   }
   if (readMessages(Buffer.concat(records), content)) return { ...content, answer: 'tls' };
   if (bytes.length >= MAX_BYTES) return { ...content, answer: 'cut' };
+  // The next record is incomplete. An alert has two bytes after the header.
   if (offset + RECORD_HEADER + 2 > bytes.length) return content;
   return { ...content, answer: bytes[offset] === RECORD.alert ? 'alert' : 'cut' };
 }
 
 /** @returns whether the server has finished */
 function readMessages(handshake: Buffer, { chain, settings }: HelloContent): boolean {
+  // Each message starts with its type (1 byte) and its length (3 bytes).
   for (let offset = 0; offset + 4 <= handshake.length; ) {
     const [kind, begin] = [handshake[offset], offset + 4];
     offset = begin + handshake.readUIntBE(offset + 1, 3);
@@ -142,12 +145,15 @@ const ALPN = 16;
 
 /** ServerHello (RFC 5246, 7.4.1.3): version, random, session, cipher, compression, extensions. */
 function parseAlpn(message: Buffer): string {
+  // The version has 2 bytes and the random value 32.
   const sessionOffset = 2 + 32;
+  // Skips the session ID with its length byte, the cipher (2), the compression (1) and the extensions' length (2).
   let offset = sessionOffset + 1 + (message[sessionOffset] ?? 0) + 2 + 1 + 2;
   while (offset + 4 <= message.length) {
+    // Each extension starts with its ID and its size, 2 bytes each.
     const [id, size] = [message.readUInt16BE(offset), message.readUInt16BE(offset + 2)];
     const content = message.subarray(offset + 4, offset + 4 + size);
-    // The list has one entry.
+    // The list has one entry, which follows the list's length (2 bytes) and its own (1 byte).
     if (id === ALPN) return cleanLine(content.subarray(3).toString('latin1')).slice(0, 20);
     offset += 4 + size;
   }
@@ -169,7 +175,7 @@ function parseAcceptableCas(message: Buffer): string[] {
   });
 }
 
-/** Turns a ServerHello into evidence, and selects the certificates worth trying next. */
+/** Turns the server's hello into evidence. */
 export const toDialEvidence = async ({ chain, settings }: Hello): Promise<Partial<DialEvidence>> => ({
   ...settings,
   ...(await toChainEvidence(chain.map((der) => toPem('CERTIFICATE', der)))),
@@ -180,11 +186,11 @@ export const toChainEvidence = async (pems: readonly string[]): Promise<Partial<
   pems.length === 0 ? {} : { chain: await inspectChain(pems), chainPem: pems.join('') };
 
 /**
- * Avoids rejected connections, since etcd logs them as errors that the next inspection would find. So it does not
- * connect without a certificate if the server requests one (etcd requires it then: transport.TLSInfo.ServerConfig,
- * RequireAndVerifyClientCert), and presents the client certificate to a peer port only if the port trusts its CA and
- * the certificate has no addresses to verify.
- * @returns certificates to connect with
+ * Selects the certificates to connect with. It avoids rejected connections, which etcd logs as errors that the next
+ * inspection would find:
+ * - If the server requests a certificate, etcd requires one (RequireAndVerifyClientCert), so "none" is tried only on a
+ * client port, and only if there is no certificate to present.
+ * - A peer port gets the client certificate only if it trusts its CA, and the certificate has no SANs to verify.
  */
 export async function selectCredentials(
   port: DialEvidence['port'],

@@ -45,6 +45,7 @@ export function findHostAccess(member: MemberEvidence, context: HostContext): Ho
   const transport = transports.get(member.name);
   if (transport === undefined || transport.privilege === 'none' || !member.facts?.openssl) return undefined;
   const cluster = describeCluster(evidence, []);
+  // `present` is the member's current TLS setup: the certificates that it presents and the CAs that it trusts.
   const present = describePresent(member, cluster);
   const [ca, certificate, key] = findHostFiles(present, cluster, true) ?? [];
   const hasCertificate = present.presents.client !== undefined || isFlagOn(member, 'auto-tls');
@@ -73,6 +74,7 @@ export function findHostAccess(member: MemberEvidence, context: HostContext): Ho
  */
 export async function askHealth(client: EndpointClient, signal: AbortSignal): Promise<Sample | undefined> {
   const sample = await pollPastElection(
+    // Repeats while the leader ID is 0, which means that there is no leader.
     () => sampleEndpoint(client, { name: client.host, url: client.url }),
     ({ leaderId }) => leaderId === '0',
     signal,

@@ -28,7 +28,7 @@ async function askMember(
 ): Promise<Pick<MemberEvidence, 'hostAnswers' | 'memberList'>> {
   const { evidence, signal } = context;
   const url = chooseUrl(member);
-  // A member that waits for its first quorum completes no handshake.
+  // A member that waits for its first quorum accepts TCP connections, but completes no handshake.
   const isWaiting = evidence.dials.some(
     ({ to, port, stage, code }) => to === member.name && port === 'client' && stage !== 'tcp' && code === 'ETIMEDOUT',
   );
@@ -37,19 +37,22 @@ async function askMember(
   if (access === undefined) return {};
 
   const client = new StreamClient(url.url, access.open(url, 'h2'), REQUEST_MS);
-  const list = async () => (await client.members().catch(ignoreEndpointError))?.members;
+  const fetchMemberList = async () => (await client.members().catch(ignoreEndpointError))?.members;
   try {
     // If the user gave client files, only those decide whether the member serves, so just the list is fetched.
-    if (evidence.client !== undefined) return { memberList: await list() };
-    const [sample, memberList, http] = await Promise.all([
+    if (evidence.client !== undefined) return { memberList: await fetchMemberList() };
+    const [sample, memberList, httpAnswers] = await Promise.all([
       askHealth(client, signal),
-      list(),
+      fetchMemberList(),
       askHttp(member, url, access),
     ]);
     if (sample === undefined) return {};
     const complaint = sample.healthy ? undefined : describeComplaint(sample);
     const denial = sample.denied !== undefined && { isDenied: true as const };
-    return { memberList, hostAnswers: { url: url.url, servesGrpc: sample.healthy, complaint, ...denial, ...http } };
+    return {
+      memberList,
+      hostAnswers: { url: url.url, servesGrpc: sample.healthy, complaint, ...denial, ...httpAnswers },
+    };
   } finally {
     client.close();
   }
@@ -72,9 +75,10 @@ async function askHttp(
   grpcUrl: UrlParts,
   access: HostAccess,
 ): Promise<DialAnswers | undefined> {
-  // With an allowed host name, etcd always rejects its own gateway.
+  // With --client-cert-allowed-hostname, etcd rejects its own JSON gateway, so asking it would show nothing.
   if (isSettingGiven(member, 'client-cert-allowed-hostname')) return undefined;
   const httpOnlyUrls = getSettingUrls(member, 'listen-client-http-urls');
+  // In a container's own network, those listen URLs cannot be reached from the host.
   if (httpOnlyUrls.length > 0 && member.container?.network) return undefined;
   const url = httpOnlyUrls.length > 0 ? httpOnlyUrls.find(isHttps) : grpcUrl;
   if (url === undefined) return undefined;

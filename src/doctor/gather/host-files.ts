@@ -12,7 +12,7 @@ import { getKeyAlgorithm } from '../../pki/certificate.ts';
 import type { FileEvidence, MemberEvidence } from '../evidence.ts';
 import { buildAbsentFileEvidence, buildFileEvidence } from '../files/parse.ts';
 
-/** Script output by path. */
+/** The script's records. Most are looked up by their key and their first field, a path. */
 export class FileReport {
   readonly #records: readonly FactRecord[];
   constructor(records: readonly FactRecord[]) {
@@ -25,6 +25,7 @@ export class FileReport {
       .filter((record) => record.key === key && record.fields[0] === path)
       .map(({ fields }) => fields.slice(1));
   }
+  /** The fields of all records with that key, including the path. */
   list(key: string): string[][] {
     return this.#records.filter((record) => record.key === key).map(({ fields }) => [...fields]);
   }
@@ -34,10 +35,11 @@ export class FileReport {
   data(key: string, path: string): Buffer | undefined {
     return this.#records.find((record) => record.key === key && record.fields[0] === path)?.data;
   }
-  /** User of the access test. */
+  /** The user whose access to the files was tested. */
   get testedUser(): string | undefined {
     return this.#records.find(({ key }) => key === 'tried')?.fields[0];
   }
+  /** The user that was to be tested, if the host has no such account. */
   get missingUser(): string | undefined {
     return this.#records.find(({ key }) => key === 'nouser')?.fields[0];
   }
@@ -53,14 +55,15 @@ export class FileReport {
 }
 
 function readMetadata(report: FileReport, path: string) {
-  const [, stat = '', real = path] = report.all('stat', path)[0] ?? [];
+  const [, stat = '', realPath = path] = report.all('stat', path)[0] ?? [];
+  // `stat` starts with the octal mode, the owner and the group. Its fifth word is "MODIFIED:CHANGED", in seconds.
   const [mode = '', owner, group, , times = ''] = stat.split(' ');
   const [modifiedAt, changedAt] = times.split(':').map((seconds) => Number(seconds) * 1000);
-  const isKnown = /^[0-7]+$/.test(mode);
+  const hasStat = /^[0-7]+$/.test(mode);
   return {
     path,
-    ...(isKnown && { mode: Number.parseInt(mode, 8) & 0o7777, owner, group, modifiedAt, changedAt }),
-    target: real === path ? undefined : real || undefined,
+    ...(hasStat && { mode: Number.parseInt(mode, 8) & 0o7777, owner, group, modifiedAt, changedAt }),
+    target: realPath === path ? undefined : realPath || undefined,
     ...readDenial(report, path),
   };
 }
@@ -71,6 +74,7 @@ function readDenial(report: FileReport, path: string): Pick<FileEvidence, 'denie
   if (blockedPath === undefined) return {};
   const [mode = '', owner = ''] = (modeAndOwner ?? '').split(' ');
   const access = /^[0-7]+$/.test(mode) ? t`mode ${formatMode(Number.parseInt(mode, 8))}, ${owner}` : t`mode unknown`;
+  // If the script searched the whole folder, `guarded` lists the keys that only the folder's mode protects.
   const keys = report.has('searched', blockedPath) && { keys: report.all('guarded', blockedPath).flat() };
   return {
     denied: `${blockedPath} (${access}${selinuxLabel && selinuxLabel !== '?' ? `, ${selinuxLabel}` : ''})`,
@@ -87,14 +91,14 @@ function buildFile(
   path: string,
   read: (base: FileEvidence, kind: string | undefined) => FileEvidence,
 ): FileEvidence {
-  const known = readMetadata(report, path);
+  const metadata = readMetadata(report, path);
   if (report.has('hidden', path))
-    return buildAbsentFileEvidence(known, t`searching its directory requires root access`);
-  if (report.has('unreadable', path)) return buildAbsentFileEvidence(known, t`reading it requires root access`);
+    return buildAbsentFileEvidence(metadata, t`searching its directory requires root access`);
+  if (report.has('unreadable', path)) return buildAbsentFileEvidence(metadata, t`reading it requires root access`);
   const [link] = report.all('dangling', path)[0] ?? [];
-  if (link !== undefined) return { ...buildAbsentFileEvidence(known), target: link, damage: t`it is a broken link` };
-  if (!report.has('stat', path)) return buildAbsentFileEvidence(known);
-  return read({ ...known, exists: true, certificates: [] }, report.all('kind', path)[0]?.[0]);
+  if (link !== undefined) return { ...buildAbsentFileEvidence(metadata), target: link, damage: t`it is a broken link` };
+  if (!report.has('stat', path)) return buildAbsentFileEvidence(metadata);
+  return read({ ...metadata, exists: true, certificates: [] }, report.all('kind', path)[0]?.[0]);
 }
 
 export const buildPublicFile = (report: FileReport, path: string): FileEvidence =>
@@ -103,7 +107,10 @@ export const buildPublicFile = (report: FileReport, path: string): FileEvidence 
     return bytes === undefined ? { ...base, ...UNREAD_CONTENT[kind] } : buildFileEvidence(bytes, base);
   });
 
-/** Content that hosts do not send, because it may include a key or etcd cannot read it. */
+/**
+ * The evidence for files whose content the host does not send, by the kind that it reports instead. Such content may
+ * include a key, or etcd cannot read it anyway.
+ */
 const UNREAD_CONTENT: Readonly<Record<string, Partial<FileEvidence>>> = {
   empty: { form: 'empty' },
   none: { form: 'none' },
@@ -126,7 +133,7 @@ export const buildKeyFile = (report: FileReport, path: string): FileEvidence =>
     if (blocks.length === 0) return { ...base, ...UNREAD_CONTENT[kind] };
     const isKey = (label: string) => /(^| )PRIVATE KEY$/.test(label);
     if (!blocks.some(isKey)) return { ...base, form: 'pem', blocks };
-    // openssl accepts marks that Go skips.
+    // openssl accepts BEGIN and END lines that Go skips. `whole` lists those that are well-formed.
     const marks = report.all('whole', path).flat();
     if (!marks.includes('begin') || !marks.includes('end'))
       return {
@@ -170,11 +177,13 @@ function detectAlgorithm(spki: Buffer): string | undefined {
 
 export function buildDataDir(report: FileReport, path: string): NonNullable<MemberEvidence['dataDir']> {
   const { mode, owner, denied } = readMetadata(report, path);
+  // `room`: the file system's space. `alien`: a file of another owner. `writer`: the account and etcd version that
+  // wrote the data. `space`: the database's size, and when the data was created.
   const [blocks = '', fsType] = report.all('room', path)[0] ?? [];
   const [blockSize = 0, freeBlocks = Number.NaN, totalInodes = 0, freeFiles] = blocks.split(' ').map(Number);
   const [alien, alienOwner = ''] = report.all('alien', path)[0] ?? [];
   const [user, version] = report.all('writer', path)[0] ?? [];
-  const [database, created] = report.all('space', path)[0] ?? [];
+  const [databaseBytes, created] = report.all('space', path)[0] ?? [];
   return {
     path,
     exists: report.has('stat', path),
@@ -188,7 +197,7 @@ export function buildDataDir(report: FileReport, path: string): NonNullable<Memb
     isNotInUse: report.has('otherdatabase', path) || undefined,
     ...(user && user !== 'UNKNOWN' && { writtenBy: { user, version: version || undefined } }),
     ...(Number(created) > 0 && { createdAt: Number(created) * 1000 }),
-    dbBytes: Number(database) || undefined,
+    dbBytes: Number(databaseBytes) || undefined,
     denied,
     alien: alien === undefined ? undefined : { path: alien, owner: alienOwner },
   };

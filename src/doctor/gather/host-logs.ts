@@ -23,9 +23,11 @@ export function parseLogs(
   host: string,
   isRunning: boolean,
 ): { lines: LogLine[]; broken: string[] } {
-  const read = logs.map(({ name, kind, data }) => ({ name, program: PROGRAMS[kind], text: decompress(data) }));
-  const current = read.filter((log, index) => !read.slice(0, index).some((newer) => supersedes(newer, log)));
-  const lines = current.flatMap(({ program, text = '' }) => {
+  const unpackedLogs = logs.map(({ name, kind, data }) => ({ name, program: PROGRAMS[kind], text: decompress(data) }));
+  const currentLogs = unpackedLogs.filter(
+    (log, index) => !unpackedLogs.slice(0, index).some((newer) => supersedes(newer, log)),
+  );
+  const lines = currentLogs.flatMap(({ program, text = '' }) => {
     const collector = new LogCollector({ host, tracksLast: true, program });
     const latest = selectLastStarts(text, 1);
     collector.push(isRunning || hasOutcome(latest) ? latest : selectLastStarts(text, 2));
@@ -33,7 +35,7 @@ export function parseLogs(
   });
   return {
     lines,
-    broken: read.flatMap(({ name, text }) => (text === undefined ? name : [])),
+    broken: unpackedLogs.flatMap(({ name, text }) => (text === undefined ? name : [])),
   };
 }
 
@@ -50,10 +52,14 @@ const END_MARK = anyOf([
   /systemd\[1\]: .*(?:Main process exited|Failed with result|Stopped |Deactivated)/,
   /closed etcd server/,
   /"level\\?":\\?"fatal/,
+  // capnslog's level "critical".
   / C \| /,
 ]);
 
-/** Whether the log of one start shows that etcd has served or ended. A long log has lost its beginning. */
+/**
+ * Whether the log of one start shows that etcd has served or ended. A log without a start mark also counts: etcd ran
+ * so long that the beginning was cut off.
+ */
 function hasOutcome(start: string): boolean {
   if (END_MARK.test(start) || start.includes('ready to serve client requests')) return true;
   return start !== '' && !START_MARKS.some((mark) => mark.test(start));
@@ -61,7 +67,7 @@ function hasOutcome(start: string): boolean {
 
 const getPod = (path: string): string | undefined => /^\/var\/log\/pods\/([^/]+)_/.exec(path)?.[1];
 
-/** The kubelet writes one file for each start of a pod. */
+/** Whether a pod's newer log makes an older one unnecessary. The kubelet writes one file for each start. */
 function supersedes(newer: { name: string; text: string | undefined }, older: { name: string }): boolean {
   const pod = getPod(newer.name);
   return pod !== undefined && pod === getPod(older.name) && hasOutcome(newer.text ?? '');
@@ -85,7 +91,7 @@ export function listLoggedPeers(logs: readonly { data: Buffer }[]): { id: string
     for (const row of (decompress(data) ?? '').split('\n')) {
       const [, id, urls = ''] = MEMBER_ENTRIES.map((pattern) => pattern.exec(row)).find(Boolean) ?? [];
       const peerUrls = urls.match(/https?:\/\/[^\s",]+/g) ?? [];
-      // Entries are keyed by address, so that a member replaces its predecessors, which a journal also has.
+      // Entries are keyed by address, so that a member replaces earlier ones at that address in the same log.
       if (id !== undefined) peers.set(peerUrls.join().replace(/https?:/g, ''), { id, peerUrls });
     }
   }
@@ -120,6 +126,6 @@ export function selectLastStarts(text: string, attempts: number): string {
   return text;
 }
 
-/** Two marks belong to one start if no process ended between them. */
+/** Two marks belong to one start if they are fewer than 60 rows apart, and no process ended between them. */
 const isSameStart = (rows: readonly string[], from: number, to: number): boolean =>
   !rows.slice(from, to).some((row) => END_MARK.test(row)) && to - from < 60;

@@ -22,8 +22,9 @@ export interface MemberSearch {
 }
 
 export interface HostMembers {
-  /** The host's own target comes first. */
+  /** The instances to inspect, each with the name and URLs (`target`) that it is known by. */
   members: { etcd: EtcdInstance; target: MemberTarget }[];
+  /** Every etcd instance on the host. */
   all: EtcdInstance[];
   /** The names of the host's clusters, the inspected one first. */
   clusters: string[];
@@ -54,7 +55,10 @@ function chooseInUse(discovery: Discovery, ownTarget: MemberTarget): ReturnType<
   return chooseEtcd({ ...discovery, managers }, ownTarget);
 }
 
-/** @param search absent: only the instance that fits the target best */
+/**
+ * @param ownTarget the name and URLs under which the host was given
+ * @param search if absent, only the instance that fits that target best is chosen
+ */
 export function chooseMembers(
   discovery: Discovery,
   ownTarget: MemberTarget,
@@ -65,6 +69,7 @@ export function chooseMembers(
   const all = [best, ...others];
   const hostClusters = listClusters(all);
   const chosenCluster = hostClusters.find(({ names }) => names.includes(search?.instance ?? '')) ?? hostClusters[0];
+  // A rival competes for the port of another etcd, and is not listed as a cluster of its own.
   const bystanders = hostClusters.filter((each) => each !== chosenCluster && !each.isRival);
   const clusters = [chosenCluster ?? [], bystanders].flat().map(({ name }) => name);
   if (search === undefined) return { members: [{ etcd: best, target: ownTarget }], all, clusters };
@@ -72,6 +77,7 @@ export function chooseMembers(
   const addresses = [...search.addresses, parseUrl(ownTarget.clientUrl ?? '')?.host ?? ownTarget.name];
   const findEndpoint = (etcd: EtcdInstance) => search.endpoints.find((each) => isReachedAt(etcd, each, addresses));
   const instances = chosenCluster?.instances ?? [best];
+  // The instance that `ownTarget` has selected comes first. Without a URL there, it is one that an endpoint reaches.
   const firstInstance = ownTarget.clientUrl === undefined ? instances.find(findEndpoint) : instances[0];
   const sortedInstances = sortByName(instances);
   const ordered = firstInstance

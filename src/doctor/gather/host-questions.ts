@@ -24,6 +24,7 @@ export const encodeQuestions = (questions: readonly HostQuestion[]): Buffer =>
 export interface InspectionTarget {
   etcd?: EtcdInstance;
   others: readonly EtcdInstance[];
+  /** What was discovered on the host. */
   found: Discovery;
   /** Also asks what a manual fix can use. */
   needsResources?: boolean | undefined;
@@ -37,6 +38,7 @@ export function listQuestions(target: InspectionTarget): HostQuestion[] {
       ({ containerPath, hostPath }): HostQuestion => ['mount', containerPath, hostPath],
     ),
     ...(etcd?.container?.roots ?? []).map((root): HostQuestion => ['root', root]),
+    // The account whose access to the files is tested.
     ...(user?.ids === undefined ? [] : ([['ids', user.ids, user.groups ?? '']] as const)),
     ...(user === undefined ? [] : ([['user', user.name]] as const)),
     ...(etcd?.process ? [['process', String(etcd.process.pid)] as const] : []),
@@ -57,19 +59,22 @@ export function getTestUser({
   if (process) {
     const { uid, gid, groups, user, canReadAll } = process;
     if (uid === 0 || canReadAll) return undefined;
-    // Users of a container have another name on the host, or none.
+    // A container's user has another name on the host, or none, so it is tested by its numbers.
     if (container) return uid === undefined || gid === undefined ? undefined : toTestUser(uid, gid, groups);
     return { name: user, ...(uid !== undefined && gid !== undefined && { ids: `${uid} ${gid}`, groups }) };
   }
+  // etcd is stopped, so the user is the one that its next start would have.
   const { user = starter, groups, dynamicUser, capabilities = '' } = manager?.launch ?? {};
   if (container) {
     const [, uid, gid = '0'] = /^(\d+)(?::(\d+))?$/.exec(user ?? '') ?? [];
+    // With a user namespace, as in rootless containers, the container's IDs are other IDs on the host.
     const hasHostIds =
       manager?.kind === 'static-pod' || (manager?.owner === undefined && manager?.container?.hasOwnUsers === false);
     if (uid === undefined || Number(uid) === 0 || !hasHostIds) return undefined;
     return toTestUser(Number(uid), Number(gid), groups);
   }
   const isOrdinaryUser = user !== undefined && user !== '' && user !== 'root' && user !== '0';
+  // A dynamic user does not exist while etcd is stopped, and CAP_DAC_… bypasses file permissions.
   return isOrdinaryUser && !dynamicUser && !/CAP_DAC_/.test(capabilities) ? { name: user } : undefined;
 }
 
@@ -81,6 +86,7 @@ const toTestUser = (uid: number, gid: number, groups = '') => ({
 
 /** Asks for each path once per kind: certificate and key may share a file. */
 function listFileQuestions(etcd: EtcdInstance): HostQuestion[] {
+  // `inside` is the path in a container, and `from` is set if a mount provides it.
   const toQuestion = (kind: string, { path, inside, from }: FileLocation): HostQuestion =>
     // Mounted data is on the host's disk, so the host's path is reported.
     inside === undefined || (kind === 'data' && from !== undefined)
@@ -90,17 +96,18 @@ function listFileQuestions(etcd: EtcdInstance): HostQuestion[] {
     toQuestion(secret ? 'key' : 'public', place),
   );
   const folders = ['data-dir', 'wal-dir'].flatMap((flag) => locateSetting(etcd, flag) ?? []);
-  const all = [...files, ...folders.map((place) => toQuestion('data', place))];
-  const data = locateSetting(etcd, 'data-dir');
-  // Nothing else shows how a stopped member without a service has run.
-  if (data && !etcd.process && !etcd.manager) all.push(['writer', data.path]);
-  return uniqueBy(all, (each) => each.join('\t'));
+  const questions = [...files, ...folders.map((place) => toQuestion('data', place))];
+  const dataDir = locateSetting(etcd, 'data-dir');
+  // For a stopped member without a service, only its data shows the account and version that it ran with.
+  if (dataDir && !etcd.process && !etcd.manager) questions.push(['writer', dataDir.path]);
+  return uniqueBy(questions, (each) => each.join('\t'));
 }
 
 /**
  * Asks for what a repair without a profile can use: nearby certificates, their other users, logged members and tools.
  */
 function listResourceQuestions(etcd: EtcdInstance): HostQuestion[] {
+  // A file inside a container is also on the host only if it comes `from` a mount.
   const onHost = listFiles(etcd).filter(({ place }) => place.inside === undefined || place.from !== undefined);
   const folders = unique(onHost.map(({ place }) => posix.dirname(place.path)));
   // A release that was unpacked by hand may not be on the PATH.
@@ -117,7 +124,9 @@ function listResourceQuestions(etcd: EtcdInstance): HostQuestion[] {
 
 export interface MemberFile {
   role: FileRole;
+  /** Where the file is, on the host and in a container. */
   place: FileLocation;
+  /** It is a private key. */
   secret: boolean;
 }
 
@@ -161,8 +170,8 @@ function listLogQuestions({ etcd, others, found }: InspectionTarget): HostQuesti
       !each.process && each.manager && !each.manager.isIdle && (etcd === undefined || isConflicting(etcd, each)),
   );
   const asked = [...(etcd ? [etcd] : []), ...failing].flatMap(listOwnLogs);
-  const kubelet = found.kubelet || found.managers.some(({ kind }) => kind === 'static-pod');
-  return [...asked, ...(kubelet ? [['journal', 'kubelet.service', 'words:etcd'] as const] : [])];
+  const hasKubelet = found.kubelet || found.managers.some(({ kind }) => kind === 'static-pod');
+  return [...asked, ...(hasKubelet ? [['journal', 'kubelet.service', 'words:etcd'] as const] : [])];
 }
 
 /** Where an etcd instance logs. */
@@ -181,13 +190,16 @@ export function listOwnLogs({ process, manager, effective }: EtcdInstance): Host
   ];
 }
 
-/** Lines of etcd, about etcd, and about the service's end. TLS errors of the other components are not etcd's. */
+/**
+ * The script's filter for a log that etcd shares with Kubernetes: it keeps lines of etcd, about etcd, and about the
+ * service's end. The TLS errors of other components must not be taken for etcd's.
+ */
 const ETCD_WORDS = String.raw`words:"caller":|etcd|:2379|:2380|level=fatal|systemd\[1\]`;
 
 function listKubernetesLogs({ name, rancher, launch }: EtcdService): HostQuestion[] {
   const [file] = launch.logFiles;
-  const own: HostQuestion = file ? ['log', file, ETCD_WORDS] : ['journal', `${name}.service`, ETCD_WORDS];
-  return rancher?.program === 'rke2' ? [['log', '/var/log/pods/kube-system_etcd-*/*/*.log'], own] : [own];
+  const serviceLog: HostQuestion = file ? ['log', file, ETCD_WORDS] : ['journal', `${name}.service`, ETCD_WORDS];
+  return rancher?.program === 'rke2' ? [['log', '/var/log/pods/kube-system_etcd-*/*/*.log'], serviceLog] : [serviceLog];
 }
 
 /** Where each kind of manager collects the output of its etcd. */

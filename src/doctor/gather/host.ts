@@ -38,7 +38,7 @@ export interface HostTarget {
   /** The URLs select the member if the host has several etcd instances. */
   clientUrl?: string;
   peerUrl?: string;
-  /** Questions of a profile's plan (plan/questions), so that `facts` suffice for planning. */
+  /** The facts to collect from the host. For a profile they are those that planning needs (plan/questions). */
   questions?: Partial<FactQuestions>;
   /** Also gathers what a manual fix can use. */
   needsResources?: boolean;
@@ -51,12 +51,13 @@ export interface HostTarget {
 export interface HostEvidence {
   member: MemberEvidence;
   lines: LogLine[];
+  /** What could not be checked. */
   gaps: Evidence['gaps'];
   /** Where the member logs. */
   logs?: HostQuestion[];
   /** The other members of its cluster on this host. */
   fellows?: HostEvidence[];
-  /** One instance of each cluster on this host, the member's first. */
+  /** The name of each cluster on this host, the member's first. */
   clusters?: string[];
   /** Every etcd of this host. */
   instances?: readonly EtcdInstance[];
@@ -94,10 +95,11 @@ export async function gatherHost(
     member.facts = report.facts;
     member.addresses = addresses.map(({ address }) => address);
     member.clock = { skewMs: clock.skewMs, errorMs: clock.errorMs, synchronised: clock.synchronised };
-    const onHost = parseDiscovery(report);
-    const context = { transport, facts: report.facts, found: onHost, signal, gap: addGap };
+    const discovery = parseDiscovery(report);
+    const context = { transport, facts: report.facts, found: discovery, signal, gap: addGap };
+    // If the host shows no etcd, a pasted command may stand for one that the user starts by hand.
     const pasted = hostTarget.pasted && (await findPastedMember(hostTarget.pasted, context));
-    const found = pasted?.found ?? onHost;
+    const found = pasted?.found ?? discovery;
     for (const path of found.denied) addGap(t`reading ${path} requires root access`);
     const proxy = found.proxies.find(({ listen }) => parsePort(listen) === parsePort(clientUrl));
     const { members, all, clusters } = pasted
@@ -107,18 +109,19 @@ export async function gatherHost(
     if (proxy) member.proxy = { pid: proxy.pid, words: proxy.words, endpoints: proxy.endpoints };
     else if (members.length === 0 && maskedUnit !== undefined)
       member.notRunning = { manager: `systemd: ${maskedUnit}`, said: 'masked' };
+    // A proxy or a masked unit has no files to inspect.
     if (member.proxy ?? member.notRunning) return { member, lines: [], gaps };
-    const shared = { found, needsResources, start: pasted?.start };
-    const [first, ...fellows] = await gatherMembers(transport, member, { members, all }, shared, signal);
-    if (first === undefined) {
+    const instanceOptions = { found, needsResources, start: pasted?.start };
+    const [firstMember, ...fellows] = await gatherMembers(transport, member, { members, all }, instanceOptions, signal);
+    if (firstMember === undefined) {
       addGap(describeMissingEtcd(all, found));
       if (all.length > 0) member.others = all.map(describeOther);
       else if (transport.privilege !== 'none') member.isAbsent = true;
       const fileReport = await inspectFiles(transport, listQuestions({ found, others: [] }), signal);
       return { member, lines: collectLines(fileReport, name, false, addGap), gaps };
     }
-    const hostGaps = gaps.map((each) => ({ ...each, host: first.member.name }));
-    return { ...first, gaps: [...hostGaps, ...first.gaps], fellows, clusters, instances: all };
+    const hostGaps = gaps.map((each) => ({ ...each, host: firstMember.member.name }));
+    return { ...firstMember, gaps: [...hostGaps, ...firstMember.gaps], fellows, clusters, instances: all };
   } catch (thrown) {
     // After the login, only sudo prompts. Without its password nothing was seen, as if the login had failed.
     if (getErrorCode(thrown) === 'no-terminal') {
@@ -149,6 +152,7 @@ function describeFailure(thrown: unknown): string {
 interface Instance {
   etcd: EtcdInstance;
   others: readonly EtcdInstance[];
+  /** What was discovered on the host. */
   found: Discovery;
   needsResources: boolean | undefined;
   /** Set if its settings come from a pasted text. */
@@ -160,7 +164,7 @@ async function gatherMembers(
   transport: Transport,
   hostEvidence: MemberEvidence,
   { members, all }: Pick<HostMembers, 'members' | 'all'>,
-  shared: Omit<Instance, 'etcd' | 'others'>,
+  instanceOptions: Omit<Instance, 'etcd' | 'others'>,
   signal: AbortSignal,
 ): Promise<HostEvidence[]> {
   const inspections: HostEvidence[] = [];
@@ -168,7 +172,7 @@ async function gatherMembers(
     const member = { ...hostEvidence, name: target.name, clientUrl: target.clientUrl, peerUrl: target.peerUrl };
     if (members.length > 1) member.sharesHost = true;
     const others = all.filter((each) => each !== etcd);
-    inspections.push(await gatherMember(transport, member, { etcd, others, ...shared }, signal));
+    inspections.push(await gatherMember(transport, member, { etcd, others, ...instanceOptions }, signal));
   }
   return inspections;
 }
@@ -194,15 +198,17 @@ async function gatherMember(
       const { readRecreation } = await import('./recreation.ts');
       member.container.compose.recreation = await readRecreation(transport, etcd, signal);
     }
-    const read = () => inspectFiles(transport, listQuestions({ etcd, found, others, needsResources }), signal);
-    let fileReport = await read();
-    // A container's files are read through its process, and vanish if that crashes meanwhile. Then its mounts have them.
+    const readFiles = () => inspectFiles(transport, listQuestions({ etcd, found, others, needsResources }), signal);
+    let fileReport = await readFiles();
+    // A container's files are read through its process, and vanish if that crashes meanwhile. A second read then finds
+    // them in its mounts.
     if (etcd.container && etcd.process) {
       const { files } = buildMemberFiles(etcd, fileReport, () => undefined);
-      if (Object.values(files).some(({ exists }) => !exists)) fileReport = await read();
+      if (Object.values(files).some(({ exists }) => !exists)) fileReport = await readFiles();
     }
     Object.assign(member, buildMemberFiles(etcd, fileReport, addGap));
     if (start) markAsPasted(member, start);
+    // `builtAs`: the cluster for which this program wrote the host's configuration.
     if (needsResources)
       member.builtAs = CONFIGURATIONS.map((path) => readClusterName(found.findText(path)?.text ?? '')).find(Boolean);
     const reader = fileReport.testedUser === undefined ? undefined : getTestUser(etcd);
@@ -277,10 +283,10 @@ const readResources = (fileReport: FileReport) => ({
 function collectLines(
   fileReport: FileReport,
   name: string,
-  running: boolean,
+  isRunning: boolean,
   addGap: (what: string) => void,
 ): LogLine[] {
-  const { lines, broken } = parseLogs(fileReport.logs, name, running);
+  const { lines, broken } = parseLogs(fileReport.logs, name, isRunning);
   for (const log of broken) addGap(t`could not decompress the log ${log}`);
   return lines;
 }

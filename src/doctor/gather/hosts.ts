@@ -27,14 +27,15 @@ export async function gatherHosts(
       };
     }),
   );
-  const hasChoice = hosts.some(({ inspection }) => (inspection?.instances?.length ?? 0) > 1);
-  if (request.source === 'endpoints' && (hasChoice || request.instance !== undefined))
+  const hasSharedHost = hosts.some(({ inspection }) => (inspection?.instances?.length ?? 0) > 1);
+  if (request.source === 'endpoints' && (hasSharedHost || request.instance !== undefined))
+    // Chooses the cluster that the user means on each host that runs several, and inspects again if necessary.
     await (await import('./shared-hosts.ts')).settleClusters(request, hosts, runCheck);
   const firstMembers = hosts.flatMap(({ inspection }) => inspection ?? []);
   const inspections: HostEvidence[] = [];
   for (const { name, transport, inspection } of hosts) {
     if (inspection === undefined) continue;
-    // Two logins may lead to the same host.
+    // `fellows` are further members on the same host. They may be known already, if two logins lead to that host.
     const isNew = ({ member }: HostEvidence) =>
       ![...firstMembers, ...inspections].some((each) => isSameEtcd(each.member, member));
     const hostMembers = [inspection, ...(inspection.fellows ?? []).filter(isNew)];
@@ -51,10 +52,11 @@ async function inspectHost(
   transport: Transport,
   runCheck: RunCheck,
 ): Promise<HostEvidence | undefined> {
-  const about = request.members.find((member) => member.name === name) ?? { name };
+  const target = request.members.find((member) => member.name === name) ?? { name };
   const questions = buildQuestions(request.members, request.questions?.get(name));
   const folder = request.folders?.get(name);
-  if (folder !== undefined) return runCheck(name, t`settings, files and log`, () => gatherEmbedded(folder, about));
+  if (folder !== undefined) return runCheck(name, t`settings, files and log`, () => gatherEmbedded(folder, target));
+  // Only a cluster without a profile needs the resources for a manual fix.
   const needsResources = request.source === 'endpoints';
   const endpoints = request.members.filter((each) => each.clientUrl && !request.hosts.has(each.name));
   const search = needsResources && transport.login ? { endpoints, instance: request.instance } : undefined;
@@ -62,9 +64,9 @@ async function inspectHost(
   const isFromHost = name === [...request.hosts.keys()][0];
   const pasted = request.pasted === undefined ? undefined : { text: request.pasted, isFromHost };
   const inspection = await runCheck(name, t`settings, files and log`, (until) =>
-    gatherHost(transport, { ...about, questions, pasted, needsResources, search }, { signal: until }),
+    gatherHost(transport, { ...target, questions, pasted, needsResources, search }, { signal: until }),
   );
-  return inspection && transport.kind === 'local' ? ignoreForeignEtcd(inspection, about) : inspection;
+  return inspection && transport.kind === 'local' ? ignoreForeignEtcd(inspection, target) : inspection;
 }
 
 const isSameEtcd = (one: MemberEvidence, other: MemberEvidence): boolean =>
@@ -75,10 +77,10 @@ const isSameEtcd = (one: MemberEvidence, other: MemberEvidence): boolean =>
  * a forwarded port.
  */
 function ignoreForeignEtcd(inspection: HostEvidence, { name, clientUrl = '' }: GatherTarget): HostEvidence {
-  const listens = inspection.member.settings
+  const usesPort = inspection.member.settings
     .filter(({ flag }) => /^(?:listen|advertise)-client-(?:http-)?urls$/.test(flag))
     .some(({ value }) => value.split(',').some((url) => parsePort(url) === parsePort(clientUrl)));
-  if (listens || inspection.member.proxy !== undefined) return inspection;
+  if (usesPort || inspection.member.proxy !== undefined) return inspection;
   const member: MemberEvidence = { name, settings: [], unknownSettings: [], files: {}, addresses: [] };
   return { member, lines: [], gaps: [{ host: name, what: t`no etcd on this computer is configured for this port` }] };
 }

@@ -39,7 +39,7 @@ export type { GatherRequest, GatherTarget };
 export async function gatherEvidence(request: GatherRequest): Promise<Evidence> {
   const limit = createHostTimeout(request.limitMs);
   const signal = AbortSignal.any([request.signal, limit]);
-  const began = { at: request.now(), promptMs: getPromptMs() };
+  const start = { at: request.now(), promptMs: getPromptMs() };
   const gaps: Evidence['gaps'] = [];
   const runCheck = createCheckRunner(request, signal, gaps);
   const transports = collectTransports(request.hosts, gaps);
@@ -67,26 +67,27 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   }));
   const credentials = { ...localClient?.credentials, peerCaPem: request.peerCaPem };
   const sshTransports = new Map([...transports].filter(([, each]) => each.kind === 'ssh' || each.isOnlyRouteTo));
+  // `withoutClient` is set if there are no client files. Its text is the gap to report if the members need some.
   const { withoutClient } = request;
   const dialOptions = { via: sshTransports, credentials, signal, skipsClient: withoutClient !== undefined };
-  const sample = () =>
+  const takeSamples = () =>
     runCheck(THIS_COMPUTER, t`member status`, (until) =>
       sampleMembers(targets, credentials, sshTransports, until, request.checksAuth),
     );
   const [lookups, firstDials, firstSamples] = await Promise.all([
     runCheck(THIS_COMPUTER, t`DNS names`, (until) => gatherLookups(listOuterNames(members), { signal: until })),
     gatherConnections(request, runCheck, { members: targets, ...dialOptions }),
-    dialOptions.skipsClient ? undefined : sample(),
+    dialOptions.skipsClient ? undefined : takeSamples(),
     ...inspections.map(({ member }) => gatherMoreNames(member, members, { transports, part: runCheck })),
   ]);
   // Without client files, the members are sampled only after the dials have shown that no client port uses TLS.
   const isLockedOut =
     withoutClient !== undefined && firstDials.some(({ port, plain }) => port === 'client' && plain === 'tls');
-  const samples = dialOptions.skipsClient && !isLockedOut ? await sample() : firstSamples;
+  const samples = dialOptions.skipsClient && !isLockedOut ? await takeSamples() : firstSamples;
   const baseEvidence: Evidence = {
     source: request.source,
-    // Most evidence is from after the prompts, and would otherwise look like a clock that is ahead.
-    at: began.at + Math.round(getPromptMs() - began.promptMs),
+    // The time spent in prompts is added: most evidence is from after them, and would look like a clock that is ahead.
+    at: start.at + Math.round(getPromptMs() - start.promptMs),
     client: dialOptions.skipsClient ? undefined : localClient?.evidence,
     members: members.map((member) => ({ ...member, ...samples?.get(member.name) })),
     dials: firstDials,
@@ -94,12 +95,12 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
     lines: markOwnProbes(sortByTime(inspections.flatMap(({ lines }) => lines)), members),
     gaps,
   };
-  // Only an inspection without a profile gathers `resources`, and has to find the other members.
+  // Only an inspection without a profile gathers `resources`, so they show that the other members have to be found.
   const clusterModule = members.some(({ resources }) => resources) ? await import('./cluster.ts') : undefined;
   const askedMembers =
     (await clusterModule?.askOnHosts(baseEvidence, { transports, credentials, runCheck })) ?? baseEvidence.members;
-  if (isLockedOut && !askedMembers.every((each) => each.hostAnswers ?? each.notRunning ?? hasNoEtcd(each)))
-    gaps.push({ what: withoutClient, isOfClientAccess: true });
+  const isAccountedFor = (each: MemberEvidence) => each.hostAnswers ?? each.notRunning ?? hasNoEtcd(each);
+  if (isLockedOut && !askedMembers.every(isAccountedFor)) gaps.push({ what: withoutClient, isOfClientAccess: true });
   // Without a profile the peer URLs come from settings, which etcd ignores after its first start.
   const movedPeers = request.source === 'profile' ? [] : listMovedPeers(askedMembers);
   const repeatedDials =
@@ -131,7 +132,7 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   });
 }
 
-/** Returns the connections that were established, and adds a gap for each login that failed. */
+/** Returns the connections that were established, and adds a gap (a check that was not made) for each failed login. */
 function collectTransports(hosts: GatherRequest['hosts'], gaps: Evidence['gaps']): Map<string, Transport> {
   const transports = new Map<string, Transport>();
   for (const [name, host] of hosts) {
@@ -160,8 +161,8 @@ function routeContainers(
 }
 
 /**
- * Lists the members that this computer reached only through SSH. Only a direct dial of the client port rules a member
- * out, because firewalls usually open the peer port only to members.
+ * Lists the members that this computer reached only through SSH. A direct dial of the peer port is not required,
+ * because firewalls usually open that port only to members.
  */
 function listReachedOnlyViaSsh(dials: readonly DialEvidence[], transports: ReadonlyMap<string, Transport>): string[] {
   const directDials = dials.filter(({ from, port, viaSsh }) => from === 'controller' && port === 'client' && !viaSsh);
@@ -201,7 +202,9 @@ const isSameUrl = (one: string, other: string): boolean => normalizeUrl(one) ===
 /** The share of the total time that one check gets by default, which leaves time for the checks that follow. */
 const TIME_SHARE = 1 / 3;
 
-/** Runs a check. Errors and timeouts become gaps; only an interruption ends the inspection. */
+/**
+ * Creates the function that runs a check. Errors and timeouts become gaps; only an interruption ends the inspection.
+ */
 const createCheckRunner =
   (request: GatherRequest, overallSignal: AbortSignal, gaps: Evidence['gaps']): RunCheck =>
   async (host, check, work, share = TIME_SHARE) => {
@@ -268,10 +271,10 @@ async function gatherConnections(
   const finishedDials: DialEvidence[] = [];
   const onDial = (dial: DialEvidence) =>
     emit({ host: THIS_COMPUTER, check, state: 'running', detail: t`${finishedDials.push(dial)} tried` });
-  // Each connection has its own limit and this check comes last, so it gets all remaining time. Finished connections
+  // Each connection has its own limit and this check comes last, so its share of the time is 1. Finished connections
   // count even after a timeout.
-  const found = await runCheck(THIS_COMPUTER, check, () => gatherDials({ ...request, members, onDial }), 1);
-  return [...reusedDials, ...(found ?? finishedDials)];
+  const dials = await runCheck(THIS_COMPUTER, check, () => gatherDials({ ...request, members, onDial }), 1);
+  return [...reusedDials, ...(dials ?? finishedDials)];
 }
 
 /** Merges known targets with the evidence; unreachable members are included. */
@@ -282,8 +285,8 @@ function mergeMembers(known: readonly GatherTarget[], inspected: readonly Member
     const inspectedMember = inspected.find((member) => member.name === name);
     const blank: MemberEvidence = { name, settings: [], unknownSettings: [], files: {}, addresses: [] };
     // The URLs to dial take precedence over the member's own settings.
-    const given = Object.entries(target ?? {}).filter(([, value]) => value !== undefined);
-    return Object.assign(inspectedMember ?? blank, Object.fromEntries(given));
+    const givenFields = Object.entries(target ?? {}).filter(([, value]) => value !== undefined);
+    return Object.assign(inspectedMember ?? blank, Object.fromEntries(givenFields));
   });
 }
 

@@ -28,10 +28,13 @@ export function listHosts(members: readonly MemberUrls[]): { names: string[]; ad
   return { names: unique(hosts.filter((host) => !isAddress(host))), addresses: unique(hosts.filter(isAddress)) };
 }
 
-/** Questions for a host without a profile. */
+/** The facts to collect from a host without a profile. */
 export const DEFAULT_QUESTIONS: Partial<FactQuestions> = { mounts: ['/'], services: ['etcd'] };
 
-/** Builds a host's first questions from the known members. */
+/**
+ * Adds the members' names and addresses to the facts to collect from a host: it resolves the names, and finds the
+ * route to each address and its reverse name.
+ */
 export function buildQuestions(
   members: readonly MemberUrls[],
   baseQuestions: Partial<FactQuestions> = DEFAULT_QUESTIONS,
@@ -46,8 +49,9 @@ export function buildQuestions(
 }
 
 /**
- * Builds the questions that settings and certificates add: etcd resolves the DNS names of a client certificate
- * (listener_tls.go, checkCertSAN) and the names of the client's address. Undefined if none.
+ * Lists the further lookups that settings and certificates call for: etcd resolves the DNS names of a peer's
+ * certificate (listener_tls.go, checkCertSAN), and looks up the peer's address in reverse. Undefined if there are
+ * none.
  */
 export function buildFollowUpQuestions(
   facts: HostFacts,
@@ -67,9 +71,9 @@ export function buildFollowUpQuestions(
 }
 
 /**
- * A host dials names through its own resolver. If the name server does not answer, the connection times out as if
- * behind a firewall; the host's own lookup distinguishes the two. sshd resolves names serially, so its other
- * connections are delayed too and prove nothing.
+ * Turns a timeout into a DNS failure if the dialing host could not resolve the name: a silent name server looks like a
+ * firewall otherwise. That host's other timeouts are dropped, because sshd resolves names one at a time and delays
+ * them too.
  */
 export function markFailedNames(dials: readonly DialEvidence[], members: readonly MemberEvidence[]): DialEvidence[] {
   const hasTimedOut = ({ stage, code = '' }: DialEvidence): boolean => stage === 'tcp' && NO_ANSWER_CODE.test(code);
@@ -97,20 +101,20 @@ export async function gatherLookups(
   { timeoutMs = 3000, signal }: { timeoutMs?: number; signal?: AbortSignal } = {},
 ): Promise<LookupEvidence[]> {
   signal?.throwIfAborted();
-  const wanted = [...new Set(names)].filter((name) => name !== '' && isIP(name) === 0);
-  const found = new Map<string, LookupEvidence>();
+  const distinctNames = [...new Set(names)].filter((name) => name !== '' && isIP(name) === 0);
+  const lookups = new Map<string, LookupEvidence>();
   const resolve = async (name: string) => {
     signal?.throwIfAborted();
-    found.set(name, { from: 'controller', name, ...(await resolveName(name, timeoutMs)) });
+    lookups.set(name, { from: 'controller', name, ...(await resolveName(name, timeoutMs)) });
   };
-  await unlessAborted(forEachHost(wanted, resolve, MAX_CONCURRENT), signal);
-  return wanted.flatMap((name) => found.get(name) ?? []);
+  await unlessAborted(forEachHost(distinctNames, resolve, MAX_CONCURRENT), signal);
+  return distinctNames.flatMap((name) => lookups.get(name) ?? []);
 }
 
 async function resolveName(name: string, timeoutMs: number): Promise<Pick<LookupEvidence, 'addresses' | 'failed'>> {
   try {
-    const found = await unlessAborted(lookup(name, { all: true }), AbortSignal.timeout(timeoutMs));
-    return { addresses: [...new Set(found.map(({ address }) => address))] };
+    const answers = await unlessAborted(lookup(name, { all: true }), AbortSignal.timeout(timeoutMs));
+    return { addresses: [...new Set(answers.map(({ address }) => address))] };
   } catch (error) {
     const code = getErrorCode(error);
     const hasTimedOut = error instanceof Error && error.name === 'TimeoutError';

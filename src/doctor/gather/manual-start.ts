@@ -6,20 +6,20 @@
 import type { ProgramFact } from '../../base/facts.ts';
 import type { EtcdInstance } from '../../hosts/discovery/instances.ts';
 
-/** The part of a member's evidence that replaces its service manager. */
+/** The fields of a member's evidence for an etcd that no service manager starts. */
 export interface WithoutService {
   manualStart?: ManualStart | undefined;
   /** Its host shows no running etcd, and no service that is set up for one. */
   isAbsent?: true;
 }
 
-/** What it takes, beside the member's settings, to start it as its user does. */
+/** What is needed, besides the member's settings, to start it as its user does. */
 export interface ManualStart {
   program: string;
   /** The account that runs it; absent if unknown. */
   user?: string | undefined;
   directory?: string | undefined;
-  /** The text names no directory, but its TLS files are in this one. */
+  /** The pasted command names no working directory. This one is assumed because the TLS files are in it. */
   isDirectoryAssumed?: true;
   /** The version of the program that is on the disk now. */
   version?: string | undefined;

@@ -8,11 +8,14 @@ import type { MemberEvidence } from '../evidence.ts';
  * Collects the settings, and the process or the reason why etcd is stopped. Files and data come later, from a second
  * script.
  */
-export function buildMemberEvidence(etcd: EtcdInstance, all: readonly EtcdInstance[]): Partial<MemberEvidence> {
+export function buildMemberEvidence(
+  etcd: EtcdInstance,
+  otherInstances: readonly EtcdInstance[],
+): Partial<MemberEvidence> {
   const { process, manager, label, effective, container } = etcd;
   const { kind, name, restarts, needsReload, directives, rancher, usesOpenrc } = manager ?? {};
   // Ignores idle units, such as a package's unused default.
-  const others = all.filter((each) => each.process || !each.manager?.isIdle);
+  const others = otherInstances.filter((each) => each.process || !each.manager?.isIdle);
   const { configFile, settings, unknown } = effective;
   return {
     settings,
@@ -44,6 +47,7 @@ export function buildMemberEvidence(etcd: EtcdInstance, all: readonly EtcdInstan
 
 function describeContainer(name: string, manager?: EtcdService): NonNullable<MemberEvidence['container']> {
   const { owner, unit, containerId: id, tool, launch, container } = manager ?? {};
+  // Root is the default, so it is not recorded.
   const user = /^(root|0)?(:|$)/.test(launch?.user ?? '') ? undefined : launch?.user;
   const { network, networks, extraHosts } = container ?? {};
   return {
@@ -56,6 +60,7 @@ function describeContainer(name: string, manager?: EtcdService): NonNullable<Mem
     network,
     networks,
     extraHosts,
+    // Only a container of docker or podman has a `tool`; the kubelet's has none.
     mounts: tool ? launch?.mounts : undefined,
   };
 }

@@ -13,6 +13,7 @@ export function buildMemberFiles(
   report: FileReport,
   addGap: (what: string) => void,
 ): Pick<MemberEvidence, 'files' | 'autoTlsFiles' | 'dataDir'> {
+  // `inside` is the path in a container, and `from` is set if a mount provides it.
   const toEntry = ({ role, place: { path, inside, from }, secret }: MemberFile) => {
     const file = (secret ? buildKeyFile : buildPublicFile)(report, path);
     return [role, inside === undefined ? file : { ...file, inside: { path: inside, mounted: from !== undefined } }];
@@ -40,7 +41,10 @@ function toRealPath([path = '']: readonly string[]): string {
   return posix.resolve('/', path);
 }
 
-/** A container's data that is not mounted lies in its uppermost layer. `hostPath` is '' if that layer is unknown. */
+/**
+ * Finds the host's path of a container's data that no mount provides: it is in the container's uppermost layer.
+ * `hostPath` is '' if that layer is unknown.
+ */
 function locateInnerData(etcd: EtcdInstance): { hostPath?: string } {
   const { inside, from } = locateSetting(etcd, 'data-dir') ?? {};
   if (inside === undefined || from !== undefined) return {};

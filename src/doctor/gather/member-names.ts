@@ -20,7 +20,8 @@ export function renameMembers(evidence: Evidence): Evidence {
   const allNames = [...ownNames.values()];
   const rename = (name: string): string => {
     const ownName = ownNames.get(name);
-    return ownName && allNames.indexOf(ownName) === allNames.lastIndexOf(ownName) ? ownName : name;
+    const isUnique = (candidate: string) => allNames.indexOf(candidate) === allNames.lastIndexOf(candidate);
+    return ownName && isUnique(ownName) ? ownName : name;
   };
   const renameHost = <T extends { host?: string }>(each: T): T =>
     each.host === undefined ? each : { ...each, host: rename(each.host) };
@@ -34,7 +35,10 @@ export function renameMembers(evidence: Evidence): Evidence {
   };
 }
 
-/** @param renamed the members in the same order, under their own names */
+/**
+ * Returns the transports under the members' new names.
+ * @param renamed the result of `renameMembers`, in the same order as `members`
+ */
 export function renameTransports(
   transports: ReadonlyMap<string, Transport>,
   members: readonly MemberEvidence[],

@@ -8,8 +8,8 @@ import type { Evidence, MemberEvidence } from '../evidence.ts';
 import { getSettingValue } from '../queries.ts';
 
 /**
- * Returns the other member that this host's settings name. If that member is also at its own address, the settings were
- * only copied, and it does not count.
+ * Returns the other member that this host's settings name. It does not count if its own host also has its name or is
+ * healthy: the settings were then only copied.
  */
 function findOccupantBySettings(member: MemberEvidence, { members }: Evidence): string | undefined {
   const getName = (each: MemberEvidence) => getSettingValue(each, 'name');
@@ -18,8 +18,8 @@ function findOccupantBySettings(member: MemberEvidence, { members }: Evidence): 
 }
 
 /**
- * Records who answers where, and drops the other evidence of those members. It belongs to another member, and would
- * look like wrong certificates and settings.
+ * Records which member answers at which address, and drops the other evidence of the members involved. That evidence
+ * comes from the wrong host, and would look like wrong certificates and settings.
  */
 export function markMovedHosts(evidence: Evidence, { hosts }: Profile): Evidence {
   const takenAddresses = evidence.members.flatMap((member) => {

@@ -13,6 +13,7 @@ import {
 import type { EtcdInstance } from '../../hosts/discovery/instances.ts';
 import type { Discovery } from '../../hosts/discovery/types.ts';
 
+/** @returns undefined without a service, and for K3s and k0s, which generate etcd's settings themselves */
 export function readNextStart({ manager, process }: EtcdInstance, discovery: Discovery): NextStartEvidence | undefined {
   if (manager === undefined || manager.kind === 'k3s' || manager.kind === 'k0s') return undefined;
   const { files = [], kind, unitLaunch } = manager;
@@ -22,11 +23,15 @@ export function readNextStart({ manager, process }: EtcdInstance, discovery: Dis
   const { mounts } = launch;
   const readText = (path: string) => {
     if (mounts === undefined) return discovery.findText(path);
-    // A container's configuration file is reported by its path inside.
+    // The discovery lists a container's configuration file by its path inside, so the host's path is translated.
     const mount = mounts.find(({ hostPath }) => `${path}/`.startsWith(`${hostPath}/`));
-    const inside = mount ? mount.containerPath + path.slice(mount.hostPath.length) : path.replace(/^container:/, '');
+    const pathInContainer = mount
+      ? mount.containerPath + path.slice(mount.hostPath.length)
+      : path.replace(/^container:/, '');
     const file =
-      discovery.findText(path) ?? discovery.findText(inside, process?.pid) ?? discovery.findText(inside, manager.name);
+      discovery.findText(path) ??
+      discovery.findText(pathInContainer, process?.pid) ??
+      discovery.findText(pathInContainer, manager.name);
     return file && { ...file, path };
   };
   const next = describeNextStart({ launch, files, readText, programs: discovery.programs });

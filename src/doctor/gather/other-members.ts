@@ -27,6 +27,7 @@ import { StreamClient } from './stream-client.ts';
 const MAX_OBSERVED = 8;
 
 interface Observer extends HostContext {
+  /** The inspected member from whose host the others are dialed. */
   from: MemberEvidence;
   transport: Transport;
   /** The user's own client files. */
@@ -37,7 +38,7 @@ interface Observer extends HostContext {
 
 export async function observeOthers(context: HostContext, credentials: DialCredentials): Promise<OtherMember[]> {
   const { evidence, transports } = context;
-  // With endpoints and no login, the user asked only for those connections.
+  // If the user gave endpoints and client files but no login, only those connections were asked for.
   const possibleObservers = evidence.members.filter(
     ({ settings, login }) => settings.length > 0 && (login || !evidence.client),
   );
@@ -45,6 +46,7 @@ export async function observeOthers(context: HostContext, credentials: DialCrede
   const transport = from && transports.get(from.name);
   if (from === undefined || transport === undefined || findMembership(evidence).source === 'settings') return [];
   const observer: Observer = { ...context, from, transport, credentials, clients: [] };
+  // Members that this computer has sampled already are skipped.
   const others = listLeftOut(evidence).filter(({ given }) => given?.sample === undefined);
   try {
     const observing = others
@@ -56,6 +58,7 @@ export async function observeOthers(context: HostContext, credentials: DialCrede
   }
 }
 
+/** Adds `cannotReach`: the peers to which a member's metrics show no working connection. */
 async function withCutLinks(members: readonly OtherMember[], observer: Observer): Promise<OtherMember[]> {
   const { clients, transport, signal } = observer;
   const sources = members.flatMap(({ name, sample }) => {
@@ -75,6 +78,7 @@ async function withCutLinks(members: readonly OtherMember[], observer: Observer)
 async function observeMember(listed: ListedMember, observer: Observer): Promise<OtherMember> {
   const { name } = listed;
   const urls = chooseUrls(listed, observer.from);
+  // `unseen`: the member's state could not be determined.
   if (urls === undefined) return { name, state: 'unseen', isListening: false };
   const probe = (port: DialEvidence['port']) => {
     const { url } = urls[port];
@@ -83,11 +87,11 @@ async function observeMember(listed: ListedMember, observer: Observer): Promise<
     return inspectPort({ from: from.name, to: name, port, url }, options);
   };
   const dials = (await Promise.all([probe('client'), probe('peer')])).flat();
-  const found = findPortFault(dials, observer) ?? (await sampleMember(listed, urls.client, dials[0], observer));
+  const result = findPortFault(dials, observer) ?? (await sampleMember(listed, urls.client, dials[0], observer));
   const isListening = dials.some((dial) => dial.port === 'peer' && hasReachedTls(dial));
   const peer = dials.find(({ port, chain }) => port === 'peer' && chain.length > 0);
   const presented = peer && { url: peer.url, chain: peer.chain, chainPem: peer.chainPem };
-  return { name, host: urls.peer.host, peerPort: urls.peer.port, isListening, presented, ...found };
+  return { name, host: urls.peer.host, peerPort: urls.peer.port, isListening, presented, ...result };
 }
 
 /**
@@ -100,6 +104,7 @@ function chooseUrls({ peerUrls, clientUrls = [] }: ListedMember, from: MemberEvi
   const isOnLoopback = isLoopback(parseUrl(from.peerUrl ?? '')?.host ?? '');
   const isUsable = ({ host }: UrlParts) => isOrdinaryHost(host) || (isOnLoopback && isLoopback(host));
   const peer = parse(peerUrls).find(isUsable);
+  // The guess takes its scheme and port from this URL.
   const [modelUrl] = parse([...clientUrls, from.clientUrl ?? '']);
   if (peer === undefined || modelUrl === undefined) return undefined;
   const client = parse([...clientUrls, `${modelUrl.scheme}://${formatUrlHost(peer.host)}:${modelUrl.port}`]).find(
@@ -133,7 +138,7 @@ async function sampleMember(
 ): Promise<Result> {
   if (dial === undefined || dial.stage === 'dns' || dial.stage === 'tcp') return { state: 'unseen' };
   const fault = findHandshakeFault(dial, url, observer);
-  // Clients need not use an address that the member does not advertise.
+  // A fault at a guessed address does not count, since clients use only the advertised ones.
   if (fault !== undefined)
     return { state: clientUrls.includes(url.url) ? 'failing' : 'unseen', said: `${name}: ${fault}` };
   const client = openClient(url, observer);
@@ -154,12 +159,13 @@ function findHandshakeFault(dial: DialEvidence, url: UrlParts, observer: Observe
   if (url.scheme === 'http') return undefined;
   const { chainPem, chain } = dial;
   if (!chainPem) return t`${url.url} presents no certificate.`;
+  // The user's CA is used if it has verified the observing member. Otherwise that member's own CA is used.
   const roots = from.sample?.tls === 'verified' ? credentials.caPem : findHostAccess(from, observer)?.caPem;
   // Where each member signs its own certificate, one member's says nothing about another's.
-  const hasNoCa = evidence.dials.some(
+  const isObserverSelfSigned = evidence.dials.some(
     ({ to, port, chain }) => to === from.name && port === 'client' && chain[0]?.selfSigned,
   );
-  if (!roots || (hasNoCa && chain[0]?.selfSigned)) return undefined;
+  if (!roots || (isObserverSelfSigned && chain[0]?.selfSigned)) return undefined;
   const result = verifyLikeGo({ leaf: chainPem, roots, purpose: 'server', name: url.host, now: getTrueTime(evidence) });
   return result.ok ? undefined : result.problems[0]?.message;
 }

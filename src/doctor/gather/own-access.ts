@@ -34,6 +34,7 @@ export async function findOwnAccess(session: UserSession, user: string): Promise
   const ask = (method: string, name: string) => session.askAuth(method, encodeMessage({ 1: name }));
   try {
     const roles = (await ask('UserGet', user)).texts(2);
+    // Roles beyond the limit are not read, and may have a permission.
     let mayHavePermission = roles.length > MAX_ROLES;
     for (const role of roles.slice(0, MAX_ROLES)) {
       const permissions = (await ask('RoleGet', role)).messages(2);

@@ -18,10 +18,12 @@ function listLocalAddresses(): string[] {
 }
 
 export function markOwnProbes(lines: readonly LogLine[], members: readonly MemberEvidence[]): LogLine[] {
-  const local = listLocalAddresses();
+  const localAddresses = listLocalAddresses();
+  // A connection from loopback is the doctor's only if the member that logs it runs on this computer.
   const isFromWizard = ({ host, remote = '' }: LogLine): boolean =>
     isLoopback(remote)
       ? members.some((member) => member.name === host && member.host === THIS_COMPUTER)
-      : local.includes(remote) || members.some(({ name, addresses }) => name !== host && addresses.includes(remote));
+      : localAddresses.includes(remote) ||
+        members.some(({ name, addresses }) => name !== host && addresses.includes(remote));
   return lines.map((line) => (line.side === 'acceptor' && isFromWizard(line) ? { ...line, isFromWizard: true } : line));
 }

@@ -15,6 +15,7 @@ export function chooseOwnUrl(member: MemberEvidence, port: keyof typeof ADVERTIS
   const setting = findAdvertised(member, port);
   const advertised = setting?.value.split(',')[0] || undefined;
   if (setting?.kind !== 'default') return advertised;
+  // Nothing is configured, and etcd's default is only a last resort.
   const listening = getSettingUrls(member, `listen-${port}-urls`).filter(({ host }) => !isWildcardAddress(host));
   return (listening.find(({ host }) => !isLoopback(host)) ?? listening[0])?.url ?? advertised;
 }

@@ -36,6 +36,7 @@ interface HostContext {
   facts: HostFacts;
   found: Discovery;
   signal: AbortSignal;
+  /** Records something that could not be checked. */
   gap(what: string): void;
 }
 
@@ -46,7 +47,7 @@ interface HostContext {
 export async function findPastedMember(pasted: PastedText, context: HostContext): Promise<PastedMember | undefined> {
   const { transport, facts, found, signal, gap } = context;
   if (!listInstances(found).every(isUnused) || transport.kind !== 'ssh') return undefined;
-  // The text is parsed twice: first to learn whose home folders it needs, then with those folders.
+  // The text is parsed twice: first to learn which users' home folders it needs, then with those folders.
   const users = new Set<string | undefined>();
   const noteUser = (user: string | undefined) => void users.add(user);
   if (readPastedStarts(pasted.text, { hostname: facts.hostname, findHome: noteUser }).length === 0) return undefined;
@@ -93,6 +94,7 @@ async function chooseStart(
   const matching = starts.findLast((start) => listUrlHosts(start).some((host) => ownHosts.includes(host)));
   const last = starts.at(-1);
   if (matching !== undefined || last === undefined || !isFromHost) return matching;
+  // No command has an address of this host. Host names alone do not show that it is for another one.
   if (!listUrlHosts(last).some(isIpAddress)) return last;
   // A foreign address may be the user's very mistake, so a single command still counts if its files are on this host.
   const paths = listPaths(last).map((path) => posix.resolve(last.directory ?? remote.host.workingFolder, path));
@@ -122,7 +124,7 @@ async function createMember(start: PastedStart, context: HostContext): Promise<P
   const path = configSetting === '' ? undefined : withoutConfigFile.locate(configSetting).path;
   const text = path === undefined ? undefined : (await openRemoteHost(transport, signal, path)).text;
   const file = path === undefined || text === undefined ? undefined : { path, text, inside: '' };
-  // No other program is asked for its version, since that would run what the text names.
+  // The version is known only for the host's own etcd. Asking another program would run what the text names.
   const version = ['etcd', facts.etcd?.path].includes(program) ? facts.etcd?.version : undefined;
   return {
     etcd: createInstance(start, { file, version }),
@@ -171,12 +173,12 @@ function toFlags(yaml: string): string[] {
 export function markAsPasted(member: MemberEvidence, start: ManualStart): void {
   const { dataDir, files, facts } = member;
   const { owner = facts?.user } = files['server-key'] ?? files['peer-key'] ?? {};
-  // A first start without sudo is the login's, unless the key suggests another account.
+  // Without data, the start is the first. It is assumed to be the login's, unless another account owns the key.
   const firstUser = owner === facts?.user ? owner : undefined;
   const user = start.user ?? (dataDir?.hasWal ? dataDir.writtenBy?.user : firstUser);
   // The account's PATH may have another etcd than the one whose version is known.
   const program = dataDir?.hasWal && start.program === 'etcd' ? (facts?.etcd?.path ?? 'etcd') : start.program;
   member.manualStart = { ...start, program, user };
-  // New files need an owner even if the account is unknown.
+  // New files need an owner even if the account is unknown. stat prints UNKNOWN for a user ID without a name.
   member.notRunning = { manager: BY_HAND, said: '', user: user ?? (owner === 'UNKNOWN' ? 'root' : owner) };
 }

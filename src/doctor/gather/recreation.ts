@@ -25,7 +25,7 @@ import SCRIPT from './recreation.sh';
 const LOCAL_POLICIES = ['', 'missing', 'if_not_present', 'never'];
 
 /**
- * Compose's answers may hold secrets, so only the settings that a start is checked for are kept.
+ * Compose's answers may hold secrets, so only the settings that must not change unnoticed at a restart are kept.
  * @returns undefined if the next start cannot be determined
  */
 export async function readRecreation(
@@ -47,24 +47,26 @@ export async function readRecreation(
     });
     return code === 0 ? stdout.toString() : '';
   };
-  const config = (...flags: string[]) => ask('config', ...listComposeWords(compose), ...flags).then(parseProject);
+  const readProject = (...flags: string[]) => ask('config', ...listComposeWords(compose), ...flags).then(parseProject);
   const findService = (project: unknown) => getField(getField(project, 'services'), compose.service);
-  let project = await config();
+  let project = await readProject();
   // Compose 2 leaves out a service that has a profile. Older releases of Compose 1 do not know the flag.
-  if (project && !findService(project)) project = await config('--profile', '*');
+  if (project && !findService(project)) project = await readProject('--profile', '*');
   const service = findService(project);
   if (!service) return undefined;
 
   // A service that is built may name no image. Compose then reuses the name of the present one.
   const imageName = toText(getField(service, 'image')) || (present.image ?? '');
-  const [container, image, hasOwnLog] = (await ask('inspect', tool, id, imageName)).split('\n').map(parseJson);
+  const [container, image, hasWalInContainer] = (await ask('inspect', tool, id, imageName)).split('\n').map(parseJson);
   const presentId = toText(getField(container, 'Image'));
   if (presentId === '') return undefined;
   const next = describeComposeLaunch(compose, { project, service, container, image });
-  const isLocal = Boolean(image) && LOCAL_POLICIES.includes(toText(getField(service, 'pull_policy')));
+  const usesLocalImage = Boolean(image) && LOCAL_POLICIES.includes(toText(getField(service, 'pull_policy')));
   const [presentSettings, nextSettings] = [readSettings(present), readSettings(next)];
+  // The settings in a configuration file are not known here.
   if (nextSettings.get('config-file')) return undefined;
 
+  // `getChangeKind` has a result only for the settings that must not change unnoticed.
   const flags = unique([...nextSettings.keys(), ...etcd.effective.settings.map(({ flag }) => flag)]).filter(
     getChangeKind,
   );
@@ -86,10 +88,11 @@ export async function readRecreation(
     image: {
       name: imageName,
       presentId: presentId.replace('sha256:', '').slice(0, 12),
-      isSame: isLocal && getField(image, 'Id') === presentId,
+      isSame: usesLocalImage && getField(image, 'Id') === presentId,
     },
     movedMount: movedMount?.hostPath,
-    hasOwnLog: hasOwnLog !== false,
+    // If the script could not tell, the write-ahead log is assumed to be in the container itself.
+    hasOwnLog: hasWalInContainer !== false,
   };
 }
 

@@ -19,10 +19,11 @@ export interface GatherTarget {
 export interface GatherRequest {
   source: 'profile' | 'endpoints';
   members: readonly GatherTarget[];
+  /** The client's CA, certificate and key on this computer. */
   files: CredentialSources;
   /**
-   * Set if the doctor has no client files and tests no particular client. It is the gap to report if the members use
-   * TLS.
+   * Set if the doctor has no client files and tests no particular client. If the members use TLS, this text is
+   * reported as a gap: something that could not be checked.
    */
   withoutClient?: string | undefined;
   /** Also asks whether etcd's authentication is enabled. */
@@ -34,7 +35,7 @@ export interface GatherRequest {
   hosts: ReadonlyMap<string, Transport | WizardError>;
   /** Members of a `try` cluster on this computer: each member's folder, by name. */
   folders?: ReadonlyMap<string, string> | undefined;
-  /** Additional questions for each member's host, by name. */
+  /** Additional facts to collect from each member's host, by name. */
   questions?: ReadonlyMap<string, FactQuestions> | undefined;
   /** An instance of the cluster to inspect, on a host that runs several. */
   instance?: string | undefined;
@@ -44,6 +45,7 @@ export interface GatherRequest {
   breakTie?: ((host: string, clusters: readonly HostCluster[]) => Promise<number>) | undefined;
   /** The text that the user pasted. It is assumed to come from the first host. */
   pasted?: string | undefined;
+  /** Reports the progress of each check. */
   emit: EmitCheck;
   signal: AbortSignal;
   /**
@@ -52,7 +54,7 @@ export interface GatherRequest {
    */
   limitMs: number;
   now(): number;
-  /** Earlier inspection: only failed connections and faulty hosts are checked again. */
+  /** An earlier inspection. Only its failed connections and the listed `hosts` are checked again. */
   before?: { evidence: Evidence; hosts: readonly string[] } | undefined;
 }
 

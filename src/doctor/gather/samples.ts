@@ -17,7 +17,7 @@ import { findOwnAccess } from './own-access.ts';
 
 type SampleEvidence = Pick<MemberEvidence, 'sample' | 'memberList' | 'raised' | 'usesAuth' | 'cannotReach'>;
 
-/** By member name. Member errors are part of the samples. */
+/** @returns the evidence by member name. A member's errors are part of its sample. */
 export function sampleMembers(
   members: readonly { name: string; clientUrl?: string | undefined }[],
   { caPem = '', certPem, keyPem }: DialCredentials,
@@ -38,14 +38,15 @@ export function sampleMembers(
     );
     const answering = samples.filter(({ failedAt }) => failedAt === undefined);
     const healthy = answering.filter((sample) => sample.healthy);
-    // Without a healthy member, the last list of one without quorum counts.
+    // If no member is healthy, those that answer without a quorum are asked for the member list they last knew.
     const membersToAsk = healthy.length > 0 ? healthy : answering;
-    // Samples list alarms of the whole cluster; only this call names the members.
+    // A sample lists the alarms of the whole cluster. Only the `alarms` request shows which member raised each.
     const linkWithAlarm =
       links[samples.findIndex(({ failedAt, alarms }) => failedAt === undefined && alarms.length > 0)];
     // etcd's users and roles may forbid these requests.
-    const read = async () => {
+    const readDetails = async () => {
       const raised = await linkWithAlarm?.client.alarms().catch(ignoreEndpointError);
+      // With a login on every host, the links between peers are dialed directly, so the metrics are not needed.
       const hasAllLogins = dialableMembers.every(({ name }) => transports.has(name));
       const sources = links.flatMap((link) =>
         link.last ? { sample: link.last, readMetrics: () => link.readMetrics() } : [],
@@ -68,7 +69,7 @@ export function sampleMembers(
       });
       return new Map(await Promise.all(evidence));
     };
-    return await unlessAborted(read(), signal);
+    return await unlessAborted(readDetails(), signal);
   });
 }
 
@@ -83,7 +84,7 @@ async function confirmLatency({ client }: Link, sample: Sample): Promise<Sample>
   if (latencyMs === undefined || sample.failedAt !== undefined) return sample;
   for (let retry = 0; retry < LATENCY_RETRIES && latencyMs > LATENCY.slowMs; retry++) {
     const again = await sampleEndpoint(client, sample.endpoint);
-    // A learner's sample times its status, and a voter's a read.
+    // A sample times a quorum read, or else the status request, as for a learner. The two cannot be compared.
     if (again.quorumRead !== sample.quorumRead) break;
     latencyMs = Math.min(latencyMs, again.latencyMs ?? latencyMs);
   }
@@ -92,9 +93,10 @@ async function confirmLatency({ client }: Link, sample: Sample): Promise<Sample>
 
 /** Removes `denied` from a sample if the user can read one of its own keys: being limited to other keys is no fault. */
 async function confirmDenial({ client }: Link, sample: Sample, certPem = ''): Promise<Sample> {
-  const { denied, ...allowed } = sample;
+  const { denied, ...sampleWithoutDenial } = sample;
   const user = denied && parseChain(certPem)[0]?.info.commonName;
   if (!user) return sample;
   const session = { askAuth: client.askAuth.bind(client), read: client.get.bind(client) };
-  return typeof (await findOwnAccess(session, user)) === 'object' ? allowed : sample;
+  const canReadOwnKey = typeof (await findOwnAccess(session, user)) === 'object';
+  return canReadOwnKey ? sampleWithoutDenial : sample;
 }

@@ -7,7 +7,7 @@ import { toFlagOfVariable, toVariableName } from '../../etcd/setting.ts';
 import type { EtcdInstance } from '../../hosts/discovery/instances.ts';
 import type { Discovery } from '../../hosts/discovery/types.ts';
 
-/** `name`, `separator`, `value` and `quote` follow each other in the file. */
+/** Where and how a setting is written. `name`, `separator`, `value` and `quote` follow each other in the file. */
 export interface SettingPlace {
   path: string;
   /** The start of the line, if the setting comes first on it: indentation, "- ", "export ". */
@@ -43,9 +43,11 @@ export function findSettingPlaces(
     if (setting.kind === 'default' || !/^[a-z-]+$/.test(setting.flag) || !EDITABLE_FLAG.test(setting.flag)) continue;
     const paths = setting.kind === 'flag' ? launchFiles : [dropLineNumber(setting.from)];
     const [place, second] = paths.flatMap((path) => searchFile(setting, path, discovery.findText(path)?.text ?? ''));
+    // A setting that is written twice has no single place to edit.
     if (place !== undefined && second === undefined) places[setting.flag] = place;
   }
-  // etcd ignores an empty variable, but it would override a new line above it.
+  // Empty variables get a place too. etcd ignores them, but they would override a line that a fix adds above them.
+  // With a configuration file, etcd ignores all variables.
   for (const { name, value, from } of effective.configFile ? [] : environment) {
     const flag = toFlagOfVariable(name);
     const isEmptyFileVariable = value === '' && /^ETCD_[A-Z_]+_FILE$/.test(name);
@@ -63,9 +65,10 @@ export function findSettingPlaces(
 function searchFile(setting: EffectiveSetting, path: string, text: string): SettingPlace[] {
   const pattern = new RegExp(`${buildNamePattern(setting)}${VALUE}`);
   return text.split('\n').flatMap((line, index) => {
-    // Both TLS sections of a YAML file have the same keys.
+    // Both TLS sections of a YAML file have the same keys, so only the setting's own line counts.
     if (setting.kind === 'config-file' && setting.from !== `${path}:${index + 1}`) return [];
-    const match = line.length > MAX_LINE_LENGTH || /^\s*[#;]/.test(line) ? null : pattern.exec(line);
+    const isSkipped = line.length > MAX_LINE_LENGTH || /^\s*[#;]/.test(line);
+    const match = isSkipped ? null : pattern.exec(line);
     if (match === null) return [];
     const { name = '', separator = '', value = '', quote = '' } = match.groups ?? {};
     const before = line.slice(0, match.index);

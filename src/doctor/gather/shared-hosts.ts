@@ -25,7 +25,8 @@ export interface InspectedHost {
 }
 
 /**
- * Replaces the inspection of a host if it was of another cluster than the user means.
+ * Chooses the cluster that the user means on each host that runs several. If another one was inspected there, the host
+ * is inspected again.
  * @throws WizardError `usage` if no host has the requested instance
  */
 export async function settleClusters(
@@ -33,29 +34,32 @@ export async function settleClusters(
   hosts: readonly InspectedHost[],
   runCheck: RunCheck,
 ): Promise<void> {
-  const all = hosts.map((host) => ({ host, clusters: listClusters(host.inspection?.instances ?? []) }));
+  const clustersByHost = hosts.map((host) => ({ host, clusters: listClusters(host.inspection?.instances ?? []) }));
   const isRequested = ({ names }: HostCluster) => names.includes(request.instance ?? '');
-  const allClusters = all.flatMap(({ clusters }) => clusters);
+  const allClusters = clustersByHost.flatMap(({ clusters }) => clusters);
   if (request.instance !== undefined && allClusters.length > 0 && !allClusters.some(isRequested))
     throw new WizardError('usage', cleanLine(t`No etcd named "${request.instance}" was found.`), {
       why: cleanLine(t`These were found: ${formatList(allClusters)}.`),
     });
 
   // The members on hosts with a single cluster show which cluster is meant on the other hosts.
-  const knownMembers = all.flatMap(({ clusters: [only, second] }) => (only && !second ? only.instances : []));
-  const sharedHosts = all.filter(({ clusters }) => clusters.length > 1);
+  const knownMembers = clustersByHost.flatMap(({ clusters: [only, second] }) =>
+    only && !second ? only.instances : [],
+  );
+  const sharedHosts = clustersByHost.filter(({ clusters }) => clusters.length > 1);
   // The host with the requested instance is decided first, so that the others can follow it.
   sharedHosts.sort((a, b) => Number(b.clusters.some(isRequested)) - Number(a.clusters.some(isRequested)));
   for (const { host, clusters } of sharedHosts) {
     const candidates = await readCandidates(host, clusters, runCheck);
     const inspectedCluster = candidates.find(({ names }) => names.includes(host.inspection?.clusters?.[0] ?? ''));
-    // On this computer, the endpoint has already chosen.
+    // A transport without a login is this computer. There, the endpoint has already selected the cluster.
     const chosen = host.transport.login
       ? await chooseCluster(request, host.name, candidates, knownMembers)
       : inspectedCluster;
     if (chosen === undefined) continue;
     knownMembers.push(...chosen.instances);
     if (chosen !== inspectedCluster) host.inspection = await host.inspect(chosen.name);
+    // Marks the files of the host's other clusters as in use, so that no repair changes them.
     if (host.inspection !== undefined) markBystanders(host.inspection, chosen, candidates);
   }
 }
@@ -80,8 +84,8 @@ async function chooseCluster(
   fellows: readonly EtcdInstance[],
 ): Promise<Candidate | undefined> {
   const { instance, pasted: text, members, clientUrls = [], breakTie } = request;
-  const own = members.find(({ name }) => name === host)?.clientUrl;
-  const endpoints = own ? [own] : [...members.flatMap(({ clientUrl }) => clientUrl ?? []), ...clientUrls];
+  const hostUrl = members.find(({ name }) => name === host)?.clientUrl;
+  const endpoints = hostUrl ? [hostUrl] : [...members.flatMap(({ clientUrl }) => clientUrl ?? []), ...clientUrls];
   const { evidence: client } = await readLocalClientFiles(request.files, request.environment);
   const fitting = selectClusters(candidates, { instance, text, endpoints, fellows, client });
   if (fitting.length === 1 || breakTie === undefined) return fitting[0];
