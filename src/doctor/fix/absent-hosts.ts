@@ -5,7 +5,9 @@ import type { Evidence } from '../evidence.ts';
 import type { Finding } from '../types.ts';
 import { adaptFixes } from './choose.ts';
 
-/** Moves a root cause to the front, with the consequences that follow it. */
+/**
+ * Moves the root cause at index `start` to the front, with its consequences: the findings after it that have `under`.
+ */
 export function putFirst(findings: readonly Finding[], start: number): Finding[] {
   if (start <= 0) return [...findings];
   const end = findings.findIndex(({ under }, index) => index > start && !under);
@@ -14,10 +16,11 @@ export function putFirst(findings: readonly Finding[], start: number): Finding[]
 }
 
 /** What can be repaired now comes before the hosts that the user has to find or replace. */
-export function putRepairsFirst(given: Finding[], evidence: Evidence): Finding[] {
+export function putRepairsFirst(rankedFindings: Finding[], evidence: Evidence): Finding[] {
   const absent = evidence.members.filter(isSkipped).map(({ name }) => name);
-  if (absent.length === 0 || evidence.isNotSetUp) return given;
-  const findings = separateStopped(given, evidence, absent);
+  if (absent.length === 0 || evidence.isNotSetUp) return rankedFindings;
+  const findings = separateStopped(rankedFindings, evidence, absent);
+  // The first root cause (no `under`) that has an automatic repair (`fix.by`).
   const start = adaptFixes({ findings }, evidence).findIndex(
     (each) => !each.under && each.fix.by !== undefined && !isNameOfAbsent(each, evidence, absent),
   );
@@ -34,8 +37,8 @@ function isNameOfAbsent({ id }: Finding, { dials }: Evidence, absent: readonly s
 }
 
 /**
- * Makes a stopped member a finding of its own if it was blamed on an absent host, which cannot stop the service on
- * another one.
+ * Makes a stopped member a finding of its own if it was listed as the consequence of an absent host. A host's absence
+ * cannot stop the service on another host.
  */
 function separateStopped(findings: Finding[], { members }: Evidence, absent: readonly string[]): Finding[] {
   const stoppedMembers = members.flatMap(({ name, notRunning }) => (notRunning && !absent.includes(name) ? name : []));

@@ -13,7 +13,10 @@ import type { Diagnosis, Finding } from '../types.ts';
 import { canReplace, isAboutLostMembers } from './conditions.ts';
 import { buildRemediation, type Remediation } from './remediation.ts';
 
-/** `renew-due` renews only expired certificates, `renew-all` issues every certificate again. */
+/**
+ * The operation that a fix runs. `replay` makes the hosts match the profile. `renew-due` renews only the certificates
+ * that are due, `renew-all` issues every certificate again.
+ */
 export type FixRun = 'replay' | 'renew-due' | 'renew-all' | 'defrag' | 'replace';
 
 export interface FixChoice {
@@ -29,7 +32,10 @@ export interface FixChoice {
 export interface FixLimits {
   /** Earlier runs, which did not fix the remaining findings. */
   tried?: readonly FixChoice[];
-  /** The cluster has a profile: its CA and members can be replaced, unlike those of an embedded one, and its hosts have names. */
+  /**
+   * The cluster has a profile, unlike an embedded one (which `try` runs on this computer). Only then may a fix replace
+   * its CA or a member, or write host names.
+   */
   isSaved?: boolean | undefined;
   /** A user confirms the plan. A script's `--yes` is no consent to delete old revisions or to replace a member. */
   isAttended?: boolean | undefined;
@@ -50,8 +56,7 @@ export function chooseFix(
   const findings = adaptFixes(diagnosis, evidence);
   const runFixKinds: FixKind[] = ['replay', 'renew', 'clock', 'restart', 'peer-tls'];
   if (isSaved) runFixKinds.push('new-ca', 'names');
-  // Whether a replay or a renewal ends the finding. The consequences of any other finding, such as a full database,
-  // wait for its own fix.
+  // Whether a replay or a renewal ends the finding. `fix.by` is its kind of automatic fix.
   const isFixedByRun = ({ fix }: Finding) => runFixKinds.includes(fix.by);
   const rootFindings = findings.filter((each) => isRoot(each, findings, isFixedByRun));
   const listFixedBy = (kind: FixKind): Finding[] => rootFindings.filter(({ fix }) => fix.by === kind);
@@ -62,11 +67,12 @@ export function chooseFix(
   const replays = rootFindings.filter(
     (each) => isFixedByRun(each) && !renewals.includes(each) && (hasMemberList || each.fix.by !== 'peer-tls'),
   );
-  const buildReplay = (found: Finding[]): FixChoice => ({
+  const buildReplay = (findingsToFix: Finding[]): FixChoice => ({
     run: 'replay',
-    findings: rootFindings.filter((each) => found.includes(each)),
-    remediation: found.length === 0 ? undefined : buildRemediation(evidence, diagnosis),
+    findings: rootFindings.filter((each) => findingsToFix.includes(each)),
+    remediation: findingsToFix.length === 0 ? undefined : buildRemediation(evidence, diagnosis),
   });
+  // In order of preference. A choice without findings is skipped.
   const choices: FixChoice[] = [
     // A replay also renews expired certificates: one run for both.
     buildReplay(replays.length > 0 ? [...replays, ...dueRenewals] : []),
@@ -79,9 +85,9 @@ export function chooseFix(
   const isUntried = (choice: FixChoice) => choice.findings.length > 0 && !isTried(choice, tried);
   const usualChoice = choices.find(isUntried);
   if (!isSaved || !isAttended) return usualChoice;
-  const member = evidence.members.find(({ name }) => listFixedBy('replace')[0]?.hosts.includes(name))?.name;
+  const memberToReplace = evidence.members.find(({ name }) => listFixedBy('replace')[0]?.hosts.includes(name))?.name;
   const attendedChoices: FixChoice[] = [
-    { run: 'replace', findings: listFixedBy('replace'), member },
+    { run: 'replace', findings: listFixedBy('replace'), member: memberToReplace },
     { run: 'defrag', findings: listFixedBy('defrag') },
   ];
   // The finding that the report shows first gets the first run.
@@ -95,42 +101,47 @@ type FixKind = Finding['fix']['by'];
 
 /** Whether this fix has run before. A replay counts as a new one if it moves drop-ins aside that no earlier one did. */
 function isTried(choice: FixChoice, tried: readonly FixChoice[]): boolean {
-  const same = tried.filter(({ run, member }) => run === choice.run && member === choice.member);
-  const movedAside = same.flatMap(listDropIns);
-  return same.length > 0 && listDropIns(choice).every((each) => movedAside.includes(each));
+  const earlierRuns = tried.filter(({ run, member }) => run === choice.run && member === choice.member);
+  const movedAside = earlierRuns.flatMap(listDropIns);
+  return earlierRuns.length > 0 && listDropIns(choice).every((each) => movedAside.includes(each));
 }
 
 const listDropIns = ({ remediation }: FixChoice): string[] =>
   (remediation?.dropIns ?? []).map(({ host, path }) => `${host} ${path}`);
 
-/** Whether no finding above it needs other steps: a replay does not fix the consequences of a full disk. */
+/**
+ * Whether the finding can be fixed now. It has to wait if it follows from a cause that needs other steps: a replay
+ * does not fix the consequences of a full disk.
+ */
 function isRoot(finding: Finding, findings: readonly Finding[], isFixedByRun: (finding: Finding) => boolean): boolean {
-  const above = findings.find(({ id }) => id === finding.under);
-  if (above === undefined || above.certainty === 'possible') return true;
-  return isFixedByRun(above) && isRoot(above, findings, isFixedByRun);
+  const parent = findings.find(({ id }) => id === finding.under);
+  if (parent === undefined || parent.certainty === 'possible') return true;
+  return isFixedByRun(parent) && isRoot(parent, findings, isFixedByRun);
 }
 
 /**
- * Clears `fix.by` where the automatic fix cannot help in this cluster. For example, a run changes nothing on a host
- * that it skips, and no names on this computer.
+ * Clears `fix.by`, the kind of automatic fix, where that fix cannot help in this cluster. For example, a run changes
+ * nothing on a host that it skips, and cannot repair name resolution on this computer.
  */
 export function adaptFixes({ findings }: Pick<Diagnosis, 'findings'>, evidence: Evidence): Finding[] {
   const { members } = evidence;
   const isRepairPossible = canRepair(evidence);
   const absentHosts = members.filter(isSkipped).map(({ name }) => name);
-  const isReached = (host: string) => members.some(({ name, facts }) => name === host && facts !== undefined);
+  const isInspectedOverSsh = (host: string) => members.some(({ name, facts }) => name === host && facts !== undefined);
   const isManual = (finding: Finding): boolean => {
     const { id, fix, hosts, certainty } = finding;
     // Only a measured fault justifies a run.
     if (fix.by === undefined || certainty === 'possible') return true;
     if (findCause(CATALOGUE.causes, id)?.isFixable?.(finding, evidence) === false) return true;
+    // If lost hosts prevent a repair, only a renewal can run, and only if no member answers at another's address.
     if (!isRepairPossible && (fix.by !== 'renew' || members.some(({ answersAs }) => answersAs))) return true;
     if (hosts.length === 0) return false;
     if (hosts.every((host) => absentHosts.includes(host))) return true;
-    return fix.by === 'names' && !hosts.some(isReached);
+    return fix.by === 'names' && !hosts.some(isInspectedOverSsh);
   };
   const chooseFixKind = (finding: Finding): FixKind => {
     if (isManual(finding)) return undefined;
+    // A replay does not start a member that has lost its data, so that member has to be replaced.
     if (finding.fix.by !== 'replay' || !isAboutLostMembers(finding, evidence)) return finding.fix.by;
     return canReplace(finding, evidence) ? 'replace' : undefined;
   };

@@ -59,7 +59,7 @@ const KUBEADM_SIGNS = anyOf([
   /\bk8s_etcd_/,
 ]);
 
-const isOfKubeadm = memoizeByLog((lines) => lines.some(({ raw }) => KUBEADM_SIGNS.test(raw)));
+const mentionsKubeadm = memoizeByLog((lines) => lines.some(({ raw }) => KUBEADM_SIGNS.test(raw)));
 
 /** Only for pasted text. Undefined if unknown, or if etcdctl is preconfigured there (OpenShift, RKE). */
 export function findClientFiles(evidence: Pick<Evidence, 'source' | 'lines' | 'manager'>): ClientFiles | undefined {
@@ -71,8 +71,8 @@ export function findClientFiles(evidence: Pick<Evidence, 'source' | 'lines' | 'm
   if (platforms.includes('kubespray')) return KUBESPRAY;
   if (kind === 'k3s') return getRancherFiles(name.startsWith('rke2') ? 'rke2' : 'k3s');
   if (kind === 'k0s') return K0S;
-  const isOther = kind === 'rke' || kind === 'etcd-manager' || kind === 'talos' || kind === 'windows';
-  return !isOther && isOfKubeadm(evidence.lines) ? KUBEADM : undefined;
+  const isOtherInstaller = kind === 'rke' || kind === 'etcd-manager' || kind === 'talos' || kind === 'windows';
+  return !isOtherInstaller && mentionsKubeadm(evidence.lines) ? KUBEADM : undefined;
 }
 
 export const formatClientFlags = ({ ca, certificate, key }: ClientFiles): string =>

@@ -38,13 +38,15 @@ const DOCKER = anyCaseOf([
 ]);
 const CRICTL = /\bcrictl\b|\bcontainerd:\/\/|\bcri-o\b/;
 const KUBERNETES = /\b(?:kube\w*|kubernetes|GitVersion)\b.{0,80}?\bv?1\.(?<minor>\d{1,2})\.\d/i;
-const LAST_WITH_DOCKER = 23;
+const LAST_MINOR_WITH_DOCKER = 23;
 
 /** Until Kubernetes 1.23 the kubelet could run containers with Docker itself. Its hosts often have no crictl. */
 const runsWithDocker = memoizeByLog(
   (lines) =>
     lines.some(({ raw }) => DOCKER.test(raw)) &&
-    !lines.some(({ raw }) => CRICTL.test(raw) || Number(KUBERNETES.exec(raw)?.groups?.minor ?? 0) > LAST_WITH_DOCKER),
+    !lines.some(
+      ({ raw }) => CRICTL.test(raw) || Number(KUBERNETES.exec(raw)?.groups?.minor ?? 0) > LAST_MINOR_WITH_DOCKER,
+    ),
 );
 
 /** Docker’s names of the kubelet’s containers begin with k8s_ and the name in the pod. */
@@ -60,8 +62,8 @@ const runsWithPodman = memoizeByLog(
 type Findings = Pick<Diagnosis, 'findings' | 'harmless'>;
 
 /** Fills the commands of all findings. A placeholder, such as CA-FILE, stays if its value is not known. */
-export function fillCommands<D extends Findings>(diagnosis: D, given: Evidence): D {
-  const evidence = withUsualFiles(given);
+export function fillCommands<D extends Findings>(diagnosis: D, originalEvidence: Evidence): D {
+  const evidence = withUsualFiles(originalEvidence);
   const fill = (finding: Finding): Finding => {
     const text = finding.evidence.join('\n');
     const mentionsUrl = (url: string | undefined): boolean => url !== undefined && text.includes(url);
@@ -69,10 +71,11 @@ export function fillCommands<D extends Findings>(diagnosis: D, given: Evidence):
       evidence.members.find(({ name }) => finding.hosts.includes(name)) ??
       evidence.members.find(({ clientUrl, peerUrl }) => mentionsUrl(clientUrl) || mentionsUrl(peerUrl));
     const files = findNamedFiles(finding, evidence, member);
+    // Drops commands that do not apply (''), and those whose files are not all on one host (an empty list).
     const fillAll = (commands: readonly string[]) =>
       unique(
         commands.map((each) =>
-          runOnMemberHost(fillCommand(each, { said: text, evidence, member, files }), finding, member),
+          runOnMemberHost(fillCommand(each, { evidenceText: text, evidence, member, files }), finding, member),
         ),
       ).filter((command) => command !== '' && listFileHosts(command, evidence)?.length !== 0);
     const { fix, withProfile } = finding;
@@ -96,9 +99,10 @@ function withUsualFiles(evidence: Evidence): Evidence {
 
 interface FillContext {
   /** The finding's evidence as one text. */
-  said: string;
+  evidenceText: string;
   evidence: Evidence;
   member: MemberEvidence | undefined;
+  /** The paths for the placeholders. `any` is the first file that the evidence names, of whatever kind. */
   files: Partial<Record<'any' | 'ca' | 'certificate' | 'key', string>>;
 }
 
@@ -115,7 +119,8 @@ const KINDS: Record<FileRole, 'ca' | 'certificate' | 'key' | undefined> = {
 };
 
 /**
- * For each kind the first file that the evidence names. If it names one file of a port, the others are those of the same port.
+ * Finds the paths for a finding's commands: of each kind, the first file that its evidence names. A kind that it does
+ * not name is taken from the files that belong to the same port as the first named file.
  */
 function findNamedFiles(
   { evidence: sentences }: Finding,
@@ -125,8 +130,8 @@ function findNamedFiles(
   const orderedMembers = [...(member === undefined ? [] : [member]), ...members.filter((each) => each !== member)];
   const knownFiles = [
     ...orderedMembers.flatMap(({ files }) =>
-      Object.entries(files).map(([role, { path: findPath }]) => ({
-        path: findPath,
+      Object.entries(files).map(([role, { path: filePath }]) => ({
+        path: filePath,
         role,
         kind: KINDS[role as FileRole],
       })),
@@ -141,12 +146,13 @@ function findNamedFiles(
   ];
   const text = sentences.join('\n');
   const mentionedFiles = knownFiles
-    .flatMap(({ path: findPath, ...each }) => {
-      const at = findPath === undefined ? -1 : text.indexOf(findPath);
-      return findPath === undefined || at < 0 ? [] : [{ ...each, path: findPath, at }];
+    .flatMap(({ path: filePath, ...each }) => {
+      const at = filePath === undefined ? -1 : text.indexOf(filePath);
+      return filePath === undefined || at < 0 ? [] : [{ ...each, path: filePath, at }];
     })
     .toSorted((a, b) => a.at - b.at);
   const [first] = mentionedFiles;
+  // The first word of a role names its group of files. "client-ca" verifies clients, so it belongs to the server's.
   const getPort = (role: string): string => (role === 'client-ca' ? 'server' : (role.split('-')[0] ?? ''));
   const filesOfSamePort =
     first === undefined ? [] : knownFiles.filter(({ role }) => getPort(role) === getPort(first.role));
@@ -164,7 +170,8 @@ function findNamedFiles(
 /** A filled-in value is first written as NUL, its index, NUL, so that later replacements cannot match inside it. */
 const SLOT = /\0(\d+)\0/g;
 
-function fillCommand(command: string, { evidence, member, files, said }: FillContext): string {
+function fillCommand(command: string, { evidence, member, files, evidenceText }: FillContext): string {
+  // `slot` quotes a value and returns its marker (see SLOT). `put` does that for a placeholder whose value is known.
   const values: string[] = [];
   const slot: Slot = (value) => `\0${values.push(quote(cleanLine(value))) - 1}\0`;
   const put = (text: string, word: RegExp, value: string | undefined): string =>
@@ -180,7 +187,7 @@ function fillCommand(command: string, { evidence, member, files, said }: FillCon
     text = put(text, /(?<=--key )KEY\b/, evidence.client?.key?.path);
   }
   if (member !== undefined) text = fillMemberValues(text, member, evidence, slot);
-  text = adaptToManager(text, member === undefined ? evidence.manager : member.manager, said);
+  text = adaptToManager(text, member === undefined ? evidence.manager : member.manager, evidenceText);
   if (member === undefined) text = put(text, /\/var\/lib\/etcd(?![\w-])/g, findLoggedDataDir(evidence.lines));
   text = put(text, /(?<=\s)FILE(?=\s|$)/g, files.any);
   if (/^etcdctl (?!--user|--help)/.test(text)) text = withClient(text, evidence, slot);
@@ -195,11 +202,11 @@ function fillCommand(command: string, { evidence, member, files, said }: FillCon
 
 /** The data directory, if all lines that name one agree. */
 const findLoggedDataDir = memoizeByLog((lines) => {
-  const named = lines.flatMap(
+  const namedPaths = lines.flatMap(
     ({ raw }) =>
       /"data-dir":"(\/[^"]+)"|data dir = (\/\S+)|(\/[\w./-]+)\/member\/(?:snap|wal)\b/.exec(raw)?.slice(1) ?? [],
   );
-  const [path, ...others] = new Set(named.filter((each) => each !== undefined));
+  const [path, ...others] = new Set(namedPaths.filter((each) => each !== undefined));
   return others.length === 0 ? path : undefined;
 });
 
@@ -214,8 +221,9 @@ function fillMemberValues(command: string, member: MemberEvidence, evidence: Evi
   if (listed) text = text.replace(/(?<=member (?:update|remove|promote) )ID\b/, () => slot(formatMemberId(listed.id)));
   text = text.replace(/(?<=member add )NAME\b/, () => slot(name));
   if (clientUrl && URL.canParse(clientUrl)) text = text.replace(/\bTARGET\b/g, () => slot(new URL(clientUrl).host));
-  const yaml = member.configFile?.path ?? member.unknownSettings[0]?.from.replace(/:\d+$/, '');
-  if (yaml) text = text.replace(/(?<=--config-file )FILE\b/, () => slot(yaml));
+  // The origin of an unknown setting is "FILE:LINE".
+  const configPath = member.configFile?.path ?? member.unknownSettings[0]?.from.replace(/:\d+$/, '');
+  if (configPath) text = text.replace(/(?<=--config-file )FILE\b/, () => slot(configPath));
   if (dataDir) text = text.replace(/\/var\/lib\/etcd(?![\w/-])/g, () => slot(dataDir.path));
   const { user } = member.container ?? {};
   if (user !== undefined) text = text.replace(/(?<=chown )etcd:etcd\b/, () => slot(user));
@@ -239,8 +247,8 @@ const TALOS: readonly (readonly [RegExp, string])[] = [
 ];
 
 function toTalos(command: string): string {
-  const [pattern, own] = TALOS.find(([each]) => each.test(command)) ?? [];
-  if (pattern !== undefined && own !== undefined) return command.replace(pattern, own);
+  const [pattern, equivalent] = TALOS.find(([each]) => each.test(command)) ?? [];
+  if (pattern !== undefined && equivalent !== undefined) return command.replace(pattern, equivalent);
   return /^(?:talosctl|kubectl|etcd-wizard) /.test(command) ? command : '';
 }
 
@@ -259,8 +267,8 @@ const RUNS_ON_WINDOWS =
   /^(?:etcd|etcdctl|etcdutl|etcd-wizard|openssl|kubectl|docker|curl|netstat|ipconfig|w32tm|(?:Get|Start|Stop|Restart|Resolve)-\w+) (?!.*(?:\| grep|\/etc\/|\/var\/|\/dev\/))/;
 
 function toWindows(command: string): string {
-  const [pattern, own] = ON_WINDOWS.find(([each]) => each.test(command)) ?? [];
-  if (pattern !== undefined && own !== undefined) return command.replace(pattern, own);
+  const [pattern, equivalent] = ON_WINDOWS.find(([each]) => each.test(command)) ?? [];
+  if (pattern !== undefined && equivalent !== undefined) return command.replace(pattern, equivalent);
   return RUNS_ON_WINDOWS.test(command) ? command : '';
 }
 
@@ -278,8 +286,8 @@ function adaptToManager(command: string, manager: Manager | undefined, evidenceT
   if (kind === 'command') return /\bsystemctl |\bjournalctl /.test(command) ? '' : command;
   if (manager?.rancher !== undefined) {
     const folder = quote(cleanLine(`${manager.rancher.dataDir}/server/db/etcd`));
-    const own = command.replace(/\/var\/lib\/etcd(?![\w/-])/g, () => folder);
-    return HOST_PATHS.test(own) ? '' : own;
+    const adapted = command.replace(/\/var\/lib\/etcd(?![\w/-])/g, () => folder);
+    return HOST_PATHS.test(adapted) ? '' : adapted;
   }
   const text =
     kind === 'k3s'
@@ -287,10 +295,11 @@ function adaptToManager(command: string, manager: Manager | undefined, evidenceT
           .replace(/\/var\/lib\/etcd(?![\w/-])/g, '/var/lib/rancher/k3s/server/db/etcd')
           .replace(/(?<=\/rancher\/)k3s/g, name.startsWith('rke2') ? 'rke2' : 'k3s')
       : command;
-  // A path that the error names exists, wherever etcd runs.
-  const own =
+  // The command is dropped if it still assumes a host's usual paths. Without a known manager, the paths that the
+  // evidence names are exempt, because they are known to exist.
+  const textToCheck =
     kind === undefined ? text.replace(/(?<=\s)\/\S+/g, (path) => (evidenceText.includes(path) ? '' : path)) : text;
-  return HOST_PATHS.test(own) ? '' : text;
+  return HOST_PATHS.test(textToCheck) ? '' : text;
 }
 
 /** Runs etcdctl in etcd's container, which has the client files. Not for snapshots, which would be saved inside it. */
@@ -318,9 +327,9 @@ function runOnMemberHost(command: string, { certainty, hosts }: Finding, member:
   if (certainty !== 'proved' || hosts.length !== 1 || host === undefined) return '';
   // A member of a `try` cluster runs here, as this user.
   const isHere = member?.process?.manager === TRY_MANAGER || member?.notRunning?.manager === TRY_MANAGER;
-  const bare = command.replace(/^sudo /, '');
-  if (isHere) return bare;
+  const withoutSudo = command.replace(/^sudo /, '');
+  if (isHere) return withoutSudo;
   const { login = { address: host, ssh: {} }, facts } = member ?? {};
-  const commands = bare === command ? [command] : toRootCommands({ privilege: facts?.privilege }, [bare]);
+  const commands = withoutSudo === command ? [command] : toRootCommands({ privilege: facts?.privilege }, [withoutSudo]);
   return formatOnHost(login, commands, facts);
 }

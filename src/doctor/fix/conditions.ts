@@ -17,14 +17,15 @@ type FixCondition = (finding: Finding, evidence: Evidence) => boolean;
 const listBlamed = ({ hosts }: Finding, { members }: Evidence): MemberEvidence[] =>
   members.filter(({ name }) => hosts.includes(name));
 
+/** Whether the host has data directories, all of them readable and none with a write-ahead log. */
 export function hasLostData({ facts }: MemberEvidence): boolean {
   const folders = Object.values(facts?.dataDirs ?? {});
   return folders.length > 0 && folders.every(({ hasWal, unreadable }) => !hasWal && !unreadable);
 }
 
 /**
- * Whether a host was seen that may still have data: a replay starts no new cluster in the place of one that had some.
- * Only a host's facts show data outside the directory in use.
+ * Whether an inspected host may still have data. Otherwise a replay (a run that makes the hosts match the profile)
+ * would have to start an empty cluster in place of the old one, which it refuses.
  */
 export const hasSeenData: FixCondition = (_finding, { members }) =>
   members.some((member) => member.facts !== undefined && !hasLostData(member));
@@ -61,6 +62,7 @@ export const canReplace: FixCondition = (finding, evidence) => {
 /** Whether all blamed members have run before and lost their data. A replay never starts such a member. */
 export const isAboutLostMembers: FixCondition = (finding, evidence) => {
   const blamed = listBlamed(finding, evidence);
+  // A member publishes its client URLs at its first start.
   const wasStarted = (member: MemberEvidence) =>
     (findListed(getMemberList(evidence), member)?.clientUrls.length ?? 0) > 0;
   return blamed.length > 0 && blamed.every((member) => hasLostData(member) && wasStarted(member));

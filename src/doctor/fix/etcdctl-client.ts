@@ -3,12 +3,15 @@
 import { isPowerShell } from '../../base/system.ts';
 import type { Evidence } from '../evidence.ts';
 
-/** Inserts a placeholder for a value, so that later replacements cannot match inside it or break its quotes. */
+/**
+ * Quotes a value and returns a marker that stands for it until the command is complete. Later replacements thus cannot
+ * match inside the value.
+ */
 export type Slot = (value: string) => string;
 
 const CONNECTION_FLAG = / --(endpoints|cacert|cert|key)[= ](\S+)/g;
 
-/** etcdctl refuses to take a snapshot from several endpoints. */
+/** Chooses one member, a healthy one if possible: etcdctl refuses to take a snapshot from several endpoints. */
 function chooseSnapshotSource(members: Evidence['members']): Evidence['members'] {
   const healthyMembers = members.filter(
     ({ sample, raised }) => sample && !sample.failedAt && !raised?.includes('CORRUPT'),
@@ -18,18 +21,20 @@ function chooseSnapshotSource(members: Evidence['members']): Evidence['members']
 
 /** Adds --endpoints and the client's files, unless the command already has them. */
 function addFlags(command: string, { client, members }: Evidence, slot: Slot): string {
-  const rest = command.slice('etcdctl '.length);
-  const targetMembers = rest.startsWith('snapshot save') ? chooseSnapshotSource(members) : members;
+  const commandArguments = command.slice('etcdctl '.length);
+  const targetMembers = commandArguments.startsWith('snapshot save') ? chooseSnapshotSource(members) : members;
   const endpoints = targetMembers.flatMap(({ clientUrl }) => clientUrl ?? []);
   const flag = (name: string, file: { path: string } | undefined): string[] =>
-    file === undefined || rest.includes(`${name} `) ? [] : [`${name}=${slot(file.path)}`];
+    file === undefined || commandArguments.includes(`${name} `) ? [] : [`${name}=${slot(file.path)}`];
   const addedFlags = [
-    ...(endpoints.length > 0 && !rest.includes('--endpoints') ? [`--endpoints=${slot(endpoints.join(','))}`] : []),
+    ...(endpoints.length > 0 && !commandArguments.includes('--endpoints')
+      ? [`--endpoints=${slot(endpoints.join(','))}`]
+      : []),
     ...flag('--cacert', client?.ca),
     ...flag('--cert', client?.certificate),
     ...flag('--key', client?.key),
   ];
-  const filledArguments = rest
+  const filledArguments = commandArguments
     .replace(/--cacert CA\b/, () => (client?.ca ? `--cacert ${slot(client.ca.path)}` : '--cacert CA'))
     .replace(/--cert CERTIFICATE\b/, () =>
       client?.certificate ? `--cert ${slot(client.certificate.path)}` : '--cert CERTIFICATE',
@@ -50,7 +55,8 @@ function moveFlagsToVariables(command: string): string {
 }
 
 /**
- * After an inspection, the command runs on this computer, where etcdctl may be set up. It keeps its flags for a pasted text,
+ * Adds the endpoints and the client's files to an etcdctl command. After an inspection they become variables, because
+ * the command runs on this computer, whose shell may set those variables already. They stay flags for a pasted text,
  * which may come from a container without `env`, and in PowerShell, which cannot set variables for one command.
  */
 export function withClient(command: string, evidence: Evidence, slot: Slot): string {

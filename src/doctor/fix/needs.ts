@@ -19,7 +19,9 @@ import { listPlatforms, type Platform } from './platform.ts';
 export interface Situation {
   /** False also if only log lines report a lost quorum. */
   hasQuorum?: boolean;
+  /** More than half of the members are down, rather than just without a leader. */
   isMajorityGone?: boolean;
+  /** The cluster has never run. */
   isNotSetUp?: boolean;
   platforms: readonly Platform[];
   /** Other ends of the connections in the log. */
@@ -31,9 +33,10 @@ export interface Situation {
 }
 
 interface Check {
+  /** The instructions in prose. */
   words: string | readonly string[];
   command: string;
-  /** The same with a command of this program. */
+  /** The command to show instead if the cluster has a profile. */
   withProfile: string;
 }
 
@@ -42,10 +45,12 @@ interface NeedContext {
   /** Names of the members at fault. */
   blamed: readonly string[];
   hasQuorum: boolean | undefined;
+  /** The etcd releases that are known to report this fault although the data is intact. */
   suspectReleases: readonly string[];
 }
 
 interface NeedRule {
+  /** Undefined: not known. */
   holds(context: NeedContext): boolean | undefined;
   check?(context: NeedContext): Check;
 }
@@ -71,7 +76,7 @@ const checkRelease = ({ suspectReleases }: NeedContext): Check => ({
   withProfile: 'etcd --version',
 });
 
-/** After the removal of a member the others must still have a quorum. */
+/** True if the other members would keep a quorum after one is removed. Otherwise undefined (unknown), never false. */
 function canSpareMember({ evidence, blamed }: NeedContext): true | undefined {
   const { health, hasQuorum } = evaluateQuorum(evidence);
   if (health === undefined || hasQuorum !== true) return undefined;
@@ -105,14 +110,16 @@ const PRINTED_MEMBER_LIST = /not a member of the etcd cluster\. Found \[([^\]]{1
 
 function isAlone({ evidence }: NeedContext): boolean | undefined {
   const [printedList] = evidence.lines.flatMap(({ raw }) => PRINTED_MEMBER_LIST.exec(raw)?.[1] ?? []);
+  // A list without a separator has one member.
   if (printedList !== undefined) return !/[\s,]/.test(printedList);
   const { health } = evaluateQuorum(evidence);
   if (health === undefined) return undefined;
-  const isComplete =
+  const areAllMembersKnown =
     evidence.source === 'profile' || evidence.members.some(({ memberList = [] }) => memberList.length > 0);
-  return health.total > 1 ? false : isComplete || undefined;
+  return health.total > 1 ? false : areAllMembersKnown || undefined;
 }
 
+/** Whether a blamed member may run in a container: it does, or neither an init system nor a process is known. */
 function mayBeContainer({ evidence, blamed }: NeedContext): boolean {
   const members = evidence.members.filter(({ name }) => blamed.length === 0 || blamed.includes(name));
   if (evidence.source === 'lines' || members.length === 0) return !isInitName(evidence.manager?.kind);
@@ -121,6 +128,10 @@ function mayBeContainer({ evidence, blamed }: NeedContext): boolean {
   );
 }
 
+/**
+ * Whether a blamed member may be beyond a restart: it has no write-ahead log or exited with an error. Also true if no
+ * member is blamed.
+ */
 const mayBeLost = ({ evidence: { members }, blamed }: NeedContext): boolean =>
   blamed.length === 0 ||
   members.some(
@@ -145,35 +156,40 @@ const NEEDS: Readonly<Record<Need, NeedRule>> = {
 /** @param logsLostQuorum log lines report a lost quorum, which counts only if no member could be asked */
 export function evaluateSituation(
   evidence: Evidence,
-  observations: readonly RuleMatch[],
+  matches: readonly RuleMatch[],
   logsLostQuorum: boolean,
 ): Situation {
   const verdict = evaluateQuorum(evidence);
   const hasQuorum = verdict.hasQuorum ?? (logsLostQuorum ? false : undefined);
-  const hosts = observations.flatMap((each) => each.hosts);
+  const hosts = matches.flatMap((each) => each.hosts);
   const context: NeedContext = {
     evidence,
     hasQuorum,
     blamed: unique(hosts.flatMap((host) => findMemberAt(evidence, host)?.name ?? [])),
-    suspectReleases: unique(observations.flatMap((each) => listSuspectReleases(each, evidence))),
+    suspectReleases: unique(matches.flatMap((each) => listSuspectReleases(each, evidence))),
   };
   return {
     ...verdict,
     hasQuorum,
     isNotSetUp: evidence.isNotSetUp,
-    platforms: listPlatforms(evidence, observations),
-    remotes: unique(observations.flatMap(({ values }) => values?.remote ?? [])),
+    platforms: listPlatforms(evidence, matches),
+    remotes: unique(matches.flatMap(({ values }) => values?.remote ?? [])),
     holds: (need) => NEEDS[need].holds(context),
     getCheck: (need) => NEEDS[need].check?.(context),
   };
 }
 
-/** Replaces each step whose preconditions are unknown with the checks for them. */
+/**
+ * Drops the steps with a failed precondition, and replaces those with an unknown one by the checks for it.
+ * @param kind the form of a check to show: its instructions or one of its commands
+ */
 export function selectSteps(steps: readonly RemedyStep[], { holds, getCheck }: Situation, kind: keyof Check): string[] {
   return unique(
     steps.flatMap((step) => {
       if (typeof step === 'string') return [step];
       if (step.needs.some((need) => holds(need) === false)) return [];
+      // Only the needs of steps that can do harm have a check. Such steps also require that no faulty release is to
+      // blame.
       const isHarmful = step.needs.some((need) => getCheck(need) !== undefined);
       const needs: readonly Need[] = isHarmful ? ['no-release-fault', ...step.needs] : step.needs;
       // While a faulty release may be to blame, only the first sentence of each check is shown: the procedure after it

@@ -14,13 +14,19 @@ import { isIpAddress } from '../queries.ts';
 import type { Diagnosis, Finding } from '../types.ts';
 import { putFirst, putRepairsFirst } from './absent-hosts.ts';
 
-/** Replaces the finding's fix with manual steps, because a replay does not fix network faults. */
+/**
+ * Replaces the finding's fix with manual steps, because a replay (which applies the profile again) does not fix
+ * network faults. `words` are the instructions in prose.
+ */
 const withRemedy = ({ withProfile: _, ...finding }: Finding, words: string[], commands: string[]): Finding => ({
   ...finding,
   fix: { words, commands },
 });
 
-/** A new address is likelier than a lost host, and costs no data, so it comes before the other steps. */
+/**
+ * Inserts a hint about changed addresses after the first instruction, and its command before all others. A new address
+ * is likelier than a lost host, and costs no data.
+ */
 function askForAddresses(finding: Finding, hosts: readonly string[]): Finding {
   const { words, commands } = finding.withProfile ?? finding.fix;
   const question = t`If a host’s address has changed, update the member instead of replacing it; all data is kept.`;
@@ -60,7 +66,7 @@ function adviseOnSourceAddresses(finding: Finding, { members }: Evidence, profil
     const host = profile.hosts.find(({ name }) => name === from);
     const facts = allFacts.find((each) => each.host === from);
     const advice = host && facts && adviseOnTemporary(host, facts, address);
-    return advice ? [{ from, command: advice[1] }] : [];
+    return advice ? [{ from, command: advice[1] }] : []; // The command is the second item.
   });
   if (temporarySources.length > 0) {
     // The short report may have room only for the first sentence, so it must stand without the commands.
@@ -70,6 +76,7 @@ function adviseOnSourceAddresses(finding: Finding, { members }: Evidence, profil
     ];
     return withRemedy(finding, words, unique(temporarySources.map(({ command }) => command)));
   }
+  // A member that connects from several addresses cannot be moved to one, and has no automatic fix (`by`).
   if (!hasOneSourceEach(profile, sources)) return { ...finding, fix: { ...finding.fix, by: undefined } };
   const addresses = Object.fromEntries(sources.map(({ from, address }) => [from, address]));
   const words = [t`To move the members to the addresses they connect from, keeping all data:`];
@@ -86,19 +93,20 @@ const NEW_SOURCE_CAUSES: readonly string[] = [
  * has moved, not that its certificate is wrong.
  */
 function mergeNewSources(findings: readonly Finding[], absent: readonly string[]): Finding[] {
-  const lost = findings.find((finding) => isAboutAbsent(finding, absent));
+  const absentHostFinding = findings.find((finding) => isAboutAbsent(finding, absent));
   const rejections = findings.filter(
     ({ id, hosts }) => NEW_SOURCE_CAUSES.includes(id) && hosts.length > 0 && hosts.every(isIpAddress),
   );
-  if (lost === undefined || rejections.length === 0) return [...findings];
+  if (absentHostFinding === undefined || rejections.length === 0) return [...findings];
   const sources = formatList(unique(rejections.flatMap(({ hosts }) => hosts)));
   const evidence = [
     t`Members see peer connections from outside the profile: ${sources}.`,
-    ...[lost, ...rejections].flatMap((each) => each.evidence),
+    ...[absentHostFinding, ...rejections].flatMap((each) => each.evidence),
   ];
+  // A finding that was listed as a consequence (`under`) of a merged one becomes a root cause.
   return findings
     .filter((finding) => !rejections.includes(finding))
-    .map((finding) => (finding === lost ? { ...finding, evidence } : finding))
+    .map((finding) => (finding === absentHostFinding ? { ...finding, evidence } : finding))
     .map((finding) => (rejections.some(({ id }) => id === finding.under) ? { ...finding, under: undefined } : finding));
 }
 

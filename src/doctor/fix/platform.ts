@@ -3,7 +3,10 @@
 import type { Evidence } from '../evidence.ts';
 import { memoizeByLog } from '../log/whole-text.ts';
 
-/** minikube is a test cluster, openshift assigns its own users to pods, and localhost stands for a host that cannot resolve that name. */
+/**
+ * minikube is a disposable test cluster, and openshift assigns its own users to pods. `localhost` is no product: it
+ * stands for a host that cannot resolve the name "localhost".
+ */
 export type Platform = 'microk8s' | 'minikube' | 'openshift' | 'kubespray' | 'localhost';
 
 const MARKERS: readonly (readonly [Exclude<Platform, 'localhost'>, RegExp])[] = [
@@ -17,7 +20,9 @@ const detectPlatforms = memoizeByLog((lines): Platform[] =>
   MARKERS.filter(([, marker]) => lines.some(({ raw }) => marker.test(raw))).map(([name]) => name),
 );
 
-/** Platforms are detected only in pasted text. */
+/**
+ * `localhost` comes from the name that a rule's match is about. The other platforms are detected only in pasted text.
+ */
 export const listPlatforms = (
   { source, lines }: Pick<Evidence, 'source' | 'lines'>,
   observations: readonly { values?: Record<string, string> }[] = [],

@@ -38,17 +38,21 @@ const APPROACHES_BY_COMMAND: readonly (readonly [RegExp, string])[] = [
   [/(?:^|['" ])(?:mv|rm) /, t`You may have to move data aside.`],
 ];
 
-/** @returns one sentence that names the procedure; undefined for an ordinary fix */
+/**
+ * @param isAlone the cluster has only one member
+ * @returns one sentence that names the procedure; undefined for an ordinary fix
+ */
 export function describeProcedure(
   { id, fix }: Pick<Finding, 'id' | 'fix'>,
   causes: readonly Cause[],
   isAlone = false,
 ): string | undefined {
-  const [first = ''] = fix.commands;
-  if (/^etcd-wizard member update .*--address /.test(first) && !isComplete(first))
-    return t`Check the power and the network. If an address has changed, run: ${describePlaceholders(first)}`;
-  // Only the first instruction is searched. Later ones are shown only with all the others, so they cannot lose their
-  // warning.
+  const [firstCommand = ''] = fix.commands;
+  // The command that moves a member still has a placeholder, because the new address is unknown.
+  if (/^etcd-wizard member update .*--address /.test(firstCommand) && !isComplete(firstCommand))
+    return t`Check the power and the network. If an address has changed, run: ${describePlaceholders(firstCommand)}`;
+  // Of the instructions (`words`), only the first is searched. A short report shows that one alone, whereas later ones
+  // appear only in the full fix, together with their warnings.
   const steps = [fix.words[0] ?? '', ...fix.commands];
   const cause = causes.find((each) => each.id === id);
   if (isAlone && cause?.approachIfAlone !== undefined) return cause.approachIfAlone;

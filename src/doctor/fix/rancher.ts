@@ -37,6 +37,7 @@ export function findRancherRemedy(
 ): Remedy | undefined {
   const rancher = manager?.rancher;
   if (rancher === undefined) return undefined;
+  // Rotation needs both CAs. A CA file that was not inspected is assumed to be intact.
   const hasCas = [files['client-ca'], files['peer-ca']].every((file) => file?.certificates.length !== 0);
   const title = RANCHER_TITLES[rancher.program];
   if (hasCas && FIXED_BY_ROTATION.some((each) => each === id))

@@ -1,6 +1,6 @@
 /**
- * Lists what a replay has to fix beyond the cluster's own files, such as clocks, drop-ins and hung members. It is
- * derived from the evidence and the findings.
+ * Lists what a replay (a run that makes the hosts match the profile) has to fix beyond the cluster's own files, such
+ * as clocks, systemd drop-ins and hung members. It is derived from the evidence and the findings.
  */
 
 import { t } from '../../base/language.ts';
@@ -42,6 +42,7 @@ export function buildRemediation(evidence: Evidence, { findings }: Pick<Diagnosi
       .filter(({ id, fix }) => id === 'settings-not-in-force' && fix.by !== undefined)
       .flatMap(({ hosts }) => hosts.map((host) => ({ host, reason: t`its files have changed since it started` }))),
     ...members
+      // `onDisk` is set if the file has another value than the running process.
       .filter(({ settings }) => settings.some(({ onDisk }) => onDisk !== undefined))
       .map(({ name }) => ({ host: name, reason: t`its files have changed since it started` })),
     ...members
@@ -51,7 +52,7 @@ export function buildRemediation(evidence: Evidence, { findings }: Pick<Diagnosi
   return {
     clocks: members.filter(({ name }) => getHostClockError(evidence, name) !== 0).map(({ name }) => name),
     effective: Object.fromEntries(
-      members.map(({ name, settings }) => [name, settings.filter(isGiven).map(toPlainSetting)]),
+      members.map(({ name, settings }) => [name, settings.filter(isExplicit).map(toPlainSetting)]),
     ),
     closed: members.flatMap((member) => listClosedPaths(member).map((path) => ({ host: member.name, path }))),
     dropIns: members.flatMap((member) => [
@@ -59,12 +60,13 @@ export function buildRemediation(evidence: Evidence, { findings }: Pick<Diagnosi
       ...listNewDropIns(member, findings, evidence.sinceHealthy),
     ]),
     names: unique(findings.filter(({ fix }) => fix.by === 'names').flatMap(({ hosts }) => hosts)),
+    // One restart for each host, with its first reason.
     restarts: restarts.filter(({ host }, at) => restarts.findIndex((each) => each.host === host) === at),
     ...(getMemberList(evidence).some(({ peerUrls }) => peerUrls.some(isHttp)) && { peerTls: true as const }),
   };
 }
 
-const isGiven = ({ kind }: MemberEvidence['settings'][number]): boolean => kind !== 'default';
+const isExplicit = ({ kind }: MemberEvidence['settings'][number]): boolean => kind !== 'default';
 const toPlainSetting = ({ flag, value, from }: MemberEvidence['settings'][number]) => ({ flag, value, from });
 
 /** The paths that the member's user cannot access, from texts such as "/var/lib (mode 0700, root:root)". */
@@ -85,6 +87,7 @@ function listNewDropIns(
   findings: Diagnosis['findings'],
   since: Evidence['sinceHealthy'],
 ): { host: string; path: string }[] {
+  // The member's root causes, and what directly follows from "something changed since it was healthy" (CHANGED).
   const memberFindings = findings.filter(
     ({ hosts, under }) => hosts.includes(name) && (under === undefined || under === CHANGED),
   );
@@ -99,12 +102,13 @@ function listFaultyDropIns(
   { name, directives = [] }: MemberEvidence,
   findings: Diagnosis['findings'],
 ): { host: string; path: string }[] {
-  const keys = findings.flatMap(({ id, hosts }) =>
+  const directivePatterns = findings.flatMap(({ id, hosts }) =>
     hosts.includes(name) ? (findCause(CATALOGUE.causes, id)?.unitDirectives ?? []) : [],
   );
   const paths = directives
     // "etcd" is the user of the wizard's own unit, so that value is no fault.
-    .filter(({ key, value }) => value !== 'etcd' && keys.some((each) => each.test(key)))
+    .filter(({ key, value }) => value !== 'etcd' && directivePatterns.some((each) => each.test(key)))
+    // `from` is "FILE:LINE".
     .map(({ from }) => from.replace(/:\d+$/, ''))
     .filter((path) => path.endsWith('.conf'));
   return [...new Set(paths)].map((path) => ({ host: name, path }));

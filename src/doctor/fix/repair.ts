@@ -19,15 +19,16 @@ export function describeRepair(
   { source, members }: Cluster,
   causes: readonly Cause[],
 ): string | undefined {
-  // Renewal and a new CA also replace this computer's own certificate, which has no host.
-  const isRenewed = (host: string) => host === '' && (fix.by === 'renew' || fix.by === 'new-ca');
-  const isOfMembers =
-    hosts.length > 0 && hosts.every((host) => isRenewed(host) || members.some(({ name }) => name === host));
-  if (source !== 'profile' || certainty !== 'proved' || !isOfMembers) return undefined;
+  // The host '' is this computer. A renewal or a new CA also replaces its client certificate.
+  const isRenewedHere = (host: string) => host === '' && (fix.by === 'renew' || fix.by === 'new-ca');
+  const coversAllHosts =
+    hosts.length > 0 && hosts.every((host) => isRenewedHere(host) || members.some(({ name }) => name === host));
+  if (source !== 'profile' || certainty !== 'proved' || !coversAllHosts) return undefined;
   const names = formatList(hosts);
   if (fix.by === 'renew') return t`Renew the certificates.`;
   if (fix.by === 'new-ca') return t`Replace the CA and issue new certificates.`;
   if (fix.by === 'peer-tls') return t`Switch ${names} to https. No data is lost.`;
+  // A replay makes the hosts match the profile.
   if (fix.by !== 'replay') return undefined;
   if (id === 'member-down' && fix.withoutQuorum) return t`Start ${names} to restore quorum.`;
   const family = findCause(causes, id)?.family;
@@ -61,6 +62,7 @@ export function listActionable(findings: readonly Finding[], cluster: Cluster, c
   const isFixedWithParent = ({ under }: Finding): boolean => {
     const parent = findings.find(({ id }) => id === under);
     if (parent === undefined) return false;
+    // The parent is repaired by its own steps, as part of another finding's repair, or by the automatic fix.
     return (
       (parent.fix.steps ?? parent.fix.partOf ?? describeRepair(parent, cluster, causes)) !== undefined ||
       isFixedWithParent(parent)

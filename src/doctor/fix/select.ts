@@ -14,6 +14,7 @@ import { findProcedure } from './procedures.ts';
 import { findRancherRemedy } from './rancher.ts';
 import { type Command, describeService, type Service } from './service.ts';
 
+/** Gives a step another text, and keeps its preconditions. */
 const withText = (step: RemedyStep<Command>, text: string): RemedyStep =>
   typeof step === 'object' ? { ...step, text } : text;
 
@@ -49,6 +50,8 @@ export function selectFix(
   const withoutQuorum = hasQuorum === false;
   // Members that run but have no leader yet are not a lost majority.
   const withoutMajority = withoutQuorum && isMajorityGone !== false;
+  // The cause's remedy for the first of the contexts that has one. False and undefined stand for contexts that do not
+  // apply.
   const findRemedy = (...contexts: (RemedyContext | false | undefined)[]): Remedy | undefined =>
     contexts.flatMap((context) => (context && cause.remedies?.[context]) || [])[0];
   const specialRemedy =
@@ -73,6 +76,7 @@ export function selectFix(
     ...(withoutQuorum && { withoutQuorum }),
   };
 
+  // If the cluster has a profile, the cause may have a remedy that uses this program's own commands.
   const remedyBeforeSetup = findRemedy(isNotSetUp && 'profile-not-set-up');
   const profileRemedy = remedyBeforeSetup ?? findRemedy(withoutMajority && 'profile-without-majority', 'profile');
   if (profileRemedy === undefined) return { fix };
@@ -99,16 +103,19 @@ function lacksRestart(commands: readonly RemedyStep[], { restart }: Service): bo
 }
 
 /** A rule's remedy replaces the usual one, unless it includes it with "…". */
-function mergeRemedies(observed: Remedy, usual: Remedy): Remedy {
-  const instructions = listInstructions(observed);
-  if (!instructions.includes('…')) return observed;
+function mergeRemedies(ruleRemedy: Remedy, usual: Remedy): Remedy {
+  const instructions = listInstructions(ruleRemedy);
+  if (!instructions.includes('…')) return ruleRemedy;
   return {
     instructions: expand(instructions, listInstructions(usual)),
-    commands: [...(observed.commands ?? []), ...(usual.commands ?? [])],
+    commands: [...(ruleRemedy.commands ?? []), ...(usual.commands ?? [])],
   };
 }
 
-/** {remotes}: where to act, if the log names the other ends. Without them the sentence is left out. */
+/**
+ * Fills {remotes} with the other ends of the logged connections, except loopback. If there are none, the step is left
+ * out.
+ */
 function nameRemotes(step: RemedyStep, { remotes }: Situation): RemedyStep[] {
   const text = getStepText(step);
   if (typeof text !== 'string' || !text.includes('{remotes}')) return [step];
@@ -123,10 +130,14 @@ function nameRemotes(step: RemedyStep, { remotes }: Situation): RemedyStep[] {
 }
 
 /** Puts this program's commands in the place of the manual steps that have preconditions, such as removing a member. */
-function replaceMemberSteps(usual: readonly RemedyStep[], own: readonly RemedyStep[]): RemedyStep[] {
-  const first = usual.findIndex((step) => typeof step !== 'string');
-  const others: RemedyStep[] = usual.filter((step) => typeof step === 'string');
-  return others.toSpliced(first < 0 ? others.length : first, 0, ...own);
+function replaceMemberSteps(usual: readonly RemedyStep[], wizardSteps: readonly RemedyStep[]): RemedyStep[] {
+  const firstConditionalIndex = usual.findIndex((step) => typeof step !== 'string');
+  const unconditionalSteps: RemedyStep[] = usual.filter((step) => typeof step === 'string');
+  return unconditionalSteps.toSpliced(
+    firstConditionalIndex < 0 ? unconditionalSteps.length : firstConditionalIndex,
+    0,
+    ...wizardSteps,
+  );
 }
 
 /** The name of the one member that a finding is about. Undefined for an address or for several hosts. */
@@ -140,8 +151,9 @@ export const listPages = (findings: readonly Finding[]) =>
   );
 
 /**
- * On the cluster of a profile, this program's commands replace the manual ones, so that the profile follows.
- * @param profileArg quoted for the shell
+ * Shows the fix for a cluster that has a profile: this program's commands replace the manual ones, so that the profile
+ * stays up to date.
+ * @param profileArg replaces PROFILE; quoted for the shell
  */
 export function fixWithProfile({ withProfile, fix, ...finding }: Finding, profileArg: string): Finding {
   const { words, commands } = withProfile ?? fix;

@@ -15,12 +15,13 @@ export interface Service {
   reload: string;
   /** How it starts etcd: command line, variables, limits. */
   settings: string;
-  /** Only these properties, where the service manager can select them. */
+  /** Shows only these properties of the settings. A manager that cannot select any shows its usual output. */
   select(...properties: string[]): string;
+  /** Shows the last lines of etcd's log. */
   log(lines?: number): string;
   /** Published ports of a container. */
   ports: string;
-  /** All services for etcd on that host. */
+  /** Lists all services for etcd on that host. */
   all: string;
   /** Name of the unit, for commands that only systemd has. */
   unit: string;
@@ -56,7 +57,7 @@ const createUnit = (unit: string): Service => ({
   unit,
 });
 
-/** @param logFile quoted; without it the service's own files name it */
+/** @param logFile quoted for the shell. If it is unknown, `log` searches the service's files for its path instead. */
 function createOpenrcService(name: string, logFile: string | undefined): Service {
   const files = `/etc/init.d/${name} /etc/conf.d/${name}`;
   return {
@@ -86,7 +87,7 @@ const createContainer = (tool: string, name: string): Service => ({
   all: `${tool} ps -a | grep -i etcd`,
 });
 
-/** The kubelet starts a stopped container again at once. */
+/** The kubelet starts a stopped container again at once, so stopping it also serves as start and restart. */
 function createStaticPod(id = '$(sudo crictl ps -a --name etcd -q | head -n 1)'): Service {
   const stop = `sudo crictl stop ${id}`;
   const settings = `sudo crictl inspect ${id}`;
@@ -157,7 +158,7 @@ const PLATFORM_SERVICES: Partial<Record<Platform, Service>> = { microk8s: create
  * Quotes a name from a host or a pasted text. One with unusual characters is dropped, because they could be taken for a
  * placeholder.
  */
-const toWord = (name: string | undefined): string | undefined =>
+const quoteName = (name: string | undefined): string | undefined =>
   name !== undefined && /^[\w@.:/\\-]{1,255}$/.test(name) ? quote(cleanLine(name)) : undefined;
 
 /** The default if no service manager is known. */
@@ -166,15 +167,15 @@ export const USUAL_SERVICE = createUnit('etcd');
 /** undefined: the commands depend on the container that was found. */
 const SERVICES: Record<ManagerKind, ((name: string | undefined, manager: Manager) => Service) | undefined> = {
   systemd: (name = 'etcd') => createUnit(name),
-  openrc: (name, { logFile }) => createOpenrcService(name ?? 'etcd', toWord(logFile)),
+  openrc: (name, { logFile }) => createOpenrcService(name ?? 'etcd', quoteName(logFile)),
   'static-pod': undefined,
   container: undefined,
   k3s: (name = 'k3s', { rancher, logFile }) =>
-    rancher?.usesOpenrc ? createOpenrcService(name, toWord(logFile)) : createUnit(name),
+    rancher?.usesOpenrc ? createOpenrcService(name, quoteName(logFile)) : createUnit(name),
   pod: createPod,
   // The service's own commands need no path, whereas sudo on Red Hat does not find k0s in /usr/local/bin.
   k0s: (_name, { usesOpenrc, logFile }) =>
-    usesOpenrc ? createOpenrcService('k0scontroller', toWord(logFile)) : createUnit('k0scontroller'),
+    usesOpenrc ? createOpenrcService('k0scontroller', quoteName(logFile)) : createUnit('k0scontroller'),
   rke: () => createContainer('sudo docker', 'etcd'),
   snap: (name = 'etcd') => createSnap(name),
   talos: () => TALOS,
@@ -189,15 +190,17 @@ export function describeService(
 ): Service {
   const platformService = platforms.flatMap((each) => PLATFORM_SERVICES[each] ?? [])[0];
   if (platformService !== undefined) return platformService;
-  const name = toWord(manager?.name);
+  const name = quoteName(manager?.name);
+  // A container that only a pasted text shows is assumed to be Docker's.
   const { tool, owner } = container ?? (manager?.kind === 'container' ? { tool: 'docker' } : {});
   const create = manager && SERVICES[manager.kind];
   if (create) return create(name, manager);
   if (manager === undefined && container === undefined) return NONE;
-  if (tool === undefined) return createStaticPod(toWord(container?.id));
-  const account = toWord(owner);
+  // Without docker or podman as its tool, the container is the kubelet's.
+  if (tool === undefined) return createStaticPod(quoteName(container?.id));
+  const account = quoteName(owner);
   return createContainer(
     `sudo ${account === undefined ? '' : `-iu ${account} `}${tool}`,
-    toWord(container?.name) ?? name ?? 'CONTAINER',
+    quoteName(container?.name) ?? name ?? 'CONTAINER',
   );
 }

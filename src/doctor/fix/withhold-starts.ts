@@ -1,7 +1,7 @@
 /**
- * Removes the start and restart commands from the catalog's advice if a member might not come back as itself.
- * Guard: a printed start keeps the data directory, account and version. Every finding's advice passes here;
- * `findStartDoubt` decides.
+ * Removes the start and restart commands from the catalog's advice if a member might come back with another data
+ * directory, account or etcd version.
+ * Guard: every finding's advice passes here, and `findStartDoubt` decides.
  */
 
 import { findStartDoubt } from '../checks/printed-start.ts';
@@ -11,7 +11,7 @@ import { describeService } from './service.ts';
 
 type Fixes = Pick<Finding, 'fix' | 'withProfile'>;
 
-/** @param members those that the advice is for. Its commands are written for the first. */
+/** @param members those that the advice is for. Its commands are written for the first of them. */
 export function withholdStarts(fixes: Fixes, members: readonly MemberEvidence[], evidence: Evidence): Fixes {
   const { start, restart, stop } = describeService(members[0] ?? {});
   const isStart = (command: string): boolean =>
@@ -19,6 +19,7 @@ export function withholdStarts(fixes: Fixes, members: readonly MemberEvidence[],
   const withhold = <Advice extends { words: string[]; commands: string[] }>(advice: Advice): Advice => {
     const { words, commands } = advice;
     if (!commands.some(isStart)) return advice;
+    // Each doubt is a sentence that says why a start is not safe. `words` are the instructions in prose.
     const doubts = members.flatMap((member) => findStartDoubt(evidence, member, 'service') ?? []);
     if (doubts.length === 0) return advice;
     // A stop would leave the member down, and the commands after it rely on it.
