@@ -11,6 +11,7 @@ import { memoizeByLog } from './whole-text.ts';
 export const isServedAt = (address: string, lines: readonly LogLine[]): boolean =>
   listServing(lines).some((text) => text.includes(` ${address}:`));
 
+/** The lines that name an address at which etcd serves. etcd's own "Failed to dial" is its gateway dialing one. */
 const listServing = memoizeByLog((lines) =>
   lines
     // etcdctl also prints "Failed to dial", but without a level.
@@ -47,27 +48,29 @@ export interface UnusableAdvertisedUrl {
   given: UrlParts;
   /** The address that etcd advertised. */
   listed: UrlParts;
+  /** A later line shows that the client failed to connect to an advertised address. */
   hasFailed: boolean;
   lines: LogLine[];
 }
 
-/** An advertised address that only etcd's host can use, or a name that the client cannot resolve. */
+/** Finds an advertised address that only etcd's host can use, or a name that the client cannot resolve. */
 export const findUnusableAdvertisedUrl = memoizeByLog((lines): UnusableAdvertisedUrl | undefined => {
   const lists = lines.filter(({ raw }) => ENDPOINT_LIST.test(raw)).slice(0, MAX_LISTS);
   for (const line of lists) {
     const index = lines.indexOf(line);
     const listed = listUrls(ENDPOINT_LIST.exec(line.raw)?.groups?.urls ?? '');
     if (listed.length === 0) continue;
-    const before = lines.slice(0, index).filter(({ program }) => program !== 'etcd');
+    const earlierLines = lines.slice(0, index).filter(({ program }) => program !== 'etcd');
     // The last address before the list is the one that answered.
-    const given = before.flatMap(({ raw }) => listUrls(raw)).findLast((url) => !isOnlyLocal(url));
+    const given = earlierLines.flatMap(({ raw }) => listUrls(raw)).findLast((url) => !isOnlyLocal(url));
     if (given === undefined || listed.some(({ host }) => host === given.host)) continue;
-    const later = lines.slice(index + 1);
-    const failed = later.filter(({ raw }) => FAILS.test(raw) && listed.some((url) => mentionsHost(raw, url)));
+    const laterLines = lines.slice(index + 1);
+    const failedLines = laterLines.filter(({ raw }) => FAILS.test(raw) && listed.some((url) => mentionsHost(raw, url)));
     const isUnknownName = ({ host }: UrlParts) =>
-      failed.some(({ raw }) => NOT_RESOLVED.test(raw) && raw.includes(host));
-    const wrong = listed.find(isOnlyLocal) ?? listed.find(isUnknownName);
-    if (wrong !== undefined) return { given, listed: wrong, hasFailed: failed.length > 0, lines: [line, ...failed] };
+      failedLines.some(({ raw }) => NOT_RESOLVED.test(raw) && raw.includes(host));
+    const unusableUrl = listed.find(isOnlyLocal) ?? listed.find(isUnknownName);
+    if (unusableUrl !== undefined)
+      return { given, listed: unusableUrl, hasFailed: failedLines.length > 0, lines: [line, ...failedLines] };
   }
   return undefined;
 });

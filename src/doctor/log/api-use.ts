@@ -32,6 +32,7 @@ const WRITES = /^(?:set|mk|update|put)$/;
 const READS = /^(?:get|ls|watch)$/;
 const V3_FLAGS = /--(?:prefix|from-key|keys-only|count-only|print-value-only|cacert|endpoints|write-out)\b|\s-w\s/;
 
+/** The key at the start of a command's arguments, without its quotes; '' if there is none. */
 const toKey = (text = ''): string => /^["']?(\/?[\w.@:-][^\s"']*|\/)/.exec(text)?.[1] ?? '';
 
 /** The answer of v2 to a request that wrote. */
@@ -80,6 +81,7 @@ function readCommand(line: LogLine, lines: readonly LogLine[]): ApiUse | undefin
   const { command = '', rest = '', flags = '' } = ETCDCTL.exec(line.raw)?.groups ?? {};
   if (!WRITES.test(command) && !READS.test(command)) return undefined;
   const version = inferVersion(command, flags + rest) ?? getGivenVersion(line.raw) ?? getUsualVersion(lines);
+  // The flags are removed, so that the key comes first.
   const key = toKey(rest.replace(/ --?[a-z][\w-]*(?:=\S+)?/g, '').trim());
   return version === undefined ? undefined : { version, writes: WRITES.test(command), key, line };
 }
@@ -128,6 +130,7 @@ const mentionsClient = (lines: readonly LogLine[], client: RegExp): boolean =>
 
 function readMiss(line: LogLine, lines: readonly LogLine[]): Miss | undefined {
   const v2Match = V2_MISS.exec(line.raw)?.groups;
+  // The text has a read request or command for that API, so the user made the read, and not a program.
   const isTyped = listApiUses(lines).some(({ version, writes }) => version === (v2Match ? 2 : 3) && !writes);
   if (v2Match !== undefined)
     return { version: 2, key: v2Match.key ?? v2Match.cause ?? v2Match.path ?? '', line, isTyped };
@@ -140,14 +143,19 @@ function readMiss(line: LogLine, lines: readonly LogLine[]): Miss | undefined {
   return undefined;
 }
 
+/** Whether the keys are equal, or one is a directory above the other. An unknown key ('') matches every key. */
 const isSameKey = (one: string, other: string): boolean => {
-  const [a, b] = [one, other].map((key) => `/${key.replace(/^\/|\/$/g, '')}/`.replace('//', '/'));
-  return a === undefined || b === undefined || a.startsWith(b) || b.startsWith(a);
+  const [onePath, otherPath] = [one, other].map((key) => `/${key.replace(/^\/|\/$/g, '')}/`.replace('//', '/'));
+  return (
+    onePath === undefined || otherPath === undefined || onePath.startsWith(otherPath) || otherPath.startsWith(onePath)
+  );
 };
 
 export interface SeparateStores {
+  /** The API through which the key was written. */
   written: ApiVersion;
   key: string;
+  /** The read was a typed command, and not a program's. */
   isTyped: boolean;
   /** The evidence. */
   lines: LogLine[];
@@ -161,8 +169,9 @@ export const findSeparateStores = memoizeByLog((lines): SeparateStores | undefin
   const isReportedMissing = lines.some(({ raw }) => SAYS_MISSING.test(raw));
   const reads = uses.filter(({ writes }) => !writes).map((each) => ({ ...each, isTyped: true }));
   for (const read of [...missed, ...(isReportedMissing ? reads : [])]) {
-    const isOther = ({ version, key }: ApiUse): boolean => version !== read.version && isSameKey(key, read.key);
-    const write = uses.find((use) => use.writes && isOther(use));
+    const isSameKeyInOtherApi = ({ version, key }: ApiUse): boolean =>
+      version !== read.version && isSameKey(key, read.key);
+    const write = uses.find((use) => use.writes && isSameKeyInOtherApi(use));
     // Written and read through the same API, it is missing for another reason.
     if (uses.some((use) => use.writes && use.version === read.version && use.key === write?.key)) continue;
     if (write !== undefined)
@@ -172,9 +181,9 @@ export const findSeparateStores = memoizeByLog((lines): SeparateStores | undefin
         isTyped: read.isTyped,
         lines: [write.line, read.line],
       };
-    // Kubernetes has stored everything through v3 since release 1.6.
-    const isEmpty = read.key === '/' && !lines.some(({ raw }) => /^\/\w/.test(raw));
-    if (read.version === 2 && read.isTyped && isEmpty && mentionsClient(lines, OF_KUBERNETES))
+    // The text shows no write, but the key or the program may tell. Kubernetes has used only v3 since release 1.6.
+    const isRootEmpty = read.key === '/' && !lines.some(({ raw }) => /^\/\w/.test(raw));
+    if (read.version === 2 && read.isTyped && isRootEmpty && mentionsClient(lines, OF_KUBERNETES))
       return { written: 3, key: '/registry', isTyped: true, lines: [read.line] };
     if (read.version === 2 && read.isTyped && (KEYS_OF_V3.test(read.key) || mentionsClient(lines, V3_CLIENTS)))
       return { written: 3, key: read.key, isTyped: true, lines: [read.line] };

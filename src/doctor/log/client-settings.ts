@@ -14,7 +14,11 @@ interface ClientSettings {
   ca?: string;
   certificate?: string;
   key?: string;
+  /** Whether the client verifies etcd's certificate. */
   verifies: boolean;
-  /** The program's names of settings that it ignores where they are, by role. */
+  /**
+   * Settings that the program ignores because they are in the wrong part of its configuration. The keys are roles such
+   * as "ca" or "scheme", and the values are the settings' names.
+   */
   ignored: Partial<Record<string, string>>;
 }

@@ -6,7 +6,7 @@
 import { anyOf } from '../any-of.ts';
 import type { LogLine } from '../evidence.ts';
 
-/** How programs in other languages mark an error, and how commands print theirs. */
+/** How programs that are not written in Go mark an error in their logs, and how commands print theirs. */
 const ERROR_MARK = anyOf([
   // A level among the first words of a log line.
   /^(?:\S+ ){0,5}?[[(<]?(?:ERROR|ERR|FATAL|CRITICAL|SEVERE)\b/,
@@ -16,8 +16,8 @@ const ERROR_MARK = anyOf([
   /^[\w.]*(?:Exception|Error)\b/,
 ]);
 /** Watches end routinely, and their program starts new ones. */
-const OF_WATCH = /\bwatch|reflector|cacher/i;
+const ABOUT_WATCH = /\bwatch|reflector|cacher/i;
 
 /** Whether another program reports that its request to etcd failed. */
 export const isFailedCall = ({ program, level, raw }: LogLine): boolean =>
-  program !== 'etcd' && !OF_WATCH.test(raw) && (level === 'error' || level === 'fatal' || ERROR_MARK.test(raw));
+  program !== 'etcd' && !ABOUT_WATCH.test(raw) && (level === 'error' || level === 'fatal' || ERROR_MARK.test(raw));

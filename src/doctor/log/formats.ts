@@ -31,7 +31,7 @@ const FORMATS: readonly ((text: string) => ParsedFormat | undefined)[] = [
   parseToolOutput,
 ];
 
-/** Parses a line without prefixes; in an unknown format, all of it is the message. */
+/** Parses a line whose prefixes, such as the journal's, are removed. In an unknown format, all of it is the message. */
 export const parseFormat = (text: string): ParsedFormat =>
   FORMATS.reduce<ParsedFormat | undefined>((found, parse) => found ?? parse(text), undefined) ?? {
     message: text,
@@ -103,12 +103,12 @@ function parseZapConsole(text: string): ParsedFormat | undefined {
   const match = /^(\S+)\s+(debug|info|warn|error|fatal|panic)\s+([\w./-]+\.go:\d+)\s+(.*?)\s*(\{.*\})?$/i.exec(text);
   if (match === null) return undefined;
   const [, time, level = '', caller = '', message = '', json] = match;
-  const lower = level.toLowerCase();
+  const lowercaseLevel = level.toLowerCase();
   return {
     message,
     fields: { ...(json !== undefined && parseJsonFields(json)), caller },
     program: /clientv3|client/.test(caller) ? 'etcdctl' : 'etcd',
-    ...(isLevel(lower) && { level: lower }),
+    ...(isLevel(lowercaseLevel) && { level: lowercaseLevel }),
     ...parseIsoTime(time),
   };
 }
@@ -117,19 +117,21 @@ function parseZapConsole(text: string): ParsedFormat | undefined {
 function parseCapnslog(text: string): ParsedFormat | undefined {
   const match = /^(?:(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(?:\.\d+)?) )?(?:([DINWEC]) \| )?([\w./-]{2,40}): (.+)$/.exec(text);
   if (match === null) return undefined;
-  const [, time, letter, pkg = '', words = ''] = match;
-  // Without a level, the package name may be part of the error, as in "x509: …".
-  const message = letter === undefined && ERROR_PACKAGES.test(pkg) ? text : words;
-  if (letter === undefined && !CAPNSLOG_PACKAGES.test(pkg) && !words.startsWith('rejected connection'))
+  const [, time, levelLetter, pkg = '', afterPackage = ''] = match;
+  // Without a level, the package name may be part of the error, as in "etcdserver: …".
+  const message = levelLetter === undefined && ERROR_PACKAGES.test(pkg) ? text : afterPackage;
+  // Without a level, only a known package or etcd's wording shows that "name: text" is of this format.
+  if (levelLetter === undefined && !CAPNSLOG_PACKAGES.test(pkg) && !afterPackage.startsWith('rejected connection'))
     return undefined;
   return {
     message,
     program: 'etcd',
     fields: { package: pkg },
-    ...(letter !== undefined && { level: LEVELS[letter] }),
+    ...(levelLetter !== undefined && { level: LEVELS[levelLetter] }),
     ...parseIsoTime(time === undefined ? undefined : `${time}Z`),
   };
 }
+/** Packages whose name also starts their error messages, as in "etcdserver: request timed out". */
 const ERROR_PACKAGES = /^(?:etcdserver|discovery|membership|auth)$/;
 const CAPNSLOG_PACKAGES =
   /^(?:etcdmain|etcdserver(?:\/.*)?|embed|rafthttp|raft|pkg\/\w+|wal|mvcc|snap|auth|membership|discovery|proxy|netutil|flags|store|lease)$/;
@@ -138,7 +140,8 @@ const CAPNSLOG_PACKAGES =
 function parseKlog(text: string): ParsedFormat | undefined {
   const match = /^([IWEF])\d{4} \d\d:\d\d:\d\d(?:\.\d+)?\s+\d+ [\w./-]+:\d+\] (.*)$/.exec(text);
   if (match === null) return undefined;
-  return { message: match[2] ?? '', fields: {}, program: 'go', level: LEVELS[match[1] ?? ''] };
+  const [, levelLetter = '', message = ''] = match;
+  return { message, fields: {}, program: 'go', level: LEVELS[levelLetter] };
 }
 
 /** time="…" level=fatal msg="…" error="…", and INFO[0000] text */
@@ -153,7 +156,7 @@ function parseLogrus(text: string): ParsedFormat | undefined {
       value.startsWith('"') ? value.slice(1).replace(/"$/, '').replaceAll('\\"', '"') : value,
     ]),
   );
-  // Log stores export any program's line with a time and labels.
+  // A `msg` without a level is a log store's export, which wraps another program's whole line.
   if (fields.level === undefined && fields.msg !== undefined)
     return { ...parseIsoTime(fields.time ?? fields.ts), ...parseFormat(stripPrefixes(fields.msg).rest) };
   const level = (fields.level ?? '').toLowerCase().replace('warning', 'warn');
@@ -195,7 +198,8 @@ const SCRIPT_LEVELS: Readonly<Record<string, LogLine['level']>> = { WARN: 'warn'
 function parseStartScript(text: string): ParsedFormat | undefined {
   const match = /^[a-z][\w-]{0,39} \d\d:\d\d:\d\d\.\d\d(?: +(INFO|WARN|ERROR) +==> )?(.*)$/.exec(text);
   if (match === null) return undefined;
-  return { message: match[2] ?? '', fields: {}, program: 'container', level: SCRIPT_LEVELS[match[1] ?? ''] ?? 'info' };
+  const [, level = '', message = ''] = match;
+  return { message, fields: {}, program: 'container', level: SCRIPT_LEVELS[level] ?? 'info' };
 }
 
 /** Output of command-line tools, and what systemd says about a unit in a journal without tags. */

@@ -3,7 +3,7 @@
  * etcd and Go; the inner text stays.
  */
 
-/** Wrappers, with the inner error as `$1`. */
+/** Wrappers, each with the inner error as its first group. */
 const WRAPPERS: readonly RegExp[] = [
   /^rpc error: code = \w+ desc = (.*)$/,
   /^(?:context deadline exceeded|received context error while waiting for new LB policy update: context deadline exceeded): (.+)$/,
@@ -21,7 +21,7 @@ const WRAPPERS: readonly RegExp[] = [
   /^client: etcd cluster is unavailable or misconfigured; (.+)$/,
 ];
 
-/** A quoted text (Go's %q) and what follows it. */
+/** gRPC's `desc = "…"`. The group is the quoted text, whose closing quote may be cut off. */
 const QUOTED = /^(?:connection error: )?desc = "((?:[^"\\]|\\.)*)/;
 
 /** Up to Go 1.7 (etcd 3.1) alerts lack the "tls: " prefix. */
@@ -31,6 +31,7 @@ const OLD_ALERT =
 /** @returns the innermost error, or the text itself if nothing wraps it */
 export function unwrapError(text: string): string {
   let inner = text.trim().replace(OLD_ALERT, 'remote error: tls: ');
+  // The limit is far above any real nesting.
   for (let rounds = 0; rounds < 16; rounds++) {
     const quoted = QUOTED.exec(inner)?.[1]?.replaceAll('\\"', '"');
     const next = (
@@ -48,8 +49,8 @@ const ERROR_START =
 
 /** Returns the error within a sentence; '' if none. */
 export function findError(text: string): string {
-  const at = /\b(?:connection error: )?desc = "/.exec(text)?.index ?? ERROR_START.exec(text)?.index;
-  return at === undefined ? '' : unwrapError(text.slice(at).replace(TRAILING_CONTEXT, ''));
+  const errorIndex = /\b(?:connection error: )?desc = "/.exec(text)?.index ?? ERROR_START.exec(text)?.index;
+  return errorIndex === undefined ? '' : unwrapError(text.slice(errorIndex).replace(TRAILING_CONTEXT, ''));
 }
 
 /**

@@ -28,11 +28,14 @@ export interface LogOrigin {
 }
 
 /**
- * Takes a log in chunks. A "row" is a line of the raw text, and a "line" is the parsed `LogLine`; rows with the same
- * shape share one line. Secrets are redacted before anything is derived from them.
+ * Takes a log in chunks. A "row" is a line of the raw text, and a "line" is the parsed `LogLine`. Rows with the same
+ * "shape" (see `getShape`) share one line, and similar lines are of one "kind" (see `getKind`). Secrets are redacted
+ * before anything is derived from them.
  */
 export class LogCollector {
+  /** Removes private keys from the text. */
   readonly #filter = new KeyFilter();
+  /** The previous row may have been wrapped within a secret. */
   #continuesSecret = false;
   readonly #linesByShape = new Map<string, LogLine>();
   readonly #latestRowByShape = new Map<string, string>();
@@ -63,12 +66,13 @@ export class LogCollector {
     if (this.#unfinishedRow.length > 65_536) this.#unfinishedRow = this.#unfinishedRow.slice(0, 65_536);
   }
 
-  #add(given: string): void {
+  #add(rawRow: string): void {
     this.#rowNumber++;
-    const row = this.#pasteRows === undefined ? given : this.#hideInPaste(given);
+    const row = this.#pasteRows === undefined ? rawRow : this.#hideInPaste(rawRow);
+    // `push` returns the new number of rows.
     if (
       this.#pasteRows !== undefined &&
-      this.#pasteRows.push({ text: row.slice(0, 4096), width: given.length }) > MAX_PASTE_ROWS
+      this.#pasteRows.push({ text: row.slice(0, 4096), width: rawRow.length }) > MAX_PASTE_ROWS
     )
       this.#pasteRows = undefined;
     if (row.trim() === '') return;
@@ -114,6 +118,7 @@ export class LogCollector {
     if (rows !== undefined && rows.push(this.#rowNumber) > MAX_OCCURRENCES) rows.shift();
   }
 
+  /** The rows of the text; none if it was too long to count as a paste. */
   getPaste = (): readonly string[] => (this.#pasteRows ?? []).map(({ text }) => text);
 
   /** The rows in which a line occurs, at most its last ones. */
@@ -130,34 +135,40 @@ export class LogCollector {
       if (line !== undefined && lastAt !== undefined) line.lastAt = lastAt;
     }
     const shortPaste = this.#rowNumber > MAX_BROKEN_ROWS ? [] : (this.#pasteRows ?? []);
+    // If the broken rows can be joined with certainty, the repaired text is parsed again in place of this one.
     const rejoined = rejoinRows(shortPaste);
     if (rejoined !== undefined) {
       this.#pasteRows = rejoined.map((text) => ({ text, width: text.length }));
-      const whole = new LogCollector(this.#origin);
-      whole.push(rejoined.join('\n'));
-      const found = whole.end();
-      for (const line of found.lines) this.#occurrences.set(line, [...whole.getRows(line)]);
-      return found;
+      const rejoinedCollector = new LogCollector(this.#origin);
+      rejoinedCollector.push(rejoined.join('\n'));
+      const result = rejoinedCollector.end();
+      for (const line of result.lines) this.#occurrences.set(line, [...rejoinedCollector.getRows(line)]);
+      return result;
     }
+    // Otherwise, rows that may belong together are added as further lines, and their parts are kept.
     const lines = [...this.#linesByShape.values()];
     const getText = ({ message, error }: LogLine) => `${message} ${error}`;
     const seenTexts = new Set(lines.map(getText));
     const texts = shortPaste.map(({ text }) => text);
     const rows = new Set(texts);
     const joinedRows = joinBrokenRows(texts).filter((row) => !rows.has(row));
-    const whole = joinedRows.flatMap((row) => parseLine(row, this.#origin) ?? []);
-    for (const line of whole) {
+    const joinedLines = joinedRows.flatMap((row) => parseLine(row, this.#origin) ?? []);
+    for (const line of joinedLines) {
       const head = lines.find(({ raw }) => line.raw.startsWith(raw));
       if (head !== undefined) this.#occurrences.set(line, [...this.getRows(head)]);
     }
     return {
-      lines: [...lines, ...whole.filter((line) => !seenTexts.has(getText(line)) && seenTexts.add(getText(line)))],
+      // `add` returns the set, so it only records the text.
+      lines: [...lines, ...joinedLines.filter((line) => !seenTexts.has(getText(line)) && seenTexts.add(getText(line)))],
       skipped: this.#skipped,
     };
   }
 }
 
-/** Identifies equal lines: ignores times, counters, ports and ids, but neither addresses nor names. */
+/**
+ * Returns a text that is equal for repeats of a line: it ignores times, durations, ports and process IDs, but neither
+ * addresses nor names.
+ */
 const getShape = (text: string): string =>
   text
     .slice(0, 4096)
@@ -169,7 +180,7 @@ const getShape = (text: string): string =>
     .replace(/0x[0-9a-f]{6,}/g, '0x')
     .replace(/(?<![\w.:-])\d+(?:\.\d+)?(?:µs|ms|s|m)\b/g, 'D');
 
-/** Groups similar lines by message and error, ignoring words with digits. */
+/** Returns a text that is equal for similar lines: the message and error, with each word that has a digit masked. */
 function getKind(shape: string): string {
   const message = /"(?:msg|message)":\s{0,4}"([^"]{0,120})/.exec(shape)?.[1];
   const error = message === undefined ? undefined : /"error":\s{0,4}"((?:[^"\\]|\\.){0,240})/.exec(shape)?.[1];

@@ -97,6 +97,7 @@ export function detectManager(lines: readonly LogLine[]): Manager | undefined {
   for (const [kind, sign] of MANAGER_PATTERNS) {
     const matches = lines.map(({ raw }) => sign.exec(raw)).filter((match) => match !== null);
     if (matches.length === 0) continue;
+    // The first capture group that matched, in the first line that has one.
     const name =
       matches.flatMap((match) => match.slice(1).find((group) => group !== undefined) ?? [])[0] ?? NAMES[kind];
     return { kind, ...(name !== undefined && { name: name === 'rke2' ? 'rke2-server' : name }) };
@@ -108,17 +109,22 @@ export function detectManager(lines: readonly LogLine[]): Manager | undefined {
 export const ORDERLY_END =
   /closed etcd server|skipped leadership transfer|stopped (?:remote )?peer\b|Deactivated successfully|^Stopped /;
 
-/** Whether etcd shut down cleanly on request. The kubelet stops etcd's pod only if something is wrong. */
+/**
+ * Whether etcd shut down cleanly on request. A static pod never counts: the kubelet stops it only if something is
+ * wrong.
+ */
 export const isOrderlyStop = (lines: readonly LogLine[]): boolean =>
   lines.some(({ message }) => ORDERLY_END.test(message)) && detectManager(lines)?.kind !== 'static-pod';
 
 const UNIT = /(?<![\w@.:/-])(?<unit>[\w@:][\w@.:\\-]{0,200})\.service\b|\bJob for (?<job>[\w@:-]+)(?= failed)/;
 /** The name of a pod's container, as the kubelet and crictl print it. */
 const CONTAINER = /\bfailed container=\\?"?(?<name>[\w-]+)/;
-/** First line of "systemctl status", and the lines below it that name no unit. */
+/** The first line of "systemctl status". */
 const HEADING = /^[●×○*] (?<unit>[\w@.:\\-]+)\.service\b/;
+/** The lines below that heading, which name no unit. */
 const BELOW_HEADING = /^(?:Active|Loaded|Process|Main PID): /;
-const RUNS_ETCD = /etcd|k3s|rke2|k0s|microk8s/i;
+/** Names of units and containers that run etcd. */
+const ETCD_SERVICE_NAME = /etcd|k3s|rke2|k0s|microk8s/i;
 /** A unit of any name may start etcd. */
 const STARTS_ETCD = /(?:ExecStart=|Process: \d+ ExecStart=).{0,300}\betcd\b|[└├]─\d+ \S*\betcd\b/;
 
@@ -143,5 +149,5 @@ const startsEtcd = memoizeByLog((lines) => lines.some(({ raw }) => STARTS_ETCD.t
  */
 export function isOfOtherService(line: LogLine, lines: readonly LogLine[]): boolean {
   const name = findName(line, lines);
-  return name !== undefined && !RUNS_ETCD.test(name) && !startsEtcd(lines);
+  return name !== undefined && !ETCD_SERVICE_NAME.test(name) && !startsEtcd(lines);
 }

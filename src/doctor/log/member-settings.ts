@@ -11,7 +11,10 @@ import { readPastedMembers } from './pasted-settings.ts';
 /** Far more than any member's settings. */
 const MAX_CHARACTERS = 512 * 1024;
 
-/** Clients such as Calico also read ETCD_CERT_FILE and ETCD_KEY_FILE, so those prove nothing. */
+/**
+ * Flags that only etcd has. cert-file and key-file are missing, because clients such as Calico read those variables
+ * too.
+ */
 const OWN_FLAG = /^(?:data-dir|trusted-ca-file|client-cert-auth|auto-tls|(?:initial|listen|advertise|peer)-.+)$/;
 
 /** A unit or a command that has etcd's settings in another file. */
@@ -30,10 +33,10 @@ export function isMemberSettings(text: string, fileName?: string): boolean {
   if (containers.length > 0) {
     // A client in etcd's own container is its health check.
     const members = containers.filter(isEtcdContainer);
-    const others = members.reduce(blankOut, source.text);
-    return members.length > 0 && readClientConfigs(others, { fileName }).length === 0;
+    const textWithoutMembers = members.reduce(blankOut, source.text);
+    return members.length > 0 && readClientConfigs(textWithoutMembers, { fileName }).length === 0;
   }
-  // The reader takes any URL for that of an unknown client, also etcd's own.
+  // The program "other" does not count: the reader takes any URL, even etcd's own, for an unknown client's.
   if (readClientConfigs(text, { fileName }).some(({ program }) => program.id !== 'other')) return false;
   return STARTS_ETCD.test(text) || hasOwnFlags(text);
 }
@@ -44,18 +47,22 @@ function hasOwnFlags(text: string): boolean {
   );
 }
 
-/** etcd's image also serves to run etcdctl. */
+/**
+ * Whether the container runs the etcd server. The image alone does not show that, because it also serves to run
+ * etcdctl.
+ */
 function isEtcdContainer(node: YamlNode): boolean {
   const image = getText(node, 'image') ?? '';
   const words = ['entrypoint', 'command', 'args']
     .flatMap((key) => getChild(node, key)?.values ?? [])
     .flatMap(({ text }) => splitShellWords(text, () => undefined));
   const [first] = words;
+  // The image's own entry point runs, so its name decides. A variable in it, such as the tag, is replaced by "x".
   if (first === undefined || first.startsWith('-')) return ETCD_PROGRAM.test(image.replace(/\$\{[^}]*\}/g, 'x'));
   return !first.endsWith('etcdctl') && runsEtcd(words, image);
 }
 
-/** Keeps the positions of the other containers. */
+/** Replaces a container's text with spaces, so that the other containers keep their positions. */
 function blankOut(text: string, { children }: YamlNode): string {
   const [start, end] = [children[0]?.start ?? 0, children.at(-1)?.end ?? 0];
   return text.slice(0, start) + text.slice(start, end).replace(/[^\n]/g, ' ') + text.slice(end);

@@ -14,8 +14,11 @@ export const readInitialCluster = ({ raw }: Pick<LogLine, 'raw'>): string[] =>
   INITIAL_CLUSTER.exec(raw)?.[1]?.split(',') ?? [];
 
 const KEY = /^([a-z][\w-]*):(?:\s|$)/i;
-/** Excludes keys that K3s and others also have: name, data directory and log level. */
-const OWN_KEY =
+/**
+ * Keys that only etcd's configuration has. Name, data directory and log level are missing: K3s and others have them
+ * too.
+ */
+const ETCD_ONLY_KEY =
   /^(?:(?:listen|(?:initial-)?advertise)-[a-z]+-urls|initial-cluster|(?:client|peer)-transport-security)$/;
 
 const getIndent = (row: string): number => row.search(/\S/);
@@ -40,10 +43,11 @@ const isHeading = (rows: readonly string[], index: number): boolean => {
  * @returns each file's text, padded so that its line numbers are those of the paste
  */
 export function listConfigFiles(rows: readonly string[]): string[] {
-  const found: string[] = [];
+  const files: string[] = [];
   for (let start = 0; start < rows.length; start++) {
     const indent = getIndent(rows[start] ?? '');
     if (!KEY.test((rows[start] ?? '').trim()) || isHeading(rows, start)) continue;
+    // The block goes on over blank rows, comments, deeper rows, and keys or list items of the same depth.
     const isInside = (row: string) =>
       !isContent(row) ||
       getIndent(row) > indent ||
@@ -53,12 +57,12 @@ export function listConfigFiles(rows: readonly string[]): string[] {
     const block = rows.slice(start, end);
     const keys = block.flatMap((row) => (getIndent(row) === indent ? (KEY.exec(row.trim())?.[1] ?? []) : []));
     const isEtcdConfig =
-      keys.filter((key) => isConfigKey([key], undefined)).length > 1 && keys.some((key) => OWN_KEY.test(key));
+      keys.filter((key) => isConfigKey([key], undefined)).length > 1 && keys.some((key) => ETCD_ONLY_KEY.test(key));
     if (!isEtcdConfig || isNested(rows.slice(0, start), indent)) continue;
-    found.push('\n'.repeat(start) + block.map((row) => row.slice(indent)).join('\n'));
+    files.push('\n'.repeat(start) + block.map((row) => row.slice(indent)).join('\n'));
     start = end - 1;
   }
-  return found;
+  return files;
 }
 
 /** Prefixes of a command or variable: list markers, quotes, prompts, or the key of a unit. */
@@ -73,6 +77,9 @@ const MEMBER_FLAG = /^--?(?:name|data-dir|(?:initial|listen|advertise)-[a-z-]+|[
 /** Any number of backslashes: a script that writes a unit doubles them. */
 const CONTINUATION = /\\+\s*$/;
 
+const isFurtherFlag = (row: string, previousRow: string): boolean =>
+  /^["']?--[a-z]/.test(row) && /\betcd\b/.test(previousRow);
+
 /**
  * A command continues after a backslash, and on each line that starts with a flag, since editors and web pages mangle
  * backslashes.
@@ -80,12 +87,12 @@ const CONTINUATION = /\\+\s*$/;
 function joinRows(rows: readonly string[]): string[] {
   const joinedRows: string[] = [];
   let isContinued = false;
-  for (const given of rows) {
-    const row = given.replace(ROW_PREFIX, '').replace(/\*+$/, '');
+  for (const rawRow of rows) {
+    const row = rawRow.replace(ROW_PREFIX, '').replace(/\*+$/, '');
     const last = joinedRows.at(-1);
     // A manifest may have a flag and its value as two items.
     const isValue = /\s--[a-z-]+-(?:urls|file|dir)$/.test(last ?? '') && /^\S+$/.test(row);
-    if (last !== undefined && (isContinued || isValue || (/^["']?--[a-z]/.test(row) && /\betcd\b/.test(last))))
+    if (last !== undefined && (isContinued || isValue || isFurtherFlag(row, last)))
       joinedRows[joinedRows.length - 1] = `${last} ${row.replace(CONTINUATION, '')}`;
     else joinedRows.push(row.replace(CONTINUATION, ''));
     isContinued = CONTINUATION.test(row);
@@ -107,6 +114,7 @@ type Launch = Pick<LaunchInput, 'args' | 'environment'>;
 /** Returns one launch for each etcd command or set of variables. A variable that comes again starts the next member. */
 function listLaunches(rows: readonly string[]): Launch[] {
   const launches: { args: Launch['args'][number][]; environment: Launch['environment'][number][] }[] = [];
+  // Returns the last launch, or starts a new one if the last already has what is about to be added.
   const getOpenLaunch = (isTaken: (last: (typeof launches)[number]) => boolean) => {
     const last = launches.at(-1);
     if (last !== undefined && !isTaken(last)) return last;
@@ -117,8 +125,8 @@ function listLaunches(rows: readonly string[]): Launch[] {
   for (const row of joinRows(rows)) {
     const { name, value = '' } = VARIABLE.exec(row)?.groups ?? {};
     if (name !== undefined) {
-      const each = { name, value: value.replace(/^(["'])(.*)\1$/, '$2'), from: 'pasted' };
-      getOpenLaunch(({ environment }) => environment.some((known) => known.name === name)).environment.push(each);
+      const variable = { name, value: value.replace(/^(["'])(.*)\1$/, '$2'), from: 'pasted' };
+      getOpenLaunch(({ environment }) => environment.some((known) => known.name === name)).environment.push(variable);
       continue;
     }
     if (!/\betcd\b.*\s["']?--?[a-z]/.test(row) || PROCESS.test(row) || isCut(row)) continue;
@@ -127,7 +135,8 @@ function listLaunches(rows: readonly string[]): Launch[] {
       maskSubstitutions(row),
       (wanted) => variables.find((each) => each.name === wanted)?.value,
     )
-      // A variable that is no flag's value stands for further flags, which the text does not show.
+      // A variable that is not the value of a flag stands for further flags that the text does not show. It is
+      // dropped.
       .filter((word, index, all) => !/^\$\{?\w+\}?$/.test(word) || takesValue(all[index - 1]));
     const args = getEtcdArguments(words.map((word) => ({ value: word, from: 'pasted' }))) ?? [];
     if (args.some((each) => MEMBER_FLAG.test(each.value)))
@@ -155,18 +164,20 @@ export function readPastedMembers(rows: readonly string[], manager: Manager | un
       configFile: (path) => (text === undefined ? undefined : { path, text }),
     });
     const { unknown, configFile } = resolved;
-    const all = resolved.settings.filter(({ flag }) => flag !== 'config-file');
+    const allSettings = resolved.settings.filter(({ flag }) => flag !== 'config-file');
+
+    const explicitSettings = allSettings.filter(({ kind }) => kind !== 'default');
     // A variable or a placeholder stands for a value that is not shown.
-    const given = all.filter(({ kind }) => kind !== 'default');
     const isHidden = ({ value }: EffectiveSetting): boolean => /[$<{]/.test(value);
-    const settings = given.filter((each) => !isHidden(each));
+    const settings = explicitSettings.filter((each) => !isHidden(each));
     const get = (flag: string) => settings.find((each) => each.flag === flag)?.value;
     const [clientUrl, peerUrl] = [get('advertise-client-urls'), get('initial-advertise-peer-urls')];
     // etcd 2 had this flag, and other rules for URLs.
     if (get('ca-file') !== undefined) return [];
     const isConfigFileUnseen = configFile !== undefined && text === undefined;
     if (isConfigFileUnseen) return [];
-    if (given.length < 2 && !configFile?.broken) return [];
+    // A single setting does not describe a member.
+    if (explicitSettings.length < 2 && !configFile?.broken) return [];
     // The proxy of etcd 2 and 3 is no member.
     if (get('proxy') === 'on') return [];
     return [
@@ -177,7 +188,7 @@ export function readPastedMembers(rows: readonly string[], manager: Manager | un
         ...(peerUrl !== undefined && { peerUrl: peerUrl.split(',')[0] }),
         ...(configFile && { configFile: { path: configFile.value, from: configFile.from, broken: configFile.broken } }),
         settings,
-        hiddenSettings: given.filter(isHidden).map(({ flag }) => flag),
+        hiddenSettings: explicitSettings.filter(isHidden).map(({ flag }) => flag),
         unknownSettings: unknown,
         files: {},
         addresses: [],

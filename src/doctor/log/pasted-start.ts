@@ -17,12 +17,13 @@ export interface PastedStart {
   directory?: string | undefined;
   /** Set if the text has only etcd's configuration file. */
   yaml?: string;
-  /** The first part whose value the text does not show. */
+  /** Set if the text does not show the value of some part of the command: the variable's name, or "…". */
   unknown?: string | undefined;
 }
 
 /** What the shell on the host would fill in. */
 export interface ShellValues {
+  /** The host's name, for $HOSTNAME and $(hostname). */
   hostname: string;
   /** @param user default: that of the login */
   findHome(user: string | undefined): string | undefined;
@@ -30,7 +31,7 @@ export interface ShellValues {
 
 const MAX_CHARACTERS = 256 * 1024;
 const MAX_ROW = 16 * 1024;
-/** Variables that repeat each other would grow without end. */
+/** Limits a variable's value, because variables that repeat each other would grow without end. */
 const MAX_VALUE = 2048;
 
 /** "pi@pi1:~/etcd$ ", "[root@pi1 etcd]# ", "$ ". A bare "# " may be a comment, so it counts only before etcd itself. */
@@ -63,15 +64,15 @@ export function readPastedStarts(text: string, host: ShellValues): PastedStart[]
 /** Web pages lose backslashes, so a row that starts with a flag continues a command too. */
 function joinRows(rows: readonly string[]): string[] {
   const joined: string[] = [];
-  let isOpen = false;
-  for (const given of rows) {
+  let isContinued = false;
+  for (const rawRow of rows) {
     // A shell shows "> " before each further row.
-    const row = given.replace(/^\s*(?:> +)?/, '');
-    const own = row.replace(/\\\s*$/, '');
-    if (isOpen && row === '') continue;
-    if (joined.length > 0 && (isOpen || /^--[a-z]/.test(row))) joined[joined.length - 1] += ` ${own}`;
-    else joined.push(own);
-    isOpen = own !== row;
+    const row = rawRow.replace(/^\s*(?:> +)?/, '');
+    const withoutBackslash = row.replace(/\\\s*$/, '');
+    if (isContinued && row === '') continue;
+    if (joined.length > 0 && (isContinued || /^--[a-z]/.test(row))) joined[joined.length - 1] += ` ${withoutBackslash}`;
+    else joined.push(withoutBackslash);
+    isContinued = withoutBackslash !== row;
   }
   return joined;
 }
@@ -84,6 +85,7 @@ class PastedShell {
   readonly #exported = new Set<string>();
   #user: string | undefined;
   #directory: string | undefined;
+  /** The script of `sh -c` or `su -c` is being read. */
   #isNested = false;
 
   constructor(host: ShellValues) {
@@ -131,6 +133,7 @@ class PastedShell {
     let variables = [...this.#values].filter(([name]) => this.#exported.has(name));
     let user = this.#user;
     const rest = [...words];
+    // Removes what precedes the program: assignments, sudo with its options, and wrappers such as nohup.
     for (;;) {
       const [, name, value = ''] = ASSIGNMENT.exec(rest[0] ?? '') ?? [];
       if (name !== undefined) variables.push([name, value]);
@@ -149,6 +152,7 @@ class PastedShell {
     }
     const etcdVariables = selectEtcdVariables(variables);
     const hasSettings = args.length === 0 ? Object.keys(etcdVariables).length > 0 : /^--?[a-z]|^\$/.test(args[0] ?? '');
+    // A program with a colon is an image name or a label, not a path.
     if (!ETCD_PROGRAM.test(program) || program.includes(':') || isProxy(args[0]) || !hasSettings) return;
     if (args.some((word) => /^--?(?:version|help|h)$/.test(word))) return;
     const unknown = isCut(command) ? '…' : findUnknown([program, ...args, ...Object.values(etcdVariables)]);
@@ -170,7 +174,7 @@ class PastedShell {
 
   #split(command: string): string[] {
     const { hostname } = this.#host;
-    const known: Record<string, string | undefined> = { HOSTNAME: hostname, PWD: this.#directory };
+    const builtInValues: Record<string, string | undefined> = { HOSTNAME: hostname, PWD: this.#directory };
     const text = command
       .replace(/\$\(hostname( -s)?\)|`hostname( -s)?`/g, (whole) =>
         whole.includes('-s') ? hostname.replace(/\..*/, '') : hostname,
@@ -180,7 +184,7 @@ class PastedShell {
       .replace(/(?<=^|\s|(?:^|\s)\w+=)~(?=\/|\s|$)/g, () => toReference('HOME'));
     return splitShellWords(text, (name) => {
       if (name === 'HOME') return this.#host.findHome(this.#user);
-      return this.#values.get(name) ?? (Object.hasOwn(known, name) ? known[name] : undefined);
+      return this.#values.get(name) ?? (Object.hasOwn(builtInValues, name) ? builtInValues[name] : undefined);
     });
   }
 
@@ -196,15 +200,15 @@ class PastedShell {
 
 const toReference = (name: string): string => `\${${name}}`;
 
-/** Removes the options that follow `words[0]`. */
+/** Removes sudo's options from `words`, in place. `words[0]` is sudo itself, and stays. */
 function takeSudoOptions(words: string[]): { user: string; keepsVariables: boolean } {
-  const found = { user: 'root', keepsVariables: false };
+  const options = { user: 'root', keepsVariables: false };
   while (words[1]?.startsWith('-')) {
     const [option] = words.splice(1, 1);
-    if (option === '-u') found.user = words.splice(1, 1)[0] ?? found.user;
-    if (option === '-E') found.keepsVariables = true;
+    if (option === '-u') options.user = words.splice(1, 1)[0] ?? options.user;
+    if (option === '-E') options.keepsVariables = true;
   }
-  return found;
+  return options;
 }
 
 const selectEtcdVariables = (variables: readonly (readonly [string, string])[]): Record<string, string> =>
