@@ -15,7 +15,7 @@ export const EMPTY_EVIDENCE: Evidence = {
   gaps: [],
 };
 
-/** @returns its candidates as possible findings; none for an unknown id */
+/** @returns the causes that can produce the symptom, as findings of certainty `possible`; none for an unknown id */
 export function diagnoseSymptom(id: string, { causes, symptoms }: Catalogue): Diagnosis {
   // The usual diagnosis runs with a catalog in which this symptom always matches, and no cause has a check.
   const chosenSymptoms = symptoms.filter((symptom) => symptom.id === id);

@@ -28,13 +28,13 @@ import { withholdStarts } from './fix/withhold-starts.ts';
 import { rejectsClient } from './queries.ts';
 import type { Diagnosis, Finding } from './types.ts';
 
-/** These causes are not proposed if all members answer on all connections. */
+/** These causes are not proposed if every member is healthy and every connection works. */
 const REFUTED_IF_WELL: readonly CauseId[] = ['member-down', 'peer-unreachable'];
 
 /** @returns findings, root causes first. Invalid evidence never throws. */
-export function diagnose(given: Evidence, catalogue: Catalogue): Diagnosis {
+export function diagnose(fullEvidence: Evidence, catalogue: Catalogue): Diagnosis {
   const { causes } = catalogue;
-  const evidence = dropOutdatedLines(given);
+  const evidence = dropOutdatedLines(fullEvidence);
   const causeMatches = matchCauses(evidence, causes);
   const symptomMatches = matchSymptoms(evidence, catalogue, causeMatches);
   const symptoms = dropFormerElections(symptomMatches.current, evidence);
@@ -61,6 +61,7 @@ export function diagnose(given: Evidence, catalogue: Catalogue): Diagnosis {
 
   const matches = [causeMatches, symptomMatches].flatMap(({ current, ruledOut }) => [...current, ...ruledOut]);
   const searchLinks = searchGenericFindings(detectedFindings, causeMatches.current, causes, evidence);
+  // Sentences about faults that later output shows to be over.
   const pastFaults = unique(causeMatches.past.length > 0 ? causeMatches.past : symptomMatches.past);
   return {
     findings: rankFindings(findings, causes).map((each) => ({ ...each, hosts: nameMembers(each.hosts, evidence) })),
@@ -84,9 +85,11 @@ function createFindingBuilder(evidence: Evidence, symptoms: readonly RuleMatch[]
     const hosts = matches.flatMap((match) => match.hosts);
     const members = evidence.members.filter(({ name }) => hosts.includes(name));
     const remedy = matches.find((match) => match.remedy !== undefined)?.remedy;
-    const place = members[0] ?? findFellowServer(evidence, hosts) ?? evidence;
-    const fix = selectFix(cause, place, evaluateSituation(evidence, matches, logsLostQuorum), remedy);
+    // The fix is worded for the service manager of this member, or else for the one that a pasted log shows.
+    const managerSource = members[0] ?? findFellowServer(evidence, hosts) ?? evidence;
+    const fix = selectFix(cause, managerSource, evaluateSituation(evidence, matches, logsLostQuorum), remedy);
     const finding = createFinding({ ...cause, ...withholdStarts(fix, members, evidence) }, matches, certainty);
+    // The cluster was inspected, but the only sign of this cause is that etcd logged the rejection of a client.
     const isOnlyLogged =
       evidence.source !== 'lines' &&
       matches.length > 0 &&
@@ -132,7 +135,7 @@ function guessWithoutErrors(evidence: Evidence, causes: readonly Cause[], build:
   });
 }
 
-/** If no finding has a specific remedy, other users' reports of the same message may. */
+/** If all findings are generic, returns links that search other users' reports of the same messages for a fix. */
 function searchGenericFindings(
   findings: readonly Finding[],
   matches: readonly RuleMatch[],
@@ -151,7 +154,8 @@ function collectUnexplained(
   findings: readonly Finding[],
 ): Diagnosis['unknown'] {
   // Once a cause is found in a pasted text, only etcd's own lines are reported as unexplained.
-  const hasCause = evidence.source === 'lines' && findings.some(({ certainty }) => certainty !== 'possible');
+  const isPastedText = evidence.source === 'lines';
+  const hasCause = isPastedText && findings.some(({ certainty }) => certainty !== 'possible');
   const lines = hasCause ? evidence.lines.filter(({ isOwn }) => isOwn) : evidence.lines;
   const unreachedEndpoints = findings.length === 0 ? listUnreachedEndpoints(evidence).map(cleanLine) : [];
   return collectUnknownLines({ ...evidence, lines }, matches, unreachedEndpoints);

@@ -8,7 +8,10 @@ export interface DialAnswers {
   grpcOnly?: true;
   /** /health of a client port. 404 means that it is a peer port. */
   health?: { status: number; healthy?: boolean; reason?: string };
-  /** JSON gateway, which dials etcd's own client port. Code 14: it cannot connect. Status 404: it is disabled. */
+  /**
+   * JSON gateway, which dials etcd's own client port. gRPC code 14: it cannot connect. Status 404: it is disabled.
+   * `said` is its error message.
+   */
   gateway?: { status: number; code?: number; said?: string };
   /** /members of a peer port. */
   members?: { id: string; name: string; peerUrls: string[] }[];
@@ -29,6 +32,9 @@ export interface HostAnswers extends DialAnswers {
 /** gRPC's code for "unavailable": the gateway could not reach its own port. */
 const UNAVAILABLE = 14;
 
-/** Depending on the release, a gateway that is refused reports that, or keeps retrying while the member is healthy. */
+/**
+ * Whether the JSON gateway cannot connect to etcd's own client port. Some releases report that; others keep retrying,
+ * so the request times out although the member is healthy.
+ */
 export const hasFailingGateway = ({ gateway, health }: DialAnswers): boolean =>
   gateway?.code === UNAVAILABLE || (gateway?.status === 0 && health?.healthy === true);

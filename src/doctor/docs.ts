@@ -77,7 +77,10 @@ const GENERAL_ADVICE: Readonly<Partial<Record<CauseId, string>>> = {
 /** The number of log lines that are shown for a cause. Further ones are only variants. */
 const MAX_LINES = 3;
 
-/** A row of log-lines.txt. The groups are the ids of its causes, a mark, the program that logged it, and the text. */
+/**
+ * A row of log-lines.txt. The groups are the ids of its causes, a mark, the program that logged it, and the text. Of
+ * the marks, only "?" matters here.
+ */
 const TESTED_ROW = /^\(?([a-z0-9, -]+)\)?([?!+]?) \| ([^|]+) \| (.+)$/gm;
 
 /**
@@ -85,7 +88,7 @@ const TESTED_ROW = /^\(?([a-z0-9, -]+)\)?([?!+]?) \| ([^|]+) \| (.+)$/gm;
  * @param tested rows of log-lines.txt: "cause | logged by | text", with ? for a text that several causes have
  */
 export function renderTroubleshootingTable(tested: string): string {
-  const lines = new Map<string, Set<string>>();
+  const linesByCause = new Map<string, Set<string>>();
   const rows = [...tested.matchAll(TESTED_ROW)].map(([, ids = '', mark, loggedBy = '', text = '']) => ({
     ids,
     isAmbiguous: mark === '?',
@@ -94,14 +97,18 @@ export function renderTroubleshootingTable(tested: string): string {
   }));
   // Lines that identify their cause come first.
   for (const { ids, loggedBy, text } of rows.toSorted((a, b) => Number(a.isAmbiguous) - Number(b.isAmbiguous))) {
+    // The sign ⏎ separates the lines of a message that has several.
     const message = text.split(' ⏎ ').map(simplifyLine).join(' … ');
     const shownLine = `${PREFIXES[loggedBy] ?? ''} ${message}`.trim();
-    for (const id of ids.split(', ')) lines.set(id, (lines.get(id) ?? new Set()).add(shownLine));
+    for (const id of ids.split(', ')) linesByCause.set(id, (linesByCause.get(id) ?? new Set()).add(shownLine));
   }
   const families = Object.entries(FAMILIES) as [Family, string][];
-  const sections = families.flatMap(([family, words]) => {
+  const sections = families.flatMap(([family, heading]) => {
     const causes = CATALOGUE.causes.filter((cause) => cause.family === family);
-    return [`| **${words}** | | |`, ...causes.map((cause) => renderRow(cause, [...(lines.get(cause.id) ?? [])]))];
+    return [
+      `| **${heading}** | | |`,
+      ...causes.map((cause) => renderRow(cause, [...(linesByCause.get(cause.id) ?? [])])),
+    ];
   });
   return ['| what you see | what it is | what to do |', '|---|---|---|', ...sections].join('\n');
 }
@@ -113,6 +120,7 @@ function simplifyLine(text: string): string {
   return [msg, error].filter((part) => part !== undefined).join(': ');
 }
 
+/** How the table words the preconditions of a step. Other preconditions are not shown. */
 const CONDITIONS: Readonly<Partial<Record<Need, string>>> = {
   'others-healthy': 'Only while the other members work',
   'quorum-lost': 'Only once more than half of the members are gone',
@@ -134,9 +142,9 @@ function formatAdvice({ instructions }: Cause): string {
 }
 
 function renderRow(cause: Cause, lines: readonly string[]): string {
-  const seen = lines.slice(0, MAX_LINES).map(renderCode).join('<br>') || '(doctor only)';
+  const shownLines = lines.slice(0, MAX_LINES).map(renderCode).join('<br>') || '(doctor only)';
   const advice = GENERAL_ADVICE[cause.id] ?? formatAdvice(cause);
-  return `| ${seen} | ${escapeMarkdown(cause.title)} | ${escapeMarkdown(advice)} |`;
+  return `| ${shownLines} | ${escapeMarkdown(cause.title)} | ${escapeMarkdown(advice)} |`;
 }
 
 const renderCode = (line: string): string => `\`${line.replaceAll('`', '’').replaceAll('|', '\\|')}\``;

@@ -36,19 +36,19 @@ export interface Manager {
   name?: string;
   /** Where OpenRC writes etcd's output. */
   logFile?: string;
-  /** Only of an inspected host. */
+  /** Set if the inspected etcd belongs to K3s or RKE2. */
   rancher?: Rancher;
-  /** Only of k0s on an inspected host. */
+  /** Whether OpenRC starts k0s. Known only for an inspected host. */
   usesOpenrc?: boolean;
 }
 
 export interface Evidence extends PastedClient, MembershipEvidence {
   source: EvidenceSource;
-  /** In a pasted log; members have their own. */
+  /** The manager that a pasted log shows. Inspected members each have their own. */
   manager?: Manager;
   /** Epoch milliseconds, this computer's clock. */
   at: number;
-  /** Last successful replay, same clock. Once the cluster is healthy, older log lines are outdated. */
+  /** When the profile was last applied successfully. Once the cluster is healthy, older log lines are outdated. */
   changedAt?: number;
   /** The cluster of a profile has never run, so there is no data to recover. */
   isNotSetUp?: true;
@@ -74,7 +74,10 @@ export interface Evidence extends PastedClient, MembershipEvidence {
   userContext?: readonly UserStatement[];
   /** The warnings that `health` would show for the same samples and records. */
   warnings?: string[];
-  /** What could not be inspected: "pi3: no SSH connection (timed out)". */
+  /**
+   * What could not be inspected: "pi3: no SSH connection (timed out)". `isOfClientAccess`: the obstacle is the
+   * doctor's own access as a client.
+   */
   gaps: { host?: string; what: string; isOfClientAccess?: true }[];
 }
 
@@ -104,7 +107,7 @@ export interface GivenCaKey {
   /** Its name is '' for this computer. */
   host: RepairHost;
   key: FileEvidence;
-  /** May hold its certificate. */
+  /** Files near the key, which may include the CA's certificate. */
   nearby: FileEvidence[];
 }
 
@@ -149,7 +152,10 @@ export interface MemberEvidence extends WithoutService {
   };
   /** Set if the port belongs to etcd's gateway or gRPC proxy. `endpoints`: where it forwards to. */
   proxy?: RunningProxy;
-  /** Set if etcd is not running: state by the service manager. The last log lines are in `lines`. */
+  /**
+   * Set if etcd is not running. `said`: its state as the service manager reports it. The last log lines are in
+   * `lines`.
+   */
   notRunning?: {
     manager: string;
     said: string;
@@ -179,7 +185,7 @@ export interface MemberEvidence extends WithoutService {
   needsReload?: boolean;
   /** How its service would start it now. Absent if no service does. */
   nextStart?: NextStartEvidence | undefined;
-  /** File that --config-file names. `broken`: why etcd cannot read it. */
+  /** File that --config-file names. `from`: where that flag is set. `broken`: why etcd cannot read the file. */
   configFile?: { path: string; from: string; broken?: string; modifiedAt?: number };
   settings: EffectiveSetting[];
   /** Flags whose value a pasted text does not show: variables and placeholders. */
@@ -196,15 +202,17 @@ export interface MemberEvidence extends WithoutService {
     namesakes?: FileEvidence[];
     /** The user whose access to the files was tested. `ids`: numeric user and group. */
     reader?: { name: string; ids?: string; groups?: string } | undefined;
-    /** The other programs that name one of these files, or of `files`. */
+    /** The other programs that use a file in `nearby` or `files`. */
     users?: FileUser[];
     /** Paths of etcdctl, curl and kubeadm, if installed. */
     tools: Record<string, string>;
-    /** The members as its whole log last names them. Ids are hexadecimal. */
+    /** The cluster's members, as this member's log last names them. Ids are hexadecimal. */
     peers: { id: string; peerUrls: string[] }[];
+    /** Where each setting is written on the host. */
     places: { [flag: string]: SettingPlace };
   };
   dataDir?: DataDirEvidence;
+  /** The host's IP addresses. */
   addresses: string[];
   /** Host clock minus this computer's, in milliseconds, and the possible error. */
   clock?: { skewMs: number; errorMs: number; synchronised?: boolean };
@@ -313,12 +321,13 @@ export interface LogLine {
   count: number;
   /** Last occurrence in epoch milliseconds, if tracked. */
   lastAt?: number;
-  /** Printed by the program that a service, a container or a user started, as the command above it shows. */
+  /** The line is the output of a service, container or program, as the command above it in the paste shows. */
   isLogged?: true;
-  /** Its last row in a short paste. */
+  /** The row, counted from 1, where the line last occurs. Set only for a short paste. */
   row?: number;
-  /** The user's prose, or a row of a configuration file, even if it contains words of errors. */
+  /** The line is the user's own prose, even if it contains words of errors. */
   isProse?: true;
+  /** The line belongs to a configuration file, even if it contains words of errors. */
   isSetting?: true;
   /** First occurrence as logged, with control characters escaped. */
   raw: string;

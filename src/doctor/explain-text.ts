@@ -55,14 +55,16 @@ async function* decompress(
   const iterator = source.iterator({ destroyOnReturn: false });
   const first: IteratorResult<string | Buffer> = await iterator.next();
   if (first.done === true) return;
-  const all = async function* () {
+  const allChunks = async function* () {
     yield first.value;
     yield* iterator;
   };
-  if (typeof first.value === 'string' || first.value[0] !== 0x1f || first.value[1] !== 0x8b) return yield* all();
+  // A gzip stream starts with the bytes 1f 8b.
+  if (typeof first.value === 'string' || first.value[0] !== 0x1f || first.value[1] !== 0x8b) return yield* allChunks();
   try {
-    yield* pipeline(all, createGunzip(), () => {}) as AsyncIterable<Buffer>;
+    yield* pipeline(allChunks, createGunzip(), () => {}) as AsyncIterable<Buffer>;
   } catch (thrown) {
+    // zlib's own errors (Z_…) mean a damaged archive, and just end the text.
     if (!(thrown instanceof Error && 'code' in thrown && String(thrown.code).startsWith('Z_'))) throw thrown;
   }
 }
@@ -74,8 +76,8 @@ export function explainText(text: string, origin: LogOrigin = {}): { evidence: E
 }
 
 function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evidence: Evidence; diagnosis: Diagnosis } {
-  const { lines: all, skipped } = collector.end();
-  const lines = dropEndMarks(all);
+  const { lines: collectedLines, skipped } = collector.end();
+  const lines = dropEndMarks(collectedLines);
   const manager = detectManager(lines);
   const paste = collector.getPaste();
   const outputs = splitOutputs(paste);
@@ -100,6 +102,7 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
   };
   const currentEvidence = { ...evidence, lines: [...dropRecovered(actualLines, collector.getRows)] };
   const diagnosis = diagnose(currentEvidence, CATALOGUE);
+  // "The settings fit" is not worth reporting next to a fault.
   const harmless = diagnosis.harmless.filter(({ id }) => id !== 'settings-fit' || diagnosis.findings.length === 0);
   const findings = diagnosis.findings.map((finding) => (config ? fitToConfig(finding, config) : finding));
   const evidenceWithFiles = { ...currentEvidence, ...readClient(lines, manager) };
@@ -121,6 +124,7 @@ function classifyLines(
   const isSetting = findSettings(paste);
   const userContext = readUserContext(paste, isProse);
   const expectedLines = new Set<LogLine>();
+  // `paste` is empty for a text that was too long to keep. Rows count from 1, the arrays above from 0.
   for (const line of paste.length === 0 ? [] : lines) {
     const row = collector.getRows(line).at(-1);
     if (row === undefined) continue;
@@ -128,6 +132,7 @@ function classifyLines(
     line.row = row;
     if (isProse[row - 1] === true) markAsProse(line);
     if (isSetting[row - 1] === true) Object.assign(line, { isSetting: true, error: '' });
+    // Adds what the command above the line shows about its origin. A host that the line names itself is kept.
     Object.assign(line, { ...findPlace(line, row, outputs), ...(line.host !== undefined && { host: line.host }) });
   }
   return { happened: lines.filter((line) => !expectedLines.has(line)), userContext };
@@ -145,7 +150,7 @@ function dropEndMarks(lines: readonly LogLine[]): LogLine[] {
   return lines.filter(({ raw }) => !marks.includes(raw));
 }
 
-/** Where K3s and kubeadm keep the files of a client, on every server: folder, CA, client. */
+/** Where K3s and kubeadm keep a client's files on every server: the folder, and the base names of the CA and client. */
 const CLIENT_FILES: Partial<Record<ManagerKind, readonly [string, string, string]>> = {
   k3s: ['/var/lib/rancher/k3s/server/tls/etcd', 'server-ca', 'server-client'],
   'static-pod': ['/etc/kubernetes/pki/etcd', 'ca', 'healthcheck-client'],

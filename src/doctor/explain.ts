@@ -18,7 +18,7 @@ const MAX_EXPLANATIONS = 4;
 
 /**
  * @param profile replaces PROFILE in commands
- * @returns root causes, most certain first; [] if the log does not tell, as with "remote error" alone
+ * @returns root causes, most certain first; [] if the log is inconclusive, as with "remote error" alone
  */
 export function explainLogs(
   logs: readonly { host: string; lines: readonly string[] }[],
@@ -28,14 +28,17 @@ export function explainLogs(
     lines.flatMap((line) => parseLine(line, { host, program: 'etcd' }) ?? []),
   );
   const quotes = new Set(lines.map(quoteLine));
-  return diagnose({ source: 'lines', at: 0, members: [], dials: [], lookups: [], lines, gaps: [] }, CATALOGUE)
-    .findings.filter(({ certainty, under }) => certainty !== 'possible' && under === undefined)
-    .slice(0, MAX_EXPLANATIONS)
-    .map((finding) => fixWithProfile(finding, profile))
-    .map(({ id, title, evidence: [first = ''], fix }) => ({
-      id,
-      // A rule's summary says more than the title; a quoted line needs the title before it.
-      sentence: quotes.has(first) ? `${title} ("${first}").` : first,
-      next: [...fix.words, ...fix.commands],
-    }));
+  return (
+    diagnose({ source: 'lines', at: 0, members: [], dials: [], lookups: [], lines, gaps: [] }, CATALOGUE)
+      // `under` is set on a finding that only follows from another.
+      .findings.filter(({ certainty, under }) => certainty !== 'possible' && under === undefined)
+      .slice(0, MAX_EXPLANATIONS)
+      .map((finding) => fixWithProfile(finding, profile))
+      .map(({ id, title, evidence: [firstEvidence = ''], fix }) => ({
+        id,
+        // A rule's summary says more than the title; a quoted line needs the title before it.
+        sentence: quotes.has(firstEvidence) ? `${title} ("${firstEvidence}").` : firstEvidence,
+        next: [...fix.words, ...fix.commands],
+      }))
+  );
 }

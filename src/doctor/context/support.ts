@@ -15,7 +15,7 @@ export const quoteStatement = ({ quote }: UserStatement): string => t`You wrote:
 export const listSupport = ({ suggestedBy = {} }: Cause, { userContext = [] }: Context): string[] =>
   userContext.filter(({ event }) => event in suggestedBy).map(quoteStatement);
 
-/** The cause's best rank for any event that the user mentions; undefined if none suggests it. */
+/** The cause's best (lowest) rank for any event that the user mentions; undefined if no such event suggests it. */
 export function findSupportRank(cause: Cause | undefined, { userContext = [] }: Context): number | undefined {
   const ranks = userContext.flatMap(({ event }) => cause?.suggestedBy?.[event] ?? []);
   return ranks.length === 0 ? undefined : Math.min(...ranks);
@@ -25,13 +25,14 @@ export function findSupportRank(cause: Cause | undefined, { userContext = [] }: 
 const DECISIVE_EVENTS: readonly UserEvent[] = ['address-changed', 'restored', 'disk-lost', 'power-cut'];
 const MAX_SUGGESTED = 3;
 
-/** The likeliest consequences of the events that the user mentions. */
+/** The likeliest consequences of the decisive events that the user mentions. */
 export function suggestCauses(causes: readonly Cause[], { userContext = [] }: Context): CauseId[] {
-  const ids = DECISIVE_EVENTS.filter((event) => userContext.some((each) => each.event === event)).flatMap((event) =>
+  const mentionedEvents = DECISIVE_EVENTS.filter((event) => userContext.some((each) => each.event === event));
+  const listCausesByRank = (event: UserEvent): CauseId[] =>
     causes
       .flatMap(({ id, suggestedBy }) => (suggestedBy?.[event] === undefined ? [] : { id, rank: suggestedBy[event] }))
       .toSorted((a, b) => a.rank - b.rank)
-      .map(({ id }) => id),
-  );
+      .map(({ id }) => id);
+  const ids = mentionedEvents.flatMap(listCausesByRank);
   return unique(ids).slice(0, MAX_SUGGESTED);
 }

@@ -36,9 +36,12 @@ interface OpenSymptom {
 
 interface Candidate {
   cause: Cause;
+  /** The open symptoms that this cause would explain. */
   symptoms: Set<SymptomId>;
   matches: RuleMatch[];
+  /** Steps with which the user can find out whether this is the cause. */
   decide: string[];
+  /** Sort key among candidates that explain equally many symptoms; the lowest comes first. */
   order: number;
 }
 
@@ -70,7 +73,10 @@ export function listCandidates(
     });
 }
 
-/** @returns the symptoms that no finding explains; vague ones only if nothing better is known */
+/**
+ * Adds each symptom's evidence to the finding that explains it.
+ * @returns the remaining symptoms; vague ones only if there is neither a specific symptom nor a confident finding
+ */
 function attributeSymptoms(
   matches: readonly RuleMatch[],
   catalogue: Catalogue,
@@ -115,7 +121,7 @@ function collectCandidates(
 ): Candidate[] {
   const candidates = new Map<CauseId, Candidate>();
   const logCommand = (evidence.manager === undefined ? USUAL_SERVICE : describeService(evidence)).log();
-  // One cause for all symptoms is likelier than several at once.
+  // One cause for all symptoms is likelier than several at once, so if there are such causes, only they are proposed.
   const proposedIds = new Set(openSymptoms.flatMap(({ symptom }) => listProposed(symptom, causes, evidence)));
   const commonCauses = causes.filter(
     (cause) => proposedIds.has(cause.id) && openSymptoms.every(({ symptom }) => explains(cause, symptom, causes)),
@@ -158,7 +164,7 @@ const listProposed = (
 ): CauseId[] =>
   unique([...candidates, ...rareCauses.filter((id) => findSupportRank(findCause(causes, id), evidence) !== undefined)]);
 
-/** A client's settings say nothing about the connections between members. */
+/** Whether a client logged the error. Only then do its settings matter: they say nothing about peer connections. */
 const isClientError = ({ lines = [] }: RuleMatch): boolean =>
   lines.length > 0 && lines.every(({ program, port }) => program !== 'etcd' && port !== 'peer');
 

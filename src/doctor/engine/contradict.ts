@@ -22,12 +22,13 @@ export function findContradiction(
   evidence: Evidence,
   lines: readonly LogLine[] = [],
 ): string | undefined {
+  // A cause that would block every request is refuted by any answer from etcd.
   const answer = blocksRequests && findAnswer(suspect, evidence);
   if (answer !== undefined) return answer;
   const laterOutput = listLater(suspect, evidence, lines);
   if (laterOutput.length === 0) return undefined;
   return [...ruledOutBy, clientIsServed]
-    .map((exclude) => exclude(laterOutput, suspect, evidence))
+    .map((rule) => rule(laterOutput, suspect, evidence))
     .find((contradiction) => contradiction !== undefined);
 }
 
@@ -43,7 +44,7 @@ export function isOverWith(
 ): boolean {
   const hosts = (cause.lines ?? []).map((line) => nameSubject(cause, line, evidence));
   const isSameHost = (symptom.lines ?? []).every((line) => {
-    // An alert comes from the other end, which may be at fault itself.
+    // A TLS alert comes from the other end, which may be at fault itself.
     const ends = [nameSubject(symptom, line, evidence), isAlert(line) ? nameHost(line.remote, evidence) : undefined];
     return ends.some((host) => host !== undefined && hosts.includes(host));
   });
@@ -64,32 +65,33 @@ export interface Matches {
 
 const getTitle = (entry: Cause | Symptom): string => ('title' in entry ? entry.title : entry.example);
 
+/** Separates the matches that still stand from those that later output contradicts. */
 export function dropContradicted(
-  observations: readonly RuleMatch[],
+  matches: readonly RuleMatch[],
   catalogEntries: readonly (Cause | Symptom)[],
   evidence: Evidence,
 ): Matches {
   const result: Matches = { current: [], ruledOut: [], past: [] };
   const findEntry = (match: RuleMatch) => catalogEntries.find(({ id }) => id === match.id);
-  const contradictions = observations.map((match) => findContradiction(findEntry(match) ?? {}, match, evidence));
+  const contradictions = matches.map((match) => findContradiction(findEntry(match) ?? {}, match, evidence));
   // Two rules of one cause may match the same line, and only one of them may know the file or port that later output is
   // about. If that match is contradicted, the other one is ruled out too.
   const sharesContradictedLines = ({ id, lines = [] }: RuleMatch): boolean =>
     lines.length > 0 &&
-    observations.some(
+    matches.some(
       (other, index) =>
         contradictions[index] !== undefined && other.id === id && lines.every((line) => other.lines?.includes(line)),
     );
-  for (const [index, observation] of observations.entries()) {
+  for (const [index, match] of matches.entries()) {
     const contradiction = contradictions[index];
-    if (contradiction === undefined && !sharesContradictedLines(observation)) {
-      result.current.push(observation);
+    if (contradiction === undefined && !sharesContradictedLines(match)) {
+      result.current.push(match);
       continue;
     }
-    result.ruledOut.push(observation);
+    result.ruledOut.push(match);
     if (contradiction === undefined) continue;
-    const entry = findEntry(observation);
-    const title = entry === undefined ? observation.id : getTitle(entry);
+    const entry = findEntry(match);
+    const title = entry === undefined ? match.id : getTitle(entry);
     result.past.push(cleanLine(t`"${title}" was reported, but later output shows: ${contradiction}`));
   }
   return result;

@@ -17,7 +17,7 @@ import type { Certainty, Finding } from '../types.ts';
 export type FixableCause = Cause & Pick<Finding, 'fix' | 'withProfile'>;
 
 export const CERTAINTY_ORDER: Record<Certainty, number> = { proved: 0, likely: 1, possible: 2 };
-/** Per finding; the log has the rest. */
+/** The most lines of evidence that one finding shows. */
 const MAX_EVIDENCE = 12;
 
 export const findCause = (causes: readonly Cause[], id: string): Cause | undefined =>
@@ -45,14 +45,16 @@ export const explains = (
 /** A measured fact says more than the log lines about it. */
 const isMeasured = (match: RuleMatch): boolean => match.certainty === 'proved' && match.isInspected === true;
 
-export function createFinding(cause: FixableCause, observations: readonly RuleMatch[], certainty?: Certainty): Finding {
-  const sorted = observations.toSorted((a, b) => CERTAINTY_ORDER[a.certainty] - CERTAINTY_ORDER[b.certainty]);
+/** @param certainty overrides that of the most certain match */
+export function createFinding(cause: FixableCause, matches: readonly RuleMatch[], certainty?: Certainty): Finding {
+  const sorted = matches.toSorted((a, b) => CERTAINTY_ORDER[a.certainty] - CERTAINTY_ORDER[b.certainty]);
   // If several matches have a value of the same name, the most certain match wins.
   const values = Object.assign({}, ...sorted.toReversed().map((each) => each.values ?? {})) as Record<string, string>;
   // Strips the scheme and path from {target}, because commands put their own scheme before it.
   if (values.target !== undefined) values.target = values.target.replace(/^[a-z]+:\/\/|(?<=[^/])\/.*$/g, '');
   const unmaskedValues = Object.fromEntries(Object.entries(values).filter(([, value]) => !isMasked(value)));
   const finalCertainty = certainty ?? sorted[0]?.certainty ?? 'possible';
+  // `words` are the instructions in prose. A masked value may appear in them, but would break a command.
   const fill = ({ words, commands }: Pick<Finding['fix'], 'words' | 'commands'>) => ({
     words: words.map((text) => fillTemplate(text, { ...FALLBACK_VALUES, ...values }, cleanLine)),
     commands: commands.map((text) =>
@@ -76,9 +78,11 @@ export function createFinding(cause: FixableCause, observations: readonly RuleMa
       ...fill(cause.fix),
       ...(cause.fix.procedure && { procedure: cause.fix.procedure }),
       ...(cause.fix.withoutQuorum && { withoutQuorum: true as const }),
-      ...(cause.fix.by !== undefined && !observations.every(({ isManual }) => isManual) && { by: cause.fix.by }),
+      // `by` names the automatic repair. It is not offered if every match needs a manual fix.
+      ...(cause.fix.by !== undefined && !matches.every(({ isManual }) => isManual) && { by: cause.fix.by }),
     },
     ...(cause.withProfile && { withProfile: { ...cause.withProfile, ...fill(cause.withProfile) } }),
+    // `decide`: how the user can tell an unproved cause from those that look like it.
     ...(finalCertainty !== 'proved' &&
       cause.confusedWith !== undefined && { decide: Object.values(cause.confusedWith) }),
   };
@@ -115,10 +119,10 @@ export function addEvidence(finding: Finding, { evidence }: Pick<RuleMatch, 'evi
  */
 export function nameMembers(hosts: readonly string[], evidence: Evidence): string[] {
   const names = hosts.map((host) => findMemberAt(evidence, host)?.name ?? host);
-  const known = unique(names.filter((name) => !isLoopback(name)));
-  if (known.length === 0) return [...hosts];
-  const members = evidence.members.map(({ name }) => name).filter((name) => known.includes(name));
-  // The client and unknown addresses keep their places.
+  const remoteNames = unique(names.filter((name) => !isLoopback(name)));
+  if (remoteNames.length === 0) return [...hosts];
+  const members = evidence.members.map(({ name }) => name).filter((name) => remoteNames.includes(name));
+  // Only the members are reordered. Other entries, such as the client or an unknown address, keep their positions.
   const remainingMembers = unique(members);
-  return known.map((name) => (members.includes(name) ? (remainingMembers.shift() ?? name) : name));
+  return remoteNames.map((name) => (members.includes(name) ? (remainingMembers.shift() ?? name) : name));
 }

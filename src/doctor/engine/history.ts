@@ -17,7 +17,7 @@ const ABOUT_TLS = /\btls:|\bx509:|certificate|\.(?:pem|crt|key)\b/;
 const ABOUT_DATA = /\b(?:crc|wal|walpb|snap|snapshot|database|bbolt)\b/i;
 const CONNECTION_CLOSED = /connection refused|connection reset|\bEOF\b/;
 
-/** When the line was last logged. Like all times in this file, it is converted to this computer's clock. */
+/** When the line was last logged, converted to this computer's clock. */
 export function getLastTime(evidence: Evidence, { host = '', at, lastAt = at }: LogLine): number | undefined {
   return lastAt === undefined ? undefined : lastAt - getSkew(findMember(evidence, host));
 }
@@ -27,11 +27,13 @@ const getSkew = (member: MemberEvidence | undefined): number => member?.clock?.s
 /** When the member's process started; 0 if unknown. */
 export const getStartTime = (member: MemberEvidence): number => (member.process?.startedAt ?? 0) - getSkew(member);
 
-/** Whether the member runs, and has not just been restarted automatically. */
+/** Whether the member runs, and has not just been restarted automatically. `at` is the time of the inspection. */
 export const isStable = (member: MemberEvidence, { at }: Evidence): boolean =>
   member.process !== undefined && (!member.process.restarts || getStartTime(member) < at - STABLE_MS);
 
-/** The last change to one of its certificates or keys. A date in the future comes from a clock that was set back. */
+/**
+ * When one of the member's TLS files last changed. Future dates come from a clock that was set back, and are ignored.
+ */
 export function getFileTime(member: MemberEvidence, { at }: Evidence): number {
   const times = Object.values(member.files).map(({ changedAt = 0 }) => changedAt - getSkew(member));
   return Math.max(0, ...times.filter((time) => time <= at + PRECISION_MS));
@@ -94,6 +96,7 @@ function worksNow(evidence: Evidence, { host = '', remote = '', side, port, raw 
   const remoteMember = findMemberAt(evidence, remote);
   if (remoteMember === undefined && side !== 'dialler') return false;
   const others = remoteMember ? [remoteMember] : evidence.members.filter(({ name }) => name !== host);
+  // Without the log of the accepting member, its rejections would go unnoticed.
   const works = ({ name }: MemberEvidence): boolean => {
     const [from, to] = side === 'dialler' ? [host, name] : [name, host];
     const hasLog = evidence.lines.some((line) => line.host === to);
@@ -103,8 +106,8 @@ function worksNow(evidence: Evidence, { host = '', remote = '', side, port, raw 
 }
 
 /**
- * Whether an old line about etcd's gateway must be kept, because the server certificate still lacks clientAuth. The
- * gateway retries only every two minutes, so a quiet log proves nothing.
+ * Whether an old line about etcd's JSON gateway must be kept. The gateway connects to its own member with the server
+ * certificate, which still lacks clientAuth. It retries only every two minutes, so a quiet log proves nothing.
  */
 export function isStillTrue(evidence: Evidence, line: LogLine): boolean {
   const { host = '', remote = '', port, error } = line;

@@ -21,14 +21,15 @@ export function matchCauses(evidence: Evidence, causes: readonly Cause[]): Cause
   const checkMatches = causes
     .flatMap((cause) => runChecks(cause, evidence))
     .map((match) => doubtPastedFact(match, evidence));
+  // A last-resort cause is only a fallback, so its lines stay available to the patterns.
   const explainedLines = new Set(listLines(checkMatches.filter(({ id }) => !findCause(causes, id)?.isLastResort)));
   const openLines = evidence.lines.filter((line) => !explainedLines.has(line));
-  const all = [
+  const allMatches = [
     ...matchRefusedNames(openLines, evidence).filter(({ id }) => findCause(causes, id) !== undefined),
     ...matchPatterns(causes, openLines).map((match) => doubtRelease(match, evidence)),
     ...checkMatches,
   ];
-  const { current, ...rest } = dropContradicted(all, causes, evidence);
+  const { current, ...rest } = dropContradicted(allMatches, causes, evidence);
   return {
     ...rest,
     current: decideCertainties(dropLastResorts(current, causes), causes),
@@ -42,6 +43,7 @@ export function matchSymptoms(
   { causes, symptoms }: Catalogue,
   causeMatches: CauseMatches,
 ): Matches {
+  // Lines of harmless or contradicted causes are no symptoms.
   const ignoredLines = new Set(
     listLines([...causeMatches.current.filter((each) => isHarmless(causes, each)), ...causeMatches.ruledOut]),
   );
@@ -69,14 +71,16 @@ export function matchSymptoms(
 }
 
 function runChecks({ id, checks = [], covers = [] }: Detectable, evidence: Evidence): RuleMatch[] {
-  const ids = [undefined, id, ...covers];
+  // A check may serve several causes. An observation counts here if it names no cause, this one, or one it covers.
+  const acceptedIds = [undefined, id, ...covers];
   return checks
     .flatMap((check) => check(evidence))
-    .filter((observation) => ids.includes(observation.id))
+    .filter((observation) => acceptedIds.includes(observation.id))
     .map(({ text, certainty, hosts = [], values, instructions, commands, ...rest }) => ({
       ...rest,
       ...pickRemedy({ instructions, commands }),
       id,
+      // By default, an observation from log lines is likely, and one from measured facts is proved.
       certainty: certainty ?? (rest.lines ? 'likely' : 'proved'),
       hosts,
       evidence: [text].flat(),
@@ -85,7 +89,7 @@ function runChecks({ id, checks = [], covers = [] }: Detectable, evidence: Evide
     }));
 }
 
-/** Lowers a proved match to likely if it rests on pasted settings, which may differ from those on the host. */
+/** Lowers a proved match to likely if it rests on pasted settings rather than log lines: the host's may differ. */
 const doubtPastedFact = (match: RuleMatch, { source }: Evidence): RuleMatch =>
   source === 'lines' && match.certainty === 'proved' && match.lines === undefined
     ? { ...match, certainty: 'likely' }

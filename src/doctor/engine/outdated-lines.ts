@@ -39,7 +39,7 @@ const RESTORED_MS = 10_000;
  */
 const VISIT_MS = 5_000;
 /** etcd notices the end of an idle stream only after 5 to 7 s, which can be after the peer's next start. */
-const LATE_LOSS_MS = 10_000;
+const STREAM_END_DELAY_MS = 10_000;
 const LOST_STREAM = /lost (?:the )?TCP streaming connection/;
 /**
  * Messages about a former member. Every start repeats some of them, because etcd replays the membership changes in its
@@ -51,7 +51,7 @@ const ABOUT_FORMER_MEMBER =
 const REJECTS_FORMER_MEMBER = /because it was removed|from removed member|(?<!cluster )ID mismatch|to mismatch member/i;
 const NO_RESPONSE = /i\/o timeout|connection timed out|no route to host|network is unreachable|host is down/;
 
-/** Every member is healthy, and every connection works. */
+/** Whether every member is healthy, and every connection works. */
 export const isAllWell = ({ members, dials }: Evidence): boolean =>
   members.length > 0 &&
   members.every(({ sample }) => sample?.healthy === true && sample.denied === undefined) &&
@@ -65,6 +65,7 @@ const seemsHealthy = ({ client, members, dials }: Evidence): boolean =>
   members.every(({ process, sample }) => process !== undefined && sample === undefined);
 
 export function dropOutdatedLines(evidence: Evidence): Evidence {
+  // A pasted log has no measurements to compare with.
   if (evidence.source === 'lines') return evidence;
   const current = new Set(listCurrentLines(evidence));
   return { ...evidence, lines: evidence.lines.filter((line) => current.has(line) || isStillTrue(evidence, line)) };
@@ -73,9 +74,10 @@ export function dropOutdatedLines(evidence: Evidence): Evidence {
 function listCurrentLines(evidence: Evidence): LogLine[] {
   const { members, dials, lines, at, changedAt = 0 } = evidence;
   const isClusterHealthy = isAllWell(evidence) || seemsHealthy(evidence);
-  // A line is outdated if it was last logged before any of these times.
+  // A line is outdated if it was last logged before its cutoff, the last applied change or the end of a startup.
   const getCutoff = (line: LogLine) => (isClusterHealthy ? at - REPEAT_INTERVAL_MS : findCutoff(evidence, line));
   const startupEnds = isClusterHealthy ? members.map((each) => getChangeTime(each, evidence) + STARTUP_MS) : [];
+  // Each of these tests shows in its own way that a line reports no current fault.
   const refutations = [
     isOwnRejection,
     isPortFree,
@@ -93,12 +95,14 @@ function listCurrentLines(evidence: Evidence): LogLine[] {
     return !refutations.some((refutes) => refutes(evidence, line));
   });
   if (!isClusterHealthy) return recentLines;
-  // Clients on this computer were rejected before the fix and are accepted now.
+  // The cluster is healthy. If it runs on this computer, the doctor's own connections show that local clients work.
   const isClusterOnController = dials.some(({ from, address }) => isController(from) && isLoopback(address ?? ''));
   const isLocalClientRejection = (line: LogLine): boolean =>
-    isClusterOnController && isRefusal(line) && line.port === 'client' && isLoopback(line.remote ?? '');
-  const isLate = (line: LogLine): boolean => isLateLoss(evidence, line) || isLateProbe(evidence, line);
-  const current = recentLines.filter((line) => !isSingleVisit(line) && !isLocalClientRejection(line) && !isLate(line));
+    isClusterOnController && isRejection(line) && line.port === 'client' && isLoopback(line.remote ?? '');
+  const isDelayedReport = (line: LogLine): boolean => isOldStreamClosed(evidence, line) || isLateProbe(evidence, line);
+  const current = recentLines.filter(
+    (line) => !isSingleVisit(line) && !isLocalClientRejection(line) && !isDelayedReport(line),
+  );
   return current.filter(({ message }) => isRepeated(current, message));
 }
 
@@ -138,8 +142,8 @@ function isAlarmCleared(evidence: Evidence, { host = '', raw }: LogLine): boolea
 }
 
 /**
- * Enabling authentication failed once, and has succeeded since. etcdctl provokes the error about the role, and then
- * adds it.
+ * Whether the line is about a failed attempt to enable authentication that has succeeded since, as a denied request
+ * shows. The error about root's role never counts: etcdctl provokes it, and then grants the role.
  */
 function isAuthEnabled(evidence: Evidence, { raw }: LogLine): boolean {
   if (raw.includes('root user does not have root role')) return true;
@@ -169,10 +173,10 @@ function isPromoted(evidence: Evidence, { raw }: LogLine): boolean {
 }
 
 /** A stream that is lost just after a member's start probably belonged to its previous process. */
-function isLateLoss(evidence: Evidence, line: LogLine): boolean {
+function isOldStreamClosed(evidence: Evidence, line: LogLine): boolean {
   const time = getLastTime(evidence, line);
   if (time === undefined || !LOST_STREAM.test(line.message)) return false;
-  return evidence.members.some((member) => time < getStartTime(member) + LATE_LOSS_MS);
+  return evidence.members.some((member) => time < getStartTime(member) + STREAM_END_DELAY_MS);
 }
 
 /** The prober repeats its last result, which may be from before a member got new files or started again. */
@@ -186,8 +190,8 @@ const getChangeTime = (member: MemberEvidence, evidence: Evidence): number =>
   Math.max(getStartTime(member), getFileTime(member, evidence));
 
 /**
- * Lines within a few seconds tell of one event, such as the heartbeats that a leader misses while another member
- * starts.
+ * Whether the message was logged often enough, and not in a single burst. Lines within a few seconds report one event,
+ * such as the heartbeats that a leader misses while another member starts.
  */
 function isRepeated(lines: readonly LogLine[], message: string): boolean {
   const sameLines = lines.filter((line) => line.message === message);
@@ -212,6 +216,7 @@ function findCutoff(evidence: Evidence, line: LogLine): number {
   const isOwnVisit =
     line.isFromWizard && isSingleVisit(line) && findMemberAt(evidence, line.remote ?? '') === undefined;
   if (member?.notRunning !== undefined && isOwnVisit) return Number.POSITIVE_INFINITY;
+  // A stopped member repeats nothing, so its lines are kept, except its rejections of a former member.
   if (member?.process === undefined) return rejectsFormerMember && member?.notRunning ? Number.POSITIVE_INFINITY : 0;
   // A member that responds was not removed, and a removed one that still runs keeps connecting to it.
   const isOfFormerMember =
@@ -220,6 +225,7 @@ function findCutoff(evidence: Evidence, line: LogLine): number {
     ABOUT_FORMER_MEMBER.test(line.raw);
   if (isOfFormerMember && (count < MIN_REPEATS || isBrief(line))) return Number.POSITIVE_INFINITY;
   return Math.max(
+    // Each entry is the cutoff for one kind of line, or 0 if this line is of another kind.
     isOfFormerMember ? at - REPEAT_INTERVAL_MS : 0,
     count >= MIN_REPEATS ? at - SILENT_MS : 0,
     isSingleVisit(line) ? at - VISIT_MS : 0,
@@ -227,7 +233,7 @@ function findCutoff(evidence: Evidence, line: LogLine): number {
   );
 }
 
-/** The members of a reported connection reach and accept each other now. */
+/** Whether the two members of the connection in the line reach and accept each other now. */
 function isRestored(evidence: Evidence, { host = '', remote = '', side, port }: LogLine): boolean {
   const other = findMemberAt(evidence, remote)?.name;
   if (other === undefined || port === undefined) return false;
@@ -235,7 +241,8 @@ function isRestored(evidence: Evidence, { host = '', remote = '', side, port }: 
   return isConnectionAccepted(evidence, { from, to, port });
 }
 
-const isRefusal = ({ message }: LogLine): boolean => message.startsWith('rejected connection');
+const isRejection = ({ message }: LogLine): boolean => message.startsWith('rejected connection');
+/** Whether all occurrences of the line fall within a few seconds. */
 const isBrief = ({ at, lastAt = at }: LogLine): boolean =>
   at !== undefined && lastAt !== undefined && lastAt - at < VISIT_MS;
-const isSingleVisit = (line: LogLine): boolean => isRefusal(line) && isBrief(line);
+const isSingleVisit = (line: LogLine): boolean => isRejection(line) && isBrief(line);

@@ -29,6 +29,7 @@ export function applyPattern(rule: Pattern, lines: readonly LogLine[]): Omit<Rul
     }
     matchesByKey.set(key, {
       certainty: certainty === 'proved' && !isOwnStatement(rule, line) ? 'likely' : certainty,
+      // Remembers that the rule can prove the cause, even if this line only makes it likely.
       ...(certainty === 'proved' && { isDecisive: true }),
       ...(rule.isManual && { isManual: true }),
       ...pickRemedy(rule),
@@ -56,6 +57,7 @@ export function applyPattern(rule: Pattern, lines: readonly LogLine[]): Omit<Rul
 const isOwnStatement = (rule: Pattern, line: LogLine): boolean =>
   rule.certainty === 'proved' &&
   line.isOwn === true &&
+  // The pattern must match the message or the error, not just another field of the line.
   ((rule.on ?? 'line') !== 'line' || rule.match.test(selectText({ ...rule, on: 'text' }, line)));
 
 function matchLine(rule: Pattern, line: LogLine, lines: readonly LogLine[]): RegExpExecArray | null {
@@ -75,8 +77,9 @@ function matchMessage(pattern: RegExp, text: string): RegExpExecArray | null {
   const match = pattern.exec(text);
   if (match === null) return null;
   const isName = [...text.matchAll(SETTING_NAME)].some(
-    ({ 0: name, index }) => index <= match.index && match.index + match[0].length <= index + name.length,
+    (name) => name.index <= match.index && match.index + match[0].length <= name.index + name[0].length,
   );
+  // Tries again with all setting names blanked out.
   return isName ? pattern.exec(text.replace(SETTING_NAME, (name) => '-'.repeat(name.length))) : match;
 }
 
@@ -88,11 +91,11 @@ function selectText({ on = 'line' }: Pattern, line: LogLine): string {
   return line.error;
 }
 
+const plainTexts = new WeakMap<LogLine, string>();
 /**
  * The line without JSON's backslashes before quotes, so that patterns need not handle them. If parsing changed the
- * error (translated an alert, completed a cut-off end), it is appended.
+ * error (translated an alert, completed a cut-off end), the changed error is appended.
  */
-const plainTexts = new WeakMap<LogLine, string>();
 function toPlainText(line: LogLine): string {
   const cachedText = plainTexts.get(line);
   if (cachedText !== undefined) return cachedText;
@@ -123,13 +126,15 @@ function restoreLetterCase(text: string, { letters }: LogLine): string {
   return letters === 'small' ? text.toLowerCase() : text.toUpperCase();
 }
 
-/** The raw line, or for JSON only time, message, other end and error. */
+/** The raw line. A JSON line is reduced to time, message, other end and error; a long Ansible failure to its reason. */
 function summarizeLine({ raw, message, error, remote, at }: LogLine): string {
   const stderr = /^(?:fatal|failed): .{1,4000}?"stderr": "((?:[^"\\]|\\.)+)"/.exec(raw)?.[1];
   // Ansible prints the whole command first; the reason is at the end of its output.
   if (stderr !== undefined && raw.length > MAX_QUOTE_LENGTH)
     return `${raw.split(' => ')[0]}: ${stderr.split('\\n').findLast((each) => each.trim() !== '') ?? ''}`;
-  if (!/\{\s*"/.test(raw) || message === '') return raw;
+  const hasJson = /\{\s*"/.test(raw);
+  if (!hasJson || message === '') return raw;
+  // The slice is HH:MM:SS.
   const time = at === undefined ? '' : `${new Date(at).toISOString().slice(11, 19)} `;
   const from = remote === undefined || message.includes(remote) || error.includes(remote) ? '' : ` (${remote})`;
   return `${time}${message}${from}${error === '' || message.includes(error) ? '' : `: ${error}`}`;
@@ -142,8 +147,8 @@ const fillSummary = (template: string, match: RegExpExecArray, line: LogLine): s
     .replace(/\$(\d)/g, (_, group: string) => match[Number(group)] ?? '');
 
 /**
- * Named groups become the values of the remedy. A name can occur only once in a pattern, so a trailing digit is
- * dropped, as is a closing quote after a value.
+ * Returns the named groups, which become the values of the remedy. A group name must be unique in a pattern, so
+ * alternatives use `file` and `file2`: the digit is dropped. A closing quote after a value is dropped too.
  */
 export const getNamedGroups = ({ groups = {} }: RegExpExecArray): Record<string, string> =>
   Object.fromEntries(

@@ -13,7 +13,9 @@ export function rankFindings(findings: readonly Finding[], causes: readonly Caus
   const sorted = findings.toSorted((a, b) => CERTAINTY_ORDER[a.certainty] - CERTAINTY_ORDER[b.certainty]);
   const isParent = (other: Finding, finding: Finding): boolean => {
     if (other === finding || other.certainty === 'possible') return false;
-    const [otherRank, rank] = [CERTAINTY_ORDER[other.certainty], CERTAINTY_ORDER[finding.certainty]];
+    // A lower rank is more certain.
+    const otherRank = CERTAINTY_ORDER[other.certainty];
+    const rank = CERTAINTY_ORDER[finding.certainty];
     if (isRootOf(causes, other.id, finding.id)) return otherRank <= rank;
     // If each may cause the other, the more certain one is the root.
     return otherRank < rank && leadsDirectlyTo(causes, other.id, finding.id);
@@ -39,11 +41,11 @@ function listConsequences(causes: readonly Cause[], from: string): ReadonlySet<s
   consequenceCache.set(causes, cache);
   const cached = cache.get(from);
   if (cached !== undefined) return cached;
-  const all = new Set(findCause(causes, from)?.leadsTo);
+  const consequences = new Set(findCause(causes, from)?.leadsTo);
   // The loop also visits ids added during it.
-  for (const id of all) for (const next of findCause(causes, id)?.leadsTo ?? []) all.add(next);
-  cache.set(from, all);
-  return all;
+  for (const id of consequences) for (const next of findCause(causes, id)?.leadsTo ?? []) consequences.add(next);
+  cache.set(from, consequences);
+  return consequences;
 }
 
 /** Whether two matches compete for a line. A cause and its consequences do not, and neither does a harmless cause. */
@@ -71,7 +73,10 @@ export const decideCertainties = (ruleMatches: readonly RuleMatch[], causes: rea
 
 const hasFatalLine = ({ lines = [] }: RuleMatch): boolean => lines.some(isFatalLine);
 
-/** Reasons for stopping come first, then decisive messages. The catalog's order breaks ties. */
+/**
+ * Reasons for stopping come first, then decisive messages. The catalog's order breaks ties.
+ * @param fatal the result of `listFatalCauses`
+ */
 export function sortCauses(
   causes: readonly Cause[],
   matches: readonly RuleMatch[],
@@ -79,13 +84,14 @@ export function sortCauses(
   log: readonly LogLine[],
 ): Cause[] {
   // A fatal line outranks other lines, unless the member has recovered from it.
-  const endedMember = ({ lines = [] }: RuleMatch): boolean =>
+  const hasStoppedMember = ({ lines = [] }: RuleMatch): boolean =>
     lines.some((line) => isFatalLine(line) && !hasServedSince(line, log));
   const byId = groupBy(matches, ({ id }) => id);
   const weighMatch = (match: RuleMatch): number => {
-    if (endedMember(match)) return 2;
+    if (hasStoppedMember(match)) return 2;
     return match.isDecisive ? 1 : 0;
   };
+  // Heaviest first. 3: a stopped member's reason for exiting. 2: a fatal line. 1: a decisive message. 0: the rest.
   const getWeight = ({ id }: Cause): number =>
     fatal.has(id) ? 3 : Math.max(0, ...(byId.get(id) ?? []).map(weighMatch));
   return causes.toSorted((a, b) => getWeight(b) - getWeight(a));
@@ -105,13 +111,13 @@ export function listFatalCauses(
     each.certainty === 'proved' &&
     (hasFatalLine(each) || isRootOf(causes, each.id, 'member-down')) &&
     each.lines?.some(({ host = '', isOwn }) => isOwn && stopped.includes(host)) === true;
-  const all = ruleMatches.filter(isFatal);
-  const getTime = ({ lines = [] }: RuleMatch): number =>
+  const fatalMatches = ruleMatches.filter(isFatal);
+  const getLastTime = ({ lines = [] }: RuleMatch): number =>
     lines.reduce((last, { at = 0, lastAt = at }) => Math.max(last, lastAt), 0);
   // The log also covers earlier starts, whose faults may be fixed by now.
   const isOutdated = (each: RuleMatch): boolean =>
-    all.some((other) => other.hosts[0] === each.hosts[0] && getTime(other) > getTime(each));
-  return new Set(all.filter((each) => !isOutdated(each)).map(({ id }) => id));
+    fatalMatches.some((other) => other.hosts[0] === each.hosts[0] && getLastTime(other) > getLastTime(each));
+  return new Set(fatalMatches.filter((each) => !isOutdated(each)).map(({ id }) => id));
 }
 
 /**
@@ -129,7 +135,8 @@ export function preferMeasuredCauses(
 ): Finding[] {
   const measuredIds = new Set<string>(checked.flatMap(({ id, certainty }) => (certainty === 'proved' ? id : [])));
   const measuredFindings = findings.filter(({ id }) => measuredIds.has(id));
-  if (source === 'lines' || measuredFindings.length === 0) return [...findings];
+  const isPastedText = source === 'lines';
+  if (isPastedText || measuredFindings.length === 0) return [...findings];
   return findings.flatMap((finding) => {
     // A root cause of a measured one is current, too.
     const isRoot =

@@ -30,6 +30,7 @@ const endsPhrase = (token: string): boolean => /[:;!?)\]]$/.test(token);
 function listPhrases(message: string, names: ReadonlySet<string>): string[][] {
   const phrases: string[][] = [[]];
   let previousToken = '';
+  // "#" is no plain word, so it ends the phrase where a hidden or quoted value stood.
   for (const token of message.replaceAll(HIDDEN, '#').replace(QUOTED_VALUE, ' # ').split(/\s+/)) {
     const word = PLAIN_WORD.exec(token)?.[1];
     const isPrivate = word === undefined || names.has(word.toLowerCase()) || isSecretName(previousToken);
@@ -59,9 +60,9 @@ const SEVERITY: Readonly<Record<string, number>> = { fatal: 2, error: 1 };
  */
 export function listSearchLinks(
   lines: readonly LogLine[],
-  { members, lines: all }: Pick<Evidence, 'members' | 'lines'>,
+  { members, lines: allLines }: Pick<Evidence, 'members' | 'lines'>,
 ): string[] {
-  const names = [...members.map(({ name }) => name), ...all.flatMap(({ host }) => host ?? [])];
+  const names = [...members.map(({ name }) => name), ...allLines.flatMap(({ host }) => host ?? [])];
   const privateNames = new Set(names.map((name) => name.toLowerCase()));
   // The user's prose occurs in no other report.
   const queries = lines

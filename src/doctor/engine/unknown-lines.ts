@@ -11,16 +11,19 @@ import { quoteLine } from './patterns.ts';
 import { listSearchLinks } from './search-link.ts';
 
 const MAX_LINES = 10;
-/** Longer logs are not pasted through a terminal that breaks lines. */
+/** Up to this length, a text is checked for lines that a terminal broke. Longer logs come from files or pipes. */
 const MAX_PASTE_LINES = 1000;
 
-/** Returns the error lines that no match explains, and what the user should collect next. */
+/**
+ * Returns the error lines that no match explains, and what the user should collect next.
+ * @param unexplained further problems to list, such as endpoints that were not reached
+ */
 export function collectUnknownLines(
   { source, lines, manager, members }: Evidence,
-  observations: readonly RuleMatch[],
+  matches: readonly RuleMatch[],
   unexplained: readonly string[],
 ): Diagnosis['unknown'] {
-  const explainedLines = new Set<LogLine>(observations.flatMap((each) => each.lines ?? []));
+  const explainedLines = new Set<LogLine>(matches.flatMap((each) => each.lines ?? []));
   // A terminal may have broken a long line. The parser then keeps both its first part and the rejoined line, so a line
   // also counts as explained if its first part is.
   const explainedTexts = lines.length > MAX_PASTE_LINES ? [] : [...explainedLines].map(({ raw }) => raw);
@@ -34,7 +37,7 @@ export function collectUnknownLines(
     (line) => mentionsTrouble(line) && !isKnown(line) && !COMMAND_WITH_OUTPUT.test(line.raw),
   );
   // If no line of a paste was understood at all, every line is reported: such a paste is not a clean result.
-  const isAnyUnderstood = observations.length > 0 || source !== 'lines' || lines.some(isUnderstood);
+  const isAnyUnderstood = matches.length > 0 || source !== 'lines' || lines.some(isUnderstood);
   const linesToReport = unexplainedErrors.length > 0 || isAnyUnderstood ? unexplainedErrors : outputLines;
   if (linesToReport.length + unexplained.length === 0) return { lines: [], gather: [] };
   const advice = linesToReport.filter(({ message }) => ADVICE.test(message));
@@ -45,6 +48,7 @@ export function collectUnknownLines(
     ...(advice.length > 0 && { advice: unique(advice.map(quoteLine)).slice(0, MAX_LINES) }),
     ...(search.length > 0 && { search }),
     gather: [
+      // A command is '' if the platform has none for the purpose.
       service.log(1000) === ''
         ? t`Each member’s full log since it last started, not just the last lines.`
         : t`Each member’s full log since it last started, not just the last lines: ${service.log(1000)}`,
@@ -64,15 +68,15 @@ const COMMAND_WITH_OUTPUT =
 const ADVICE =
   /\b(?:please (?!report|file|see|wait|find|help|contact)\w+|you (?:need|must|should|have) to?\b|(?:must|should|needs? to) be (?:set|given|specified|enabled|disabled|configured|provided)|try (?:again )?(?:with|using|to|running|setting)|(?:use|set|add|run|specify) (?:the )?["'`-]{1,2}[\w-]+|instead\b)/i;
 
-/** Includes Patroni's progress messages. */
+/** Whether the line has a known log format. "INFO: " marks Patroni's progress messages. */
 const isUnderstood = ({ program, level, message }: LogLine): boolean =>
   program !== 'unknown' || level !== undefined || /\bINFO: /.test(message);
 
 /**
- * Lines around an error, such as stack frames: they show where it occurred, not what it is. A unit has
- * "Restart=on-failure".
+ * Lines that contain a word such as "error" but name no fault: stack frames, table headers, introductions to an error,
+ * and settings such as "Restart=on-failure".
  */
-const STACK_FRAME = anyOf([
+const ERROR_SURROUNDINGS = anyOf([
   /Some fatal errors occurred:?$/,
   /^(?:NAME|ENDPOINT) +[|A-Z]/,
   /^[A-Z]\w+=/,
@@ -85,7 +89,7 @@ const mentionsTrouble = ({ level, error, message }: LogLine): boolean =>
   error !== '' ||
   level === 'error' ||
   level === 'fatal' ||
-  (!STACK_FRAME.test(message) &&
+  (!ERROR_SURROUNDINGS.test(message) &&
     /\b(?:fail(?:ed|ure)|error|denied|refused|invalid|cannot|could not|unable|timed out|panic|unhealthy|\w+(?:Exception|Error))\b/i.test(
       message,
     ));

@@ -22,7 +22,10 @@ type Statement =
   | 'certificate given'
   | 'CA required'
   | 'CA given';
-/** What the text shows of each statement, with a sentence as evidence. `target` is the URL that the client dials. */
+/**
+ * What the text shows of each statement: whether it holds, and the sentence to quote if it points to a cause. An
+ * absent statement is unknown. `target` is the URL that the client dials.
+ */
 type ConnectionFacts = Partial<Record<Statement, { holds: boolean; text?: string }>> & { target?: string };
 
 /** For each cause: the statement that must be false, followed by those that must be true. */
@@ -61,7 +64,7 @@ const listDialled = (lines: readonly LogLine[]): UrlParts[] =>
   lines
     .filter(({ program }) => program !== 'etcd')
     .flatMap(({ raw }) => [...raw.matchAll(DIALLED_URL)])
-    .flatMap(([, given, answered]) => parseUrl(given ?? answered ?? '') ?? []);
+    .flatMap(([, configuredUrl, reportedUrl]) => parseUrl(configuredUrl ?? reportedUrl ?? '') ?? []);
 
 /** Whether the URLs use TLS. Undefined if there are none, or their schemes differ. */
 function compareSchemes(urls: readonly UrlParts[], text: (url: string) => string): ConnectionFacts[Statement] {
@@ -77,15 +80,16 @@ function findServedScheme(
 ): ConnectionFacts[Statement] {
   const serverLines = lines.filter(({ raw }) => !raw.includes('etcdctl'));
   const find = (pattern: RegExp): string[] => serverLines.flatMap(({ raw }) => pattern.exec(raw)?.[1] ?? []);
+  // The listen URLs, or else the advertised ones.
   const urls =
     SERVED_URL_SETTINGS.map((pattern) => find(pattern).flatMap(splitList)).find(({ length }) => length > 0) ?? [];
-  const all = urls.flatMap((url) => parseUrl(url) ?? []);
-  const dialledListeners = all.filter(({ host, port }) =>
+  const listeners = urls.flatMap((url) => parseUrl(url) ?? []);
+  const dialledListeners = listeners.filter(({ host, port }) =>
     dialled.some((each) => each.port === port && isReachableAt(host, each.host)),
   );
-  if (all.length > 0)
+  if (listeners.length > 0)
     return compareSchemes(
-      dialledListeners.length > 0 ? dialledListeners : all,
+      dialledListeners.length > 0 ? dialledListeners : listeners,
       (url) => t`etcd serves clients on ${url}.`,
     );
   const certificate = find(CERTIFICATE_SETTING).find((path) => path !== clientSettings?.certificate);
@@ -116,28 +120,32 @@ const OTHER_SERVER = /:(?:6443|10250|443)\b|\bkubelet\b|\bpull\b/;
 
 /** The facts that the error itself shows, by its address and its kind. */
 function readErrorFacts({ id, lines = [] }: Pick<RuleMatch, 'id' | 'lines'>): ConnectionFacts {
+  // Only the scheme and target are taken from these URLs. The port is evaluated below, from the whole line.
   const { 'client port dialled': _, ...dialled } = readUrlFacts(
     lines.flatMap(({ target = '' }) => (/^https?:/.test(target) && parseUrl(target)) || []),
   );
   const isPeerPort = lines.length > 0 && lines.every(({ raw }) => PEER_PORT.test(raw) && !/\b2379\b/.test(raw));
-  const subjects = lines.every(({ raw }) => OTHER_SERVER.test(raw)) ? [] : (IMPLIED_BY_SYMPTOM[id] ?? []);
+  const impliedStatements = lines.every(({ raw }) => OTHER_SERVER.test(raw)) ? [] : (IMPLIED_BY_SYMPTOM[id] ?? []);
   return {
     ...dialled,
     ...(isPeerPort && { 'client port dialled': { holds: false, text: t`The client connects to port 2380.` } }),
-    ...Object.fromEntries(subjects.map((subject) => [subject, { holds: true }])),
+    ...Object.fromEntries(impliedStatements.map((statement) => [statement, { holds: true }])),
   };
 }
 
 function readCommandFacts({ lines, program }: Evidence): ConnectionFacts {
   const { isReachedWithCa, lacksCertificate } = readTypedCommands(lines);
-  const isGiven = hasCertificate(lines);
+  const isCertificateGiven = hasCertificate(lines);
   const isTool = findProgram(program)?.isTool === true;
-  const ca = isReachedWithCa || !isTool ? undefined : hasCa(lines);
+  // Undefined: unknown. Only a command-line tool shows in its command whether it has a CA.
+  const isCaGiven = isReachedWithCa || !isTool ? undefined : hasCa(lines);
   return {
-    ...((isGiven || lacksCertificate) && {
-      'certificate given': { holds: isGiven, text: t`The client has no certificate configured.` },
+    ...((isCertificateGiven || lacksCertificate) && {
+      'certificate given': { holds: isCertificateGiven, text: t`The client has no certificate configured.` },
     }),
-    ...(ca !== undefined && { 'CA given': { holds: ca, text: t`The client has no CA file configured.` } }),
+    ...(isCaGiven !== undefined && {
+      'CA given': { holds: isCaGiven, text: t`The client has no CA file configured.` },
+    }),
     ...(isReachedWithCa && { 'CA given': { holds: false, text: t`curl gets a response when it uses the CA.` } }),
   };
 }
@@ -162,6 +170,7 @@ function readSettingFacts({ clientSettings, program }: Evidence): ConnectionFact
     },
     ...(ignored.ca !== undefined && { 'CA required': { holds: true } }),
     ...(ignored.certificate !== undefined && { 'certificate required': { holds: true } }),
+    // TLS files or an ignored scheme beside http URLs show that the user expects a server with TLS.
     ...((file ?? ignored.scheme) !== undefined &&
       urls.every((url) => url.startsWith('http:')) && {
         'served with TLS': { holds: true, text: describe('scheme', t`${name} uses ${file} only with https.`) },
@@ -210,10 +219,12 @@ export function weighCandidate(
   const mustBeTrue =
     // A cause about certificates needs at least a connection with TLS.
     mustBeFalse === undefined && TLS_FAMILIES.includes(family) ? ['dialled with TLS' as const] : listedAsTrue;
+  // Evidence that `mustBeFalse` is indeed false is what points to the cause.
   const keyFact = mustBeFalse && facts[mustBeFalse];
   if (keyFact?.holds === true || mustBeTrue.some((each) => facts[each]?.holds === false))
     return { verdict: 'ruled out', evidence: [] };
   const isDecided = keyFact !== undefined && mustBeTrue.every((each) => facts[each] !== undefined);
+  // Some causes have a test of their own for hints in the client's setup.
   const suspicion = isDecided ? undefined : suggestedByClient?.(evidence);
   if (suspicion !== undefined) return { ...suspicion, verdict: 'supported', evidence: [suspicion.evidence] };
   if (keyFact === undefined) return { verdict: 'open', evidence: [] };
@@ -225,8 +236,8 @@ export function weighCandidate(
 }
 
 /**
- * What a client's configuration shows without an error: likely where it contradicts itself, possible where it lacks a
- * file.
+ * Finds causes in a client's configuration when there is no error: likely where it contradicts itself, possible where
+ * it lacks a CA or certificate file.
  */
 export function weighSettings(evidence: Evidence, causes: readonly Cause[]): RuleMatch[] {
   const { clientSettings, program, lines } = evidence;

@@ -35,7 +35,7 @@ interface OpenBlock {
 }
 
 function findDamagedLine(lines: readonly string[]): string | undefined {
-  let open: OpenBlock | undefined;
+  let openBlock: OpenBlock | undefined;
   for (const [index, raw] of lines.entries()) {
     const line = raw.trim();
     const number = index + 1;
@@ -44,17 +44,20 @@ function findDamagedLine(lines: readonly string[]): string | undefined {
     const begin = /-----BEGIN ([A-Z0-9 ]{1,64})-----(.?)/.exec(line);
     const end = /^-----END ([A-Z0-9 ]{0,64})(-*)(.?)/.exec(line);
     if (begin) {
-      const problem = describeBeginDamage(open, begin, raw, number);
+      const problem = describeBeginDamage(openBlock, begin, raw, number);
       if (problem) return problem;
-      open = { label: begin[1] ?? '', number, body: [] };
+      openBlock = { label: begin[1] ?? '', number, body: [] };
     } else if (end) {
-      const [, label = '', dashes = '', more = ''] = end;
-      const problem = open && describeEndDamage(open, { raw, label, dashes, more, number });
+      const [, label = '', dashes = '', nextCharacter = ''] = end;
+      const problem = openBlock && describeEndDamage(openBlock, { raw, label, dashes, nextCharacter, number });
       if (problem) return problem;
-      open = undefined;
-    } else if (open && isBodyLine(line)) open.body.push(line);
+      openBlock = undefined;
+    } else if (openBlock && isBodyLine(line)) openBlock.body.push(line);
   }
-  return open && t`the ${open.label} that starts on line ${open.number} has no END line: the file is truncated`;
+  return (
+    openBlock &&
+    t`the ${openBlock.label} that starts on line ${openBlock.number} has no END line: the file is truncated`
+  );
 }
 
 /** A line with a colon is a header, such as "Proc-Type: 4,ENCRYPTED". */
@@ -62,12 +65,12 @@ const isBodyLine = (line: string): boolean => line !== '' && !line.includes(':')
 
 /** @param begin the match of the BEGIN mark in the trimmed line; its second group is the character after the mark */
 function describeBeginDamage(
-  open: OpenBlock | undefined,
+  openBlock: OpenBlock | undefined,
   begin: RegExpExecArray,
   raw: string,
   number: number,
 ): string | undefined {
-  if (open) return t`the ${open.label} that starts on line ${open.number} has no END line`;
+  if (openBlock) return t`the ${openBlock.label} that starts on line ${openBlock.number} has no END line`;
   if (raw.trim().includes('-----END ')) return t`BEGIN and END are on one line (${number}); Go needs separate lines`;
   if (begin[2] !== '') return t`there is extra text after BEGIN on line ${number}, so Go skips the block`;
   if (/^[ \t]/.test(raw))
@@ -77,29 +80,30 @@ function describeBeginDamage(
 }
 
 function describeEndDamage(
-  open: OpenBlock,
-  end: { raw: string; label: string; dashes: string; more: string; number: number },
+  openBlock: OpenBlock,
+  end: { raw: string; label: string; dashes: string; nextCharacter: string; number: number },
 ): string | undefined {
   if (/^[ \t]/.test(end.raw)) return t`line ${end.number} is indented, so Go cannot find the block’s END`;
-  if (end.label !== open.label)
-    return t`line ${end.number} ends a ${end.label || t`block`}, but line ${open.number} starts a ${open.label}`;
-  if (end.dashes !== '-----' || end.more !== '')
+  if (end.label !== openBlock.label)
+    return t`line ${end.number} ends a ${end.label || t`block`}, but line ${openBlock.number} starts a ${openBlock.label}`;
+  if (end.dashes !== '-----' || end.nextCharacter !== '')
     return t`the END line (line ${end.number}) must end with exactly five dashes`;
-  const body = open.body.join('').replace(/[ \t]+/g, '');
+  const body = openBlock.body.join('').replace(/[ \t]+/g, '');
   if (isBase64(body)) return undefined;
   const hasInvalidCharacters = /[^A-Za-z0-9+/=]/.test(body) || /=[^=]/.test(body);
   return hasInvalidCharacters
-    ? t`the text between BEGIN (line ${open.number}) and END is not valid base64: characters were altered`
-    : t`the base64 that starts on line ${open.number} is truncated: characters are missing`;
+    ? t`the text between BEGIN (line ${openBlock.number}) and END is not valid base64: characters were altered`
+    : t`the base64 that starts on line ${openBlock.number} is truncated: characters are missing`;
 }
 
 /** Describes a text without any PEM block. */
 export function describeTextDamage(text: string): string | undefined {
-  const bare = text.replace(/^\xef\xbb\xbf/, '').trim();
-  if (/^\s*<(?:!doctype|html|\?xml)/i.test(bare))
+  const trimmed = text.replace(/^\xef\xbb\xbf/, '').trim();
+  if (/^\s*<(?:!doctype|html|\?xml)/i.test(trimmed))
     return t`it is a web page, most likely an error page saved by mistake`;
-  if (/^[{[]/.test(bare)) return t`it is JSON, not PEM`;
-  const packed = bare.replace(/\s+/g, '');
+  if (/^[{[]/.test(trimmed)) return t`it is JSON, not PEM`;
+  const packed = trimmed.replace(/\s+/g, '');
+  // A short word can be valid base64 by chance.
   if (packed.length >= 40 && isBase64(packed)) {
     // In base64, "-----BEGIN" starts with LS0tLS1CRUdJTi, and a DER certificate with MI.
     if (packed.startsWith('LS0tLS1CRUdJTi'))
@@ -109,11 +113,12 @@ export function describeTextDamage(text: string): string | undefined {
       : t`it is some other base64-encoded data`;
   }
   // A wrong number of dashes, or a word processor's long ones.
-  if (/[-\x80-\xff]\s?BEGIN [A-Z0-9 ]{1,64}[-\x80-\xff]/.test(bare))
+  if (/[-\x80-\xff]\s?BEGIN [A-Z0-9 ]{1,64}[-\x80-\xff]/.test(trimmed))
     return t`the dashes around BEGIN are malformed: it needs five "-" on each side`;
   return undefined;
 }
 
+/** Explains why the decoded content of a PEM block is not a certificate, if the mistake is a common one. */
 export function describeBlockDamage(der: Buffer): string | undefined {
   if (der.length === 0) return t`there is nothing between BEGIN and END`;
   const start = der.subarray(0, 64).toString('latin1').trimStart();

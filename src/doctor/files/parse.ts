@@ -62,6 +62,7 @@ function readBinaryFile(bytes: Buffer, text: string): Partial<FileEvidence> {
       form: 'der',
       damage: t`it is ${DER_CONTENT[label] ?? t`a private key`} in binary form (DER); etcd reads PEM`,
     };
+  // Control characters that no text file contains.
   if (/[\x00-\x06\x0e-\x1a]/.test(text)) return { form: 'binary' };
   return { form: 'none', ...optional('damage', describeTextDamage(text)) };
 }
@@ -148,5 +149,6 @@ function parsePrivateKey(der: Buffer): KeyObject | undefined {
   return undefined;
 }
 
+/** An object to spread, which has the field only if the value is defined. */
 const optional = <Name extends string, Value>(name: Name, value: Value | undefined): { [key in Name]?: Value } =>
   value === undefined ? {} : ({ [name]: value } as { [key in Name]?: Value });

@@ -11,6 +11,7 @@ export type FileRole =
   | 'peer-key'
   | 'peer-ca'
   | 'client-crl'
+  /** The certificate that etcd presents when it acts as a client (--client-cert-file). */
   | 'peer-crl'
   | 'client-cert-of-server';
 
@@ -36,7 +37,10 @@ export interface FileEvidence {
     path: string;
     mode: number;
     group: string;
-    /** The keys in and below that folder that only the folder protects. Absent unless all of it was searched. */
+    /**
+     * The private keys in and below that folder whose own modes would not protect them. Absent unless the whole folder
+     * was searched.
+     */
     keys?: string[];
   };
   /** Resolved path, if links lead to the file. */
@@ -68,6 +72,7 @@ export interface FileEvidence {
   crl?: Crl;
 }
 
+/** Another program that uses the TLS file at `path`. */
 export interface FileUser {
   path: string;
   /** A running process, a configuration file below /etc, or another cluster's etcd. */
