@@ -6,7 +6,7 @@ import { NotifyPage } from './page.tsx';
 
 declare module '../../operations.ts' {
   interface Operations {
-    /** off: turns alerts off. */
+    /** Sets where the hosts send alerts, or with `off`, turns alerts off. */
     notify: { off?: true } & Partial<NotifyDestination>;
   }
 }

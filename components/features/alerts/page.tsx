@@ -24,24 +24,32 @@ export function NotifyPage(props: OperationPageProps): ReactNode {
   if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
   const [{ profile }, isUnfinished] = saved;
   const typed = last?.kind === 'notify' && last.to !== undefined ? { ...last, to: last.to } : undefined;
-  return <ChannelMenu {...props} present={profile.notify} isUnfinished={isUnfinished} typed={typed} />;
+  return <ChannelMenu {...props} savedDestination={profile.notify} isUnfinished={isUnfinished} typed={typed} />;
 }
 
 interface ChannelMenuProps extends OperationPageProps {
   /** The destination in the profile. */
-  present: NotifyDestination | undefined;
+  savedDestination: NotifyDestination | undefined;
   /** The last setup failed or was interrupted. */
   isUnfinished: boolean;
   /** What the user typed before a run that was declined or failed. */
   typed: NotifyDestination | undefined;
 }
 
-function ChannelMenu({ name, present, isUnfinished, typed, message, onOperate, onBack }: ChannelMenuProps): ReactNode {
+function ChannelMenu({
+  name,
+  savedDestination,
+  isUnfinished,
+  typed,
+  message,
+  onOperate,
+  onBack,
+}: ChannelMenuProps): ReactNode {
   const { columns } = useWindowSize();
-  const isBroken = isUnfinished && present !== undefined;
-  const [channels] = useState(() => listChannels(name, typed ?? present));
+  const needsFinishing = isUnfinished && savedDestination !== undefined;
+  const [channels] = useState(() => listChannels(name, typed ?? savedDestination));
   const [chosenChannel, setChosenChannel] = useState<Channel>();
-  const state = describeAlerts(present, isUnfinished);
+  const statusText = describeAlerts(savedDestination, isUnfinished);
   const start = (destination: NotifyDestination) => onOperate({ kind: 'notify', ...destination });
   if (chosenChannel !== undefined)
     return (
@@ -50,15 +58,18 @@ function ChannelMenu({ name, present, isUnfinished, typed, message, onOperate, o
   return (
     <MenuScreen
       title={line(bold(name), dim(t`   alerts`))}
-      head={[isBroken ? notice('warn', state, columns - 2) : paragraph(state, columns - 2, { indent: 1 }), BLANK]}
+      head={[
+        needsFinishing ? notice('warn', statusText, columns - 2) : paragraph(statusText, columns - 2, { indent: 1 }),
+        BLANK,
+      ]}
       entries={[
-        ...(isBroken ? [{ ...FINISH_SETUP, run: () => onOperate({ kind: 'replay' }) }] : []),
+        ...(needsFinishing ? [{ ...FINISH_SETUP, run: () => onOperate({ kind: 'replay' }) }] : []),
         ...channels.map((channel) => ({
           title: channel.title,
           detail: channel.detail,
           run: () => (channel.fields.length === 0 ? start(channel.build([])) : setChosenChannel(channel)),
         })),
-        ...(present === undefined
+        ...(savedDestination === undefined
           ? []
           : [
               {

@@ -14,7 +14,7 @@ import {
 export interface ChannelField {
   label: string;
   value: string;
-  /** Absent for the login, which may stay blank. */
+  /** A valid value. Absent for the mail login, which may stay blank. */
   example?: string;
 }
 
@@ -25,6 +25,7 @@ export interface Channel {
   /** What the user should know while the fields are filled in. */
   about: string;
   fields: ChannelField[];
+  /** @param values the typed text of each of `fields`, in the same order */
   build(values: readonly string[]): NotifyDestination;
 }
 
@@ -32,8 +33,8 @@ export interface Channel {
 export function listChannels(cluster: string, currentDestination?: NotifyDestination): Channel[] {
   const savedService = currentDestination && findService(currentDestination.to);
   const getSavedParts = (service: NotifyService) => (savedService?.service === service ? savedService.parts : []);
-  const [ntfy, topic] = getSavedParts('ntfy');
-  const [matrix, room] = getSavedParts('matrix');
+  const [ntfyServer, topic] = getSavedParts('ntfy');
+  const [matrixServer, room] = getSavedParts('matrix');
   const [address] = getSavedParts('mail');
   const [program] = getSavedParts('command');
   return [
@@ -44,9 +45,9 @@ export function listChannels(cluster: string, currentDestination?: NotifyDestina
       about: t`Subscribe to this topic in the ntfy app. Anyone who knows the name can read it, so the name is hard to guess.`,
       fields: [
         { label: t`Topic`, value: topic ?? `${cluster}-${createSuffix()}`, example: 'homelab-7f3a91c2d05e' },
-        { label: t`Server`, value: ntfy ?? 'https://ntfy.sh', example: 'https://ntfy.sh' },
+        { label: t`Server`, value: ntfyServer ?? 'https://ntfy.sh', example: 'https://ntfy.sh' },
       ],
-      build: ([name = '', server = '']) => ({ to: `ntfy:${trimEnd(server)}/${name}` }),
+      build: ([name = '', server = '']) => ({ to: `ntfy:${dropFinalSlashes(server)}/${name}` }),
     },
     {
       service: 'mail',
@@ -60,7 +61,7 @@ export function listChannels(cluster: string, currentDestination?: NotifyDestina
       ],
       build: ([to = '', server = '', login = '']) => ({
         to: `mail:${to}`,
-        server: server.includes('://') ? trimEnd(server) : `smtps://${server}`,
+        server: server.includes('://') ? dropFinalSlashes(server) : `smtps://${server}`,
         ...(login !== '' && { login }),
       }),
     },
@@ -70,10 +71,10 @@ export function listChannels(cluster: string, currentDestination?: NotifyDestina
       detail: t`to a room, such as one in Element`,
       about: t`The sending account must be in the room, and the room must be unencrypted. The room ID is in its settings, under Advanced.`,
       fields: [
-        { label: t`Server`, value: matrix ?? '', example: 'https://matrix.example.org' },
+        { label: t`Server`, value: matrixServer ?? '', example: 'https://matrix.example.org' },
         { label: t`Room`, value: room ?? '', example: '!ROOM:example.org' },
       ],
-      build: ([server = '', id = '']) => ({ to: `matrix:${trimEnd(server)}/${id}` }),
+      build: ([server = '', id = '']) => ({ to: `matrix:${dropFinalSlashes(server)}/${id}` }),
     },
     {
       service: 'webhook',
@@ -94,10 +95,11 @@ export function listChannels(cluster: string, currentDestination?: NotifyDestina
   ];
 }
 
+/** The placeholder of an empty field. */
 export const describeBlank = ({ example }: ChannelField): string =>
   example === undefined ? t`leave blank if not required` : t`e.g. ${example}`;
 
-const trimEnd = (url: string): string => url.replace(/\/+$/, '');
+const dropFinalSlashes = (url: string): string => url.replace(/\/+$/, '');
 
 /** A random suffix for an ntfy topic, because anyone who knows a topic's name can read it. */
 const createSuffix = (): string => crypto.randomUUID().replaceAll('-', '').slice(0, 12);
@@ -105,6 +107,7 @@ const createSuffix = (): string => crypto.randomUUID().replaceAll('-', '').slice
 /** @returns the first field with an invalid value; undefined if all are valid */
 export function findWrongField({ fields, build }: Channel, values: readonly string[]): ChannelField | undefined {
   const { to, server } = build(values);
+  // Only email has a `server`, which is the second field of its form.
   if (server !== undefined && !isMailServer(server)) return fields[1];
   if (findService(to) !== undefined) return undefined;
   // To find the invalid field, each value is tested together with the example values of the other fields.

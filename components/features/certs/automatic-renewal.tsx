@@ -14,16 +14,18 @@ import type { ClusterPageProps } from '../../services.ts';
 import { useLoaded } from '../../use-loaded.ts';
 
 export interface AutomaticRenewalProps extends ClusterPageProps {
-  /** Shows the plan of changed settings. */
+  /** Shows the plan for the profile as `apply` changes it. */
   onChange(apply: (file: ProfileFile) => ProfileFile): void;
+  /** Opens the page that creates a calendar reminder. */
   onRemind(): void;
 }
 
 export function AutomaticRenewal({ name, services, onChange, onRemind, onBack }: AutomaticRenewalProps): ReactNode {
   const { columns } = useWindowSize();
   const vault = useLoaded(() => services.loadProfile(name)).value?.profile.ca.vault;
+  // The output of the last action. An indented line is a command; the app shows a key for it if it can run it.
   const [result, setResult] = useState<string[]>([]);
-  const run = (work: Promise<string[]>) => {
+  const showResultOf = (work: Promise<string[]>) => {
     setResult([t`One moment…`]);
     void work.then(setResult, (thrown: unknown) => setResult([asWizardError(thrown).message]));
   };
@@ -41,12 +43,12 @@ export function AutomaticRenewal({ name, services, onChange, onRemind, onBack }:
         {
           title: t`Enable on this computer`,
           detail: t`checks every few hours while it is on`,
-          run: () => run(services.setUpTimer(name).then(({ lines }) => lines)),
+          run: () => showResultOf(services.setUpTimer(name).then(({ lines }) => lines)),
         },
         {
           title: t`Disable on this computer`,
           detail: t`removes the timer`,
-          run: () => run(services.removeTimer(name)),
+          run: () => showResultOf(services.removeTimer(name)),
         },
         ...(vault === undefined
           ? []

@@ -9,6 +9,7 @@ import { bad, dim, fitWidth, type Line, line, paragraph, type Rows, warn } from 
 import type { Role } from '../../theme.ts';
 
 export const INDENT = 3;
+/** The width of the label column. Like every `cells` here, it counts terminal columns. */
 export const LABEL = 12;
 
 /** A label and its value, wrapped at the window's edge. */
@@ -37,13 +38,14 @@ export function renderCertificate(info: CertificateInfo, cells: number, now: num
 
 function formatUses({ extendedKeyUsage, isCa }: CertificateInfo): string {
   if (isCa) return '';
+  // A certificate without the EKU extension is not restricted.
   if (extendedKeyUsage === undefined) return t`, for any use`;
-  const words: Record<string, string> = {
+  const useLabels: Record<string, string> = {
     serverAuth: t`servers`,
     clientAuth: t`clients`,
     anyExtendedKeyUsage: t`any use`,
   };
-  return t`, for ${formatList(extendedKeyUsage.map((use) => words[use] ?? use))}`;
+  return t`, for ${formatList(extendedKeyUsage.map((use) => useLabels[use] ?? use))}`;
 }
 
 function renderDaysLeft(info: CertificateInfo, now: number) {
@@ -53,7 +55,7 @@ function renderDaysLeft(info: CertificateInfo, now: number) {
   return isExpiryNear(days, isShortLived(info, now)) ? warn(`▲ ${formatDaysLeft(days)}`) : dim(formatDaysLeft(days));
 }
 
-/** Formatted like openssl if that fits, otherwise without colons, so that it can be copied from one line. */
+/** Formatted like openssl if that fits, otherwise without colons, and as a last resort split over two lines. */
 function renderFingerprint(fingerprint: string, cells: number): Line[] {
   const withColons = fingerprint.replace(/^SHA256:/, '');
   const room = cells - INDENT - LABEL;

@@ -27,7 +27,9 @@ import { renderCertificate } from './certificate-details.ts';
 
 const STATES_WORST_FIRST: readonly ExpiryRow['state'][] = ['expired', 'unreadable', 'missing', 'due', 'fine'];
 
-/** This machine has no record, and the host was not checked, so its state is unknown. */
+/**
+ * A `recorded` row comes from this computer's records, not from the host. If it is missing there, it may still exist.
+ */
 const isUnknown = ({ state, recorded }: ExpiryRow): boolean => state === 'missing' && recorded === true;
 
 /** Problems first, then by expiry date. */
@@ -57,6 +59,7 @@ function renderDaysLeft(row: ExpiryRow): Span {
   }
 }
 
+/** Where the certificate is stored. */
 export const getPlace = ({ host }: ExpiryRow): string => (host === 'controller' ? t`this computer` : host);
 
 const PURPOSES: Record<string, string> = {
@@ -81,6 +84,7 @@ export function renderCertificateTable(
   chosen: number,
   cells: number,
 ): Line[] {
+  // In a narrow window, the column with the highest `drop` is left out first; 0 always stays.
   const columns: Column[] = [
     { title: t`where`, drop: 0, max: 20 },
     { title: t`certificate`, drop: 0, max: 24 },
@@ -106,7 +110,7 @@ export function renderCertificateTable(
   });
 }
 
-/** Describes whether the table shows records or the state on the hosts. */
+/** Says whether the table shows this computer's records or what was found on the hosts. */
 export const renderSource = (facts: CertificateFacts): Line => line(' ', dim(describeSource(facts)));
 
 function describeSource({ inspectedAt, rows, failed }: CertificateFacts): string {
@@ -128,7 +132,7 @@ export function renderWarnings(
   const count = (...states: ExpiryRow['state'][]) => leaves.filter(({ state }) => states.includes(state)).length;
   const [expired, due] = [count('expired'), count('due')];
   const renewalCounts = [expired > 0 && t`${expired} expired`, due > 0 && t`${due} due`].filter(Boolean).join(', ');
-  const isNew = rows.every(({ state }) => state === 'missing');
+  const isNothingInstalled = rows.every(({ state }) => state === 'missing');
   const caWarning = rotation === undefined ? describeCaExpiry(rows.filter(isCa)) : t`${rotation} Press n to continue.`;
   const renderNotice = (severity: 'bad' | 'warn', text: string) => notice(severity, text, cells - 2);
   return [
@@ -142,12 +146,12 @@ export function renderWarnings(
         expired > 0 ? 'bad' : 'warn',
         t`${renewalCounts}: press w to renew, one member at a time. The cluster stays up.`,
       ),
-    isNew &&
+    isNothingInstalled &&
       renderNotice(
         'warn',
         t`Nothing has been installed from this computer yet. Choose Apply settings in the cluster’s menu to set it up.`,
       ),
-    !isNew &&
+    !isNothingInstalled &&
       count('missing', 'unreadable') > 0 &&
       renderNotice(
         'bad',

@@ -38,6 +38,7 @@ export interface CertificatesProps extends ClusterPageProps {
   onChange: AutomaticRenewalProps['onChange'];
 }
 
+/** The open sub-screen (`at`), and the certificate that was selected in the list. */
 interface View {
   at: 'list' | 'detail' | 'export' | 'remind' | 'automatic' | 'import';
   row?: ExpiryRow;
@@ -105,6 +106,7 @@ function useCertificates(name: string, services: AppServices, prompts: PromptQue
     },
     [stop, prompts],
   );
+  // Each import raises this count, which reloads the records: `useLoaded` runs again when its second argument changes.
   const [importCount, setImportCount] = useState(0);
   const fromRecords = useLoaded(() => services.listCertificates(name), String(importCount));
   const fromHosts = useLoaded(async () => {
@@ -152,6 +154,7 @@ function List({
     verb: t`details`,
     onChoose: (at) => onView({ at: 'detail', row: rows[at] }),
   });
+  // Undefined unless the selected certificate belongs to a client.
   const client = getClientName(rows[index]?.certificate ?? '');
   useBindings([
     {

@@ -22,7 +22,7 @@ export function ExportClient({
   const [chosen, setChosen] = useState<string>();
   if (error !== undefined) return <ErrorScreen error={error} onBack={onDone} />;
   if (value === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onDone} />;
-  const [saved, folders] = value;
+  const [saved, lastFolderByClient] = value;
   const clients = saved.profile.certificates.clients.map(({ commonName }) => commonName);
   const client = clients.length === 1 ? clients[0] : chosen;
   if (client === undefined)
@@ -40,7 +40,7 @@ export function ExportClient({
       title={t`Export ${client} from ${name}`}
       description={t`Writes the files an application needs to connect as "${client}": ca.pem, ${client}.pem and its key, ${client}-key.pem. The key grants all permissions of ${client}, so copy it only over encrypted connections.`}
       label={t`Folder`}
-      initial={folders.get(client) ?? `./${name}-${client}`}
+      initial={lastFolderByClient.get(client) ?? `./${name}-${client}`}
       save={(folder, replace) => services.exportClient(name, client, folder, replace)}
       permissions={t`Only you can read ${client}-key.pem (0600); the certificates are not secret.`}
       onDone={onDone}

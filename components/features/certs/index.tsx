@@ -5,7 +5,10 @@ import { Certificates } from './certificates.tsx';
 
 declare module '../../operations.ts' {
   interface Operations {
-    /** Shows the plan of each phase, until one is declined. The options are `--lost` and `--to self-signed`. */
+    /**
+     * Replaces the CA in phases, each with its own plan, until the user declines one. `isLost`: the old CA's key is
+     * gone. `toSelfSigned`: a self-signed CA replaces the external one.
+     */
     'rotate-ca': { isLost?: boolean; toSelfSigned?: boolean };
     /** Revokes all certificates that the client has had. */
     revoke: { client: string };

@@ -18,6 +18,7 @@ const SCRIPT_NAME = 'etcd-repair.sh';
 export function DoctorCommands({ report, onBack }: { report: DoctorReport; onBack(): void }): ReactNode {
   const { commands, saveScript } = report;
   const { columns } = useWindowSize();
+  // Set while the form for the script's file name is open. `problem` is why the last attempt to save failed.
   const [form, setForm] = useState<{ problem?: string }>();
   const [message, setMessage] = useState<string>();
   useBindings(

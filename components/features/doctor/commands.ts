@@ -8,12 +8,13 @@ import { BLANK, type Line, line, paragraph, renderCommand, span, toText, width }
 import type { Role } from '../../theme.ts';
 
 /**
- * Splits a line of a file or a command that is too wide for the window. Only a line of flags can continue with a
- * backslash.
+ * Splits a line of a file or a command that is wider than `cells` terminal columns. A command with flags continues with
+ * a backslash. Other lines, including the items of a YAML list ("- …"), are simply broken.
  */
 export function foldCode(text: string, cells: number): string[] {
   if (width(text) <= cells) return [text];
-  if (/\S --\w/.test(text) && !/^\s*- /.test(text)) return foldCommand(text, cells);
+  const isCommandWithFlags = /\S --\w/.test(text) && !/^\s*- /.test(text);
+  if (isCommandWithFlags) return foldCommand(text, cells);
   const first = take(text, Math.max(2, cells));
   return [first, ...foldCode(text.slice(first.length), cells)];
 }
@@ -30,9 +31,11 @@ const renderComment = (text: string, cells: number, role: Role): Line[] =>
 export const renderCommands = (groups: readonly CommandGroup[], cells: number): Line[] =>
   groups.flatMap((group, index) => [
     ...(index === 0 ? [] : [BLANK]),
+    // Consecutive groups with the same title share one heading.
     ...(group.title === groups[index - 1]?.title
       ? []
       : renderComment(group.title, cells, group.isStep ? 'accent' : 'dim')),
+    // The title of a step already says what it does, and where.
     ...(group.isStep ? [] : renderComment(describeEffect(group), cells, group.isReadOnly ? 'ok' : 'warn')),
     ...(group.isRisky ? renderComment(t`Caution: read all steps in the full report first.`, cells, 'bad') : []),
     ...group.commands.flatMap((command) => renderCommand(command, cells)),

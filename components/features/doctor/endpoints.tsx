@@ -13,7 +13,7 @@ import { GUIDED_FIELDS } from './services.ts';
 
 export interface DoctorEndpointsProps {
   initial: EndpointsTarget;
-  /** From the environment. */
+  /** The values of the ETCDCTL_* environment variables. */
   known: EndpointsTarget;
   onDiagnose(target: EndpointsTarget): void;
   onBack(): void;
@@ -22,24 +22,25 @@ export interface DoctorEndpointsProps {
 export function DoctorEndpoints({ initial, known, onDiagnose, onBack }: DoctorEndpointsProps): ReactNode {
   const { columns } = useWindowSize();
   const [values, setValues] = useState(initial);
-  const [isMissing, setMissing] = useState(false);
+  const [isTargetMissing, setTargetMissing] = useState(false);
   const fields = GUIDED_FIELDS.map(({ id, title, example }) => ({
     label: title,
     value: values[id],
+    // SSH logins alone are enough, so Enter in that field ends the form.
     isEnough: id === 'ssh' && values.ssh.trim() !== '',
     isPath: id === 'cacert' || id === 'cert' || id === 'key',
     placeholder: t`e.g. ${example}`,
   }));
   const diagnose = () => {
     if (values.ssh.trim() !== '' || values.endpoints.trim() !== '') return onDiagnose(values);
-    setMissing(true);
+    setTargetMissing(true);
     form.setIndex(0);
   };
   const form = useForm(fields, {
     cells: columns,
     verb: t`diagnose`,
     onChange: (index, text) => {
-      setMissing(false);
+      setTargetMissing(false);
       setValues({ ...values, [GUIDED_FIELDS[index]?.id ?? '']: text });
     },
     onEnd: diagnose,
@@ -54,19 +55,20 @@ export function DoctorEndpoints({ initial, known, onDiagnose, onBack }: DoctorEn
     { keys: [KEYS.back], hint: t`back`, run: onBack },
   ]);
   const { id = 'endpoints', why = '' } = GUIDED_FIELDS[form.index] ?? {};
-  const isKnown = values[id] !== '' && values[id] === known[id];
+  const isFromEnvironment = values[id] !== '' && values[id] === known[id];
   return (
     <Frame
       title={line(bold(t`Which hosts does etcd run on?`))}
       body={[
+        // The first field holds the SSH logins.
         form.lines.slice(0, 1),
         BLANK,
         line('   ', dim(t`Optional:`)),
         form.lines.slice(1),
         BLANK,
         paragraph(why, columns - 2, { indent: 3, role: 'dim' }),
-        isKnown && line('   ', dim(t`from ${`ETCDCTL_${id.toUpperCase()}`}`)),
-        isMissing && notice('bad', t`Type at least one login or endpoint.`, columns - 2, 3),
+        isFromEnvironment && line('   ', dim(t`from ${`ETCDCTL_${id.toUpperCase()}`}`)),
+        isTargetMissing && notice('bad', t`Type at least one login or endpoint.`, columns - 2, 3),
       ]}
     />
   );

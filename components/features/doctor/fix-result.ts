@@ -10,7 +10,10 @@ import type { DoctorReport } from './services.ts';
  */
 const MEMBER_FAILURES: readonly WizardError['code'][] = ['start', 'quorum', 'proof', 'remote'];
 
-/** @returns the report to compare with; it keeps its `fix` only if that was carried out */
+/**
+ * @returns the report that the next check is compared with. It keeps its `fix` only if that was carried out, which is
+ * not the case while the run is `waiting` for an external CA.
+ */
 export function noteFixResult(report: DoctorReport, { outcome, error }: RunResult): DoctorReport {
   const isCarriedOut = error === undefined ? outcome !== 'waiting' : MEMBER_FAILURES.includes(error.code);
   return isCarriedOut ? report : { ...report, fix: undefined };

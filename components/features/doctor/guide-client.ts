@@ -32,12 +32,16 @@ export interface ClientTest {
   source: ClientSource;
   /** The user has said how the client runs. */
   isContextAnswered?: true;
+  /** Asks on which host the client runs. */
   askHost(): GuideStep;
   /** Watches etcd's logs. @param profile the saved cluster that the client connects to */
   watch(profile: string | undefined, source: ClientSource): Promise<GuideStep>;
 }
 
-/** Files were installed for this fault, and the client's settings have yet to change. */
+/**
+ * A repair has installed files for the finding with the title `fault`, and the user has yet to change the client's
+ * settings. `report` has the instructions for that.
+ */
 interface Pending {
   fault: string;
   report: DoctorReport;
@@ -58,6 +62,7 @@ export function runClientTest(test: ClientTest, { pending, before }: History = {
     pasted: before === undefined ? pasted?.text : undefined,
     members: checked?.report.inspection?.evidence.members,
   };
+  // Asks how the client runs, if the test failed differently from the pasted error (a mismatch).
   const ask = (mismatch: Mismatch | undefined) => {
     // Scripts that pipe their answers have no `memory`, and do not expect this question.
     if (mismatch === undefined || test.isContextAnswered || test.context.memory === undefined) return undefined;
@@ -67,13 +72,15 @@ export function runClientTest(test: ClientTest, { pending, before }: History = {
   };
   const run = async (job: DoctorJob): Promise<GuideStep> => {
     const tested = await test.services.testClient(request, job);
+    // `handedOver` is a client that waits for another test after a check of the members. This test supersedes it.
     if (test.context.memory !== undefined) test.context.memory.handedOver = undefined;
+    // Only a result for etcd's own settings, given in place of a client's, has `settings`.
     if ('settings' in tested) return followSettings(test, tested);
     const question = ask(tested.mismatch);
     if (question !== undefined) return question;
     const fault = tested.report.findings[0]?.title;
-    // While the same fault is pending, the installation's instructions stay: the new report's fix would name other
-    // files.
+    // If the fault is still the pending one, the earlier repair's instructions are shown again: a new fix would name
+    // other files than those already installed.
     if (pending === undefined || fault !== pending.fault) return showResult(test, tested, before);
     const summary = [head('bad', t`Not fixed yet: ${fault}`), ...pending.report.summary.slice(1)];
     const report = { ...pending.report, summary, details: summary };
@@ -92,6 +99,7 @@ function checkMembers(
   const { services, context } = test;
   if (step.kind === 'check-profile') return checkCluster(services, context, { profile: step.profile }, next);
   return checkCluster(services, context, toTarget(step.logins.join(' '), settings), (checked) => {
+    // The hosts may turn out to belong to a saved cluster, which is then checked through its profile.
     const after = chooseNextStep(toMembersResult(context, checked));
     return after.kind === 'check-profile' ? checkMembers(test, after, next) : next(checked);
   });
@@ -125,19 +133,22 @@ function followSettings(test: ClientTest, { settings, result }: MemberSettings):
 function offerMembers(test: ClientTest, tested: TestedClient, before: DoctorReport | undefined): GuideAction | false {
   const { report, result } = tested;
   const { memory } = test.context;
-  // Piped answers expect no such entry.
+  // A repair leaves no `result`. A script that pipes its answers has no `memory`, and expects no such entry.
   if (result === undefined || memory === undefined) return false;
   const step = chooseNextStep(result);
   if (step.kind === 'stay') return false;
   const name =
     step.kind === 'check-profile' ? step.profile : formatList(step.logins.map((each) => each || t`this computer`));
+  // The tested command runs in a container and shows no fault of its own, so the container's host is checked next.
   const checksContainerHost = result.isHiddenInContainer && !result.isHostChecked;
   const afterCheck = (checked: Checked): GuideStep => {
-    if (checked.report.members === undefined) {
+    const membersNeedAttention = checked.report.members === undefined;
+    if (membersNeedAttention) {
       memory.handedOver = { title: report.title, source: test.source };
       return checked;
     }
     const note = t`The check of ${name} found nothing to repair.`;
+    // Without a `result`, the check of the members is not offered again.
     const remainingResult = checksContainerHost ? { ...result, isHostChecked: true } : undefined;
     return showResult(test, { ...tested, report: withNote(report, note), result: remainingResult }, before);
   };

@@ -12,7 +12,10 @@ import type { GuideContext, GuideStep } from './steps.ts';
 export type Checked = Extract<GuideStep, { kind: 'exit' }>;
 type Work = Extract<GuideStep, { kind: 'work' }>;
 
-/** @param next gets the step that shows the result */
+/**
+ * Builds the step that diagnoses the target.
+ * @param next gets the finished check, and returns the step that follows it
+ */
 export function checkCluster(
   services: DoctorServices,
   context: GuideContext,
@@ -20,6 +23,7 @@ export function checkCluster(
   next: (checked: Checked) => GuideStep,
 ): Work {
   const { pasted, memory } = context;
+  // A cluster without a profile, whose logins or endpoints the user has typed.
   const typedTarget = 'ssh' in target ? target : undefined;
   return {
     kind: 'work',
@@ -42,12 +46,17 @@ export function checkCluster(
   };
 }
 
+/** Converts a check into the input of `chooseNextStep`. */
 export function toMembersResult({ pasted }: GuideContext, { report }: Checked, hadPlan = false): MembersResult {
   const ownProfile = getSavedProfile(report.inspection?.diagnosis);
   return { kind: 'members', members: report.members, ownProfile, hadPlan, hasError: pasted !== undefined };
 }
 
-/** @param ssh '' for this computer @param pasted the text that the check takes into account */
+/**
+ * A cluster that is known only by its SSH logins.
+ * @param ssh '' for this computer
+ * @param pasted the text that the check takes into account
+ */
 export const toTarget = (ssh: string, pasted: string | undefined): TypedTarget => ({
   endpoints: '',
   cacert: '',
@@ -58,6 +67,7 @@ export const toTarget = (ssh: string, pasted: string | undefined): TypedTarget =
   pasted,
 });
 
+/** A name for titles: the saved cluster, the sandbox (`embedded`), the login hosts or the first endpoint. */
 export function nameTarget(target: DiagnoseTarget): string {
   if ('profile' in target) return target.profile;
   if ('embedded' in target) return target.embedded;

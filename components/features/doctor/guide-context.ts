@@ -10,6 +10,7 @@ import type { GuideStep } from './steps.ts';
 
 const ACCOUNT = /^[a-z_][\w.-]{0,31}$/i;
 
+/** `retest` tests the client again with this account and folder (its `shell`). `askHost` asks for another host. */
 interface NextSteps {
   retest(shell: ClientShell | undefined): GuideStep;
   askHost(): GuideStep;
@@ -17,6 +18,7 @@ interface NextSteps {
 
 export function askContext(mismatch: Mismatch, { retest, askHost }: NextSteps): GuideStep {
   const { program, context, shell, tested, assumed } = mismatch;
+  // The test had to guess the account or the folder, which may explain the difference, so those are asked for first.
   if (assumed !== undefined) return askShell(mismatch, assumed, retest);
   return {
     kind: 'choice',
@@ -30,7 +32,10 @@ export function askContext(mismatch: Mismatch, { retest, askHost }: NextSteps): 
   };
 }
 
-/** @param suggested the parts to ask for, with the values that Enter confirms */
+/**
+ * Asks for the account, then for the folder.
+ * @param suggested the default answers; a part that is absent here is not asked for
+ */
 function askShell({ program, shell }: Mismatch, suggested: ClientShell, retest: NextSteps['retest']): GuideStep {
   const reason = t`This test fails differently from the pasted error.`;
   const askFolder = (answeredShell: ClientShell): GuideStep => {

@@ -17,7 +17,9 @@ const toReport = (title: string, summary: ReportSection[]): DoctorReport => ({
   matrices: [],
 });
 
-/** @returns undefined if etcdctl has settings there, or the error is another program's */
+/**
+ * @returns undefined if the host is no member, etcdctl has TLS settings (pasted or found), or another program failed
+ */
 export function offerEtcdctl(
   services: DoctorServices,
   { program, pasted }: GuideContext,

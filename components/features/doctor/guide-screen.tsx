@@ -20,7 +20,9 @@ export interface GuideHost {
   prompts: PromptQueue;
   /** Replaces the current screen, and discards its state. */
   show(screen: ReactNode): void;
+  /** Reports whether a repair is changing hosts, so that leaving the app would interrupt it. */
   onChanging?: ((isChanging: boolean) => void) | undefined;
+  /** Leaves the guide for the report on a cluster. */
   onExit(step: Extract<GuideStep, { kind: 'exit' }>, back: () => void): void;
   /** Leaves a finished test. */
   onClose(): void;
@@ -29,17 +31,19 @@ export interface GuideHost {
 }
 
 interface Exits {
-  /** Where stopped or failed work leads, if not back. */
+  /** Opens the screen that follows stopped or failed work. Default: `back`. */
   retreat?: () => void;
   /** Asks again for the answer that this work could not use. */
   askAgain?: (problem: string) => void;
 }
 
+/** @param back opens the screen that Esc returns to */
 export function showStep(host: GuideHost, step: GuideStep, back: () => void, exits: Exits = {}): void {
   const { show, prompts } = host;
   const { retreat = back, askAgain } = exits;
   if (step.kind === 'exit') host.onExit(step, back);
   else if (step.kind === 'work' && step.skipped !== undefined) {
+    // The work started without showing the step `skipped`. Going back shows that step.
     const { skipped, ...work } = step;
     showStep(host, work, () => showStep(host, skipped, back));
   } else if (step.kind === 'work') {
@@ -59,13 +63,13 @@ export function showStep(host: GuideHost, step: GuideStep, back: () => void, exi
       />,
     );
   } else if (step.kind === 'repair') {
-    const stay = () => showStep(host, step.next(), back);
+    const returnToReport = () => showStep(host, step.next(), back);
     show(
       <DoctorRepair
         {...{ ...step, prompts, onChanging: host.onChanging }}
         onDone={(end) => showStep(host, step.next(end), back)}
-        onStopped={stay}
-        onFailed={(error) => show(<ErrorScreen error={error} onBack={stay} />)}
+        onStopped={returnToReport}
+        onFailed={(error) => show(<ErrorScreen error={error} onBack={returnToReport} />)}
       />,
     );
   } else if (step.kind === 'text') {
@@ -85,10 +89,10 @@ export function showStep(host: GuideHost, step: GuideStep, back: () => void, exi
       );
     ask(step.initial ?? 0);
   } else {
-    const here = () => showStep(host, step, back);
+    const returnHere = () => showStep(host, step, back);
     const actions = step.actions.map((action) => ({
       ...action,
-      run: () => showStep(host, action.next(), action.replaces ? back : here, { retreat: here }),
+      run: () => showStep(host, action.next(), action.replaces ? back : returnHere, { retreat: returnHere }),
     }));
     const { report, before, isFinal } = step;
     show(

@@ -19,11 +19,12 @@ import type { GuideAction, GuideContext, GuideStep } from './steps.ts';
 export function showAnswer(services: DoctorServices, pasted: DoctorReport, memory: DoctorMemory): GuideStep {
   const context = { pasted, memory };
   const { cluster = UNKNOWN_CLUSTER } = pasted;
+  // The text comes from where the doctor cannot log in (a pod, Talos or Windows), so only its explanation is shown.
   if (cluster.kind === 'out-of-reach') return { kind: 'report', report: pasted, actions: [] };
   const ask = () => askCluster(services, context, cluster.others);
-  const enter = { key: 'enter', detail: t`finds the cause; changes nothing yet` } as const;
+  const checkOnEnter = { key: 'enter', detail: t`finds the cause; changes nothing yet` } as const;
   if (cluster.kind === 'ask')
-    return { kind: 'report', report: pasted, actions: [{ ...enter, label: t`Check the cluster`, next: ask }] };
+    return { kind: 'report', report: pasted, actions: [{ ...checkOnEnter, label: t`Check the cluster`, next: ask }] };
 
   const profile = cluster.name;
   const otherClusterAction: GuideAction = {
@@ -32,7 +33,11 @@ export function showAnswer(services: DoctorServices, pasted: DoctorReport, memor
     detail: t`if this is not about ${profile}`,
     next: ask,
   };
-  const checkAction: GuideAction = { ...enter, label: t`Check ${profile}`, next: () => startCheck(services, context) };
+  const checkAction: GuideAction = {
+    ...checkOnEnter,
+    label: t`Check ${profile}`,
+    next: () => startCheck(services, context),
+  };
   const answer: GuideStep = { kind: 'report', report: pasted, actions: [checkAction, otherClusterAction] };
   if (!pasted.showsFault) return answer;
   const checkStep = checkCluster(services, context, { profile }, (checked) => {
@@ -47,11 +52,13 @@ export function showAnswer(services: DoctorServices, pasted: DoctorReport, memor
     };
     return { kind: 'report', report: withNote(pasted, note), actions: [showCheckAction, otherClusterAction] };
   });
+  // The check starts at once. Going back from it shows the explanation that was skipped.
   return { ...checkStep, skipped: answer };
 }
 
 const UNKNOWN_CLUSTER: ClusterChoice = { kind: 'ask', others: [] };
 
+/** No member's host has delivered any data (`facts`). */
 const isUnreachable = ({ report }: Checked): boolean =>
   report.inspection?.evidence.members.every(({ facts }) => facts === undefined) ?? false;
 
@@ -103,6 +110,7 @@ function followCheck(services: DoctorServices, context: GuideContext, checked: C
   const step = chooseNextStep(toMembersResult(context, checked));
   if (step.kind === 'ask-client') return askClient(services, context, checked);
   if (step.kind !== 'check-profile') return checked;
+  // The hosts belong to a saved cluster, so the check is repeated through its profile.
   return findFault(services, { ...context, ...locateClient(checked.target) }, { profile: step.profile });
 }
 
@@ -124,6 +132,7 @@ export function locateClient(target: ClusterTarget): Pick<GuideContext, 'profile
   return { ssh };
 }
 
+/** Introduces the question for the client. Undefined if the check found something to repair. */
 function describeMembers({ target, report }: Checked): string | undefined {
   const name = nameTarget(target);
   if (report.members === undefined) return undefined;

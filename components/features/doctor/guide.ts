@@ -16,6 +16,7 @@ import { listLoginHosts, switchUser } from './memory.ts';
 import type { ClientSource, DoctorJob, DoctorReport, DoctorServices, FoundClients } from './services.ts';
 import type { GuideAction, GuideChoice, GuideContext, GuideStep } from './steps.ts';
 
+/** Searches for clients, on the host `context.ssh` if one is given, and then asks which of them fails. */
 export function startGuide(services: DoctorServices, context: GuideContext = {}): GuideStep {
   const { ssh, memory } = context;
   return {
@@ -46,13 +47,13 @@ function followProgram(
   if (program === undefined || memory === undefined) return undefined;
   const text = pasted?.settings ?? (program.id === 'etcdctl' ? pasted?.command : undefined);
   if (text !== undefined) return testClient(services, context, { text, ssh: host ?? ssh });
-  const [only, other] = clients.filter(({ id }) => id === program.id);
-  // A search of the host has not found its usual file.
-  if (only === undefined) return askFile(services, context, program.id === 'etcdctl' ? undefined : program);
-  return other === undefined ? testClient(services, context, only.source) : undefined;
+  const [firstMatch, secondMatch] = clients.filter(({ id }) => id === program.id);
+  // No settings of this program were found, so the user has to say where they are.
+  if (firstMatch === undefined) return askFile(services, context, program.id === 'etcdctl' ? undefined : program);
+  return secondMatch === undefined ? testClient(services, context, firstMatch.source) : undefined;
 }
 
-/** Continues with a program that the user has chosen, on a host that was searched. */
+/** Like `followProgram` for a host that was searched, but first offers to set up an etcdctl that has no settings. */
 function followOnHost(services: DoctorServices, context: GuideContext, found: FoundClients): GuideStep | undefined {
   const offer = context.memory && offerEtcdctl(services, context, found);
   return offer ?? followProgram(services, context, found.clients);
@@ -62,6 +63,7 @@ function askProgram(services: DoctorServices, context: GuideContext, found: Foun
   const { profile, ssh, pasted, checked, askOther, intro, memory } = context;
   const choices: (GuideChoice | false | undefined)[] = [
     ...listClients(services, context, found),
+    // The saved clusters are offered only while neither a cluster nor a host is known.
     ...((profile ?? ssh ?? checked) === undefined ? saved : []).map((name) => ({
       label: t`A client of ${name}`,
       detail: t`search that cluster’s hosts`,
@@ -93,6 +95,7 @@ function askProgram(services: DoctorServices, context: GuideContext, found: Foun
       },
   ];
   const offeredChoices = choices.filter((each) => each !== false && each !== undefined);
+  // `gaps` describes the hosts that could not be searched.
   const foundNothing = ssh !== undefined && found.clients.length === 0 && found.gaps.length === 0;
   return {
     kind: 'choice',
@@ -103,7 +106,7 @@ function askProgram(services: DoctorServices, context: GuideContext, found: Foun
     ],
     question: ssh === undefined ? t`Which client reports the error?` : t`Which client on ${ssh} reports the error?`,
     choices: offeredChoices,
-    // A user who has brought no error has only asked for the check.
+    // Without a pasted error the user has only asked for the check, so "None of these" is preselected.
     initial: checked !== undefined && pasted === undefined ? offeredChoices.length - 1 : 0,
   };
 }
@@ -119,9 +122,9 @@ function listClients(services: DoctorServices, context: GuideContext, found: Fou
   const clientsOnOtherHosts = (checked?.report.inspection?.clients ?? [])
     .filter(({ login }) => ssh === undefined || !isSameHost(login, ssh))
     .map(({ login, file, ...program }) => ({ ...program, detail: file, source: { file, ssh: login } }));
-  const listFoundClients = (isNamed: boolean) =>
+  const listFoundClients = (isNamedInError: boolean) =>
     [...found.clients, ...clientsOnOtherHosts]
-      .filter(({ id }) => (id === pasted?.program?.id) === isNamed)
+      .filter(({ id }) => (id === pasted?.program?.id) === isNamedInError)
       .map(({ name, detail, source }) => {
         const place = typeof source.ssh === 'object' ? source.ssh.name : source.ssh;
         return toChoice(place === undefined ? name : t`${name} on ${place}`, detail, source);
@@ -136,6 +139,7 @@ function listClients(services: DoctorServices, context: GuideContext, found: Fou
     program && matchingClients.length === 0
       ? [{ label: program.name, detail: t`named in the error`, next: follow(program) }]
       : [];
+  // The client whose test led to the last check of the members.
   const earlierClient = memory?.handedOver;
   const retestChoices = earlierClient ? [toChoice(earlierClient.title, t`test it again`, earlierClient.source)] : [];
   if (settings === undefined)
@@ -159,7 +163,7 @@ const isSameHost = (one: string, other: string): boolean => listLoginHosts(one)[
 
 type Program = DoctorReport['program'];
 
-/** Lists the hosts of the saved cluster, so that none has to be typed. Piped answers expect the field. */
+/** Lists the hosts of the saved cluster, so that none has to be typed. Piped answers get only the text field. */
 function chooseHost(services: DoctorServices, context: GuideContext, program?: Program): GuideStep {
   const { profile, memory } = context;
   const field = askHost(services, context, program);
@@ -212,7 +216,7 @@ function askFile(services: DoctorServices, context: GuideContext, program?: Prog
   };
 }
 
-/** The prompt in the pasted error shows where the user started the client. */
+/** The account and folder in which the user started the client, read from the shell prompt in the pasted error. */
 const findShell = ({ pasted }: GuideContext, { file, text = '' }: ClientSource) =>
   findPastedShell(pasted?.text ?? '', findScript(text)?.file ?? file);
 
@@ -230,6 +234,7 @@ const testClient = (services: DoctorServices, context: GuideContext, source: Cli
 function chooseWatch(services: DoctorServices, context: GuideContext, saved: readonly string[]): GuideStep {
   const { profile, memory, pasted } = context;
   if (profile !== undefined) return watch(services, context, { profile });
+  // The logins of the cluster that the user typed earlier, unless the pasted error names other hosts.
   const ssh = memory?.recallCluster(pasted?.inspectable)?.ssh.trim();
   if (!ssh) return askCluster(services, context, saved);
   return watch(services, context, { ssh }, (reason) => askCluster(services, context, saved, reason));
@@ -263,7 +268,10 @@ function askCluster(
   };
 }
 
-/** @param askOther given if the hosts are remembered ones, which may be the wrong ones this time */
+/**
+ * Watches etcd's logs for a rejected connection while the user runs the client.
+ * @param askOther asks for another cluster; given if the hosts are remembered ones, which may be wrong this time
+ */
 function watch(
   services: DoctorServices,
   context: GuideContext,
@@ -311,6 +319,7 @@ function watch(
 function testRejected(services: DoctorServices, context: GuideContext, login = ''): GuideStep {
   const { tested, memory, pasted } = context;
   const address = typeof tested?.ssh === 'object' ? tested.ssh.address : undefined;
+  // Also true if the logs show no host.
   const isOnHost = listLoginHosts(login).every((host) => host === address);
   if (tested !== undefined && memory !== undefined && isOnHost) return testClient(services, context, tested);
   return askHost(services, context, pasted?.program, login);

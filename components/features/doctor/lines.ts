@@ -55,11 +55,14 @@ const EMPHASES: Record<Emphasis, Role> = { fix: 'accent', change: 'warn' };
 const getRole = (section: ReportSection): Role | undefined =>
   'emphasis' in section && section.emphasis !== undefined ? EMPHASES[section.emphasis] : undefined;
 
-/** @param commandCells width for commands, which continue on the next line with a backslash */
+/**
+ * @param cells the width in terminal columns
+ * @param commandCells width for commands, which continue on the next line with a backslash
+ */
 export function renderSections(sections: readonly ReportSection[], cells: number, commandCells = cells): Line[] {
   let previousLabel: string | undefined;
-  return sections.flatMap((given): Line[] => {
-    const passage = given.kind === 'repair' ? fixText(given.text) : given;
+  return sections.flatMap((section): Line[] => {
+    const passage = section.kind === 'repair' ? fixText(section.text) : section;
     if (passage.kind === 'blank') return [BLANK];
     if (passage.kind === 'head') {
       previousLabel = undefined;
@@ -82,7 +85,9 @@ function renderBody(
   passage: Exclude<ReportSection, { kind: 'head' | 'blank' | 'more' | 'repair' }>,
   { indent, cells, commandCells }: { indent: number; cells: number; commandCells: number },
 ): Line[] {
-  const copied = (text: string): Line => line(' '.repeat(indent + 2), span(text, getRole(passage) ?? 'accent'));
+  const renderForCopying = (text: string): Line =>
+    line(' '.repeat(indent + 2), span(text, getRole(passage) ?? 'accent'));
+  // `item` is a list marker. The command follows it on the same line if it fits, and otherwise below.
   if (passage.kind === 'command' && passage.item !== undefined) {
     const joined = line(' '.repeat(indent), `${passage.item} `, span(passage.text, 'accent'));
     if (width(joined) < commandCells) return [{ ...joined, command: toShownText(passage.text) }];
@@ -98,7 +103,7 @@ function renderBody(
       .map((each) => line(' ', span(each, 'accent')));
   if (passage.kind === 'link')
     return passage.url.length <= commandCells - indent - 2
-      ? [copied(passage.url)]
+      ? [renderForCopying(passage.url)]
       : paragraph(passage.text, cells - 2, { indent: indent + 2 });
   if (passage.isOneLine && width(passage.text) + indent < commandCells) return [line(' '.repeat(indent), passage.text)];
   // With a label, only the label has the color.
@@ -117,6 +122,7 @@ function addLabel(label: Span, of: Line): Line {
   return line(' '.repeat(INDENT), fitWidth(label, LABEL_CELLS), { spans: [{ ...first, text: after }, ...rest] });
 }
 
+/** The heading's `word` follows it in parentheses, on a line of its own if necessary. */
 function renderHeading({ mark, text, word }: Heading, cells: number): Line[] {
   const { role } = MARKS[mark];
   const [first, ...more] = paragraph(text, cells - 2, { indent: 1, ...MARKS[mark] });
@@ -135,6 +141,7 @@ export const renderMatrices = (matrices: readonly Matrix[], cells: number): Line
 function renderMatrix({ port, from, to, cells: grid }: Matrix, cells: number): Line[] {
   const title = t`handshakes on the ${formatCertificate(port)} port`;
   const rows = from.map((name, row): Cell[] => [name, ...(grid[row] ?? []).map((cell) => renderCell(cell))]);
+  // Each column needs a gap of 2, plus its widest cell or its title, which "→ " makes 2 wider than the name.
   const neededCells =
     INDENT +
     Math.max(...from.map(width)) +
@@ -154,10 +161,10 @@ function renderFailedPairs(
   grid: readonly (readonly MatrixCell[])[],
   cells: number,
 ): Line[] {
-  const failed = from.flatMap((dialler, row) =>
-    to.flatMap((acceptor, column) => {
+  const failed = from.flatMap((source, row) =>
+    to.flatMap((destination, column) => {
       const cell = grid[row]?.[column];
-      return cell?.state === 'failed' ? [`${dialler} → ${acceptor}: ${cell.word}`] : [];
+      return cell?.state === 'failed' ? [`${source} → ${destination}: ${cell.word}`] : [];
     }),
   );
   const successCount = grid.flat().filter(({ state }) => state === 'ok').length;
@@ -175,6 +182,7 @@ const renderCell = ({ state, word }: MatrixCell): Cell =>
     self: dim('·'),
   })[state];
 
+/** Renders each host's name with its checks beside it, wrapped to as many rows as they need. */
 export function renderChecks(checks: Checks, cells: number): Line[] {
   const names = [...checks.keys()];
   const nameCells = Math.min(24, Math.max(8, ...names.map(width)));
@@ -184,6 +192,7 @@ export function renderChecks(checks: Checks, cells: number): Line[] {
     for (const part of parts) {
       const last = rows.at(-1);
       const joined = last === undefined ? part : line(last, '   ', part);
+      // 6 is the indent, the gap after the name and the right margin.
       if (last !== undefined && width(joined) > cells - nameCells - 6) rows.push(part);
       else rows[Math.max(0, rows.length - 1)] = joined;
     }
@@ -192,11 +201,11 @@ export function renderChecks(checks: Checks, cells: number): Line[] {
 }
 
 function renderCheck({ check, state, detail }: Check): Line {
-  const words = detail === undefined ? check : `${check}: ${detail}`;
-  if (state === 'running') return line(span(`${spinner} `, 'accent'), words);
+  const text = detail === undefined ? check : `${check}: ${detail}`;
+  if (state === 'running') return line(span(`${spinner} `, 'accent'), text);
   return state === 'done'
     ? line(ok(`✓ `), detail === undefined ? check : `${check} ${detail}`)
-    : line(bad(`✗ ${words}`));
+    : line(bad(`✗ ${text}`));
 }
 
 /** Places blocks side by side if they fit, otherwise one below the other. */
@@ -228,8 +237,8 @@ export function renderContext(report: DoctorReport, before: DoctorReport | undef
 }
 
 /**
- * Compares the findings of two checks: each is resolved, still present, new, or could not be checked. Consequences are
- * left to the report.
+ * Compares the findings of two checks: each is resolved, still present, new, or could not be checked. Consequences,
+ * whose `under` is the id of their cause, are left to the report.
  */
 export function renderChange(before: DoctorReport, now: DoctorReport, cells: number): Rows {
   const currentFindings = new Map(now.findings.map((finding) => [finding.id, finding]));
@@ -251,12 +260,12 @@ export function renderChange(before: DoctorReport, now: DoctorReport, cells: num
       const remainingFinding = currentFindings.get(finding.id);
       if (remainingFinding !== undefined)
         return remainingFinding.under === undefined && renderFinding('bad', t`still present`, remainingFinding);
-      const isImplied = finding.under !== undefined && !currentFindings.has(finding.under);
+      const isItsCauseGone = finding.under !== undefined && !currentFindings.has(finding.under);
       if (unchecked.includes(finding))
-        return !isImplied && !awaitsRestart && renderFinding('warn', t`could not check`, finding);
-      // A login can replace a guess about its host without any repair.
+        return !isItsCauseGone && !awaitsRestart && renderFinding('warn', t`could not check`, finding);
+      // A finding about a host without a login was a guess, which the new login can refute without any repair.
       const wasGuess = finding.hosts.some((host) => newLogins.includes(host));
-      if (isImplied || wasGuess) return false;
+      if (isItsCauseGone || wasGuess) return false;
       return confirmsRepair(finding, before, now)
         ? renderFinding('ok', t`resolved`, finding)
         : renderFinding('warn', t`not confirmed`, finding);

@@ -16,7 +16,10 @@ const dropUser = (login: string): string => login.slice(login.lastIndexOf('@') +
 export const listLoginHosts = (logins: string): string[] =>
   splitLogins(logins).map((login) => dropUser(login).replace(/^\[(.*)\](?::\d+)?$|^([^:]*):\d+$/, '$1$2'));
 
-/** @param connected hosts that have accepted their present user, and keep it */
+/**
+ * Puts `user` into each login.
+ * @param connected hosts that have accepted their present user, and keep it
+ */
 export function switchUser(logins: string, user: string, connected: readonly string[]): string {
   const isConnected = (login: string) => listLoginHosts(login).some((host) => connected.includes(host));
   return splitLogins(logins)
@@ -29,7 +32,7 @@ export const addLogins = <Target extends EndpointsTarget>(target: Target, logins
   ssh: [...splitLogins(target.ssh), ...logins].join(' '),
 });
 
-/** The next check of the same target stays with the cluster that was chosen on a host with several. */
+/** If a host runs several clusters, the next check of the target stays with the one (`instance`) that was chosen. */
 export function keepChosenInstance<Target extends object>(target: Target, { inspection }: DoctorReport): Target {
   const instance = inspection?.evidence.clusters?.[0];
   return instance === undefined ? target : { ...target, instance };
@@ -42,6 +45,7 @@ export class DoctorMemory {
   errorHost = '';
   /** The client that led to the last check of members, so that it can be tested again after their repair. */
   handedOver: { title: string; source: ClientSource } | undefined;
+  /** The last cluster without a profile, as the user typed it. */
   #cluster: EndpointsTarget | undefined;
   /** The target that a pasted error suggested when the user entered `#cluster`. */
   #suggested: DoctorReport['inspectable'];
@@ -66,6 +70,7 @@ export class DoctorMemory {
       : undefined;
   }
 
+  /** The initial values of the form for a cluster without a profile. */
   fillForm(suggested: EndpointsTarget): EndpointsTarget {
     return this.recallCluster(suggested) ?? { ...suggested, ssh: this.completeLogins(suggested.ssh) };
   }
@@ -84,8 +89,9 @@ const MAX_SEARCHED = 100_000;
 /** Words that mark a line as an error. "Error" inside a name, as in a stack trace, does not count. */
 const ERROR_WORDS = /\berror\b|error:|fail|x509|tls:|refused/i;
 
-/** Adds what later screens need from the text itself: its error, and the command that failed. */
+/** Adds what later screens need from the pasted text: an excerpt of its error, and the command that failed. */
 export function notePaste(report: DoctorReport, text: string): DoctorReport {
+  // `cited` is the line that the first finding rests on.
   const lines = hideSecrets(report.cited ?? text.slice(-MAX_SEARCHED))
     .trim()
     .split('\n');

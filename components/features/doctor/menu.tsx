@@ -18,9 +18,9 @@ interface DoctorMenuProps {
 
 export function DoctorMenu({ entries, listProfiles, onDiagnose, onPaste, onBack }: DoctorMenuProps): ReactNode {
   usePastedError(onPaste);
-  // The home screen reports damaged profiles.
+  // Damaged profiles are left out; the home screen reports them.
   const profiles = (useLoaded(listProfiles).value ?? []).filter(({ problem }) => problem === undefined);
-  const saved = profiles.map(({ name }) => ({
+  const clusterEntries = profiles.map(({ name }) => ({
     title: name,
     detail: t`connects, reads files and logs`,
     run: () => onDiagnose(name),
@@ -28,7 +28,7 @@ export function DoctorMenu({ entries, listProfiles, onDiagnose, onPaste, onBack 
   return (
     <MenuScreen
       title={line(bold(t`Troubleshoot`))}
-      entries={[...entries, ...saved]}
+      entries={[...entries, ...clusterEntries]}
       about={t`Finds out why a TLS handshake fails or etcd does not start. With access to a cluster, it connects to every member the way etcd and its clients do, and reads files, settings and logs on the hosts. Pasted text needs no access. Nothing changes until you review a plan.`}
       onBack={onBack}
     />

@@ -1,4 +1,4 @@
-/** The doctor's screens, and how they lead to each other. */
+/** The doctor's screens, and how they lead to each other. `before` is always the report to compare a check with. */
 
 import { Fragment, type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
@@ -68,7 +68,7 @@ export function Doctor(props: DoctorProps): ReactNode {
 type ShownReport = Pick<DoctorReportProps, 'before' | 'message'> & {
   target?: DiagnoseTarget;
   pasted?: DoctorReport;
-  /** The screen before the form of logins. */
+  /** Set if the check came from the form of logins and endpoints: opens the screen before that form. */
   origin?: Back | undefined;
 };
 
@@ -80,7 +80,7 @@ interface CheckOptions extends Pick<ShownReport, 'before' | 'pasted' | 'origin'>
 interface SymptomList {
   title: string;
   symptoms: readonly SymptomChoice[];
-  /** Listed one level below. */
+  /** Specific error messages, listed in a submenu behind one more entry after the symptoms. */
   messages?: readonly SymptomChoice[];
 }
 
@@ -97,7 +97,7 @@ class DoctorScreens {
 
   start(): void {
     const { start, onBack } = this.#props;
-    if (start.at === 'choose') this.#choose();
+    if (start.at === 'choose') this.#showMenu();
     else if (start.at === 'text') this.#explain(start.text, onBack, start.profile);
     else if (start.at === 'look')
       this.#diagnose(start.target, { before: start.before, pasted: start.before?.pasted, isAfterFix: true });
@@ -109,14 +109,14 @@ class DoctorScreens {
       });
   }
 
-  readonly #choose = (): void => {
+  readonly #showMenu = (): void => {
     const { services, listProfiles, onBack } = this.#props;
     const entries = [
       { title: t`Paste an error`, detail: t`a line, or a whole log`, run: () => this.#paste() },
       {
         title: t`Test a client`,
         detail: t`with its own settings, on its host`,
-        run: () => this.#guide(startGuide(services, { memory: this.#memory }), this.#choose),
+        run: () => this.#guide(startGuide(services, { memory: this.#memory }), this.#showMenu),
       },
       { title: t`Choose a symptom`, detail: t`and see its possible causes`, run: this.#chooseSymptom },
       { title: t`Diagnose endpoints`, detail: t`any cluster`, run: () => this.#askEndpoints() },
@@ -125,13 +125,13 @@ class DoctorScreens {
       <DoctorMenu
         {...{ entries, listProfiles, onBack }}
         onDiagnose={(profile) => this.#diagnose({ profile })}
-        onPaste={(text) => this.#explain(text, this.#choose)}
+        onPaste={(text) => this.#explain(text, this.#showMenu)}
       />,
     );
   };
 
   /** Returns to where the user came from: the doctor's menu, or the screen that opened the doctor. */
-  readonly #close = (): void => (this.#props.start.at === 'choose' ? this.#choose() : this.#props.onBack());
+  readonly #close = (): void => (this.#props.start.at === 'choose' ? this.#showMenu() : this.#props.onBack());
 
   readonly #startOver = (text: string): void => this.#explain(text, this.#close);
 
@@ -143,18 +143,18 @@ class DoctorScreens {
         verb={t`explain`}
         initial={text}
         onSubmit={(all) => this.#explain(all, () => this.#paste(all))}
-        onBack={this.#choose}
+        onBack={this.#showMenu}
       />,
     );
   }
 
   #explain(text: string, back: Back, profile?: string): void {
-    this.#read(this.#props.services.explain(text, profile), back, (report) =>
-      this.#answer(notePaste(report, text), back),
+    this.#waitFor(this.#props.services.explain(text, profile), back, (report) =>
+      this.#showExplanation(notePaste(report, text), back),
     );
   }
 
-  #answer(pasted: DoctorReport, back: Back): void {
+  #showExplanation(pasted: DoctorReport, back: Back): void {
     this.#guide(showAnswer(this.#props.services, pasted, this.#memory), back);
   }
 
@@ -171,8 +171,8 @@ class DoctorScreens {
   }
 
   readonly #chooseSymptom = (): void =>
-    this.#read(this.#props.services.listSymptoms(), this.#choose, ({ everyday, messages }) =>
-      this.#listSymptoms({ title: t`What do you see?`, symptoms: everyday, messages }, this.#choose),
+    this.#waitFor(this.#props.services.listSymptoms(), this.#showMenu, ({ everyday, messages }) =>
+      this.#listSymptoms({ title: t`What do you see?`, symptoms: everyday, messages }, this.#showMenu),
     );
 
   #listSymptoms(list: SymptomList, back: Back, initial = 0): void {
@@ -183,8 +183,8 @@ class DoctorScreens {
       if (chosen === undefined)
         this.#listSymptoms({ title: t`Which message do you see?`, symptoms: messages ?? [] }, here);
       else
-        this.#read(this.#props.services.explainSymptom(chosen.id), here, (report) =>
-          this.#answer({ ...report, title: chosen.label }, here),
+        this.#waitFor(this.#props.services.explainSymptom(chosen.id), here, (report) =>
+          this.#showExplanation({ ...report, title: chosen.label }, here),
         );
     };
     const choices = messages === undefined ? symptoms : [...symptoms, { label: t`A specific error message…` }];
@@ -199,7 +199,7 @@ class DoctorScreens {
   }
 
   #askEndpoints(suggested?: EndpointsTarget): void {
-    const origin = this.#choose;
+    const origin = this.#showMenu;
     const known = this.#props.services.readEndpoints();
     const diagnose = (typedTarget: EndpointsTarget) =>
       this.#diagnose({ ...typedTarget, isGuided: true, instance: undefined }, { origin });
@@ -213,7 +213,7 @@ class DoctorScreens {
     );
   }
 
-  #read<Result>(work: Promise<Result>, back: Back, onDone: (result: Result) => void): void {
+  #waitFor<Result>(work: Promise<Result>, back: Back, onDone: (result: Result) => void): void {
     this.#show(<Frame title={line(bold(t`Troubleshoot`))} body={line(' ', dim(t`one moment…`))} />);
     work.then(onDone, (error: unknown) => this.#show(<ErrorScreen error={error} onBack={back} />));
   }
@@ -316,16 +316,17 @@ class DoctorScreens {
       return profile !== undefined && found ? () => onPage(profile, page, found.member) : undefined;
     };
     const resume = (name: string) => onRecover?.({ to: 'run', name, options: { operation: { kind: 'resume' } } });
+    // `ownCluster`: etcd-wizard built these hosts. `unfinished`, `running`: an operation has not ended, or still runs.
     const { ownCluster, unfinished, running } = report.inspection?.diagnosis ?? {};
-    const openOwn = () => {
+    const openOrAdoptOwnCluster = () => {
       const savedProfile = getSavedProfile(report.inspection?.diagnosis);
       if (savedProfile !== undefined) check({ profile: savedProfile });
       else onRecover?.({ to: 'adopt', login: ownCluster?.login });
     };
     const typedTarget = target && 'endpoints' in target ? target : undefined;
     const logIn = (to: EndpointsTarget) => check(addLogins(to, otherLogins?.logins ?? []));
-    const clientPlace = typedTarget && pasted && locateClient(typedTarget);
-    const testClient = () => this.#guide(startGuide(services, { ...context, profile, ...clientPlace }), returnHere);
+    const clientLocation = typedTarget && pasted && locateClient(typedTarget);
+    const testClient = () => this.#guide(startGuide(services, { ...context, profile, ...clientLocation }), returnHere);
     this.#show(
       <DoctorReportScreen
         {...{ report, before, message }}
@@ -333,7 +334,7 @@ class DoctorScreens {
         onUndo={undo && (() => this.#repair(report, { repair: undo.run, isUndo: true }, back, shown))}
         onAdopt={adoption && onRecover && (() => onRecover({ to: 'adopt', ...adoption }))}
         onResume={profile !== undefined && unfinished && !running ? () => resume(profile) : undefined}
-        onOwnCluster={ownCluster && onRecover && openOwn}
+        onOwnCluster={ownCluster && onRecover && openOrAdoptOwnCluster}
         onLogIn={typedTarget && otherLogins && (() => logIn(typedTarget))}
         onMembers={openPage('members')}
         onRestore={openPage('restore')}

@@ -38,7 +38,7 @@ export interface DoctorPasteProps {
  * within this many milliseconds after Enter belongs to the paste.
  */
 const PASTE_PAUSE_MS = 90;
-/** A longer line is not put back into the field. */
+/** An initial text with more characters is treated as pasted, instead of being put into the field. */
 const MAX_EDITED = 500;
 /** Only the last lines of the text are shown. */
 const SHOWN_LINES = 6;
@@ -46,7 +46,8 @@ const SHOWN_LINES = 6;
 const MAX_CHARACTERS = 8_000_000;
 
 /**
- * Matches a pasted path or command line, which replaces the suggestion. A typed character or a completion continues it.
+ * Matches input that is a whole path or command line, and so replaces the suggested answer. A single typed character or
+ * a completion does not match, and continues the suggestion.
  */
 const WHOLE_ANSWER = /^[/~].|\S\s/;
 
@@ -68,6 +69,7 @@ export function DoctorPaste({
   const latestText = useRef(isEditable ? { pasted: '', typed: initial } : { pasted: initial, typed: '' });
   const [pasted, setPasted] = useState(latestText.current.pasted);
   const [typed, setTyped] = useState(latestText.current.typed);
+  // Runs for `PASTE_PAUSE_MS` after Enter, and then submits the text.
   const submitTimer = useRef<NodeJS.Timeout>(undefined);
   const setText = (next: { pasted: string; typed: string }) => {
     latestText.current = { ...next, pasted: next.pasted.slice(0, MAX_CHARACTERS) };
@@ -75,6 +77,7 @@ export function DoctorPaste({
     setTyped(latestText.current.typed);
   };
   const getWholeText = () => joinText(latestText.current.pasted, latestText.current.typed);
+  // Whether the field still holds the suggested answer.
   const isUntouched = () => isSuggestion === true && latestText.current.typed === initial;
   const field = useTextInput({
     value: typed,
@@ -123,7 +126,7 @@ export function DoctorPaste({
   );
   const lines = pasted === '' ? [] : pasted.replace(/\n+$/, '').split('\n');
   const shownLines = lines.slice(-SHOWN_LINES);
-  const length = joinText(pasted, typed).length.toLocaleString('en').replaceAll(',', ' ');
+  const characterCount = joinText(pasted, typed).length.toLocaleString('en').replaceAll(',', ' ');
   return (
     <Frame
       title={line(bold(title))}
@@ -139,7 +142,10 @@ export function DoctorPaste({
         field.warning !== undefined && paragraph(field.warning, columns - 2, { indent: 3, role: 'dim' }),
       ]}
       tail={
-        lines.length > 0 && [BLANK, line('   ', dim(t`${formatCount(lines.length, 'line')}, ${length} characters`))]
+        lines.length > 0 && [
+          BLANK,
+          line('   ', dim(t`${formatCount(lines.length, 'line')}, ${characterCount} characters`)),
+        ]
       }
     />
   );

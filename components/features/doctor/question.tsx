@@ -9,6 +9,7 @@ import type { JobQuestion } from './services.ts';
 
 interface DoctorQuestionProps extends JobQuestion {
   title?: string | undefined;
+  /** Index of the choice that is selected at first. */
   initial?: number;
   onChoose(index: number): void;
   onBack(): void;

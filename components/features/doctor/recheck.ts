@@ -9,7 +9,7 @@ type Finding = DoctorReport['findings'][number];
 export const listUnchecked = (before: DoctorReport, now: DoctorReport): Finding[] =>
   before.findings.filter((each) => now.findings.every(({ id }) => id !== each.id) && !isRechecked(each, before, now));
 
-/** What the next check is compared with: unchecked findings stay open until a check covers them. */
+/** The report that the next check is compared with: the current findings, plus those that `now` could not check. */
 export function keepUnchecked(before: DoctorReport | undefined, now: DoctorReport): DoctorReport {
   if (before === undefined) return now;
   const unchecked = listUnchecked(before, now);

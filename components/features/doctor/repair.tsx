@@ -39,7 +39,8 @@ interface PathQuestion {
   /** The path is one of this computer. */
   isPath: boolean;
   problem?: string | undefined;
-  answer(place: string | undefined): void;
+  /** @param path '' if the files are lost; undefined stops the repair */
+  answer(path: string | undefined): void;
 }
 
 export function DoctorRepair(props: DoctorRepairProps): ReactNode {
@@ -86,6 +87,7 @@ export function DoctorRepair(props: DoctorRepairProps): ReactNode {
         onBack={() => pathQuestion.answer(undefined)}
       />
     );
+  // No step is running, so the repair is checking the result of the last one.
   const isChecking = lastStep !== undefined && lastStep.state !== 'running';
   const statusText = isStopping ? t`stopping…` : isChecking && t`checking…`;
   const checkProgress = checks.size === 0 ? line('   ', dim(t`${spinner} connecting…`)) : renderChecks(checks, columns);
@@ -113,9 +115,11 @@ const STEP_STYLES = {
   skipped: { mark: '-', role: 'dim' },
 } as const;
 
+/** An empty `host` is this computer. */
 const renderStep = ({ host, text, state }: RepairStep, cells: number): Line[] =>
   paragraph(cleanLine(host === '' ? text : `${host}: ${text}`), cells - 2, { indent: 1, ...STEP_STYLES[state] });
 
+/** Runs the repair, and returns its progress and whichever question is open. */
 function useRepair({ repair, prompts, onDone, onStopped, onFailed }: DoctorRepairProps) {
   const [steps, setSteps] = useState<RepairStep[]>([]);
   const [pathQuestion, setPathQuestion] = useState<PathQuestion>();
@@ -146,6 +150,7 @@ function useRepair({ repair, prompts, onDone, onStopped, onFailed }: DoctorRepai
         },
       });
     },
+    // A repair that completed despite a request to stop counts as done.
     onDone: (end) =>
       isStopping && end.outcome !== 'repaired' && end.outcome !== 'undone' ? onStopped(true) : onDone(end),
     onFailed: (error) => (isStopping ? onStopped(true) : onFailed(error, hasBegun.current)),

@@ -57,6 +57,7 @@ const TEST_STEP = { label: t`Test a client`, detail: t`finds out why a client ca
 const isClientTestNext = ({ report, onOwnCluster, onLogIn }: DoctorReportProps): boolean =>
   (onOwnCluster ?? onLogIn) === undefined && areMembersSound(report);
 
+/** A report has `members` only if its check found nothing to repair. */
 const areMembersSound = ({ members, findings }: DoctorReport): boolean =>
   members !== undefined || findings.length === 0;
 
@@ -77,6 +78,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
         help: t`connects to etcd from a client’s host, using its settings`,
         run: onTestClient,
       },
+      // A report without further evidence uses one array for both.
       report.details !== report.summary && {
         keys: [EVIDENCE_KEY],
         hint: showsAll ? t`less` : t`all evidence`,
@@ -146,11 +148,14 @@ function renderNextSteps(props: DoctorReportProps, cells: number): Rows[] {
       report.pasted && !areMembersSound(report) ? t`if this does not explain your error` : TEST_STEP.detail;
     steps.push({ ...TEST_STEP, key: isTestNext ? 'enter' : 't', detail });
   }
-  return steps
-    .filter(({ key }) => key !== KEYS.checkAgain || actions?.length === 1)
-    .map(({ key, label, detail }) =>
-      paragraph(`${label}: ${detail}`, cells - 2, { indent: 3, mark: key === 'enter' ? '⏎' : key, role: 'accent' }),
-    );
+  return (
+    steps
+      // "Check again" is in the footer, so it is listed here only if it is the guide's only action.
+      .filter(({ key }) => key !== KEYS.checkAgain || actions?.length === 1)
+      .map(({ key, label, detail }) =>
+        paragraph(`${label}: ${detail}`, cells - 2, { indent: 3, mark: key === 'enter' ? '⏎' : key, role: 'accent' }),
+      )
+  );
 }
 
 const listRepairBindings = ({ onLogIn, onOwnCluster, onResume, onFix, onMembers, onRestore }: DoctorReportProps) => [
@@ -182,6 +187,7 @@ const listRepairBindings = ({ onLogIn, onOwnCluster, onResume, onFix, onMembers,
   },
 ];
 
+/** Rewrites the sections so that they name the screen's keys, mostly in place of commands. */
 const offerKeys = (sections: ReportSection[], props: DoctorReportProps): ReportSection[] =>
   offerLogins(offerOwnCluster(offerResume(sections, props), props), props);
 
@@ -199,6 +205,7 @@ function offerResume(sections: ReportSection[], { onResume }: DoctorReportProps)
   return sections.with(index, { kind: 'text', text: t`Press ${KEYS.resume} to finish it.`, emphasis: 'fix' });
 }
 
+/** For a cluster that etcd-wizard built, Enter takes the place of the command that continues with its profile. */
 function offerOwnCluster(sections: ReportSection[], { report, onOwnCluster }: DoctorReportProps): ReportSection[] {
   const command = report.inspection?.diagnosis.ownCluster?.command;
   if (onOwnCluster === undefined || command === undefined) return sections;
@@ -226,7 +233,7 @@ function renderFixKey({ summary, fix, needsConsent }: DoctorReport, cells: numbe
 
 const toHint = (label: string): string => `${label.charAt(0).toLowerCase()}${label.slice(1)}`;
 
-/** @param isFull consequences are shown, so they count */
+/** @param isFull consequences (findings that are listed `under` their cause) are shown, so they count */
 function describeCount(report: DoctorReport, isFull: boolean): string {
   if (listMissingLogins(report).length > 0 || report.inspection?.diagnosis.uncheckedMembers) return t`incomplete check`;
   const { findings, inspection, verdict } = report;

@@ -45,7 +45,7 @@ interface Choice extends JobQuestion {
   answer(label: string | undefined): void;
 }
 
-/** Only the first and the latest notes are shown. */
+/** Notes are what a job says while it watches etcd's logs. The first is always shown, and this many of the latest. */
 const SHOWN_NOTES = 4;
 
 export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
@@ -67,7 +67,7 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
   }
   if (confirmation !== undefined) return <PlanConfirmation key={confirmation.question} {...confirmation} />;
   if (choice !== undefined) return <JobChoice {...choice} />;
-  const [first, ...later] = notes;
+  const [instruction, ...laterNotes] = notes;
   const progress = checks.size === 0 ? line('   ', dim(t`${spinner} connecting…`)) : renderChecks(checks, columns);
   return (
     <Frame
@@ -77,12 +77,12 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
         columns - 2,
       )}
       body={
-        first === undefined
+        instruction === undefined
           ? progress
           : [
-              paragraph(first, columns - 2, { indent: 1, role: 'accent' }),
+              paragraph(instruction, columns - 2, { indent: 1, role: 'accent' }),
               BLANK,
-              later.slice(-SHOWN_NOTES).map((each) => paragraph(each, columns - 2, { indent: 3, role: 'dim' })),
+              laterNotes.slice(-SHOWN_NOTES).map((each) => paragraph(each, columns - 2, { indent: 3, role: 'dim' })),
               line('   ', dim(t`${spinner} waiting for a rejected connection…`)),
             ]
       }
@@ -107,7 +107,7 @@ export const JobChoice = ({ answer, title = t`Before the plan`, ...question }: C
 export function PlanConfirmation({ plan, question, title = t`Plan`, answer }: Confirmation): ReactNode {
   const { columns } = useWindowSize();
   const lines = plan.flatMap((each) => paragraph(each.trim(), columns - 5, each.startsWith(' ') ? { indent: 2 } : {}));
-  // The question may be about anything, such as a login or a file to overwrite, and the work may go on after a no.
+  // The hints are a plain yes and no, because the question may be about anything, and the work may go on after a no.
   return <ConfirmScreen what={[lines]} {...{ title, question }} yes={t`yes`} no={t`no`} isLong onAnswer={answer} />;
 }
 

@@ -80,7 +80,7 @@ export type TypedTarget = EndpointsTarget & { isGuided?: true; pasted?: string |
 
 export type ClusterTarget = { profile: string } | TypedTarget;
 
-/** embedded: title of the embedded cluster that is running. */
+/** embedded: title of the running sandbox, a practice cluster on this computer. */
 export type DiagnoseTarget = ClusterTarget | { embedded: string };
 
 /** A diagnosis, formatted for the screen. */
@@ -95,6 +95,7 @@ export interface DoctorReport {
   details: ReportSection[];
   /** Every command that fixes or confirms a cause, once, grouped by purpose. */
   commands: CommandGroup[];
+  /** For each port, which TLS handshakes between the hosts have worked. */
   matrices: Matrix[];
   /** What was found on the cluster, for its fix and for inspecting again. */
   inspection?: { evidence: Evidence; diagnosis: Diagnosis; clients?: (ClientConfigFile & { login: string })[] };
@@ -118,11 +119,16 @@ export interface DoctorReport {
   cluster?: ClusterChoice;
   /** The pasted text shows a fault, and not only harmless messages. */
   showsFault?: boolean;
-  /** The saved cluster or the endpoints that the text names. Piped answers can check only this. */
+  /**
+   * The saved cluster or the endpoints that the pasted text names. A script that pipes its answers can check no other.
+   */
   inspectable?: { profile: string } | EndpointsTarget;
   /** Logins for the members that were not checked. They are used only if the user asks for it. */
   otherLogins?: { label: string; logins: string[] } | undefined;
-  /** Set if a check found nothing to repair: the members work, were not all seen to work, or are absent. */
+  /**
+   * Set only if a check found nothing to repair. sound: the members work. unconfirmed: not all of them could be
+   * checked. absent: no etcd was found.
+   */
   members?: 'sound' | 'unconfirmed' | 'absent' | undefined;
   /** The client that a pasted text is about, and its usual configuration file. */
   program?: { id: string; name: string; path?: string | undefined } | undefined;
@@ -146,6 +152,7 @@ export interface DoctorJob {
   interaction: Interaction;
   emit: EmitCheck;
   signal: AbortSignal;
+  /** Shows a note to the user. */
   say(text: string): void;
   /** @param title of a question that is not about a plan */
   confirm(plan: readonly string[], question: string, title?: string): Promise<boolean>;
@@ -185,7 +192,7 @@ export interface RepairEnd {
   outcome: 'repaired' | 'declined' | 'nothing' | 'failed' | 'undone' | 'partly' | 'refused';
   /** The cluster as it is now. It begins with what is left for the user to do. */
   report: DoctorReport;
-  /** A client has got its files, and the user has yet to change its settings. */
+  /** The client's files are installed, and the user has yet to change its settings. */
   isPending?: true;
 }
 
@@ -197,7 +204,7 @@ export interface ClientSource {
   text?: string;
   /** Default: this computer. */
   ssh?: string | ConnectHost | undefined;
-  /** Where the user starts it. */
+  /** The account and folder in which the user starts the client. */
   shell?: ClientShell | undefined;
 }
 
@@ -208,8 +215,9 @@ export interface Mismatch {
   context: string;
   /** The account and folder that the pasted prompt shows. */
   shell: ClientShell | undefined;
+  /** The account and folder that the test used. */
   tested: ClientShell;
-  /** The parts of `tested` that nothing shows, and that can explain the difference. */
+  /** The parts of `tested` that were guessed and may explain the difference. */
   assumed: ClientShell | undefined;
 }
 
@@ -222,7 +230,7 @@ export interface FoundClient {
 
 export interface FoundClients {
   clients: FoundClient[];
-  /** Hosts that could not be searched. */
+  /** A message for each host that could not be searched. */
   gaps: string[];
   /** The host that was asked for, with its saved address and login. */
   host?: ConnectHost | undefined;
@@ -307,10 +315,12 @@ export interface DoctorServices {
   ): Promise<{ report: DoctorReport; login?: string | undefined }>;
 }
 
+/** The doctor's first screen; `choose` is its menu. */
 export type DoctorStart =
   | { at: 'choose' }
   /** Explains what was pasted. profile: it was pasted on that cluster's dashboard. */
   | { at: 'text'; text: string; profile?: string | undefined }
+  /** Diagnoses the target at once. before: the report whose fix has just run. */
   | { at: 'look'; target: DiagnoseTarget; before?: DoctorReport }
   /** After the user declined a plan. */
   | { at: 'report'; target: DiagnoseTarget; report: DoctorReport };

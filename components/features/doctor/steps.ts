@@ -22,6 +22,7 @@ export interface GuideChoice {
   next(): GuideStep;
 }
 
+/** A key that a report offers. */
 export interface GuideAction extends GuideChoice {
   key: 'enter' | 'f' | 'o' | 'z' | typeof KEYS.checkAgain;
   /** Its result takes the place of this report, so going back skips it. */
@@ -34,7 +35,10 @@ export interface GuideAction extends GuideChoice {
  */
 export type GuideTask =
   | { check: ClusterTarget }
-  /** `ask` gives the question that a mismatch leads to; undefined if the user has answered it, or cannot. */
+  /**
+   * A mismatch is a test that failed differently from the pasted error. `ask` then returns the question of how the
+   * client runs, or undefined if the user has answered it or cannot be asked.
+   */
   | { test: ClientRequest; ask(mismatch: Mismatch | undefined): GuideStep | undefined };
 
 export type GuideStep =
@@ -43,6 +47,7 @@ export type GuideStep =
       kind: 'work';
       title: string;
       canFinish?: true;
+      /** The work changes hosts once the user has confirmed its plan. */
       changes?: true;
       task?: GuideTask;
       /** The step that going back leads to. The user has not seen it, because this work started at once. */
@@ -67,7 +72,9 @@ export type GuideStep =
       /** Why the last answer did not work. */
       problem?: string | undefined;
       initial: string;
+      /** A blank answer is accepted. */
       mayBeEmpty?: true;
+      /** The answer may be a path on this computer, so Tab completes it. */
       isPath?: boolean;
       next(text: string): GuideStep;
     }
@@ -95,6 +102,6 @@ export interface GuideContext {
   tested?: ClientSource;
   /** What the user has typed before. Absent for scripts that pipe their answers, which expect every question. */
   memory?: DoctorMemory | undefined;
-  /** Why the guide asks. */
+  /** Shown above the question of which client fails. */
   intro?: string | undefined;
 }

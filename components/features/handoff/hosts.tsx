@@ -40,12 +40,18 @@ export function ClientHosts(props: ClientHostsProps): ReactNode {
   return <HostChoice {...props} profile={value.profile} />;
 }
 
+/** `NO_HOSTS` is the word that stands for an empty list. */
 const splitHosts = (list: string): string[] => list.split(/[\s,]+/).filter((word) => word !== '' && word !== NO_HOSTS);
 
+/**
+ * The list of hosts with checkboxes. `field` is the text field that is open instead: another host, or kubeadm's control
+ * plane endpoint.
+ */
 function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
   const { name, services, profile, program, initial, message, onOperate, onShowSettings, onBack } = props;
   const { columns } = useWindowSize();
   const members = profile.hosts.map((host) => host.name);
+  // The hosts that the profile lists for this client. A member's host goes by the member's name.
   const savedHosts = listConsumerHosts(profile, program).map(
     (host) => profile.hosts.find(({ address }) => address === host.address)?.name ?? host.name,
   );
@@ -130,6 +136,7 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
           renderPointer(row === index),
           selected.includes(host) ? ok('[x] ') : '[ ] ',
           fitWidth(host, nameCells),
+          // The members come first in `hosts`, and only they have an address to show.
           dim(profile.hosts[row] ? `${profile.hosts[row].address}   ` : ''),
           isConnected && savedHosts.includes(host) && ok(t`● connected`),
         ),

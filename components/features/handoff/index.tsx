@@ -6,8 +6,9 @@ import { Handoffs } from './page.tsx';
 
 declare module '../../operations.ts' {
   interface Operations {
-    /** hosts: as `handoff --hosts` takes them. */
+    /** Installs a client's certificate and settings. hosts: members or logins, separated by commas. */
     connect: { program: ClientKind; hosts: string; controlPlaneEndpoint?: string };
+    /** Without `hosts`, the client is disconnected on all of its hosts. */
     disconnect: { program: ClientKind; hosts?: string };
   }
 }

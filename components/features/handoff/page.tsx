@@ -32,21 +32,24 @@ export function Handoffs(props: PageProps): ReactNode {
       HANDOFF_TARGETS.findIndex(({ kind }) => kind === lastConnect?.program),
     ),
   );
+  // text: a target's settings. other: the form for any other program. limited: that form with a key prefix.
   const [view, setView] = useState<'list' | 'hosts' | 'text' | 'other' | 'limited'>(lastConnect ? 'hosts' : 'list');
   const profile = useLoaded(() => services.loadProfile(name)).value?.profile;
   const consumer = HANDOFF_TARGETS[chosenIndex];
   const clients = HANDOFF_TARGETS.filter(({ kind }) => kind !== 'dns');
+  // DNS is the last target. In the menu, "Another program" has that index instead.
+  const indexAfterClients = clients.length;
   const open = (index: number) => {
     setChosenIndex(index);
     setView('hosts');
   };
   const openOther = (form: 'other' | 'limited') => {
-    setChosenIndex(clients.length);
+    setChosenIndex(indexAfterClients);
     setView(form);
   };
   useBindings(
     view === 'list' && [
-      { keys: ['n'], hint: t`DNS records`, run: () => open(clients.length) },
+      { keys: ['n'], hint: t`DNS records`, run: () => open(indexAfterClients) },
       { keys: ['x'], help: t`connect a program that is limited to a key prefix`, run: () => openOther('limited') },
     ],
   );
@@ -62,6 +65,7 @@ export function Handoffs(props: PageProps): ReactNode {
         onBack={() => setView('list')}
       />
     );
+  // DNS has no hosts to choose, so its 'hosts' view also shows the text.
   if (view !== 'list' && consumer !== undefined)
     return (
       <HandoffText
@@ -189,6 +193,7 @@ function HandoffText({ name, services, consumer, onAction, onBack }: HandoffText
   );
 }
 
+/** Such as homelab-k3s-config.yaml. The format is left out if it equals the extension. */
 const getFileName = (name: string, kind: HandoffKind, format: string): string =>
   `${name}-${kind}${format === FILE_EXTENSIONS[format] ? '' : `-${format}`}.${FILE_EXTENSIONS[format] ?? 'txt'}`;
 

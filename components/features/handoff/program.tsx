@@ -25,7 +25,7 @@ interface AnotherProgramProps extends Pick<PageProps, 'name' | 'services' | 'pro
   isLimited: boolean;
 }
 
-/** The typed text, by field. */
+/** The typed text, by field. `place` is where the files go: a folder on this computer, or a host. */
 type Values = Record<'client' | 'prefix' | 'place', string>;
 
 export function AnotherProgram(props: AnotherProgramProps): ReactNode {
@@ -49,8 +49,8 @@ export function AnotherProgram(props: AnotherProgramProps): ReactNode {
   if (stage.at === 'done') return <ProgramResult {...{ title, onBack }} result={stage.result} />;
   const { client = '', prefix, place = '' } = Object.fromEntries(fields.map((each) => [each.id, getAnswer(each)]));
   const request = { client, prefix, ...(isFolder(place) ? { out: place } : { host: place }) };
-  // The run screen watches for the signed certificate, as it does in a setup.
-  const stop = (error: unknown) =>
+  // If an external CA has yet to sign the certificate ('waiting'), the run screen takes over and watches for it.
+  const handleFailure = (error: unknown) =>
     getErrorCode(error) === 'waiting' ? onOperate({ kind: 'resume', client }) : setStage({ at: 'failed', error });
   return (
     <DoctorRun
@@ -59,12 +59,13 @@ export function AnotherProgram(props: AnotherProgramProps): ReactNode {
       prompts={prompts}
       run={(job) => services.connectProgram(name, request, job)}
       onDone={(result) => setStage(result === undefined ? { at: 'form' } : { at: 'done', result })}
-      onFailed={stop}
+      onFailed={handleFailure}
       onBack={showForm}
     />
   );
 }
 
+/** A folder starts with ~ or a dot, or contains a path separator. Anything else is a host. */
 const isFolder = (place: string): boolean => /^[~.]|[/\\]/.test(place);
 
 interface ProgramField extends FormField {
@@ -136,20 +137,20 @@ function ProgramResult({ title, result, onBack }: { title: Line; result: Program
   const toParagraph = (text: string) => paragraph(text, columns - 2, { indent: 1 });
   const caRows = caNotes.map((text) => (text.startsWith(' ') ? renderCommand(text, columns) : toParagraph(text)));
   const heading = host === undefined ? t`CA, certificate and key:` : t`CA, certificate and key on ${host}:`;
-  const list = endpoints.join(',');
-  const values = (texts: readonly string[]) => texts.map((text) => ({ text: `  ${text}` }));
+  const endpointList = endpoints.join(',');
+  const toCopyableRows = (texts: readonly string[]) => texts.map((text) => ({ text: `  ${text}` }));
   return (
     <TextPage
       title={title}
       body={[
         isRootMissing && [caRows, BLANK],
         line(' ', ok(t`✓ Saved.`), ' ', heading),
-        values([files.ca, files.cert, files.key]),
+        toCopyableRows([files.ca, files.cert, files.key]),
         line(' ', t`Try it:`),
         renderCommand(`  ${result.testCommand}`, columns),
         BLANK,
         line(' ', t`Endpoints:`),
-        values(width(list) + 2 <= columns ? [list] : endpoints),
+        toCopyableRows(width(endpointList) + 2 <= columns ? [endpointList] : endpoints),
         toParagraph(notes.join(' ')),
         !isRootMissing && caRows,
       ]}

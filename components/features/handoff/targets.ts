@@ -9,7 +9,7 @@ export interface HandoffTarget {
   detail: string;
   kind: HandoffKind;
   formats: readonly string[];
-  /** What the command can install, with its options. */
+  /** Further things that `etcd-wizard handoff` can install for this target, each with the options that do it. */
   installs: readonly { description: string; options: string }[];
 }
 
@@ -59,7 +59,7 @@ export const HANDOFF_TARGETS: readonly HandoffTarget[] = [
   },
 ];
 
-/** Formats whose name needs an explanation. */
+/** Explains the formats whose name is not enough. Indexed by "KIND FORMAT". */
 export const FORMAT_DESCRIPTIONS: Record<string, string> = {
   'etcdctl env': t`variables for this shell`,
   'etcdctl powershell': t`variables for this window`,
@@ -117,7 +117,7 @@ export function hasOtherRights(clients: Clients, { client, prefix }: ProgramRequ
 /** The default key prefix of a program. */
 export const proposePrefix = (client: string): string => `/${client}/`;
 
-/** The default name of a program: the first that does not clash with an existing client's rights. */
+/** The default name of a program. One that is limited to a key prefix skips names that exist with other rights. */
 export function proposeClient(clients: Clients, isLimited: boolean): string {
   let client = 'my-app';
   for (let next = 2; isLimited && hasOtherRights(clients, { client, prefix: proposePrefix(client) }); next++)

@@ -25,6 +25,7 @@ interface AddressFormProps {
 /** Lines of the screen that are not hosts. */
 const OTHER_ROWS = 12;
 
+/** Reads the text as the wizard reads a host ("NAME=ADDRESS"). @returns undefined unless it is one valid address */
 const parseAddress = (text: string): string | undefined => {
   const { hosts, failed } = parseHosts(`host=${text}`, []);
   return hosts.length === 1 && failed.length === 0 ? hosts[0]?.address : undefined;
@@ -37,6 +38,7 @@ export const listChanged = ({ hosts }: Profile, typed: Record<string, string>): 
     return text === '' || parseAddress(text) === address ? [] : [[name, text]];
   });
 
+/** @returns the first reason to reject the form; `at` is the index of the host to select */
 function findProblem(profile: Profile, typed: Record<string, string>): { at?: number; text: string } | undefined {
   const { hosts } = profile;
   const changedAddresses = new Map(listChanged(profile, typed));
@@ -77,10 +79,10 @@ export function AddressForm({ profile, member, known = {}, onDone, onCancel }: A
     setIndex(found.at ?? index);
   };
   const { field } = useTextInput({ value: typed[selected] ?? '', placeholder: t`unchanged`, onChange: change });
-  const isLast = member !== undefined || index === hosts.length - 1;
+  const enterSubmits = member !== undefined || index === hosts.length - 1;
   useBindings(
     [
-      { keys: ['enter'], hint: isLast ? t`show plan` : t`next host`, run: isLast ? submit : () => move(1) },
+      { keys: ['enter'], hint: enterSubmits ? t`show plan` : t`next host`, run: enterSubmits ? submit : () => move(1) },
       { keys: ['tab', 'down'], hint: t`other host`, run: () => move(1) },
       { keys: ['up'], run: () => move(-1) },
       { keys: [KEYS.clear], hint: t`clear`, run: () => change('') },
@@ -88,11 +90,12 @@ export function AddressForm({ profile, member, known = {}, onDone, onCancel }: A
     ],
     { level: LEVEL.widget },
   );
-  // IPv6 addresses leave no room for the old one.
+  // A row shows the old address, unless that takes more than a third of the window, as IPv6 can.
   const labels = hosts.map(({ name, address }) => (address.length > columns / 3 ? name : `${name}  ${address}`));
   const width = Math.max(...labels.map(({ length }) => length));
   const lines = hosts.map(({ name }, at) => {
     const label = `${labels[at]?.padEnd(width)} → `;
+    // 7 is the pointer, the arrow and the right margin.
     if (at === index) return line(' ❯ ', bold(label), field(columns - width - 7));
     return line('   ', label, typed[name] || dim(t`unchanged`));
   });

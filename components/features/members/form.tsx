@@ -23,10 +23,10 @@ import { BLANK, bold, dim, line, notice, paragraph } from '../../lines.ts';
 import { useTextInput } from '../../widgets/text-input.ts';
 import { HostnameLookup, type HostnameLookupProps } from './hostname-lookup.tsx';
 
-/** A change of a cluster's members, as `member` takes it. */
+/** A change of a cluster's members, like the arguments of the `etcd-wizard member` command. */
 export interface MemberEdit {
   verb: 'add' | 'remove' | 'replace' | 'update';
-  /** Absent with `addresses`. */
+  /** The member to add, remove or replace. Absent for `update`, which has `addresses`. */
   name?: string;
   /** New addresses, by member name. */
   addresses?: Record<string, string>;
@@ -34,6 +34,7 @@ export interface MemberEdit {
   address?: string;
   dnsName?: string;
   details?: HostDetails | undefined;
+  /** For `replace`: the name of the new member. */
   newName?: string;
   /** Further members to add, one after another. */
   more?: JoiningHost[];
@@ -59,6 +60,7 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
   /** The typed hosts, kept while the names of unnamed ones are read over SSH. */
   const [pendingHosts, setPendingHosts] = useState<HostAnswer[]>([]);
   const unnamedHost = pendingHosts.find(({ isUnnamed }) => isUnnamed);
+  // Set from Enter until the typed hosts are parsed and looked up.
   const [isReading, setReading] = useState(false);
   const change = (next: string) => {
     setReading(false);
@@ -89,6 +91,7 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
     if (hosts.some(({ isUnnamed }) => isUnnamed)) setPendingHosts(hosts);
     else if (first !== undefined) onDone(toEdit(first, more, replacedHost));
   };
+  // Names the first unnamed host after its hostname. `applyHostnames` gets the other hosts too, to avoid their names.
   const applyName = (hostname: string | undefined) => {
     if (unnamedHost === undefined) return;
     const rest = [...others, ...pendingHosts.filter((host) => host !== unnamedHost)];
@@ -154,8 +157,9 @@ function toEdit(
   const { member: _, ...given } = toJoiningHost(host);
   // Unchanged DNS names are left out, because the command that resumes the change could list only one.
   const keepsNames = host.name === replacedHost?.name && host.dnsNames.join() === replacedHost.dnsNames.join();
-  const place = keepsNames ? { address: given.address } : given;
-  if (replacedHost !== undefined) return { verb: 'replace', name: replacedHost.name, newName: host.name, ...place };
+  const hostFields = keepsNames ? { address: given.address } : given;
+  if (replacedHost !== undefined)
+    return { verb: 'replace', name: replacedHost.name, newName: host.name, ...hostFields };
   const more = others.map(toJoiningHost);
-  return { verb: 'add', name: host.name, ...place, ...(more.length > 0 && { more }) };
+  return { verb: 'add', name: host.name, ...hostFields, ...(more.length > 0 && { more }) };
 }

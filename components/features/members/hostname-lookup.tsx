@@ -21,6 +21,7 @@ export function HostnameLookup({ host, services, prompts, onFound, onBack }: Hos
   useEffect(() => {
     if (probe?.state === 'ok') onFound(probe.hostname);
     if (probe?.state !== 'failed') return;
+    // The message has to name the host, because the user may have typed several.
     const what = probe.what.includes(host.address) ? probe.what : `${host.address}: ${probe.what}`;
     onBack(`${what.replace(/\.$/, '')}. ${probe.why ?? ''}`);
   }, [probe]);

@@ -13,8 +13,10 @@ declare module '../../operations.ts' {
   }
 }
 
+/** The new addresses that the last operation was given, by member name, to fill in the form again. */
 const getMoves = (last: AppOperation | undefined) => (last?.kind === 'members' ? last.edit.addresses : {});
 
+/** Builds the members page. @param form opens at first; the form to replace a member only until it has started a run */
 const showMembers =
   (form?: 'replace' | 'addresses'): Pages[string] =>
   ({ onOperate, onMember, ...props }) => (

@@ -25,7 +25,7 @@ export interface MembersPageProps extends ClusterPageProps {
   member?: string;
   /** Starts with the form that replaces `member`. */
   isReplacing?: boolean;
-  /** Starts with the form for new addresses, unless the profile has these by now. */
+  /** New addresses by member name. Opens their form, unless the profile already has them. `{}` opens an empty form. */
   moves?: Record<string, string>;
   message?: string;
   /** Opens the details of a member. */
@@ -61,6 +61,7 @@ function Members({
   const errorMessage = check.error === undefined ? undefined : asWizardError(check.error).message;
   const statusText = check.value?.quorum ?? errorMessage;
   const { hosts } = profile;
+  // The open form: with `hasMoved` for a new address, with only `member` for a replacement, and else for new members.
   const [form, setForm] = useState<{ member?: string; hasMoved?: boolean } | undefined>(
     isReplacing ? { member } : undefined,
   );

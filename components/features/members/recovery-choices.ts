@@ -12,7 +12,9 @@ export type RecoveryChoice = { key: string; title: string; detail: string } & (
   | { id: 'replace' | 'move' | 'remove'; member: string }
   /** The hosts join one after another. */
   | { id: 'add'; member: string; address: string; more: { member: string; address: string }[] }
-  /** `asked`: hosts whose new address is not among `addresses`. */
+  /**
+   * `addresses`: the new ones that are known, by member name. `asked`: hosts whose new address the user has to type.
+   */
   | { id: 'update'; addresses: Record<string, string>; asked: string[] }
 );
 
@@ -36,6 +38,7 @@ const START_EMPTY: RecoveryChoice = {
   detail: t`without the old data`,
 };
 
+/** For hosts that are back with their old data, after the cluster was restored or rescued without them. */
 function offerRejoin({ hosts, addresses = {} }: Recovery): ReturnType<typeof offerRecovery> {
   const [first, ...more] = hosts.map((member) => ({ member, address: addresses[member] ?? '' }));
   const title = hosts.length === 1 ? t`Stop it and add it again` : t`Stop them and add them again`;
@@ -51,11 +54,12 @@ function offerRejoin({ hosts, addresses = {} }: Recovery): ReturnType<typeof off
 
 /** The first choice is the recommended one. Each change shows its plan first. */
 export function offerRecovery(cluster: string, recovery: Recovery): { text: string[]; choices: RecoveryChoice[] } {
+  // `hosts` have the problem. `others` says whether the remaining members have quorum; 'none' if none remain.
   const { problem, hosts, others, reasons = [], addresses = {} } = recovery;
   if (problem === 'returned') return offerRejoin(recovery);
   const member = hosts[0] ?? '';
   const quorumNote = t`${cluster} still has quorum, so it keeps working and its data is safe.`;
-  // A member can only join while all others are serving.
+  // A member can only join while all others are serving. So if several are lost, all but one are removed first.
   const remove: RecoveryChoice | false = hosts.length > 1 && {
     id: 'remove',
     member,
@@ -92,6 +96,7 @@ export function offerRecovery(cluster: string, recovery: Recovery): { text: stri
     const move = remove || { ...replace, id: 'move' as const, detail: t`if its host is gone for good` };
     return { text: [...text, quorumNote], choices: [...choices, move] };
   }
+  // From here on, the hosts answer but have lost their data, as after a reinstallation.
   if (others === 'none')
     return {
       text: [t`${cluster} has run here before, but no member has any data left. Restore a snapshot, or start empty?`],

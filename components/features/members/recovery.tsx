@@ -23,6 +23,7 @@ interface RecoveryScreenProps {
   onBack(): void;
 }
 
+/** @returns where the choice leads; undefined for "Check again" */
 function followChoice(name: string, choice: RecoveryChoice): Destination | undefined {
   const run = (operation: AppOperation): Destination => ({ to: 'run', name, options: { operation } });
   const restore = { name, page: 'restore' };
@@ -35,12 +36,13 @@ function followChoice(name: string, choice: RecoveryChoice): Destination | undef
       return run({ kind: 'members', edit: { verb: 'add', name: member, address, more } });
     }
     case 'update': {
-      const { addresses, asked } = choice;
+      const { addresses, asked: hostsToAskFor } = choice;
+      // The page for new addresses fills its form from `last`.
       const last: AppOperation = { kind: 'members', edit: { verb: 'update', addresses } };
-      if (asked.length === 0) return run(last);
+      if (hostsToAskFor.length === 0) return run(last);
       return {
         to: 'page',
-        page: { name, page: 'new-addresses', member: asked.length === 1 ? asked[0] : undefined, last },
+        page: { name, page: 'new-addresses', member: hostsToAskFor.length === 1 ? hostsToAskFor[0] : undefined, last },
       };
     }
     case 'move':

@@ -11,7 +11,7 @@ import { SaveScreen } from '../../screens/save-screen.tsx';
 import type { ClusterPageProps } from '../../services.ts';
 import { useLoaded } from '../../use-loaded.ts';
 
-/** @param props.text of the profile */
+/** @param props.text the profile's YAML */
 export function Export({ text, ...props }: ClusterPageProps & { text: string }): ReactNode {
   const { name, services, onBack } = props;
   const { columns } = useWindowSize();
@@ -44,6 +44,7 @@ export function Export({ text, ...props }: ClusterPageProps & { text: string }):
   );
 }
 
+/** Writes an encrypted file with the profile and its state: the CA and the client certificates. */
 function ExportWithState({ name, services, onBack }: ClusterPageProps): ReactNode {
   const { value: write, error } = useLoaded(() => services.prepareExport(name));
   const [passphrase, setPassphrase] = useState<string>();

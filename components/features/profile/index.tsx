@@ -7,6 +7,7 @@ import { Settings } from './settings.tsx';
 
 declare module '../../operations.ts' {
   interface Operations {
+    /** Takes changes that were made from another computer into the saved profile. It has no options. */
     pull: Record<never, never>;
   }
 }

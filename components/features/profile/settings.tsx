@@ -24,11 +24,12 @@ export function Settings({ name, services, prompts, onChange, onBack }: Settings
   const isolatedServices: AppServices = {
     ...services,
     loadDraft: async () => draft,
-    // The draft of a new cluster stays as it is, and nothing is written before the plan is accepted.
+    // Saving does nothing, so an unfinished new cluster keeps its draft, and the profile waits for the accepted plan.
     saveDraft: async () => {},
     saveProfile: async () => '',
+    // The cluster may keep its own name. `FIXED` has the questions whose answers can no longer change.
     loadWizardContext: async () => ({ ...(await services.loadWizardContext()), takenNames: [], fixed: FIXED }),
-    // The hosts are known; the plan inspects them.
+    // The connection test never answers: the hosts are known, and the plan inspects them later.
     probeHost: () => new Promise(() => {}),
     checkDownload: async () => ({ problem: '' }),
   };

@@ -7,7 +7,10 @@ import type { Action } from '../../actions.ts';
 export type BackupAction = 'save-daily' | 'stop-daily' | 'copies' | 'snapshot' | 'restore' | 'restore-keys';
 export type BackupFact = [severity: 'ok' | 'note' | 'warn', text: string];
 
-/** Scripts choose by number, so an entry that comes and goes is last. */
+/**
+ * Scripts choose from the plain-text menu by number, so the optional "Turn off" is last.
+ * @param settings undefined while scheduled backups are off
+ */
 export const listBackupActions = (settings: SnapshotSettings | undefined): Action<BackupAction>[] => [
   {
     id: 'save-daily',

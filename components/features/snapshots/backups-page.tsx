@@ -33,8 +33,10 @@ export function BackupsPage({ name, services, message, onAction, onOperate, onBa
     detail: t`data and CA, in case this computer is lost`,
     run: () => setKitOpen(true),
   };
-  // "Turn off" stays last.
+  // With scheduled backups (`settings`), the last entry is "Turn off", which stays last.
   entries.splice(settings ? -1 : entries.length, 0, kit);
+  // "Back up now" if backups are already scheduled, otherwise "Back up daily".
+  const initialIndex = settings ? 1 : 0;
   return (
     <MenuScreen
       title={line(bold(name), dim(t`   backups`))}
@@ -45,7 +47,7 @@ export function BackupsPage({ name, services, message, onAction, onOperate, onBa
         BLANK,
       ]}
       entries={entries}
-      initial={settings ? 1 : 0}
+      initial={initialIndex}
       message={message}
       about={t`A snapshot is a file that contains all of the cluster’s data. Nothing changes on any host until you confirm the plan.`}
       onBack={onBack}

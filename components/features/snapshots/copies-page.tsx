@@ -11,7 +11,7 @@ export function CopiesPage({ name, services, message, last, onOperate, onBack }:
   const { value: saved, error } = useLoaded(() => services.loadProfile(name));
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
-  const to = saved.profile.snapshots?.copies?.to;
+  const savedLocation = saved.profile.snapshots?.copies?.to;
   return (
     <ProposalScreen
       title={line(bold(name), dim(t`   off-site copies`))}
@@ -19,10 +19,10 @@ export function CopiesPage({ name, services, message, last, onOperate, onBack }:
       label={t`Location`}
       placeholder={t`e.g. ${'backup@nas.home:/srv/etcd'}`}
       proposals={
-        to === undefined
+        savedLocation === undefined
           ? []
           : [
-              { value: to, text: to },
+              { value: savedLocation, text: savedLocation },
               { value: 'none', text: t`none   turns this off; existing copies are kept` },
             ]
       }
@@ -30,8 +30,8 @@ export function CopiesPage({ name, services, message, last, onOperate, onBack }:
       hint={t`SSH host: backup@nas.home:/srv/etcd. Disk on one of the hosts: /mnt/usb. S3: s3:https://SERVER/BUCKET.`}
       message={message}
       about={t`You will be asked for logins and keys next. They are stored on the hosts, readable only by root. At the end you get the password for the copies; they cannot be opened without it. Nothing changes until you review the plan.`}
-      check={(place) => services.checkOperation(name, { kind: 'copies', to: place })}
-      onDone={(place) => onOperate({ kind: 'copies', to: place })}
+      check={(location) => services.checkOperation(name, { kind: 'copies', to: location })}
+      onDone={(location) => onOperate({ kind: 'copies', to: location })}
       onBack={onBack}
     />
   );

@@ -11,13 +11,14 @@ declare module '../../operations.ts' {
   interface Operations {
     /** Saves a snapshot into the current folder. */
     'save-snapshot': NoOptions;
+    /** Saves a snapshot, and the encrypted profile and CA, into the folder `to`. */
     'recovery-kit': { to: string; passphrase: string };
     'save-daily': NoOptions;
     'stop-daily': NoOptions;
     /** Where the hosts copy their snapshots; `none` turns copies off. */
     copies: { to: string };
     restore: { file: string };
-    /** Keys and prefixes as they are shown. deleted: only those that the cluster no longer has. */
+    /** Keys and prefixes are in their display form. With `deleted`, only keys that the cluster lacks are restored. */
     'restore-keys': { file: string; keys: string[]; prefixes: string[]; deleted?: true };
   }
 }

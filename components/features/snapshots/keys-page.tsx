@@ -29,8 +29,8 @@ export function KeysPage({ name, file, services, prompts, onOperate, onBack }: K
   const { value: snapshot, error, question } = loaded;
   if (question !== undefined) return question;
   if (error !== undefined) {
-    // If the error suggests another backup, that leads back to the previous page. The usual restore page would restore
-    // all keys.
+    // An error's key for choosing another backup goes back to the list that led here. The usual restore page would
+    // restore all keys.
     const open = (step: ClusterStep) => (step.action === 'restore' ? onBack() : menu?.open(step));
     return (
       <ClusterMenu.Provider value={menu && { ...menu, open }}>
@@ -55,10 +55,12 @@ function KeysList({
   const [path, setPath] = useState<readonly { prefix: string; row: number }[]>([{ prefix: '', row: 0 }]);
   const [marked, setMarked] = useState<Selection>(new Map());
   const { prefix: openedPrefix = '', row = 0 } = path.at(-1) ?? {};
+  // `prefix` is the part that all rows share, which may be longer than `openedPrefix`.
   const { prefix, rows, others } = listRows(snapshot, openedPrefix);
   const restore = (selection: Selection) => onOperate({ kind: 'restore-keys', file, ...toChoice(selection) });
   const open = (chosen: KeysRow) => {
     if (chosen.entry?.isFolder) setPath([...path, { prefix: chosen.entry.name, row: 0 }]);
+    // Without any marks, Enter restores the row under the pointer.
     else restore(marked.size > 0 ? marked : toggle(marked, chosen, prefix));
   };
   const [index] = useSelect({
@@ -103,16 +105,18 @@ function KeysList({
   );
 }
 
-/** `deleted` stands for all deleted keys below the name. */
+/**
+ * The marked rows, by the id from `identify`. The kind `deleted` stands for all deleted keys with the prefix `name`.
+ */
 type Selection = ReadonlyMap<string, { kind: 'key' | 'folder' | 'deleted'; name: string }>;
 
 const toItem = ({ entry }: KeysRow, prefix: string) =>
   ({ kind: entry ? (entry.isFolder ? 'folder' : 'key') : 'deleted', name: entry?.name ?? prefix }) as const;
 
-/** A key may have the name of a folder: "a/" beside "a/b". */
+/** The id of a row includes its kind, because a key may have the name of a folder: "a/" beside "a/b". */
 const identify = (row: KeysRow, prefix: string): string => Object.values(toItem(row, prefix)).join(' ');
 
-/** One restore covers either deleted keys only or all selected ones, so the two kinds of rows replace each other. */
+/** Marks or unmarks a row. A restore covers either deleted keys or ordinary rows, so one sort unmarks the other. */
 function toggle(marked: Selection, row: KeysRow, prefix: string): Selection {
   const item = toItem(row, prefix);
   const next = new Map([...marked].filter(([, { kind }]) => (kind === 'deleted') === (item.kind === 'deleted')));

@@ -10,7 +10,9 @@ import type { OpenedSnapshot } from '../../operations.ts';
 export interface KeysRow {
   title: string;
   detail: string;
-  /** Absent: all deleted keys of the folder. */
+  /**
+   * A key or a subfolder. Absent in the row that stands for all of the folder's keys that the cluster no longer has.
+   */
   entry?: FolderEntry;
 }
 
@@ -25,6 +27,7 @@ export function listRows(
   const { prefix, entries } = listFolder(table, openedPrefix, changes);
   const deleted = entries.reduce((sum, each) => sum + each.deleted, 0);
   const shown = entries.slice(0, MAX_ROWS).map((entry) => ({
+    // A key that equals the prefix is shown in full.
     title: formatKey(entry.name.slice(prefix.length)) || formatKey(entry.name),
     detail: describeEntry(entry),
     entry,

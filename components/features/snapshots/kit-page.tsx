@@ -8,12 +8,13 @@ import { NewPassphraseScreen } from '../../screens/passphrase-screen.tsx';
 import { ProposalScreen } from '../../screens/proposal-screen.tsx';
 
 export function KitPage({ name, services, onOperate, onBack }: OperationPageProps): ReactNode {
-  const [to, setTo] = useState<string>();
+  const [folder, setFolder] = useState<string>();
   const title = t`Recovery kit for ${name}`;
-  if (to !== undefined) {
-    const onDone = (passphrase: string) => onOperate({ kind: 'recovery-kit', to, passphrase });
+  if (folder !== undefined) {
+    const onDone = (passphrase: string) => onOperate({ kind: 'recovery-kit', to: folder, passphrase });
     return <NewPassphraseScreen {...{ title, onDone, onBack }} />;
   }
+  // `check` calls `prepareExport` only for its error, which says that this computer has no state to export.
   return (
     <ProposalScreen
       title={line(bold(title))}
@@ -26,7 +27,7 @@ export function KitPage({ name, services, onOperate, onBack }: OperationPageProp
       about={t`A path on this computer; ~/ is your home folder. Missing folders are created. Nothing is overwritten without asking.`}
       verb={t`continue`}
       check={async () => void (await services.prepareExport(name))}
-      onDone={setTo}
+      onDone={setFolder}
       onBack={onBack}
     />
   );

@@ -20,20 +20,26 @@ export function RestorePage({
   onBack,
 }: PageProps & { onlyKeys?: boolean }): ReactNode {
   const { value: list, error, question } = useFromHosts(prompts, (access) => services.listSnapshots(name, access));
-  const [opened, setOpened] = useState<string>();
-  if (opened !== undefined)
-    return <KeysPage {...{ name, services, prompts, onOperate }} file={opened} onBack={() => setOpened(undefined)} />;
+  const [browsedFile, setBrowsedFile] = useState<string>();
+  if (browsedFile !== undefined)
+    return (
+      <KeysPage
+        {...{ name, services, prompts, onOperate }}
+        file={browsedFile}
+        onBack={() => setBrowsedFile(undefined)}
+      />
+    );
   if (question !== undefined) return question;
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (list === undefined) return <LoadingScreen name={name} what={t`looking for snapshots`} onBack={onBack} />;
-  const chosen = last?.kind === 'restore' || last?.kind === 'restore-keys' ? last.file : undefined;
+  const lastFile = last?.kind === 'restore' || last?.kind === 'restore-keys' ? last.file : undefined;
   const shared = {
     label: t`File`,
     placeholder: t`type the path to a snapshot`,
     isPath: true,
     proposals: list.proposals,
     // After its download a backup is listed by its path.
-    initial: list.proposals.find(({ value }) => value === `./${chosen}`)?.value ?? chosen,
+    initial: list.proposals.find(({ value }) => value === `./${lastFile}`)?.value ?? lastFile,
     warning: list.warning,
     hint: [
       list.proposals.length > 0
@@ -52,7 +58,7 @@ export function RestorePage({
       about={t`A path on this computer; ~/ is your home folder. Snapshots from etcdctl also work.`}
       verb={t`open`}
       check={async () => undefined}
-      onDone={setOpened}
+      onDone={setBrowsedFile}
     />
   ) : (
     <ProposalScreen
@@ -61,7 +67,7 @@ export function RestorePage({
       description={t`All members are restored from this file. Their current data is moved aside on each host, not deleted.`}
       about={t`A path on this computer; ~/ is your home folder. Snapshots from etcdctl also work. All changes made after the snapshot will be lost; the plan shows how many. Nothing changes until you review it.`}
       check={(file) => services.checkOperation(name, { kind: 'restore', file })}
-      also={{ hint: t`select keys`, help: t`lists its keys so you can restore only some`, run: setOpened }}
+      also={{ hint: t`select keys`, help: t`lists its keys so you can restore only some`, run: setBrowsedFile }}
       onDone={(file) => onOperate({ kind: 'restore', file })}
     />
   );

@@ -5,7 +5,7 @@ import { UpgradePage } from './page.tsx';
 
 declare module '../../operations.ts' {
   interface Operations {
-    /** to: absent for packages, whose latest version the hosts know. */
+    /** to: the version of etcd. Without it, the hosts install the latest package of their distribution. */
     upgrade: { to?: string };
   }
 }

@@ -15,7 +15,9 @@ export function UpgradePage({ name, services, message, last, onOperate, onBack }
   const { value: upgrades, error } = useLoaded(() => services.listUpgrades(name));
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (upgrades === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
+  // `problem` is a flaw of the packaged etcd that the first release fixes. `folder` holds local archives.
   const { present, releases, folder, problem } = upgrades;
+  const isInstalledFromPackage = present === undefined;
   const title = line(bold(name), dim(t`   upgrade etcd`));
   const latestPackage = {
     title: t`Latest package`,
@@ -27,7 +29,7 @@ export function UpgradePage({ name, services, message, last, onOperate, onBack }
     detail: t`official release, downloaded by this computer`,
     run: () => onOperate({ kind: 'upgrade', to: value }),
   }));
-  if (present === undefined)
+  if (isInstalledFromPackage)
     return (
       <MenuScreen
         title={title}
