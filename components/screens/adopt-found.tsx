@@ -24,7 +24,8 @@ export interface AdoptFoundProps {
 export function AdoptFound({ cluster, onSave, onBack }: AdoptFoundProps): ReactNode {
   const { members, about, changes } = cluster;
   const { columns } = useWindowSize();
-  const readable = useReadingDelay();
+  // False for a moment, so that an Enter meant for the previous screen saves nothing.
+  const canConfirm = useReadingDelay();
   const [name, setName] = useState(cluster.name);
   const [error, setError] = useState<unknown>();
   const change = (text: string) => {
@@ -34,7 +35,7 @@ export function AdoptFound({ cluster, onSave, onBack }: AdoptFoundProps): ReactN
   const { field, warning } = useTextInput({ value: name, placeholder: t`type a name`, onChange: change });
   useBindings(
     [
-      readable &&
+      canConfirm &&
         name.trim() !== '' && {
           keys: ['enter'],
           hint: cluster.repair ? t`save and repair` : t`save it`,
@@ -56,6 +57,7 @@ export function AdoptFound({ cluster, onSave, onBack }: AdoptFoundProps): ReactN
         renderTable({
           cells: columns,
           indent: 1,
+          // In a narrow window, the column with the highest `drop` is left out first; 0 always stays.
           columns: [
             { title: t`member`, drop: 0, max: 24 },
             { title: t`address`, drop: 0 },

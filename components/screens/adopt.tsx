@@ -22,7 +22,7 @@ export interface AdoptProps {
   login?: string | undefined;
   /** CA key files that the user has already named. */
   caKeys?: readonly string[] | undefined;
-  /** Receives the updated list of saved profiles. */
+  /** @param profiles the updated list of saved profiles @param repair what the cluster needs first, if anything */
   onAdopted(name: string, profiles: readonly SavedProfile[], repair?: FirstRepair): void;
   onBack(): void;
 }
@@ -54,6 +54,7 @@ export function Adopt({
   return <AdoptForm {...{ login, error, onChange, onBack }} onRead={() => read(login)} />;
 }
 
+/** The state of reading a cluster from its hosts: in progress (`hosts`), done (`found`) or failed (`error`). */
 interface Reading {
   /** The hosts that are connected so far; absent if no cluster is being read. */
   hosts?: readonly string[];
@@ -115,11 +116,11 @@ interface AdoptFormProps {
 
 function AdoptForm({ login, error, onChange, onRead, onBack }: AdoptFormProps): ReactNode {
   const { columns } = useWindowSize();
-  const [wasMissing, setMissing] = useState(false);
-  const isMissing = login.hosts.trim() === '';
+  const [wasSubmittedEmpty, setSubmittedEmpty] = useState(false);
+  const isHostEmpty = login.hosts.trim() === '';
   const read = () => {
-    if (!isMissing) return onRead();
-    setMissing(true);
+    if (!isHostEmpty) return onRead();
+    setSubmittedEmpty(true);
     form.setIndex(0);
   };
   const form = useForm(
@@ -128,7 +129,7 @@ function AdoptForm({ login, error, onChange, onRead, onBack }: AdoptFormProps): 
       placeholder,
       isPath: id === 'caKey',
       value: login[id],
-      error: id === 'hosts' && wasMissing && isMissing ? t`Type one of its hosts first.` : undefined,
+      error: id === 'hosts' && wasSubmittedEmpty && isHostEmpty ? t`Type one of its hosts first.` : undefined,
     })),
     {
       cells: columns,

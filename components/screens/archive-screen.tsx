@@ -14,6 +14,7 @@ import { ProposalScreen } from './proposal-screen.tsx';
 export interface ArchiveScreenProps {
   name: string;
   checkDownload: AppServices['checkDownload'];
+  /** @param apply changes a profile so that it installs the chosen release */
   onDone(apply: (file: ProfileFile) => ProfileFile): void;
   onBack(): void;
 }

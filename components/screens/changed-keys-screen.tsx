@@ -48,21 +48,25 @@ export function ChangedKeysScreen({ question }: { question: Extract<Prompt, { ki
 }
 
 /** A fingerprint is never cut: in a narrow window the host's name gets its own line. */
-function renderKeys(keys: readonly ChangedHostKey[], [old, current]: readonly [string, string], columns: number): Rows {
+function renderKeys(
+  keys: readonly ChangedHostKey[],
+  [oldLabel, newLabel]: readonly [string, string],
+  columns: number,
+): Rows {
   const nameCells = Math.max(...keys.map(({ host }) => width(host))) + 1;
-  const labelCells = Math.max(width(old), width(current)) + 1;
-  return keys.map(({ host, fingerprint, old: before }) => {
-    const isBeside = 1 + nameCells + labelCells + width(fingerprint) < columns;
-    const start = (name: string) => (isBeside ? line(' ', fitWidth(bold(name), nameCells)) : ' ');
+  const labelCells = Math.max(width(oldLabel), width(newLabel)) + 1;
+  return keys.map(({ host, fingerprint, old: oldKey }) => {
+    const isNameInRow = 1 + nameCells + labelCells + width(fingerprint) < columns;
+    const start = (name: string) => (isNameInRow ? line(' ', fitWidth(bold(name), nameCells)) : ' ');
     return [
-      !isBeside && line(' ', bold(host)),
-      line(start(host), fitWidth(dim(old), labelCells), dim(before.fingerprint)),
-      line(start(''), fitWidth(current, labelCells), bold(fingerprint)),
+      !isNameInRow && line(' ', bold(host)),
+      line(start(host), fitWidth(dim(oldLabel), labelCells), dim(oldKey.fingerprint)),
+      line(start(''), fitWidth(newLabel, labelCells), bold(fingerprint)),
     ];
   });
 }
 
-/** Continues a long command on a second line, so that it can still be copied. */
+/** Breaks a long command before its -f option, with a backslash, so that it can still be copied. */
 function renderCommand(command: string, columns: number): Rows {
   const at = command.indexOf(' -f ');
   if (at < 0 || width(command) + 3 < columns) return line('   ', command);

@@ -24,6 +24,9 @@ export function ClusterScreens(props: ClusterScreensProps): ReactNode {
   return Page ? <Page {...props} /> : <ClusterMenuScreen key={props.page} {...props} />;
 }
 
+/**
+ * `release` is a warning about the cluster's etcd version. `insteadOfUpgrade` is the advice if no upgrade is offered.
+ */
 function renderReleaseWarning({ status }: SavedCluster, columns: number) {
   const { release, insteadOfUpgrade } = status ?? {};
   if (release === undefined) return false;
@@ -49,6 +52,7 @@ function ClusterMenuScreen({
   const cluster: SavedCluster = { ...saved, status: memory.statuses.get(name) };
   const isAdvanced = page === 'advanced';
   const menu = (isAdvanced ? listAdvancedActions : listMenuActions)(services.clusterActions);
+  // The entry that was selected last. By default, "Apply settings" (replay) if the cluster is not set up yet.
   const selected = memory.entry.get(name) ?? (cluster.status?.state === 'new' ? 'replay' : 'diagnose');
   const index = menu.findIndex(({ id }) => id === selected);
   // If the remembered entry is not on the first level, its last entry, "Advanced", is selected instead.
@@ -62,6 +66,7 @@ function ClusterMenuScreen({
           key !== undefined && { keys: [key], help: `${title}: ${detail}`, run: () => onAction(id) },
       ),
   );
+  // Going back from the advanced menu opens 'more', which is the first level.
   return (
     <MenuScreen
       title={

@@ -1,4 +1,4 @@
-/** Asks for confirmation, which is accepted only after a short reading delay. */
+/** Asks for confirmation. A yes is accepted only after a short delay, so that a key typed ahead confirms nothing. */
 
 import type { ReactNode } from 'react';
 import { t } from '../../src/base/language.ts';
@@ -11,7 +11,7 @@ import { useReadingDelay } from '../widgets/reading-delay.ts';
 
 export interface ConfirmScreenProps {
   title: string;
-  /** A string is a wrapped paragraph. A line is never wrapped. A list of lines has no blank rows between them. */
+  /** The text above the question, with a blank row after each item. A string is wrapped; lines are not. */
   what: readonly (string | Line | readonly Line[])[];
   question?: string;
   /** The text may need scrolling, so the question stays in sight below it. */
@@ -25,15 +25,15 @@ export interface ConfirmScreenProps {
 export function ConfirmScreen(props: ConfirmScreenProps): ReactNode {
   const { title, what, question, isLong, yes, no = t`no, change nothing`, onAnswer } = props;
   const { columns } = useWindowSize();
-  const readable = useReadingDelay();
+  const canConfirm = useReadingDelay();
   useBindings(
     [
-      readable && { keys: ['y'], hint: yes, run: () => onAnswer(true) },
+      canConfirm && { keys: ['y'], hint: yes, run: () => onAnswer(true) },
       { keys: ['n', KEYS.back, 'q'], hint: no, run: () => onAnswer(false) },
     ],
     { level: LEVEL.question, modal: true },
   );
-  const choice = readable && line('   ', accent('y'), t` yes   `, accent('n'), t` no`);
+  const choice = canConfirm && line('   ', accent('y'), t` yes   `, accent('n'), t` no`);
   return (
     <Frame
       title={line(bold(title))}

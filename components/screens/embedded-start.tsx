@@ -1,4 +1,4 @@
-/** Starts a cluster on this machine and shows its progress. */
+/** Starts the sandbox, a practice cluster on this computer, and shows its progress. */
 import type { ReactNode } from 'react';
 import { formatCount } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
@@ -19,6 +19,7 @@ export interface EmbeddedStartProps {
 
 export function EmbeddedStart(props: EmbeddedStartProps): ReactNode {
   const { services, prompts, stop, members, fault, onReady, onFailed } = props;
+  // The run screen only shows progress. `onReady` or `onFailed` opens the next screen, so its own result is a dummy.
   return (
     <RunScreen
       title={t`${formatCount(members, 'member')} on this computer`}

@@ -81,6 +81,7 @@ export function renderDashboard(dashboard: DashboardView, rows: number): Rows {
 
 const findKey = ({ actions }: View, action: string): string | undefined => actions.find(({ id }) => id === action)?.key;
 
+/** The key of a menu entry with its hint, for a panel's border. */
 function renderKey(view: View, action: string, hint: string): Line | undefined {
   const key = findKey(view, action);
   return key === undefined ? undefined : line(accent(key), ' ', dim(hint));
@@ -96,6 +97,7 @@ function renderFacts(facts: readonly ([label: string, value: Part] | false | und
 /** @param height rows for this panel and the events below it */
 function buildLatency({ health, chosen, history, now }: View, cells: number, height: number): Panel {
   const name = health.members[chosen]?.name ?? '';
+  // The latest values that fit beside the graph's scale, which is `SCALE` cells wide.
   const trend = (history.trends.get(name) ?? []).slice(SCALE - cells);
   const values = trend.map(({ latency }) => latency);
   const summary = summarizeValues(values);
@@ -114,6 +116,7 @@ function buildLatency({ health, chosen, history, now }: View, cells: number, hei
   };
 }
 
+/** The fields of `health.lastWorked`, which says when each task last succeeded, that are listed as events. */
 const RECORDED_EVENTS: Readonly<Record<string, string>> = {
   snapshot: t`Snapshot taken`,
   drill: t`Drill passed`,
@@ -198,14 +201,15 @@ function renderFailure({ members }: ClusterHealth, field: keyof MemberHealth & `
   return names.length > 0 ? warn(t`▲ failing on ${names.join(', ')}`) : undefined;
 }
 
+/** How long ago a task, such as "snapshot", last succeeded. */
 function renderLastWorked({ health, now }: View, field: string, otherwise: string): Part {
   const at = health.lastWorked?.[field];
   return at === undefined ? dim(otherwise) : formatRelativeTime(at, now);
 }
 
 /**
- * Recommends a command. A wrapped command cannot be pasted from between a panel's borders, so a long one is left out:
- * only `fact` is shown, and the copy key still copies the command.
+ * Shows `offer` and the command below it. A wrapped command cannot be pasted from between a panel's borders, so if it
+ * is too long, only `fact` is shown; the copy key still copies the command.
  */
 function renderOffer(fact: string, offer: string, command: string, cells: number): Line[] {
   const rows = paragraph(command, cells, { indent: 2 });
@@ -260,7 +264,7 @@ function buildAlerts(view: View, { name, notify }: Profile, cells: number): Pane
   return {
     ...panel,
     body: renderFacts([
-      // Only the service: anyone who sees the name of an ntfy topic can read it.
+      // Names only the service, because anyone who sees the name of an ntfy topic can read its alerts.
       [t`sent via`, renderFailure(view.health, 'notifyFailure') ?? findService(notify.to)?.service],
       [t`last check`, renderLastWorked(view, 'notify', t`none reported yet`)],
     ]),

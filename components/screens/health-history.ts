@@ -50,16 +50,17 @@ export class HealthHistory {
   #findChanges(health: ClusterHealth): Change[] {
     const before = this.#lastWithContact;
     const hadContact = this.#hasContact;
-    const silent = listMembersOutOfContact(before, health);
-    this.#hasContact = silent.length === 0;
+    const unreachableNames = listMembersOutOfContact(before, health);
+    this.#hasContact = unreachableNames.length === 0;
     if (!this.#hasContact) {
-      const text = t`This computer lost contact with ${silent.join(', ')}`;
+      const text = t`This computer lost contact with ${unreachableNames.join(', ')}`;
       return hadContact && before ? [{ severity: 'bad', text }] : [];
     }
     this.#lastWithContact = health;
     const changes = before ? listChanges(before, health) : [];
     if (hadContact) return changes;
-    // Frozen members look like lost contact at first, but then accept a new connection. That event is withdrawn.
+    // Frozen members look like lost contact at first, but then accept a new connection. Contact was never lost, so that
+    // event, which is the latest, is removed.
     if (health.members.every(({ sample }) => sample.failure === 'silent')) {
       if (before) this.events = this.events.slice(1);
       return changes;
@@ -73,15 +74,15 @@ export class HealthHistory {
     this.latencies.set(name, [...(this.latencies.get(name) ?? []), latencyMs].slice(-MAX_VALUES));
     const pending = [...(this.#latenciesOfPeriod.get(name) ?? []), latencyMs];
     const trend = this.trends.get(name) ?? [];
-    const isDue = Math.floor(at / PERIOD_MS) !== Math.floor((trend.at(-1)?.at ?? 0) / PERIOD_MS);
-    this.#latenciesOfPeriod.set(name, isDue ? [] : pending);
-    if (!isDue) return;
+    const isNewPeriod = Math.floor(at / PERIOD_MS) !== Math.floor((trend.at(-1)?.at ?? 0) / PERIOD_MS);
+    this.#latenciesOfPeriod.set(name, isNewPeriod ? [] : pending);
+    if (!isNewPeriod) return;
     const latency = pending.every((each) => each !== undefined) ? Math.max(...pending) : undefined;
     this.trends.set(name, [...trend, { at, latency }].slice(-MAX_VALUES));
   }
 }
 
-/** The names of the members that were up, if none of them can be reached now. */
+/** The members that were up (all, if none was), provided that none of them can be reached now. Otherwise empty. */
 function listMembersOutOfContact(before: ClusterHealth | undefined, after: ClusterHealth): string[] {
   const wereUp = after.members.filter(({ name }) => before?.members.some((each) => each.name === name && each.up));
   const expected = wereUp.length > 0 ? wereUp : after.members;

@@ -14,12 +14,13 @@ const ENTRIES = [
   ['etcd-wizard replay ', 'replay'],
 ] as const;
 
+/** Rewrites the warnings (`remarks`) of the cluster and its members: a closing command becomes "press KEY". */
 export function nameKeys(health: ClusterHealth, actions: readonly ClusterAction[]): ClusterHealth {
   const describeKey = (id: string): string | undefined => {
     const key = actions.find((each) => each.id === id)?.key;
     return key && t`press ${key}`;
   };
-  // The pane gives these a key of their own.
+  // Warnings about unfinished operations stay unchanged, because the pane recognizes them and adds its own key.
   const unfinished = (health.unfinished ?? []).map(formatUnfinished);
   const rewrite = (warning: string): string => {
     if (unfinished.includes(warning)) return warning;

@@ -45,10 +45,13 @@ export interface HealthView {
   health: ClusterHealth | undefined;
   history: HealthHistory;
   paused: boolean;
+  /** Index of the selected member; -1 for none. */
   chosen: number;
   /** Opens the page that upgrades etcd. */
   upgradeKey?: string | undefined;
-  /** Keys finish the first unfinished operation and save a recovery kit, so warnings name them instead of commands. */
+  /**
+   * The app's keys work here, such as the one that finishes an operation, so warnings name them instead of commands.
+   */
   hasActions?: boolean;
   /** Local time of the last sample. */
   time: string;
@@ -60,7 +63,9 @@ export interface HealthView {
 /** Always one line. The time and the leader are dropped in this order; the table also shows the leader. */
 export function renderHealthTitle({ title, health, cells, paused, time }: HealthView): Line {
   if (health === undefined) return cut(line(bold(title), '  ', dim(t`checking every endpoint…`)), cells - 2);
+  // `short` is the first clause, which replaces the text if that would be cut.
   const quorum = { ...span(health.quorum), short: health.quorum.replace(/\s?[,;:，；：].*/, '') };
+  // If a member was reached only over SSH, a note on that takes the place of "healthy".
   const detour = describeDetour(health);
   const state = detour === undefined ? renderState(health) : warn(`▲ ${detour}`);
   const status = line('  ', { ...state, bold: true }, '   ', quorum);
@@ -87,6 +92,7 @@ const WIDE = 120;
 /** Below this width, titles and latency history are shorter. */
 const NARROW = 72;
 
+/** In a narrow window, the column with the highest `drop` is left out first; 0 always stays. */
 const getColumns = (cells: number): Column[] => [
   { title: t`member`, drop: 0, max: 20, min: 6 },
   { title: t`role`, drop: 0, min: ROLE_CELLS },
@@ -102,10 +108,13 @@ const getSparklineCells = (cells: number): number => (cells < NARROW ? SPARKLINE
 
 export function renderHealthBody(view: HealthView): Rows {
   const { health, cells } = view;
-  const worked = (health?.lastWorkedLines ?? []).join(' ');
+  const lastSuccesses = (health?.lastWorkedLines ?? []).join(' ');
   return [
     renderMembers(view),
-    worked !== '' && [BLANK, paragraph(worked, cells - 2, { indent: cells < NARROW ? 1 : 3, role: 'dim' })],
+    lastSuccesses !== '' && [
+      BLANK,
+      paragraph(lastSuccesses, cells - 2, { indent: cells < NARROW ? 1 : 3, role: 'dim' }),
+    ],
   ];
 }
 
@@ -171,6 +180,7 @@ function renderExpiry({ daysLeft, isShortLived }: MemberHealth, cells: number): 
   return isExpiryNear(daysLeft, isShortLived) ? warn(`▲ ${text}`) : span(text);
 }
 
+/** A member's warnings (`remarks`), preceded by its connection error unless one of them already quotes it. */
 export const listWarnings = ({ sample: { error }, remarks }: MemberHealth): readonly string[] =>
   error === undefined || remarks.some((remark) => remark.includes(error)) ? remarks : [error, ...remarks];
 
@@ -199,6 +209,7 @@ function describeWithoutAddress({ sample: { error, failedAt, failure } }: Member
   return text;
 }
 
+/** A pack is the encrypted file with the profile and the CA, saved in a recovery kit or as an export. */
 const OUTDATED_PACK = {
   kit: t`The recovery kit is out of date. Press ${KIT_KEY} to save a new one.`,
   export: t`Your export is out of date. Press ${KIT_KEY} to save a recovery kit.`,
@@ -223,6 +234,7 @@ function renderWarnings(health: ClusterHealth, { cells, hasFault, hasActions }: 
     notice(severity, text, cells - 1, cells < NARROW ? 1 : 3);
   const memberWarnings = members.flatMap((member) =>
     listWarnings(member)
+      // In a wide window, the first warning is already in the member's row.
       .slice(cells >= WIDE ? 1 : 0)
       .map((text) => ({ name: member.name, up: member.up, text, shared: describeWithoutAddress(member, text) })),
   );

@@ -47,7 +47,7 @@ export interface HealthPaneProps {
   actions?: readonly ClusterAction[];
   /** Called with the id of the chosen action. */
   onAction?: ((id: string) => void) | undefined;
-  /** Lines above the members, and more keys: those of the embedded cluster. */
+  /** Lines above the members. The sandbox adds these and its `keys`. */
   head?: Rows;
   keys?: Nested<Binding>;
   /** Replaces the explanation in the help. */
@@ -74,11 +74,11 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     onChoose: () => setWantsDetails(true),
   });
   const member = members[chosen];
-  const isOpen = wantsDetails && member !== undefined;
+  const showsDetails = wantsDetails && member !== undefined;
   const selectNeighbor = (by: 1 | -1) => choose((chosen + by + members.length) % Math.max(1, members.length));
   const log = useMemberLog(source, member?.name);
   useBindings([
-    isOpen && buildDetailBindings(selectNeighbor, () => setWantsDetails(false)),
+    showsDetails && buildDetailBindings(selectNeighbor, () => setWantsDetails(false)),
     onAction && health && findResumable(health) && { ...RESUME_BINDING, run: () => onAction('resume') },
     buildDoctorBindings(props, leave),
     log.binding,
@@ -88,7 +88,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     // Polling keys get no footer hints if actions need the room.
     buildPollingBindings(polling, onAction === undefined && props.keys === undefined),
     onHome !== undefined &&
-      !isOpen && {
+      !showsDetails && {
         keys: [KEYS.back],
         hint: t`home`,
         help: t`the home screen, with your saved clusters`,
@@ -110,7 +110,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     cells: columns,
     hasFault: props.hasFault,
   };
-  if (isOpen) return renderMemberDetails(view, member, source, isFinal);
+  if (showsDetails) return renderMemberDetails(view, member, source, isFinal);
   const actions = (onAction && props.actions) ?? [];
   const dashboard = { ...view, source, actions, now: Date.now() };
   return (
@@ -191,15 +191,16 @@ function useMemberLog({ followLog }: HealthSource, selected: string | undefined)
 }
 
 /**
- * The main actions come first in the footer. Health is this page, and the doctor has a key of its own.
- * @param hinted how many get a hint; the footer needs room for "more" and "back"
+ * Binds the keys of the cluster's menu entries, the main actions first.
+ * @param hinted how many main actions get a footer hint; the footer needs room for "more" and "back"
  */
 function buildActionBindings(actions: readonly ClusterAction[], run: (id: string) => void, hinted: number): Binding[] {
   const toBinding = (id: string, hint?: string): Binding[] => {
     const { key, title, detail } = actions.find((each) => each.id === id) ?? {};
     return key === undefined ? [] : [{ keys: [key], hint, help: `${title}: ${detail}`, run: () => run(id) }];
   };
-  // The first binding of a key is the one that counts. Beside a selected member, x would read as "remove the member".
+  // Left out: health is this page, the doctor has its own binding, and the key of "delete" would read as "remove the
+  // selected member". The main actions come up again here, but only a key's first binding counts.
   const others = actions.filter(({ id }) => !['health', 'diagnose', 'delete'].includes(id));
   return [
     ...MAIN_ACTIONS.flatMap(([id, hint], index) => toBinding(id, index < hinted ? hint : undefined)),
@@ -240,7 +241,7 @@ function buildPollingBindings(polling: ReturnType<typeof useHealth>, hasHints: b
   ];
 }
 
-/** The last frame may stay in the terminal, so it is drawn without keys before the pane is left. */
+/** The last frame may stay in the terminal, so `leave` draws it once more without keys, and then calls `next`. */
 function useFinalFrame(): [isFinal: boolean, leave: (next: () => void) => void] {
   const [next, setNext] = useState<() => void>();
   useEffect(() => void next?.(), [next]);
@@ -261,9 +262,9 @@ function useHealth(source: HealthSource, interval: number, history: HealthHistor
     void source.sample().then((sampled) => {
       busy.current = false;
       if (latestSource.current !== source) return;
-      const seen = nameKeys(sampled, latestActions.current ?? []);
-      history.add(seen, Date.now());
-      setHealth(seen);
+      const healthWithKeys = nameKeys(sampled, latestActions.current ?? []);
+      history.add(healthWithKeys, Date.now());
+      setHealth(healthWithKeys);
     });
   }, [source, latestSource, latestActions, history]);
   useEffect(refresh, [refresh]);

@@ -39,7 +39,10 @@ const STATES: Record<ProfileStatus['state'], { word: string; symbol: string; rol
   elsewhere: { word: t`imported`, symbol: '▲', role: 'warn' },
 };
 
-/** What opening a cluster leads to. */
+/**
+ * What opening a cluster leads to: the setup ('replay') of a new one, an explanation if its certificates are on another
+ * computer ('elsewhere'), and otherwise the health pane.
+ */
 export function getOpenAction(status: ProfileStatus | undefined): 'replay' | 'missing-state' | 'health' {
   if (status?.state === 'elsewhere') return 'missing-state';
   return status?.state === 'new' ? 'replay' : 'health';
@@ -55,6 +58,7 @@ const WIDE = 110;
 
 export function renderClusters(clusters: readonly SavedCluster[], chosen: number, cells: number): Line[] {
   const isWide = cells >= WIDE;
+  // Name, state, status text, expiry (only if wide), and problem. A column with `drop` 0 is never left out.
   const columns: Column[] = [
     { title: '', drop: 0, max: cells < NARROW ? 18 : 24, min: 7 },
     { title: '', drop: 0, min: 11 },
@@ -69,6 +73,7 @@ export function renderClusters(clusters: readonly SavedCluster[], chosen: number
     if (status === undefined) return [name, dim(t`· checking`), '', '', ''];
     const problem = renderProblem(status);
     const statusText = span(status.text);
+    // `short` is the first clause, which replaces the text if that would be cut.
     const text = { ...statusText, short: statusText.text.replace(/\s?[,;:(，；：（].*/, '') };
     if (cells < NARROW) return [name, renderState(status), problem ?? text];
     const expiry = renderExpiry(status);
@@ -128,19 +133,20 @@ export function renderSelectedCluster(cluster: SavedCluster, cells: number, hasR
   ];
 }
 
+/** The warnings about a cluster. An unfinished operation hides the others. */
 export function listRemarks({ unfinished, remark, waitingRotation }: ProfileStatus): string[] {
   if (unfinished !== undefined) return [`${unfinished} ${t`Press ${KEYS.resume} to finish it.`}`];
   const rotation = waitingRotation && `${waitingRotation.what} ${t`Press ${CERTIFICATES_KEY} to continue.`}`;
   return [remark, rotation].filter((each) => each !== undefined);
 }
 
-/** Rows reserved for these details, so that the footer does not move with the selection. */
+/** Rows reserved for the selected cluster's details, so that the footer does not move with the selection. */
 export const getDetailRows = (cells: number): number => (cells >= WIDE ? 2 : 3);
 
 export function describeCluster({ hosts, topology, status }: SavedCluster): string[] {
   const shape = `${formatCount(hosts, 'host')}, ${topology === 'stacked' ? t`stacked` : t`external`}`;
-  const spare = status?.state === 'no-quorum' ? undefined : status?.members?.mayFail;
-  const facts = spare === undefined ? [shape] : [shape, formatTolerance(spare)];
+  const toleratedFailures = status?.state === 'no-quorum' ? undefined : status?.members?.mayFail;
+  const facts = toleratedFailures === undefined ? [shape] : [shape, formatTolerance(toleratedFailures)];
   if (status?.expiry === undefined) return facts;
   const { daysLeft, whose } = status.expiry;
   const expiry = daysLeft < 0 ? formatDaysLeft(daysLeft) : t`next expiry in ${formatDays(daysLeft)}`;

@@ -30,22 +30,24 @@ import {
 
 export function renderClusterDetails(cluster: SavedCluster, cells: number): Rows {
   const { name, status } = cluster;
+  // The cluster was set up from another computer, which has its certificates.
   if (status?.state === 'elsewhere') return paragraph(explainMissingState(name), cells - 1, { indent: 3 });
   if (status?.rows === undefined) return renderSelectedCluster(cluster, cells);
-  const { rows, release } = status;
+  const { rows, release: releaseWarning } = status;
   const isInRow = (remark: string) => rows.some(({ name, problem }) => remark === `${name}: ${problem}`);
   const remarks = listRemarks(status).filter((remark) => !isInRow(remark));
   return [
     renderMembers(rows, cells),
     BLANK,
     describeCluster(cluster).map((fact) => paragraph(capitalize(fact), cells - 1, { indent: 3, role: 'dim' })),
-    [...remarks, release].map((text) => (text ? notice('warn', text, cells - 1, 3) : [])),
+    [...remarks, releaseWarning].map((text) => (text ? notice('warn', text, cells - 1, 3) : [])),
   ];
 }
 
 const renderMembers = (members: readonly MemberRow[], cells: number): Line[] =>
   renderTable({
     cells,
+    // In a narrow window, the column with the highest `drop` is left out first; 0 always stays.
     columns: [
       { title: t`member`, drop: 0, max: 24 },
       { title: t`role`, drop: 0 },

@@ -55,7 +55,7 @@ function findUrgent(clusters: readonly SavedCluster[]): number {
 export function Home(props: HomeProps): ReactNode {
   const { services, memory, onChoose, onCluster, onExplain, onQuit, message } = props;
   const { columns, rows } = useWindowSize();
-  // The wizard reports an unreadable draft.
+  // A draft holds the answers of an unfinished wizard. An error is ignored here, because the wizard reports it.
   const draft = useLoaded(services.loadDraft).value;
   const entries = HOME_ACTIONS.map((entry) =>
     entry.id === 'new' && draft !== undefined ? { ...entry, detail: t`continue where you left off` } : entry,
@@ -66,6 +66,7 @@ export function Home(props: HomeProps): ReactNode {
   const sudoHint = isLoaded && clusters.length === 0 ? services.sudoHint : undefined;
   // Until the user selects something, the selection follows the most urgent cluster.
   const [selectedId, setSelectedId] = useState<string | undefined>(memory.chosen);
+  // The slash keeps an entry's id apart from a cluster of the same name.
   const ids = [...clusters.map(({ name }) => name), ...entries.map(({ id }) => `/${id}`)];
   const selectedIndex = selectedId === undefined ? -1 : ids.indexOf(selectedId);
   const [index] = useSelect({
@@ -96,6 +97,7 @@ export function Home(props: HomeProps): ReactNode {
     // Esc does not quit, so that pressing it once too often when going back is harmless.
     { keys: ['q'], hint: t`quit`, run: onQuit },
   ]);
+  const renderLayout = columns >= 100 && rows >= 30 ? renderLarge : renderCompact;
   return (
     <Frame
       title={justify(
@@ -111,7 +113,7 @@ export function Home(props: HomeProps): ReactNode {
         sudoHint !== undefined && [notice('warn', sudoHint, columns - 2), BLANK],
         !isLoaded && saved.error === undefined && line(' ', dim(t`Loading saved clusters…`)),
       ]}
-      {...(columns >= 100 && rows >= 30 ? renderLarge : renderCompact)({ clusters, entries, index, isLoaded }, columns)}
+      {...renderLayout({ clusters, entries, index, isLoaded }, columns)}
       message={message}
       about={t`Turns a few hosts into a healthy etcd cluster with TLS on every connection. Nothing changes on any host until you confirm the plan. Saved clusters are checked every ten seconds, directly from this computer. Paste an error message here for an explanation.`}
     />
@@ -173,12 +175,12 @@ function renderDetails(cluster: SavedCluster | undefined, cells: number): Line[]
   return [BLANK, ...lines, ...Array.from({ length: Math.max(0, getDetailRows(cells) - lines.length) }, () => BLANK)];
 }
 
-/** Shown in the footer. All other keys of the cluster's page work here, too. */
+/** The actions that get a hint in the footer. The keys of the others work without one. */
 const HINTS: Partial<Record<string, string>> = { diagnose: t`diagnose`, shell: t`shell` };
 
 /** A damaged profile can only be edited or forgotten. */
 const DAMAGED_PROFILE_ACTIONS = ['settings', 'delete'];
-/** A cluster without certificates on this computer can also be set up, but nothing else. */
+/** A cluster without certificates on this computer can only be set up, edited or forgotten. */
 const NEW_CLUSTER_ACTIONS = ['replay', 'settings', 'delete'];
 
 function isActionAvailable(id: string, { problem, status }: SavedCluster): boolean {

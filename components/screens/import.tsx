@@ -24,7 +24,9 @@ export interface ImportProps {
 const TITLE = t`Import a cluster`;
 
 export function Import({ services, onImported, onBack }: ImportProps): ReactNode {
+  // Exported clusters that were found in the usual folders.
   const packs = useLoaded(services.findPacks).value;
+  // `read` is what was read from `file`; undefined while the user chooses a file.
   const [{ file, read }, setOpened] = useState<{
     file?: string;
     read?: Awaited<ReturnType<AppServices['readImport']>>;
@@ -79,6 +81,7 @@ interface ReviewProps {
 
 function Review({ pending: { name, access, consent }, onSave, onBack }: ReviewProps): ReactNode {
   const { columns } = useWindowSize();
+  // A question that the user has to agree to separately, before the import itself.
   const [pendingConsent, setPendingConsent] = useState(consent);
   const [{ isSaving, error }, setState] = useState<{ isSaving?: true; error?: unknown }>({});
   const isReadable = useReadingDelay();
@@ -112,6 +115,6 @@ function Review({ pending: { name, access, consent }, onSave, onBack }: ReviewPr
  * cut.
  */
 function renderAccess(text: string, columns: number): Line[] {
-  const [, mark, value] = /^ {2}(.{10}) (\S.*)$/.exec(text) ?? [];
-  return paragraph(value ?? text.trim(), columns - 1, { indent: text.startsWith(' ') ? 3 : 1, mark });
+  const [, label, value] = /^ {2}(.{10}) (\S.*)$/.exec(text) ?? [];
+  return paragraph(value ?? text.trim(), columns - 1, { indent: text.startsWith(' ') ? 3 : 1, mark: label });
 }

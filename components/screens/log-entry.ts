@@ -16,7 +16,7 @@ export class LogEntry {
   readonly #time: string | undefined;
   readonly #text: string;
   readonly #role: Role | undefined;
-  /** How often the message has come; the time is that of the latest. */
+  /** How often the message was logged; the time is that of the latest. */
   readonly #count: number;
   #rendered: { cells: number; rows: Line[] } | undefined;
 
@@ -43,11 +43,11 @@ export class LogEntry {
   static append(entries: LogEntry[], raw: string): void {
     const entry = new LogEntry(raw);
     const key = entry.#repeatKey;
-    const first = Math.max(0, entries.length - REPEAT_WINDOW);
-    const at = entries.slice(first).findLastIndex((each) => each.#repeatKey === key);
-    const earlier = at === -1 ? undefined : entries[first + at];
+    const windowStart = Math.max(0, entries.length - REPEAT_WINDOW);
+    const at = entries.slice(windowStart).findLastIndex((each) => each.#repeatKey === key);
+    const earlier = at === -1 ? undefined : entries[windowStart + at];
     if (earlier === undefined) entries.push(entry);
-    else entries[first + at] = new LogEntry(raw, earlier.#count + 1);
+    else entries[windowStart + at] = new LogEntry(raw, earlier.#count + 1);
   }
 
   matches(filter: string): boolean {
@@ -62,6 +62,7 @@ export class LogEntry {
       mark: this.#time,
     });
     const rows = all.slice(0, MAX_ROWS);
+    // The last row that is shown gets an ellipsis.
     if (all.length > MAX_ROWS) rows.push(cut(line(rows.pop(), ' …'), cells));
     this.#rendered = { cells, rows };
     return rows;

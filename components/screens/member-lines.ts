@@ -14,7 +14,7 @@ export interface MemberView {
   member: MemberHealth;
   /** In milliseconds; undefined for a failed sample. */
   latencies: readonly (number | undefined)[];
-  /** Certificates that were installed on the member's host. */
+  /** This computer's records of the certificates that were installed on the hosts, for all members. */
   recorded: readonly RecordedCertificate[];
   cells: number;
 }
@@ -60,8 +60,9 @@ function renderIdentity({ role, lag, sample }: MemberHealth, cells: number): Row
     term !== undefined && t`term ${term}`,
     lag !== undefined && lag > 0 && t`${groupDigits(lag)} behind the leader`,
   ];
-  const share = dbBytes && dbInUseBytes !== undefined ? ` (${Math.round((dbInUseBytes / dbBytes) * 100)} %)` : '';
-  const inUse = dbInUseBytes === undefined ? '' : t`, ${formatBytes(dbInUseBytes)} in use${share}`;
+  const percentInUse =
+    dbBytes && dbInUseBytes !== undefined ? ` (${Math.round((dbInUseBytes / dbBytes) * 100)} %)` : '';
+  const inUse = dbInUseBytes === undefined ? '' : t`, ${formatBytes(dbInUseBytes)} in use${percentInUse}`;
   return [
     renderFact(t`address`, `${sample.endpoint.url}${sample.viaSsh ? t`, over SSH to its host` : ''}`, cells),
     renderFact(t`role`, ROLES[role], cells),
@@ -128,23 +129,23 @@ function renderLatency({ latencies, cells }: MemberView): Rows {
 }
 
 function renderPresentedChain({ member: { sample }, cells }: MemberView): Rows {
-  return sample.chain.map((certificate, place) => [
-    place === 0
+  return sample.chain.map((certificate, depth) => [
+    depth === 0
       ? renderHeading(t`Server certificate, as presented`)
       : [BLANK, line(' '.repeat(INDENT), t`signed by`, certificate.selfSigned && dim(t`  self-signed root`))],
     renderCertificate(certificate, cells, sample.at),
   ]);
 }
 
-/** Skips certificates that the member already presents. */
+/** The member's certificates from this computer's records, except those that it presents, which are shown above. */
 function renderRecorded({ member: { name, sample }, recorded, cells }: MemberView): Rows {
   const presentedFingerprints = new Set(sample.chain.map(({ fingerprint }) => fingerprint));
   const mismatchWarning = t`The member presents a different certificate: it was renewed elsewhere or is not the file installed from this computer.`;
   return recorded
     .filter(({ member, certificate }) => member === name && !presentedFingerprints.has(certificate.fingerprint))
-    .map((each) => ({ ...each, word: formatCertificate(each.use) }))
-    .map(({ use, certificate, word }) => [
-      renderHeading(t`${word.charAt(0).toUpperCase()}${word.slice(1)} certificate, as installed`),
+    .map((each) => ({ ...each, useLabel: formatCertificate(each.use) }))
+    .map(({ use, certificate, useLabel }) => [
+      renderHeading(t`${useLabel.charAt(0).toUpperCase()}${useLabel.slice(1)} certificate, as installed`),
       use === 'server' && presentedFingerprints.size > 0 && notice('warn', mismatchWarning, cells - 2, INDENT),
       renderCertificate(certificate, cells, sample.at),
     ]);

@@ -21,6 +21,7 @@ const BATCH_MS = 60;
 
 export interface MemberLogProps {
   name: string;
+  /** Streams the log over SSH, until the connection ends or its signal aborts. */
   follow: NonNullable<HealthSource['followLog']>;
   onBack(): void;
 }
@@ -109,6 +110,7 @@ function useLog(name: string, follow: MemberLogProps['follow'], prompts: PromptQ
       LogEntry.append(received, text);
       timer ??= setTimeout(flush, BATCH_MS);
     };
+    // Progress is ignored once this attempt has been stopped.
     const report = (next: Progress) => void (signal.aborted || setProgress(next));
     const interaction = asReadOnly(prompts.interaction);
     report({ at: 'connecting' });

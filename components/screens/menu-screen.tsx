@@ -24,6 +24,7 @@ export interface MenuScreenProps {
   initial?: number;
   tail?: Rows;
   message?: string;
+  /** Explains the screen in the help. */
   about: string;
   /** Footer hint of Enter. */
   verb?: string;
@@ -48,8 +49,8 @@ export function MenuScreen(props: MenuScreenProps): ReactNode {
 /** As many of a detail's clauses as fit; the first one is cut if it is too long itself. */
 function fitClauses(detail: string, cells: number): string {
   if (width(detail) <= cells) return detail;
-  const ends = [...detail.matchAll(/\s?[,;:，；：、]/g)].map(({ index }) => detail.slice(0, index));
-  return ends.findLast((each) => width(each) <= cells) ?? detail;
+  const prefixes = [...detail.matchAll(/\s?[,;:，；：、]/g)].map(({ index }) => detail.slice(0, index));
+  return prefixes.findLast((each) => width(each) <= cells) ?? detail;
 }
 
 export function renderEntries(
@@ -57,16 +58,17 @@ export function renderEntries(
   chosen: number,
   columns: number,
 ): Line[] {
-  const cells = Math.max(...entries.map(({ title }) => width(title))) + 3;
+  const titleCells = Math.max(...entries.map(({ title }) => width(title))) + 3;
   const hasKeys = entries.some(({ key }) => key !== undefined);
-  const left = columns - cells - (hasKeys ? 6 : 3);
+  // The pointer takes 3 cells, and so does the column of keys.
+  const detailCells = columns - titleCells - (hasKeys ? 6 : 3);
   return entries.map(({ title, key = '', detail = '' }, row) =>
     line(
       ' ',
       renderPointer(row === chosen),
-      fitWidth(row === chosen ? bold(title) : title, cells),
+      fitWidth(row === chosen ? bold(title) : title, titleCells),
       hasKeys && fitWidth(accent(key), 3),
-      dim(fitClauses(detail, left)),
+      dim(fitClauses(detail, detailCells)),
     ),
   );
 }

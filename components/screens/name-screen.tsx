@@ -1,4 +1,4 @@
-/** Asks the user to type the cluster's name, so that a wrong key or the wrong cluster loses no data. */
+/** Asks the user to type the cluster's name, so that no data is lost through a stray key press or a mix-up. */
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';

@@ -15,7 +15,7 @@ export interface PassphraseScreenProps {
   title: Line;
   description: string;
   label: string;
-  /** A rejection is shown below the field, which is then empty again. */
+  /** If it rejects, its error is shown below the field, which is then empty again. */
   onEnter(passphrase: string): Promise<void>;
   onBack(): void;
 }
@@ -53,25 +53,25 @@ export function PassphraseScreen({ title, description, label, onEnter, onBack }:
   );
 }
 
-/** Asks twice for the passphrase of a new pack. */
+/** Asks twice for the passphrase of a new export or recovery kit. */
 export function NewPassphraseScreen(props: {
   title: string;
   onDone(passphrase: string): void;
   onBack(): void;
 }): ReactNode {
   const { title, onDone, onBack } = props;
-  const [passphrase, setPassphrase] = useState<string>();
+  const [firstEntry, setFirstEntry] = useState<string>();
   const enter = async (typed: string) => {
-    if (passphrase === undefined) return setPassphrase(checkNewPassphrase(typed));
-    if (typed === passphrase) return onDone(typed);
-    setPassphrase(undefined);
+    if (firstEntry === undefined) return setFirstEntry(checkNewPassphrase(typed));
+    if (typed === firstEntry) return onDone(typed);
+    setFirstEntry(undefined);
     throw new WizardError('bad-input', t`The passphrases do not match. Nothing was written.`);
   };
   return (
     <PassphraseScreen
       title={line(bold(title))}
       description={t`Choose a passphrase for the file. You need it to import the cluster, and it cannot be recovered. Anyone with both gets full access to the cluster.`}
-      label={passphrase === undefined ? t`New passphrase` : t`Confirm passphrase`}
+      label={firstEntry === undefined ? t`New passphrase` : t`Confirm passphrase`}
       onEnter={enter}
       onBack={onBack}
     />

@@ -49,7 +49,7 @@ export interface PlanEntry {
   details(cells: number, format: FormatDetails): Line[];
 }
 
-/** The same action on several hosts. */
+/** The same action on several hosts. `label` names the hosts. */
 interface Group {
   label: string;
   title: string;
@@ -57,6 +57,7 @@ interface Group {
 }
 
 export interface PlanRows {
+  /** The findings that block the plan. */
   stops: Rows;
   steps: PlanEntry[];
   warnings: PlanEntry[];
@@ -79,24 +80,26 @@ export function renderPlan(plan: Plan, cells: number, rows: number): PlanRows {
   const withSeverity = (wanted: PreflightFinding['severity']) =>
     parts.findings.filter(({ severity }) => severity === wanted);
   const stops = withSeverity('stop');
-  const warnings = withSeverity('warn').map((finding) => foldFinding(finding, cells));
+  const warnings = withSeverity('warn').map((finding) => toFindingEntry(finding, cells));
+  // The settings that the plan changes.
   const changes = parts.changes.map((change): PlanEntry => {
     const render = (wide: number) =>
       notice(change.loss ? 'warn' : 'note', formatChange(change), wide - POINTER_CELLS - 1, 0);
     return { lines: render(cells), details: render };
   });
-  const allLosses = parts.losses.map((loss) => foldFinding({ ...loss, severity: 'warn' }, cells));
+  const allLosses = parts.losses.map((loss) => toFindingEntry({ ...loss, severity: 'warn' }, cells));
   // One row may have to count the warnings.
   const fittedLosses = fitLosses(parts.losses, cells - POINTER_CELLS - 1, warnings.length > 0 ? rows - 1 : rows);
   const losses = allLosses
     .slice(0, fittedLosses.length)
     .map((entry, index) => ({ ...entry, lines: fittedLosses[index] ?? [] }));
   const moreLosses = allLosses.slice(fittedLosses.length);
+  // If some losses did not fit, one row says how many.
   const listRows = rows - countRows(losses) - (moreLosses.length > 0 ? 1 : 0);
   const actions =
     plan.state === 'new' && !plan.removal ? renderSetup(plan, cells, listRows) : renderChanges(plan, cells);
   const steps = [...moreLosses, ...changes, ...actions];
-  const notes = withSeverity('note').map((finding) => foldFinding(finding, cells));
+  const notes = withSeverity('note').map((finding) => toFindingEntry(finding, cells));
   return {
     stops: stops.length > 0 && [stops.map((finding) => renderFinding(finding, cells)), BLANK],
     steps,
@@ -104,7 +107,7 @@ export function renderPlan(plan: Plan, cells: number, rows: number): PlanRows {
     notes,
     losses,
     moreLosses: moreLosses.length,
-    // A blank line precedes the warnings, and the last row of a list that scrolls counts the rest.
+    // The list needs a blank row before the warnings, and with notes below them, a row that counts the hidden lines.
     hidesWarnings: warnings.length > 0 && countRows([...steps, ...warnings]) + (notes.length > 0 ? 2 : 1) > listRows,
   };
 }
@@ -117,13 +120,14 @@ const SEVERITIES = { stop: 'bad', warn: 'warn', note: 'note' } as const;
  * Shows what was found; the details add the reason and remedy. A warning is wrapped, because its point may come
  * last. A note is cut to one line, but keeps its closing list of hosts.
  */
-function foldFinding(finding: PreflightFinding, cells: number): PlanEntry {
+function toFindingEntry(finding: PreflightFinding, cells: number): PlanEntry {
   const { severity, what, hosts } = finding;
   const room = cells - POINTER_CELLS - 1;
   const details = (wide: number) => flatten(renderFinding(finding, wide));
   if (severity === 'warn') return { lines: notice('warn', what, room, 0), details };
   const [uncutLine = BLANK] = notice(SEVERITIES[severity], what, Number.POSITIVE_INFINITY, 0);
   const hostSuffix = ` (${hosts.join(', ')})`;
+  // The slice drops the sentence's final period.
   const keptSuffix = what.slice(0, -1).endsWith(hostSuffix) && width(hostSuffix) < room / 2 ? hostSuffix : '';
   const fittedLine =
     width(uncutLine) <= room
@@ -162,6 +166,7 @@ function renderSetup(plan: Plan, cells: number, rows: number): PlanEntry[] {
       const label = wrap(PHASE_NAMES[phase], labelCells);
       return steps.map(({ title, actions }, index): PlanEntry => {
         const texts = isCut ? [cut(line(title), room)] : paragraph(title, room);
+        // The label's lines are spread over the phase's rows, and the last step grows to show what is left of it.
         const height = Math.max(texts.length, index === steps.length - 1 ? label.length : 0);
         const lines = Array.from({ length: height }, (_, row) =>
           line(fitWidth(bold(label.shift() ?? ''), labelCells), '  ', texts[row]),
@@ -222,7 +227,7 @@ function renderChanges(plan: Plan, cells: number): PlanEntry[] {
   });
   const hostCells = Math.min(MAX_HOST_CELLS, Math.max(8, ...groups.map(({ label }) => width(label))));
   const entries = groups.map((group) => renderGroup(group, hostCells, cells));
-  // As with a new cluster, the files are routine here. The details of each step list them.
+  // When members change, the files are routine, so each step keeps only its heading. Its details list the files.
   const changesMembers = plan.actions.some(({ kind }) => kind === 'member-add' || kind === 'member-remove');
   return entries.flatMap((each) => (changesMembers ? each.slice(0, 1) : each));
 }
@@ -235,14 +240,15 @@ const showDetails =
       cells,
     );
 
-function renderGroup({ label, title: words, actions }: Group, hostCells: number, cells: number): PlanEntry[] {
+function renderGroup({ label, title: groupTitle, actions }: Group, hostCells: number, cells: number): PlanEntry[] {
   const files = actions.flatMap((action) =>
     action.kind === 'files' ? action.files.map((file) => ({ file, action })) : [],
   );
   const count = files.length > 0 ? dim(formatCount(files.length, 'file')) : undefined;
   // Reserve space for pointer, hosts and gaps.
   const room = cells - 4 - hostCells - 2;
-  const titles = paragraph(words, room);
+  const titles = paragraph(groupTitle, room);
+  // The number of files follows the title, on a line of its own if necessary.
   const end = line(titles.at(-1), '   ', count);
   if (count !== undefined) titles.splice(-1, 1, ...(width(end) <= room ? [end] : [line(titles.at(-1)), line(count)]));
   // Steps for etcd's users also show their reason, because only that says which client may do what.
@@ -307,7 +313,7 @@ function describePurpose(plan: Plan): string {
   // A rescue has the steps of a restore, and always one of these losses.
   if (findings.some(({ id }) => id === 'last-writes' || id === 'backup-ahead')) return t`rescue`;
   if (actions.some(({ kind }) => kind === 'snapshot-place')) return t`snapshot restore`;
-  // A rotation at once treats a running cluster as stopped, because it restarts all members together.
+  // A rotation that restarts all members together treats the cluster as stopped, which would be a misleading title.
   if (findings.some(({ id }) => id === 'rotation-at-once')) return t`CA rotation`;
   return describePhase(plan) ?? (plan.isUnresponsive ? t`unresponsive cluster` : STATES[state]);
 }

@@ -7,9 +7,11 @@ import { type Line, notice, paragraph } from '../lines.ts';
 const MIN_STEP_ROWS = 3;
 
 /**
- * As many losses as possible are shown; their reasons get only the rows that remain. If some losses do not fit, one
- * row stays free for the line that counts them.
- * @param rows shared by the steps and the losses
+ * As many losses as possible are shown; their reasons get only the rows that remain. If some losses do not fit, one row
+ * stays free for the line that counts them.
+ * @param losses the gravest first
+ * @param cells the width in terminal columns
+ * @param rows the height that the plan's steps and the losses share
  * @returns the lines of the first losses, as many as fit, and at least one
  */
 export function fitLosses(losses: readonly PreflightFinding[], cells: number, rows: number): Line[][] {

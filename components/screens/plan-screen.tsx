@@ -29,11 +29,12 @@ export interface PlanScreenProps {
   note?: string | undefined;
 }
 
+/** `stops` block the plan. `losses` are what it takes away, such as data; they stay in sight above the confirmation. */
 export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNode {
   const { plan, answer } = prompt;
   const { columns, rows } = useWindowSize();
   const canConfirm = useReadingDelay();
-  // The confirmation and the step bar take two rows each.
+  // The confirmation takes two rows, and so does the wizard's progress bar, which only a new cluster has.
   const room = getBodyRows(rows) - (onChange === undefined ? 2 : 4);
   const rendered = renderPlan(plan, columns, room);
   const { stops, steps, warnings, notes, losses, moreLosses } = rendered;
@@ -139,8 +140,8 @@ const renderEntry = ({ lines }: PlanEntry, isChosen: boolean): Rows =>
   lines.map((each, row) => line(' ', renderPointer(isChosen && row === 0), each));
 
 /**
- * Points out warnings that are scrolled out of sight, so that the user does not confirm without knowing of them.
- * Beside losses they are only counted, so as not to distract from those.
+ * Points out warnings that are scrolled out of sight, so that the user does not confirm without knowing of them. If the
+ * plan has losses, only the number of warnings is shown, so that the losses stand out.
  */
 function renderHiddenWarnings({ hidesWarnings, warnings, losses }: PlanRows): Rows {
   if (!hidesWarnings) return [];
@@ -166,10 +167,14 @@ function useDetails() {
 
 function renderPlanTitle({ plan, changed }: PlanScreenProps['prompt'], isNew: boolean, columns: number): Rows {
   const members = unique(plan.actions.map(({ host }) => host)).filter((host) => host !== 'controller');
-  const place = members.length > 0 && members.length <= MAX_NAMED ? t` on ${formatList(members)}` : '';
+  const onHosts = members.length > 0 && members.length <= MAX_NAMED ? t` on ${formatList(members)}` : '';
   return [
     isNew && [renderSteps('plan', columns - 2), BLANK],
-    line(bold(isNew ? `${plan.cluster}${place}` : t`Plan for ${plan.cluster}`), '   ', renderPlanState(plan, changed)),
+    line(
+      bold(isNew ? `${plan.cluster}${onHosts}` : t`Plan for ${plan.cluster}`),
+      '   ',
+      renderPlanState(plan, changed),
+    ),
   ];
 }
 

@@ -42,21 +42,21 @@ export function PromptScreen({ prompt, onChange, consent, onUser, note }: Prompt
 
 function HostKeyScreen({ question: { keys, answer } }: { question: Extract<Prompt, { kind: 'host-key' }> }): ReactNode {
   const [first, ...others] = keys;
-  const type = ['ecdsa', 'rsa'].find((each) => first?.type.includes(each)) ?? 'ed25519';
-  const isOne = others.length === 0;
-  const name = Math.max(...keys.map(({ host }) => width(host)));
+  const keyType = ['ecdsa', 'rsa'].find((each) => first?.type.includes(each)) ?? 'ed25519';
+  const isSingleHost = others.length === 0;
+  const nameCells = Math.max(...keys.map(({ host }) => width(host)));
   return (
     <ConfirmScreen
-      title={isOne ? t`First connection to ${first?.host}` : t`First connection to ${keys.length} hosts`}
-      yes={isOne ? t`it matches: remember it` : t`they match: remember them`}
+      title={isSingleHost ? t`First connection to ${first?.host}` : t`First connection to ${keys.length} hosts`}
+      yes={isSingleHost ? t`it matches: remember it` : t`they match: remember them`}
       no={t`no, do not connect`}
       onAnswer={answer}
       what={[
-        isOne ? t`Host key for ${first?.address}:` : t`Their host keys:`,
+        isSingleHost ? t`Host key for ${first?.address}:` : t`Their host keys:`,
         // On lines of their own, so that they can be compared and copied.
-        keys.map(({ host, fingerprint }) => line(isOne ? '' : fitWidth(host, name + 2), bold(fingerprint))),
+        keys.map(({ host, fingerprint }) => line(isSingleHost ? '' : fitWidth(host, nameCells + 2), bold(fingerprint))),
         t`To compare, run this on the host’s own console:`,
-        line(`ssh-keygen -lf /etc/ssh/ssh_host_${type}_key.pub`),
+        line(`ssh-keygen -lf /etc/ssh/ssh_host_${keyType}_key.pub`),
         t`If they differ, another computer is answering at that address.`,
       ]}
     />
@@ -98,6 +98,7 @@ const SECRET_TITLES: Record<Extract<Prompt, { kind: 'secret' }>['secret']['kind'
 
 interface SecretScreenProps {
   question: Extract<Prompt, { kind: 'secret' }>;
+  /** The default for trying a password on the other hosts; undefined hides that option. */
   offered: PasswordConsent | undefined;
   onUser: PromptScreenProps['onUser'];
 }
@@ -108,6 +109,7 @@ function SecretScreen({ question, offered, onUser }: SecretScreenProps): ReactNo
   const { columns } = useWindowSize();
   const [text, setText] = useState('');
   const [consent, setConsent] = useState(isPassword ? offered : undefined);
+  // Whether to install the user's SSH key on the hosts; undefined hides that option.
   const [usesKey, setUsesKey] = useState(question.usesKey);
   const [wasEmpty, setWasEmpty] = useState(false);
   const [asksUser, setAsksUser] = useState(false);
@@ -145,7 +147,7 @@ function SecretScreen({ question, offered, onUser }: SecretScreenProps): ReactNo
     { level: LEVEL.question, modal: true, active },
   );
   const switchUser = (user: string) => {
-    // This prompt stays open if the user is the same.
+    // Returns to the password field, because this prompt stays open if the user name has not changed.
     setAsksUser(false);
     onUser?.(user);
   };

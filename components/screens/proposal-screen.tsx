@@ -32,7 +32,7 @@ export interface ProposalScreenProps {
   onDone(value: string): void;
   /** Footer hint of Enter. */
   verb?: string;
-  /** A second action for the value, on a key of its own. */
+  /** A second action for the value, on Ctrl-T. */
   also?: { hint: string; help: string; run(value: string): void };
   onBack(): void;
 }
@@ -60,6 +60,7 @@ export function ProposalScreen(props: ProposalScreenProps): ReactNode {
   };
   const chosen = proposals.findIndex((each) => each.value === value);
   const move = (by: 1 | -1) => {
+    // -1 means that the typed text is no proposal. Down then leads to the first proposal, and Up to the last.
     const from = chosen === -1 && by === -1 ? 0 : chosen;
     change(proposals[(from + by + proposals.length) % proposals.length]?.value ?? value);
   };

@@ -45,7 +45,8 @@ export function renderSummary(
     const indent = 3 + (text.length - text.trimStart().length);
     const key = keys?.get(given);
     if (key !== undefined) return line(' '.repeat(indent), renderKey(key));
-    if (indent > 3 && isShellCommand(text)) return renderCommand(text.trim(), columns, indent);
+    const isIndented = indent > 3;
+    if (isIndented && isShellCommand(text)) return renderCommand(text.trim(), columns, indent);
     if (width(text) + 3 <= columns && findOwnCommand(text) === undefined) return line('   ', text);
     return paragraph(text.trim(), columns - 1, { indent });
   });
@@ -54,11 +55,11 @@ export function renderSummary(
 export interface FailureActions {
   /** Called after the user has seen the result. @param change question that the user wants to go back to */
   onDone(result: RunResult, change?: QuestionId): void;
-  /** The user may change the profile as long as nothing was done. */
+  /** The run followed the wizard, so the user may go back to its questions as long as no host has changed. */
   canChange?: boolean;
   /** Resumes after a failure or a stop; absent if that is not possible. */
   onRetry?(): void;
-  /** Runs again with a changed profile; absent if this run cannot change the source of etcd. */
+  /** Runs again with etcd from an archive that this computer sends; absent if this run cannot do that. */
   otherSource?: Pick<ArchiveScreenProps, 'checkDownload' | 'onDone'> | undefined;
 }
 
@@ -94,8 +95,8 @@ export function useRunFailure(
   const { rows, bindings } = useFailure(result?.error, cells, { retry, archive });
   if (result === undefined || !RETRYABLE.includes(result.outcome)) return { rows: [] };
   const mayChange = canChange === true && isUnchanged;
-  const goesBack = mayChange && result.outcome === 'failed';
-  const leaveKeys = goesBack ? ['s', 'q'] : [KEYS.back, 'q'];
+  const escReturnsToWizard = mayChange && result.outcome === 'failed';
+  const leaveKeys = escReturnsToWizard ? ['s', 'q'] : [KEYS.back, 'q'];
   return {
     rows: result.error === undefined ? renderSummary(result.summary, cells) : rows,
     bindings: [
@@ -109,7 +110,7 @@ export function useRunFailure(
         run: () => onDone(result, 'review'),
       },
       // Esc goes back to the wizard, as it does on the plan screen that this error replaces.
-      goesBack && {
+      escReturnsToWizard && {
         keys: [KEYS.back],
         hint: t`back`,
         help: t`back to the questions; answers are kept`,
@@ -118,7 +119,7 @@ export function useRunFailure(
       {
         // Enter never leaves an unfinished run.
         keys: retry ? leaveKeys : ['enter', ...leaveKeys],
-        hint: goesBack ? t`save only` : t`close`,
+        hint: escReturnsToWizard ? t`save only` : t`close`,
         run: () => onDone(result),
       },
     ],

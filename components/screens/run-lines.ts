@@ -36,6 +36,7 @@ import { renderTable } from '../widgets/table.ts';
 import { renderHostFailures } from './run-failure.tsx';
 import { type Cell, type HostRow, isSuccess, type LogEntry, type RunProgress } from './run-progress.ts';
 
+/** `cells` is the width in terminal columns, whereas a host's `cells` are its entries in the table, one per phase. */
 export interface RunView {
   title: string;
   progress: RunProgress;
@@ -68,7 +69,7 @@ export function renderRunBody(view: RunView, end?: Rows): Rows {
   const { progress, cells } = view;
   if (progress.hosts.length === 0)
     return [progress.outcome === undefined && line('   ', dim(t`getting ready…`)), end, renderNotes(view)];
-  // Sort by name instead of arrival, with pi2 before pi10.
+  // This computer ('controller') comes first, then the hosts by name, with pi2 before pi10.
   const hosts = progress.hosts.toSorted(
     (a, b) =>
       Number(b.host === 'controller') - Number(a.host === 'controller') ||
@@ -115,6 +116,7 @@ function renderPhases(hosts: readonly HostRow[], view: RunView): Line[] {
   const nameCells = getNameCells(hosts);
   /** "⠙ 1/3" needs space if a host has several actions in one step. */
   const getCountCells = (phase: Phase) => (hosts.some((row) => (row.cells.get(phase)?.total ?? 0) > 1) ? 5 : 1);
+  // Whether all columns fit if each is at least `min` wide. The indent is 3, and each gap is 2.
   const fits = (min: (phase: Phase) => number) =>
     phases.reduce((sum, phase) => sum + 2 + Math.max(min(phase), width(PHASE_NAMES[phase])), 3 + nameCells) <
     view.cells;
@@ -130,7 +132,8 @@ function renderPhases(hosts: readonly HostRow[], view: RunView): Line[] {
       { title: '', drop: 0, max: 20 },
       ...phases.map((phase, index) => ({
         title: titles[index]?.[0] ?? '',
-        // A restore has more columns than fit. Finished ones are dropped, from the left.
+        // A restore has more columns than fit. The highest `drop` is left out first, so finished ones go, from the
+        // left.
         drop: phase === 'connect' || isFinished(phase) ? phases.length - index : 0,
         min: isTimed ? TIMED_CELLS : getCountCells(phase),
       })),
@@ -154,7 +157,7 @@ function describeIdle({ hosts, plan, isUnchanged }: RunProgress): string {
   return isWaiting ? t`getting ready…` : t`verifying connections to every member…`;
 }
 
-/** From this many milliseconds on, the duration is shown. */
+/** An activity's duration is shown once it has lasted this long. */
 const SHOW_TIME_AFTER_MS = 3000;
 
 /** For example "start etcd, 12 s". */
@@ -170,6 +173,7 @@ function renderActivity(
   );
 }
 
+/** The last four notes of the run. An indented shell command in a note is wrapped so that it can be pasted. */
 export const renderNotes = ({ progress, cells }: RunView, notes = progress.notes): Rows =>
   notes.slice(-4).map((note) =>
     note.split('\n').map((text, row) => {
@@ -244,8 +248,8 @@ export function renderRunStatus({ progress, isStopping, isErrorShown, cells, ela
 
 /** Commands, their output, and the result of each step. */
 export function renderLog(log: readonly LogEntry[], cells: number): Line[] {
-  const name = Math.min(20, Math.max(0, ...log.map((entry) => width(formatPlace(entry.host))))) + 1;
-  const room = Math.max(20, cells - name - 4);
+  const nameCells = Math.min(20, Math.max(0, ...log.map((entry) => width(formatPlace(entry.host))))) + 1;
+  const room = Math.max(20, cells - nameCells - 4);
   return log.flatMap((entry) => {
     const text = toShownText(entry.line);
     const [mark, style] = LOG_STYLES[entry.stream];
@@ -256,7 +260,7 @@ export function renderLog(log: readonly LogEntry[], cells: number): Line[] {
     return parts.map((part, row) =>
       line(
         ' ',
-        fitWidth(dim(row === 0 ? formatPlace(entry.host) : ''), name - 1),
+        fitWidth(dim(row === 0 ? formatPlace(entry.host) : ''), nameCells - 1),
         ' ',
         row === 0 ? mark : '  ',
         style(part),

@@ -8,6 +8,7 @@ import { formatDuration } from '../../src/terminal/units.ts';
 /** Outcomes that leave nothing to be done. */
 export const isSuccess = (outcome: string | undefined): boolean =>
   ['healthy', 'saved', 'removed', 'nothing-to-do'].includes(outcome ?? '');
+/** Whether the phase consists of the plan's actions. */
 const isWork = (phase: Phase): boolean => phase !== 'connect' && phase !== 'verify';
 
 /** The progress of one host in one phase. `total` and `done` count actions. */
@@ -30,9 +31,11 @@ export interface HostRow {
   getsCertificates?: boolean;
   /** What it is doing or waiting for, and since when. */
   activity?: { text: string; since: number };
+  /** Why the host failed. */
   failed?: string;
 }
 
+/** The result of one check of the final verification, such as a TLS handshake or a write. */
 type Proof = Extract<RunEvent, { type: 'proof' }>;
 
 export interface LogEntry {
@@ -61,6 +64,7 @@ export class RunProgress {
   outcome: Extract<RunEvent, { type: 'finished' }>['outcome'] | undefined;
   /** Progress as reported by a run that has no plan. */
   #share: number | undefined;
+  /** Notes that move to the log once a plan arrives or the run ends. */
   readonly #transientNotes: string[] = [];
 
   /** @param now milliseconds of any clock */
@@ -133,10 +137,11 @@ export class RunProgress {
 
   #applyHost({ host, state, detail }: Extract<RunEvent, { type: 'host' }>, now: number): void {
     const row = this.#row(host);
-    const cell = ({ connecting: 'running', connected: 'done', facts: 'done', failed: 'failed' } as const)[state];
-    row.cells.set('connect', { total: 1, done: cell === 'done' ? 1 : 0, state: cell });
+    const cellState = ({ connecting: 'running', connected: 'done', facts: 'done', failed: 'failed' } as const)[state];
+    row.cells.set('connect', { total: 1, done: cellState === 'done' ? 1 : 0, state: cellState });
     row.activity =
       state === 'connecting' ? { text: detail ?? t`connecting`, since: row.activity?.since ?? now } : undefined;
+    // 'facts' means that the host's data has been collected.
     if (state === 'facts') row.isInspected = true;
     if (state === 'failed') row.failed = detail ?? t`could not be reached`;
   }

@@ -36,7 +36,7 @@ export interface RunScreenProps extends FailureActions {
 
 const STOP_QUESTION = t`Stop cleanly? Current steps finish safely and progress is kept: the next run resumes from there.`;
 
-/** The screen follows the events at most this often, in milliseconds. */
+/** Events redraw the screen at most this often. */
 const BATCH_MS = 60;
 
 export function RunScreen(props: RunScreenProps): ReactNode {
@@ -46,6 +46,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
   const question = usePrompt(prompts);
   const { progress, result, elapsedMs, now } = useRun(start, stop, question !== undefined);
   const failure = useRunFailure(props, result, progress.isUnchanged, columns);
+  // Keys for the commands in a successful run's summary. With `next`, the summary's details are not shown.
   const summaryKeys = useCommandKeys(
     result && isSuccess(result.outcome) && next.length === 0 ? result.summary : [],
     'success',
@@ -148,7 +149,10 @@ function renderResult(
   return [renderRunBody(view, status), BLANK, failureRows];
 }
 
-/** The step that the title of a new cluster's run highlights. A blocked plan has no actions, so it stays at "plan". */
+/**
+ * The stage that the progress bar above a new cluster's run highlights. A blocked plan has no actions, so it stays at
+ * "plan". A plan that is `waiting` for an external CA counts as started.
+ */
 function getStep({ plan }: RunProgress, result: RunResult | undefined): StepName | 'done' {
   if (isSuccess(result?.outcome)) return 'done';
   return plan?.actions.length || plan?.waiting ? 'start' : 'plan';

@@ -11,7 +11,7 @@ import { type RunView, renderNotes, renderProof, renderRunBody } from './run-lin
 export interface NextStep {
   key: string;
   title: string;
-  /** Offered only if the automatic renewal that the user chose is off. */
+  /** Offered only if the timer for automatic renewal, which the user chose, could not be set up. */
   needsTimerProblem?: boolean;
   run(result: RunResult): void;
 }
@@ -27,7 +27,7 @@ export function renderSuccess(
   keys?: ReadonlyMap<string, Binding>,
 ): Rows {
   const [headline, ...details] = summary;
-  // A command prints its summary after the screen has closed.
+  // A run started by a CLI command has no summary here: the command prints it after the screen has closed.
   if (headline === undefined) return renderRunBody(view);
   return [
     paragraph(headline, view.cells - 2, { indent: 1, mark: '✓' }).map((each) => line(bold(toText(each), 'ok'))),
@@ -40,6 +40,7 @@ export function renderSuccess(
   ];
 }
 
+/** Replaces long notes with their short form, if they have one. The log has the full text. */
 function shortenNotes({ progress }: RunView): string[] {
   return progress.notes.map((text) => {
     const brief = progress.briefs.get(text);

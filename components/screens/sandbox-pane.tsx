@@ -1,4 +1,4 @@
-/** The health pane of the embedded cluster, with its shell and its practice faults. */
+/** The health pane of the sandbox, a practice cluster on this computer, with keys for a shell and injected faults. */
 
 import type { ReactNode } from 'react';
 import { t } from '../../src/base/language.ts';
@@ -19,7 +19,7 @@ export interface SandboxPaneProps extends HealthPaneProps {
 
 export function SandboxPane(props: SandboxPaneProps): ReactNode {
   const { sandbox, isFaultRevealed, isFaultFixed, onReveal, onShell, onPractice, ...pane } = props;
-  const { fault, faults } = sandbox;
+  const { fault, faults: injectableFaults } = sandbox;
   const { columns } = useWindowSize();
   const practice = isFaultRevealed
     ? t`Injected fault: ${fault}`
@@ -41,7 +41,7 @@ export function SandboxPane(props: SandboxPaneProps): ReactNode {
           help: `${t`Open a shell`}: ${t`with etcdctl set up for this cluster`}`,
           run: onShell,
         },
-        faults.length > 0 && {
+        injectableFaults.length > 0 && {
           keys: ['!'],
           hint: t`break it`,
           help: t`inject a fault to practice troubleshooting`,

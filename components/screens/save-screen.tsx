@@ -19,7 +19,8 @@ export interface SaveScreenProps {
   /** "Folder" or "File". */
   label: string;
   initial: string;
-  save(place: string, replace: boolean): Promise<SaveResult>;
+  /** Without `replace`, an existing file with other content is left alone, and the result names it as `existing`. */
+  save(path: string, replace: boolean): Promise<SaveResult>;
   /** Who can read the written files. */
   permissions: string;
   onDone(): void;
@@ -28,24 +29,24 @@ export interface SaveScreenProps {
 export function SaveScreen(props: SaveScreenProps): ReactNode {
   const { title, description, label, initial, save, permissions, onDone } = props;
   const { columns } = useWindowSize();
-  const [place, setPlace] = useState(initial);
+  const [path, setPath] = useState(initial);
   const [saved, setSaved] = useState<SaveResult>();
   const [error, setError] = useState<unknown>();
   const isAsking = saved === undefined;
-  const isEmpty = place.trim() === '';
+  const isEmpty = path.trim() === '';
   const change = (text: string) => {
     setError(undefined);
-    setPlace(text);
+    setPath(text);
   };
   const write = (replace: boolean) => {
     setError(undefined);
-    save(place.trim(), replace).then(setSaved, (thrown: unknown) => {
+    save(path.trim(), replace).then(setSaved, (thrown: unknown) => {
       setSaved(undefined);
       setError(thrown);
     });
   };
   const { field, warning } = useTextInput({
-    value: place,
+    value: path,
     placeholder: t`type a path`,
     isPath: true,
     onChange: change,
@@ -95,6 +96,7 @@ export function SaveScreen(props: SaveScreenProps): ReactNode {
         saved.files.map((file) => ({ text: `   ${file}` })),
         BLANK,
         paragraph(permissions, columns - 2, { indent: 1 }),
+        // An indented note is meant to be copied, such as a command.
         saved.notes?.map((note) =>
           note.startsWith('  ')
             ? toCommandLine(` ${nameProgram(note)}`, columns)

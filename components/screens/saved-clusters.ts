@@ -13,7 +13,7 @@ const POLL_INTERVAL_MS = 10_000;
 export class HomeMemory {
   profiles: readonly SavedProfile[] | undefined;
   readonly statuses = new Map<string, SavedCluster['status']>();
-  /** Clusters whose health pane has not opened since the last attempt. Going back then skips that pane. */
+  /** Clusters whose health pane was asked for but has not opened. Going back leads to the home screen instead. */
   readonly unopened = new Set<string>();
   /** The selected row: a cluster's name, or a slash and an action's id. */
   chosen: string | undefined;
@@ -25,7 +25,7 @@ export class HomeMemory {
     this.chosen = chosen;
   }
 
-  /** Selects the cluster for the user's return to the home screen. */
+  /** Selects the cluster on the home screen, and marks it as unopened until its health pane appears. */
   open(name: string): void {
     this.chosen = name;
     this.unopened.add(name);

@@ -1,4 +1,4 @@
-/** Shows text for copying: without frame or wrapping. Long lines scroll horizontally. */
+/** Shows text for copying, without borders or wrapping. Long lines scroll horizontally. */
 
 import { type ReactNode, useState } from 'react';
 import { clean } from '../../src/base/clean.ts';
@@ -26,14 +26,14 @@ export interface ScrollingText {
 }
 
 /** Cells that a key press scrolls horizontally. */
-const STEP = 20;
+const SCROLL_CELLS = 20;
 
 export function TextPage({ title, head, body, keys, about }: TextPageProps): ReactNode {
   const { columns } = useWindowSize();
   const [wantedShift, setShift] = useState(0);
   const rows = flatten<Line | ScrollingText>(body);
   const widest = Math.max(0, ...rows.map((each) => ('text' in each ? width(each.text) : 0)));
-  const maxShift = Math.max(0, Math.ceil((widest - columns) / STEP) * STEP);
+  const maxShift = Math.max(0, Math.ceil((widest - columns) / SCROLL_CELLS) * SCROLL_CELLS);
   const shift = Math.min(wantedShift, maxShift);
   useBindings([
     maxShift > 0 && [
@@ -42,9 +42,9 @@ export function TextPage({ title, head, body, keys, about }: TextPageProps): Rea
         label: '←→',
         hint: t`pan`,
         help: t`scroll sideways; long lines are never wrapped`,
-        run: () => setShift(Math.max(0, shift - STEP)),
+        run: () => setShift(Math.max(0, shift - SCROLL_CELLS)),
       },
-      { keys: ['right'], run: () => setShift(Math.min(maxShift, shift + STEP)) },
+      { keys: ['right'], run: () => setShift(Math.min(maxShift, shift + SCROLL_CELLS)) },
     ],
     keys,
   ]);
@@ -71,6 +71,7 @@ export function toCommandLine(text: string, cells: number): Line[] | Line | Scro
   return width(text) <= cells ? line(text) : { text };
 }
 
+/** Drops the first `by` terminal columns of the text. */
 function shiftText(text: string, by: number): Line {
   const whole = toShownText(text);
   return line(whole.slice(take(whole, by).length));

@@ -13,6 +13,7 @@ import type { AppServices, AuthorityProbe } from '../../services.ts';
 export type CaCheck = ReturnType<typeof useCaCheck>;
 
 export function useCaCheck(services: AppServices, prompts: PromptQueue, answers: Answers) {
+  // `key` identifies the answers that were checked. `lines` is the result, absent while the check runs.
   const [lastCheck, setLastCheck] = useState<{ key: string; lines?: AuthorityProbe['lines'] }>();
   const running = useRef<{ key: string; controller: AbortController }>(undefined);
   const profile = tryBuildProfile(answers);
@@ -20,6 +21,7 @@ export function useCaCheck(services: AppServices, prompts: PromptQueue, answers:
   const stop = () => {
     running.current?.controller.abort();
     running.current = undefined;
+    // An unfinished check is forgotten; a finished one keeps its result.
     setLastCheck((before) => (before?.lines === undefined ? undefined : before));
   };
   const restart = () => {
@@ -50,6 +52,7 @@ export function useCaCheck(services: AppServices, prompts: PromptQueue, answers:
   };
 }
 
+/** @returns undefined if an answer is missing, for which `buildProfile` throws a RangeError */
 function tryBuildProfile(answers: Answers): ProfileFile | undefined {
   try {
     return buildProfile(answers);

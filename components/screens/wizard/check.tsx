@@ -15,9 +15,9 @@ export function CheckQuestion(props: QuestionProps & { check: CaCheck }): ReactN
   const { columns } = useWindowSize();
   const { lines, isRunning } = check;
   // Starts before the first frame, so that "Not checked yet" does not flash.
-  // biome-ignore lint/correctness/useExhaustiveDependencies: once, when one comes here
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs once, when the question opens
   useLayoutEffect(() => check.start(), []);
-  const leave = (go: () => void) => () => {
+  const stopCheckThen = (go: () => void) => () => {
     if (isRunning) check.stop();
     go();
   };
@@ -26,15 +26,15 @@ export function CheckQuestion(props: QuestionProps & { check: CaCheck }): ReactN
       keys: ['enter'],
       hint: isRunning ? t`skip` : t`next`,
       help: t`continue regardless of the result`,
-      run: leave(() => dispatch({ type: 'next', text: '' })),
+      run: stopCheckThen(() => dispatch({ type: 'next', text: '' })),
     },
     { keys: [KEYS.checkAgain], hint: t`check again`, help: t`after fixing a problem`, run: check.restart },
   ]);
   return (
     <QuestionFrame
       {...props}
-      dispatch={(action) => leave(() => dispatch(action))()}
-      onBack={leave(onBack)}
+      dispatch={(action) => stopCheckThen(() => dispatch(action))()}
+      onBack={stopCheckThen(onBack)}
       lines={[
         lines === undefined
           ? line(' ', dim(isRunning ? t`${spinner} checking…` : t`Not checked yet; press r to check now.`))

@@ -29,7 +29,7 @@ import { useSelect } from '../../widgets/select.ts';
 import { renderBelow, renderCovered } from './common.ts';
 import { QuestionFrame, type QuestionProps } from './question-frame.tsx';
 
-/** @param props.onNames opens the table of names; absent where no certificate is asked about */
+/** @param props.onNames opens the table of the certificates' SANs; given only for the question about the CA */
 export function ChoiceQuestion(props: QuestionProps & { onNames?: (() => void) | undefined }): ReactNode {
   const { state, question, dispatch, message } = props;
   const { columns } = useWindowSize();
@@ -44,14 +44,14 @@ export function ChoiceQuestion(props: QuestionProps & { onNames?: (() => void) |
     verb: t`next`,
     onChoose: (chosen) => dispatch({ type: 'next', text: checked === undefined ? selectable[chosen]?.value : text }),
   });
-  const pointed = selectable[index];
+  const highlighted = selectable[index];
   useBindings(
     checked !== undefined &&
-      pointed !== undefined && {
+      highlighted !== undefined && {
         keys: [' ', 'x'],
-        hint: checked.includes(pointed) ? t`deselect` : t`choose`,
+        hint: checked.includes(highlighted) ? t`deselect` : t`choose`,
         help: t`select or deselect this item`,
-        run: () => dispatch({ type: 'type', text: toggleChoice(choices, text, pointed.value) }),
+        run: () => dispatch({ type: 'type', text: toggleChoice(choices, text, highlighted.value) }),
       },
     { level: LEVEL.widget },
   );
@@ -66,12 +66,12 @@ export function ChoiceQuestion(props: QuestionProps & { onNames?: (() => void) |
   );
   // Required choices come last, because the user cannot change them.
   const options = [...selectable, ...choices.filter(({ isRequired }) => isRequired)].map((choice) => ({
-    head: renderHead(choice, choice === pointed, checked?.includes(choice)),
-    name: choice === pointed ? bold(choice.label) : choice.label,
+    head: renderHead(choice, choice === highlighted, checked?.includes(choice)),
+    name: choice === highlighted ? bold(choice.label) : choice.label,
     detail: choice.isRequired ? t`${choice.detail} Always on.` : choice.detail,
   }));
   // The hint explains the default, so it is hidden for other choices.
-  const showsHint = checked !== undefined || pointed?.value === question.default(state.answers, state.context);
+  const showsHint = checked !== undefined || highlighted?.value === question.default(state.answers, state.context);
   const below = [
     renderBelow(showsHint ? props : { ...props, question: { ...question, hint: () => '' } }, columns),
     props.onNames !== undefined && renderCovered(state.answers, columns),
@@ -86,6 +86,7 @@ export function ChoiceQuestion(props: QuestionProps & { onNames?: (() => void) |
   );
 }
 
+/** A row of the list. `head` is its pointer and checkbox. */
 interface Option {
   head: Line;
   name: string | Span;
@@ -105,11 +106,11 @@ function renderHead({ isRequired }: Choice, selected: boolean, checked: boolean 
 
 /** Details are beside the names if they fit, otherwise below. */
 export function renderOptions(options: readonly Option[], cells: number): Rows {
-  const label = Math.max(0, ...options.map(({ name }) => width(name))) + 3;
-  const isBeside = options.every(({ head, detail }) => width(head) + label + width(detail) < cells);
+  const nameCells = Math.max(0, ...options.map(({ name }) => width(name))) + 3;
+  const isBeside = options.every(({ head, detail }) => width(head) + nameCells + width(detail) < cells);
   return options.map(({ head, name, detail }) =>
     isBeside
-      ? line(head, fitWidth(name, label), dim(detail))
+      ? line(head, fitWidth(name, nameCells), dim(detail))
       : [line(head, name), paragraph(detail, cells - 2, { role: 'dim', indent: width(head) + 2 })],
   );
 }

@@ -16,6 +16,7 @@ export function renderMessage(
   cells: number,
   warning?: string,
 ): Rows {
+  // `echo` says how the typed text is understood, and replaces the general hint.
   const hint = question.echo?.(getFieldText(state), Date.now(), state.context) ?? question.hint(state.answers);
   return message === undefined && warning === undefined
     ? paragraph(hint, cells - 4, { role: 'dim', indent: 3 })
@@ -25,7 +26,7 @@ export function renderMessage(
       ];
 }
 
-/** What follows a field or a list: the message, and what certificates will cover while they are asked about. */
+/** What follows a field or a list: the message, and in questions about certificates, the table of their SANs. */
 export const renderBelow = (props: QuestionProps, cells: number, warning?: string): Rows => [
   BLANK,
   renderMessage(props, cells, warning),
@@ -38,7 +39,7 @@ export const renderSanSection = (answers: Answers, cells: number): Rows => [
   renderSanTable(answers, cells),
 ];
 
-/** One line per host, without the names that every certificate has. */
+/** The SANs of each host's server certificate, without the loopback names that all of them have. */
 export const renderCovered = (answers: Answers, cells: number): Rows => [
   BLANK,
   line('   ', dim(t`The certificates cover`)),
@@ -51,7 +52,9 @@ export const renderCovered = (answers: Answers, cells: number): Rows => [
 export function renderSanTable(answers: Answers, cells: number): Rows {
   const rows = listSanRows(answers).map(({ host, server, peer }) => [host, peer.join(' '), server.join(' ')] as const);
   const widest = [0, 1, 2].map((column) => Math.max(4, ...rows.map((row) => width(row[column] ?? ''))));
-  if (widest.reduce((sum, each) => sum + each + 2, 1) <= cells)
+  // The table is indented by 3, and has a gap of 2 between its columns.
+  const tableCells = widest.reduce((sum, each) => sum + each + 2, 1);
+  if (tableCells <= cells)
     return renderTable({ columns: [t`host`, t`peer`, t`server`].map((title) => ({ title, drop: 0 })), rows, cells });
   return rows.map(([host, peer, server]) => [
     line('   ', host),
@@ -60,7 +63,10 @@ export function renderSanTable(answers: Answers, cells: number): Rows {
   ]);
 }
 
-/** @param commandCells longer commands are wrapped; plain-text mode wraps none, so that they can be copied */
+/**
+ * Renders the results of the CA check.
+ * @param commandCells longer commands are wrapped; plain-text mode wraps none, so that they can be copied
+ */
 export function renderCheck(lines: AuthorityProbe['lines'], cells: number, commandCells = cells): Rows {
   const failed = lines.filter(({ state }) => state === 'failed').length;
   const hasWarnings = lines.some(({ state }) => state === 'warn');

@@ -13,6 +13,9 @@ import { renderFailures, renderHosts } from './host-rows.ts';
 import type { Logins } from './logins.ts';
 import { QuestionFrame, type QuestionProps } from './question-frame.tsx';
 
+/** The row index that selects no host. */
+const NO_SELECTION = -1;
+
 /** Has no text field, so that a password that is typed too early is not shown. */
 export function ConnectingScreen({ title, logins }: { title: Line; logins: Logins }): ReactNode {
   const size = useWindowSize();
@@ -23,7 +26,7 @@ export function ConnectingScreen({ title, logins }: { title: Line; logins: Login
       body={[
         line(' ', bold(t`Connecting`)),
         BLANK,
-        renderHosts(logins.hosts, logins.probes, -1, size),
+        renderHosts(logins.hosts, logins.probes, NO_SELECTION, size),
         BLANK,
         paragraph(t`Any prompts from the hosts will appear here.`, size.columns - 2, { indent: 3, role: 'dim' }),
       ]}

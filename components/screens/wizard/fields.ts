@@ -8,6 +8,7 @@ import type { Rows } from '../../lines.ts';
 import { type FormOptions, useForm } from '../../widgets/form.ts';
 
 export interface HostFieldSpec {
+  /** The host's position in the list. */
   index: number;
   field: HostField;
   label: string;
@@ -19,7 +20,7 @@ export interface HostFieldSpec {
 interface HostFieldOptions extends Pick<FormOptions, 'cells' | 'first' | 'onEnd'> {
   hosts: readonly HostAnswer[];
   resolvedNames: ResolvedNames;
-  /** Valid text applies at once; invalid text stays in its field. */
+  /** Called for every edit. The caller applies valid text; invalid text only stays in its field. */
   onChange(spec: HostFieldSpec, text: string, isValid: boolean): void;
 }
 
@@ -27,14 +28,15 @@ export function useHostFields(
   specs: readonly HostFieldSpec[],
   { hosts, resolvedNames, onChange, ...options }: HostFieldOptions,
 ): { lines: Rows; isValid: boolean } {
+  // The typed text by the field's position; undefined shows the host's present value.
   const [texts, setTexts] = useState<Record<number, string | undefined>>(() => specs.map(({ typed }) => typed));
   const validate = ({ index, field }: HostFieldSpec, text: string): string | undefined => {
     const outcome = editHost(hosts, index, field, text);
     return outcome.ok ? undefined : outcome.message;
   };
-  const fields = specs.map((spec, place) => {
+  const fields = specs.map((spec, position) => {
     const host = hosts[spec.index];
-    const typed = texts[place];
+    const typed = texts[position];
     return {
       ...spec,
       value: typed ?? (host === undefined ? '' : formatHostField(host, spec.field)),
@@ -44,9 +46,9 @@ export function useHostFields(
   });
   const { lines } = useForm(fields, {
     ...options,
-    onChange: (place, text) => {
-      setTexts((before) => ({ ...before, [place]: text }));
-      const spec = specs[place];
+    onChange: (position, text) => {
+      setTexts((before) => ({ ...before, [position]: text }));
+      const spec = specs[position];
       if (spec !== undefined) onChange(spec, text, validate(spec, text) === undefined);
     },
   });

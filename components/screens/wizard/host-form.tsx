@@ -14,13 +14,14 @@ const WHY = t`etcd listens on the address, so it must never change. The login is
 export interface HostFormProps extends QuestionProps {
   hosts: readonly HostAnswer[];
   index: number;
+  /** The field that has the cursor at first. */
   field?: HostField;
   resolvedNames: ResolvedNames;
   onDone(): void;
 }
 
 export function HostForm(props: HostFormProps) {
-  const { hosts, index, field: first, resolvedNames, dispatch, onDone } = props;
+  const { hosts, index, field: initialField, resolvedNames, dispatch, onDone } = props;
   const { columns } = useWindowSize();
   const host = hosts[index];
   const [originalHost] = useState(host);
@@ -29,7 +30,7 @@ export function HostForm(props: HostFormProps) {
     hosts,
     resolvedNames,
     cells: columns,
-    first: HOST_FIELDS.findIndex(({ field }) => field === first),
+    first: HOST_FIELDS.findIndex(({ field }) => field === initialField),
     onChange: ({ field }, typed, valid) => {
       if (host === undefined || originalHost === undefined) return;
       // Invalid text restores the original value, because a valid prefix of that text may already have been applied.

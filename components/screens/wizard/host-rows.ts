@@ -32,7 +32,7 @@ import type { ProbeState, Probes } from './probes.ts';
 
 const MAX_NAME_CELLS = 24;
 
-/** @param row the selected host */
+/** @param probes the hosts' connection tests @param row index of the selected host */
 export function renderHosts(
   hosts: readonly HostAnswer[],
   probes: Probes,
@@ -44,7 +44,7 @@ export function renderHosts(
   const dnsNameCells = Math.min(MAX_NAME_CELLS, Math.max(0, ...hosts.map((each) => width(each.dnsNames[0] ?? ''))));
   const zoneCells = Math.min(12, Math.max(0, ...hosts.map((each) => width(each.zone ?? ''))));
   const isOnlyFailure = hosts.filter((each) => probes.get(each)?.state === 'failed').length === 1;
-  const renderHost = (each: HostAnswer, index: number, isOpen: boolean) => {
+  const renderHost = (each: HostAnswer, index: number, isExpanded: boolean) => {
     const isChosen = index === row;
     const probe = probes.get(each);
     const left = line(
@@ -57,7 +57,8 @@ export function renderHosts(
       zoneCells > 0 && line(fitWidth(dim(each.zone ?? ''), zoneCells), '  '),
     );
     const probeResult = renderProbe(probe);
-    // If the result does not fit, omit an accurate clock. Otherwise it gets its own line.
+    // If the result does not fit, a clock offset below one second is omitted. If it still does not, it gets its own
+    // line.
     const shortResult = { ...probeResult, text: probeResult.text.replace(/, clock [+−]0\.\d s/, '') };
     const fitting = [probeResult, shortResult].find((one) => width(left) + width(one) <= columns);
     return [
@@ -66,7 +67,7 @@ export function renderHosts(
         : line(left, fitting),
       renderIdentity(each, hosts, columns),
       isChosen && renderAddresses(each, columns),
-      renderProbeDetails(probe, isOpen || isChosen, isOpen || isChosen || isOnlyFailure, columns),
+      renderProbeDetails(probe, isExpanded || isChosen, isExpanded || isChosen || isOnlyFailure, columns),
     ];
   };
   const expandedRows = flatten<Line>(hosts.map((each, index) => renderHost(each, index, true)));
@@ -114,7 +115,10 @@ function renderProbe(probe: ProbeState | undefined): Span {
   return probe.warnings.length > 0 ? warn(`▲ ${probe.summary}`) : ok(`● ${probe.summary}`);
 }
 
-/** Remedies are shown for the selected host only, and so are reasons if several hosts failed. */
+/**
+ * The warnings of a successful test, or the reason for a failed one, with remedies.
+ * @param chosen shows the remedies; otherwise only a warning's single command is shown
+ */
 function renderProbeDetails(
   probe: ProbeState | undefined,
   chosen: boolean,

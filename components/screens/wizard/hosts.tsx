@@ -22,6 +22,9 @@ import { HostNames } from './names.tsx';
 import type { ProbeState, Probes } from './probes.ts';
 import { QuestionFrame, type QuestionProps } from './question-frame.tsx';
 
+/** Selects the line that adds hosts. `HostList` clamps it to the row after the last host, however many there are. */
+const ADD_ROW = Number.POSITIVE_INFINITY;
+
 export interface HostsProps extends QuestionProps {
   services: Pick<AppServices, 'findImportableHosts' | 'readHostFile' | 'resolveNames'>;
   resolvedNames: ResolvedNames;
@@ -37,9 +40,9 @@ export function HostsQuestion(props: HostsProps): ReactNode {
   const [importing, setImporting] = useState(false);
   const [isNaming, setNaming] = useState(false);
   const known = useLoaded(services.findImportableHosts).value;
-  // The line to add hosts is the last row and initially selected.
-  const [row, setRow] = useState(Number.POSITIVE_INFINITY);
+  const [row, setRow] = useState(ADD_ROW);
   const isEditing = editing !== undefined;
+  // Connection tests pause while a host is edited, because a half-typed address would reach another host.
   const { hold } = props.probes;
   useEffect(() => hold(isEditing), [hold, isEditing]);
   if (state.proposal !== undefined) return <ListProposal {...props} proposal={state.proposal} />;
@@ -51,7 +54,7 @@ export function HostsQuestion(props: HostsProps): ReactNode {
         title={title}
         onDone={(chosen) => {
           if (chosen.length > 0) dispatch({ type: 'importHosts', hosts: chosen });
-          setRow(Number.POSITIVE_INFINITY);
+          setRow(ADD_ROW);
           setImporting(false);
         }}
       />
@@ -69,20 +72,21 @@ export function HostsQuestion(props: HostsProps): ReactNode {
       onEdit={(index, field) => setEditing({ index, field })}
       onImport={() => setImporting(true)}
       onNames={() => {
-        setRow(Number.POSITIVE_INFINITY);
+        setRow(ADD_ROW);
         setNaming(true);
       }}
     />
   );
 }
 
+/** Selects the row "DNS names", below the line that adds hosts. */
 const NAMES_ROW = -1;
 
 interface HostListProps extends HostsProps {
   hosts: readonly HostAnswer[];
   /** Hosts that this computer knows. */
   known: ImportableHosts | undefined;
-  /** Selected row; after the last host: the line to add one; NAMES_ROW: the DNS names below it. */
+  /** The index of a host, `ADD_ROW` or `NAMES_ROW`. */
   selected: number;
   setRow(row: number): void;
   onEdit(index: number, field?: HostField): void;
@@ -198,7 +202,7 @@ function useHostField({ state, dispatch, services, hosts, setRow }: HostListProp
   const [pending, setPending] = useState('');
   const add = (text: string) => {
     // Stays on the line to add hosts: what is typed next must not act on a host.
-    setRow(Number.POSITIVE_INFINITY);
+    setRow(ADD_ROW);
     if (!needsLookup(text, hosts)) return dispatch({ type: 'addHosts', text });
     const names = findUnresolvedNames(text, hosts);
     // A pasted list is shown only by its names: the field has one line, and an inventory may contain a password.
@@ -215,7 +219,7 @@ function useHostField({ state, dispatch, services, hosts, setRow }: HostListProp
   const isLookup = state.error === undefined && needsLookup(typed, hosts);
   const names = isLookup ? findUnresolvedNames(typed, hosts) : [];
   const status = pending || (isLookup && describeLookup(names));
-  // Lines that were entered during a lookup are added after it.
+  // Enter during a lookup ends the typed text with ", " and queues it. It is added when the lookup has finished.
   const [isQueued, setQueued] = useState(false);
   useEffect(() => {
     if (!isQueued || pending !== '') return;
@@ -224,7 +228,7 @@ function useHostField({ state, dispatch, services, hosts, setRow }: HostListProp
   });
   const submit = () => {
     if (pending === '') return add(typed);
-    // After a second Enter without text there is nothing to add.
+    // The text still ends in the space that was appended to it, so nothing new has been typed.
     if (/\s$/.test(typed)) return;
     dispatch({ type: 'type', text: `${typed}, ` });
     setQueued(true);

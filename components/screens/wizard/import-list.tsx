@@ -14,8 +14,9 @@ import { useSelect } from '../../widgets/select.ts';
 import { type Cell, renderTable } from '../../widgets/table.ts';
 
 export interface ImportListProps {
-  /** Undefined while they are read. */
+  /** The hosts that this computer knows; undefined while they are read. */
   found: ImportableHosts | undefined;
+  /** The hosts that are already in the wizard's list. */
   hosts: readonly HostAnswer[];
   title: Line;
   onDone(chosen: HostAnswer[]): void;
@@ -29,18 +30,18 @@ export function ImportList({ found, hosts, title, onDone }: ImportListProps): Re
     count: offered.length,
     verb: ticked.size > 0 ? t`add ${ticked.size}` : t`add this host`,
     onChoose: (row) => {
-      const chosen = offered.filter((each, place) => (ticked.size > 0 ? ticked.has(each) : place === row));
+      const chosen = offered.filter((each, position) => (ticked.size > 0 ? ticked.has(each) : position === row));
       onDone(chosen.map(({ host }) => host));
     },
   });
-  const pointed = offered[index];
+  const highlighted = offered[index];
   useBindings(
-    pointed !== undefined && {
+    highlighted !== undefined && {
       keys: [' ', 'x'],
-      hint: ticked.has(pointed) ? t`deselect` : t`choose`,
+      hint: ticked.has(highlighted) ? t`deselect` : t`choose`,
       run: () => {
         const next = new Set(ticked);
-        if (!next.delete(pointed)) next.add(pointed);
+        if (!next.delete(highlighted)) next.add(highlighted);
         setTicked(next);
       },
     },
@@ -48,7 +49,7 @@ export function ImportList({ found, hosts, title, onDone }: ImportListProps): Re
   );
   useBindings({ keys: [KEYS.back, 'shift-tab'], hint: t`back to the hosts`, run: () => onDone([]) });
 
-  const columnsOf = ({ host, from, model, through }: ImportableHost): Cell[] => [
+  const toCells = ({ host, from, model, through }: ImportableHost): Cell[] => [
     host.name === '' ? dim(t`(new)`) : host.name,
     formatLogin(host),
     dim([from, model, ...host.dnsNames, through && t`via ${through}`].filter(Boolean).join(', ')),
@@ -67,7 +68,7 @@ export function ImportList({ found, hosts, title, onDone }: ImportListProps): Re
             { title: '', drop: 0, min: 8 },
             { title: '', drop: 0 },
           ],
-          rows: offered.map(columnsOf),
+          rows: offered.map(toCells),
           cells: columns,
           indent: 7,
           lead: (row) => line(' ', renderPointer(row === index), ticked.has(offered[row]) ? ok('[x] ') : '[ ] '),

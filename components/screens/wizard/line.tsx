@@ -13,6 +13,7 @@ export function LineQuestion(props: QuestionProps): ReactNode {
   const { state, question, dispatch } = props;
   const { columns } = useWindowSize();
   const defaultText = question.default(state.answers, state.context);
+  // What the user has typed, or else an earlier answer. An empty field proposes the default.
   const value =
     state.typed[question.id] ?? (state.answered.includes(question.id) ? question.format(state.answers) : '');
   const input = useTextInput({

@@ -26,7 +26,7 @@ export function ListProposal({ proposal, state, dispatch, services, title }: Lis
   const { columns } = useWindowSize();
   const [candidates, setCandidates] = useState(proposal.candidates);
   const [isAdding, setAdding] = useState(false);
-  const count = candidates.filter(({ isSelected }) => isSelected).length;
+  const selectedCount = candidates.filter(({ isSelected }) => isSelected).length;
   const add = async () => {
     setAdding(true);
     const found = await resolveList(toChosenList(candidates), state.answers.hosts ?? [], services.resolveNames);
@@ -36,15 +36,16 @@ export function ListProposal({ proposal, state, dispatch, services, title }: Lis
     count: candidates.length,
     initial: candidates.findIndex(({ isSelected }) => isSelected),
     active: !isAdding,
-    verb: () => (count > 0 ? t`add ${count}` : undefined),
-    onChoose: () => count > 0 && void add(),
+    verb: () => (selectedCount > 0 ? t`add ${selectedCount}` : undefined),
+    onChoose: () => selectedCount > 0 && void add(),
   });
-  const pointed = candidates[index];
+  const highlighted = candidates[index];
   const change = (changed: Candidate) => setCandidates(candidates.with(index, changed));
+  // A host with a `problem` cannot be selected.
   const isAllSelected = candidates.every(({ isSelected, problem }) => isSelected || problem !== undefined);
   useBindings(
     [
-      pointed !== undefined && pointed.problem === undefined && listRowKeys(pointed, change),
+      highlighted !== undefined && highlighted.problem === undefined && listRowKeys(highlighted, change),
       {
         keys: ['a'],
         hint: isAllSelected ? t`select none` : t`select all`,
@@ -68,6 +69,7 @@ export function ListProposal({ proposal, state, dispatch, services, title }: Lis
         BLANK,
       ]}
       body={renderTable({
+        // Name, address and reason. In a narrow window, the name (`drop: 1`) is left out.
         columns: [
           { title: '', drop: 1, max: 20 },
           { title: '', drop: 0 },
@@ -80,7 +82,7 @@ export function ListProposal({ proposal, state, dispatch, services, title }: Lis
       })}
       tail={[
         BLANK,
-        pointed !== undefined && paragraph(describe(pointed), columns - 2, { indent: 3 }),
+        highlighted !== undefined && paragraph(describe(highlighted), columns - 2, { indent: 3 }),
         proposal.note !== undefined && paragraph(proposal.note, columns - 2, { indent: 3, role: 'dim' }),
         isAdding && line('   ', dim(t`${spinner} resolving names`)),
       ]}
@@ -88,17 +90,17 @@ export function ListProposal({ proposal, state, dispatch, services, title }: Lis
   );
 }
 
-function listRowKeys(pointed: Candidate, change: (changed: Candidate) => void): Nested<Binding> {
-  const { addresses, host, isSelected } = pointed;
+function listRowKeys(highlighted: Candidate, change: (changed: Candidate) => void): Nested<Binding> {
+  const { addresses, host, isSelected } = highlighted;
   const step = (by: number) => {
     const next = addresses.findIndex(({ address }) => address === host.address) + by;
-    change(chooseAddress(pointed, addresses.at(next % addresses.length)?.address ?? host.address));
+    change(chooseAddress(highlighted, addresses.at(next % addresses.length)?.address ?? host.address));
   };
   return [
     {
       keys: [' '],
       hint: isSelected ? t`deselect` : t`select`,
-      run: () => change({ ...pointed, isSelected: !isSelected }),
+      run: () => change({ ...highlighted, isSelected: !isSelected }),
     },
     addresses.length > 1 && [
       {
@@ -119,8 +121,8 @@ function renderBox(candidate: Candidate | undefined) {
 }
 
 function toCells(candidate: Candidate): Cell[] {
-  const { host, addresses, hasOpenAddress, reason } = candidate;
-  const more = addresses.length > 1 && (hasOpenAddress ? warn : dim)(` +${addresses.length - 1}`);
+  const { host, addresses, hasOpenAddress: isAddressAmbiguous, reason } = candidate;
+  const more = addresses.length > 1 && (isAddressAmbiguous ? warn : dim)(` +${addresses.length - 1}`);
   return [host.name ?? '', line(getShownAddress(candidate), more), dim(reason)];
 }
 

@@ -24,9 +24,9 @@ export function useLogins(
   );
   /** The list is complete, and some hosts are still connecting. */
   const [isWaiting, setWaiting] = useState(false);
-  /** Hosts that refused the login are retried once with a password that another host has accepted. */
+  /** If only some hosts failed and the user lets a password be tried on all, the failed ones are retried once. */
   const [hasRetried, setRetried] = useState(false);
-  // A probe starts a moment after its host was added or changed.
+  // A probe is a host's connection test. It starts a moment after the host was added, so none yet counts as running.
   const isConnecting = hosts.some((each) => (probes.get(each)?.state ?? 'running') === 'running');
   const failed = listFailedHosts(hosts, probes.get);
   /** The list is complete, and the user decides about the hosts that failed. */
@@ -67,14 +67,14 @@ export function useLogins(
       setWaiting(false);
       setDeciding(false);
     },
-    /** @param choice a value of `askAboutFailed` */
+    /** @param choice what to do about the failed hosts: 'retry', 'remove', or anything else to continue with them */
     decide(choice: string | undefined): void {
       setDeciding(false);
       if (choice === 'retry') retry();
       else if (choice === 'remove') removeFailed(hosts, failed).forEach(dispatch);
       else dispatch({ type: 'next' });
     },
-    /** Applies to all hosts that have not accepted the present user. */
+    /** Sets the SSH user of all hosts whose connection test has not succeeded. */
     changeUser(user: string): void {
       for (const [index, host] of hosts.entries()) {
         if (probes.get(host)?.state === 'ok') continue;

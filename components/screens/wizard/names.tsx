@@ -14,7 +14,7 @@ export function NamesQuestion(props: QuestionProps & { resolvedNames: ResolvedNa
   const { columns } = useWindowSize();
   const hosts = state.answers.hosts ?? [];
   // Invalid text is kept in `state.typed.names` for the next visit, as one line "HOST TEXT" for each host.
-  const typed = new Map(
+  const invalidTexts = new Map(
     (state.typed.names ?? '').split('\n').flatMap((each) => {
       const [, name, text] = /^(\S+) (.*)$/.exec(each) ?? [];
       return text !== undefined && hosts.some((host) => host.name === name) ? [[name ?? '', text] as const] : [];
@@ -26,19 +26,19 @@ export function NamesQuestion(props: QuestionProps & { resolvedNames: ResolvedNa
       field: 'dnsNames',
       label: name,
       placeholder: t`e.g. ${name}.home`,
-      typed: typed.get(name),
+      typed: invalidTexts.get(name),
     })),
     {
       hosts,
       resolvedNames,
       cells: columns,
       onChange: ({ index, label }, text, isValid) => {
-        const rest = new Map(typed);
+        const nextInvalidTexts = new Map(invalidTexts);
         if (isValid) {
-          rest.delete(label);
+          nextInvalidTexts.delete(label);
           dispatch({ type: 'editHost', index, field: 'dnsNames', text });
-        } else rest.set(label, text);
-        dispatch({ type: 'type', text: [...rest].map(([name, each]) => `${name} ${each}`).join('\n') });
+        } else nextInvalidTexts.set(label, text);
+        dispatch({ type: 'type', text: [...nextInvalidTexts].map(([name, each]) => `${name} ${each}`).join('\n') });
       },
       onEnd: () => dispatch({ type: 'next' }),
     },
@@ -47,19 +47,19 @@ export function NamesQuestion(props: QuestionProps & { resolvedNames: ResolvedNa
 }
 
 /**
- * The same fields, opened from the host list. Names are optional there. Once all hosts have one, the user can choose to
- * use them.
+ * The same fields, opened from the host list, where names are optional. If all hosts have one afterward, the wizard
+ * asks whether etcd should use the names or the addresses.
  */
 export function HostNames({
   onDone,
   ...props
 }: QuestionProps & { resolvedNames: ResolvedNames; onDone(): void }): ReactNode {
-  const hasAll = props.state.answers.hosts?.every(({ dnsNames }) => dnsNames.length > 0);
+  const allHostsHaveNames = props.state.answers.hosts?.every(({ dnsNames }) => dnsNames.length > 0);
   const dispatch = (action: WizardAction) => {
     if (action.type === 'editHost') props.dispatch(action);
     if (action.type !== 'next') return;
     onDone();
-    if (hasAll) props.dispatch({ type: 'edit', id: 'addressing' });
+    if (allHostsHaveNames) props.dispatch({ type: 'edit', id: 'addressing' });
   };
   const question = {
     ...(findQuestion('names') ?? props.question),

@@ -14,7 +14,10 @@ export type ProbeState = HostProbe | { state: 'running'; asks?: Prompt['kind'] |
 
 export type Probes = ReturnType<typeof useProbes>;
 
-/** @param onSeen called after a successful test */
+/**
+ * A probe is a host's connection test. The returned `hold(true)` keeps new tests from starting.
+ * @param onSeen called after a successful test
+ */
 export function useProbes(
   services: AppServices,
   prompts: PromptQueue,
@@ -34,18 +37,18 @@ export function useProbes(
     const show = (probe: ProbeState) => {
       if (!controller.signal.aborted) setResults((before) => new Map(before).set(key, probe));
     };
-    // Keep the connection open to notice when the host is unplugged.
     const interaction = prompts.createInteraction(controller.signal, (asks) => show({ state: 'running', asks }));
     const onWait = (reason: string) => show({ state: 'running', reason });
+    // Passing `show` keeps the connection open after the test, so that a host that is unplugged later is shown as lost.
     void services.probeHost(toProfileHost(host), interaction, controller.signal, show, onWait).then((probe) => {
       if (controller.signal.aborted) return;
       show(probe);
-      // After a failed test, earlier results stay valid.
+      // A failed test is not reported, so the wizard keeps what it has learned about the host before.
       if (probe.state === 'ok') latestOnSeen.current(host, probe);
     });
   };
-  const wanted = hosts.map(getProbeKey).join('\n');
-  // biome-ignore lint/correctness/useExhaustiveDependencies: `wanted` stands for the hosts
+  const joinedKeys = hosts.map(getProbeKey).join('\n');
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `joinedKeys` stands for the hosts
   useEffect(() => {
     // A half-typed address or login would connect to another host or user.
     if (isPaused) return;
@@ -56,7 +59,7 @@ export function useProbes(
       running.current.delete(key);
     }
     for (const host of hosts) if (!running.current.has(getProbeKey(host))) start(host);
-  }, [wanted, isPaused]);
+  }, [joinedKeys, isPaused]);
   // Leaving the wizard cancels running tests and their prompts.
   useEffect(
     () => () => {

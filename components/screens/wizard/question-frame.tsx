@@ -20,6 +20,7 @@ export interface QuestionProps {
   dispatch(action: WizardAction): void;
   title: Line;
   onBack(): void;
+  /** Why the answer is rejected. */
   message: string | undefined;
   /** Result of an earlier step; may be empty. */
   notice: string;
@@ -30,9 +31,9 @@ export interface QuestionProps {
 
 interface QuestionFrameProps extends QuestionProps, Pick<FrameProps, 'startsAtTop'> {
   lines: Rows;
-  /** Shown below the lines if there is room, from largest to smallest. */
+  /** Versions of one illustration, from largest to smallest. The first that fits is shown below the lines. */
   extras?: readonly Line[][];
-  /** Replaces the lines if they do not fit beside the explanation. */
+  /** A shorter form that replaces the lines if they and the explanation do not both fit. */
   brief?: Rows;
 }
 

@@ -20,7 +20,7 @@ export function ReviewQuestion(props: QuestionProps & { probes: Probes; check: C
   const { columns } = useWindowSize();
   const rows = listReviewRows(state);
   const editable = rows.filter((row) => row.editable);
-  // "Yes" comes first, because most users continue from here.
+  // Row 0 is "Show the plan", because most users continue from here. The editable answers follow from row 1.
   const [index] = useSelect({
     count: editable.length + 1,
     verb: t`choose`,
@@ -30,17 +30,18 @@ export function ReviewQuestion(props: QuestionProps & { probes: Probes; check: C
     },
   });
 
-  const label = Math.max(0, ...rows.map((row) => width(row.label))) + 2;
+  const labelCells = Math.max(0, ...rows.map((row) => width(row.label))) + 2;
   // Wrap values instead of cutting them, so that users can check them.
-  const room = Math.max(10, columns - label - 4);
+  const room = Math.max(10, columns - labelCells - 4);
   const answers = rows.map((row) => {
     const isChosen = row.editable && editable[index - 1]?.id === row.id;
     const [first = '', ...more] = row.value.split('\n').flatMap((text) => wrap(toShownText(text), room));
-    const name = fitWidth(isChosen ? bold(row.label) : dim(row.label), label);
+    const name = fitWidth(isChosen ? bold(row.label) : dim(row.label), labelCells);
+    // The hint takes 9 cells.
     const change = isChosen && width(first) + 9 <= room && dim(t`   change`);
     return [
       line(' ', renderPointer(isChosen), name, first, change),
-      more.map((text) => line('   ', fitWidth('', label), text)),
+      more.map((text) => line('   ', fitWidth('', labelCells), text)),
     ];
   });
   const unreachable = (state.answers.hosts ?? []).filter((host) => probes.get(host)?.state === 'failed');
@@ -53,13 +54,13 @@ export function ReviewQuestion(props: QuestionProps & { probes: Probes; check: C
     },
     listHints(state.answers),
   ]);
-  const yes = t`Show the plan`;
+  const showPlan = t`Show the plan`;
   return (
     <QuestionFrame
       {...props}
       question={{ ...props.question, title: t`Settings` }}
       lines={[
-        line(' ', renderPointer(index === 0), index === 0 ? bold(yes) : yes),
+        line(' ', renderPointer(index === 0), index === 0 ? bold(showPlan) : showPlan),
         renderMessage(props, columns),
         BLANK,
         answers,

@@ -1,4 +1,4 @@
-/** Shows the names of every certificate and suggests missing ones, which a key adds. */
+/** Shows the SANs of every certificate, and suggests missing ones, which Tab adds. */
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
@@ -17,25 +17,26 @@ export function SansQuestion(props: QuestionProps): ReactNode {
   const text = getFieldText(state);
   const [wantedRow, setRow] = useState(0);
   const isInvalid = question.validate(text, state.answers, state.context) !== undefined;
+  // The table previews the typed names while they are valid.
   const answers = isInvalid ? state.answers : { ...state.answers, ...question.parse(text, state.answers) };
   const hints = listSanHints(answers);
   const addableHints = hints.filter(({ add }) => add !== undefined);
   const row = Math.min(wantedRow, addableHints.length - 1);
-  const pointed = addableHints[row];
-  const type = (next: string) => dispatch({ type: 'type', text: next });
+  const selectedHint = addableHints[row];
+  const setText = (next: string) => dispatch({ type: 'type', text: next });
   const input = useTextInput({
     value: text,
     placeholder: t`none; e.g. etcd.home 10.0.11.9`,
-    onChange: type,
+    onChange: setText,
   });
   useBindings(
     [
       { keys: ['enter'], hint: t`next`, run: () => dispatch({ type: 'next', text }) },
-      pointed !== undefined && {
+      selectedHint !== undefined && {
         keys: ['tab'],
-        hint: t`add ${pointed.add}`,
+        hint: t`add ${selectedHint.add}`,
         help: t`adds it to every server certificate`,
-        run: () => type(`${text.trim()} ${pointed.add} `.trimStart()),
+        run: () => setText(`${text.trim()} ${selectedHint.add} `.trimStart()),
       },
       addableHints.length > 1 && [
         { keys: ['up'], label: '↑↓', hint: t`move`, run: () => setRow(Math.max(0, row - 1)) },
@@ -52,7 +53,7 @@ export function SansQuestion(props: QuestionProps): ReactNode {
         hints.length > 0 && BLANK,
         hints.map((hint) => {
           const [first, ...more] = notice(hint.severity, hint.text, columns - 5, 0);
-          return [line(' ', renderPointer(hint === pointed), first), more.map((each) => line('   ', each))];
+          return [line(' ', renderPointer(hint === selectedHint), first), more.map((each) => line('   ', each))];
         }),
         BLANK,
         line('   ', accent(t`other names  `), input.field(columns - 17)),

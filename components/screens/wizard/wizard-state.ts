@@ -21,7 +21,8 @@ export function useWizardState(options: WizardStateOptions, start: () => WizardS
   const [state, setState] = useState(start);
   const [error, setError] = useState<unknown>();
   const latestOptions = useLatest(options);
-  // Several fields may change before the next render, so actions apply to the latest state.
+  // Several fields may change before the next render, so actions apply to the latest state, `latest.current`. That
+  // state's own `current` is the id of the open question.
   const latest = useLatest(state);
   /** Set once the profile is being saved. A connection test that ends later must not save the draft again. */
   const isSubmitted = useRef(false);
@@ -79,13 +80,14 @@ export function useWizardState(options: WizardStateOptions, start: () => WizardS
     [apply, latest, latestOptions],
   );
 
-  const download = findUncheckedDownload(state.answers);
+  // Checks in the background whether this version of etcd can be downloaded.
+  const uncheckedVersion = findUncheckedDownload(state.answers);
   useEffect(() => {
-    if (download !== undefined)
-      void services.checkDownload(download).then((check) => dispatch({ type: 'seenDownload', ...check }));
-  }, [services, download, dispatch]);
+    if (uncheckedVersion !== undefined)
+      void services.checkDownload(uncheckedVersion).then((check) => dispatch({ type: 'seenDownload', ...check }));
+  }, [services, uncheckedVersion, dispatch]);
 
-  // The file of a resumed draft may have changed.
+  // The CA file of a resumed draft may have changed, so it is read again once.
   const [caFile] = useState(state.answers.caFile);
   useEffect(() => {
     if (caFile !== undefined)

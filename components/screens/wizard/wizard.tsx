@@ -64,8 +64,9 @@ function WizardQuestions(props: WizardProps & { context: WizardContext; draft: W
     onCancel(toDraft(state) === undefined ? undefined : t`Your answers are saved. Choose New cluster to resume.`);
   const onBack = () => {
     if (settingsOf !== undefined && question.kind === 'review') return leave();
-    const before = reduce(state, { type: 'back' });
-    if (before.current !== state.current) setState(before);
+    const previousState = reduce(state, { type: 'back' });
+    // `current` is the open question. If going back does not change it, it is the first one.
+    if (previousState.current !== state.current) setState(previousState);
     else leave();
   };
   const startOver = () => {
@@ -87,7 +88,8 @@ function WizardQuestions(props: WizardProps & { context: WizardContext; draft: W
   );
 
   if (error !== undefined) return <ErrorScreen error={error} onBack={dismissError} />;
-  // The CA check has nothing else to show while it waits for an answer.
+  // Prompts, such as for a password, appear only while the wizard waits for the logins or the CA check, so that they
+  // never interrupt typing.
   if ((logins.isWaiting || question.kind === 'check') && prompt !== undefined)
     return <PromptScreen prompt={prompt} consent={{ isForAll: true }} onUser={logins.changeUser} />;
   const title =
@@ -132,7 +134,10 @@ function renderQuestion(
   }
 }
 
-/** The settings can be opened early, so their questions belong to the first step that is not done yet. */
+/**
+ * The stage that the progress bar highlights. The settings can be opened early, so their questions belong to the first
+ * stage that is not done yet.
+ */
 function getStep({ id, step }: Question, { answers, answered }: WizardState): StepName {
   if (id === 'hosts' || !answers.hosts?.length) return 'hosts';
   if (id === 'topology' || !answered.includes('topology')) return 'topology';
