@@ -5,7 +5,7 @@ import type { AppOperation } from './operations.ts';
 
 export interface Action<Id extends string = string> {
   id: Id;
-  /** Works on every screen of a cluster without selecting the entry. A letter means the same everywhere. */
+  /** A shortcut that works without selecting the entry. On all screens of a cluster, a letter means the same. */
   key?: string;
   title: string;
   detail: string;
@@ -27,9 +27,9 @@ export interface ClusterAction extends Action {
   /** The app's menus omit the entry, because one of the pages offers it. Its key still works everywhere. */
   isOnPage?: true;
   /**
-   * The commands that this entry can run inside the app. Where a message recommends one, the app shows a key instead.
-   * The record's keys are the words before the cluster's name, such as `snapshot restore`. Each function gets the
-   * words after the name, and returns undefined if the app cannot do what they say.
+   * The CLI commands that this entry can run inside the app. Where a message recommends one, the app shows a key
+   * instead. Indexed by subcommand, such as `snapshot restore`. Each function gets the arguments after the cluster's
+   * name, and returns undefined if the app does not support them.
    */
   steps?: Readonly<Record<string, (args: readonly string[]) => AppStep | undefined>>;
 }
@@ -55,6 +55,7 @@ export interface AppStep {
   after?: readonly RunEnding[];
 }
 
+/** The key that finishes an interrupted operation. Each screen adds its own `run`. */
 export const RESUME_BINDING = {
   keys: [KEYS.resume],
   hint: t`finish`,
@@ -88,6 +89,7 @@ export const listMenuActions = (actions: readonly ClusterAction[]): ClusterActio
   ADVANCED_ENTRY,
 ];
 
+/** The second level of a cluster's menu. Entries outside `LAST_IDS` have the index -1, so they sort first. */
 export const listAdvancedActions = (actions: readonly ClusterAction[]): ClusterAction[] =>
   actions
     .filter(({ id, isOnPage }) => !isOnPage && !FIRST_LEVEL_IDS.includes(id))

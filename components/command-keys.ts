@@ -35,7 +35,10 @@ export const ClusterMenu = createContext<
   { actions: readonly ClusterAction[]; open(step: ClusterStep): void } | undefined
 >(undefined);
 
-/** A command with the path of a profile does not match: the app opens only saved clusters. */
+/**
+ * Parses `text` as `etcd-wizard COMMAND CLUSTER ARGS…`. A profile's path in place of the cluster's name does not match,
+ * because the app opens only saved clusters.
+ */
 function matchCommand(text: string, command: string): { cluster: string; args: string[] } | undefined {
   const start = nameProgram(`etcd-wizard ${command} `);
   if (!text.startsWith(start)) return undefined;
@@ -43,6 +46,7 @@ function matchCommand(text: string, command: string): { cluster: string; args: s
   return /^\w[\w-]*$/.test(cluster) ? { cluster, args } : undefined;
 }
 
+/** Finds what the app does for the command line `text`: an entry's own step, or else one of `MENU_ENTRIES`. */
 function findStep(actions: readonly ClusterAction[], text: string): ClusterStep | undefined {
   for (const { id, steps = {} } of actions) {
     for (const [command, toStep] of Object.entries(steps)) {
@@ -62,7 +66,11 @@ function findStep(actions: readonly ClusterAction[], text: string): ClusterStep 
   return undefined;
 }
 
-/** @returns the key of each line that is a command which the app can run, and those keys for the screen to register */
+/**
+ * Assigns a key to each of the lines that is a command which the app can run.
+ * @param ending how the run that printed the lines has ended
+ * @returns `keys`: the binding of each such line; `bindings`: each binding once, for the screen to register
+ */
 export function useCommandKeys(
   lines: readonly string[],
   ending: RunEnding = 'failure',
@@ -75,6 +83,7 @@ export function useCommandKeys(
     if (menu === undefined || step === undefined) continue;
     const offeredAfter = step.after ?? ['failure'];
     if (!offeredAfter.includes(ending)) continue;
+    // Lines that lead to the same step share one key.
     const id = JSON.stringify(step);
     const usedKeys = [...bindingsByStep.values()].flatMap((binding) => binding.keys);
     const key = [step.key, ...'123456789'].find((each) => each !== undefined && !usedKeys.includes(each));

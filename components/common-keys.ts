@@ -17,11 +17,11 @@ export const KEYS = {
   help: '?',
 } as const;
 
-/** Replays the profile. */
+/** Applies the cluster's saved settings (its profile) to the hosts. */
 export const APPLY_KEY = 'a';
-/** Opens the page that also continues a CA rotation. */
+/** Opens the certificates page, where a CA rotation is also continued. */
 export const CERTIFICATES_KEY = 't';
 /** Shows the doctor's evidence, like `--verbose`. */
 export const EVIDENCE_KEY = 'v';
-/** Saves a recovery kit. It is a capital, because `k` moves up, as in vi. */
+/** Saves a recovery kit (a snapshot, the profile and the CA). It is a capital, because `k` moves up, as in vi. */
 export const KIT_KEY = 'K';

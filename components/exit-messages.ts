@@ -11,6 +11,7 @@ interface Result {
   hasSucceeded: boolean;
   /** Set only if the run failed. */
   exitCode: number | undefined;
+  /** The run's summary. */
   lines: readonly string[];
 }
 
@@ -18,6 +19,7 @@ export class ExitMessages {
   #results: Result[] = [];
   #errors: ExitReport['messages'] = [];
 
+  /** Keeps only the latest error that occurred outside a run. */
   setError(error: unknown): void {
     this.#errors = [{ error }];
   }
@@ -29,6 +31,7 @@ export class ExitMessages {
     // An earlier summary may recommend the command that has now succeeded. That line is dropped.
     const recommendsThisRun = (line: string) =>
       hasSucceeded && command !== undefined && line.startsWith(nameProgram(`  etcd-wizard ${command} ${cluster} `));
+    // Any new result replaces the cluster's earlier failures. Removing the cluster also drops its successes.
     const isObsolete = (earlier: Result) =>
       earlier.cluster === cluster && (outcome === 'removed' || !earlier.hasSucceeded);
     this.#errors = [];

@@ -10,6 +10,7 @@ import { type Rows, renderError } from './lines.ts';
 type FailureKeys = Partial<Record<Shortcut, Binding | false>>;
 
 /**
+ * @param cells the width in terminal columns
  * @param screenKeys the screen registers these keys itself, so they are shown but not returned
  * @param hasLog the screen shows the raw output on `l`, so the rows name that key instead of the output
  * @returns the rendered error, and the keys of the menu entries that its next steps name
@@ -20,6 +21,7 @@ export function useFailure(
   screenKeys: FailureKeys = {},
   hasLog = true,
 ): { rows: Rows; bindings: Binding[] } {
+  // `retry` and `archive` are the texts of those next steps that the screen's own keys can replace.
   const { retry, archive } = error?.shortcuts ?? {};
   const isHandledByScreen = (step: string) => step === archive || (step === retry && Boolean(screenKeys.retry));
   const { keys, bindings } = useCommandKeys((error?.next ?? []).filter((step) => !isHandledByScreen(step)));

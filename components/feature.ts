@@ -5,9 +5,11 @@ import type { PromptQueue } from './prompt-queue.ts';
 import type { ClusterPageProps } from './services.ts';
 
 export interface OperationPageProps extends ClusterPageProps {
+  /** The result of the previous action, to show on the page. */
   message?: string | undefined;
-  /** What this page started last, to fill in its fields again. */
+  /** The operation that this page started last, to fill in its fields again. */
   last?: AppOperation | undefined;
+  /** Leaves the page and runs the operation. */
   onOperate(operation: AppOperation): void;
 }
 

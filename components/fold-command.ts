@@ -8,7 +8,10 @@ import { foldForPowerShell } from './fold-powershell.ts';
 /** One word of a shell command, including its quotes and backslashes. */
 const SHELL_WORD = /(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s'"\\])+/g;
 
-/** @returns rows of at most `cells`, with their indent. A word that is too long continues in the first column. */
+/**
+ * @param cells the width in terminal columns
+ * @returns rows of at most that width, with their indent. A word that is too long continues in the first column.
+ */
 export function foldCommand(command: string, cells: number, indent = 0): string[] {
   const room = cells - indent;
   const forPowerShell = runsInPowerShell(command) ? foldForPowerShell(command, room) : undefined;
@@ -29,9 +32,10 @@ function foldSshCommand(command: string, cells: number): string[] | undefined {
   if (displayWidth(command) <= cells || !(isLocal || command.startsWith('ssh -t '))) return undefined;
   const words: string[] = command.match(SHELL_WORD) ?? [];
   if (words.join(' ') !== command) return undefined;
+  // ssh's last argument is the single-quoted remote command. It is unquoted here, and quoted again line by line.
   const script = !isLocal && words.at(-1)?.startsWith("'") ? words.pop() : undefined;
-  const remote = script?.slice(1, -1).replaceAll("'\\''", "'").split(' ') ?? [];
-  const lines = [...fillLines(words, cells - 2), ...fillLines(remote, cells - 2, quote)];
+  const remoteWords = script?.slice(1, -1).replaceAll("'\\''", "'").split(' ') ?? [];
+  const lines = [...fillLines(words, cells - 2), ...fillLines(remoteWords, cells - 2, quote)];
   if (lines.some((each) => displayWidth(each) > cells - 2)) return undefined;
   return lines.map((each, index) => (index < lines.length - 1 ? `${each} \\` : each));
 }
@@ -55,11 +59,11 @@ export function splitCommand(command: string, cells: number): string[] {
   if (displayWidth(command) <= cells) return [command];
   const indent = /^ */.exec(command)?.[0] ?? '';
   const words = splitWords(command);
-  // A backslash does not continue a comment.
-  const hash = words.findIndex((word) => word.startsWith('#'));
-  if (hash >= 0) {
-    const comment = wrap((words[hash] ?? '').replace(/^#+ ?/, ''), Math.max(1, cells - indent.length - 2));
-    const code = hash === 0 ? [] : splitCommand(`${indent}${words.slice(0, hash).join(' ')}`, cells);
+  // A backslash does not continue a comment, so a comment is wrapped on its own and placed above the code.
+  const commentIndex = words.findIndex((word) => word.startsWith('#'));
+  if (commentIndex >= 0) {
+    const comment = wrap((words[commentIndex] ?? '').replace(/^#+ ?/, ''), Math.max(1, cells - indent.length - 2));
+    const code = commentIndex === 0 ? [] : splitCommand(`${indent}${words.slice(0, commentIndex).join(' ')}`, cells);
     return [...comment.map((each) => `${indent}# ${each}`), ...code];
   }
   const lines: string[] = [];
@@ -98,6 +102,7 @@ function foldLongRow(row: string, cells: number, scanner: QuoteScanner): string[
   for (const character of row) {
     const current = rows.at(-1) ?? '';
     const characterCells = displayWidth(character);
+    // The rest does not fit on this row, and this character would take the room that the break's marks need.
     const isFull = usedCells + remainingCells > cells && usedCells + characterCells > cells - MARK_CELLS;
     if (isFull && scanner.canBreak && current.trim().length > 1) {
       const quoteMark = scanner.isSingleQuoted ? "'" : '';
@@ -136,6 +141,7 @@ class QuoteScanner {
   }
 
   read(character: string): void {
+    // Between single quotes and in a comment, only the closer counts. Between double quotes, \ and $( count too.
     const inner = this.#open.at(-1);
     const previous = this.#previous;
     this.#previous = character;

@@ -11,7 +11,10 @@ const CONTINUATION_INDENT = '  ';
 /** The parenthesis and quotes around a piece of a long word, and what follows it. */
 const PIECE_MARK_CELLS = 6;
 
-/** @returns undefined if its quoting is not PowerShell's */
+/**
+ * @param cells the width in terminal columns
+ * @returns the rows; undefined if the command cannot be split into words by PowerShell's quoting rules
+ */
 export function foldForPowerShell(command: string, cells: number): string[] | undefined {
   if (displayWidth(command) <= cells) return [command];
   const room = cells - CONTINUATION.length;
@@ -31,7 +34,10 @@ export function foldForPowerShell(command: string, cells: number): string[] | un
   return [...rows, row];
 }
 
-/** PowerShell cannot continue a line within a word, so the word becomes a sum of strings. */
+/**
+ * PowerShell cannot continue a line within a word, so the word becomes a concatenation: ('abc' + 'def'). A word with
+ * anything to expand stays whole.
+ */
 function splitLongWord(word: string, cells: number): string[] {
   const { quoted, bare } = LITERAL.exec(word)?.groups ?? {};
   let rest = quoted?.replaceAll("''", "'") ?? bare;
@@ -39,7 +45,7 @@ function splitLongWord(word: string, cells: number): string[] {
   const pieces: string[] = [];
   while (rest !== '') {
     const room = cells - PIECE_MARK_CELLS;
-    // Each quote is written twice.
+    // A single quote is escaped by doubling it, so each one takes another cell.
     const quotes = take(rest, room).split("'").length - 1;
     const piece: string = take(rest, Math.max(2, room - quotes));
     pieces.push(`'${piece.replaceAll("'", "''")}'`);

@@ -23,7 +23,7 @@ const MIN_ROWS = 10;
 /** Windows of this height show the details of all entries, not only of the selected one. */
 const TALL_ROWS = 32;
 
-/** @returns whether a body of so many lines can be shown whole in a tall window */
+/** Whether the window is tall, and a body of so many lines fits with 6 rows to spare for the rest of the screen. */
 export const fitsTallWindow = (lines: number, rows: number): boolean =>
   rows >= TALL_ROWS && lines <= getBodyRows(rows) - 6;
 
@@ -52,14 +52,17 @@ export interface FrameProps {
   about?: string;
 }
 
-/** Rows for the body with a title of one line, a full footer and no tail. */
+/**
+ * The rows that remain for the body after subtracting, in order: a spare row, a one-line title, the gap below it, the
+ * blank row above the footer, and the footer.
+ */
 export const getBodyRows = (rows: number): number => rows - 1 - 1 - getGapRows(rows) - 1 - getFooterRows(rows);
 const getGapRows = (rows: number): number => (rows >= 16 ? 1 : 0);
 const getFooterRows = (rows: number): number => (rows >= 16 ? 2 : 1);
 
 const SPINNER_TURNS = [spinner, ...'⠙⠸⠴⠦⠇'];
 
-/** A part that does not fit beside the others starts a line of its own. */
+/** Wraps between spans: a span that does not fit beside the others starts a line of its own. */
 function wrapTitle(title: Line, cells: number): Line[] {
   if (width(title) <= cells) return [line(' ', title)];
   const rows: Line[] = [];
@@ -87,6 +90,7 @@ export function Frame(props: FrameProps): ReactNode {
   const { columns, rows } = useWindowSize();
   const terminal = useTerminal();
   const keys = useKeyMap();
+  // `keys.help` is set while the help covers the screen. It holds that screen's bindings, which the help lists.
   const active = keys.help ?? keys.bindings();
   const spell: typeof spellKey = terminal.hasUnicode ? (binding) => binding : spellKey;
   const bindings = active.map(spell);
@@ -100,7 +104,7 @@ export function Frame(props: FrameProps): ReactNode {
     : renderFooter(isFinal ? [] : bindings, columns, getFooterRows(rows));
   const title = flatten(props.title).flatMap((each) => wrapTitle(each, columns - 1));
   const above = flatten([title, getGapRows(rows) > 0 && BLANK, head]);
-  // Leave room for some of the body.
+  // The tail has to leave 3 rows: two for the body, and the blank one above the footer.
   const tailRows = Math.max(0, maxRows - above.length - footer.length - 3);
   const result = message !== undefined && [BLANK, paragraph(message, columns - 2, { indent: 1 })];
   const below = flatten([tail, result]).slice(0, tailRows);
@@ -136,8 +140,10 @@ export function Frame(props: FrameProps): ReactNode {
     columns < MIN_COLUMNS || rows < MIN_ROWS
       ? [line(t`window too small`), line(t`needs ${MIN_COLUMNS}x${MIN_ROWS}`)]
       : [...above, ...visible, ...below, ...gap, ...footer];
-  const row = lines.findIndex((each) => each.cursor !== undefined);
-  useCursor(row === -1 || row >= maxRows ? undefined : { row, column: lines[row]?.cursor ?? 0 });
+  const cursorRow = lines.findIndex((each) => each.cursor !== undefined);
+  useCursor(
+    cursorRow === -1 || cursorRow >= maxRows ? undefined : { row: cursorRow, column: lines[cursorRow]?.cursor ?? 0 },
+  );
   return <Lines lines={useTurningSpinners(lines.slice(0, maxRows))} />;
 }
 

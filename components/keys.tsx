@@ -47,7 +47,10 @@ interface BindingFields {
 export type Binding = BindingFields &
   ({ hint: string } | { help: string } | { keys: readonly ((typeof MOVEMENT_KEYS)[number] | 'paste')[] });
 
-/** Higher levels receive keys first. The footer uses the same order. */
+/**
+ * Higher levels receive keys first, and come first in the footer. `seldom` is for rarely used keys, `app` mainly for
+ * scrolling and copying, and `question` for a prompt that covers a screen.
+ */
 export const LEVEL = { help: -2, seldom: -1, app: 0, screen: 1, widget: 2, question: 3 } as const;
 
 /** The bindings that one component has registered. */
@@ -63,6 +66,7 @@ interface Layer {
 /** vi keys, unless a binding or a text field uses the letter. */
 const ALIASES: Record<string, KeyName> = { k: 'up', j: 'down', g: 'home', G: 'end' };
 
+/** Holds the bindings of all mounted components, and passes each key to the one that takes precedence. */
 export class KeyMap {
   #layers: Layer[] = [];
   readonly #listeners = new Set<() => void>();
@@ -81,6 +85,7 @@ export class KeyMap {
     };
   }
 
+  /** Rerenders the components that show bindings. */
   changed(): void {
     this.#version++;
     for (const listener of [...this.#listeners]) listener();
@@ -114,7 +119,7 @@ export class KeyMap {
     return this.#active()
       .flatMap((layer) => layer.bindings)
       .flatMap((binding): Binding[] => {
-        // Letters are text in a field, so only the binding's other keys work.
+        // While typing, single characters go to the field, so only named keys such as "enter" work.
         const usable = binding.keys.filter((key) => !typing || [...key].length > 1);
         const keys = usable.filter((key) => !taken.has(key));
         for (const key of keys) taken.add(key);

@@ -16,6 +16,7 @@ import type { Role } from './theme.ts';
 
 export interface Span {
   readonly text: string;
+  /** The theme's color for the text. */
   readonly role?: Role;
   readonly bold?: boolean;
   /** Part of the bar that marks the selection. */
@@ -93,7 +94,10 @@ export function width(of: Line | Span | string): number {
   return displayWidth(of.text);
 }
 
-/** Drops a partial last word and the punctuation before it, unless the word is long, like a path. */
+/**
+ * Drops a partial last word and the punctuation before it, unless the word is long, like a path.
+ * @param text the beginning of `whole` that fits
+ */
 function dropCutWord(text: string, whole: string): string {
   if (text === whole) return text;
   const isCutBetweenWords = /\s/.test(whole.charAt(text.length));
@@ -105,12 +109,12 @@ function dropCutWord(text: string, whole: string): string {
 export function cut(of: Line, cells: number, mark = '…'): Line {
   if (width(of) <= cells) return of;
   const spans: Span[] = [];
-  let left = Math.max(0, cells - mark.length);
+  let remainingCells = Math.max(0, cells - mark.length);
   for (const each of of.spans) {
-    const text = dropCutWord(take(each.text, left), each.text);
-    if (text !== each.text && each.short !== undefined && displayWidth(each.short) <= left)
+    const text = dropCutWord(take(each.text, remainingCells), each.text);
+    if (text !== each.text && each.short !== undefined && displayWidth(each.short) <= remainingCells)
       return { ...of, spans: [...spans, { ...each, text: each.short }] };
-    left -= displayWidth(text);
+    remainingCells -= displayWidth(text);
     if (text !== '') spans.push({ ...each, text });
     if (text !== each.text) break;
   }
@@ -132,7 +136,7 @@ interface ParagraphOptions {
   mark?: string;
 }
 
-/** A command of this program at the end gets lines of its own instead of being wrapped like the sentence. */
+/** Wraps text. If it ends in an etcd-wizard command and needs several lines, the command gets lines of its own. */
 export function paragraph(given: string, cells: number, options: ParagraphOptions = {}): Line[] {
   const text = nameProgram(given);
   const rows = wrapText(text, cells, options);
@@ -142,19 +146,20 @@ export function paragraph(given: string, cells: number, options: ParagraphOption
   const { role, indent = 0, mark } = options;
   const sentence = text.slice(0, -command.length).trimEnd();
   if (sentence === '') return renderCommand(command, cells + 1, indent, role);
-  const hang = mark === undefined ? 2 : width(mark) + 1;
-  return [...wrapText(sentence, cells, options), ...renderCommand(command, cells + 1, indent + hang, role)];
+  const hangingIndent = mark === undefined ? 2 : width(mark) + 1;
+  return [...wrapText(sentence, cells, options), ...renderCommand(command, cells + 1, indent + hangingIndent, role)];
 }
 
 function wrapText(text: string, cells: number, { role, indent = 0, mark }: ParagraphOptions): Line[] {
-  const hang = mark === undefined ? 0 : width(mark) + 1;
-  return wrap(toShownText(text), Math.max(1, cells - indent - hang)).map((each, row) =>
+  const hangingIndent = mark === undefined ? 0 : width(mark) + 1;
+  return wrap(toShownText(text), Math.max(1, cells - indent - hangingIndent)).map((each, row) =>
     mark !== undefined && row === 0
       ? line(' '.repeat(indent), span(`${mark} ${each}`, role))
-      : line(' '.repeat(indent + hang), span(each, role)),
+      : line(' '.repeat(indent + hangingIndent), span(each, role)),
   );
 }
 
+/** Attaches the whole command to its first line, for the copy key. */
 const withCommand = ([first = BLANK, ...rest]: readonly Line[], command: string): Line[] => [
   { ...first, command },
   ...rest,

@@ -8,6 +8,7 @@ import type { DoctorStart } from './features/doctor/services.ts';
 import type { OpenPage, Pane, RunOptions } from './places.ts';
 import type { ExitReport, PracticeFault, RunResult, StartAt } from './services.ts';
 
+/** A screen to open. With `leaveAfter`, a command has opened it directly, so going back from it exits the app. */
 export type Destination =
   /** The cluster page that led here, otherwise the home screen. */
   | { to: 'back'; message?: string | undefined }
@@ -18,10 +19,11 @@ export type Destination =
   | { to: 'run'; name: string; options?: RunOptions }
   | { to: 'doctor'; start: DoctorStart; pane?: Pane | undefined; leaveAfter?: boolean }
   | { to: 'wizard'; draft?: WizardDraft | undefined }
+  /** Starts the sandbox, a practice cluster on this computer. */
   | { to: 'try'; members: number; fault?: PracticeFault | undefined; leaveAfter: boolean }
-  /** Back to the running embedded cluster. */
+  /** Back to the running sandbox. */
   | { to: 'sandbox'; pane: Pane }
-  /** `login`: the cluster is read from that host at once. */
+  /** Saves a running cluster as a profile. With `login`, the cluster is read from that host at once. */
   | { to: 'adopt'; login?: string | undefined; caKeys?: string[] }
   | { to: 'import' }
   | { to: 'clone'; name: string }
@@ -103,6 +105,7 @@ export function followAction(
 /** Chooses the screen after a run. A fix from the doctor leads back to the doctor. */
 export function followRun(name: string, options: RunOptions, result: RunResult): Destination {
   const { outcome } = result;
+  // leaveAfter: the run followed the wizard. pane: it ran in the sandbox. fixes: the doctor's report that it fixes.
   const { leaveAfter = false, pane, fixes } = options;
   if (fixes !== undefined) {
     const target = pane === undefined ? { profile: name } : { embedded: pane.source.title };

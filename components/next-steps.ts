@@ -4,6 +4,7 @@ import { KIT_KEY } from './common-keys.ts';
 import type { NextStep } from './screens/run-success.ts';
 import type { RunResult } from './services.ts';
 
+/** `id` is the menu entry or page that the key opens. */
 const STEPS: readonly (readonly [id: string, key: string, title: string])[] = [
   ['shell', 'e', t`open a shell with etcdctl ready to use`],
   ['handoffs', 'p', t`connect a client: your own program, Kubernetes, …`],
@@ -14,6 +15,7 @@ const STEPS: readonly (readonly [id: string, key: string, title: string])[] = [
 /** Offered only if the renewal timer could not be set up, so that the certificates do not expire unnoticed. */
 const ALERTS_STEP = ['notify', 'A', t`get an alert before the certificates expire`] as const;
 
+/** `needsTimerProblem` marks the step that the result screen shows only if the renewal timer could not be set up. */
 export const buildNextSteps = (choose: (id: string, result: RunResult) => void): NextStep[] =>
   [ALERTS_STEP, ...STEPS].map(([id, key, title]) => ({
     key,

@@ -7,10 +7,11 @@ import type { ProfileFile } from '../src/profile/schema.ts';
 
 /** The options of each kind of operation. A feature adds its kinds with `declare module`. */
 export interface Operations {
+  /** Makes the hosts match the profile, the saved description of the cluster. */
   replay: {
     /** Renews only certificates: those that are due, or all. */
     renew?: 'due' | 'all';
-    /** What to fix beyond the cluster's own files. */
+    /** The doctor's fixes that go beyond rewriting the cluster's own files. */
     remediation?: Remediation | undefined;
     /** Why the wizard could not download a newer etcd. */
     downloadProblem?: string;
@@ -23,7 +24,9 @@ export interface Operations {
   };
   /** Rebuilds the cluster from the data that is left. */
   rescue: NoOptions;
-  /** Resumes the operation that waits for this client's certificate. Without a client: the journal's first one. */
+  /**
+   * Resumes the operation that waits for this client's certificate. Without a client: the first unfinished operation.
+   */
   resume: { client?: string };
   settings: {
     /** Changes the profile. The result is saved once the user accepts the plan. */
@@ -53,6 +56,7 @@ export interface BackupList {
   proposals: Proposal[];
   /** Names the places that could not be read. */
   warning?: string;
+  /** Further explanations, shown below the list. */
   reasons?: string[];
 }
 
@@ -66,7 +70,7 @@ export interface OpenedSnapshot {
 }
 
 export interface Upgrades {
-  /** Absent if the hosts' package manager decides. */
+  /** The version of etcd that the cluster runs. Absent if the hosts' package manager decides. */
   present?: string;
   /** What is wrong with the version of the hosts' package, if one of the releases fixes it. */
   problem?: string;

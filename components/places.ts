@@ -14,10 +14,14 @@ export interface Place {
   stop?: AbortController;
   /** What the run screen was opened with. */
   run?: { name: string; options: RunOptions };
+  /** The health pane that is open, or the sandbox's pane that this screen returns to. */
   pane?: Pane;
 }
 
-/** @returns the practice fault of the embedded cluster, if the user leaves without having revealed it */
+/**
+ * The sandbox (`tried`) is a practice cluster on this computer, into which a fault can be injected.
+ * @returns the exit message that names this fault; none if it was announced or has been fixed
+ */
 export function revealFault(place: Place | undefined): string[] {
   const { fault, announced } = place?.pane?.source.tried ?? {};
   return fault === undefined || announced || place?.pane?.isFaultFixed ? [] : [t`The injected fault was: ${fault}`];
@@ -28,6 +32,7 @@ export interface OpenPage {
   name: string;
   /** The page is the health pane. */
   isLive?: true;
+  /** The id of a feature's page. */
   page?: string | undefined;
   /** Selected first on the page of members. */
   member?: string | undefined;
@@ -35,10 +40,10 @@ export interface OpenPage {
   last?: AppOperation;
 }
 
-/** An open health pane. For the embedded cluster, the doctor and runs return to it. */
+/** An open health pane. For the sandbox, the doctor and runs return to it. */
 export interface Pane {
   source: HealthSource;
-  /** The practice fault of the embedded cluster is shown. */
+  /** The sandbox's injected fault is shown. */
   isFaultRevealed?: boolean;
   isFaultFixed?: boolean;
   /** Index of the member whose details are open at first. */
@@ -58,5 +63,6 @@ export interface RunOptions {
   draft?: WizardDraft;
   /** The page that follows the run. Default: the one that led here. */
   returnsTo?: OpenPage;
+  /** Set for a run in the sandbox. */
   pane?: Pane;
 }

@@ -12,10 +12,12 @@ type Secret = Parameters<Interaction['secret']>[0];
 
 export type Prompt =
   | { kind: 'plan'; plan: Plan; changed: PlanChange; answer(accepted: boolean): void }
+  /** The user has to type the cluster's name to confirm a loss of data. */
   | { kind: 'name'; cluster: string; text: string; answer(typed: boolean): void }
   /** The keys of all hosts that are waiting for an answer. */
   | { kind: 'host-key'; keys: HostKey[]; answer(accepted: boolean): void }
   | { kind: 'changed-key'; keys: ChangedHostKey[]; answer(accepted: boolean): void }
+  /** Asks whether credentials may be sent to this Vault address. */
   | { kind: 'credentials'; target: Credentials; answer(accepted: boolean): void }
   | {
       kind: 'secret';
@@ -87,6 +89,7 @@ export class PromptQueue {
                 },
               }));
         const usesKey = typed !== undefined && this.#usesKey[mode];
+        // `answerKeyOffer` exists if an SSH key could replace the password. A callback accepts, and undefined declines.
         secret.answerKeyOffer?.(usesKey ? (result) => this.#keyResults.push(result) : undefined);
         registerSecret(typed);
         return typed;
@@ -94,7 +97,7 @@ export class PromptQueue {
     };
   }
 
-  /** Where the user's SSH key was installed since the last reset; '' if nowhere. */
+  /** A message that says where the user's SSH key was installed since the last reset; '' if nowhere. */
   get keyNotice(): string {
     return formatKeyNotice(this.#keyResults);
   }

@@ -30,6 +30,7 @@ export class Router {
   readonly services: AppServices;
   readonly prompts = new PromptQueue();
   readonly doctorMemory = new DoctorMemory();
+  /** What the home screen has loaded and selected. */
   readonly memory: HomeMemory;
   readonly messages: ExitMessages;
   /** The open screen. It is not React state, because a service may answer before the next render. */
@@ -40,6 +41,7 @@ export class Router {
   hasDraft = false;
   /** The doctor is repairing a cluster without a profile. An interruption then says how to finish. */
   isRepairing = false;
+  /** The React key of the run screen, so that each run starts with fresh state. */
   runCount = 0;
 
   constructor(
@@ -66,7 +68,7 @@ export class Router {
     this.open(followAction(this.services.clusterActions, action, name, hasProblem));
   };
 
-  /** Does what a printed command would. */
+  /** Does in the app what a recommended command would do. */
   openStep = ({ action, cluster: name, operation, page, member }: ClusterStep): void => {
     if (operation !== undefined) this.open({ to: 'run', name, options: { operation } });
     else if (page !== undefined) this.open({ to: 'page', page: { name, page, member } });
@@ -93,8 +95,9 @@ export class Router {
   }
 
   exit({ messages = [], ...more }: Partial<ExitReport> = {}): void {
-    const revealed = more.aside === undefined ? revealFault(this.place) : [];
-    this.options.onExit({ messages: [...this.messages.list(), ...messages, ...revealed], ...more });
+    // With `aside`, the app closes only for a shell or an editor, so the sandbox's injected fault stays secret.
+    const faultMessages = more.aside === undefined ? revealFault(this.place) : [];
+    this.options.onExit({ messages: [...this.messages.list(), ...messages, ...faultMessages], ...more });
   }
 
   /** Stops a run, which exits when it has ended. Exits at once from any other screen. */

@@ -1,4 +1,4 @@
-/** Texts about the sandbox cluster of `try`, shared by the app and the plain-text menu. */
+/** Texts about the sandbox (the practice cluster of `etcd-wizard try`), shared by the app and the plain-text menu. */
 
 import { basename, dirname } from 'node:path';
 import { t } from '../src/base/language.ts';

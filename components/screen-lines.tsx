@@ -13,7 +13,7 @@ export function Lines({ lines }: { lines: readonly Line[] }): ReactNode {
   return (
     <Box flexDirection="column" width={columns}>
       {lines.map((each, row) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: a line is its row
+        // biome-ignore lint/suspicious/noArrayIndexKey: a line has no identity besides its position
         <Row key={row} spans={highlightSelected(each, columns).spans} unicode={hasUnicode} />
       ))}
     </Box>
@@ -29,16 +29,16 @@ const Row = memo(
     <Text wrap="truncate-end">
       {spans.length === 0
         ? ' '
-        : spans.map((part, place) => (
-            // biome-ignore lint/suspicious/noArrayIndexKey: a span is its place
-            <StyledSpan key={`${place}:${part.role}`} span={part} unicode={unicode} />
+        : spans.map((part, index) => (
+            // biome-ignore lint/suspicious/noArrayIndexKey: a span has no identity besides its position
+            <StyledSpan key={`${index}:${part.role}`} span={part} unicode={unicode} />
           ))}
     </Text>
   ),
   (before, after) =>
     before.unicode === after.unicode &&
     before.spans.length === after.spans.length &&
-    before.spans.every((each, place) => isSameSpan(each, after.spans[place])),
+    before.spans.every((each, index) => isSameSpan(each, after.spans[index])),
 );
 
 /** For screen readers: complete text without decoration. */
@@ -46,7 +46,7 @@ function ScreenReaderLines({ lines }: { lines: readonly Line[] }): ReactNode {
   return (
     <Box flexDirection="column">
       {lines.map(({ spans, aria }, row) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: a line is its row
+        // biome-ignore lint/suspicious/noArrayIndexKey: a line has no identity besides its position
         <Box key={row} aria-role={aria?.role} aria-state={aria?.state}>
           <Text>{cleanLine(aria?.label ?? toText({ spans: spans.filter((each) => !each.isDecorative) }).trim())}</Text>
         </Box>

@@ -31,8 +31,10 @@ import type { Pane } from './places.ts';
 
 export interface SavedProfile {
   name: string;
+  /** The number of hosts. */
   hosts: number;
   topology: string;
+  /** Why the profile cannot be read. */
   problem?: string;
 }
 
@@ -68,11 +70,13 @@ export type HostProbe =
       isUnreachable?: boolean;
     };
 
+/** The results of checking a CA or Vault, each with the steps to take next. */
 export interface AuthorityProbe {
   lines: { state: 'ok' | 'note' | 'warn' | 'failed'; text: string; next: string[] }[];
 }
 
 export interface RunResult {
+  /** `declined`: the user did not accept the plan. `waiting`: an external CA has yet to sign certificates. */
   outcome: 'healthy' | 'saved' | 'removed' | 'nothing-to-do' | 'declined' | 'waiting' | 'failed' | 'interrupted';
   /** Printed after the app has closed: what was done and what to do next. */
   summary: string[];
@@ -163,7 +167,7 @@ export type FirstRepair = { text: string } & (
 export interface RunningCluster {
   /** The proposed profile name. */
   name: string;
-  /** etcd-wizard built it. */
+  /** etcd-wizard built the cluster, so this recovers its lost profile. */
   isRecovered?: true;
   repair?: FirstRepair;
   members: { name: string; address: string; version: string; service: string; dataDir: string }[];
@@ -270,7 +274,11 @@ export interface AppServices {
    * @throws WizardError if some certificates are not known
    */
   saveReminder(name: string, file: string, replace: boolean, rows?: readonly ExpiryRow[]): Promise<SaveResult>;
-  /** @param check tests the files on the members @throws WizardError */
+  /**
+   * Generates the settings with which a client, such as K3s, connects to the cluster.
+   * @param check tests the client's files against the members
+   * @throws WizardError
+   */
   renderHandoff(name: string, kind: HandoffKind, format: string, check: boolean): Promise<Rendered>;
   /** @returns undefined if a plan was declined @throws WizardError */
   connectProgram(name: string, request: ProgramRequest, job: DoctorJob): Promise<ProgramFiles | undefined>;
@@ -278,22 +286,29 @@ export interface AppServices {
   saveText(file: string, text: string, replace: boolean): Promise<SaveResult>;
   /** Exported clusters in the usual folders. Never rejects. */
   findPacks(): Promise<Proposal[]>;
-  /** @returns for a pack, the function that opens it @throws WizardError */
+  /** @returns for an encrypted export, the function that opens it with a passphrase @throws WizardError */
   readImport(file: string): Promise<PendingImport | ((passphrase: string) => Promise<PendingImport>)>;
-  /** @returns the function that writes the pack @throws WizardError if this computer has no state to export */
+  /**
+   * @returns the function that writes the encrypted export
+   * @throws WizardError if this computer has no state (the CA and client certificates) to export
+   */
   prepareExport(name: string): Promise<(file: string, passphrase: string, replace: boolean) => Promise<SaveResult>>;
   openHealth(name: string): Promise<HealthSource>;
   /** Quick check for the home screen, without prompts or SSH. Never rejects. */
   checkStatus(name: string, signal: AbortSignal): Promise<ProfileStatus>;
-  /** Whether an operation of this kind in the journal has begun and not finished. */
+  /** Whether an operation of this kind has begun and not finished. */
   isUnfinished(name: string, kind: string): Promise<boolean>;
-  /** Hosts, certificates and the CA stay. @returns the profile's path @throws WizardError */
+  /** Deletes only the profile; hosts, certificates and the CA stay. @returns the profile's path @throws WizardError */
   deleteProfile(name: string): Promise<string>;
   doctor: DoctorServices;
+  /** The saved answers of an unfinished wizard. */
   loadDraft(): Promise<WizardDraft | undefined>;
   /** Undefined deletes the draft. */
   saveDraft(draft: WizardDraft | undefined): Promise<void>;
-  /** Closing the returned source stops the cluster. @param fault injected once the cluster is healthy */
+  /**
+   * Starts the sandbox, a practice cluster on this computer. Closing the returned source stops it.
+   * @param fault injected once the cluster is healthy
+   */
   startEmbedded(
     members: number,
     emit: (event: RunEvent) => void,

@@ -8,7 +8,10 @@ import type { PromptQueue } from './prompt-queue.ts';
 import type { RunScreenProps } from './screens/run-screen.tsx';
 import type { AppServices, RunResult } from './services.ts';
 
-/** Builds the default operation, a replay. @param answers the wizard's answers, if it has just saved the cluster */
+/**
+ * Builds the default operation, a replay, which makes the hosts match the profile.
+ * @param answers the wizard's answers, if it has just saved the cluster
+ */
 export function toReplay(answers: Answers = {}): AppOperation {
   const { downloadProblem, caSource, vaultReady } = answers;
   const fallbackRelease = findFallbackRelease(answers);
@@ -30,8 +33,10 @@ export const startRun =
   async (emit, signal) => {
     const { operation = toReplay(draft?.answers) } = options;
     const run = { interaction, emit, signal };
+    // Only a run in the sandbox has a `pane`.
     if (pane !== undefined) return services.fixEmbedded(operation, run);
     const result = await services.operate(name, operation, run);
+    // 'renewed' is the wizard's answer for automatic renewal.
     return draft?.answers.certificates === 'renewed' ? withTimer(services, name, result) : result;
   };
 

@@ -13,8 +13,9 @@ export function openHealth(app: Router, name: string, { message, member }: Parti
   const loading: Place = { screen: <LoadingScreen name={name} onBack={() => app.goBack()} /> };
   app.show(loading);
   app.services.openHealth(name).then((source) => {
-    // The user may have gone back meanwhile.
+    // `place` is the open screen. The user may have left the loading screen meanwhile.
     if (app.place !== loading) return source.close();
+    // `memory.open` has marked the cluster as unopened, in case its pane fails to open.
     app.memory.unopened.delete(name);
     app.page = { name, isLive: true };
     showPane(app, name, { source, message, member });
@@ -45,6 +46,7 @@ function showPane(app: Router, profile: string, pane: Pane): void {
   app.show({ screen, pane });
 }
 
+/** @param from where going back leads: to the sandbox's `pane`, or with `leaveAfter`, out of the app */
 export function openDoctor(app: Router, start: DoctorStart, from: { pane?: Pane; leaveAfter?: boolean }): void {
   const { pane, leaveAfter } = from;
   const screen = (

@@ -16,6 +16,7 @@ import { openHealth } from './health.tsx';
 export function openPage(app: Router, page: OpenPage | undefined, message?: string): void {
   const { services, memory, prompts } = app;
   app.page = page;
+  // The live page is the health pane.
   if (page?.isLive) {
     openHealth(app, page.name, { message });
     return;
@@ -47,13 +48,14 @@ export function openPage(app: Router, page: OpenPage | undefined, message?: stri
   app.show({ screen });
 }
 
-/** Opens the cluster's health pane, or the home screen if it has no health to show. */
+/** Opens the cluster's health pane, or the home screen if it has no health to show or the pane last failed to open. */
 function openCluster(app: Router, name: string): void {
   if (getOpenAction(app.memory.statuses.get(name)) !== 'health' || app.memory.unopened.has(name))
     openPage(app, undefined);
   else openHealth(app, name);
 }
 
+/** Opens the screen that saves a running cluster as a profile. If the cluster needs a repair, that starts next. */
 export function openAdopt(app: Router, login?: string, caKeys?: string[]): void {
   const { services, prompts } = app;
   const onAdopted: AdoptProps['onAdopted'] = (name, profiles, repair) => {
@@ -83,6 +85,7 @@ export function openImport(app: Router): void {
     const message = hasData ? t`Imported ${name}. To restore the kit’s data, press b.` : t`Imported ${name}.`;
     const action = getOpenAction(status);
     if (action === 'health') openHealth(app, name, { message });
+    // 'replay' means that the cluster is not set up yet, so the home screen opens.
     else openPage(app, action === 'replay' ? undefined : { name, page: action }, message);
   };
   app.show({ screen: <Import {...{ services, onImported }} onBack={app.goBack} /> });

@@ -1,4 +1,4 @@
-/** When lost hosts block a replay, the app offers a choice of recoveries, such as a rescue, instead of the error. */
+/** When lost hosts block a replay (a run that applies the profile), the app offers ways to recover, not the error. */
 import { findRecovery } from '../../src/plan/recovery.ts';
 import { RecoveryScreen } from '../features/members/recovery.tsx';
 import type { RunOptions } from '../places.ts';
@@ -12,7 +12,9 @@ type Start = RunScreenProps['start'];
  */
 export function withRecovery(app: Router, run: { name: string; options: RunOptions }, start: Start): Start {
   const { name, options } = run;
-  if (options.pane !== undefined || (options.operation?.kind ?? 'replay') !== 'replay') return start;
+  const isSandbox = options.pane !== undefined;
+  const isReplay = (options.operation?.kind ?? 'replay') === 'replay';
+  if (isSandbox || !isReplay) return start;
   return async (emit, signal) => {
     const result = await start(emit, signal);
     const recovery = findRecovery(result.error);

@@ -1,4 +1,4 @@
-/** Routes of the embedded cluster: its start, its pane, practice faults and its end. */
+/** Routes of the sandbox, an embedded practice cluster on this computer: its start, pane, injected faults and end. */
 import { asWizardError } from '../../src/base/errors.ts';
 import { t } from '../../src/base/language.ts';
 import { nameProgram } from '../../src/base/program-name.ts';
@@ -17,8 +17,10 @@ import { SandboxPane } from '../screens/sandbox-pane.tsx';
 const STOPPED_MESSAGE = t`Stopped; nothing is left running.`;
 const STOPPING_MESSAGE = t`Stopping the members on this computer; nothing is left behind.`;
 
+/** `leaveAfter`: a command has started the sandbox directly, so a failed start exits the app. */
 export function startEmbedded(app: Router, { members, leaveAfter, fault }: Extract<Destination, { to: 'try' }>): void {
   const { services, prompts } = app;
+  // `signal` ends the whole app, while `stop` cancels only this start.
   const { signal } = app.options;
   const stop = new AbortController();
   const onReady = (source: HealthSource) => {
@@ -73,7 +75,10 @@ function chooseFault(app: Router, pane: Pane, sandbox: Sandbox): void {
   app.show({ screen, pane });
 }
 
-/** Ctrl-C waits until the fault is injected. Otherwise the injection could restart a member of a stopped cluster. */
+/**
+ * Ctrl-C waits until the fault is injected. Otherwise the injection could restart a member of a stopped cluster.
+ * @param id undefined for a random fault, which stays hidden
+ */
 function injectFault(app: Router, pane: Pane, sandbox: Sandbox, id: string | undefined): void {
   const stop = new AbortController();
   const screen = <LoadingScreen name={pane.source.title} what={t`injecting the fault…`} />;

@@ -16,7 +16,7 @@ import { withRecovery } from './recovery.tsx';
 export function openWizard(app: Router, services = app.services): void {
   const onSaved = ({ name }: { name: string }, draft: WizardDraft) => {
     app.page = undefined;
-    // After "save only", the home screen says that Enter sets it up.
+    // Selects the cluster on the home screen, which opens if the user only saves it and says that Enter sets it up.
     app.memory.chosen = name;
     app.memory.profiles = undefined;
     openRun(app, name, { leaveAfter: true, draft });
@@ -28,13 +28,13 @@ export function openWizard(app: Router, services = app.services): void {
 }
 
 export function openClone(app: Router, name: string): void {
-  const before = app.place;
-  prepareClone(app.services, name).then(({ draft, loss }) => {
+  const screenAtStart = app.place;
+  prepareClone(app.services, name).then(({ draft, loss: lossWarning }) => {
     // The user has opened something else meanwhile.
-    if (app.place !== before) return;
+    if (app.place !== screenAtStart) return;
     const open = () => openWizard(app, withDraft(app.services, draft));
-    if (loss === undefined) open();
-    else app.confirm(t`Clone ${name}`, { what: loss, question: t`Continue?` }, t`continue`, open);
+    if (lossWarning === undefined) open();
+    else app.confirm(t`Clone ${name}`, { what: lossWarning, question: t`Continue?` }, t`continue`, open);
   }, app.showError);
 }
 
@@ -57,6 +57,7 @@ export function openRun(app: Router, name: string, requestedOptions: RunOptions 
   const { services, prompts, memory } = app;
   const { signal } = app.options;
   const { draft, operation, pane } = options;
+  // Whether this run sets the hosts up from the whole profile, as opposed to one task such as a backup.
   const appliesProfile = operation === undefined || operation.kind === 'settings' || 'writesNames' in operation;
   const isFirstRun = draft !== undefined || (appliesProfile && memory.statuses.get(name)?.state === 'new');
   const openNextStep = (action: string, result: RunResult) => {
@@ -64,6 +65,7 @@ export function openRun(app: Router, name: string, requestedOptions: RunOptions 
     memory.statuses.delete(name);
     app.openAction(action, name);
   };
+  // Repeats the run with a profile that installs etcd from an archive, keeping any unsaved settings.
   const sendArchive = (change: (file: ProfileFile) => ProfileFile) => {
     const apply = (file: ProfileFile) => change(operation?.kind === 'settings' ? operation.apply(file) : file);
     openRun(app, name, { ...options, operation: { kind: 'settings', apply } });
