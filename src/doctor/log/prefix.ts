@@ -3,6 +3,7 @@ import { anyOf } from '../any-of.ts';
 import type { Program } from '../evidence.ts';
 
 export interface PrefixedLine {
+  /** The line without its prefixes. */
   rest: string;
   host?: string;
   program?: Program;
@@ -18,13 +19,13 @@ interface PrefixFormat {
   read(groups: Record<string, string | undefined>): Omit<PrefixedLine, 'rest'>;
 }
 
-const nothing = () => ({});
+const readNoFields = () => ({});
 const PREFIX_FORMATS: readonly PrefixFormat[] = [
   // Quote marks of an issue or mail, line numbers of grep or less.
-  { match: /^(?:>|`+|\||\*\*|[_*]+(?=\{"))\s?/, read: nothing },
+  { match: /^(?:>|`+|\||\*\*|[_*]+(?=\{"))\s?/, read: readNoFields },
   // journalctl -o export or verbose, grep's names of files
-  { match: /^(?:MESSAGE=|\/var\/log\/[\w./-]+:(?:\d+:)?(?=\S))/, read: nothing },
-  { match: /^\s*\d{1,6}[:)]\s+(?=\{|\d{4}-|[A-Z][a-z]{2} +\d)/, read: nothing },
+  { match: /^(?:MESSAGE=|\/var\/log\/[\w./-]+:(?:\d+:)?(?=\S))/, read: readNoFields },
+  { match: /^\s*\d{1,6}[:)]\s+(?=\{|\d{4}-|[A-Z][a-z]{2} +\d)/, read: readNoFields },
   // kubectl logs --prefix: [pod/etcd-pi1/etcd]. A static pod is named after its node, but etcd-0 is a StatefulSet's
   // pod.
   {
@@ -92,11 +93,12 @@ const PROGRAM_LINE = anyOf([
   /\btime="?\d{4}-[\dT:.Z+-]+"? level=/,
 ]);
 const MAX_LABEL_LENGTH = 400;
+const MAX_NESTED_PREFIXES = 8;
 
 /** Strips all prefixes. The outermost host and program count, but the innermost time, which is the program's own. */
 export function stripPrefixes(line: string): PrefixedLine {
   let result: PrefixedLine = { rest: line };
-  for (let rounds = 0; rounds < 8; rounds++) {
+  for (let rounds = 0; rounds < MAX_NESTED_PREFIXES; rounds++) {
     const prefix = matchPrefix(result.rest);
     if (prefix === undefined || prefix.match[0] === '') return stripLabels(result);
     const prefixFields = prefix.format.read(prefix.match.groups ?? {});
@@ -118,10 +120,11 @@ function matchPrefix(text: string): { format: PrefixFormat; match: RegExpExecArr
   return undefined;
 }
 
+/** Drops unknown text in front of the program's own line. */
 function stripLabels(result: PrefixedLine): PrefixedLine {
-  const at = PROGRAM_LINE.exec(result.rest.slice(0, MAX_LABEL_LENGTH))?.index ?? 0;
+  const lineStart = PROGRAM_LINE.exec(result.rest.slice(0, MAX_LABEL_LENGTH))?.index ?? 0;
   // Markdown tables escape "|" with a backslash.
-  return { ...result, rest: result.rest.slice(at).replace(/^((?:.{20,40} )?[DINWEC] )\\\| /, '$1| ') };
+  return { ...result, rest: result.rest.slice(lineStart).replace(/^((?:.{20,40} )?[DINWEC] )\\\| /, '$1| ') };
 }
 
 function detectProgram(tag: string | undefined): { program?: Program } {

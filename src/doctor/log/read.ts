@@ -20,15 +20,15 @@ import { decodeEscapes, unwrapText } from './unwrap.ts';
 const MAX_LINE_LENGTH = 8192;
 
 /**
- * @param given untrusted; everything kept of it is cleaned, without secrets
+ * @param untrustedLine whatever is kept of it has secrets and control characters removed
  * @param origin what the caller knows about the source
  * @returns undefined for an empty line
  */
 export function parseLine(
-  given: string,
+  untrustedLine: string,
   origin: Pick<LogLine, 'host'> & { program?: Program } = {},
 ): LogLine | undefined {
-  const pasted = hideSecrets(decodeEscapes(given.slice(0, MAX_LINE_LENGTH)));
+  const pasted = hideSecrets(decodeEscapes(untrustedLine.slice(0, MAX_LINE_LENGTH)));
   const text = unwrapText(pasted);
   // A sentence may quote the line in Markdown.
   const raw = straightenQuotes(cleanLine(text))
@@ -43,8 +43,8 @@ export function parseLine(
   const parsed = { ...verbatim, message };
   const { error: rejectionError, ...sender } = parseRejection(parsed.message);
   const fields: Record<string, string> = { ...sender, ...parsed.fields };
-  // The error is the first that is known of: the line's error field, a Go error in its message, a TLS alert, a
-  // translated message.
+  // The error is the first of these that exists: the line's error field, a Go error in its message, a TLS alert, or the whole message if it contained a
+  // localized system error.
   const error = completeError(
     unwrapError(parsed.error ?? rejectionError ?? fields.error ?? fields.err ?? '') ||
       findError(parsed.message) ||
@@ -53,6 +53,7 @@ export function parseLine(
   );
   const host = origin.host ?? prefix.host;
   const at = parsed.at ?? prefix.at;
+  // `isOwn`: etcd or one of its tools wrote the line, and it needed no translation or typo correction.
   const isOwn = message === verbatim.message && /^etcd/.test(parsed.program ?? origin.program ?? prefix.program ?? '');
   const base: LogLine = {
     ...(host !== undefined && { host }),
@@ -130,7 +131,7 @@ const DIALED_ADDRESS = anyOf([
   /(?<![\w.:/$%-]|\blisten tcp[46]? )(?!\d+:)((?:[\w.-]+|\[[\da-fA-F:.]+\]):(?:2379|2380|4001|7001))\b/,
 ]);
 
-/** A connection from one of etcd's own ports was opened by the other end. */
+/** A connection from one of etcd's own ports was opened by the other end. Captures the port if it is a client port, then the other end. */
 const ACCEPTED = /\b(?:read|write) tcp \S{3,60}:(?:(2379|4001)|2380|7001)->(\S{3,60}?):?(?=\s|$)/;
 
 /** Detects which end of a connection logged the line, and the other end's address. */
@@ -152,9 +153,9 @@ function detectConnection(line: LogLine): Partial<Pick<LogLine, 'side' | 'port' 
       ...parseCallerNames(fields),
     };
   }
-  const accepted = ACCEPTED.exec(line.raw);
-  if (accepted !== null)
-    return { side: 'acceptor', port: accepted[1] === undefined ? 'peer' : 'client', ...parseTarget(accepted[2]) };
+  const [acceptedText, clientPort, remoteAddress] = ACCEPTED.exec(line.raw) ?? [];
+  if (acceptedText !== undefined)
+    return { side: 'acceptor', port: clientPort === undefined ? 'peer' : 'client', ...parseTarget(remoteAddress) };
   const isPeerTraffic =
     /\(prober "|"?ROUND_TRIPPER_|\bhealth check for peer\b|\brafthttp: /.test(line.raw) ||
     /^(?:prober |failed to (?:reach the peer|dial|get (?:version|cluster response))|could not get cluster response|cannot get the version|lost TCP|peer |health check for peer|rafthttp: |unexpected|request (?:cluster ID|sent was ignored))/.test(

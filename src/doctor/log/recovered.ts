@@ -47,7 +47,7 @@ const PEER = /\b(?:peer|member|read|dial) ([0-9a-f]{8,16})\b/;
 /** Errors that end with an election, as after a restart of each member. */
 const LEADERLESS = /lost leader|no leader|leader changed/;
 const ELECTED = /elected leader|changed leader from|became leader at/;
-/** More lost connections than this indicate instability, not restarts. */
+/** A log with more lost leaders, or more lost connections to one peer, than this shows instability rather than restarts. */
 const MAX_LOSSES = 6;
 
 /** A few requests above 100 ms or late heartbeats are normal. */
@@ -115,9 +115,11 @@ interface Timeline {
   serving: number[];
   /** Rows that show a leader: the member serves, or an election has ended and leaders are not lost all the time. */
   withLeader: number[];
-  /** These three are by the peer's ID. */
+  /** Rows in which a connection was established. This map and the next two are keyed by the peer's ID. */
   connections: Map<string | undefined, number[]>;
+  /** Rows that report a lost connection. */
   losses: Map<string | undefined, number[]>;
+  /** Rows in which the peer "became inactive". */
   inactivity: Map<string | undefined, number[]>;
 }
 
@@ -128,7 +130,7 @@ function buildTimeline(lines: readonly LogLine[], getRows: GetRows): Timeline {
   const toRowsByPeer = (events: readonly LogLine[]): Map<string | undefined, number[]> =>
     new Map([...groupBy(events, getPeer)].map(([peer, each]) => [peer, toRows(each)]));
   const starts = findRows(STARTED);
-  // A start that the text does not show may have been another process’s.
+  // "Serving" lines above the first start are ignored, because they may belong to another process.
   const serving = findRows(SERVING).filter((row) => row > (starts[0] ?? row));
   const elections = findRows(LEADERLESS).length <= MAX_LOSSES ? findRows(ELECTED) : [];
   return {
@@ -138,7 +140,7 @@ function buildTimeline(lines: readonly LogLine[], getRows: GetRows): Timeline {
     serving,
     withLeader: [...serving, ...elections].sort((a, b) => a - b),
     connections: toRowsByPeer(findLines(CONNECTED)),
-    losses: toRowsByPeer(lines.filter(isLoss)),
+    losses: toRowsByPeer(lines.filter(isConnectionLoss)),
     inactivity: toRowsByPeer(findLines(/became inactive/)),
   };
 }
@@ -170,7 +172,7 @@ function hasEnded(line: LogLine, rows: readonly number[], timeline: Timeline): b
   const recoveryRow = findRecoveryRow(timeline, `${line.message} ${line.error}`, peer);
   const listUnresolved = (errorRows: readonly number[], leadRows: number): number[] =>
     errorRows.filter((row) => row > recoveryRow && !isPartOfStop(timeline, row, leadRows));
-  const unresolvedRows = listUnresolved(rows, isLoss(line) ? ROWS_BEFORE_STOP : 0);
+  const unresolvedRows = listUnresolved(rows, isConnectionLoss(line) ? ROWS_BEFORE_STOP : 0);
   if (unresolvedRows.length === 0) return true;
   const isLateProbe = PROBER.test(line.message) && recoveryRow >= 0 && unresolvedRows.length <= MAX_LATE_PROBES;
   return isLateProbe && listUnresolved(timeline.losses.get(peer) ?? [], ROWS_BEFORE_STOP).length === 0;
@@ -184,6 +186,7 @@ function listRecovered(lines: readonly LogLine[], getRows: GetRows): LogLine[] {
   return lines.filter((line) => {
     const rows = getRows(line);
     if (rows.length === 0) return false;
+    // A failed start is resolved if the member served after each of its occurrences.
     if (line.level === 'fatal' || line.program === 'systemd') return rows.every((row) => row < lastServingRow);
     const text = `${line.message} ${line.error}`;
     if (!TRANSIENT.test(text) || CERTIFICATE.test(text)) return false;
@@ -192,7 +195,7 @@ function listRecovered(lines: readonly LogLine[], getRows: GetRows): LogLine[] {
   });
 }
 
-const isLoss = ({ message, error }: LogLine): boolean => CONNECTION_LOST.test(`${message} ${error}`);
+const isConnectionLoss = ({ message, error }: LogLine): boolean => CONNECTION_LOST.test(`${message} ${error}`);
 
 /** Id of the member at the other end. */
 export const getPeer = ({ fields, message }: LogLine): string | undefined =>

@@ -72,9 +72,10 @@ const endsInBlank = (row: Row | undefined): boolean => /\S {1,2}$/.test(row?.tex
 const isPrefixAlone = (text: string): boolean =>
   /\w/.test(text) && stripPrefixes(`${text.trimEnd()} `).rest.trim() === '';
 
-/** zap's console lines end with their fields as JSON. */
+/** Whether the row stops where JSON is still to come: after a journal prefix, or after the message of a zap console line. */
 const lacksFields = (text: string): boolean => isPrefixAlone(text) || /\b[\w/-]+\.go:\d+\s+[^{]{1,80}$/.test(text);
 
+/** Whether the row `text` can be the rest of the row `before`. JSON starts a new line, unless `before` still lacks it. */
 const canContinue = (before: string, text: string): boolean =>
   text.trim() !== '' && (!isStart(text) || (/^\s?\{"/.test(text) && lacksFields(before)));
 
@@ -82,8 +83,8 @@ const canContinue = (before: string, text: string): boolean =>
  * Joins rows that were wrapped between words. `fold -s` and format=flowed emails keep the trailing space, and split
  * only words longer than a line.
  */
-function joinWordWrapped(given: readonly Row[]): string[] | undefined {
-  const rows = given.map(stripQuoteMarks);
+function joinWordWrapped(quotedRows: readonly Row[]): string[] | undefined {
+  const rows = quotedRows.map(stripQuoteMarks);
   const longest = Math.max(0, ...rows.map(({ width }) => width));
   const isContinuation = ({ text }: Row, index: number): boolean => {
     const before = rows[index - 1];
@@ -123,12 +124,13 @@ function joinTerminalWrapped(rows: readonly Row[]): string[] | undefined {
     !(isTableRow(text) && isTableRow(rows[index - 1]?.text ?? '')) &&
     // Two lines may have the same length by chance.
     !(PROGRAM_MESSAGE.test(text) && /[\w.)]$/.test(rows[index - 1]?.text ?? ''));
-  const longest = new Set(rows.filter(isFull).map(({ text }) => text.replace(/\d/g, '')));
+  // Digits are removed so that one message, repeated with other times, counts once.
+  const distinctFullRows = new Set(rows.filter(isFull).map(({ text }) => text.replace(/\d/g, '')));
   // Commands repeated with another name have the same length, and only the last one is followed by output.
   const rowsAfterFullLines = rows.filter(
     (row, index) => index > 0 && isFull(rows[index - 1]) && !isContinuation(row, index),
   );
-  if (width < MIN_WIDTH || longest.size < 2 || rows.filter(isContinuation).length <= rowsAfterFullLines.length)
+  if (width < MIN_WIDTH || distinctFullRows.size < 2 || rows.filter(isContinuation).length <= rowsAfterFullLines.length)
     return undefined;
   const joinedRows = joinRows(rows, isContinuation, width);
   // If a quotation still continues on the next row, the text was wrapped by an email, not by a terminal.
@@ -191,17 +193,18 @@ const MAIL_FILL = 72;
 /** Another program's message. */
 const PROGRAM_MESSAGE =
   /^(?:x509|tls|rpc error|curl|Error|ERROR|panic|fatal|WARNING|etcd\w*|(?:ba)?sh|systemd)(?:\[\d+\])?: /;
-/** Lines of a narrow terminal may have this length by chance. */
+/** Whether the row is as long as a usual terminal is wide. A row of `MIN_WIDTH` often is by chance, so it must also end in a word character. */
 const isTerminalWidth = (row: string): boolean =>
   (row.length >= 80 && (row.length % 20 === 0 || row.length === 132)) || (row.length === MIN_WIDTH && /\w$/.test(row));
 
-/** No row is longer than the terminal. Forms indent continuation lines by two spaces. */
+/** Whether the row has a usual terminal width and is about the longest. Two columns are allowed for a web form's indent. */
 const isCutByTerminal = (row: string, longest: number): boolean =>
   row.length >= longest - 2 && isTerminalWidth(row.replace(/^ {2}/, ''));
 
 /** Whether a log line has an unclosed quotation. */
 function hasOpenQuote(pieces: readonly string[]): boolean {
   const text = pieces.join(' ');
+  // An even number of parts means an odd number of unescaped quotes. Very long lines are not extended further.
   return isStart(pieces[0] ?? '') && text.length < 4096 && text.replace(/\\./g, '').split('"').length % 2 === 0;
 }
 
@@ -211,15 +214,15 @@ const startsWithWord = (text = ''): boolean => /^['([]/.test(text) || isKnownWor
 /** A terminal wraps within words at a fixed width; a mail wraps between words. */
 function joinPieces([first = '', ...others]: readonly string[], longest: number): string {
   const indent = Math.min(...others.map((each) => each.search(/\S/)));
-  // One space may belong to the line.
+  // An indent of a single space is kept, because it may be part of the line.
   const rest = others.map((each) => each.slice(indent > 1 ? indent : 0));
-  const isCut =
+  const isCutAtFixedWidth =
     // A mail would have broken the line at an earlier space.
     (isTerminalWidth(first) || first.trimEnd().lastIndexOf(' ') > MAIL_WIDTH) &&
     rest.slice(0, -1).every(({ length }) => length === first.length) &&
     // A mail's line may have a terminal's width by chance.
     !(isKnownWord(/\w*$/.exec(first)?.[0]) && startsWithWord(rest[0]));
-  if (isCut) return [first, ...rest].join('');
+  if (isCutAtFixedWidth) return [first, ...rest].join('');
   const pieces = [first, ...rest];
   return pieces
     .map((each, index) => `${isCutWord(pieces[index - 1] ?? '', each, longest) ? '' : ' '}${each.trim()}`)
@@ -233,21 +236,23 @@ const isCutWord = (before: string, next: string, longest: number): boolean =>
   before.length === longest &&
   (before.split(' ').at(-1) ?? '').length + findFirstWord(next).length > longest;
 
-/** The next word would not have fitted. */
+/** Whether a mail program would have wrapped after `line`, because the first word of `next` did not fit. */
 const isFullMailLine = (line: string, next: string): boolean =>
   line.length <= MAIL_WIDTH && `${line} ${findFirstWord(next)}`.length > MAIL_FILL;
 
 /** Appends rows that do not start like a log line to the row before. */
 export function joinBrokenRows(rows: readonly string[]): string[] {
   const joinedRows: string[] = [];
-  const isSetting = findSettings(rows);
+  const isConfigRow = findSettings(rows);
   for (const [index, given] of rows.entries()) {
     const row = given.replace(QUOTE_MARKS, '');
     const last = joinedRows.at(-1);
+    // A row continues the one above if it is indented, follows trailing punctuation, reads like the middle of a sentence, or follows a full line of a
+    // mail.
     const isContinuation =
       last !== undefined &&
-      !isSetting[index] &&
-      !isSetting[index - 1] &&
+      !isConfigRow[index] &&
+      !isConfigRow[index - 1] &&
       last.trim() !== '' &&
       row.trim() !== '' &&
       !isStart(row) &&

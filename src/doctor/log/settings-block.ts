@@ -3,6 +3,7 @@
 /** A value has no spaces, or is quoted, a list or a map. Messages with the same prefixes are sentences. */
 const VALUE = String.raw`(?:[|>][+-]?|&\S+|"\S*"|'\S*'|\[.*\]|\{.*\}|[^\s"'{[]\S*)?(?:\s+#.*)?`;
 const YAML = new RegExp(String.raw`^(\s*)(?:- )*(?:[a-z_][\w./-]*:(?:\s+${VALUE})?|- ${VALUE})\s*$`);
+/** A YAML key without a value, which may have nested keys below it. */
 const PARENT = /^(\s*)(?:- )*[a-z_][\w./-]*:\s*(?:#.*)?$/;
 const JSON_ROW = new RegExp(String.raw`^\s*(?:"[\w./-]+":\s*(?:${VALUE}|[{[]),?|"\S*",?|[{}[\]]+,?)\s*$`);
 const INI_SECTION = /^\[[\w ./:-]{1,60}\]\s*$/;
@@ -29,11 +30,12 @@ function countBlockRows(rows: readonly string[], start: number): number {
 
 /** @returns for each row, whether it is one of a configuration file */
 export function findSettings(rows: readonly string[]): boolean[] {
-  const found = rows.map(() => false);
+  const isConfigRow = rows.map(() => false);
   for (let start = 0; start < rows.length; start++) {
     const count = countBlockRows(rows, start);
-    found.fill(true, start, start + count);
+    isConfigRow.fill(true, start, start + count);
+    // Skips to the last row of the block.
     start += Math.max(0, count - 1);
   }
-  return found;
+  return isConfigRow;
 }

@@ -97,14 +97,15 @@ const matchWholeError = (errors: string): RegExp => new RegExp(`(?:^|[:("] ?)(?:
 const LACKS_SUPPORT = matchWholeError(
   'invalid argument|(?:operation )?not supported|function not implemented|no such device|no locks available|inappropriate ioctl for device',
 );
-const OF_DATA = /\bwal\b|fsync|flock|mmap|allocate space|database|backend|\bsnap|\bbolt|data.?dir/i;
+/** Words of an error about etcd's data files. */
+const ABOUT_DATA_FILES = /\bwal\b|fsync|flock|mmap|allocate space|database|backend|\bsnap|\bbolt|data.?dir/i;
 
-/** etcd has just created that folder; SMB and WSL 1 cannot rename a folder with open files. */
+/** etcd fails to rename its new WAL folder. Despite the wording, permissions are not the cause: SMB and WSL 1 cannot rename a folder with open files. */
 export const LACKS_RENAME =
   /rename \S+\.tmp \S+wal: (?:permission denied|access is denied|operation not permitted|device or resource busy)/i;
 
 /** The data is intact, but on an unsupported file system. */
-export const isOnUnfitFileSystem = (raw: string): boolean => LACKS_SUPPORT.test(raw) && OF_DATA.test(raw);
+export const isOnUnfitFileSystem = (raw: string): boolean => LACKS_SUPPORT.test(raw) && ABOUT_DATA_FILES.test(raw);
 
 const SYSTEM_ERROR = anyCaseOf([
   LACKS_SUPPORT,

@@ -46,22 +46,24 @@ const MAX_ENDING_LENGTH = 120;
 /** Marks of pagers and editors at the cut. */
 const CUT_MARKS = /(?:…|\.{3}|[>»])?$/;
 
-/** Follows the address that a certificate lacks. */
-const NO_ADDRESS = "doesn't contain any IP SANs";
+/** The end of Go's error "cannot validate certificate for ADDRESS because it doesn't contain any IP SANs". */
+const NO_IP_SANS = "doesn't contain any IP SANs";
 
 /** @returns the completed error, or the error itself if no or several endings fit */
 export function completeError(error: string): string {
   const unmarkedError = error.trimEnd().replace(CUT_MARKS, '');
-  const [address] = /^.{0,200} for \S+ because it d/.exec(unmarkedError) ?? [];
-  if (address !== undefined && NO_ADDRESS.startsWith(unmarkedError.slice(address.length - 1)))
-    return address.slice(0, -1) + NO_ADDRESS;
+  // The match includes the "d" of "doesn't", which is also the first letter of `NO_IP_SANS`; hence the offsets of 1.
+  const [sanErrorStart] = /^.{0,200} for \S+ because it d/.exec(unmarkedError) ?? [];
+  if (sanErrorStart !== undefined && NO_IP_SANS.startsWith(unmarkedError.slice(sanErrorStart.length - 1)))
+    return sanErrorStart.slice(0, -1) + NO_IP_SANS;
   const head = unmarkedError.slice(0, -MAX_ENDING_LENGTH);
   const tail = unmarkedError.slice(-MAX_ENDING_LENGTH);
-  // The whole error, and the text after each colon.
+  // An ending can begin at the start of a short error, or after any ": ".
   const starts = [...(head === '' ? [0] : []), ...[...tail.matchAll(/: /g)].map(({ index }) => index + 2)];
   for (const start of starts) {
     const fragment = tail.slice(start);
-    if (fragment.length < (unmarkedError === error.trimEnd() ? MIN_LENGTH.unmarked : MIN_LENGTH.marked)) break;
+    const hasCutMark = unmarkedError !== error.trimEnd();
+    if (fragment.length < (hasCutMark ? MIN_LENGTH.marked : MIN_LENGTH.unmarked)) break;
     const fitting = ENDINGS.filter((each) => each.startsWith(fragment));
     if (fitting.length === 1 && fitting[0] !== fragment) return head + tail.slice(0, start) + fitting[0];
   }

@@ -34,7 +34,7 @@ const REMOTE_ADDRESS =
 const ANSWERS_ELSEWHERE = /healthy result from https?:\/\/(?!127\.|localhost|\[::1)/;
 const LISTENS_HERE = /listen[-_]client[-_]urls[= ]\S*(?:127\.|localhost|0\.0\.0\.0)/i;
 
-/** Lists the lines that are etcdctl commands. */
+/** Lists the lines that are etcdctl commands, as opposed to messages of etcd or its tools (`isOwn`) that mention etcdctl. */
 export const listTyped = (lines: readonly LogLine[]): LogLine[] =>
   lines.filter(({ raw, isOwn }) => COMMAND.test(raw) && (isOwn !== true || raw.startsWith('etcdctl')));
 
@@ -66,6 +66,7 @@ export const lacksCertificate = memoizeByLog(
 /** A certificate in an excerpt of a client's configuration. etcd's own `cert-file` does not match. */
 const CERTIFICATE_SETTING = /^(?:cert|cert_file|certFile|tls_cert_file)\s*[:=]\s*\S/;
 
+/** Whether the text shows that the client was given a certificate. */
 export const hasCertificate = memoizeByLog(
   (lines) =>
     readClientFiles(lines) !== undefined ||
@@ -73,8 +74,8 @@ export const hasCertificate = memoizeByLog(
 );
 
 /**
- * Whether all commands name only remote endpoints and none answers, so that a local address must have been advertised
- * by etcd.
+ * Whether all commands name only remote endpoints, and no remote endpoint reports itself healthy. A loopback address
+ * in an error then cannot be the user's, so etcd must have advertised it.
  */
 export const namesOnlyRemoteEndpoints = memoizeByLog((lines) => {
   const typed = lines.filter(({ raw }) => /\b(?:etcd|patroni)ctl /.test(raw));
@@ -90,8 +91,9 @@ export const readTypedCommands = memoizeByLog((lines) => {
   const hasMatch = (pattern: RegExp, all: readonly LogLine[] = typed): boolean =>
     all.some(({ raw }) => pattern.test(raw));
   return {
+    /** etcdctl was given an endpoint without https and no TLS files, so it dials http. */
     isPlain: hasMatch(PLAIN_ENDPOINT) && !hasMatch(/https:/) && !hasMatch(CA) && !hasMatch(CERTIFICATE),
-    /** Any certificate in the text belongs to etcd. */
+    /** etcdctl was run without a client certificate. Certificate flags on other lines do not count: they are etcd's. */
     lacksCertificate: typed.length > 0 && !hasMatch(CERTIFICATE) && !hasMatch(/ETCDCTL_CERT/, lines),
     /** A command or program ran without an endpoint, and etcd listens on another address. */
     lacksEndpoint:
@@ -110,7 +112,7 @@ const FILES = {
   key: /(?:--key(?:-file)?[= ]|ETCDCTL_KEY(?:_FILE)?=)["']?([\w./~+-]+)/,
 };
 
-/** The files of the last command that names a CA, a certificate and a key. Relative paths need the same folder. */
+/** The files of the last command that names a CA, a certificate and a key. Paths are returned as typed, and may be relative. */
 export function readClientFiles(lines: readonly LogLine[]): Record<keyof typeof FILES, string> | undefined {
   for (const { raw } of listTyped(lines).toReversed()) {
     const [ca, certificate, key] = [FILES.ca, FILES.certificate, FILES.key].map((pattern) => pattern.exec(raw)?.[1]);

@@ -18,7 +18,7 @@ const CONSTANT = /\b(?:etcd|ssl_error|net::err|err)_[a-z0-9_]+/g;
 
 /** @returns the text itself if it has letters of both cases */
 export function restoreCase(text: string): string {
-  // All-caps text, but not names of variables and errors such as EOF.
+  // Four words in capitals are required, so that a lone variable name or "EOF" does not count as all-caps text.
   const isAllCaps = !/[a-z]/.test(text) && /(?:[A-Z]{2,}[^A-Z_]+){4}/.test(text);
   if (!isAllCaps && /[A-Z]/.test(text)) return text;
   return (isAllCaps ? text.toLowerCase() : text)
@@ -48,6 +48,7 @@ const MAX_LENGTH = 400;
 
 export function correctTypos(text: string): string {
   if (text.length > MAX_LENGTH) return text;
+  // The first four replacements repair the spacing around colons; the last two correct words.
   return text
     .replace(/(\S) :(?: (?=\S)|(?=[^\s:\d]))/g, '$1: ')
     .replace(/(\d) :(?=\d{2,5}\b)/g, '$1:')
@@ -57,10 +58,10 @@ export function correctTypos(text: string): string {
     .replace(/\b[a-z]{4,20}$/, completeWord);
 }
 
-/** Prefixes that are complete words, with which commands may end. */
+/** Words that are complete, although they are also the start of one of `WORDS`. A command may end with them. */
 const COMPLETE = /^(?:addr|auth|cert|dead|list|look|serve|sign|time)$/;
 
-/** The last word of a line that was cut off. */
+/** Completes the last word of a line that was cut off, if exactly one of `WORDS` starts with it. */
 function completeWord(start: string): string {
   if (COMPLETE.test(start)) return start;
   const fitting = [...WORDS].filter((word) => word.startsWith(start));
@@ -80,11 +81,13 @@ function isOneTypo(typed: string, intended: string): boolean {
   const difference = typed.length - intended.length;
   if (Math.abs(difference) > 1 || typed.length < MIN_LENGTH || typed.startsWith(intended) || intended.startsWith(typed))
     return false;
-  let start = 0;
-  while (typed[start] === intended[start]) start++;
-  const rest = (text: string, skipped: number): string => text.slice(start + skipped);
+  let firstDifference = 0;
+  while (typed[firstDifference] === intended[firstDifference]) firstDifference++;
+  const rest = (text: string, skipped: number): string => text.slice(firstDifference + skipped);
   if (difference === 1) return rest(typed, 1) === rest(intended, 0);
   if (difference === -1) return rest(typed, 0) === rest(intended, 1);
-  const isSwapped = typed[start] === intended[start + 1] && typed[start + 1] === intended[start];
+  const isSwapped =
+    typed[firstDifference] === intended[firstDifference + 1] &&
+    typed[firstDifference + 1] === intended[firstDifference];
   return isSwapped && rest(typed, 2) === rest(intended, 2);
 }

@@ -27,6 +27,7 @@ export const decodeEscapes = (text: string): string =>
 /** @returns the program's own text, as far as it can be restored */
 export function unwrapText(text: string): string {
   const plain = restoreCharacters(text);
+  // JSON in a CSV cell has doubled quotes.
   if (/\{""\w/.test(plain)) return plain.replaceAll('""', '"');
   if (DOCKER_OR_JOURNAL_JSON.test(plain)) return plain;
   let inner = plain;
@@ -36,8 +37,9 @@ export function unwrapText(text: string): string {
   return restoreQuotes(readCell(inner));
 }
 
-/** A logger's own line in JSON, and the answer of etcd's gateway. */
+/** JSON that is not an export and must stay whole: a structured log line, or an error from etcd's gateway. */
 const OWN_JSON = /"(?:level|ts|caller|severity)" ?:.*"(?:msg|message)" ?:|\{"error":/;
+/** A string value in JSON, with its quotes. */
 const JSON_TEXT = /(?<=^\s*|[[,:]\s?)"(?:[^"\\]|\\.)*"(?=\s?(?:[,}\]]|$))/g;
 
 /** A message alone on its line, as Ansible and log stores export it: `"msg": "…",` */
@@ -62,7 +64,7 @@ function readField(text: string): string {
     if (line.includes(' ')) return unquote(line);
   }
   if (!text.includes('\\"')) return text;
-  // A message that was a string in JSON.
+  // If every quote is escaped, the whole text is the content of a JSON string.
   if (!/(?<!\\)"/.test(text)) return unquote(text);
   const [longest = ''] = (text.match(JSON_TEXT) ?? [])
     .filter((each) => each.includes('\\"'))
@@ -94,7 +96,7 @@ function restoreCharacters(text: string): string {
   return restoreCase(plain);
 }
 
-/** The longest cell of a CSV row if it is most of the row, or has quotes, which are doubled. */
+/** Returns the longest quoted cell of a CSV row if it looks like a log line: it has quotes, or is most of the row. Otherwise returns the text. */
 function readCell(text: string): string {
   const cells = [...text.matchAll(/(?<=^|[,;\t])"((?:[^"]|"")*)"(?=[,;\t]|$)/g)].map(([, cell = '']) => cell);
   const [longest = ''] = cells.sort((a, b) => b.length - a.length);

@@ -6,7 +6,7 @@ type Lines = readonly LogLine[];
 
 export const memoizeByLog = <T>(compute: (lines: Lines) => T): ((lines: Lines) => T) => memoizeWeakly(compute);
 
-/** Turns a condition on the whole log into the `when` of a pattern, and evaluates it only once for each log. */
+/** Turns a condition on the whole log into a `when` callback for a log pattern of the cause catalog. It is evaluated once for each log. */
 export function ifText(
   holds: (lines: Lines) => boolean,
 ): (line: LogLine, match: RegExpExecArray, all: Lines) => boolean {
@@ -14,6 +14,6 @@ export function ifText(
   return (_line, _match, lines) => holdsFor(lines);
 }
 
-/** Whether a handshake with a remote address failed, which takes precedence over other errors. */
+/** Whether a line has a TLS or x509 error and names the other end. Rules give such an error precedence over others. */
 export const hasTlsError = (lines: Lines): boolean =>
   lines.some(({ error, remote }) => remote !== undefined && /\b(?:tls|x509): /.test(error));
