@@ -56,7 +56,7 @@ function readRow(row: string, before: string): PrintedCertificate | undefined {
   return ca === undefined ? undefined : { isCa: ca === 'TRUE' };
 }
 
-/** Whether the output is complete, so that an absent field is really missing in the certificate. */
+/** Whether this is the full output of `-text`, up to the second "Signature Algorithm". Only then is an absent field missing in the certificate. */
 const isComplete = (rows: readonly string[]): boolean =>
   rows.some((row) => /^Version: 3\b/.test(row)) && rows.filter((row) => /^Signature Algorithm:/.test(row)).length > 1;
 
@@ -73,8 +73,8 @@ function readPublicKey(command: string, rows: readonly string[]): PrintedFacts['
   return { path, digest: digest.toLowerCase(), isCertificate: tool === 'x509' };
 }
 
-export function readCertificates({ command, rows: given }: PrintedOutput): PrintedFacts {
-  const rows = given.map((row) => row.trim());
+export function readCertificates({ command, rows: untrimmedRows }: PrintedOutput): PrintedFacts {
+  const rows = untrimmedRows.map((row) => row.trim());
   const certificates: PrintedCertificate[] = [];
   const path = IN_FILE.exec(command)?.groups?.path;
   rows.forEach((row, index) => {

@@ -19,6 +19,7 @@ const MAX_CHARACTERS = 100_000;
 export function readPastedConfig(rows: readonly string[]): ClientConfig | undefined {
   const text = rows.join('\n');
   const all = text.length > MAX_CHARACTERS ? [] : readClientConfigs(text, { knownOnly: true });
+  // Programs that are simply run again (`rerun`), such as etcdctl, are the typed commands.
   const [config, ...others] = all.filter(({ program }) => program.reload !== 'rerun');
   return others.length === 0 ? config : undefined;
 }
@@ -39,15 +40,19 @@ export const toEvidence = (config: ClientConfig): Pick<Evidence, 'program' | 'cl
 };
 
 interface Correction {
+  /** The instruction for the user. */
   words: string;
   edits: Edit[];
+  /** The existing setting that is wrong, which the report quotes. */
   setting?: ClientSetting | undefined;
 }
 
+/** Chooses the edits for the finding with this `id`; undefined if editing the configuration does not fix it. */
 function planCorrection(id: string, config: ClientConfig): Correction | undefined {
   const { program, endpoints, scheme, ca, certificate } = config;
   const besideTlsFiles = (name: string): string =>
     posix.join(posix.dirname((ca ?? certificate)?.path ?? '/path/to/.'), name);
+  // The configuration may have the setting already, but in a place where the program ignores it.
   const moveIgnoredSettings = (...roles: string[]): Correction | undefined => {
     const ignored = config.ignored.filter(({ role }) => roles.includes(role));
     const words = t`Put the setting where ${program.name} reads it.`;

@@ -34,13 +34,14 @@ const RUNS_ETCD = /etcd|k3s|rke2|k0s/;
 
 const splitUrls = (text = ''): string[] => text.split(',').filter((each) => each !== '');
 
+/** Parses a row of `etcdctl member list`. Returns [] for any other row, which `flat` then drops. */
 function readMember(row: string): EtcdMember | [] {
   const isTable = row.includes('|');
   const cells = row.replace(/^\| *| *\|$/g, '').split(isTable ? / *\| */ : ', ');
-  const old = OLD_MEMBER.exec(row)?.groups;
-  if (!MEMBER.test(row) && old === undefined) return [];
-  const [id = '', state = '', name = '', peer = '', client = '', learner = ''] = old
-    ? [old.id, old.state ?? '', old.name, old.peer, old.client]
+  const oldFormat = OLD_MEMBER.exec(row)?.groups;
+  if (!MEMBER.test(row) && oldFormat === undefined) return [];
+  const [id = '', state = '', name = '', peer = '', client = '', learner = ''] = oldFormat
+    ? [oldFormat.id, oldFormat.state ?? '', oldFormat.name, oldFormat.peer, oldFormat.client]
     : cells;
   return {
     // etcdctl prints IDs in hexadecimal, but `EtcdMember` has them in decimal.
@@ -84,11 +85,14 @@ function readTalosMember(row: string): EtcdMember | [] {
 
 function readHealth(row: string): NonNullable<PrintedFacts['health']> {
   const { url, from, word, flag, old } = HEALTH_ROW.exec(row)?.groups ?? {};
-  const at = url ?? from;
-  return at === undefined ? [] : [{ url: at, isHealthy: (word ?? flag ?? old) === 'healthy' || flag === 'true' }];
+  const endpoint = url ?? from;
+  return endpoint === undefined
+    ? []
+    : [{ url: endpoint, isHealthy: (word ?? flag ?? old) === 'healthy' || flag === 'true' }];
 }
 
 function readService(row: string, unit: string): NonNullable<PrintedFacts['services']> {
+  // `more` is systemd's sub-state, as in "active (running)".
   const { state, more, age = '' } = ACTIVE.exec(row)?.groups ?? {};
   if (state !== undefined && RUNS_ETCD.test(unit))
     return [{ name: unit, isRunning: state === 'active' && more === 'running' && !SHORT_UPTIME.test(age) }];
@@ -99,15 +103,15 @@ function readService(row: string, unit: string): NonNullable<PrintedFacts['servi
 
 function readContainer(row: string): NonNullable<PrintedFacts['containers']> {
   const { state, name, up, last } = CONTAINER.exec(row)?.groups ?? {};
-  const found = name ?? last;
-  return found === undefined ? [] : [{ name: found, isRunning: state === 'Running' || up === 'Up' }];
+  const containerName = name ?? last;
+  return containerName === undefined ? [] : [{ name: containerName, isRunning: state === 'Running' || up === 'Up' }];
 }
 
 /** Splits member rows of equal length, which were mistaken for one wrapped line and joined. */
 const BETWEEN_MEMBERS = /(?<=, (?:true|false|https?:\S{1,200}:\d{1,5})) ?(?=[0-9a-f]{15,16}, (?:un)?started, )/;
 
-export function readCluster({ command, rows: given }: PrintedOutput): PrintedFacts {
-  const rows = given.flatMap((row) => row.split(BETWEEN_MEMBERS)).map((row) => row.trim());
+export function readCluster({ command, rows: pastedRows }: PrintedOutput): PrintedFacts {
+  const rows = pastedRows.flatMap((row) => row.split(BETWEEN_MEMBERS)).map((row) => row.trim());
   const members = rows.flatMap((row) => [readMember(row), readTalosMember(row), readJsonMembers(row)].flat());
   // Of a member that is listed repeatedly, the last row is the current one.
   const memberList = [...new Map(members.map((member) => [member.id, member])).values()];
@@ -121,13 +125,13 @@ export function readCluster({ command, rows: given }: PrintedOutput): PrintedFac
   const services = rows.flatMap((row) => readService(row, unit ?? command));
   const containers = rows.flatMap(readContainer);
   const alarms = rows.flatMap((row) => /^memberID:\d+ alarm:(\w+)/.exec(row)?.[1] ?? []);
-  const listsAlarms =
+  const isAlarmListOutput =
     /^etcdctl .*\balarm list\b/.test(command) && rows.every((row) => row === '' || /^memberID:/.test(row));
   return {
     ...(memberList.length > 0 && { memberList }),
     ...(health.length > 0 && { health }),
     ...(services.length > 0 && { services }),
     ...(containers.length > 0 && { containers }),
-    ...((alarms.length > 0 || listsAlarms) && { alarms }),
+    ...((alarms.length > 0 || isAlarmListOutput) && { alarms }),
   };
 }

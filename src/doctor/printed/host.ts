@@ -14,6 +14,7 @@ const LS_ROW =
 /** namei -l, which prints each folder below the one before, and what is behind a link further to the right. */
 const NAMEI_ROW =
   /^(?<before>(?<kind>[-dl])(?<mode>[rwxsStT-]{9}) +(?<owner>[\w-]+) +[\w-]+ +)(?<name>\S+)(?: -> \S+)?$/;
+/** How many columns namei indents the path that a link points to. */
 const INDENT = 2;
 const LS_HEADING = /^(?<folder>\/\S*):$/;
 const MISSING =
@@ -27,7 +28,7 @@ const MULTIPLES: Readonly<Record<string, number>> = { K: 1024, M: 1024 ** 2, G: 
 
 const parseSize = (text: string): number => Number.parseFloat(text) * (MULTIPLES[text.slice(-1)] ?? 1);
 
-/** "rwxr-x---" */
+/** Converts "rwxr-x---" to permission bits. "S" and "T" mean that the execute bit is off. */
 const parseMode = (text: string): number =>
   [...text].reduce((mode, letter) => mode * 2 + (/[-ST]/.test(letter) ? 0 : 1), 0);
 
@@ -40,7 +41,7 @@ const listPathArguments = ({ command, folder = '' }: PrintedOutput): string[] =>
     .map((word) => (word.startsWith('/') || folder === '' ? word : posix.join(folder, word)))
     .filter((path) => path.startsWith('/'));
 
-/** ls without -l prints names alone. Prose below them has no such endings. */
+/** Reads ls without -l, which prints only names. Only certificate and key extensions count, so that prose is not taken for files. */
 const readNames = (folder: string, rows: readonly string[]): PrintedFile[] =>
   rows
     .flatMap((row) => row.split(/\s+/))
@@ -52,15 +53,17 @@ const readRights = ({ kind, mode = '', owner = '' }: Record<string, string | und
   kind === 'l' ? {} : { mode: parseMode(mode), owner };
 
 function readNamei(rows: readonly string[]): PrintedFile[] {
+  // The path reached so far, by the column in which names start.
   const folders = new Map<number, string>();
   return rows.flatMap((row) => {
-    const found = NAMEI_ROW.exec(row)?.groups;
-    if (found === undefined) return [];
-    const { before = '', name = '', kind } = found;
+    const fields = NAMEI_ROW.exec(row)?.groups;
+    if (fields === undefined) return [];
+    const { before = '', name = '', kind } = fields;
     const above = folders.get(before.length) ?? '/';
     const path = posix.resolve(above, name);
+    // The target of a link follows indented, and is relative to the folder that holds the link.
     folders.set(before.length, path).set(before.length + INDENT, above);
-    return { path, exists: true, ...readRights(found), isFolder: kind === 'd' };
+    return { path, exists: true, ...readRights(fields), isFolder: kind === 'd' };
   });
 }
 
@@ -74,8 +77,9 @@ function readStatRow(row: string, path: string | undefined): PrintedFile[] {
 
 interface Listing {
   pathArguments: readonly string[];
-  /** Each of these two is '' if the text does not show it. */
+  /** The shell's current folder; '' if the text does not show it. */
   workingFolder: string;
+  /** The folder that ls lists; '' if the text does not show it. */
   listedFolder: string;
 }
 
@@ -149,12 +153,12 @@ const LOOKUP_ANSWER = anyOf([
 
 const readListener = (row: string): Listener[] =>
   LISTENERS.flatMap((pattern) => {
-    const { address, port, process, pid } = pattern.exec(row)?.groups ?? {};
+    const { address, port, process: programName, pid } = pattern.exec(row)?.groups ?? {};
     if (address === undefined || port === undefined) return [];
     return {
       address: stripBrackets(address),
       port: Number(port),
-      ...(process !== undefined && { process }),
+      ...(programName !== undefined && { process: programName }),
       ...(pid !== undefined && { pid: Number(pid) }),
     };
   }).slice(0, 1);
@@ -162,8 +166,8 @@ const readListener = (row: string): Listener[] =>
 const isAddress = (text: string): boolean => parseIp(text) !== undefined;
 
 /** Reads the output of ss, netstat, lsof, ip, ifconfig and name lookups. */
-export function readNetwork({ command, rows: given }: PrintedOutput): PrintedFacts {
-  const rows = given.map((row) => row.trim());
+export function readNetwork({ command, rows: untrimmedRows }: PrintedOutput): PrintedFacts {
+  const rows = untrimmedRows.map((row) => row.trim());
   const listeners = rows.flatMap(readListener);
   const addresses = rows
     .flatMap((row) => OWN_ADDRESS.exec(row)?.groups?.address ?? IP_BRIEF_ROW.exec(row)?.groups?.all?.split(/ +/) ?? [])
@@ -186,7 +190,7 @@ const VARIABLE = /^\s*Environment=["']?ETCD_/;
 const FLAG = /^\s+["']?--?[a-z]/;
 /** The next line of the unit. */
 const DIRECTIVE = /^\s*(?:[A-Z][A-Za-z]+=|\[[A-Z])/;
-/** A program cut the row off. */
+/** The mark that a pager or editor leaves where it cuts a row off. */
 const CUT = /(?:…|\.{3}|»|>)["'`\s]*$/;
 /** A here-document with an unquoted delimiter. The shell halves its backslashes before it writes the unit. */
 const WRITTEN_BY_SHELL = /<<-?\s?\w/;
@@ -201,7 +205,7 @@ function hasOpenQuote(text: string): boolean {
   return open !== '';
 }
 
-/** @param rows from ExecStart on */
+/** Finds wrong line continuations or an unclosed quote in a unit's command. @param rows from ExecStart on */
 function findFault(rows: readonly string[]): NonNullable<PrintedFacts['brokenCommand']> | undefined {
   const [first = ''] = rows;
   if (countBackslashes(first) === 2 && FLAG.test(rows[1] ?? '')) return { fault: 'two backslashes', rows: [first] };
@@ -209,7 +213,7 @@ function findFault(rows: readonly string[]): NonNullable<PrintedFacts['brokenCom
   while (countBackslashes(rows[end] ?? '') % 2 === 1 && end + 1 < rows.length) end++;
   const last = rows[end] ?? '';
   if (end > 0 && DIRECTIVE.test(last)) return { fault: 'one backslash too many', rows: [rows[end - 1] ?? '', last] };
-  // Web pages leave out the backslashes.
+  // Rows with flags still belong to the command without a backslash, because web pages drop backslashes.
   while (FLAG.test(rows[end + 1] ?? '')) end++;
   const command = rows.slice(0, end + 1);
   return !command.some((row) => CUT.test(row)) &&
@@ -219,16 +223,16 @@ function findFault(rows: readonly string[]): NonNullable<PrintedFacts['brokenCom
     : undefined;
 }
 
-const isUnclosed = (row: string): boolean =>
+const isUnclosedVariable = (row: string): boolean =>
   VARIABLE.test(row) && !/\\\s*$/.test(row) && !CUT.test(row) && hasOpenQuote(row);
 
 /**
  * Reads the command of a unit as systemd does (systemd.service, "Command lines"): it goes on after one backslash at the end of a
  * line, and a quotation has to be closed.
  */
-export function readUnits({ command, rows: given }: PrintedOutput): PrintedFacts {
-  const rows = given.map((row) => row.replace(/^(?:> ?)+/, ''));
-  const variable = rows.find(isUnclosed);
+export function readUnits({ command, rows: quotedRows }: PrintedOutput): PrintedFacts {
+  const rows = quotedRows.map((row) => row.replace(/^(?:> ?)+/, ''));
+  const variable = rows.find(isUnclosedVariable);
   if (variable !== undefined) return { brokenCommand: { fault: 'open quotation', rows: [variable] } };
   const at = rows.findIndex((row) => COMMAND.test(row));
   if (at < 0 || [command, ...rows.slice(0, at)].some((row) => WRITTEN_BY_SHELL.test(row))) return {};

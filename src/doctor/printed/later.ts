@@ -11,8 +11,8 @@ import { findMemberAt, getMemberList, isIpAddress, isLoopback, memoize, parseUrl
 import type { Printed, PrintedFacts } from './types.ts';
 
 /**
- * Lists the output below the suspect's lines and below `others`. Of another host's output, only facts about the whole
- * cluster are kept. The list is empty if a line's position in the text is unknown.
+ * Lists the output below the log lines that a rule matched (`suspect`) and below the lines in `others`. Of another
+ * host's output, only facts about the whole cluster are kept. The list is empty if a line's position is unknown.
  */
 export function listLater(suspect: RuleMatch, evidence: Evidence, others: readonly LogLine[]): Printed[] {
   const { lines = [] } = suspect;
@@ -20,8 +20,8 @@ export function listLater(suspect: RuleMatch, evidence: Evidence, others: readon
     (last, { row = Number.POSITIVE_INFINITY }) => Math.max(last, row),
     0,
   );
-  const isSubject = (given: string | undefined): boolean => {
-    const host = nameHost(given, evidence);
+  const isHostOfError = (outputHost: string | undefined): boolean => {
+    const host = nameHost(outputHost, evidence);
     return lines.every((line) => {
       const subject = nameSubject(suspect, line, evidence);
       // If neither the client's host nor the dialed address has a name, the text's only host is assumed.
@@ -32,7 +32,7 @@ export function listLater(suspect: RuleMatch, evidence: Evidence, others: readon
   return (evidence.printed ?? [])
     .filter(({ end }) => lastErrorRow > 0 && end >= lastErrorRow)
     .map((each) => {
-      if (isSubject(each.host)) return each;
+      if (isHostOfError(each.host)) return each;
       const { command, host, end, health, memberList, alarms } = each;
       return {
         command,
@@ -55,7 +55,7 @@ export function listFacts<Kind extends keyof PrintedFacts>(
   );
 }
 
-/** A prompt has a short name, a log may have the whole one. */
+/** Drops the domain: a prompt shows the short host name, while a log may have the full one. */
 const shorten = (host: string): string => (isIpAddress(host) ? host : (host.split('.')[0] ?? host));
 
 /**
@@ -75,13 +75,13 @@ export const nameHost = (host: string | undefined, evidence: Evidence): string |
   host === undefined ? getDefaultHost(evidence) : shorten(findMemberAt(evidence, host)?.name ?? host);
 
 const SCHEME = /^\w+:\/\//;
-/** Without a scheme, a URL may have either. */
+/** Compares two URLs. One without a scheme matches both http and https. */
 export const isSameUrl = (one: string, other: string): boolean =>
   one === other || one.replace(SCHEME, '') === other || one === other.replace(SCHEME, '');
 
 /**
- * The member that has this URL.
- * @param from host on which it was dialed: a loopback address that no list has is its own
+ * Names the member or host that has this URL.
+ * @param from the host that dialed it; a loopback URL means this host, unless exactly one member has that URL
  */
 export function nameEndpoint(url: string, from: string | undefined, evidence: Evidence): string | undefined {
   const listed = evidence.members.filter(({ clientUrl = '', peerUrl = '' }) =>
@@ -91,13 +91,14 @@ export function nameEndpoint(url: string, from: string | undefined, evidence: Ev
   return nameHost(listed.length === 1 ? listed[0]?.name : isLoopback(address) ? from : address, evidence);
 }
 
-/** The host at fault, else the one that logged the line. */
+/** Names the host that an error is about: the one that the rule blames, else the peer or endpoint in the line, else the host that logged it. */
 export function nameSubject({ hosts: [blamed] }: RuleMatch, line: LogLine, evidence: Evidence): string | undefined {
   const { side, port, target, host } = line;
   if (blamed !== undefined && !isLoopback(blamed)) return nameHost(blamed, evidence);
   const peer = getPeer(line);
   const listed = getMemberList(evidence).find(({ id }) => formatMemberId(id) === peer);
   if (listed !== undefined) return nameHost(listed.name, evidence);
+  // From here on, a blamed host is a loopback address.
   if (blamed !== undefined && side === 'dialler' && target !== undefined) return nameEndpoint(target, host, evidence);
   // Members at one loopback address cannot be told apart.
   return blamed !== undefined && port === 'peer' ? undefined : nameHost(host, evidence);

@@ -11,11 +11,18 @@ import { isSameUrl, listFacts } from './later.ts';
 import type { Printed } from './types.ts';
 
 /** Adds the members of the text's last member list to those whose settings it shows. */
-export function addListedMembers(shown: readonly MemberEvidence[], printed: readonly Printed[]): MemberEvidence[] {
+export function addListedMembers(
+  membersWithSettings: readonly MemberEvidence[],
+  printed: readonly Printed[],
+): MemberEvidence[] {
   // Only the last list counts: earlier ones may be outdated, or belong to other clusters.
   const memberList = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
-  const known = shown.map((member) => (findListed(memberList, member) ? { ...member, memberList } : member));
-  const others = memberList.filter(({ name }) => name !== '' && !shown.some((each) => each.name === name));
+  const known = membersWithSettings.map((member) =>
+    findListed(memberList, member) ? { ...member, memberList } : member,
+  );
+  const others = memberList.filter(
+    ({ name }) => name !== '' && !membersWithSettings.some((each) => each.name === name),
+  );
   return [
     ...known,
     ...others.map(
@@ -46,8 +53,8 @@ export function listFailedEndpoints({ members, printed = [] }: Pick<Evidence, 'm
       ({ url, isHealthy }, index) => !isHealthy && !answers.slice(index + 1).some((each) => isSameUrl(each.url, url)),
     )
     .map(({ url }) => {
-      const whole = /^https?:/.test(url) ? url : `${scheme}://${url}`;
-      const host = parseUrl(whole)?.host ?? url;
+      const urlWithScheme = /^https?:/.test(url) ? url : `${scheme}://${url}`;
+      const host = parseUrl(urlWithScheme)?.host ?? url;
       const to = members.find(({ clientUrl = '', peerUrl = '' }) =>
         [clientUrl, peerUrl].some((each) => parseUrl(each)?.host === host),
       );
@@ -55,7 +62,7 @@ export function listFailedEndpoints({ members, printed = [] }: Pick<Evidence, 'm
         from: 'controller',
         to: to?.name ?? host,
         port: 'client',
-        url: whole,
+        url: urlWithScheme,
         certificate: 'client',
         stage: 'http',
         chain: [],
@@ -74,6 +81,7 @@ export function addAddresses(members: readonly MemberEvidence[], printed: readon
   const facts = listFacts(printed, 'addresses');
   const [only, ...others] = facts;
   return members.map((member) => {
+    // Members known only from a member list have no settings, and get no addresses.
     if (member.settings.length === 0 || !ON_HOST.includes(member.manager?.kind ?? 'systemd')) return member;
     const own = members.length === 1 && others.length === 0 ? only : facts.find(({ host }) => host === member.name);
     return own === undefined ? member : { ...member, addresses: own.fact };

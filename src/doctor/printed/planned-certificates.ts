@@ -31,21 +31,22 @@ const toCfsslProfile = (name: string, all: readonly string[]): PlannedCertificat
 
 /** Parses the JSON objects that span several rows, from a row that ends in "{" to its closing brace. */
 function listJsonObjects(rows: readonly string[]): unknown[] {
-  const found: unknown[] = [];
+  const objects: unknown[] = [];
   for (let start = 0; start < rows.length; start++) {
     if (!/(?:^|\s)\{\s*$/.test(rows[start] ?? '')) continue;
     const indent = (rows[start] ?? '').search(/\S/);
+    // The object ends at the first closing brace that is indented no deeper than its first row; 0 if there is none.
     const length = rows.slice(start).findIndex((row) => /^\s*\}/.test(row) && row.search(/\S/) <= indent) + 1;
     const text = rows.slice(start, start + length).join('\n');
     if (length === 0 || text.length > MAX_JSON) continue;
     try {
-      found.push(JSON.parse(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1)));
+      objects.push(JSON.parse(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1)));
       start += length - 1;
     } catch {
       // Another format, or a part of one.
     }
   }
-  return found;
+  return objects;
 }
 
 const isRecord = (value: unknown): value is Record<string, unknown> =>
@@ -53,6 +54,7 @@ const isRecord = (value: unknown): value is Record<string, unknown> =>
 const toTexts = (value: unknown): string[] =>
   Array.isArray(value) ? value.filter((each) => typeof each === 'string') : [];
 
+/** Reads the profiles of a cfssl signing configuration, or the hosts of a certificate request. A CA's request is skipped. */
 function readCfssl(value: unknown): PlannedCertificate[] {
   if (!isRecord(value)) return [];
   const { signing, CN, hosts, key, ca } = value;
@@ -83,6 +85,7 @@ function readOpenssl(rows: readonly string[]): PlannedCertificate[] {
     const find = (wanted: string) => entries.find(([key]) => key === wanted)?.[1];
     const usages = listUsages(find('extendedKeyUsage')?.split(',') ?? []);
     const names = find('subjectAltName');
+    // "subjectAltName = @section" refers to a section that lists the names.
     const listed =
       names?.startsWith('@') === true
         ? sections.get(names.slice(1))?.flatMap(([key, value]) => (/^(?:DNS|IP)(?:\.\d+)?$/.test(key) ? value : []))
@@ -112,11 +115,11 @@ function readCertManager(rows: readonly string[]): PlannedCertificate[] {
   return starts.flatMap((start, index) => {
     const all = rows.slice(start, starts[index + 1]);
     const end = all.findIndex((row) => /^---/.test(row));
-    const own = end < 0 ? all : all.slice(0, end);
-    if (own.some((row) => /^\s*isCA:\s*true/.test(row))) return [];
-    const name = own.flatMap((row) => /^\s*name:\s*(\S+)/.exec(row)?.[1] ?? [])[0] ?? 'Certificate';
-    const hosts = [...(listBelow(own, 'dnsNames') ?? []), ...(listBelow(own, 'ipAddresses') ?? [])];
-    const usages = listUsages(listBelow(own, 'usages') ?? []);
+    const resourceRows = end < 0 ? all : all.slice(0, end);
+    if (resourceRows.some((row) => /^\s*isCA:\s*true/.test(row))) return [];
+    const name = resourceRows.flatMap((row) => /^\s*name:\s*(\S+)/.exec(row)?.[1] ?? [])[0] ?? 'Certificate';
+    const hosts = [...(listBelow(resourceRows, 'dnsNames') ?? []), ...(listBelow(resourceRows, 'ipAddresses') ?? [])];
+    const usages = listUsages(listBelow(resourceRows, 'usages') ?? []);
     return {
       tool: 'cert-manager' as const,
       name,
@@ -126,10 +129,10 @@ function readCertManager(rows: readonly string[]): PlannedCertificate[] {
   });
 }
 
-/** `build-server-full` gives the usage of servers alone. */
+/** An easy-rsa command that issues a certificate. Its type (server, client or serverClient) decides the usages. */
 const EASY_RSA =
   /easyrsa\b(?<options>.*)\s(?:build-(?<built>server|client|serverClient)-full|sign(?:-req)? (?<signed>server|client|serverClient)) +(?<name>[\w.-]+)/;
-const OF_KIND: Readonly<Record<string, string[]>> = {
+const USAGES_BY_TYPE: Readonly<Record<string, string[]>> = {
   server: ['serverAuth'],
   client: ['clientAuth'],
   serverClient: ['serverAuth', 'clientAuth'],
@@ -137,16 +140,16 @@ const OF_KIND: Readonly<Record<string, string[]>> = {
 
 function readCommand(command: string): PlannedCertificate[] {
   const { options = '', built, signed, name } = EASY_RSA.exec(command)?.groups ?? {};
-  const usages = OF_KIND[built ?? signed ?? ''];
+  const usages = USAGES_BY_TYPE[built ?? signed ?? ''];
   if (name !== undefined && usages !== undefined) {
     const names = /--(?:subject-alt-name|san)=["']?([^\s"']+)/.exec(options)?.[1];
     return [{ tool: 'easy-rsa', name, usages, ...(names !== undefined && { names: toNames(names.split(',')) }) }];
   }
   // Without these options openssl copies no extensions from the request, so the certificate has no SANs.
-  const isBare =
+  const dropsExtensions =
     /\bopenssl x509 .*-req\b/.test(command) && !/-extfile|-extensions|-copy_extensions|-signkey|\.\.\./.test(command);
   const file = /-out[= ](\S+)/.exec(command)?.[1];
-  return isBare && file !== undefined && !CA_NAME.test(file)
+  return dropsExtensions && file !== undefined && !CA_NAME.test(file)
     ? [{ tool: 'openssl', name: file, names: toNames([]) }]
     : [];
 }

@@ -37,7 +37,7 @@ const START_FAILURE = anyOf([
   // A task that runs systemctl
   /"cmd": ?\[?"[^\]]{0,400}?systemctl\b[^\]]{0,200}?\b(?:re)?(?:start|is-active|status)\b[^\]]{0,60}?etcd/,
 ]);
-/** A check of the members after their start. Without "connection refused" the client may be at fault. */
+/** A task that checks the members after their start. It counts only with "connection refused": other errors may be the client's fault. */
 const HEALTH_CHECK = /"cmd": ?\[?"[^\]]{0,400}?etcdctl\b[^\]]{0,300}?\b(?:health|status|cluster-health|member list)\b/;
 const MISSING_SERVICE = /Could not find the requested service \S*etcd|Unit \S*etcd\S* (?:not found|could not be found)/;
 const START_TIMEOUT = /timeout was exceeded|"stdout": ?"activating"|timed out/;
@@ -45,12 +45,13 @@ const START_TIMEOUT = /timeout was exceeded|"stdout": ?"activating"|timed out/;
 /** Reads which hosts Ansible could not start etcd on. The message of such a task is systemd’s, and has no reason. */
 function readAnsibleTasks({ rows }: PrintedOutput): PrintedFacts {
   const failedStarts = rows.flatMap((row) => {
-    const isCheck = HEALTH_CHECK.test(row) && row.includes('connection refused');
+    const isRefusedHealthCheck = HEALTH_CHECK.test(row) && row.includes('connection refused');
     const isMissing = MISSING_SERVICE.test(row);
-    const host = isCheck || isMissing || START_FAILURE.test(row) ? FAILED_TASK.exec(row)?.groups?.host : undefined;
+    const host =
+      isRefusedHealthCheck || isMissing || START_FAILURE.test(row) ? FAILED_TASK.exec(row)?.groups?.host : undefined;
     return host === undefined
       ? []
-      : { host, isWaiting: isCheck || START_TIMEOUT.test(row), ...(isMissing && { isMissing }) };
+      : { host, isWaiting: isRefusedHealthCheck || START_TIMEOUT.test(row), ...(isMissing && { isMissing }) };
   });
   return failedStarts.length > 0 ? { failedStarts } : {};
 }

@@ -15,7 +15,7 @@ const HOST_PROMPT = /^(?<host>[\w-]{1,63})(?:\.[\w.-]{1,190})?:(?:~|\/)[^\s#$:]{
 /** user@host:~$, [user@host ~]#, host:~ user$ and "user@host ~ %"; the command may be missing. */
 const NAMED_PROMPT =
   /^(?:\([^)]{1,40}\) )?(?:\[?[\w.+-]{1,32}@(?<host>[\w-]{1,63})[\w.-]{0,190}(?:[ :][^#$%>❯]{0,200})?\]? ?|(?<mac>[\w-]{1,63}):\S{1,100} [\w.-]{1,32})[#$%>❯](?: +(?<command>\S.*)|\s*)$/;
-/** A mark alone, a container's "/ #", "bash-5.1#", "PS C:\>" */
+/** A prompt without a host name: "$", a container's "/ #", "bash-5.1#", "PS C:\>". It also matches no prompt at all, so `TOOL` must confirm it. */
 const PLAIN_PROMPT =
   /^(?:(?:ba)?sh-[\d.]+|\/\S{0,60} ?|PS [A-Z]:\S{0,200}|[A-Z]:\\\S{0,200}|[➜❯] +\S{1,60})?[#$%>❯➜]? *(?<command>\S.*)$/;
 /** "$ command". Unlike "#" and ">", a dollar sign starts neither a comment nor a quotation, so any command counts. */
@@ -30,7 +30,7 @@ interface TypedCommand {
   folder?: string;
 }
 
-/** A whole path before the mark of a prompt. */
+/** The absolute path that a prompt shows before its "$", "#", "%" or ">". */
 const FOLDER = /^(?:\S{1,100}[:@])?(?<folder>\/[^\s#$%>:]*) ?[#$%>]/;
 
 export function readPrompt(row: string): TypedCommand | undefined {
@@ -50,7 +50,7 @@ function findFolder(row: string): Pick<TypedCommand, 'folder'> {
   return folder === undefined ? {} : { folder };
 }
 
-/** What "ssh HOST" runs is printed by that host. */
+/** Strips sudo, time, variables and "ssh HOST" from a command. After ssh, the output belongs to that host. */
 function unwrapCommand({ command, host, folder }: TypedCommand): TypedCommand {
   const plain = command.replace(COMMAND_PREFIX, '');
   const remote = SSH.exec(plain)?.groups;
@@ -60,22 +60,22 @@ function unwrapCommand({ command, host, folder }: TypedCommand): TypedCommand {
 }
 
 export function splitOutputs(rows: readonly string[]): PrintedOutput[] {
-  const found: (PrintedOutput & { rows: string[] })[] = [];
+  const outputs: (PrintedOutput & { rows: string[] })[] = [];
   let host: string | undefined;
   rows.forEach((row, index) => {
     const typed = readPrompt(row);
-    const last = found.at(-1);
+    const last = outputs.at(-1);
     if (typed === undefined && last !== undefined) {
       last.rows.push(row);
       last.end = index + 1;
       return;
     }
-    // A prompt without a name is that of the shell before.
+    // A prompt without a host name belongs to the same host as the prompt before it.
     host = typed?.host ?? host;
     const next = unwrapCommand({ command: '', ...typed, ...(host !== undefined && { host }) });
-    found.push({ ...next, rows: typed === undefined ? [row] : [], end: index + 1 });
+    outputs.push({ ...next, rows: typed === undefined ? [row] : [], end: index + 1 });
   });
-  return found;
+  return outputs;
 }
 
 /** Commands that show what etcd on the same host has logged, or that start it. */
@@ -96,16 +96,16 @@ export function findPlace(
   outputs: readonly PrintedOutput[],
 ): Pick<LogLine, 'host' | 'isLogged' | 'target'> {
   const output = outputs.find(({ rows, end }) => row <= end && row > end - rows.length);
-  // "Error: " alone is not a sign of etcdctl where a log is shown.
+  // A line that starts with "Error: " is attributed to etcdctl, but may as well be part of a log.
   const isClient = CLIENTS.includes(program) && !raw.startsWith('Error: ');
   if (output === undefined) return {};
   if (isClient) {
-    const asked =
+    const requestedUrl =
       program === 'curl' && target === undefined ? CURL_TARGET.exec(output.command)?.groups?.target : undefined;
-    return asked === undefined ? {} : { target: asked };
+    return requestedUrl === undefined ? {} : { target: requestedUrl };
   }
-  const named = POD.exec(output.command)?.groups;
-  if (named === undefined && !SHOWS_LOCAL_LOG.test(output.command)) return {};
-  const host = named === undefined ? output.host : (named.node ?? named.pod);
+  const podNames = POD.exec(output.command)?.groups;
+  if (podNames === undefined && !SHOWS_LOCAL_LOG.test(output.command)) return {};
+  const host = podNames === undefined ? output.host : (podNames.node ?? podNames.pod);
   return { ...(host !== undefined && { host }), isLogged: true };
 }

@@ -1,4 +1,4 @@
-/** What commands in a pasted text printed. Whatever a text does not show is absent, and never counts as missing. */
+/** Facts from the output of commands in a pasted text. An absent field means "not shown", never "does not exist". */
 import type { Listener } from '../../base/facts.ts';
 import type { EtcdMember } from '../../etcd/members.ts';
 
@@ -53,7 +53,7 @@ export interface PrintedFacts {
   planned?: PlannedCertificate[];
   /** Digest of the public key in a certificate or key file. */
   publicKey?: { path: string; digest: string; isCertificate: boolean };
-  /** How a request to etcd ended, without what it printed. */
+  /** How a read request to etcd ended. The data that it printed is not kept. */
   outcome?: 'answered' | 'empty' | 'denied' | 'failed';
   /** Files that "openssl verify" accepted. */
   verified?: string[];
@@ -75,7 +75,7 @@ export interface PrintedFacts {
   brokenCommand?: { fault: 'two backslashes' | 'one backslash too many' | 'open quotation'; rows: string[] };
   /** Tasks of Ansible that started etcd and failed. `isWaiting`: etcd was started, and not ready in time. `isMissing`: the host has no such service. */
   failedStarts?: { host: string; isWaiting: boolean; isMissing?: true }[];
-  /** Epoch milliseconds. */
+  /** What `date` printed, in epoch milliseconds. */
   time?: number;
 }
 
