@@ -33,11 +33,13 @@ function getServiceGroup(member: MemberEvidence): string {
 export function needsCopy(member: MemberEvidence, file: FileEvidence | undefined): boolean {
   if (file?.blockedBy === undefined) return false;
   const { path, group, mode } = file.blockedBy;
-  if (HOME.test(path) || (isOtherAccount(member, group) && (mode & 0o050) !== 0)) return true;
-  // A container sees only what is mounted, so its files are opened unless another account owns them.
+  const GROUP_READ_OR_ENTER = 0o050;
+  if (HOME.test(path) || (isOtherAccount(member, group) && (mode & GROUP_READ_OR_ENTER) !== 0)) return true;
+  // A container sees only what is mounted, so access is granted in place unless another account owns the file.
   return member.container === undefined ? isForeignFile(member, file) : isOtherAccount(member, file.owner);
 }
 
+/** Adds the commands to `change`. A file's `blockedBy` is the first folder or file on its path that etcd's user cannot access. */
 export function planAccess(change: MemberChange, cluster: Cluster): void {
   const { member, files } = change;
   if (Object.values(member.files).some(({ blockedBy }) => blockedBy)) change.faults.add('access');
@@ -77,11 +79,12 @@ function planCopies(change: MemberChange, cluster: Cluster): void {
   const roles = (Object.keys(files) as FileRole[]).filter((role) => needsCopy(member, files[role]));
   for (const { certificate, key } of ports.map((port) => ROLES[port])) {
     const original = member.files[certificate];
-    const hasMoved = files[certificate]?.exists === false && original?.exists === true;
-    if (!hasMoved && !roles.includes(certificate) && !roles.includes(key)) continue;
+    const hasNewPath = files[certificate]?.exists === false && original?.exists === true;
+    if (!hasNewPath && !roles.includes(certificate) && !roles.includes(key)) continue;
     roles.push(...[certificate, key].filter((role) => files[role]?.exists));
     const isForeignPair = [original, member.files[key]].some((file) => file && isForeignFile(member, file));
     if (original !== undefined && isForeignPair)
+      // `losses` are the drawbacks of a repair, which the user is warned about.
       change.losses.push({
         id: 'renewal-detached',
         what: t`Later renewals of ${original.path} will not reach etcd.`,
@@ -143,8 +146,9 @@ function openFile({ path, owner, mode = 0 }: FileEvidence, member: MemberEvidenc
   const file = toWord(path);
   const allowOwner = (mode & 0o400) === 0 ? [`chmod u+r ${file}`] : [];
   if (owner === user) return allowOwner;
-  if ((mode & 0o004) !== 0) return [];
-  // Only root can still read a file that it no longer owns, so a file of any other owner is shared through its group.
+  const isWorldReadable = (mode & 0o004) !== 0;
+  if (isWorldReadable) return [];
+  // Root keeps its access after a chown. Any other owner would lose it, so that file is shared through its group instead.
   if (owner === 'root') return [`chown ${toWord(user)} ${file}`, ...allowOwner];
   return [`chgrp ${getServiceGroup(member)} ${file}`, `chmod g+r ${file}`];
 }

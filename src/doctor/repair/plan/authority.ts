@@ -37,7 +37,7 @@ interface Ballot {
   servers: number;
   clients: number;
   total: number;
-  /** The members' certificates that it signed. They are in effect, whereas a CA file may be waiting for a restart. */
+  /** How many of the members' certificates it signed. Those are in use now, whereas an edit to a CA file may still await a restart. */
   inEffect: number;
   /** 1 if the CA file given to the doctor contains it, otherwise 0. */
   trustedByClient: number;
@@ -47,13 +47,14 @@ interface Ballot {
 
 export function chooseAuthorities({ evidence, now }: Cluster): Authorities {
   const cas = uniqueBy(listCas(evidence), ({ info }) => info.fingerprint);
+  // If no member has such a file at its configured path, files of the same name in other folders vote instead.
   const read = (role: FileRole): Files => {
-    const inPlace = evidence.members.map(({ name, files }) => readCertificates(files[role], name));
-    if (inPlace.some(({ length }) => length > 0)) return inPlace;
+    const configuredFiles = evidence.members.map(({ name, files }) => readCertificates(files[role], name));
+    if (configuredFiles.some(({ length }) => length > 0)) return configuredFiles;
     return evidence.members.map((member) => readCertificates(findMisplaced(member)[role], member.name));
   };
-  const ownCas = readCertificates(evidence.client?.ca, CLIENT);
-  const ownChain = readCertificates(evidence.client?.certificate, CLIENT);
+  const localClientCas = readCertificates(evidence.client?.ca, CLIENT);
+  const localClientChain = readCertificates(evidence.client?.certificate, CLIENT);
 
   const ballots = cas.flatMap((ca): Ballot | [] => {
     const countTrusting = (files: Files) => files.filter((all) => hasCa(all, ca)).length;
@@ -70,8 +71,8 @@ export function chooseAuthorities({ evidence, now }: Cluster): Authorities {
       clients,
       total,
       inEffect: servers + countSigned(read('peer-cert')),
-      trustedByClient: countTrusting([ownCas]),
-      signedClient: countSigned([ownChain]),
+      trustedByClient: countTrusting([localClientCas]),
+      signedClient: countSigned([localClientChain]),
     };
   });
 
@@ -96,14 +97,15 @@ export function chooseAuthorities({ evidence, now }: Cluster): Authorities {
     if (majorityCa !== undefined) return majorityCa;
     if (!hasCommonIssuer(read('server-cert')))
       return elect(({ servers, trustedByClient }) => servers + trustedByClient);
-    // Most server certificates come from an issuer that was not found, such as a public CA. The repair leaves that issuer
-    // only for a CA whose key the user has named.
+    // Most server certificates come from an issuer that was not found, such as a public CA. The repair switches to another CA only if the user has named
+    // its key.
     const hasNamedKey = (ca: StoredCertificate) => listKeyCopies(evidence, ca).some(({ isGiven }) => isGiven);
     return elect(({ ca, trustedByClient }) => (hasNamedKey(ca) ? trustedByClient : 0));
   };
   return {
     peers: hasPeerCertificates ? elect(({ peers }) => peers) : mostUsedCa,
     servers: chooseServerCa(),
+    // The CA that most members trust for clients; else a trusted CA that signed the given client certificate; else the most used one.
     clients:
       elect(({ clients }) => (isMajority(clients, read('client-ca')) ? clients : 0)) ??
       elect(({ clients, signedClient }) => clients * signedClient) ??

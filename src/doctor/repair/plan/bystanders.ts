@@ -1,6 +1,6 @@
 /**
- * Guard: a repair changes no file of a bystander, which is another etcd cluster on a member's host. The planners give
- * the member its own copies of such files, and every repair of members passes this check afterward. program-files.ts
+ * Guard: a repair changes no file of a bystander: another etcd cluster on a member's host. Earlier planning
+ * gives the member its own copies of such files, and this check then runs on every repair of members. program-files.ts
  * has the same check for a client.
  */
 
@@ -13,7 +13,7 @@ import { editSettings } from './edit-settings.ts';
 import { findBystander } from './ownership.ts';
 
 /**
- * Also adds a sentence to the plan about the files that the member stops using, and that stay for a bystander.
+ * Checks the change, and adds a sentence to its summary about the files that the member leaves to a bystander.
  * @throws HarmfulRepairError if the change touches a bystander's file, or a folder above one
  */
 export function spareBystanders(change: MemberChange): void {
@@ -21,10 +21,10 @@ export function spareBystanders(change: MemberChange): void {
   const bystanderUses = member.resources?.users?.filter(({ kind }) => kind === 'etcd') ?? [];
   if (bystanderUses.length === 0) return;
   for (const path of listChangedPaths(change)) {
-    const user = bystanderUses.find((each) => `${each.path}/`.startsWith(`${path}/`));
-    if (user !== undefined)
+    const bystander = bystanderUses.find((each) => `${each.path}/`.startsWith(`${path}/`));
+    if (bystander !== undefined)
       throw new HarmfulRepairError(
-        t`The repair would change ${path}, which the etcd "${user.name}" also uses. Give ${member.name} its own copy first.`,
+        t`The repair would change ${path}, which the etcd "${bystander.name}" also uses. Give ${member.name} its own copy first.`,
       );
   }
   const releasedFiles = Object.entries(member.files)
@@ -36,6 +36,7 @@ export function spareBystanders(change: MemberChange): void {
   }
 }
 
+/** Every path that the change writes, has kubeadm rewrite (`renewed`), or gives another owner or mode (`opened`). */
 function listChangedPaths({ member, installations, renewed, opened, settings }: MemberChange): string[] {
   // The doctor edits no container's settings.
   const edited = member.container?.tool === undefined ? editSettings(member, settings).paths : [];

@@ -44,15 +44,17 @@ export function planCaFiles(change: MemberChange, authorities: Authorities, clus
 
     const ca = getCa(port);
     if (ca === undefined) throw new NoStepsError(t`The cluster’s CA certificate was not found.`);
+    // Ports that need the same CA can share one file.
     const sharing = faultyPorts.filter((each) => getCa(each) === ca);
-    const isForClients = file !== undefined && file.path === member.files['client-ca']?.path;
-    const keepsAll = port === 'client' || (isForClients && sharing.includes('client'));
+    const isAlsoClientCaFile = file !== undefined && file.path === member.files['client-ca']?.path;
+    const keepsAll = port === 'client' || (isAlsoClientCaFile && sharing.includes('client'));
     const content = listContent(change.trusts[port] ?? [], { ca, keepsAll }, cluster);
     assignFile(change, role, provideCa(change, port, { ca, content, sharing }, cluster));
     change.faults.add('trust').add('file');
     if (change.trusts[port]?.some((each) => !isValid(each, cluster.now))) change.faults.add('dates');
     // A member that only gains a CA still accepts its peers.
     const keepsPeers = change.trusts[port]?.some((each) => isValid(each, cluster.now) && isSameCa(each, ca));
+    // If the member's present file rejects its peers, it stays disconnected until it restarts with the new one.
     if (port === 'peer' && !(keepsPeers && file && isLoadable(file))) {
       markCutOff(change, file);
       change.refusesPeers = member.peerUrl?.startsWith('https:') === true;
@@ -73,6 +75,7 @@ function listContent(
   { ca, keepsAll }: { ca: StoredCertificate; keepsAll: boolean },
   cluster: Cluster,
 ): StoredCertificate[] {
+  // `move` is set if the cluster's CA key is lost, and a successor CA takes over (ca-move.ts).
   const { move, now } = cluster;
   const isRightFile = present.some((each) => isSameCa(each, ca) || isMoving(cluster, each));
   const keptCas = present.filter((each) => isValid(each, now) && (isRightFile || (keepsAll && each.info.isCa)));
@@ -87,21 +90,24 @@ function needsCa(change: MemberChange, port: Port, ca: StoredCertificate | undef
   const file = member.files[ROLES[port].ca];
   if (file === undefined) {
     if (hasFinding(cluster, 'wrong-ca', member)) return port === 'peer' || isFlagOn(member, 'client-cert-auth');
-    // A member that uses https without complaints finds the CA in the system's store. A stopped or http member proves
-    // nothing.
+    // Without a CA file, a member that uses https without errors must be finding the CA in the system's store. That cannot be concluded for a member
+    // that is stopped or uses http.
     const isUntested = member.process === undefined || member.peerUrl?.startsWith('http:') === true;
     // Go checks names before the CA, so a wrong name hides a complaint about the CA.
     const mayHideComplaint =
       member.sample?.healthy !== true && cluster.findings.some(({ id }) => id === 'peer-san-missing');
     return port === 'peer' && ca !== undefined && (isUntested || mayHideComplaint || isMoving(cluster, ca));
   }
+  // So large a file is the system's store of public CAs, which a repair leaves alone.
   if (file.certificates.length > MAX_BUNDLE) return false;
   if (!isLoadable(file)) return true;
   const trusted = readCertificates(file, member.name).filter((each) => isValid(each, cluster.now));
   const { move } = cluster;
   if (move && isMoving(cluster, ca) && !trusted.some((each) => isSameCa(each, move.successor))) return true;
   if (ca === undefined || trusted.some((each) => isSameCa(each, ca))) return false;
+  // An expired CA whose key is lost cannot be renewed, so the file does not need it.
   if (isMoving(cluster, ca) && !isValid(ca, cluster.now)) return false;
+  // The file lacks `ca`, but may stay if it verifies every certificate that is known to be presented to this port.
   const { members, client } = cluster.evidence;
   const chains =
     port === 'peer'
@@ -143,7 +149,7 @@ function provideCa(
 
   const old = member.files[role];
   const oldCas = readCertificates(old, member.name);
-  // A wrong CA at another path than on the other members is probably another program's.
+  // A file with the wrong CA is overwritten only if a member has the right CA at the same path. Otherwise it is probably another program's.
   const isUsualPath = evidence.members.some(
     ({ files }) => files[role]?.path === old?.path && hasOnly(files[role], [ca]),
   );
@@ -152,10 +158,14 @@ function provideCa(
   const canReplace = old !== undefined && (isUsualPath || isOfThisCluster) && canOverwrite(change, old, roles);
   const name = labelCa(evidence, ca);
   const consent = { kind: 'shared-ca' as const, path: old?.path ?? '', subject: name };
+  // A file that other programs may use is overwritten only with the user's consent. `spares` is its path if it has to stay.
   const spares = canReplace && isShared(old) && !hasConsent(change, consent, cluster) ? old.path : undefined;
   const isReplaced = canReplace && spares === undefined;
-  const planned = installations.find(({ certificates }) => identifyContent(certificates) === identifyContent(content));
-  if (planned !== undefined && (!isReplaced || planned.target.path === old.path)) return planned.target;
+  const sameInstallation = installations.find(
+    ({ certificates }) => identifyContent(certificates) === identifyContent(content),
+  );
+  if (sameInstallation !== undefined && (!isReplaced || sameInstallation.target.path === old.path))
+    return sameInstallation.target;
 
   const newFileName = sharing.length > 1 && installations.length === 0 ? 'ca' : role;
   const target = isReplaced ? old : chooseNewFile(member, newFileName, cluster);

@@ -2,8 +2,7 @@
  * Moves a cluster to another CA, the successor, if the key of its own CA is lost. The members then trust both, so
  * existing certificates stay valid.
  *
- * Guard: if the cluster's size is unknown, the user has to confirm that the logins cover every member. Every repair
- * that changes the CA passes it.
+ * Guard: if the cluster's size is unknown, the user first has to confirm that the SSH logins cover every member.
  */
 
 import { t } from '../../../base/language.ts';
@@ -25,7 +24,7 @@ import type { CaMove, Cluster } from './change.ts';
 import { NoStepsError } from './change.ts';
 
 /**
- * Thrown at an unknown cluster size: a member that the doctor does not know of would reject the new CA's certificates.
+ * Thrown if the cluster's size is unknown: a member that the doctor does not know of would reject the new CA's certificates.
  */
 export class UnknownSizeError extends NoStepsError {}
 
@@ -45,10 +44,10 @@ export function planCaMove(
 ): CaMove | undefined {
   const { evidence } = cluster;
   const cas = listCas(evidence);
-  const isBelow = (ca: StoredCertificate, root: StoredCertificate) => findChain(ca, [root], cas) !== undefined;
+  const chainsTo = (ca: StoredCertificate, root: StoredCertificate) => findChain(ca, [root], cas) !== undefined;
   const keylessRoots = Object.values(authorities)
     .filter((root) => root !== undefined)
-    .filter((root) => !cas.some((ca) => listKeyCopies(evidence, ca).length > 0 && isBelow(ca, root)));
+    .filter((root) => !cas.some((ca) => listKeyCopies(evidence, ca).length > 0 && chainsTo(ca, root)));
   const successor = findSuccessor(cluster);
   if (successor === undefined) return undefined;
 
@@ -57,7 +56,7 @@ export function planCaMove(
   // already moved on to the successor.
   const lost = keylessRoots.filter(
     (root) =>
-      missingKeys.some((ca) => isBelow(ca, root)) ||
+      missingKeys.some((ca) => chainsTo(ca, root)) ||
       hasBegun(cluster, root, successor) ||
       (root === authorities.servers && hasCa(clientCas, successor) && !hasCa(clientCas, root)),
   );
@@ -78,8 +77,8 @@ const hasBegun = ({ evidence }: Cluster, lost: StoredCertificate, successor: Sto
   });
 
 /**
- * The CA whose key the user has named. A CA that merely lies on this computer may be another cluster's, even with the
- * same name.
+ * The CA whose key the user has named. A CA that is merely stored on this computer may be another cluster's, even with
+ * the same name.
  */
 function findSuccessor(cluster: Cluster): StoredCertificate | undefined {
   const { evidence, now } = cluster;
@@ -92,6 +91,7 @@ function findSuccessor(cluster: Cluster): StoredCertificate | undefined {
  * one: every client could then act as a member.
  */
 function isLimitedToOnePort({ evidence: { members } }: Cluster, ca: StoredCertificate): boolean {
+  // For each member: the CAs in its client CA file, and those in its peer CA file.
   const trustByMember = members.map((member) => CA_ROLES.map((role) => readTrusted(member, role)));
   const separatingMembers = trustByMember.filter(
     (files) =>

@@ -44,8 +44,8 @@ export const isRepairable = (id: string): boolean =>
   Object.entries(REPAIRED).some(([fault, ids]) => fault !== 'stopped' && ids.some((each) => each === id));
 
 const IN_CLIENT = t`The fault is in the client’s settings, not in a file that the doctor can replace.`;
-const BY_CHOICE = t`This setting may be deliberate, so the doctor does not change it.`;
-const OF_PROFILE = t`This applies only to a saved cluster.`;
+const MAY_BE_DELIBERATE = t`This setting may be deliberate, so the doctor does not change it.`;
+const NEEDS_SAVED_CLUSTER = t`This applies only to a saved cluster.`;
 
 /** The reason that the report gives for a cause without repair steps. */
 export const NOT_REPAIRED: Partial<Record<string, string>> = {
@@ -53,12 +53,12 @@ export const NOT_REPAIRED: Partial<Record<string, string>> = {
   'client-without-certificate': IN_CLIENT,
   'client-dials-peer-port': IN_CLIENT,
   'http-to-tls-port': IN_CLIENT,
-  'no-common-version': BY_CHOICE,
-  'certificate-revoked': BY_CHOICE,
-  'client-name-not-allowed': BY_CHOICE,
-  'path-closed': BY_CHOICE,
-  'peers-without-tls': OF_PROFILE,
-  'host-renewal-failed': OF_PROFILE,
+  'no-common-version': MAY_BE_DELIBERATE,
+  'certificate-revoked': MAY_BE_DELIBERATE,
+  'client-name-not-allowed': MAY_BE_DELIBERATE,
+  'path-closed': MAY_BE_DELIBERATE,
+  'peers-without-tls': NEEDS_SAVED_CLUSTER,
+  'host-renewal-failed': NEEDS_SAVED_CLUSTER,
   'clock-wrong': t`Correct the clock first: new certificates would be rejected as well.`,
   'ca-usage-limited': t`Only the CA’s owner can lift its limits.`,
   'crl-not-readable': t`Only the CA’s owner knows which certificates are revoked.`,

@@ -51,7 +51,8 @@ export const readCertificates = (file: FileEvidence | undefined, host: string): 
   file === undefined ? [] : parseFile(file).map((each) => ({ ...each, host }));
 
 /**
- * Every inspected file: the named CA keys, the doctor's own client files, the members' files, and the failing client's.
+ * Every inspected file: the CA keys that the user has named (`isGiven`), the client files given to the doctor, the
+ * members' files unless they exist only inside a container, and the files of the failing client of `doctor --client`.
  */
 export const listFiles = ({
   members,
@@ -117,7 +118,7 @@ export function listKeyCopies(evidence: Evidence, ca: StoredCertificate): CaKeyF
 const isUsedIn = (ca: StoredCertificate, file: FileEvidence, host: string): boolean =>
   readCertificates(file, host).some((each) => isSameCa(each, ca));
 
-/** The CAs whose keys the installations need, to sign or to be renewed. */
+/** The CAs whose keys are needed to write these files: the signers of new certificates, and invalid CAs that have to be renewed. */
 export const listSigningCas = (
   installations: readonly { issuance?: { signer: StoredCertificate }; certificates: StoredCertificate[] }[],
   now: number,
@@ -166,8 +167,8 @@ export const hasCa = (all: readonly StoredCertificate[], ca: StoredCertificate):
   all.some((each) => isSameCa(each, ca));
 
 /**
- * Whether the key belongs to a certificate in the file. A CA further down does not count: its key may be on the host
- * too.
+ * Whether the key belongs to a certificate in the file. A CA after the first certificate does not count, because its key
+ * may be on the host too. A key that was not read is assumed to match.
  */
 export const isPair = (certificate: FileEvidence | undefined, key: FileEvidence | undefined): boolean =>
   certificate?.form === 'pem' &&

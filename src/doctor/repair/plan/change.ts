@@ -36,7 +36,7 @@ export type Fault =
 /** The evidence is not enough for a safe and complete fix. The message says why. */
 export class NoStepsError extends Error {}
 
-/** The repair was planned, and would do harm. So would the usual advice for its findings. */
+/** A repair could be planned, but it would do harm, and so would the usual manual fix. The message says why. */
 export class HarmfulRepairError extends NoStepsError {}
 
 /** What every planner knows of the cluster. */
@@ -60,7 +60,7 @@ export interface Consent {
    * - `shared-ca`: other programs may use it.
    * - `foreign`: it may be another cluster's.
    * - `unused`: no program is known to use it.
-   * - `identity`: the failing client has not proved that it is who the repair would make it.
+   * - `identity`: the new certificate would give the failing client an identity that it has not proved to have.
    */
   kind: 'shared-ca' | 'foreign' | 'unused' | 'identity';
   path: string;
@@ -88,7 +88,7 @@ export interface Registration {
   isToHttps: boolean;
 }
 
-/** The one description of a new certificate, from which both openssl and Node sign. */
+/** Describes a new certificate. Both ways of signing, with openssl and with Node, work from it. */
 export interface Issuance {
   /** Its file name in the work folder, without extension. */
   name: string;
@@ -108,7 +108,7 @@ export interface Issuance {
   /** The hash for the signature. Undefined if the signer's algorithm has a fixed one. */
   digest: string | undefined;
   signer: StoredCertificate;
-  /** The CAs from the signer to the trusted one, without the latter. */
+  /** The CAs from the signer up to `anchor`, not including `anchor`. */
   chain: StoredCertificate[];
   /** The trusted CA at which the chain ends. */
   anchor: StoredCertificate;
@@ -125,19 +125,20 @@ export interface Installation {
   certificates: StoredCertificate[];
   /** The file is written only after all members trust the new CA. */
   isDeferred?: boolean;
+  /** The file is a client's, not one that etcd reads. */
   isOfClient?: true;
   /** The ports that present this certificate. Absent for a CA file or a client's file. */
   ports?: Port[];
   /** A CA file that other programs may use. */
   isShared?: boolean;
-  /** The path of a shared CA file that stays as it is, because etcd gets this file in its place. */
+  /** The path of a CA file that other programs use. It stays unchanged, and etcd is pointed at `target` instead. */
   spares?: string | undefined;
 }
 
 /** A side effect of the repair, which the user sees before confirming. */
 export interface Loss {
   id: string;
-  /** Short enough to stand beside the confirmation. */
+  /** The effect, in a sentence short enough for the confirmation prompt. */
   what: string;
   why: string;
 }
@@ -160,6 +161,7 @@ export interface MemberChange {
   summary: { text: string; issuance?: Issuance; details?: string[] }[];
   /** The side effects of this change. check-clients.ts and check-restarts.ts add theirs at the end. */
   losses: Loss[];
+  /** The changes that need the user's consent, whether or not it was given. */
   consents: Consent[];
   /** Why a fault is left as it is. */
   obstacles: string[];
@@ -215,8 +217,8 @@ export function hasConsent(change: MemberChange, consent: Consent, { mayReplace 
 }
 
 /**
- * Marks a member whose process has loaded the faulty peer file. One that started before the file went bad is still
- * connected.
+ * Marks the member as disconnected from its peers if its process has loaded the faulty peer file, or has none. A process
+ * that started before the file went bad is still connected.
  */
 export function markCutOff(change: MemberChange, faulty: FileEvidence | undefined): void {
   const { process, peerUrl } = change.member;
@@ -255,9 +257,9 @@ function toMemberPath({ name, container, files }: MemberEvidence, { path, exists
   if (inside?.mounted) return inside.path;
   const { dir, base } = posix.parse(path);
   // A mount of a single file does not show the files beside it.
-  const showsFolder = (file: FileEvidence) => !container.mounts?.some(({ hostPath }) => hostPath === file.path);
+  const isInMountedFolder = (file: FileEvidence) => !container.mounts?.some(({ hostPath }) => hostPath === file.path);
   const sibling = Object.values(files).find(
-    (file) => file.inside?.mounted && posix.dirname(file.path) === dir && showsFolder(file),
+    (file) => file.inside?.mounted && posix.dirname(file.path) === dir && isInMountedFolder(file),
   );
   if (sibling?.inside !== undefined) return posix.join(posix.dirname(sibling.inside.path), base);
   if (exists) throw new NoStepsError(t`${path} is not mounted from the host of ${name}.`);
@@ -274,7 +276,10 @@ export function chooseNewFile(member: MemberEvidence, name: string, { stamp }: C
   return { path: posix.join(folder, `${name}-${stamp}.pem`), exists: false, certificates: [] };
 }
 
-/** False for a file that has to stay: one with a key or unknown content, or one that serves more than these `roles`. */
+/**
+ * False for a file that has to stay: it has a key or unknown content, another program renews or another cluster uses it, or it serves more than these
+ * `roles`.
+ */
 export function canOverwrite({ member, files }: MemberChange, file: FileEvidence, roles: readonly FileRole[]): boolean {
   if (file.blocks?.some((label) => label.includes('PRIVATE KEY'))) return false;
   if (file.exists && file.form !== 'pem' && file.form !== 'empty') return false;

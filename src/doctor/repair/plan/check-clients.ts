@@ -1,7 +1,7 @@
 /**
- * Guard: a repair neither locks out a client that connects today, nor admits one that is refused today. Every repair of
- * members passes it. The doctor cannot see the clients, so it assumes one for every CA file, valid certificate and name
- * that works today. Pure.
+ * Guard: a repair neither locks out a client that connects today, nor admits one that is refused today. This check runs on
+ * every repair of members. The doctor cannot see the clients, so it assumes one for every CA file, valid certificate and
+ * name that works today. Nothing here does I/O.
  */
 
 import { formatList } from '../../../base/format.ts';
@@ -73,12 +73,14 @@ function checkServer({ before, after }: Transition, all: readonly Transition[], 
   const { member, installations } = after;
   const chain = before.presents.client;
   const [leaf] = chain ?? [];
+  // The start of the future chain: the certificate itself, or its signer if it has yet to be issued.
   const [first, ...rest] = after.presents.client ?? [];
   if (leaf === undefined || first === undefined || first === leaf || member.process === undefined) return [];
   const issuance = installations.find(({ ports }) => ports?.includes('client'))?.issuance;
   if (issuance === undefined && first.info.fingerprint === leaf.info.fingerprint) return [];
 
   const names = issuance ? toNames(listIssuedNames(issuance)) : first.info;
+  // A wildcard name is tested with a sample label. Names of other members may be dropped.
   const isLost = (name: string) =>
     !isOfOtherHost(name, member, evidence) && !isValidForHost(names, name.replace('*', 'a'));
   const lostName = listHostNames(leaf).find((name) => /^[\w*.:-]+$/.test(name) && isLost(name));
@@ -93,8 +95,9 @@ function checkServer({ before, after }: Transition, all: readonly Transition[], 
   const workingCaFiles = possibleCaFiles.filter((roots) => isAccepted(chain, roots, { purpose: 'server', now }));
   const isOfUnknownIssuer = !findChain(leaf, listCas(evidence), listCas(evidence));
   if (!isOfUnknownIssuer && workingCaFiles.every((roots) => findChain(first, roots, rest))) return [];
+  // A move to a new CA has its own warning, from `checkNewCa`.
   if (changesServerCa([after], context)) return [];
-  // Only a certificate that differs from the other members' may be replaced by one of theirs.
+  // A certificate from the cluster's server CA must keep working. Only one from another issuer may be replaced, with a warning.
   if (authorities.servers !== undefined && findChain(leaf, [authorities.servers], listCas(evidence)))
     throw new HarmfulRepairError(t`The repair would lock out clients that trust only ${leaf.info.issuer}.`);
   return [
@@ -117,7 +120,7 @@ function checkNewCa({ after }: Transition, context: Context): Loss[] {
   return [{ id: 'clients-need-ca', what: t`Clients cannot connect until they get the new CA file.`, why }];
 }
 
-/** Warns that http stops working. That is no reason to refuse: the member has certificate files, so https was meant. */
+/** Warns that http stops working. The repair goes ahead anyway: the member has certificate files, so https was meant. */
 function checkPlainClients({ after: { member, settings } }: Transition): Loss[] {
   const isPlain = getSettingUrls(member, 'listen-client-urls').some(({ scheme }) => scheme === 'http');
   if (!isPlain || !settings.has('listen-client-urls')) return [];
@@ -146,8 +149,8 @@ function checkLostCas({ before, after }: Transition, all: readonly Transition[],
   if (droppedCa !== undefined) throw refuse(labelCa(context.evidence, droppedCa));
   if (!hasUnreadCa(member)) return [];
 
-  // The restart loads a CA file that the user has changed. The handshake gives only the names of the loaded CAs, so a
-  // new CA with the old name shows only in that it did not sign the member's own certificate.
+  // The restart loads a CA file that the user has changed. A handshake gives only the names of the loaded CAs, so a new CA with the old name is
+  // recognized by not having signed the member's own certificate.
   const cas = listCas(context.evidence);
   const [leaf] = before.presents.client ?? [];
   const isOwnCertificateTrusted = leaf === undefined || findChain(leaf, keptCas, cas) !== undefined;
@@ -166,6 +169,7 @@ function checkLostCas({ before, after }: Transition, all: readonly Transition[],
 function checkGainedCas({ before, after }: Transition, all: readonly Transition[], context: Context): Loss[] {
   const { evidence, move } = context;
   const { member } = after;
+  // A CA in the file counts, unless a handshake shows that the running member has not loaded it.
   const acceptsToday = (each: MemberChange, ca: StoredCertificate): boolean =>
     hasCa(each.trusts.client ?? [], ca) && listLoadedCas(each.member, context)?.includes(ca.info.subject) !== false;
   const addedCas = (after.hasNewCa ? (after.trusts.client ?? []) : []).filter((ca) => !acceptsToday(before, ca));
@@ -178,6 +182,7 @@ function checkGainedCas({ before, after }: Transition, all: readonly Transition[
     // Nothing is gained if the CA is already in a member's file, as after its renewal, and this member has loaded its
     // own file. Nor is anything gained if no member had a client CA at all.
     if ((filesWithCa > 0 && !hasUnreadCa(member)) || caFiles.every(({ length }) => length === 0)) return [];
+    // The same holds if no handshake shows that this member has yet to load the CA.
     if (filesWithCa > 0 && listLoadedCas(member, context)?.includes(ca.info.subject) !== false) return [];
     const name = labelCa(evidence, ca);
     const loss = { id: 'ca-accepted', what: t`Any certificate from ${name} will be accepted.` };

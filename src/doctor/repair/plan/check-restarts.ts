@@ -1,6 +1,6 @@
 /**
  * Guard: a repair or its undo restarts no member that might not come back. A problem with the member's next start
- * forbids the restart, and so does any other proved finding that is not known to be harmless (`findVeto`). Pure.
+ * forbids the restart, and so does any other proved finding that is not known to be harmless (`findVeto`). No I/O.
  */
 
 import { t } from '../../../base/language.ts';
@@ -38,13 +38,16 @@ const HARMLESS: readonly CauseId[] = [
 
 /** Whether the finding forbids restarts: a proved fault of a member that the repair does not fix. */
 function isVeto({ id, certainty, hosts, under }: Finding): boolean {
+  // `under` is the ID of the finding that this one is a consequence of.
   const isCause = CAUSE_IDS.some((each) => each === id) || id === 'etcd-crashed';
-  if (certainty !== 'proved' || !isCause || (hosts.length === 1 && hosts[0] === CLIENT)) return false;
+  const isOnlyAboutClient = hosts.length === 1 && hosts[0] === CLIENT;
+  if (certainty !== 'proved' || !isCause || isOnlyAboutClient) return false;
   return !isRepairable(id) && !isRepairable(under ?? '') && !HARMLESS.some((each) => each === id);
 }
 
 /**
- * Whether the repair ends a finding about ignored keys in etcd's configuration file, by setting what those keys meant.
+ * Whether the repair resolves a finding about keys that etcd ignores in its configuration file, by setting the flags
+ * that those keys were meant to set.
  */
 function isEndedByRepair({ id, hosts }: Finding, changes: readonly MemberChange[]): boolean {
   if (id !== 'config-file-invalid' || hosts.length === 0) return false;
@@ -52,8 +55,8 @@ function isEndedByRepair({ id, hosts }: Finding, changes: readonly MemberChange[
 }
 
 /**
- * Whether all guarded settings that the ignored keys name are set afterward. They may keep clients out, or locate the
- * data.
+ * Whether the repair sets every critical flag that an ignored key was meant to set. Critical flags (`getChangeKind`) are
+ * those that, for example, keep clients out or locate the data.
  */
 function setsIgnoredKeys({ member, settings, files }: MemberChange): boolean {
   const flags = member.unknownSettings
@@ -115,7 +118,7 @@ const listStartChanges = (evidence: Evidence, member: MemberEvidence): Loss[] =>
     why: t`This repair starts etcd that way. If you did not intend that, correct it first.`,
   }));
 
-/** Warnings about what a start will do, and the doctor cannot check. */
+/** Warns about effects of a start that the doctor cannot check. */
 function listUncertainties({ process, dataDir, configFile }: MemberEvidence): Loss[] {
   if (process === undefined && dataDir?.hasWal === false)
     return [

@@ -81,8 +81,9 @@ function planOwnCa(change: MemberChange, context: Context): boolean {
   if (addedCas.length === 0) return true;
   if (presentCas.length > MAX_BUNDLE || !isReplaceable(change, file)) return false;
   const [first] = presentCas;
-  const isOfThisCluster = [...Object.values(authorities), move?.successor].some((ca) => ca && hasCa(presentCas, ca));
-  if (first !== undefined && !isOfThisCluster) {
+  const hasClusterCa = [...Object.values(authorities), move?.successor].some((ca) => ca && hasCa(presentCas, ca));
+  // A file with only other CAs may belong to another cluster, so the user has to agree.
+  if (first !== undefined && !hasClusterCa) {
     const consent = { kind: 'foreign' as const, path: file.path, subject: labelCa(evidence, first) };
     if (!hasConsent(change, consent, context)) return false;
   }
@@ -118,6 +119,8 @@ function planOwnCertificate(change: MemberChange, context: Context): boolean {
     return false;
   }
 
+  // `chain` uses only valid CAs. `chainInCluster` also allows expired CAs and those whose key is lost: it shows whether the certificate is this
+  // cluster's at all.
   const cas = listCas(evidence);
   const chain = completeChain(
     leaf,
@@ -137,7 +140,8 @@ function planOwnCertificate(change: MemberChange, context: Context): boolean {
     });
   }
   for (const fault of faults) change.faults.add(fault);
-  if (chain !== undefined && faults.join() === 'trust') {
+  const lacksOnlyIntermediates = chain !== undefined && faults.join() === 'trust';
+  if (lacksOnlyIntermediates) {
     change.installations.push({ target: file, certificates: [leaf, ...chain] });
     change.summary.push({ text: t`Put the certificate, followed by its intermediate CAs, in ${file.path}.` });
   } else reissue(change, { file, key, leaf, name: 'own-client' }, context);
@@ -168,23 +172,25 @@ export function listExpiredClients(evidence: Evidence, member: MemberEvidence, n
     if (key === undefined || extendedKeyUsage?.includes('clientAuth') === false) return [];
     if (mayBeRevoked(leaf, evidence) || findBystander(member, file) !== undefined) return [];
     if (hostCertificates.some((each) => each.info.subject === subject && isValid(each, now))) return [];
-    return findChain(leaf, trusted, hostCertificates) === undefined || isCopy(file) ? [] : { file, key, leaf };
+    return findChain(leaf, trusted, hostCertificates) === undefined || isBackupCopy(file) ? [] : { file, key, leaf };
   });
   return uniqueBy(pairs, ({ file }) => file.target ?? file.path);
 }
 
-const isCopy = ({ path }: FileEvidence): boolean => /\b(?:old|bak|backups?|orig)\b/i.test(path.replaceAll('_', '-'));
+const isBackupCopy = ({ path }: FileEvidence): boolean =>
+  /\b(?:old|bak|backups?|orig)\b/i.test(path.replaceAll('_', '-'));
 
 /** Reissues the expired client certificates in a member's folders. */
 export function planHostClients(change: MemberChange, context: Context): void {
   const { member } = change;
   const { evidence, authorities, now } = context;
+  // The certificate given to the doctor is left to `planOwnClient`.
   const ownPath = member.facts?.isThisComputer ? evidence.client?.certificate?.path : undefined;
   const pairs = listExpiredClients(evidence, member, now).filter(
     ({ file }) => isReplaceable(change, file) && (ownPath === undefined || posix.resolve(ownPath) !== file.path),
   );
   for (const [index, pair] of pairs.entries()) {
-    // The host's own CA file is not enough to say who is a client of the cluster.
+    // The certificate has to come from the cluster's client CA. This host's CA file may trust others, too.
     if (!authorities.clients || !findChain(pair.leaf, [authorities.clients], listCas(evidence))) continue;
     const { signer } = chooseSigner(pair.leaf, listRequirements(context), context);
     const canSign = listKeyCopies(evidence, signer).length > 0 || isMoving(context, authorities.clients);

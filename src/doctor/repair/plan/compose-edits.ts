@@ -55,20 +55,21 @@ export function planUnsetVariables(change: MemberChange): void {
 function canInstallAhead({ member, installations, commands }: MemberChange): boolean {
   const isBroken = (port: keyof typeof ROLES) =>
     !isPair(member.files[ROLES[port].certificate], member.files[ROLES[port].key]);
+  // An existing file is unused if etcd is stopped; a new one, if the pairs that it replaces cannot be loaded anyway.
   const isUnused = ({ target, ports = [] }: MemberChange['installations'][number]) =>
     target.exists ? member.process === undefined : ports.every(isBroken);
   return installations.every(isUnused) && (commands.length === 0 || member.process === undefined);
 }
 
 /**
- * @returns the changes without settings and restarts, if files have to be there before the user's edits; undefined if no edits are
- * needed, or if they cannot be separated from the rest
+ * @returns the changes reduced to installing files, if those have to be in place before the user's edits; undefined if
+ * no edits are needed, or if the files cannot be installed ahead of them
  * @throws ComposeEditsError if only the edits are left
  */
 export function separateComposeEdits(changes: readonly MemberChange[], evidence: Evidence): MemberChange[] | undefined {
   const needingEdits = changes.filter(needsEdits);
   if (needingEdits.length === 0 || changes.some(({ registration }) => registration !== undefined)) return undefined;
-  // The user edits one host's Compose file at a time. Stopped members come first, so that there is a quorum to keep.
+  // The user edits one host's Compose file at a time. Stopped members come first, so that quorum is restored before a running one restarts.
   const next = needingEdits.find(({ member }) => member.process === undefined) ?? needingEdits[0];
   const onHost = needingEdits.filter(({ member }) => member.host === next?.member.host);
   const edits = listEdits(onHost);
@@ -82,6 +83,7 @@ export function separateComposeEdits(changes: readonly MemberChange[], evidence:
   return changes.map((change) => ({ ...change, settings: new Map(), hasNewCa: false, losses: [] }));
 }
 
+/** @returns undefined if any setting cannot be expressed as an edit of the Compose file */
 function listEdits(changes: readonly MemberChange[]): Edit[] | undefined {
   const all = changes.flatMap(({ member, settings }) =>
     [...settings].map(([flag, value]) => (PLAIN_VALUE.test(value) ? editCompose(member, flag, value) : undefined)),
@@ -111,25 +113,27 @@ function describeEdits(
   const stopped = members.filter(({ process }) => process === undefined);
   const recreated = stopped.length > 0 ? stopped : members.slice(0, 1);
   const names = cleanLine(formatList(recreated));
-  const words = edits.length > 0 ? onHost.slice(0, 1).flatMap(describeUnsetVariables) : [];
+  const instructions = edits.length > 0 ? onHost.slice(0, 1).flatMap(describeUnsetVariables) : [];
+  // Reasons why recreating a container may be unsafe. With any of them, no command is shown.
   const doubts = recreated.flatMap((member) => findStartDoubt(evidence, member, 'recreation') ?? []);
   const hasVariables = members.some(({ container }) => container?.compose?.hasVariables);
   if (doubts.length > 0) {
-    if (hasVariables) words.push(t`If the project needs variables, put them in its .env file.`);
-    words.push(t`Correct the Compose file, and run the doctor again for the command.`);
-    return { words: [...doubts, ...words], commands: [], edits };
+    if (hasVariables) instructions.push(t`If the project needs variables, put them in its .env file.`);
+    instructions.push(t`Correct the Compose file, and run the doctor again for the command.`);
+    return { words: [...doubts, ...instructions], commands: [], edits };
   }
-  if (edits.length > 0) words.push(t`Correct the Compose file, and recreate the container of ${names}.`);
-  else words.push(t`The Compose file is correct, but the container of ${names} is older. Recreate it.`);
+  if (edits.length > 0) instructions.push(t`Correct the Compose file, and recreate the container of ${names}.`);
+  else instructions.push(t`The Compose file is correct, but the container of ${names} is older. Recreate it.`);
 
-  // A container that has never run has no data, and the check of restarts refuses a start that would do harm.
+  // The warning about an empty start is dropped: a container that has never run has no data, and check-restarts.ts refuses a harmful start.
   const losses = onHost.flatMap((change) => change.losses).filter(({ id }) => id !== 'starts-empty');
-  words.push(...unique(losses.map(({ what }) => cleanLine(what))));
+  instructions.push(...unique(losses.map(({ what }) => cleanLine(what))));
   const othersUp = all.filter(({ member }) => member.process !== undefined).length - 1;
-  if (stopped.length === 0 && othersUp < getQuorum(all.length)) words.push(t`A restart interrupts the cluster.`);
-  if (hasVariables) words.push(t`If you start this project with variables or --env-file, add them to the command.`);
-  if (recreated.length < all.filter(needsEdits).length) words.push(t`The other members follow, one at a time.`);
-  return { words, commands: [], edits, restart: recreated.map(formatRecreation).join(' &&\n') };
+  if (stopped.length === 0 && othersUp < getQuorum(all.length)) instructions.push(t`A restart interrupts the cluster.`);
+  if (hasVariables)
+    instructions.push(t`If you start this project with variables or --env-file, add them to the command.`);
+  if (recreated.length < all.filter(needsEdits).length) instructions.push(t`The other members follow, one at a time.`);
+  return { words: instructions, commands: [], edits, restart: recreated.map(formatRecreation).join(' &&\n') };
 }
 
 /** Names both auto-tls variables if they lack a value, even if this fault needs only one of them. */

@@ -24,8 +24,8 @@ export const PLAIN_VALUE = /^[\w@+=:,./[\]-]+$/;
 const ANCHORS = ['listen-client-urls', 'advertise-client-urls', 'listen-peer-urls'];
 
 /**
- * Escapes text for a sed pattern. A dot needs no escape, since it also matches itself; one stands in for the delimiter
- * "|".
+ * Escapes text for a sed pattern. A dot is left unescaped, since it also matches itself. The delimiter "|" is replaced
+ * by a dot, which matches it.
  */
 const toPattern = (text: string): string => text.replace(/[\\[*^$]/g, '\\$&').replaceAll('|', '.');
 const toReplacement = (text: string): string => text.replace(/[\\&|]/g, '\\$&');
@@ -59,8 +59,12 @@ export function editSettings(
   });
   const files = [...groupBy(edits, ({ path }) => path)];
   return {
-    sentences: files.map(([path, own]) => t`Set ${own.map(({ setting }) => setting).join(', ')} in ${path}.`),
-    commands: files.flatMap(([path, own]) => editFile(member, path, own)).map((each) => asRoot(member, each)),
+    sentences: files.map(
+      ([path, fileEdits]) => t`Set ${fileEdits.map(({ setting }) => setting).join(', ')} in ${path}.`,
+    ),
+    commands: files
+      .flatMap(([path, fileEdits]) => editFile(member, path, fileEdits))
+      .map((each) => asRoot(member, each)),
     paths: files.map(([path]) => path),
   };
 }
@@ -69,8 +73,7 @@ function editFile(member: MemberEvidence, path: string, edits: readonly SedEdit[
   const sed = `sed -i ${edits.map(({ expression }) => `-e ${toWord(expression)}`).join(' ')}`;
   // sed would replace a link with a file.
   if (member.manager?.kind !== 'static-pod') return [`${sed} "$(${asRoot(member, `readlink -f ${toWord(path)}`)})"`];
-  // The draft lies outside the manifests folder, where the kubelet would run it, or sed's temporary file, as the same
-  // pod.
+  // The copy that is edited lies outside the manifests folder: inside, the kubelet would run it, or sed's temporary file, as a pod.
   const outside = posix.join(path, '../..', posix.basename(path));
   const draft = toWord(`${outside}.edited`);
   return [`cp -p ${toWord(path)} ${draft}`, `${sed} ${draft}`, `mv ${draft} ${toWord(path)}`];
@@ -78,18 +81,20 @@ function editFile(member: MemberEvidence, path: string, edits: readonly SedEdit[
 
 /** @param written the value that an earlier step has put in the place of the inspected one */
 function replaceValue(member: MemberEvidence, flag: string, value: string, written?: string): SedEdit | undefined {
+  // A "place" is where a file sets the flag, and in which syntax: `lead` is the text before the name on its line.
   const place = member.resources?.places[flag];
   const setting = findSetting(member, flag);
   if (place === undefined) return undefined;
-  // If the text in the file is not the effective value and has no variable, it continues after a space or on the next
-  // line.
+  // If the text in the file differs from the effective value and has no variable, the value continues after a space or on the next line. It cannot be
+  // replaced safely then.
   if (place.value !== (setting?.value ?? '') && !/[$%]/.test(place.value)) return undefined;
   const { path, name, separator, quote, lead = '' } = place;
   if (setting?.kind === 'config-file') {
+    // An indented key is replaced only within its transport-security section.
     const range = lead === '' ? '' : `/^${getSection(flag)}:/,/^[a-z]/ `;
     return { path, expression: `${range}s|^${lead}${name}:.*|${lead}${name}: ${value}|` };
   }
-  // The value comes from a command substitution.
+  // A value from a command substitution cannot be replaced safely.
   if (/\$\(|`/.test(place.value)) return undefined;
   const old = `${name}${separator}${written ?? place.value}${quote}`;
   // An empty value must match up to the next space. Otherwise, a second run would insert the new value again.
@@ -117,11 +122,13 @@ function addSetting(member: MemberEvidence, flag: string, value: string, section
     return addBefore(anchor, `${kind === 'flag' ? `--${flag}` : toVariableName(flag)}=${value}`, member);
 
   const { path } = anchor;
+  // A YAML file is edited only if its top-level keys are not indented.
   if (anchor.lead !== '') return undefined;
   // In a YAML configuration, TLS files belong in a transport-security section, and all other settings at the top level.
   if (!flag.endsWith('-file')) return addBefore(anchor, `${flag}: ${value}`, member);
   const section = getSection(flag);
   const line = `${flag.replace(/^peer-/, '')}: ${value}`;
+  // An indented setting of the same section shows that the section exists, and how it is indented.
   const [, sibling] = Object.entries(places).find(([each, { lead }]) => lead && getSection(each) === section) ?? [];
   if (sibling !== undefined) return { path, expression: `s|^${section}:.*|&\\n${sibling.lead}${line}|` };
   // The section exists in flow style ({…}) if it has settings whose lines were not found. It cannot be edited then.

@@ -16,7 +16,7 @@ export interface FailingClient extends ClientFixes {
   mayRestart?: boolean | undefined;
 }
 
-/** @returns undefined if no account can safely write into that file. "root" also stands for a repair without root. */
+/** The account that can safely write into the file; undefined if there is none. A repair without root gets "root", which means no change of account. */
 export const getWriter = (failing: FailingClient | undefined, path: string): string | undefined =>
   failing?.writers === undefined ? 'root' : failing.writers.get(path);
 
@@ -29,7 +29,7 @@ export type RepairEvidence = Evidence & {
 /**
  * The instructions for a client that gets a certificate without a Common Name. That names no etcd user, so the client
  * has to log in.
- * @returns undefined if it needs no login, or has one
+ * @returns undefined if the client needs no password login, or already has one
  */
 export function findLoginSteps({ failing }: RepairEvidence) {
   const fix = failing?.fixes.find(({ needs, test }) => needs.isAnonymous && !test.config.hasLogin);

@@ -28,10 +28,11 @@ export interface FileSteps {
   install(time: Time, change: MemberChange): Step[];
 }
 
-/** A running etcd does not read its CA files, so they can be tested only by its restart. */
+/** A running etcd does not reread its CA files. Only a restart tests them, so they are installed just before it. */
 function getTime({ isDeferred, ports, isOfClient }: Installation, { member, hasNewCa }: MemberChange): Time {
   if (isDeferred) return 'deferred';
-  return member.process !== undefined && hasNewCa && ports === undefined && !isOfClient ? 'restart' : 'first';
+  const isCaFile = ports === undefined && !isOfClient;
+  return member.process !== undefined && hasNewCa && isCaFile ? 'restart' : 'first';
 }
 
 export function planFileSteps(
@@ -64,8 +65,9 @@ export function planFileSteps(
       const withDueCommands =
         time === 'first' ? change : { ...change, commands: [], created: [], opened: [], renewed: [] };
       if (files.length + withDueCommands.commands.length === 0) return [];
+      // Only members have a `HostRecord`. A change without one is for the client files on this computer.
       const record = records.get(change);
-      return [record ? installOnHost(withDueCommands, files, record, cluster) : installHere(files, cluster)];
+      return [record ? installOnHost(withDueCommands, files, record, cluster) : installOnThisComputer(files, cluster)];
     },
   };
 }
@@ -125,6 +127,7 @@ function installOnHost(change: MemberChange, files: readonly Prepared[], record:
 
   const paths = files.flatMap(({ target, issuance }) => [target.path, issuance?.replacedKey ?? []].flat());
   const sentences = paths.map((path) => t`Install ${path}.`);
+  // Without files to install, the step has only commands, which the change's summary describes.
   if (files.length === 0) sentences.push(...summary.filter(({ issuance }) => !issuance).map(({ text }) => text));
   else sentences.push(...created.map((path) => t`Install ${path}.`));
   if (files.length > 0 && opened.length > 0) sentences.push(t`Correct the file access.`);
@@ -146,21 +149,22 @@ function replaceKey(issuance: Issuance | undefined): string[] {
  * Installs the client files on this computer. It may be a Mac, whose stat has other options, so `HostRecord` is not
  * used.
  */
-function installHere(files: readonly Prepared[], cluster: Cluster): Step {
+function installOnThisComputer(files: readonly Prepared[], cluster: Cluster): Step {
   const { task, results } = assemble(CLIENT, files, cluster);
   const backups: FileUndo[] = [];
   for (const [index, { target }] of files.entries()) {
     const { path, modifiedAt } = target;
     const file = results[index] ?? '';
     const backup = `${path}.${cluster.stamp}.bak`;
-    const [word, copy] = [toWord(path), toWord(backup)];
+    const [pathWord, copy] = [toWord(path), toWord(backup)];
+    // The step runs only if the file still starts with the certificate that was inspected.
     const conditions = readCertificates(target, CLIENT)
       .slice(0, 1)
-      .map(({ x509 }) => `openssl x509 -in ${word} -noout -fingerprint -sha1 | grep -q ${x509.fingerprint}`);
+      .map(({ x509 }) => `openssl x509 -in ${pathWord} -noout -fingerprint -sha1 | grep -q ${x509.fingerprint}`);
     task.commands.push(
       requireState([`test ! -e ${copy}`, ...conditions]),
-      `cp -p ${word} ${copy}`,
-      `cp ${inFolder(cluster, CLIENT, file)} ${word}`,
+      `cp -p ${pathWord} ${copy}`,
+      `cp ${inFolder(cluster, CLIENT, file)} ${pathWord}`,
     );
     task.operations?.push({ kind: 'replace', file, path, backup, modifiedAt });
     backups.push({ path, backup });

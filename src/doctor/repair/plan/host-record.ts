@@ -57,6 +57,7 @@ interface GuardedStep {
 /** The members on one host share its folder of backups, and each step there follows the one before. */
 interface HostSequence {
   changes: readonly MemberChange[];
+  /** How many steps have been planned on the host so far. */
   steps: number;
 }
 
@@ -80,6 +81,7 @@ export class HostRecord {
   #latestStep = 0;
   /** The earliest step that a failure takes back: the first since the member's last restart. */
   #firstUndoStep = 1;
+  /** The files created since `#firstUndoStep`. */
   #created: string[] = [];
 
   constructor(change: MemberChange, cluster: Cluster, sequence: HostSequence = { changes: [change], steps: 0 }) {
@@ -92,8 +94,9 @@ export class HostRecord {
   /** Starts the next step, and returns the commands to run around it. Call it in the order of the steps. */
   guard(targets: Targets): GuardedStep {
     this.#sequence.steps += 1;
-    // Steps are undone in reverse order, so those before another member's step cannot be taken back with this one.
-    if (this.#sequence.steps > this.#latestStep + 1) {
+    // Steps are undone in reverse order. If another member's step on this host came in between, a failure cannot undo the steps before that one.
+    const followsOtherMember = this.#sequence.steps > this.#latestStep + 1;
+    if (followsOtherMember) {
       this.#firstUndoStep = this.#sequence.steps;
       this.#created = [];
     }
@@ -124,7 +127,7 @@ export class HostRecord {
     return `${this.#folder}/undo-${step}.sh`;
   }
 
-  /** Commands that check that etcd's files and settings are as the inspection, or the previous step, has left them. */
+  /** Commands that check that etcd's files and settings are as the inspection, or the previous step, has left them. The files are passed as "$@". */
   #checkState(): string[] {
     const files = uniqueBy(this.#sequence.changes.flatMap(listWatchedFiles), ({ path }) => path);
     const conditions = [this.#asRoot(`test ! -e ${this.#locateScript(this.#latestStep)}`)];
@@ -134,6 +137,7 @@ export class HostRecord {
     if (this.#latestStep === 1) {
       const times = files.flatMap(({ modifiedAt }) => (modifiedAt === undefined ? [] : modifiedAt / 1000));
       conditions.push(`test "$(${this.#asRoot('stat -Lc %Y "$@"')} 2>/dev/null | xargs)" = "${times.join(' ')}"`);
+      // The time of the inspection on the host's clock, in seconds, at the latest.
       const inspectedAt = (this.#inspectedAt + (clock?.skewMs ?? 0) + (clock?.errorMs ?? 0)) / 1000;
       conditions.push(
         ...dropIns.map((path) => `test -z "$(find ${path} -maxdepth 0 -newermt @${inspectedAt} 2>/dev/null)"`),
@@ -170,16 +174,19 @@ export class HostRecord {
         return `cmp -s ${copy} ${file} || { cp -pL ${file} ${copy}.undone; cat ${copy} >${file}; }`;
       }),
       ...(renewed.length > 0 ? [`tar -xpf ${archive} -C /`] : []),
+      // With the argument "keep", the script leaves created files in place. Otherwise it moves them to the backup folder.
       ...created.map(
         (path) => `test x$1 = xkeep || test ! -e ${quote(path)} || mv ${quote(path)} ${quote(locateCopy(path))}`,
       ),
     ];
     const append = `| ${this.#asRoot(`tee -a ${script}`)} >/dev/null`;
+    // Appends a line to the script that restores the path's present owner and mode.
     const saveAccess = (path: string): string => {
       const word = quote(path).replaceAll('%', '%%');
       const format = toWord(`chown %u:%g ${word}; chmod %a ${word}`);
       return `${this.#asRoot(`stat -Lc ${format} ${toWord(path)}`)} ${append}`;
     };
+    // The files of `renewed` that exist, without the leading slash, for tar.
     const existing = `$(${this.#asRoot(`ls -d ${renewed.map(toWord).join(' ')}`)} 2>/dev/null | cut -c 2-)`;
     return [
       this.#asRoot(`mkdir -p -m 700 ${this.#folder}`),
@@ -214,8 +221,8 @@ export class HostRecord {
       const words = paths.map(toWord).join(' ');
       return paths.length === 0 ? [] : [`${this.#asRoot(`${command} ${words}`)} 2>/dev/null | ${save} >/dev/null`];
     };
-    // The member's other TLS files are recorded too: if one changes later, the previous files may not fit it. A
-    // revocation list fits any.
+    // The member's other TLS files are recorded too: if one changes later, the restored files may no longer match it. CRLs are left out, since they need
+    // not match.
     const related = [this.#change.member.files, this.#change.files]
       .flatMap((files) => Object.entries(files))
       .flatMap(([role, { path, inside }]) => (role.endsWith('-crl') || inside?.mounted === false ? [] : path));

@@ -36,7 +36,8 @@ export const countDays = ({ info }: StoredCertificate): number => Math.round((in
 function chooseDays({ previous, ports }: Subject, signer: StoredCertificate, now: number): number {
   const getDaysLeft = ({ info }: StoredCertificate): number => (info.notAfter - now) / DAY_MS;
   let days = previous === undefined ? 365 : Math.max(Math.min(countDays(previous), CA_DAYS), getDaysLeft(previous));
-  if (ports.length > 0 && previous !== undefined && !isValid(previous, now)) days = Math.max(days, 365);
+  const isOfMember = ports.length > 0;
+  if (isOfMember && previous !== undefined && !isValid(previous, now)) days = Math.max(days, 365);
   // An expired CA is renewed by the same repair.
   const limit = isValid(signer, now) ? getDaysLeft(signer) : CA_DAYS;
   return Math.max(1, Math.floor(Math.min(Math.ceil(days), limit)));
@@ -133,6 +134,7 @@ export function chooseSigner(
   context: Context,
 ): Pick<Issuance, 'signer' | 'chain' | 'anchor'> {
   const { evidence, now, move } = context;
+  // `verifiers` are the CA files that have to accept the certificate, and `authority` is the cluster's CA for its purpose.
   const { authority, verifiers } = requirements;
   const cas = listCas(evidence).filter((each) => isValid(each, now));
   // Clients may rely on a public CA, which a private one cannot replace.
@@ -145,6 +147,7 @@ export function chooseSigner(
   );
   const casInUse = cas.filter((ca) => leaves.some((leaf) => isIssuedBy(leaf, ca)));
   if (authority === undefined || isOfUnknownCa) throw new NoStepsError(t`The cluster’s CA certificate was not found.`);
+  // Keeps the signers whose certificates all of these CA files would accept, and adds the chain for each.
   const listAccepted = (signers: StoredCertificate[], roots: StoredCertificate[][]) =>
     signers.flatMap((signer) => {
       const intermediates = completeChain(signer, { ...requirements, verifiers: roots }, cas);

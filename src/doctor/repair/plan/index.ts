@@ -25,16 +25,18 @@ import { hasCrashed } from './restart-order.ts';
 import { formatSteps } from './shell.ts';
 import { addWorkingCommand } from './working-command.ts';
 
-const isSure = ({ certainty }: Finding): boolean => certainty !== 'possible';
+const isProvedOrLikely = ({ certainty }: Finding): boolean => certainty !== 'possible';
 
 /** Replaces the catalog's general advice with exact steps. Where it cannot, it adds the reason. */
 export function addFixSteps(diagnosis: Diagnosis, evidence: Evidence): Diagnosis {
+  // `resources` is set only for a member whose host was inspected for a repair.
   if (evidence.members.every(({ resources }) => resources === undefined)) return diagnosis;
+  // A member that is down counts as a crash only if no other finding explains it (`under`).
   const isCrash = ({ id, under }: Finding) =>
     id === 'member-down' && under === undefined && evidence.members.some(hasCrashed);
   let { findings } = diagnosis;
   let reason: string | undefined;
-  if (findings.some((each) => isSure(each) && (isRepairable(each.id) || isCrash(each)))) {
+  if (findings.some((each) => isProvedOrLikely(each) && (isRepairable(each.id) || isCrash(each)))) {
     try {
       const repair = planRepair(evidence, findings);
       findings = blameOwnFiles(attachRepair(findings, repair), repair);
@@ -66,7 +68,7 @@ function addOpenConsents(findings: Finding[], evidence: Evidence): Finding[] {
 }
 
 function nameMissingFiles(finding: Finding, { members }: Evidence, reason: string): Finding {
-  if (finding.id !== 'file-missing' || !isSure(finding)) return finding;
+  if (finding.id !== 'file-missing' || !isProvedOrLikely(finding)) return finding;
   const paths = cleanLine(unique(members.flatMap(listLostFiles)).toSorted().join(', '));
   const words = [t`Put ${paths} in place, or start the repair (--fix), which asks for their folder.`];
   return { ...finding, fix: { ...finding.fix, words, commands: [], noSteps: reason, needsFolder: true } };
@@ -75,14 +77,14 @@ function nameMissingFiles(finding: Finding, { members }: Evidence, reason: strin
 /** Puts the warning before the usual advice, because the short report shows only the first instruction. */
 function warnFirst(finding: Finding, reason: string): Finding {
   const { id, fix } = finding;
-  if (!isRepairable(id) || !isSure(finding)) return finding;
+  if (!isRepairable(id) || !isProvedOrLikely(finding)) return finding;
   return {
     ...finding,
     fix: { ...fix, noSteps: reason, words: [t`The usual fix would do harm here. ${reason}`, ...fix.words] },
   };
 }
 
-/** Why a repair that could be planned leaves the finding as it is. */
+/** The reason to show for a finding of a repairable kind that the planned repair does not fix. */
 function explainUnplanned(finding: Finding, { members }: Evidence): string {
   if (finding.id === 'ca-not-a-ca')
     return t`The CA certificate itself has to be issued again, with the right extensions.`;
@@ -96,19 +98,23 @@ function explainUnplanned(finding: Finding, { members }: Evidence): string {
 function explainNoSteps(finding: Finding, reason: string): Finding {
   const { id, fix } = finding;
   const noSteps = isRepairable(id) ? reason : NOT_REPAIRED[id];
-  if (noSteps === undefined || !isSure(finding) || fix.steps !== undefined || fix.partOf !== undefined) return finding;
+  if (noSteps === undefined || !isProvedOrLikely(finding) || fix.steps !== undefined || fix.partOf !== undefined)
+    return finding;
   if (fix.isOfOtherCluster || fix.noSteps !== undefined) return finding;
   return { ...finding, fix: { ...fix, noSteps, words: [...fix.words, t`No exact steps are available. ${noSteps}`] } };
 }
 
+/** Gives the steps to the first finding that they fix. The other fixed findings refer to that one. */
 function attachRepair(findings: readonly Finding[], repair: Repair): Finding[] {
   const steps = formatSteps(repair.steps, repair.cluster);
   const fixed = findings.filter(
-    (each) => isSure(each) && listRepaired(each, repair).length > 0 && (repair.isClientSound || isOfMembers(each)),
+    (each) =>
+      isProvedOrLikely(each) && listRepaired(each, repair).length > 0 && (repair.isClientSound || isOfMembers(each)),
   );
   return findings.map((each) => (fixed.includes(each) ? attach(each, fixed[0] ?? each, repair, steps) : each));
 }
 
+/** The causes that client files from another cluster's CA can produce. */
 const FOREIGN_CAUSES: readonly string[] = [...REPAIRED.trust, ...REPAIRED.dates];
 
 /**
@@ -119,7 +125,7 @@ function blameOwnFiles(findings: readonly Finding[], { changes, cluster }: Repai
     .flatMap(({ consents }) => consents)
     .filter(({ kind, path }) => kind === 'foreign' && !cluster.mayReplace(path));
   const isAboutOwnFiles = (each: Finding) =>
-    isSure(each) && FOREIGN_CAUSES.includes(each.id) && !each.fix.steps && !each.fix.partOf;
+    isProvedOrLikely(each) && FOREIGN_CAUSES.includes(each.id) && !each.fix.steps && !each.fix.partOf;
   const first = findings.find(isAboutOwnFiles);
   if (foreignFiles.length === 0 || first === undefined) return [...findings];
   const replaces = foreignFiles.map(({ path }) => cleanLine(path));
@@ -142,6 +148,7 @@ function blameOwnFiles(findings: readonly Finding[], { changes, cluster }: Repai
   });
 }
 
+/** False if the finding is only about the client. */
 const isOfMembers = ({ hosts }: Finding): boolean => hosts.length !== 1 || hosts[0] !== CLIENT;
 
 /** The members on which the repair fixes this finding. */
@@ -159,18 +166,18 @@ function attach(finding: Finding, first: Finding, repair: Repair, steps: FixStep
   // A client that rejects every member gets the blame at first. If its files are sound, the finding is about the
   // members.
   const hosts = blamesClient && isClientSound ? listRepaired(finding, repair) : finding.hosts;
-  const rest = blamesClient && !isClientSound ? [t`The client’s own files need a separate fix.`] : [];
+  const clientNote = blamesClient && !isClientSound ? [t`The client’s own files need a separate fix.`] : [];
   if (finding !== first)
     return {
       ...finding,
       hosts,
-      fix: { by, words: [t`The steps above also fix this.`, ...rest], commands: [], partOf: first.id },
+      fix: { by, words: [t`The steps above also fix this.`, ...clientNote], commands: [], partOf: first.id },
     };
   const commands = steps.flatMap(({ command }) => command ?? []);
-  return { ...finding, hosts, fix: { by, words: [...words, ...rest], commands, steps } };
+  return { ...finding, hosts, fix: { by, words: [...words, ...clientNote], commands, steps } };
 }
 
-/** Warnings for expired client certificates on the members' hosts. They are no findings, because they may be unused. */
+/** Warnings for expired client certificates on the members' hosts. They are not findings, because the files may be unused. */
 export const warnOfExpiredClients = (evidence: Evidence): string[] =>
   evidence.members.flatMap((member) =>
     listExpiredClients(evidence, member, getTrueTime(evidence))

@@ -50,13 +50,13 @@ export function planKeyPairs(change: MemberChange, context: Context): void {
   const { files } = change;
   for (const port of change.ports) findPairOnHost(change, port, context);
   // Ports that use the same two files are planned together.
-  const namePair = (port: Port): string => {
+  const getGroupKey = (port: Port): string => {
     const certificate = files[ROLES[port].certificate];
     // Another cluster's certificate is not replaced, so each port decides by itself whether it can keep it.
     if (certificate === undefined || findBystander(change.member, certificate) !== undefined) return port;
     return `${certificate.path}\n${files[ROLES[port].key]?.path}`;
   };
-  for (const ports of groupBy(change.ports, namePair).values())
+  for (const ports of groupBy(change.ports, getGroupKey).values())
     if (!planMisplacedPair(change, ports, context)) planPair(change, ports, context);
 }
 
@@ -71,6 +71,7 @@ function findPairOnHost(change: MemberChange, port: Port, context: Context): voi
   if ((certificate === undefined) !== (key === undefined)) change.isCutOff = true;
 
   const hostFiles = listHostFiles(member);
+  // Every [certificate, key] combination on the host that belongs together.
   const pairs = hostFiles
     .filter((each) => readCertificates(each, member.name)[0]?.info.isCa === false)
     .flatMap((each) =>
@@ -82,13 +83,14 @@ function findPairOnHost(change: MemberChange, port: Port, context: Context): voi
     return leaf !== undefined && listDefects(leaf, requirements, context.now).length === 0;
   });
   const usualName = port === 'peer' ? 'peer' : 'server';
-  const found =
+  // A pair that keeps the configured certificate is preferred, then one that keeps the key, then a faultless one with the usual name.
+  const chosenPair =
     pairs.find(([each]) => each.path === certificate?.path) ??
     pairs.find(([, each]) => each.path === key?.path) ??
     soundPairs.find(([{ path }]) => posix.basename(path).includes(usualName));
-  if (found === undefined) return;
-  assignFile(change, roles.certificate, found[0]);
-  assignFile(change, roles.key, found[1]);
+  if (chosenPair === undefined) return;
+  assignFile(change, roles.certificate, chosenPair[0]);
+  assignFile(change, roles.key, chosenPair[1]);
 }
 
 /**
@@ -206,8 +208,8 @@ function assertPrivateIssuer(
 }
 
 /**
- * Whether a peer certificate from the new CA has to wait until the others trust that CA. It can, if the present one
- * works.
+ * Whether a peer certificate from the successor CA is installed only after the other members trust that CA. Waiting is
+ * possible only while the present certificate still works.
  */
 function mustWaitForTrust(
   change: MemberChange,
@@ -220,23 +222,27 @@ function mustWaitForTrust(
   if (changes.every(({ hasNewCa }) => !hasNewCa) || !isPair(change.files['peer-cert'], change.files['peer-key']))
     return false;
   const requirements = listRequirements(change, ['peer'], context);
-  const held = readCertificates(change.files['peer-cert'], change.member.name);
-  return listDefects(leaf, requirements, now).length === 0 && completeChain(leaf, requirements, held) !== undefined;
+  const presentChain = readCertificates(change.files['peer-cert'], change.member.name);
+  return (
+    listDefects(leaf, requirements, now).length === 0 && completeChain(leaf, requirements, presentChain) !== undefined
+  );
 }
 
 /** A CA certificate without SANs, which was never meant to be a member's. */
 const isBareCa = ({ info }: StoredCertificate): boolean =>
   info.isCa && info.dnsNames.length + info.ipAddresses.length === 0;
 
+/** Whether the certificate is valid for exactly one member's peer URL, and that is another member with files of its own. */
 function isOfOtherMember({ info, path }: StoredCertificate, { member }: MemberChange, { evidence }: Context): boolean {
   const owners = evidence.members.filter(({ peerUrl = '' }) => isValidForHost(info, parseUrl(peerUrl)?.host ?? '-'));
-  const isShared = (owner: MemberEvidence) =>
+  const usesThisFile = (owner: MemberEvidence) =>
     owner === member || (areOnOneHost(owner, member) && Object.values(owner.files).some((file) => file.path === path));
-  return owners.length === 1 && !owners.some(isShared);
+  return owners.length === 1 && !owners.some(usesThisFile);
 }
 
 /**
- * Whether the new certificate comes from another CA, which the clients of another program with this file may not trust.
+ * Whether the new certificate comes from another CA than the old one. If another program uses the file too, its clients
+ * may not trust that CA.
  */
 const changesCa = (issuance: Issuance | undefined, { evidence }: Context): boolean =>
   issuance?.previous !== undefined && !findChain(issuance.previous, [issuance.anchor], listCas(evidence));
@@ -270,8 +276,8 @@ function install(
   for (const role of roles) assignFile(change, role, target);
   if (!isReplaced && ports.includes('peer')) markCutOff(change, member.files['peer-cert']);
   // The old certificate stays in place for another cluster, and the member presents it until its restart.
-  const isCopy = old !== undefined && findBystander(member, old) !== undefined;
-  if (isCopy && ports.includes('peer') && isRejectedByPeers(change, context)) change.refusesPeers = true;
+  const isKeptForOtherCluster = old !== undefined && findBystander(member, old) !== undefined;
+  if (isKeptForOtherCluster && ports.includes('peer') && isRejectedByPeers(change, context)) change.refusesPeers = true;
   change.installations.push({ ...content, target, ports });
   return target.path;
 }

@@ -27,6 +27,7 @@ const RENEWED_FILES = [
 export function preferKubeadm(change: MemberChange, { evidence }: Cluster): boolean {
   const { member, faults, installations } = change;
   const kubeadm = member.resources?.tools.kubeadm;
+  // kubeadm can renew only its own etcd certificates, without intermediates, and with an unencrypted CA key on this host.
   const canRenew = installations.every(({ target: { path }, issuance, certificates }) => {
     if (issuance === undefined || certificates.length > 0 || !KUBEADM_FILE.test(path)) return false;
     return listKeyCopies(evidence, issuance.signer).some(

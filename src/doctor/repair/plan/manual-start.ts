@@ -20,7 +20,7 @@ import { asAccount, asRoot } from './shell.ts';
 import type { Step } from './task.ts';
 
 /**
- * Whether all starts are left to the user. They are not if a step has to follow a start, such as a member update.
+ * Whether all starts are left to the user. That is impossible if a later step depends on a start, such as a member update.
  * @param restarted the changes whose member needs a start or restart
  */
 export const leavesStarts = (changes: readonly MemberChange[], restarted: readonly MemberChange[]): boolean =>
@@ -35,8 +35,8 @@ export function listManualSteps(
   evidence: Evidence,
 ): Step[] {
   const prepare = (change: MemberChange) => [...files.install('restart', change), ...editFile(change, records)];
-  const inTurn = restarted.toSorted(compareTurns);
-  return [...restarted.flatMap(prepare), ...inTurn.map((each) => describeStart(each, restarted, evidence))];
+  const inRestartOrder = restarted.toSorted(compareTurns);
+  return [...restarted.flatMap(prepare), ...inRestartOrder.map((each) => describeStart(each, restarted, evidence))];
 }
 
 function editFile(change: MemberChange, records: ReadonlyMap<MemberChange, HostRecord>): Step[] {
@@ -53,13 +53,14 @@ function describeStart({ member, settings }: MemberChange, all: readonly MemberC
   const { name, process, configFile } = member;
   const changed = configFile ? [] : [...settings].map(([flag, value]) => `--${flag}=${value}`);
   const correction = changed.length > 0 && t`etcd on ${name} needs ${changed.join(' ')}.`;
+  // If starting the member may be unsafe, the step gives the reason instead of a command.
   const doubt = findStartDoubt(evidence, member, 'by-hand');
   if (doubt !== undefined) {
     const text = [correction, doubt].filter(Boolean).join(' ');
     return { host: name, text, tasks: [], manualStart: { summary: text, command: undefined } };
   }
   const line = formatStartCommand(member, settings);
-  // A line with a secret or control characters is not shown. With a placeholder instead, it would not start etcd.
+  // A line with a secret or control characters is not shown at all: with a placeholder in it, the command would not work.
   const isPrintable = !hasSecret(line) && cleanLine(line) === line;
   const sentences = [
     correction,
@@ -89,11 +90,11 @@ function formatStartCommand(member: MemberEvidence, changes: ReadonlyMap<string,
   if (user === member.facts?.user) return `${cd}${command}`;
   if (member.facts?.privilege === 'root') return asAccount(user, `${cd}${command}`);
   // "cd" runs as etcd's account, because the login may not be able to enter its folder.
-  const whole = cd === '' ? command : `sh -c ${quote(`${cd}exec ${command}`)}`;
-  return asRoot(member, user === 'root' ? whole : `-u ${quote(user)} ${whole}`);
+  const commandInFolder = cd === '' ? command : `sh -c ${quote(`${cd}exec ${command}`)}`;
+  return asRoot(member, user === 'root' ? commandInFolder : `-u ${quote(user)} ${commandInFolder}`);
 }
 
-/** Whether the command depends on its working directory. The default data directory is a relative path, too. */
+/** Whether the command depends on its working directory: the program or a file setting is a relative path. The default data directory is one, too. */
 function hasRelativePath({ manualStart, settings }: MemberEvidence): boolean {
   const paths = settings.filter(({ flag }) => /-(?:file|dir)$|^(?:log-outputs|auth-token)$/.test(flag));
   return /^[^/]+\//.test(manualStart?.program ?? '') || paths.some(({ value }) => /^[^/]/.test(value));

@@ -36,6 +36,7 @@ export function planMisplacedPair(change: MemberChange, ports: readonly Port[], 
   for (const port of ports) change.presents[port] = chain;
   for (const { from, to } of copies) {
     if (change.created.includes(to)) continue;
+    // These digits go into the command as they are, where they are read as octal.
     const mode = from === key?.path ? 600 : 644;
     change.commands.push(`install -D -o ${toWord(getServiceUser(member))} -m ${mode} ${toWord(from)} ${toWord(to)}`);
     change.created.push(to);

@@ -1,8 +1,7 @@
 /**
  * Finds a member's missing files among the files of the same name in other folders of its host.
  *
- * Guard: such files are used only if a port's certificate, key and CA belong together. Every repair of members passes
- * it.
+ * Guard: such files are used only if a port's certificate, key and CA belong together.
  */
 
 import { posix } from 'node:path';
@@ -21,10 +20,11 @@ const isMissing = (file: FileEvidence | undefined): boolean =>
   file?.exists === false && file.target === undefined && file.inside?.mounted !== false;
 
 /**
- * A file's name proves nothing: the ca.crt of Kubernetes lies just beside kubeadm's folder for etcd.
+ * The name alone is not enough: Kubernetes has its own ca.crt just beside kubeadm's folder for etcd.
  * @returns by role, the file that can take the place of each missing one
  */
 export function findMisplaced({ name, files, resources }: MemberEvidence): MemberEvidence['files'] {
+  // The file itself if it is not missing; otherwise the files with the same name elsewhere on the host.
   const listChoices = (file: FileEvidence | undefined): (FileEvidence | undefined)[] => {
     if (file === undefined || !isMissing(file)) return [file];
     return resources?.namesakes?.filter(({ path }) => posix.basename(path) === posix.basename(file.path)) ?? [];
@@ -54,7 +54,7 @@ export function listLostFiles(member: MemberEvidence): string[] {
   return unique(lost.flatMap((role) => member.files[role]?.path ?? []));
 }
 
-/** @returns undefined if there are none */
+/** A sentence that names the missing files that were not found elsewhere; undefined if there are none. */
 export function describeLostFiles({ members }: Evidence): string | undefined {
   const hosts = members.filter((member) => listLostFiles(member).length > 0);
   if (hosts.length === 0) return undefined;

@@ -18,6 +18,7 @@ export const toNames = (names: readonly string[]): { dnsNames: string[]; ipAddre
 
 /** Whether the CAs' name constraints permit the name. One forbidden name makes Go reject the whole certificate. */
 export function isPermitted(name: string, cas: readonly StoredCertificate[]): boolean {
+  // The check takes a chain, so the name is wrapped in a minimal leaf, and each CA's constraints in a minimal CA.
   const certificate = { info: toNames([name]), rawSan: Buffer.alloc(0) };
   return cas.every(
     ({ nameConstraints }) => !findConstraintViolation([certificate, { info: toNames([]), nameConstraints }]),
@@ -28,8 +29,8 @@ export function isPermitted(name: string, cas: readonly StoredCertificate[]): bo
 export function isOfOtherHost(name: string, member: MemberEvidence, { members }: Evidence): boolean {
   const leadsTo = (each: MemberEvidence): boolean => {
     const urls = ['advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((flag) => getSettingUrls(each, flag));
-    const [label] = name.split('.');
-    const isNamed = !isIpAddress(name) && [each.name, each.facts?.hostname.split('.')[0]].includes(label);
+    const [firstLabel] = name.split('.');
+    const isNamed = !isIpAddress(name) && [each.name, each.facts?.hostname.split('.')[0]].includes(firstLabel);
     return isNamed || each.addresses.includes(name) || urls.some(({ host }) => host === name);
   };
   return !isLoopback(name) && !leadsTo(member) && members.some(leadsTo);
@@ -40,6 +41,7 @@ const CONTAINER_INTERFACE = /^(?:docker|br-|podman|cni|veth)/;
 /** The host's own names and addresses, if clients reach the member through a published port or a wildcard listener. */
 export function listOuterNames(member: MemberEvidence): string[] {
   const { container, facts, login } = member;
+  // A container is reachable at the host's addresses if its client port is published.
   const isOnEveryAddress = getSettingUrls(member, 'listen-client-urls').some(({ host, port }) =>
     container?.network
       ? container.network.ports.some(({ inside }) => String(inside) === port)

@@ -2,8 +2,7 @@
  * Decides whether a member's certificate and key can be replaced in place. That is preferred, because installers such
  * as kubeadm rely on their file names.
  *
- * Guard: a key is replaced in place only if nothing else needs it (`canReplacePair`). Every repair of members passes
- * it.
+ * Guard: a key is replaced in place only if nothing else needs it (`canReplacePair`).
  */
 
 import { posix } from 'node:path';
@@ -30,8 +29,8 @@ export function canReplacePair(change: MemberChange, ports: readonly Port[], clu
   if (![certificate, key].every((file) => isOwnFile(member, file, cluster))) return false;
 
   const keyRoles: string[] = ports.map((port) => ROLES[port].key);
-  const settings = [...Object.entries(member.files), ...Object.entries(files)];
-  if (settings.some(([role, { path }]) => path === key.path && !keyRoles.includes(role))) return false;
+  const filesBeforeAndAfter = [...Object.entries(member.files), ...Object.entries(files)];
+  if (filesBeforeAndAfter.some(([role, { path }]) => path === key.path && !keyRoles.includes(role))) return false;
   return holdsOnlyKey(key) && !isNeededElsewhere(member, { certificate, key }, cluster);
 }
 
@@ -58,10 +57,10 @@ function isNeededElsewhere(
 ): boolean {
   const caKeys = listCas(evidence).flatMap((ca) => listKeyCopies(evidence, ca));
   if (caKeys.some(({ host, path }) => host === member.name && path === key.path)) return true;
-  const own = certificate.certificates[0]?.fingerprint;
+  const ownFingerprint = certificate.certificates[0]?.fingerprint;
   const configured = Object.values(member.files).map(({ path }) => path);
   return listHostFiles(member)
     .filter((file) => !configured.includes(file.path) && isPair(file, key))
     .flatMap((file) => readCertificates(file, member.name).slice(0, 1))
-    .some((leaf) => leaf.info.fingerprint !== own && isValid(leaf, now));
+    .some((leaf) => leaf.info.fingerprint !== ownFingerprint && isValid(leaf, now));
 }

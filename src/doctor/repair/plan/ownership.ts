@@ -19,7 +19,8 @@ export function getServiceUser({ container, process, notRunning }: MemberEvidenc
 export const hasEtcdPath = ({ path, target = path }: FileEvidence): boolean => /etcd/i.test(target);
 
 /**
- * Whether the file is a link to one of another name. That is how an ACME client such as certbot maintains its files.
+ * Whether the file is a symbolic link to a file with another name, which is how ACME clients such as certbot maintain
+ * theirs. (`target` is the resolved path of a link.)
  */
 export const isRenewedElsewhere = ({ path, target = path }: FileEvidence): boolean =>
   posix.basename(target) !== posix.basename(path);
@@ -28,7 +29,7 @@ export const isRenewedElsewhere = ({ path, target = path }: FileEvidence): boole
 export const listUsers = ({ resources }: MemberEvidence, { path, target }: FileEvidence): FileUser[] =>
   resources?.users?.filter((each) => each.path === path || each.path === target) ?? [];
 
-/** @returns the name of another cluster on the member's host that uses the file */
+/** Returns the name of a "bystander": another etcd cluster on the member's host that uses the file. */
 export const findBystander = (member: MemberEvidence, file: FileEvidence | undefined): string | undefined =>
   file && listUsers(member, file).find(({ kind }) => kind === 'etcd')?.name;
 
@@ -41,6 +42,7 @@ export function isForeignFile(member: MemberEvidence, file: FileEvidence): boole
   const { path, target = path, owner, group, mode = 0 } = file;
   if (findBystander(member, file) !== undefined) return true;
   if (isRenewedElsewhere(file) || SYSTEM_STORE.test(target) || HOME.test(target)) return true;
-  if (isOtherAccount(member, owner) || (isOtherAccount(member, group) && (mode & 0o040) !== 0)) return true;
+  const isGroupReadable = (mode & 0o040) !== 0;
+  if (isOtherAccount(member, owner) || (isOtherAccount(member, group) && isGroupReadable)) return true;
   return !hasEtcdPath(file) && listUsers(member, file).length > 0;
 }

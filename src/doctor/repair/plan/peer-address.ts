@@ -7,9 +7,11 @@ import { type Cluster, type MemberChange, NoStepsError } from './change.ts';
 export function planPeerAddress(change: MemberChange, { evidence }: Cluster): void {
   const movedMembers = listMovedMembers(evidence);
   const move = movedMembers.find(({ member }) => member === change.member);
+  // The ID goes into a command, so it has to be plain hexadecimal.
   if (move === undefined || !/^[\da-f]{1,16}$/.test(move.id)) return;
-  const { length } = evidence.members;
-  if (length > 1 && movedMembers.length >= length / 2)
+  const memberCount = evidence.members.length;
+  // Changing the member list needs a quorum of members that can still reach each other.
+  if (memberCount > 1 && movedMembers.length >= memberCount / 2)
     throw new NoStepsError(t`Half of the members or more have a new address, so the member list cannot be changed.`);
 
   change.registration = {

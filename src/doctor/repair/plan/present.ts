@@ -29,6 +29,7 @@ export function describePresent(member: MemberEvidence, { now }: Cluster): Membe
       present.trusts[port] = isLoadable(ca) ? readCertificates(ca, name).filter((each) => isValid(each, now)) : [];
     const chain = readCertificates(certificate, name);
     const [leaf] = chain;
+    // A key that was not read is assumed to match.
     const isPair = key?.key?.unread || leaf?.info.publicKey === key?.key?.publicKey;
     if (leaf !== undefined && isPair && isValid(leaf, now)) present.presents[port] = chain;
   }
@@ -52,8 +53,8 @@ export const isLearner = (evidence: Evidence, member: MemberEvidence): boolean |
 const isUsable = ({ exists, blockedBy }: FileEvidence): boolean => exists && blockedBy === undefined;
 
 /**
- * Tells an undo whether it may restart members. A running cluster does not show that, because open connections outlast
- * faults that a restart does not.
+ * Tells an undo whether it may restart members with the files that they had before the repair. That the cluster runs
+ * is not enough: open connections survive certificate faults, but a restarted member needs new ones.
  * @returns until when every member could restart with its present files and rejoin; undefined if one could not even now
  */
 export function findRejoinDeadline(changes: readonly MemberChange[], cluster: Cluster): number | undefined {
@@ -71,6 +72,7 @@ export function findRejoinDeadline(changes: readonly MemberChange[], cluster: Cl
     });
   const hasPeerFault = ({ isCutOff, registration, installations }: MemberChange): boolean =>
     isCutOff ||
+    // The member's address has changed.
     registration?.isToHttps === false ||
     installations.some(({ ports, isDeferred }) => ports?.includes('peer') && !isDeferred);
   if (changes.some(hasPeerFault) || !members.every(canStart)) return undefined;

@@ -2,8 +2,8 @@
  * Plans the CA file, certificate and key of a failing client (`doctor --client`). New files are preferred, because
  * other programs may use the present ones.
  *
- * Guard: a pasted command's files and another cluster's files do not change (`isWritable`), and no CA goes into a file
- * with a leaf certificate or a key (`provideCa`). Every repair of a client passes it.
+ * Guard: the files of a pasted command or of another cluster never change (`isWritable`), and no CA goes
+ * into a file with a leaf certificate or a key (`provideCa`).
  */
 
 import { t } from '../../../base/language.ts';
@@ -41,7 +41,7 @@ import { type Context, completeChain, type Requirements } from './requirements.t
 import { hasUnknownRevocations, isRevokedKey } from './revocations.ts';
 
 export interface NewKey {
-  /** The name of its issuance. */
+  /** The `name` of the `Issuance` that this key is for. */
   name: string;
   /** The path at which the key is created. */
   path: string;
@@ -53,8 +53,8 @@ export interface NewKey {
 
 type Change = MemberChange & { keys: NewKey[]; identities: Identity[] };
 
-/** `present`: the files that the settings name are repaired. `new`: the settings have to name others. */
-type Place = 'present' | 'new';
+/** Where the repaired content goes. `present`: into the files that the settings name. `new`: into new files, so the settings have to change. */
+type Destination = 'present' | 'new';
 
 /**
  * The longest lifetime for a client that has not proved its identity. Its old certificate must not choose a longer one.
@@ -90,7 +90,7 @@ function listServerCas({ port }: Probe, { evidence, now }: Context): StoredCerti
  * Plans a CA file with which the client trusts all members.
  * @returns undefined if the CA was not found
  */
-export function provideCa(change: Change, fix: ClientFix, context: Context): Place | undefined {
+export function provideCa(change: Change, fix: ClientFix, context: Context): Destination | undefined {
   const { evidence, changes, authorities, move } = context;
   const { test } = fix;
   const presentCas = test.probes.flatMap((probe) => listServerCas(probe, context));
@@ -106,6 +106,7 @@ export function provideCa(change: Change, fix: ClientFix, context: Context): Pla
   const names = neededCas.map((each) => labelCa(evidence, each)).join(', ');
   const file = test.files.ca;
   const inFile = readCertificates(file, change.member.name);
+  // `fix.change` has the settings that need new values. If others change too, the settings are edited anyway, so a new file is used.
   const isOnlyFix = Object.keys(fix.change).length === 1;
   // A file with a leaf certificate or a key may be another program's own, so no CA is added to it.
   const isCaFile = file?.key === undefined && inFile.length <= MAX_BUNDLE && inFile.every(({ info }) => info.isCa);
@@ -127,6 +128,7 @@ export function provideCa(change: Change, fix: ClientFix, context: Context): Pla
  */
 function isWritable(test: ClientTest, file: FileEvidence, { evidence }: Context): boolean {
   if (file.exists && isPastedCommand(test)) return false;
+  // `place` says where the client's files go and who owns them. It has a `home` only if the repair runs as the user, without root.
   const { place } = test;
   const { path, owner = '', certificates, key } = file;
   if (file.unreadable !== undefined || getWriter(evidence.failing, path) === undefined) return false;
@@ -149,9 +151,9 @@ const isReplaceable = (change: Change, test: ClientTest, file: FileEvidence, con
  */
 function mayUsePresent(change: Change, test: ClientTest, file: FileEvidence, context: Context): boolean {
   if (context.evidence.failing?.isEditable || !isReplaceable(change, test, file, context)) return false;
-  const [held] = readCertificates(file, change.member.name);
-  if (held === undefined) return true;
-  const { subject, issuer } = held.info;
+  const [firstCertificate] = readCertificates(file, change.member.name);
+  if (firstCertificate === undefined) return true;
+  const { subject, issuer } = firstCertificate.info;
   return hasConsent(change, { kind: 'foreign', path: file.path, subject, issuer }, context);
 }
 
@@ -194,9 +196,9 @@ function checkIdentity(
   if (isRevokedKey(evidence, publicKey) || test.cluster?.revoked?.includes(leaf?.info.serial ?? '')) return 'revoked';
   if (leaf === undefined) return undefined;
   const isOfCluster = completeChain(leaf, requirements, [...rest, ...listCas(evidence)]) !== undefined;
-  // Only a member shows the revocation list.
-  const isListRead = changes.length > 0 && !hasUnknownRevocations(evidence);
-  return findDoubt(test, { isOfCluster, isRevoked: isListRead ? false : undefined });
+  // The revocation list can be read only on a member's host, so a member has to be inspected.
+  const isCrlKnown = changes.length > 0 && !hasUnknownRevocations(evidence);
+  return findDoubt(test, { isOfCluster, isRevoked: isCrlKnown ? false : undefined });
 }
 
 /** What a new certificate may take over from the client's present one. */
@@ -223,10 +225,11 @@ function examinePredecessor(
   return { previous, isProved, isRenewal };
 }
 
-/** Takes out of a new certificate what the client has no claim to. */
+/** Removes from a new certificate what the client is not entitled to: names, usages, a subject or a long lifetime. */
 function restrictIssuance(issuance: Issuance, { test, needs }: ClientFix, predecessor: Predecessor): void {
   if (!predecessor.isRenewal) Object.assign(issuance, { names: [], usages: ['clientAuth'] });
-  // With authentication enabled, the Common Name is the user, and etcd's JSON gateway accepts none.
+  // With authentication enabled, the Common Name is the etcd user. The JSON gateway rejects certificates with one, so an anonymous certificate gets only
+  // an Organization.
   if (predecessor.previous === undefined)
     issuance.subject = `/${needs.isAnonymous ? 'O' : 'CN'}=${nameNewClient(test)}`;
   if (!predecessor.isProved) issuance.days = Math.min(issuance.days, UNPROVED_DAYS);
@@ -236,6 +239,7 @@ function restrictIssuance(issuance: Issuance, { test, needs }: ClientFix, predec
 function placePair(change: Change, fix: ClientFix, isRenewal: boolean, context: Context) {
   const { test } = fix;
   const { certificate: file, key } = test.files;
+  // If the CA or the scheme changes too, the settings are edited anyway, so new files are used.
   const isOnlyFix = fix.change.ca === undefined && fix.change.scheme === undefined;
   // A renewal with the same key admits every account that can read that key.
   const canKeepKey = isOnlyFix && isRenewal && !isExposed(key);
@@ -251,7 +255,7 @@ function placePair(change: Change, fix: ClientFix, isRenewal: boolean, context: 
 }
 
 /** Plans a new certificate for the client, with a new key if it needs one. @returns undefined if none can be issued */
-export function providePair(change: Change, fix: ClientFix, context: Context): Place | undefined {
+export function providePair(change: Change, fix: ClientFix, context: Context): Destination | undefined {
   const { test, probe, needs } = fix;
   const requirements = probe && listRequirements(probe, context);
   if (requirements === undefined) {
@@ -293,12 +297,14 @@ function mayReplacePair(change: Change, test: ClientTest, context: Context): boo
   const { certificate, key } = test.files;
   if (certificate === undefined || key === undefined) return false;
   if (hasReservedKey(test, key) || isRenewedElsewhere(key) || key.certificates.length > 0) return false;
-  // The new key would get the mode of the present one, which every account can read.
+  // An exposed key is readable by every account, and the new key would inherit that mode. This is tolerated only in a repair without root (`home` is
+  // set).
   if (isExposed(key) && test.place.home === undefined) return false;
   if ((key.exists && !canReadKey(test)) || !isWritable(test, key, context)) return false;
   return mayUsePresent(change, test, certificate, context);
 }
 
+/** Chooses the new key's path. @param present the existing key file, if the new key replaces its content */
 function placeKey(
   name: string,
   certificate: FileEvidence,
@@ -311,5 +317,6 @@ function placeKey(
   if (limits.readsKeyBesideCertificate) return { name, path: `${certificate.path}.key` };
   const hasSetting = test.config.edit({ key: change.key }).length > 0 || !limits.readsKeyFromCertificate;
   if (change.key !== undefined && hasSetting) return { name, path: change.key };
+  // The program has no setting for a key, so the key goes into the certificate's file.
   return { name, path: `${certificate.path}.${stamp}`, into: certificate, isAppended: true };
 }

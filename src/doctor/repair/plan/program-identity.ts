@@ -24,6 +24,7 @@ import type { Consent, Loss, MemberChange } from './change.ts';
 export function findGainedIdentity(fix: ClientFix): Identity | undefined {
   const { certificate: file } = fix.test.files;
   if (!opensKey(fix)) return findBorrowedIdentity(fix);
+  // `keyless`: the client has the certificate, but so far could not read its key.
   return { name: nameSubject(file?.certificates[0]), doubt: 'keyless', file };
 }
 
@@ -31,6 +32,7 @@ export function findGainedIdentity(fix: ClientFix): Identity | undefined {
  * Whether the fix may give the client a key that it cannot read now: by opening a key or a folder, or by copying a key.
  */
 function opensKey({ test, opened, commands, change }: ClientFix): boolean {
+  // `opened` lists the files and folders whose owner or mode the fix changes.
   const publicFiles = Object.values(test.files).filter(({ key }) => key === undefined);
   const isPublic = (path: string) => publicFiles.some((file) => (file.target ?? file.path) === path);
   if (!opened.every(isPublic)) return true;
@@ -47,7 +49,7 @@ export function findBorrowedIdentity({ test, change, isInstalled }: ClientFix): 
   return isConfigured ? undefined : { name: nameSubject(leaf), doubt: 'borrowed', file };
 }
 
-/** @returns undefined if the user need not be asked */
+/** The question whether the client may get an identity that it has not proved to have; undefined if the user need not be asked. */
 export function describeConsent(
   test: ClientTest,
   { identities, consents }: Pick<MemberChange, 'consents'> & { identities: readonly Identity[] },

@@ -1,7 +1,9 @@
-## Reloads a repaired client. RELOAD only sends a signal, and succeeds even if the program then rejects its files. The program confirms
-## a reload by logging CONFIRMATION or, if that is empty, by starting new workers.
+## Reloads a repaired client. The command in RELOAD only sends a signal, and succeeds even if the program then rejects its files. The program confirms a
+## reload by logging CONFIRMATION or, if that is empty, by starting new workers. Exits with 0 if it did, with the status for an unconfirmed reload if it
+## still runs and logged no error, and otherwise with 1.
 . ./program-service.sh
 is_running() { [ -d "/proc/$(main_pid)/fd" ]; }
+## Lists the status files of the main process and its children.
 list_processes() { grep -lsE "^P?Pid:[[:space:]]*$(main_pid)\$" /proc/[0-9]*/status; }
 read_log() { journalctl -q -o cat --since "@$since" -u "$SERVICE"; }
 has_loaded() {

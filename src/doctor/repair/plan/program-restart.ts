@@ -1,9 +1,8 @@
 /**
  * Plans how a repaired client loads its changed files: by a reload, a restart or a start of its service.
  *
- * Guard: a client that ran before the repair still runs after it. The program's configuration test comes first, and if
- * the service does not stay up, its previous files are put back. Every repair of a client passes it; program-undo.sh
- * does the same for the undo.
+ * Guard: a client that ran before the repair must still run after it. So the program's configuration test comes first, and if
+ * the service does not stay up, its previous files are put back. program-undo.sh does the same for the undo.
  */
 
 import { fillScript } from '../../../base/fill-script.ts';
@@ -32,6 +31,7 @@ import { type HostUndo, type Step, UNCONFIRMED } from './task.ts';
 interface ProgramChange extends Pick<MemberChange, 'member' | 'losses'> {
   title: string;
   edits: readonly FileEdits[];
+  /** The fixes that are left to the user. While there are any, the client is not restarted. */
   left: readonly unknown[];
   restart: string | undefined;
 }
@@ -51,6 +51,7 @@ export function planRestart(change: ProgramChange, { test, mayRestart }: Failing
     });
 }
 
+/** The method (reload, restart or start) and commands with which the client loads its files; undefined if there is none. */
 function findLoading(change: ProgramChange | undefined, { failing }: RepairEvidence): Loading | undefined {
   if (change?.restart === undefined || failing === undefined) return undefined;
   return chooseLoading(failing.test, listEdited(change));
@@ -103,12 +104,13 @@ const say = (message: string): string => `echo ${toWord(message)}`;
 /**
  * Wraps the commands that change a client's files, so that they fail if its configuration test passes before them and
  * not after.
- * @param undo of the step that runs these commands
+ * @param undo the undo record of the step that runs these commands
  */
 export function withConfigTest(changes: readonly string[], undo: HostUndo, { failing }: RepairEvidence): string[] {
   const { test, sudo } = failing?.test.service ?? {};
   if (failing === undefined || test === undefined) return [...changes];
   const { name } = failing.test.config.program;
+  // This file is created if the test passes before the changes.
   const mark = toWord(locateTestMark(undo.scripts));
   const refusal = say(t`The configuration test of ${name} fails with the changes, and passed without them.`);
   return [
@@ -120,7 +122,7 @@ export function withConfigTest(changes: readonly string[], undo: HostUndo, { fai
 
 /**
  * The step that reloads, restarts or starts the client.
- * @param undo of the step that changed its files, if there is one
+ * @param undo the undo record of the step that changed the client's files; empty if there was no such step
  */
 export function listProgramRestart(change: ProgramChange, undo: readonly HostUndo[], evidence: RepairEvidence): Step[] {
   const loading = findLoading(change, evidence);
@@ -172,6 +174,7 @@ function formatLoading(loading: Loading, daemon: ClientDaemon | undefined, putBa
   const load = loading.commands.map(withoutSudo).join(' && ');
   const reloadVariables = {
     RELOAD: load,
+    // The log message with which the program confirms a reload; '' if it confirms by starting new workers.
     CONFIRMATION: typeof daemon?.reloadSign === 'object' ? daemon.reloadSign.message : '',
     RESTART: withoutSudo(formatServiceCommand(service, 'restart')),
     SAY_UNCONFIRMED: t`${name} is still running, but did not confirm that it has loaded the changes.`,

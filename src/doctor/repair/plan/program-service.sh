@@ -1,8 +1,6 @@
-## What program-start.sh and program-reload.sh share. They are also printed, inside single quotes and as one block, so they have no
-## single quotes and no empty lines. Their arguments are the undo scripts of host-record.ts, latest first. Variables:
-##   INIT, SERVICE, PID_FILE   the service; only OpenRC has that file
-##   RESTART                   the command that restarts it
-##   SAY_…                     messages in the language of the user
+## Functions that program-start.sh and program-reload.sh share. Those scripts are also shown to the user as one single-quoted block, so they contain no
+## single quotes and no empty lines. Their arguments are the undo scripts of host-record.ts, latest first. Variables: INIT is systemd or openrc; SERVICE
+## is the service's name; PID_FILE is used only with OpenRC; RESTART is the restart command; SAY_… are messages in the user's language.
 say() { printf "%s\n" "$1"; }
 main_pid() {
   if [ "$INIT" = openrc ]; then head -n 1 "$PID_FILE" 2>/dev/null | tr -cd 0-9
@@ -23,7 +21,7 @@ put_back() {
   ## A script that is missing has already run.
   for script; do [ ! -e "$script" ] || sh "$script" || return; done
 }
-## Puts the previous files back and restarts the program. It ran before the repair, and does not now.
+## Puts the previous files back and restarts the program. Called if the program ran before the repair, but no longer does.
 go_back() {
   if ! put_back "$@"; then say "$SAY_STUCK"
   elif restart; then say "$SAY_BACK"

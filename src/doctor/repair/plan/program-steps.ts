@@ -22,17 +22,19 @@ export function listProgramSteps(change: ProgramChange, files: readonly Prepared
   const host = member.name;
   const steps: Step[] = [];
   if (summary.length > 0) {
-    const install = host === CLIENT ? installHere(change, files, cluster) : installOnHost(change, files, cluster);
+    const install =
+      host === CLIENT ? installOnThisComputer(change, files, cluster) : installOnHost(change, files, cluster);
     steps.push({ ...install, host, text: summary.map(({ text }) => text).join(' '), isOfProgram: true });
   }
   return [...steps, ...listProgramRestart(change, steps[0]?.undo ?? [], cluster.evidence)];
 }
 
-type Installing = Pick<Step, 'tasks' | 'undo' | 'files'>;
+type InstallationParts = Pick<Step, 'tasks' | 'undo' | 'files'>;
 
-function installOnHost(change: ProgramChange, files: readonly Prepared[], cluster: Cluster): Installing {
+function installOnHost(change: ProgramChange, files: readonly Prepared[], cluster: Cluster): InstallationParts {
   const { member, keys, edits, commands, created, opened } = change;
   const host = member.name;
+  // A new key with `into` is created at a temporary `path`, and then moved into that file.
   const targets = [...files.map(({ target }) => target), ...keys.flatMap(({ into }) => into ?? [])];
   const listPaths = (exists: boolean) => targets.flatMap((each) => (each.exists === exists ? each.path : []));
   // The backups get a folder of their own, because the same host may also have a member's steps.
@@ -87,7 +89,7 @@ const toPattern = (text: string): string =>
     .replaceAll('\t', '\\t');
 const toReplacement = (text: string): string => text.replace(/[\\&|]/g, '\\$&').replaceAll('\t', '\\t');
 
-/** Commands that check that the file is still the one that was read: it has as many lines, and the texts to replace. */
+/** Commands that check that the file is still as it was read: it has the same number of lines, and still contains each text to replace. */
 const listConditions = ({ path, edits, lineCount }: FileEdits): string[] => [
   `sed -n ${toWord('$=')} ${toWord(path)} | grep -qx ${lineCount}`,
   ...edits.flatMap(({ line, old }) =>
@@ -127,10 +129,11 @@ function rewrite(rounds: readonly FileEdits[], change: ProgramChange, cluster: C
  * Installs the files of a client on this computer. It may have no shell, so the step has operations instead of
  * commands.
  */
-function installHere(change: ProgramChange, files: readonly Prepared[], cluster: Cluster): Installing {
+function installOnThisComputer(change: ProgramChange, files: readonly Prepared[], cluster: Cluster): InstallationParts {
   const { task, results } = assemble(CLIENT, files, cluster);
   const operations: Operation[] = [];
   const backups: FileUndo[] = [];
+  // Records the file for the undo. For a new file, the "backup" path is where the undo moves it.
   const save = (path: string, exists: boolean): string => {
     const backup = `${path}.${cluster.stamp}.${exists ? 'bak' : 'undone'}`;
     backups.push({ path, backup, ...(!exists && { isNew: true }) });

@@ -3,10 +3,12 @@
 ## what to say if the undo is taken back; and the undo scripts of host-record.ts, latest first.
 config_test=$1 mark=$2 refusal=$3
 shift 3
+## Runs the undo scripts in order, and stops at the first failure.
 run_scripts() { for script; do sh "$script" || return; done; }
+## Without a configuration test that passed both before the repair and now, the undo simply runs.
 if [ ! -e "$mark" ] || ! sh -c "$config_test" >/dev/null 2>&1; then run_scripts "$@"; exit; fi
 
-## The undo may have to be taken back. Each undo script removes its checksums and renames itself, so copies go into SCRIPT.redo.
+## The undo may have to be reverted. Each undo script deletes its checksums and renames itself, so copies are kept in SCRIPT.redo.
 oldest_first=
 for script; do
   oldest_first="$script $oldest_first"
@@ -26,9 +28,11 @@ for script in $oldest_first; do
     [ ! -e "$copy.undone" ] || source=$copy.undone
     cp -p "$source" "$redo/${copy##*/}" || exit
   done
+  ## The first expression reverses the move of each created file. The others drop the chown lines and point the script at the copies.
   sed -e 's/^test x$1 = xkeep || test ! -e \(.*\) || mv \1 \(.*\)/test ! -e \2 || mv \2 \1/' -e t \
     -e '/^chown /d' -e "s|$folder/|$redo/|g" "$script.done" >"$redo/redo.sh" && sh "$redo/redo.sh" || exit
   mv "$redo/${script##*/}"* "$folder/" && rm "$script.done" || exit
+  ## Each line of SCRIPT.modes is "uid:gid:mode path", as the repair left it.
   [ ! -e "$script.modes" ] || while read -r access path; do
     chown "${access%:*}" "$path" && chmod "${access##*:}" "$path"
   done <"$script.modes"

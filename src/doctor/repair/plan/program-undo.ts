@@ -1,4 +1,4 @@
-/** The commands that undo the repair of a client. They restart nothing: a running program would only lose its connection. */
+/** The commands that undo the repair of a client. They do not restart it: with its old files, it would only lose its connection. */
 
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
@@ -8,11 +8,12 @@ import { toWord } from './shell.ts';
 
 interface RepairedProgram {
   title: string;
+  /** `test` is the command that checks the program's configuration, such as "nginx -t". */
   service?: { test?: string | undefined } | undefined;
 }
 
 /**
- * The path of the file that marks that the configuration test passed before the repair.
+ * The path of the marker file that exists if the client's configuration test passed before the repair.
  * @param scripts the undo scripts, latest first
  */
 export const locateTestMark = (scripts: readonly string[]): string =>

@@ -2,7 +2,7 @@
  * Plans the repair of the failing client of `doctor --client`: its files, its settings and its restart. The code calls
  * that client the "program".
  *
- * Guard: the client gets an identity only if it has proved to be that, or the user agrees (`planProgram`).
+ * Guard: the client gets a certificate for an identity only if it has proved that identity, or the user agrees (`planProgram`).
  */
 
 import { t } from '../../../base/language.ts';
@@ -31,13 +31,13 @@ export interface ProgramChange extends MemberChange {
   edits: FileEdits[];
   /** The fixes whose settings the user has to change, because the doctor cannot. */
   left: ClientFix[];
-  /** The first fix whose edits are not safe to make, and all that build on it. */
+  /** The first fix whose edits are not safe to make, and all later fixes, which build on it. They are also in `left`. */
   withheld: ClientFix[];
   /** The command that makes the client load the changes, if it needs one and that is known. */
   restart: string | undefined;
 }
 
-/** The steps treat the client's host like that of a member without files. */
+/** Describes the client's host as a stopped member without files, so that the steps for members can be reused. */
 function describeHost({ host, test }: FailingClient): MemberEvidence {
   const facts = host.facts as MemberEvidence['facts'];
   const notRunning = { manager: '', said: '', user: test.place.owner };
@@ -60,6 +60,7 @@ function startChange(failing: FailingClient): ProgramChange {
 
 /** Whether a plan for these fixes has anything to do. The members of a saved cluster are repaired through its profile. */
 export function hasWork({ test, fixes, memberFaults, isEditable, isStale }: ClientFixes): boolean {
+  // `isStale`: the client's files are right, but its process has yet to load them.
   if (isStale || fixes.some(changesFiles)) return true;
   if (test.cluster === undefined && memberFaults.some(({ id }) => isRepairable(id))) return true;
   // Only the first fix with edits decides, because the later edits build on it.
@@ -107,8 +108,9 @@ export function planProgram(context: Context): ProgramChange | undefined {
  */
 function planFiles(change: ProgramChange, fix: ClientFix, context: Context): ClientFix | undefined {
   const { ca, certificate } = fix.needs;
-  const places = [ca && provideCa(change, fix, context), certificate && providePair(change, fix, context)];
-  if (places.includes(undefined)) return undefined;
+  // Each entry is 'present' (repaired in place), 'new', or undefined if that file cannot be provided.
+  const destinations = [ca && provideCa(change, fix, context), certificate && providePair(change, fix, context)];
+  if (destinations.includes(undefined)) return undefined;
   if (fix.commands.length > 0 && !isSafeForRoot(change, fix, context)) return undefined;
   const gained = certificate ? undefined : findGainedIdentity(fix);
   if (gained !== undefined) change.identities.push(gained);
@@ -124,20 +126,20 @@ function planFiles(change: ProgramChange, fix: ClientFix, context: Context): Cli
         : t`Give the user ${name} access to ${unique(fix.opened).join(', ')}.`;
     change.summary.push({ text });
   }
-  return places.includes('present') ? { ...fix, files: [], change: {} } : fix;
+  return destinations.includes('present') ? { ...fix, files: [], change: {} } : fix;
 }
 
 /**
- * Whether root can run the fix's commands. It would follow a link that another account has put in a file's place
- * meanwhile.
+ * Whether root can safely run the fix's commands. If another account can replace one of the files with a link, root
+ * would follow that link.
  */
 function isSafeForRoot(change: ProgramChange, { test, opened, change: files }: ClientFix, context: Context): boolean {
   const copied = Object.keys(files).length > 0 ? Object.values(test.files).filter(({ exists }) => exists) : [];
-  const exposed = [...opened, ...copied.map(({ path }) => path)].find(
+  const unsafePath = [...opened, ...copied.map(({ path }) => path)].find(
     (path) => getWriter(context.evidence.failing, path) !== 'root',
   );
-  if (exposed !== undefined) change.obstacles.push(explainExposed(exposed));
-  return exposed === undefined;
+  if (unsafePath !== undefined) change.obstacles.push(explainExposed(unsafePath));
+  return unsafePath === undefined;
 }
 
 const explainExposed = (path: string): string =>
@@ -150,9 +152,9 @@ function planSettings(change: ProgramChange, fix: ClientFix, failing: FailingCli
     change.left.push(fix);
     return;
   }
-  const exposed = fix.files.find(({ path }) => getWriter(failing, path) === undefined);
-  if (exposed !== undefined) {
-    change.obstacles.push(explainExposed(exposed.path));
+  const unsafeFile = fix.files.find(({ path }) => getWriter(failing, path) === undefined);
+  if (unsafeFile !== undefined) {
+    change.obstacles.push(explainExposed(unsafeFile.path));
     change.left.push(fix);
     return;
   }

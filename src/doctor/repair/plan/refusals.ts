@@ -10,22 +10,22 @@ import type { Cluster, MemberChange } from './change.ts';
 import { listVoters, mayHaveQuorum } from './restart-order.ts';
 
 export function markRefusingMembers(changes: readonly MemberChange[], cluster: Cluster): void {
-  const withNewCertificate = changes.filter((change) => getsNewCertificateAtOnce(change, cluster));
+  const presentingNewCertificate = changes.filter((change) => getsNewCertificateAtOnce(change, cluster));
   const voters = listVoters(changes, cluster);
   // A joining member exits if a quorum refuses it. If those members have a quorum without it, they are restarted first.
   for (const change of changes.filter(isDown)) {
     const refuses = (other: MemberChange) =>
-      other.refusesPeers || (other.hasNewCa && withNewCertificate.includes(change));
+      other.refusesPeers || (other.hasNewCa && presentingNewCertificate.includes(change));
     const refusingVoters = voters.filter((other) => !isDown(other) && refuses(other));
     change.startsLast = refusingVoters.length >= getQuorum(voters.length) && mayHaveQuorum(voters, cluster);
   }
-  // If a member presents a certificate from the new CA before the restarts, all members that have yet to load that CA
-  // refuse it.
-  if (withNewCertificate.every(({ startsLast }) => startsLast)) return;
+  // If a running or early-started member presents a certificate from the new CA before the restarts, every member that has yet to load that CA refuses
+  // it.
+  if (presentingNewCertificate.every(({ startsLast }) => startsLast)) return;
   for (const change of changes) change.refusesPeers ||= change.hasNewCa;
 }
 
-/** Whether the member's peer certificate comes from the new CA without waiting for the others to trust that CA. */
+/** Whether the member gets a peer certificate from the successor CA right away, before the others trust that CA. */
 function getsNewCertificateAtOnce({ presents, awaitsCertificate }: MemberChange, { move }: Cluster): boolean {
   const [first] = presents.peer ?? [];
   if (move === undefined || first === undefined || awaitsCertificate) return false;

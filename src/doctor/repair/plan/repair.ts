@@ -1,10 +1,10 @@
 /**
  * Plans one repair for all TLS faults of a cluster without a profile. It compares what each member has with what the
  * handshakes need, so it also repairs a fault that another one hides. The planners fill in one `MemberChange` for each
- * member (`planChanges`), the guards check the result, and `writeSteps` turns it into commands.
+ * member (`planChanges`), safety checks examine the result, and `writeSteps` turns it into commands.
  *
- * Guard: members are changed only if every member that the cluster lists was inspected (see ../../membership.ts), and
- * K3s and RKE2 are left alone. Every repair without a profile passes it.
+ * Guard: members are changed only if every member that the cluster lists was inspected (see ../../membership.ts). K3s and RKE2
+ * are left alone.
  */
 
 import { cleanLine } from '../../../base/clean.ts';
@@ -71,6 +71,7 @@ export const describeCluster = (evidence: RepairEvidence, findings: readonly Fin
   evidence,
   findings: findings.filter(({ certainty }) => certainty !== 'possible'),
   now: getTrueTime(evidence),
+  // Drops the final "Z", and puts a dash between date and time.
   stamp: formatStamp(evidence.stampedAt ?? evidence.at)
     .slice(0, -1)
     .replace('T', '-'),
@@ -121,6 +122,7 @@ function planMembers(withoutMove: Cluster): Repair {
   const move = planCaMove(withoutMove, authorities, firstPlan.missingKeys);
   const cluster = { ...withoutMove, move };
   const planned = move ? planChanges(cluster, authorities) : firstPlan;
+  // `own` is the change to the client files on this computer.
   const { members, own } = planned;
 
   const restarted = listRestarted(members, cluster);
@@ -130,6 +132,7 @@ function planMembers(withoutMove: Cluster): Repair {
   for (const { member, losses } of members)
     losses.push(...(restartLosses.get(member) ?? []), ...(clientLosses.get(member) ?? []));
 
+  // If the user has to edit a Compose file, this repair only installs the files that those edits need.
   const beforeComposeEdits = separateComposeEdits(members, cluster.evidence);
   if (beforeComposeEdits) return writeSteps({ ...planned, members: beforeComposeEdits }, undefined, cluster);
   return writeSteps(planned, restarted, cluster);
@@ -200,7 +203,7 @@ function listMissingKeys(changes: readonly MemberChange[], { evidence, now }: Cl
   return uniqueBy(signers, ({ info }) => info.publicKey).filter((ca) => listKeyCopies(evidence, ca).length === 0);
 }
 
-/** The changes that a repair would make only if the user asks for them, and has not yet. */
+/** The changes that need the user's consent, and do not have it yet. */
 export function listOpenConsents(evidence: Evidence, findings: readonly Finding[]): HostConsent[] {
   // Without consent, there may be no repair at all, for example if etcd's settings cannot be edited. The second try
   // assumes it.
@@ -250,13 +253,13 @@ function assertSupportedMembers({ evidence: { members } }: Cluster): void {
 function planChanges(cluster: Cluster, authorities: Authorities) {
   const { evidence } = cluster;
   const members = evidence.members.map((member) => startChange(member, cluster));
-  const withOldCa = detectOutdatedCa(evidence).flatMap(({ hosts = [] }) => hosts);
+  const membersWithOutdatedCa = detectOutdatedCa(evidence).flatMap(({ hosts = [] }) => hosts);
   // The CA files of all members are planned first, because the certificates have to fit them.
   for (const change of members) {
     planUnsetVariables(change);
     planCaFiles(change, authorities, cluster);
     planPeerAddress(change, cluster);
-    planReload(change, withOldCa.includes(change.member.name), cluster);
+    planReload(change, membersWithOutdatedCa.includes(change.member.name), cluster);
   }
   const context = { ...cluster, authorities, changes: members };
   for (const change of members) {
@@ -284,8 +287,10 @@ function planReload(change: MemberChange, isProved: boolean, { findings, move }:
   const { files, process, sample } = change.member;
   const { startedAt = Number.POSITIVE_INFINITY } = process ?? {};
   const isChangedSinceStart = (file: FileEvidence | undefined): boolean => (file?.modifiedAt ?? 0) > startedAt;
-  const causes: string[] = [...REPAIRED.trust, ...REPAIRED.dates];
-  const isSuspect = move !== undefined || (canRestart(change.member) && findings.some(({ id }) => causes.includes(id)));
+  const caCauses: string[] = [...REPAIRED.trust, ...REPAIRED.dates];
+  // Without proof, a changed CA file leads to a restart only during a move to a new CA, or if a finding points to a CA problem.
+  const isSuspect =
+    move !== undefined || (canRestart(change.member) && findings.some(({ id }) => caCauses.includes(id)));
   if (!isProved && !(isSuspect && [files['client-ca'], files['peer-ca']].some(isChangedSinceStart))) return;
   change.hasNewCa = true;
   change.faults.add('trust').add('dates').add('outdated-ca');

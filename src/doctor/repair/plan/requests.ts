@@ -30,13 +30,14 @@ const CURL = 'curl -fsS -m 5 --noproxy "*"';
 /** etcd denies a read only after its quorum has confirmed it, so this answer is a sign of health. */
 const DENIAL = 'etcdserver: (user name is empty|permission denied)';
 
-/** Whether only a password gives root's rights. Without --client-cert-auth, etcd takes no certificate for a user. */
+/** Whether acting as etcd's root user needs a password. Without --client-cert-auth, etcd does not derive a user from a certificate. */
 export function needsPassword(member: MemberEvidence, { evidence }: Cluster): boolean {
   if (member.hostAnswers?.isDenied) return true;
   return hasDeniedRequest(evidence) && !isFlagOn(member, 'client-cert-auth');
 }
 
 interface Client {
+  /** The machine that runs the command: a member's name, or '' for this computer. */
   host: string;
   tool: 'etcdctl' | 'curl';
   /** The tool with its TLS options. */
@@ -54,8 +55,7 @@ function listClients(change: MemberChange, cluster: Cluster): Client[] {
   const tlsOptions = hasTls ? findHostOptions(change, cluster) : '';
   if (tlsOptions !== undefined && (hasTls || url.startsWith('http:'))) {
     const base = { host: member.name, url: chooseUrl(change, url) };
-    // Verification is skipped while the member's certificate may still lack this name. The host only asks its own
-    // member.
+    // Verification is skipped while the member's certificate may still lack this name. That is tolerable, because the host asks only its own member.
     const [insecure, skipVerify] = change.awaitsCertificate ? [' -k', ' --insecure-skip-tls-verify'] : ['', ''];
     const route = formatCurlRoute(change, base.url);
     const httpUrl = chooseHttpUrl(change, base.url);
@@ -89,10 +89,10 @@ function chooseHttpUrl({ member, presents }: MemberChange, url: string): string 
   if (member.container?.network) return undefined;
   const [leaf] = presents.client ?? [];
   const clientHost = parseUrl(url)?.host ?? '';
-  const found = httpUrls
+  const httpUrl = httpUrls
     .map((each) => (isWildcardAddress(each.host) ? { ...each, host: clientHost } : each))
     .find(({ scheme, host }) => scheme === 'http' || (leaf && isValidForHost(leaf.info, host)));
-  return found && `${found.scheme}://${formatUrlHost(found.host)}:${found.port}`;
+  return httpUrl && `${httpUrl.scheme}://${formatUrlHost(httpUrl.host)}:${httpUrl.port}`;
 }
 
 /** curl's option that routes the URL to a container, whose names the host does not know. etcdctl has no such option. */
@@ -101,10 +101,11 @@ function formatCurlRoute({ member }: MemberChange, url: string): string {
   return address === undefined ? '' : ` --connect-to ::${address}:`;
 }
 
-/** A URL that the member's certificate is valid for. The user may dial a name that it does not have yet. */
+/** A URL that the member's certificate is valid for. The URL that the user dials may have a name that the certificate lacks. */
 function chooseUrl({ member, presents }: MemberChange, dialed: string): string {
   const [first] = presents.client ?? [];
   const fits = (url: string) => first && isValidForHost(first.info, parseUrl(url)?.host ?? '');
+  // A CA comes first if the certificate has yet to be issued. It will then include the dialed name.
   if (first === undefined || first.info.isCa || fits(dialed)) return dialed;
   const configuredUrls = ['advertise-client-urls', 'listen-client-urls'].flatMap((flag) =>
     getSettingUrls(member, flag),
@@ -137,6 +138,7 @@ export function findHostFiles(
   const { member, files, trusts, presents, ports, installations } = change;
   const isInstalled = (file: FileEvidence | undefined) =>
     installations.some(({ target }) => target.path === file?.path);
+  // `held` is the list of certificates in a file.
   const unchangedFiles = listHostFiles(member)
     .filter((file) => !isInstalled(file))
     .map((file) => ({ file, held: readCertificates(file, member.name) }))
@@ -149,6 +151,7 @@ export function findHostFiles(
   ];
   const ca = caFiles.find(({ held }) => server && held[0]?.info.isCa && findChain(server, held, intermediates))?.file;
   if (ca === undefined) return undefined;
+  // Without a client CA, etcd asks for no client certificate.
   if (trusts.client === undefined) return [ca];
 
   const findKey = (publicKey = '') => listHostFiles(member).find(({ key }) => key?.publicKey === publicKey);
@@ -163,7 +166,7 @@ export function findHostFiles(
       .map((each) => ({ ...each, key: findKey(each.held[0]?.info.publicKey) })),
   ];
   const allowedNames = splitList(getSettingValue(member, 'client-cert-allowed-hostname'));
-  // The member's own pairs come first in the list, and a user should borrow one only if there is no client's.
+  // The member's own pairs come first in the list. For a user it is reversed, so that a real client's pair is preferred.
   const acceptedPair = (isForUser ? pairs.toReversed() : pairs).find(({ file, key, held: [first, ...rest] }) => {
     const issued = installations.find(({ target }) => target.path === file?.path)?.issuance;
     const usages = issued?.usages ?? first?.info.extendedKeyUsage;
@@ -211,7 +214,7 @@ export function askAsClient(change: MemberChange, cluster: Cluster): string | un
   return client && formatHealthCheck(client, isLearner(cluster.evidence, change.member));
 }
 
-/** A command for the member's host that a user can take settings from. */
+/** A working etcdctl or curl command for the member's host, from which the user can copy the right options. */
 export function formatUserCommand(change: MemberChange, cluster: Cluster): string | undefined {
   const { member, ports } = change;
   const { etcdctl, curl } = member.resources?.tools ?? {};
@@ -274,7 +277,7 @@ export function listStateRequests(change: MemberChange, cluster: Cluster) {
 /** Seconds to wait for a snapshot: more than a full database takes on an SD card. */
 const SNAPSHOT_WAIT = 300;
 
-/** @returns commands for the member's host; undefined if it has no client that the member gives a snapshot */
+/** @returns commands for the member's host; undefined if no client there is allowed to take a snapshot */
 export function saveSnapshot(change: MemberChange, path: string, cluster: Cluster): string[] | undefined {
   const { member } = change;
   if (needsPassword(member, cluster)) return undefined;
@@ -300,7 +303,7 @@ export function saveSnapshot(change: MemberChange, path: string, cluster: Cluste
 
 /**
  * The task that changes a member's peer URLs in the member list.
- * @param change of the member that gets the request
+ * @param change that of the member to which the request is sent
  */
 export function updatePeerUrls(change: MemberChange, { id, peerUrls }: Registration, cluster: Cluster): Task {
   const update = `member update ${id} --peer-urls ${toWord(peerUrls.join(','))}`;

@@ -81,31 +81,36 @@ function listServerRequirements({ member }: MemberChange, context: Context): Req
   const { servers } = authorities;
   const urls = ['advertise-client-urls', 'listen-client-urls'].flatMap((flag) => getSettingUrls(member, flag));
   const faults = listClientComplaints(member, evidence);
-  const gateway = 'server-without-client-auth';
-  const hasFailingGateway = hasFinding(context, gateway, member) || faults.some(({ id }) => id === gateway);
+  // etcd's JSON gateway dials its own member with the server certificate, which then needs clientAuth too.
+  const gatewayCause = 'server-without-client-auth';
+  const hasFailingGateway = hasFinding(context, gatewayCause, member) || faults.some(({ id }) => id === gatewayCause);
   const dialedNames = faults.flatMap(({ probe }) => probe.endpoint.name ?? []);
   const clientCas = readCertificates(evidence.client?.ca, CLIENT);
   const trusted = evidence.client?.ca ? clientCas : listCommonServerCas(evidence);
   const accepted = [...listServerCas(clientCas, context), ...trusted];
-  const isLost = (ca: StoredCertificate) => isMoving(context, ca) && !isValid(ca, context.now);
+  const isExpiredWithoutKey = (ca: StoredCertificate) => isMoving(context, ca) && !isValid(ca, context.now);
   return {
     names: [...getClientUrls(evidence, member).map(({ host }) => host), ...dialedNames],
     usefulNames: urls.map(({ host }) => host),
     usages: hasFailingGateway ? ['serverAuth', 'clientAuth'] : ['serverAuth'],
-    verifiers: servers === undefined ? [] : [accepted.filter((ca) => !isLost(ca))],
+    verifiers: servers === undefined ? [] : [accepted.filter((ca) => !isExpiredWithoutKey(ca))],
     authority: servers ?? authorities.clients,
   };
 }
 
 /** What the failing client found wrong with this member's certificate. */
 function listClientComplaints({ files }: MemberEvidence, { failing }: RepairEvidence) {
-  const own = files['server-cert']?.certificates[0]?.fingerprint;
-  return failing?.memberFaults.filter(({ probe }) => own && probe.port.chain[0]?.fingerprint === own) ?? [];
+  const ownFingerprint = files['server-cert']?.certificates[0]?.fingerprint;
+  return (
+    failing?.memberFaults.filter(
+      ({ probe }) => ownFingerprint && probe.port.chain[0]?.fingerprint === ownFingerprint,
+    ) ?? []
+  );
 }
 
 /**
- * The CAs that clients are expected to trust. A client file with the successor shows that they have already moved to
- * it.
+ * The CAs that clients are expected to trust. During a move to a new CA (the successor), a client CA file that has it
+ * shows that the clients have already switched.
  */
 function listServerCas(clientCas: readonly StoredCertificate[], context: Context): StoredCertificate[] {
   const { move, authorities } = context;
@@ -121,13 +126,14 @@ function listPeerRequirements(change: MemberChange, context: Context): Requireme
   const others = changes.filter((each) => each.member !== member);
   const verifiers = others.flatMap(({ trusts }) => (trusts.peer ? [trusts.peer] : []));
   const dialedNames = others.flatMap((other) => getPeerUrls(other.member, member)).map(({ host }) => host);
-  const isChecked = verifiers.length > 0 && files['peer-cert'] === member.files['peer-cert'];
+  // Peers also check the connection's source address against the certificate. Their rejections apply only while the same file stays in use.
+  const keepsVerifiedCertificate = verifiers.length > 0 && files['peer-cert'] === member.files['peer-cert'];
   return {
     names: [
       ...dialedNames,
       ...(others.length > 0 ? listRegisteredHosts(member, context) : []),
       ...(registration?.peerUrls ?? []).flatMap((url) => parseUrl(url)?.host ?? []),
-      ...(isChecked ? listRejectedSources(evidence, member) : []),
+      ...(keepsVerifiedCertificate ? listRejectedSources(evidence, member) : []),
       ...listLoggedSources(member, evidence),
     ],
     usefulNames: [
@@ -157,8 +163,8 @@ function listRegisteredHosts(member: MemberEvidence, cluster: Cluster): string[]
 }
 
 /**
- * The member's own addresses that a peer's log reports as missing from its certificate. Any other comes from NAT, and
- * may change.
+ * The member's own addresses that a peer's log reports as missing from its certificate. Other logged addresses come from
+ * NAT and may change, so they are left out.
  */
 function listLoggedSources({ addresses, container }: MemberEvidence, { lines }: Evidence): string[] {
   // A container that is being stopped logs this about every peer, because it can no longer look up their names.

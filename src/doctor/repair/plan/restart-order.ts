@@ -15,6 +15,7 @@ import { canRestart } from './service-commands.ts';
  */
 export function hasCrashed({ process, notRunning, manager }: Partial<MemberEvidence>): boolean {
   if (process !== undefined || notRunning === undefined) return false;
+  // `said` is the service manager's status text.
   const hasFailed = Boolean(notRunning.exitCode) || /crashed|failed|auto-restart/.test(notRunning.said);
   return hasFailed || manager?.kind === 'static-pod';
 }
@@ -34,6 +35,7 @@ export function listRestarted(changes: readonly MemberChange[], cluster: Cluster
   const interruptsMember = changes.some(
     (each) => each.registration || (isNeeded(each) && each.member.process !== undefined),
   );
+  // A restart, or a change of a peer URL, takes one voter away for a while.
   const lacksQuorum = runningVoters.length - Number(interruptsMember) < getQuorum(voters.length);
   const isNeededForQuorum = (each: MemberChange) =>
     lacksQuorum && voters.includes(each) && !runningVoters.includes(each) && canRestart(each.member);
@@ -46,7 +48,7 @@ export const listVoters = (changes: readonly MemberChange[], { evidence }: Clust
 /** Whether the member is outside the cluster until its restart. */
 export const isOut = ({ member, isCutOff }: MemberChange): boolean => isCutOff && member.sample?.healthy !== true;
 
-/** The higher, the more certain it is that the member is part of a quorum. */
+/** 0: stopped. 1: cut off from its peers. 2: running, but not known to be healthy. 3: healthy. */
 export function rankHealth(change: MemberChange): number {
   if (change.member.process === undefined) return 0;
   if (isOut(change)) return 1;
@@ -76,11 +78,11 @@ export const isSplit = (changes: readonly MemberChange[]): boolean =>
 
 /** Whether the quorum needs every running member until those that start last have joined. */
 function lacksSpareMember(voters: readonly MemberChange[]): boolean {
-  const early = voters.filter(({ startsLast }) => !startsLast);
-  return early.length < voters.length && early.length <= getQuorum(voters.length);
+  const earlyVoters = voters.filter(({ startsLast }) => !startsLast);
+  return earlyVoters.length < voters.length && earlyVoters.length <= getQuorum(voters.length);
 }
 
-/** Whether a restart may cost the quorum for a moment, because it cannot wait until all other members are healthy. */
+/** Whether a restart may briefly cost the quorum, because it cannot wait until all other members are healthy. */
 export const mayRestartEarly = (changes: readonly MemberChange[]): boolean =>
   isSplit(changes) ||
   lacksSpareMember(changes) ||
@@ -91,6 +93,6 @@ export const mayRestartEarly = (changes: readonly MemberChange[]): boolean =>
       changes.some(({ member }) => member.sample?.healthy === false),
   );
 
-/** Whether there may be a quorum to lose. */
+/** Whether the cluster has a quorum now. If that is unknown, it is assumed while fewer than half of the members are out. */
 export const mayHaveQuorum = (changes: readonly MemberChange[], { evidence }: Cluster): boolean =>
   evaluateQuorum(evidence).hasQuorum ?? changes.filter(isOut).length < changes.length / 2;

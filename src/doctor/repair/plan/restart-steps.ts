@@ -53,7 +53,7 @@ class Rollout {
   readonly #cluster: Cluster;
   /** Members that have yet to be restarted, in order. */
   readonly #pending: Set<MemberChange>;
-  /** Members that no step has seen healthy since their last change. */
+  /** Members whose health no step has checked since their last change. */
   readonly #unconfirmed: Set<MemberChange>;
 
   constructor({ changes, restarted, records, files, cluster }: RolloutInput) {
@@ -103,6 +103,7 @@ class Rollout {
   register(change: MemberChange, registration: Registration): void {
     const { member, settings } = change;
     const { peerUrls, previousUrls, isToHttps } = registration;
+    // Other members whose address has changed cannot be reached yet, so they are neither waited for nor asked.
     const others = this.#changes.filter((each) => each !== change && (isToHttps || !each.registration));
     this.confirm((each) => others.includes(each) || (each === change && (isToHttps || others.length === 0)));
     // The request goes to another member if the cluster dials a URL at which this one does not listen.
@@ -126,7 +127,7 @@ class Rollout {
     this.#unconfirmed.add(change);
   }
 
-  /** Adds a wait for each wanted member that is unconfirmed, and has no restart ahead. */
+  /** Adds a step that waits for the health of each selected member that is unconfirmed and has no restart ahead. */
   confirm(isWanted: (change: MemberChange) => boolean): void {
     for (const change of [...this.#unconfirmed].filter((each) => !this.#pending.has(each) && isWanted(each))) {
       const { name } = change.member;
@@ -143,11 +144,12 @@ class Rollout {
   #canFormQuorum(): boolean {
     const isAbsent = (each: MemberChange): boolean => this.#pending.has(each) || !this.#changes.includes(each);
     const pending = this.#voters.filter(isAbsent);
-    const { length } = this.#voters;
-    const isExcluding = (change: MemberChange): boolean => change.refusesPeers === true || isOut(change);
-    if (pending.some(({ refusesPeers }) => refusesPeers)) return pending.filter(isExcluding).length < length / 2;
+    const voterCount = this.#voters.length;
+    // A member that refuses the repaired peers is of no more use to their quorum than one that is out.
+    const isUnavailable = (change: MemberChange): boolean => change.refusesPeers === true || isOut(change);
+    if (pending.some(({ refusesPeers }) => refusesPeers)) return pending.filter(isUnavailable).length < voterCount / 2;
     if (evaluateQuorum(this.#cluster.evidence).hasQuorum) return true;
-    return pending.filter(isOut).length < length / 2;
+    return pending.filter(isOut).length < voterCount / 2;
   }
 
   /**
@@ -189,7 +191,8 @@ class Rollout {
           return waitUntilHealthy(change, CHECK_WAIT, this.#cluster) ?? [];
         return { host: member.name, commands: [this.#tryWaiting(change), demand(checkRunning(member))] };
       }
-      // This member has yet to restart with its new files and settings, so only its process is checked.
+      // This member has yet to restart with its new files and settings, so only its process is checked. That is skipped if it is stopped or cut off (a
+      // rank below 2), or keeps crashing.
       if (member.process === undefined || rankHealth(change) < 2) return [];
       if (member.process.restarts && member.sample?.healthy !== true) return [];
       return { host: member.name, commands: [demand(`test -d /proc/${member.process.pid}`)] };
@@ -199,16 +202,16 @@ class Rollout {
   #restart(change: MemberChange, edits: SettingEdits, { checks, hasServed, update }: RestartOptions): void {
     const { member } = change;
     const host = member.name;
-    const canStart = this.#canFormQuorum() && !(isOut(change) && this.#mayBeRefused(change));
+    const canBecomeHealthy = this.#canFormQuorum() && !(isOut(change) && this.#mayBeRefused(change));
     const record = this.#getRecord(change);
     const { before, after, putBack: restore, undo } = record.guard({ replaced: edits.paths });
     record.markRestarted();
     const changes = edits.commands.length > 0 ? [...edits.commands, ...after] : [];
-    const wait = canStart ? waitUntilHealthy(change, START_WAIT, this.#cluster) : undefined;
+    const wait = canBecomeHealthy ? waitUntilHealthy(change, START_WAIT, this.#cluster) : undefined;
     const isStart = member.process === undefined && changes.length === 0;
-    const commands = isStart ? listStartCommands(member) : listRestartCommands(member, changes, canStart);
+    const commands = isStart ? listStartCommands(member) : listRestartCommands(member, changes, canBecomeHealthy);
     const start: Task[] = [{ host, commands }, ...(wait ? [wait] : [])];
-    if (!canStart) start.push(...this.#allowTime(change));
+    if (!canBecomeHealthy) start.push(...this.#allowTime(change));
     const putBack = [
       ...(update ? [update.revert] : []),
       restore,
@@ -230,7 +233,7 @@ class Rollout {
     this.steps.push({ host, text: sentences.join(' '), tasks, undo: [loaded], restarts: true });
     this.#unconfirmed.add(change);
     if (wait) this.#unconfirmed.delete(change);
-    else if (canStart) this.confirm((each) => each === change);
+    else if (canBecomeHealthy) this.confirm((each) => each === change);
   }
 }
 

@@ -7,7 +7,7 @@ import type { Evidence } from '../../evidence.ts';
 import { memoize } from '../../queries.ts';
 import { listFiles, readCertificates, type StoredCertificate } from './certificates.ts';
 
-/** A certificate is revoked if a member's list has its serial (etcd ignores the issuer), or its own CA's list does. */
+/** The keys of revoked certificates. A certificate is revoked if its serial is in a member's CRL (etcd ignores the issuer), or in a CRL of its own CA. */
 const listRevokedKeys = memoize((evidence: Evidence): string[] => {
   const memberLists = evidence.members.flatMap(({ files }) => [files['client-crl'], files['peer-crl']]);
   const allFiles = listFiles(evidence);
@@ -26,4 +26,5 @@ export const isRevokedKey = (evidence: Evidence, publicKey: string | undefined):
 
 /** Whether a member's client revocation list could not be read, or only in part. It may then name any certificate. */
 export const hasUnknownRevocations = ({ members }: Evidence): boolean =>
+  // `crl` is absent if the file could not be parsed, and `isCut` if only some of its serials were read.
   members.some(({ files: { 'client-crl': file } }) => file !== undefined && (file.crl?.isCut ?? !file.crl));

@@ -20,6 +20,7 @@ interface Entry {
   peerUrls: string[];
 }
 
+/** Whether the port has a listen URL with this scheme. Loopback URLs count only if the port has no others. */
 const listensWith = (member: MemberEvidence, port: Port, scheme: string): boolean =>
   listOutside(member, `listen-${port}-urls`).some((url) => url.scheme === scheme);
 
@@ -31,8 +32,8 @@ const hasUnusedFiles = (member: MemberEvidence, port: Port, cluster: Cluster): b
   !(port === 'peer' && hasIdlePlainPeerPort(cluster.evidence, member));
 
 /**
- * Creates a member's change. A plain peer port that no other member dials does not use its files, so they are dropped
- * where the client port shares them. Otherwise they would keep the repair from replacing those files in place.
+ * Creates a member's change. A peer port without TLS that no other member dials never reads its files. Those that the
+ * client port shares are dropped from the peer port, since they would keep the repair from replacing them in place.
  */
 export function startChange(member: MemberEvidence, cluster: Cluster): MemberChange {
   const change = createChange(member, listTlsPorts(member, cluster));
@@ -53,7 +54,7 @@ function listTlsPorts(member: MemberEvidence, cluster: Cluster): Port[] {
   return ports.filter((port) => !hasAutoTls(member, port));
 }
 
-/** Whether the member list may have other schemes than the settings. A stopped member hides its scheme. */
+/** Whether the member list may have other schemes than the settings. That is also assumed if a member is stopped, since its scheme cannot be observed. */
 const hasMixedSchemes = ({ findings, evidence }: Cluster): boolean =>
   findings.some(({ id }) => id === 'peer-http-https-mix') ||
   evidence.members.some((member) => member.process === undefined || listensWith(member, 'peer', 'http'));
@@ -74,8 +75,8 @@ function findRegistration(member: MemberEvidence, cluster: Cluster): Entry | und
   const listed = findListed(getMemberList(cluster.evidence), member);
   if (listed !== undefined) return { id: formatMemberId(listed.id), peerUrls: listed.peerUrls };
   if (!hasMixedSchemes(cluster)) return undefined;
-  const own = parseUrl(member.peerUrl ?? '');
-  const isOwn = (url: string): boolean => parseUrl(url)?.host === own?.host && parseUrl(url)?.port === own?.port;
+  const ownUrl = parseUrl(member.peerUrl ?? '');
+  const isOwn = (url: string): boolean => parseUrl(url)?.host === ownUrl?.host && parseUrl(url)?.port === ownUrl?.port;
   const entries = listRegistrations(cluster).filter(({ peerUrls }) => peerUrls.some(isOwn));
   // A member that was down may have missed a change, so the entry counts only if all sources agree.
   return unique(entries.map(({ id, peerUrls }) => `${id} ${peerUrls}`)).length === 1 ? entries[0] : undefined;
@@ -88,8 +89,8 @@ export function withScheme(member: MemberEvidence, flag: string, scheme: string)
 }
 
 /**
- * Turns on https for clients. The peer port first listens as the others dial it, which restores the quorum. With that,
- * a later "member update" moves it to https.
+ * Plans the switch to https. The client port only needs new settings. The peer port first gets the scheme that the other
+ * members dial, which restores the quorum. A later "member update" (`registration`) can then move it to https.
  */
 export function planSchemes(change: MemberChange, cluster: Cluster): void {
   const { member, settings, ports, faults } = change;
@@ -104,7 +105,7 @@ export function planSchemes(change: MemberChange, cluster: Cluster): void {
 
   const registration = findRegistration(member, cluster);
   if (registration === undefined) {
-    // Once the members run again, the next diagnosis can read the list.
+    // All members are stopped. Once they run again, the next diagnosis can read the list.
     if (cluster.evidence.members.every(({ process }) => process === undefined)) return;
     if (listensWith(member, 'peer', 'https') && !hasFinding(cluster, 'peer-http-https-mix', member)) return;
     throw new NoStepsError(t`The cluster’s member list could not be read.`);

@@ -17,7 +17,7 @@ const SHARED_CONNECTIONS = `sockets=$(mktemp -d /tmp/etcd-fix.XXXXXX) || exit
 ssh() { command ssh -o ControlMaster=auto -o ControlPath="$sockets/%C" -o ControlPersist=600 "$@"; }
 trap 'for each in "$sockets"/*; do command ssh -q -O exit -S "$each" host 2>/dev/null; done; rm -rf "$sockets"' EXIT`;
 
-/** @param folder relative paths on this computer start there */
+/** @param folder the directory on this computer that relative paths refer to */
 export function formatRepairScript(repair: Repair, folder: string): string {
   const { cluster, missingKeys, words } = repair;
   // The first steps ask the user to set a variable for each missing CA key. A script cannot pause for that, so they
@@ -26,6 +26,7 @@ export function formatRepairScript(repair: Repair, folder: string): string {
   const comments = [...words, ...repair.steps.slice(0, missingKeys.length).map(({ text }) => text)];
   const parts = formatSteps(steps, cluster).map(({ host, text, command, hostCommand = '' }, index) => {
     const title = `echo ${quote(cleanLine(`${index + 1}. ${host === '' ? '' : `${host}: `}${text} ${hostCommand}`.trimEnd()))}`;
+    // A step without a command is done by the user, so the script waits.
     if (command === undefined) return `${title}\necho ${quote(t`Press Enter to continue.`)}\nread -r _ || exit`;
     return `${title}\n{\n${command}\n} || exit`;
   });

@@ -26,13 +26,14 @@ export function listStopCommands(member: MemberEvidence): string[] {
 }
 
 export function canRestart(member: MemberEvidence): boolean {
+  // A static pod is restarted by killing every etcd process, so the host must run no other.
   if (member.manager?.kind === 'static-pod') return member.others === undefined;
   return describeService(member).restart !== '';
 }
 
 /**
  * @param edits commands that change its settings first
- * @param canStart enough members are repaired for a quorum, without which systemd would wait for etcd in vain
+ * @param canStart whether enough members are repaired for a quorum; if not, systemctl must not wait for etcd to be ready
  */
 export function listRestartCommands(member: MemberEvidence, edits: readonly string[], canStart: boolean): string[] {
   const { name, manager } = member;
@@ -59,6 +60,7 @@ export function listStartCommands(member: MemberEvidence): string[] {
     case 'static-pod':
       return [asRoot(member, END_BACKOFF)];
     case 'systemd':
+      // The same preparations as for a restart, with a start as the last command.
       return [...restart.slice(0, -1), asRoot(member, `systemctl start --no-block ${unit}`)];
     case 'openrc':
       // OpenRC does not start a service that has crashed.
@@ -87,6 +89,7 @@ export function checkRunning({ sharesHost, manager, container, process }: Member
 export function formatContainerAddress(member: MemberEvidence, url: string): string | undefined {
   const { container } = member;
   const route = findRoute(member, url);
+  // A container with an `owner` is rootless, and has no address that the host can reach.
   if (route === undefined || container?.tool === undefined || container.owner !== undefined) return undefined;
   if (isIpAddress(route.host) && route.port === undefined) return undefined;
   // A container may get another address at each start.
@@ -111,8 +114,9 @@ export function checkReadable({ member, files }: MemberChange): string[] {
   if (user === undefined || member.container !== undefined) return [];
   const [uid, gid] = ids?.split(' ') ?? [];
   const withGroups = groups ? `--groups=${toWord(groups)}` : '--init-groups';
-  // setpriv is preferred, because only it can take the process's own groups. BusyBox's setpriv cannot change the user,
-  // hence su. Both open the file, because the "test -r" of uutils ignores supplementary groups and ACLs.
+  // setpriv is preferred, because only it can use the groups of etcd's process. BusyBox's setpriv cannot change the user, hence su. Both open the file,
+  // because the "test -r" of uutils ignores supplementary groups and ACLs.
+  // `reader` is etcd's account; its `ids` are "UID GID".
   const read =
     uid !== undefined && gid !== undefined && member.facts?.init === 'systemd'
       ? `setpriv --reuid=${toWord(uid)} --regid=${toWord(gid)} ${withGroups} cat "$file" >/dev/null`

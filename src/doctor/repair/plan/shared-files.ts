@@ -1,6 +1,5 @@
 /**
- * Guard: a file that several members on one host use is written once, with what all of them need (`mergeSharedFiles`).
- * Every repair of members passes it.
+ * Guard: a file that several members on one host use is written once, with what all of them need.
  */
 
 import { formatList } from '../../../base/format.ts';
@@ -44,6 +43,7 @@ export function mergeSharedFiles(changes: readonly MemberChange[]): void {
   for (const [first, ...others] of byFile.values()) if (first !== undefined && others.length > 0) merge(first, others);
 }
 
+/** Gives all members that share a file one certificate, with the names and usages of them all. */
 function merge(first: Use, others: readonly Use[]): void {
   const uses = [first, ...others];
   const { path } = first.installation.target;

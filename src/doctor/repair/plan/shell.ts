@@ -30,7 +30,7 @@ export const findHost = (evidence: RepairEvidence, name: string): RepairHost | u
   findMember(evidence, name) ??
   [evidence.failing, ...(evidence.caKeys ?? [])].find((each) => each?.host.name === name)?.host;
 
-/** Adds sudo or doas where the host needs it. A host without facts gets none: its files are the user's own. */
+/** Adds sudo or doas where the host needs it. A host that was not inspected (no `facts`) gets none: its files are the user's own. */
 export const asRoot = (host: RepairHost | undefined, command: string): string =>
   host?.facts === undefined ? command : toRootCommands(host.facts, [command]).join('');
 
@@ -50,6 +50,7 @@ export function toFileName({ evidence }: Cluster, host: string): string {
   return `host_${evidence.members.findIndex(({ name }) => name === host) + 1}`;
 }
 
+/** The SSH login for a host; undefined if its commands run on this computer. */
 function findLogin({ evidence }: Cluster, host: string): HostLogin | undefined {
   const { login, facts } = findHost(evidence, host) ?? {};
   return facts?.isThisComputer ? undefined : login;
@@ -67,14 +68,17 @@ export function formatSteps(steps: readonly Step[], cluster: Cluster): FixStep[]
   const format = (tasks: readonly Task[]): string =>
     tasks
       .map((task) => {
-        const own = formatTask(task, all, cluster);
-        return task.onFailure === undefined ? own : `{ ${own} || {\n${format(task.onFailure)}; false; }; }`;
+        const taskCommand = formatTask(task, all, cluster);
+        return task.onFailure === undefined
+          ? taskCommand
+          : `{ ${taskCommand} || {\n${format(task.onFailure)}; false; }; }`;
       })
       .join(' &&\n');
   const skipped = `echo ${quote(t`No snapshot was saved.`)}`;
   return steps.map(({ host, text, tasks, snapshot, manualStart }) => {
     if (manualStart?.command !== undefined) return { host, text, hostCommand: manualStart.command };
     if (tasks.length === 0) return { host, text };
+    // A failed snapshot does not stop the repair.
     return { host, text, command: snapshot === undefined ? format(tasks) : `${format(tasks)} || ${skipped}` };
   });
 }

@@ -26,7 +26,7 @@ export const explainNoSnapshot = (cluster: Cluster): string =>
 export function planSnapshot(changes: readonly MemberChange[], cluster: Cluster): Step | undefined {
   const folder = locateBackups(cluster);
   const path = `${folder}/snapshot.db`;
-  // A member that has never had a quorum accepts no client.
+  // A member that has never had a quorum accepts no client, so only those that answered the doctor are tried.
   const isAnswering = ({ member }: MemberChange): boolean =>
     cluster.evidence.dials.some(
       ({ to, port, stage, chain }) => to === member.name && port === 'client' && (chain.length > 0 || stage === 'ok'),
@@ -34,8 +34,9 @@ export function planSnapshot(changes: readonly MemberChange[], cluster: Cluster)
   for (const { member } of changes.filter(isAnswering).toSorted((a, b) => rankHealth(b) - rankHealth(a))) {
     const save = saveSnapshot(describePresent(member, cluster), path, cluster);
     if (save === undefined) continue;
-    // Twice the size of the database, in kilobytes, plus the reserve.
-    const neededKb = Math.ceil((member.dataDir?.dbBytes ?? 0) / 512) + RESERVE_KB;
+    // Room for twice the database, plus the reserve.
+    const databaseKb = (member.dataDir?.dbBytes ?? 0) / 1024;
+    const neededKb = Math.ceil(2 * databaseKb) + RESERVE_KB;
     const commands = [
       asRoot(member, `mkdir -p -m 700 ${folder}`),
       `test $(${asRoot(member, `df -Pk ${folder}`)} | tail -n 1 | xargs | cut -d " " -f 4) -gt ${neededKb}`,

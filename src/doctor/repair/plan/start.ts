@@ -12,8 +12,8 @@ import { hasCrashed } from './restart-order.ts';
 import { canRestart } from './service-commands.ts';
 import { toWord } from './shell.ts';
 
-/** The faults at which etcd exits. */
-const STOPPING = ['file', 'access', 'stopped'] as const;
+/** The kinds of faults that make etcd exit. */
+const FATAL_FAULTS = ['file', 'access', 'stopped'] as const;
 
 /**
  * Lets etcd generate a new auto-tls pair. No other party trusts such a certificate, so a new one is as good as the old.
@@ -23,22 +23,24 @@ export function planAutoTls(change: MemberChange, { stamp }: Cluster): void {
   if (files.length === 0) return;
   const paths = files.map(({ path }) => path);
   change.faults.add('file').add('access');
+  // `renewed` makes the step back these files up, so that an undo can restore them.
   change.renewed.push(...paths);
   change.commands.push(...paths.map((path) => `mv ${toWord(path)} ${toWord(`${path}.${stamp}`)}`));
   change.summary.push({ text: t`Move ${paths.join(', ')} aside, so that etcd generates a new pair.` });
 }
 
 /**
- * Starts a crashed member in which no planner found a fault. An interrupted repair leaves one behind: its files are
- * right, but its log still has the fault that stopped it.
+ * Starts a crashed member in which no fault was found. That is the state after an interrupted repair: its files are
+ * right, but its log still shows the fault that stopped it.
  */
 export function planStart(change: MemberChange, { findings }: Cluster): void {
   const { member, faults } = change;
   if (faults.size > 0 || !hasCrashed(member) || !canRestart(member)) return;
+  // A finding with `under` is a consequence of another.
   const rootCauses = findings.filter(({ hosts, under }) => under === undefined && hosts.includes(member.name));
   // If another cause keeps the member down, the findings about its files are listed under that one, and do not count
   // here.
-  const kinds = STOPPING.filter((kind) => rootCauses.some(({ id }) => REPAIRED[kind].some((each) => each === id)));
+  const kinds = FATAL_FAULTS.filter((kind) => rootCauses.some(({ id }) => REPAIRED[kind].some((each) => each === id)));
   if (kinds.length === 0) return;
   const roles = Object.keys(member.files) as FileRole[];
   const unconfirmedFiles = roles

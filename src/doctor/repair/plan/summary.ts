@@ -24,19 +24,19 @@ export function summarize(changes: readonly MemberChange[], steps: readonly Step
       .map(({ text }) => text)
       .join(' ');
   const members = changes.filter(({ member }) => member.name !== CLIENT);
-  const words = [...groupBy(members, describe)]
+  const sentences = [...groupBy(members, describe)]
     .filter(([text]) => text !== '')
     .map(([text, alike]) => t`On ${formatList(alike.map(({ member }) => member.name).toSorted())}: ${text}`);
   const localText = changes
     .filter((each) => !members.includes(each))
     .map(describe)
     .join('');
-  if (localText !== '') words.push(t`On this computer: ${localText}`);
+  if (localText !== '') sentences.push(t`On this computer: ${localText}`);
 
   const { started, restarted } = listStarts(changes, steps);
-  if (started.length > 0) words.push(t`Start etcd on ${formatList(started)}.`);
-  if (restarted.length > 0) words.push(t`Restart etcd on ${formatList(restarted)}.`);
-  return [...words, ...steps.flatMap(({ manualStart }) => manualStart?.summary ?? [])];
+  if (started.length > 0) sentences.push(t`Start etcd on ${formatList(started)}.`);
+  if (restarted.length > 0) sentences.push(t`Restart etcd on ${formatList(restarted)}.`);
+  return [...sentences, ...steps.flatMap(({ manualStart }) => manualStart?.summary ?? [])];
 }
 
 export function listStarts(changes: readonly MemberChange[], steps: readonly Step[]) {
@@ -55,7 +55,14 @@ export function listEntries({ member, summary, settings, registration }: MemberC
 }
 
 /** The losses that are listed first, in this order. */
-const WORST = ['starts-empty', 'clients-need-ca', 'ca-dropped', 'http-closed', 'issuer-changed', 'restart-outage'];
+const MOST_SEVERE = [
+  'starts-empty',
+  'clients-need-ca',
+  'ca-dropped',
+  'http-closed',
+  'issuer-changed',
+  'restart-outage',
+];
 
 /** Equal losses of several members become one, which names its hosts unless it affects them all. */
 export function listLosses(changes: readonly MemberChange[], steps: readonly Step[], cluster: Cluster): HostLoss[] {
@@ -66,12 +73,14 @@ export function listLosses(changes: readonly MemberChange[], steps: readonly Ste
   const equalLosses = [
     ...groupBy([...memberLosses, ...listOutages(changes, steps, cluster)], ({ what }) => what).values(),
   ];
-  const rank = ({ id }: Loss): number => (WORST.includes(id) ? WORST.indexOf(id) : WORST.length);
+  const rank = ({ id }: Loss): number => (MOST_SEVERE.includes(id) ? MOST_SEVERE.indexOf(id) : MOST_SEVERE.length);
   return equalLosses
     .flatMap(([first, ...others]) => {
       if (first === undefined) return [];
       const hosts = unique([first, ...others].flatMap((each) => each.hosts)).toSorted();
-      const namesHosts = hosts.length < changes.length - 1 && !hosts.includes(CLIENT) && first.id !== 'restart-outage';
+      // `changes` has one entry for each member, and one for this computer.
+      const affectsAllMembers = hosts.length >= changes.length - 1;
+      const namesHosts = !affectsAllMembers && !hosts.includes(CLIENT) && first.id !== 'restart-outage';
       const what = cleanLine(namesHosts ? `${formatList(hosts)}: ${first.what}` : first.what);
       return { id: first.id, hosts, what, why: cleanLine(first.why) };
     })

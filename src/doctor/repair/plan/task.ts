@@ -8,7 +8,8 @@ import type { CaKeyFile, StoredCertificate } from './certificates.ts';
 import type { Issuance, Registration } from './change.ts';
 
 /**
- * The equivalent in Node of a command on this computer, which may have no shell or openssl. `file` names a work file.
+ * What Node does in place of a shell command on this computer, which may have no shell or openssl. `file` is the name of a
+ * work file: an intermediate result, such as a signing request, that tasks pass to each other.
  */
 export type Operation =
   | { kind: 'text'; file: string; text: string }
@@ -44,7 +45,7 @@ export interface Task {
 }
 
 /**
- * How to take back a host's changes since its previous restart. It replaces an earlier one with the same id, and is
+ * How to undo a host's changes since its previous restart. A later entry with the same `id` replaces this one. It is
  * saved as JSON.
  */
 export interface HostUndo {
@@ -53,11 +54,13 @@ export interface HostUndo {
   host: string;
   /** The paths of the undo scripts on the host, latest first. */
   scripts: string[];
+  /** The files that the repair created there. */
   created: string[];
   /** The member was restarted with these changes. */
   isLoaded?: true;
   /** The changes include the member's manifest, so the kubelet restarts it when they are taken back. */
   editsManifest?: true;
+  /** The change to the member list that has to be reverted too. */
   registration?: Registration;
 }
 
@@ -75,7 +78,9 @@ export interface Step {
   /** Empty if the user has to use their own tools. */
   tasks: Task[];
   undo?: HostUndo[];
+  /** The files that the step replaces or creates on this computer. */
   files?: FileUndo[];
+  /** The step starts or restarts etcd. */
   restarts?: boolean;
   /** The user starts etcd on that host. Without `command`, the line cannot be shown. */
   manualStart?: { summary: string; command: string | undefined };
@@ -85,7 +90,7 @@ export interface Step {
   isOfProgram?: true;
 }
 
-/** The exit status of a step that found another state than the one it was made for (EX_TEMPFAIL). */
+/** The exit status of a step that finds the files changed since it was planned (EX_TEMPFAIL). */
 export const OUTDATED = 75;
 /** The exit status of a client's reload if the program goes on running, and logs neither success nor failure. */
 export const UNCONFIRMED = 76;
@@ -114,6 +119,7 @@ function mergeTasks(tasks: readonly Task[]): Task[] {
   return merged;
 }
 
+/** Whether the step runs entirely on its own host, and may be merged. A snapshot and a failing client's steps stay separate. */
 const staysOnHost = ({ host, tasks, snapshot, isOfProgram }: Step): boolean =>
   snapshot === undefined && !isOfProgram && tasks.length > 0 && tasks.every((task) => task.host === host);
 

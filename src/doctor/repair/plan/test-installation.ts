@@ -21,26 +21,31 @@ export function testInstallation(
   installations: readonly Installation[],
   cluster: Cluster,
 ): { before: string[]; after: string[] } {
+  // `renewed`: files that another command, such as kubeadm, rewrites. `opened`: paths whose owner or mode changes.
   const { member, ports, renewed, opened, hasNewCa, settings } = change;
   const getsCertificateInPlace = (port: Port): boolean =>
     renewed.length > 0 ||
     installations.some(({ target }) => target.path === member.files[ROLES[port].certificate]?.path);
   const changedPorts = member.process === undefined ? [] : ports.filter(getsCertificateInPlace);
-  const demand = (check: string, message: string) =>
+  const retryOrFail = (check: string, message: string) =>
     `{ ${retry(check, TEST_WAIT)} || { echo ${toWord(message)}; false; }; }`;
   const after = changedPorts.flatMap((port) => {
     const check = checkPresented(change, port, cluster);
-    return check === undefined ? [] : demand(check, t`etcd does not present the new certificate.`);
+    return check === undefined ? [] : retryOrFail(check, t`etcd does not present the new certificate.`);
   });
 
   // A member that still needs a restart is not asked, because its files fit together only afterward.
   const isInEffect = (!hasNewCa && settings.size === 0) || installations.some(({ isDeferred }) => isDeferred);
   const isAffected = changedPorts.length > 0 || (member.process !== undefined && opened.length > 0);
-  const ask = isAffected && isInEffect ? askAsClient(change, cluster) : undefined;
-  if (ask === undefined) return { before: [], after };
+  const clientCheck = isAffected && isInEffect ? askAsClient(change, cluster) : undefined;
+  if (clientCheck === undefined) return { before: [], after };
+  // The shell variable `served` records whether the request worked before the change. Only then must it work afterward.
   return {
-    before: [`{ served=; ${ask} >/dev/null 2>&1 && served=yes || true; }`],
-    after: [...after, `{ test -z "$served" || ${demand(ask, t`A client that etcd served before is now refused.`)}; }`],
+    before: [`{ served=; ${clientCheck} >/dev/null 2>&1 && served=yes || true; }`],
+    after: [
+      ...after,
+      `{ test -z "$served" || ${retryOrFail(clientCheck, t`A client that etcd served before is now refused.`)}; }`,
+    ],
   };
 }
 

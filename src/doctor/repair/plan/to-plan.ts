@@ -41,6 +41,7 @@ const toTitle = (sentence: string): string =>
   `${sentence.charAt(0).toLowerCase()}${sentence.slice(1)}`.replace(/[.。]$/, '');
 
 export function buildPlan({ members, failing }: RepairEvidence, { entries, losses, notes }: PlanParts): Plan {
+  // `mend` is the action kind for a fix.
   const actions = entries.flatMap(({ host, text, details = [], commands = [] }, index): Action[] =>
     planAction('mend', host === CLIENT ? 'controller' : cleanLine(host), {
       id: `repair:${index + 1}`,
@@ -59,6 +60,7 @@ export function buildPlan({ members, failing }: RepairEvidence, { entries, losse
     actions,
     losses: losses.map(({ id, hosts, what, why }) => warn(id, hosts, { what, why, isLoss: true })),
     findings: [...notes],
+    // A repair uses no cluster token and installs no version.
     resolved: { token: '', versions: {} },
   };
 }
@@ -113,13 +115,16 @@ function listProgramEntries({ program, steps, cluster }: Repair): PlanEntry[] {
  * One line about a new certificate. It marks the usages and the lifetime that it gains over the one that it replaces.
  */
 function describeIssuance({ subject, signer, usages, days, previous }: Issuance, { evidence, now }: Cluster): string {
+  // A first certificate gains all its usages. A previous one without the extension allowed all, so nothing is gained.
   const { extendedKeyUsage: previousUsages = usages } = previous?.info ?? { extendedKeyUsage: [] };
   const isGained = (usage: string): boolean =>
     !previousUsages.includes(usage) && !previousUsages.includes('anyExtendedKeyUsage');
   const usageList = usages.map((usage) => (isGained(usage) ? t`${usage} (new)` : usage)).join(', ');
   const date = new Date(now + days * DAY_MS).toISOString().slice(0, 10);
+  // One day is allowed for rounding.
   const isLonger = previous !== undefined && days > countDays(previous) + 1;
   const end = isLonger ? t`${date} (longer than its previous ${formatCount(countDays(previous), 'day')})` : date;
+  // Turns "/O=lab/CN=pi1" into "O=lab, CN=pi1".
   const name = subject
     .slice(1)
     .replace(/(?<!\\)\//g, ', ')
@@ -133,6 +138,7 @@ function listNotes({ cluster, changes, steps, program }: Repair): PreflightFindi
   const stoppedMembers = cluster.evidence.members
     .filter(({ facts }) => facts)
     .filter(({ name, process }) => process === undefined && !started.includes(name));
+  // `changes` always ends with this computer's, so a single entry means that only a client is repaired. Its backups have their own folder.
   const texts: Record<string, string | false> = {
     'no-restart': affected.length === 0 && t`No member is restarted.`,
     'client-loading': describeLoading(program, cluster.evidence),

@@ -1,6 +1,6 @@
 /**
  * Finds the backups that the undo of a repair needs, and that are no longer there. undo.ts does not restore a host that
- * has certainly lost one. Pure.
+ * has certainly lost one. Nothing here does I/O.
  */
 
 import { posix } from 'node:path';
@@ -22,8 +22,9 @@ export interface MissingBackup {
   isCertain: boolean;
 }
 
-/** @param states by login, and under '' for this computer */
+/** @param states what was found on each host, keyed by SSH login; '' is this computer, and `PROGRAM` the failing client's host */
 export function listMissingBackups(record: RepairRecord, states: ReadonlyMap<string, UndoState>): MissingBackup[] {
+  // A stage is one host's changes between two restarts. `program` is the repaired client of `doctor --client`.
   const { stages, program } = record;
   const programStages = program ? [{ login: PROGRAM, host: program.ssh, scripts: program.scripts }] : [];
   const scriptsWithHost = [...stages, ...programStages].flatMap(({ login, host, scripts }) =>
@@ -39,6 +40,7 @@ export function listMissingBackups(record: RepairRecord, states: ReadonlyMap<str
     const isLost = (script: string) =>
       incomplete.includes(script) || (absent.includes(script) && finished.includes(script));
     const isCertain = group.some(({ script }) => isLost(script));
+    // Without `finished`, which old records lack, absent scripts may be deleted or never written.
     const mayBeLost = record.finished === undefined && group.every(({ script }) => absent.includes(script));
     if (isCertain || mayBeLost) missing.push({ login, host: host || t`this computer`, path, isCertain });
   }
@@ -48,8 +50,8 @@ export function listMissingBackups(record: RepairRecord, states: ReadonlyMap<str
 }
 
 /**
- * The undo scripts whose steps ran to their end. A record of version 1.4.0 does not list them. But each round of a
- * repair has its own folder, and only the last stage in a folder can have failed.
+ * The undo scripts whose steps ran to their end. A record of version 1.4.0 does not list them, so they are inferred: each
+ * round of a repair has its own folder, and only the latest stage in a folder (the first in `stages`) can have failed.
  */
 function listFinished({ finished, stages }: RepairRecord, login: string): string[] {
   if (finished !== undefined) return finished[login] ?? [];

@@ -31,7 +31,7 @@ const stage = z.object({
 /** A member as it was before the repair. */
 const formerMember = z.object({
   login: z.string(),
-  /** Absent up to 1.4.0. */
+  /** The member's name. Absent in records of etcd-wizard up to 1.4.0. */
   host: z.string().optional(),
   /** A command for its host that succeeds if it is healthy with its previous files. */
   check: z.string().optional(),
@@ -39,12 +39,14 @@ const formerMember = z.object({
   healthyUrl: z.string().optional(),
 });
 
+/** The repaired client of `doctor --client`. Version numbers below are those of etcd-wizard. */
 const program = z.object({
   title: z.string(),
   ssh: z.string(),
   scripts: texts,
+  /** The command that makes the client load its files. */
   restart: z.string().optional(),
-  /** The service that was shown to use its file. Absent up to 1.4.0, whose `restart` may be that of another instance. */
+  /** The service that is known to use the client's configuration file. Absent up to 1.4.0, whose `restart` may be that of another instance. */
   service: z.object({ name: z.string(), test: z.string().optional() }).optional(),
   /** The certificates that it got with a new key. Absent up to 1.5.0, as is `installed`. */
   issued: z.array(z.object({ subject: z.string(), expires: z.string() })).optional(),
@@ -68,7 +70,7 @@ export const repairRecordSchema = z.object({
     instance: z.string().optional(),
   }),
   members: z.array(formerMember),
-  /** Epoch milliseconds. Absent if a member could not have rejoined with its previous files. */
+  /** Until when the members can rejoin with their previous files, in epoch milliseconds. Absent if one could not even before the repair. */
   rejoinsUntil: z.number().optional(),
   /** Latest first, as are the files of this computer. */
   stages: z.array(stage),
@@ -108,13 +110,13 @@ export interface UndoState {
   pending: string[];
   /** Files that are no longer as the repair left them. */
   changed: string[];
-  /** The undo scripts of which there is no trace: they were deleted, or their step never came to write them. */
+  /** The undo scripts of which there is no trace: they were deleted, or their step stopped before writing them. */
   absent?: string[];
   /** The undo scripts that lack a file to put back. On this computer, the backups that are gone. */
   incomplete?: string[];
 }
 
-/** @param repair the first round, whose evidence is the state to return to */
+/** @param repair the first round of the repair, whose evidence shows the state that an undo returns to */
 export function startRecord({ cluster, changes }: Repair, target: RepairRecord['target']): RepairRecord {
   const members = changes.filter(({ member }) => member.name !== CLIENT);
   return {
@@ -152,6 +154,7 @@ export function listGrants({ cluster: { evidence, now }, program: change }: Repa
   return { issued, installed: cluster && certificate && key ? { cluster, certificate, key } : undefined };
 }
 
+/** The keys that the repair creates at new paths on the members' hosts, as "pi2:/path". */
 export const listNewKeys = ({ changes }: Repair): string[] =>
   changes.flatMap(({ member: { name }, installations }) =>
     installations.flatMap(({ issuance }) =>

@@ -20,8 +20,8 @@ import type { Step, Task } from './task.ts';
 import { isRecordOf, type RepairRecord, type Stage } from './undo-record.ts';
 
 /**
- * Whether a stage can be undone only together with a restart. The kubelet reacts to a manifest, and the other members
- * to a peer URL.
+ * Whether a stage (one host's changes between two restarts) can be undone only together with a restart. The kubelet
+ * restarts etcd as soon as its manifest changes, and the other members dial a reverted peer URL at once.
  */
 export const needsRestartAtOnce = ({ editsManifest, registration }: Stage): boolean =>
   editsManifest === true || registration?.isToHttps === true;
@@ -43,6 +43,7 @@ export class UndoSteps {
    */
   restore(member: MemberEvidence, stage: Stage, isInUse: boolean): Step {
     const commands = stage.scripts.map((path) => runUndoScript(member, path, isInUse ? 'keep' : ''));
+    // systemd rereads the restored unit only if the next start would be safe with it.
     const isSafeToLoad = listStartProblems(this.#cluster.evidence, member).length === 0;
     if (stage.isLoaded && member.manager?.kind === 'systemd' && isSafeToLoad)
       commands.push(asRoot(member, 'systemctl daemon-reload'));
@@ -58,6 +59,7 @@ export class UndoSteps {
     return [{ host, text: t`Put back the previous files of ${program.title}.`, tasks: [{ host, commands }] }];
   }
 
+  /** Puts back the client files on this computer. */
   restoreHere(files: RepairRecord['files']): Step[] {
     return files.map(({ path, backup, isNew }) => ({
       host: CLIENT,
@@ -67,7 +69,8 @@ export class UndoSteps {
   }
 
   /**
-   * @param stage is undone as part of the restart
+   * Restarts a member, after checking that the others are healthy.
+   * @param stage the changes to undo as part of the restart, if any
    * @param unused the stages whose created files are moved aside once the member is healthy
    * @throws NoStepsError
    */
@@ -102,8 +105,11 @@ export class UndoSteps {
   #wait(member: MemberEvidence, seconds: number): Task {
     const { check, healthyUrl } = this.#record.members.find((each) => isRecordOf(member, each)) ?? {};
     if (check !== undefined) {
-      const present = formatHostCheck(describePresent(member, this.#cluster), this.#cluster) ?? check;
-      return { host: member.name, commands: [retry(present === check ? check : `${check} || ${present}`, seconds)] };
+      const currentCheck = formatHostCheck(describePresent(member, this.#cluster), this.#cluster) ?? check;
+      return {
+        host: member.name,
+        commands: [retry(currentCheck === check ? check : `${check} || ${currentCheck}`, seconds)],
+      };
     }
     if (healthyUrl === undefined)
       throw new NoStepsError(t`No client was found that could check ${member.name} with its previous files.`);

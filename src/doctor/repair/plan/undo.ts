@@ -1,9 +1,9 @@
 /**
  * Plans the undo of a repair, from this computer's record and the state of each host. It puts back the previous files
- * first, and then restarts the members that run with the repair's settings, if they will come back. Pure.
+ * first, and then restarts the members that run with the repair's settings, if they will come back. No I/O.
  *
- * Guard: a host is restored only if it has all its backups (undo-backups.ts), and nothing is if a file has changed
- * since the repair. `doctor --undo` and the app pass it.
+ * Guard: a host is restored only if it has all its backups (undo-backups.ts). Nothing is restored if any file has changed since
+ * the repair.
  */
 
 import { posix } from 'node:path';
@@ -38,6 +38,7 @@ export interface Undo {
   obstacle: string | undefined;
   /** The hosts that could not be checked, as the repair named them. */
   unreached: string[];
+  /** The backups that are needed, but gone. */
   missing: MissingBackup[];
 }
 
@@ -45,7 +46,7 @@ const MAX_NAMED = 3;
 export const NO_ACCESS = t`The doctor has no root access there now. Run the undo again when it has.`;
 
 /**
- * @param states by login, and under '' for this computer. A host that could not be checked has none.
+ * @param states keyed by SSH login; '' is this computer, and `PROGRAM` the failing client's host. An unchecked host has none.
  * @throws NoStepsError if nothing can be undone safely
  */
 export function planUndo(record: RepairRecord, cluster: Cluster, states: ReadonlyMap<string, UndoState>): Undo {
@@ -57,21 +58,22 @@ export function planUndo(record: RepairRecord, cluster: Cluster, states: Readonl
   const unreached = unique(record.stages.filter(({ login }) => !findMember(login)).map(({ host }) => host)).toSorted();
   if (record.program?.scripts.length && !states.has(PROGRAM)) unreached.push(programHost);
   const missing = listMissingBackups(record, states);
-  // Some of a host's previous files might not fit the repair's other ones, so it gets all of them back or none.
+  // A mix of previous and repaired files might not work, so a host gets all of its files back or none.
   const lostBackups = missing.filter(({ isCertain }) => isCertain);
   const listPending = (login: string): string[] =>
     lostBackups.some((each) => each.login === login) ? [] : (states.get(login)?.pending ?? []);
+  // The stages (one host's changes between two restarts) that have yet to be undone, latest first.
   const pending = record.stages.flatMap((stage) => {
-    // Any member on the host can put files back, and the undo restarts none while one is missing.
+    // If the stage's member is gone, any member on that host can put the files back. No member is restarted in that case.
     const member =
       members.find((each) => states.has(stage.login) && isRecordOf(each, stage)) ?? findMember(stage.login);
     const isPending = stage.scripts.some((path) => listPending(stage.login).includes(path));
     return member && isPending ? { member, stage } : [];
   });
-  const hasLoaded = (member: MemberEvidence): boolean =>
+  const runsWithRepair = (member: MemberEvidence): boolean =>
     record.stale.includes(toStaleKey(member)) ||
     pending.some(({ stage }) => isRecordOf(member, stage) && stage.isLoaded);
-  const stale = members.filter((member) => member.process !== undefined && hasLoaded(member));
+  const stale = members.filter((member) => member.process !== undefined && runsWithRepair(member));
   const files = record.files.filter(({ backup }) => listPending(CLIENT).includes(backup));
 
   const builder = new UndoSteps(record, cluster);
@@ -129,6 +131,7 @@ function findObstacle(
   { cluster, stale, unreached, missing }: Pick<Undo, 'cluster' | 'stale' | 'unreached' | 'missing'>,
   build: () => unknown,
 ): string | undefined {
+  // `rejoinsUntil` is when the previous certificates expire. It is absent if they did not work even before the repair.
   if (rejoinsUntil <= cluster.now) return t`With the previous files, a member might not start or rejoin.`;
   const { members } = cluster.evidence;
   const removed = formerMembers.filter((each) => !members.some((member) => isRecordOf(member, each)));

@@ -55,7 +55,8 @@ function formatRequestCommand({ keyPath, isNewKey, subject, previous }: Issuance
 }
 
 /**
- * Orders the steps so that they stay on one host as long as its next step has its input. Such steps are merged later.
+ * Orders the steps so that they stay on one host as long as that host's next step has its input files. Consecutive steps
+ * on a host are merged later.
  */
 function orderByHost(drafts: readonly Draft[]): Draft[] {
   const remaining = [...drafts];
@@ -64,7 +65,8 @@ function orderByHost(drafts: readonly Draft[]): Draft[] {
     remaining.every((other) => other === step || !other.writes.some((file) => step.reads.includes(file)));
   while (remaining.length > 0) {
     const next = remaining.find(({ host }) => host === ordered.at(-1)?.host);
-    ordered.push(...remaining.splice(next !== undefined && isReady(next) ? remaining.indexOf(next) : 0, 1));
+    const nextIndex = next !== undefined && isReady(next) ? remaining.indexOf(next) : 0;
+    ordered.push(...remaining.splice(nextIndex, 1));
   }
   return ordered;
 }
@@ -95,7 +97,7 @@ export class WorkFiles {
     if (isValid(certificate, this.#cluster.now)) return this.#copy(certificate, host);
     const name = nameCertificate(certificate);
     if (!certificate.info.selfSigned) throw new NoStepsError(t`The CA "${name}" has to be renewed by its issuer.`);
-    const { step, key, word } = this.#getStepWithKey('renew', certificate, CLIENT);
+    const { step, key, word: keyWord } = this.#getStepWithKey('renew', certificate, CLIENT);
     const old = this.#copy(certificate, step.host);
     const file = `renewed-${old}`;
     let options = `-days ${CA_DAYS}${formatDigest(chooseDigest(certificate))}`;
@@ -105,8 +107,8 @@ export class WorkFiles {
     const path = this.#read(step, old);
     const sign = (signer: string) => this.#asRoot(step, `openssl x509 -in ${path} ${signer} ${options}`);
     // OpenSSL 4.0.0 and 4.0.1 refuse -days with -signkey (their issue 32150). Older releases refuse an expired CA with -CA.
-    const asOwnCa = `-CA ${path} -CAkey ${word} -set_serial 0x${certificate.x509.serialNumber}`;
-    const renew = `{ ${sign(`-signkey ${word}`)} || ${sign(asOwnCa)}; }`;
+    const asOwnCa = `-CA ${path} -CAkey ${keyWord} -set_serial 0x${certificate.x509.serialNumber}`;
+    const renew = `{ ${sign(`-signkey ${keyWord}`)} || ${sign(asOwnCa)}; }`;
     step.sentences.push(t`Renew the CA "${name}" with its existing key.`);
     return this.#write(step, renew, { kind: 'renew-ca', file, ca: certificate, key });
   }
@@ -115,7 +117,7 @@ export class WorkFiles {
   issue(issuance: Issuance, member: MemberEvidence): string {
     const { name, names, usages, keyUsages, days, digest, signer } = issuance;
     const request = this.#request(issuance, member);
-    const { step, key, word } = this.#getStepWithKey('sign', signer, member.name);
+    const { step, key, word: keyWord } = this.#getStepWithKey('sign', signer, member.name);
     const lines = [
       ...(names.length > 0 ? [`subjectAltName=${names.join(',')}`] : []),
       'basicConstraints=critical,CA:FALSE',
@@ -126,7 +128,7 @@ export class WorkFiles {
       ...(signer.info.subjectKeyId === undefined ? [] : ['authorityKeyIdentifier=keyid']),
     ];
     const inputs = `-in ${this.#read(step, request)} -extfile ${this.#writeLines(step, lines, `${name}.ext`)}`;
-    const ca = `-CA ${this.#read(step, this.#copy(signer, step.host))} -CAkey ${word}`;
+    const ca = `-CA ${this.#read(step, this.#copy(signer, step.host))} -CAkey ${keyWord}`;
     step.sentences.push(t`Sign with the CA "${nameCertificate(signer)}".`);
     const sign = this.#asRoot(
       step,
@@ -158,6 +160,7 @@ export class WorkFiles {
 
   #request(issuance: Issuance, member: MemberEvidence): string {
     const { name, keyPath, isNewKey } = issuance;
+    // A key is `unread` if its host has no openssl.
     if (member.files['server-key']?.key?.unread || member.files['peer-key']?.key?.unread)
       throw new NoStepsError(t`${member.name} has no openssl.`);
     const step = this.#getStep('prepare', member.name);
@@ -256,9 +259,9 @@ export class WorkFiles {
   ): { step: Draft; key: CaKeyFile; word: string } {
     const copies = listKeyCopies(this.#cluster.evidence, ca);
     const unlocked = copies.filter(({ isEncrypted }) => !isEncrypted);
-    const found = unlocked.find(({ host }) => host === preferred) ?? unlocked[0] ?? copies[0];
-    if (found !== undefined)
-      return { step: this.#getStep(phase, found.host, found), key: found, word: toWord(found.path) };
+    const keyFile = unlocked.find(({ host }) => host === preferred) ?? unlocked[0] ?? copies[0];
+    if (keyFile !== undefined)
+      return { step: this.#getStep(phase, keyFile.host, keyFile), key: keyFile, word: toWord(keyFile.path) };
 
     const { size } = this.#keyVariables;
     const { variable = size === 0 ? 'CA_KEY' : `CA_KEY_${size + 1}` } = this.#keyVariables.get(ca.info.publicKey) ?? {};

@@ -13,6 +13,7 @@ import { describePresent } from './present.ts';
 import { describeCluster } from './repair.ts';
 import { formatUserCommand } from './requests.ts';
 
+/** Whether the finding is about a client: it blames only the client, or is known only from connections that etcd logged. */
 const isOfClient = ({ hosts, isOnlyLogged }: Finding): boolean =>
   isOnlyLogged === true || (hosts.length === 1 && hosts[0] === CLIENT);
 
@@ -24,6 +25,7 @@ export function addWorkingCommand(diagnosis: Diagnosis, evidence: Evidence): Dia
   const addTo = (finding: Finding): Finding => {
     const { id, fix } = finding;
     const isOfTls = isRepairable(id) || isInClientSettings(id);
+    // A finding that has repair steps, or is fixed by another finding's steps (`partOf`), keeps them.
     if (!isOfTls || fix.steps !== undefined || fix.partOf !== undefined) return finding;
     return { ...finding, fix: { ...fix, commands: [command] } };
   };
@@ -34,7 +36,7 @@ function findCommand(evidence: Evidence): Diagnosis['workingCommand'] {
   const cluster = describeCluster(evidence, []);
   for (const member of evidence.members) {
     if (member.resources === undefined || member.process === undefined) continue;
-    // A sample also fails with the wrong client files, so only etcd's own complaint counts.
+    // The doctor's own health check also fails with wrong client files, so a member is skipped only if etcd itself reported a problem.
     if (member.sample?.complaint !== undefined) continue;
     try {
       const command = formatUserCommand(describePresent(member, cluster), cluster);
