@@ -20,13 +20,14 @@ export interface SavedSnapshot {
 
 interface Situation {
   cluster: Cluster;
+  /** The cluster has only this member. */
   isAlone: boolean;
   snapshot: SavedSnapshot | undefined;
 }
 
 /**
  * Formats commands as one line for the member's host.
- * @returns no line if one of them is not known
+ * @returns no line if a command is '', which means that it is not known for this member's service manager
  */
 function formatHostLine(member: MemberEvidence, ...commands: string[]): string[] {
   if (commands.includes('')) return [];
@@ -39,10 +40,12 @@ export function adviseOnDifference(
   differences: readonly Difference[],
   { cluster, isAlone, snapshot }: Situation,
 ): string[] {
+  // Commands that show the service's settings, reload its definition, and start it.
   const { settings, reload, start } = describeService(member);
   const snapshotHint = snapshot
     ? [t`A snapshot from before the repair is in ${cleanLine(snapshot.host)}:${snapshot.path}.`]
     : [];
+  // The data is the same, so only the member list differs.
   if (!hasOtherData(differences))
     return [
       t`Find what starts etcd with force-new-cluster, and remove that:`,
@@ -73,8 +76,9 @@ export function adviseOnDifference(
 function listRestoreCommands(member: MemberEvidence, snapshot: string, folder: string): string[] {
   const { tools, reader } = member.resources ?? {};
   // etcd 3.4 has no etcdutl, and the etcdctl of 3.6 cannot restore.
-  const isOld = compareVersions(member.sample?.version ?? member.facts?.etcd?.version ?? '3.6.0', '3.6.0') < 0;
-  const tool = isOld ? (tools?.etcdctl ?? 'etcdctl') : 'etcdutl';
+  const canEtcdctlRestore =
+    compareVersions(member.sample?.version ?? member.facts?.etcd?.version ?? '3.6.0', '3.6.0') < 0;
+  const tool = canEtcdctlRestore ? (tools?.etcdctl ?? 'etcdctl') : 'etcdutl';
   const name = getSettingValue(member, 'name') || 'default';
   const urls = getSettingValue(member, 'initial-advertise-peer-urls') || 'http://localhost:2380';
   const members = urls.split(',').map((url) => `${name}=${url}`);

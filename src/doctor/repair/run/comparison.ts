@@ -1,6 +1,6 @@
 /**
- * Guard: each member that a repair or its undo restarts comes back as itself, with the data and members that it had
- * before the first step. Otherwise the run stops. `RepairRunner.run` passes it for every step.
+ * Guard: each member that a repair or its undo restarts comes back with the data and member list that it had before
+ * the first step. Otherwise the run stops. `RepairRunner.run` calls this around every step.
  */
 
 import { cleanLine } from '../../../base/clean.ts';
@@ -71,10 +71,11 @@ export class RestartComparison {
     const { steps, cluster } = this.#repair;
     if (step.restarts) this.#pending.add(step.host);
     if (step.restarts && findMember(cluster.evidence, step.host)?.process) this.uncompared.add(step.host);
-    const later = status === 0 ? steps.slice(steps.indexOf(step) + 1) : [];
+    // After a failure, no further step runs.
+    const remainingSteps = status === 0 ? steps.slice(steps.indexOf(step) + 1) : [];
     for (const name of this.#pending) {
       // A member that lacks a quorum answers only after others have been restarted, so it is asked again then.
-      const isLastChance = waitsFor(step, name) || !later.some((each) => waitsFor(each, name));
+      const isLastChance = waitsFor(step, name) || !remainingSteps.some((each) => waitsFor(each, name));
       if (isLastChance) this.#pending.delete(name);
       if (isLastChance || (step.restarts && step.host === name)) await this.#compare(name);
     }
@@ -85,6 +86,7 @@ export class RestartComparison {
     const member = findMember(cluster.evidence, name);
     const size = Math.max(cluster.evidence.members.length, countMembers(cluster));
     const before = findBaseline(name, this.#before ?? [], size);
+    // Without a known cluster ID from before the repair, there is nothing to compare with.
     if (member === undefined || before.clusterId === undefined) return;
     const now = await this.#members.readState(member);
     if (now?.hasQuorum) this.uncompared.delete(name);

@@ -14,10 +14,10 @@ import type { Task } from '../plan/task.ts';
 import TASK from './task.sh';
 
 /** The file on the host that holds the process ID of a running task. */
-const RUNNING = '/run/etcd-wizard-fix.pid';
+const PID_FILE = '/run/etcd-wizard-fix.pid';
 /** Longer than a restart, the wait for the member, and the same again after its files were put back. */
 const TASK_TIMEOUT_MS = 600_000;
-/** Lines of a failed task's output. */
+/** How many of the last lines of a task's output are kept. */
 const SHOWN_LINES = 4;
 
 export interface TaskResult {
@@ -33,6 +33,7 @@ export interface HostTaskOptions {
   folder: string;
   /** The work files so far; the task's results are added. */
   files: Map<string, Buffer>;
+  /** The passphrase of the CA key that the task signs with. */
   passphrase?: string | undefined;
   signal: AbortSignal;
 }
@@ -53,7 +54,7 @@ export async function runHostTask(transport: Transport, task: Task, options: Hos
   const lines = [folder, encode(commands.join(' &&\n')), encode(passphrase), writes.join(' '), ...inputs, 'end\n'];
   const label = t`run a repair step`;
   const running = transport.exec(BOOT, {
-    input: scriptThenInput(fillScript(TASK, { RUNNING }), Buffer.from(lines.join('\n'))),
+    input: scriptThenInput(fillScript(TASK, { RUNNING: PID_FILE }), Buffer.from(lines.join('\n'))),
     privileged: transport.privilege !== 'none',
     timeoutMs: TASK_TIMEOUT_MS,
     label,
@@ -78,12 +79,12 @@ export async function runHostTask(transport: Transport, task: Task, options: Hos
 }
 
 /**
- * Waits for a task of an interrupted run, which goes on by itself. A diagnosis meanwhile would see half of its changes.
+ * Waits for a task of an interrupted run, which continues on the host. A diagnosis meanwhile would see half of its changes.
  */
 export async function waitForEarlierTask(transport: Transport, signal: AbortSignal): Promise<void> {
   const script = 'while pid=$(cat "$1" 2>/dev/null) && [ -n "$pid" ] && [ -d "/proc/$pid" ]; do sleep 1; done';
   await transport.exec(script, {
-    args: [RUNNING],
+    args: [PID_FILE],
     timeoutMs: TASK_TIMEOUT_MS,
     signal,
     label: t`wait for an earlier repair step`,

@@ -29,7 +29,7 @@ import { createRequest, renewCa, signRequest } from './signing.ts';
 import { findCertificateProblem } from './verify.ts';
 
 export interface LocalTaskOptions {
-  /** The work files so far; the task's results are added. */
+  /** The work files so far, by name: intermediate results such as signing requests. The task's results are added. */
   files: Map<string, Buffer>;
   openKey(key: CaKeyFile): Promise<KeyObject>;
   client: ClientEvidence | undefined;
@@ -123,6 +123,7 @@ async function editFile({
   if (!Buffer.from(text).equals(bytes))
     return { status: 1, output: [t`${path} is not in UTF-8, so it was not edited.`] };
   const hasSameLineCount = text.replace(/\n$/, '').split('\n').length === rounds[0]?.lineCount;
+  // `applyEdits` returns undefined if a text to replace is no longer there.
   for (const { edits } of rounds) text = text && applyEdits(text, edits);
   if (!hasSameLineCount || text === undefined)
     return { status: OUTDATED, output: [t`${path} has changed since the diagnosis.`] };
@@ -145,7 +146,10 @@ async function restoreFile({ path, backup, isNew }: FileUndo): Promise<undefined
   return undefined;
 }
 
-/** Asks with this computer's client files, and also without TLS, which a repair may turn on. @returns undefined without an answer */
+/**
+ * Reads a member's state with this computer's client files. It tries both https and http, since a repair may turn TLS on. @returns undefined without an
+ * answer
+ */
 export function readStateFromHere(
   { member, url }: { member: string; url: string },
   options: Pick<LocalTaskOptions, 'client' | 'transports'>,
@@ -156,7 +160,7 @@ export function readStateFromHere(
   });
 }
 
-/** Reads the client's files anew, since an earlier step may have replaced them. */
+/** Connects to a member and runs `work`. The client files are read each time, since an earlier step may have replaced them. */
 async function withLink<T>(
   { member, url, plain }: { member: string; url: string; plain?: boolean },
   { client, transports }: Pick<LocalTaskOptions, 'client' | 'transports'>,

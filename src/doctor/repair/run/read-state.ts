@@ -9,31 +9,32 @@ import { listStateRequests } from '../plan/requests.ts';
 import { nameFolder } from '../plan/shell.ts';
 import { runHostTask } from './host-task.ts';
 
+/** The files in which the command on the host leaves its results. */
 const FILES = ['quorum', 'status', 'members'];
 
 /**
- * @param forms the member before and after the repair, since its client files may work in only one of these states
+ * @param memberVersions the member before and after the repair, since its client files may work in only one of these states
  * @returns undefined if no client gets an answer
  * @throws WizardError if the connection fails
  */
 export async function readStateOnHost(
   transport: Transport,
-  forms: readonly MemberChange[],
+  memberVersions: readonly MemberChange[],
   cluster: Cluster,
   signal: AbortSignal,
 ): Promise<MemberState | undefined> {
-  const [form] = forms;
-  const attempts = forms
+  const [firstVersion] = memberVersions;
+  const attempts = memberVersions
     .flatMap((each) => listStateRequests(each, cluster))
-    // The first status request ends the attempt if the member does not answer. The saved status has to follow the
-    // quorum read.
+    // The first status request ends the attempt if the member does not answer. The status is saved only after the health
+    // check, so that it is at least as recent as the quorum read.
     .map(({ health, status, members }) =>
       [status, `{ ! ${health} || echo yes >quorum; }`, `${status} >status`, `{ ${members} >members || true; }`].join(
         ' && ',
       ),
     );
-  if (form === undefined || attempts.length === 0) return undefined;
-  const { name } = form.member;
+  if (firstVersion === undefined || attempts.length === 0) return undefined;
+  const { name } = firstVersion.member;
   const command = unique(attempts)
     .map((attempt) => `{ ${attempt}; }`)
     .join(' || ');
@@ -55,6 +56,7 @@ function parseState(
   const read = (field: string) => new RegExp(`"${field}":\\s*"?(\\d{1,20})`).exec(status)?.[1];
   const [clusterId, memberId, revision] = ['cluster_id', 'member_id', 'revision'].map(read);
   if (clusterId === undefined || memberId === undefined || revision === undefined) return undefined;
+  // Captures each member's ID and, if it has started, its name.
   const listed = [...members.matchAll(/"ID":\s*"?(\d{1,20})"?(?:,\s*"name":\s*"([^"]{0,100})")?/g)].map(
     ([, id = '', listedName = '']) => ({ id, name: cleanLine(listedName) }),
   );

@@ -28,7 +28,7 @@ import { readStateOnHost } from './read-state.ts';
 const PASSPHRASE_TRIES = 3;
 
 export interface RunnerOptions {
-  /** By the names that the steps use. */
+  /** The connection to each host, by the host names that the steps use. */
   transports: ReadonlyMap<string, Transport>;
   /** @returns undefined without a terminal */
   askPassphrase(question: { id: string; prompt: string; retry: boolean }): Promise<string | undefined>;
@@ -44,6 +44,7 @@ export class RepairRunner {
   readonly #repair: Work;
   readonly #comparison: RestartComparison;
   readonly #options: RunnerOptions;
+  /** The work files, by name: intermediate results, such as signing requests, that one task produces for another. */
   readonly #files = new Map<string, Buffer>();
   /** By the key's host and path. */
   readonly #passphrases = new Map<string, string>();
@@ -79,7 +80,7 @@ export class RepairRunner {
   }
 
   /**
-   * Tries from this computer, then on the host: the former may have no accepted certificate, and the latter no client.
+   * Tries from this computer, then on the member's host: this computer may have no accepted certificate, and the host no client.
    */
   async #readState(member: MemberEvidence): Promise<MemberState | undefined> {
     const { cluster, changes = [] } = this.#repair;
@@ -89,8 +90,8 @@ export class RepairRunner {
     const fromHere = async () =>
       url ? readStateFromHere({ member: name, url }, { client: cluster.evidence.client, transports }) : undefined;
     const onHost = async () => {
-      const forms = [describePresent(member, cluster), ...changes.filter((each) => each.member.name === name)];
-      return transport && readStateOnHost(transport, forms, cluster, signal);
+      const beforeAndAfter = [describePresent(member, cluster), ...changes.filter((each) => each.member.name === name)];
+      return transport && readStateOnHost(transport, beforeAndAfter, cluster, signal);
     };
     // Errors are ignored here, because the step's own commands report a lost connection or an unreadable file.
     const state = (await fromHere().catch(() => undefined)) ?? (await onHost().catch(() => undefined));
@@ -103,6 +104,7 @@ export class RepairRunner {
     for (let tries = 0; tries < PASSPHRASE_TRIES; tries++) {
       const question = { id: `ca-key:${name}`, prompt: t`Passphrase for ${name}`, retry: tries > 0 };
       const passphrase = await this.#options.askPassphrase(question);
+      // Giving up after a wrong passphrase is reported as that wrong passphrase.
       if (passphrase === undefined && tries > 0) break;
       if (passphrase === undefined) throw createSkippedPassphraseError();
       const publicKey = await this.#readPublicKey(key, passphrase);

@@ -20,6 +20,7 @@ import { CA_DAYS } from '../plan/identity.ts';
 
 /** The ASN.1 tags of GeneralName (RFC 5280, 4.2.1.6), by openssl's prefixes. */
 const NAME_TAGS: Readonly<Record<string, number>> = { email: 1, dns: 2, uri: 6, ip: 7 };
+const DNS_TAG = 2;
 
 /** The request has the previous certificate's subject. Without one, `subject` has a single attribute, CN or O. */
 export async function createRequest({ previous, subject }: Issuance, key: KeyObject): Promise<string> {
@@ -34,6 +35,7 @@ export async function createRequest({ previous, subject }: Issuance, key: KeyObj
 export function signRequest(request: string, issuance: Issuance, key: KeyObject, now: number): Promise<string> {
   const { signer, names, usages, keyUsages, days } = issuance;
   const [content] = readSequence(readPem(request, 'CSR')[0]?.der);
+  // CertificationRequestInfo: version, subject, public key.
   const [, subject, keyInfo] = readSequence(content);
   const publicKey = createPublicKey({ key: expectTag(keyInfo, TAG.sequence).raw, format: 'der', type: 'spki' });
   const extensions = [
@@ -55,17 +57,19 @@ function encodeNames(names: readonly string[]): Extension {
   const encoded = names.map((name) => {
     const kind = name.slice(0, name.indexOf(':')).toLowerCase();
     const value = name.slice(kind.length + 1);
-    return taggedBytes(NAME_TAGS[kind] ?? 2, (kind === 'ip' ? parseIp(value) : undefined) ?? Buffer.from(value));
+    const generalNameTag = NAME_TAGS[kind] ?? DNS_TAG;
+    return taggedBytes(generalNameTag, (kind === 'ip' ? parseIp(value) : undefined) ?? Buffer.from(value));
   });
   return { id: OID.subjectAltName, critical: false, value: toDer(sequence(...encoded)) };
 }
 
-/** Keeps the serial number and the extensions, to which the certificates that it has signed may refer. */
+/** Renews a self-signed CA with its own key. It keeps the serial number and the extensions, to which issued certificates may refer. */
 export async function renewCa(ca: StoredCertificate, key: KeyObject, now: number): Promise<string> {
   const fields = readSequence(readSequence(ca.x509.raw)[0]);
   // The tag [3] marks the list of extensions in a TBSCertificate.
   const list = fields.find(({ tag }) => tag === 0xa3);
   const extensions = (list ? readSequence(list.content) : []).map((extension) => {
+    // Extension: ID, an optional "critical" flag, value.
     const [id, ...rest] = readSequence(extension);
     return { id: readOid(id), critical: rest.length > 1, value: readOctets(rest.at(-1)) };
   });
@@ -77,6 +81,7 @@ export async function renewCa(ca: StoredCertificate, key: KeyObject, now: number
       notBefore: now - DAY_MS,
       notAfter: now + CA_DAYS * DAY_MS,
       publicKey: exportPublicKey(ca.publicKey),
+      // A version 1 CA has no extensions, and as version 3 it has to say that it is a CA.
       extensions: ca.version < 3 ? [basicConstraints(true)] : extensions,
     },
     key,

@@ -6,6 +6,7 @@ trap '' HUP PIPE
 umask 022
 work=$(mktemp -d) || exit
 trap 'rm -rf "$work"' EXIT
+## Status 71 means that the input ended early. `results` has the names of the files to send back.
 IFS= read -r folder && IFS= read -r commands && IFS= read -r passphrase && IFS= read -r results || exit 71
 mkdir "$work/$folder" && cd "$work/$folder" || exit
 while read -r name content && [ "$name" != end ]; do printf %s "$content" | base64 -d >"$name"; done
@@ -18,6 +19,7 @@ running=@RUNNING@
 sudo() { case $1 in -*) command sudo "$@" ;; *) "$@" ;; esac; }
 doas() { "$@"; }
 if [ -n "$passphrase" ]; then
+  ## Wraps openssl so that commands which read the CA key get its passphrase on standard input.
   openssl() {
     case " $* " in
       *' -CAkey '* | *' -signkey '* | ' pkey '*) { printf %s "$passphrase" | base64 -d; echo; } | command openssl "$@" -passin stdin ;;
@@ -28,6 +30,7 @@ fi
 (HOME=$work; eval "$(printf %s "$commands" | base64 -d)") </dev/null >"$work/output" 2>&1
 status=$?
 
+## The report for host-task.ts: the end of the output, each result file, and the exit status.
 printf '@etcd-wizard-facts\noutput\t\n'
 tail -n 20 "$work/output" | cut -c 1-500 | head -c 12000 | base64
 for name in $results; do

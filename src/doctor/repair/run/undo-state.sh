@@ -1,6 +1,9 @@
-## Reports what is left of a repair. Arguments: its undo scripts on this host, latest first. Output: `pending SCRIPT` for each one that
-## has not run, then `same` or `changed`, `content` or `access`, and the path of each file that its step recorded. `absent SCRIPT` if
-## there is no trace of it, and `incomplete SCRIPT` if a file that it would put back is gone.
+## Reports what is left to undo of a repair. Arguments: its undo scripts on this host, latest first. Output lines:
+##   pending SCRIPT                       the script has not run yet
+##   absent SCRIPT                        there is no trace of it
+##   incomplete SCRIPT                    a backup that it would put back is gone
+##   same|changed content|access PATH     whether a file is still as the repair left it
+## SCRIPT.sum has the checksums after the repair, SCRIPT.modes has "uid:gid:mode path", and a script that has run is SCRIPT.done.
 
 # The script compares each replaced file with its copy, whose name begins with two numbers.
 has_copies() {

@@ -47,12 +47,13 @@ export const hashFile = (path: string): Promise<string | undefined> =>
     () => undefined,
   );
 
+/** The undo state of the files on this computer. @param files latest first */
 export async function readOwnState(files: RepairRecord['files']): Promise<UndoState> {
   const state: Required<UndoState> = { pending: [], changed: [], absent: [], incomplete: [] };
   // The earliest backup of a file is the one from before the repair.
   for (const { path, backup, isNew } of uniqueBy(files.toReversed(), (each) => each.path)) {
     const [presentHash, backupHash] = await Promise.all([hashFile(path), hashFile(backup)]);
-    // An interrupted step has recorded no hash.
+    // The hash of the file as the repair left it. An interrupted step has recorded none.
     const { sha256: recordedHash } = files.find((each) => each.path === path) ?? {};
     const isAsRepaired = recordedHash !== undefined && presentHash === recordedHash;
     if (!isNew && backupHash === undefined && isAsRepaired) state.incomplete.push(backup);
