@@ -42,7 +42,7 @@ function chooseName(key: string, parentName: string, flag: unknown): string {
   // A setting's value, and the values that it overrides, are secret if its flag is.
   if (typeof flag === 'string' && (key === 'value' || key === 'hidden')) return flag;
   if (key === 'value' && isSecretName(parentName)) return parentName;
-  // The profile's token is no secret: it only tells clusters apart.
+  // The profile's token is not a secret: it only tells clusters apart. It gets the flag's name, which does not count as secret.
   if (parentName === 'etcd' && key === 'token') return 'initial-cluster-token';
   return key;
 }
@@ -65,7 +65,7 @@ export interface BundleParts {
   versions: readonly string[];
 }
 
-/** Fields that evidence.json has under their released names. */
+/** evidence.json keeps the field names of earlier releases. This maps the present names to them. */
 const STORED_NAMES: Readonly<Record<string, string>> = { source: 'door', userContext: 'told' };
 
 const withStoredNames = (evidence: object): object =>
@@ -92,7 +92,7 @@ export function buildBundle({ evidence, diagnosis, report, profile, versions }: 
   return files;
 }
 
-/** Prevents paths outside the archive. */
+/** Makes a host's name safe as a file name in the archive. Lines without a host, which the user gave, go into "given". */
 const toFileName = (host: string): string => host.replace(/[^\w.-]+|\.{2,}|^\./g, '_') || 'given';
 
 const listVersions = ({ members }: Evidence): string[] =>

@@ -15,7 +15,7 @@ export interface CommandGroup extends CommandRun {
   title: string;
   /** They are steps of a procedure that can cost data or the quorum. */
   isRisky?: boolean;
-  /** Its title says what it does, and where. */
+  /** The group is one prepared repair step, whose title already says what it does and where. */
   isStep?: boolean;
 }
 
@@ -37,12 +37,16 @@ export function groupCommands(
   { evidence, catalogue, next = [], fixCommand, environment }: Omit<ReportInput, 'diagnosis' | 'full'>,
 ): CommandGroup[] {
   const listedCommands = new Set<string>();
-  const group = (title: string, commands: readonly (string | undefined)[], of: Pick<Finding, 'hosts' | 'source'>) => {
+  const groupNewCommands = (
+    title: string,
+    commands: readonly (string | undefined)[],
+    subject: Pick<Finding, 'hosts' | 'source'>,
+  ) => {
     const newCommands = commands
       .filter((each) => each !== undefined)
       .filter((each) => !listedCommands.has(each) && isComplete(each));
     for (const each of newCommands) listedCommands.add(each);
-    return groupByEffect(newCommands, (each) => locateCommand(each, of, evidence)).map((run) => ({
+    return groupByEffect(newCommands, (each) => locateCommand(each, subject, evidence)).map((run) => ({
       ...run,
       title,
       commands: run.commands.map((each) => nameProgram(each, environment)),
@@ -54,10 +58,10 @@ export function groupCommands(
       if (fix.steps !== undefined) return groupSteps(fix.steps);
       const cause = certainty === 'possible' ? t`If this is the cause: ${title}` : title;
       const isProcedure = describeProcedure(finding, catalogue.causes) !== undefined;
-      const groups = group(cause, [...fix.commands, fix.restart], finding);
+      const groups = groupNewCommands(cause, [...fix.commands, fix.restart], finding);
       return groups.map((each) => ({ ...each, isRisky: isProcedure && !each.isReadOnly }));
     }),
-    ...group(t`Automatic fix`, [fixCommand], { hosts: [] }),
-    ...group(t`Next step`, next, { hosts: [] }),
+    ...groupNewCommands(t`Automatic fix`, [fixCommand], { hosts: [] }),
+    ...groupNewCommands(t`Next step`, next, { hosts: [] }),
   ];
 }

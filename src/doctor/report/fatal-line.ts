@@ -11,11 +11,15 @@ import { quoted, type ReportInput, type ReportSection } from './sections.ts';
 
 /** About two rows. */
 const MAX_LENGTH = 120;
+/** A longer reason keeps this much of its start, then "…", then its end. */
+const HEAD_LENGTH = 40;
+const TAIL_LENGTH = MAX_LENGTH - HEAD_LENGTH - 1;
 
 const getTime = ({ at = 0, lastAt = at }: LogLine): number => lastAt;
 
 /** @param preferred members whose line is taken if several have stopped */
 export function findFatalLine({ source, members, lines }: ReportInput['evidence'], preferred: readonly string[] = []) {
+  // A pasted text (`lines`) does not show whether a member has stopped.
   if (source === 'lines') return undefined;
   const fatalLines = members.flatMap(({ name, notRunning }) => {
     if (notRunning === undefined) return [];
@@ -37,6 +41,8 @@ export function reportFatalLine(line: LogLine | undefined): ReportSection[] {
   const fullReason = cleanLine(message.includes(error) ? message : `${message}: ${error}`);
   // Go puts the innermost error last.
   const reason =
-    fullReason.length > MAX_LENGTH ? `${fullReason.slice(0, 40)}…${fullReason.slice(41 - MAX_LENGTH)}` : fullReason;
+    fullReason.length > MAX_LENGTH
+      ? `${fullReason.slice(0, HEAD_LENGTH)}…${fullReason.slice(-TAIL_LENGTH)}`
+      : fullReason;
   return [quoted(t`${cleanLine(host)} exited with: ${reason}`)];
 }

@@ -8,11 +8,11 @@ import type { ReportInput, ReportSection } from './sections.ts';
 
 const MAX_LINES = 8;
 const MAX_WORDS = 70;
-/** The higher limit for the forms in `needs`. */
+/** The higher word limit for the `needs` argument of `fitSections`. */
 const MAX_NEEDED_WORDS = 78;
 /** 80 columns minus the margins. */
 const TEXT_CELLS = 75;
-/** Front ends add how to get the full report: ": --verbose". */
+/** The width of ": --verbose", which a front end appends to the `more` section to say how to get the full report. */
 const MORE_CELLS = 11;
 
 /** Sections by the name of their part, in the order of the report. */
@@ -41,10 +41,11 @@ const sumOver = (sections: readonly ReportSection[], count: (section: ReportSect
 
 export const countSectionLines = (sections: readonly ReportSection[]): number => sumOver(sections, countLines);
 
+/** Longer forms for some of the parts; false or undefined changes nothing. */
 type Change<Name extends string> = Partial<Parts<Name>> | false | undefined;
 
 /**
- * @param above is shown before the result, and takes room from it
+ * @param above sections that are shown before the result, and count toward the limits
  * @param shortestParts always shown
  * @param wishes longer forms of some parts, most important first; each is used if the answer still fits
  * @param needs like wishes, but tried first and allowed a few more words
@@ -74,7 +75,7 @@ export function fitSections<Name extends string>(
 const SENTENCE_END = /"[^"]*"|«[^«»]*»|“[^“”]*”|\([^()]*\)|(?<!(?:^|[ .])(?:\p{Ll}|ex|см|напр))([.?!](?= )|[。？！])/gu;
 
 /** The first sentence, the first two, and so on up to the whole text. */
-export function listBeginnings(words: string): string[] {
-  const ends = [...words.matchAll(SENTENCE_END)].flatMap((match) => (match[1] === undefined ? [] : match.index + 1));
-  return [...ends.filter((end) => end < words.length).map((end) => words.slice(0, end)), words];
+export function listBeginnings(text: string): string[] {
+  const ends = [...text.matchAll(SENTENCE_END)].flatMap((match) => (match[1] === undefined ? [] : match.index + 1));
+  return [...ends.filter((end) => end < text.length).map((end) => text.slice(0, end)), text];
 }

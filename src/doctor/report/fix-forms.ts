@@ -18,16 +18,18 @@ interface FixForm {
 export interface FixForms {
   /** The shortest form, which is shown even if nothing else fits. */
   least: FixForm;
-  /** A client's commands and edits in their most compact form. They are useless if incomplete. */
+  /** A client's commands and edits in their most compact form. They are shown whole or not at all. */
   exact?: ReportSection[];
-  /** The first manual step beside the wizard's own command. */
+  /** Forms between `least` and `whole`: the first manual step together with the wizard's own command. */
   partial: ReportSection[][];
+  /** The complete form. */
   whole: FixForm;
   /** The read-only commands of a fix that has no others. */
   inspections: string[];
 }
 
 export function listFixForms(finding: Finding, input: ReportInput): FixForms {
+  // `fixCommand`: the etcd-wizard command that fixes it. `offersFix`: the front end offers to run the fix. `plannedFix`: what that fix would do.
   const { fixCommand, offersFix, plannedFix, evidence, catalogue } = input;
   const { fix } = finding;
   const preparedForms = fix.steps ? summarizeSteps(fix, { fixCommand, offersFix }) : showEdits(finding);
@@ -36,9 +38,10 @@ export function listFixForms(finding: Finding, input: ReportInput): FixForms {
   const automaticForm = describeSufficientFix(finding, input);
   if (automaticForm !== undefined) return { least: automaticForm, partial: [], whole: automaticForm, inspections: [] };
 
+  // A procedure is a risky fix of several steps. `approach` sums it up in place of its first step.
   const approach = describeProcedure(finding, catalogue.causes, hasOneMember(evidence));
   const isProcedure = approach !== undefined;
-  // The first step is never cut: its action, or half of it, may follow an explanation.
+  // The first step is never shortened, because its action may come after an explanation.
   const firstStep: FixForm = {
     sections: reportInstructions(isProcedure ? [approach] : fix.words.slice(0, 1), plannedFix),
     rest: isProcedure ? t`Read all steps before you start` : t`All steps`,
@@ -85,7 +88,7 @@ function listManualForms(
 ): FixForms {
   const { words, commands } = fix;
   const changes = commands.filter((each) => !isReadOnlyCommand(each));
-  // A client's fix, or one without instructions, consists of its commands and edits.
+  // Only a client's finding has a `source`. Its fix, like one without instructions, consists of its commands and edits.
   const needsExactForm = source !== undefined || words.length === 0;
   const showsChanges = isProcedure || needsExactForm || changes.every(isComplete);
   const allSteps = [

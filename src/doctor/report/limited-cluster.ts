@@ -1,6 +1,6 @@
 /**
- * Corrects the answer to a pasted error of etcd's JSON gateway, if the saved cluster limits a client to a key prefix.
- * That limit is then the real cause.
+ * Corrects the diagnosis of a pasted error from etcd's JSON gateway, if a saved cluster restricts a client to a key
+ * prefix. That restriction turns on authentication, and the gateway then accepts no certificate as a login.
  */
 
 import { t } from '../../base/language.ts';
@@ -17,7 +17,7 @@ export function explainKeyPrefixLimit<Explained extends { evidence: Evidence; di
 ): Explained {
   const { evidence, diagnosis } = explained;
   const cluster = saved.find(({ name }) => choice.kind === 'saved' && name === choice.name);
-  // Patroni can only use the gateway, so the usual advice, a certificate without a Common Name, stays.
+  // Patroni can only use the gateway, so it keeps the usual advice: a certificate without a Common Name.
   if (!cluster?.limitedClients?.length || evidence.program?.id === 'patroni') return explained;
   if (!evidence.lines.some(({ raw }) => COMMON_NAME_AT_GATEWAY.test(raw))) return explained;
   const { reason, advice } = explainLimitedGateway(cluster.name, cluster.limitedClients);

@@ -49,10 +49,10 @@ export function locateCommand(
   // An inspection ran here and fills in this computer's files; a pasted text may come from anywhere.
   const client = evidence.source === 'lines' ? undefined : THIS_COMPUTER;
   if (REMOTE_TOOL.test(command)) return client;
-  // The members' tools are not on the client's machine, even if its certificate has the same fault.
+  // A sudo command is for the members' hosts, even if the client ('') has the same fault: their tools are not on its machine.
   const members = hosts.filter((host) => host !== '');
   const blamed = command.startsWith('sudo ') && members.length > 0 ? members : hosts;
-  // A refused handshake has files on both sides, whichever is at fault.
+  // After a refused handshake, a command may name files of either side, whichever is blamed. The hosts that have its files decide.
   const owners = listFileHosts(command, evidence) ?? blamed;
   const blamedOwners = blamed.filter((host) => owners.includes(host));
   const places = (blamedOwners.length > 0 ? blamedOwners : owners).map((host) => {

@@ -23,7 +23,7 @@ export interface Matrix {
   cells: MatrixCell[][];
 }
 
-const HERE = t`this computer`;
+const THIS_COMPUTER = t`this computer`;
 
 /** A connection attempt, or the evaluated certificates of a connection. */
 interface Link {
@@ -34,6 +34,7 @@ interface Link {
 }
 
 interface BlamedCause {
+  /** The short reason to show in a cell. */
   word: string;
   hosts: readonly string[];
   /** undefined: both ports. */
@@ -56,17 +57,17 @@ export function buildMatrices(evidence: Evidence, findings: readonly Finding[], 
     const [sources, targets] = [links.map(({ from }) => from), links.map(({ to }) => to)];
     // Members first. This computer's peer-port dials are shown only if no member could dial.
     const members = unique([...order.filter((name) => sources.includes(name)), ...sources]).filter(
-      (name) => name !== HERE,
+      (name) => name !== THIS_COMPUTER,
     );
-    const showsThisComputer = sources.includes(HERE) && (port === 'client' || members.length === 0);
-    const from = showsThisComputer ? [...members, HERE] : members;
+    const showsThisComputer = sources.includes(THIS_COMPUTER) && (port === 'client' || members.length === 0);
+    const from = showsThisComputer ? [...members, THIS_COMPUTER] : members;
     const to = unique([...order.filter((name) => targets.includes(name)), ...targets]);
     const cells = from.map((row) => to.map((column) => buildCell(row, column, { port, links, blamed })));
     return from.length === 0 || to.length === 0 ? [] : [{ port, from, to, cells }];
   });
 }
 
-const toDisplayName = (name: string): string => (isController(name) ? HERE : name);
+const toDisplayName = (name: string): string => (isController(name) ? THIS_COMPUTER : name);
 
 const listLinks = (evidence: Evidence, port: Matrix['port']): Link[] => [
   ...evidence.dials
@@ -89,6 +90,7 @@ function buildCell(
   if (from === to && port === 'peer') return { state: 'self', word: '' };
   const pairLinks = links.filter((link) => link.from === from && link.to === to);
   const pairDials = pairLinks.flatMap(({ dial }) => dial ?? []);
+  // A dial with a client certificate says more than one without.
   const dial = pairDials.find(({ certificate }) => certificate === 'client') ?? pairDials[0];
   const [problem] = pairLinks.flatMap(({ problems = [] }) => problems);
   const failure = dial && describeFailure(dial, port);
@@ -105,7 +107,7 @@ function buildCell(
   const word = problem === undefined ? (blamedCause?.word ?? dialReason) : VERIFY_REASONS[problem.code];
   if (word !== undefined) return { state: 'failed', word };
   if (dial !== undefined) return { state: 'ok', word: '' };
-  // Not dialed, but both certificates are valid and every connection to that port succeeded.
+  // Not dialed, but both certificates are valid (one link for each), and every connection to that port reached TLS.
   const dialsToTarget = links.flatMap((link) => (link.to === to && link.dial ? link.dial : []));
   if (dialsToTarget.length > 0 && dialsToTarget.every(hasReachedTls) && pairLinks.length > 1)
     return { state: 'ok', word: '' };
@@ -178,7 +180,7 @@ function describeCause(id: string, family: Family): string | undefined {
   return FAMILY_REASONS[family];
 }
 
-/** The id of a cause that affects only one port names that port. */
+/** The port that a cause affects, if its id names one; undefined if it may affect both. */
 function getPort(id: string): Matrix['port'] | undefined {
   if (/\bpeer/.test(id)) return 'peer';
   return /\b(?:server|client)/.test(id) ? 'client' : undefined;

@@ -32,13 +32,13 @@ const OUT_OF_REACH_REASONS: Partial<Record<ManagerKind, string>> = {
   windows: t`The doctor cannot log in to Windows. It can explain the whole log:`,
 } satisfies Record<(typeof OUT_OF_REACH)[number], string>;
 
-/** @returns undefined unless the pasted text comes from a place without a login */
+/** Explains why the doctor cannot log in to the platform that the pasted text comes from; undefined if it can. */
 export const explainOutOfReach = ({ manager }: Pick<Evidence, 'manager'>): string | undefined =>
   manager && OUT_OF_REACH_REASONS[manager.kind];
 
 /**
- * The one command that finds where a pasted fault is, and repairs it. A text cannot show whether that is a member
- * or a client, so the command does not depend on the cause.
+ * The one command that finds where a pasted fault is, and repairs it. The text cannot show whether a member or a client
+ * is at fault, so the command is the same for every cause.
  * @returns undefined if the text shows no fault, or there is no host to log in to
  */
 export function suggestRepair(explained: Explained, saved: readonly SavedCluster[]): string | undefined {
@@ -51,7 +51,7 @@ export const showsFault = ({ findings, unknown }: Diagnosis): boolean => finding
 export function suggestCheck(pasted: Pasted, saved: readonly SavedCluster[]): string | undefined {
   const choice = chooseCluster(pasted, saved);
   if (choice.kind === 'out-of-reach') return undefined;
-  // A command cannot ask, so it takes the first of several clusters that the text names.
+  // A printed command cannot prompt for a choice, so it takes the first of the clusters that the text names.
   const [name] = choice.kind === 'saved' ? [choice.name] : listNamedClusters(pasted, saved);
   return name === undefined ? CHECK_HOST : `etcd-wizard doctor ${quote(name)} --fix`;
 }
@@ -63,6 +63,7 @@ export function explainRepair(repair: string, isClear: boolean): string {
   return t`To check and repair it (shows the plan first):`;
 }
 
+/** Whether the command tests a client that the doctor found on a host. */
 export const isFoundClient = (step: string): boolean => / --client .* --ssh /.test(step);
 
 /** @param answer how certain the answer is; `clear`: no fault was found, so the step is for a user whose error remains */

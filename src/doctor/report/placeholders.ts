@@ -1,6 +1,6 @@
 /**
- * The catalog's commands have placeholders in capitals, such as CA-FILE, for values that the evidence may lack. This
- * file finds those that are left, and words them for the user.
+ * The fix commands in the catalog of causes have placeholders in capitals, such as CA-FILE, for values that the evidence
+ * may lack. This file finds the placeholders that were not filled in, and describes them for the user.
  */
 
 import { t } from '../../base/language.ts';
@@ -59,8 +59,8 @@ const PLACEHOLDER = new RegExp(
 export const isComplete = (command: string): boolean => command.search(PLACEHOLDER) < 0;
 
 /**
- * Writes placeholders as in "openssl x509 -in <certificate file>". A shell refuses that, so no half-filled command
- * runs.
+ * Rewrites placeholders as in "openssl x509 -in <certificate file>". A shell rejects that syntax, so a half-filled command
+ * cannot run by accident.
  */
 export const describePlaceholders = (command: string): string =>
   command.replace(PLACEHOLDER, (name) => `<${NAMES[name] ?? name}>`);

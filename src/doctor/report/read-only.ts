@@ -36,6 +36,7 @@ const SUBSTITUTION = /\$\(([^()]*)\)/g;
 /** Whether all parts of a command are read-only, including those behind a pipe and within $(…). */
 export function isReadOnlyCommand(command: string): boolean {
   const remoteCommand = /^ssh (?:-t )?(?:-[iJp] \S+ )*\S+ (["'])(.*)\1$/.exec(command)?.[2];
+  // Drops what cannot change anything: harmless redirections, single-quoted text and find's "\;".
   const simplified = (remoteCommand ?? command).replace(/ ?\d?(?:<|>) ?\/dev\/null|2>&1|'[^']*'|\\;/g, '');
   const substitutedCommands = [...simplified.matchAll(SUBSTITUTION)].map(([, each = '']) => each);
   // Substitutions become commands of their own, and quoted texts a plain word. Any redirection or substitution that is
@@ -52,6 +53,7 @@ export function isReadOnlyCommand(command: string): boolean {
   );
 }
 
+/** Consecutive commands that are all read-only or all changes, and run on the same machine. */
 export interface CommandRun {
   isReadOnly: boolean;
   /** The machine to run them on. */
@@ -59,7 +61,10 @@ export interface CommandRun {
   commands: string[];
 }
 
-/** Keeps the order, since a check between two changes is part of the procedure. A comment goes with the next command. */
+/**
+ * Groups consecutive commands by effect and machine. The order is kept, since a check between two changes is part of the procedure. A comment goes with
+ * the next command.
+ */
 export function groupByEffect(
   commands: readonly string[],
   locate?: (command: string) => string | undefined,

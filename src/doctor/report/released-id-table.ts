@@ -16,7 +16,7 @@ type ByCause = Partial<Record<CauseId, CauseId | IdsByEvidence>>;
 
 const ALWAYS = /^/;
 
-/** Causes that no release has printed as `id`, with the id of their group. A cause that is split off from now on belongs here. */
+/** New causes, each with the id of the older, broader cause that it was split from. `--json` prints that older id. Add newly split causes here. */
 export const GROUPED: Readonly<Record<string, string>> = {
   'data-newer-than-program': 'version-incompatible',
   'discovery-full': 'discovery-failed',
@@ -26,7 +26,10 @@ export const GROUPED: Readonly<Record<string, string>> = {
   'host-reinstalled': 'member-down',
 } satisfies ByCause;
 
-/** Causes that a release printed as `id`, with the broader ids that earlier ones gave to the same fault. The first match is printed. */
+/**
+ * Causes that a release has printed under their own id, although earlier releases used a broader one. The first broader id whose pattern matches is
+ * printed.
+ */
 export const SPLIT: Readonly<Record<string, IdsByEvidence>> = {
   'already-bootstrapped': { 'database-damaged': /tocommit\(\d+\) is out of range/ },
   'api-stores-apart': { 'request-wrong': /100: Key not found/ },
@@ -56,7 +59,10 @@ export const SPLIT: Readonly<Record<string, IdsByEvidence>> = {
   'unit-not-reloaded': { 'service-environment': ALWAYS },
 } satisfies ByCause;
 
-/** Printed ids, with others that a release gave to the same fault. Most are narrower ids of the first release that were merged later. */
+/**
+ * Printed ids, each with other ids that a release used for the same fault. The finding is also printed under those. Most are narrow ids of the first
+ * release.
+ */
 export const ALIASES: Readonly<Record<string, IdsByEvidence>> = {
   'address-mistyped': { 'name-unknown': /lookup \S+.*no such host/ },
   'address-not-local': {

@@ -6,19 +6,20 @@ import { ALIASES, GROUPED, type IdsByEvidence, SPLIT } from './released-id-table
 type PrintedFinding = Finding & {
   /** The exact cause, where `id` is a broader one. */
   variant?: string;
-  /** Marks a copy of the finding with this id, under an id that another release gave to it. */
+  /** Set on a copy of a finding that is printed under an id from another release. It has the `id` of the original. */
   aliasOf?: string;
 };
 
 /**
- * Lists the ids whose pattern matches the finding's evidence. A possible cause has none: it quotes only a general
- * symptom, to which no release gave these ids.
+ * Lists the ids whose pattern matches the finding's evidence. A finding that is only `possible` gets none: its evidence is
+ * a general symptom, for which no release used these ids.
  */
 const listMatching = ({ evidence, certainty }: Finding, ids: IdsByEvidence = {}): string[] =>
   Object.entries(certainty === 'possible' ? {} : ids)
     .filter(([, pattern]) => evidence.some((each) => pattern.test(each)))
     .map(([id]) => id);
 
+/** Gives each finding its released id, and appends copies under its other ids. An id that another finding has is not used again. */
 function nameFindings(findings: readonly Finding[]): PrintedFinding[] {
   const isFound = (id: string) => findings.some((each) => each.id === id);
   const namedFindings = findings.map((finding) => {
@@ -31,6 +32,7 @@ function nameFindings(findings: readonly Finding[]): PrintedFinding[] {
     return { finding, id, aliases: otherIds.filter((alias) => alias === finding.id || !isFound(alias)) };
   });
   const withId = (finding: Finding, id: string): Finding => {
+    // `under` is the id of the finding that causes this one, so it is renamed too.
     const under = namedFindings.find((each) => each.finding.id === finding.under)?.id;
     return { ...finding, id, ...(under !== undefined && { under }) };
   };

@@ -29,7 +29,7 @@ export const reportAssumptions = ({ assumptions }: ClientSummary): ReportSection
 function reportVerdict(client: ClientSummary, { result, isServed }: Verdict): ReportSection {
   const { name, isGuessed } = client;
   const passed = formatCount(listChecks(client, 'passed').length, 'check');
-  // The settings of an unknown program may have other names than the doctor has guessed.
+  // For an unknown program (`other`), the doctor has only guessed the names of the settings, so success is not certain.
   const mark = client.id === 'other' ? 'unknown' : 'ok';
   if (isGuessed && isServed) return head(mark, t`These settings connect. Run your program to confirm that it works.`);
   if (result !== 'works') return head('unknown', t`${name}’s settings could not be fully checked.`);

@@ -6,7 +6,7 @@
 import { explainOutOfReach, explainRepair, PASTE_MORE, showsFault } from './next-step.ts';
 import { command, type ReportInput, type ReportSection, text } from './sections.ts';
 
-/** @returns nothing for an inspection, and for a front end that leads on by a key */
+/** @returns no sections if there is no repair command to suggest, and the text is not from a platform without a login */
 export function reportEnding({ evidence, diagnosis, repairCommand }: ReportInput): ReportSection[] {
   if (repairCommand !== undefined)
     return [text(explainRepair(repairCommand, !showsFault(diagnosis))), command(repairCommand)];

@@ -10,6 +10,7 @@ import { groupByEffect } from './read-only.ts';
 import { code, command, fixText, type ReportInput, type ReportSection, text, verbatim } from './sections.ts';
 
 interface Layout {
+  /** The label that the full report puts beside the sections, such as "change". */
   label?: string;
   /** One line for each replacement, however long. */
   isCompact?: boolean;
@@ -17,6 +18,7 @@ interface Layout {
   file?: string | undefined;
 }
 
+/** Renders the edits, and names the file whenever it differs from the one before. */
 const reportEdits = (edits: readonly Edit[], layout: Layout): ReportSection[] =>
   edits.flatMap((edit, index) => {
     const previousEdit = edits[index - 1];
@@ -27,15 +29,16 @@ const reportEdits = (edits: readonly Edit[], layout: Layout): ReportSection[] =>
 
 /** New lines at the same place share one instruction, as do the changes to one command. */
 function reportEdit(edit: Edit, previousEdit: Edit | undefined, { label, isCompact }: Layout): ReportSection[] {
+  // `old` is absent for an added line. `result` is the whole line after the edit.
   const { line, old, text: newText, result } = edit;
   if (old === undefined) {
-    const continues = previousEdit !== undefined && previousEdit.old === undefined && previousEdit.line === line;
-    return [...(continues ? [] : [text(t`Add after line ${line}:`, label)]), code(newText, label)];
+    const followsAddedLine = previousEdit !== undefined && previousEdit.old === undefined && previousEdit.line === line;
+    return [...(followsAddedLine ? [] : [text(t`Add after line ${line}:`, label)]), code(newText, label)];
   }
   const isCommand = /\b(?:etcdctl|curl) /.test(result ?? '');
   if (result !== undefined && (isCommand || (!isCompact && newText !== ''))) {
-    const isShown = previousEdit?.line === line && previousEdit.result === result;
-    return isShown ? [] : [text(t`Change line ${line} to:`, label), code(result, label)];
+    const isAlreadyShown = previousEdit?.line === line && previousEdit.result === result;
+    return isAlreadyShown ? [] : [text(t`Change line ${line} to:`, label), code(result, label)];
   }
   // The old and new text differ only in a kind of space, so that character is named by its code point.
   if (old !== newText && old.replace(/\s/g, ' ') === newText)
@@ -47,6 +50,7 @@ function reportEdit(edit: Edit, previousEdit: Edit | undefined, { label, isCompa
 const nameCharacter = (character: string): string =>
   `<U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}>`;
 
+/** Describes how a test connection with the proposed change went. `next` is the problem that showed up after it. */
 export function describeTrial({ connected, endpoints, next }: FixTrial): string {
   if (connected === 0)
     return next ? t`With this change, the next problem is: ${next}.` : t`This change could not be fully tested.`;
@@ -78,8 +82,8 @@ export const describeStep = ({ host, text: words }: FixStep, index: number): str
   `${index + 1}. ${host === '' ? words : `${cleanLine(host)}: ${words}`}`;
 
 /**
- * The short answer's shortest and full form of a fix with prepared steps. Nothing lies between: a part of the summary
- * would read like the whole fix.
+ * The shortest and the complete form of a fix with prepared steps, for the short report. There is no form in between: a
+ * part of the summary would read like the whole fix. `rest` names what the full report adds.
  */
 export function summarizeSteps(
   { words, steps = [] }: SelectedFix,
@@ -96,8 +100,9 @@ export function summarizeSteps(
   return { least: describe(brief), whole: describe(words.join(' ')) };
 }
 
-/** For a member that only the user's own edits can repair. Both forms of the short answer then have those edits. */
+/** The forms of a fix that consists of the user's own edits to a member's file, such as a Compose file; undefined for any other fix. */
 export function showEdits({ fix, source }: Finding) {
+  // `noSteps` is the reason why the doctor cannot make the change. Only a client's finding has a `source`.
   if (fix.edits === undefined || fix.noSteps === undefined || source !== undefined) return undefined;
   const form = { sections: [fixText(fix.words.join(' ')), ...reportFileChange(fix)], rest: t`Details` };
   return { least: form, whole: form };

@@ -16,6 +16,7 @@ export function reportNothingFound(input: ReportInput): ReportSection[] {
   const { evidence, diagnosis } = input;
   const verdict = decideVerdict(input);
   if (diagnosis.client !== undefined) return reportWorkingClient(diagnosis.client, verdict);
+  // `lines`: the evidence is a pasted text, not an inspection.
   if (evidence.source === 'lines') return [reportHarmlessLog(input)];
   if (isUnseen(verdict, 'etcd')) return reportNoEtcd(input);
   return [reportCluster(input, verdict), ...reportWarnings(input)];
@@ -26,8 +27,9 @@ function reportHarmlessLog({ evidence, diagnosis }: ReportInput): ReportSection 
   if (count === 0) return head('unknown', t`The log is empty.`);
   const lines = count === 1 ? t`this line` : t`these ${count} lines`;
   const exception = diagnosis.harmless.length > 0 ? t`, apart from harmless messages` : '';
+  // `past`: the log has errors, but shows that they have ended.
   const isReassuring = showsHealth(evidence) || diagnosis.harmless.length > 0 || diagnosis.past !== undefined;
-  // A user who describes a problem beside the log is not told that there is none.
+  // If the user describes a problem beside the log (`userContext`), the report does not claim that there is none.
   if (isReassuring && evidence.userContext === undefined)
     return head('ok', t`No problems found in ${lines}${exception}.`);
   if (showsHealth(evidence))
@@ -56,12 +58,13 @@ const reportNoEtcd = ({ evidence: { members: hosts }, isQuestionNext }: ReportIn
   ),
 ];
 
+/** Shows a command that should work on a member's host, from which the user can copy the right options. */
 export function reportWorkingCommand(input: ReportInput): ReportSection[] {
   const { workingCommand } = input.diagnosis;
   if (workingCommand === undefined) return [];
   const { host } = workingCommand;
   const verdict = decideVerdict(input);
-  // etcd has just denied these settings.
+  // etcd has denied a read with these very settings, so they are not recommended.
   if (isUnseen(verdict, 'read')) return [];
   const isServing = verdict.serving.includes(host);
   const lead = isServing ? t`On ${host}, these settings work:` : t`On ${host}, try these settings:`;
