@@ -20,7 +20,7 @@ export interface OtherMember {
   name: string;
   /**
    * `down`: its ports refuse connections. `unreachable`: they do not answer. `expired`: a port presents an expired
-   * certificate. `failing`: it accepts connections, but does not serve.
+   * certificate. `failing`: it accepts connections, but does not serve. `unseen`: its state could not be checked.
    */
   state: 'serving' | 'down' | 'unreachable' | 'expired' | 'failing' | 'unseen';
   /** The host of its peer URL. */
@@ -30,7 +30,7 @@ export interface OtherMember {
   isListening: boolean;
   /** What its peer port presents. */
   presented?: { url: string; chain: readonly CertificateInfo[]; chainPem?: string | undefined } | undefined;
-  /** A sentence about a fault. */
+  /** A sentence for the report that describes what is wrong with it. */
   said?: string;
   sample?: Sample;
   /** The serving members whose peer ports it cannot reach, by its metrics. */
@@ -40,13 +40,13 @@ export interface OtherMember {
 export interface MembershipEvidence {
   /** The member list from a member's database. It is read only if no member answered with its list. */
   storedMembers?: ListedMember[] | undefined;
-  /** Listed members that are not in `members`, or whose login failed. */
+  /** Members of the cluster that the doctor has no login to, or whose login failed. */
   otherMembers?: OtherMember[] | undefined;
   /** The user has stated that the logins cover every member. */
   hasAllMembers?: true;
-  /** If a host runs several clusters: one instance of each, the inspected one first. */
+  /** If a host runs several clusters: the name of one etcd instance from each, the inspected one first. */
   clusters?: string[];
-  /** The other clusters there that the user may as well have meant. */
+  /** The other clusters on that host that were not inspected, although the user may have meant them. */
   uncheckedClusters?: string[];
   /** A member of one of those clusters has crashed. */
   hasCrashedCluster?: true;

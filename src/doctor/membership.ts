@@ -33,8 +33,10 @@ const isOverruled = ({ hasAllMembers, otherMembers = [] }: Evidence): boolean =>
 
 /** Whether the cluster may have members that the doctor knows nothing about. */
 export function isSizeUnknown(evidence: Evidence): boolean {
+  // The size is in doubt only if the user gave endpoints instead of a profile, and the settings are the only member list.
   if (evidence.source !== 'endpoints' || findMembership(evidence).source !== 'settings') return false;
   const isNew = (member: MemberEvidence) => member.process === undefined && isInitialised(member) === false;
+  // A member that has never started has no cluster yet, so its settings are reliable.
   return !evidence.members.every((member) => hasNoEtcd(member) || isNew(member));
 }
 

@@ -26,14 +26,16 @@ export interface Observations {
 }
 
 export function summarizeObservations(evidence: Evidence): Observations {
+  // The value is undefined for a member to which no request could be made.
   const servesByName = new Map<string, boolean | undefined>();
+  // Members of the cluster that the doctor could not inspect.
   const leftOut = listLeftOut(evidence);
   for (const { name } of leftOut) {
     const state = evidence.otherMembers?.find((each) => each.name === name)?.state ?? 'unseen';
     servesByName.set(name, state === 'unseen' ? undefined : state === 'serving');
   }
   for (const member of evidence.members.filter((each) => !hasNoEtcd(each))) {
-    // An endpoint or a failed login may be known only by its address.
+    // An endpoint or a failed login may be known only by its address, so the name from the cluster's list is preferred.
     const { name } = leftOut.find(({ given }) => given === member) ?? member;
     servesByName.set(name, serves(member) ?? servesByName.get(name));
   }
@@ -50,8 +52,8 @@ export function summarizeObservations(evidence: Evidence): Observations {
 }
 
 /**
- * Whether every read was denied. All members have the same users, so one successful read shows that denials only
- * concern a certificate.
+ * Whether every read was denied. All members have the same users, so after one successful read, other denials only
+ * show that one client certificate lacks permission.
  */
 function isAlwaysDenied({ members, otherMembers = [] }: Evidence): boolean {
   const samples = [...members, ...otherMembers].flatMap(({ sample }) => (sample?.healthy ? sample : []));
@@ -65,6 +67,7 @@ export const hasDeniedRequest = ({ members, otherMembers = [] }: Evidence): bool
   members.some(({ hostAnswers }) => hostAnswers?.isDenied) ||
   [...members, ...otherMembers].some(({ sample }) => sample?.denied !== undefined);
 
+/** Whether the member served a request from this computer (`sample`) or from its own host (`hostAnswers`); undefined if unknown. */
 function serves({ sample, hostAnswers, notRunning }: MemberEvidence): boolean | undefined {
   return sample?.healthy ?? hostAnswers?.servesGrpc ?? (notRunning === undefined ? undefined : false);
 }

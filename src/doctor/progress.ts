@@ -20,6 +20,7 @@ export type Check = Omit<CheckEvent, 'host'>;
 /** Checks by host, in start order. */
 export type Checks = ReadonlyMap<string, readonly Check[]>;
 
+/** Returns the checks with this event applied: it replaces the host's check with the same label, or is appended. */
 export function recordCheck(before: Checks, { host, ...check }: CheckEvent): Checks {
   const known = before.get(host) ?? [];
   const next = known.some((each) => each.check === check.check)

@@ -9,7 +9,7 @@ import { stripBrackets } from '../pki/hostname.ts';
 import { normalizeIp, parseIp } from '../pki/ip.ts';
 import type { DialEvidence, Evidence, FileEvidence, LogLine, MemberEvidence } from './evidence.ts';
 
-/** Stands for this computer in `hosts` and in handshakes. */
+/** The empty host name, which stands for the client (this computer) in a finding's `hosts` and in handshakes. */
 export const CLIENT = '';
 
 /** Several causes use the same query, so its result is kept for each evidence. */
@@ -33,7 +33,7 @@ export function findMemberAt(evidence: Evidence, host: string): MemberEvidence |
   );
 }
 
-/** If the configuration file cannot be read, all settings would look like defaults. */
+/** Returns undefined if the configuration file cannot be read, because every setting would then wrongly look like its default. */
 export const findSetting = (member: MemberEvidence, flag: string): EffectiveSetting | undefined =>
   hasKnownSettings(member) || flag === 'config-file'
     ? member.settings.find((setting) => setting.flag === flag)
@@ -56,8 +56,8 @@ export const hasKnownSettings = ({ settings, configFile }: MemberEvidence): bool
   settings.length > 0 && configFile?.broken === undefined;
 
 /**
- * Whether this is only a host that was logged in to, such as a client's: it has no etcd, and no endpoint says that it
- * should.
+ * Whether this entry is not a member but just a host that the doctor logged in to, such as a client's: no etcd was
+ * found there, and no endpoint points to it.
  */
 export const hasNoEtcd = ({ isAbsent, clientUrl }: MemberEvidence): boolean =>
   isAbsent === true && clientUrl === undefined;
@@ -116,6 +116,7 @@ export function parseInitialCluster(member: MemberEvidence): { name: string; url
 export const isInitialised = ({ dataDir }: MemberEvidence): boolean | undefined =>
   dataDir === undefined ? undefined : dataDir.exists && dataDir.hasWal;
 
+/** The client URLs at which this computer dials the member. */
 export function getClientUrls(evidence: Evidence, member: MemberEvidence): UrlParts[] {
   const urls = [
     ...evidence.dials.flatMap(({ to, from, port, url }) =>
@@ -123,7 +124,7 @@ export function getClientUrls(evidence: Evidence, member: MemberEvidence): UrlPa
     ),
     ...(member.clientUrl === undefined ? [] : [member.clientUrl]),
   ];
-  // If a name does not resolve, the name itself is wrong, whatever the certificate has.
+  // Names that do not resolve are left out: the name is then the fault, not the certificate.
   const unresolvedHosts = evidence.dials.flatMap(({ stage, url }) => (stage === 'dns' ? parseUrl(url)?.host : []));
   return unique(urls)
     .flatMap((url) => parseUrl(url) ?? [])
@@ -152,18 +153,23 @@ export const isSameCluster = (one: MemberEvidence, other: MemberEvidence): boole
 export function getPeerUrls(from: MemberEvidence | undefined, to: MemberEvidence): UrlParts[] {
   if (from !== undefined && !isSameCluster(from, to)) return [];
   const listedUrls = findListed(from?.memberList ?? [], to)?.peerUrls ?? [];
-  const pairs = from === undefined || isInitialised(from) === true ? [] : parseInitialCluster(from);
-  // A URL that is listed twice, or that is the member's own, is wrong for one of them: its certificate is not the problem.
+  // etcd uses initial-cluster only until it has data.
+  const initialMembers = from === undefined || isInitialised(from) === true ? [] : parseInitialCluster(from);
+  // An initial-cluster URL that is listed twice, or that is the dialing member's own, is a mistake in the settings. It is left out, so that no
+  // certificate is blamed for it.
   const ownUrls = from === undefined ? [] : splitList(getSettingValue(from, 'initial-advertise-peer-urls'));
-  const initialUrls = pairs.flatMap(({ name, url }) =>
-    name === to.name && !ownUrls.includes(url) && pairs.filter((each) => each.url === url).length === 1 ? url : [],
+  const initialUrls = initialMembers.flatMap(({ name, url }) =>
+    name === to.name && !ownUrls.includes(url) && initialMembers.filter((each) => each.url === url).length === 1
+      ? url
+      : [],
   );
   const fromEvidence = to.peerUrl === undefined ? [] : [to.peerUrl];
-  const fallback = pairs.length > 0 ? initialUrls : fromEvidence;
+  const fallback = initialMembers.length > 0 ? initialUrls : fromEvidence;
   const urls = listedUrls.length > 0 ? listedUrls : fallback;
   return unique(urls).flatMap((url) => parseUrl(url) ?? []);
 }
 
+/** Whether the name stands for the computer that runs etcd-wizard. */
 export const isController = (name: string): boolean => name === CLIENT || name === 'controller';
 
 export const hasReachedTls = ({ stage }: DialEvidence): boolean => stage !== 'dns' && stage !== 'tcp';
@@ -182,9 +188,12 @@ export const formatFile = ({ path, inside }: Pick<FileEvidence, 'path' | 'inside
     : t`${path} in the container on ${formatSide(host)} (not mounted from the host)`;
 };
 
+/** The largest time that a JavaScript Date can hold. */
+const MAX_DATE_MS = 8.64e15;
+
 /** Without milliseconds, as Go prints them. A number that is no valid date is printed as it is. */
 export const formatTime = (at: number): string =>
-  Math.abs(at) <= 8.64e15 ? new Date(at).toISOString().replace(/\.\d+Z$/, 'Z') : String(at);
+  Math.abs(at) <= MAX_DATE_MS ? new Date(at).toISOString().replace(/\.\d+Z$/, 'Z') : String(at);
 
 /** Common words of prose, which programs leave out of most messages. */
 const SMALL_WORDS =

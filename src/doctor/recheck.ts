@@ -1,7 +1,7 @@
 /**
  * Decides whether a finding that is absent from a later check may be called fixed.
- * Guard: success needs a served request. Every report on a repair asks `confirmsRepair`. This file therefore loads with
- * the first screen, and must not import the doctor's queries.
+ * Guard: success needs a served request, so every report on a repair calls `confirmsRepair`. This file is loaded with the
+ * first screen, so it does not import queries.ts, which would slow the start.
  */
 
 import type { Evidence, MemberEvidence } from './evidence.ts';
@@ -22,28 +22,31 @@ interface CheckResult {
 export function confirmsRepair(finding: Finding, before: CheckResult, now: CheckResult): boolean {
   const { verdict, findings } = now;
   if (!verdict?.isServed || !isRechecked(finding, before, now)) return false;
-  // A fault that has lost its explanation, or has got another one, may be the same fault.
+  // If the cluster still fails without a finding, or a new finding concerns the same hosts, the fault may be the same one.
   if (verdict.result === 'fails' && findings.length === 0) return false;
-  if (listNewFindings(before.findings, findings).some((added) => sharesPlace(finding, added))) return false;
+  if (listNewFindings(before.findings, findings).some((added) => sharesHost(finding, added))) return false;
 
   const unconfirmedMembers = [...verdict.failing, ...listUnseen(verdict, 'member')];
   if (finding.hosts.some((host) => unconfirmedMembers.includes(host))) return false;
   const [earlier, latest] = [before.inspection, now.inspection];
-  if (earlier === undefined || latest === undefined || latest.diagnosis.client !== undefined) return true;
-  return finding.hosts.every((host) => isHostSettled(host, verdict.serving, earlier.evidence, latest.evidence));
+  if (earlier === undefined || latest === undefined) return true;
+  const isClientDiagnosis = latest.diagnosis.client !== undefined;
+  if (isClientDiagnosis) return true;
+  return finding.hosts.every((host) => isHostResolved(host, verdict.serving, earlier.evidence, latest.evidence));
 }
 
-const sharesPlace = (one: Finding, other: Finding): boolean =>
+const sharesHost = (one: Finding, other: Finding): boolean =>
   one.hosts.length === 0 ? other.hosts.length === 0 : one.hosts.some((host) => other.hosts.includes(host));
 
 /** Whether the host's member serves, or has left the cluster. @param host a member's name, or an address from a log */
-function isHostSettled(host: string, serving: readonly string[], before: Evidence, now: Evidence): boolean {
+function isHostResolved(host: string, serving: readonly string[], before: Evidence, now: Evidence): boolean {
   const isClient = host === '';
   if (isClient || serving.includes(host)) return true;
   const earlierMember = before.members.find(({ name }) => name === host);
   const member = earlierMember && findSuccessor(earlierMember, before, now);
   const name = member?.name ?? findMemberName(host, now);
   if (name !== undefined) return serving.includes(name);
+  // The host was a member and is no longer listed. It has left only if a running member supplied that list.
   if (findMemberName(host, before) !== undefined) return listAnsweredMembers(now).length > 0;
   // The doctor checks this computer and the hosts of connected clients, but cannot ask an address that only a log names.
   return before.lines.every(({ remote, isFromWizard }) => remote !== host || isFromWizard);
@@ -96,8 +99,7 @@ export function isRechecked(
   if (before.evidence.client !== undefined && now.evidence.client === undefined) return false;
   const { members } = before.evidence;
   const blamedMembers = members.filter(({ name }) => finding.hosts.includes(name));
-  // A finding about a client may have vanished because its host could not be checked. Only the diagnosis lists such
-  // gaps.
+  // A finding about a client may have vanished only because its host could not be checked this time. The diagnosis lists such skipped checks as `gaps`.
   const isAboutOthers = blamedMembers.length < finding.hosts.length || finding.source !== undefined;
   if (isAboutOthers && now.diagnosis.gaps.length > before.diagnosis.gaps.length) return false;
   // A finding that is not proved may come from any member's log.

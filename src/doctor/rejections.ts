@@ -19,7 +19,7 @@ interface Reason {
   /** What the error shows for certain. */
   title(client: string): string;
   advice: string;
-  /** Port scans and TCP health checks cause it, too. */
+  /** The error may mean nothing: port scans and TCP health checks cause it, too. */
   isVague?: true;
 }
 
@@ -125,7 +125,7 @@ const OTHER: Reason = {
 /** The retries of one client, on all members. */
 export interface Rejection {
   address: string;
-  /** The name of the member or consumer host with this address. */
+  /** The name of the member or client host with this address. */
   name?: string;
   /** The members that logged it. */
   members: string[];
@@ -156,7 +156,7 @@ export class RejectionLog {
     this.#cluster = cluster;
   }
 
-  /** @returns undefined if a member caused it */
+  /** Counts a rejected connection. @returns undefined if it came from a member rather than a client */
   add(line: LogLine): Rejection | undefined {
     const { evidence, names } = this.#cluster;
     if (isLockedOutGateway(evidence, line)) return undefined;
@@ -165,10 +165,11 @@ export class RejectionLog {
     const errorReason = REASONS.find(({ match }) => match.test(error)) ?? OTHER;
     const from = findMemberAt(evidence, isLoopback(address) ? host : address);
     if (from !== undefined && isFromMember(line, from, evidence)) {
-      this.membersRejectEachOther ||= errorReason.isVague === undefined;
+      this.membersRejectEachOther ||= !errorReason.isVague;
       return undefined;
     }
     const reason = line.port === 'peer' && !errorReason.isVague ? PEER_PORT : errorReason;
+    // One entry for each address and reason. The title identifies the reason, since several reasons share an `id`.
     const key = `${address} ${reason.title('')}`;
     const name = from?.name ?? names.get(address);
     const rejection = this.#rejections.get(key) ?? { address, name, members: [], error, count: 0, reason };
@@ -200,12 +201,13 @@ function isFromMember(line: LogLine, from: MemberEvidence, { lines, at }: Eviden
   return line.port === undefined && lines.some(isFailedHandshake);
 }
 
-/** The JSON gateway dials its own member, with that member's certificate. */
+/** Whether the rejected client is the member's JSON gateway, which dials the member with the member's own certificate. */
 function isFromGateway({ error }: LogLine, { files }: MemberEvidence, now: number): boolean {
   const [ownCertificate, ca] = [files['client-cert-of-server'] ?? files['server-cert'], files['client-ca']];
   if (!ownCertificate?.text || !ca?.text || ownCertificate.certificates.length === 0 || ca.certificates.length === 0)
     return false;
   const verdict = verifyLikeGo({ leaf: ownCertificate.text, roots: ca.text, purpose: 'client', now });
+  // The certificate must fail in the way that was logged: for its key usage, or else for any other reason.
   return (
     !verdict.ok && verdict.problems.some(({ code }) => (code === 'incompatible-usage') === /key usage/.test(error))
   );
@@ -220,6 +222,7 @@ export function toFinding(rejection: Rejection): Finding {
     id: reason.id,
     title: reason.title(formatOrigin(rejection)),
     certainty: reason.certainty,
+    // The empty host name stands for the client.
     hosts: [''],
     evidence: [t`${formatList(members)} logged: ${error}`],
     explanation: reason.advice,
