@@ -8,9 +8,12 @@ import { ADD_MEMBER, MOVE_DATA, REMOVE_MEMBER, REPLACE_WITH_PROFILE } from '../r
 import { type Cause, type Check, DOWN, ifOthersHealthy } from '../types.ts';
 import { FORCE_NEW_CLUSTER, PERMANENTLY_REMOVED } from './shared.ts';
 
-/** The flag is meant for one start. If it stays in the settings, every restart drops the other members again. */
+/**
+ * --force-new-cluster is meant for one start. If it stays in the settings, every restart drops the other members again.
+ */
 const detectForgottenFlag: Check = inPastedText(({ lines }) => {
   const removalLines = lines.filter(({ raw }) => PERMANENTLY_REMOVED.test(raw));
+  // The flag must be in a setting, command or log line, not just in the user's own sentences (`isProse`).
   const flagLine = lines.find(({ raw, isProse }) => isProse !== true && FORCE_NEW_CLUSTER.test(raw));
   if (removalLines.length === 0 || flagLine === undefined) return [];
   return {

@@ -19,8 +19,8 @@ const UNKNOWN_SCHEMA =
   /(?:Failed to validate schema|bootstrap failed|discovery failed):? version "(?<data>3\.(?:[7-9]|\d\d))\.0" is not supported/;
 
 /**
- * kubeadm's backup is of one member only. Restored next to running members, it would lack entries that it had
- * acknowledged.
+ * kubeadm's backup holds one member's data, so it is offered only for a single node. A member restored from it next to
+ * running members would lack entries that it has already acknowledged.
  */
 const KUBEADM_STEPS: readonly RemedyStep[] = [
   t`With kubeadm, the image in /etc/kubernetes/manifests/etcd.yaml determines the version. Set it to the newer version, or retry the upgrade once the cause of the rollback is fixed.`,
@@ -30,6 +30,7 @@ const KUBEADM_STEPS: readonly RemedyStep[] = [
 const usesKubeadm = ({ manager, lines }: Evidence): boolean =>
   manager?.kind === 'static-pod' || lines.some(({ raw }) => /\bkubeadm\b/.test(raw));
 
+/** Reads the versions of the etcd binary (`program`) and of its data from a refusal. Undefined for any other line. */
 function readVersions({ message, error, fields }: LogLine): { program?: string; data?: string } | undefined {
   const text = `${message} ${error}`;
   const match = DOWNGRADE_REFUSED.exec(text) ?? UNKNOWN_SCHEMA.exec(text);
@@ -39,6 +40,7 @@ function readVersions({ message, error, fields }: LogLine): { program?: string; 
   return { ...(program !== undefined && { program }), ...(data !== undefined && { data }) };
 }
 
+/** The etcd version that the line's host logged last, for refusals that do not state it. */
 const findProgramVersion = ({ lines }: Evidence, { host }: LogLine): string | undefined =>
   lines.findLast((line) => line.host === host && line.fields['etcd-version'] !== undefined)?.fields['etcd-version'];
 
@@ -62,6 +64,7 @@ const detectOlderProgram: Check = (evidence) =>
           : []),
         quoteLine(line),
       ],
+      // `isOwn`: the line is in etcd's own log format, not quoted by another program.
       certainty: line.isOwn ? 'proved' : 'likely',
       ...(usesKubeadm(evidence)
         ? {

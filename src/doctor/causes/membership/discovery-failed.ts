@@ -13,17 +13,19 @@ interface SrvRecord {
   /** _etcd-server or _etcd-server-ssl */
   service: string;
   domain: string;
-  /** Priority, weight, port: as written. */
-  numbers: readonly [string, string, string];
+  /** As DNS reads them, even if the record's author meant another order. */
+  numbers: readonly [priority: string, weight: string, port: string];
   target: string;
   line: LogLine;
 }
 
 const SERVICE = String.raw`(?<service>_etcd-server(?:-ssl)?)\._tcp(?:\.(?<domain>[\w.-]*?)\.?)?`;
+/** The data of an SRV record: priority (`first`), weight (`second`), port (`third`) and target. */
 const NUMBERS = String.raw`(?<first>\d+)\s+(?<second>\d+)\s+(?<third>\d+)\s+(?<target>[\w.-]+?)\.?(?:\s|$)`;
 const FORMATS: readonly RegExp[] = [
-  // A zone file and dig; host; nslookup.
+  // A zone file, or the output of dig.
   new RegExp(String.raw`(?:^|\s)${SERVICE}(?:\s+\w+){0,2}?\s+SRV\s+${NUMBERS}`),
+  // The output of host or nslookup.
   new RegExp(String.raw`(?:^|\s)${SERVICE} (?:has SRV record|\s*service =) ${NUMBERS}`),
 ];
 /** dnsmasq: target and port come first. */
@@ -36,13 +38,20 @@ function readRecord(line: LogLine): SrvRecord | [] {
     .map((format) => format.exec(line.raw)?.groups)
     .find((each) => each !== undefined);
   if (groups === undefined) return [];
-  const { service = '', domain = '', first = '0', second = '0', third = '', target = '' } = groups;
-  return { service, domain, numbers: [first, second, third], target, line };
+  const {
+    service = '',
+    domain = '',
+    first: priority = '0',
+    second: weight = '0',
+    third: port = '',
+    target = '',
+  } = groups;
+  return { service, domain, numbers: [priority, weight, port], target, line };
 }
 
 const PEER_PORT = '2380';
 
-/** Peer port of the members: as the text has it, else the usual one. */
+/** The members' peer port, from their settings or else from the pasted text. Default: 2380. */
 function findPeerPort({ members, lines }: Evidence): string {
   const advertisedUrls = members.flatMap((member) => getSettingUrls(member, 'initial-advertise-peer-urls'));
   const portsInText = lines.flatMap(
@@ -59,13 +68,16 @@ const SRV_ERROR = /in SRV records|SRV discovery|querying DNS SRV|discovery-srv/i
  */
 const detectWrongRecords: Check = (evidence) => {
   const { lines } = evidence;
-  const failed = lines.filter(({ raw }) => SRV_ERROR.test(raw) && !/^--?discovery/.test(raw));
+  // A line that starts with the --discovery-srv flag is a setting, not an error.
+  const errorLines = lines.filter(({ raw }) => SRV_ERROR.test(raw) && !/^--?discovery/.test(raw));
   const port = findPeerPort(evidence);
-  const wrongRecords = lines.flatMap(readRecord).filter(({ numbers: [, , third] }) => third !== port);
+  const wrongRecords = lines.flatMap(readRecord).filter(({ numbers: [, , recordPort] }) => recordPort !== port);
   const [record] = wrongRecords;
-  if (record === undefined || failed.length === 0) return [];
+  if (record === undefined || errorLines.length === 0) return [];
   const { numbers, target, service, domain } = record;
+  // The peer port was written as the priority or the weight.
   const areFieldsSwapped = numbers.slice(0, 2).includes(port);
+  // In a zone file, a fully qualified name ends with a dot.
   const correctRecord = `${service}._tcp${domain === '' ? '' : `.${domain}.`} IN SRV 0 0 ${port} ${target}${target.includes('.') ? '.' : ''}`;
   return {
     title: areFieldsSwapped
@@ -73,10 +85,10 @@ const detectWrongRecords: Check = (evidence) => {
       : t`The SRV records specify port {wrong}, but the members use port {port}`,
     text: [
       t`${formatList(unique(wrongRecords.map((each) => each.target)))}: the records specify port ${numbers[2]}.`,
-      ...failed.slice(0, 1).map(quoteLine),
+      ...errorLines.slice(0, 1).map(quoteLine),
     ],
     values: { wrong: numbers[2], port },
-    lines: failed,
+    lines: errorLines,
     instructions: [
       t`The order is priority, weight, port, target. Write each {service} record like this, with the port from --initial-advertise-peer-urls: ${correctRecord}`,
       t`The _etcd-client records have the client port (2379) in the same field. Increment the zone’s serial number, reload the DNS server and check its response before you start etcd again.`,
@@ -124,6 +136,7 @@ export const discoveryFailed: Cause = {
         /(?:no such host|error).{0,60}_etcd-(?:server|client)/,
       ]),
       on: 'text',
+      // "Discovery token is ignored since …" is a harmless message of a member that already has data.
       when: ({ raw }) => !/ignored since/.test(raw),
     },
   ],

@@ -5,7 +5,7 @@ import { type Cause, DOWN } from '../types.ts';
 import { ASK_OTHERS, ASK_PEER, JOIN_WITHOUT_DISCOVERY, RESTART_DISCOVERY } from './shared.ts';
 
 /** A more specific discovery error in the same log. */
-const HAS_OTHER_REASON =
+const OTHER_DISCOVERY_ERROR =
   /duplicate(?:d)? (?:id|name)|registered with discovery|discovery: (?!cluster is full)\w|retrying in|SRV/i;
 
 export const discoveryFull: Cause = {
@@ -15,12 +15,12 @@ export const discoveryFull: Cause = {
   explanation: t`A discovery URL creates one cluster of a fixed size. Additional members must join the running cluster directly, and a new cluster needs a new URL.`,
   patterns: [
     { match: /discovery: cluster is full|discovery cluster (?:is )?full/, on: 'text', certainty: 'proved' },
-    // etcd also logs this for any unspecific discovery failure.
+    // etcd also logs this advice after other discovery failures, so it counts only if the log shows none of them.
     {
       match:
         /discovery token was already used|do not reuse (?:the )?discovery token|discovery token \S{1,300} was used, but failed/,
       on: 'text',
-      when: (line, _match, lines) => !lines.some((each) => each !== line && HAS_OTHER_REASON.test(each.raw)),
+      when: (line, _match, lines) => !lines.some((each) => each !== line && OTHER_DISCOVERY_ERROR.test(each.raw)),
     },
   ],
   leadsTo: DOWN,

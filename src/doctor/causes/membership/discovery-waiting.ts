@@ -11,9 +11,9 @@ const WAITING_MESSAGE = /found (?<found>\d+) peer\(s\), waiting for (?<missing>\
 /** The same message since 3.4, with the numbers in log fields. The second form is that of v3 discovery. */
 const WAITING_MESSAGE_SINCE_34 =
   /^(?:found peers from discovery server; waiting for more|waiting for peers from discovery service)$/;
-const IS_COMPLETE =
+const DISCOVERY_COMPLETE =
   /found \d+ needed peer|found all needed peers|ready to serve client requests|became leader|elected leader/;
-const GIVES_UP = /discovery: |discovery failed|discovery token|registered with discovery/;
+const DISCOVERY_FAILED = /discovery: |discovery failed|discovery token|registered with discovery/;
 const CLIENT_FAILURE = /deadline exceeded|timed? ?out|connection refused|cluster is unavailable|etcd cluster is un/i;
 
 /** A discovery URL, which ends with a hexadecimal token. */
@@ -26,6 +26,7 @@ const findDiscoveryUrl = memoizeByLog((lines) => {
 
 interface Waiting {
   line: LogLine;
+  /** How many members have registered, and how many have yet to. */
   found: number;
   missing: number;
 }
@@ -36,20 +37,22 @@ function readWaiting(line: LogLine): Waiting | undefined {
   if (groups !== undefined) return { line, found: Number(groups.found), missing: Number(groups.missing) };
   if (!WAITING_MESSAGE_SINCE_34.test(message)) return undefined;
   const found = Number(fields['found-peers']);
+  // v2 discovery logs the number of missing members, v3 discovery the size of the cluster.
   const missing = Number(fields['needed-peers'] ?? Number(fields.clusterSize) - found);
   return Number.isNaN(found + missing) || missing < 1 ? undefined : { line, found, missing };
 }
 
 /** A member that waits for others to register has not failed, but serves no clients yet. */
 const detectDiscoveryWait: Check = ({ lines, printed = [] }) => {
-  const last = lines.flatMap((line) => readWaiting(line) ?? []).at(-1);
-  if (last === undefined) return [];
-  const laterLines = lines.slice(lines.indexOf(last.line) + 1).filter(({ host }) => host === last.line.host);
+  const lastWait = lines.flatMap((line) => readWaiting(line) ?? []).at(-1);
+  if (lastWait === undefined) return [];
+  const laterLines = lines.slice(lines.indexOf(lastWait.line) + 1).filter(({ host }) => host === lastWait.line.host);
   const isOver = laterLines.some(
-    ({ message, error }) => IS_COMPLETE.test(message) || GIVES_UP.test(`${message} ${error}`),
+    ({ message, error }) => DISCOVERY_COMPLETE.test(message) || DISCOVERY_FAILED.test(`${message} ${error}`),
   );
+  // A pasted member list shows that the cluster has formed.
   if (isOver || listFacts(printed, 'memberList').length > 0) return [];
-  const { found, missing, line } = last;
+  const { found, missing, line } = lastWait;
   const size = found + missing;
   const url = findDiscoveryUrl(lines);
   return {
@@ -58,6 +61,7 @@ const detectDiscoveryWait: Check = ({ lines, printed = [] }) => {
     certainty: line.isOwn ? 'proved' : 'likely',
     hosts: line.host === undefined ? [] : [line.host],
     values: { size: String(size), missing: String(missing), ...(url !== undefined && { url }) },
+    // The wait also explains the errors of clients.
     lines: [
       ...lines.filter((each) => readWaiting(each) !== undefined),
       ...lines.filter(({ raw, program }) => program !== 'etcd' && CLIENT_FAILURE.test(raw)),

@@ -8,23 +8,27 @@ import type { Evidence } from '../../evidence.ts';
 import { parseUrl } from '../../queries.ts';
 import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 
-/** Errors of a cluster in which one member is down. */
+/** Errors with which a cluster refuses a new member while it still lists the old entry. */
 const REFUSES_MEMBERS = /unhealthy cluster|not enough started members|Peer URLs already exists|duplicate node name/;
 
 const DELETE_NODE = t`K3s and RKE2 do this when you delete the old node: kubectl delete node {node}. Do not touch the data on the other servers.`;
 
-/** Assumes the default client port. */
+/** Derives a client URL from a peer URL, assuming the default client port. */
 const toEndpoint = (url: string): string => `${parseUrl(url)?.scheme ?? 'https'}://${parseUrl(url)?.host}:2379`;
 
-/** K3s and RKE2 name a member after its node, with a suffix of eight digits. */
+/** K3s and RKE2 name a member after its node, with a suffix of eight hexadecimal digits. */
 const toNodeName = (name: string): string => name.replace(/-[0-9a-f]{8}$/, '');
 
-/** A reinstalled host has a new member name, while its old entry is still listed with the same address. */
+/**
+ * A reinstalled host has a new member name, while its old entry is still listed with the same address. `newcomer` is
+ * the member that tries to join, and `line` the log line that contains the member list.
+ */
 function findFormerSelf({ members, newcomer, line }: MemberList, { lines, manager }: Evidence): Observation | [] {
+  // An entry without a name has never started, so it cannot be the host's old identity.
   const former = members.find(({ name, url }) => url === newcomer?.url && name !== '' && name !== newcomer.name);
   const others = members.filter((each) => each !== former);
-  const [other] = others;
-  if (newcomer === undefined || former === undefined || other === undefined || line === undefined) return [];
+  const [otherMember] = others;
+  if (newcomer === undefined || former === undefined || otherMember === undefined || line === undefined) return [];
   const isNodeRenamed = manager?.kind === 'k3s' && toNodeName(former.name) !== toNodeName(newcomer.name);
   return {
     title: t`This host cannot join: the cluster still lists it under its old name {former}`,
@@ -33,7 +37,7 @@ function findFormerSelf({ members, newcomer, line }: MemberList, { lines, manage
       quoteLine(line),
     ],
     hosts: line.host === undefined ? [] : [line.host],
-    values: { former: former.name, node: toNodeName(former.name), endpoint: toEndpoint(other.url) },
+    values: { former: former.name, node: toNodeName(former.name), endpoint: toEndpoint(otherMember.url) },
     lines: lines.filter((each) => each === line || REFUSES_MEMBERS.test(each.raw)),
     instructions: [
       t`{former} is this host’s old identity. Its data is gone, but the cluster keeps waiting for it and accepts no new members.`,
@@ -71,7 +75,7 @@ const findFormerNode = ({ lines }: Evidence): Observation[] => {
   ];
 };
 
-/** One host or address that appears as two members in the pasted member lists. */
+/** Reports the last pasted member list that has the joining host's old entry, and any duplicate node name. */
 const detectFormerSelf: Check = (evidence) => [
   ...listMemberLists(evidence)
     .flatMap((list) => findFormerSelf(list, evidence))

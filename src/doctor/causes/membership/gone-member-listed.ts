@@ -9,13 +9,14 @@ import { listSentences } from '../../queries.ts';
 import { type Cause, type Check, ifOthersHealthy, onlyIf } from '../types.ts';
 import { findGoneForGood } from './shared.ts';
 
-/** A host that is gone for good, while the list of a cluster that works still has it. */
+/** The user writes that a host is gone for good, and "etcdctl endpoint health" shows exactly one unhealthy member. */
 const detectGoneMember: Check = inPastedText((evidence) => {
   const { lines, printed = [] } = evidence;
   const health = listFacts(printed, 'health').at(-1)?.fact ?? [];
-  const [unhealthyMember, ...others] = health.filter(({ isHealthy }) => !isHealthy);
+  const [unhealthyMember, ...otherUnhealthy] = health.filter(({ isHealthy }) => !isHealthy);
   const quote = findGoneForGood(evidence);
-  if (unhealthyMember === undefined || others.length > 0 || health.length < 3 || quote === undefined) return [];
+  const keepsQuorum = health.length >= 3;
+  if (unhealthyMember === undefined || otherUnhealthy.length > 0 || !keepsQuorum || quote === undefined) return [];
   return {
     text: [
       t`You wrote: "${quote}"`,
@@ -33,12 +34,13 @@ const detectGoneMember: Check = inPastedText((evidence) => {
   };
 });
 
-/** OpenShift’s operator counts the members itself. */
+/** The status message of OpenShift's etcd operator about an unhealthy member. */
 const DEGRADED = /(?<up>\d) of (?<total>\d) members are available, (?<node>[\w.-]+) is unhealthy/;
 const HOST_GONE =
   /\b(?:gone|dead|died|destroyed|deleted|broken|failed|replace\w*|for good|not come back|never come back|no longer exists?)\b/i;
 
-const detectGoneMaster: Check = inPastedText((evidence) => {
+/** The same fault on OpenShift: the operator reports an unhealthy node, and the user writes that a host is gone. */
+const detectGoneOpenShiftNode: Check = inPastedText((evidence) => {
   const degraded = evidence.lines.filter(({ raw }) => DEGRADED.test(raw));
   const { up, total, node = '' } = DEGRADED.exec(degraded[0]?.raw ?? '')?.groups ?? {};
   const quote = listSentences(evidence).find((each) => !DEGRADED.test(each) && HOST_GONE.test(each));
@@ -70,7 +72,7 @@ export const goneMemberListed: Cause = {
   family: 'membership',
   title: t`The member list includes a host that no longer exists`,
   explanation: t`Deleting a host or node does not remove its etcd member. The cluster keeps counting the member as failed, so cluster-wide health checks fail and the cluster tolerates one less failure.`,
-  checks: [detectGoneMember, detectGoneMaster],
+  checks: [detectGoneMember, detectGoneOpenShiftNode],
   leadsTo: ['member-down', 'peer-unreachable', 'reconfiguration-refused'],
   instructions: t`Compare the member list with the running hosts.`,
   commands: ['etcdctl member list -w table'],

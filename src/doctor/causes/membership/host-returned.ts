@@ -6,17 +6,18 @@ import { quote } from '../../../base/quote.ts';
 import { describeProblem } from '../../../plan/recovery.ts';
 import type { Cause, Check } from '../types.ts';
 
+/** `returnedHosts` maps the name of each such host to its address. */
 const detectReturnedHosts: Check = ({ returnedHosts }) => {
   if (returnedHosts === undefined) return [];
   const hosts = Object.keys(returnedHosts);
-  const additions = hosts.map((name) => quote(`${name}=${returnedHosts[name]}`));
+  const memberAddArguments = hosts.map((name) => quote(`${name}=${returnedHosts[name]}`));
   return {
     hosts,
     isDecisive: true,
     title: describeProblem({ problem: 'returned', hosts }),
     text: t`etcd on ${formatList(hosts)} still has this cluster’s certificates, and may have accepted writes that this cluster lacks.`,
     instructions: t`Stop the old etcd and add the host again. The plan first shows whether its data is newer; that data is moved aside, not deleted:`,
-    commands: [`etcd-wizard member add PROFILE ${additions.join(' ')}`],
+    commands: [`etcd-wizard member add PROFILE ${memberAddArguments.join(' ')}`],
   };
 };
 

@@ -16,6 +16,7 @@ export const initialClusterMismatch: Cause = {
   title: t`--initial-cluster does not match this member’s name and peer URLs`,
   explanation: t`--initial-cluster lists each member once, as name=URL. A member looks up its --name in the list ("default" if unset) and compares the URL with --initial-advertise-peer-urls (http://localhost:2380 if unset): scheme, host and port must match. Often only one of the names includes the domain, or a line was copied without being edited.`,
   patterns: [
+    // The name contains $, % or {: a variable that was not expanded.
     {
       match: /couldn't find local name "(?<name>[^"]{0,60}[$%{][^"]{0,60})" in the initial cluster/,
       on: 'text',
@@ -29,6 +30,7 @@ export const initialClusterMismatch: Cause = {
       certainty: 'proved',
       instructions: [
         t`This member has no --name, so it is called "default". Set --name to the name that --initial-cluster lists for this host’s URL.`,
+        // Stands for the cause's default instructions below.
         '…',
       ],
     },
@@ -78,7 +80,7 @@ export const initialClusterMismatch: Cause = {
   checks: [checkMembers],
   ruledOutBy: [etcdIsRunning],
   suggestedBy: { 'member-added': 3 },
-  // Its list then differs from the others’ lists.
+  // A member whose --initial-cluster differs from that of the others computes a different cluster ID.
   leadsTo: [...DOWN, 'cluster-id-mismatch', 'no-existing-cluster'],
   instructions: t`List each member once in --initial-cluster, exactly matching its --name and --initial-advertise-peer-urls.`,
   commands: [({ settings }) => settings, 'cat /etc/etcd/etcd.conf'],

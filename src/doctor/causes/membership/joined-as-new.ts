@@ -36,30 +36,37 @@ const REPLACE_OLD_ENTRY: Remedy = {
   ],
 };
 
-/** Pods of one StatefulSet, or hosts that are numbered, have names with the same stem. */
+/** Whether two names differ only in their final number, as those of a StatefulSet's pods do: etcd-0 and etcd-1. */
 const isSibling = (one: string, other: string): boolean =>
   /\d$/.test(one) && one !== other && one.replace(/\d+$/, '') === other.replace(/\d+$/, '');
 
+/** The member lists that etcdctl printed. Lists that were read from a log line have `line` set. */
+const listPrintedLists = (evidence: Evidence): MemberList[] =>
+  listMemberLists(evidence).filter(({ line }) => line === undefined);
+
 /** Two member lists that disagree: one of them shows a member as a cluster of its own. */
 function compareLists(evidence: Evidence): Observation[] {
-  const lists = listMemberLists(evidence).filter(({ line }) => line === undefined);
+  const lists = listPrintedLists(evidence);
   const soleMembers = lists.flatMap(({ members }) => (members.length === 1 ? members : []));
-  const others = lists.flatMap(({ members }) => (members.length > 1 ? members : []));
-  return soleMembers.flatMap((own) => {
-    const listed = others.find(({ url, id }) => url === own.url && id !== own.id);
+  const clusterMembers = lists.flatMap(({ members }) => (members.length > 1 ? members : []));
+  return soleMembers.flatMap((soleMember) => {
+    // The larger cluster has an entry for this address, but under another member ID.
+    const listed = clusterMembers.find(({ url, id }) => url === soleMember.url && id !== soleMember.id);
+    // The larger cluster has no entry for it, although the names suggest that it belongs there.
     const isMissing =
-      !others.some(({ url }) => url === own.url) && others.some(({ name }) => isSibling(own.name, name));
+      !clusterMembers.some(({ url }) => url === soleMember.url) &&
+      clusterMembers.some(({ name }) => isSibling(soleMember.name, name));
     if (listed === undefined)
       return isMissing
         ? {
-            text: t`${own.name} lists only itself, and the other members do not list it.`,
-            hosts: [own.name],
+            text: t`${soleMember.name} lists only itself, and the other members do not list it.`,
+            hosts: [soleMember.name],
             ...JOIN_AGAIN,
           }
         : [];
     return {
-      text: t`${own.name} lists only itself, as ${own.id ?? ''}; the other members list ${listed.id ?? ''} for ${own.url}${listed.name === '' ? t`, which has not started yet` : ''}.`,
-      hosts: [own.name],
+      text: t`${soleMember.name} lists only itself, as ${soleMember.id ?? ''}; the other members list ${listed.id ?? ''} for ${soleMember.url}${listed.name === '' ? t`, which has not started yet` : ''}.`,
+      hosts: [soleMember.name],
       ...JOIN_AGAIN,
     };
   });
@@ -67,7 +74,7 @@ function compareLists(evidence: Evidence): Observation[] {
 
 /** Several hosts list one member with etcd's defaults: each was started before it had settings. */
 function findDefaultClusters(evidence: Evidence): Observation | [] {
-  const lists = listMemberLists(evidence).filter(({ line }) => line === undefined);
+  const lists = listPrintedLists(evidence);
   const isDefault = ({ members: [only, ...others] }: MemberList): boolean =>
     others.length === 0 && only?.name === 'default' && /localhost|127\.0\.0\.1/.test(only.url);
   if (lists.length < 2 || !lists.every(isDefault)) return [];
@@ -88,9 +95,9 @@ const CLONED = new RegExp(
   'i',
 );
 
-/** A machine that was copied with its data has the identity of the first one. */
+/** A host that was cloned with its data directory runs the same single member as the original. */
 function findClones(evidence: Evidence): Observation | [] {
-  const lists = listMemberLists(evidence).filter(({ line }) => line === undefined);
+  const lists = listPrintedLists(evidence);
   const [only, ...others] = lists.at(-1)?.members ?? [];
   const mention = listSentences(evidence).find((each) => CLONED.test(each));
   const mentionsSeveralHosts = listSentences(evidence).some((each) =>
@@ -116,10 +123,13 @@ function findClones(evidence: Evidence): Observation | [] {
 /** etcd's errors about a peer that is not in its cluster. */
 const FOREIGN_PEER = /failed to find (?:member|remote peer)|cluster ID mismatch/i;
 
-const foundsNewCluster = (member: MemberEvidence): boolean =>
+const isSetToCreateCluster = (member: MemberEvidence): boolean =>
   parseInitialCluster(member).length > 1 && !/existing/.test(getSettingValue(member, 'initial-cluster-state'));
 
-/** The state defaults to "new". Only the user can say that the cluster existed before. */
+/**
+ * Finds an added or reinstalled member whose --initial-cluster-state is "new", the default. That is a fault only if the
+ * cluster existed before, so the text must mention the addition or the reinstallation.
+ */
 function compareSettings({ lines, members, userContext = [] }: Evidence): Observation | [] {
   const foreignPeerLines = lines.filter(({ raw }) => FOREIGN_PEER.test(raw));
   const isAdded =
@@ -127,14 +137,16 @@ function compareSettings({ lines, members, userContext = [] }: Evidence): Observ
     lines.some(({ raw }) => /\bmember add\b|\bunstarted\b/.test(raw));
   const reinstallMention = userContext.find(({ event }) => event === 'host-remade' || event === 'disk-lost');
   const [member, ...others] = members.filter(({ settings }) => settings.length > 0);
-  if ((!isAdded && reinstallMention === undefined) || foreignPeerLines.length === 0 || others.length > 0) return [];
+  const didClusterExist = isAdded || reinstallMention !== undefined;
+  // With the settings of several members, it is unclear which one joined.
+  if (!didClusterExist || foreignPeerLines.length === 0 || others.length > 0) return [];
   if (member === undefined) {
     const mismatch = foreignPeerLines.filter(({ raw }) => /mismatch/i.test(raw));
-    // With "existing" it would have taken the cluster's ID, unless it has older data: the steps cover both.
+    // No settings were pasted. The member either started as "new" or has older data; the steps cover both.
     const text = [t`The added member has a different cluster ID.`, ...mismatch.slice(0, 1).map(quoteLine)];
     return isAdded && mismatch.length > 0 ? { text, lines: mismatch, ...JOIN_AGAIN } : [];
   }
-  if (!foundsNewCluster(member)) return [];
+  if (!isSetToCreateCluster(member)) return [];
   return {
     text: [
       ...(reinstallMention ? [quoteStatement(reinstallMention)] : []),
@@ -150,6 +162,7 @@ function compareSettings({ lines, members, userContext = [] }: Evidence): Observ
 }
 
 const detectOwnCluster: Check = (evidence) =>
+  // The source 'lines' is pasted text.
   evidence.source === 'lines'
     ? [findDefaultClusters(evidence), findClones(evidence), compareLists(evidence), compareSettings(evidence)]
         .flat()

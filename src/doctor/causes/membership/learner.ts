@@ -8,8 +8,10 @@ import { listFacts } from '../../printed/later.ts';
 import { WIPE_TALOS } from '../remedies.ts';
 import { type Cause, type Check, ifOthersHealthy, onlyIf } from '../types.ts';
 
+/** Finds a learner in the last pasted member list, if the text shows no other problem. */
 const detectListedLearner: Check = (evidence) => {
   const list = listFacts(evidence.printed ?? [], 'memberList').at(-1)?.fact ?? [];
+  // A member without a name has never started, which is a different cause.
   const learner = list.find(({ isLearner, name }) => isLearner && name !== '');
   if (learner === undefined || !isListTheOnlyEvidence(evidence)) return [];
   return { text: t`The member list shows ${learner.name} as a learner.`, hosts: [learner.name] };

@@ -22,10 +22,10 @@ interface Count {
   total: number;
   /** Members that are gone or do not answer. */
   down: number;
-  /** Names or addresses of those, where known. */
+  /** The names of the members that are down, where known. */
   hosts: string[];
   evidence: string[];
-  /** The user says that they will not come back. */
+  /** The user says that those members will not come back. */
   isForGood?: boolean;
 }
 
@@ -41,7 +41,7 @@ const SOME_GONE = new RegExp(
   'i',
 );
 const CLUSTER_SIZE = new RegExp(String.raw`\b(?<total>${NUMBER})[- ](?:\w+[- ]){0,2}?${MEMBER_WORDS}\b`, 'gi');
-/** "one node of my three node cluster": the largest number is that of all. */
+/** The largest number of members that a text mentions, or 0. "One node of my three node cluster" gives 3. */
 const readClusterSize = (text: string): number =>
   Math.max(0, ...[...text.matchAll(CLUSTER_SIZE)].map(({ groups }) => toNumber(groups?.total)));
 /** "2 nodes were powered off" */
@@ -49,6 +49,7 @@ const MANY_GONE = new RegExp(
   String.raw`\b(?<down>${NUMBER}) (?:\w+ ){0,2}?${MEMBER_WORDS} (?:\w+ ){0,3}?${GONE}\b`,
   'i',
 );
+/** "I powered off one node", "the second one is down" */
 const ONE_GONE = new RegExp(
   String.raw`\b(?:k3s|rke2)-uninstall\b|\b(?:power(?:ed|ing)? off|shut(?:ting|s)? ?down|stop(?:ped|ping)?|kill(?:ed|ing)?|turn(?:ed|ing)? off|lost|deleted|unplug(?:ged)?|(?:un|re-?)install(?:ed|ing)?) (?:\w+ ){0,3}?(?:one|node|member|master|server|machine|host|vm|the other)\w*\b|\b(?:one|other|second|first) (?:\w+ ){0,2}?(?:is|was|goes|went|gets|has) (?:\w+ )?${GONE}\b`,
   'i',
@@ -64,7 +65,7 @@ const MOST_GONE = new RegExp(
   'i',
 );
 
-const IS_STUCK = anyCaseOf([
+const NO_QUORUM_ERROR = anyCaseOf([
   'no leader',
   /timed? ?out/,
   'deadline exceeded',
@@ -77,12 +78,12 @@ const IS_STUCK = anyCaseOf([
   'No more machines',
   'cluster is unavailable',
 ]);
-const IS_DOWN = /refused|no route to host|i\/o timeout|failed to connect|host is down|unreachable/i;
+const CONNECTION_FAILED = /refused|no route to host|i\/o timeout|failed to connect|host is down|unreachable/i;
 
 /** Counts the members of a pasted member list to which connections fail. */
 function countListed({ lines, printed = [] }: Evidence): Count | undefined {
   const list = (listFacts(printed, 'memberList').at(-1)?.fact ?? []).filter(({ isLearner }) => !isLearner);
-  const failed = lines.filter(({ raw, isProse }) => !isProse && IS_DOWN.test(raw));
+  const failed = lines.filter(({ raw, isProse }) => !isProse && CONNECTION_FAILED.test(raw));
   const gone = list.filter(({ name, clientUrls, peerUrls }) => {
     const host = parseUrl(clientUrls[0] ?? peerUrls[0] ?? '')?.host;
     return (
@@ -101,11 +102,11 @@ function countListed({ lines, printed = [] }: Evidence): Count | undefined {
 
 /** Counts from the log of a member that requests votes and gets only its own. */
 function countUnansweredVotes({ lines }: Evidence): Count | undefined {
-  const find = (pattern: RegExp): string[] =>
+  const findIds = (pattern: RegExp): string[] =>
     unique(lines.flatMap(({ raw }) => pattern.exec(raw)?.slice(1).find(Boolean) ?? []));
-  const askedIds = find(/sent (?:Msg(?:Pre)?Vote|vote) request to ([0-9a-f]{8,16})/);
-  const candidates = find(/([0-9a-f]{8,16}) (?:became (?:pre-)?candidate|is starting a new election)/);
-  const answeringIds = find(/received (?:Msg(?:Pre)?VoteResp|vote) from ([0-9a-f]{8,16})/).filter(
+  const askedIds = findIds(/sent (?:Msg(?:Pre)?Vote|vote) request to ([0-9a-f]{8,16})/);
+  const candidates = findIds(/([0-9a-f]{8,16}) (?:became (?:pre-)?candidate|is starting a new election)/);
+  const answeringIds = findIds(/received (?:Msg(?:Pre)?VoteResp|vote) from ([0-9a-f]{8,16})/).filter(
     (each) => !candidates.includes(each),
   );
   const hasLed = lines.some(({ raw }) =>
@@ -140,14 +141,15 @@ const VOTES =
 
 function countFromTally(evidence: Evidence): Count | undefined {
   const ballots = evidence.lines.filter(({ raw }) => VOTES.test(raw));
-  const read = ({ raw }: LogLine) => {
+  const readTally = ({ raw }: LogLine) => {
     const { quorum, votes } = VOTES.exec(raw)?.groups ?? {};
     return { quorum: Number(quorum), votes: Number(votes) };
   };
-  const bestBallot = ballots.toSorted((a, b) => read(b).votes - read(a).votes)[0];
+  const bestBallot = ballots.toSorted((a, b) => readTally(b).votes - readTally(a).votes)[0];
   if (bestBallot === undefined) return undefined;
-  const { quorum, votes } = read(bestBallot);
+  const { quorum, votes } = readTally(bestBallot);
   const sizes = listSentences(evidence).map(readClusterSize);
+  // The size that the user mentions, if it fits this quorum. Otherwise the odd size that has this quorum.
   const total = sizes.find((size) => getQuorum(size) === quorum) ?? quorum * 2 - 1;
   // A single vote proves nothing: a member that the others cannot hear also has only its own.
   if (votes < 2 || votes >= quorum) return undefined;
@@ -196,11 +198,12 @@ function countMentioned(evidence: Evidence): Count | undefined {
     : { total, down: 1, ...citeSentences(sizeSentence, oneGoneSentence) };
 }
 
-/** Errors that keep running members apart, so that the cause is not a loss of members. */
-const HAS_REASON = /x509|tls: |ID mismatch|no such host|address already in use|panic: |permanently removed|not match/i;
+/** Errors that keep running members from reaching each other. With one of them, lost members are not the cause. */
+const OTHER_FAULT = /x509|tls: |ID mismatch|no such host|address already in use|panic: |permanently removed|not match/i;
 const UNKNOWN_HOST = /no such host/;
-/** A failed connection alone proves nothing: the others may have a quorum without that member. */
-const isStuck = ({ raw, isProse }: LogLine): boolean => !isProse && IS_STUCK.test(raw) && !IS_DOWN.test(raw);
+/** Whether a line suggests a missing quorum. A failed connection does not: the other members may still have one. */
+const isStuck = ({ raw, isProse }: LogLine): boolean =>
+  !isProse && NO_QUORUM_ERROR.test(raw) && !CONNECTION_FAILED.test(raw);
 
 const BEFORE_REBUILD: readonly RemedyStep[] = [
   t`Check again whether any lost host can start with its data: that alone brings the cluster back.`,
@@ -224,10 +227,10 @@ const FROM_BACKUP: Remedy = {
   commands: ['etcdctl member list', 'etcdctl cluster-health'],
 };
 
-const IS_COPY = /\b(?:copied|mov(?:ed|ing)|restor\w+|new (?:box|hardware|server|machine|host|vm))\b/i;
+const MENTIONS_COPY = /\b(?:copied|mov(?:ed|ing)|restor\w+|new (?:box|hardware|server|machine|host|vm))\b/i;
 const isFromBackup = (evidence: Evidence): boolean =>
   evidence.lines.some(({ raw }) => /\betcdctl backup\b|--backup-dir\b/.test(raw)) &&
-  listSentences(evidence).some((each) => IS_COPY.test(each));
+  listSentences(evidence).some((each) => MENTIONS_COPY.test(each));
 
 function chooseRebuildStep(managerKind: string | undefined): string {
   if (managerKind === 'k3s') return REBUILD_K3S;
@@ -265,8 +268,9 @@ const detectMajorityLoss: Check = inPastedText((evidence) => {
   const stuckLines = lines.filter(isStuck);
   // Names of deleted hosts no longer resolve.
   const isGone = findGoneForGood(evidence) !== undefined;
-  const hasReason = lines.some(({ raw }) => HAS_REASON.test(raw) && !(isGone && UNKNOWN_HOST.test(raw)));
+  const hasReason = lines.some(({ raw }) => OTHER_FAULT.test(raw) && !(isGone && UNKNOWN_HOST.test(raw)));
   if (stuckLines.length === 0 || hasReason) return [];
+  // That check reports a more specific cause, member-not-started.
   if ([detectJoinedAndGone(evidence)].flat().length > 0) return [];
   const counts = [
     countListed(evidence),
@@ -279,7 +283,7 @@ const detectMajorityLoss: Check = inPastedText((evidence) => {
   );
   const [count] = countsWithoutQuorum;
   if (count === undefined) return [];
-  const mention = countsWithoutQuorum.find(({ isForGood }) => isForGood) ?? count;
+  const countForSteps = countsWithoutQuorum.find(({ isForGood }) => isForGood) ?? count;
   return {
     ...(count.total > 0 && {
       title: t`Too few members are left: ${getQuorum(count.total)} of ${count.total} must be running to elect a leader`,
@@ -287,9 +291,9 @@ const detectMajorityLoss: Check = inPastedText((evidence) => {
     text: unique(countsWithoutQuorum.flatMap((each) => each.evidence)).slice(0, 3),
     lines: [
       ...stuckLines.filter(({ raw }) => !UNKNOWN_HOST.test(raw)),
-      ...lines.filter(({ raw, isProse }) => !isProse && IS_DOWN.test(raw)),
+      ...lines.filter(({ raw, isProse }) => !isProse && CONNECTION_FAILED.test(raw)),
     ],
-    ...chooseSteps(evidence, mention),
+    ...chooseSteps(evidence, countForSteps),
   };
 });
 

@@ -44,7 +44,7 @@ const WAIT_REASONS = [
   },
 ] satisfies Pattern[];
 
-/** etcd-manager (kOps) changes a cluster only while enough hosts run it. */
+/** Reports the first of `WAIT_REASONS` that the log shows. */
 const detectWaitingManager: Check = ({ lines }) => {
   for (const { match, ...remedy } of WAIT_REASONS) {
     const matchingLines = lines.filter(({ raw }) => match.test(raw));

@@ -12,25 +12,25 @@ import { ifText } from '../../log/whole-text.ts';
 import { getSettingValue, parseInitialCluster } from '../../queries.ts';
 import { type Cause, type Check, DOWN, ifOthersHealthy, type Observation, onlyIf } from '../types.ts';
 
-interface Listed {
-  /** Empty until it is started. */
+interface ListEntry {
+  /** Empty until the member's first start. */
   name: string;
   url: string;
 }
 
-/** One entry of the member list as Go prints it in that error. */
+/** One entry of the member list as Go prints it in the error "member count is unequal". */
 const MEMBER = /PeerURLs:\[(?<urls>[^\]]{1,1000})\][^&]{0,400}?Name:(?<name>[\w.-]*)/g;
 
-const readList = ({ message, error }: LogLine): Listed[] =>
+const readList = ({ message, error }: LogLine): ListEntry[] =>
   [...`${message} ${error}`.matchAll(MEMBER)].map(({ groups }) => ({
     name: groups?.name ?? '',
     url: groups?.urls?.split(' ')[0] ?? '',
   }));
 
-const formatInitialCluster = (members: readonly Listed[]): string =>
+const formatInitialCluster = (members: readonly ListEntry[]): string =>
   members.map(({ name, url }) => `${name}=${url}`).join(',');
 
-const isIn = (members: readonly Listed[], { url }: Listed): boolean =>
+const includesUrl = (members: readonly ListEntry[], { url }: ListEntry): boolean =>
   members.some((each) => normalizeUrl(each.url) === normalizeUrl(url));
 
 /**
@@ -40,29 +40,29 @@ const isIn = (members: readonly Listed[], { url }: Listed): boolean =>
  * @param ownName the name of the member that starts
  */
 function explainDifference(
-  listed: readonly Listed[],
-  configured: readonly Listed[],
+  listed: readonly ListEntry[],
+  configured: readonly ListEntry[],
   ownName: string,
 ): Omit<Observation, 'lines'> | undefined {
-  const notYetAdded = configured.filter((each) => !isIn(listed, each));
-  const notConfigured = listed.filter((each) => !isIn(configured, each));
-  const [first] = notYetAdded;
-  if (first !== undefined && notYetAdded.some(({ name }) => name === ownName))
+  const notYetAdded = configured.filter((each) => !includesUrl(listed, each));
+  const notConfigured = listed.filter((each) => !includesUrl(configured, each));
+  const hasUnaddedMembers = notYetAdded.length > 0;
+  if (hasUnaddedMembers && notYetAdded.some(({ name }) => name === ownName))
     return {
       text: t`${ownName} is in its own --initial-cluster but not in the cluster’s member list.`,
       instructions: t`Add ${ownName} to the cluster first, then start it with the list that "member add" prints.`,
       commands: ['etcdctl member list', onlyIf('quorum', 'etcdctl member add {name} --peer-urls={url}')],
       values: { name: ownName, url: notYetAdded.find(({ name }) => name === ownName)?.url ?? '' },
     };
-  // In the message a member that has never run has no name.
+  // A member that has never run has no name in the member list, so names are taken from --initial-cluster.
   const listedWithNames = listed.map((each) => ({
     ...each,
-    name: configured.find((other) => isIn([each], other))?.name ?? each.name,
+    name: configured.find((other) => includesUrl([each], other))?.name ?? each.name,
   }));
   const correctListStep = listedWithNames.every(({ name }) => name !== '')
     ? [t`Correct list: ${formatInitialCluster(listedWithNames)}`]
     : [];
-  if (first !== undefined) {
+  if (hasUnaddedMembers) {
     const names = formatList(notYetAdded.map(({ name }) => name));
     return {
       text: t`--initial-cluster includes ${names}, but the cluster’s member list does not.`,
@@ -91,14 +91,17 @@ const detectRefusedList: Check = ({ lines, members }) =>
     .flatMap((line): Observation | [] => {
       const listed = readList(line);
       const membersWithList = members.filter((member) => getSettingValue(member, 'initial-cluster') !== '');
+      // The member that logged the error, or else the only one whose --initial-cluster is known.
       const [startingMember] = membersWithList.filter(({ name }) => name === line.host || membersWithList.length === 1);
       if (startingMember === undefined) return [];
       const configured = parseInitialCluster(startingMember);
       const names = listed.map(({ name }) => name).filter((name) => name !== '');
-      if (listed.length === 0 || configured.length === 0 || new Set(names).size < names.length) return [];
-      const found = explainDifference(listed, configured, getSettingValue(startingMember, 'name'));
-      if (found === undefined) return [];
-      return { ...citeLine(line), ...found, certainty: 'proved', text: [found.text, quoteLine(line)].flat() };
+      // The first pattern below explains duplicate names.
+      const hasDuplicateNames = new Set(names).size < names.length;
+      if (listed.length === 0 || configured.length === 0 || hasDuplicateNames) return [];
+      const difference = explainDifference(listed, configured, getSettingValue(startingMember, 'name'));
+      if (difference === undefined) return [];
+      return { ...citeLine(line), ...difference, certainty: 'proved', text: [difference.text, quoteLine(line)].flat() };
     });
 
 export const memberNotAdded: Cause = {

@@ -19,24 +19,25 @@ const MEMBER_ROW =
 /** A member list in the text has too few started members for a majority, and something timed out. */
 function hasLostQuorum(lines: readonly LogLine[]): boolean {
   const rows = lines.map(({ raw }) => MEMBER_ROW.exec(raw)?.groups).filter((row) => row !== undefined);
-  // A row that may have been wrapped is there twice: alone, and joined with the next line.
-  const countMembers = (some: typeof rows): number => new Set(some.map(({ id }) => id)).size;
+  // Counts IDs, not rows: the log parser keeps a possibly wrapped row twice, alone and joined with the next line.
+  const countMembers = (memberRows: typeof rows): number => new Set(memberRows.map(({ id }) => id)).size;
   const started = rows.filter(({ state, name = '' }) => state === 'started' || name !== '');
   const isStuck = lines.some(({ raw }) => /deadline exceeded|timed out|no leader|unhealthy/.test(raw));
   return isStuck && countMembers(started) <= countMembers(rows) / 2;
 }
 
 /**
- * A voting member counts from the moment it is added. It has no name before its first start (membership.Member,
- * IsStarted).
+ * Finds voting members that count toward the quorum but have never started. Such a member has an empty name in the
+ * member list (etcd's membership.Member.IsStarted).
  */
 function detectUnstartedMember(evidence: Evidence): Observation[] {
   const { members } = evidence;
   const voters = getMemberList(evidence).filter(({ isLearner }) => !isLearner);
-  // With a quorum the new member can still start.
+  // `sample` is the result of a health check. One healthy member proves that the cluster still has a quorum.
   if (members.some(({ sample }) => sample?.healthy === true)) return [];
   const hasSamples = members.some(({ sample }) => sample !== undefined);
-  if (!hasSamples && voters.filter(({ name }) => name !== '').length >= getQuorum(voters.length)) return [];
+  const startedCount = voters.filter(({ name }) => name !== '').length;
+  if (!hasSamples && startedCount >= getQuorum(voters.length)) return [];
   return voters
     .filter(({ name }) => name === '')
     .map((entry) => ({
@@ -63,6 +64,7 @@ const detectFirstStart: Check = (evidence) => {
   };
 };
 
+/** The output of "member add", in the formats of etcdctl 3 and 2. */
 const MEMBER_ADDED =
   /^Member +(?<id>[0-9a-f]{8,16}) added to cluster|^Added member named \S+ with ID (?<old>[0-9a-f]{8,16}) to cluster/;
 const NO_QUORUM_ERROR = /deadline exceeded|request timed out|no leader|cluster is unavailable/;
@@ -75,8 +77,9 @@ const detectAddedAndStuck: Check = inPastedText(({ lines, printed = [] }) => {
   const errorLines = rows
     .slice(addedIndex + 1)
     .filter(({ raw, program, isProse }) => program !== 'etcd' && !isProse && NO_QUORUM_ERROR.test(raw));
-  const hasReason = lines.some(({ raw }) => /x509|tls: |ID mismatch/.test(raw));
-  if (added === undefined || errorLines.length === 0 || hasReason) return [];
+  const hasOtherCause = lines.some(({ raw }) => /x509|tls: |ID mismatch/.test(raw));
+  if (added === undefined || errorLines.length === 0 || hasOtherCause) return [];
+  // This check is only for the step from one member to two, which always costs the quorum.
   if (listFacts(printed, 'memberList').some(({ fact }) => fact.length > 2)) return [];
   const url = lines.flatMap(({ raw }) => /\bmember add\b.*?(https?:\/\/[^\s"',]+)/.exec(raw)?.[1] ?? [])[0];
   return {

@@ -14,14 +14,14 @@ import { ADD_MEMBER, MOVE_DATA, REJOIN_REMEDIES, REPLACE_WITH_PROFILE } from '..
 import { type Cause, type Check, DOWN, ifOthersHealthy, ifQuorumLost } from '../types.ts';
 import { isOfStartScript, PERMANENTLY_REMOVED } from './shared.ts';
 
-/** The member was added again, and only its former data is in the way. */
+/** The member was removed and added again (its new entry is "unstarted"), but it still starts with its old data. */
 const detectFormerData: Check = inPastedText(({ lines }) => {
   const removalLines = lines.filter(({ raw }) => PERMANENTLY_REMOVED.test(raw));
-  const listed = lines.find(({ raw }) => /\bunstarted\b/.test(raw));
-  if (removalLines.length === 0 || listed === undefined) return [];
+  const unstartedRow = lines.find(({ raw }) => /\bunstarted\b/.test(raw));
+  if (removalLines.length === 0 || unstartedRow === undefined) return [];
   return {
     title: t`The member was removed and added again, but still starts with its old data`,
-    text: [...removalLines.slice(0, 1).map(quoteLine), quoteLine(listed)],
+    text: [...removalLines.slice(0, 1).map(quoteLine), quoteLine(unstartedRow)],
     lines: removalLines,
     instructions: [
       ifOthersHealthy(
@@ -39,6 +39,7 @@ const detectUnlistedPod: Check = ({ printed = [] }) => {
   const isListed = (pod: string): boolean => list.some(({ name }) => name === pod);
   const pods = listFacts(printed, 'services').flatMap(({ fact }) => fact);
   if (!pods.some(({ name, isRunning }) => isRunning && isListed(name))) return [];
+  // Only the pods of a StatefulSet, whose names end with a number.
   return pods
     .filter(({ name, isRunning }) => !isRunning && !isListed(name) && /-\d+$/.test(name))
     .map(({ name }) => ({
@@ -47,7 +48,9 @@ const detectUnlistedPod: Check = ({ printed = [] }) => {
     }));
 };
 
-/** Captures the ID of a peer that etcd does not find in its cluster. */
+/**
+ * Captures the ID of a peer that etcd does not find in its cluster: as `old` in the older text log, as `id` in JSON.
+ */
 const UNKNOWN_PEER_ID =
   /failed to find (?:member|remote peer)(?: (?<old>[0-9a-f]{8,16}))? in cluster|"remote-peer-id-from": ?"(?<id>[0-9a-f]{8,16})"/g;
 const SAYS_HEALTHY = /\b(?:healthy|works?|working|fine|all started|exactly|only our)\b/i;
@@ -62,7 +65,9 @@ const detectConnectingNonMember: Check = inPastedText((evidence) => {
   const listed = listFacts(printed, 'memberList').flatMap(({ fact }) => fact.map(({ id }) => formatMemberId(id)));
   const [id] = ids.filter((each) => !listed.includes(each));
   const healthyMention = listSentences(evidence).find((each) => SAYS_HEALTHY.test(each));
-  if (id === undefined || (healthyMention === undefined && listed.length === 0)) return [];
+  const seemsHealthy = healthyMention !== undefined || listed.length > 0;
+  if (id === undefined || !seemsHealthy) return [];
+  // Any of these errors points to a fault in the cluster itself.
   if (lines.some(({ raw, isProse }) => isProse !== true && /ID mismatch|no leader|x509|refused|panic/i.test(raw)))
     return [];
   return {
@@ -114,6 +119,7 @@ export const memberRemoved: Cause = {
         /this server is an? not a member of the etcd cluster\. Found \[(?<has>.{0,2000}?)\], expect: (?<name>[\w.-]{1,253})=/,
       when: (_line, { groups }) => !` ${groups?.has}`.includes(` ${groups?.name}=`),
     },
+    // etcd logs every removal. It counts only if the removed member is the one that logs it.
     {
       match: /^removed member$/,
       on: 'text',
@@ -121,7 +127,7 @@ export const memberRemoved: Cause = {
       when: ({ fields }) =>
         fields['local-member-id'] !== undefined && fields['local-member-id'] === fields['removed-remote-peer-id'],
     },
-    // The start script of a container asks for the member that its volume names.
+    // A container's start script looks up the member ID stored on its volume, and the cluster no longer has that ID.
     {
       match: /etcdserver: member not found/,
       on: 'text',

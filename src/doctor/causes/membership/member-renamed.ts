@@ -5,6 +5,7 @@ import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
 import { type Cause, type Check, DOWN } from '../types.ts';
 
+/** The error of K3s and RKE2. `has` captures the member list as NAME=URL pairs; `name` and `url` are this server's. */
 const NOT_A_MEMBER =
   /not a member of the etcd cluster\. Found \[(?<has>.{0,2000}?)\], expect: (?<name>[\w.-]{1,253})=(?<url>https?:\/\/[^\s"\\]+)/;
 
@@ -18,18 +19,18 @@ const findRenaming = ({ raw }: LogLine): { former: string; name: string } | unde
 /** K3s and RKE2 keep the name of their member in a file beside etcd's data, and compare it with the member list. */
 const detectRenamedMember: Check = ({ lines, manager }) => {
   const line = lines.find((each) => findRenaming(each) !== undefined);
-  const found = line && findRenaming(line);
-  if (line === undefined || found === undefined) return [];
+  const renaming = line && findRenaming(line);
+  if (line === undefined || renaming === undefined) return [];
   const distribution = manager?.name === 'rke2-server' || /rke2/.test(line.raw) ? 'rke2' : 'k3s';
   const service = distribution === 'rke2' ? 'rke2-server' : 'k3s';
   const file = `/var/lib/rancher/${distribution}/server/db/etcd/name`;
   return {
     text: [
-      t`The data lists this host’s address under ${found.former}, but ${distribution} is looking for ${found.name}.`,
+      t`The data lists this host’s address under ${renaming.former}, but ${distribution} is looking for ${renaming.name}.`,
       quoteLine(line),
     ],
     hosts: line.host === undefined ? [] : [line.host],
-    values: { former: found.former, file },
+    values: { former: renaming.former, file },
     lines: lines.filter(({ raw }) => NOT_A_MEMBER.test(raw)),
     instructions: [
       t`Do not delete anything: the data is intact and needed. Stop the service, write {former} to {file} (with no trailing newline) and start the service again.`,

@@ -7,7 +7,10 @@ import { readInitialCluster } from '../../log/pasted-settings.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
 import { type Cause, DOWN } from '../types.ts';
 
-/** "etcdctl member add" prints lists that grow by one. Returns the members that the longer ones add, in that order. */
+/**
+ * Returns the NAME=URL entries of the joining members, in the order in which they join. Empty unless each pasted list
+ * is the previous one plus one member, as "etcdctl member add" prints them, and the text contains no error.
+ */
 const listNewcomers = memoizeByLog((lines) => {
   const lists = lines.map(readInitialCluster).filter((each) => each.length > 0);
   const sorted = lists.toSorted((a, b) => a.length - b.length);
@@ -15,7 +18,8 @@ const listNewcomers = memoizeByLog((lines) => {
     const before = sorted[index - 1] ?? [];
     return index === 0 || (list.length === before.length + 1 && before.every((each) => list.includes(each)));
   });
-  if (!growsByOne || !lines.every(({ error }) => error === '')) return [];
+  if (!growsByOne || lines.some(({ error }) => error !== '')) return [];
+  // Because of the slice, `sorted[index]` is the previous list.
   return sorted.slice(1).flatMap((list, index) => list.filter((each) => !sorted[index]?.includes(each)));
 });
 
@@ -28,6 +32,7 @@ export const membersToJoin: Cause = {
     {
       match: /(?:--initial-cluster-state[= ]|\bETCD_INITIAL_CLUSTER_STATE=)["']?existing/,
       blames: 'nobody',
+      // Matches only the settings of the member that joins next, which is the last entry of its own list.
       when: (line, _match, lines) => {
         const last = readInitialCluster(line).at(-1);
         return last !== undefined && last === listNewcomers(lines)[0];

@@ -27,11 +27,12 @@ const listRefusedHosts = memoizeByLog(
     ),
 );
 
-/** The state is "existing" without data, but no member can be joined: the others are stopped, or join as well. */
+/** Finds members that have no data and are set to join, while every other member is stopped or is joining too. */
 function detectMissingCluster({ members }: Evidence): Observation | [] {
   const joining = members.filter((member) => isNew(member) && isJoining(member));
   const others = members.filter((member) => !joining.includes(member));
-  if (joining.length === 0 || others.some(({ notRunning }) => notRunning === undefined)) return [];
+  const mayAnotherRun = others.some(({ notRunning }) => notRunning === undefined);
+  if (joining.length === 0 || mayAnotherRun) return [];
   const stoppedNames = formatList(others);
   const stoppedNote =
     others.length === 0
@@ -47,7 +48,7 @@ export const noExistingCluster: Cause = {
   title: t`The member is set to join an existing cluster, but no member is responding`,
   explanation: t`With --initial-cluster-state=existing, a member fetches the member list from the other members before it starts. None responded: either none is running (a new cluster needs the state "new" on every member) or every request failed. Earlier log lines show why ("failed to get cluster response").`,
   patterns: [
-    // K3s serves this path only if it runs etcd.
+    // K3s serves /db/info only if it runs etcd.
     {
       match: /(?<first>https?:\/\/[\w.[\]:-]+)\/db\/info: 404|failed to get etcd cluster info/,
       certainty: 'proved',
@@ -58,6 +59,7 @@ export const noExistingCluster: Cause = {
       ],
       commands: ['sudo ls /var/lib/rancher/k3s/server/db', 'kubectl get nodes -o wide'],
     },
+    // The error makes this cause likely. The next pattern proves it, unless a TLS failure explains the error.
     { match: NO_CLUSTER, on: 'text' },
     {
       match: NO_CLUSTER,

@@ -27,8 +27,10 @@ const detectLoopbackPeer: Check = inPastedText(({ lines, printed = [], userConte
     others.length > 0 || joinLines.length > 0 || userContext.some(({ event }) => event === 'member-added');
   if (loopbackMember === undefined || !hasSecondMember) return [];
   const client = parseUrl(loopbackMember.clientUrls.find((url) => !isLocal(url)) ?? '');
-  // The placeholder is HOST, because ADDRESS would be filled in with the listed peer URL, which is the wrong one.
+  // Suggests a peer URL on the host of the member's client URL. The fallback says HOST because the report would replace
+  // the placeholder ADDRESS with the listed loopback address.
   const url = client === undefined ? 'https://HOST:2380' : `${client.scheme}://${formatUrlHost(client.host)}:2380`;
+  // Of two members, one has never started (it has no name yet).
   const lacksQuorum = others.some(({ name }) => name === '') && list.length === 2;
   return {
     title: t`${loopbackMember.name} is registered at ${loopbackMember.peerUrls[0] ?? ''}, which no other host can reach`,
@@ -46,15 +48,17 @@ const detectLoopbackPeer: Check = inPastedText(({ lines, printed = [], userConte
   };
 });
 
-/** Going back to the listed URL is no option, because the host no longer has that address. */
+/** Finds members whose host no longer has the address in the member list. Only updating the list can fix that. */
 const detectNewAddress: Check = (evidence) =>
   listMovedMembers(evidence).map(({ member, id, oldUrls, newUrls, isLogged }) => {
-    const [old, url] = [oldUrls, newUrls].map((urls) => urls.map((each) => each.url).join(','));
+    const [oldUrl, url] = [oldUrls, newUrls].map((urls) => urls.map((each) => each.url).join(','));
     return {
-      text: t`The member list has ${old} for ${member.name}, but its host no longer has that address. It is configured for ${url}.`,
+      text: t`The member list has ${oldUrl} for ${member.name}, but its host no longer has that address. It is configured for ${url}.`,
+      // `isLogged`: the old URLs come from logs, because no member returned the member list.
       certainty: isLogged ? 'likely' : 'proved',
       hosts: [member.name],
       values: { id, url: url ?? '' },
+      // Failed attempts to connect to the old address.
       lines: evidence.lines.filter(
         ({ side, remote, error }) =>
           side === 'dialler' && /^dial tcp /.test(error) && oldUrls.some(({ host }) => host === remote),
@@ -82,7 +86,8 @@ export const peerUrlNotRegistered: Cause = {
       on: 'text',
       certainty: 'proved',
     },
-    // K3s and RKE2 compare the member list with their own name and address at each start.
+    // K3s and RKE2 compare the member list with their own name and address at each start. `has` is that list: if it
+    // contains the name, only the address can differ.
     {
       match:
         /this server is an? not a member of the etcd cluster\. Found \[(?<has>.{0,2000}?)\], expect: (?<name>[\w.-]{1,253})=/,

@@ -1,4 +1,4 @@
-/** Cause: "member add" is refused because the member list already has that peer URL. */
+/** Cause: "member add" is refusalLines because the member list already has that peer URL. */
 
 import { t } from '../../../base/language.ts';
 import { normalizeUrl } from '../../../etcd/members.ts';
@@ -9,18 +9,21 @@ const ADD_COMMAND = /\bmember add (?<name>[\w.-]+) (?:--peer-urls[= ])?["']?(?<u
 
 /** "member add" with the address of a listed member. The text does not show whether that member still runs. */
 const detectTakenUrl: Check = (evidence) => {
-  const refused = evidence.lines.filter(({ raw }) => /Peer URLs already exists|membership: peerURL exists/.test(raw));
+  const refusalLines = evidence.lines.filter(({ raw }) =>
+    /Peer URLs already exists|membership: peerURL exists/.test(raw),
+  );
   const addCommand = evidence.lines
     .map(({ raw }) => ADD_COMMAND.exec(raw)?.groups)
     .findLast((each) => each !== undefined);
   const listed = listMemberLists(evidence).flatMap(({ members }) => members);
+  // The listed member that already has the URL. Its name is empty if it has never started.
   const holder = listed.findLast(({ url }) => url === normalizeUrl(addCommand?.url ?? ''));
-  if (refused.length === 0 || holder === undefined || addCommand === undefined) return [];
+  if (refusalLines.length === 0 || holder === undefined || addCommand === undefined) return [];
   const name = holder.name || t`a member that has not started yet`;
   const isSameMember = holder.name === '' || holder.name === addCommand.name;
   return {
     text: t`The member list already has ${holder.url}, assigned to ${holder.id === undefined ? name : `${name} (${holder.id})`}.`,
-    lines: refused,
+    lines: refusalLines,
     instructions: isSameMember
       ? [
           t`The member was already added: do not add it again. Start it with --initial-cluster-state=existing and all members in --initial-cluster.`,

@@ -21,7 +21,7 @@ const JOINS_TOGETHER = [
   new RegExp(String.raw`\b${SEVERAL}\b[^.;]{0,60}\b${JOIN}\b[^.;]{0,60}\b${TOGETHER}\b`, 'i'),
   new RegExp(String.raw`\b${TOGETHER}\b[^.;]{0,60}\b${JOIN}\b[^.;]{0,60}\b${SEVERAL}\b`, 'i'),
 ];
-/** A negation before those words. */
+/** A negation at the end of the text before such a phrase: "I did not" before "start both at once". */
 const NEGATION = /(?:\b(?:not|never|without|instead of|avoid)|n['’]t) (?:\w+ )?$/i;
 
 const joinsTogether = (sentence: string): boolean =>
@@ -68,6 +68,7 @@ const detectJoinedTogether: Check = inPastedText((evidence) => {
   const { lines, manager, userContext = [] } = evidence;
   const joinMention = listSentences(evidence).find(joinsTogether);
   const waiting = lines.filter(({ raw, isProse }) => isProse !== true && WAITS_FOR_ETCD.test(raw));
+  // The event 'complains': the user writes that something does not work.
   const hasComplaint = userContext.some(({ event }) => event === 'complains');
   if (joinMention === undefined || waiting.length === 0 || !hasComplaint) return [];
   if (lines.some(({ raw, isProse }) => isProse !== true && HAS_OTHER_REASON.test(raw))) return [];
@@ -87,12 +88,15 @@ const CHANGE_TIMED_OUT = anyOf([
 const CHANGES_MEMBERS =
   /\betcdctl\b.*\bmember (?:add|remove|update|promote)\b|trying to (?:add|remove|update|promote) member/;
 
-/** Finds a membership change that timed out. If the text shows the members, other causes can say which are missing. */
+/**
+ * Finds a membership change that timed out. It stays silent if the text identifies members, because other causes can
+ * then say which of them are down.
+ */
 const detectStuckChange: Check = inPastedText(({ lines, members }) => {
   const stuck = lines.filter(({ raw, program }) => program !== 'etcd' && CHANGE_TIMED_OUT.test(raw));
   const changesMembers = lines.some(({ raw }) => CHANGES_MEMBERS.test(raw));
-  const hasReason = lines.some(({ raw }) => /x509|tls: |connection refused/.test(raw));
-  if (stuck.length === 0 || !changesMembers || hasReason || members.length > 0) return [];
+  const hasOtherCause = lines.some(({ raw }) => /x509|tls: |connection refused/.test(raw));
+  if (stuck.length === 0 || !changesMembers || hasOtherCause || members.length > 0) return [];
   return {
     title: t`The cluster cannot add or remove members without a quorum`,
     text: stuck.slice(0, 2).map(quoteLine),
@@ -109,7 +113,7 @@ const detectStuckChange: Check = inPastedText(({ lines, members }) => {
 
 const CHANGE_REFUSED = /not enough started members|unhealthy cluster/;
 
-/** The list shows which member the cluster waits for. */
+/** A change was refused, and the pasted member list has exactly one member that has never started (it has no name). */
 const detectUnstartedMember: Check = inPastedText(({ lines, printed = [] }) => {
   const refused = lines.filter(({ raw }) => CHANGE_REFUSED.test(raw));
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
@@ -153,7 +157,8 @@ export const reconfigurationRefused: Cause = {
       ]),
       on: 'text',
       certainty: 'proved',
-      // A member that stops while the others are down cannot hand over its leadership.
+      // Excludes errors about learners, which have their own cause, and the failed leadership transfer of a member that
+      // stops while the others are down.
       when: ({ message }) => !/^leadership transfer failed|learner/.test(message),
     },
   ],

@@ -40,7 +40,7 @@ const listStoredMembers = memoize(({ lines }: Evidence): StoredMember[] =>
 const listDuplicates = ({ members }: Pick<MemberList, 'members'>): ListedMember[] =>
   members.filter(({ id, url }) => url !== '' && members.some((each) => each.url === url && each.id !== id));
 
-/** A member that dials itself has a second entry with its own address. */
+/** Whether a member logs itself as the remote peer, which happens if a second entry has its address. */
 const dialsItself = ({ fields }: LogLine): boolean =>
   fields['local-member-id'] !== undefined &&
   [fields['remote-peer-id'], fields['remote-peer-id-from']].includes(fields['local-member-id']);
@@ -56,6 +56,7 @@ const detectReturnedMembers: Check = (evidence) => {
     ...listMemberLists(evidence).flatMap(({ members }) => members),
     ...stored.filter((each) => !each.isInNewStoreOnly),
   ];
+  // The IDs of members that are active, according to the log.
   const loggedIds = lines.flatMap(({ fields }) => [fields['local-member-id'], fields['remote-peer-id']]);
   const returnedMembers = stored.filter(
     ({ id, url, isInNewStoreOnly }) =>
@@ -75,6 +76,7 @@ const detectReturnedMembers: Check = (evidence) => {
     ],
     hosts: unique(returnedLines.flatMap(({ host }) => host ?? [])),
     lines: [...returnedLines, ...lines.filter(dialsItself)],
+    // The 3.5 patch release that is required before the upgrade to 3.6.
     values: { release: BEFORE_NEXT['3.5'] },
   };
 };

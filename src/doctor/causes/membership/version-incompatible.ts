@@ -1,4 +1,7 @@
-/** Cause: this etcd version does not fit the other members, the existing data, or kubeadm. */
+/**
+ * Cause: this etcd version does not fit the other members, the existing data, or kubeadm. `BEFORE_NEXT['3.5']` is the
+ * 3.5 patch release that is required before the upgrade to 3.6.
+ */
 
 import { t } from '../../../base/language.ts';
 import { BEFORE_NEXT, compareMembers, compareVersions } from '../../../etcd/versions.ts';
@@ -30,25 +33,26 @@ function detectIncompatibleVersions({ members }: Evidence): Observation | [] {
   if (oldest === undefined || newest === undefined || compareMembers([oldest.version, newest.version]) !== 'too-far')
     return [];
   const text = t`${oldest.name} runs etcd ${oldest.version} and ${newest.name} runs ${newest.version}: more than one minor version apart.`;
-  const countDistant = ({ version }: { version: string }): number =>
+  const countIncompatible = ({ version }: { version: string }): number =>
     versionedMembers.filter((other) => compareMembers([version, other.version]) === 'too-far').length;
   // The minority version is blamed; on a tie, the newer one.
-  const hosts = (countDistant(oldest) > countDistant(newest) ? [oldest] : [newest]).flatMap(({ version }) =>
-    versionedMembers.flatMap((each) => (compareMembers([version, each.version]) === 'equal' ? each.name : [])),
-  );
+  const blamed = countIncompatible(oldest) > countIncompatible(newest) ? oldest : newest;
+  const hosts = versionedMembers
+    .filter(({ version }) => compareMembers([blamed.version, version]) === 'equal')
+    .map(({ name }) => name);
   return { hosts, text };
 }
 
-const IS_LEARNER =
+const LEARNER_MESSAGE =
   /rpc not supported for learner|"[a-z-]*is-learner": ?true|can only promote a learner member|learner is not ready/;
-const IS_36 = /^v?3\.6(?:\.|$)/;
+const VERSION_3_6 = /^v?3\.6(?:\.|$)/;
 
 /** A member that was promoted long ago is a learner again since the upgrade to etcd 3.6. */
 const detectReturnedLearner: Check = inPastedText(({ lines, userContext = [] }) => {
-  const learnerLines = lines.filter(({ raw }) => IS_LEARNER.test(raw));
+  const learnerLines = lines.filter(({ raw }) => LEARNER_MESSAGE.test(raw));
   const upgrade = userContext.find(({ event }) => event === 'upgraded');
   const releases = [upgrade?.versions?.to ?? '', ...listNamedReleases(lines)];
-  if (learnerLines.length === 0 || upgrade === undefined || !releases.some((each) => IS_36.test(each))) return [];
+  if (learnerLines.length === 0 || upgrade === undefined || !releases.some((each) => VERSION_3_6.test(each))) return [];
   return {
     title: t`A promoted member became a learner again after the upgrade to etcd 3.6`,
     text: [quoteStatement(upgrade), ...learnerLines.slice(0, 1).map(quoteLine)],
@@ -62,8 +66,11 @@ const detectReturnedLearner: Check = inPastedText(({ lines, userContext = [] }) 
   };
 });
 
-/** A snapshot of etcd 2 has no database beside it, and 3.0 and 3.1 write a new one only after many changes. */
-const detectSnapshotOf2: Check = (evidence) => {
+/**
+ * Finds data whose last snapshot is still from etcd 2. Such a snapshot lacks the database file that 3.2 and later
+ * require, and 3.0 and 3.1 write a new snapshot only after many changes.
+ */
+const detectEtcd2Snapshot: Check = (evidence) => {
   const upgraded = findUpgradeFrom2(evidence.lines);
   const line = evidence.lines.find(({ raw }) => SNAPSHOT_FILE_MISSING.test(raw));
   if (upgraded === undefined || line === undefined) return [];
@@ -112,6 +119,7 @@ export const versionIncompatible: Cause = {
       ]),
       on: 'text',
       certainty: 'proved',
+      // The previous pattern handles that message.
       when: ({ message }) => !/is not allowed to join when/.test(message),
     },
     {
@@ -146,7 +154,7 @@ export const versionIncompatible: Cause = {
       ],
     },
   ],
-  checks: [detectIncompatibleVersions, detectReturnedLearner, detectSnapshotOf2],
+  checks: [detectIncompatibleVersions, detectReturnedLearner, detectEtcd2Snapshot],
   ruledOutBy: [clusterIsHealthy],
   suggestedBy: { upgraded: 2, downgraded: 2 },
   leadsTo: [...DOWN, 'no-existing-cluster'],
