@@ -20,6 +20,7 @@ export const certificateWithoutSan: Cause = {
     },
     // An IP address listed as a DNS name, in openssl's output.
     { match: /\bDNS:(?<name>\d{1,3}(?:\.\d{1,3}){3})\b/, blames: 'nobody' },
+    // The certificate's names (`has`) include the wanted name, but with a trailing dot.
     {
       match: /^x509: certificate is valid for (?<has>.{1,2000}), not (?<wanted>[^\s"\\]+)/,
       on: 'error',

@@ -18,10 +18,11 @@ import type { Cause } from '../types.ts';
 
 interface Lookup {
   addresses: readonly string[];
+  /** Why the lookup failed, such as "NXDOMAIN". */
   failed?: string;
 }
 
-/** Resolves a name as this member's host does; undefined if that host was not asked for it. */
+/** Resolves a name as this member's host does; undefined if the name was not looked up there. */
 function resolve({ lookups }: Evidence, { name: host, facts }: MemberEvidence, name: string): Lookup | undefined {
   const lookup = lookups.find((each) => each.from === host && normalizeIp(each.name) === normalizeIp(name));
   if (lookup) return lookup;
@@ -58,14 +59,14 @@ const skipsSanCheck = (member: MemberEvidence): boolean =>
   isFlagOn(member, 'peer-skip-client-san-verification') ||
   isFlagOn(member, 'experimental-peer-skip-client-san-verification');
 
-/** One member refuses the other's source address although the certificate is valid. */
+/** Tests each pair of members: `caller` opens the peer connection, and `acceptor` checks its source address. */
 const detectPeerSourceNotInSan = forEachMember((acceptor, evidence) =>
   hasClientAuth(acceptor, 'peer') && !skipsSanCheck(acceptor)
     ? evidence.members.flatMap((caller) => (caller === acceptor ? [] : (checkCaller(evidence, caller, acceptor) ?? [])))
     : undefined,
 );
 
-/** The addresses from which other members would reject this member's present certificate. */
+/** The source addresses of `caller` that other members would reject, given its current certificate. */
 export const listRejectedSources = (evidence: Evidence, caller: MemberEvidence): string[] =>
   evidence.members
     .filter((acceptor) => acceptor !== caller && !skipsSanCheck(acceptor))
@@ -78,8 +79,9 @@ function checkCaller(evidence: Evidence, caller: MemberEvidence, acceptor: Membe
   const address = findSource(evidence, caller, acceptor);
   if (certificateFile === undefined || leaf === undefined || address === undefined) return undefined;
   const { dnsNames, ipAddresses } = leaf;
-  if (dnsNames.length + ipAddresses.length === 0 || isValidForHost({ dnsNames: [], ipAddresses }, address))
-    return undefined;
+  // etcd skips the test for a certificate without SANs.
+  const hasNoSans = dnsNames.length + ipAddresses.length === 0;
+  if (hasNoSans || isValidForHost({ dnsNames: [], ipAddresses }, address)) return undefined;
   const exactNames = dnsNames.filter((name) => !name.startsWith('*.'));
   // The names are resolved on the accepting member's host. Wildcards need its reverse lookup of the address.
   const lookupResults = exactNames.flatMap((name) => {
@@ -87,8 +89,9 @@ function checkCaller(evidence: Evidence, caller: MemberEvidence, acceptor: Membe
     return found === undefined ? [] : { name, ...found };
   });
   const reverse = acceptor.facts?.reverse?.[address];
-  if (lookupResults.length < exactNames.length || (exactNames.length < dnsNames.length && reverse === undefined))
-    return undefined;
+  const hasWildcard = exactNames.length < dnsNames.length;
+  const lacksLookup = lookupResults.length < exactNames.length || (hasWildcard && reverse === undefined);
+  if (lacksLookup) return undefined;
   const resolves = Object.fromEntries(lookupResults.map(({ name, addresses }) => [name, [...addresses]]));
   if (isPeerAccepted(address, dnsNames, { reverse: reverse ?? [], resolves })) return undefined;
   const values = { name: address, remote: caller.name, ...locate(certificateFile) };

@@ -10,6 +10,7 @@ import { getLineValues, quoteLine } from '../../engine/patterns.ts';
 import type { Evidence } from '../../evidence.ts';
 import type { Cause, Observation, Remedy } from '../types.ts';
 
+/** Name mismatches as various clients word them. Each named group captures the name that the client expected. */
 const REFUSED_NAME = anyOf([
   /upstream SSL certificate does not match "(?<nginx>[^"]{1,253})"/,
   /hostname '(?<python>[^']{1,253})' doesn't match/,
@@ -27,8 +28,8 @@ const APISIX_REMEDY: Remedy = {
   commands: ['openssl s_client -connect {target} </dev/null 2>/dev/null | openssl x509 -noout -ext subjectAltName'],
 };
 
-/** Name mismatches in the wording of specific clients. */
-function detectNamesOfClients({ source, lines, program }: Evidence): Observation | [] {
+/** Finds those errors in pasted text (the source 'lines'). */
+function detectClientNameErrors({ source, lines, program }: Evidence): Observation | [] {
   const errorLines = source === 'lines' ? lines.filter(({ raw }) => REFUSED_NAME.test(raw)) : [];
   const name = errorLines.flatMap(({ raw }) => Object.values(REFUSED_NAME.exec(raw)?.groups ?? {})).find(Boolean);
   const [first] = errorLines;
@@ -90,7 +91,7 @@ export const serverSanMissing: Cause = {
       blames: 'other',
     },
   ],
-  checks: [checkHandshakes, detectNamesOfClients, checkPastedClients, detectPrintedNameMissing('client')],
+  checks: [checkHandshakes, detectClientNameErrors, checkPastedClients, detectPrintedNameMissing('client')],
   ruledOutBy: [certificateHasName],
   blocksRequests: true,
   suggestedBy: { 'address-changed': 3, 'certificates-changed': 5 },
