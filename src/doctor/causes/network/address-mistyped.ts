@@ -7,7 +7,7 @@ import { FAILED_LOOKUP, isMistyped, isMistypedAddress } from './shared.ts';
 
 const NUMERIC_HOST_URL = /https?:\/\/(?<name>\d[\d.]*\.\d+):\d{2,5}\b/g;
 
-/** Looks for such addresses in all URLs of the text: settings, commands and member lists. */
+/** Looks for mistyped IPv4 addresses in all URLs of the text: settings, commands and member lists. */
 const detectMistypedAddress: Check = ({ lines }) => {
   const numericHosts = lines.flatMap(({ raw }) =>
     [...raw.matchAll(NUMERIC_HOST_URL)].map(({ groups }) => groups?.name ?? ''),

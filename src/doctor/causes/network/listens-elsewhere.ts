@@ -34,33 +34,40 @@ const METRICS_PORT: Pattern = {
   commands: ['etcdctl --endpoints=https://127.0.0.1:2379 endpoint health'],
 };
 
-/** The ports that a JSON log line shows on other addresses than loopback. A list may have both, as K3s's does. */
+/**
+ * The ports of the non-loopback listen URLs in a JSON log line. K3s listens on the same port on both kinds of address.
+ */
 const listExternalPorts = (raw: string): string[] =>
   [...raw.matchAll(/listen-(?:peer|client)-urls":\[([^ ]{1,500}?)"\]/g)]
     .flatMap(([, urls = '']) => urls.split('"').flatMap((url) => parseUrl(url) ?? []))
     .flatMap(({ host, port }) => (isLoopback(host) ? [] : port));
 
 /** For each port in etcd's log, ss or netstat: whether it is open on loopback only. */
-const listListeningPorts = memoizeByLog((lines) => {
+const mapLoopbackOnlyByPort = memoizeByLog((lines) => {
   const ports = new Map<string, boolean>();
   for (const { raw } of lines) {
     if (!/listen/i.test(raw)) continue;
     const externalPorts = listExternalPorts(raw);
     for (const [, port = ''] of raw.matchAll(/:(\d{1,5})\b/g)) {
-      const isLocal = raw.includes(`127.0.0.1:${port}`) || raw.includes(`localhost:${port}`);
-      ports.set(port, isLocal && !externalPorts.includes(port) && ports.get(port) !== false);
+      const isOnLoopback = raw.includes(`127.0.0.1:${port}`) || raw.includes(`localhost:${port}`);
+      const wasSeenExternal = ports.get(port) === false;
+      ports.set(port, isOnLoopback && !externalPorts.includes(port) && !wasSeenExternal);
     }
   }
   return ports;
 });
 
-function listensLocally({ target = '', remote = '' }: LogLine, lines: readonly LogLine[]): boolean {
+/**
+ * Whether the line's connection went to a non-loopback address, at a port that the text shows open on loopback only.
+ */
+function dialsLoopbackOnlyPort({ target = '', remote = '' }: LogLine, lines: readonly LogLine[]): boolean {
   const port = /:(\d+)(?:\/|$)/.exec(target.replace(/^\w+:\/\//, ''))?.[1] ?? '';
-  return !/^(?:127\.|localhost$|::1$)/.test(remote) && listListeningPorts(lines).get(port) === true;
+  return !/^(?:127\.|localhost$|::1$)/.test(remote) && mapLoopbackOnlyByPort(lines).get(port) === true;
 }
 
 /** A command that starts an etcd container. The official images add no listen URL. */
 const RUNS_ETCD = /\b(?:docker|podman|nerdctl)\b.* (?:run|create)\b.*\betcd\b/;
+/** An option that publishes the client port (2379, formerly 4001) or all ports (-P). */
 const PUBLISHES = /(?:\s(?:-p|--publish)[= ]?|^-\s+)["']?(?:[\d.]+:)?(?:\d+:)?(?<port>2379|4001)\b|\s-P\s/;
 const COMPOSE_IMAGE = /^image:\s*\S*\betcd\b/;
 /**
@@ -78,7 +85,7 @@ const IS_REACHABLE = anyCaseOf([
 const ETCDCTL_IN_CONTAINER = /\bexec\b.{0,200}\betcdctl\b/;
 const FAILURE_WORD =
   /\b(?:error|fail(?:s|ed|ure|ing)?|refused|reset|unreachable|unhealthy|unavailable|timed? ?out|exceeded|can ?not|can't|could ?n[o']t|unable|Empty reply|does ?n[o']t (?:work|answer|respond|connect))\b/i;
-/** The port was reached, or the container did not start. */
+/** Errors that show another fault: etcd did answer, or the container did not start. */
 const OTHER_FAULT =
   /x509|\btls: |certificate|etcdserver: |Error response from daemon|already (?:allocated|in use)|: 1\d\d: |\b40\d\b|not found/i;
 /** Errors that only a failed connection produces. */
@@ -97,7 +104,10 @@ const LOOPBACK_TITLE = t`etcd listens only on 127.0.0.1 in its container, so the
 const LOOPBACK_FIX = t`Start etcd with --listen-client-urls=http://0.0.0.0:2379 (https for TLS) and --advertise-client-urls set to the address clients use. Both are required.`;
 const LOOPBACK_EVIDENCE = t`The port is published, but etcd listens on 127.0.0.1 in its container.`;
 
-/** Docker's proxy accepts a connection and then closes it, so the dial need not be refused. */
+/**
+ * Finds an inspected container whose published port leads to an etcd that listens on loopback only. Docker's proxy
+ * accepts such a connection and then closes it, so a closed connection counts like a refused one.
+ */
 const detectPublishedLoopback = forEachDial((dial, evidence) => {
   const member = findMember(evidence, dial.to);
   const isUnanswered = isRefused(dial) || dial.plain === 'closed';
@@ -123,7 +133,7 @@ const detectContainerLoopback: Check = inPastedText(({ lines }) => {
   const isFailure = (line: LogLine): boolean =>
     line.program !== 'etcd' && !published.includes(line) && FAILURE_WORD.test(line.raw) && !OTHER_FAULT.test(line.raw);
   const allFailures = lines.filter(isFailure);
-  // A client inside the container needs no port. curl and others fail outside.
+  // If etcdctl ran inside the container, its errors say nothing about the published port. Only curl's count then.
   const failures = lines.some(({ raw }) => ETCDCTL_IN_CONTAINER.test(raw))
     ? allFailures.filter(({ raw }) => /^curl: \(/.test(raw))
     : allFailures;
@@ -141,7 +151,7 @@ const detectContainerLoopback: Check = inPastedText(({ lines }) => {
 const LOOPBACK_REFUSED =
   /(?:127\.0\.0\.1|localhost|\[::1\]):(?<port>\d{4,5})\b.{0,80}(?:connection refused|actively refused)/i;
 
-/** A client without an endpoint dials 127.0.0.1, and etcd may listen at the address of the host alone. */
+/** A client was refused at 127.0.0.1, its default, and ss or netstat shows that port open only on other addresses. */
 const detectListenerElsewhere: Check = ({ lines, printed = [] }) => {
   const refused = lines.filter(({ raw, program }) => program !== 'etcd' && LOOPBACK_REFUSED.test(raw));
   const port = Number(LOOPBACK_REFUSED.exec(refused[0]?.raw ?? '')?.groups?.port);
@@ -193,16 +203,18 @@ const detectOtherListenAddress = inPastedText(({ lines, printed = [] }) => {
   if (failed === undefined || listening === undefined) return [];
   if (clientListeners.some(({ address }) => isReachableAt(address, remote === 'localhost' ? '127.0.0.1' : remote)))
     return [];
-  const isLocal = clientListeners.every(({ address }) => isLoopback(address));
-  // Listeners of one host say nothing about another one.
-  if (!isLocal && !isLoopback(remote)) return [];
+  const isOnLoopback = clientListeners.every(({ address }) => isLoopback(address));
+  // The client may have dialed a different host than the one whose listeners were pasted.
+  if (!isOnLoopback && !isLoopback(remote)) return [];
   return {
-    title: isLocal
+    title: isOnLoopback
       ? t`etcd listens only on 127.0.0.1, so other hosts cannot reach it`
       : t`etcd listens on ${listening.address}, but etcdctl connects to 127.0.0.1 by default`,
     text: [t`etcd listens on ${listening.address}:${CLIENT_PORT}.`, quoteLine(failed)],
     lines: [failed],
-    ...(isLocal ? LISTEN_ON_HOST : { ...PASS_ENDPOINT, commands: ['etcdctl --endpoints={listening} endpoint health'] }),
+    ...(isOnLoopback
+      ? LISTEN_ON_HOST
+      : { ...PASS_ENDPOINT, commands: ['etcdctl --endpoints={listening} endpoint health'] }),
     values: { listening: `${listening.address}:${CLIENT_PORT}` },
   };
 });
@@ -219,7 +231,7 @@ export const listensElsewhere: Cause = {
       on: 'text',
       blames: 'other',
       summary: t`REMOTE listens only on 127.0.0.1, so it refuses other hosts.`,
-      when: (line, _match, lines) => line.port !== 'peer' && listensLocally(line, lines),
+      when: (line, _match, lines) => line.port !== 'peer' && dialsLoopbackOnlyPort(line, lines),
     },
     // The text shows the listen URLs of the dialing member. The others were probably started the same way.
     {
@@ -227,8 +239,9 @@ export const listensElsewhere: Cause = {
       on: 'text',
       blames: 'other',
       summary: t`The etcd in this text listens only on 127.0.0.1. REMOTE refuses other hosts, as it would if started the same way.`,
-      when: (line, _match, lines) => line.port === 'peer' && listensLocally(line, lines),
+      when: (line, _match, lines) => line.port === 'peer' && dialsLoopbackOnlyPort(line, lines),
     },
+    // An HTTP client reached a port that serves only gRPC, or the reverse.
     {
       match: anyOf([
         /malformed HTTP response "?(?:\\*x00){2}/,

@@ -49,15 +49,15 @@ const describeMissingEtcd = ({ facts, name }: MemberEvidence, refused: readonly 
   commands: [],
 });
 
-const STARTABLE: readonly (ManagerKind | undefined)[] = ['systemd', 'openrc', 'container', 'k3s', 'k0s'];
+const MANAGERS_WITH_START: readonly (ManagerKind | undefined)[] = ['systemd', 'openrc', 'container', 'k3s', 'k0s'];
 
-/** A member that was only stopped needs just a start. A saved cluster has the wizard's own fix. */
+/** Advises starting a stopped member. Returns {} to keep the default remedy, as for a cluster that has a profile. */
 function adviseStart(
   { name, manager }: MemberEvidence,
   { source, members, otherMembers = [] }: Evidence,
 ): Partial<Remedy> {
-  if (source === 'profile' || !STARTABLE.includes(manager?.kind)) return {};
-  // Several members may have to start together, and the first start then blocks.
+  if (source === 'profile' || !MANAGERS_WITH_START.includes(manager?.kind)) return {};
+  // If other members are down too, they may have to start together: a single start would block.
   if (members.some((other) => other.name !== name && other.notRunning !== undefined)) return {};
   if (otherMembers.some(({ state }) => state === 'down')) return {};
   // The service of K3s, RKE2 or k0s may be active while its etcd is not.
@@ -72,11 +72,9 @@ function adviseStart(
 const detectStoppedMember = forEachMember((member, evidence) => {
   const { name, notRunning } = member;
   const dials = evidence.dials.filter((dial) => dial.to === name);
-  const observe = (isProved: boolean, text: string): Observation[] => [
-    { certainty: isProved ? 'proved' : 'likely', text },
-  ];
+  const report = (certainty: 'proved' | 'likely', text: string): Observation[] => [{ certainty, text }];
   if (isRunning(member) || member.isReinstalled || member.hasNewHostKey) return [];
-  // Its files and settings may have the reason, as with a service that has failed.
+  // No service starts this member. Only "likely", so that a fault in its files or settings can rank first.
   if (member.manualStart !== undefined)
     return {
       certainty: 'likely',
@@ -86,12 +84,13 @@ const detectStoppedMember = forEachMember((member, evidence) => {
     };
   if (notRunning !== undefined) {
     const { manager, said: status, exitCode } = notRunning;
-    // If it failed, its files, settings and last log lines have the reason. If it was stopped, there is no other cause.
+    // After a failure, another cause may explain it, so this one is only likely. A clean stop proves it.
     const hasFailed = exitCode || evidence.lines.some(({ host, level }) => host === name && level === 'fatal');
+    // Another program answers on the stopped member's client port.
     const isPortTaken = dials.some((dial) => dial.port === 'client' && hasReachedTls(dial));
     const code = exitCode === undefined || isPortTaken ? '' : t` (exit code ${exitCode})`;
     const text = t`${manager} on ${name}: ${status || t`it is not running`}${code}.`;
-    if (hasFailed || isPortTaken) return observe(false, text);
+    if (hasFailed || isPortTaken) return report('likely', text);
     return { certainty: 'proved', text, ...adviseStart(member, evidence) };
   }
   // No service manager reports on this member, so only refused connections can show that it is down.
@@ -99,12 +98,14 @@ const detectStoppedMember = forEachMember((member, evidence) => {
   if (refused.length === 0 || dials.some(hasReachedTls)) return [];
   if (hasNoEtcd(member) && evidence.source !== 'profile') return describeMissingEtcd(member, refused);
   if (hasNoEtcd(member) && !evidence.isNotSetUp)
-    return observe(
-      true,
+    return report(
+      'proved',
       t`Nothing on ${name} starts etcd for this cluster: the host was reinstalled or etcd was removed.`,
     );
+  // The host has SSH access, and etcd may be installed there.
   if (member.host !== undefined && !hasNoEtcd(member)) return [];
-  if (evidence.dials.some((dial) => isRefused(dial) && 'id' in findWrongPort(dial, evidence))) return [];
+  const hasWrongPort = evidence.dials.some((dial) => isRefused(dial) && 'id' in findWrongPort(dial, evidence));
+  if (hasWrongPort) return [];
   const absentHosts = listAbsentHosts(evidence);
   if (absentHosts.includes(name) && evidence.members.every((each) => each.notRunning === undefined))
     return {
@@ -112,14 +113,15 @@ const detectStoppedMember = forEachMember((member, evidence) => {
       title: t`A host is unreachable: it accepts neither SSH nor etcd connections`,
       text: t`Neither SSH nor etcd responds on ${formatList(absentHosts)}.`,
     };
-  return observe(
-    // If SSH failed, another machine may have this address.
-    member.sshError === undefined && unique(refused.map(({ port }) => port)).length > 1,
+  // Proof takes both the client and the peer port. If SSH failed, another machine may have this address.
+  const isProved = member.sshError === undefined && unique(refused.map(({ port }) => port)).length > 1;
+  return report(
+    isProved ? 'proved' : 'likely',
     t`Nothing is listening on ${unique(refused.map(({ url }) => url)).join(', ')}.`,
   );
 });
 
-/** Whether a line tells of a connection between members. */
+/** Whether a line is about a connection between members. */
 const isAboutPeers = ({ raw, program, port }: LogLine): boolean =>
   port === 'peer' || (program === 'etcd' && /prober|rafthttp|peer [0-9a-f]{8,16}/.test(raw));
 
@@ -149,8 +151,8 @@ const detectWaitingForOthers: Check = inPastedText(({ lines, printed = [] }) => 
   if (others.length > 0 || names.length < 2) return [];
   const timeoutLines = lines.filter(({ raw }) => IS_SILENT.test(raw));
   const isExplained = lines.some((line) => HAS_REASON.test(line.raw) || isAboutPeers(line));
-  const hasRun = listFacts(printed, 'memberList').length > 0 || listFacts(printed, 'health').length > 1;
-  if (timeoutLines.length === 0 || isExplained || hasRun) return [];
+  const hasClusterAnswered = listFacts(printed, 'memberList').length > 0 || listFacts(printed, 'health').length > 1;
+  if (timeoutLines.length === 0 || isExplained || hasClusterAnswered) return [];
   return {
     text: t`--initial-cluster lists ${names.length} members. Until ${getQuorum(names.length)} are running, none responds and every request times out.`,
     lines: timeoutLines,
@@ -161,7 +163,7 @@ const detectWaitingForOthers: Check = inPastedText(({ lines, printed = [] }) => 
 
 const ENDPOINT_ERRORS = /error #\d+: (?<what>[^;]{1,400})/g;
 const ADDRESS = /(?:https?:\/\/|dial tcp )(?<host>[\w.-]+|\[[\da-f:]+\]):\d+/;
-const IS_DOWN = /connection refused|no route to host|i\/o timeout/;
+const CONNECTION_FAILED = /connection refused|no route to host|i\/o timeout/;
 
 /** Reads a client's errors for each endpoint ("error #0: …"): some members have no leader, and the others are down. */
 const detectLostMajority: Check = ({ lines }) => {
@@ -171,7 +173,7 @@ const detectLostMajority: Check = ({ lines }) => {
   const listHostsWith = (pattern: RegExp): string[] => [
     ...new Set(errors.filter((each) => pattern.test(each)).flatMap((each) => ADDRESS.exec(each)?.groups?.host ?? [])),
   ];
-  const [leaderless, down] = [listHostsWith(/has no leader/), listHostsWith(IS_DOWN)];
+  const [leaderless, down] = [listHostsWith(/has no leader/), listHostsWith(CONNECTION_FAILED)];
   const total = leaderless.length + down.length;
   const needed = getQuorum(total);
   if (leaderless.length === 0 || down.length === 0 || leaderless.length >= needed) return [];

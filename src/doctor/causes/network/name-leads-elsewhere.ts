@@ -19,17 +19,19 @@ import {
 } from '../../queries.ts';
 import type { Cause, Check } from '../types.ts';
 
-/** The addresses that one side gets for the name of a member. */
+/** The addresses to which one host resolves a member's DNS name. */
 interface Resolution {
-  /** Member, or '' for this computer. */
+  /** The member whose host looked up the name, or `CLIENT` ('') for this computer. */
   asker: string;
   name: string;
+  /** The member whose URL contains the name. */
   owner: MemberEvidence;
   addresses: readonly string[];
 }
 
 const listClientUrls = ({ clientUrl = '' }: MemberEvidence): UrlParts[] => [parseUrl(clientUrl) ?? []].flat();
 
+/** Lists how this computer resolves each member's client URL, and how the other members resolve all its URLs. */
 function listResolved(evidence: Evidence): Resolution[] {
   const resolveUrls = (asker: string, owner: MemberEvidence, urls: readonly UrlParts[]): Resolution[] =>
     unique(urls.map(({ host }) => host)).flatMap((name) => {
@@ -46,7 +48,7 @@ function listResolved(evidence: Evidence): Resolution[] {
   ]);
 }
 
-/** The addresses at which other hosts reach it. */
+/** The addresses at which other hosts can reach a member: neither loopback nor link-local. */
 const listOwnAddresses = ({ addresses }: MemberEvidence): string[] =>
   addresses.map(normalizeIp).filter((address) => !isLoopback(address) && !address.startsWith('fe80:'));
 
@@ -63,7 +65,8 @@ const detectMisdirectedName: Check = (evidence) => {
     const correctEntry = resolutions.find(
       (each) => each.name === name && each.owner === owner && hasAddressOf(each.addresses, owner),
     );
-    // From outside a name may rightly resolve to a router that forwards: only failing dials count.
+    // A name may correctly resolve to a router that forwards the port. So an address that belongs to no member is a
+    // fault only if a connection failed before its handshake was complete.
     const hasFailedDial = evidence.dials.some(
       ({ from, to, stage }) =>
         to === owner.name && toHost(from) === asker && stage !== 'ok' && stage !== 'after-handshake',
@@ -91,13 +94,18 @@ const detectNamesOfOneMember: Check = ({ members, dials }) => {
     );
     const [url] = listClientUrls(member);
     const [leaf] = dial?.chain ?? [];
+    // A member whose addresses are known is covered by `detectMisdirectedName`.
     if (url === undefined || leaf === undefined || isIpAddress(url.host) || listOwnAddresses(member).length > 0)
       return [];
-    return { host: url.host, isNamed: isValidForHost(leaf, url.host), at: t`${dial?.address} port ${url.port}` };
+    return {
+      host: url.host,
+      isInCertificate: isValidForHost(leaf, url.host),
+      at: t`${dial?.address} port ${url.port}`,
+    };
   });
-  return reached.flatMap(({ host, isNamed, at }) => {
-    const correctEntry = reached.find((each) => each.at === at && each.host !== host && each.isNamed);
-    if (correctEntry === undefined || isNamed) return [];
+  return reached.flatMap(({ host, isInCertificate, at }) => {
+    const correctEntry = reached.find((each) => each.at === at && each.host !== host && each.isInCertificate);
+    if (correctEntry === undefined || isInCertificate) return [];
     return {
       hosts: [CLIENT],
       text: t`${host} resolves to ${at}, as does ${correctEntry.host}, whose certificate is presented there: both names point to the same member.`,

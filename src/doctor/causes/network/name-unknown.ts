@@ -20,7 +20,7 @@ import { FAILED_LOOKUP, isMistyped } from './shared.ts';
 const SERVICE_LOOKUP_FAILED =
   /lookup (?:[\w-]{1,63}\.)?(?<service>[\w-]{1,63})\.(?<namespace>[\w-]{1,63})\.svc\b\S{0,100}(?: on \S{1,60}?)?: no such host/;
 
-/** A certificate check that ends in a failed look-up is about the certificate. */
+/** etcd resolves the names in a peer's certificate to check its address. A failure there is a certificate problem. */
 const isCertificateCheck = ({ raw }: LogLine): boolean => /does not match any of DNSNames/.test(raw);
 /**
  * Whether the failure is not DNS's fault: it is a certificate check, or a system error kept the host from sending the
@@ -37,7 +37,7 @@ const isAboutCoreDns = memoizeByLog(
 const isInPod = (lines: readonly LogLine[]): boolean =>
   ['pod', 'static-pod'].includes(detectManager(lines)?.kind ?? '');
 
-/** busybox, in the init containers that wait for etcd. */
+/** Errors of BusyBox tools, which init containers use to wait for etcd. */
 const UNKNOWN_SERVICE: Pattern = {
   match: /\b(?:nc|wget|ping|telnet|nslookup): (?:bad address|can't resolve) '(?<name>[\w.-]{1,253})(?::\d+)?'/,
   blames: 'nobody',
@@ -54,20 +54,22 @@ const UNKNOWN_SERVICE: Pattern = {
 /** Dialed names that some host cannot resolve. */
 function detectFailedNames(evidence: Evidence): Observation[] {
   const { dials, lookups, members } = evidence;
-  const failedDials = dials.flatMap(({ from, url, stage, code = '', said }) => {
+  const failedDials = dials.flatMap(({ from, url, stage, code = '', said: message }) => {
     const name = parseUrl(url)?.host;
-    return stage === 'dns' && name !== undefined ? { from, name, why: said ?? code } : [];
+    return stage === 'dns' && name !== undefined ? { from, name, why: message ?? code } : [];
   });
   const isPeerName = (from: string, name: string): boolean => {
-    const own = findMember(evidence, from);
+    const asker = findMember(evidence, from);
     return (
-      own !== undefined && members.some((to) => to !== own && getPeerUrls(own, to).some(({ host }) => host === name))
+      asker !== undefined &&
+      members.some((to) => to !== asker && getPeerUrls(asker, to).some(({ host }) => host === name))
     );
   };
   const failedLookups = lookups.flatMap(({ from, name, addresses, failed }) =>
     addresses.length > 0 || !isPeerName(from, name) ? [] : { from, name, why: failed ?? t`no address` },
   );
   const failures = [...failedDials, ...failedLookups];
+  // Reports each name once per host.
   return failures
     .filter((each, index) => failures.findIndex(({ from, name }) => from === each.from && name === each.name) === index)
     .map(({ from, name, why }) => {
@@ -85,6 +87,7 @@ function detectFailedNames(evidence: Evidence): Observation[] {
 const SHORT_NAME_NOT_FOUND =
   /\b(?:lookup |resolve (?:host(?:name)? )?['"]?|resolve host: |lookup address )(?!localhost\b)(?<name>[a-z][\w-]{0,62})(?=['":, ]|$)(?![.\w]*\.\w).{0,80}(?:no such host|server misbehaving|not known|not found|temporary failure|$)/i;
 const DEFAULT_NETWORK = /\b(?:docker|podman) run\b|(?<![\d.])172\.17\.0\.\d/;
+/** Signs that the containers use some other network than Docker's default one. */
 const HAS_NETWORK = anyCaseOf([
   /--net(?:work)?\b/,
   /\bnetwork(?:s|_mode)?:/,
@@ -94,7 +97,7 @@ const HAS_NETWORK = anyCaseOf([
   /\bdocker network\b/,
 ]);
 
-/** Containers that look for each other by name in Docker's default network, which has no names. */
+/** Containers that look for each other by name in Docker's default network, which has no DNS for them. */
 const detectDefaultBridge = inPastedText(({ lines }) => {
   const failed = lines.filter(({ raw, isProse }) => isProse !== true && SHORT_NAME_NOT_FOUND.test(raw));
   const [first] = failed;

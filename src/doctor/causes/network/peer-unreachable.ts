@@ -48,7 +48,10 @@ const GONE_ENDPOINT: Pattern = {
   commands: ['etcdctl member list -w table'],
 };
 
-/** Hosts that answered a client's handshake. A client that gives up also times out the dials that it has just begun. */
+/**
+ * Hosts that answered a client's handshake, and so are reachable. A timeout for one of them means nothing: a client
+ * that gives up also logs timeouts for the connections that it has just begun.
+ */
 const listAnsweringHosts = memoizeByLog((lines) => {
   const answered = lines.filter(({ side, raw }) => side === 'dialler' && /\b(?:tls|x509): |server preface/.test(raw));
   return new Set<string | undefined>(answered.flatMap(({ remote }) => remote ?? []));
@@ -67,6 +70,7 @@ const NO_ANSWER =
 const detectContainerAddress: Check = inPastedText(({ lines }) => {
   const index = lines.findIndex(({ raw }) => DIALS_CONTAINER_ADDRESS.test(raw));
   const { address = '', port = '' } = DIALS_CONTAINER_ADDRESS.exec(lines[index]?.raw ?? '')?.groups ?? {};
+  // The error must be in one of the two lines after the command.
   const failed = lines.slice(index + 1, index + 3).find(({ raw }) => NO_ANSWER.test(raw));
   if (index < 0 || failed === undefined) return [];
   return {
@@ -96,8 +100,9 @@ const detectOffHosts: Check = (evidence) => {
 };
 
 /**
- * Beside a stopped member, a host that refuses all connections would otherwise pass as a consequence of that member's
- * fault.
+ * The hosts to report as unreachable over SSH. If a member of a saved cluster is stopped, these are the hosts that
+ * answer neither SSH nor etcd, except those that `detectOffHosts` reports: otherwise they would be hidden as a
+ * consequence of the stopped member.
  */
 const listHostsWithoutSsh = (evidence: Evidence): string[] =>
   evidence.source === 'profile' && evidence.members.some(({ notRunning }) => notRunning)
@@ -141,8 +146,8 @@ export const peerUnreachable: Cause = {
     {
       match: /dial tcp(?: (?<target>\S{1,120}?))?: (?:connect: )?(?:i\/o timeout|connection timed out)/,
       on: 'text',
-      // Image registries and discovery services are not members.
       blames: 'other',
+      // DNS servers (port 53), image registries and discovery services are not members.
       when: ({ raw, program, remote }, _match, lines) =>
         !/:53: |\bpull\b|discovery[:.]/.test(raw) && (program === 'etcd' || !listAnsweringHosts(lines).has(remote)),
     },
@@ -151,6 +156,7 @@ export const peerUnreachable: Cause = {
         /(?:no route to host|network is unreachable|host is (?:down|unreachable)|No route to host|EHOSTUNREACH|ENETUNREACH)/,
       certainty: 'proved',
       blames: 'other',
+      // Port 53: the unreachable host is a DNS server.
       when: ({ raw }) => !/:53\b/.test(raw),
     },
     {
@@ -161,8 +167,8 @@ export const peerUnreachable: Cause = {
         'ETIMEDOUT',
         'connectex: A connection attempt failed',
       ]),
-      // A client that disappears is not a fault of the cluster.
       blames: 'other',
+      // Excludes a server's lines about clients: a client that disappears is not a fault of the cluster.
       when: ({ side, port }) => side !== 'acceptor' || port === 'peer',
     },
   ],
@@ -177,7 +183,7 @@ export const peerUnreachable: Cause = {
     'sudo nft list ruleset',
   ],
   fixedBy: 'replay',
-  // A replay changes neither firewalls nor routes.
+  // A replay (a run that makes the hosts match the profile) changes neither firewalls nor routes.
   isFixable: ({ hosts }, { members }) =>
     members.some(
       ({ name, directives = [] }) => hosts.includes(name) && directives.some(({ key }) => NETWORK_DIRECTIVES.test(key)),

@@ -10,18 +10,22 @@ import { isUnconnected } from './shared.ts';
 const detectUnpublishedPort = forEachDial((dial, evidence) => {
   const member = findMember(evidence, dial.to);
   const network = member?.container?.network;
-  const parts = parseUrl(dial.url);
-  if (member?.process === undefined || network === undefined || parts === undefined || !isUnconnected(dial))
+  const dialedUrl = parseUrl(dial.url);
+  if (member?.process === undefined || network === undefined || dialedUrl === undefined || !isUnconnected(dial))
     return undefined;
-  // The only member has no peers. The container's own addresses are reachable without a published port.
+  // A single member needs no peer port.
   if (dial.port === 'peer' && evidence.members.length === 1) return undefined;
-  if (network.addresses.includes(parts.host) || network.ports.some(({ outside }) => String(outside) === parts.port))
+  // The container's own addresses need no published port. `outside` is the port on the host.
+  if (
+    network.addresses.includes(dialedUrl.host) ||
+    network.ports.some(({ outside }) => String(outside) === dialedUrl.port)
+  )
     return undefined;
   const [listening] = getSettingUrls(member, dial.port === 'peer' ? 'listen-peer-urls' : 'listen-client-urls');
   const publishedPorts = network.ports.map(({ inside, outside }) => t`${outside ?? t`none`} for port ${inside}`);
   return {
     text: t`${dial.url} is not published: container ${member.container?.name} of ${member.name} has its own network, and its host publishes ${publishedPorts.length === 0 ? t`none of its ports` : t`only ${publishedPorts.join(', ')}`}.`,
-    values: { port: parts.port, inside: listening?.port ?? parts.port },
+    values: { port: dialedUrl.port, inside: listening?.port ?? dialedUrl.port },
   };
 });
 

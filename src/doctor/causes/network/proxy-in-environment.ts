@@ -11,7 +11,8 @@ import type { Cause, Observation } from '../types.ts';
 import { PROXY_ERROR } from './shared.ts';
 
 /**
- * Go's clients dial gRPC through HTTPS_PROXY (etcdctl since 3.5). Our own dials ignore it, so they may succeed where those fail.
+ * Go clients (etcdctl since 3.5) send gRPC through HTTPS_PROXY. The doctor's own test connections ignore that variable,
+ * so they may succeed although etcdctl fails.
  */
 function detectProxyInEnvironment({ client, dials }: Evidence): Observation | [] {
   const findVariable = (name: RegExp) => Object.entries(client?.environment ?? {}).find(([key]) => name.test(key));
@@ -20,7 +21,7 @@ function detectProxyInEnvironment({ client, dials }: Evidence): Observation | []
   const proxiedUrls = dials
     .filter((dial) => isFromController(dial) && dial.port === 'client')
     .flatMap(({ url }) => parseUrl(url) ?? [])
-    .filter(({ scheme, host }) => scheme === 'https' && !isLoopback(host) && !isExcepted(host, exceptions));
+    .filter(({ scheme, host }) => scheme === 'https' && !isLoopback(host) && !isExempt(host, exceptions));
   if (!proxy || proxiedUrls.length === 0) return [];
   const hosts = unique(proxiedUrls.map(({ host }) => host)).join(', ');
   const text = t`${name} is set here, and NO_PROXY does not include ${hosts}, so etcdctl uses the proxy.`;
@@ -31,15 +32,16 @@ function detectProxyInEnvironment({ client, dials }: Evidence): Observation | []
  * Whether NO_PROXY exempts a host, by Go's rules (golang.org/x/net/http/httpproxy): an entry is an address, a network,
  * or a domain with all its subdomains.
  */
-function isExcepted(host: string, exceptions: string): boolean {
+function isExempt(host: string, exceptions: string): boolean {
   const name = host.toLowerCase();
   const getFamily = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
   return splitList(exceptions).some((entry) => {
-    const [, entryHost = '', bits] = /^(.+?)(?:\/(\d{1,3}))?$/.exec(entry.toLowerCase()) ?? [];
-    if (bits !== undefined) {
-      const isNetwork = isIP(entryHost) !== 0 && Number(bits) <= (isIPv6(entryHost) ? 128 : 32);
+    // Splits a network such as 10.0.0.0/8 into address and prefix length.
+    const [, entryHost = '', prefixLength] = /^(.+?)(?:\/(\d{1,3}))?$/.exec(entry.toLowerCase()) ?? [];
+    if (prefixLength !== undefined) {
+      const isNetwork = isIP(entryHost) !== 0 && Number(prefixLength) <= (isIPv6(entryHost) ? 128 : 32);
       const list = new BlockList();
-      if (isNetwork) list.addSubnet(entryHost, Number(bits), getFamily(entryHost));
+      if (isNetwork) list.addSubnet(entryHost, Number(prefixLength), getFamily(entryHost));
       return isIP(host) !== 0 && list.check(host, getFamily(host));
     }
     const entryWithoutPort = entryHost.replace(/:\d+$/, '');

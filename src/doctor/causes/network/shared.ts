@@ -12,8 +12,10 @@ export const FAILED_LOOKUP =
 /** Digits and dots alone, but no IPv4 address: etcd then asks DNS for it. */
 export const isMistypedAddress = (host: string): boolean => /^[\d.]+$/.test(host) && !isIpAddress(host);
 
+/** Whether the name in a match of `FAILED_LOOKUP` is a mistyped address. */
 export const isMistyped = ({ groups }: RegExpExecArray): boolean => isMistypedAddress(groups?.name ?? '');
 
+/** Whether no TCP connection was made: the name did not resolve, or the port refused or did not answer. */
 export const isUnconnected = ({ stage, code = '' }: DialEvidence): boolean =>
   stage === 'dns' || (stage === 'tcp' && (REFUSED_CODE.test(code) || NO_ANSWER_CODE.test(code)));
 

@@ -7,7 +7,10 @@ import { hasHungMember } from '../../fix/conditions.ts';
 import { isEndedWatch } from '../client/shared.ts';
 import type { Cause, Pattern } from '../types.ts';
 
-/** Small packets arrive and large ones do not: a certificate needs several. */
+/**
+ * curl times out between its Client Hello and the Server Hello. That suggests an MTU problem, because the server's
+ * certificates are the first data to fill whole packets.
+ */
 const LOST_PACKETS: Pattern = {
   match: /^curl: \(28\)/,
   blames: 'nobody',
