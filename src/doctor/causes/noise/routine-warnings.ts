@@ -33,8 +33,8 @@ const asRoutine = (patterns: readonly Pattern[]): Pattern[] =>
     when: (line, match, lines) => !isFailedCall(line) && pattern.when?.(line, match, lines) !== false,
   }));
 
-/** In a healthy saved cluster, rejecting a revoked certificate is intended. */
-const describeRevokedVisits: Check = (evidence) =>
+/** In a healthy cluster that has a profile, rejecting a revoked certificate is intended. */
+const describeRevokedClients: Check = (evidence) =>
   evidence.source === 'profile' && isAllWell(evidence)
     ? matchFirst(
         asRoutine([
@@ -109,6 +109,7 @@ export const routineWarnings: Cause = {
       on: 'line',
       summary: t`A client sends keepalive pings too often. It reconnects automatically; a keepalive time of 30 seconds avoids this.`,
     },
+    // Deprecations and other notices. `when` excludes the lines in which the same words are part of a refusal.
     {
       match: anyCaseOf([
         'single port. This is not recommended',
@@ -172,16 +173,20 @@ export const routineWarnings: Cause = {
         'Failed to detect storage schema version',
       ]),
     },
+    // etcd-wizard's own login attempt, which tests whether authentication is enabled.
     { match: OWN_LOGIN, on: 'line' },
     {
       match: ARCH_IS_SET,
+      // etcd 3.5 logs these words as an error if it refuses to start. A line without a level is harmless only in the
+      // wording of 3.4 and earlier (`quoted`), which log it only if they do start.
       when: ({ level }, { groups }) => level !== 'error' && (level !== undefined || groups?.quoted !== undefined),
     },
     {
       match: /unrecognized environment variable/,
-      // Kubernetes sets some for each service, and container images have their own.
+      // Kubernetes sets ETCD_* variables for a service named etcd, and container images have their own.
       when: ({ raw }) => !isMeantForEtcd(findVariable(raw)),
     },
+    // Messages of a normal start or stop, and of clients that disconnect.
     {
       match: anyCaseOf([
         'secure grpc server due to error',
@@ -228,7 +233,7 @@ export const routineWarnings: Cause = {
       summary: t`The certificate of REMOTE is correct: the client expects its first endpoint’s name on every endpoint. etcd clients before 3.3.14 do this, including kube-apiserver 1.13 to 1.16.2; upgrade them, because they fail if the first endpoint goes down.`,
     },
     { match: /took too long/, when: (line, _match, lines) => isBriefDelay(line, lines) },
-    // etcd 3.0 and 3.1 add it to each request above 10 ms.
+    // etcd 3.0 and 3.1 log this advice for each request above 10 ms.
     {
       match: /avoid queries with large range/,
       when: (_line, _match, lines) =>
@@ -242,7 +247,7 @@ export const routineWarnings: Cause = {
     // Errors that systemd says it ignores, as in a container.
     { match: /, ignoring(?::|\.?$)/i, program: ['systemd'], when: ({ program }) => program === 'systemd' },
   ]),
-  checks: [describeRevokedVisits, describeLockedOutGateway, describeIdlePeerPort, describeLocalPlainUrl],
+  checks: [describeRevokedClients, describeLockedOutGateway, describeIdlePeerPort, describeLocalPlainUrl],
   isHarmless: true,
   instructions: NO_STEPS,
 };

@@ -7,6 +7,7 @@ import type { MemberEvidence } from '../../evidence.ts';
 import { formatTime, getSettingValue, hasKnownSettings } from '../../queries.ts';
 import { type Cause, type Check, NO_STEPS } from '../types.ts';
 
+/** Summarizes the members' settings, but only for pasted text (the source 'lines'). */
 const describeSettings: Check = ({ source, members }) => {
   const describe = (member: MemberEvidence): string => {
     const get = (flag: string): string => getSettingValue(member, flag) || t`(not shown)`;
@@ -22,16 +23,17 @@ const describeSettings: Check = ({ source, members }) => {
 };
 
 const describeCertificates: Check = (evidence) => {
-  const [first] = listCertificates(evidence);
-  const { notAfter, names, usages } = first ?? {};
-  if (first === undefined || (notAfter ?? usages) === undefined) return [];
+  const [certificate] = listCertificates(evidence);
+  const { notAfter, names, usages } = certificate ?? {};
+  const hasDetails = notAfter !== undefined || usages !== undefined;
+  if (certificate === undefined || !hasDetails) return [];
   const describeNames = (list: string): string => (list === '' ? t`has no names` : t`includes ${list}`);
   const facts = [
     notAfter === undefined ? '' : t`is valid until ${formatTime(notAfter)}`,
     names === undefined ? '' : describeNames([...names.dnsNames, ...names.ipAddresses].join(', ')),
     usages === undefined || usages.length === 0 ? '' : t`can be used for ${usages.join(', ')}`,
   ];
-  return { text: t`${describeCertificate(first)} ${facts.filter(Boolean).join(', ')}.` };
+  return { text: t`${describeCertificate(certificate)} ${facts.filter(Boolean).join(', ')}.` };
 };
 
 export const settingsFit: Cause = {
