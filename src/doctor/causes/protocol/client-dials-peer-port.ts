@@ -11,16 +11,17 @@ import type { Cause, Check } from '../types.ts';
 const DIAL_CLIENT_PORT = t`Connect to port 2379 (as set in --listen-client-urls) with https.`;
 
 /**
- * Finds a member that advertises its peer URL to clients. Those that fetch the member list (Patroni, etcdctl 2) then
+ * Finds a member that advertises its peer URL to clients. Clients that fetch the member list (Patroni, etcdctl 2) then
  * fail intermittently.
  */
 const detectAdvertisedPeerPort: Check = (evidence) =>
   getMemberList(evidence).flatMap(({ name, clientUrls, peerUrls }) => {
     const member = findMember(evidence, name);
-    const listened = member === undefined ? [] : getSettingUrls(member, 'listen-client-urls');
-    const clientPorts = [2379, 4001, ...listened.map(({ port }) => port)];
+    const listenUrls = member === undefined ? [] : getSettingUrls(member, 'listen-client-urls');
+    // 4001 is the client port of old versions.
+    const clientPorts = [2379, 4001, ...listenUrls.map(({ port }) => port)];
     const hasClientPort = (url: string) => clientPorts.some((port) => url.endsWith(`:${port}`));
-    // If that is the client port, the peer URL is wrong instead.
+    // A URL that is listed for both purposes. If it has a client port, the peer URL is the wrong one: another cause.
     const url = clientUrls.find((each) => peerUrls.includes(each) && !hasClientPort(each));
     if (url === undefined) return [];
     return {
@@ -46,7 +47,7 @@ export const clientDialsPeerPort: Cause = {
       ]),
       blames: 'nobody',
     },
-    // The client port has locks and elections since 3.2.
+    // Since 3.2 the client port serves locks and elections, so this error means that the client reached another port.
     {
       match: /unknown service (?:v3lockpb|v3electionpb)\b/,
       blames: 'nobody',
@@ -56,7 +57,7 @@ export const clientDialsPeerPort: Cause = {
         t`If the client already does, this etcd is older than 3.2 and does not support locks or elections: upgrade it.`,
       ],
     },
-    // The paths of clients are not served there.
+    // The peer port answers requests for client paths with 404.
     {
       match: /\bcurl\b.{0,400}:2380\/(?:health|metrics|v[23]\w*\/)/,
       blames: 'nobody',

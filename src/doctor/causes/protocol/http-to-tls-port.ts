@@ -42,7 +42,7 @@ export const httpToTlsPort: Cause = {
       blames: 'other',
       when: (line) => line.side === 'acceptor' && line.port === 'client',
     },
-    // etcd up to 3.4 prints the same for both of its ports.
+    // Up to 3.4, the server's line does not say which port it is about. It counts unless the log points to peers.
     {
       match: NOT_TLS,
       on: 'text',
@@ -50,7 +50,7 @@ export const httpToTlsPort: Cause = {
       when: (line, _match, lines) =>
         line.side === 'acceptor' && line.port === undefined && !isPeerLine(line) && !isCutOffByPeer(lines),
     },
-    // Both ends print this, and the line does not show which one did.
+    // Servers and clients both log this error, and this line does not show which of them did.
     {
       match: NOT_TLS,
       on: 'text',
@@ -68,7 +68,7 @@ export const httpToTlsPort: Cause = {
         /Get "?http:\/\/\S{1,200}:(?:2379|4001)\/\S{0,80}: (?:read tcp \S{1,120}: )?.{0,40}(?:connection reset|EOF)/,
       blames: 'nobody',
     },
-    // The command is above its output.
+    // These errors are vague, so they count only if the pasted etcdctl command used plain HTTP.
     {
       match: /(?:^|[:=] )(?:connection closed|transport is closing|EOF)$/,
       on: 'text',

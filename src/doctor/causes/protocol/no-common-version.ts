@@ -7,12 +7,14 @@ import { findSetting, formatSetting, hasKnownSettings, splitList } from '../../q
 import type { Cause } from '../types.ts';
 import { getTlsRange } from './shared.ts';
 
-/** RFC 8446, 6.2. */
+/** TLS alert numbers (RFC 8446, 6.2). */
 const ALERT = { handshakeFailure: 40, protocolVersion: 70 } as const;
 
 const detectMembersWithoutCommonTls = forEachMember((member, { members }) =>
   members.filter(hasKnownSettings).flatMap((other) => {
-    const [{ min, from: minRank }, { max, to: maxRank }] = [getTlsRange(member), getTlsRange(other)];
+    // A higher rank is a newer TLS version.
+    const { min, from: minRank } = getTlsRange(member);
+    const { max, to: maxRank } = getTlsRange(other);
     if (other === member || !hasKnownSettings(member) || minRank <= maxRank) return [];
     return {
       hosts: [member.name, other.name],
@@ -37,7 +39,9 @@ const detectNoCommonCipher = forEachMember((member, { dials }) => {
     ({ to, alert, certificate }) => to === member.name && alert === ALERT.handshakeFailure && certificate === 'client',
   );
   const hasSuiteForKey = suites.some((name) => name.includes(key.startsWith('rsa') ? '_RSA_' : '_ECDSA_'));
-  if (hasSuiteForKey || !(wasRefused || getTlsRange(member).to === 0)) return undefined;
+  // The suites matter only if a handshake failed, or if the member cannot use TLS 1.3. Rank 0 is TLS 1.2.
+  const isLimitedToTls12 = getTlsRange(member).to === 0;
+  if (hasSuiteForKey || !(wasRefused || isLimitedToTls12)) return undefined;
   return {
     text: t`${member.name} has ${formatSetting(setting)}, but none of these suites supports its key (${key}).`,
     values: { target: member.clientUrl ?? '' },

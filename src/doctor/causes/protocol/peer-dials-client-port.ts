@@ -6,11 +6,13 @@ import { UPDATE_PEER_URLS } from '../remedies.ts';
 import { type Cause, onlyIf } from '../types.ts';
 import { checkPeerUrls } from './shared.ts';
 
-/** A member was added with the client port in its peer URL. */
+/** A member was added with the client port in its peer URL. `own` is the URL it starts with, `listed` the added one. */
 const LISTED_WITH_CLIENT_PORT =
   /unmatched member while checking PeerURLs \("(?<own>https?:\/\/[^"]{1,260}:2380)"[^!]{0,300}!= "(?<listed>https?:\/\/[^"]{1,260}:2379)"/;
+/** The ID of the member whose peer URLs begin at the very end of the text. */
 const MEMBER_ID = /ID:(?<id>[0-9a-f]{8,16}) RaftAttributes:\{PeerURLs:\[$/;
 
+/** `to` is the member that the peer URLs belong to, and `source` says where they are configured. */
 const detectPeerOnClientPort = checkPeerUrls(
   (urls, to) => {
     const hasPort = (flag: string, { port }: UrlParts) => getSettingUrls(to, flag).some((each) => each.port === port);
@@ -38,7 +40,7 @@ export const peerDialsClientPort: Cause = {
       on: 'text',
       certainty: 'proved',
       summary: t`The member list has $2 for HOST, but the member was started with $1.`,
-      // The line lists all members: the id is that of the one with the wrong URL.
+      // The error lists all members. Cut off just after the "[" before the wrong URL, it ends with that member's ID.
       values: ({ groups = {} }, { error }) => ({
         address: new URL(groups.own ?? '').host.replace(/:\d+$/, ''),
         ...MEMBER_ID.exec(error.slice(0, error.indexOf(`[${groups.listed}]`) + 1))?.groups,

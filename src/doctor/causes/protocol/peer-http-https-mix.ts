@@ -7,7 +7,7 @@ import { UPDATE_MEMBER } from '../remedies.ts';
 import { type Cause, onlyIf } from '../types.ts';
 import { checkPeerUrls, isCutOffByPeer, isPeerLine, listOutside, NOT_TLS } from './shared.ts';
 
-/** Compares the schemes of the dialed peer URLs with those of the listeners. */
+/** Finds a peer URL whose scheme differs from the only one that its member (`to`) listens with. */
 const detectMixedPeerSchemes = checkPeerUrls(
   (urls, to) => {
     const schemes = unique(listOutside(to, 'listen-peer-urls').map(({ scheme }) => scheme));
@@ -43,6 +43,7 @@ export const peerHttpHttpsMix: Cause = {
     t`Keep the peer certificate settings on all members throughout. No data is lost.`,
   ],
   commands: ['etcdctl member list', UPDATE_MEMBER],
+  // '…' keeps the instructions above.
   remedies: { profile: { instructions: '…', commands: ['etcd-wizard doctor PROFILE --fix'] } },
   fixedBy: 'peer-tls',
   approach: t`Set --listen-peer-urls back to the scheme the other members use. Then move one member at a time to https with "member update".`,

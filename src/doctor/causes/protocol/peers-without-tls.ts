@@ -8,14 +8,15 @@ import { getMemberList, getSettingValue } from '../../queries.ts';
 import type { Cause } from '../types.ts';
 
 /**
- * The list and the listener agree on http, so the members reach each other. Only a profile says that https is wanted; a manually
- * created cluster may use http on purpose. If list and listener differ, the cause is `peer-http-https-mix`.
+ * Finds a member whose entry in the member list and whose listener both use http. That works, so it is a fault only for
+ * a cluster with a profile, which always requires https. If entry and listener differ, the cause is
+ * `peer-http-https-mix`.
  */
 const detectPeersWithoutTls = forEachMember((member, evidence) => {
   const urls = findListed(getMemberList(evidence), member)?.peerUrls ?? [];
-  const shouldUseTls =
+  const lacksRequiredTls =
     evidence.source === 'profile' && !getSettingValue(member, 'listen-peer-urls').startsWith('https:');
-  return shouldUseTls && urls.length > 0 && urls.every(isHttp)
+  return lacksRequiredTls && urls.length > 0 && urls.every(isHttp)
     ? t`The member list has ${urls.join(', ')} for ${member.name}, but the profile requires https.`
     : undefined;
 });

@@ -32,7 +32,7 @@ const BALANCER = anyCaseOf([
   /\b(?:behind|through|in front of)\b.{0,40}\b(?:ELB|ALB|NLB|load ?balancer|haproxy|nginx|envoy|ingress)\b/,
   /(?:servers?|endpoints?|address|hosts?)["']?[=: ]+\S{0,80}(?:load-?balancer|\belb\b|\blb\b|haproxy|ingress)/,
 ]);
-/** Connected, and cut off while speaking HTTP/2. */
+/** Errors of a client that connected, and was then cut off while speaking HTTP/2. */
 const CUT_OFF = anyCaseOf([
   'transport is closing',
   /code = (?:13|Internal)\b/,
@@ -44,7 +44,7 @@ const CUT_OFF = anyCaseOf([
   'missing HTTP content-type',
 ]);
 
-/** A layer 7 balancer presents its own certificate and hides the client's from etcd. */
+/** Signs of a layer 7 balancer, which presents its own certificate and hides the client's from etcd. */
 const ENDS_TLS = anyCaseOf([
   /\b(?:AWS )?ALB\b/,
   /application (?:load ?balancer|gateway)/,
@@ -120,6 +120,7 @@ const detectBalancer: Check = inPastedText(({ lines, clientSettings }) => {
     : detectCutOff(lines, forwardsTcp);
 });
 
+/** Finds a balancer that breaks connections: by an idle timeout if it forwards TCP, else by not forwarding HTTP/2. */
 function detectCutOff(lines: readonly LogLine[], forwardsTcp: boolean): Observation[] {
   const balancerLine = lines.find(({ raw, program }) => program !== 'etcd' && BALANCER.test(raw));
   const brokenConnections = lines.filter(({ raw, program }) => program !== 'etcd' && CUT_OFF.test(raw));
@@ -175,10 +176,11 @@ export const proxyWithoutHttp2: Cause = {
         'ALERT_NO_APPLICATION_PROTOCOL',
         /(?:400 No required SSL certificate|The plain HTTP request was sent to HTTPS port)/,
       ]),
-      // These mean that the proxy itself does not reach etcd.
       blames: 'nobody',
+      // Excludes the statuses 502 to 504, which mean that the proxy itself cannot reach etcd.
       when: ({ raw }) => !/\b50[234] \(/.test(raw),
     },
+    // Products that intercept TLS, and the default certificates of ingress controllers.
     {
       match: anyOf([
         /\b(?:Zscaler|Netskope|BlueCoat|Blue Coat|Palo Alto|FortiGate|Fortinet|Sophos|Cisco Umbrella|Kaspersky|Avast|ESET|Check Point|WatchGuard|mitmproxy|Squid)\b/,
@@ -186,8 +188,8 @@ export const proxyWithoutHttp2: Cause = {
         'TRAEFIK DEFAULT CERT',
         'tls: downgrade attempt detected',
       ]),
-      // A refusal by the proxy is `proxy-in-environment`.
       blames: 'nobody',
+      // A refusal by the proxy belongs to the cause `proxy-in-environment`.
       when: ({ raw }) => !PROXY_ERROR.test(raw),
     },
     {

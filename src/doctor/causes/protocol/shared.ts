@@ -35,7 +35,7 @@ export const isCutOffByPeer = memoizeByLog((lines) =>
 export const listOutside = (member: MemberEvidence, flag: string): readonly UrlParts[] => {
   const urls = getSettingUrls(member, flag);
   const externalUrls = urls.filter(({ host }) => !isLoopback(host));
-  // A cluster on one machine may have no others.
+  // A cluster on one machine may have only loopback URLs, which then count.
   return externalUrls.length > 0 ? externalUrls : urls;
 };
 
@@ -82,7 +82,10 @@ export const forEachPort = (
     }),
   );
 
-/** The peer URLs that one member has for another. After the first start the member list counts. */
+/**
+ * The peer URLs at which `from` dials `to`: those in its member list (`isListed`), or, before its first start, those in
+ * its --initial-cluster.
+ */
 function listDialled(from: MemberEvidence, to: MemberEvidence): { urls: UrlParts[]; isListed: boolean } {
   const listed = from.memberList?.find(({ name }) => name === to.name)?.peerUrls;
   const initial = isInitialised(from) === true ? [] : parseInitialCluster(from).filter(({ name }) => name === to.name);
@@ -90,10 +93,13 @@ function listDialled(from: MemberEvidence, to: MemberEvidence): { urls: UrlParts
   return { urls: urls.flatMap((url) => parseUrl(url) ?? []), isListed: listed !== undefined };
 }
 
-/** Builds a check of the peer URLs that members have for each other. @param find returns the wrong URL, if any */
+/**
+ * Builds a check of the peer URLs that members have for each other. `find` returns the wrong URL of the member `to`, if
+ * any. `describe` words the finding; its `source` says where that URL is configured.
+ */
 export const checkPeerUrls = (
   find: (urls: readonly UrlParts[], to: MemberEvidence) => UrlParts | undefined,
-  text: (from: string, wrongUrl: string, to: MemberEvidence) => string,
+  describe: (source: string, wrongUrl: string, to: MemberEvidence) => string,
 ): Check =>
   forEachMember((to, { members }) =>
     members.flatMap((from) => {
@@ -103,7 +109,7 @@ export const checkPeerUrls = (
       if (wrongUrl === undefined) return [];
       return {
         hosts: [isListed ? to.name : from.name],
-        text: text(source, wrongUrl.url, to),
+        text: describe(source, wrongUrl.url, to),
         values: { host: to.name },
       };
     }),

@@ -8,10 +8,11 @@ import { findSetting, formatSetting } from '../../queries.ts';
 import type { Cause, Check } from '../types.ts';
 import { forEachPort, IGNORES_FILES, listOutside } from './shared.ts';
 
-/** etcd logs one warning ("scheme is HTTP while key and cert files are present") and serves in plain text. */
-const detectPlainPort = (wanted: 'client' | 'peer', evidence: Evidence) =>
+/** Finds members that have a certificate for this port, but only http listen URLs. etcd merely warns about that. */
+const detectPlainPort = (checkedPort: 'client' | 'peer', evidence: Evidence) =>
   forEachPort((member, port, prefix) => {
-    if (port !== wanted || (port === 'peer' && hasIdlePlainPeerPort(evidence, member))) return undefined;
+    // The peer port of a single member is unused, so it needs no TLS.
+    if (port !== checkedPort || (port === 'peer' && hasIdlePlainPeerPort(evidence, member))) return undefined;
     const urls = listOutside(member, `listen-${port}-urls`);
     const file = findSetting(member, `${prefix}cert-file`);
     if (!file?.value || urls.length === 0 || urls.some(({ scheme }) => scheme !== 'http')) return undefined;
@@ -29,7 +30,8 @@ const PEER_PORT_ADVICE = {
 
 /** The title and remedy name the affected port, unless both are affected. */
 const detectTlsOffDespiteFiles: Check = (evidence) => {
-  const [client, peer] = [[detectPlainPort('client', evidence)].flat(), [detectPlainPort('peer', evidence)].flat()];
+  const client = [detectPlainPort('client', evidence)].flat();
+  const peer = [detectPlainPort('peer', evidence)].flat();
   if (client.length > 0 && peer.length > 0) return [...client, ...peer];
   const advice = peer.length === 0 ? CLIENT_PORT_ADVICE : PEER_PORT_ADVICE;
   return [...client, ...peer].map((each) => ({ ...each, ...advice }));

@@ -21,6 +21,7 @@ export const tlsToHttpPort: Cause = {
       blames: 'other',
       when: (line) => !isPeerLine(line),
     },
+    // These errors are vague, so they count only if the text also shows etcd serving plain HTTP.
     {
       match:
         /authentication handshake failed: (?:EOF|read tcp|[^"]{0,120}connection reset)|https:.{0,200} is unhealthy: .{0,40}timed out/,
@@ -38,6 +39,7 @@ export const tlsToHttpPort: Cause = {
       blames: 'other',
       when: (line) => line.side === 'dialler' && !isPeerLine(line),
     },
+    // The line does not show who logged it. From a server, the same error means the opposite fault.
     {
       match: NOT_TLS,
       on: 'text',
