@@ -23,6 +23,7 @@ const IMPORTANT_FLAGS = anyOf([
 const detectHiddenFlags = checkSettings((member) => {
   const file = getSettingValue(member, 'config-file');
   if (file === '') return [];
+  // `kind` is the source of the effective value. `hidden` lists the values from other sources, which etcd ignores.
   return member.settings.flatMap(({ flag, value, kind, hidden: [ignored] = [] }) => {
     const isLost = kind === 'default' && ignored !== undefined && ignored.value !== value;
     if (!isLost || !IMPORTANT_FLAGS.test(flag)) return [];
@@ -30,7 +31,9 @@ const detectHiddenFlags = checkSettings((member) => {
   });
 });
 
-/** With a configuration file etcd ignores flags, even if the file has another value. */
+/**
+ * Finds flags and variables that the configuration file overrides with another value, if they concern a failing port.
+ */
 const detectOverriddenFlags = forEachMember((member, evidence) => {
   const failingPorts = listFailingPorts(evidence, member);
   if (getSettingValue(member, 'config-file') === '') return undefined;
@@ -50,7 +53,7 @@ export const configFileHidesFlags: Cause = {
   family: 'setting',
   title: t`etcd ignores all flags and variables when a configuration file is set`,
   explanation: t`When --config-file (or ETCD_CONFIG_FILE) is set, etcd reads only that file. It silently ignores all other flags and variables.`,
-  // etcd prints at every start with a configuration file that it ignores the rest: that alone is not a fault.
+  // There is no pattern for etcd's message that it ignores other settings: it logs that at every start with a file.
   checks: [detectHiddenFlags, detectOverriddenFlags],
   leadsTo: ['key-pair-incomplete', 'cluster-id-mismatch', 'tls-to-http-port', 'client-without-certificate'],
   instructions: t`Move all settings into the file, or remove the file.`,

@@ -14,7 +14,7 @@ import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 const KUBERNETES_ERROR = /in object \*?\w+\./;
 
 /**
- * How a value is written in YAML, by the type that Go names. 3.3 made --auto-compaction-retention a text, 3.4
+ * How a value is written in YAML, by the type that Go names. 3.3 made --auto-compaction-retention a string, and 3.4 made
  * --log-outputs a list.
  */
 const FORM_BY_GO_TYPE: readonly (readonly [RegExp, string])[] = [
@@ -31,6 +31,7 @@ const MISSING_TLS_FILES =
 
 /** Says how to correct an unknown key such as "peer-cert-file" or "SECTION.KEY"; undefined if that is not evident. */
 function suggestCorrection(name: string): string | undefined {
+  // For a top-level key, `section` is that key and `key` is undefined.
   const [section = '', key] = name.split('.');
   const { peer, key: keyWithoutPrefix } = TLS_KEY.exec(key ?? section)?.groups ?? {};
   if (keyWithoutPrefix !== undefined && key !== undefined && peer !== undefined)
@@ -50,13 +51,11 @@ function suggestCorrection(name: string): string | undefined {
  */
 const detectMisplacedKey: Check = ({ members, lines }) =>
   members.flatMap(({ name, unknownSettings, configFile }): Observation | [] => {
+    // Unknown settings also include variables (ETCD_…) and flags (-…).
     const keys = unknownSettings.filter(({ name: key }) => !/^(?:ETCD_|-)/.test(key));
     const instructions = unique(keys.flatMap((each) => suggestCorrection(each.name) ?? []));
-    if (
-      instructions.length === 0 ||
-      keys.every(({ from }) => !/\.ya?ml(?::\d+)?$/.test(from) && configFile === undefined)
-    )
-      return [];
+    const isFromConfigFile = keys.some(({ from }) => /\.ya?ml(?::\d+)?$/.test(from) || configFile !== undefined);
+    if (instructions.length === 0 || !isFromConfigFile) return [];
     const errorLines = lines.filter(({ raw }) => MISSING_TLS_FILES.test(raw));
     return {
       title: t`etcd ignores keys in its configuration file because they use flag names`,

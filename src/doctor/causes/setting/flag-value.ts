@@ -34,7 +34,9 @@ const ELECTION_TOO_SHORT =
 const WITHOUT_ADVERTISED = /-advertise-client-urls is required when -?-?listen-client-urls is set/;
 
 interface Refusal extends Pick<Observation, 'title' | 'values'> {
+  /** The instruction that fixes it. */
   step: string;
+  /** Evidence to show before the log line. */
   sentence?: string;
 }
 
@@ -51,7 +53,7 @@ function explainRefusal({ raw, host }: LogLine): Refusal | undefined {
       step: t`Set --advertise-client-urls (or ETCD_ADVERTISE_CLIENT_URLS) to the URL where clients reach this host. etcd requires it along with --listen-client-urls, even if both are the same.`,
     };
   const { value = '', flag, variable = '' } = INVALID_VALUE.exec(raw)?.groups ?? {};
-  // Images and scripts keep the release in this variable, and etcd takes it for its flag --version.
+  // Images and scripts store a version number in this variable, but etcd reads it as its boolean flag --version.
   if (variable === 'ETCD_VERSION')
     return {
       title: t`etcd reads the ETCD_VERSION variable as its --version flag`,
@@ -96,17 +98,13 @@ const detectConflictingAllowedNames = checkSettings((member) =>
 const detectMissingAdvertiseUrls = checkSettings((member) => {
   const listen = findSetting(member, 'listen-client-urls');
   const { kind = 'default' } = findSetting(member, 'advertise-client-urls') ?? {};
-  if (
-    listen === undefined ||
-    listen.kind === 'default' ||
-    kind !== 'default' ||
-    isSettingGiven(member, 'advertise-client-urls')
-  )
-    return [];
+  if (listen === undefined || listen.kind === 'default') return [];
+  const isAdvertiseSet = kind !== 'default' || isSettingGiven(member, 'advertise-client-urls');
+  if (isAdvertiseSet) return [];
   return [t`${formatSetting(listen)}, but --advertise-client-urls is not set`];
 });
 
-/** Undefined if one of them is not a number. */
+/** The member's heartbeat interval and election timeout; undefined unless both are numbers. */
 function findTiming(member: MemberEvidence) {
   const heartbeat = findSetting(member, 'heartbeat-interval');
   const election = findSetting(member, 'election-timeout');
@@ -121,7 +119,7 @@ const detectElectionTimeout = forEachMember((member, { members }) => {
   const { heartbeat, election, heartbeatMs, electionMs } = ownTiming;
   if (!isValidTiming(heartbeatMs, electionMs))
     return t`${member.name}: ${formatSetting(heartbeat)} and ${formatSetting(election)}.`;
-  // Below the leader's heartbeat interval a member starts elections again and again.
+  // If the leader's heartbeat interval reaches this member's election timeout, the member keeps starting elections.
   const slowerMember = members.find((other) => (findTiming(other)?.heartbeatMs ?? 0) >= electionMs);
   const otherTiming = slowerMember && findTiming(slowerMember);
   if (otherTiming === undefined) return undefined;
@@ -142,12 +140,12 @@ const HTTP2_SUITE = /^TLS_ECDHE_(?:RSA|ECDSA)_WITH_AES_128_GCM_SHA256$/;
 const detectInvalidCipherSuites = forEachMember((member) => {
   const setting = findSetting(member, 'cipher-suites');
   const suites = splitList(setting?.value ?? '');
-  const { min, max, from, to } = getTlsRange(member);
+  const { min, max, from: minRank, to: maxRank } = getTlsRange(member);
   const findProblem = (): string | undefined => {
     if (suites.length > 0 && min === 'TLS1.3') return t`cipher suites cannot be set if only TLS 1.3 is enabled`;
     if (suites.length > 0 && !suites.some((name) => HTTP2_SUITE.test(name)))
       return t`HTTP/2 also requires TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256`;
-    if (from > to) return t`--tls-min-version=${min} is higher than --tls-max-version=${max}`;
+    if (minRank > maxRank) return t`--tls-min-version=${min} is higher than --tls-max-version=${max}`;
     const hasUnknownVersion = [min, max].some((version) => version !== '' && !TLS_VERSIONS.includes(version));
     return hasUnknownVersion ? t`the version must be TLS1.2 or TLS1.3` : undefined;
   };

@@ -26,6 +26,7 @@ const detectOutdatedSettings = forEachMember((member, evidence) => {
   const { name, process, configFile, settings } = member;
   const failingPorts = listFailingPorts(evidence, member);
   if (process === undefined || failingPorts.size === 0) return undefined;
+  // `onDisk` is the value in the member's files, if that differs from the running value.
   const changed = settings.flatMap(({ flag, value, onDisk }) =>
     onDisk === undefined || !affectsPorts(flag, failingPorts)
       ? []
@@ -41,17 +42,18 @@ const detectOutdatedSettings = forEachMember((member, evidence) => {
 });
 
 /**
- * etcd reads its pair on each handshake (transport.TLSInfo, GetCertificate). If another certificate is sent, a container still has
- * the old file mounted, or another server answers at that address, which no restart changes.
+ * Finds a port that presents a different certificate than its file holds. etcd rereads that file for each handshake
+ * (transport.TLSInfo, GetCertificate), so either a container still has the old file mounted, or another server answers
+ * at that address, which no restart fixes.
  */
 const detectOtherCertificate = forEachDial((dial, evidence) => {
   const member = evidence.members.find(({ name }) => name === dial.to);
   if (!isFailedDial(dial) || member?.process === undefined || hasAutoTls(member, dial.port)) return undefined;
-  const [certificate, key, otherPort] =
+  const [certificateRole, keyRole, otherListenFlag] =
     dial.port === 'client'
       ? (['server-cert', 'server-key', 'listen-peer-urls'] as const)
       : (['peer-cert', 'peer-key', 'listen-client-urls'] as const);
-  const file = member.files[certificate];
+  const file = member.files[certificateRole];
   const [onDiskCertificate, sent] = [file?.certificates[0], dial.chain[0]];
   if (
     file === undefined ||
@@ -60,10 +62,10 @@ const detectOtherCertificate = forEachDial((dial, evidence) => {
     onDiskCertificate.fingerprint === sent.fingerprint
   )
     return undefined;
-  // The member's other port rightly has another certificate.
-  if (getSettingUrls(member, otherPort).some(({ port }) => port === parseUrl(dial.url)?.port)) return undefined;
-  // etcd never sends a certificate that does not match its key.
-  if ((member.files[key]?.key?.publicKey ?? onDiskCertificate.publicKey) !== onDiskCertificate.publicKey)
+  // The dial reached the member's other port, which may have a certificate of its own.
+  if (getSettingUrls(member, otherListenFlag).some(({ port }) => port === parseUrl(dial.url)?.port)) return undefined;
+  // A certificate file that does not match its key is another cause: etcd cannot present it.
+  if ((member.files[keyRole]?.key?.publicKey ?? onDiskCertificate.publicKey) !== onDiskCertificate.publicKey)
     return undefined;
   // A certificate of a proxy is another cause.
   if (detectTlsInterception(evidence).some(({ values }) => values?.target === dial.url)) return undefined;
@@ -95,7 +97,7 @@ const CONFIG_VARIABLE =
   /environment variable ETCD_CONFIG_FILE=(?<file>[^\s"'*]+)|\bETCD_CONFIG_FILE\b["']?\s*[=:]\s*["']?(?<set>\/[^\s"'*]+)/;
 const READS_FILE = /Loading server configuration|\betcd (?:--?\S+ )*--?config-file[= ]\S/;
 
-/** etcd 3.4 was the first to read the file that the variable names. */
+/** Finds the file in ETCD_CONFIG_FILE if this release ignores it: etcd reads that variable's file only since 3.4. */
 function findIgnoredFile(
   lines: readonly LogLine[],
   release: string | undefined,
@@ -103,8 +105,8 @@ function findIgnoredFile(
   if (release === undefined || compareVersions(release, '3.4.0') >= 0) return undefined;
   if (lines.some(({ raw, isProse }) => isProse !== true && READS_FILE.test(raw))) return undefined;
   return lines.flatMap((line) => {
-    const { file, set } = CONFIG_VARIABLE.exec(line.raw)?.groups ?? {};
-    const named = file ?? set;
+    const { file: loggedPath, set: configuredPath } = CONFIG_VARIABLE.exec(line.raw)?.groups ?? {};
+    const named = loggedPath ?? configuredPath;
     return named === undefined ? [] : { line, file: named };
   })[0];
 }
@@ -126,6 +128,7 @@ const REMEDY_BY_SOURCE: Readonly<Record<'environment' | 'config-file' | 'flag', 
     instructions: t`etcd does not read a configuration file by default: start it with --config-file and the path to your file. It then ignores all other flags and variables.`,
     commands: [({ settings }) => settings, ({ reload }) => reload, ({ restart }) => restart],
   },
+  // '…' keeps the cause's default instructions.
   flag: { instructions: '…' },
 };
 

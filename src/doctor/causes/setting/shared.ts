@@ -4,11 +4,11 @@ import type { DialEvidence, Evidence, MemberEvidence } from '../../evidence.ts';
 
 type Port = DialEvidence['port'];
 
-/** Whether a dial shows a fault. Refusing a client without a certificate is correct. */
+/** Whether a connection attempt shows a fault. Rejecting an attempt that was made without a certificate is correct. */
 export const isFailedDial = ({ stage, certificate }: DialEvidence): boolean =>
   stage !== 'ok' && !(stage === 'after-handshake' && certificate === 'none');
 
-/** Wrong settings matter only for the port that they belong to, and not for a healthy member. */
+/** The member's ports to which a connection failed, or both ports if it is unhealthy or has no known process. */
 export function listFailingPorts({ dials }: Evidence, { name, sample, process }: MemberEvidence): ReadonlySet<Port> {
   const isDown = sample?.healthy === false || process === undefined;
   const ports = dials.filter((dial) => dial.to === name && isFailedDial(dial)).map(({ port }) => port);

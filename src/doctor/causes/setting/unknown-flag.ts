@@ -44,7 +44,7 @@ const detectFlagOfOtherRelease: Check = inPastedText((evidence) => {
         values: { flag },
         lines: exitLines,
         instructions: advice,
-        commands: [({ log }) => log(20), ({ settings: shown }) => shown],
+        commands: [({ log }) => log(20), ({ settings: showSettings }) => showSettings],
       };
     }),
   );
@@ -78,7 +78,8 @@ function explainFlag(flag: string, release: string | undefined): string | undefi
   const successor = SUCCESSORS[flag];
   if (successor !== undefined) return t`etcd 3.0 removed --${flag}. Use --${successor}, which accepts full URLs.`;
   const versionsWithFlag = LATEST_RELEASES.filter((each) => isKnownFlag(flag, each)).map(getMinorVersion);
-  const [first, last = first] = [versionsWithFlag[0], versionsWithFlag.at(-1)];
+  const first = versionsWithFlag[0];
+  const last = versionsWithFlag.at(-1);
   if (first === undefined || last === undefined) {
     const nearest = findNearestName(flag, MEANT_VARIABLES.map(toFlagOfVariable));
     return nearest && t`No etcd version has --${flag}. Use --${nearest} if that is what you meant.`;
@@ -89,6 +90,7 @@ function explainFlag(flag: string, release: string | undefined): string | undefi
   const releaseWithoutFlag =
     release !== undefined && !isKnownFlag(flag, release) ? release : releasesWithoutFlag.at(-1);
   const problem = releaseWithoutFlag === undefined ? undefined : findFlagProblem(flag, releaseWithoutFlag);
+  // Prefers `problem`, which names the version and any replacement, unless it would repeat the flag's name.
   if (REMOVAL_ADVICE[flag] === undefined && problem?.includes(flag) === false) return `--${flag}: ${problem}.`;
   const availability =
     first === last ? t`Only etcd ${first} supports --${flag}.` : t`etcd ${first} to ${last} support --${flag}.`;
@@ -98,7 +100,7 @@ function explainFlag(flag: string, release: string | undefined): string | undefi
 const CLIENT_TOOL = /\betcd(?:ctl|utl)\b/;
 const mayBeServerLine = ({ program, raw }: LogLine): boolean => program !== 'etcdctl' && !CLIENT_TOOL.test(raw);
 
-/** The error does not say that it comes from etcdctl; the command above it does. */
+/** Whether a pasted etcdctl or etcdutl command has this flag. Their error for it looks the same as etcd's. */
 const isGivenToTool = (flag: string, lines: readonly LogLine[]): boolean =>
   lines.some(({ raw }) => CLIENT_TOOL.test(raw) && raw.includes(`-${flag}`));
 
@@ -123,7 +125,7 @@ const detectRefusedFlag: Check = ({ lines }) =>
     };
   });
 
-/** etcd stops with exit code 2. A running one was started with other flags. */
+/** An unknown flag stops etcd, so a running member must have been started without it and is skipped. */
 const detectUnknownFlag = checkUnknownSettings(
   (member, name, from) =>
     name.startsWith('-') && !isYaml(member, from) && (member.process === undefined || member.notRunning !== undefined),
@@ -152,6 +154,7 @@ export const unknownFlag: Cause = {
       match: /(?<!Incorrect Usage: )flag provided but not defined: -+(?<flag>[\w-]{1,80})/,
       certainty: 'proved',
       summary: t`etcd on HOST does not support the flag $1.`,
+      // Excludes etcdctl's errors, which are also recognized by its typical flags.
       when: ({ program }, { groups }, lines) =>
         program !== 'etcdctl' &&
         !isGivenToTool(groups?.flag ?? '', lines) &&
@@ -161,6 +164,7 @@ export const unknownFlag: Cause = {
       match:
         /['"](?<flag>[^'"]{1,120})['"] is not a valid flag|unknown (?:shorthand )?flag: '?-?-?(?<flag2>[\w-]{1,80})/,
       certainty: 'proved',
+      // As above, with the flags of etcdctl 2 too.
       when: ({ program, raw }, { groups }) =>
         program !== 'etcdctl' &&
         !/^(?:ca-file|cert-file|key-file|endpoint|peers|no-sync|cacert|cert)$/.test(groups?.flag2 ?? '') &&

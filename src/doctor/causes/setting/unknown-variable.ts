@@ -22,6 +22,7 @@ export const unknownVariable: Cause = {
       values: ({ groups }, line) => ({ name: groups?.name ?? line.fields['environment-variable'] ?? '' }),
       when: ({ raw }) => isMeantForEtcd(findVariable(raw)),
     },
+    // An entry in a Compose file's list that is written "NAME: value" instead of "NAME=value".
     { match: /^-\s+["']?(?<name>ETCD_\w{1,80}): /, blames: 'nobody' },
   ],
   checks: [detectUnknownVariable],
