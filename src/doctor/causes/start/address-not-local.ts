@@ -12,6 +12,10 @@ import { isIpAddress, isLoopback, isWildcardAddress } from '../../queries.ts';
 import { PORT_DENIED } from '../access/shared.ts';
 import { type Cause, type Check, DOWN } from '../types.ts';
 
+/**
+ * Finds a stopped member that is set to listen on an IP address that its host lacks. Like the next check, it returns
+ * the end of a sentence that `forEachUrl` begins with the URL.
+ */
 const detectForeignListenAddress = forEachUrl(LISTEN_FLAGS, ({ parts, member }) => {
   const { addresses, process, container } = member;
   // The addresses of a container network are not known before the container runs.
@@ -30,7 +34,7 @@ const detectPrivilegedPort = forEachUrl(LISTEN_FLAGS, ({ parts, member: { notRun
 });
 
 const ADDRESS_NOT_AVAILABLE = /listen tcp[46]? (?<address>\S{1,100}?): bind: cannot assign requested address/;
-/** Whether etcd listens on the address later in the same log. */
+/** Whether a line shows that the host which logged `errorLine` listens on the address. */
 const showsListening = (address: string, { raw, host }: LogLine, errorLine: LogLine): boolean =>
   host === errorLine.host &&
   raw !== errorLine.raw &&

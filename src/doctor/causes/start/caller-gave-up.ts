@@ -23,16 +23,16 @@ const SIGN_OF_LIFE = anyCaseOf([
   /serving (?:insecure )?client (?:traffic|requests)/,
   /became (?:leader|follower)/,
 ]);
-/** A later start is a new attempt. */
+/** If etcd starts later than this after the timeout, that is taken for a new attempt. */
 const MAX_LATE_MS = 10 * 60_000;
 const DAY_MS = 86_400_000;
 
 /** The line's time of day in milliseconds, which is enough to compare two lines of one day. */
 function getTimeOfDay({ at, raw }: LogLine): number | undefined {
   const [, hours, minutes, seconds] = /(?<![\d:])(\d\d):(\d\d):(\d\d)(?![\d:])/.exec(raw) ?? [];
-  const ofDay =
+  const printedTime =
     seconds === undefined ? undefined : (Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds)) * 1000;
-  return ofDay ?? (at === undefined ? undefined : at % DAY_MS);
+  return printedTime ?? (at === undefined ? undefined : at % DAY_MS);
 }
 
 /** A caller that waits for etcd a fixed time, and gives up shortly before etcd is there. */
@@ -43,19 +43,19 @@ const detectLateStart: Check = inPastedText(({ lines }) => {
   const signsOfLife = lines.flatMap((line) => {
     const time =
       line !== timeoutLine && line.isProse !== true && SIGN_OF_LIFE.test(line.raw) ? getTimeOfDay(line) : undefined;
-    return time === undefined ? [] : { line, late: time - timeoutAt };
+    return time === undefined ? [] : { line, lateMs: time - timeoutAt };
   });
-  const [first] = signsOfLife.toSorted((a, b) => a.late - b.late);
-  if (first === undefined || first.late <= 0 || first.late > MAX_LATE_MS) return [];
+  const [first] = signsOfLife.toSorted((a, b) => a.lateMs - b.lateMs);
+  if (first === undefined || first.lateMs <= 0 || first.lateMs > MAX_LATE_MS) return [];
   return {
     ...citeLine(timeoutLine),
     title: t`The program waiting for etcd gave up {late} before etcd came up`,
     text: [
-      t`etcd shows its first sign of life ${formatDuration(first.late)} later.`,
+      t`etcd shows its first sign of life ${formatDuration(first.lateMs)} later.`,
       quoteLine(timeoutLine),
       quoteLine(first.line),
     ],
-    values: { late: formatDuration(first.late) },
+    values: { late: formatDuration(first.lateMs) },
   };
 });
 

@@ -7,7 +7,8 @@ import { matchFirst } from '../../checks/helpers.ts';
 import { ifText } from '../../log/whole-text.ts';
 import { type Cause, DOWN, type Pattern } from '../types.ts';
 
-const IMAGE_PATTERNS: readonly Pattern[] = [
+/** Errors of Docker that have their own remedy. They run as a check, so that they take precedence over all patterns. */
+const DOCKER_PATTERNS: readonly Pattern[] = [
   {
     match: /iptables: No chain\/target\/match by that name/,
     title: t`Docker’s firewall rules are gone, so it cannot publish the port`,
@@ -107,12 +108,12 @@ export const containerFailed: Cause = {
         /container runtime (?:is down|network not ready)/,
       ]),
       certainty: 'proved',
-      // Ignore images of programs other than etcd and Kubernetes.
+      // A line about an image or a missing shell tool counts only if it mentions etcd or Kubernetes.
       when: ({ raw }) =>
         !/image "|image: |exec: \\*"(?:curl|wget|nc|env|bash|sh)\\*"/.test(raw) || /etcd|k3s|rke2|pause|kube/.test(raw),
     },
   ],
-  checks: [matchFirst(IMAGE_PATTERNS)],
+  checks: [matchFirst(DOCKER_PATTERNS)],
   ruledOutBy: [etcdIsRunning],
   leadsTo: DOWN,
   isGeneric: true,

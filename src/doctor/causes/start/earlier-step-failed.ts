@@ -5,14 +5,15 @@ import { t } from '../../../base/language.ts';
 import { listFacts } from '../../printed/later.ts';
 import { type Cause, type Check, DOWN } from '../types.ts';
 
+/** A row of Ansible's PLAY RECAP for a host that failed or was unreachable. */
 const RECAP_OF_FAILED = /^(?<host>[\w.-]{1,253}) +: ok=\d+ .*\b(?:unreachable=[1-9]|failed=[1-9])/;
-const FAILED = /^(?:fatal|failed): \[(?<host>[\w.-]{1,253})/;
+const TASK_FAILED = /^(?:fatal|failed): \[(?<host>[\w.-]{1,253})/;
 
 /** Ansible's summary lists a failed host whose error is not in the text, so that error came first. */
 const detectEarlierFailure: Check = ({ lines, printed = [] }) => {
   const listHosts = (pattern: RegExp): string[] => lines.flatMap(({ raw }) => pattern.exec(raw)?.groups?.host ?? []);
   const hostsWithFailedStart = listFacts(printed, 'failedStarts').flatMap(({ fact }) => fact.map(({ host }) => host));
-  const hostsWithError = [...listHosts(FAILED), ...hostsWithFailedStart];
+  const hostsWithError = [...listHosts(TASK_FAILED), ...hostsWithFailedStart];
   const hostsWithoutError = listHosts(RECAP_OF_FAILED).filter((host) => !hostsWithError.includes(host));
   if (hostsWithoutError.length === 0 || hostsWithError.length === 0) return [];
   return {

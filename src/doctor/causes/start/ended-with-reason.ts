@@ -37,6 +37,10 @@ function showsExit(line: LogLine): boolean {
   return STOPPED.test(line.raw) || (isStarter(line) && line.level === exitLevel);
 }
 
+/**
+ * Whether a line may say why etcd stopped: it is from etcd, from what starts etcd, or from the log of its service or
+ * container (`isLogged`), and it contains words other than routine output.
+ */
 const mayBeReason = (line: LogLine): boolean =>
   (line.program === 'etcd' || (line.program !== 'systemd' && (line.isLogged === true || isStarter(line)))) &&
   line.level !== 'info' &&
@@ -52,12 +56,14 @@ const ERROR_WORDS =
 /** Hosts whose etcd does not run; undefined among them if the text does not name the host. */
 const listStoppedHosts = memoize((evidence: Evidence): ReadonlySet<string | undefined> => {
   const { lines, printed = [], members, source } = evidence;
+  // On inspected hosts, only an exit with an error code counts.
   if (source !== 'lines')
     return new Set(members.filter(({ notRunning }) => notRunning?.exitCode).map(({ name }) => name));
-  const services = printed.flatMap(({ host, services = [] }) =>
+  // A log may be labeled with the host or with the service's name, so both are listed.
+  const stoppedServices = printed.flatMap(({ host, services = [] }) =>
     services.flatMap(({ name, isRunning }) => (isRunning ? [] : [host, name])),
   );
-  return new Set([...lines.filter(showsExit).map(({ host }) => host), ...services]);
+  return new Set([...lines.filter(showsExit).map(({ host }) => host), ...stoppedServices]);
 });
 
 const formatReason = ({ message, error }: LogLine): string =>
@@ -70,6 +76,7 @@ const formatReason = ({ message, error }: LogLine): string =>
 const detectLastLines: Check = (evidence) => {
   const stoppedHosts = listStoppedHosts(evidence);
   const logs = [...groupBy(evidence.lines.filter(mayBeReason), ({ host }) => host)];
+  // An exit on an unnamed host is attributed to the log, if there is just one.
   return logs
     .filter(([host]) => stoppedHosts.has(host) || (logs.length === 1 && stoppedHosts.has(undefined)))
     .flatMap(([host, lines]): Observation | [] => {

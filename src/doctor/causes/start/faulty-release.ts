@@ -41,7 +41,7 @@ const INSTALL_LATEST_PATCH: Remedy = {
   commands: ['etcd --version', ({ log }) => log(200)],
 };
 
-/** For an unknown crash, the newest patch release has all later fixes. */
+/** Finds a crash in etcd's own code that is not in the table of known bugs, and recommends the newest patch release. */
 const detectOwnCrash: Check = (evidence) => {
   const lines = evidence.lines.filter(({ raw }) => CRASH.test(raw));
   const crash = lines.find(({ raw }) => OWN_CRASH.test(raw));
@@ -60,11 +60,11 @@ const detectOwnCrash: Check = (evidence) => {
     };
   if (hasLine(READS_DATA)) return [];
   const [release] = listReleases(evidence).toSorted(compareVersions);
-  const better = release === undefined ? undefined : findNewestPatch(release);
-  // A text that names the release before an upgrade is about etcd, too.
+  const newestPatch = release === undefined ? undefined : findNewestPatch(release);
+  // A text that names only the release from before an upgrade is still about etcd's server.
   const isServerCrash =
     hasLine(SERVER_FRAME) || (release === undefined && listNamedReleases(evidence.lines).length > 0);
-  if (release === undefined || better === undefined)
+  if (release === undefined || newestPatch === undefined)
     return isServerCrash
       ? {
           ...observation,
@@ -73,16 +73,16 @@ const detectOwnCrash: Check = (evidence) => {
           ...INSTALL_LATEST_PATCH,
         }
       : [];
-  if (compareVersions(release, better) >= 0) return [];
+  if (compareVersions(release, newestPatch) >= 0) return [];
   return {
     ...observation,
     title: t`etcd {release} crashed because of an internal bug`,
     text: [t`etcd ${release} crashed because of a bug in its own code.`, quoteLine(crash)],
-    values: { release, better },
+    values: { release, better: newestPatch },
   };
 };
 
-/** "It works with 3.4.16, but not with 3.5.0": what a user compares points to the release. */
+/** The user writes that another release works: "It works with 3.4.16, but not with 3.5.0". */
 const detectOtherRelease: Check = ({ lines, userContext = [] }) => {
   const hasTrouble = userContext.some(({ event }) => event === 'complains') || lines.some(({ error }) => error !== '');
   if (!hasTrouble || !userContext.some(({ event }) => event === 'works-elsewhere')) return [];
@@ -92,6 +92,9 @@ const detectOtherRelease: Check = ({ lines, userContext = [] }) => {
   const failingRelease = listNamedReleases(lines).find((each) => each !== workingRelease);
   if (workingRelease === undefined || failingRelease === undefined) return [];
   const better = findNewestPatch(failingRelease) ?? failingRelease;
+  const isGoingBackSafe =
+    getMinorVersion(workingRelease) === getMinorVersion(failingRelease) ||
+    compareVersions(workingRelease, failingRelease) > 0;
   return {
     title: t`etcd {release} behaves differently from {works}`,
     text: t`You report that it works with etcd ${workingRelease} but not with ${failingRelease}.`,
@@ -101,10 +104,7 @@ const detectOtherRelease: Check = ({ lines, userContext = [] }) => {
       compareVersions(failingRelease, better) < 0
         ? t`First try the latest patch of the same minor version, etcd {better}. If that also fails, check the etcd upgrade guide for changes since {works}.`
         : t`The etcd upgrade guide and changelog list the changes since {works}.`,
-      ...(getMinorVersion(workingRelease) === getMinorVersion(failingRelease) ||
-      compareVersions(workingRelease, failingRelease) > 0
-        ? []
-        : [t`Do not run {works} again on data written by {release}.`]),
+      ...(isGoingBackSafe ? [] : [t`Do not run {works} again on data written by {release}.`]),
     ],
   };
 };

@@ -15,13 +15,17 @@ const NO_ANSWER = /i\/o timeout|no route to host|connection refused|network is u
 const isFailedPeerDial = ({ program, port, side, error, remote }: LogLine): boolean =>
   program === 'etcd' && port === 'peer' && side === 'dialler' && remote !== undefined && NO_ANSWER.test(error);
 
-/** "changed it to 10.7.0.12", "the new address 10.7.0.12" */
+/**
+ * Whether the user calls the address the new one ("changed it to 10.7.0.12", "the new address 10.7.0.12"), in English,
+ * German, Chinese or Russian.
+ */
 const isNamedAsNew = (address: string, lines: readonly LogLine[]): boolean =>
   lines.some(({ raw, isProse }) => {
     const before = isProse === true && raw.includes(address) ? raw.slice(0, raw.indexOf(address)) : '';
     return /(?:\b(?:to|new|now|auf|neue?\w*)|→|->|为|на)[^.;]{0,20}$/i.test(before);
   });
 
+/** In pasted text: the user mentions an address change, and members fail to reach peers at other addresses. */
 const detectFormerAddress: Check = ({ source, lines, userContext = [] }) => {
   const changes = userContext.filter(({ event }) => event === 'address-changed');
   const failedDials =
@@ -38,6 +42,7 @@ const detectFormerAddress: Check = ({ source, lines, userContext = [] }) => {
   };
 };
 
+/** In an inspected cluster: hosts that are missing at their old addresses have been found at new ones. */
 const detectMovedHosts: Check = (evidence) => {
   const lost = findLostHosts(evidence);
   if (lost?.addresses === undefined) return [];

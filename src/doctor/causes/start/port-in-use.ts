@@ -29,11 +29,12 @@ const detectPortInUse = forEachUrl(LISTEN_FLAGS, ({ url, parts: listenUrl, setti
   const parts = listenUrl && container?.network ? findPublished(listenUrl, container.network) : listenUrl;
   // A running etcd has its ports.
   if (parts === undefined || (process !== undefined && notRunning === undefined)) return undefined;
-  // The engine's own helpers hold a published port while the container restarts.
+  // Docker's or Podman's own helpers hold a published port while the container restarts, which is no conflict.
   if (container?.network && !NOT_PUBLISHED.test(notRunning?.said ?? '')) return undefined;
   const acceptedDial = dials.find(
     (dial) => dial.to === name && !['dns', 'tcp'].includes(dial.stage) && leadsTo(dial.url, parts),
   );
+  // The host's listeners are unknown (no `facts`), so the accepted connection is the only evidence.
   if (acceptedDial !== undefined && notRunning !== undefined && host !== undefined && facts === undefined)
     return {
       text: t`${acceptedDial.url} accepts connections although etcd is not running: another program is using the port in ${formatSetting(setting)}`,
@@ -70,11 +71,16 @@ const leadsTo = (dialled: string, listening: UrlParts): boolean => {
 
 type OtherEtcd = NonNullable<MemberEvidence['others']>[number];
 
+/**
+ * Whether the other etcd may be what answers at the URL. If it listens on loopback, or the URL has a name instead of an
+ * address, the same port is enough.
+ */
 function listensAt(other: OtherEtcd, url: string): boolean {
-  const to = parseUrl(url);
+  const dialed = parseUrl(url);
   const listenUrls = [other.clientUrls, other.peerUrls].flatMap(splitList).flatMap((each) => parseUrl(each) ?? []);
   return listenUrls.some(
-    ({ host, port }) => port === to?.port && (isReachableAt(host, to.host) || isLoopback(host) || !/\d$/.test(to.host)),
+    ({ host, port }) =>
+      port === dialed?.port && (isReachableAt(host, dialed.host) || isLoopback(host) || !/\d$/.test(dialed.host)),
   );
 }
 
@@ -113,10 +119,10 @@ const detectSecondEtcd: Check = ({ lines, printed = [] }) => {
   const failed = lines.find(isFailedServiceStart);
   // A service that its manager shows as running is the same etcd.
   const isServiceRunning = printed.some(({ services = [] }) => services.some(({ isRunning }) => isRunning));
-  const name = printed.map(findPortHolder).find((each) => each !== undefined);
-  if (failed === undefined || isServiceRunning || name === undefined) return [];
+  const holder = printed.map(findPortHolder).find((each) => each !== undefined);
+  if (failed === undefined || isServiceRunning || holder === undefined) return [];
   return {
-    text: [t`The service does not start, and another etcd is running on this host: ${name}.`, quoteLine(failed)],
+    text: [t`The service does not start, and another etcd is running on this host: ${holder}.`, quoteLine(failed)],
     hosts: failed.host === undefined ? [] : [failed.host],
     instructions: [
       t`The other etcd is using ports 2379 and 2380. If a cluster needs it (as on a Kubernetes control plane), leave it alone and use another host or other ports.`,

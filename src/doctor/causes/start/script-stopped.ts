@@ -10,15 +10,15 @@ import { getNamedGroups, quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
 import { type Cause, type Check, DOWN, type Pattern } from '../types.ts';
 
-/** After a prefix such as "error", even a full sentence is a program's message. */
-const IS_MESSAGE = /^\W*(?:error|fatal|failed|failure|warning|docker|make)\b/i;
+/** Prefixes that mark a line as a program's message, even if it reads like a sentence by the user. */
+const MESSAGE_PREFIX = /^\W*(?:error|fatal|failed|failure|warning|docker|make)\b/i;
 const SHELL_PROMPT = /^(?:\S+@\S+[^$#]*[$#]|[$#%>]) /;
 /** The file in which the script keeps the output of etcd. */
 const LOG_FILE = /(?<![\w.])(?<file>\/[\w./-]{1,200}\.(?:log|err|out))\b/;
 
-/** etcd's own messages are left to specific causes. */
+/** Whether a line is the output of a program other than etcd, whose own messages are left to specific causes. */
 const isMessage = ({ raw, isProse, isSetting, isOwn }: LogLine): boolean =>
-  isOwn !== true && isSetting !== true && (isProse !== true || IS_MESSAGE.test(raw)) && !SHELL_PROMPT.test(raw);
+  isOwn !== true && isSetting !== true && (isProse !== true || MESSAGE_PREFIX.test(raw)) && !SHELL_PROMPT.test(raw);
 
 const LIST_PORTS = 'sudo ss -ltnp | grep -E ":(2379|2380)"';
 const MEMBER_WORDS = '(?:tasks?|peers?|nodes?|members?|seeds?|hosts?|replicas?|instances?|servers?)';
@@ -237,7 +237,7 @@ const MISSING_PATTERNS: readonly Pattern[] = [
 
 const NO_ANSWER_PATTERNS: readonly Pattern[] = [
   {
-    // Without an address several causes are as likely.
+    // The message must include a port. Without one, several causes are equally likely.
     match: anyCaseOf([
       /\b(?:etcd|cluster|endpoint|server|store)\b.{0,60}\b(?:not responding|no response|not reachable|unreachable|does not (?:answer|respond)|didn't respond)\b.{0,40}:\d{2,5}\b/,
       /\b(?:cannot|can't|could not|couldn't|unable to|failed to) (?:connect|reach|contact|talk)\b.{0,40}\betcd\b.{0,60}:\d{2,5}\b/,
@@ -268,13 +268,14 @@ const detectPlainReason: Check = inPastedText(({ lines, manager }) => {
     const found = line === undefined ? null : match.exec(line.raw);
     if (line === undefined || found === null) continue;
     const logFile = lines.flatMap(({ raw }) => LOG_FILE.exec(raw)?.groups?.file ?? [])[0];
-    const asksForLog = commands.some((command) => typeof command === 'function');
+    // Commands that are functions go through the service manager. Without one, the script's log file is shown too.
+    const usesManagerCommand = commands.some((command) => typeof command === 'function');
     const hasNoManagerLog = manager === undefined || manager.kind === 'command';
     return {
       title,
       instructions,
       commands: [
-        ...(logFile !== undefined && asksForLog && hasNoManagerLog ? [`tail -n 50 ${logFile}`] : []),
+        ...(logFile !== undefined && usesManagerCommand && hasNoManagerLog ? [`tail -n 50 ${logFile}`] : []),
         ...commands,
       ],
       text: quoteLine(line),

@@ -21,12 +21,13 @@ import {
 import { detectFailedUnitStep } from './service-environment/unit-steps.ts';
 import { MOUNTS_DENIED } from './shared.ts';
 
-/** systemd starts a unit as it last read it, whatever its file has now. It reads environment files at each start. */
+/** Finds a failing member whose unit file changed without a reload: systemd keeps using the unit as it last read it. */
 const detectOutdatedUnit = forEachMember((member, evidence) => {
   const { name, process, notRunning, needsReload } = member;
   if (needsReload !== true || listFailingPorts(evidence, member).size === 0) return undefined;
   return {
-    // The known settings are then not those that etcd starts with, so no other cause can be proved.
+    // For a stopped member this counts as proved: it starts with other settings than those on disk, so no other cause
+    // can be proved from them.
     certainty: process === undefined ? 'proved' : 'likely',
     text: t`The unit on ${name} (${process?.manager ?? notRunning?.manager ?? 'systemd'}) was changed but not reloaded: systemd still starts etcd with the old unit.`,
   };
@@ -40,7 +41,7 @@ const detectMaskedUnit = forEachMember(({ name, notRunning, process }) => {
 });
 
 const DEPENDENCY = /Dependency failed for .*etcd|etcd\S*\.service: .*result 'dependency'|\bJob for etcd.* dependency/i;
-const FAILED_FIRST = anyOf([
+const DEPENDENCY_ERROR = anyOf([
   'Timed out waiting for device',
   'Failed to mount',
   /(?<unit>[\w@\\:-]+\.(?:mount|device|service|target|socket)): (?:Job .*failed with result|Failed with result|Main process exited|Mount process exited)/,
@@ -49,7 +50,7 @@ const FAILED_FIRST = anyOf([
 /** systemd did not try to start etcd: something that the unit requires failed before. */
 const detectFailedDependency: Check = inPastedText(({ lines }) => {
   const failure = lines.find(({ raw }) => DEPENDENCY.test(raw));
-  const earlierFailures = lines.filter(({ raw }) => FAILED_FIRST.test(raw) && !/etcd\S*\.service: /.test(raw));
+  const earlierFailures = lines.filter(({ raw }) => DEPENDENCY_ERROR.test(raw) && !/etcd\S*\.service: /.test(raw));
   const isMount = earlierFailures.some(({ raw }) => /\.mount\b|device|mount/i.test(raw));
   return citeEvent(
     failure,
@@ -101,9 +102,11 @@ export const serviceEnvironment: Cause = {
         'Changing to the requested working directory failed',
       ]),
       certainty: 'proved',
+      // Denied mounts belong to the cause `nesting-forbidden`.
       when: ifText((lines) => !lines.some(({ raw }) => MOUNTS_DENIED.test(raw))),
     },
     {
+      // systemd reads a flag as a line of its own, because the previous line is not continued properly.
       match: /etcd\S{0,30}\.(?:service|conf):\d+\]?:? (?:Unknown (?:lvalue|key)\b.{0,8} '-|Missing '=')/,
       certainty: 'proved',
       instructions: COMMAND_STEPS['two backslashes'],

@@ -18,15 +18,15 @@ import { KUBEADM_PATTERNS, type SetupPattern } from './setup-stopped/kubeadm.ts'
 const MESSAGES: readonly SetupPattern[] = [...KUBEADM_PATTERNS, ...DISTRIBUTION_PATTERNS];
 
 /**
- * Messages of kubeadm, the kubelet, K3s, Talos, kOps and Ansible about their own preconditions. Vague ones yield to an
- * error from etcd or a member list.
+ * Matches the setup tools' messages in order; each line counts for its first pattern only. Vague messages are skipped
+ * if the text has better evidence: an error from etcd itself (`isOwn`), or a member list.
  */
 const detectToolMessage: Check = ({ lines, printed = [] }) => {
-  const hasReason =
+  const hasBetterEvidence =
     lines.some(({ isOwn, error, level }) => isOwn === true && (error !== '' || level === 'fatal')) ||
     printed.some(({ memberList }) => memberList !== undefined);
   const explainedLines = new Set<LogLine>();
-  return MESSAGES.filter(({ isVague }) => isVague !== true || !hasReason).flatMap(
+  return MESSAGES.filter(({ isVague }) => isVague !== true || !hasBetterEvidence).flatMap(
     ({ match, when, title, instructions, commands, followedBy }): Observation | [] => {
       const found = lines.flatMap((line) => {
         const result = explainedLines.has(line) ? null : match.exec(line.raw);
@@ -82,6 +82,7 @@ const detectRancherLeftovers: Check = ({ lines }) => {
   };
 };
 
+/** A row of Ansible's PLAY RECAP. */
 const RECAP = /^(?<host>[\w.-]{1,253}) +: ok=\d+ /;
 
 /** Lines of a failed Ansible task that give no reason, such as systemd's answer to the start. */
@@ -94,10 +95,10 @@ const TASK_NOISE = anyOf([
   'connection refused',
   'context deadline exceeded',
 ]);
-/** Errors that are a reason of their own. A client's timeout at a member that has not started is none. */
+/** Errors that point to a specific cause. A client's timeout at a member that has not started is too vague. */
 const REASON = /x509|tls: |etcdserver: (?!request timed out|no leader)|no such host/;
 
-/** Ansible prints systemd’s answer to the start. The reason is in etcd’s log on that host. */
+/** Finds an Ansible task that failed to start etcd. Its output has only systemd's answer; etcd's log has the reason. */
 const detectFailedTask: Check = ({ lines, printed = [] }) => {
   const failed = listFacts(printed, 'failedStarts').flatMap(({ fact }) => fact);
   const hosts = unique(failed.map(({ host }) => host));
@@ -106,14 +107,14 @@ const detectFailedTask: Check = ({ lines, printed = [] }) => {
   );
   if (hosts.length === 0 || hasReason) return [];
   const hostNames = formatList(hosts);
-  const found = lines.filter(({ raw }) => TASK_NOISE.test(raw) || RECAP.test(raw));
+  const taskLines = lines.filter(({ raw }) => TASK_NOISE.test(raw) || RECAP.test(raw));
   if (failed.every(({ isMissing }) => isMissing))
     return {
       title: t`There is no etcd service on ${hostNames}`,
       hosts,
       text: t`Ansible tried to start the service, but systemd cannot find it.`,
       values: { host: hosts[0] ?? '' },
-      lines: found,
+      lines: taskLines,
       instructions: t`The earlier task that installs etcd or writes its unit was skipped, or created a unit with a different name. Compare the name in the playbook with the units on the host; reload systemd after adding a unit file (daemon_reload: true).`,
       commands: ['ssh {host} "systemctl list-unit-files | grep -i etcd; type -a etcd"'],
     };
@@ -126,7 +127,7 @@ const detectFailedTask: Check = ({ lines, printed = [] }) => {
     hosts,
     text: t`The Ansible task that starts or checks etcd failed on ${hostNames}, and its output does not include etcd’s own error.`,
     values: { host: first },
-    lines: found,
+    lines: taskLines,
     instructions: [
       t`Read the last lines of etcd’s own log on ${hostNames}: they show the cause.`,
       isWaiting

@@ -11,6 +11,7 @@ export const startTimeout: Cause = {
   family: 'start',
   title: t`systemd killed etcd because it was not ready in time`,
   explanation: t`With Type=notify, systemd waits until etcd reports that it is ready, which etcd does only once it has quorum. The first member therefore waits for the other members: start them all together.`,
+  // With a TLS error in the text, the timeout is only a consequence of that error.
   patterns: [{ match: START_TIMEOUT, when: ifText((lines) => !hasTlsError(lines)) }],
   ruledOutBy: [etcdIsRunning],
   leadsTo: DOWN,

@@ -16,7 +16,7 @@ export const unsupportedArch: Cause = {
   confusedWith: {
     'routine-warnings': t`If etcd keeps running after this line, the variable is set and nothing is wrong.`,
   },
-  // etcdmain, checkSupportArch, of 3.3 to 3.7.
+  // The messages of etcdmain.checkSupportArch in etcd 3.3 to 3.7.
   patterns: [
     {
       match: anyCaseOf([
@@ -26,8 +26,9 @@ export const unsupportedArch: Cause = {
       certainty: 'proved',
       values: getArch,
     },
-    // 3.5 prints the same words whether it starts or not: only the level tells.
+    // 3.5 prints the same words whether it starts or not: only the log level differs.
     { match: ARCH_IS_SET, on: 'text', certainty: 'proved', values: getArch, when: ({ level }) => level === 'error' },
+    // The level is unknown. Up to 3.4 the architecture is in quotes (`quoted`), and the line means that etcd did start.
     {
       match: ARCH_IS_SET,
       on: 'text',

@@ -50,7 +50,7 @@ const getUrlDefaults = (member: MemberEvidence, flag: string): UrlDefaults => {
   return { scheme: isTls ? 'https' : 'http', port: isPeer ? 2380 : 2379 };
 };
 
-/** Undefined if the intended URL cannot be guessed. */
+/** Adds a missing scheme or port, and drops quotes, spaces and a path. Undefined if the result is still no URL. */
 function correctUrl(given: string, { scheme, port }: UrlDefaults): string | undefined {
   const {
     own: givenScheme,
@@ -75,6 +75,7 @@ function guessName(ownName: string, distance: number, index: number): string {
 
 interface Correction {
   value: string;
+  /** Some entries of --initial-cluster had no NAME=, so `value` has guessed names. */
   lacksNames?: true;
 }
 
@@ -86,6 +87,7 @@ function correctCluster(member: MemberEvidence, value: string, defaults: UrlDefa
   if (entries.some(({ url }) => url === undefined)) return undefined;
   const name = getSettingValue(member, 'name');
   const advertised = getSettingValue(member, 'initial-advertise-peer-urls');
+  // If no entry has this member's URL, it is assumed to be the first.
   const ownIndex = Math.max(
     0,
     entries.findIndex(({ url }) => url === advertised),
@@ -106,7 +108,7 @@ function correctSetting(member: MemberEvidence, flag: (typeof FLAGS)[number]): C
   return urls.includes(undefined) ? undefined : { value: urls.join(',') };
 }
 
-/** Only beside etcd’s refusal: a text may show settings with a part left out. */
+/** Proposes corrected URLs for pasted settings, but only if etcd's error is pasted too: users often shorten URLs. */
 function detectWrongUrl({ source, lines, members }: Evidence): Observation[] {
   const refusals: LogLine[] = source === 'lines' ? lines.filter(({ raw }) => URL_ERROR.test(raw)) : [];
   if (refusals.length === 0) return [];
@@ -182,11 +184,12 @@ const URL_FLAGS = [...LISTEN_FLAGS, 'advertise-client-urls', 'initial-advertise-
 
 const WITHOUT_BRACKETS = /^[a-z]{2,10}:\/\/([0-9a-f]{0,4}(?::[0-9a-f]{0,4}){2,7}?)(?::\d{1,5})?\/?$/i;
 
+/** This and the next two checks return the end of a sentence that `forEachUrl` begins with the URL. */
 const detectIpv6WithoutBrackets = forEachUrl(URL_FLAGS, ({ url }) =>
   WITHOUT_BRACKETS.test(url) ? t` has an IPv6 address without square brackets` : undefined,
 );
 
-/** types.NewURLs: scheme, host and port, no path. */
+/** etcd's rules for a URL (types.NewURLs): a scheme, a host and a port, and no path. */
 const detectInvalidUrl = forEachUrl(URL_FLAGS, ({ url, parts }) => {
   if (WITHOUT_BRACKETS.test(url) || /^unixs?:\/\//.test(url)) return undefined;
   if (parts === undefined) return t` is not a URL`;

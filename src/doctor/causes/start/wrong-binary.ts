@@ -19,6 +19,7 @@ import { type Cause, type Check, DOWN, type Observation, type Pattern, type Reme
 const EXEC_FAILED = 203;
 
 const detectWrongBinary = forEachMember(({ name, facts, notRunning }) => {
+  // `facts.etcd` is set if the host has an etcd binary that runs.
   if (facts === undefined || facts.etcd !== undefined) return undefined;
   const { etcdBroken: broken, kernelArch, userlandBits } = facts;
   if (broken !== undefined)
@@ -52,7 +53,7 @@ const listDenials = (lines: readonly LogLine[]): Denial[] =>
 const isOnPath = ({ path, isFolder }: PrintedFile, program: string): boolean =>
   isFolder === true ? program.startsWith(`${path}/`) : posix.basename(path) === posix.basename(program);
 
-/** Red Hat's systems have SELinux, and ls then adds a dot to the mode. */
+/** Signs of SELinux: a dot after the mode in the output of ls, a mention of it, or a distribution that enables it. */
 const HAS_SELINUX = anyCaseOf([
   /^[-d][rwxst-]{9}\. /,
   /\bselinux\b/,
@@ -62,15 +63,15 @@ const HAS_SELINUX = anyCaseOf([
 ]);
 const HAS_NOEXEC = /\bnoexec\b/;
 
-/** @param closed the folders and files that lack the execute bit */
-const buildChmodRemedy = (closed: readonly string[], program: string): Remedy => ({
+/** @param blockedPaths the folders and files that lack the execute bit */
+const buildChmodRemedy = (blockedPaths: readonly string[], program: string): Remedy => ({
   instructions: [
     t`Allow the etcd user to enter the binary’s parent directories and run it: mode 0755 for both. The problem is access to the binary, not to the data: do not change the data directory or its owner.`,
     t`If an installer created these files, a newer version of it may fix them automatically.`,
   ],
   commands: [
     'namei -l {program}',
-    `sudo chmod 0755 ${unique([...closed, posix.dirname(program), program])
+    `sudo chmod 0755 ${unique([...blockedPaths, posix.dirname(program), program])
       .toSorted()
       .map(quote)
       .join(' ')}`,
@@ -102,13 +103,13 @@ function explainDenial(
   program: string,
 ): Pick<Observation, 'title' | 'instructions' | 'commands'> & { text: string[] } {
   const files = listFacts(printed, 'files').flatMap(({ fact }) => fact.filter((file) => isOnPath(file, program)));
-  const closed = files.filter(isClosed);
-  if (closed.length > 0)
+  const blockedFiles = files.filter(isClosed);
+  if (blockedFiles.length > 0)
     return {
       title: t`The user that runs etcd is not allowed to execute {program}`,
-      text: closed.map(describeMode),
+      text: blockedFiles.map(describeMode),
       ...buildChmodRemedy(
-        closed.map(({ path }) => path),
+        blockedFiles.map(({ path }) => path),
         program,
       ),
     };

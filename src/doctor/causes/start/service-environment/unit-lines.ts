@@ -27,7 +27,7 @@ const DIRECTIVE_BY_EXIT_CODE: Readonly<Record<number, string>> = {
   217: 'User',
 };
 
-/** systemd ignores failures of values that begin with "-". */
+/** The unit's directives with this key, except those with the prefix "-", whose failures systemd ignores. */
 const listDirectives = ({ directives = [] }: MemberEvidence, key: string): Directive[] =>
   directives.filter((each) => each.key === key && !/^[@:+!|]*-/.test(each.value));
 
@@ -38,15 +38,16 @@ function listFaultyDirectives(member: MemberEvidence): Directive[] {
   if (/\bresources\b/.test(status))
     return listDirectives(member, 'EnvironmentFile').filter(({ value }) => member.facts?.files[value] === undefined);
   if (exitCode !== undefined) return listDirectives(member, DIRECTIVE_BY_EXIT_CODE[exitCode] ?? '');
-  // Without a code of its own, etcd has not run: a command before it failed.
+  // The unit failed with an exit code, but etcd has none: so a command before etcd failed.
   return /\bexit-code\b/.test(status) ? listDirectives(member, 'ExecStartPre') : [];
 }
 
 const REFUSED_FLAGS = /valid flag|verify(?:ing)? flags|provided but not defined|etcd --help/;
 
 /**
- * If etcd logs anything else, it received its flags, so the pasted unit is not the real one. A broken Environment= line
- * does not stop etcd.
+ * Finds a pasted unit with a broken line continuation. If etcd logs anything but an error about its flags, it did
+ * receive them, so a broken command cannot be the real one. A broken Environment= line counts anyway, because etcd
+ * still starts with it.
  */
 export const detectBrokenCommand: Check = ({ printed = [], lines }) => {
   const hasReceivedFlags = lines.some(({ program, message }) => program === 'etcd' && !REFUSED_FLAGS.test(message));
@@ -63,26 +64,26 @@ export const detectFaultyUnitLine = forEachMember((member) => {
   // The line that waits for a missing disk fails on purpose.
   if (member.notRunning === undefined || findMissingDisks(member) !== undefined) return undefined;
   const faulty = listFaultyDirectives(member);
-  const lines = formatList(faulty.map(formatDirective));
+  const quotedDirectives = formatList(faulty.map(formatDirective));
   if (faulty.length === 0) return undefined;
   return {
     certainty: faulty.length === 1 ? 'proved' : 'likely',
-    text: t`systemd fails before running etcd on ${member.name} because of ${lines}.`,
-    ...correctLines(lines),
+    text: t`systemd fails before running etcd on ${member.name} because of ${quotedDirectives}.`,
+    ...correctLines(quotedDirectives),
   };
 });
 
 /** A unit that no longer names the settings, or a package's unit that replaced the cluster's. */
 export const detectUnitWithoutSettings = forEachMember((member, evidence) => {
   const { name, manager, directives = [] } = member;
-  const source = directives.filter(({ key }) => /^(?:ExecStart|EnvironmentFile)$/.test(key));
-  if (source.length === 0 || !isWithoutSettings(member, evidence)) return undefined;
+  const settingDirectives = directives.filter(({ key }) => /^(?:ExecStart|EnvironmentFile)$/.test(key));
+  if (settingDirectives.length === 0 || !isWithoutSettings(member, evidence)) return undefined;
   const changes = (evidence.sinceHealthy?.changes ?? []).filter(
     ({ host, path }) => host === name && path?.includes(`/${manager?.name}.service`),
   );
   return {
     title: t`The unit starts etcd without its cluster settings`,
-    text: [formatList(source.map(formatDirective)), ...changes.map(({ what }) => what)],
+    text: [formatList(settingDirectives.map(formatDirective)), ...changes.map(({ what }) => what)],
   };
 });
 
@@ -110,7 +111,7 @@ const STAY_IN_FOREGROUND: Advice = {
 };
 
 /** Explains why systemd never hears that etcd is ready, although it serves. */
-function explainSilence(type: string, command: string, notifyAccess: string | undefined): Advice | undefined {
+function explainMissingReadiness(type: string, command: string, notifyAccess: string | undefined): Advice | undefined {
   if (type === 'forking')
     return {
       title: t`systemd waits for etcd to go into the background (Type=forking), which it never does`,
@@ -146,7 +147,7 @@ function checkServiceType({ lines }: Evidence): Observation[] {
   const timeouts = lines.filter((line) => START_TIMED_OUT.test(line.raw) && !isOfOtherService(line, lines));
   const cleanExits = lines.filter((line) => CLEAN_EXIT.test(line.raw) && !isOfOtherService(line, lines));
   return [
-    ...cite(timeouts, explainSilence(type, command, findValue(lines, 'NotifyAccess'))),
+    ...cite(timeouts, explainMissingReadiness(type, command, findValue(lines, 'NotifyAccess'))),
     ...cite(cleanExits, BACKGROUND.test(command) ? STAY_IN_FOREGROUND : undefined),
   ];
 }

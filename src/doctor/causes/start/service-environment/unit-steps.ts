@@ -13,11 +13,11 @@ import { START_AGAIN } from './unit-lines.ts';
 
 interface StepFault extends Remedy {
   title: string;
-  /** Line of the unit that has the value. */
+  /** The unit directive that causes this step, such as "User". Its pasted line is quoted as evidence. */
   directive?: string;
 }
 
-/** Builds the remedy for a limit or priority that etcd does not need. */
+/** Builds the remedy for a limit, priority or restriction that etcd does not need. */
 const describeLimitFault = (directive: string): StepFault => ({
   title: t`systemd is not allowed to apply the unit’s ${directive}=, so it does not start etcd`,
   directive,
@@ -108,7 +108,7 @@ const FAULTS: Readonly<Record<string, StepFault>> = {
 };
 
 const STEP = /\bstatus=2\d\d\/(?<code>[A-Z_]+)|\bFailed at step (?<step>[A-Z_]+) spawning/;
-/** The reason, which systemd logs before the step. */
+/** Messages that identify a step without naming it. systemd logs them just before the line that does. */
 const REASONS: readonly (readonly [keyof typeof FAULTS, RegExp])[] = [
   ['CHDIR', /Changing to the requested working directory failed/],
   ['USER', /Failed to determine user credentials/],

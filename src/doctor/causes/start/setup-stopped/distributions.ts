@@ -6,7 +6,7 @@
 import { t } from '../../../../base/language.ts';
 import type { SetupPattern } from './kubeadm.ts';
 
-const K3S: readonly SetupPattern[] = [
+const RANCHER_PATTERNS: readonly SetupPattern[] = [
   {
     match: /critical configuration (?:value )?mismatch(?:ed)?(?: between servers)?: (?<setting>[\w-]+)/,
     title: t`This server cannot join because its {setting} differs from the first server’s`,
@@ -85,7 +85,7 @@ const TALOS: readonly SetupPattern[] = [
     commands: ['talosctl -n NODE get addresses', 'talosctl -n NODE get etcdspecs', 'talosctl -n NODE logs etcd'],
   },
   {
-    // The newest event comes first.
+    // "talosctl service" lists the newest event first, on the line that starts with EVENTS.
     match: /please run `?talosctl bootstrap`?|^EVENTS +\[Preparing\]: Running pre state/,
     title: t`Talos is waiting for "talosctl bootstrap": the cluster has not been created yet`,
     instructions: [
@@ -167,4 +167,4 @@ const OTHERS: readonly SetupPattern[] = [
   },
 ];
 
-export const DISTRIBUTION_PATTERNS: readonly SetupPattern[] = [...K3S, ...TALOS, ...KOPS, ...OTHERS];
+export const DISTRIBUTION_PATTERNS: readonly SetupPattern[] = [...RANCHER_PATTERNS, ...TALOS, ...KOPS, ...OTHERS];

@@ -9,7 +9,7 @@ import type { Pattern } from '../../types.ts';
 const LIST_CONTAINERS = 'sudo crictl ps -a --name etcd';
 const SHOW_LOG = 'sudo crictl logs --tail 50 $(sudo crictl ps -a --name etcd -q | head -n 1)';
 
-/** kubeadm compares the hash that the kubelet reports for etcd’s pod. */
+/** kubeadm's upgrade timed out: it waits for the kubelet to report a new hash for etcd's pod. */
 const SAME_HASH =
   /(?:Failed to upgrade|couldn't upgrade|upgrade\/apply).{0,400}static Pod hash for component etcd on Node (?<host>[\w.-]+) did not change/i;
 const AFTER_SAME_HASH = /Etcd was rolled back|couldn't upgrade control plane|Failed to upgrade etcd|Static pod: etcd-/;
@@ -18,16 +18,19 @@ const COMPARE_IMAGES = [
   'kubeadm config images list | grep etcd',
 ];
 
-/** Whether the text names both a Kubernetes release from 1.28.0 to 1.28.2 and a later 1.28 or 1.29. */
+/**
+ * Whether the text names both a Kubernetes release from 1.28.0 to 1.28.2 and a later 1.28 or 1.29. That upgrade has a
+ * known kubeadm bug.
+ */
 const isAffectedUpgrade = (lines: readonly LogLine[]): boolean =>
   [/\bv?1\.28\.[0-2]\b/, /\bv?1\.(?:28\.(?:[3-9]|\d\d)|29\.\d+)\b/].every((release) =>
     lines.some(({ raw }) => release.test(raw)),
   );
 
 export interface SetupPattern extends Pattern {
-  /** Lines that only follow from this one, or repeat it. */
+  /** Other lines that are mere consequences or repetitions of the match. They count as explained too. */
   followedBy?: RegExp;
-  /** Counts only if etcd itself reports no error. */
+  /** Counts only if the text has neither an error from etcd itself nor a member list. */
   isVague?: true;
 }
 
