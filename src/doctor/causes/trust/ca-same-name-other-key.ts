@@ -8,11 +8,14 @@ import { checkHandshakes } from '../../checks/handshake-causes.ts';
 import { FORMER_RANCHER } from '../remedies.ts';
 import type { Cause, Check } from '../types.ts';
 
-const IS_REFUSED = /unknown authority|verification error|bad certificate/;
+const CERTIFICATE_REFUSED = /unknown authority|verification error|bad certificate/;
 
-/** Listings of one CA file on several hosts: an older file is that of an earlier cluster. */
+/**
+ * Compares pasted `ls` listings of the same CA file on several hosts. An older copy is probably from an earlier
+ * cluster.
+ */
 const detectOlderCa: Check = ({ lines, printed = [] }) => {
-  const refusals = lines.filter(({ raw }) => IS_REFUSED.test(raw));
+  const refusals = lines.filter(({ raw }) => CERTIFICATE_REFUSED.test(raw));
   const caFiles = printed
     .flatMap(({ host, files = [] }) =>
       files.flatMap(({ path, date }) =>
@@ -45,14 +48,14 @@ export const caSameNameOtherKey: Cause = {
       blames: 'nobody',
     },
     {
-      // Cut off before the reason: a key that does not match is the usual one.
+      // The same error, truncated before its reason. The usual reason is a CA key that does not match.
       match:
         /^x509: certificate signed by unknown authority \(p(?:ossibly)?(?: because(?: of(?: "(?!x509: [ic])[^"]{0,120}"?)?)?)?\s?(?:while.{0,80})?[…>.]{0,3}$/,
       on: 'error',
       blames: 'nobody',
       when: ({ error }) => !/candidate authority certificate "[^"]*"\)?$/.test(error),
     },
-    // Excludes the handshake signature, which is `key-mismatch`.
+    // The lookbehind excludes a bad signature in the handshake itself, which belongs to the cause `key-mismatch`.
     {
       match: anyOf([
         /x509: (?:ECDSA|Ed25519) verification failure/,

@@ -21,12 +21,12 @@ const NO_SYSTEM_CAS: Pattern = {
   commands: ['sudo apt-get install ca-certificates', 'apk add ca-certificates'],
 };
 
-/** A certificate that is refused for its dates, names or usages was signed by a known CA. */
+/** Whether the text has an x509 error other than "unknown authority", such as one about dates, names or usages. */
 const namesOtherFault = (lines: readonly LogLine[]): boolean =>
   lines.some(({ raw }) => /x509: (?!certificate signed by unknown authority)/.test(raw));
 
 const detectClientWithoutCa: Check = ({ client, dials }) => {
-  // A client that dials http verifies no certificate: the scheme is wrong then, and a CA would not help.
+  // A connection from this computer that received a certificate. With an http URL, the scheme is the fault instead.
   const dialWithChain = dials.find(
     (dial) => isFromController(dial) && dial.port === 'client' && dial.chain.length > 0 && !/^http:/i.test(dial.url),
   );
@@ -50,7 +50,7 @@ export const clientWithoutCa: Cause = {
       blames: 'nobody',
       when: ifText((lines) => lacksCa(lines) && !namesOtherFault(lines)),
     },
-    // Browsers and PowerShell ask the system.
+    // Browsers and PowerShell use the system's CAs.
     { match: /ERR_CERT_AUTHORITY_INVALID|Could not establish trust relationship for the SSL/, blames: 'nobody' },
     {
       match: /\bno CA file specified|\bno \w{1,20}_ssl_trusted_certificate for/,

@@ -18,14 +18,15 @@ const detectAutoTls = forEachMember((member, { dials }) => {
 
 /** With --auto-tls, etcd ignores --client-cert-auth and --trusted-ca-file (embed/config.go, ClientSelfCert). */
 const detectAutoTlsWithoutAuth = checkSettings((member) =>
+  // The flags of the client port have no prefix.
   ['', 'peer-'].flatMap((prefix) => {
-    const [autoTlsFlag, certificate] = [`${prefix}auto-tls`, `${prefix}cert-file`];
-    if (!isFlagOn(member, autoTlsFlag) || getSettingValue(member, certificate) !== '') return [];
+    const [autoTlsFlag, certificateFlag] = [`${prefix}auto-tls`, `${prefix}cert-file`];
+    if (!isFlagOn(member, autoTlsFlag) || getSettingValue(member, certificateFlag) !== '') return [];
     const ignoredFlags = [`${prefix}client-cert-auth`, `${prefix}trusted-ca-file`].filter(
       (flag) => isFlagOn(member, flag) || (flag.endsWith('-file') && getSettingValue(member, flag) !== ''),
     );
     if (ignoredFlags.length === 0) return [];
-    return t`--${autoTlsFlag} without --${certificate} disables ${formatList(ignoredFlags.map((flag) => `--${flag}`))}`;
+    return t`--${autoTlsFlag} without --${certificateFlag} disables ${formatList(ignoredFlags.map((flag) => `--${flag}`))}`;
   }),
 );
 

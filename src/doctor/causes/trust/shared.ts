@@ -8,8 +8,8 @@ import type { LogLine } from '../../evidence.ts';
 import type { Pattern } from '../types.ts';
 
 /**
- * The error without "(possibly because of …". Go adds that, perhaps cut off by a terminal, if a CA of the right name
- * did not match.
+ * Go's error, unless "(possibly because of …" follows it, even truncated to "(p". Go adds that if a trusted CA has the
+ * right name but did not verify the certificate, which is a different cause.
  */
 export const UNKNOWN_AUTHORITY = /^x509: certificate signed by unknown authority(?! \(p)/;
 
@@ -18,8 +18,8 @@ export const isOfMember = ({ program, side, port }: LogLine): boolean =>
   program === 'etcd' || side === 'acceptor' || port === 'peer';
 
 /**
- * Excludes etcd's rejection of its own gateway, which is also only a symptom: the server certificate may just lack its
- * intermediate.
+ * Like `isOfMember`, but excludes etcd's rejection of its own JSON gateway, which connects with the server certificate.
+ * That too is only a symptom: the certificate may just lack its intermediate.
  */
 export const isRefusedByMember: Pattern['when'] = (line, _match, lines) =>
   isOfMember(line) && !isRefusedGateway(line, lines);

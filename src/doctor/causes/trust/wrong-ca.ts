@@ -58,6 +58,7 @@ const detectUnacceptableCa: Check = (evidence) =>
     const [leaf] = certificates;
     if (leaf === undefined || names.length === 0 || !isRefusedByCa(dial)) return [];
     if (certificates.some(({ issuer }) => names.includes(issuer))) return [];
+    // These two tests find more specific causes: a CA file that etcd has not reloaded, or a broken chain.
     if (detectOutdatedCa(evidence).some(({ hosts }) => hosts?.includes(to))) return [];
     if (isShownByHandshakes(evidence, ['intermediate-missing', 'ca-not-a-ca'])) return [];
     return {
@@ -69,28 +70,31 @@ const detectUnacceptableCa: Check = (evidence) =>
   });
 
 /**
- * RequireAndVerifyClientCert without ClientCAs: crypto/tls then uses the system's CAs (transport.TLSInfo.ServerConfig).
+ * Finds a member that requires client certificates but has no CA file. Go then verifies them against the system's CAs
+ * (transport.TLSInfo.ServerConfig).
  */
 const detectMissingTrustedCa = forEachMember((member, { members }) =>
   ['', 'peer-'].flatMap((prefix) => {
     const setting = findSetting(member, `${prefix}client-cert-auth`);
-    const file = `${prefix}trusted-ca-file`;
-    if (setting === undefined || !isFlagOn(member, setting.flag) || getSettingValue(member, file) !== '') return [];
-    const other = members.find((each) => getSettingValue(each, file) !== '');
+    const caFlag = `${prefix}trusted-ca-file`;
+    if (setting === undefined || !isFlagOn(member, setting.flag) || getSettingValue(member, caFlag) !== '') return [];
+    const other = members.find((each) => getSettingValue(each, caFlag) !== '');
     return {
       text: [
-        t`${member.name} has ${formatSetting(setting)} but no --${file}, so it trusts only the system CAs and rejects all of the cluster’s certificates.`,
-        ...(other ? [t`${other.name} has ${file}=${getSettingValue(other, file)}.`] : []),
+        t`${member.name} has ${formatSetting(setting)} but no --${caFlag}, so it trusts only the system CAs and rejects all of the cluster’s certificates.`,
+        ...(other ? [t`${other.name} has ${caFlag}=${getSettingValue(other, caFlag)}.`] : []),
       ],
     };
   }),
 );
 
 /**
- * A member also verifies the peers that it dials. The system's CAs may include theirs, so a rejection must confirm it.
+ * Finds a member without a peer CA file, which it needs to verify the peers that it dials. Their CA may be among the
+ * system's, so a logged rejection must confirm the fault.
  */
 const detectMissingPeerCa = forEachMember((member, evidence) => {
   if (evidence.source === 'lines' || !hasKnownSettings(member) || hasAutoTls(member, 'peer')) return [];
+  // With --peer-client-cert-auth, `detectMissingTrustedCa` reports it.
   if (getSettingValue(member, 'peer-trusted-ca-file') !== '' || isFlagOn(member, 'peer-client-cert-auth')) return [];
   const dialed = evidence.members.flatMap((other) => (other === member ? [] : getPeerUrls(member, other)));
   if (dialed.length > 0 && dialed.every(({ scheme }) => scheme === 'http')) return [];
