@@ -16,10 +16,13 @@ import type { Cause, Check } from '../types.ts';
 
 const USAGE_ERROR = /x509: certificate specifies an incompatible key usage|not authorized for an extended key usage/;
 
-/** The refused certificate has the usage, but its CA is limited to others, and so is whatever it signs. */
+/**
+ * A pasted certificate has the needed usage, but a pasted CA lacks it, which restricts every certificate below that CA.
+ */
 const detectLimitedIssuer: Check = (evidence) => {
   const printedCertificates = listCertificates(evidence);
   const refused = evidence.lines.filter(({ error }) => USAGE_ERROR.test(error));
+  // The side that dials verifies a server certificate; the side that accepts verifies a client certificate.
   const neededUsage = refused.some(({ side }) => side === 'dialler') ? 'serverAuth' : 'clientAuth';
   if (refused.length === 0 || !listLeaves(evidence).some((leaf) => leaf.usages && allowsUsage(leaf, neededUsage)))
     return [];

@@ -19,12 +19,16 @@ import type { MemberEvidence } from '../../evidence.ts';
 import { getSettingValue, isFlagOn } from '../../queries.ts';
 import type { Cause, Check } from '../types.ts';
 
+/**
+ * Whether a running member has its JSON gateway enabled. `resources` is gathered only for clusters without a profile.
+ */
 const hasGateway = (member: MemberEvidence): boolean =>
   member.process !== undefined && member.resources !== undefined && isFlagOn(member, 'enable-grpc-gateway');
 
 /**
- * The gateway dials its own client port with the server's certificate. etcdctl works without it, so it is reported only if
- * that failed, or if the doctor has no certificate with which to try.
+ * The JSON gateway connects to etcd's own client port with the server certificate. etcdctl does not need the gateway,
+ * so a missing clientAuth is reported only if a gateway request failed, or if the doctor had no client certificate to
+ * try one.
  */
 const detectRefusedGateway = forEachMember((member, evidence) => {
   const serverCertificate = findServerCertificate(evidence, member, 'client');
@@ -39,6 +43,7 @@ const detectRefusedGateway = forEachMember((member, evidence) => {
     { presented: serverCertificate, purpose: 'client' },
     getHostTime(evidence, member.name),
   );
+  // With --client-cert-file, the gateway uses that certificate instead.
   if (getSettingValue(member, 'client-cert-file') !== '' || !problems.some(({ code }) => code === 'incompatible-usage'))
     return undefined;
   const lines = evidence.lines.filter((line) => line.host === member.name && isOwnUsageRefused(line, evidence.lines));
