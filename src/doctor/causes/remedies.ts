@@ -1,12 +1,12 @@
 /**
  * Steps and remedies that several causes share. A step wrapped in `onlyIf` or `if…` is shown only if its precondition
- * holds; see `Need` in ./types.ts.
+ * holds; see `Need` in ./types.ts. The instruction '…' stands for the cause's own instructions. A command that is a
+ * function picks the right command for the member's service manager.
  */
 
 import { t } from '../../base/language.ts';
 import { type Cause, ifOthersHealthy, ifQuorumLost, onlyIf, type Remedy } from './types.ts';
 
-/** Commands that take a member out of its cluster and add it again. */
 export const REMOVE_MEMBER = ifOthersHealthy('etcdctl member remove ID');
 /** Adds a former member again. */
 export const ADD_MEMBER = ifOthersHealthy('etcdctl member add NAME --peer-urls=https://ADDRESS:2380');
@@ -102,9 +102,10 @@ export const STOPPED_REMEDIES: Cause['remedies'] = {
   },
 };
 
+/** Shows a step only if the other members are healthy, and this one is not known to be intact. */
 const ifMaybeLost = (text: string) => onlyIf(['others-healthy', 'maybe-lost'], text);
 
-/** For a saved cluster with a host that is down. "…" stands for the cause's own instructions. */
+/** For a cluster that has a profile, when a host is down. */
 export const LOST_HOST_REMEDIES: Cause['remedies'] = {
   profile: {
     instructions: ['…', ifMaybeLost(t`If its host or disk is permanently gone, replace the member.`)],

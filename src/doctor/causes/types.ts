@@ -36,9 +36,9 @@ export interface Detectable {
   id: CauseId | SymptomId;
   patterns?: readonly Pattern[];
   checks?: readonly Check[];
-  /** Narrower faults that shared checks report, and that this cause includes. */
+  /** Narrower faults that a check shared by several causes can report, and that count as this cause. */
   covers?: readonly FaultId[];
-  /** Output further down in a pasted text that shows the fault to be over. */
+  /** Tests for command output, further down in a pasted text, which shows that the fault is over. */
   ruledOutBy?: readonly Exclusion[];
 }
 
@@ -54,7 +54,7 @@ export interface Cause extends Detectable, Remedy {
   /** No request gets through, so any answer from etcd to the same client rules this cause out. */
   blocksRequests?: true;
   /**
-   * Events that the user may mention, each with this cause's rank among the event's consequences (1 is the likeliest).
+   * Events that the user may mention, such as a reboot, each with this cause's rank among the event's consequences (1 is the likeliest).
    */
   suggestedBy?: Readonly<Partial<Record<UserEvent, number>>>;
   /** Ranks this cause first among a symptom's candidates if the text names a client that typically has it. */
@@ -67,14 +67,15 @@ export interface Cause extends Detectable, Remedy {
   isHarmless?: true;
   /** The default remedy only refers to the message, so the report adds search links. */
   isGeneric?: true;
-  /** Absent: manual fix. */
+  /** The automatic fix that `doctor --fix` applies. Absent: the user must fix it by hand. */
   fixedBy?: AutomaticFix;
   /** Whether that fix helps in this cluster. Default: it does. */
   isFixable?(finding: Finding, evidence: Evidence): boolean;
   /** Lines of a systemd drop-in that can produce this cause. `--fix` moves such drop-ins aside. */
   unitDirectives?: RegExp;
   /**
-   * For a fix that can lose data or the quorum: replaces a partial list of steps, so it must be true for every remedy.
+   * A one-sentence outline of a fix that can lose data or the quorum. It is shown instead of a list of steps that would
+   * be incomplete, so it must be true for every remedy of the cause.
    */
   approach?: string;
   /** Replaces `approach` in a cluster of one member. */
@@ -134,6 +135,7 @@ export interface Pattern extends Overrides {
   blames?: 'printer' | 'other' | 'nobody';
   /** Evidence to show before the line: `$1` … are groups, HOST logged the line, REMOTE is the other end. */
   summary?: string;
+  /** More {values} for the title and the remedy. */
   values?: Values | ((match: RegExpExecArray, line: LogLine) => Values);
 }
 
@@ -179,8 +181,8 @@ export interface RuleMatch extends Pick<Observation, 'title' | 'values' | 'isDec
 export type Suspicion = Pick<RuleMatch, 'title' | 'remedy'> & { evidence: string };
 
 /**
- * @param later command output below the suspect's lines, from the same host or about the cluster
- * @returns the sentence that contradicts the suspect, if any
+ * Decides whether command output disproves a match (`suspect`). `later` is the output below the match's lines, from the
+ * same host or about the cluster. Returns the sentence that contradicts the match, if any.
  */
 export type Exclusion = (later: readonly Printed[], suspect: RuleMatch, evidence: Evidence) => string | undefined;
 
@@ -191,7 +193,10 @@ export interface Remedy {
   commands?: readonly RemedyStep<Command>[];
 }
 
-/** no-quorum: the members have no leader. no-majority: too few of them run to elect one. */
+/**
+ * The situation that selects one of a cause's `remedies`. no-quorum: the members have no leader. no-majority: too few
+ * of them run to elect one. profile…: the cluster has a profile, the description that etcd-wizard saves.
+ */
 export type RemedyContext =
   | ManagerKind
   | Platform
