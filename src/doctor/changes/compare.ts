@@ -12,15 +12,16 @@ export interface Change {
   path?: string;
   /** Epoch milliseconds, this computer's clock. */
   at?: number;
-  /** A replay would undo the change, because it concerns a file or a setting. */
+  /** A replay (a run that makes the hosts match the profile) would undo it, because it concerns a file or a setting. */
   isReplayed?: true;
   /** The change comes from a step that the wizard tells the user to take, so it is listed but not blamed. */
   isExpected?: true;
 }
 
+/** A host as it is now. */
 export interface PresentHost {
   record: HealthyHost;
-  /** Its clock minus this computer's. */
+  /** The host's clock minus this computer's. */
   skewMs: number;
   /** Paths that were inspected. A file at any other path may still exist. */
   asked: ReadonlySet<string>;
@@ -28,7 +29,7 @@ export interface PresentHost {
   changedAt(path: string): number | undefined;
 }
 
-/** A clock that was set, or that is read less exactly, moves the time of the boot a little. */
+/** The computed boot time shifts a little when the clock is adjusted. A smaller shift than this is not a reboot. */
 const BOOT_TOLERANCE_MS = 60_000;
 
 const PROGRAMS: Readonly<Record<string, string>> = { etcd: 'etcd', openssl: 'OpenSSL', kernel: 'Linux' };
@@ -62,8 +63,9 @@ function compareFiles(before: HealthyHost, { record, skewMs, asked, changedAt }:
     const at = changed === undefined ? undefined : changed - skewMs;
     const toChange = (what: string): Change => ({ what, path, ...(at !== undefined && { at }), isReplayed: true });
     if (newValue === undefined) return asked.has(path) ? [toChange(t`${path} was removed`)] : [];
-    // An older file was just not inspected before.
+    // A file that predates the earlier record is not new: it just was not inspected then.
     if (oldValue === undefined) return at !== undefined && at > before.at ? [toChange(t`${path} was added`)] : [];
+    // `sum` is a checksum of the content. A value that one of the records lacks does not count as a difference.
     const differs = (key: 'sum' | 'changedAt') =>
       oldValue[key] !== undefined && newValue[key] !== undefined && oldValue[key] !== newValue[key];
     if (differs('sum')) return [toChange(t`${path} was modified`)];
@@ -94,6 +96,9 @@ function compareSettings(before: HealthyHost['settings'], now: HealthyHost['sett
   return changes.map((change) => ({ ...change, isReplayed: true }));
 }
 
+/**
+ * Describes each key whose value differs. `describe` returns undefined for a difference that is not worth reporting.
+ */
 function compareTexts(
   before: Readonly<Record<string, string>>,
   now: Readonly<Record<string, string>>,

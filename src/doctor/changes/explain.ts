@@ -28,11 +28,13 @@ export function explainByChanges(diagnosis: Diagnosis, evidence: Evidence): Diag
   if (since === undefined || !isFaulty) return diagnosis;
   const sinceHealthy = {
     at: since.at,
+    // Drops the fields that are only for internal use.
     changes: since.changes.map(({ isReplayed: _, isExpected: _expected, path: _path, what, ...each }) => ({
       ...each,
       what: cleanLine(what),
     })),
   };
+  // Findings that are at least likely, and are not listed as a consequence of (`under`) another one.
   const rootFindings = findings.filter(({ certainty, under }) => certainty !== 'possible' && under === undefined);
   const unexplainedFindings = rootFindings.filter((finding) => isUnexplained(finding, evidence));
   const explainingFindings = rootFindings.filter(
@@ -41,8 +43,11 @@ export function explainByChanges(diagnosis: Diagnosis, evidence: Evidence): Diag
   );
   if (explainingFindings.length > 0) return { ...diagnosis, sinceHealthy };
   const hosts = unexplainedFindings.flatMap((finding) => finding.hosts);
-  const unexpected = since.changes.filter(({ isExpected }) => !isExpected);
-  const relatedChanges = unexpected.filter(({ host = '' }) => unexplainedFindings.length === 0 || hosts.includes(host));
+  const unexpectedChanges = since.changes.filter(({ isExpected }) => !isExpected);
+  // The changes on the hosts that are down, or all of them if no finding points to a host.
+  const relatedChanges = unexpectedChanges.filter(
+    ({ host = '' }) => unexplainedFindings.length === 0 || hosts.includes(host),
+  );
   const suspects = listSuspects(relatedChanges, findFirstError(evidence, since.at));
   if (suspects.length === 0) return { ...diagnosis, sinceHealthy };
   const cause = buildFinding(suspects, since.at, unexplainedFindings);
@@ -56,7 +61,10 @@ export function explainByChanges(diagnosis: Diagnosis, evidence: Evidence): Diag
   };
 }
 
-/** A member that was stopped on purpose, or whose host was reinstalled, needs no further cause. Undoing a change does not bring data back. */
+/**
+ * Whether a finding says only that a member is down, and a change may be the reason. That excludes a member that was
+ * stopped on purpose ("inactive"), and one that has lost its data, which undoing a change cannot bring back.
+ */
 const isUnexplained = ({ id, hosts }: Finding, { members }: Evidence): boolean =>
   UNEXPLAINED.has(id) &&
   members.some(

@@ -14,6 +14,7 @@ import type { Change } from './compare.ts';
 const API_SERVER_PAIR = /\/apiserver-etcd-client\.(?:crt|key)$/;
 
 export function markTakeover(changes: Change[], before: HealthyHost, now: HealthyHost): Change[] {
+  // kubeadm has taken over the kubelet: etcd-wizard's drop-in for it is gone, and the node's configuration exists.
   const isTakenOver = KUBELET_DROP_IN in before.files && !(KUBELET_DROP_IN in now.files) && NODE_CONFIG in now.files;
   if (!isTakenOver) return changes;
   return changes.map((change) => {

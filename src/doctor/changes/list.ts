@@ -9,7 +9,7 @@ import { getMemberList, hasKnownSettings } from '../queries.ts';
 import { compareHost, compareMembers } from './compare.ts';
 import { markTakeover } from './kubeadm-takeover.ts';
 
-/** @param questions that the hosts were asked, by member name */
+/** @param questions what was requested from each member's host, such as the paths to inspect, by member name */
 export function listChanges(
   before: HealthyCluster,
   { members, at }: Evidence,
@@ -17,17 +17,17 @@ export function listChanges(
 ): SinceHealthy {
   const hostChanges = members.flatMap((member) => {
     const { name, facts } = member;
-    const known = before.hosts[name];
-    if (facts === undefined || known === undefined) return [];
+    const hostBefore = before.hosts[name];
+    if (facts === undefined || hostBefore === undefined) return [];
     const { files = [], secrets = [], dataDirs = [] } = questions.get(name) ?? {};
     const record = describePresent(member, facts, at);
-    const changes = compareHost(name, known, {
+    const changes = compareHost(name, hostBefore, {
       record,
       skewMs: facts.clock.skewMs,
       asked: new Set([...files, ...secrets, ...dataDirs]),
       changedAt: (path) => facts.files[path]?.changedAt,
     });
-    return markTakeover(changes, known, record);
+    return markTakeover(changes, hostBefore, record);
   });
   return {
     at: before.healthyAt,
@@ -52,9 +52,10 @@ export function recordHealthy(evidence: Evidence, before: HealthyCluster | undef
   const list = getMemberList(evidence);
   const isHealthy =
     members.every(({ sample }) => sample?.healthy === true) &&
-    // Members refuse a connection without a certificate.
+    // Attempts without a certificate do not count: members are right to refuse them.
     dials.every(({ certificate, stage }) => certificate === 'none' || stage === 'ok');
   if (!isHealthy || list.length === 0) return undefined;
+  // A host that could not be inspected as root keeps its earlier record.
   const hosts = members.flatMap(({ name, facts }) =>
     facts === undefined || facts.privilege === 'none'
       ? []
