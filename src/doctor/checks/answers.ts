@@ -29,8 +29,9 @@ import { findRefusedDials } from './trust.ts';
 export const isRunning = ({ process, notRunning }: MemberEvidence): boolean =>
   process !== undefined && notRunning === undefined;
 
+/** The listen URLs of one port or of both. Empty if the settings are unknown or belong to a container network. */
 const listListenUrls = (member: MemberEvidence, port?: DialEvidence['port']): UrlParts[] =>
-  // Container networks are left to `port-not-published`.
+  // The cause `port-not-published` handles container networks.
   !hasKnownSettings(member) || member.container?.network !== undefined
     ? []
     : [
@@ -44,7 +45,7 @@ const formatUrls = (urls: readonly UrlParts[]): string => urls.map(({ url }) => 
 export function findWrongPort({ from, to, port, url }: DialEvidence, evidence: Evidence): Verdict | [] {
   const member = findMember(evidence, to);
   const dialedUrl = parseUrl(url);
-  // An endpoint of no known member is matched by its address.
+  // If nothing is known about the dialed member's process, any member at that address may be meant.
   const candidates = member?.process === undefined && member?.notRunning === undefined ? evidence.members : [member];
   const membersAtAddress = candidates.filter(
     (each) =>
@@ -94,11 +95,12 @@ const servesAt = (member: MemberEvidence, { url, port }: Pick<DialEvidence, 'url
   return isRunning(member) && (urls.length === 0 || urls.some((each) => each.port === parseUrl(url)?.port));
 };
 
-/** RFC 8446, 6.2. Other alerts refuse the client's certificate for reasons that they do not name. */
+/** The TLS alerts certificate_expired and unknown_ca (RFC 8446, 6.2). Other alerts do not say why they refuse. */
 const ALERT_SYMPTOMS: Readonly<Record<number, SymptomId>> = { 45: 'dates-alert', 48: 'unknown-ca-alert' };
+/** The TLS alert internal_error. */
 export const INTERNAL_ERROR = 80;
 
-/** The port accepts connections but answers neither TLS nor plain text. */
+/** The port accepts connections, but answers neither a TLS handshake nor the plain-text probe (`plain`). */
 const isSilent = ({ plain, stage }: DialEvidence): boolean => plain === 'silent' && stage === 'tls';
 /** A short request was answered, but a handshake was not: only a handshake has packets of full size. */
 const isCutOff = ({ stage, code, plain }: DialEvidence): boolean =>
@@ -128,6 +130,7 @@ export function checkAnswer(dial: DialEvidence, evidence: Evidence): Verdict[] {
     add('proxy-backend-dead', t`${url} accepts connections and closes them immediately, with or without TLS.`, {
       certainty: member?.notRunning === undefined ? 'likely' : 'proved',
     });
+  // The connection was reset, or closed without an error code, before any alert or certificate arrived.
   if (stage === 'tls' && alert === undefined && plain === 'closed' && !chain[0] && /^(?:ECONNRESET|EPIPE|)$/.test(code))
     add('handshake-cut', t`${url} closes the connection during the handshake.`);
   if (alert === INTERNAL_ERROR)
@@ -143,7 +146,7 @@ export function checkAnswer(dial: DialEvidence, evidence: Evidence): Verdict[] {
   return verdicts;
 }
 
-/** Without a quorum only the client port is silent: etcd answers peers at once. */
+/** Two silent ports mean a hung process. Without a quorum, only the client port is silent. */
 const areBothSilent = (to: string, { dials }: Evidence): boolean =>
   ['client', 'peer'].every((port) => dials.some((each) => isSilent(each) && each.to === to && each.port === port));
 
@@ -155,15 +158,15 @@ function checkSilentPort(dial: DialEvidence, member: MemberEvidence | undefined,
   const { to, url } = dial;
   const isServing = member !== undefined && servesAt(member, dial);
   const mayWaitForPeers = member !== undefined && hasPeers(evidence, member);
-  const isHalted = areBothSilent(to, evidence);
+  const isProcessHung = areBothSilent(to, evidence);
   const verdicts: Verdict[] = [];
   if (member !== undefined && isRunning(member) && mayWaitForPeers)
     verdicts.push({
       id: 'publish-timeout',
       text: t`${url} never responds, although etcd is running: it is waiting for the other members.`,
     });
-  if (isServing && mayWaitForPeers && !isHalted) return verdicts;
-  const detail = isHalted ? t`like ${to}’s other port: the process is hung` : t`although ${to} is the only member`;
+  if (isServing && mayWaitForPeers && !isProcessHung) return verdicts;
+  const detail = isProcessHung ? t`like ${to}’s other port: the process is hung` : t`although ${to} is the only member`;
   const isProcessStateKnown = member !== undefined && (member.notRunning !== undefined || isRunning(member));
   verdicts.push({
     id: 'silent-port',

@@ -25,7 +25,7 @@ export const ETCD_RESPONSE = anyOf([
 ]);
 /** A line that names the fault itself is not ruled out by a response. */
 const NAMES_FAULT = /x509|\btls\b|certificate|HTTP response|refused|proxy/i;
-/** A response further above the error proves nothing: a certificate may have expired since. */
+/** A response more rows than this above the error proves nothing: a certificate may have expired since. */
 const MAX_ROWS_BEFORE = 30;
 
 /**
@@ -39,6 +39,7 @@ export function findAnswer({ id, lines = [] }: RuleMatch, evidence: Evidence): s
   // The response went to curl, which was given the CA that this client lacks.
   if (id === 'client-without-ca' && readTypedCommands(evidence.lines).isReachedWithCa) return undefined;
   const lastErrorRow = lines.reduce((newest, { row = 0 }) => Math.max(newest, row), 0);
+  // The response must come from the host that failed. If the errors name several hosts, no response counts.
   const [dialedHost, ...otherHosts] = new Set(lines.flatMap(({ remote }) => remote ?? []));
   const isSameHost = ({ remote = dialedHost }: LogLine): boolean =>
     otherHosts.length === 0 && (dialedHost === undefined || remote === dialedHost);
@@ -56,7 +57,9 @@ const REFUSED = /remote error: tls: (?:bad|unknown|expired) certificate(?! autho
 
 const METRICS_URL = /:\d{2,5}\/metrics\b/;
 
+/** Lines in which a client reports that etcd rejected its certificate. */
 export const listRefusedClients = ({ lines }: Evidence): LogLine[] =>
   lines.filter(({ raw, program, port }) => program !== 'etcd' && port !== 'peer' && REFUSED.test(raw));
 
+/** Whether a line is about a request for /metrics, as from Prometheus. */
 export const isScraping = ({ raw }: LogLine): boolean => METRICS_URL.test(raw);

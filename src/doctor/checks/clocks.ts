@@ -18,7 +18,7 @@ interface Clock extends ClockReading {
   host: string;
 }
 
-/** This computer's clock first. For members without SSH the date of their HTTP answers is used. */
+/** Lists all known clocks, this computer's first. Without SSH, a member's clock is read from its HTTP Date header. */
 export const collectClocks = memoize((evidence: Evidence): Clock[] => [
   { host: CLIENT, ...CONTROLLER_CLOCK },
   ...evidence.members.flatMap(({ name, clock }): Clock | [] => {
@@ -29,6 +29,9 @@ export const collectClocks = memoize((evidence: Evidence): Clock[] => [
   }),
 ]);
 
+/**
+ * The clock that is taken to be right: the median of the synchronized hosts, if there are any (see `findTrueClock`).
+ */
 const getTrueClock = memoize((evidence: Evidence) =>
   findTrueClock(collectClocks(evidence).filter(({ host }) => host !== CLIENT)),
 );
@@ -50,6 +53,7 @@ export function getHostClockError(evidence: Evidence, host: string): number {
 /** "3 s", "2 h", "365 days" */
 export function formatDuration(ms: number): string {
   const seconds = Math.abs(ms) / 1000;
+  // Each unit is used from two of it on: 2 minutes, 2 hours, 2 days.
   if (seconds < 120) return `${Math.round(seconds * 10) / 10} s`;
   if (seconds < 7200) return `${Math.round(seconds / 60)} min`;
   return seconds < 172_800 ? `${Math.round(seconds / 3600)} h` : t`${Math.round(seconds / 86_400)} days`;

@@ -18,7 +18,7 @@ import { isFromGateway, isFromItself } from './refused-usage.ts';
 const OTHERS_READ = 0o004;
 const OWNER_READS = 0o400;
 const OWNER_WRITES = 0o200;
-/** Above that a file system has no room for the next segments of etcd's log. */
+/** From this usage on, a file system counts as too full for the next segments of etcd's write-ahead log. */
 const FULL_PERCENT = 95;
 
 /** The newest state of the file that the suspect is about. */
@@ -55,8 +55,8 @@ export const folderIsWritable = ruleOutByFile(
 export const diskHasSpace: Exclusion = (later, { values }) => {
   const path = values?.path ?? '/var/lib/etcd';
   const disks = listFacts(later, 'disks').flatMap(({ fact }) => fact);
-  const above = disks.filter(({ mountedOn }) => `${path}/`.startsWith(mountedOn.replace(/\/?$/, '/')));
-  const disk = above.toSorted((a, b) => a.mountedOn.length - b.mountedOn.length).at(-1);
+  const parentDisks = disks.filter(({ mountedOn }) => `${path}/`.startsWith(mountedOn.replace(/\/?$/, '/')));
+  const disk = parentDisks.toSorted((a, b) => a.mountedOn.length - b.mountedOn.length).at(-1);
   return disk !== undefined && disk.usedPercent < FULL_PERCENT
     ? t`The disk at ${disk.mountedOn} is ${disk.usedPercent}% full.`
     : undefined;
@@ -86,9 +86,8 @@ const namesFile = (line: string, path: string | undefined): boolean =>
 const PRESENTED = /\b(?<port>peer|client) ?TLS\b.{0,40}?\bcert ?= ?(?<path>[^\s,]+)/i;
 
 /**
- * Whether the refused client was etcd's own gateway, which presents the server certificate. A later complaint of the
- * gateway shows that, and so does one of an etcdctl that has been served since. Other clients have their own
- * certificates.
+ * Whether the refused client was etcd's own gateway, which presents the server certificate. The connection must come
+ * from the member itself, and a later line must be from the gateway, or from an etcdctl that has succeeded since.
  */
 function isOfGateway(suspect: RuleMatch, line: LogLine, later: readonly Printed[], evidence: Evidence): boolean {
   const { lines } = evidence;
@@ -124,8 +123,8 @@ function findPresented(
 }
 
 /**
- * Newest state of the refused certificates. Other certificates say nothing about the refusal.
- * @returns [] unless each line is about one of them
+ * Finds the pasted certificate that each of the suspect's lines is about, in its newest state.
+ * @returns [] if any line has no such certificate
  */
 function listRefusedCertificates(
   later: readonly Printed[],
@@ -187,9 +186,9 @@ export const certificateIsValid = ruleOutByCertificate(
   ({ path, notAfter = 0 }) => t`The certificate${path ? ` ${path}` : ''} is valid until ${formatTime(notAfter)}.`,
 );
 
-/** etcd presents one certificate at both ends of a connection. */
+/** A member uses one certificate as both server and client, so it needs both usages (or none listed). */
 export const certificateHasUsages = ruleOutByCertificate(
-  () => false,
+  () => false, // The error quotes no details, so only the path can identify the certificate.
   ({ usages }) =>
     usages !== undefined &&
     (usages.length === 0 || ['serverAuth', 'clientAuth'].every((each) => usages.includes(each))),
@@ -258,17 +257,20 @@ const memberIsHealthy: Exclusion = (later, suspect, evidence) => {
  * one direction is enough for a healthy cluster.
  */
 export const clusterIsHealthy: Exclusion = (later, { lines = [] }, evidence) => {
-  const isAnswered = ({ program, side, port, remote }: LogLine): boolean =>
+  const isClearedByHealth = ({ program, side, port, remote }: LogLine): boolean =>
     program === 'etcdctl' || (program === 'etcd' && !(side === 'dialler' && port === 'peer' && remote !== undefined));
   const health = listHealth(later, evidence);
-  const isOfAll = listFacts(later, 'health').some(({ command }) => /--cluster\b/.test(command));
-  const members = listFacts(later, 'memberList').at(-1)?.fact.length ?? (isOfAll ? 1 : Number.POSITIVE_INFINITY);
-  return lines.every(isAnswered) && health.length >= members && health.every(({ isHealthy }) => isHealthy)
+  const coversCluster = listFacts(later, 'health').some(({ command }) => /--cluster\b/.test(command));
+  const requiredAnswers =
+    listFacts(later, 'memberList').at(-1)?.fact.length ?? (coversCluster ? 1 : Number.POSITIVE_INFINITY);
+  return lines.every(isClearedByHealth) &&
+    health.length >= requiredAnswers &&
+    health.every(({ isHealthy }) => isHealthy)
     ? describeHealth(health)
     : undefined;
 };
 
-/** etcdctl reaches the endpoint at which it failed, with all its checks. */
+/** etcdctl later succeeds at the endpoint where it failed, without an "insecure" flag. */
 export const clientIsServed: Exclusion = (later, { lines = [] }, evidence) => {
   const health = listHealth(
     later.filter(({ command }) => !command.includes('insecure')),
@@ -294,10 +296,10 @@ const listTlsPorts = (later: readonly Printed[], evidence: Evidence) =>
 export const portHasTls: Exclusion = (later, suspect, evidence) => {
   const served = listHealth(later, evidence).filter(({ url, isHealthy }) => isHealthy && url.startsWith('https:'));
   const all = [...served, ...listTlsPorts(later, evidence)];
-  const isOfPeers = (url: string): boolean => evidence.members.some(({ peerUrl = '' }) => isSameUrl(peerUrl, url));
+  const isPeerUrl = (url: string): boolean => evidence.members.some(({ peerUrl = '' }) => isSameUrl(peerUrl, url));
   const answers = (suspect.lines ?? []).map((line) => {
     const subject = nameSubject(suspect, line, evidence);
-    return all.find(({ url, member }) => member === subject && isOfPeers(url) === /peer/i.test(line.raw));
+    return all.find(({ url, member }) => member === subject && isPeerUrl(url) === /peer/i.test(line.raw));
   });
   const [first] = answers;
   if (first === undefined || answers.includes(undefined)) return undefined;
@@ -308,12 +310,12 @@ export const portHasTls: Exclusion = (later, suspect, evidence) => {
 /** A member cannot be healthy while it rejects all of its peers. */
 export const refusingMemberIsHealthy: Exclusion = (later, suspect, evidence) => {
   const [first, ...more] = suspect.lines ?? [];
-  const others = (listFacts(later, 'memberList').at(-1)?.fact.length ?? Number.POSITIVE_INFINITY) - 1;
-  const isAlike = ({ host, side, port }: LogLine): boolean =>
+  const peerCount = (listFacts(later, 'memberList').at(-1)?.fact.length ?? Number.POSITIVE_INFINITY) - 1;
+  const isPeerRejection = ({ host, side, port }: LogLine): boolean =>
     host === first?.host && side === 'acceptor' && port === 'peer';
-  if (first?.host === undefined || ![first, ...more].every(isAlike)) return undefined;
-  const refused = evidence.lines.filter((line) => isAlike(line) && line.error === first.error);
-  return new Set(refused.map(({ remote }) => remote)).size >= others
+  if (first?.host === undefined || ![first, ...more].every(isPeerRejection)) return undefined;
+  const refused = evidence.lines.filter((line) => isPeerRejection(line) && line.error === first.error);
+  return new Set(refused.map(({ remote }) => remote)).size >= peerCount
     ? memberIsHealthy(later, { ...suspect, hosts: [first.host] }, evidence)
     : undefined;
 };

@@ -9,7 +9,7 @@ import type { Evidence, MemberEvidence } from '../evidence.ts';
 interface MissingDisks {
   /** Mount points at which nothing is mounted. */
   points: string[];
-  /** The member's data lies below these mount points, where mounting the disk would hide it. */
+  /** The member's data was written below these empty mount points, where mounting the disk would hide it. */
   isMisplaced: boolean;
   /** The member runs on that data, so it works until the disk is mounted. */
   isInUse: boolean;
@@ -23,6 +23,7 @@ export function findMissingDisks({
 }: MemberEvidence): MissingDisks | undefined {
   if (facts === undefined || dataDir?.realPaths === undefined) return undefined;
   const texts = [...Object.values(facts.files).map(({ content }) => content), ...directives.map(({ value }) => value)];
+  // The mount points that the member's service waits for, according to its files and unit.
   const awaitedDisks = readDisks(texts.join('\n'));
   const points = listMissingDisks(facts, dataDir.realPaths, awaitedDisks);
   if (points.length === 0) return undefined;
@@ -36,7 +37,7 @@ export const describeMisplacedData = (name: string, points: readonly string[]): 
 
 export const MOVE_MISPLACED_DATA = t`Move the data out first: mounting the disk, as a reboot may do, hides it.`;
 
-/** @param profileArg absent for a cluster without a profile */
+/** @param profileArg the profile as it is named on the command line; absent for a cluster without one */
 export const warnOfMisplacedData = ({ members }: Evidence, profileArg: string | undefined): string[] =>
   members.flatMap((member) => {
     const { points = [], isInUse } = findMissingDisks(member) ?? {};

@@ -62,7 +62,7 @@ function checkScheme({ to, url, plain }: DialEvidence, { scheme }: UrlParts, { m
       text: t`${to} advertises ${url}, but the port uses TLS.`,
       hosts: [to],
     });
-  // Without a client, the doctor itself took the URL from the member.
+  // If no client was tested, the doctor took the advertised URL from the member, so no client is to blame.
   if (!isAdvertised || client !== undefined)
     verdicts.push(blameClient('http-to-tls-port', t`The endpoint is ${url}, but the port uses TLS.`));
   return verdicts;
@@ -90,6 +90,7 @@ function checkPort({ to, url, etcd }: DialEvidence, dialedUrl: UrlParts, { membe
   }
   // If the member advertises its peer port to clients, its two ports are swapped.
   if (isPortIn('listen-peer-urls') && isPortIn('advertise-client-urls')) return [];
+  // Only the peer port lacks /health and serves /members.
   if (etcd?.health?.status === 404 || etcd?.members !== undefined)
     return [blameClient('client-dials-peer-port', t`${url} responds like a peer port: it has no /health.`)];
   const listedPeerUrls = members.flatMap(({ memberList = [] }) => memberList.flatMap(({ peerUrls }) => peerUrls));
@@ -107,6 +108,7 @@ export const OPEN_PORTS = t`Open TCP ports 2379 and 2380 between the members, an
 /** Explains a dial that got no TCP connection. */
 function checkConnection(dial: DialEvidence, evidence: Evidence): Verdict[] {
   const { from, to, url, code = '' } = dial;
+  // A member that has moved to a new address is another cause.
   if (isFormerPeerUrl(evidence, url)) return [];
   if (isRefused(dial))
     return [
@@ -122,7 +124,7 @@ function checkConnection(dial: DialEvidence, evidence: Evidence): Verdict[] {
       .map((each) => formatSide(each.from)),
   );
   const reaching = reachingHosts.length > 0 ? t` and ${reachingHosts.join(', ')} can reach that port` : '';
-  const how =
+  const reachableNote =
     findMember(evidence, to)?.facts !== undefined || reachingHosts.length > 0
       ? t`, although the host is reachable${reaching}: a firewall or route is dropping packets`
       : '';
@@ -133,15 +135,16 @@ function checkConnection(dial: DialEvidence, evidence: Evidence): Verdict[] {
       title: t`The host is up, but a firewall or route is dropping etcd’s packets`,
       instructions: [OPEN_PORTS, '…'],
     }),
-    text: t`${formatSide(from)} gets no response from ${url} (${code})${how}.`,
+    text: t`${formatSide(from)} gets no response from ${url} (${code})${reachableNote}.`,
     values: { remote: parseUrl(url)?.host ?? to, remotePort: parseUrl(url)?.port || '2380' },
   };
-  // This computer is not a member: the members may still reach each other, and a replay cannot open this route.
+  // If only this computer's route fails, the members may still reach each other, and no automatic fix can open it.
   return [isController(from) ? { ...unreachable, certainty: 'likely', isManual: true } : unreachable];
 }
 
 export function detectMissingQuorum(evidence: Evidence): Observation | [] {
   const { health, hasQuorum } = evaluateQuorum(evidence);
+  // Every member needs a health check result (`sample`).
   if (health === undefined || hasQuorum !== false || evidence.members.some(({ sample }) => sample === undefined))
     return [];
   const { up, total } = health;
@@ -155,7 +158,9 @@ export function detectMissingQuorum(evidence: Evidence): Observation | [] {
   return { text };
 }
 
-/** One sentence for each endpoint that this computer could not use: without a known cause the cluster is still not healthy. */
+/**
+ * Describes each endpoint that this computer could not use. Even if no cause is found, such a cluster is not healthy.
+ */
 export const listUnreachedEndpoints = ({ dials, client }: Evidence): string[] => {
   const clientDials = dials.filter(
     (dial) =>

@@ -43,7 +43,7 @@ const listFiles = ({ client, members }: Evidence): HostFile[] => [
   ),
 ];
 
-/** etcd generates an auto-tls pair anew unless both of its files exist. */
+/** The certificate and key pairs that auto-tls has generated. Incomplete pairs are left out: etcd regenerates them. */
 const listAutoTlsPairs = ({ autoTlsFiles = {} }: MemberEvidence) =>
   PAIRS.flatMap(([, certificateRole, keyRole]) => {
     const [certificate, key] = [autoTlsFiles[certificateRole], autoTlsFiles[keyRole]];
@@ -79,7 +79,7 @@ export function getFileState(member: MemberEvidence, role: FileRole): 'good' | '
 }
 
 const QUOTATION_MARK = /["'“”‘’„]/;
-/** The file is usually in place, so the advice to copy or mount it would mislead. */
+/** For a path with quotation marks in it. The file usually exists, so the default advice to copy it would mislead. */
 const REMOVE_QUOTES: Remedy = {
   instructions: [
     t`Remove the quotation marks around the path in etcd’s settings, and start etcd again.`,
@@ -117,12 +117,12 @@ export const checkFiles = memoize((evidence: Evidence): Verdict[] => {
       if (version === undefined || compareVersions(version, '3.6.0') < 0) return [];
       return [member.files['client-crl'], member.files['peer-crl']].flatMap((file) => {
         if (file?.crl === undefined || (file.form === 'der' && file.crl.version === 2)) return [];
-        const has = file.form === 'der' ? t`is version ${file.crl.version ?? 1}` : t`is PEM`;
+        const actualFormat = file.form === 'der' ? t`is version ${file.crl.version ?? 1}` : t`is PEM`;
         return toVerdict(
           'crl-not-readable',
           member.name,
           file,
-          t`${has}; etcd ${version} reads only version 2 in DER format`,
+          t`${actualFormat}; etcd ${version} reads only version 2 in DER format`,
         );
       });
     }),
@@ -134,9 +134,9 @@ export const checkFiles = memoize((evidence: Evidence): Verdict[] => {
 });
 
 /**
- * Go releases differ in what they parse (negative serial numbers are refused since 1.23, depending on the "go" line of etcd's
- * go.mod). If etcd is running with exactly this file, its release accepted the file at its start (tls.X509KeyPair, NewCertPool),
- * and so do other members of the same version.
+ * Whether etcd has accepted a file that the doctor considers malformed. Go releases differ in what they parse (1.23
+ * refuses negative serial numbers, depending on etcd's go.mod). If etcd has been running since after the file was
+ * written, its release accepted the file, and so do the other members if all run the same version.
  */
 export function isReadByEtcd(evidence: Evidence, host: string, path: string | undefined): boolean {
   const versions = unique(evidence.members.flatMap((each) => (each.process ? (getEtcdVersion(each) ?? []) : [])));
@@ -150,7 +150,7 @@ export function isReadByEtcd(evidence: Evidence, host: string, path: string | un
   return modifiedAt < startedAt && malformed.length > 0 && certificates.length >= malformed.length;
 }
 
-/** Problems on which parsers disagree, except for a passphrase. */
+/** Problems on which Go and the doctor's parser may disagree. `isPresented` excludes the case of an encrypted key. */
 const PARSER_DEPENDENT_PROBLEMS: readonly Observation['id'][] = ['certificate-malformed', 'key-not-parsable'];
 
 const PAIRS = [
@@ -159,8 +159,9 @@ const PAIRS = [
 ] as const;
 
 /**
- * etcd reads the pair of a port at each handshake (transport.TLSInfo, GetCertificate). If it presents this certificate, Go accepts both
- * files, whatever other parsers say: it skips the public half in a key, which OpenSSL checks.
+ * Whether the file belongs to a certificate and key that a port actually presents. etcd rereads both for each handshake
+ * (transport.TLSInfo, GetCertificate), so Go accepts them, whatever other parsers say: unlike OpenSSL, it ignores the
+ * public half of a key file.
  */
 const isPresented = ({ members, dials }: Evidence, { host, file }: HostFile): boolean =>
   members.some(({ name, files }) =>
@@ -191,7 +192,7 @@ function findProblem({ host, kind, file }: HostFile): Problem {
   if (file.denied !== undefined)
     return [isCrl ? 'crl-not-readable' : 'file-unreadable', t`cannot be read by the service user: ${file.denied}`];
   if (file.damage === FOLDER_DAMAGE) return [isCrl ? 'crl-not-readable' : 'file-is-directory', t`is a folder`];
-  // A member's file is unreadable only to the SSH login. On this computer, the client cannot read it either.
+  // On this computer, the client cannot read the file either. On a member, only the SSH user was denied, not etcd.
   if (file.unreadable !== undefined && host === CLIENT)
     return ['file-unreadable', t`cannot be read: ${file.unreadable.replace(/\.$/, '')}`];
   if (file.unreadable !== undefined || file.form === undefined) return undefined;
@@ -205,14 +206,14 @@ function findProblem({ host, kind, file }: HostFile): Problem {
 }
 
 function findCrlProblem(file: FileEvidence): Problem {
-  // etcd has no size limit for a list.
+  // A list that is too large for the doctor to read is no problem for etcd.
   if (file.crl !== undefined || file.form === 'oversized') return undefined;
   // DER is the right format here, so its usual explanation ("etcd reads PEM") does not apply.
   if (file.form === 'der') return ['crl-not-readable', t`is corrupt or is not a revocation list`];
   return ['crl-not-readable', t`contains no revocation list${formatDamage(file)}`];
 }
 
-/** Characters that a shell removes, but an environment file keeps. */
+/** Points out quotes or a comment in a path: a shell removes them, but an environment file may keep them. */
 function describePath(path: string): string {
   if (QUOTATION_MARK.test(path)) return t`: the path includes the quotation marks`;
   return / #/.test(path) ? t`: the path includes the text after "#", which is not treated as a comment` : '';
@@ -234,6 +235,7 @@ const formatBlocks = ({ blocks = [] }: FileEvidence): string => blocks.map((labe
 /** Key types for which Go has a TLS signature. */
 const GO_KEYS = /^(?:rsa-\d|ecdsa-p(?:256|384|521)|ed25519)/;
 
+/** An unknown algorithm counts as supported. */
 export const isUnsupportedKey = (file: FileEvidence | undefined): boolean =>
   !GO_KEYS.test(file?.key?.algorithm ?? 'ed25519');
 
@@ -248,7 +250,7 @@ function findKeyProblem(file: FileEvidence): Problem {
   return ['key-kind-unsupported', t`contains a key of unsupported type ${key.algorithm}`];
 }
 
-/** `openssl x509 -trustout`, and the label of the oldest releases. */
+/** PEM labels that only OpenSSL reads as a certificate: that of `openssl x509 -trustout`, and a historical one. */
 const OTHER_LABELS = /^(?:TRUSTED|X509) CERTIFICATE$/;
 
 function findCertificateProblem(file: FileEvidence, kind: 'certificate' | 'ca'): Problem {
@@ -299,7 +301,7 @@ function comparePair(
       'certificate-order',
       t`starts with "${leaf.subject}", but the key ${path} matches a later certificate in the file`,
     ];
-  // Different write times show that only one of the two was renewed.
+  // Write times a minute or more apart suggest that only one of the two was renewed.
   const { modifiedAt: written } = certificate;
   const renewal =
     written === undefined || modifiedAt === undefined || Math.abs(written - modifiedAt) < 60_000

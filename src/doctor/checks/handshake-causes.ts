@@ -36,13 +36,16 @@ interface Refusal {
 }
 
 export const checkHandshakes = memoize((evidence: Evidence): Verdict[] => {
-  const handshakesWithoutLogin = simulateOtherHandshakes(evidence);
-  const all = [...simulateHandshakes(evidence), ...handshakesWithoutLogin];
+  // Handshakes with members whose hosts could not be inspected. They count only for trust causes.
+  const handshakesWithoutSsh = simulateOtherHandshakes(evidence);
+  const all = [...simulateHandshakes(evidence), ...handshakesWithoutSsh];
   const refusals = all.flatMap((handshake): Refusal[] => {
     const observations = handshake.problems.flatMap((problem) => toVerdict(evidence, handshake, problem) ?? []);
+    const isFirstOfItsCause = (verdict: Verdict): boolean =>
+      observations.find(({ id }) => id === verdict.id) === verdict;
     return observations
-      .filter(({ id }) => TRUST_CAUSES.has(id) || !handshakesWithoutLogin.includes(handshake))
-      .filter((one) => observations.find(({ id }) => id === one.id) === one)
+      .filter(({ id }) => TRUST_CAUSES.has(id) || !handshakesWithoutSsh.includes(handshake))
+      .filter(isFirstOfItsCause)
       .map((observation) => ({ handshake, observation }));
   });
   return refusals.map(({ handshake, observation }) => {
@@ -50,8 +53,8 @@ export const checkHandshakes = memoize((evidence: Evidence): Verdict[] => {
     if (TRUST_CAUSES.has(observation.id))
       return { ...observation, hosts: [chooseBlamedHost(all, sameCause, handshake)] };
     // A finding has one title for all of its hosts, so the title can name a member only if no other one has the fault.
-    const isSingle = sameCause.every((each) => each.handshake.presenter === handshake.presenter);
-    if (isSingle && observation.id === 'server-san-missing')
+    const hasOnePresenter = sameCause.every((each) => each.handshake.presenter === handshake.presenter);
+    if (hasOnePresenter && observation.id === 'server-san-missing')
       return { ...observation, ...blameCopy(handshake, evidence) };
     return observation;
   });
@@ -146,11 +149,14 @@ const allowsUsage = ({ extendedKeyUsage: usages }: CertificateInfo, purpose: key
 const isAllowedByLeaf = ({ presented, purpose }: Handshake): boolean =>
   presented.certificates[0] !== undefined && allowsUsage(presented.certificates[0], purpose);
 
+/** Blames the file with the CA that lacks the usage: the presented chain after its leaf, or else the trusted CAs. */
 function findLimitedCa({ presented, trusted, purpose }: Handshake): Partial<Verdict> {
-  const above = (source: Handshake['trusted'], from: number) =>
-    source?.certificates.slice(from).some((each) => !allowsUsage(each, purpose)) ? source : undefined;
-  const place = above(presented, 1) ?? above(trusted, 0);
-  return place === undefined ? {} : { hosts: [place.host], values: { ...locate(place), host: formatSide(place.host) } };
+  const ifLimited = (source: Handshake['trusted'], firstCaIndex: number) =>
+    source?.certificates.slice(firstCaIndex).some((each) => !allowsUsage(each, purpose)) ? source : undefined;
+  const caSource = ifLimited(presented, 1) ?? ifLimited(trusted, 0);
+  return caSource === undefined
+    ? {}
+    : { hosts: [caSource.host], values: { ...locate(caSource), host: formatSide(caSource.host) } };
 }
 
 function explainDateProblem(
@@ -162,6 +168,7 @@ function explainDateProblem(
   const { verifier, presented, trusted, now } = handshake;
   const clockErrorMs = getHostClockError(evidence, verifier);
   const atTrueTime = clockErrorMs === 0 ? handshake.problems : verifyHandshake(handshake, getTrueTime(evidence));
+  // At the correct time the problem disappears, so the verifier's clock is at fault.
   if (!atTrueTime.some((each) => each.code === code)) {
     return buildVerdict('clock-wrong', {
       hosts: [verifier],
@@ -176,11 +183,11 @@ function explainDateProblem(
   const cas = [...(trusted?.certificates ?? []), ...presented.certificates.slice(1)];
   const invalidCa = cas.find((each) => getValidity(each, now) !== 'valid');
   const inTrusted = trusted?.certificates.some((each) => each === invalidCa) === true;
-  const place = inTrusted && trusted !== undefined ? trusted : presented;
+  const caSource = inTrusted && trusted !== undefined ? trusted : presented;
   return buildVerdict(code === 'ca-expired' ? 'ca-expired' : 'certificate-not-yet-valid', {
-    hosts: [place.host],
-    text: t`The CA ${invalidCa?.subject ?? ''} in ${place.label} is valid ${formatValidity(invalidCa)}, but the time on ${formatSide(verifier)} is ${formatTime(now)}.`,
-    values: { ...locate(place), host: formatSide(place.host) },
+    hosts: [caSource.host],
+    text: t`The CA ${invalidCa?.subject ?? ''} in ${caSource.label} is valid ${formatValidity(invalidCa)}, but the time on ${formatSide(verifier)} is ${formatTime(now)}.`,
+    values: { ...locate(caSource), host: formatSide(caSource.host) },
   });
 }
 
@@ -212,6 +219,7 @@ function findOwner({ presented, presenter }: Handshake, evidence: Evidence): str
   return hasOwnCertificates ? undefined : owner.name;
 }
 
+/** Whether the certificate covers one of the member's URLs. The fallback '-' matches no certificate. */
 const isValidForMember = (leaf: CertificateInfo, { peerUrl = '', clientUrl = '' }: MemberEvidence): boolean =>
   [peerUrl, clientUrl].some((url) => isValidForHost(leaf, parseUrl(url)?.host ?? '-'));
 
@@ -243,10 +251,10 @@ export function detectCopiedCertificate(evidence: Evidence): Verdict[] {
     return verdict ? { verdict, blame, presenter: handshake.presenter } : [];
   });
   // The cause's own title and steps are written for several members.
-  const isSingle = copies.every(({ presenter }) => presenter === copies[0]?.presenter);
+  const hasOnePresenter = copies.every(({ presenter }) => presenter === copies[0]?.presenter);
   return copies.map(({ verdict, blame }) => ({
     ...verdict,
-    ...(isSingle && blame),
+    ...(hasOnePresenter && blame),
     id: 'certificate-of-other-member',
   }));
 }
@@ -256,13 +264,13 @@ function describeNameMismatch(handshake: Handshake, evidence: Evidence): string 
   const [leaf] = presented.certificates;
   // An unset variable in a guide's script leaves an empty name.
   const names = [...(leaf?.dnsNames ?? []), ...(leaf?.ipAddresses ?? [])].map((each) => each || '""');
-  const has =
+  const namesText =
     names.length > 0
       ? t`is valid for ${names.join(', ')}`
       : t`has no SANs (only the common name "${leaf?.commonName ?? ''}")`;
   const owner = findOwner(handshake, evidence);
   const whose = owner === undefined ? '' : t`: it is ${owner}’s certificate`;
-  return t`${presented.label} ${has}${whose}; ${formatSide(verifier)} connects to ${name ?? ''}${explainNearMatch(leaf?.dnsNames ?? [], name ?? '')}.`;
+  return t`${presented.label} ${namesText}${whose}; ${formatSide(verifier)} connects to ${name ?? ''}${explainNearMatch(leaf?.dnsNames ?? [], name ?? '')}.`;
 }
 
 /** Explains a name that looks right but does not count for Go. */
@@ -283,11 +291,11 @@ function explainNearMatch(dnsNames: readonly string[], name: string): string {
 /** The fingerprints and keys of the two CAs of the same name. */
 function describeFingerprints({ presented, trusted }: Handshake): string[] {
   const top = presented.certificates.at(-1);
-  const same = trusted?.certificates.find(({ subject }) => subject === top?.issuer);
-  if (top === undefined || same === undefined || trusted === undefined) return [];
+  const trustedCa = trusted?.certificates.find(({ subject }) => subject === top?.issuer);
+  if (top === undefined || trustedCa === undefined || trusted === undefined) return [];
   const signer =
     top.authorityKeyId === undefined ? '' : t` ${presented.label} was signed with key ${top.authorityKeyId};`;
   return [
-    t`${trusted.label} contains the CA "${same.subject}" with fingerprint ${same.fingerprint};${signer} that CA’s key is ${same.subjectKeyId ?? t`different`}.`,
+    t`${trusted.label} contains the CA "${trustedCa.subject}" with fingerprint ${trustedCa.fingerprint};${signer} that CA’s key is ${trustedCa.subjectKeyId ?? t`different`}.`,
   ];
 }

@@ -130,6 +130,7 @@ export function findServerCertificate(
 export const listOwnCertificates = (evidence: Evidence, member: MemberEvidence): CertificateInfo[] =>
   (['client', 'peer'] as const).flatMap((port) => findServerCertificate(evidence, member, port)?.certificates[0] ?? []);
 
+/** Simulates the handshakes on both ports of every inspected member. */
 export const simulateHandshakes = memoize((evidence: Evidence): Handshake[] => [
   ...evidence.members.flatMap((member) => [
     ...simulateClientPort(evidence, member),
@@ -137,23 +138,28 @@ export const simulateHandshakes = memoize((evidence: Evidence): Handshake[] => [
   ]),
 ]);
 
-/** Each member with a login verifies the peer certificates of those without one. It takes three members to tell which one differs. */
+/**
+ * Each member that was inspected over SSH verifies the peer certificates that the remaining members (`otherMembers`)
+ * presented. It takes three members in all to tell which one differs.
+ */
 export function simulateOtherHandshakes(evidence: Evidence): Handshake[] {
   const { members, otherMembers = [] } = evidence;
-  const seen = otherMembers.flatMap(({ name, presented }) => (presented && toPresentedSource(presented, name)) ?? []);
+  const presentedByOthers = otherMembers.flatMap(
+    ({ name, presented }) => (presented && toPresentedSource(presented, name)) ?? [],
+  );
   const cas = members
     .filter((member) => !hasAutoTls(member, 'peer') && members.every((other) => isSameCluster(member, other)))
     .flatMap(({ name, files }) => openCertificateFile(files['peer-ca'], name) ?? []);
-  if (seen.length + cas.length < 3) return [];
+  if (presentedByOthers.length + cas.length < 3) return [];
   return cas.flatMap((trusted) =>
-    seen.map((presented) => {
+    presentedByOthers.map((presented) => {
       const sides = { presenter: presented.host, verifier: trusted.host };
       return buildHandshake(evidence, { port: 'peer', purpose: 'server', ...sides, presented, trusted });
     }),
   );
 }
 
-/** The CAs by which clients can use most members. */
+/** The CAs that verify the server certificates of most members. */
 export const listCommonServerCas = memoize((evidence) =>
   chooseServerCas(
     evidence,
@@ -208,7 +214,7 @@ function simulateClientPort(evidence: Evidence, member: MemberEvidence): Handsha
       verifier: member.name,
       presented: clientCertificate,
     } as const;
-    // An empty CA file is another cause; only an unknown one is left out here.
+    // A CA file that is set but unusable is another cause. An unknown one still allows checking the certificate itself.
     if (trusted !== undefined || member.files['client-ca'] === undefined)
       handshakes.push(buildHandshake(evidence, { ...base, ...(trusted && { trusted }) }));
   }
@@ -225,11 +231,11 @@ const asksForCertificate = ({ dials }: Evidence, { name }: MemberEvidence): bool
 function simulatePeerPort(evidence: Evidence, acceptor: MemberEvidence): Handshake[] {
   const presented = findServerCertificate(evidence, acceptor, 'peer');
   const others = evidence.members.filter(({ name }) => name !== acceptor.name);
-  const verified = others.flatMap((dialler) => simulatePeerDial(evidence, dialler, acceptor, presented));
+  const serverChecks = others.flatMap((dialler) => simulatePeerDial(evidence, dialler, acceptor, presented));
   const roots = openCertificateFile(acceptor.files['peer-ca'], acceptor.name);
   const callers = hasClientAuth(acceptor, 'peer') ? others.filter((dialler) => isSameCluster(dialler, acceptor)) : [];
   return [
-    ...verified,
+    ...serverChecks,
     ...callers.flatMap((dialler) => {
       const own = hasAutoTls(dialler, 'peer') ? undefined : getPeerClientCertificate(dialler);
       if (own === undefined || roots === undefined) return [];
@@ -255,6 +261,7 @@ function simulatePeerDial(
   const names = unique(getPeerUrls(dialler, acceptor).flatMap(({ scheme, host }) => (scheme === 'https' ? host : [])));
   const file = dialler.files['peer-ca'];
   const trusted = openCertificateFile(file, dialler.name);
+  // A CA file that is set but unusable is another cause.
   if (file !== undefined && trusted === undefined) return [];
   const base = {
     port: 'peer',
@@ -324,6 +331,7 @@ export function isConnectionAccepted(
     dials.every(
       ({ stage, certificate }) => stage === 'ok' || (stage === 'after-handshake' && certificate === 'none'),
     ) &&
+    // Each side verifies the other, which takes at least two simulated handshakes.
     between.length > 1 &&
     between.every(({ problems }) => problems.length === 0)
   );

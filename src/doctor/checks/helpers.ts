@@ -17,7 +17,7 @@ export const citeLine = (line: LogLine): Pick<Observation, 'text' | 'hosts' | 'l
   lines: [line],
 });
 
-/** A string is short for an observation with only that text. */
+/** What a callback below may return. A string is short for an observation with only that text. */
 type Found = string | Observation | readonly (string | Observation)[] | undefined;
 
 const toObservations = (found: Found, host: string): Observation[] =>
@@ -37,7 +37,7 @@ export const forEachDial =
   (evidence: Evidence): Observation[] =>
     evidence.dials.flatMap((dial) => toObservations(find(dial, evidence), dial.to));
 
-/** Runs patterns as a check, which claims their lines before the patterns of any cause see them. */
+/** Turns patterns into a check. Checks run first, so these patterns take precedence over those of every cause. */
 export const matchFirst =
   (patterns: readonly Pattern[]): Check =>
   ({ lines }) =>

@@ -25,7 +25,7 @@ export const NEVER_LED = /\[logterm: 1, index: (?<size>[2-9])\] sent (?:Msg(?:Pr
 /** Whether the cluster has never had a leader, as when only the first of several members was started. */
 export const hasNeverLed = memoizeByLog((lines) => lines.some(({ raw }) => NEVER_LED.test(raw)));
 
-/** The user asks for help, and the member list is the only evidence. */
+/** Whether the user asks for help but the text shows no error, so that a pasted member list is all there is to go on. */
 export const isListTheOnlyEvidence = ({ lines, userContext = [] }: Evidence): boolean =>
   userContext.some(({ event }) => event === 'complains' || event === 'asks') &&
   !lines.some(
@@ -37,19 +37,22 @@ export const isListTheOnlyEvidence = ({ lines, userContext = [] }: Evidence): bo
       /^Error\b/.test(raw),
   );
 
-/** Whether the member asks exactly one peer for votes, and that peer has never answered. */
+/**
+ * Whether a member that once had a leader asks exactly one peer for votes, and that peer has never answered. The text
+ * must also show that the peer is unreachable, or that a member was added.
+ */
 export const isOnlyPeerSilent = memoizeByLog((lines: readonly LogLine[]) => {
   const askedPeers = lines.flatMap(
     ({ raw }) => /sent (?:Msg(?:Pre)?Vote|vote) request to ([0-9a-f]{8,16})/.exec(raw)?.[1] ?? [],
   );
   const [peer = ''] = askedPeers;
   const linesAboutPeer = lines.filter(({ raw }) => raw.includes(peer));
+  const isPeerUnreachable = linesAboutPeer.some(({ raw }) => /could not connect|detected unhealthy/.test(raw));
   return (
     askedPeers.length > 0 &&
     !hasNeverLed(lines) &&
     askedPeers.every((each) => each === peer) &&
-    (linesAboutPeer.some(({ raw }) => /could not connect|detected unhealthy/.test(raw)) ||
-      lines.some(({ raw }) => /\bmember add\b/.test(raw))) &&
+    (isPeerUnreachable || lines.some(({ raw }) => /\bmember add\b/.test(raw))) &&
     !linesAboutPeer.some(({ raw }) => raw.includes('became active') || raw.includes(`VoteResp from ${peer}`))
   );
 });
@@ -73,7 +76,7 @@ export const detectJoinedAndGone: Check = inPastedText(({ lines, userContext = [
   const added = userContext.find(({ event }) => event === 'member-added');
   const voteRequest = lines.find(({ raw }) => /sent (?:Msg(?:Pre)?Vote|vote) request to/.test(raw));
   if (added === undefined || voteRequest === undefined || !isOnlyPeerSilent(lines)) return [];
-  const isOfKubeadm = lines.some(({ raw }) =>
+  const usesKubeadm = lines.some(({ raw }) =>
     /\bkubeadm\b|\bcontrol[- ]?planes?\b|\bkubelet\b|\/etc\/kubernetes/i.test(raw),
   );
   return {
@@ -82,6 +85,6 @@ export const detectJoinedAndGone: Check = inPastedText(({ lines, userContext = [
     lines: lines.filter(
       ({ raw, isProse }) => isProse !== true && /candidate|Vote|election|could not connect|refused/.test(raw),
     ),
-    ...(isOfKubeadm && { ...KUBEADM_REMEDY }),
+    ...(usesKubeadm && { ...KUBEADM_REMEDY }),
   };
 });

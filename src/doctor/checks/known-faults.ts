@@ -29,10 +29,10 @@ function findRelease({ host, at, lastAt = at }: LogLine, evidence: Evidence, fau
     return release !== undefined && line.host === host && isBefore ? release : [];
   });
   const member = findMember(evidence, host ?? '');
-  const own = logged.at(-1) ?? (member && getEtcdVersion(member));
+  const memberRelease = logged.at(-1) ?? (member && getEtcdVersion(member));
   const named = evidence.source === 'lines' ? listBlamedReleases(evidence) : [];
-  const release = own ?? named.find((each) => faults.some((fault) => isAffected(fault, each))) ?? named[0];
-  return release === undefined ? undefined : { release, isOwn: own !== undefined };
+  const release = memberRelease ?? named.find((each) => faults.some((fault) => isAffected(fault, each))) ?? named[0];
+  return release === undefined ? undefined : { release, isOwn: memberRelease !== undefined };
 }
 
 /** The remedy for a bug that has damaged the data: a newer release does not start on that data either. */
@@ -58,7 +58,7 @@ export const detectFaultyRelease = (evidence: Evidence): Observation[] =>
     const found = faults.length === 0 ? undefined : findRelease(line, evidence, faults);
     const fault = faults.find((each) => found !== undefined && isAffected(each, found.release));
     if (found === undefined || fault === undefined) return [];
-    const { release, isOwn } = found;
+    const { release, isOwn: isReleaseCertain } = found;
     return {
       ...citeLine(line),
       title: fault.leavesDamage
@@ -66,7 +66,7 @@ export const detectFaultyRelease = (evidence: Evidence): Observation[] =>
         : t`etcd {release} has a known bug; your data and settings are not the cause`,
       ...(fault.leavesDamage && { ...REPLACE_MEMBER }),
       text: [t`etcd ${release} has a known bug: ${fault.harm}`, quoteLine(line)],
-      certainty: line.isOwn && isOwn ? 'proved' : 'likely',
+      certainty: line.isOwn && isReleaseCertain ? 'proved' : 'likely',
       values: { release, better: findNewestPatch(release) ?? release },
     };
   });
@@ -88,7 +88,11 @@ export const doubtRelease = (observation: RuleMatch, evidence: Evidence): RuleMa
 export const listReleases = (evidence: Evidence): string[] =>
   unique([...listBlamedReleases(evidence), ...evidence.members.flatMap((member) => getEtcdVersion(member) ?? [])]);
 
-/** The newest release of the same minor version, else the first one without the fault. */
+/**
+ * The release to recommend: the newest patch of the affected minor version, else its first patch without the bug.
+ * `affected` maps each minor version to its first faulty and first fixed patch. Without `release`, the last entry
+ * counts.
+ */
 function findFixedRelease({ affected }: MessageFault, release: string | undefined): string {
   const [minor = '', [, fixedPatch] = [0, undefined]] =
     Object.entries(affected).find(([each]) => release !== undefined && each === getMinorVersion(release)) ??
@@ -99,9 +103,12 @@ function findFixedRelease({ affected }: MessageFault, release: string | undefine
   );
 }
 
-/** A crash prints its reason first, and the function that has the fault below. */
+/** The first lines of a Go crash, which give its reason. The faulty function follows in the stack trace. */
 export const CRASH = /\b(?:panic|fatal error): |\[signal SIG/;
 
+/**
+ * The lines that match the bug's `event`, preceded by any crash lines. `beside` must occur too, and `unless` must not.
+ */
 function findEvents({ event, beside, unless }: MessageFault, lines: readonly LogLine[]): LogLine[] {
   const has = (pattern: RegExp | undefined): boolean =>
     pattern !== undefined && lines.some(({ raw }) => pattern.test(raw));
@@ -118,6 +125,7 @@ export const detectMessageFault = memoize((evidence: Evidence) =>
     if (first === undefined) return [];
     const known = listReleases(evidence);
     const release = known.find((each) => isAffected(fault, each));
+    // Without an affected release, the bug counts only if no release is known and nothing else logs this message.
     if (release === undefined && (known.length > 0 || fault.isUnique !== true)) return [];
     const isFixed = Object.values(fault.affected).some(([, fixedPatch]) => fixedPatch !== undefined);
     const named = release ?? (isFixed ? listFaultyReleases(fault).join(', ') : undefined);

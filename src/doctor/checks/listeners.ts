@@ -14,7 +14,7 @@ interface ConfiguredUrl {
   parts: UrlParts | undefined;
   setting: EffectiveSetting;
   member: MemberEvidence;
-  /** "https://pi2.lan:2380 (listen-peer-urls, /etc/etcd/etcd.conf:1)" */
+  /** The URL with its origin, for messages: "https://pi2.lan:2380 (listen-peer-urls, /etc/etcd/etcd.conf:1)". */
   shown: string;
 }
 
@@ -44,10 +44,11 @@ export const forEachUrl = (
       : undefined,
   );
 
+/** The URLs in a setting. Those of --initial-cluster follow "NAME=". */
 const listUrls = ({ flag, value }: EffectiveSetting): string[] =>
   splitList(value).map((text) => (flag === 'initial-cluster' ? text.slice(text.indexOf('=') + 1) : text));
 
-/** The port was in use when the line was printed, but is free now. */
+/** Whether the port in an "address already in use" line is free now, according to the host's current listeners. */
 export function isPortFree({ members }: Evidence, { host, raw }: LogLine): boolean {
   const [, address = '', port = ''] =
     /listen tcp[46]? (\S{1,100}):(\d{1,5}): bind: address already in use/.exec(raw) ?? [];
