@@ -8,7 +8,7 @@ import type { SinceHealthy } from './evidence.ts';
 export type Certainty = 'proved' | 'likely' | 'possible';
 
 /**
- * `replay` applies the profile, `renew` runs `certs renew`, `new-ca` replaces the CA if a replay cannot help, and `names` writes the
+ * `replay` makes the hosts match the profile, `renew` runs `certs renew`, `new-ca` replaces the CA if a replay cannot help, and `names` writes the
  * members' addresses to /etc/hosts. `restart`, `defrag` and `replace` act on a hung member, a full database and a member without data.
  */
 export type AutomaticFix =
@@ -72,7 +72,9 @@ export interface SelectedFix extends Instructions {
   /** Changes to the file in the finding's `source`, made after the commands have run. */
   edits?: Edit[];
   trial?: FixTrial;
-  /** What else the edits affect, or what they lack. `--fix` does not make them then. `words` has these sentences too. */
+  /**
+   * Side effects or shortcomings of `edits`. With any warning, `--fix` does not make the edits. Repeated in `words`.
+   */
   warnings?: string[];
   /** The whole fix in order. `words` then sums it up, and `commands` lists its commands. */
   steps?: FixStep[];
@@ -98,6 +100,7 @@ export interface Finding {
   id: string;
   title: string;
   certainty: Certainty;
+  /** The affected hosts; '' is the client. */
   hosts: string[];
   /** The place in a client's configuration. `file` is absent for pasted text, `line` for a setting that is missing. */
   source?: { host?: string; file?: string; line?: number; text?: string };
@@ -107,7 +110,7 @@ export interface Finding {
   fix: SelectedFix;
   /** Replaces the steps of `fix` with this program's commands if the cluster has a profile. */
   withProfile?: Instructions & {
-    /** Page of the app that has them. */
+    /** The page of the full-screen app that offers these commands. */
     page?: 'members' | 'restore';
   };
   /** How to confirm a cause that is not proved. */
@@ -126,12 +129,14 @@ export interface Diagnosis {
   /** Error lines that no rule explains. */
   unknown: {
     lines: string[];
+    /** What the user should collect to find the cause. */
     gather: string[];
     /** Lines that contain their own advice. They come first in `lines`. */
     advice?: string[];
     /** Search links for these lines. */
     search?: string[];
   };
+  /** What could not be checked, as sentences. */
   gaps: string[];
   /** Members of a cluster without a profile that the inspection has left out. */
   uncheckedMembers?: UncheckedMember[];
@@ -143,13 +148,13 @@ export interface Diagnosis {
   sinceHealthy?: SinceHealthy;
   /** The first unfinished operation of a saved cluster. `isBlocking`: it may cause the findings, and has to come before any fix. */
   unfinished?: { what: string; command: string; isBlocking: boolean };
-  /** Another process works on the saved cluster, so `unfinished` needs no command. */
+  /** Another process works on the saved cluster now, so the user need not run `unfinished.command`. */
   running?: { name: string; what: string };
   /** Set if a saved cluster has too few hosts left for a quorum, and some cannot be reached. */
   rescue?: { hosts: string[]; command: string };
   /** Set if hosts that were inspected without a profile belong to a cluster that etcd-wizard built. */
   ownCluster?: OwnCluster;
-  /** A command with a member's own files that its cluster accepts, if the members are sound. */
+  /** A client command that works with a member's own TLS files. Set only if the members have no fault. */
   workingCommand?: { host: string; command: string };
   /** Set if a client was tested with its own settings. */
   client?: ClientSummary;
@@ -196,9 +201,9 @@ export interface ClientSummary {
   folder?: string;
   /** The unit or the process that runs it. */
   startedBy?: string;
-  /** It was tested with the names of its container's network. */
+  /** Host names were resolved as in its container's network. */
   isInContainerNetwork?: true;
-  /** Its etcd user is limited to some keys. The doctor has read this one. */
+  /** The key that the doctor has read, if the client's etcd user is limited to some keys. */
   allowedKey?: string;
   endpoints: string[];
   /** What was read, in the order of the file. */

@@ -10,12 +10,13 @@ import { isIpAddress, isLoopback, isWildcardAddress, parseUrl } from './queries.
 import type { UncheckedMember } from './types.ts';
 
 interface LeftOut extends UncheckedMember {
+  /** Its entry in the cluster's member list. */
   listed: ListedMember;
-  /** The user's endpoint or failed login for it. */
+  /** The evidence for it, if the user gave its endpoint or an SSH login that failed. */
   given: MemberEvidence | undefined;
 }
 
-const MAX_NAME = 63;
+const MAX_NAME_LENGTH = 63;
 /** Link-local, multicast and reserved addresses. */
 const SPECIAL_ADDRESS = /^(?:0|169\.254|22[4-9]|2[3-5]\d)\.|^f(?:e[89ab]|f[\da-f])[\da-f]:/;
 /** Resolvers read a name that ends in a number as an address: 0x7f.1 is 127.0.0.1. */
@@ -57,13 +58,13 @@ export function listLeftOut(evidence: Evidence): LeftOut[] {
     const given = unreadMembers.find((member) => isSameMember(listed, member));
     return { listed, given };
   });
-  // If only settings list the members, an unread endpoint may be one that they lack. With a real list, it is an alias
-  // or a load balancer.
+  // A member list from the settings may be incomplete, so an unread endpoint may be a further member. With a list from
+  // the cluster itself, such an endpoint is only an alias or a load balancer.
   if (leftOut.length === 0 && membership.source === 'settings')
     leftOut.push(...unreadMembers.map((given) => ({ listed: { name: given.name, peerUrls: [] }, given })));
   return leftOut.map(({ listed, given }) => {
     const host = getHost(given?.clientUrl ?? listed.peerUrls[0]);
-    const name = cleanLine((listed.name || host).slice(0, MAX_NAME));
+    const name = cleanLine((listed.name || host).slice(0, MAX_NAME_LENGTH));
     return { name, listed, given, ...(isOtherHost(host, checkedMembers) && { host }) };
   });
 }
@@ -80,12 +81,12 @@ function withOwnClientUrls(one: ListedMember, all: readonly ListedMember[]): Lis
 function isSameMember(listed: ListedMember, member: MemberEvidence): boolean {
   if (findListed([listed], member) !== undefined) return true;
   const host = getHost(listed.peerUrls[0]);
-  // Several members may share a host, but one whose settings were not read is known only by its address.
+  // Several members may share a host, so the address decides only for a member whose peer URL was not read.
   if (wasReadOverSsh(member) && member.peerUrl !== undefined) return false;
   return host !== '' && (host === getHost(member.clientUrl) || host === member.name || member.addresses.includes(host));
 }
 
-/** Whether a login there could reach a member that has not been read. */
+/** Whether an SSH login to `host` could reach a member that has not been read. */
 function isOtherHost(host: string, checked: readonly MemberEvidence[]): boolean {
   if (checked.some((member) => member.addresses.includes(host) || isContainerPeer(host, member))) return false;
   return isOrdinaryHost(host);

@@ -3,6 +3,7 @@
  * its computation.
  */
 
+/** Something that the doctor could not observe. */
 export interface NotSeen {
   /**
    * - `etcd`: no etcd was found.
@@ -15,6 +16,7 @@ export interface NotSeen {
    * - `read`: the member has a quorum, but denied the read.
    */
   what: 'etcd' | 'request' | 'member' | 'login' | 'size' | 'client' | 'cluster' | 'read';
+  /** The member, host or cluster concerned. */
   name?: string;
 }
 
@@ -23,7 +25,7 @@ export interface Verdict {
   result: 'works' | 'fails' | 'unchecked';
   /** At least one request succeeded. */
   isServed: boolean;
-  /** Names of members. */
+  /** The names of the members that served a request, and of those that failed to. */
   serving: string[];
   failing: string[];
   notSeen: NotSeen[];

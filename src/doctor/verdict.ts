@@ -1,6 +1,6 @@
 /**
  * Decides whether a cluster or a client works, fails, or could not be fully checked.
- * Guard: success needs a served request. Every report, exit code and result of a repair takes its verdict from here.
+ * "Works" requires a request that etcd served. Every report, exit code and repair result takes its verdict from here.
  */
 
 import { listUnreachedEndpoints } from './checks/dials.ts';
@@ -41,6 +41,7 @@ function observeClient({ verdict, checks }: ClientSummary): Observation {
 
 function observeCluster(evidence: Evidence): Observation {
   const nothing = { isServed: false, serving: [], failing: [] };
+  // Pasted text alone: no request was sent.
   if (evidence.source === 'lines') return { ...nothing, notSeen: [] };
   if (isWithoutEtcd(evidence)) return { ...nothing, notSeen: [{ what: 'etcd' }] };
   const { serving, failing, denying, unseen, isSizeUnknown } = summarizeObservations(evidence);

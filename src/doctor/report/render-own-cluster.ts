@@ -1,6 +1,6 @@
 /**
  * Points to the profile of a cluster that etcd-wizard built. Such a cluster is repaired through its profile, because a
- * replay would undo manual steps.
+ * replay (a run that makes the hosts match the profile) would undo manual steps.
  */
 
 import { t } from '../../base/language.ts';

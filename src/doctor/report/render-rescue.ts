@@ -10,6 +10,7 @@ import { BLANK, command, type ReportInput, type ReportSection, text } from './se
 export function withRescue(report: ReportSection[], { diagnosis: { rescue } }: ReportInput): ReportSection[] {
   if (rescue === undefined) return report;
   const hosts = formatList(rescue.hosts, t`is`, t`are`);
+  // The `more` section, the footer that points to the full report, stays last.
   return [
     ...report.filter(({ kind }) => kind !== 'more'),
     BLANK,

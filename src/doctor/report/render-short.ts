@@ -1,7 +1,7 @@
 /**
  * Builds the doctor's default answer: what is wrong, where, the deciding fact, and one fix or one next step. Each
  * `answer…` function gives `fitSections` the parts that are always shown, and then longer forms in the order of their
- * importance.
+ * importance. A "form" is one wording of a part, and a "gap" is a check that could not run.
  */
 
 import { cleanLine } from '../../base/clean.ts';
@@ -32,6 +32,7 @@ const SHORT_PASTE = 3;
 export function buildShortAnswer(input: ReportInput): ReportSection[] {
   const { findings, unknown, ownCluster } = input.diagnosis;
   if (ownCluster !== undefined) return answerOwnCluster(input);
+  // NOT_SHOWN is a placeholder finding that names no cause.
   const [first, second] = findings.filter(({ id }) => id !== NOT_SHOWN);
   if (first !== undefined && first.certainty !== 'possible') return answerCause(first, input);
   // A program's own advice outranks a guess.
@@ -43,20 +44,20 @@ export function buildShortAnswer(input: ReportInput): ReportSection[] {
 /** The answer for a cluster that etcd-wizard built. Its profile is the next step, whatever was found. */
 function answerOwnCluster(input: ReportInput): ReportSection[] {
   const { diagnosis, evidence } = input;
-  const { ownCluster: _, ...rest } = diagnosis;
+  const { ownCluster: _, ...withoutOwnCluster } = diagnosis;
   const [first] = diagnosis.findings;
-  const lead = reportOwnCluster(diagnosis);
+  const profileHint = reportOwnCluster(diagnosis);
   const isOfMember = first?.hosts.some((host) => evidence.members.some(({ name }) => name === host));
   if (first !== undefined && first.certainty !== 'possible' && isOfMember) {
     const fact = listFactForms(first.evidence[0]).slice(0, 1).map(quoted);
-    return [reportTitle(first), ...fact, ...lead, more(t`Evidence and manual steps`)];
+    return [reportTitle(first), ...fact, ...profileHint, more(t`Evidence and manual steps`)];
   }
   if (first === undefined && diagnosis.unknown.lines.length === 0)
-    return [...reportNothingFound(input), ...countGaps(input), ...lead, more(t`Details`)];
-  const usualAnswer = buildShortAnswer({ ...input, diagnosis: rest });
+    return [...reportNothingFound(input), ...countGaps(input), ...profileHint, more(t`Details`)];
+  const usualAnswer = buildShortAnswer({ ...input, diagnosis: withoutOwnCluster });
   return [
     ...usualAnswer.filter(({ kind }) => kind !== 'more'),
-    ...lead,
+    ...profileHint,
     ...usualAnswer.filter(({ kind }) => kind === 'more'),
   ];
 }
@@ -67,11 +68,12 @@ interface CauseParts {
   facts: { fact: ReportSection[] }[];
   /** The facts that are short enough to take room ahead of the fix. */
   briefFacts: { fact: ReportSection[] }[];
+  /** What the checks showed with the fix applied in memory. */
   trial: ReportSection[];
   next: ReportSection[];
   /** The cause is only possible, so the step that confirms it matters more than its fix. */
   needsConfirmation: boolean;
-  /** The member's fatal line is shown, which already is a fact about this finding. */
+  /** The fatal log line of an affected member is shown, which already is a fact about this finding. */
   hasFatalFact: boolean;
   otherFindings: Finding[];
 }
@@ -86,7 +88,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
     hasWorkingCommand ? { ...finding, fix: { ...finding.fix, commands: [] } } : finding,
     input,
   );
-  // Running the doctor without a target does not check this finding.
+  // ASK_FOR_TARGET runs the doctor without a target, which would not confirm this finding.
   const isConfirmable = certainty === 'possible' || (certainty === 'likely' && input.next?.[0] !== ASK_FOR_TARGET);
   const hasEnding = reportEnding(input).length > 0;
   const next = isConfirmable || hasEnding ? reportNextStep(input, finding) : [];
@@ -140,7 +142,7 @@ function reportFooter(rest: string, { otherFindings }: CauseParts): ReportSectio
   return [more(t`${count}. ${rest}`)];
 }
 
-/** A client's exact fix and its reason come first, even at the cost of the footer. */
+/** The forms that get room first, even at the cost of the footer: the exact fix and the fact behind it. */
 function listCauseNeeds({ diagnosis: { client } }: ReportInput, parts: CauseParts) {
   const {
     fixForms: { exact },
@@ -206,6 +208,7 @@ const listFactForms = (fact: string | undefined): string[] =>
   fact === undefined ? [] : [...listBeginnings(fact.replace(/ \([^()/]*\)|（[^（）/]*）/g, '')), fact];
 
 function formatTitle({ title, hosts, source }: Finding): string {
+  // A finding with a `source` is located by that file instead. The host '' is the client.
   const unnamed = source === undefined ? hosts.filter((host) => host !== '' && !title.includes(host)) : [];
   return unnamed.length === 0 ? title : `${formatSome(unnamed)}: ${title}`;
 }

@@ -26,7 +26,7 @@ function describeUnchecked(names: readonly string[]): string[] {
 const describeSize = (verdict: Verdict): string[] =>
   isUnseen(verdict, 'size') ? [t`The cluster may have more members.`] : [];
 
-/** For a cluster that has no finding, and was not seen to work either. */
+/** Describes a cluster that has no finding, but was not confirmed to work either. */
 export function describeOpenVerdict(verdict: Verdict, hasConnected: boolean): string {
   const { serving, failing } = verdict;
   const sentences: string[] = [];
@@ -46,9 +46,10 @@ export function describeOpenVerdict(verdict: Verdict, hasConnected: boolean): st
   return sentences.join(' ');
 }
 
+/** At most one sentence about the members that the diagnosis does not cover. */
 function listCaveats(input: ReportInput): string[] {
   const { findings, unknown, uncheckedMembers = [] } = input.diagnosis;
-  // A report without findings names them in its own heading.
+  // A report without findings names the unchecked members in its own heading.
   if (findings.length + unknown.lines.length === 0) return [];
   const verdict = decideVerdict(input);
   const failedLogins = input.evidence.members.filter(({ sshError }) => sshError !== undefined).map(({ name }) => name);
@@ -70,10 +71,11 @@ function listCaveats(input: ReportInput): string[] {
 /** Builds the report, with a warning above it about unchecked members and the command that checks them. */
 export function withUnchecked(input: ReportInput, build: (input: ReportInput) => ReportSection[]): ReportSection[] {
   const { diagnosis, next = [] } = input;
-  const login = diagnosis.uncheckedMembers && next.find(isLoginCommand);
-  const loginOffer = login === undefined ? [] : [{ ...command(login), item: t`To check all members:` }];
-  const rest = { ...input, next: next.filter((each) => each !== login) };
+  const loginCommand = diagnosis.uncheckedMembers && next.find(isLoginCommand);
+  const loginOffer = loginCommand === undefined ? [] : [{ ...command(loginCommand), item: t`To check all members:` }];
+  const rest = { ...input, next: next.filter((each) => each !== loginCommand) };
   const [caveat] = listCaveats(input);
+  // Without a warning, the offer goes right below the report's heading.
   if (caveat === undefined) return build({ ...rest, above: loginOffer }).toSpliced(1, 0, ...loginOffer);
   const above = [head('warn', caveat), ...loginOffer, BLANK];
   // A warning counts toward the short answer's length only if members were left out. A line on the cluster's size must
@@ -81,13 +83,14 @@ export function withUnchecked(input: ReportInput, build: (input: ReportInput) =>
   return [...above, ...build(diagnosis.uncheckedMembers ? { ...rest, above } : rest)];
 }
 
+/** Shows the first gap, that is, the first check that could not run. */
 export function reportGaps({ diagnosis: { gaps } }: ReportInput): ReportSection[] {
   const [first] = gaps;
   if (first === undefined) return [];
   return [text(gaps.length === 1 ? t`Not checked: ${first}` : t`Not checked (1 of ${gaps.length}): ${first}`)];
 }
 
-/** For an answer that has no room for the gaps themselves. */
+/** Says only that some checks could not run, for an answer that has no room for `reportGaps`. */
 export function countGaps({ diagnosis: { gaps }, evidence }: ReportInput): ReportSection[] {
   if (gaps.length === 0) return [];
   // A member has a host only once its SSH login has succeeded.

@@ -7,10 +7,11 @@ import { BLANK, command, head, more, type ReportInput, type ReportSection, text 
 export function withUnfinished(report: ReportSection[], { diagnosis, full }: ReportInput): ReportSection[] {
   const { unfinished, running, findings } = diagnosis;
   const [first] = findings;
+  // `running`: another process works on the cluster now. `unfinished`: an operation has begun and not ended.
   if (running !== undefined) {
     const lead = [head('warn', running.what), BLANK];
-    // The findings stay if no operation is unfinished: such a run only waits for an external CA, perhaps for days, and
-    // has changed nothing.
+    // The short answer reduces the findings to one line only during an unfinished operation. A run without one only
+    // waits for an external CA, perhaps for days, and has changed nothing.
     if (full || unfinished === undefined || first === undefined) return [...lead, ...report];
     return [...lead, text(t`Until it ends, expect findings such as: ${first.title}`), more(t`All findings`)];
   }

@@ -15,20 +15,21 @@ function listRemainingWarnings({ warnings = [], unfinished, running }: Diagnosis
 
 /** A warning ends with its command, if it has one. That gets a line of its own, so that it can be copied. */
 export function reportWarnings({ diagnosis, evidence, environment }: ReportInput): ReportSection[] {
+  // How this program is invoked here. `nameProgram` rewrites only commands, so a dummy "--" is added and cut off.
   const program = nameProgram('etcd-wizard --', environment).slice(0, -'--'.length);
   const names = [...evidence.members, ...(evidence.otherMembers ?? [])].map(({ name }) => name);
   return listRemainingWarnings(diagnosis).flatMap((warning) => {
     const commandStart = warning.lastIndexOf(program);
     const textBeforeCommand = warning.slice(0, Math.max(commandStart, 0)).trimEnd();
     const hasCommand = /[:：]$/.test(textBeforeCommand);
-    const words = hasCommand ? textBeforeCommand : warning;
-    const startsWithName = ['etcd', ...names].some((name) => words.startsWith(name));
-    const sentence = { ...quoted(startsWithName ? words : capitalize(words)), item: '-' };
+    const message = hasCommand ? textBeforeCommand : warning;
+    const startsWithName = ['etcd', ...names].some((name) => message.startsWith(name));
+    const sentence = { ...quoted(startsWithName ? message : capitalize(message)), item: '-' };
     return hasCommand ? [sentence, command(warning.slice(commandStart))] : [sentence];
   });
 }
 
-/** For a report that has findings, too. */
+/** The warnings under a heading of their own, for a report that also has findings. */
 export const reportOtherWarnings = (input: ReportInput): ReportSection[] =>
   listRemainingWarnings(input.diagnosis).length === 0 ? [] : [head('warn', t`Warnings`), ...reportWarnings(input)];
 

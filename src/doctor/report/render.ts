@@ -34,6 +34,7 @@ import {
   text,
 } from './sections.ts';
 
+/** Builds the report, translates its labels, and spells this program's name as it is typed here, except in quotes. */
 export function buildReportSections(input: ReportInput): ReportSection[] {
   const report = [
     ...reportPastedError(input.diagnosis),
@@ -41,7 +42,7 @@ export function buildReportSections(input: ReportInput): ReportSection[] {
   ];
   return withUnfinished(withRescue(report, input), input).map((section) => {
     if (section.kind === 'blank' || section.kind === 'more' || section.kind === 'code') return translateLabel(section);
-    const isQuoted = section.kind === 'text' && (section.isQuoted || QUOTED.has(section.label ?? ''));
+    const isQuoted = section.kind === 'text' && (section.isQuoted || QUOTED_LABELS.has(section.label ?? ''));
     const named = isQuoted ? section : { ...section, text: nameProgram(section.text, input.environment) };
     if (named.kind === 'head') return named.word === undefined ? named : { ...named, word: translate(named.word) };
     return translateLabel(named);
@@ -60,9 +61,9 @@ function translateLabel(section: ReportSection): ReportSection {
  * the evidence and its explanation.
  */
 function buildFullReport(given: ReportInput): ReportSection[] {
-  const [lead, ...ending] = reportEnding(given);
-  // Other commands would bring back the choice between them.
-  const input = lead === undefined ? given : { ...given, next: [] };
+  const [endingIntro, ...ending] = reportEnding(given);
+  // If the report ends with one recommended step, the other commands are dropped, so that the user need not choose.
+  const input = endingIntro === undefined ? given : { ...given, next: [] };
   const { diagnosis, next = [] } = input;
   const sureFindings = diagnosis.findings.filter(({ certainty }) => certainty !== 'possible');
   const actionable = listActionable(sureFindings, input.evidence, input.catalogue.causes);
@@ -70,12 +71,13 @@ function buildFullReport(given: ReportInput): ReportSection[] {
   const nextCommands =
     sureFindings.length === 0 && diagnosis.findings.length > 0 ? [] : reportNextCommands(diagnosis, next);
   const unknownLines = reportUnknownLines(diagnosis);
-  // Guesses come after a program's own advice and after unexplained lines.
+  // Possible causes come after a program's own advice and after unexplained lines. NOT_SHOWN is a placeholder finding
+  // that names no cause.
   const isUnexplained = diagnosis.findings.every(({ id }) => id === NOT_SHOWN);
   const showsUnknownFirst = sureFindings.length === 0 && (isUnexplained || diagnosis.unknown.advice !== undefined);
   return joinSections([
     ...(isEmpty(diagnosis) ? [reportNothingFound(input)] : []),
-    reportOwnCluster(diagnosis).slice(1),
+    reportOwnCluster(diagnosis).slice(1), // without its leading blank line
     ...(showsUnknownFirst ? [unknownLines] : []),
     ...sureFindings.map((finding) => reportFinding(finding, input, actionable.includes(finding))),
     reportPossibleCauses(input, sureFindings.length > 0),
@@ -87,12 +89,12 @@ function buildFullReport(given: ReportInput): ReportSection[] {
     reportChanges(diagnosis),
     diagnosis.gaps.length === 0 ? [] : [head('note', t`Not checked`), ...diagnosis.gaps.map((gap) => text(gap))],
     diagnosis.harmless.flatMap((finding, index) => reportHarmless(finding, index, input, isUnexplained)),
-    lead?.kind === 'text' ? [head('note', lead.text), ...ending] : [],
+    endingIntro?.kind === 'text' ? [head('note', endingIntro.text), ...ending] : [],
   ]);
 }
 
 /** The shown form of labels and certainties. The code compares their English keys, so they are translated last. */
-const WORDS: Readonly<Record<string, string>> = {
+const TRANSLATED_LABELS: Readonly<Record<string, string>> = {
   certain: t`known`,
   change: t`change`,
   consequence: t`consequence`,
@@ -110,10 +112,10 @@ const WORDS: Readonly<Record<string, string>> = {
   where: t`where`,
   why: t`why`,
 };
-const translate = (word: string): string => WORDS[word] ?? word;
+const translate = (word: string): string => TRANSLATED_LABELS[word] ?? word;
 
 /** Labels of texts that are quoted from the evidence. */
-const QUOTED: ReadonlySet<string> = new Set(['evidence', 'line', 'where']);
+const QUOTED_LABELS: ReadonlySet<string> = new Set(['evidence', 'line', 'where']);
 
 const isEmpty = ({ findings, unknown }: Diagnosis): boolean => findings.length === 0 && unknown.lines.length === 0;
 
@@ -127,6 +129,7 @@ function reportFinding(
   // The hosts that a pasted text names may not be the ones to act on.
   const isLocated = evidence.source !== 'lines' && source === undefined;
   const locate = isLocated ? (each: string) => locateCommand(each, finding, evidence) : undefined;
+  // The host '' is the client. It is left out if `source` shows the client's file anyway.
   const where = formatHosts(finding.hosts.filter((host) => source === undefined || host !== ''));
   return [
     head(isConsequence ? 'warn' : 'bad', finding.title, isConsequence ? 'consequence' : finding.certainty),
@@ -143,6 +146,7 @@ function reportFinding(
 const formatHosts = (hosts: readonly string[]): string =>
   hosts.map((host) => (host === '' ? t`the client` : host)).join(', ');
 
+/** Lists the causes that are easily confused with this one, and how to tell them apart. */
 function reportLookalikes({ id }: Finding, { causes }: Catalogue): TextSection[] {
   const lookalikes = Object.entries(causes.find((cause) => cause.id === id)?.confusedWith ?? {});
   return lookalikes.map(([other, difference]) => {

@@ -17,15 +17,15 @@ export interface ReportInput {
   fixCommand?: string | undefined;
   /** For a pasted text: the command that checks its cause and repairs it. */
   repairCommand?: string | undefined;
-  /** The front end goes on with a question, so the answer needs no command that leads on. */
+  /** The front end asks a question next, so the answer need not suggest a next command. */
   isQuestionNext?: boolean | undefined;
   /** The front end offers the first finding's `steps` itself, by a key or a menu entry. */
   offersFix?: boolean;
-  /** What the run does that the front end offers for the first finding of a saved cluster. */
+  /** For a saved cluster: a description of the repair that the front end offers for the first finding. */
   plannedFix?: string | undefined;
   /** What precedes the short answer, and counts toward its length. */
   above?: readonly ReportSection[];
-  /** Tells how this program's commands are typed here. */
+  /** The environment variables, which show how the user invokes this program. */
   environment: NodeJS.ProcessEnv;
 }
 
@@ -40,9 +40,13 @@ export type ReportSection =
       kind: 'text';
       label?: string;
       text: string;
+      /** A prefix, such as "1." or "-". */
       item?: string;
+      /** Background information, which is shown less prominently. */
       quiet?: boolean;
+      /** See `quoted`. */
       isQuoted?: true;
+      /** See `verbatim`. */
       isOneLine?: true;
       emphasis?: Emphasis;
     }
@@ -62,35 +66,35 @@ export type TextSection = Extract<ReportSection, { kind: 'text' }>;
 
 export const head = (
   mark: Extract<ReportSection, { kind: 'head' }>['mark'],
-  words: string,
+  content: string,
   word?: string,
-): ReportSection => ({ kind: 'head', mark, text: words, ...(word !== undefined && { word }) });
-export const text = (words: string, label?: string, quiet = false): TextSection => ({
+): ReportSection => ({ kind: 'head', mark, text: content, ...(word !== undefined && { word }) });
+export const text = (content: string, label?: string, quiet = false): TextSection => ({
   kind: 'text',
   ...(label !== undefined && { label }),
-  text: words,
+  text: content,
   ...(quiet && { quiet }),
 });
 /** Text from a host or a paste, which is shown as it is. */
-export const quoted = (words: string): TextSection => ({ ...text(words), isQuoted: true });
+export const quoted = (content: string): TextSection => ({ ...text(content), isQuoted: true });
 /** Names a setting or a path, which a line break would spoil. Like a command, it counts as one line. */
-export const verbatim = (words: string, label?: string): TextSection => ({
-  ...text(words, label),
+export const verbatim = (content: string, label?: string): TextSection => ({
+  ...text(content, label),
   isQuoted: true,
   isOneLine: true,
 });
-export const fixText = (words: string): TextSection => ({ ...text(t`Fix: ${words}`), emphasis: 'fix' });
-export const more = (words: string): ReportSection => ({ kind: 'more', text: words });
+export const fixText = (content: string): TextSection => ({ ...text(t`Fix: ${content}`), emphasis: 'fix' });
+export const more = (content: string): ReportSection => ({ kind: 'more', text: content });
 export const BLANK: ReportSection = { kind: 'blank' };
-export const command = (words: string, label?: string): Extract<ReportSection, { kind: 'command' }> => ({
+export const command = (content: string, label?: string): Extract<ReportSection, { kind: 'command' }> => ({
   kind: 'command',
   ...(label !== undefined && { label }),
-  text: words,
+  text: content,
 });
-export const code = (words: string, label?: string): ReportSection => ({
+export const code = (content: string, label?: string): ReportSection => ({
   kind: 'code',
   ...(label !== undefined && { label }),
-  text: words,
+  text: content,
 });
 export const link = (url: string, label?: string): ReportSection => ({
   kind: 'link',

@@ -17,6 +17,7 @@ export interface EndpointsTarget {
 }
 
 const MAX_MEMBERS = 5;
+/** Without arguments, the doctor asks what to check. */
 export const ASK_FOR_TARGET = 'etcd-wizard doctor';
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Chooses the saved cluster that a pasted text is about, by the hosts that the text names.
- * Guard: the cluster does not depend on the front end. The app, the plain menu and the command line all ask here.
+ * The full-screen app, the plain menu and the command line all ask here, so that they choose the same cluster.
  */
 
 import type { ManagerKind } from '../evidence.ts';
@@ -44,10 +44,11 @@ export function chooseCluster(pasted: Pasted, saved: readonly SavedCluster[], op
   const namedClusters = listNamedClusters(pasted, saved);
   if (openedCluster !== undefined && (namedClusters.length === 0 || namedClusters.includes(openedCluster)))
     return selectCluster(openedCluster);
-  const [first, second] = namedClusters;
-  if (first !== undefined && second === undefined) return selectCluster(first);
-  if (first !== undefined) return { kind: 'ask', others: [...new Set([...namedClusters, ...names])] };
+  const [firstNamed, secondNamed] = namedClusters;
+  if (firstNamed !== undefined && secondNamed === undefined) return selectCluster(firstNamed);
+  if (firstNamed !== undefined) return { kind: 'ask', others: [...new Set([...namedClusters, ...names])] };
   if (OUT_OF_REACH.some((kind) => kind === pasted.evidence.manager?.kind)) return { kind: 'out-of-reach' };
+  // A single saved cluster is assumed, unless the text dials some other host.
   const [only, other] = names;
   if (only !== undefined && other === undefined && !namesAnyHost(pasted)) return selectCluster(only);
   return { kind: 'ask', others: names };
@@ -61,7 +62,7 @@ const namesAnyHost = (pasted: Pasted): boolean => listDialedHosts(pasted).some(i
  */
 export function listNamedClusters(pasted: Pasted, saved: readonly SavedCluster[]): string[] {
   const dialedHosts = listDialedHosts(pasted);
-  const words = new Set(getSearchedText(pasted).split(/[^\w.-]+/));
+  const tokens = new Set(getSearchedText(pasted).split(/[^\w.-]+/));
   const includesAny = (hosts: ReadonlySet<string>, names: readonly string[] = []) =>
     names.some((each) => hosts.has(each.toLowerCase()));
   const contactedHosts = new Set([...dialedHosts, ...listServerNames(pasted)]);
@@ -70,12 +71,12 @@ export function listNamedClusters(pasted: Pasted, saved: readonly SavedCluster[]
   );
   // If the text dials a real host that is not saved, other addresses in it may be those of clients. Only names in a
   // certificate count then.
-  const mentionedHosts = dialedHosts.some(isIdentifying) ? new Set(listCertificateNames(pasted)) : words;
+  const mentionedHosts = dialedHosts.some(isIdentifying) ? new Set(listCertificateNames(pasted)) : tokens;
   const candidates =
     contactedClusters.length > 0
       ? contactedClusters
       : saved.filter(({ addresses }) => includesAny(mentionedHosts, addresses));
   // Clusters that share hosts have different ports.
-  const candidatesByPort = candidates.filter(({ ports = [] }) => ports.some((port) => words.has(`${port}`)));
+  const candidatesByPort = candidates.filter(({ ports = [] }) => ports.some((port) => tokens.has(`${port}`)));
   return (candidatesByPort.length > 0 ? candidatesByPort : candidates).map(({ name }) => name);
 }

@@ -1,7 +1,6 @@
 /**
  * Chooses what follows the check of a cluster's members or the test of a client.
- * Guard: the next step does not depend on the front end. The app, the plain menu and the command line only carry it
- * out, or offer it.
+ * All front ends (full-screen app, plain menu, command line) ask here, and only carry out or offer the step.
  */
 
 /** How the check of a cluster's members ended. */
@@ -14,9 +13,9 @@ export interface MembersResult {
   members: 'sound' | 'unconfirmed' | 'absent' | undefined;
   /** The hosts belong to this saved cluster, but were checked without its profile. */
   ownProfile: string | undefined;
-  /** A plan was shown, whatever came of it. */
+  /** A repair plan was shown, whether or not it was applied. */
   hadPlan: boolean;
-  /** The user came with an error. */
+  /** The user started the diagnosis with an error message. */
   hasError: boolean;
 }
 
@@ -29,13 +28,13 @@ export interface ClientResult {
    * - `other`: the client works, or its own repair is next.
    */
   fault: 'member' | 'own-settings' | 'other';
-  /** The command runs in a container, and shows no fault of its own. */
+  /** The client's command runs in a container, and the test found no fault in the command itself. */
   isHiddenInContainer: boolean;
-  /** The saved cluster that it belongs to. */
+  /** The name of the saved cluster that the client uses. */
   profile: string | undefined;
-  /** The login of the client's host; '' is this computer. */
+  /** The SSH destination of the client's host; '' is this computer. */
   login: string;
-  /** Logins to the hosts of its endpoints. */
+  /** The SSH destinations of the hosts behind the client's endpoints. */
   memberLogins: readonly string[];
   /** The logins to members that the user has given or allowed. */
   allowedLogins: readonly string[];

@@ -36,6 +36,7 @@ export function listDialedHosts(pasted: Pasted): string[] {
   const hostsInText = DIALED_HOST_PATTERNS.flatMap((pattern) => [...text.matchAll(pattern)])
     // A bare word after "not" is prose, unless a certificate is the subject.
     .filter(([match]) => listsCertificateNames || !match.startsWith(', not'))
+    // Strips the brackets of an IPv6 address, and a trailing period.
     .map(([, host = '']) => host.replace(/^\[|[\].]$/g, ''));
   const hostsInLogLines = pasted.evidence.lines.flatMap(listMemberAddresses);
   return unique([...hostsInLogLines, ...hostsInText]).filter((host) => !SOURCE_FILE.test(host));
@@ -54,8 +55,9 @@ export function listCertificateNames(pasted: Pasted): string[] {
   return lists.flatMap(([, names = '']) => names.split(', '));
 }
 
+/** The host of the member at the other end of a logged connection, as a list of one or none. */
 export function listMemberAddresses({ target, remote, side, port }: LogLine): string[] {
-  // Connections to a client port come from clients, not members.
+  // An accepted connection counts only on the peer port: connections to a client port come from clients.
   const dialed = side === 'acceptor' && port !== 'peer' ? undefined : (target ?? remote);
   const host = dialed === undefined || OTHER_SERVICE.test(dialed) ? undefined : parseHost(dialed);
   return host === undefined ? [] : [host];

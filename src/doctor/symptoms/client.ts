@@ -1,4 +1,8 @@
-/** Errors of other clients than etcdctl (Java, Python, Node, Rust, nginx), and of etcd as its own client. */
+/**
+ * Errors of clients other than etcdctl (Java, Python, Node, Rust, nginx), and of etcd as its own client.
+ * A symptom is an error with several possible causes (`candidates`); `decide` tells the user how to find out which.
+ * `certainty: 'proved'` is about the symptom only. `blames: 'printer'` means the host that logged the line.
+ */
 
 import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';

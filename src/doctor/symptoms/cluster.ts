@@ -1,4 +1,8 @@
-/** Clusters that do not form, and symptoms so general that any other one is more precise. */
+/**
+ * Clusters that do not form, and symptoms so general that any other one is more precise.
+ * A symptom is an error with several possible causes (`candidates`); `decide` tells the user how to find out which.
+ * `certainty: 'proved'` is about the symptom only. `blames: 'printer'` means the host that logged the line.
+ */
 
 import { t } from '../../base/language.ts';
 import { anyOf } from '../any-of.ts';
@@ -97,7 +101,7 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
         on: 'text',
         certainty: 'proved',
       },
-      // Every start begins with an election; a won one is over.
+      // Every start begins with an election, so elections count only if they repeat or produce no leader.
       {
         match: ELECTION,
         on: 'message',
@@ -231,6 +235,7 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
           'given peers are not reachable',
         ]),
         certainty: 'proved',
+        // Neither a timeout of an accepted connection nor kubeadm's wait for a static pod is a request to etcd.
         when: ({ side, raw }) => side !== 'acceptor' && !/static Pod hash/.test(raw),
       },
     ],

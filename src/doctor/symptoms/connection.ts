@@ -1,4 +1,8 @@
-/** Connections that fail or break off: alerts, refusals, silence. */
+/**
+ * Connections that fail or break off: alerts, refusals, silence.
+ * A symptom is an error with several possible causes (`candidates`); `decide` tells the user how to find out which.
+ * `certainty: 'proved'` is about the symptom only. `blames: 'other'` means the other end, not the host that logged it.
+ */
 
 import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';
@@ -15,6 +19,7 @@ const BAD_CERTIFICATE_ALERT = /remote error: tls: (?:bad certificate|unknown cer
 
 const isBetweenPeers = ({ port, message }: LogLine): boolean =>
   port === 'peer' || /(?<!reset by |SSL )\bpeer(?:URL)?\b|^prober |rafthttp|on stream/.test(message);
+/** The line was logged by the side that accepted the connection. */
 const isAcceptor = ({ side }: LogLine): boolean => side === 'acceptor';
 
 export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
@@ -36,7 +41,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
         when: (line) => !isBetweenPeers(line),
       },
     ],
-    // etcd’s peers, its gateway and its clients share this line in old releases.
+    // Old releases log the same line for peers, the JSON gateway and clients.
     candidates: [
       'server-san-missing',
       'wrong-ca',
@@ -178,7 +183,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
         match: /(?:^|: )(?:EOF|unexpected EOF)$|connection reset by peer/,
         on: 'error',
         certainty: 'proved',
-        when: (line) => line.side !== 'acceptor' && isBetweenPeers(line),
+        when: (line) => !isAcceptor(line) && isBetweenPeers(line),
       },
     ],
     ruledOutBy: [clusterIsHealthy],
@@ -226,7 +231,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
           'Client network socket disconnected',
         ]),
         certainty: 'proved',
-        when: (line, _match, lines) => line.side !== 'acceptor' && !isBetweenPeers(line) && !isFromGateway(line, lines),
+        when: (line, _match, lines) => !isAcceptor(line) && !isBetweenPeers(line) && !isFromGateway(line, lines),
       },
     ],
     checks: [checkDials],
@@ -277,13 +282,13 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
           /http2: (?:client connection lost|server sent GOAWAY)/,
         ]),
         certainty: 'proved',
-        when: (line) => line.side !== 'acceptor' && !isBetweenPeers(line) && !/remote error: tls/.test(line.raw),
+        when: (line) => !isAcceptor(line) && !isBetweenPeers(line) && !/remote error: tls/.test(line.raw),
       },
       {
         match: /(?:^|: )(?:unexpected )?EOF$/,
         on: 'error',
         certainty: 'proved',
-        when: (line) => line.side !== 'acceptor' && !isBetweenPeers(line) && !/handshake failed/.test(line.raw),
+        when: (line) => !isAcceptor(line) && !isBetweenPeers(line) && !/handshake failed/.test(line.raw),
       },
     ],
     ruledOutBy: [clusterIsHealthy],

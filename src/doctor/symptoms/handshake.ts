@@ -1,4 +1,8 @@
-/** Errors of a client's TLS handshake that read the same for several faults. */
+/**
+ * Errors of a client's TLS handshake that read the same for several faults (`candidates`). `decide` tells the user how
+ * to find out which. `certainty: 'proved'` is about the symptom only. `blames: 'printer'` means the host that logged
+ * it.
+ */
 
 import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';
@@ -78,6 +82,7 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
     meaning: t`The TLS handshake failed, and the client does not say why.`,
     patterns: [{ match: /\bSSL handshake failure/, certainty: 'proved' }],
     candidates: [
+      // The usual handshake causes, with 'wrong-ca' moved to the front. This client does use TLS.
       'wrong-ca',
       ...HANDSHAKE_CAUSES.filter((id) => id !== 'wrong-ca' && id !== 'http-to-tls-port'),
       'no-common-version',

@@ -1,4 +1,8 @@
-/** Catch-all symptoms for errors that no specific rule knows: etcd's crashes, and Go's "tls:" and "x509:" errors. */
+/**
+ * Catch-all symptoms for errors that no specific rule knows: etcd's crashes, and Go's "tls:" and "x509:" errors.
+ * `candidates` are the possible causes, and `decide` tells the user how to find out which. `certainty: 'proved'` is
+ * about the symptom only. `blames: 'printer'` means the host that logged the line.
+ */
 
 import { t } from '../../base/language.ts';
 import type { Symptom } from '../causes/types.ts';
@@ -44,7 +48,7 @@ export const GENERAL_SYMPTOMS: readonly Symptom[] = [
     id: 'tls-disagreement',
     example: 'tls: unexpected message',
     meaning: t`The two ends disagree on part of the TLS handshake, or a device between them is altering it.`,
-    // "tls: verify: true" is a setting.
+    // The lookahead excludes YAML settings, such as "tls: verify: true".
     patterns: [{ match: /^(?:(?:local|remote) error: )?tls: (?![\w-]+(?::|$))\w/, on: 'error', certainty: 'proved' }],
     isVague: true,
     candidates: ['proxy-without-http2', 'no-common-version', 'tls-to-http-port'],
