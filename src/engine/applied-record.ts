@@ -1,5 +1,7 @@
 /**
- * Reads and writes the members' record of the applied settings, and keeps this computer's seen record in step with it.
+ * Reads and writes the record: the file on each member's host with the settings that the last run applied. Also updates
+ * the "seen record", this computer's copy of the record as it last wrote or saw it. Each new record has a higher
+ * `serial`, which reveals changes from other computers.
  */
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -85,7 +87,7 @@ export async function recordApplied(
   if (members.size === 0) return;
   const { previousRecord, profile, isProfileOutdated } = nextRecord;
   const { inspectCertificates: inspect } = await import('../pki/certificate.ts');
-  const [known, seenRecord, clientLog] = await Promise.all([
+  const [controllerState, seenRecord, clientLog] = await Promise.all([
     state.read(),
     readLastApplied(state),
     state.clientLog.read(),
@@ -93,6 +95,7 @@ export async function recordApplied(
   const clientsIssuedHere = clientLog.flatMap(({ client, serial, fingerprint, notAfter }) =>
     serial && CLIENT_NAME.test(client) ? { client, serial, fingerprint, notAfter } : [],
   );
+  // The earlier list of client certificates is trusted only if the members agree on the record.
   const recordedClients = previousRecord?.isAgreed ? previousRecord.clients : [];
   const clients = uniqueBy([...recordedClients, ...clientsIssuedHere], ({ serial }) => serial);
   const lastSerial = Math.max(previousRecord?.serial ?? 0, seenRecord?.serial ?? 0);
@@ -102,8 +105,8 @@ export async function recordApplied(
     date: new Date(now()).toISOString(),
     version: history.version,
     profile: withToken(profile, resolved.token),
-    authorities: inspectChain({ inspect }, known.ca.client?.certificatePem ?? '').map(identifyAuthority),
-    rotation: known.rotation?.phase,
+    authorities: inspectChain({ inspect }, controllerState.ca.client?.certificatePem ?? '').map(identifyAuthority),
+    rotation: controllerState.rotation?.phase,
     clients: clients.filter(({ notAfter }) => notAfter > now()).slice(-MAX_CLIENTS),
     disks: resolved.disks,
   };
@@ -114,8 +117,8 @@ export async function recordApplied(
 }
 
 /**
- * Saves the seen record. If the profile was given by its path, the saved profile has not seen the fields in which the two differ, so
- * their earlier values are stored, too.
+ * Saves the seen record. A run with a profile given by its path bypasses the saved profile. For the fields in which the
+ * two differ, the earlier values are stored too (`saved`), because the saved profile has not received the new ones.
  */
 function markSeen({ state, history }: ConvergeOptions, { serial, profile }: SeenRecord): Promise<void> {
   const { bypassedProfile, seenRecord } = history ?? {};
@@ -170,8 +173,8 @@ export async function recordUnchanged(options: ConvergeOptions, members: Members
     return markSeen(options, { ...seenRecord, profile: withToken(profile, plan.resolved.token) });
   }
   if (previousRecord === undefined) return;
-  const hasSeenRecord = seenRecord?.serial === previousRecord.serial && seenRecord.saved === undefined;
-  if (hasSeenRecord && (changesSettings || listPendingEdits(seenRecord.profile, profile).length === 0)) return;
+  const isSeenRecordCurrent = seenRecord?.serial === previousRecord.serial && seenRecord.saved === undefined;
+  if (isSeenRecordCurrent && (changesSettings || listPendingEdits(seenRecord.profile, profile).length === 0)) return;
   // A renewal with nothing due has not put its settings into effect.
   const effectiveSettings = changesSettings
     ? previousRecord.profile

@@ -26,8 +26,8 @@ type WaitOptions = Pick<
 export async function waitForCertificates(options: WaitOptions, requested: Waiting): Promise<void> {
   const { state, emit, signal } = options;
   const check = async () => {
-    // The folder's signature is taken before the files are read, so that a file that arrives meanwhile counts as a
-    // change.
+    // The folder's signature (a value that changes with its files, nothing cryptographic) is taken before the files are
+    // read, so that a file that arrives meanwhile counts as a change.
     const signature = await state.requests.signature();
     const { requests, refused } = await readSignedCertificates(state, options.now());
     return {
@@ -73,8 +73,8 @@ export async function waitForCertificates(options: WaitOptions, requested: Waiti
 }
 
 /**
- * Stores the command that continues once the certificates are signed. The latest operation that needs a request wins,
- * except a renewal: it may run unattended, so it takes no request from another operation.
+ * Stores with each missing certificate's CSR the command that continues once it is signed. A later operation overwrites
+ * an earlier one's command. A renewal does not, because it may run unattended.
  */
 async function recordResume(options: WaitOptions, missing: readonly string[]): Promise<void> {
   const { state, operation, profileName } = options;

@@ -12,6 +12,7 @@ import type { Plan } from '../plan/types.ts';
 export async function planAccess(source: CaSource, plan: Plan): Promise<AccessPlan | undefined> {
   if (source.access === undefined || plan.removal || isBlocked(plan)) return undefined;
   const leavesToSign = listLeavesToSign(plan);
+  // Hosts that will renew their certificates themselves need their own login at the CA.
   const renewingHosts = plan.actions.filter(({ kind }) => kind === 'host-renewal').map(({ host }) => host);
   if (leavesToSign.length === 0 && renewingHosts.length === 0) return undefined;
   return source.access.plan(leavesToSign, renewingHosts);

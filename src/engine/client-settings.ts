@@ -36,7 +36,7 @@ interface ClientProgram {
   lines(urls: readonly string[]): string[];
 }
 
-const RESTART = t`Replace the endpoints line with this one and restart the service, one host at a time:`;
+const REPLACE_AND_RESTART = t`Replace the endpoints line with this one and restart the service, one host at a time:`;
 /** The first program that matches a path counts. */
 const PROGRAMS: readonly ClientProgram[] = [
   {
@@ -52,19 +52,19 @@ const PROGRAMS: readonly ClientProgram[] = [
   {
     path: /k3s[^/]*\.env$|default\/k3s/,
     name: 'K3s',
-    advice: RESTART,
+    advice: REPLACE_AND_RESTART,
     lines: (urls) => [`  K3S_DATASTORE_ENDPOINT='${urls.join(',')}'`, '  sudo systemctl restart k3s'],
   },
   {
     path: /rancher\/rke2/,
     name: 'RKE2',
-    advice: RESTART,
+    advice: REPLACE_AND_RESTART,
     lines: (urls) => [`  datastore-endpoint: ${urls.join(',')}`, '  sudo systemctl restart rke2-server'],
   },
   {
     path: /rancher/,
     name: 'K3s',
-    advice: RESTART,
+    advice: REPLACE_AND_RESTART,
     lines: (urls) => [`  datastore-endpoint: ${urls.join(',')}`, '  sudo systemctl restart k3s'],
   },
   {
@@ -109,7 +109,8 @@ const SCRIPT = fillScript(scriptTemplate, { FILES });
 const withoutScheme = (url: string): string => url.replace(/^https?:\/\//, '');
 
 /**
- * Summary lines about clients, which have the endpoints in their own configuration.
+ * Summary lines that tell the user which clients' settings need the new endpoints.
+ * @param before the client URLs that the cluster had
  * @param plain members serve without TLS, as those of an adopted cluster may before their first replay
  */
 export async function listClientAdvice(
@@ -124,21 +125,21 @@ export async function listClientAdvice(
   const urls = plain ? newUrls.map((url) => url.replace(/^https:/, 'http:')) : newUrls;
   const outdatedFiles = await findOldEndpoints(transports, before, urls);
   const filesToReport = outdatedFiles.filter((each) => !profile || !isConnectedApiServer(profile, each));
+  const filesByProgram = groupBy(filesToReport, ({ file }) => PROGRAMS.find(({ path }) => path.test(file)));
   return [
     '',
     t`Clients that you configured yourself need the new endpoints:`,
     ...urls.map((url) => `  ${url}`),
-    ...[...groupBy(filesToReport, ({ file }) => PROGRAMS.find(({ path }) => path.test(file)))].flatMap(
-      ([program, files]) =>
-        program === undefined
-          ? []
-          : [
-              '',
-              t`${program.name} still has old endpoints:`,
-              ...files.map(({ host, file }) => `  ${cleanLine(`${host}: ${file}`)}`),
-              program.advice,
-              ...program.lines(urls),
-            ],
+    ...[...filesByProgram].flatMap(([program, files]) =>
+      program === undefined
+        ? []
+        : [
+            '',
+            t`${program.name} still has old endpoints:`,
+            ...files.map(({ host, file }) => `  ${cleanLine(`${host}: ${file}`)}`),
+            program.advice,
+            ...program.lines(urls),
+          ],
     ),
   ];
 }
@@ -154,7 +155,7 @@ function isConnectedApiServer(profile: Profile, { host, file }: { host: string; 
 
 /**
  * @param before client URLs that the cluster had
- * @returns the files that name a former member, or all that there were but not those of now
+ * @returns the files that name a former member, or that list every former endpoint but lack a new one
  */
 async function findOldEndpoints(
   transports: ReadonlyMap<string, Transport>,
@@ -175,10 +176,9 @@ async function findOldEndpoints(
       const endpointsByFile = new Map<string, string[]>();
       for (const line of output?.stdout.toString().split('\n') ?? []) {
         const colon = line.indexOf(':');
-        endpointsByFile.set(line.slice(0, colon), [
-          ...(endpointsByFile.get(line.slice(0, colon)) ?? []),
-          line.slice(colon + 1),
-        ]);
+        const file = line.slice(0, colon);
+        const endpoint = line.slice(colon + 1);
+        endpointsByFile.set(file, [...(endpointsByFile.get(file) ?? []), endpoint]);
       }
       return [...endpointsByFile].flatMap(([file, endpoints]) => {
         const has = (url: string) => endpoints.includes(url);

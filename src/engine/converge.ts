@@ -1,6 +1,7 @@
 /**
  * The engine's entry point, which brings the hosts to the state of a profile: it connects, sets waiting edits aside,
- * opens the CA and runs the phases.
+ * opens the CA and runs the phases. "Waiting edits" are changes to the profile that this operation leaves to a later
+ * replay, the run that applies the whole profile.
  */
 
 import { asWizardError, WizardError } from '../base/errors.ts';
@@ -59,8 +60,9 @@ async function connectAndRun(givenOptions: ConvergeOptions): Promise<RoundResult
     }
   } catch (thrown) {
     const error = asWizardError(thrown);
-    // Interrupted before any change. Later errors already report the progress.
-    if (error.code === 'interrupted' && error.next.length === 0) throw addProgress(error, new Set(), givenOptions);
+    // An interruption after a change already carries the progress, with a command in `next`.
+    const wasInterruptedBeforeChanges = error.code === 'interrupted' && error.next.length === 0;
+    if (wasInterruptedBeforeChanges) throw addProgress(error, new Set(), givenOptions);
     throw markRetry(error, givenOptions);
   } finally {
     const { transports } = splitConnections(connections);
@@ -86,6 +88,7 @@ interface NeededEdits {
 
 async function planAndRun(givenOptions: ConvergeOptions, connections: Connections): Promise<RoundResult | NeededEdits> {
   const { transports, errors } = splitConnections(connections);
+  // `settle` lets the operation decide which hosts take part.
   const options = (await givenOptions.operation.settle?.(givenOptions, transports)) ?? givenOptions;
   const unreachableHosts = toUnreachableHosts(pickMembers(options.profile, errors));
   const stamp = formatStamp(options.now());
@@ -107,6 +110,7 @@ async function planAndRun(givenOptions: ConvergeOptions, connections: Connection
     const result = await runPhases({ options, transports, members, source: caSource, planNow, stamp });
     if (result.outcome === 'waiting' || result.outcome === 'declined') return result;
     if (result.plan.skipped) return { ...result, skipped: result.plan.skipped.hosts };
+    // After changes, the phases record the healthy state themselves. Without any, the plan's facts still hold.
     if (result.outcome === 'nothing-to-do' && !result.plan.removal) await recordHealthy(options, facts);
     return result;
   } finally {

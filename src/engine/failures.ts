@@ -21,16 +21,20 @@ export function assertNoStop(plan: Plan, options: StoppedRun): void {
   const problems = selectFindings(stops, true);
   const [first] = problems;
   if (first === undefined) return;
-  const isOne = problems.length === 1;
+  const isSingleProblem = problems.length === 1;
   const { next, retry } = listNext(formatRemedies(stops), options);
-  throw new WizardError('preflight', isOne ? first.what : t`${problems.length} problems block ${plan.cluster}.`, {
-    step: 'preflight',
-    host: isOne && first.hosts.length === 1 ? first.hosts[0] : undefined,
-    why: (isOne ? explainProblem(first, plan) : explainProblems(problems)).join('\n'),
-    cause: new BlockedPlan(stops),
-    shortcuts: { retry: options.operation.command ?? retry, ...(plan.state === 'new' && findArchiveShortcut(stops)) },
-    next,
-  });
+  throw new WizardError(
+    'preflight',
+    isSingleProblem ? first.what : t`${problems.length} problems block ${plan.cluster}.`,
+    {
+      step: 'preflight',
+      host: isSingleProblem && first.hosts.length === 1 ? first.hosts[0] : undefined,
+      why: (isSingleProblem ? explainProblem(first, plan) : explainProblems(problems)).join('\n'),
+      cause: new BlockedPlan(stops),
+      shortcuts: { retry: options.operation.command ?? retry, ...(plan.state === 'new' && findArchiveShortcut(stops)) },
+      next,
+    },
+  );
 }
 
 /** For an outdated profile, the reason also lists the changes that it would undo. */
@@ -43,7 +47,10 @@ const explainProblems = (problems: readonly PreflightFinding[]): string[] =>
 
 type StoppedRun = Pick<ConvergeOptions, 'profileName' | 'operation' | 'isUnsaved'> & Partial<RunChoices>;
 
-/** After a blocked replay the next step is `plan`. Flags and other operations are not part of that plan, so they are run again. */
+/**
+ * The advice after a blocked plan. After a plain replay (the run that applies the profile) it ends with `plan`. That
+ * command knows no flags or other operations, so those are run again instead.
+ */
 function listNext(remedies: string[], run: StoppedRun): { next: string[]; retry: string } {
   const { profileName, isUnsaved, takeOver = [] } = run;
   const command = getGivenCommand({ ...run, takeOver });
@@ -52,8 +59,8 @@ function listNext(remedies: string[], run: StoppedRun): { next: string[]; retry:
     const retry = isUnsaved ? t`Fix that, then run the same command again.` : formatOwnCommand(['plan', profileName]);
     return { next: [...remedies, retry], retry };
   }
-  // If a remedy repeats the command with more flags, or is a move with corrected addresses, it replaces the command
-  // that was tried.
+  // A remedy that repeats the command with more flags, or `member update` with corrected addresses, replaces the
+  // command that was tried.
   const commandStart = /^etcd-wizard member update \S+ /.exec(command)?.[0] ?? command;
   const advisedCommand = remedies.findLast((line) => line.startsWith(commandStart));
   if (advisedCommand !== undefined) return { next: remedies, retry: advisedCommand };
@@ -73,6 +80,7 @@ export function createUnfinishedError({ actions }: Plan): WizardError {
       step: 'mend',
       next: first.commands,
     });
+  // The remaining fixes (kind `mend`) are those of the clock.
   if (first?.kind === 'mend')
     return new WizardError('remote', t`${host}: the clock is still wrong.`, {
       host,
@@ -112,6 +120,8 @@ export function addProgress(error: WizardError, touched: ReadonlySet<string>, op
     '--undo-newer': options.undoNewer,
     '--encrypt-ca': needsEncryptFlag || undefined,
   });
+  // `beginsAnew`: running the operation again repeats every step. That is not advised if only its verification
+  // (`proof`) failed.
   const hasFinishedSteps = beginsAnew && error.step === 'proof';
   const heading = getRetryHeadings()[beginsAnew ? 'startOver' : 'resume'];
   const next = hasFinishedSteps

@@ -1,4 +1,7 @@
-/** Gathers the input of a plan: facts of the hosts, dials between them, state of the running cluster. */
+/**
+ * Gathers the input of a plan: facts (data collected from each host), TCP dials between the hosts, and the state of the
+ * running cluster. An `embedded` cluster runs on this computer, and needs only a part of that.
+ */
 
 import { asWizardError, type WizardError } from '../base/errors.ts';
 import type { FactQuestions, FileFact, HostFacts } from '../base/facts.ts';
@@ -23,15 +26,16 @@ export type Gathered = Pick<PlanInput, 'facts' | 'unreachable' | 'observed' | 'd
 export interface GatherOptions extends Pick<ConvergeOptions, 'profile' | 'embedded' | 'jobs' | 'emit' | 'signal'> {
   transports: ReadonlyMap<string, Transport>;
   credentials?: TlsCredentials;
-  /** The cluster was adopted: its members may still have no TLS. */
+  /** The cluster was adopted (not set up by etcd-wizard), so its members may still have no TLS. */
   plain?: boolean;
+  /** Where the operation may differ from a plain run; it shows the operation's kind. */
   allowed?: Allowed;
   /** How members ran when the cluster was adopted, and the keys that they were given. */
   known?: Pick<ControllerState, 'adopted' | 'issued'>;
 }
 
 /** How long a TCP dial may take before it counts as filtered; members are on one site's network. */
-const DIAL_MS = 3000;
+const DIAL_TIMEOUT_MS = 3000;
 
 /**
  * Inspects all connected hosts at once. A host whose facts fail counts as unreachable, with the reason.
@@ -51,7 +55,7 @@ export async function gather({
 }: GatherOptions): Promise<Gathered> {
   const { gatherFacts } = await import('../hosts/facts.ts');
   const questions = listFactQuestions(profile, embedded, known, jobs);
-  const upgrades = isPackageUpgrade({ allowed }) && { upgrades: true as const };
+  const upgradeQuestion = isPackageUpgrade({ allowed }) && { upgrades: true as const };
   const members = listMembers(profile);
   const facts = new Map<string, HostFacts>();
   const errors = new Map<string, WizardError>();
@@ -69,7 +73,7 @@ export async function gather({
     try {
       const hostFacts = await gatherFacts(
         transport,
-        { ...hostQuestions, files, reverse, ...upgrades },
+        { ...hostQuestions, files, reverse, ...upgradeQuestion },
         { signal, onBegun },
       );
       if (!embedded) await countForeignKeys(transport, hostFacts);
@@ -113,7 +117,8 @@ export async function gather({
       // A member that started during the inspection may have had no data yet, and would look as if it had lost it.
       const wasReadTooEarly =
         observed?.serving.includes(name) && Object.values(hostFacts.dataDirs).every(({ hasWal }) => hasWal !== true);
-      // Members look up the names of unexpected source addresses, so these are needed, too.
+      // etcd does a reverse DNS lookup of a peer's unexpected source address, so the host is asked for the same
+      // lookups.
       const reverse = listUnnamedSources(profile, listFacts(), name);
       // The paths of systemd's drop-ins are known only from the first inspection.
       const dropIns = hostFacts.services.etcd?.fragment?.match(/\/\S+\/etcd\.service\.d\/\S+/g) ?? [];
@@ -137,15 +142,18 @@ function withoutDanglingLinks(facts: HostFacts, { paths = [] }: FactQuestions): 
   return { ...facts, files: Object.fromEntries(Object.entries(facts.files).filter(([, file]) => isKept(file))) };
 }
 
-/** Counts the keys of an etcd without certificates: the package's default member is only stopped if it is empty. */
+/**
+ * Sets `keyCount` on each etcd process without arguments and certificates. That may be the package's default member,
+ * which is only stopped if it is empty.
+ */
 export async function countForeignKeys(transport: Transport, { etcdProcesses }: HostFacts): Promise<void> {
-  const plain = etcdProcesses.filter(
+  const defaultMembers = etcdProcesses.filter(
     ({ environment, argv }) =>
       argv.length <= 1 && !Object.keys(environment).some((name) => name.endsWith('_CERT_FILE')),
   );
-  if (plain.length === 0) return;
+  if (defaultMembers.length === 0) return;
   const { countStoredKeys } = await import('../health/stored-keys.ts');
-  for (const process of plain) process.keyCount = await countStoredKeys(transport, process);
+  for (const member of defaultMembers) member.keyCount = await countStoredKeys(transport, member);
 }
 
 /**
@@ -191,7 +199,7 @@ async function dialAll(
 ): Promise<DialFact[]> {
   if (members.length === 0) return [];
   const { dialMatrix } = await import('../health/connectivity.ts');
-  return dialMatrix(new Map(transports), members, { controller: true, timeoutMs: DIAL_MS, signal });
+  return dialMatrix(new Map(transports), members, { controller: true, timeoutMs: DIAL_TIMEOUT_MS, signal });
 }
 
 /** Keeps only the entries of the profile's hosts. */

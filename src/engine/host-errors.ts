@@ -27,7 +27,7 @@ export function mergePromptErrors(errors: readonly WizardError[]): WizardError {
 }
 
 /** The host did answer with these errors, so "could not be reached" would mislead. */
-const ANSWERED: readonly ErrorCode[] = [
+const CODES_OF_REACHED_HOSTS: readonly ErrorCode[] = [
   'privilege',
   'authentication',
   'host-key-unknown',
@@ -37,11 +37,13 @@ const ANSWERED: readonly ErrorCode[] = [
 
 export function toUnreachableHost(host: string, error: WizardError): UnreachableHost {
   const { code, message, step, why, next } = error;
+  // The address now belongs to another member's host.
   if (error instanceof OtherMemberError)
     return { host, what: message, reason: why ?? '', next: [], answersAs: error.owner };
   if (code === 'host-withheld') return { host, what: message, reason: why ?? '', next: [...next], isWithheld: true };
-  const changed = error instanceof ChangedKeyError && { changedKey: error.key };
-  if (ANSWERED.includes(code)) return { host, what: message, reason: why ?? '', next: [...next], ...changed };
+  const changedHostKey = error instanceof ChangedKeyError && { changedKey: error.key };
+  if (CODES_OF_REACHED_HOSTS.includes(code))
+    return { host, what: message, reason: why ?? '', next: [...next], ...changedHostKey };
   // The finding already states that the host could not be reached.
   const texts = step === 'connecting' && why !== undefined ? [why] : [message, why];
   return { host, reason: texts.filter(Boolean).join(' '), next: [...next] };

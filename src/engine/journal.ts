@@ -1,6 +1,7 @@
 /**
  * Keeps an operation in the journal of unfinished operations, from before its first change on a host until it is
- * verified. Also builds the commands that repeat or resume it.
+ * verified. Also builds the commands that repeat or resume it. The default operation is a replay: a run that makes
+ * the hosts match the profile.
  */
 
 import { formatOwnCommand, formatRetry } from '../base/retry.ts';
@@ -54,6 +55,7 @@ export function getCommandAfterSigning(run: Pick<Run, 'operation' | 'profileName
 }
 
 export async function beginOperation(run: Run): Promise<void> {
+  // Such an operation tracks its own progress, and an embedded (local) cluster ends with its run.
   if (run.operation.hasOwnRecord || run.embedded) return;
   await run.state.operations.begin({ ...getEntry(run.operation), command: getResumeCommand(run), begunAt: run.now() });
 }
@@ -65,6 +67,7 @@ export function isFinishedBy(
 ): boolean {
   // A restore replaces the cluster's data, so nothing is left of an earlier operation.
   if (isRestore(operation)) return true;
+  // `allowed.off` lists the members that are down or skipped.
   const doesWholeReplay =
     !postponesOtherWork(operation) && !isRenewal(operation) && operation.allowed.off === undefined;
   if (doesWholeReplay && getJournalKind(entry, journalKinds).isFinishedByReplay) return true;
@@ -75,14 +78,14 @@ export const endOperations = (run: Pick<ConvergeOptions, 'operation' | 'journalK
   run.state.operations.end((entry) => isFinishedBy(run, entry));
 
 /**
- * The command to store with the operation's certificate signing requests. An operation that postpones other work requests certificates
- * for itself alone, so no replay can continue it.
+ * The command to store with the operation's certificate signing requests. An operation that applies only its own change
+ * (`postponesOtherWork`) requests certificates for itself alone, so no replay can continue it.
  */
 export const getOwnCommand = (operation: Operation): string | undefined =>
   postponesOtherWork(operation) ? operation.command : undefined;
 
 /**
- * @param requests by leaf id
+ * @param requests by certificate id, which is MEMBER/ROLE for a member's certificate
  * @returns the ids of the requests that the operation was waiting for
  */
 export function listOwnRequests(

@@ -19,15 +19,15 @@ type LockOptions = Pick<ConvergeOptions, 'profile' | 'lockOwner' | 'runId' | 'em
 };
 
 /**
- * Runs `work` while every connected host is locked. The loss of a lock aborts its signal: after a long sleep of this machine
- * another run may have begun. Hosts refuse commands of the given transports from that moment on.
+ * Runs `work` while every connected host is locked. A lock can be lost: after a long sleep of this machine another run
+ * may have begun. Then the signal of `work` aborts, and the hosts refuse commands on the transports that it was given.
  * @throws WizardError `locked` naming the holder, before `work` begins or when a lock is lost
  */
 export async function withLocks<T>(
   options: LockOptions,
   work: (signal: AbortSignal, transports: ReadonlyMap<string, Transport>, locks: readonly HeldLock[]) => Promise<T>,
 ): Promise<T> {
-  // An embedded cluster belongs to a single run.
+  // An embedded cluster runs on this computer for a single run, so it needs no locks.
   if (options.embedded) return work(options.signal, options.transports, []);
   const run = await options.runId?.();
   const locks = await takeLocks(options, run);
@@ -35,9 +35,9 @@ export async function withLocks<T>(
   const timer = setInterval(() => void refresh(locks, lockLost), REFRESH_MS);
   try {
     for (const { note } of locks) if (note) options.emit({ type: 'note', text: note });
-    const byHost = new Map(locks.map(({ host, transport }) => [host, transport]));
+    const guardedByHost = new Map(locks.map(({ host, transport }) => [host, transport]));
     const guardedTransports = new Map(
-      [...options.transports].map(([name, each]) => [name, byHost.get(each.host) ?? each]),
+      [...options.transports].map(([name, each]) => [name, guardedByHost.get(each.host) ?? each]),
     );
     return await work(AbortSignal.any([options.signal, lockLost.signal]), guardedTransports, locks);
   } catch (thrown) {
@@ -59,10 +59,10 @@ async function takeLocks({ profile, transports, lockOwner: owner }: LockOptions,
   const take = async ([, transport]: [string, Transport]) => {
     locks.push(await takeLock(transport, request));
   };
-  const inOrder = [...transports].sort(([a], [b]) => (a < b ? -1 : 1));
+  const sortedByName = [...transports].sort(([a], [b]) => (a < b ? -1 : 1));
   try {
-    await forEachHost(inOrder.slice(0, 1), take);
-    await forEachHost(inOrder.slice(1), take);
+    await forEachHost(sortedByName.slice(0, 1), take);
+    await forEachHost(sortedByName.slice(1), take);
     return locks;
   } catch (thrown) {
     await release(locks, run);

@@ -1,7 +1,6 @@
 /**
- * The last stage of planning: reads the revision of any data that the plan sets aside, so that `plan/data-losses.ts`
- * can warn of a loss. Every plan of the engine passes here; an uninstall reads nothing. A rescue adds its hosts in
- * `features/rescue/left-out.ts`.
+ * The last stage of planning: reads the etcd revision of each data directory that the plan would move aside, so that
+ * `plan/data-losses.ts` can warn of lost writes. Every plan of the engine passes here; an uninstall reads nothing.
  */
 import type { Transport } from '../hosts/transport.ts';
 import { listDataToRead, withDataLosses } from '../plan/data-losses.ts';
@@ -15,6 +14,8 @@ export async function withLosses(
   input: PlanInput,
   plan: Plan,
 ): Promise<Plan> {
+  // `restored`: the data that a restore puts in place. `leftOut`: readings of the hosts that a rescue leaves out, made
+  // in `features/rescue/left-out.ts`.
   const { restored, leftOut = [] } = operation.plan ?? {};
   const folders = listDataToRead(input, plan, restored);
   if (plan.actions.length === 0 || folders.length + leftOut.length === 0) return plan;
@@ -24,6 +25,7 @@ export async function withLosses(
   ]);
   const readings = await Promise.all(
     folders.map(async (folder) => {
+      // The plan already knows why this folder cannot be read.
       if ('problem' in folder) return folder;
       const { host, from, problemIfEmpty: problem } = folder;
       const transport = connected.get(host);

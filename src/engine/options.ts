@@ -1,4 +1,9 @@
-/** Options of a run, and what an operation adds to them. */
+/**
+ * Options of a run, and what an operation adds to them.
+ * A replay is the plain run that makes the hosts match the profile; an operation, such as an upgrade, extends or
+ * replaces it. An operation's "own edit" is the change that it makes to the profile. The user's other edits are
+ * "waiting edits", left to a replay. An embedded cluster runs on this computer, without hosts.
+ */
 
 import type { WizardError } from '../base/errors.ts';
 import type { HostFacts } from '../base/facts.ts';
@@ -57,7 +62,9 @@ export interface ConvergeOptions extends JobSecrets {
   dryRun: boolean;
   /** The run makes a change that is not saved yet, an own edit or a revocation. A later `plan` would not show it. */
   isUnsaved?: boolean;
+  /** Hosts on which another etcd may be stopped and its data moved aside (--take-over). */
   takeOver: string[];
+  /** The run may undo newer changes from another computer (--undo-newer). */
   undoNewer?: boolean | undefined;
   newCaPassphrase?: string;
   downloadProblem?: PlanInput['downloadProblem'];
@@ -102,6 +109,7 @@ export interface Operation {
    * none.
    */
   owns?: Owns | undefined;
+  /** Where the operation may differ from a replay. */
   allowed: Allowed;
   plan?: OperationPlan;
   /** The command that runs the operation again, also after an interruption. Default: a replay. */
@@ -118,7 +126,7 @@ export interface Operation {
   journal?: Pick<UnfinishedOperation, 'kind'> & Partial<Pick<UnfinishedOperation, 'members' | 'decided'>>;
   /** It records its progress itself, and needs no entry in the journal. */
   hasOwnRecord?: true;
-  /** It takes the cluster down, and with it the files of its clients. */
+  /** It removes the cluster, and with it the files of its clients. */
   disconnectsClients?: true;
   /** A host that is no longer in the profile, and is connected, too. */
   formerHost?: ProfileHost;
@@ -137,6 +145,7 @@ export interface Operation {
   settle?(run: ConvergeOptions, transports: ReadonlyMap<string, Transport>): Promise<ConvergeOptions>;
   /** Called once the plan is accepted, before anything is changed. It is called again if a second plan follows. */
   begin?(run: ConvergeOptions, transports: ReadonlyMap<string, Transport>): Promise<void>;
+  /** Called before each round, a numbered group of the plan's actions on the hosts. */
   beforeRound?(context: ApplyContext, round: number): Promise<void>;
   /** Called when all steps are done, in this run or an earlier one. */
   beforeVerification?(run: ConvergeOptions, plan: Plan): Promise<void>;
@@ -171,7 +180,7 @@ export interface ClientUpdater {
   extendPlan(run: ConvergeOptions, plan: Plan, members: ReadonlyMap<string, Transport>): Promise<Plan>;
   /** Records its decisions before the first host is changed. */
   begin?(): Promise<void>;
-  /** Skips a host that fails. */
+  /** Writes the clients' files. Skips a host that fails. */
   apply(run: ConvergeOptions, plan: Plan, stamp: string, touched: Set<string>): Promise<void>;
   /** @returns what the user has to do on those hosts @throws WizardError if a requested connection does not work */
   conclude(run: ConvergeOptions, plan: Plan): Promise<string[]>;
@@ -187,7 +196,7 @@ export type Steps = {
   [K in Preparation['kind']]: (context: ApplyContext, action: ActionOf<K>) => Promise<void>;
 };
 
-/** Shared input of all actions of a run. */
+/** Shared input of all actions of a run. The "controller" is this computer. */
 export interface ApplyContext extends Omit<ConvergeOptions, 'authority'> {
   /** The profile's name or path, quoted for commands in messages. */
   profileArg: string;
@@ -196,6 +205,7 @@ export interface ApplyContext extends Omit<ConvergeOptions, 'authority'> {
   plan: Plan;
   /** One open connection a member, by member name. */
   transports: ReadonlyMap<string, Transport>;
+  /** The cluster's CA, not yet opened for signing. */
   source: CaSource;
   /** Opens the CA for signing, which may ask for a passphrase. */
   authority(): Promise<CertificateAuthority>;
@@ -205,7 +215,7 @@ export interface ApplyContext extends Omit<ConvergeOptions, 'authority'> {
   stamp: string;
   /** Peer certificates issued in this run, by member, to verify the peer ports. */
   peerCredentials: Map<string, TlsCredentials>;
-  /** Members of an adopted cluster may still have no TLS. */
+  /** Members of an adopted cluster (one that etcd-wizard did not set up) may still have no TLS. */
   plain?: boolean;
   /** Members that this run has started, and that therefore have the profile's client port. */
   started?: Set<string>;

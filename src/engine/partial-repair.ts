@@ -8,11 +8,14 @@ import type { Plan } from '../plan/types.ts';
 import type { ConvergeOptions, Operation } from './options.ts';
 import { toSummary } from './summary.ts';
 
-export function toPartialRepair({ operation, profileName }: ConvergeOptions, off: readonly string[]): Operation {
-  const partial = { ...operation, allowed: { ...operation.allowed, off } };
+export function toPartialRepair(
+  { operation, profileName }: ConvergeOptions,
+  skippedHosts: readonly string[],
+): Operation {
+  const partial = { ...operation, allowed: { ...operation.allowed, off: skippedHosts } };
   if (!isRepair(operation)) return partial;
-  // A repair is usually resumed as a replay, but that needs all hosts. So this one has no journal entry, and the doctor
-  // finds what is left.
+  // A repair is usually resumed by a full run (`replay`), but that needs all hosts. So `hasOwnRecord` keeps this one
+  // out of the journal of unfinished operations, and the doctor finds what is left.
   return { ...partial, hasOwnRecord: true, resume: `etcd-wizard doctor ${quote(profileName)} --fix` };
 }
 

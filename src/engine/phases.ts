@@ -34,7 +34,7 @@ export interface ConvergeResult {
   outcome: 'healthy' | 'removed' | 'nothing-to-do' | 'declined';
   plan: Plan;
   summary: string[];
-  /** What a healthy run has applied: the profile without the edits that wait. */
+  /** What a healthy run has applied: the profile without the edits that the operation leaves to a later replay. */
   applied?: ConvergeOptions['profile'];
   /** Hosts that a finished repair has left out. */
   skipped?: string[] | undefined;
@@ -76,6 +76,7 @@ export async function runPhases(runOfAllHosts: Run): Promise<RoundResult> {
         currentPlan,
       );
       const applied = await apply(lockedRun, currentPlan, touched);
+      // `apply` returns a final result if the user declined its second plan.
       return 'outcome' in applied ? applied : verify(lockedRun, applied);
     });
   } catch (thrown) {
@@ -95,6 +96,7 @@ function withoutSkipped(run: Run, { skipped }: Plan): Run {
 async function makePlan({ options, planNow, members }: Run, locks?: readonly HeldLock[]): Promise<Plan> {
   const comparedPlan = await withEarlierRestart(options, members, await planNow(locks));
   const memberPlan = await options.state.acceptedWarnings.mark(comparedPlan);
+  // `waiting`: for certificates from an external CA. `unfinished`: the plan has only preliminary steps.
   if (memberPlan.waiting || memberPlan.unfinished || isBlocked(memberPlan)) return memberPlan;
   const plan = (await options.clients?.extendPlan(options, memberPlan, members)) ?? memberPlan;
   if (plan.actions.length > 0 || isBlocked(plan)) return plan;
@@ -139,7 +141,7 @@ async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<A
   const { options, source, stamp, transports } = run;
   await begin(run, firstPlan);
   const { applyPlan } = await import('./apply/run.ts');
-  const known = await options.state.read();
+  const controllerState = await options.state.read();
   let authority: Promise<CertificateAuthority> | undefined;
   const context: Omit<ApplyContext, 'plan'> = {
     ...options,
@@ -154,7 +156,7 @@ async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<A
     credentials: async () => (await requireMemberAccess(options.profile, options.state)).credentials,
     stamp,
     peerCredentials: new Map(),
-    plain: canServeWithoutTls(known),
+    plain: canServeWithoutTls(controllerState),
     touched,
     started: new Set(),
   };
@@ -170,8 +172,8 @@ async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<A
   }
   const actions = plan.actions.filter(({ kind }) => kind !== 'client-files' && kind !== 'record-settings');
   const members = pickMembers(options.profile, transports);
-  // A new CA is recorded on the members first, so that no other computer takes it away, even if this run is
-  // interrupted.
+  // A new CA goes into the members' record of applied settings first, so that a run from another computer does not
+  // remove it, even if this run is interrupted.
   if (actions.some(({ kind }) => kind === 'rotate-ca')) await recordApplied(options, members, plan);
   await applyPlan({ ...context, plan: { ...plan, actions } });
   await options.clients?.apply(options, plan, stamp, touched);
@@ -183,7 +185,7 @@ async function apply(run: Run, firstPlan: Plan, touched: Set<string>): Promise<A
   const record = async () => void (await recordApplied(options, members, plan));
   const recordAction = plan.actions.find(({ kind }) => kind === 'record-settings');
   if (!plan.waiting) await (recordAction ? performAction(recordAction, options, record) : record());
-  const formerUrls = options.operation.formerUrls ?? listAdoptedUrls(known);
+  const formerUrls = options.operation.formerUrls ?? listAdoptedUrls(controllerState);
   return { plan, peerCredentials: context.peerCredentials, formerUrls };
 }
 
@@ -192,6 +194,7 @@ async function begin({ options, members }: Run, plan: Plan): Promise<void> {
   await options.operation.begin?.(options, members);
   await options.clients?.begin?.();
   await recordDecisions(options, plan);
+  // What an earlier restart and the last verification have recorded is outdated once this run changes the hosts.
   await settleEarlierRestart(options, plan);
   await options.state.forgetProof();
 }
@@ -234,8 +237,8 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
 
 /** A plan without actions needs neither a confirmation nor a lock. */
 async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Promise<ConvergeResult> {
-  const differences = plan.findings.filter(({ id }) => id === DATA_DIFFERS);
-  const unmet = [...describeSkipped(plan, options), ...describeUnmet(plan), ...toSummary(differences)];
+  const dataWarnings = plan.findings.filter(({ id }) => id === DATA_DIFFERS);
+  const warningLines = [...describeSkipped(plan, options), ...describeUnmet(plan), ...toSummary(dataWarnings)];
   const defaultHeadline =
     listUnmet(plan).length > 0 || hasUnappliedFields(plan) || plan.skipped
       ? t`Nothing was changed.`
@@ -247,7 +250,7 @@ async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Pr
   if (!plan.removal && isVerifiable(plan)) summary.push(...(await verifyRun(options, members, true)));
   // Of the runs without actions, only a replay clears a warning about differing data. Otherwise a scheduled renewal
   // could clear it before the user has seen it.
-  if (differences.length === 0 || options.operation === REPLAY) await settleEarlierRestart(options, plan);
+  if (dataWarnings.length === 0 || options.operation === REPLAY) await settleEarlierRestart(options, plan);
   // The run that applied the plan may have been killed before it recorded the result.
   await recordDecisions(options, plan);
   await recordUnchanged(options, members, plan);
@@ -256,11 +259,16 @@ async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Pr
   return {
     outcome: 'nothing-to-do',
     plan,
-    summary: plan.removal ? [...conclusion, ...clientLines] : [...summary, ...unmet, ...clientLines, ...conclusion],
+    summary: plan.removal
+      ? [...conclusion, ...clientLines]
+      : [...summary, ...warningLines, ...clientLines, ...conclusion],
   };
 }
 
-/** The clients' own summary repeats their warnings. */
+/**
+ * Warnings about what the profile asks for and the run has not achieved. Those about clients are in the clients' own
+ * summary.
+ */
 const describeUnmet = (plan: Plan): string[] =>
   toSummary(listUnmet(plan).filter(({ id }) => !id.startsWith('client-')));
 

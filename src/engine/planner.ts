@@ -35,7 +35,7 @@ export type PlanNow = (locks?: readonly Pick<HeldLock, 'host' | 'lastRelease'>[]
 /** An older plan is not reused, since the hosts may have been changed manually. */
 const RECENT_MS = 10_000;
 
-/** @returns the planning function; a run plans more than once, with the same stamp and the same new token */
+/** @returns the planning function; a run plans more than once, with the same timestamp and new cluster token */
 export async function createPlanner(
   options: ConvergeOptions,
   connected: ReadonlyMap<string, Transport>,
@@ -50,7 +50,7 @@ export async function createPlanner(
   const { inspectCertificates } = await import('../pki/certificate.ts');
   let facts: readonly HostFacts[] = [];
   let absentHosts = unconnectedHosts;
-  const plan = async () => {
+  const computePlan = async () => {
     const controllerState = await readRecords(options);
     const access = await readMemberAccess(profile, state);
     const clientPlaces = await state.readClientPlaces();
@@ -106,12 +106,14 @@ export async function createPlanner(
   };
   let lastPlan: { at: number; plan: Plan } | undefined;
   return async (locks) => {
+    // Each lock's last release is still the one that the facts show, so no other run has held it since.
     const isUnchanged = locks?.every(
       ({ host, lastRelease }) =>
         lastRelease !== undefined && facts.some((each) => each.host === host && each.lastRelease === lastRelease),
     );
     const at = performance.now();
-    if (lastPlan === undefined || !isUnchanged || at - lastPlan.at > RECENT_MS) lastPlan = { at, plan: await plan() };
+    if (lastPlan === undefined || !isUnchanged || at - lastPlan.at > RECENT_MS)
+      lastPlan = { at, plan: await computePlan() };
     return lastPlan.plan;
   };
 }
@@ -136,7 +138,7 @@ async function completePlan(options: ConvergeOptions, source: CaSource, reading:
   const isSetup = bootstrappedAt === undefined && !isUpgrade;
   const archives =
     neededArchives.size > 0 ? await options.archives?.examine(neededArchives, resolved?.archives, isSetup) : undefined;
-  const usesAuth = isUpgrade ? await askForAuth(options) : undefined;
+  const usesAuth = isUpgrade ? await queryUsesAuth(options) : undefined;
   const input: PlanInput = { ...firstInput, archives, usesAuth };
   const planWithArchives = archives === undefined && usesAuth === undefined ? firstPlan : planWith(input);
   options.onPlanned?.(input);
@@ -145,6 +147,7 @@ async function completePlan(options: ConvergeOptions, source: CaSource, reading:
     withAccess(planWith({ ...input, authority, withoutLogin: access?.withoutLogin }), access);
   if (!needsAuthority(input, planWithArchives)) return access ? planWithAccess() : planWithArchives;
   const authority = await source.inspect(listLeavesToSign(planWithArchives));
+  // Any other CA is external and signs later, so the plan needs the certificates that have come back so far.
   if (authority.signs === 'now') return planWithAccess(authority);
   const { listCertificateFindings, readSignedCertificates } = await import('./signed-certificates.ts');
   const signedCertificates = await readSignedCertificates(options.state, options.now(), authority);
@@ -170,19 +173,23 @@ async function withRevokedKey(
   return { ...plan, actions: planRevokedKey(host.name) };
 }
 
-/** A run does not warn about the unfinished operations that it continues. A dry run names them all. */
+/**
+ * Reads this computer's state of the cluster. It leaves out the unfinished operations that this run continues, so that
+ * the plan does not warn about them. A dry run keeps them all.
+ */
 async function readRecords(options: ConvergeOptions): Promise<ControllerState> {
   const { state, journalKinds, dryRun } = options;
   const known = await state.read();
   if (dryRun) return { ...known, running: await findRunning(state.folder) };
   const staysUnfinished = (each: UnfinishedOperation) =>
     getJournalKind(each, journalKinds).isReportedByReplay || !isFinishedBy(options, each);
+  // A restore is over once its token is the cluster's, and it has no data directories left to exchange.
   const isRestored = known.restore?.token === known.resolved?.token && !known.restore?.exchanges;
   return { ...known, operations: known.operations?.filter(staysUnfinished), ...(isRestored && { restore: undefined }) };
 }
 
 /** @returns undefined if no member answers */
-async function askForAuth({ profile, state }: ConvergeOptions): Promise<boolean | undefined> {
+async function queryUsesAuth({ profile, state }: ConvergeOptions): Promise<boolean | undefined> {
   const access = await readMemberAccess(profile, state);
   if (access === undefined) return undefined;
   const { askWithQuorum } = await import('../health/wait.ts');
@@ -203,7 +210,7 @@ export interface Reading {
  */
 const PAUSE_MS = 700;
 
-/** A member without a quorum stays in the state `activating`, so that the wait needs a limit. */
+/** A member without a quorum stays in systemd's state `activating`, so the wait needs a limit. */
 const MAX_READINGS = 4;
 
 /**
@@ -216,6 +223,7 @@ export async function readUntilStable(read: () => Promise<Reading>, signal: Abor
   let reading = await read();
   for (let count = 1; count < MAX_READINGS; count += 1) {
     const before = formatConclusions(reading);
+    // Nothing needs confirmation.
     if (before === '') break;
     await letHostsSettle(PAUSE_MS, signal);
     reading = await read();

@@ -25,7 +25,10 @@ export async function readDatabase(
   }
 }
 
-/** @throws WizardError `interrupted` */
+/**
+ * Turns an error into a reading that says why the host's data could not be read.
+ * @throws WizardError `interrupted`
+ */
 export function toUnread(host: string, thrown: unknown): DataReading {
   const error = asWizardError(thrown);
   if (error.code === 'interrupted') throw error;

@@ -29,19 +29,20 @@ export async function readChangedHosts(
   return (await Promise.all([...transports].map(read))).flat();
 }
 
+/** Saves the baseline. Hosts that were down or skipped keep their earlier entries. An embedded (local) cluster has none. */
 export async function recordHealthy(
   { profile, state, embedded, operation, now }: ConvergeOptions,
   facts: readonly HostFacts[],
 ): Promise<void> {
   if (embedded || facts.length === 0) return;
   const { describeHost } = await import('../state/describe-host.ts');
-  const { off = [] } = operation.allowed;
+  const { off: absentHosts = [] } = operation.allowed;
   const at = now();
-  const earlierRecord = off.length > 0 ? await state.lastHealthy.read() : undefined;
-  const absentHosts = Object.entries(earlierRecord?.hosts ?? {}).filter(([name]) => off.includes(name));
+  const earlierRecord = absentHosts.length > 0 ? await state.lastHealthy.read() : undefined;
+  const keptEntries = Object.entries(earlierRecord?.hosts ?? {}).filter(([name]) => absentHosts.includes(name));
   await state.lastHealthy.save({
     healthyAt: at,
     members: Object.fromEntries(listMembers(profile).map(({ name, peerUrl }) => [name, peerUrl])),
-    hosts: Object.fromEntries([...absentHosts, ...facts.map((each) => [each.host, describeHost(each, at)] as const)]),
+    hosts: Object.fromEntries([...keptEntries, ...facts.map((each) => [each.host, describeHost(each, at)] as const)]),
   });
 }

@@ -23,7 +23,8 @@ export async function recordDecisions(options: ConvergeOptions, plan: Plan): Pro
   await state.cas.writeTrusted();
   for (const job of options.jobs ?? []) await job.record?.(options);
   if (isRestore(operation)) return;
-  // A revocation takes effect in the second plan, which the user may still decline.
+  // An `unfinished` plan has only preliminary steps. A revocation then takes effect in the second plan, which the user
+  // may still decline.
   const isDecided = (each: RevokedCertificate) => !(unfinished && state.revocation?.certificates.includes(each));
   await state.saveResolved({ ...resolved, revoked: resolved.revoked?.filter(isDecided) });
   if (plan.state === 'new' && plan.nextRecord && options.history?.seenRecord === undefined) {
@@ -42,17 +43,21 @@ export async function conclude(options: ConvergeOptions, plan: Plan, stamp: stri
   const summary = (await operation.conclude?.(options, plan)) ?? [];
   if (plan.removal) return summary;
   const { inspectCertificate, inspectCertificates } = await import('../pki/certificate.ts');
-  // Adopted members keep their own configuration during a membership change and in phase 1 of a CA rotation.
+  // `allowed.off` lists the members that were down or skipped.
+  const includedAllHosts = operation.allowed.off === undefined;
+  // Adopted members (not set up by etcd-wizard) keep their own configuration during a membership change and in phase 1
+  // of a CA rotation.
   const isFirstPhase = (await state.cas.rotation())?.phase === 'trust';
   await state.markBootstrapped(now(), {
-    keepsAdopted: postponesOtherWork(operation) || isFirstPhase || operation.allowed.off !== undefined,
+    keepsAdopted: postponesOtherWork(operation) || isFirstPhase || !includedAllHosts,
     caPlace: hasOwnAuthority(profile) ? undefined : formatCaPlace(profile),
-    isWhole: operation.allowed.off === undefined,
+    isWhole: includedAllHosts,
   });
   const { requests = {}, ca, issued, clients } = await state.read();
   let finishedRequests = listOwnRequests(operation, requests);
   if (hasUnappliedFields(plan)) {
-    // Any unused request may belong to a waiting edit, and the CA may be signing it now.
+    // An unused CSR may belong to a profile edit that this run has not applied, and the CA may be signing it now. So
+    // only CSRs whose key is in use are closed.
     const pems = [...Object.values(issued).map(({ certificatePem }) => certificatePem), ...Object.values(clients)];
     const keysInUse = pems.map((each) => tryInspect({ inspect: inspectCertificates }, each)?.publicKey);
     finishedRequests = finishedRequests.filter((id) => keysInUse.includes(requests[id]?.publicKey));

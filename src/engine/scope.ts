@@ -1,11 +1,10 @@
 /**
- * The first of two layers that keep an operation from applying more than its own fields. Every run passes both.
- *
- * This layer handles the edits that the user has made on this computer. Their old values are in this computer's own record, so it puts
- * them back before planning, and every later step sees a profile without the waiting edits. An operation without `owns` takes no field.
- *
- * The second layer, `plan/applied/keep-settings.ts`, handles the differences whose old values only the hosts know. The glossary in
- * docs/architecture.md defines the terms of both.
+ * The first of two layers that keep an operation, such as an upgrade, from applying more of the profile than its own
+ * fields (`owns`). Every run passes both.
+ * This layer handles pending edits: fields that the user has changed on this computer since the seen record, its copy
+ * of the settings that were last applied. Those that the operation does not own wait for a replay, the run that applies
+ * the whole profile. Their old values are put back before planning, so no later step sees them.
+ * The second layer, `plan/applied/keep-settings.ts`, handles the differences whose old values only the hosts know.
  */
 import { formatStamp } from '../base/format.ts';
 import type { Transport } from '../hosts/transport.ts';
@@ -65,6 +64,7 @@ function listEditsThatMayWait(options: ConvergeOptions): Difference[] {
   const { wantedProfile, savedProfile, owns } = history;
   const oldSettings = applyOwnEdit(seenRecord.profile, history);
   const differences = listPendingEdits(oldSettings, wantedProfile);
+  // A run with a profile given by its path bypasses the saved profile. The differences that it left are no edits.
   const pendingEdits = savedProfile ? withoutBypassed(differences, seenRecord) : differences;
   return pendingEdits.filter((edit) => canWait(edit) && !isFirstSchedule(edit) && !owns?.(edit));
 }
@@ -81,13 +81,21 @@ export async function inspectCluster(
   transports: Transports,
 ): Promise<ClusterView> {
   const { inspectCertificates } = await import('../pki/certificate.ts');
-  const [known, access] = await Promise.all([state.read(), readMemberAccess(profile, state)]);
-  const gathered = await gather({ profile, transports, ...access, known, jobs, emit: () => undefined, signal });
+  const [controllerState, access] = await Promise.all([state.read(), readMemberAccess(profile, state)]);
+  const gathered = await gather({
+    profile,
+    transports,
+    ...access,
+    known: controllerState,
+    jobs,
+    emit: () => undefined,
+    signal,
+  });
   const now = Date.now();
   return buildClusterView({
     profile,
     ...gathered,
-    state: known,
+    state: controllerState,
     now,
     freshToken: '',
     takeOver: [],

@@ -17,7 +17,7 @@ export interface SignedCertificates extends MatchResult {
 }
 
 /**
- * @param trusted CAs that the cluster will trust, for anchors without a stored one
+ * @param trusted the client and peer CA ("anchors") that the cluster will trust; each counts only if none is stored
  * @param now epoch milliseconds
  * @throws WizardError `state` when the folder cannot be read
  */
@@ -26,12 +26,12 @@ export async function readSignedCertificates(
   now: number,
   trusted: { anchors: Partial<Record<Anchor, string>>; chainPem?: string } = { anchors: {} },
 ): Promise<SignedCertificates> {
-  const [known, responses, { matchResponses }] = await Promise.all([
+  const [controllerState, responses, { matchResponses }] = await Promise.all([
     state.read(),
     state.requests.readResponses(),
     import('../state/requests/match.ts'),
   ]);
-  const { requests = {}, ca } = known;
+  const { requests = {}, ca } = controllerState;
   const anchors = Object.fromEntries(
     (['client', 'peer'] as const).flatMap((anchor) => {
       const pem = ca[anchor]?.certificatePem ?? trusted.anchors[anchor];
@@ -46,7 +46,7 @@ export async function readSignedCertificates(
     answers: responses,
     anchors,
     chainPem,
-    settled: await listKeysInUse(known),
+    settled: await listKeysInUse(controllerState),
     now,
   });
   const signed = Object.entries(requests).map(([id, record]) => {
@@ -56,7 +56,7 @@ export async function readSignedCertificates(
   return { ...matched, requests: Object.fromEntries(signed) };
 }
 
-/** Public keys of certificates in use, which may still be in the folder. */
+/** Public keys of the certificates in use. Their files may still be in the folder, and answer no open request. */
 async function listKeysInUse({ issued, clients }: ControllerState): Promise<string[]> {
   const { inspectCertificates } = await import('../pki/certificate.ts');
   const pems = [...Object.values(issued).map(({ certificatePem }) => certificatePem), ...Object.values(clients)];

@@ -6,8 +6,8 @@ import { ARCHIVE_STEPS } from '../plan/archive-steps.ts';
 import type { PreflightFinding } from '../plan/finding.ts';
 import { isCommand } from '../terminal/plain-lines.ts';
 
-const replaceHosts = (text: string, hosts: readonly string[], by: string): string =>
-  text.replace(/[\w-]+(?:\.[\w-]+)*/g, (word) => (hosts.includes(word) ? by : word));
+const replaceHosts = (text: string, hosts: readonly string[], replacement: string): string =>
+  text.replace(/[\w-]+(?:\.[\w-]+)*/g, (word) => (hosts.includes(word) ? replacement : word));
 
 /** Remedies that differ only in the name of the host share their sentences. Each host keeps its own commands. */
 export function formatRemedies(stops: readonly PreflightFinding[]): string[] {
@@ -25,7 +25,10 @@ export function formatRemedies(stops: readonly PreflightFinding[]): string[] {
   });
 }
 
-/** @returns the shortcut for another release archive, if one could unblock the plan */
+/**
+ * Tells the front end to offer a change of release archive, if that could unblock the plan.
+ * @returns `archive`: the remedy's step that proposes it, or '' if an archive is at fault but no step does; else absent
+ */
 export function findArchiveShortcut(stops: readonly PreflightFinding[]): { archive?: string } {
   const steps = stops.flatMap(({ remedy }) => remedy);
   const archive = Object.values(ARCHIVE_STEPS).find((step) => steps.includes(step));

@@ -2,6 +2,7 @@
 ## ignored.
 fail() { printf '%s\n' "$1" >&2; exit 1; }
 . ../hosts/scripts/enter.sh
+## Safely enters the file's folder, creating it with umask 022 if needed. The folder must belong to the current user.
 enter_or_create "${1%/*}" 022 && [ -O . ] || exit 1
 umask 077
 cat >".applied.$$" && mv -f -- ".applied.$$" "${1##*/}"

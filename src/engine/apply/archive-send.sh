@@ -11,6 +11,7 @@ shift 6
 work=$root/.$name.$$
 fail() { printf '%s\n' "@! $1" >&2; rm -rf -- "$work"; exit 70; }
 mkdir -p -- "$root" || fail "$root cannot be made"
+## Already installed from the same archive (`there` is the recorded checksum): only drain the input.
 if [ -r "$root/$name/archive.sha256" ] && read -r there rest <"$root/$name/archive.sha256" && [ "$there" = "$sum" ]; then
   cat >/dev/null; exit 0
 fi
@@ -25,6 +26,7 @@ archive=$work/archive.tar.gz
 # A newly forked shell may lose a TERM. It also ends when the archive is gone.
 { while sleep 1 >/dev/null && [ -e "$archive" ]; do printf '%s\n' "@got $(stat -c %s "$archive")"; done; } </dev/null 2>/dev/null &
 watcher=$!
+## `taken` is the exit code of cat, and `is` the checksum of what arrived.
 cat >"$archive"; taken=$?
 kill -KILL "$watcher" 2>/dev/null
 [ $taken -eq 0 ] || fail 'the archive could not be stored'
@@ -42,6 +44,7 @@ rm -f -- "$archive"
 chmod 0755 "$work/programs" "$work/programs"/* || fail 'the mode cannot be set'
 # Below /usr/local/lib SELinux would take them for libraries.
 [ ! -e /sys/fs/selinux/enforce ] || chcon -R -t bin_t "$work/programs"
+## `within` is an optional time limit, and `said` the output of `etcd --version`.
 within='timeout 30'
 command -v timeout >/dev/null || within=
 said=$(ETCD_UNSUPPORTED_ARCH=$arch $within "$work/programs/etcd" --version 2>&1 </dev/null)

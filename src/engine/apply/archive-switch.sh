@@ -10,10 +10,13 @@ work=.etcd-wizard.$$
 # shellcheck disable=SC2115 # `work` is never empty.
 fail() { printf '%s\n' "@! $1" >&2; rm -rf -- "$root/$work" "$links/$work"; exit 70; }
 [ -x "$root/$name/etcd" ] || fail "$root/$name/etcd is not there"
+## `was` is the version that was active so far.
 was=$(readlink "$root/current")
 rm -rf -- "$root"/.etcd-wizard.* "$links"/.etcd-wizard.*
 mkdir -p -- "$links" && mkdir -- "$root/$work" "$links/$work" || fail "$root and $links cannot be written to"
 new=
+## archive.ts fills in the programs. `new` collects those whose link is prepared; `may` is set if a path may be
+## replaced.
 for program in @PROGRAMS@; do
   [ -e "$root/$name/$program" ] || continue
   link=$links/$program

@@ -13,13 +13,13 @@ import { getBackupFolder } from './context.ts';
 import { runScript } from './run-script.ts';
 
 /**
- * The script's own header lists its arguments. Its `mv` replaces a link of the same name by a rename, without following
- * it.
+ * Activates a version; archive-switch.sh lists the arguments. Its `mv` replaces an existing symlink atomically, without
+ * following it.
  */
 export const SWITCH_SCRIPT = fillScript(switchTemplate, { PROGRAMS: PROGRAMS.join(' ') });
 
 /** The timeout is generous, because 25 MB may go to a Raspberry Pi over a slow line. */
-const SEND_MS = 30 * 60_000;
+const SEND_TIMEOUT_MS = 30 * 60_000;
 const MIB = 2 ** 20;
 
 export async function sendArchive(
@@ -32,7 +32,7 @@ export async function sendArchive(
   await runScript(context, host, SEND_SCRIPT, {
     args: [PROGRAM_FOLDER, posix.basename(getVersionFolder(version)), sha256, version, arch, top, ...programs],
     input,
-    timeoutMs: SEND_MS,
+    timeoutMs: SEND_TIMEOUT_MS,
     step: t`upload the archive`,
     ...describeFailure(version),
     isProgress: (line) => {
@@ -64,6 +64,7 @@ export const switchPrograms = (
     ...describeFailure(version),
   });
 
+/** The error options for `runScript`. Both scripts print the reason of a failure as "@! TEXT". */
 const describeFailure = (version: string) => ({
   code: 'install' as const,
   what: t`etcd ${version} could not be installed`,

@@ -1,4 +1,7 @@
-/** CA actions on the controller: own CAs, the certificate of an external CA, client certificates. */
+/**
+ * CA actions on the controller (this computer): own CAs, the certificate of an external CA, client certificates. An
+ * "anchor" names one of the two CAs, client or peer. `context.touched` collects the hosts that the run has changed.
+ */
 
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -55,6 +58,7 @@ export async function adoptAuthority(context: ApplyContext, action: ActionOf<'ad
   }
 }
 
+/** Sets up one prerequisite for using the external CA. */
 export async function provideAccess(context: ApplyContext, { id }: ActionOf<'ca-access'>): Promise<void> {
   context.touched.add(CONTROLLER);
   await context.source.access?.apply(id);

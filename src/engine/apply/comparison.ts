@@ -27,11 +27,11 @@ import { getTransport } from './context.ts';
 export type Baselines = ReadonlyMap<string, Baseline>;
 
 /** etcd transfers its leadership and closes its database. The unit allows a minute for that. */
-const STOP_MS = 90_000;
+const STOP_TIMEOUT_MS = 90_000;
 
 /**
  * Reads the state that these members must come back with. Call it before any step that may stop them. It uses only what
- * the members report now, and no earlier record, because a difference stops them.
+ * the members report now: a member that differs gets stopped, so an outdated record would do harm.
  */
 export async function readBaselines(
   { plan, operation, profile, state, signal }: ApplyContext,
@@ -45,6 +45,7 @@ export async function readBaselines(
   }
   const states = await readMemberStates(await getTarget(), signal);
   const baselines = new Map(hosts.map((host) => [host, findBaseline(host, states, profile.hosts.length)]));
+  // The first baseline is saved, so that a later run can still compare if this one is interrupted.
   const [{ clusterId, revision } = {}] = baselines.values();
   if (clusterId !== undefined && revision !== undefined) await saveBeforeRestart(state, { clusterId, revision });
   return baselines;
@@ -52,7 +53,7 @@ export async function readBaselines(
 
 /**
  * Compares each member as soon as it answers: one that has left the cluster would keep the wait for the quorum going for minutes.
- * @returns what to call after each sample of the links; it throws WizardError `proof`
+ * @returns what to call after each poll of the members' connections; it throws WizardError `proof` on a difference
  */
 export function watchReturn(context: ApplyContext, baselines: Baselines): (links: readonly Link[]) => Promise<void> {
   const uncompared = new Map([...baselines].filter(([, { clusterId }]) => clusterId !== undefined));
@@ -71,7 +72,10 @@ export function watchReturn(context: ApplyContext, baselines: Baselines): (links
   };
 }
 
-/** Writes that a member accepts into the wrong data are lost once the right data is back, so it is stopped. */
+/**
+ * Returns the error for a member that came back different. If it has the wrong data, it is stopped first: the writes
+ * that it accepts would be lost once the right data is back.
+ */
 async function rejectMember(
   context: ApplyContext,
   host: string,
@@ -80,10 +84,12 @@ async function rejectMember(
 ) {
   const member = { host, transport: context.transports.get(host) };
   if (!hasOtherData(differences)) return createDifferenceError(context, member, differences, t`The run stopped there.`);
-  // Members that share a quorum share its revision.
+  // Members that share a quorum share its revision, so a wrong revision stops all that were started.
   const hosts = differences.some(({ kind }) => kind === 'revision') ? started : [host];
   try {
-    await Promise.all(hosts.map((name) => context.service.stop(getTransport(context, name), { timeoutMs: STOP_MS })));
+    await Promise.all(
+      hosts.map((name) => context.service.stop(getTransport(context, name), { timeoutMs: STOP_TIMEOUT_MS })),
+    );
   } catch (thrown) {
     const outcome = t`Clients can use the wrong data until you stop etcd. ${asWizardError(thrown).message}`;
     return createDifferenceError(context, member, differences, outcome);

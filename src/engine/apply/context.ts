@@ -5,7 +5,7 @@ import type { Transport } from '../../hosts/transport.ts';
 import { getBackupRoot } from '../../runtimes/layout.ts';
 import type { ApplyContext } from '../options.ts';
 
-/** The host of actions on this machine. */
+/** The `host` name of actions that run on this computer. */
 export const CONTROLLER = 'controller';
 
 /** @throws WizardError `connect` when the host has no open connection */

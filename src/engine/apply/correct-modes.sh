@@ -5,6 +5,7 @@ fail() { printf '%s\n' "$1" >&2; exit 1; }
 . ../../hosts/scripts/enter.sh
 tab=$(printf '\t')
 while IFS="$tab" read -r mode owner group path; do
+## `reach`, from enter.sh, opens the file as descriptor 3. An owner of "-" leaves owner and group unchanged.
   reach "$path"
   [ "$owner" = - ] || chown -- "$owner:$group" /proc/self/fd/3 || exit 1
   chmod -- "$mode" /proc/self/fd/3 || exit 1

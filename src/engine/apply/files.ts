@@ -19,9 +19,12 @@ import { runScript } from './run-script.ts';
 type FilesAction = ActionOf<'files'>;
 
 /** etcd transfers its leadership and closes its database. The unit allows a minute for that. */
-const STOP_MS = 90_000;
+const STOP_TIMEOUT_MS = 90_000;
 
-/** Content that a member reads only at its start. Adopted members keep their own trust files, which are written as text. */
+/**
+ * Whether the content is a CA bundle or a CRL, which takes effect with the member's next start. Members that
+ * etcd-wizard did not set up keep their own CA files, which are written as `text`.
+ */
 const isTrust = (content: Content): boolean =>
   content.kind === 'trust' ||
   content.kind === 'revocations' ||
@@ -53,6 +56,7 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
       case 'imported-certificate':
         return Buffer.from(content.certificatePem);
       case 'pending-key':
+        // The key was created on the host for a CSR, and is copied there.
         return { copyOf: content.from, sha256: content.sha256 };
       case 'certificate':
       case 'key': {
@@ -72,6 +76,7 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
     owner: file.owner,
     group: file.group,
   });
+  // Versioned files go into a new folder that becomes active as a whole.
   const isVersioned = (file: FileChange) =>
     action.versioned !== undefined && dirname(file.path) === action.versioned.folder;
   const backupFolder = getBackupFolder(context);
@@ -86,12 +91,13 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
       ...writtenFiles.flatMap(({ content }) => (content.kind === 'pending-key' ? [content.from] : [])),
       ...(action.expiredKeys ?? []),
     ],
+    // `embedded`: the cluster of the `try` command, on this computer. It needs no backups, service manager or root.
     backupFolder: context.embedded ? undefined : backupFolder,
     after: context.embedded === undefined ? buildPostWriteScript(layout, action, backupFolder) : undefined,
   };
   context.touched.add(action.host);
-  // Imported certificates are recorded before they are written. Otherwise, after an interruption, their accepted
-  // differences from the request would cause a new request.
+  // Certificates from an external CA may differ from their CSR in ways that the user has accepted. They are recorded
+  // before they are written, so that an interruption does not lead to a new CSR.
   const imported = listImported(writtenFiles);
   if (Object.keys(imported).length > 0) await context.state.saveIssued(imported);
   // New trusted CAs are recorded first, too: the member reads them only at its next start, which an interruption may
@@ -99,7 +105,8 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
   if (writtenFiles.some(({ content, change, reason }) => isTrust(content) && change === 'replace' && reason))
     await context.state.saveUnreadTrust(action.host, true);
   // The member is stopped as late as possible, when everything is signed and ready to be sent.
-  if (action.whileStopped) await context.service.stop(transport, { timeoutMs: STOP_MS, signal: context.signal });
+  if (action.whileStopped)
+    await context.service.stop(transport, { timeoutMs: STOP_TIMEOUT_MS, signal: context.signal });
   if (bundle.folders.length + bundle.files.length + bundle.versioned.length > 0 || action.enable) {
     await putBundle(transport, bundle, { privileged: context.embedded === undefined, signal: context.signal });
   }
@@ -125,16 +132,16 @@ async function renderRevocations({ profile }: ApplyContext, { files }: FilesActi
   return writeCrl(`${profile.name} revoked certificates`, revoked);
 }
 
-/** Records of certificates from an external CA, with the checksums of their pending keys. */
+/** Records of certificates from an external CA, with the checkkeyChecksums of their pending keys. */
 function listImported(files: readonly FileChange[]): ControllerState['issued'] {
-  const sums = new Map(
+  const keyChecksums = new Map(
     files.flatMap(({ content }) => (content.kind === 'pending-key' ? [[content.leaf, content.sha256] as const] : [])),
   );
   return Object.fromEntries(
     files.flatMap(({ content }) => {
       if (content.kind !== 'imported-certificate') return [];
       const { leaf, certificatePem } = content;
-      return [[leaf, { certificatePem, keySha256: sums.get(leaf) ?? '', imported: true as const }]];
+      return [[leaf, { certificatePem, keySha256: keyChecksums.get(leaf) ?? '', imported: true as const }]];
     }),
   );
 }

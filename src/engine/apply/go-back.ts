@@ -28,8 +28,9 @@ const describeObstacle = (obstacle: Obstacle): string =>
   })[obstacle];
 
 /**
- * The run fails either way, so nothing records the new settings as applied.
- * @param actions of one member, or of all that need each other for a quorum
+ * Starts the members, and rolls back to their previous settings if that fails. It throws even after a successful
+ * rollback, so that nothing records the new settings as applied.
+ * @param actions the start of one member, or of all that need each other for a quorum
  * @param start starts the members and waits for them
  * @throws WizardError of the failed start, with what became of the member
  */
@@ -46,6 +47,7 @@ export async function startOrGoBack(
     if (fallbacks === undefined || !FAILED_STARTS.includes(error.code)) throw error;
     const failedStarts = await listFailed(context, actions);
     const failedStart = failedStarts.find(({ host }) => host === error.host) ?? failedStarts[0];
+    // A fallback is either the actions that write the previous files, or a string that names the obstacle to that.
     const fallback = failedStart && fallbacks[failedStart.id];
     if (failedStart === undefined || fallback === undefined) throw error;
     if (typeof fallback === 'string') throw explainObstacle(context, failedStart, fallback, error);
@@ -87,6 +89,7 @@ function explainObstacle(context: ApplyContext, { kind, host }: StartAction, obs
   return addOutcome(error, describeObstacle(obstacle), [...error.next, ...advice]);
 }
 
+/** Commands that show the member's unit or manifest. An embedded (local) cluster has neither. */
 function adviseOnDefinition({ profile, transports, embedded }: ApplyContext, host: string): string[] {
   if (embedded) return [];
   return [t`Check how the host starts etcd, and correct that:`, ...showDefinition(profile, transports.get(host))];
@@ -132,6 +135,7 @@ const addOutcome = (error: WizardError, outcome: string, next: readonly string[]
 
 function explainSecondFailure(first: WizardError, thrown: unknown, text: string, next: readonly string[]): WizardError {
   const second = asWizardError(thrown);
+  // An interruption, or a member that came back with other data, matters more than the first failure.
   if (second.code === 'interrupted' || second.step === COMPARISON) return second;
   return addOutcome(first, `${text} ${second.message}`, next).extend({ evidence: second.evidence });
 }

@@ -20,18 +20,19 @@ import { runScript } from './run-script.ts';
 export const MOVE_MS = 30 * 60_000;
 
 /** A pod has 30 s to shut down, and the kubelet may take as long again to notice that its manifest is gone. */
-const STOP_POD_MS = 60_000;
+const STOP_POD_TIMEOUT_MS = 60_000;
 
 /** This is longer than the 90 seconds after which systemd kills a service that does not stop. */
-const STOP_MS = 120_000;
-const REPAIR_OWNERS_MS = 120_000;
+const STOP_SERVICE_TIMEOUT_MS = 120_000;
+const REPAIR_OWNERS_TIMEOUT_MS = 120_000;
 
+/** Stops an etcd that runs on the host and does not belong to this cluster. */
 export const stopForeign = (context: ApplyContext, { host, init, service, pod }: ActionOf<'stop-foreign'>) =>
   pod
-    ? context.service.stop(getTransport(context, host), { timeoutMs: STOP_POD_MS, signal: context.signal })
+    ? context.service.stop(getTransport(context, host), { timeoutMs: STOP_POD_TIMEOUT_MS, signal: context.signal })
     : runScript(context, host, getInit(init).scripts.stop, {
         args: [service],
-        timeoutMs: STOP_MS,
+        timeoutMs: STOP_SERVICE_TIMEOUT_MS,
         step: 'stop',
         what: t`the existing etcd (${service}) could not be stopped`,
       });
@@ -52,7 +53,10 @@ export const moveAside = (context: ApplyContext, { host, from, to }: ActionOf<'m
 export const ensureUser = (context: ApplyContext, { host }: ActionOf<'ensure-user'>) =>
   runScript(context, host, ENSURE_USER, { step: 'user', what: t`the etcd user could not be created` });
 
-/** Runs the commands as the plan showed them. They are already quoted. */
+/**
+ * Applies a fix (action kind `mend`). Removing packages, writing files and repairing owners have their own code; any
+ * other fix runs the commands as the plan showed them, already quoted.
+ */
 export function runFix(
   context: ApplyContext,
   { host, title, commands, removes, writes, owners }: ActionOf<'mend'>,
@@ -63,7 +67,7 @@ export function runFix(
   if (owners)
     return runScript(context, host, [...owners.stop.map((line) => `${line} || exit`), REPAIR_OWNERS].join('\n'), {
       args: owners.folders.flatMap(({ scope, path }) => [scope, path]),
-      timeoutMs: REPAIR_OWNERS_MS,
+      timeoutMs: REPAIR_OWNERS_TIMEOUT_MS,
       step: 'mend',
       what,
     });
@@ -82,7 +86,7 @@ async function writeTexts(context: ApplyContext, host: string, texts: readonly T
 }
 
 /** The fsync time of each member in milliseconds, by run. */
-const MEASURED = new WeakMap<ApplyContext, Map<string, number>>();
+const FSYNC_MS_BY_RUN = new WeakMap<ApplyContext, Map<string, number>>();
 
 /**
  * Measures one host's disk. After the run's last measurement, one note covers all slow disks. A slow disk is no
@@ -90,9 +94,10 @@ const MEASURED = new WeakMap<ApplyContext, Map<string, number>>();
  */
 export async function measureDisk(context: ApplyContext, action: ActionOf<'measure-disk'>): Promise<void> {
   const { p99Ms } = await measureFsync(getTransport(context, action.host), action.folder, { signal: context.signal });
-  const measured = MEASURED.get(context) ?? new Map<string, number>();
-  MEASURED.set(context, measured.set(action.host, p99Ms));
-  if (measured.size < context.plan.actions.filter(({ kind }) => kind === 'measure-disk').length) return;
+  const measured = FSYNC_MS_BY_RUN.get(context) ?? new Map<string, number>();
+  FSYNC_MS_BY_RUN.set(context, measured.set(action.host, p99Ms));
+  const plannedCount = context.plan.actions.filter(({ kind }) => kind === 'measure-disk').length;
+  if (measured.size < plannedCount) return;
   const { extraArgs } = context.profile.etcd;
   const lines = adviseOnDisks(measured, {
     roundTripMs: action.roundTripMs,

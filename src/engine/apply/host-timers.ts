@@ -1,4 +1,7 @@
-/** Sets up a job's timer on a host: writes its files, enables the timer, and runs the job's script once as a test. */
+/**
+ * Sets up a scheduled job (renewal, backups, alerts) on a host: writes its files, enables its timer, and runs its
+ * script once as a test.
+ */
 import type { HostTimer, HostTimerFiles } from '../../etcd/host-timers.ts';
 import { putBundle } from '../../hosts/bundle.ts';
 import type { RemoteFile, Transport } from '../../hosts/transport.ts';
@@ -47,6 +50,7 @@ export async function setUpTimer(
   ];
   const timerFiles = files.map(({ path, text, mode }) => ({ path, content: Buffer.from(text), mode, ...ROOT }));
   // The result of an earlier run is emptied. If the first run writes no new one, the next plan sets the timer up again.
+  // The file gets the folder's mode without the execute bits.
   const emptyResult = { path: result, content: Buffer.alloc(0), mode: folderMode & 0o666, ...ROOT };
   context.touched.add(host);
   await putBundle(
@@ -54,15 +58,12 @@ export async function setUpTimer(
     { folders, files: [emptyResult, ...timerFiles, ...secrets], versioned: [] },
     { privileged: true, signal: context.signal },
   );
-  // A start through systemd shows that the script works within the unit's limits. The script does nothing then, because
-  // this run holds the lock.
+  // A start through systemd shows that the script can run within the unit's sandbox. The script exits without doing its
+  // work then, because this run holds the host's lock.
   const trialStart = `{ systemctl start ${unit} 2>/dev/null || {
   printf '%s\\n' "systemd cannot start it (status $(systemctl show -p ExecMainStatus --value ${unit})): journalctl -u ${unit}"; exit 1; }; }`;
-  const steps = [
-    ...start,
-    `"$1"/${script}`,
-    ...(start.some((command) => command.startsWith('systemctl')) ? [trialStart] : []),
-  ];
+  const usesSystemd = start.some((command) => command.startsWith('systemctl'));
+  const steps = [...start, `"$1"/${script}`, ...(usesSystemd ? [trialStart] : [])];
   await runScript(context, host, steps.join(' && '), {
     args: [folder],
     timeoutMs: 5 * 60_000,

@@ -13,7 +13,7 @@ import { getHealthTarget } from './start.ts';
 
 type MemberAction = ActionOf<'member-update' | 'member-add' | 'member-remove' | 'member-promote'>;
 
-/** A learner on a Pi may have gigabytes to copy. */
+/** How long a promotion is retried: a learner on a Raspberry Pi may have gigabytes to copy. */
 const CATCH_UP_MS = 30 * 60_000;
 
 interface ApiChange {
@@ -25,7 +25,10 @@ interface ApiChange {
   retryMs?: number;
 }
 
-/** Runs an action through etcd's API. @param change sends what is still missing; it may run several times */
+/**
+ * Runs an action through etcd's API.
+ * @param change may run several times, so it must send only the requests that have not taken effect yet
+ */
 export async function changeThroughApi(
   context: ApplyContext,
   { host, commands }: Action,
@@ -52,7 +55,10 @@ export async function changeThroughApi(
   }
 }
 
-/** @param change sends what the member list still lacks @throws WizardError `quorum` */
+/**
+ * @param change gets the current member list, and sends only the requests that have not taken effect yet
+ * @throws WizardError `quorum`
+ */
 export const changeMembership = (
   context: ApplyContext,
   action: MemberAction,

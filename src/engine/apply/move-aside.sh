@@ -19,6 +19,8 @@ if [ "$(stat -c %d "$from")" != "$device" ]; then
 fi
 # Files of an overlay may have another device than their folder and are mounted nowhere.
 mounted() { [ -d "$1" ] && [ ! -h "$1" ] && [ "$(stat -c %d "$1")" != "$(stat -c %d .)" ]; }
+## The usual case ends here. For a mount point, `fresh` (enter.sh) creates and enters the target folder, and the entries
+## follow one by one.
 mounted "$from" || exec mv -T "$from" "/proc/self/fd/4/$to"
 enter "${2%/*}"
 fresh "$to"

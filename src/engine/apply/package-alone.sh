@@ -7,6 +7,7 @@
 set -u
 LC_ALL=C; export LC_ALL
 trap '' HUP INT TERM
+## Descriptor 3 is the real standard output. In `relayed`, descriptor 4 carries the command's exit status past the pipe.
 exec 3>&1
 relay() { trap '' PIPE; while IFS= read -r line; do printf '%s\n' "$line" 2>/dev/null; done; }
 relayed() { return "$({ { "$@" </dev/null 2>&1; printf '%s\n' $? >&4; } | relay >&3; } 4>&1)"; }

@@ -2,6 +2,8 @@
 ## tries once more. Without --upgrade an installed package would stay as it is.
 . ./package-alone.sh
 
+## From package-alone.sh: `again` is set for a reinstallation, `relayed` runs a command, and `listened` prints a line or
+## fails if the connection is gone.
 verb='add --upgrade'
 [ -z "$again" ] || verb=fix
 add() { relayed apk $verb --wait 300 "$@"; }

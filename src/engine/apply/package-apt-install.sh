@@ -1,12 +1,14 @@
 ## Installs the packages in the arguments. If the lists lack one, they are fetched first; one broken source does not keep the others
 ## from being used.
 . ./package-apt.sh
+## package.ts fills in whether the packages are etcd's own. From the included scripts: `again` is --reinstall or empty,
+## `patiently` waits for apt's locks, and `listened` prints a line or fails if the connection is gone.
 is_etcd=@IS_ETCD@
 . ./package-hold.sh
 install() {
   apt --no-install-recommends install $again -- "$@" || return
   [ "$is_etcd" = true ] || return 0
-  ## Where the user etcd was there before, Debian's package leaves the data's folder to root.
+  ## If the user etcd already existed, Debian's package leaves the data directory owned by root.
   [ "$(stat -c %U /var/lib/etcd 2>/dev/null)" != root ] || chown -h etcd:etcd /var/lib/etcd
 }
 install "$@" && exit 0

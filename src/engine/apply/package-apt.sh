@@ -5,6 +5,7 @@
 . ./package-alone.sh
 
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l APT_LISTCHANGES_FRONTEND=none
+## Waits until an earlier run's script has ended. `waits` is the number of 3-second retries that are left.
 exec 9</usr/bin/apt-get
 flock 9
 waits=100
@@ -18,6 +19,8 @@ relay_locks() {
     printf '%s\n' "$line" 2>/dev/null
   done
 }
+## `result` is "(STATUS)", plus "locked" if a lock was taken. `listened` (package-alone.sh) prints a line, or fails if
+## the connection is gone.
 patiently() {
   while :; do
     result=$({ { "$@" </dev/null 2>&1 3>&- 4>&-; printf '(%s)' $? >&4; } | relay_locks >&3; } 4>&1)

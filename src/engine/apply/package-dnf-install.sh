@@ -1,6 +1,8 @@
 ## Installs the packages in the arguments. dnf 4 waits for other transactions, dnf 5 fails at once. Both fetch old or missing metadata
 ## by themselves, but a mirror updated since then needs a refresh. -y also accepts the signature keys that the host's repositories name.
 . ./package-dnf.sh
+## package.ts fills in whether the packages are etcd's own. From package-alone.sh: `again` is set for a reinstallation,
+## `relayed` runs a command, and `listened` prints a line or fails if the connection is gone.
 is_etcd=@IS_ETCD@
 . ./package-hold.sh
 install() { relayed "$dnf" -y --setopt=install_weak_deps=False "$@"; }

@@ -4,6 +4,7 @@
 ##   would wait for that restart with its lock held. The plan restarts the member once everything is installed.
 ## - Any other host with systemd: a runtime mask, which ends with a reboot.
 ## - Debian with OpenRC: a policy-rc.d.
+## `refusal` is the path of the drop-in, filled in by package.ts. `release` undoes `hold`.
 policy=/usr/sbin/policy-rc.d refusal=@REFUSAL@
 hold() {
   if [ -d /run/systemd/system ] && [ -e /etc/systemd/system/etcd.service ]; then

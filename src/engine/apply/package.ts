@@ -25,8 +25,8 @@ const getInstaller = (manager: PackageManager, { isEtcd }: { isEtcd: boolean }):
   fillScript(INSTALL[manager], { IS_ETCD: String(isEtcd), REFUSAL });
 
 /**
- * Reasons for a failure by the output of apt, apk, dnf 4 or dnf 5, causes before their consequences. `%` is the manager, `$1` the first
- * group of the pattern.
+ * Reasons for a failure, recognized in the output of apt, apk, dnf 4 or dnf 5. The first match counts, so causes come
+ * before their consequences. In a reason, `%` stands for the manager and `$1` for the pattern's first group.
  */
 const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
   // Only dnf's second attempt counts: another transaction may have blocked the first.
@@ -38,7 +38,7 @@ const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
     /No space left|have enough free space|more space needed on the|needs \d+\w* more space/i,
     t`The host’s disk is full.`,
   ],
-  // apt calls a repository unsigned, too, if a login page of the network answers for it (NOSPLIT).
+  // apt also calls a repository unsigned if a captive portal answers instead (NOSPLIT). That case is excluded.
   [
     /UNTRUSTED signature|NO_PUBKEY|GPG (?:error|check FAILED)|(?<!NOSPLIT[\s\S]*)is not signed|key .*is not installed|Signature verification/i,
     t`% on the host does not trust the signature of its repositories.`,
@@ -140,15 +140,16 @@ async function runManager(
   }: { script: string; what: string; step?: string; reasons?: typeof REASONS; offersArchive?: boolean },
 ): Promise<void> {
   const { refresh = '' } = getEtcdPackages(manager) ?? {};
+  // To try it by hand: refresh the package index, then run the plan's last command, which installs or removes.
   const manualCommands = toRootCommands(getTransport(context, host), [refresh, ...commands.slice(-1)]);
-  const archive = `etcd: { install: archive, version: ${NEW_CLUSTER_RELEASE} }  # ${t`in the profile`}`;
+  const archiveSetting = `etcd: { install: archive, version: ${NEW_CLUSTER_RELEASE} }  # ${t`in the profile`}`;
   const offlineError = {
     what: t`no internet access, so ${what}`,
     why: t`${manager} cannot reach its package servers.`,
     next: offersArchive
-      ? [t`Send etcd from this computer instead:`, archive, t`Or connect the hosts to the internet.`]
+      ? [t`Send etcd from this computer instead:`, archiveSetting, t`Or connect the hosts to the internet.`]
       : [t`Connect the hosts to the internet, or check their DNS and proxy settings.`],
-    ...(offersArchive && { shortcuts: { archive } }),
+    ...(offersArchive && { shortcuts: { archive: archiveSetting } }),
   };
   await runScript(context, host, script, {
     args: packages,
@@ -165,6 +166,7 @@ async function runManager(
     isProgress: (line) => {
       const blocker = findBlocker(line);
       if (blocker !== undefined) context.emit({ type: 'waiting', host, reason: t`${manager} is in use by ${blocker}` });
+      // The script prints this line only to test the connection, so it stays out of the log.
       return line === '@waiting';
     },
     next: [t`Try it on the host:`, ...manualCommands],

@@ -9,6 +9,7 @@ export function buildPostWriteScript(
   { enable, files, relabel }: ActionOf<'files'>,
   backupFolder: string,
 ): string | undefined {
+  // Without a service there is nothing to reload or enable.
   if (layout.serviceName === undefined) return undefined;
   return getRuntime(layout).buildPostWriteScript(
     layout,

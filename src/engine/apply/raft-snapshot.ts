@@ -1,7 +1,7 @@
 /**
- * Makes members write a Raft snapshot before an upgrade to 3.6; `plan/raft-snapshot.ts` says why. etcd has no request
- * for that, but writes one after `snapshot-count` log entries. So this step sends that many empty requests, which needs
- * no restart, unlike a lower count.
+ * Makes members write a Raft snapshot before an upgrade to 3.6, if their WAL has v2 requests (QGET);
+ * `plan/raft-snapshot.ts` says why. etcd has no request for a snapshot, but writes one after `snapshot-count` log
+ * entries. So this step sends that many no-op requests, which needs no restart, unlike a lower count.
  */
 import { randomUUID } from 'node:crypto';
 import { WizardError } from '../../base/errors.ts';
@@ -34,12 +34,14 @@ export async function forceRaftSnapshot(
 
   const listSnapshots = () =>
     Promise.all(affected.map(({ name, snapshots }) => runOnHost(name, 'ls "$1"/*.snap', snapshots)));
-  const before = await listSnapshots();
+  const snapshotsBefore = await listSnapshots();
   const count = Number(profile.etcd.extraArgs['snapshot-count']) || DEFAULT_SNAPSHOT_COUNT;
   const target = await getHealthTarget(context);
   // Deleting a key that does not exist goes through the log, and leaves the revision as it is.
   const key = `etcd-wizard/${randomUUID()}`;
-  for (let sent = 0; sent <= Math.max(count, DEFAULT_SNAPSHOT_COUNT) + REQUESTS_PER_CHECK; sent += REQUESTS_PER_CHECK) {
+  // One batch more than the count, as a margin.
+  const maxRequests = Math.max(count, DEFAULT_SNAPSHOT_COUNT) + REQUESTS_PER_CHECK;
+  for (let sent = 0; sent <= maxRequests; sent += REQUESTS_PER_CHECK) {
     emit({ type: 'waiting', host, reason: t`${sent} of at most ${count} empty requests sent` });
     await changeCluster(
       target,
@@ -49,7 +51,7 @@ export async function forceRaftSnapshot(
       },
       { signal },
     );
-    if ((await listSnapshots()).every((files, index) => files !== before[index])) return;
+    if ((await listSnapshots()).every((files, index) => files !== snapshotsBefore[index])) return;
   }
   throw new WizardError('proof', t`The members did not write a Raft snapshot.`, { why: t`No member was upgraded.` });
 }

@@ -5,6 +5,8 @@ LC_ALL=C; export LC_ALL
 fail() { printf '%s\n' "$1" >&2; exit 1; }
 . ../../hosts/scripts/enter.sh
 give_contents() { enter "$1"; chown -hR etcd:etcd . || exit 1; }
+## For a TLS folder: .versions/NAME holds each set of files, the link .current points to the active set, and each file
+## name is a link into .current. The files go to etcd; folders and links go to root.
 # The folders are root's, so that no other account can redirect the next renewal.
 give_versions() {
   enter "$1"
@@ -28,6 +30,8 @@ take_links() {
     esac
   done
 }
+## Scopes: `folder` is the folder alone, `contents` includes everything in it, `versions` is a TLS folder, and `data` is
+## a data directory with the copies that restores left beside it.
 while [ $# -gt 0 ]; do
   scope=$1 path=$2
   shift 2

@@ -1,4 +1,7 @@
-/** Creates pending keys and requests for an external CA, and imports signed client certificates. */
+/**
+ * Creates keys and CSRs for an external CA, and imports signed client certificates. A key is "pending" until its
+ * certificate has come back.
+ */
 
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -23,6 +26,7 @@ export async function makeRequests(
   const csrs = await mapWithKeyThreads(leaves, createCsr);
   context.touched.add(host);
   if (folder === undefined) {
+    // Without a folder on a host, these are clients' keys, which stay on this computer.
     for (const { spec, keyPem } of csrs) await context.state.requests.saveClientKey(spec.commonName, keyPem);
   } else {
     const root = { owner: 'root', group: 'root' };

@@ -7,6 +7,8 @@ import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
 import { splitLines } from './script-output.ts';
 
+const EVIDENCE_LINES = 12;
+
 /** @throws WizardError with `code` and `what` if the exit status is not 0 */
 export async function runScript(
   context: ApplyContext,
@@ -26,13 +28,16 @@ export async function runScript(
     args?: readonly string[];
     input?: ExecInput;
     timeoutMs?: number;
+    /** Names the step in logs and errors. */
     step: string;
     code?: 'install' | 'remote';
+    /** What failed, as a clause for the error message. */
     what: string;
     /** Explains the failure from all output, in one sentence or with details that replace the general ones. */
     explain?: (output: string) => string | (ErrorDetails & { what: string }) | undefined;
     /** Reports the progress that a line shows. @returns true if the log needs no such line */
     isProgress?: (line: string) => boolean;
+    /** Advice and commands for the user after a failure. */
     next?: string[];
   },
 ): Promise<void> {
@@ -40,6 +45,7 @@ export async function runScript(
   const result = await getTransport(context, host).exec(script, {
     args,
     input,
+    // An embedded cluster runs on this computer, as the user.
     privileged: context.embedded === undefined,
     timeoutMs,
     signal: context.signal,
@@ -56,7 +62,7 @@ export async function runScript(
   const output = `${result.stdout.toString('utf8')}\n${result.stderr.toString('utf8')}`;
   // Lines that begin with @ are the script's own messages.
   const lines = [...splitLines(result.stdout), ...splitLines(result.stderr)];
-  const evidence = lines.filter((line) => !line.startsWith('@')).slice(-12);
+  const evidence = lines.filter((line) => !line.startsWith('@')).slice(-EVIDENCE_LINES);
   const explained = explain?.(output);
   const details = typeof explained === 'object' ? explained : { what, why: explained };
   throw new WizardError(code, `${host}: ${details.what}.`, { host, step, evidence, next, ...details });

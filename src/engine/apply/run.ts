@@ -1,4 +1,8 @@
-/** Applies a plan: controller first, then hosts in parallel, but members of a running cluster one at a time. */
+/**
+ * Applies a plan: this computer (the controller) first, then hosts in parallel, but members of a running cluster one at
+ * a time. Host actions come in numbered rounds. A `Turn` is one host's part of a round: its steps, and then perhaps the
+ * start of its member.
+ */
 
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -48,9 +52,9 @@ export async function applyPlan(context: ApplyContext): Promise<void> {
   const sending = actions.filter((action) => action.kind === 'send-archive');
   await forEachHost(sending, (action) => prepare(context, action), SENDS_AT_ONCE);
 
-  for (const [round, ofRound] of listRounds(actions)) {
+  for (const [round, roundActions] of listRounds(actions)) {
     await context.operation.beforeRound?.(context, round);
-    await applyRound(context, ofRound);
+    await applyRound(context, roundActions);
   }
 }
 
@@ -62,9 +66,9 @@ async function applyRound(context: ApplyContext, all: readonly Action[]): Promis
   const turns = listTurns(actions);
   // The plan could not detect a quorum if the client certificate was missing or expired, so the members are asked again.
   const restartsRunningMember = actions.some((action) => action.kind === 'restart' && action.wasRunning);
-  const serves = context.plan.state === 'running' || (restartsRunningMember && (await hasQuorum(context)));
+  const isServing = context.plan.state === 'running' || (restartsRunningMember && (await hasQuorum(context)));
   const isFirstRound = actions.every((action) => getRound(action) === 1);
-  if (!serves && isFirstRound) await applyAllAtOnce(context, turns);
+  if (!isServing && isFirstRound) await applyAllAtOnce(context, turns);
   else await applyOneByOne(context, turns);
 }
 
@@ -73,9 +77,9 @@ async function prepareHost(context: ApplyContext, turn: Turn): Promise<void> {
   announceSteps(context, turn);
   const steps = turn.steps.filter(({ kind }) => kind !== 'send-archive');
   // The files are written while the disk is measured. Unlike an installation, a few small files do not disturb the measurement.
-  const isLast = ({ kind }: Action) => kind === 'files' || kind === 'measure-disk';
-  for (const action of steps) if (!isLast(action)) await prepare(context, action);
-  await forEachHost(steps.filter(isLast), (action) => prepare(context, action));
+  const isInFinalBatch = ({ kind }: Action) => kind === 'files' || kind === 'measure-disk';
+  for (const action of steps) if (!isInFinalBatch(action)) await prepare(context, action);
+  await forEachHost(steps.filter(isInFinalBatch), (action) => prepare(context, action));
 }
 
 const listStarts = (turns: readonly Turn[]): StartAction[] => turns.flatMap(({ start }) => start ?? []);
@@ -91,7 +95,8 @@ async function applyAllAtOnce(context: ApplyContext, turns: readonly Turn[]): Pr
       preparedTurns.push(turn);
     });
   } catch (thrown) {
-    // If the CA is replaced at once, a majority that has the new files is started although another host has failed.
+    // If the CA is replaced in one step, members with the new files refuse each other until they restart. So a majority
+    // that has its files is started although another host has failed.
     const replacesCaAtOnce = (await context.state.read()).rotation?.atOnce === true;
     if (replacesCaAtOnce && !context.signal.aborted && preparedTurns.length >= getQuorum(context.profile.hosts.length))
       await startPrepared(context, listStarts(preparedTurns), perform);
@@ -119,11 +124,12 @@ async function applyOneByOne(context: ApplyContext, turns: readonly Turn[]): Pro
     await prepareHost(context, turn);
     // The health check after this start does not wait for members that are down until a later step.
     const laterHosts = turns.slice(index + 1).map((each) => each.host);
-    const excused = [
+    const membersStillDown = [
       ...laterHosts.filter((name) => context.plan.down?.includes(name)),
       ...listLaterJoins(context, start),
     ];
-    const startOnce = ([action = start]: readonly StartAction[]) => startMember(context, action, baselines, excused);
+    const startOnce = ([action = start]: readonly StartAction[]) =>
+      startMember(context, action, baselines, membersStillDown);
     await perform(context, start, () => startOrGoBack(context, [start], startOnce));
   }
 }

@@ -29,6 +29,7 @@ export function createServiceControl(
 ): ServiceControl {
   const read = async (transport: Transport, { script, args, label }: Command, privileged = true): Promise<string[]> =>
     splitLines((await transport.exec(script, { args, privileged, timeoutMs: 15_000, label })).stdout);
+  /** Runs a command as root, and reports each new output line that matches `progress`. */
   const run = (
     transport: Transport,
     { script, args, label, graceMs = 0 }: Command,
@@ -52,8 +53,8 @@ export function createServiceControl(
   const toSeconds = (ms: number) => String(Math.floor(ms / 1000));
 
   /**
-   * Reads the service's state, without sudo where that needs a password for every poll. systemd answers any account,
-   * unless the host has no D-Bus.
+   * Reads the service's state. If sudo would need a password for every poll, it first tries without: systemd answers
+   * any account, unless the host has no D-Bus.
    */
   async function pollState(transport: Transport): Promise<string> {
     const { show, formatState } = findManager(transport);
@@ -80,6 +81,7 @@ export function createServiceControl(
     async start(transport, options) {
       const { name, start, progress, reasons } = findManager(transport);
       const startEnded = new AbortController();
+      // A start command that prints no progress of its own is accompanied by polls of the state.
       const watching = progress ? undefined : watch(transport, name, startEnded.signal);
       const command = start(options.restart ? 'restart' : 'start', toSeconds(options.timeoutMs));
       try {

@@ -17,16 +17,17 @@ import type { ApplyContext } from '../options.ts';
 import { type Baselines, readBaselines, watchReturn } from './comparison.ts';
 import { getTransport } from './context.ts';
 
+/** Runs `work`, and reports it as the progress of `action`. */
 type Perform = (context: ApplyContext, action: Action, work: () => Promise<void>) => Promise<void>;
 
 /** Routine lines of etcd's log, which would hide the cause of a failure. */
 const ROUTINE_LOG_LINE = /"level":"(info|debug)"|recognized and used environment variable/;
 
 /** Time for a member to join: etcd waits for its peers, and a Pi with a slow SD card is slow. */
-const START_MS = 180_000;
+const START_TIMEOUT_MS = 180_000;
 
 /** etcd opens its client port before it reads its data. If that is closed this long after the start, etcd has exited. */
-const LISTEN_MS = 30_000;
+const LISTEN_TIMEOUT_MS = 30_000;
 
 /** Reads the state that these members must come back with. Call it before any step that may stop them. */
 export const rememberMembers = (context: ApplyContext, members: readonly { host: string }[]): Promise<Baselines> =>
@@ -105,7 +106,7 @@ export async function startMember(
  * as done if etcd runs for a moment, and then restarts it each time that it exits.
  */
 function watchPort(host: string): (links: readonly Link[]) => void {
-  const deadline = performance.now() + LISTEN_MS;
+  const deadline = performance.now() + LISTEN_TIMEOUT_MS;
   return (links) => {
     const { last } = links.find(({ endpoint }) => endpoint.name === host) ?? {};
     if (last?.failure !== 'refused' || performance.now() < deadline) return;
@@ -145,11 +146,13 @@ function assertVersions({ plan }: ApplyContext, actions: readonly StartAction[],
 async function startService(context: ApplyContext, { host, kind }: StartAction, signal: AbortSignal): Promise<void> {
   context.touched.add(host);
   context.started?.add(host);
-  const options = { restart: kind === 'restart', timeoutMs: START_MS, signal };
+  const options = { restart: kind === 'restart', timeoutMs: START_TIMEOUT_MS, signal };
   await context.service.start(getTransport(context, host), options);
+  // With this start the member has read its current trusted CAs.
   await context.state.saveUnreadTrust(host, false);
 }
 
+/** Runs `work`, and adds the members' logs to its error, except to an interruption or a failed comparison of data. */
 async function explainFailure<T>(context: ApplyContext, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
@@ -216,8 +219,8 @@ export async function assertMemberServes(context: ApplyContext, host: string): P
 }
 
 /**
- * Waits until all members take part, as after a start by something else.
- * @throws WizardError `quorum`, with what their logs say; `proof` if a member is not what it was before
+ * Waits until all members take part. It also serves callers that have started the members in their own way.
+ * @throws WizardError `quorum`, with what their logs say; `proof` if a member came back with another identity or data
  */
 export const waitForMembers = (context: ApplyContext, baselines: Baselines): Promise<ClusterHealth> =>
   explainFailure(context, () => waitForHealth(context, baselines));
@@ -240,7 +243,7 @@ async function waitForHealth(
     assertRunning?.(links);
     return assertSame(links);
   };
-  return await waitForQuorum({ ...target, members }, { signal, timeoutMs: START_MS, emit, inspect });
+  return await waitForQuorum({ ...target, members }, { signal, timeoutMs: START_TIMEOUT_MS, emit, inspect });
 }
 
 /** The members that take part in the run. */
@@ -249,6 +252,10 @@ export async function getHealthTarget(context: ApplyContext) {
   return { ...target, members: target.members.filter(({ name }) => !context.plan.skipped?.hosts.includes(name)) };
 }
 
+/**
+ * All members, including skipped ones. `scattered`: the members' addresses have changed, so each is asked on its own
+ * host, over loopback. A member keeps its former client port until this run has started it.
+ */
 const getWholeTarget = async ({ profile, transports, credentials, plain, plan, started }: ApplyContext) => ({
   members: (plan.scattered ? listLoopbackMembers : listMembers)(withClientPorts(profile, plan.formerPorts, started)),
   fromHosts: plan.scattered === true,
@@ -280,7 +287,7 @@ async function addLogs(context: ApplyContext, error: WizardError): Promise<Wizar
   const logs = await readMemberLogs(context);
   const { explainLogs } = await import('../../doctor/explain.ts');
   const fatalLine = await findFatalLine(context, error.host);
-  // The other members only log that this one is gone.
+  // With a fatal line, only that member's log is explained: the others only log that it is gone.
   const explanations = explainLogs(
     fatalLine ? logs.filter(({ host }) => host === error.host) : logs,
     context.profileArg,
@@ -312,10 +319,12 @@ async function findFatalLine({ transports, service }: ApplyContext, host = ''): 
   const lines = (transport && (await service.logs(transport, 300).catch(() => undefined))) ?? [];
   const index = lines.findLastIndex((line) => FATAL_LOG_LINE.test(line));
   const laterLines = lines.slice(index + 1);
-  // The message belongs to an earlier failure if etcd has served, or started more than once, since then.
+  // The message belongs to an earlier failure if etcd has served, or started more than once, since then. One start may
+  // log two startup lines.
   const hasServedSince = laterLines.some((line) => line.includes('ready to serve'));
   const startupLines = laterLines.filter((line) => STARTUP_LOG_LINE.test(line));
   if (hasServedSince || startupLines.length > 2) return undefined;
+  // Keeps the part from the message to the stack trace.
   const message = lines[index]?.replace(/^.*?(?="msg":|panic: )/, '').replace(/,"stacktrace":.*|}$/, '');
   return message && cleanLine(message.slice(0, 400));
 }

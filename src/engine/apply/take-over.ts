@@ -1,6 +1,6 @@
 /**
  * Takes over hosts that the user named: stops another etcd there and moves its data aside. All of them are checked before the first
- * etcd is stopped. They follow one after another, and what was stopped runs again if one of them fails.
+ * etcd is stopped. The actions run one after another. If one fails, all are rolled back.
  */
 
 import { asWizardError, WizardError } from '../../base/errors.ts';
@@ -39,14 +39,15 @@ export async function takeOverHosts(
     try {
       await run(action);
     } catch (thrown) {
-      throw await putBack(context, begunActions, enabledServices, asWizardError(thrown));
+      throw await rollBack(context, begunActions, enabledServices, asWizardError(thrown));
     }
   }
 }
 
 /**
- * Changes nothing.
- * @returns the services that start at boot, as ids of their actions @throws WizardError `remote` if data cannot be moved
+ * Checks that all data can be moved, and finds the services that start at boot. Changes nothing.
+ * @returns the ids of the stop actions whose service starts at boot
+ * @throws WizardError `remote` if data cannot be moved
  */
 async function checkAll(context: ApplyContext, actions: readonly TakeOver[]): Promise<ReadonlySet<string>> {
   const enabledServices = new Set<string>();
@@ -72,7 +73,7 @@ async function checkAll(context: ApplyContext, actions: readonly TakeOver[]): Pr
 }
 
 /** @returns the error, with what became of the stopped etcds */
-async function putBack(
+async function rollBack(
   context: ApplyContext,
   begunActions: readonly TakeOver[],
   enabledServices: ReadonlySet<string>,
@@ -81,23 +82,23 @@ async function putBack(
   // The rollback gets a new signal, because it must also run after an interruption.
   const uninterruptibleContext = { ...context, signal: new AbortController().signal };
   const failedHosts = new Set<string>();
-  /** By host: where its data is that could not be moved back. */
-  const withoutData = new Map<string, string>();
+  /** By host: the folder with the data that could not be moved back. */
+  const strandedData = new Map<string, string>();
   for (const action of begunActions.toReversed()) {
-    // Started without its data, etcd would make new data in their place, and serve clients from that.
-    if (action.kind === 'stop-foreign' && withoutData.has(action.host)) continue;
+    // Started without its data, etcd would create an empty database and serve clients from that.
+    if (action.kind === 'stop-foreign' && strandedData.has(action.host)) continue;
     await undo(uninterruptibleContext, action, enabledServices.has(action.id)).catch(() => {
       failedHosts.add(action.host);
-      if (action.kind === 'move-aside') withoutData.set(action.host, action.to);
+      if (action.kind === 'move-aside') strandedData.set(action.host, action.to);
     });
   }
-  const hosts = [...new Set(begunActions.map(({ host }) => host))].filter((host) => !failedHosts.has(host));
+  const restoredHosts = [...new Set(begunActions.map(({ host }) => host))].filter((host) => !failedHosts.has(host));
   const lines = [
-    ...(hosts.length > 0 ? [t`etcd on ${formatList(hosts)} is running again as before.`] : []),
+    ...(restoredHosts.length > 0 ? [t`etcd on ${formatList(restoredHosts)} is running again as before.`] : []),
     ...(failedHosts.size > 0
       ? [t`etcd on ${formatList([...failedHosts])} could not be restarted; its data is kept.`]
       : []),
-    ...[...withoutData].map(([host, folder]) => t`The files moved on ${host} are in ${folder}.`),
+    ...[...strandedData].map(([host, folder]) => t`The files moved on ${host} are in ${folder}.`),
   ];
   return error.extend({ why: lines.join(' ') });
 }

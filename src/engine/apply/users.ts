@@ -18,14 +18,17 @@ export async function setUsers(context: ApplyContext, action: ActionOf<'users'>)
   const wantedUsers = listWantedUsers(profile);
   const change = async (client: EndpointClient) => {
     const isOn = await client.usesAuth();
+    // `pauses`: only turn authentication off, and keep the users.
     if (action.pauses) {
       if (isOn) await changeUsers(client, switchOff());
       return;
     }
     const presentUsers = await readUsers(client);
     const listSteps = () => {
+      // `allowed.off` lists members that are down or skipped. No user is removed in such a partial run.
       if (wantedUsers)
         return listUserSteps(wantedUsers, presentUsers, { isOn, removes: operation.allowed.off === undefined });
+      // The profile wants no users. They are undone only if etcd-wizard has set them up.
       return isManaged(presentUsers) ? listStepsBack(presentUsers) : [];
     };
     for (const step of listSteps())

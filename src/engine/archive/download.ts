@@ -47,20 +47,20 @@ export async function fetchText(url: string, options: DownloadOptions): Promise<
   const refuse = (why: string) => new WizardError('install', t`${url} could not be downloaded.`, { why });
   if (isInsecureUrl(url))
     throw refuse(t`The URL does not use https, so an attacker on the network could tamper with the download.`);
-  const { bytes, end } = await receive(url, MAX_TEXT_BYTES, options);
-  if (isInsecureUrl(end))
+  const { bytes, finalUrl } = await receive(url, MAX_TEXT_BYTES, options);
+  if (isInsecureUrl(finalUrl))
     throw refuse(
       t`The server redirects to a URL without https, so an attacker on the network could tamper with the download.`,
     );
   return bytes.toString('utf8');
 }
 
-/** `end`: where redirects ended. */
+/** Downloads into memory. `finalUrl` is the URL after all redirects. */
 async function receive(
   url: string,
   maxBytes: number,
   { signal, onProgress }: DownloadOptions,
-): Promise<{ bytes: Buffer; end: string }> {
+): Promise<{ bytes: Buffer; finalUrl: string }> {
   // fetch() has no option for this timeout, so it is set for the whole process.
   setDefaultAutoSelectFamilyAttemptTimeout(ADDRESS_ATTEMPT_MS);
   const stalled = new AbortController();
@@ -82,7 +82,7 @@ async function receive(
       onProgress?.(received, Number.isNaN(announcedLength) ? undefined : announcedLength);
     }
     if (received < announcedLength) throw new Error(t`the download was cut short`);
-    return { bytes: Buffer.concat(chunks), end: response.url };
+    return { bytes: Buffer.concat(chunks), finalUrl: response.url };
   } catch (cause) {
     if (signal.aborted) throw new WizardError('interrupted', t`Interrupted while downloading ${url}.`, { cause });
     throw new WizardError('install', t`${url} could not be downloaded.`, { why: getReason(cause), cause });
@@ -108,16 +108,18 @@ function getReason(error: unknown): string {
 export const mentionProxy = (environment: Readonly<Record<string, string | undefined>>): string =>
   PROXY_VARIABLES.some((name) => environment[name]) ? t` The proxy set in the environment is not used.` : '';
 
-/** To test a download, only the small checksum file beside the archives is fetched. */
-const CHECK_MS = 5_000;
+const CHECK_TIMEOUT_MS = 5_000;
 
-/** @returns `problem`: why a release of etcd cannot be downloaded; '' if it can */
+/**
+ * Tests whether a release of etcd can be downloaded, by fetching only its small checksum file.
+ * @returns `problem`: why it cannot; '' if it can
+ */
 export async function findDownloadProblem(
   version: string,
   environment: Parameters<typeof toMirror>[1],
   signal: AbortSignal,
 ): Promise<{ problem: string; isUnpublished: boolean }> {
-  const timeout = AbortSignal.timeout(CHECK_MS);
+  const timeout = AbortSignal.timeout(CHECK_TIMEOUT_MS);
   try {
     const url = toMirror(`${RELEASES_URL}/v${version}/SHA256SUMS`, environment);
     await fetchText(url, { signal: AbortSignal.any([signal, timeout]) });
@@ -130,8 +132,8 @@ export async function findDownloadProblem(
 }
 
 /**
- * A copy of etcd's releases with the same folders, which the user names for computers that do not reach GitHub.
- * @returns the address from which `url` is fetched
+ * Rewrites the URL of an official release to the mirror in ETCD_WIZARD_RELEASES, if that is set. A mirror has the same
+ * folders, and serves computers that cannot reach GitHub.
  * @throws WizardError `bad-input` for an unusable mirror, without its value: it may hold a password
  */
 export function toMirror(url: string, { ETCD_WIZARD_RELEASES: mirror }: Readonly<Record<string, string | undefined>>) {

@@ -13,7 +13,7 @@ interface LookupOptions {
   baseUrl?: string;
 }
 
-/** Patch numbers that are requested at once, so that a withdrawn release does not end the search. */
+/** How many patch numbers are requested at once, so that a withdrawn release does not end the search. */
 const LOOKAHEAD = 4;
 const TIMEOUT_MS = 5_000;
 
@@ -40,9 +40,11 @@ async function isPublished(
   { environment, signal, baseUrl = RELEASES_URL }: LookupOptions,
 ): Promise<boolean> {
   try {
-    const sums = await fetchText(toMirror(`${baseUrl}/v${version}/SHA256SUMS`, environment), { signal });
+    const checksumFile = await fetchText(toMirror(`${baseUrl}/v${version}/SHA256SUMS`, environment), { signal });
     // Some servers answer every request with a web page.
-    return sums.split('\n').some((line) => /^[0-9a-f]{64} /i.test(line) && line.includes(`etcd-v${version}-linux-`));
+    return checksumFile
+      .split('\n')
+      .some((line) => /^[0-9a-f]{64} /i.test(line) && line.includes(`etcd-v${version}-linux-`));
   } catch {
     // The known release is the fallback, and its download reports what is wrong with the network or the mirror.
     return false;

@@ -13,13 +13,13 @@ import { PROGRAMS, parseReleaseName, REQUIRED_PROGRAMS } from '../../etcd/releas
 import type { ArchiveFact } from '../../plan/input.ts';
 
 /** etcd's releases have under 100 MB in at most a few hundred entries. */
-const MAX_UNPACKED = 1 << 30;
+const MAX_UNPACKED_BYTES = 1 << 30;
 const MAX_ENTRIES = 10_000;
-const ELF_HEAD = 20;
+const ELF_HEADER_BYTES = 20;
 /** Each chunk costs a round trip to a worker thread; the default is 16 KiB. */
 const CHUNK_BYTES = 256 << 10;
 
-/** `version`: from the folder's name, if it has one. */
+/** `top`: the archive's top-level folder. `version`: from that folder's name, if the name has one. */
 type ArchiveContents = Pick<ArchiveFact, 'top' | 'programs' | 'unpackedBytes'> & Partial<Pick<ArchiveFact, 'version'>>;
 
 const createArchiveError = (why: string, cause?: unknown): WizardError =>
@@ -59,7 +59,7 @@ async function collectPrograms(tar: ReturnType<typeof extract>, found: Map<strin
     const { name, type = 'file', size = 0 } = entry.header;
     entries += 1;
     bytes += size;
-    if (entries > MAX_ENTRIES || bytes > MAX_UNPACKED)
+    if (entries > MAX_ENTRIES || bytes > MAX_UNPACKED_BYTES)
       throw createArchiveError(t`It is far larger than an etcd release.`);
     const match = identifyProgram(name, type, found);
     const head = await readHead(entry as AsyncIterable<Buffer>);
@@ -94,10 +94,10 @@ async function readHead(entry: AsyncIterable<Buffer>): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of entry) {
-    if (length < ELF_HEAD) chunks.push(chunk);
+    if (length < ELF_HEADER_BYTES) chunks.push(chunk);
     length += chunk.length;
   }
-  return Buffer.concat(chunks).subarray(0, ELF_HEAD);
+  return Buffer.concat(chunks).subarray(0, ELF_HEADER_BYTES);
 }
 
 function describeContents(found: ReadonlyMap<string, FoundProgram>, arch: string): ArchiveContents {

@@ -33,13 +33,13 @@ import {
 import { findPreviousRelease } from './newest-release.ts';
 import { readArchive } from './read.ts';
 
-type Entry = Profile['etcd']['archives'][number];
+type ArchiveEntry = Profile['etcd']['archives'][number];
 
 export interface ArchiveSourceOptions {
   profile: Profile;
   /** The wizard's cache folder. */
   cacheDir: string;
-  /** Used for `~` and to detect a proxy only. */
+  /** Used for `~`, for the mirror in ETCD_WIZARD_RELEASES, and to detect a proxy. */
   environment: Readonly<Record<string, string | undefined>>;
   emit: Emit;
   signal: AbortSignal;
@@ -48,6 +48,7 @@ export interface ArchiveSourceOptions {
 export interface ArchiveSource {
   /**
    * Examines the archives for these architectures, and downloads missing ones. Unusable archives become findings.
+   * @param needed the hosts of each architecture
    * @param recorded records of an earlier run; their checksums count like those of the profile
    * @param isSetup the cluster does not run yet, so another release would do
    * @throws WizardError `interrupted`
@@ -110,7 +111,7 @@ export function createArchiveSource(options: ArchiveSourceOptions): ArchiveSourc
  */
 async function describeFailure(
   options: ArchiveSourceOptions,
-  entry: Entry,
+  entry: ArchiveEntry,
   thrown: unknown,
   canChangeRelease: boolean,
 ) {
@@ -134,7 +135,7 @@ const refusePlainHttp = (hosts: readonly string[], url: string) =>
 
 async function examineArchive(
   options: ArchiveSourceOptions,
-  entry: Entry,
+  entry: ArchiveEntry,
   recorded: NonNullable<Resolved['archives']>[ReleasedArch],
 ): Promise<ExaminedArchive> {
   const { path = '', arch } = entry;
@@ -144,6 +145,7 @@ async function examineArchive(
   const expectedSum = entry.sha256 ?? recordedSum ?? (await readChecksum(options, { url, path }));
   const bytes = url === undefined ? await readLocal(options, path) : await fetchArchive(options, url, expectedSum);
   const sum = sha256(bytes);
+  // An unreadable archive is kept as an error value, because a wrong checksum is reported first.
   const contents = await readArchive(bytes, arch).catch(asWizardError);
   const problem = contents instanceof WizardError ? contents.why : undefined;
   if (sum !== expectedSum) {
@@ -181,16 +183,16 @@ const isWebPage = (text: string): boolean => /^\s*<(!doctype|html|\?xml)/i.test(
 const resolvePath = ({ environment }: ArchiveSourceOptions, path: string): string =>
   resolve(expandHome(path, environment.HOME || undefined));
 
-const NO_SUM = t`Without a checksum, the archive cannot be verified against the etcd release.`;
+const WHY_CHECKSUM_IS_NEEDED = t`Without a checksum, the archive cannot be verified against the etcd release.`;
 
 /** Reads SHA256SUMS beside the archive. @throws WizardError if it is missing or has no line for the archive */
 async function readChecksum(
   options: ArchiveSourceOptions,
   { url, path }: { url: string | undefined; path: string },
 ): Promise<string> {
-  const place =
+  const checksumFile =
     url === undefined ? join(dirname(resolvePath(options, path)), 'SHA256SUMS') : new URL('SHA256SUMS', url).href;
-  const text = await (url === undefined ? readIfExists(place) : fetchText(place, options));
+  const text = await (url === undefined ? readIfExists(checksumFile) : fetchText(checksumFile, options));
   const name = url === undefined ? basename(path) : getFileName(url);
   const sum = findChecksum(text ?? '', name);
   if (sum !== undefined) return sum;
@@ -198,9 +200,9 @@ async function readChecksum(
     'bad-input',
     text === undefined
       ? t`There is no SHA256SUMS next to ${path} and no sha256 in the profile.`
-      : t`${place} has no entry for ${name}.`,
+      : t`${checksumFile} has no entry for ${name}.`,
     {
-      why: isWebPage(text ?? '') ? t`It is a web page.` : NO_SUM,
+      why: isWebPage(text ?? '') ? t`It is a web page.` : WHY_CHECKSUM_IS_NEEDED,
       next: [
         t`Copy the archive’s SHA-256 from ${url === undefined ? t`that release’s SHA256SUMS` : t`the etcd release page`} into the profile (etcd.archives, sha256).`,
       ],
@@ -255,7 +257,7 @@ async function fetchArchive(
  * Proposes the previous release if the profile's is not published. Only the user may change the profile's version.
  * @returns undefined if the URL is not an official release's, or there is no previous release
  */
-async function offerPreviousRelease(options: ArchiveSourceOptions, { url }: Entry) {
+async function offerPreviousRelease(options: ArchiveSourceOptions, { url }: ArchiveEntry) {
   const { version = '' } = options.profile.etcd;
   if (!listReleaseArchives(version).some((each) => each.url === url)) return undefined;
   // A mirror that has the release may only lack this archive.
@@ -271,7 +273,7 @@ async function offerPreviousRelease(options: ArchiveSourceOptions, { url }: Entr
 }
 
 /** For a failed download. */
-function adviseOnManualDownload({ environment }: ArchiveSourceOptions, { url = '' }: Entry) {
+function adviseOnManualDownload({ environment }: ArchiveSourceOptions, { url = '' }: ArchiveEntry) {
   return {
     why: mentionProxy(environment),
     remedy: [

@@ -12,7 +12,10 @@ import { getInit } from '../../runtimes/init.ts';
 import type { ConvergeOptions } from '../options.ts';
 import SCRIPT from './check-boot.sh';
 
-/** Skips adopted members whose service has another name. @throws WizardError `proof` */
+/**
+ * Skips members that etcd-wizard did not set up (`adopted`) if their service has another name.
+ * @throws WizardError `proof`, the code of a failed verification
+ */
 export async function verifyBoot(
   { profile, state, signal, jobs = [] }: Pick<ConvergeOptions, 'profile' | 'jobs' | 'state' | 'signal'>,
   transports: ReadonlyMap<string, Transport>,

@@ -1,5 +1,5 @@
 ## Prints those of the services in the arguments that the next boot would not start. A timer without a unit file is skipped: the plan
-## has left it out for lack of its secret, and has warned of that.
+## has left out that scheduled job because its credentials are missing, and has warned of that.
 . ../../hosts/scripts/starts-at-boot.sh
 
 for name in "$@"; do

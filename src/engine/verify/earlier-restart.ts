@@ -31,6 +31,10 @@ type Members = ReadonlyMap<string, Transport>;
 
 export const DATA_DIFFERS = 'data-differs';
 
+/**
+ * Compares the members with the cluster ID and revision that an earlier run saved before a restart. Adds a warning if
+ * they differ. Without a quorum, the comparison stays open in `plan.uncompared`.
+ */
 export async function withEarlierRestart(options: ConvergeOptions, members: Members, plan: Plan): Promise<Plan> {
   const replacesData = plan.state === 'new' || plan.removal || isRestore(options.operation);
   const earlier = replacesData ? undefined : await readBeforeRestart(options.state);
@@ -57,6 +61,7 @@ export async function finishComparison(options: ConvergeOptions, members: Member
   if (before === undefined) return [];
   const states = await readStates(options, members);
   if (plan.uncompared === undefined) {
+    // This run saved the record itself, so a difference is an error.
     const { assertSameData } = await import('./same-data.ts');
     assertSameData(options, members, before, states);
   }

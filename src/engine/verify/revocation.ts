@@ -16,13 +16,17 @@ import type { ConvergeOptions } from '../options.ts';
 
 type Run = Pick<ConvergeOptions, 'state' | 'profile' | 'signal' | 'profileName' | 'operation'>;
 
-/** Dials every member with a revoked certificate, if its key is here. @throws WizardError `proof` if a member answers */
+/**
+ * Dials every member with a revoked certificate, if this computer has its key.
+ * @returns lines for the run's summary
+ * @throws WizardError `proof` if a member answers
+ */
 export async function verifyRevocation(
   { state, profile, signal, profileName, operation }: Run,
   transports: ReadonlyMap<string, Transport>,
 ): Promise<string[]> {
   const credentials = await state.clients.readRevoked();
-  // Only a replay brings the list to all members.
+  // A renewal, or an operation that does only its own work, does not bring the CRL to all members.
   if (credentials === undefined || postponesOtherWork(operation) || isRenewal(operation)) return [];
   // This computer still uses the revoked certificate until an external CA has signed another one.
   if ((await readClientCredentials(profile, state))?.certPem === credentials.certPem) return [];
@@ -73,7 +77,7 @@ export async function storeRevocations(
   });
 }
 
-/** Whether snapshots would carry other revocations than these. False if no member answers. */
+/** Whether the list stored in etcd (under REVOKED_KEY) differs from `revoked`. False if no member answers. */
 export async function isRevokedKeyOutdated(
   { profile, state }: Run,
   transports: ReadonlyMap<string, Transport>,

@@ -15,7 +15,10 @@ import type { ConvergeOptions, Operation } from '../options.ts';
 export const canCompletePhase = (operation: Operation): boolean =>
   !isRenewal(operation) && !postponesOtherWork(operation);
 
-/** How members must treat the probe certificate in each phase: it is from the new CA at first, then from the old one. */
+/**
+ * How members must treat the test client certificate in each phase. `trust`: both CAs are trusted, and the old one
+ * signs. `certificates`: the new CA signs. `removal`: the old CA is no longer trusted.
+ */
 const EXPECTED: Record<Rotation['phase'], { ca: 'new' | 'old'; isAccepted: boolean }> = {
   trust: { ca: 'new', isAccepted: true },
   certificates: { ca: 'old', isAccepted: true },
@@ -46,6 +49,7 @@ export async function verifyPhase(
   if (leaf === undefined || trusted === undefined || leaf.notAfter < Date.now()) return [];
   if (!isAccepted && chainsTo(leaf, trusted, intermediates))
     return [t`${subject} is still accepted: the old CA is signed by the new one.`];
+  // `allowed.off` lists the members that are down or skipped.
   const members = listMembers(profile).filter(({ name }) => !options.operation.allowed.off?.includes(name));
   const samples = await withLinks({ members, credentials, transports }, (links) => sampleLinks(links, signal));
   const unexpectedSamples = samples.filter(({ tls }) => tls !== (isAccepted ? 'verified' : 'refused-by-them'));

@@ -24,7 +24,13 @@ import { formatSummary, type SummaryLength } from './summary.ts';
 /** How long a cluster may be without a leader before that counts as a failure: ten times etcd’s default election timeout. */
 const ELECTION_MS = 10_000;
 
-/** Dials every member with the real client certificate. @throws WizardError `proof` if a check fails */
+/**
+ * Dials every member with the real client certificate.
+ * @param readOnly the run had nothing to do, so the test writes nothing
+ * @param peers the peer certificates issued in this run, by member
+ * @returns lines for the run's summary
+ * @throws WizardError `proof` if a check fails
+ */
 export async function verifyRun(
   options: ConvergeOptions,
   transports: ReadonlyMap<string, Transport>,
@@ -33,11 +39,11 @@ export async function verifyRun(
   factsAfterRun?: Promise<readonly HostFacts[]>,
 ): Promise<string[]> {
   const { profile, state, emit, signal } = options;
-  const { isMidMove, off = [], outsiders = [] } = options.operation.allowed;
+  const { isMidMove, off: absentMembers = [], outsiders = [] } = options.operation.allowed;
   const { verifyCluster } = await import('../../health/verify-cluster.ts');
   const access = await requireMemberAccess(profile, state);
   const { credentials } = access;
-  const members = listMembers(profile).filter(({ name }) => !off.includes(name));
+  const members = listMembers(profile).filter(({ name }) => !absentMembers.includes(name));
   // An adopted cluster without TLS has no certificate to dial with yet, as after the removal of a member. Only its
   // quorum is checked.
   if (credentials.caPem === '') {
@@ -49,12 +55,13 @@ export async function verifyRun(
     verifyCluster({
       members,
       credentials,
-      // sshd cannot choose its source address as such a member does. The writes through each member verify its peer connections.
+      // The peer port is tested through SSH forwarding, which cannot choose its source address. So a member that dials
+      // from an address of its own is left out; the writes through each member verify its peer connections.
       peerCredentials: (host) => (dialsFromOwnAddress(profile, host) ? undefined : peers?.get(host)),
       transports,
       readOnly,
       isMidMove,
-      skipped: [...off, ...outsiders],
+      skipped: [...absentMembers, ...outsiders],
       emit,
       signal,
     });
@@ -94,9 +101,9 @@ export async function verifyRun(
     ...formatSummary(profile, proof, readOnly, await chooseLength(options)),
     ...(await verifyPhase(options, transports)),
     ...(await verifyRevocation(options, transports)),
-    ...(off.length > 0
+    ...(absentMembers.length > 0
       ? [
-          t`${formatList(off, t`does`, t`do`)} not respond but ${pluralize(off.length, t`is`, t`are`)} still in the cluster.`,
+          t`${formatList(absentMembers, t`does`, t`do`)} not respond but ${pluralize(absentMembers.length, t`is`, t`are`)} still in the cluster.`,
         ]
       : []),
   ];

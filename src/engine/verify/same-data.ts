@@ -20,7 +20,7 @@ import type { ConvergeOptions } from '../options.ts';
 
 type Run = Pick<ConvergeOptions, 'profile' | 'profileName' | 'embedded'>;
 
-/** @returns a command that shows how the host starts etcd, including files that are not the cluster's own */
+/** @returns a command that shows how the host starts etcd, including files that etcd-wizard did not write */
 export function showDefinition(profile: Profile, transport: Transport | undefined): string[] {
   const host = profile.hosts.find(({ name }) => name === transport?.host);
   if (host === undefined || transport === undefined) return [];
@@ -36,10 +36,12 @@ export function createDifferenceError(
   outcome: string,
 ): WizardError {
   const name = quote(profileName);
+  // An embedded cluster runs on this computer, without a unit or manifest.
   const definition = embedded ? [] : showDefinition(profile, transport);
   const next: string[] = [];
   if (hasOtherData(differences)) {
-    // Other members still have the data, unless the revision differs: a quorum read shows that of the whole cluster.
+    // Other members still have the data, unless the revision fell: it comes from a quorum read, so it is the whole
+    // cluster's.
     const isDataOnOtherMembers = profile.hosts.length > 1 && differences.every(({ kind }) => kind !== 'revision');
     next.push(
       t`Find what gives etcd another data directory or empties it, and remove that:`,

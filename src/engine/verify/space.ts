@@ -8,7 +8,7 @@ import type { ClusterHealth } from '../../health/types.ts';
 import type { ConvergeOptions } from '../options.ts';
 
 /** A database that fills up stops near its quota. If it is far beyond, the quota was lowered. */
-const OVERSHOOT = 1.1;
+const MAX_OVERSHOOT_FACTOR = 1.1;
 
 /** @returns undefined without that alarm */
 export function adviseOnSpace(
@@ -19,7 +19,7 @@ export function adviseOnSpace(
   const name = quote(profileName);
   const quota = getQuota(profile.etcd.extraArgs);
   const size = Math.max(...members.map(({ sample }) => sample.dbBytes ?? 0));
-  if (quota !== undefined && size > quota * OVERSHOOT)
+  if (quota !== undefined && size > quota * MAX_OVERSHOOT_FACTOR)
     return [
       t`The database (${formatBytes(size)}) exceeds the quota (${formatBytes(quota)}). Raise quota-backend-bytes under etcd.extraArgs:`,
       `etcd-wizard profile edit ${name}`,

@@ -23,6 +23,7 @@ export function formatSummary(
 ): string[] {
   const handshakes = results.filter(({ what, outcome }) => what === 'handshake' && outcome === 'ok').length;
   const peers = results.filter(({ what, outcome }) => what === 'peer' && outcome === 'ok').length;
+  // The "controller" is this computer.
   const fromHosts = results.some(({ from, outcome }) => from !== 'controller' && outcome === 'ok');
   const unchecked = results.filter(({ outcome }) => outcome === 'unchecked');
   const indirectRoutes = Object.entries(routes).filter(([, route]) => route !== 'directly');
@@ -53,16 +54,17 @@ export function formatSummary(
 
 /** One line for each reason, not for each pair of hosts: where forwarding is forbidden, no connection was checked. */
 function listUnchecked(unchecked: Proof['results'], members: readonly string[]): string[] {
-  const hosts = groupBy(unchecked, ({ from }) => from);
-  const byLine = groupBy(
-    members.filter((name) => hosts.has(name)),
+  const resultsBySource = groupBy(unchecked, ({ from }) => from);
+  const sourcesByText = groupBy(
+    members.filter((name) => resultsBySource.has(name)),
     (from) => {
-      const results = hosts.get(from) ?? [];
+      const results = resultsBySource.get(from) ?? [];
       const to = [...new Set(results.map((result) => result.to))];
+      // The target's address is cut out, so that equal reasons are grouped.
       const reason = results[0]?.detail?.replace(/ to \S+ port \d+/, '');
       const where = to.length === members.length - 1 ? t`the other members` : to.join(', ');
       return t`to ${where}${reason ? ` (${reason})` : ''}.`;
     },
   );
-  return [...byLine].map(([line, from]) => t`Not checked: from ${from.join(', ')} ${line}`);
+  return [...sourcesByText].map(([text, sources]) => t`Not checked: from ${sources.join(', ')} ${text}`);
 }
