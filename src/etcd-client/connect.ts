@@ -71,7 +71,8 @@ export function getSecureContext({ caPem, certPem, keyPem }: Partial<TlsCredenti
 
 /**
  * The first handshake message carries a P-256 key, which every etcd accepts. etcd 3.4 does not accept Node's default, X25519: it asks
- * again for P-384, which costs a round trip and much more CPU time on both sides. OpenSSL 3.5 also sends its post-quantum key.
+ * again for P-384, which costs a round trip and much more CPU time on both sides. OpenSSL 3.5 also sends its post-quantum key;
+ * there, "*" marks the groups whose keys are sent.
  */
 const CURVES = `${compareVersions(process.versions.openssl, '3.5.0') < 0 ? '' : '*X25519MLKEM768:*'}P-256:X25519:P-384:P-521:X448`;
 
@@ -127,7 +128,8 @@ export function openTls(
   return new Promise((resolve, reject) => {
     // Node parses an accepted certificate for its hostname check. Parsing is slow, so that result is reused.
     let acceptedCertificate: PeerCertificate | undefined;
-    // Verified below before any data is sent: Node's own refusal would hide the chain that explains it.
+    // The server's certificate is verified below, before any data is sent. Node's own refusal would hide the chain that
+    // explains it.
     const socket = connectTls({
       socket: raw,
       secureContext: context,
@@ -160,6 +162,7 @@ export function openTls(
       socket.on('error', (error) => {
         secured.ending ??= error;
       });
+      // Replaces the contents of the caller's array.
       options.chain.splice(
         0,
         options.chain.length,
@@ -200,6 +203,9 @@ function listChain(leaf: PeerCertificate): string[] {
   return chain;
 }
 
+/** The first byte of a TLS record that holds an alert. */
+const TLS_ALERT_RECORD = 0x15;
+
 /** Detects the protocol of a port that does not match its URL's scheme, on a separate connection. */
 export async function guessProtocol(
   address: EndpointAddress,
@@ -210,9 +216,10 @@ export async function guessProtocol(
   if (raw === undefined) return 'unknown';
   // A TLS server answers plain text with an alert, with Go's status 400 "Client sent an HTTP request to an HTTPS server", or not at all.
   const { received } = await readFirstBytes(raw, buildRequest(address.host), timeouts.tls);
-  if (received[0] === 0x15 || received.includes('HTTPS server')) return 'tls';
+  if (received[0] === TLS_ALERT_RECORD || received.includes('HTTPS server')) return 'tls';
   if (received.subarray(0, 5).toString('latin1') === 'HTTP/') return 'http';
   if (received.length > 0 || address.secure) return 'unknown';
+  // An http:// port that gave no answer may still speak TLS, which a handshake shows.
   const secondSocket = await openTcp(address, timeouts, dial).catch(() => undefined);
   if (secondSocket === undefined) return 'unknown';
   try {
@@ -249,7 +256,7 @@ export async function requireAnswer(
     const { received, ended } = await readFirstBytes(secured.socket, buildRequest(host), timeouts.request, 1);
     if (received.length > 0) return;
     const error = secured.ending ?? { code: ended === 'silent' ? 'ETIMEDOUT' : 'ECONNRESET' };
-    // A reset may have swallowed the alert that says why.
+    // A reset may have swallowed the alert that says why, so it gets one more attempt.
     if (isRepeated || getErrorCode(error) !== 'ECONNRESET')
       throw createTlsError(error, { host, clientCertificate, finished: true });
   }

@@ -49,11 +49,11 @@ export class EndpointClient extends KeyClient {
   status(): Promise<EtcdStatus> {
     return this.request('Maintenance/Status', {}, (answer) => {
       const [header] = answer.messages(1);
-      const complaints = answer.texts(8).map(cleanLine);
+      const statusErrors = answer.texts(8).map(cleanLine);
       const storageVersion = getMinorVersion(cleanLine(answer.text(11)));
       const quota = answer.number(12);
-      // Alarms are among the complaints, as the text of an AlarmMember message: "memberID:… alarm:NOSPACE ".
-      const alarms = complaints.flatMap((each) => /\balarm:(\w+)/.exec(each)?.[1] ?? []);
+      // Alarms are among the statusErrors, as the text of an AlarmMember message: "memberID:… alarm:NOSPACE ".
+      const alarms = statusErrors.flatMap((each) => /\balarm:(\w+)/.exec(each)?.[1] ?? []);
       return {
         version: cleanLine(answer.text(2)),
         clusterId: header?.id(1) ?? '0',
@@ -68,7 +68,7 @@ export class EndpointClient extends KeyClient {
         ...(quota > 0 && { dbQuotaBytes: quota }),
         ...(storageVersion && { storageVersion }),
         alarms: [...new Set(alarms)],
-        errors: complaints.filter((each) => !/\balarm:/.test(each)),
+        errors: statusErrors.filter((each) => !/\balarm:/.test(each)),
       };
     });
   }
@@ -157,11 +157,13 @@ export class EndpointClient extends KeyClient {
 
   /** Clears the alarm NOSPACE of one member. @param id decimal @throws EndpointError */
   clearNoSpace(id: string): Promise<void> {
+    // Action 2 is DEACTIVATE, and alarm 1 is NOSPACE.
     return this.request('Maintenance/Alarm', { 1: 2n, 2: BigInt(id), 3: 1n });
   }
 
   /** @param id decimal @throws EndpointError */
   raiseNoSpace(id: string): Promise<void> {
+    // Action 1 is ACTIVATE, and alarm 1 is NOSPACE.
     return this.request('Maintenance/Alarm', { 1: 1n, 2: BigInt(id), 3: 1n });
   }
 
@@ -171,18 +173,22 @@ export class EndpointClient extends KeyClient {
    * @throws EndpointError
    */
   async compact(revision: number): Promise<void> {
-    await this.#unlessCompacted(this.request('KV/Compact', { 1: BigInt(revision), 2: true }, undefined, LONG_TIMEOUT));
+    await this.#succeedsUnlessCompacted(
+      this.request('KV/Compact', { 1: BigInt(revision), 2: true }, undefined, LONG_TIMEOUT),
+    );
   }
 
   /** Whether the history up to a revision is deleted already. @throws EndpointError */
   async isCompacted(revision: number): Promise<boolean> {
-    // The revision itself can still be read.
+    // A compaction keeps its own revision readable, so the one before is requested (4), as a count only (9).
     if (revision < 2) return true;
-    return !(await this.#unlessCompacted(this.request('KV/Range', { 1: '\0', 4: BigInt(revision - 1), 9: true })));
+    return !(await this.#succeedsUnlessCompacted(
+      this.request('KV/Range', { 1: '\0', 4: BigInt(revision - 1), 9: true }),
+    ));
   }
 
   /** @returns false if etcd refused because of a compaction */
-  #unlessCompacted(call: Promise<void>): Promise<boolean> {
+  #succeedsUnlessCompacted(call: Promise<void>): Promise<boolean> {
     return call.then(
       () => true,
       (thrown: unknown) => {
@@ -211,6 +217,7 @@ export class EndpointClient extends KeyClient {
       (answer) => ({
         revision: revision || (answer.messages(1)[0]?.number(3) ?? 0),
         hash: answer.number(2),
+        // A signed field: -1 if nothing was compacted.
         compacted: Math.max(0, Number(BigInt.asIntN(64, BigInt(answer.id(3))))),
       }),
       LONG_TIMEOUT,

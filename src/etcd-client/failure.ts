@@ -19,10 +19,12 @@ export type FailureKind =
   | 'refused'
   | 'timeout'
   | 'unreachable'
+  /** The SSH server does not allow forwarding. */
   | 'prohibited'
   /** The port is open but does not respond. */
   | 'silent'
   | 'closed'
+  /** The URL has https, but the port speaks plain HTTP. `tls-on-http` is the reverse. */
   | 'plain-http'
   | 'tls-on-http'
   | 'not-tls'
@@ -133,7 +135,11 @@ const HANDSHAKE_ALERTS: Record<string, string> = {
 };
 const CERTIFICATE_REQUIRED = t`the server requires a client certificate, but none was provided`;
 
-/** A handshake that failed, an alert after it (TLS 1.3), or a close where an answer was due. */
+/**
+ * For a handshake that failed, an alert after it (TLS 1.3), or a close where an answer was due.
+ * @param context.clientCertificate whether we presented one
+ * @param context.finished whether the handshake had completed
+ */
 export function createTlsError(
   error: unknown,
   context: { host: string; clientCertificate: boolean; finished: boolean },

@@ -25,6 +25,7 @@ export interface StreamLimits {
 }
 
 export function startSession(socket: Duplex): ClientHttp2Session {
+  // The URL is a placeholder: the socket is already connected, and each request names its own authority.
   const session = connect('http://etcd', { createConnection: () => socket });
   // The pending request reports the error.
   session.on('error', () => undefined);
@@ -65,10 +66,11 @@ function sendRequest(
 /**
  * @returns why a closed stream failed: an EndpointError where etcd refused, else the code of what broke the connection
  */
-function readEnd({ rstCode }: ClientHttp2Stream, headers: Headers): unknown {
+function findStreamFailure({ rstCode }: ClientHttp2Stream, headers: Headers): unknown {
   const status = headers['grpc-status'];
   if (status === '0') return undefined;
   if (status !== undefined) return createEtcdError(Number(status), decodePercent(String(headers['grpc-message'])));
+  // An HTTP response without a gRPC status: another kind of server if the stream ended cleanly, else it was cut off.
   if (':status' in headers) return { code: rstCode === 0 ? 'ERR_NOT_GRPC' : 'ERR_CUT_OFF' };
   return { code: 'ECONNRESET' };
 }
@@ -103,7 +105,7 @@ export function exchange(
     });
     stream.once('error', (error) => fail(':status' in headers ? { code: 'ERR_CUT_OFF' } : error));
     stream.once('close', () => {
-      const failure = readEnd(stream, headers);
+      const failure = findStreamFailure(stream, headers);
       if (failure !== undefined) return fail(failure);
       clearTimeout(timer);
       resolve(Buffer.concat(chunks).subarray(PREFIX_BYTES));
@@ -153,8 +155,8 @@ export async function* receiveMessages(
     signal?.removeEventListener('abort', abort);
     stream.destroy();
   }
-  const end = failure ?? readEnd(stream, headers);
-  if (end !== undefined) throw end;
+  const finalFailure = failure ?? findStreamFailure(stream, headers);
+  if (finalFailure !== undefined) throw finalFailure;
 }
 
 /** `grpc-message` is percent-encoded; other text is used unchanged. */

@@ -113,6 +113,7 @@ export class GrpcConnection {
       if (this.#isClosed) throw createHttpError({ code: 'ECONNRESET' }, this.#address.host);
       this.#opening = this.#connect(this.#opening);
       const connection = await this.#opening;
+      // With TLS, a close may have hidden an alert. `hasAnswered` means that the connection is reused.
       const mayRepeat = !isRepeated && !limits.isSentOnce && (this.#address.secure || connection.hasAnswered);
       try {
         return await exchange(connection, new URL(path, this.url), message, {
@@ -125,6 +126,7 @@ export class GrpcConnection {
         const cause = connection.secured?.ending ?? error;
         if (mayRepeat && isClosing(cause)) continue;
         const failure = await this.#explain(error, cause, connection);
+        // A server that is not etcd has still answered, which `tls` reports.
         connection.hasAnswered ||= failure.kind === 'not-etcd';
         throw failure;
       }
@@ -157,7 +159,8 @@ export class GrpcConnection {
     if (failure.kind !== 'closed') return failure;
     const clientCertificate = this.#credentials.certPem !== undefined;
     if (!isClosing(cause)) return createTlsError(cause, { host, clientCertificate, finished: true });
-    // Peer ports accept the certificate but close HTTP/2.
+    // A peer port accepts the certificate but closes HTTP/2 connections. An HTTP/1 request tells that from a rejected
+    // certificate.
     return requireAnswer(this.#address, this.#credentials, this.#timeouts, this.#dial).then(
       () => createHttpError({ code: 'ERR_NOT_GRPC' }, host),
       (reason: EndpointError) => reason,

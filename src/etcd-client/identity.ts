@@ -32,12 +32,15 @@ export function checkHostname(certificate: X509Certificate, host: string): Endpo
 const createNameError = (message: string, code: string) =>
   new EndpointError('tls', 'server-certificate', message, code);
 
-/** In Node's notation. Entries in quotes hold control characters or commas and match no host. */
+/**
+ * Parses Node's notation, "DNS:a, IP Address:10.0.0.1". Entries in quotes hold control characters or commas, and match
+ * no host.
+ */
 function parseAlternativeNames(certificate: X509Certificate): Names {
   const entries = (certificate.subjectAltName ?? '').split(', ');
-  const of = (kind: string) =>
+  const listOfKind = (kind: string) =>
     entries.flatMap((entry) =>
       entry.startsWith(`${kind}:`) && !entry.includes('"') ? [entry.slice(kind.length + 1)] : [],
     );
-  return { dnsNames: of('DNS'), ipAddresses: of('IP Address') };
+  return { dnsNames: listOfKind('DNS'), ipAddresses: listOfKind('IP Address') };
 }

@@ -1,6 +1,7 @@
 /**
  * The calls of etcd's gRPC API for keys and leases; ./endpoint.ts adds those for the cluster. The numbers in requests
- * and answers are the field numbers of api/etcdserverpb/rpc.proto.
+ * and answers are the field numbers of api/etcdserverpb/rpc.proto. In a RangeRequest: 1 key, 2 range_end, 3 limit,
+ * 7 serializable, 8 keys_only, 9 count_only. In its answer: 1 header, 2 kvs, 3 more, 4 count.
  */
 
 import { t } from '../base/language.ts';
@@ -64,11 +65,12 @@ function buildTransaction(writes: readonly Replacement[]): { request: Fields; re
     const put = encodeMessage({ 2: encodeMessage({ 1: key, 2: value, 3: BigInt(lease) }) });
     return { request: { 1: compare, 2: put }, read: (answer) => [answer.number(2) === 1] };
   }
-  const size = Math.ceil(writes.length / BRANCHES);
-  const branches = Array.from({ length: Math.ceil(writes.length / size) }, (_, index) =>
-    buildTransaction(writes.slice(index * size, (index + 1) * size)),
+  const writesPerBranch = Math.ceil(writes.length / BRANCHES);
+  const branches = Array.from({ length: Math.ceil(writes.length / writesPerBranch) }, (_, index) =>
+    buildTransaction(writes.slice(index * writesPerBranch, (index + 1) * writesPerBranch)),
   );
   return {
+    // Without a comparison, the `success` operations (2) always run. Each is a nested transaction (4).
     request: { 2: branches.map(({ request }) => encodeMessage({ 4: encodeMessage(request) })) },
     read(answer) {
       const answers = answer.messages(3);
@@ -116,7 +118,8 @@ export class KeyClient extends GrpcConnection {
 
   /**
    * Keys without their values, as this member has them.
-   * @param from the first one @param end the first one after them; default: none
+   * @param from the first key
+   * @param end the end of the range, exclusive; the default, a zero byte, means no limit
    * @returns `next`: where the following page begins
    * @throws EndpointError
    */
@@ -130,6 +133,7 @@ export class KeyClient extends GrpcConnection {
         .messages(2)
         .map((each) => ({ key: each.bytes(1), version: each.number(4), revision: each.number(3) }));
       const last = keys.at(-1)?.key;
+      // The smallest key after `last` is `last` with a zero byte appended.
       const next = answer.number(3) === 0 || last === undefined ? undefined : Buffer.concat([last, Buffer.alloc(1)]);
       return { keys, revision: answer.messages(1)[0]?.number(3) ?? 0, next };
     };
@@ -176,7 +180,11 @@ export class KeyClient extends GrpcConnection {
     return this.request('KV/Txn', request, read, BULK_LIMITS);
   }
 
-  /** @param lease decimal @throws EndpointError */
+  /**
+   * Whether the lease has time left. Its TTL is signed: -1 once it is gone.
+   * @param lease decimal
+   * @throws EndpointError
+   */
   hasLease(lease: string): Promise<boolean> {
     return this.request(
       'Lease/LeaseTimeToLive',

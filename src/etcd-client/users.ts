@@ -1,4 +1,4 @@
-/** Reads and changes etcd's own users and roles. */
+/** Reads and changes etcd's own users and roles. The numbers are protobuf field numbers of etcd's Auth service. */
 
 import { encodeMessage } from '../etcd/protobuf.ts';
 import { type EtcdUsers, hasOwnLogin, type MessageFields, type UserStep } from '../etcd/users.ts';
@@ -18,13 +18,13 @@ const encode = (fields: MessageFields): Buffer =>
 /** @throws EndpointError */
 export async function readUsers(client: EndpointClient): Promise<EtcdUsers> {
   const ask = (method: string, request: MessageFields = {}) => client.askAuth(method, encode(request));
-  const read = async <T>(kind: 'User' | 'Role', get: (name: string) => Promise<T>) => {
+  const readAll = async <T>(kind: 'User' | 'Role', get: (name: string) => Promise<T>) => {
     const names = (await ask(`${kind}List`)).texts(2);
     return Object.fromEntries(await Promise.all(names.map(async (name) => [name, await get(name)] as const)));
   };
   const [users, roles] = await Promise.all([
-    read('User', async (name) => (await ask('UserGet', { 1: name })).texts(2)),
-    read('Role', async (name) =>
+    readAll('User', async (name) => (await ask('UserGet', { 1: name })).texts(2)),
+    readAll('Role', async (name) =>
       (await ask('RoleGet', { 1: name })).messages(2).map((each) => ({
         type: each.number(1),
         key: each.bytes(2).toString('hex'),
@@ -41,8 +41,8 @@ export async function changeUsers(client: EndpointClient, { method, request }: U
 }
 
 /**
- * Whether a user that a replay created exists with a different password. Cannot be checked while authentication is
- * disabled.
+ * Whether a user that etcd-wizard created with a password has a different one. While authentication is disabled, the
+ * password cannot be checked, and counts as different.
  * @throws EndpointError
  */
 export async function hasOtherPassword(client: EndpointClient, name: string, password: string): Promise<boolean> {
