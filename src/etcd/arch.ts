@@ -57,6 +57,7 @@ export function readElfArch(head: Uint8Array): string | undefined {
   // An ELF file begins with 0x7f and "ELF".
   if (head.length < 20 || head[0] !== 0x7f || head[1] !== 0x45 || head[2] !== 0x4c || head[3] !== 0x46)
     return undefined;
+  // Byte 4 is the word size, byte 5 the byte order, and bytes 18 and 19 are `e_machine`.
   const isLittleEndian = head[5] === 1;
   const [low = 0, high = 0] = isLittleEndian ? [head[18], head[19]] : [head[19], head[18]];
   const bits = head[4] === 2 ? 64 : 32;

@@ -3,10 +3,6 @@
  * the byte order of its machine; this reader assumes little-endian, which excludes only IBM's s390x.
  */
 
-/**
- * Reads etcd's database file (bbolt, version 2) page by page, as far as a snapshot has to be recognized. Integers have the order of
- * bytes of the machine that wrote it, little-endian on all but IBM's.
- */
 import { t } from '../base/language.ts';
 
 /** @returns fewer bytes at the end of the file */
@@ -17,8 +13,13 @@ export class BoltError extends Error {}
 
 const MAGIC = 0xed0cdaed;
 const VERSION = 2;
+/** A page header: page number at 0, flags at 8, number of elements at 10, number of overflow pages at 12. */
 const HEADER_BYTES = 16;
 const ELEMENT_BYTES = 16;
+/** The meta data after a page header: magic at 0, version at 4, page size at 8, root at 16, page count at 40, transaction at 48. */
+const META_BYTES = 64;
+/** A bucket's value begins with the number of its root page and a sequence. */
+const BUCKET_HEADER_BYTES = 16;
 /** Flags of a page (BRANCH, LEAF) and of a leaf's element (BUCKET). */
 const BRANCH = 0x01;
 const LEAF = 0x02;
@@ -28,7 +29,7 @@ const MAX_DEPTH = 32;
 /** No system has pages above 64 kB. A larger value continues in the following pages. */
 const MAX_PAGE_BYTES = 1 << 16;
 /** The limit for those following pages together. */
-const MAX_RUN_BYTES = 1 << 28;
+const MAX_OVERFLOW_BYTES = 1 << 28;
 /** Leaves that lie side by side are read in chunks of this size. */
 const CHUNK_BYTES = 1 << 20;
 
@@ -72,17 +73,17 @@ export class BoltFile {
 
   /** @throws BoltError for any other file */
   static async open(read: ReadAt): Promise<BoltFile> {
-    const head = await read(0, HEADER_BYTES + 64);
-    if (head.length < HEADER_BYTES + 64 || head.readUInt32LE(HEADER_BYTES) !== MAGIC)
+    const head = await read(0, HEADER_BYTES + META_BYTES);
+    if (head.length < HEADER_BYTES + META_BYTES || head.readUInt32LE(HEADER_BYTES) !== MAGIC)
       throw new BoltError(t`It is not an etcd database.`);
     const meta = head.subarray(HEADER_BYTES);
     const pageBytes = meta.readUInt32LE(8);
     if (meta.readUInt32LE(4) !== VERSION || pageBytes < 512 || pageBytes > MAX_PAGE_BYTES)
       throw new BoltError(t`Its format is not recognized.`);
     // Transactions write the two meta pages in turn. Only in a snapshot is the first one always the newer.
-    const second = await read(pageBytes + HEADER_BYTES, 64);
+    const second = await read(pageBytes + HEADER_BYTES, META_BYTES);
     const isNewer =
-      second.length === 64 && second.readUInt32LE() === MAGIC && readUint64(second, 48) > readUint64(meta, 48);
+      second.length === META_BYTES && second.readUInt32LE() === MAGIC && readUint64(second, 48) > readUint64(meta, 48);
     return new BoltFile(read, pageBytes, isNewer ? second : meta);
   }
 
@@ -112,6 +113,7 @@ export class BoltFile {
     if (root === undefined) return;
     if (root.isLeaf) return yield toLeaf(root);
     const ids = await this.#listLeaves(root);
+    // The outer loop reads a chunk, and the inner one yields the leaves that begin in it.
     for (let next = 0; next < ids.length; ) {
       const first = ids[next] ?? 0;
       const chunk = await this.#read(first * this.#pageBytes, Math.max(CHUNK_BYTES, this.#pageBytes));
@@ -151,7 +153,9 @@ export class BoltFile {
     if (found === undefined) return undefined;
     const root = readUint64(found.value, 0);
     // A small bucket has no page of its own: it lies behind its header.
-    return root === 0 ? parsePage(found.value.subarray(16), found.offset + 16) : this.#readPage(root);
+    return root === 0
+      ? parsePage(found.value.subarray(BUCKET_HEADER_BYTES), found.offset + BUCKET_HEADER_BYTES)
+      : this.#readPage(root);
   }
 
   async #listEntries(page: Page, depth: number): Promise<Entry[]> {
@@ -169,7 +173,7 @@ export class BoltFile {
     const first = await this.#read(at, this.#pageBytes);
     if (first.length < this.#pageBytes || readUint64(first, 0) !== id) throw createDamageError();
     const overflowBytes = first.readUInt32LE(12) * this.#pageBytes;
-    if (overflowBytes > MAX_RUN_BYTES) throw createDamageError();
+    if (overflowBytes > MAX_OVERFLOW_BYTES) throw createDamageError();
     return parsePage(overflowBytes === 0 ? first : await this.#read(at, this.#pageBytes + overflowBytes), at);
   }
 }
@@ -204,6 +208,8 @@ function parsePage(bytes: Buffer, position: number): Page {
     };
     const entries = Array.from({ length: bytes.readUInt16LE(10) }, (_, index) => {
       const at = HEADER_BYTES + index * ELEMENT_BYTES;
+      // A branch element has the key's distance, the key's size and the child page. A leaf element has flags, the key's
+      // distance, the key's size and the value's size. Distances count from the element.
       if (!isLeaf)
         return { key: take(at + bytes.readUInt32LE(at), bytes.readUInt32LE(at + 4)), page: readUint64(bytes, at + 8) };
       const start = at + bytes.readUInt32LE(at + 4);

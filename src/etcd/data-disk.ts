@@ -11,7 +11,7 @@ import type { HostFacts } from '../base/facts.ts';
 import { unique } from '../base/unique.ts';
 
 /**
- * A marker on the disk, because the kubelet can check for a file but not for a mount. Facts do not count it as data.
+ * A marker on the disk, because the kubelet can check for a file but not for a mount. It does not count as etcd data.
  */
 const DISK_FILE = '.etcd-wizard.disk';
 
@@ -81,11 +81,10 @@ export const isBelow = (path: string, mountPoint: string): boolean =>
   mountPoint === '/' || `${path}/`.startsWith(`${mountPoint}/`);
 
 /**
- * The one definition of a missing disk: a folder belongs on it, and nothing is mounted there. It backs the guard that
- * nothing is written and no member starts below a missing disk. Plans pass that guard in plan/disks/, repairs and
- * printed starts in doctor/checks/.
+ * Lists the mount points on which one of the folders belongs, but where nothing is mounted. Plans (plan/disks/) and the
+ * doctor (doctor/checks/) use it, so that nothing is written and no member starts below a missing disk.
  * @param folders with their links resolved
- * @param expected mount points that the unit or a record names; those of /etc/fstab always count
+ * @param expected mount points that the unit or an earlier run names; those of /etc/fstab always count
  */
 export function listMissingDisks(
   { mountPoints }: Pick<HostFacts, 'mountPoints'>,

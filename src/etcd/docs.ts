@@ -14,9 +14,10 @@ const listFixes = ({ affected }: KnownFault): string[] =>
 
 /** @returns a Markdown table with a heading row for each severity */
 export function renderReleasesTable(): string {
-  const rows = Object.entries(SEVERITIES).flatMap(([severity, words]) => [
-    `| **${words}** | | | |`,
+  const rows = Object.entries(SEVERITIES).flatMap(([severity, heading]) => [
+    `| **${heading}** | | | |`,
     ...KNOWN_FAULTS.filter((fault) => fault.severity === severity).map((fault) => {
+      // A link whose text is the URL's last segment: the issue number or advisory ID.
       const source = `[${/[^/]+$/.exec(fault.source)?.[0]}](${fault.source})`;
       return `| ${listFaultyReleases(fault).join(', ')} | ${fault.harm} | ${listFixes(fault).join(', ') || 'a later minor version'} | ${source} |`;
     }),

@@ -43,6 +43,7 @@ export interface LaunchInput {
 
 export interface EffectiveSettings {
   settings: EffectiveSetting[];
+  /** Flags, variables and configuration keys that this etcd does not know. */
   unknown: { name: string; from: string }[];
   /** Set if a configuration file is named. `broken`: why etcd cannot read it. */
   configFile?: SourcedValue & { broken?: string; modifiedAt?: number };
@@ -57,15 +58,15 @@ const IGNORED_VARIABLES =
   /^ETCD_(UNSUPPORTED_ARCH|VERIFY|WIZARD_\w+|PORT(_\w+)?|SERVICE_(HOST|PORT)(_\w+)?|\w*PASSWORD\w*)$/;
 
 /** Returns all given settings in their order, then the relevant defaults. */
-export function resolveSettings(start: LaunchInput): EffectiveSettings {
-  const { version } = start;
-  const flags = parseFlags(start.args, version);
-  const variables = parseVariables(start.environment, version);
+export function resolveSettings(input: LaunchInput): EffectiveSettings {
+  const { version } = input;
+  const flags = parseFlags(input.args, version);
+  const variables = parseVariables(input.environment, version);
   // The process sees the last variable of a name. An empty one is ignored, but still conflicts with its flag.
   for (const [flag, values] of variables.values)
     if (values.at(-1)?.value === '' && !flags.values.has(flag)) variables.values.delete(flag);
   const configPath = flags.values.get('config-file')?.at(-1) ?? variables.values.get('config-file')?.at(-1);
-  const file = configPath === undefined ? undefined : start.configFile(configPath.value);
+  const file = configPath === undefined ? undefined : input.configFile(configPath.value);
   const fileLayer = file === undefined ? undefined : parseConfigFile(file.text, file.path, version);
   // The layers are in order of precedence, lowest first.
   const layers = [variables.values, flags.values, fileLayer?.values];
@@ -79,13 +80,14 @@ export function resolveSettings(start: LaunchInput): EffectiveSettings {
     return winner === undefined ? [] : [{ flag, ...winner, ...(hidden.length > 0 && { hidden }) }];
   });
   const getValue = (flag: string) => settings.find((each) => each.flag === flag)?.value;
-  const listOverridden = (flag: string) => layers.flatMap((layer) => layer?.get(flag) ?? []).toReversed();
+  const listValuesByPrecedence = (flag: string) => layers.flatMap((layer) => layer?.get(flag) ?? []).toReversed();
   const defaults = new Map(listDefaults(getValue, version, configPath !== undefined));
-  // Settings that --config-file overrides without setting them are listed too: they often surprise users.
+  // A flag or variable that the configuration file cancels without setting it is listed too, with its default or ''.
+  // Such settings often surprise users.
   for (const flag of names) if (getValue(flag) === undefined && !defaults.has(flag)) defaults.set(flag, '');
   for (const [flag, value] of defaults) {
     if (getValue(flag) !== undefined) continue;
-    const hidden = listOverridden(flag);
+    const hidden = listValuesByPrecedence(flag);
     settings.push({ flag, value, from: t`etcd’s default`, kind: 'default', ...(hidden.length > 0 && { hidden }) });
   }
   return {

@@ -5,7 +5,10 @@ export function formatEnvironmentLine(name: string, value: string): string {
   return `${name}="${value.replace(/["\\`$]/g, '\\$&')}"`;
 }
 
-/** Quotes count only before the first other character of a value. One that is never closed ends with the file. */
+/**
+ * A single-quoted part, a double-quoted part, or blanks. Quotes are special only until the value's first unquoted
+ * character that is no blank. A quote that is never closed ends with the file.
+ */
 const QUOTED_PART = /'([^']*)'?|"((?:\\.|[^"\\])*)"?|[ \t]+/gs;
 /**
  * Matches one assignment: its name, the quoted parts of the value, and the unquoted rest, in which a backslash can also
@@ -22,16 +25,17 @@ const LINE = new RegExp(
  */
 export function parseEnvironmentFile(text: string): Record<string, string> {
   const result: Record<string, string> = {};
-  for (const [, name, quoted = '', , , rest = ''] of text.matchAll(LINE)) {
+  // The two skipped groups are those inside QUOTED_PART.
+  for (const [, name, quotedParts = '', , , unquotedRest = ''] of text.matchAll(LINE)) {
     if (name === undefined) continue;
     // Inside double quotes a backslash escapes only these characters; before the end of a line it joins two lines.
-    const quotedValue = quoted.replace(QUOTED_PART, (_, single = '', double = '') =>
+    const quotedValue = quotedParts.replace(QUOTED_PART, (_, single = '', double = '') =>
       single.concat(double.replace(/\\(?:(["\\`$])|\n)/g, '$1')),
     );
     // Blanks at the end count only if they are escaped.
-    const unquotedValue = rest.replace(/\\(.?)|[ \t]+/gs, (part, escaped: string | undefined, at: number) => {
+    const unquotedValue = unquotedRest.replace(/\\(.?)|[ \t]+/gs, (part, escaped: string | undefined, at: number) => {
       if (escaped !== undefined) return escaped.replace(/[\n\r]/, '');
-      return at + part.length === rest.length ? '' : part;
+      return at + part.length === unquotedRest.length ? '' : part;
     });
     result[name.trim()] = quotedValue + unquotedValue;
   }

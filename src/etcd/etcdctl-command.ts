@@ -1,6 +1,7 @@
 /**
  * Prints etcdctl commands that also run where etcdctl is set up. etcdctl refuses a flag whose variable is set ("conflicting
- * environment variable"), and the wizard's shell and login script set these four. So a command overrides the variables instead.
+ * environment variable"), and the wizard's shell and login script set the endpoints and the three TLS files.
+ * So a command overrides the variables instead.
  */
 
 import { quoteAll } from '../base/quote.ts';

@@ -3,7 +3,7 @@
  * alerts.
  */
 
-/** What hosts do by themselves in time, and where its files lie. */
+/** The files and the unit name of one scheduled job. */
 export interface HostTimer {
   /** The folder with the job's script, settings and last result. */
   folder: string;

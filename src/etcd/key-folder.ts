@@ -20,9 +20,11 @@ export interface FolderEntry {
   name: string;
   /** Absent for a key. */
   isFolder?: true;
+  /** The number of keys in the folder; 1 for a key. */
   keys: number;
   /** The total size of the keys' names and values. */
   bytes: number;
+  /** How many of those keys were deleted, or changed, since the snapshot. */
   deleted: number;
   changed: number;
 }
@@ -43,12 +45,13 @@ export function listFolder(table: KeyTable, prefix: string, changes: ReadonlyMap
   const entries = new Map<string, FolderEntry>();
   for (const [key, { bytes }] of table) {
     if (!key.startsWith(prefix)) continue;
-    // The "/" at the beginning of a path belongs to its first name.
-    const end = key.indexOf('/', Math.max(1, prefix.length)) + 1;
-    const name = end === 0 ? key : key.slice(0, end);
+    // The position after the next "/", or 0 if there is none. The search starts at 1 or later, because a leading "/"
+    // belongs to the first folder's name.
+    const folderEnd = key.indexOf('/', Math.max(1, prefix.length)) + 1;
+    const name = folderEnd === 0 ? key : key.slice(0, folderEnd);
     let entry = entries.get(name);
     if (entry === undefined) {
-      entry = { name, ...(end > 0 && { isFolder: true }), keys: 0, bytes: 0, deleted: 0, changed: 0 };
+      entry = { name, ...(folderEnd > 0 && { isFolder: true }), keys: 0, bytes: 0, deleted: 0, changed: 0 };
       entries.set(name, entry);
     }
     entry.keys += 1;

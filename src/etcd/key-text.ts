@@ -3,10 +3,6 @@
  * latin1 string, one character for each byte, which sorts as etcd does and takes the least space.
  */
 
-/**
- * Names of keys on screens and command lines. etcd takes any bytes. In memory a name is a string with one character a byte ("latin1"),
- * which compares as etcd does and takes least space.
- */
 import { cleanLine } from '../base/clean.ts';
 import { formatSome } from '../base/format.ts';
 

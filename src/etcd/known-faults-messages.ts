@@ -3,10 +3,6 @@
  * logs and code. They are no reason to upgrade a running cluster, so they are kept apart from KNOWN_FAULTS.
  */
 
-/**
- * Faults of etcd's releases and tools that users meet as an error or a crash, known by its words. Read in etcd's change logs and source.
- * They are no reason to upgrade a cluster that runs, so they are apart from KNOWN_FAULTS.
- */
 import { t } from '../base/language.ts';
 import type { KnownFault } from './known-faults-table.ts';
 
@@ -19,7 +15,7 @@ export interface MessageFault extends Pick<KnownFault, 'id' | 'affected' | 'sour
   unless?: RegExp;
   /** What the program does wrong. */
   harm: string;
-  /** How to fix it. {better} stands for the recommended release. */
+  /** How to fix it. {release} stands for the faulty release, and {better} for the recommended one. */
   steps: readonly string[];
   /** The message is so specific that the fault is reported even if the text names no release. */
   isUnique?: true;
@@ -30,6 +26,7 @@ const pull = (number: number): string => `https://github.com/etcd-io/etcd/pull/$
 
 const NEWER_ON_SAME_DATA = t`Replace etcd {release} with {better} on every member, and start it on the same data. Do not remove members, move data or restore a snapshot.`;
 
+/** `affected` gives, by minor version, the first faulty patch release and, if there is one, the first fixed one. */
 export const MESSAGE_FAULTS: readonly MessageFault[] = [
   {
     id: 'restore-with-leases',

@@ -3,10 +3,6 @@
  * Bugs that do little harm are left out.
  */
 
-/**
- * Known faults of etcd's releases, read in its change logs, advisories and source (docs/recipes.md tells how to add one).
- * Left out is what hardly harms: not every change log's line is a reason to upgrade.
- */
 import { t } from '../base/language.ts';
 
 /** The condition under which a fault matters. A fault without one concerns every cluster. */
@@ -18,7 +14,7 @@ export type Need =
   /** A member has no vote yet. */
   | 'learners'
   | 'single-member'
-  /** Revoked certificates, and `--listen-client-http-urls`. */
+  /** The cluster has revoked certificates and uses `--listen-client-http-urls`. */
   | 'revocation'
   /** `--logger=capnslog`, the default of 3.4. */
   | 'old-log-format'
@@ -29,7 +25,7 @@ export interface KnownFault {
   id: string;
   /** data: lost, damaged or different between members. start: a member does not start, or crashes. */
   severity: 'data' | 'start' | 'security' | 'other';
-  /** What can happen, and to whom: one short sentence, which fits a line beside the release. */
+  /** The impact, in one sentence that is short enough to share a line with the release number. */
   harm: string;
   needs?: Need;
   /** By minor version: the first patch release with the fault, and the first with the fix, if there is one. */
@@ -41,6 +37,7 @@ export interface KnownFault {
   event?: RegExp;
   /** The fixed release only prevents the fault: data that is already damaged stays so. */
   leavesDamage?: true;
+  /** The URL of the issue or advisory. */
   source: string;
 }
 

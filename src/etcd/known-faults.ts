@@ -43,13 +43,13 @@ export interface ReleaseRating {
 }
 
 /**
- * Rates a release. A fault that matters only to some clusters counts where the situation is known to be theirs; every cluster
- * changes its members some day.
+ * Rates a release. A fault with a condition (`needs`) counts only if the cluster is known to meet it. Member changes
+ * are assumed, because every cluster has them some day.
  */
 export function rateRelease(version: string, situation: Situation = {}): ReleaseRating {
-  const concerns: Situation = { 'member-changes': true, ...situation };
+  const assumedSituation: Situation = { 'member-changes': true, ...situation };
   const faults = findKnownFaults(version, situation).filter(
-    ({ severity, needs }) => severity !== 'other' && (needs === undefined || concerns[needs] === true),
+    ({ severity, needs }) => severity !== 'other' && (needs === undefined || assumedSituation[needs] === true),
   );
   const ended = findEndOfSupport(version);
   const isRecommended = ended === undefined && faults.length === 0;

@@ -3,7 +3,6 @@
  * definitions.
  */
 
-/** Flags, variables and configuration keys by etcd version, from each release's own definitions. */
 import { compareVersions, findFlagProblem } from './versions.ts';
 import { isBooleanSetting } from './yaml.ts';
 
@@ -44,7 +43,7 @@ const FLAGS: readonly VersionedNames[] = [
   },
 ];
 
-/** Boolean flags among them. */
+/** Boolean flags that ./yaml.ts does not list as such. */
 const BOOLEAN_FLAGS =
   'auto-tls client-cert-auth discovery-insecure-skip-tls-verify discovery-insecure-transport enable-v2 experimental-enable-v2v3 experimental-peer-skip-client-san-verification force-new-cluster peer-auto-tls peer-client-cert-auth peer-skip-client-san-verification socket-reuse-address socket-reuse-port unsafe-no-fsync version'.split(
     ' ',
@@ -68,7 +67,7 @@ export function isKnownFlag(name: string, version: string | undefined): boolean 
   );
 }
 
-/** True for a flag that a terminal or a program has cut off. */
+/** Whether the name is only the beginning of a known flag, as when a terminal or a program has cut a line off. */
 export const isFlagStart = (name: string): boolean =>
   !isKnownFlag(name, undefined) && FLAGS.some(({ names }) => names.split(' ').some((each) => each.startsWith(name)));
 
@@ -121,7 +120,7 @@ export function isConfigKey(path: readonly string[], version: string | undefined
 export function listDefaults(
   getValue: (flag: string) => string | undefined,
   version: string | undefined,
-  configFile: boolean,
+  usesConfigFile: boolean,
 ): readonly [flag: string, value: string][] {
   const name = getValue('name') ?? 'default';
   const isBefore35 = version !== undefined && compareVersions(version, '3.5.0') < 0;
@@ -143,9 +142,9 @@ export function listDefaults(
     ['heartbeat-interval', '100'],
     ['election-timeout', '1000'],
     ...(version === undefined ? [] : [['logger', isBefore35 ? 'capnslog' : 'zap'] as [string, string]]),
-    // In 3.4 the struct that the file is parsed into has no default for it.
+    // Before 3.5 the gateway is off by default with a configuration file: only the flag defaults to true.
     ...(version === undefined
       ? []
-      : [['enable-grpc-gateway', String(!(isBefore35 && configFile))] as [string, string]]),
+      : [['enable-grpc-gateway', String(!(isBefore35 && usesConfigFile))] as [string, string]]),
   ];
 }

@@ -16,6 +16,7 @@ export function buildKubeadmSettings(version: string, extraArgs: Readonly<Record
       ['experimental-initial-corrupt-check', 'true'],
       ['experimental-watch-progress-notify-interval', '5s'],
     );
+  // A flag is also left out if the profile sets the same thing under its other name (with or without "experimental-").
   const profileFlags = Object.keys(extraArgs);
   return settings.filter(
     ([flag, value]) =>

@@ -35,7 +35,7 @@ export interface LaunchConfig {
   refusal?: SourcedValue;
 }
 
-/** The source of the variables that systemd gives every service. Users can run it to see them. */
+/** The `from` of the variables that systemd gives every service. It is the command that shows them. */
 export const MANAGER_ENVIRONMENT = 'systemctl show-environment';
 
 export interface Mount {
@@ -45,11 +45,11 @@ export interface Mount {
 
 /** Parses an environment file. Each variable's source is the last line that sets it. */
 export function parseVariables(text: string, path: string): LaunchConfig['environment'] {
-  const lines = text.split('\n').map((line) => /^\s*([^=]*?)\s*=/.exec(line)?.[1]);
+  const nameOfEachLine = text.split('\n').map((line) => /^\s*([^=]*?)\s*=/.exec(line)?.[1]);
   return Object.entries(parseEnvironmentFile(text)).map(([name, value]) => ({
     name,
     value,
-    from: `${path}:${lines.lastIndexOf(name) + 1 || 1}`,
+    from: `${path}:${nameOfEachLine.lastIndexOf(name) + 1 || 1}`,
   }));
 }
 
@@ -77,6 +77,7 @@ export function getEtcdArguments(wrapped: readonly SourcedValue[]): SourcedValue
   const isFlagValue = (word: string, index: number): boolean => {
     const previous = command[index - 1]?.value ?? '';
     const awaitsValue = /^-[^=]*$/.test(previous) && !DOCKER_SWITCH.test(previous);
+    // After a short flag, only the bare word "etcd" is taken for its value: "-d IMAGE" names the image.
     return awaitsValue && (word === 'etcd' || /^--\w/.test(previous));
   };
   // The last match counts, because an image named etcd precedes its program.

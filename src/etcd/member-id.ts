@@ -3,10 +3,6 @@
  * rebuilt on the same hosts has the same names and addresses, but other IDs.
  */
 
-/**
- * Recognizes the members of a cluster by their ids. A database does not name its cluster, and names and addresses come again when a
- * cluster is built anew on the same hosts; the ids do not.
- */
 import { createHash } from 'node:crypto';
 
 export interface KnownMembers {

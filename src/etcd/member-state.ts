@@ -1,7 +1,6 @@
 /**
- * Guard: a restarted member must come back as itself, with the same IDs, data and member list. Pure.
- *
- * The engine passes it after each start (engine/apply/), and so does a repair of a hand-built cluster
+ * Checks that a restarted member comes back as itself, with the same IDs, data and member list. Pure.
+ * The engine runs this check after each start (engine/apply/), and so does a repair of a hand-built cluster
  * (doctor/repair/run/).
  */
 
@@ -38,7 +37,8 @@ export interface Difference {
  * @param size how many members the cluster should have
  */
 export function findBaseline(name: string, states: readonly MemberState[], size: number): Baseline {
-  // A member that has formed a cluster of its own says nothing about this one, and its restart may be the repair.
+  // Only members that list a majority count. One that has formed a cluster of its own says nothing about this one, and
+  // its restart may be the repair.
   const answers = states.filter(({ members = [] }) => members.length > size / 2);
   const [first] = answers;
   if (first === undefined || answers.some(({ clusterId }) => clusterId !== first.clusterId)) return {};
@@ -99,6 +99,7 @@ export const describeReturn = (name: string, differences: readonly Difference[])
 export const describeStop = (names: readonly string[]): string =>
   t`etcd on ${formatList(names)} was stopped to keep clients from using the wrong data. It may have accepted a few writes first.`;
 
+/** The `step` of an error about a member that came back different. */
 export const COMPARISON = 'compare';
 
 const joinIds = (members: readonly ListedMember[]): string => `${members.map(({ id }) => id).sort()}`;

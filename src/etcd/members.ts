@@ -23,7 +23,8 @@ export interface EtcdMember {
 }
 
 /**
- * IPv6 addresses get brackets in a URL (RFC 3986). `isIPv6` would compile its long pattern for an IPv4 address, too.
+ * IPv6 addresses get brackets in a URL (RFC 3986). `isIP` is used for speed: Node's `isIPv6` would compile its long
+ * pattern even for an IPv4 address.
  */
 export const formatUrlHost = (host: string): string => (isIP(host) === 6 ? `[${host}]` : host);
 

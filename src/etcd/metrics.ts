@@ -13,6 +13,10 @@ export interface OpenMetrics {
   target: string;
 }
 
+/**
+ * "Open" means reachable from other hosts: a valid URL that is not on loopback. It has nothing to do with the
+ * OpenMetrics format.
+ */
 export const isOpenMetricsUrl = (text = ''): boolean => {
   const hostname = URL.canParse(text) ? stripBrackets(new URL(text).hostname) : 'localhost';
   return hostname !== 'localhost' && !isLoopback(hostname);

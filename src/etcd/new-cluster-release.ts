@@ -16,7 +16,7 @@ export const NEW_CLUSTER_RELEASE = findNewestPatch(MINOR) ?? '';
 export const rateForNewCluster = (version: string, members: number): ReleaseRating =>
   rateRelease(version, { 'single-member': members === 1 });
 
-/** A proposed release is older than the default only if the default is not published. */
+/** Whether the proposed release is older than the default. That happens only if the default is not published. */
 export const isFallbackRelease = (proposed: string): boolean => compareVersions(proposed, NEW_CLUSTER_RELEASE) < 0;
 
 /** The message gives no reason, because a mirror may lack a release that etcd has published. */

@@ -2,7 +2,10 @@
 import { findReleaseLine, LATEST_RELEASES } from './release-table.ts';
 import { compareVersions, findUpgradeProblem, getMinorVersion } from './versions.ts';
 
-/** @returns the date since when there are no fixes for a release's minor version, undefined if there are */
+/**
+ * @returns the end-of-life date of a release's minor version; undefined while it is supported. Versions before 3.3 get
+ * the date of 3.3
+ */
 export const findEndOfSupport = (version: string): string | undefined =>
   findReleaseLine(compareVersions(version, '3.3.0') < 0 ? '3.3.0' : version)?.ended;
 
@@ -23,11 +26,15 @@ export function listNextReleases(currentVersion: string, known: readonly string[
 
 /** @returns the releases that a cluster must run, in order, before it can be upgraded to `to` */
 export function listIntermediateReleases(from: string, to: string): string[] {
+  // `first` names a release that has to come before `to`.
   if (findUpgradeProblem(from, to)?.first === undefined) return [];
   const next = listNextReleases(from).at(-1);
   return next === undefined ? [] : [next, ...listIntermediateReleases(next, to)];
 }
 
-/** @returns the lowest version by host name; undefined without any */
+/**
+ * @param versions by host name
+ * @returns the lowest of them; undefined without any
+ */
 export const findOldest = (versions: Readonly<Record<string, string>> = {}): string | undefined =>
   Object.values(versions).sort(compareVersions)[0];

@@ -2,9 +2,10 @@
 
 type Value = string | Buffer | bigint | boolean | undefined;
 
+/** Wire types. */
 const VARINT = 0;
 const BYTES = 2;
-const LONGEST_VARINT = 10;
+const MAX_VARINT_BYTES = 10;
 
 /**
  * Encodes a message into a single buffer. A buffer for each tag and length would dominate the time of restoring many
@@ -21,7 +22,8 @@ export function encodeMessage(fields: Readonly<Record<number, Value | readonly (
       if (each === undefined) continue;
       const value = toWireValue(each);
       entries.push([field, value]);
-      maxBytes += 2 * LONGEST_VARINT + (typeof value === 'bigint' ? 0 : value.length);
+      // Room for two varints: the tag, and the number or length.
+      maxBytes += 2 * MAX_VARINT_BYTES + (typeof value === 'bigint' ? 0 : value.length);
     }
   }
 
@@ -90,9 +92,9 @@ export class Message {
       const value =
         wireType === VARINT ? readVarint() : take(wireType === BYTES ? Number(readVarint()) : getWidth(wireType));
       const field = Number(tag >> 3n);
-      const before = this.#fields.get(field);
-      if (before === undefined) this.#fields.set(field, [value]);
-      else before.push(value);
+      const earlierValues = this.#fields.get(field);
+      if (earlierValues === undefined) this.#fields.set(field, [value]);
+      else earlierValues.push(value);
     }
   }
 

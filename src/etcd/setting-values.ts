@@ -2,6 +2,7 @@
 
 import { t } from '../base/language.ts';
 
+/** Each row: the flags, their valid values, and a description of those for the user. */
 const FORMS: readonly [flag: RegExp, value: RegExp, text: string][] = [
   [/^initial-cluster-state$/, /^(?:new|existing)$/, t`new or existing`],
   [

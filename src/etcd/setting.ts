@@ -1,13 +1,16 @@
 /** Converts etcd's settings between flags and ETCD_ variables. */
 
-/** An etcd flag without its dashes, and its value. */
 import type { EtcdProcess } from '../base/facts.ts';
 
+/** An etcd flag without its dashes, and its value. */
 export type Setting = readonly [flag: string, value: string];
 
 /** A variable that etcd reads although it is no setting, with the comment that generated files put above it. */
 export interface EnvironmentVariable {
-  /** Under systemd a replay restarts members for variables with this prefix only. Others belong into the unit. */
+  /**
+   * Under systemd, only a change of a variable with this prefix restarts the members. Other variables belong in the
+   * unit.
+   */
   name: `ETCD_${string}`;
   value: string;
   comment: string;
@@ -38,7 +41,8 @@ export function parseFlagVariables(argv: readonly string[]): Record<string, stri
 }
 
 /**
- * Since etcd 3.4. On the peer port both ends of a connection check the name (client/pkg/transport, TLSInfo.baseConfig).
+ * The flags that admit only certificates with a given host name, since etcd 3.4. On the peer port both ends of a
+ * connection check the name (client/pkg/transport, TLSInfo.baseConfig).
  */
 export const ALLOWED_NAME_FLAGS = {
   client: 'client-cert-allowed-hostname',

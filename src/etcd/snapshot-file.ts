@@ -53,7 +53,9 @@ export async function readSnapshotContent(read: ReadAt): Promise<SnapshotContent
   const isAuthEnabled = (await file.list('auth')).some(
     ({ key, value }) => key.toString() === 'authEnabled' && value[0] === 1,
   );
+  // MARK is the role that etcd-wizard creates when it enables authentication.
   const isManaged = isAuthEnabled && (await file.list('authRoles')).some(({ key }) => key.toString() === MARK);
+  // The keys are scheduledCompactRev and finishedCompactRev.
   const compactions = meta.flatMap(({ key, value }) =>
     /CompactRev$/.test(key.toString()) ? [readRevision(value)] : [],
   );

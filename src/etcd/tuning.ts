@@ -23,12 +23,16 @@ export interface Latencies {
   roundTripMs?: number;
 }
 
-/** Delay of a heartbeat, milliseconds. The defaults allow for disks within the limit. */
+/**
+ * Estimates the delay of a heartbeat in milliseconds. A disk within the limit adds nothing, because etcd's defaults
+ * allow for it. The cap keeps an election timeout of ten heartbeats valid.
+ */
 const estimateDelay = ({ fsyncMs = 0, roundTripMs = 0 }: Latencies, roundTrips: number): number =>
   Math.min(MAX_ELECTION_MS / 10, (fsyncMs > FSYNC_LIMIT_MS ? fsyncMs : 0) + roundTrips * roundTripMs);
 
 /** Timing with which members do not mistake a delayed heartbeat for a lost leader. */
 export function computeTiming(measured: Latencies): Timing {
+  // 1.5 round trips, rounded up to a multiple of 50 ms.
   const heartbeatMs = Math.max(DEFAULT_TIMING.heartbeatMs, Math.ceil(estimateDelay(measured, 1.5) / 50) * 50);
   return { heartbeatMs, electionMs: heartbeatMs * 10 };
 }

@@ -3,10 +3,6 @@
  * client certificate. Users and roles that were created by hand stay, unless a client of the profile has that name.
  */
 
-/**
- * Steps that make etcd's own users and roles those of a profile. A user is the common name of a client certificate. Users and roles that
- * were made by hand stay, unless a client of the profile has that name.
- */
 import { t } from '../base/language.ts';
 import { quoteAll } from '../base/quote.ts';
 import { toKeyRange } from './key-range.ts';
@@ -55,6 +51,12 @@ export interface UserStep {
   passwordOf?: string;
 }
 
+/** Values of `RolePermission.type`. */
+const READ = 0;
+const READ_WRITE = 2;
+/** The start of the range that covers every key: a zero byte, in hexadecimal. */
+const FIRST_KEY = '00';
+
 const ROOT = 'root';
 /** A role without permissions, which marks the users that the wizard created. */
 export const MARK = 'etcd-wizard';
@@ -62,24 +64,28 @@ const getRole = (user: string): string => `${MARK}-${user}`;
 /** A role that marks the wizard's users with a password. No client can have this name. */
 const PASSWORD_ROLE = getRole(':login');
 
-/** Whether a replay made this user, with a password. */
+/** Whether etcd-wizard created this user, with a password. */
 export const hasOwnLogin = ({ users }: EtcdUsers, name: string): boolean =>
   users[name]?.includes(PASSWORD_ROLE) === true;
 
-/** Whether a replay enabled authentication, rather than an administrator by hand. */
+/** Whether etcd-wizard enabled authentication, rather than an administrator by hand. */
 export const isManaged = ({ roles }: EtcdUsers): boolean => MARK in roles;
 
-/** The limits that a replay has set, by client. */
+/** The limits that etcd-wizard has set, by client. */
 export function readAccess({ users, roles }: EtcdUsers = { users: {}, roles: {} }): Map<string, KeyAccess[]> {
   const toAccess = ({ key, type }: RolePermission): KeyAccess => ({
-    prefix: key === '00' ? '' : Buffer.from(key, 'hex').toString(),
-    may: type === 0 ? 'read' : 'write',
+    prefix: key === FIRST_KEY ? '' : Buffer.from(key, 'hex').toString(),
+    may: type === READ ? 'read' : 'write',
   });
   const limited = Object.keys(users).filter((name) => users[name]?.includes(getRole(name)));
   return new Map(limited.map((name) => [name, (roles[getRole(name)] ?? []).map(toAccess)]));
 }
 
-/** @param wanted must begin with root, without which etcd does not enable authentication */
+/**
+ * @param wanted must begin with root, without which etcd does not enable authentication
+ * @param options.isOn authentication is already enabled
+ * @param options.removes also deletes the wizard's users and roles that are no longer wanted
+ */
 export function listUserSteps(
   wanted: readonly WantedUser[],
   { users, roles }: EtcdUsers,
@@ -122,10 +128,11 @@ function listRoleSteps(
 ): UserStep[] {
   const wanted = access.map(({ prefix, may }) => {
     const { key, end } = toKeyRange(prefix);
-    return { prefix, type: may === 'write' ? 2 : 0, key: key.toString('hex'), end: end.toString('hex') };
+    return { prefix, type: may === 'write' ? READ_WRITE : READ, key: key.toString('hex'), end: end.toString('hex') };
   });
   const isSameRange = (a: RolePermission, b: RolePermission) => a.key === b.key && a.end === b.end;
   return [
+    // Creates the role, grants the permissions that are missing or differ, and revokes those for other ranges.
     ...(existing ? [] : [createStep('RoleAdd', { 1: name }, 'role', 'add', name)]),
     ...wanted
       .filter((each) => !existing?.some((other) => isSameRange(each, other) && each.type === other.type))
@@ -133,7 +140,7 @@ function listRoleSteps(
         createStep(
           'RoleGrantPermission',
           { 1: name, 2: { 1: BigInt(type), 2: Buffer.from(key, 'hex'), 3: Buffer.from(end, 'hex') } },
-          ...['role', 'grant-permission', '--prefix=true', name, type === 2 ? 'readwrite' : 'read', prefix],
+          ...['role', 'grant-permission', '--prefix=true', name, type === READ_WRITE ? 'readwrite' : 'read', prefix],
         ),
       ),
     ...(existing ?? [])
@@ -147,7 +154,7 @@ function listRoleSteps(
             'revoke-permission',
             '--prefix=true',
             name,
-            key === '00' ? '' : Buffer.from(key, 'hex').toString(),
+            key === FIRST_KEY ? '' : Buffer.from(key, 'hex').toString(),
           ],
         ),
       ),

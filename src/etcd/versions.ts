@@ -3,13 +3,12 @@
  * of every release from 3.3.0 to 3.7.1.
  */
 
-/** etcd's flags by version, from the flag definitions of every release from 3.3.0 to 3.7.1. */
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 
 /**
- * Whether etcd serves gRPC with and without TLS on one port. Before, both shared a variable, and clients without TLS were mostly
- * refused (etcd#15495, server/embed/serve.go).
+ * Whether etcd serves gRPC with and without TLS on one port. In older releases both servers shared a variable, and
+ * clients without TLS were mostly refused (etcd#15495, server/embed/serve.go).
  */
 export const canServeBoth = (version: string): boolean =>
   compareVersions(version, '3.5.8') >= 0 ||
@@ -30,7 +29,10 @@ interface FlagGroup {
 
 /** In `instead`, this stands for the flag's own name without "experimental-". */
 const RENAMED = '%';
-/** Columns: since, flags, instead, gone. By default experimental flags lost that prefix in 3.7. */
+/**
+ * Columns: since, flags, instead, gone. Without `instead`, an experimental flag has lost that prefix. Without `gone`, a
+ * flag that has a replacement was removed in 3.7.0.
+ */
 const FLAG_GROUPS: readonly FlagGroup[] = (
   [
     [
@@ -117,6 +119,7 @@ export function findFlagProblem(flag: string, version: string): string | undefin
 export function findOtherName(flag: string, flags: Readonly<Record<string, unknown>>): string | undefined {
   const instead = findFlagGroup(flag)?.instead;
   if (!flag.startsWith('experimental-') || !instead) return undefined;
+  // `instead` is a flag's name, or "feature-gates: GATE=true".
   const [name = '', gate] = instead.replace(RENAMED, flag.replace(/^experimental-/, '')).split(/: |=/);
   if (!Object.hasOwn(flags, name)) return undefined;
   return gate === undefined || String(flags[name]).includes(gate) ? name : undefined;
@@ -146,6 +149,7 @@ export const getMinorVersion = (version: string): string => version.split('.').s
  * tolerate while a cluster is upgraded, or "too-far" (etcdserver, isCompatibleWithVers).
  */
 export function compareMembers(versions: readonly string[]): 'equal' | 'upgrading' | 'too-far' {
+  // One number for each minor version, so that neighbors differ by 1 and major versions by far more.
   const minors = versions.map(parseVersion).map(([major = 0, minor = 0]) => major * 1000 + minor);
   const apart = minors.length === 0 ? 0 : Math.max(...minors) - Math.min(...minors);
   if (apart === 0) return 'equal';
@@ -162,7 +166,7 @@ export const BEFORE_NEXT = { '3.5': '3.5.32', '3.6': '3.6.11' } as const;
 /**
  * Checks whether another version of etcd may continue a member's data. etcd's upgrade guides allow one minor version at a time;
  * an older minor version refuses to start ("invalid downgrade; server version is lower than determined cluster version").
- * @param serving versions of the members that serve now. As long as one has the older minor version, so has the cluster, and all
+ * @param serving versions of the members that serve now. While one has the older minor version, the cluster runs at it, and all
  *   members may go back to it (upgrade_3_6.md, "Downgrade")
  * @returns undefined if it may, else the reason and, where there is one, the version to upgrade to first
  */

@@ -51,8 +51,8 @@ const SPECIAL_KEYS: Readonly<Record<string, YamlKey>> = {
 };
 
 /**
- * First release that reads the key if later than the flag's own, one for each minor version; `-`: none of that minor
- * version.
+ * Keys that the configuration file supports later than the command line: the first such release of each minor version.
+ * "3.4.-" means that no 3.4 release reads the key.
  */
 const SUPPORTED_SINCE: Readonly<Record<string, string>> = {
   'client-cert-allowed-hostname': '3.4.- 3.5.15',
@@ -136,6 +136,7 @@ function toYamlValue(kind: Kind, value: string): unknown {
 
 /**
  * Defaults that only etcd's flags have, not its configuration structure (embed.NewConfig): a configuration file must set them.
+ * An entry with `beside` is needed only if that other flag is set.
  * Without auto-compaction-mode, for example, etcd refuses auto-compaction-retention ("unsupported compaction mode").
  */
 const FLAG_ONLY_DEFAULTS: readonly { flag: string; value: string; since: string; until: string; beside?: string }[] = [
@@ -168,7 +169,8 @@ function listMissingDefaults(settings: readonly Setting[], version: string): Set
 }
 
 /**
- * Renders the settings in their order. Those that etcd would not read from the file are left out: the preflight stops before.
+ * Renders the settings in their order. Those that etcd would not read from the file are left out: a preflight check has
+ * already refused them.
  * @param version of etcd; its defaults with a configuration file differ from those without
  * @param comment for people who read the file
  */
@@ -183,9 +185,9 @@ export function renderYaml(
     const yamlKey = findYamlKey(flag);
     const yamlValue = yamlKey && toYamlValue(yamlKey.kind, value);
     if (yamlValue === undefined) continue;
-    const [first = '', second] = yamlKey?.path ?? [];
-    if (second === undefined) content[first] = yamlValue;
-    else content[first] = { ...(content[first] as Record<string, unknown> | undefined), [second]: yamlValue };
+    const [topKey = '', nestedKey] = yamlKey?.path ?? [];
+    if (nestedKey === undefined) content[topKey] = yamlValue;
+    else content[topKey] = { ...(content[topKey] as Record<string, unknown> | undefined), [nestedKey]: yamlValue };
   }
   return `${renderHeader(cluster)}
 # ${comment}

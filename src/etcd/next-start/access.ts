@@ -5,7 +5,7 @@
 
 import { normalizeValue } from './guarded-settings.ts';
 
-/** Values by flag. */
+/** Values by flag. `readValue` gives '' for a flag that is unset or false. */
 type Settings = Readonly<Record<string, string>>;
 
 const readValue = (settings: Settings, flag: string): string => normalizeValue(flag, settings[flag]);
@@ -19,6 +19,7 @@ export function admitsMore(flag: string, before: Settings, after: Settings): boo
 
   if (flag.endsWith('client-cert-auth')) return value === '';
   if (flag.endsWith('auto-tls') || flag.endsWith('-san-verification')) return value !== '';
+  // Another CA file may trust more certificates, and another CRL may revoke fewer.
   if (flag.endsWith('ca-file')) return asksForCertificate(before, prefix);
   if (flag.endsWith('crl-file')) return previous !== '';
   if (flag.includes('-cert-allowed-')) return previous !== '' && (value === '' || addedItems.length > 0);

@@ -1,8 +1,8 @@
 /**
- * Guard: compares how a member would start next with how it runs now and with what the plan intends.
+ * Compares how a member would start next with how it runs now and with what the plan intends.
  * `findStartProblems` lists the differences, and `isStop` decides which of them stop the run and which only warn.
  *
- * Every plan passes it through plan/safety/next-start.ts; a repair and its undo pass it through
+ * Every plan runs this check from plan/safety/next-start.ts; a repair and its undo run it from
  * doctor/checks/next-start.ts.
  */
 
@@ -42,7 +42,7 @@ export interface Expectations {
   /** What the plan intends. */
   planned?: readonly ExpectedStart[];
   /**
-   * `lost`: the member has run, and its directory has no log. `replaced`: etcd has another database open than the one in it.
+   * `lost`: the member has run, and its directory has no WAL. `replaced`: etcd has another database open than the one in it.
    * `unmounted`: the directory's disk is missing.
    */
   data?: { state: 'lost' | 'replaced' | 'unmounted'; path: string } | undefined;
@@ -62,7 +62,7 @@ const STOP_KINDS: readonly ProblemKind[] = ['membership', 'refused', 'data', 've
 const WARNING_KINDS: readonly ProblemKind[] = ['identity', 'tls', 'unknown'];
 const ORDER = [...STOP_KINDS, ...WARNING_KINDS];
 
-/** Whether no run may start the member. Any other problem is a warning in the plan. */
+/** Whether the problem blocks the start. Any other problem is a warning in the plan. */
 export const isStop = ({ kind }: StartProblem): boolean => STOP_KINDS.includes(kind);
 
 export const sortProblems = (problems: readonly StartProblem[]): StartProblem[] =>
@@ -113,9 +113,10 @@ function checkMembership(next: NextStart, { running, isAlone }: Expectations): S
     const text = t`The next start would remove all other members, because force-new-cluster is set (${from}).`;
     return [{ kind: 'membership', from, text, variable: findManagerVariable(FORCE_NEW_CLUSTER, from) }];
   }
-  // If the sources show that the flag is off, this is the restart that drops it.
-  const isOff = setting === undefined ? !next.isIncomplete : next.unread === undefined;
-  if (isOff || normalizeValue(FORCE_NEW_CLUSTER, running?.settings?.[FORCE_NEW_CLUSTER]) === '') return [];
+  // The running etcd may still have the flag. That is harmless if the files show for certain that the next start lacks
+  // it.
+  const isCertainlyOff = setting === undefined ? !next.isIncomplete : next.unread === undefined;
+  if (isCertainlyOff || normalizeValue(FORCE_NEW_CLUSTER, running?.settings?.[FORCE_NEW_CLUSTER]) === '') return [];
   const { from } = next.unread?.[0] ?? next.program;
   const text = t`The next start may remove all other members: etcd runs with force-new-cluster, and a script or file that could not be checked may set it again (${from}).`;
   return [{ kind: 'membership', from, text, isOnlyRunning: true }];
@@ -149,6 +150,7 @@ function listChanges(next: NextStart, expected: readonly ExpectedStart[], isFirs
     const value = normalizeValue(flag, setting?.value);
     // The value is unknown if an unread source may set it, or if it has a variable that only a shell can expand.
     if ((!isSet && next.isIncomplete) || /[$`]/.test(value)) return [];
+    // A partly known state counts only if it has this flag.
     const states = expected.flatMap(({ settings, isPartial }) =>
       settings !== undefined && (!isPartial || flag in settings) ? [settings] : [],
     );
@@ -187,10 +189,10 @@ function describeChange(flag: string, before: string, after: string, from: strin
 function checkData({ settings, latestFile }: NextStart, { data }: Expectations): StartProblem[] {
   if (data === undefined) return [];
   const setting = settings.find(({ flag, kind }) => flag === 'data-dir' && kind !== 'default');
-  const place = setting?.from ?? latestFile;
+  const origin = setting?.from ?? latestFile;
   const texts = {
-    lost: t`The next start would lose the member’s data: there is none in ${data.path} (${place}).`,
-    replaced: t`The next start would use other data: ${data.path} is not the directory that etcd has open (${place}).`,
+    lost: t`The next start would lose the member’s data: there is none in ${data.path} (${origin}).`,
+    replaced: t`The next start would use other data: ${data.path} is not the directory that etcd has open (${origin}).`,
     unmounted: t`The disk of ${data.path} is not mounted.`,
   };
   return [{ kind: 'data', from: data.path, text: texts[data.state] }];

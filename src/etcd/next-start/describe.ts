@@ -41,6 +41,7 @@ export interface ExpectedStart {
 }
 
 export interface LaunchSources {
+  /** The command and environment, parsed from `files`. */
   launch: LaunchConfig;
   /** The unit and its drop-ins, the service script and its settings, or the manifest. */
   files: readonly string[];
@@ -62,6 +63,7 @@ export function describeNextStart({ launch, files, readText, programs }: LaunchS
   const args = getEtcdArguments(launch.command);
   // A unit that runs "docker start" has no command of its own.
   const [firstWord = { value: launch.container?.tool ?? '', from: files.at(-1) ?? '' }] = launch.command;
+  // True if everything after the command's first word is an argument of etcd.
   const runsEtcdDirectly = args?.length === launch.command.length - 1;
   const programFact = programs.find(({ path }) =>
     launch.command.some(({ value }) => value.split(/[\s"']/).includes(path)),
@@ -74,18 +76,20 @@ export function describeNextStart({ launch, files, readText, programs }: LaunchS
 
   const configFile = effective.configFile && locate(effective.configFile.value);
   const paths = [...files, ...environment.map(({ from }) => dropLineNumber(from)), configFile ?? []].flat();
-  const texts = paths.flatMap((path) => readText(path) ?? []);
+  const sourceFiles = paths.flatMap((path) => readText(path) ?? []);
   const unread = [...(args === undefined ? [firstWord] : []), ...(launch.unreadFiles ?? [])];
   // With a configuration file, etcd ignores whatever a shell adds.
   const mayHaveMoreSettings = launch.isIncomplete === true || !runsEtcdDirectly || unread.length > 0;
-  const isIncomplete = texts.some((each) => each.isIncomplete) || (configFile === undefined && mayHaveMoreSettings);
+  const isIncomplete =
+    sourceFiles.some((each) => each.isIncomplete) || (configFile === undefined && mayHaveMoreSettings);
   // A wrapper may correct any variable, so no refusal of etcd is certain.
   const refusals = args === undefined ? [] : listRefusals(effective, { version, isIncomplete });
   if (launch.refusal) refusals.unshift({ reason: launch.refusal.value, from: launch.refusal.from });
   if (programFact?.exists === false)
     refusals.unshift({ reason: t`${programFact.path} does not exist`, from: firstWord.from });
 
-  const latestFile = texts.toSorted((a, b) => (a.modifiedAt ?? 0) - (b.modifiedAt ?? 0)).at(-1)?.path ?? firstWord.from;
+  const latestFile =
+    sourceFiles.toSorted((a, b) => (a.modifiedAt ?? 0) - (b.modifiedAt ?? 0)).at(-1)?.path ?? firstWord.from;
   const isUserKnown =
     runsEtcdDirectly && !launch.dynamicUser && launch.mounts === undefined && !launch.user?.includes('$');
   return {
@@ -151,6 +155,7 @@ export function describeRunning(
  * equals no host path.
  */
 export function locatePath(path: string, launch: Pick<LaunchConfig, 'workingDirectory' | 'mounts'>): string {
+  // A path with a shell variable or a command substitution cannot be resolved.
   if (path === '' || /[$`]/.test(path)) return path;
   const absolutePath = posix.resolve('/', launch.workingDirectory ?? '', path);
   if (launch.mounts === undefined) return absolutePath;

@@ -27,6 +27,7 @@ export function listRefusals(effective: EffectiveSettings, context: Context): Re
   const { settings, configFile, strayArgument } = effective;
   if (configFile?.broken !== undefined)
     return [{ reason: t`${configFile.value} cannot be used: ${configFile.broken}`, from: configFile.from }];
+  // A value with "$" or "`" is left out: only a shell knows what it expands to.
   const explicitSettings = settings.filter(({ kind, value }) => kind !== 'default' && !/[$`]/.test(value));
   const refusals = [
     ...listUnknownFlags(effective),
@@ -50,7 +51,7 @@ const refuse = ({ flag, value, from }: EffectiveSetting, reason: string): Refusa
   setting: { flag, value },
 });
 
-/** Unknown variables and configuration keys are ignored. */
+/** Only an unknown flag stops etcd. It ignores unknown variables and configuration keys. */
 const listUnknownFlags = ({ unknown, settings }: EffectiveSettings): Refusal[] =>
   unknown
     .filter(({ name }) => name.startsWith('--'))
@@ -84,7 +85,7 @@ function checkTiming(settings: readonly EffectiveSetting[]): Refusal[] {
   return [{ reason, from: (election.kind === 'default' ? heartbeat : election).from }];
 }
 
-/** Since 3.4 (pkg/flags, verifyEnv). */
+/** Since 3.4, etcd refuses a setting that is given both as a flag and as a variable (pkg/flags, verifyEnv). */
 function checkDuplicate({ flag, kind, hidden = [] }: EffectiveSetting, { version = '3.4.0' }: Context): Refusal[] {
   const variable = hidden.find((each) => each.kind === 'environment');
   if (kind !== 'flag' || !variable?.value || compareVersions(version, '3.4.0') < 0) return [];
