@@ -71,31 +71,33 @@ const ROOT_CLIENT: LeafSpec = {
 
 /** @throws AdoptionError with the reasons why the cluster cannot be adopted; WizardError for a host that cannot be read */
 export async function readCluster(options: AdoptOptions): Promise<AdoptedCluster> {
-  const opened: Transport[] = [];
+  const openTransports: Transport[] = [];
   try {
-    return await describeCluster(await findMembers(options, opened), options);
+    return await describeCluster(await findMembers(options, openTransports), options);
   } finally {
-    await Promise.all(opened.map((transport) => transport.close().catch(() => undefined)));
+    await Promise.all(openTransports.map((transport) => transport.close().catch(() => undefined)));
   }
 }
 
 /**
  * Connects to the members that the user named, and to all others in the cluster's member list.
- * @param opened collects every new connection, for the caller to close
+ * @param openTransports collects every new connection, for the caller to close
  */
-async function findMembers(options: AdoptOptions, opened: Transport[]) {
-  const namedHosts = await connectAll(options, options.hosts, opened);
+async function findMembers(options: AdoptOptions, openTransports: Transport[]) {
+  const namedHosts = await connectAll(options, options.hosts, openTransports);
   // Without TLS, the member list needs no client certificate. The search for a CA then waits until all members are connected.
   const usesPlainHttp = namedHosts[0]?.running.clientUrls.some((url) => url.startsWith('http:'));
   const { hosts, ca, unreadNotes } = usesPlainHttp
     ? { hosts: namedHosts }
-    : await findSigningCa(namedHosts, options, opened);
+    : await findSigningCa(namedHosts, options, openTransports);
+  // An empty `caPem` stands for a connection without certificates.
   const { client, credentials = { caPem: '' } } = (await getClient(ca, hosts, options, unreadNotes)) ?? {};
   const { list, isListUnconfirmed } = await readMemberList(hosts, credentials, options);
   const unconnectedMembers = list.filter((each) => findRunning(hosts, each) === undefined);
   const attempts = await Promise.all(
-    unconnectedMembers.map((each) => connectOther(options, hosts, each, credentials, opened)),
+    unconnectedMembers.map((each) => connectOther(options, hosts, each, credentials, openTransports)),
   );
+  // An attempt gives either a connected host (with `transport`) or a failed member (with `listed`).
   const failed = attempts.filter((each) => 'listed' in each);
   return {
     /** Every connected host, including those that belong to no member of the list. */
@@ -123,14 +125,15 @@ async function readMemberList(hosts: readonly Connected[], credentials: TlsCrede
  * of `--initial-cluster` are searched too: kubeadm's guide leaves the key on the first member.
  * @returns `hosts`: all that are connected now; `unreadNotes`: a sentence for each host that could not be searched
  */
-async function findSigningCa(namedHosts: Connected[], options: AdoptOptions, opened: Transport[]) {
+async function findSigningCa(namedHosts: Connected[], options: AdoptOptions, openTransports: Transport[]) {
+  // `authority` is set if the CA's key was found, so that it can sign.
   const ca = await findCaOn(namedHosts, options);
   if (ca?.authority) return { hosts: namedHosts, ca };
   const hosts = [...namedHosts];
   const unreadNotes: string[] = [];
   for (const host of listInitialHosts(namedHosts)) {
     try {
-      const others = await connectAll(options, [{ ...namedHosts[0]?.login, host }], opened);
+      const others = await connectAll(options, [{ ...namedHosts[0]?.login, host }], openTransports);
       hosts.push(...others.filter((each) => !isReinstalled(each, namedHosts)));
     } catch (thrown) {
       // The host may have left the cluster since its first start, so the search goes on.
@@ -163,19 +166,19 @@ async function describeCluster(
   const ca = await findCaOn(memberHosts, options);
   const client = firstClient ?? (await getClient(ca, memberHosts, options))?.client;
   const built = buildProfile(members, failed, ca);
-  const name = getRecoveredName(connected);
-  const record = name === undefined ? undefined : await readRecord(getTransports(memberHosts), options.signal);
+  const recoveredName = getRecoveredName(connected);
+  const record = recoveredName === undefined ? undefined : await readRecord(getTransports(memberHosts), options.signal);
   const recovered =
-    name === undefined
+    recoveredName === undefined
       ? undefined
-      : addRecordedSettings({ ...built.file, name }, record, members[0]?.running.version ?? '');
+      : addRecordedSettings({ ...built.file, name: recoveredName }, record, members[0]?.running.version ?? '');
   return {
     ...built,
     ...(recovered && { file: recovered.file, dropped: [...built.dropped, ...recovered.notes] }),
     ...(record && { record }),
     members,
     failed,
-    isRecovered: name !== undefined,
+    isRecovered: recoveredName !== undefined,
     isListUnconfirmed,
     copySecrets: members.flatMap(({ running }) => running.copySecrets ?? [])[0],
     adopted: Object.fromEntries([

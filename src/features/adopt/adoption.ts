@@ -1,4 +1,8 @@
-/** The two steps of an adoption, shared by the `adopt` command and the app: reading a cluster, and saving it as a profile. */
+/**
+ * The two steps of an adoption, shared by the `adopt` command and the app: reading a cluster, and saving it as a
+ * profile. A "replay" is the later run that makes the hosts match that profile. A "recovered" cluster is one that
+ * etcd-wizard built, and whose profile this computer has lost.
+ */
 
 import { join } from 'node:path';
 import type { FirstRepair, RunningCluster } from '../../../components/services.ts';
@@ -108,6 +112,7 @@ function describeCluster(io: CommandIo, cluster: AdoptedCluster): RunningCluster
   const parsed = parseProfile(file);
   if (!parsed.ok)
     throw new AdoptionError(parsed.problems.map(({ field, expected }) => t`${field}: a profile requires ${expected}.`));
+  // A repair that the user should make first, if the cluster needs one.
   const repair = findFirstRepair(cluster, parsed.profile, Date.now());
   return {
     name: file.name,
@@ -224,9 +229,9 @@ export async function assertNameFree(io: Pick<CommandIo, 'paths'>, name: string)
   const state = await new ClusterState(io.paths.state, name).read();
   const hasProfile = await store.has(name);
   // An interrupted adoption leaves a state folder without a profile. Another attempt may overwrite it.
-  const isAdoption = state.adopted !== undefined;
+  const hasAdoptionRecord = state.adopted !== undefined;
   const hasClusterState = state.bootstrappedAt !== undefined || state.ca.client !== undefined;
-  if (!hasProfile && (isAdoption || !hasClusterState)) return;
+  if (!hasProfile && (hasAdoptionRecord || !hasClusterState)) return;
   throw new WizardError('bad-input', t`A cluster named ${name} already exists on this computer.`, {
     next: [
       t`Choose another name:`,
