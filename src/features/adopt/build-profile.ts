@@ -45,7 +45,12 @@ interface CommonSettings {
   metricsUrl: string | undefined;
 }
 
-/** @throws AdoptionError with everything that a profile cannot express */
+/**
+ * @param members those whose hosts were read
+ * @param failed those whose hosts could not be read
+ * @param ca absent for a cluster without TLS
+ * @throws AdoptionError with everything that a profile cannot express
+ */
 export function buildProfile(
   members: readonly FoundMember[],
   failed: readonly FailedMember[] = [],
@@ -56,20 +61,23 @@ export function buildProfile(
   );
   assertNamesFit(allMembers);
   const runningMembers = members.map(({ running }) => running);
+  // `isIP` returns 0 for anything that is not an IP address.
   const usesDnsNames = allMembers.some((member) => isIP(getPeerHost(member)) === 0);
   const common = pickCommonSettings(runningMembers, allMembers);
   const isStacked = isStackedCluster(members);
   const image = pickImage(runningMembers, isStacked);
+  const isStaticPod = image !== undefined;
   const serverNames = collectServerNames(members, allMembers);
   const vault = readVaultSettings(runningMembers);
   const certificates = {
     ...vault?.certificates,
-    // kubeadm uses one key algorithm for the CA and all certificates. With the same one in the profile, they need no replacement.
-    ...(ca && image !== undefined && { keyAlgorithm: ca.keyAlgorithm }),
+    // kubeadm uses one key algorithm for the CA and all certificates. If the profile names it, no certificate has to be replaced.
+    ...(ca && isStaticPod && { keyAlgorithm: ca.keyAlgorithm }),
     ...(serverNames.extraSans.length > 0 && { extraSans: serverNames.extraSans }),
   };
   const { extraArgs, dropped } = collectExtraArgs(runningMembers);
   const source = describeEtcdSource(members, image, isStacked);
+  // The backup schedule and the alert settings apply to the whole cluster, so the first host that has them decides.
   const snapshots = runningMembers.find((each) => each.snapshots !== undefined)?.snapshots;
   const notify = runningMembers.find((each) => each.notify !== undefined)?.notify;
   return {
@@ -228,12 +236,13 @@ export const nameProfile = (file: ProfileFile, name: string, folder: string): Pr
 });
 
 const getPeerHost = ({ listed }: FailedMember): string => getHost(listed.peerUrls[0]);
+// The "http://x" URLs only supply etcd's default port for a member without a URL.
 const getClientPort = ({ clientUrls }: RunningMember): number => getPort(new URL(clientUrls[0] ?? 'http://x:2379'));
 const getPeerPort = ({ listed }: FailedMember): number => getPort(new URL(listed.peerUrls[0] ?? 'http://x:2380'));
 const getMetricsUrl = ({ settings }: RunningMember): string | undefined =>
   settings['listen-metrics-urls']?.split(',')[0] || undefined;
 
-/** The most frequent value; in a tie, the first one. `undefined` wins only if all values are, because `sort` puts it last. */
+/** The most frequent defined value; in a tie, the first one. `sort` puts undefined last, however often it occurs. */
 function pickCommon<T>(values: readonly T[]): T | undefined {
   const count = (value: T) => values.filter((each) => each === value).length;
   return [...values].sort((a, b) => count(b) - count(a))[0];
@@ -260,9 +269,11 @@ function collectExtraArgs(members: readonly RunningMember[]): Pick<BuiltProfile,
   extraArgs: Record<string, string>;
 } {
   const flags = [...new Set(members.flatMap(({ settings }) => Object.keys(settings)))];
+  const isAllowedInProfile = (flag: string) => checkExtraArgs({ [flag]: '' }).length === 0;
+  // A flag must also suit each member's etcd version. An empty version is unknown.
   const allowedFlags = flags.filter(
     (flag) =>
-      checkExtraArgs({ [flag]: '' }).length === 0 &&
+      isAllowedInProfile(flag) &&
       members.every(({ version }) => version === '' || findFlagProblem(flag, version) === undefined),
   );
   const isCommon = (flag: string) => new Set(members.map(({ settings }) => settings[flag])).size === 1;

@@ -29,7 +29,7 @@ export interface LoginOptions {
    * user and port.
    */
   hosts: readonly { host: string; user?: string; port?: number }[];
-  /** Opens one connection for each host; an unreachable host is its error. */
+  /** Opens one connection for each host; for an unreachable host, the map holds the error instead. */
   connect(hosts: readonly ConnectHost[]): Promise<Map<string, Transport | WizardError>>;
   /** Resolves a DNS name on this computer. */
   resolve(name: string): Promise<string[]>;
@@ -48,17 +48,17 @@ export const getHost = (url = ''): string => (URL.canParse(url) ? stripBrackets(
 
 /**
  * Connects to each host and inspects its etcd.
- * @param opened collects the connections, for the caller to close
+ * @param openTransports collects the connections, for the caller to close
  * @throws WizardError for a host that cannot be reached; AdoptionError for an etcd that cannot be adopted
  */
 export async function connectAll(
   options: LoginOptions,
   logins: readonly Login[],
-  opened: Transport[],
+  openTransports: Transport[],
 ): Promise<Connected[]> {
   const hosts = logins.map((login): ConnectHost => ({ name: login.host, address: login.host, ssh: { ...login } }));
   const connections = await options.connect(hosts);
-  for (const each of connections.values()) if (!(each instanceof WizardError)) opened.push(each);
+  for (const each of connections.values()) if (!(each instanceof WizardError)) openTransports.push(each);
   return Promise.all(
     logins.map(async (login) => {
       const transport = connections.get(login.host);
@@ -72,11 +72,13 @@ export async function connectAll(
       const running = readRunningMember(report, login.host);
       // The settings name the certificate files, so reading those takes a second request.
       const pki = listPkiFiles(running.settings);
+      // A host that etcd-wizard set up may have scheduled jobs: backups, alerts and certificate renewal.
       const timerFiles = [SNAPSHOTS.settings, NOTIFY.settings, RENEWAL.settings, ...Object.values(RENEWAL_FILES)];
-      const questions = { ...pki, files: [...pki.files, ...timerFiles], publicKeys: true };
-      const { files } = await gatherFacts(transport, questions, options);
+      const fileRequest = { ...pki, files: [...pki.files, ...timerFiles], publicKeys: true };
+      const { files } = await gatherFacts(transport, fileRequest, options);
       const snapshots = readSnapshotSettings(files[SNAPSHOTS.settings]?.content);
       const renewal = await readRenewalFiles(transport, files, options);
+      // The password and login with which the backup job sends snapshots off-site.
       const copySecrets = files[SNAPSHOTS.settings] && (await readCopySecrets(transport, options));
       const jobSettings = { snapshots, notify: readNotifySettings(files[NOTIFY.settings]?.content), copySecrets };
       return { login, transport, running: { ...running, files, ...jobSettings, ...(renewal && { renewal }) } };
@@ -84,6 +86,7 @@ export async function connectAll(
   );
 }
 
+/** Files of the renewal job: the list of certificates that it renews, and the CA of Vault's server certificate. */
 const RENEWAL_FILES = {
   pairs: posix.join(RENEWAL.folder, 'pairs'),
   ca: posix.join(RENEWAL.folder, 'vault-ca.pem'),
@@ -114,8 +117,9 @@ async function readRenewalFiles(
 }
 
 /**
- * Whether a host of a cluster that etcd-wizard built runs only the default etcd of Debian's package. That etcd is named after
- * the host, as the member often was, so it is recognized by its peer URL on localhost.
+ * Whether a host has lost its member and runs only the default etcd of Debian's package. The name cannot show this, because
+ * both are often named after the host; a peer URL on localhost does. Applies only if etcd-wizard built the cluster, which
+ * `builtAs` of the first connected host shows.
  */
 export const isReinstalled = ({ running }: Connected, [first]: readonly Connected[]): boolean =>
   first?.running.builtAs !== undefined && running.peerUrls.every((url) => getHost(url) === 'localhost');
@@ -130,12 +134,12 @@ export async function connectOther(
   connectedHosts: readonly Connected[],
   member: EtcdMember,
   credentials: TlsCredentials,
-  opened: Transport[],
+  openTransports: Transport[],
 ): Promise<Connected | FailedMember> {
   const host = getHost(member.peerUrls[0]);
   const login = { ...connectedHosts[0]?.login, host };
   try {
-    const [connected] = await connectAll(options, [login], opened);
+    const [connected] = await connectAll(options, [login], openTransports);
     if (connected === undefined) throw new WizardError('connect', t`${host} is not connected.`);
     if (isReinstalled(connected, connectedHosts))
       throw new AdoptionError([t`${host} runs only the package’s default etcd.`]);
@@ -144,8 +148,11 @@ export async function connectOther(
     const error = asWizardError(thrown);
     if (error.code === 'interrupted') throw thrown;
     const [address] = isIP(host) === 0 ? await options.resolve(host) : [host];
-    if (address !== undefined && member.name !== '' && !(await isServing(connectedHosts, member, credentials))) {
+    // etcd lists a member without a name until it has started once.
+    const hasEverStarted = member.name !== '';
+    if (address !== undefined && hasEverStarted && !(await isServing(connectedHosts, member, credentials))) {
       const { host: _host, ...ssh } = login;
+      // "Blank": the login worked, but the host has no etcd that can be adopted.
       const isBlank = thrown instanceof AdoptionError;
       return { listed: member, address, ssh, isBlank, reason: isBlank ? thrown.message : error.message };
     }
@@ -166,13 +173,13 @@ export async function connectOther(
 
 /** Asks the member through the first connected host, because this computer may have no route to it. */
 async function isServing(
-  [other]: readonly Connected[],
+  [firstHost]: readonly Connected[],
   { clientUrls }: EtcdMember,
   credentials: TlsCredentials,
 ): Promise<boolean> {
   const answers = await Promise.all(
     clientUrls.map(async (url) => {
-      const client = new EndpointClient(url, credentials, { dial: other && dialFrom(other.transport, url) });
+      const client = new EndpointClient(url, credentials, { dial: firstHost && dialFrom(firstHost.transport, url) });
       try {
         await client.members();
         return true;

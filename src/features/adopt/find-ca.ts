@@ -71,6 +71,7 @@ interface TrustedCa {
   key?: { path: string; host?: string };
 }
 
+/** A private key that has been read and, if necessary, decrypted. */
 interface OpenedKey {
   path: string;
   key: KeyObject;
@@ -116,22 +117,23 @@ export async function findCa(
     const userKey = userKeys.find(({ path }) => key.host === undefined && path === key.path);
     return userKey ?? openKey(key, hosts, options);
   };
-  const isShared = listFingerprints(client) === listFingerprints(peer);
+  const hasOneCaForBothPorts = listFingerprints(client) === listFingerprints(peer);
   const clientKey = await openSigningKey(client);
-  const peerKey = isShared ? clientKey : await openSigningKey(peer);
+  const peerKey = hasOneCaForBothPorts ? clientKey : await openSigningKey(peer);
   const keyless: string[] = [];
   if (!clientKey) keyless.push(formatName(client));
-  if (!isShared && !peerKey) keyless.push(formatName(peer));
+  if (!hasOneCaForBothPorts && !peerKey) keyless.push(formatName(peer));
   const [{ certificate }] = client;
   const signer = clientKey && { certificate, chain: [], key: clientKey.key };
   return {
-    trusted: { client: formatTrusted(client), ...(!isShared && { peer: formatTrusted(peer) }) },
+    trusted: { client: formatTrusted(client), ...(!hasOneCaForBothPorts && { peer: formatTrusted(peer) }) },
     keyAlgorithm: KEY_ALGORITHMS.find((each) => each === certificate.info.publicKeyAlgorithm) ?? 'ecdsa-p256',
     ...(signer && { authority: createAuthority({ client: signer, peer: signer }, options.now) }),
-    settings: isShared
+    // `existing` describes only one CA. Two CAs are stored on this computer instead, as if etcd-wizard had created them.
+    settings: hasOneCaForBothPorts
       ? { source: 'existing', existing: locateCa(client[0]) }
       : { source: 'self-signed', peers: 'separate' },
-    keys: isShared ? {} : { client: formatKey(clientKey), peer: formatKey(peerKey) },
+    keys: hasOneCaForBothPorts ? {} : { client: formatKey(clientKey), peer: formatKey(peerKey) },
     keyless,
   };
 }
@@ -140,6 +142,7 @@ const usesTls = (settings: Readonly<Record<string, string>>): boolean =>
   ['cert-file', 'peer-cert-file'].some((flag) => settings[flag]) ||
   ['auto-tls', 'peer-auto-tls'].some((flag) => settings[flag] === 'true');
 
+/** The CAs of one port. The first is the one that will sign. */
 type TrustedCas = [TrustedCa, ...TrustedCa[]];
 
 /**
@@ -186,28 +189,29 @@ const listFingerprints = (cas: TrustedCas): string =>
     .join();
 
 /**
- * The CAs as PEM. If a member's file has exactly these CAs, its text is kept: any other text would make a replay rewrite the
+ * The CAs as PEM. If a member's file has exactly these CAs, its text is kept: any other text would make the next run rewrite the
  * file and restart the members.
  */
 function formatTrusted(cas: TrustedCas): string {
   const wanted = toCertificatePem(...cas.map(({ certificate }) => certificate));
-  const same = cas.find(({ text }) => toCertificatePem(...parseCertificates(text)) === wanted);
-  return same?.text ?? wanted;
+  const caWithSameFile = cas.find(({ text }) => toCertificatePem(...parseCertificates(text)) === wanted);
+  return caWithSameFile?.text ?? wanted;
 }
 
 /** Exports the key as PEM. A key that had a passphrase is encrypted with it again. */
-function formatKey(opened: OpenedKey | undefined): string | undefined {
-  const pem = opened && exportPrivateKey(opened.key);
-  return pem && opened?.passphrase ? encryptKey(pem, opened.passphrase) : pem;
+function formatKey(openedKey: OpenedKey | undefined): string | undefined {
+  const pem = openedKey && exportPrivateKey(openedKey.key);
+  return pem && openedKey?.passphrase ? encryptKey(pem, openedKey.passphrase) : pem;
 }
 
 /** @throws WizardError `bad-input` for a key that cannot be used */
 async function openKey(
-  place: Pick<CaFile, 'path' | 'host'>,
+  location: Pick<CaFile, 'path' | 'host'>,
   transports: ReadonlyMap<string, Transport>,
   { ask, environment, signal }: CaOptions,
 ): Promise<OpenedKey> {
-  const file: CaFile = { field: 'keyFile', isUnsaved: true, ...place };
+  // `isUnsaved`: no saved profile names this file yet.
+  const file: CaFile = { field: 'keyFile', isUnsaved: true, ...location };
   try {
     const [storedKey] = readPkiFile(await readCaFile(file, { transports, environment, signal })).keys;
     if (storedKey === undefined) throw new WizardError('bad-input', t`The file contains no private key.`);
@@ -216,7 +220,12 @@ async function openKey(
       passphrase = typed;
       return storedKey.open(typed);
     });
-    return { path: place.path, key, publicKey: derivePublicKey(key), ...(passphrase !== undefined && { passphrase }) };
+    return {
+      path: location.path,
+      key,
+      publicKey: derivePublicKey(key),
+      ...(passphrase !== undefined && { passphrase }),
+    };
   } catch (thrown) {
     throw toKeyError(file, thrown);
   }

@@ -1,4 +1,4 @@
-/** Finds a client certificate on the members, for a cluster whose CA cannot issue one because its key is not there. */
+/** Finds a client certificate on the members, for a cluster whose CA cannot issue one because the CA's key is missing. */
 import { type CaFile, readCaFile } from '../../ca/existing/files.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { inspectCertificates } from '../../pki/certificate.ts';
@@ -25,6 +25,7 @@ export async function findClient(
   for (const { name, settings, files } of members) {
     const pair = listClientPairs(settings).find(({ cert, key }) => {
       const [leaf, ...intermediates] = readCertificates(files, cert).map((each) => each.info);
+      // A certificate without an EKU extension is valid for every purpose.
       return (
         leaf !== undefined &&
         files[key]?.publicKey === leaf.publicKey &&
@@ -34,6 +35,7 @@ export async function findClient(
       );
     });
     if (pair === undefined) continue;
+    // The key is read in the same way as a CA's. `isUnsaved`: no saved profile names this file yet.
     const file: CaFile = { field: 'keyFile', path: pair.key, host: name, isUnsaved: true };
     const key = await readCaFile(file, { ...options, transports: hosts }).catch((thrown: unknown) => {
       throw toKeyError(file, thrown);

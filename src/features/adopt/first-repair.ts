@@ -1,6 +1,7 @@
 /**
  * Chooses the first repair for a recovered cluster: one that etcd-wizard built, and whose profile was just rebuilt from its
- * hosts. Such a cluster may be broken, and need a rescue, a new CA or the doctor before a replay can work.
+ * hosts. Such a cluster may be broken, and need a rescue (a rebuild from the remaining data), a new CA or the doctor
+ * before its profile can be applied.
  */
 import type { FirstRepair } from '../../../components/services.ts';
 import { formatList } from '../../base/format.ts';
@@ -30,6 +31,7 @@ export function findFirstRepair(cluster: AdoptedCluster, profile: Profile, now: 
       text: t`Most members are missing. If their hosts are gone for good, a rescue rebuilds the cluster from the data that is left.`,
     };
   const usesVault = signsAfterLogin(profile);
+  // `keyless` lists the CAs whose private key was not found.
   const canSign = usesVault || cluster.ca.keyless.length === 0;
   const hasExpiredCertificates = hasExpired(cluster, ['cert-file', 'peer-cert-file'], now);
   const replaceCa = (reason: string, isKeyUseful = true): FirstRepair => ({
@@ -43,8 +45,10 @@ export function findFirstRepair(cluster: AdoptedCluster, profile: Profile, now: 
   });
   if (!usesVault && hasExpired(cluster, Object.values(TRUST_FLAGS), now))
     return replaceCa(t`The CA has expired.`, false);
-  if (!canSign && (hasExpiredCertificates || cluster.client === undefined))
+  const lacksClientCertificate = cluster.client === undefined;
+  if (!canSign && (hasExpiredCertificates || lacksClientCertificate))
     return replaceCa(t`The certificates have expired, and the CA’s key is not on the hosts.`);
+  // A blank host accepts the login but no longer has its member.
   const reinstalledMembers = cluster.failed.flatMap(({ listed, isBlank }) => (isBlank ? listed.name : []));
   if (!canSign && reinstalledMembers.length > 0)
     return replaceCa(t`Replacing ${formatList(reinstalledMembers)} requires the CA’s key, which is not on the hosts.`);

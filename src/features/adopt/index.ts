@@ -1,4 +1,4 @@
-/** Reads a running cluster that was built by other means into a profile. */
+/** The `adopt` command: creates a profile, the saved description of a cluster, from a cluster that already runs. */
 import type { Feature } from '../../runner/feature.ts';
 import type { AdoptCommandOptions } from './run.ts';
 

@@ -9,6 +9,7 @@ export interface Pair {
   key: string;
 }
 
+/** The etcd flag that names the trusted CA file of each port. */
 export const TRUST_FLAGS: Record<Anchor, string> = { client: 'trusted-ca-file', peer: 'peer-trusted-ca-file' };
 
 type Settings = Readonly<Record<string, string>>;
@@ -23,8 +24,8 @@ export const listKeyPaths = (certificate: string): string[] => {
 };
 
 /**
- * Lists the certificate and key files that may work as a client's, best first. Clients' own files, as guides and kubeadm name
- * them, come before the member's, which may also allow client authentication.
+ * Lists the certificate and key files that may work as a client's, best first. Files with the usual names of client
+ * certificates come first. The member's own certificates come last, because only some allow client authentication.
  */
 export function listClientPairs(settings: Settings): Pair[] {
   const folder = posix.dirname(settings['trusted-ca-file'] || settings['cert-file'] || '/etc/etcd/ssl/ca.pem');
@@ -38,6 +39,7 @@ export function listClientPairs(settings: Settings): Pair[] {
       inCaFolder(`${name}.pem`, `${name}-key.pem`),
       inCaFolder(`${name}.crt`, `${name}.key`),
     ]),
+    // kubeadm's names.
     ...['healthcheck-client', '../apiserver-etcd-client'].map((name) => inCaFolder(`${name}.crt`, `${name}.key`)),
     ...['client-', '', 'peer-'].map(fromFlags),
   ].filter(({ cert, key }) => cert.startsWith('/') && key.startsWith('/'));

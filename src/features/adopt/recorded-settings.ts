@@ -1,6 +1,7 @@
 /**
- * Completes the profile of a recovered cluster from the record of the last applied profile, which its hosts keep. The record has
- * what etcd's own files do not show, such as clients, their access limits and connected programs.
+ * Completes the profile of a cluster that etcd-wizard built, after the original profile was lost. The hosts keep a record of the
+ * last applied profile, which has what etcd's own files do not show, such as clients, their access limits and
+ * connected programs.
  */
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -40,6 +41,7 @@ export function addRecordedSettings(
     ],
   };
   const parsed = parseProfile(measured);
+  // `isAgreed`: most of the inspected members have this same record.
   if (!record?.isAgreed || !parsed.ok) return incomplete;
   const isUpgraded = (record.profile.etcd.version ?? version) !== version;
   const differences = listDifferences(parsed.profile, record.profile).map(({ path }) => ({
@@ -52,8 +54,9 @@ export function addRecordedSettings(
   const recoveredFields = differences
     .filter((field) => !lostFields.includes(field))
     .filter(({ name }) => !MEASURED_FIELDS.some((pattern) => pattern.test(name)))
-    // The client "root" has to stay as it is, because this computer gets only its certificate.
+    // The record must not change the client "root": it is the only client whose certificate this computer gets.
     .filter(({ name }) => name !== 'certificates.clients.root');
+  // The parsed profile has defaults for the lists of clients and connected programs, to which recorded entries are added.
   const { certificates, consumers } = parsed.profile;
   const base = { ...measured, certificates: { ...measured.certificates, clients: certificates.clients }, consumers };
   const file = copyFields<ProfileFile>(
@@ -63,7 +66,7 @@ export function addRecordedSettings(
   );
   const completed = parseProfile(file);
   if (!completed.ok) return incomplete;
-  // The record comes from the hosts, so the user is shown everything that it adds to what the profile would access.
+  // A host could have altered the record. So the user is shown each file, server or command ("reach") that it adds to the profile.
   const reachBefore = listReach({ profile: parsed.profile, path: '' });
   const addedReach = listReach({ profile: completed.profile, path: '' }).filter((line) => !reachBefore.includes(line));
   const notes = addedReach.map((line) => t`From the members’ record: ${line.trim()}`);

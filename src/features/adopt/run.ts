@@ -1,4 +1,4 @@
-/** `adopt`: reads a running cluster into a saved profile, and reports what a replay would change. */
+/** `adopt`: reads a running cluster into a saved profile, and reports what applying that profile (a replay) would change. */
 
 import type { RunningCluster } from '../../../components/services.ts';
 import { cleanLine } from '../../base/clean.ts';
@@ -22,16 +22,19 @@ export interface AdoptCommandOptions extends AccessOptions {
   caKey: string[];
 }
 
-/** @returns 0 @throws WizardError `unsupported` with the reasons why the cluster cannot be adopted */
+/**
+ * @returns the exit code
+ * @throws WizardError `unsupported` with the reasons why the cluster cannot be adopted
+ */
 export async function runAdopt(
-  given: CommandIo,
+  originalIo: CommandIo,
   hosts: readonly string[],
-  { name: wanted, ...options }: AdoptCommandOptions,
+  { name: requestedName, ...options }: AdoptCommandOptions,
 ): Promise<number> {
-  const io = await loadSecretFiles(given, options);
-  if (wanted !== undefined) await assertNameFree(io, wanted);
+  const io = await loadSecretFiles(originalIo, options);
+  if (requestedName !== undefined) await assertNameFree(io, requestedName);
   const cluster = await readWithProgress(io, hosts, options);
-  const name = wanted ?? cluster.name;
+  const name = requestedName ?? cluster.name;
   const path = await cluster.save(name);
   if (io.flags.json) {
     const { members, changes, failed, repair } = cluster;
@@ -45,6 +48,7 @@ export async function runAdopt(
   return EXIT.ok;
 }
 
+/** `failed` names the members whose hosts could not be read. `isRecovered` means that etcd-wizard built the cluster. */
 function listNextSteps({ repair, failed, isRecovered }: RunningCluster, name: string): string[] {
   if (repair) return ['', t`To repair the cluster; it shows the plan first:`, `  ${formatRepairCommand(repair, name)}`];
   // The host of a missing member may only be switched off, so a diagnosis comes before a replacement.
@@ -63,9 +67,9 @@ function listNextSteps({ repair, failed, isRecovered }: RunningCluster, name: st
 
 /** Asks for the host, and for a name once the cluster has been read. */
 export async function adoptWithPrompts(io: CommandIo, prompter: Prompter): Promise<void> {
-  const typed = await prompter.text(t`Any cluster host, such as pi@10.0.11.1 (< to go back)> `);
-  const hosts = splitLogins(typed);
-  if (hosts.length === 0 || typed === '<') return;
+  const answer = await prompter.text(t`Any cluster host, such as pi@10.0.11.1 (< to go back)> `);
+  const hosts = splitLogins(answer);
+  if (hosts.length === 0 || answer === '<') return;
   const cluster = await readWithProgress(io, hosts, { caKey: [] });
   printMembers(io, cluster, 'Found');
   printText(io, [...cluster.about, ...cluster.changes]);

@@ -74,15 +74,17 @@ export interface FailedMember {
 export function readRunningMember(report: HostReport, host: string): RunningMember {
   const { facts } = report;
   const discovery = parseDiscovery(report);
+  // The member's name is not known yet, so none is preferred.
   const { member, others } = chooseEtcd(discovery, { name: '' });
-  const { process, manager } = member ?? {};
-  const owner = manager?.kind === 'k0s' ? 'k0s' : manager?.rancher && RANCHER_TITLES[manager.rancher.program];
-  if (owner !== undefined)
+  // The manager is what starts etcd, such as a systemd unit or the kubelet. The process is absent while etcd is stopped.
+  const { process: etcdProcess, manager } = member ?? {};
+  const distribution = manager?.kind === 'k0s' ? 'k0s' : manager?.rancher && RANCHER_TITLES[manager.rancher.program];
+  if (distribution !== undefined)
     throw new AdoptionError([
-      t`${owner} manages the etcd on ${host}, so it cannot be adopted. To check it, use "etcd-wizard doctor --ssh".`,
+      t`${distribution} manages the etcd on ${host}, so it cannot be adopted. To check it, use "etcd-wizard doctor --ssh".`,
     ]);
-  const builtAs = findAuthor(facts);
-  if (member === undefined || (process === undefined && builtAs === undefined))
+  const builtAs = readBuiltAs(facts);
+  if (member === undefined || (etcdProcess === undefined && builtAs === undefined))
     throw new AdoptionError([t`etcd is not running on ${host}. Start it with its existing setup first.`]);
   const otherRunning = others.filter((each) => each.process !== undefined);
   if (otherRunning.length > 0)
@@ -105,15 +107,15 @@ export function readRunningMember(report: HostReport, host: string): RunningMemb
   return {
     name: getSetting(member, 'name'),
     ...(builtAs && { builtAs }),
-    ...(process === undefined && { isStopped: true }),
+    ...(etcdProcess === undefined && { isStopped: true }),
     settings,
     ...(isStaticPod(member)
       ? { service: 'kubelet', image: member.manager?.launch.image }
       : { service: member.manager?.name ?? '' }),
-    dataDir: process?.dataDir ?? settings['data-dir'] ?? '',
+    dataDir: etcdProcess?.dataDir ?? settings['data-dir'] ?? '',
     ...(settings['wal-dir'] && { walDir: member.locate(settings['wal-dir']).path }),
     program,
-    version: process?.version ?? facts.etcd?.version ?? '',
+    version: etcdProcess?.version ?? facts.etcd?.version ?? '',
     clientUrls: [...new Set([...listUrls('advertise-client-urls'), ...listUrls('listen-client-urls')])],
     peerUrls: listUrls('initial-advertise-peer-urls'),
     isControlPlane: isStaticPod(member) && facts.files[CONTROL_PLANE] !== undefined,
@@ -123,7 +125,7 @@ export function readRunningMember(report: HostReport, host: string): RunningMemb
 }
 
 /** Reads the cluster's name from the header that etcd-wizard writes into a configuration file. */
-function findAuthor({ files }: HostFacts): RunningMember['builtAs'] {
+function readBuiltAs({ files }: HostFacts): RunningMember['builtAs'] {
   for (const path of CONFIGURATIONS) {
     const cluster = readClusterName(files[path]?.content ?? '');
     if (cluster !== undefined) return { cluster, writtenAt: files[path]?.changedAt };
@@ -141,7 +143,7 @@ function findProgram({ process: etcdProcess, manager }: EtcdInstance, facts: Hos
 }
 
 function* listProblems(etcd: EtcdInstance, settings: Record<string, string>, program: string): Generator<string> {
-  const { manager, container, process } = etcd;
+  const { manager, container, process: etcdProcess } = etcd;
   if (isStaticPod(etcd)) {
     yield* listPodProblems(etcd, settings);
     return;
@@ -150,8 +152,8 @@ function* listProblems(etcd: EtcdInstance, settings: Record<string, string>, pro
     yield t`etcd runs in a container. Only members run by systemd, OpenRC or the kubelet can be adopted; other containers are not supported yet.`;
   else if (!isInitName(manager?.kind))
     yield t`etcd was not started by its own systemd unit or OpenRC service. Run it as a service, then adopt it.`;
-  if (process?.isEnvironmentHidden) yield t`only root can read its settings. Allow this user to run sudo.`;
-  // After a replay, etcd runs under its own account, in a unit that hides home folders.
+  if (etcdProcess?.isEnvironmentHidden) yield t`only root can read its settings. Allow this user to run sudo.`;
+  // Once etcd-wizard manages it, etcd runs under its own account, in a unit that hides home folders.
   if (/^\/(root|home|run\/user|tmp|var\/tmp)\//.test(program))
     yield t`its binary is ${program}, which a service cannot run safely. Move it to /usr/local/bin and restart it from there.`;
 }
@@ -166,12 +168,13 @@ const KUBEADM_PKI = '/etc/kubernetes/pki/etcd/';
  * A static pod can be adopted only in kubeadm's layout, which both a control plane and kubeadm's guide for an external etcd use.
  */
 function* listPodProblems(
-  { manager, process, locate }: EtcdInstance,
+  { manager, process: etcdProcess, locate }: EtcdInstance,
   settings: Record<string, string>,
 ): Generator<string> {
   if (manager?.label !== `static pod: ${posix.join(MANIFESTS, 'etcd.yaml')}`)
     yield t`its manifest is not ${posix.join(MANIFESTS, 'etcd.yaml')}.`;
-  for (const folder of [process?.dataDir ?? '', settings['wal-dir'] ?? ''])
+  // `locate` translates a path in the container into the path on the host.
+  for (const folder of [etcdProcess?.dataDir ?? '', settings['wal-dir'] ?? ''])
     if (locate(folder).path !== folder && folder !== '')
       yield t`its data is in ${locate(folder).path} on the host but in ${folder} in the container. The paths must match.`;
   const misplacedFiles = ['cert-file', 'trusted-ca-file'].filter((flag) => !settings[flag]?.startsWith(KUBEADM_PKI));

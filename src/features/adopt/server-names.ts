@@ -22,6 +22,7 @@ export function collectServerNames(
     address,
     ...listed.peerUrls.concat(listed.clientUrls).flatMap((url) => (URL.canParse(url) ? new URL(url).hostname : [])),
   ]);
+  // A URL has brackets around an IPv6 address; a SAN does not.
   const memberNames = new Set(memberHosts.map((each) => each.replace(/^\[|\]$/g, '')));
   const extraNamesByMember = members.map(({ running: { settings, files } }) => {
     const [server] = readCertificates(files, settings['cert-file']);
@@ -32,7 +33,7 @@ export function collectServerNames(
     return [...names, ...addresses].filter((name) => !memberNames.has(name));
   });
   const extraNames = [...new Set(extraNamesByMember.flat())];
-  // In a control plane, a name is kept only if every member has it. Otherwise a replay would replace kubeadm's certificates.
+  // In a control plane, a name is kept only if every member has it. Otherwise the next run would replace kubeadm's certificates.
   const isControlPlane = members.some(({ running }) => running.isControlPlane);
   const isOnAllMembers = (name: string) => extraNamesByMember.every((names) => names.includes(name));
   const extraSans = extraNames.filter((name) => isCertificateName(name) && (!isControlPlane || isOnAllMembers(name)));

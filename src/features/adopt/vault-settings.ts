@@ -1,5 +1,5 @@
 /**
- * Rebuilds `ca.vault` for a recovered profile. Hosts that renew their own certificates from Vault have these settings in the
+ * Rebuilds `ca.vault` of a lost profile. Hosts that renew their own certificates from Vault have these settings in the
  * files that `ca/vault/host-renewal.ts` renders. Pure.
  */
 import querystring from 'node:querystring';
@@ -28,17 +28,20 @@ const LOGIN_PATH = /^auth\/(.+?)\/login(?:\/(.+))?$/;
 
 /** @returns undefined if the files lack a setting */
 function readRenewal({ settings, pairs, roleId }: RenewalFiles) {
+  // `base` is the path part of Vault's address.
   const { host, base = '', namespace = '', login = '', validity } = parseEnvironmentFile(settings);
   const [, authMount, username = ''] = LOGIN_PATH.exec(querystring.unescape(login)) ?? [];
   const rows = pairs.split('\n').map((line) => line.split('|'));
   const [mount, server] = splitSignPath(rows, 'server');
   const [, peer] = splitSignPath(rows, 'peer');
   const [, client] = splitSignPath(rows, 'client');
+  // The fourth field has openssl's options for a new key. `KEYS` maps each key algorithm to these options.
   const keyOptions = rows[0]?.[3];
   const algorithm = Object.entries(KEYS).find(([, options]) => options === keyOptions)?.[0] as KeyAlgorithm;
   const validityDays = Number(validity) / DAY_S;
   const isComplete = host && authMount && (username || roleId) && algorithm && Number.isInteger(validityDays);
   if (!(isComplete && mount && server && peer && client)) return undefined;
+  // In the profile, these values may contain "{host}". Here it has been replaced with this host's name.
   const templates = { authMount, username, roleId, mount, server, peer, client };
   return { address: `https://${host}${base}`, namespace, templates, algorithm, validityDays };
 }
@@ -61,8 +64,8 @@ export function readVaultSettings(
   const readTemplate = (field: keyof typeof first.templates): string => {
     const value = first.templates[field];
     const parts = value.split(first.name);
-    // A single host has nothing to compare with. Only the last mention of its name counts, because the cluster may have the same
-    // name.
+    // With one host, no comparison shows which part is its name. Only the last occurrence is replaced, because an earlier one
+    // may be the cluster's name.
     if (renewingHosts.length === 1 && parts.length > 1)
       return `${parts.slice(0, -1).join(first.name)}{host}${parts.at(-1)}`;
     const isSameOnAll = renewingHosts.every(({ templates }) => templates[field] === value);
