@@ -9,7 +9,10 @@ import { readLastResult } from '../../plan/timer-result.ts';
 /** After this long without a new result, the timer counts as stopped. To spare SD cards, it writes only hourly. */
 const MAX_RESULT_AGE_MS = 2 * 60 * 60 * 1000;
 
-/** @param result content of the timer's result file @returns why alerts would not be sent */
+/**
+ * @param result the content of the timer's result file
+ * @returns why alerts would not be sent; undefined if they work
+ */
 export function findAlertFailure(result: string | undefined, now: number): string | undefined {
   const last = readLastResult(result);
   if (last === undefined) return t`Not set up yet; apply the settings (replay).`;
@@ -19,7 +22,10 @@ export function findAlertFailure(result: string | undefined, now: number): strin
     : undefined;
 }
 
-/** @param result includes the timer's list of disk problems @returns the worst one, in sentences */
+/**
+ * @param result the timer's result, followed by lines such as "disk: read-only PATH" and "disk: full PATH: 95%"
+ * @returns a message about the worst disk problem; undefined if there is none
+ */
 export function findDiskFailure(result: string): string | undefined {
   const [, readOnlyPath] = /^disk: read-only (\S{1,300})$/m.exec(result) ?? [];
   if (readOnlyPath !== undefined)

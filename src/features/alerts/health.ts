@@ -24,7 +24,8 @@ const describeLastCheck = (at: number) =>
 export function createAlertsCheck(profile: Profile, connections: Connections): FeatureCheck {
   const check = createTimerCheck(profile, connections, {
     timer: NOTIFY,
-    // The timer keeps disk problems in memory, because a full or read-only disk cannot record its own state.
+    // One more file to read: the list of disk problems. It is on a RAM file system, because a full or read-only disk
+    // cannot store it.
     more: [`${NOTIFY.memory}/disks`],
     findFailure: findAlertFailure,
     findLast(result) {
@@ -33,7 +34,7 @@ export function createAlertsCheck(profile: Profile, connections: Connections): F
     },
   });
   return async () => {
-    const { results, failures, lastAt, unknown } = await check();
+    const { results, failures, lastAt, unknown: whyUnchecked } = await check();
     const alertFailures = [...failures].map(
       ([member, why]): Failure => ({
         member,
@@ -45,7 +46,7 @@ export function createAlertsCheck(profile: Profile, connections: Connections): F
     return {
       failures: [...listDiskFailures(results), ...alertFailures],
       successes: lastAt === undefined ? [] : [describeLastCheck(lastAt)],
-      unchecked: unknown && t`could not check whether the hosts can send alerts: ${unknown}`,
+      unchecked: whyUnchecked && t`could not check whether the hosts can send alerts: ${whyUnchecked}`,
     };
   };
 }

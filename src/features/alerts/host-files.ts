@@ -34,7 +34,7 @@ export async function renderAlertFiles(
   return Object.fromEntries(facts.map((each) => [each.host, renderFiles(profile, notify, texts, each)]));
 }
 
-const noCopy = () => t`${'%s'} has no recent off-site copy of a snapshot.`;
+const formatMissingCopy = () => t`${'%s'} has no recent off-site copy of a snapshot.`;
 
 /**
  * The shell variables with the alerts' texts. `say_KIND` is a printf format, whose `%s` the host fills in.
@@ -52,8 +52,8 @@ const renderTexts = (cluster: string): Record<string, string> => ({
   say_disk: t`The disk on ${'%s'} is nearly full.`,
   say_frozen: t`The disk on ${'%s'} is read-only and may be failing.`,
   say_snapshot: t`${'%s'} has not taken a snapshot recently.`,
-  say_copy: noCopy(),
-  say_diskcopy: noCopy(),
+  say_copy: formatMissingCopy(),
+  say_diskcopy: formatMissingCopy(),
   say_renewal: t`${'%s'} cannot renew its certificates.`,
   say_stopped: t`The etcd service is stopped.`,
   say_log: t`Log on ${'%s'}: ${'%s'}`,
@@ -88,6 +88,7 @@ const renderTexts = (cluster: string): Record<string, string> => ({
 });
 
 /** The known bugs of etcd that can damage any cluster's data, one line each: `fault MINOR FIRST_BAD FIXED SOURCE`. */
+// A bug with `needs` occurs only under a special condition. FIXED is "-" if that minor version has no fix.
 const FAULTS = KNOWN_FAULTS.filter(({ severity, needs }) => severity === 'data' && needs === undefined)
   .flatMap(({ affected, source }) =>
     Object.entries(affected).map(([minor, [first, fixed = '-']]) => `fault ${minor} ${first} ${fixed} ${source}`),
@@ -102,6 +103,7 @@ function renderFiles(
 ): HostTimerFiles {
   const layout = getLayout(profile, { name: host, init });
   const folders = listDataFolders(layout);
+  // Each entry becomes a shell variable of the script.
   const settings = {
     cluster: profile.name,
     me: host,
@@ -120,6 +122,7 @@ function renderFiles(
     faults: FAULTS,
   };
   const header = renderHeader(profile.name);
+  // The starter is what runs the script on schedule: a systemd timer or a cron entry.
   const starter = renderStarter(NOTIFY, {
     header,
     init,

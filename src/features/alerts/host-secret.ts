@@ -7,7 +7,10 @@ import { sha256 } from '../../base/sha256.ts';
 import { readNotifySettings } from '../../plan/timer-settings.ts';
 import { isSameServer, type NotifyDestination, needsSecret } from '../../profile/notify-services.ts';
 
-/** @param settings the text of the host's settings, which name the server that its secret was given for */
+/**
+ * Whether the host's secret was given for the server that `notify` names.
+ * @param settings the text of the host's alert settings
+ */
 export function isSetUpFor(notify: NotifyDestination, settings: string | undefined): boolean {
   try {
     return isSameServer(readNotifySettings(settings), notify);

@@ -21,10 +21,11 @@ declare module '../../engine/options.ts' {
 
 export const alertsJob: HostJob = {
   ...ALERTS_PLAN,
-  async loadSecrets(profile, state, given) {
-    // Some hosts may still have the secret that an interrupted `notify` was to replace.
+  async loadSecrets(profile, state, providedSecrets) {
+    // After an interrupted `notify`, some hosts may still have the old secret, so all get this computer's copy.
     const isInterrupted = (await state.operations.read()).some(({ kind }) => kind === 'alerts');
-    const notifySecret = given.notifySecret ?? (isInterrupted ? await state.notifySecret.read(profile) : undefined);
+    const notifySecret =
+      providedSecrets.notifySecret ?? (isInterrupted ? await state.notifySecret.read(profile) : undefined);
     return { notifySecret };
   },
   async readInput({ profile, state, notifySecret }, facts) {
@@ -35,6 +36,7 @@ export const alertsJob: HostJob = {
       ...(profile.notify && {
         alertFiles: await (await import('./host-files.ts')).renderAlertFiles(profile, profile.notify, facts),
       }),
+      // The plan gets only the hash, to compare it with the hosts' files.
       ...(secret !== undefined && { notifySecret: sha256(secret) }),
     };
   },
@@ -63,8 +65,9 @@ async function findNotifySecret(context: ApplyContext, host: string): Promise<st
   const { profile, signal } = context;
   const { notify } = profile;
   if (notify === undefined || needsSecret(notify) === 'no') return '';
+  // Becomes true if the service works without a token and a host has none either.
   let isTokenOptional = false;
-  const found = await findOnHosts(context, host, async (transport) => {
+  const secretOnHosts = await findOnHosts(context, host, async (transport) => {
     const read = async (path: string) => {
       const { code, stdout } = await transport.exec('cat -- "$1" 2>/dev/null', {
         args: [path],
@@ -83,7 +86,8 @@ async function findNotifySecret(context: ApplyContext, host: string): Promise<st
     isTokenOptional ||= canMoveWithoutToken(notify, sha256(secret));
     return isSetUpFor(notify, settings) && isValidSecret(notify, secret) ? secret : undefined;
   });
-  const secret = found ?? (await context.state.notifySecret.read(profile)) ?? (isTokenOptional ? '' : undefined);
+  const secret =
+    secretOnHosts ?? (await context.state.notifySecret.read(profile)) ?? (isTokenOptional ? '' : undefined);
   if (secret !== undefined && isValidSecret(notify, secret)) return secret;
   throw new WizardError('state', t`No host has a valid password or token for ${notify.to}.`, {
     next: [t`To provide it:`, `etcd-wizard notify ${profile.name}`],

@@ -13,6 +13,7 @@ export async function notifyWithPrompts({ io, services, prompter }: MenuTools, n
   const { notify } = (await services.loadProfile(name)).profile;
   const isUnfinished = await services.isUnfinished(name, 'alerts');
   if (notify) prompter.printText(describeAlerts(notify, isUnfinished));
+  // A channel is an alert service, such as ntfy or mail, with the fields that it needs.
   const channels = listChannels(name, notify);
   const choices = channels.map(({ service, title, detail }) => ({ value: service as string, label: title, detail }));
   const turnOff = { value: 'off', label: t`Turn off`, detail: t`stop sending alerts` };
@@ -20,6 +21,7 @@ export async function notifyWithPrompts({ io, services, prompter }: MenuTools, n
   const allChoices = notify ? [...choices, turnOff, ...(isUnfinished ? [finish] : [])] : choices;
   const chosen = await prompter.choose(t`Which service should deliver the alerts? < to go back`, allChoices, 'ntfy');
   if (chosen === '<') return;
+  // Without options, `notify` applies the saved settings again.
   if (chosen === finish.value) return void (await alertsOperation.run(io, name, {}));
   const channel = channels.find(({ service }) => service === chosen);
   if (channel?.about) prompter.printText(channel.about);

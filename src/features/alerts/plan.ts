@@ -46,7 +46,7 @@ export const hasSecretFor = (notify: NotifyDestination, { files }: HostFacts): b
   files[SECRET_FILE] !== undefined && isSetUpFor(notify, files[NOTIFY.settings]?.content);
 
 /** Whether the secret is available. One host is enough, because the others copy it from there. */
-const knowsSecret = ({ input, hosts }: ClusterView, notify: NotifyDestination): boolean =>
+const isSecretAvailable = ({ input, hosts }: ClusterView, notify: NotifyDestination): boolean =>
   input.notifySecret !== undefined ||
   needsSecret(notify) === 'no' ||
   hosts.some(
@@ -56,22 +56,28 @@ const knowsSecret = ({ input, hosts }: ClusterView, notify: NotifyDestination): 
 function planAlerts(cluster: ClusterView, view: HostView): Action[] {
   const { profile, alertFiles, notifySecret } = cluster.input;
   const { name, facts, layout } = view;
+  // An etcd that is embedded in another program, such as k3s, gets no alert job.
   if (layout.kind === 'embedded') return [];
   if (profile.notify === undefined) return planRemoval(view, t`The profile does not enable them.`);
   const wanted = alertFiles?.[name];
-  if (wanted === undefined || !knowsSecret(cluster, profile.notify)) return [];
-  const stale = listStaleFiles(facts, wanted);
+  if (wanted === undefined || !isSecretAvailable(cluster, profile.notify)) return [];
+  const staleFiles = listStaleFiles(facts, wanted);
   const last = readLastResult(facts.files[NOTIFY.result]?.content);
-  const secret = facts.files[SECRET_FILE]?.sha256;
-  const hasSecret = notifySecret === undefined ? secret !== undefined : secret === notifySecret;
-  if (stale.length === 0 && isSetUp(last) && hasSecret && !isTimerOff(facts, NOTIFY)) return [];
+  const hostSecretHash = facts.files[SECRET_FILE]?.sha256;
+  // Without a new secret, whichever one the host has will do.
+  const hasSecret = notifySecret === undefined ? hostSecretHash !== undefined : hostSecretHash === notifySecret;
+  if (staleFiles.length === 0 && isSetUp(last) && hasSecret && !isTimerOff(facts, NOTIFY)) return [];
   return planAction('host-notify', name, {
     title: t`monitor the other hosts and alert ${profile.notify.to} when the cluster needs attention`,
     why:
+      // "unready": the job's first run, which sends a test message, failed.
       last?.state === 'unready'
         ? t`The last attempt failed. ${last.text}`
-        : (explainUpdate(stale, last) ?? t`Enabled in the profile (notify).`),
-    commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
+        : (explainUpdate(staleFiles, last) ?? t`Enabled in the profile (notify).`),
+    commands: [
+      ...(staleFiles.length > 0 ? [`# ${formatList(staleFiles.map(({ path }) => path))}`] : []),
+      ...wanted.start,
+    ],
     files: wanted.files,
     start: wanted.start,
     round: LAST_ROUND,
@@ -82,7 +88,8 @@ const checkEncryption: Check = ({ input: { profile, notifySecret }, hosts }) => 
   const [server = ''] = findService(profile.notify?.to ?? '')?.parts ?? [];
   const secretHashes =
     notifySecret === undefined ? hosts.map(({ facts }) => facts.files[SECRET_FILE]?.sha256) : [notifySecret];
-  if (!isUnencrypted(server) || secretHashes.every((hash) => hash === undefined || hash === sha256(''))) return [];
+  const isMissingOrEmpty = (hash: string | undefined) => hash === undefined || hash === sha256('');
+  if (!isUnencrypted(server) || secretHashes.every(isMissingOrEmpty)) return [];
   return warn('notify-token-unencrypted', hosts, {
     what: t`The hosts send the access token to ${server} unencrypted.`,
     why: t`Anyone on the network can read it and use the account.`,
@@ -95,8 +102,9 @@ const checkAlerts: Check = (cluster) => {
   const { input, hosts, profileArg } = cluster;
   const { notify } = input.profile;
   if (notify === undefined) return [];
-  if (!knowsSecret(cluster, notify))
+  if (!isSecretAvailable(cluster, notify))
     return warn('notify-secret-missing', hosts, {
+      // The run goes on, but cannot do all that the profile asks for.
       isUnmet: true,
       what: t`The hosts cannot send alerts to ${notify.to}: none of them has the password or token.`,
       why: t`It is not in the profile, and this computer has no copy.`,

@@ -1,4 +1,4 @@
-/** `notify`: sets the alert service in the profile, and replays it. */
+/** `notify`: sets the alert service in the profile, and applies the profile to the hosts (a replay). */
 
 import { text } from 'node:stream/consumers';
 import { WizardError } from '../../base/errors.ts';
@@ -50,11 +50,12 @@ export async function buildRequest(
         ...EXAMPLES.map((each) => `etcd-wizard notify ${quote(reference)} ${each}`),
       ],
     });
-  const apply = (file: ProfileFile) => withNotify(file, options);
-  const file = apply(loaded.file);
+  const applyOptions = (file: ProfileFile) => withNotify(file, options);
+  const file = applyOptions(loaded.file);
   const profile = parseChangedProfile(file, t`These alert settings are not valid.`, (field) =>
     field.replace(/^notify\./, '--'),
   );
+  // etcd-wizard edits only the profiles that it stores itself. A file that the user maintains must have the settings already.
   if (!loaded.stored && JSON.stringify(file.notify) !== JSON.stringify(loaded.file.notify))
     throw createOwnFileError(loaded, [
       ...(file.notify
@@ -66,6 +67,7 @@ export async function buildRequest(
     profile: { ...loaded, profile },
     profileName: reference,
     operation: {
+      // Of the user's pending edits to the profile, this run applies only those under `notify`.
       owns: ownFields('notify'),
       resume: await chooseResume(io, loaded, reference, options),
       allowed: {},
@@ -73,7 +75,8 @@ export async function buildRequest(
       headline: () => headline,
       unchangedHeadline: headline,
     },
-    ...(loaded.stored && { edit: { apply, when: 'planned' } }),
+    // The edit is saved only once the user has accepted the plan.
+    ...(loaded.stored && { edit: { apply: applyOptions, when: 'planned' } }),
   };
   const { notify } = profile;
   if (notify === undefined) return request;
@@ -82,6 +85,7 @@ export async function buildRequest(
   const secretFromFile = options.secretFile && (await readSecret(io, options.secretFile));
   return {
     ...request,
+    // Wraps `converge`, which plans and applies: the secret is asked for before it, and the summary is extended after it.
     async around(converge, run) {
       const notifySecret = secretFromFile ?? (await askSecret(io, notify, profile.name, run.interaction));
       checkSecret(notify, notifySecret);
@@ -133,8 +137,8 @@ function withNotify(file: ProfileFile, { to, server, login, off }: NotifyOptions
   const { notify: before, ...rest } = file;
   if (off) return rest;
   if (to === undefined) return file;
-  const isSame = before?.to === to && before.server === server && before.login === login;
-  return isSame
+  const isSameDestination = before?.to === to && before.server === server && before.login === login;
+  return isSameDestination
     ? file
     : { ...rest, notify: { to, ...(server && { server }), ...(login && { login }), language: getLanguage() } };
 }
@@ -153,6 +157,7 @@ async function askSecret(
   { secret }: Pick<Interaction, 'secret'>,
 ): Promise<string> {
   const need = needsSecret(notify);
+  // "maybe": the service also works without a token.
   if (need === 'no' || (need === 'maybe' && !canAsk(io))) return '';
   const prompt = PROMPTS[findService(notify.to)?.service ?? 'webhook'] ?? '';
   const mayBeEmpty = need === 'maybe';

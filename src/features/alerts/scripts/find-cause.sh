@@ -11,12 +11,15 @@ member_log() {
 is_stopped() {
   case $runtime in
     systemd) [ "$(systemctl is-active "$unit")" = inactive ] ;;
+    ## Exit code 3 means "stopped".
     openrc) rc-service "$unit" status >/dev/null; [ $? = 3 ] ;;
     *) false ;;
   esac
 }
+## quote_log LINE: prints "Log on HOST: LINE". `say_log` is that printf format, and `me` is this host's member name.
 quote_log() { [ -z "$1" ] || printf "$say_log" "$me" "$1"; }
 member_cause() {
+  ## `depth` is how many groups of log patterns count (watch-cause.ts). For a stopped service, only the reasons for an exit do.
   depth=@CAUSE_COUNT@
   if is_stopped; then printf '%s ' "$say_stopped"; depth=1; fi
   quote_log "$(member_log | awk -v depth=$depth '@PICK_CAUSE@')"

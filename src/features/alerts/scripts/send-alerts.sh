@@ -1,12 +1,16 @@
 ## Sends alerts through ntfy, Matrix, a webhook, mail or a program on the host. It is included in watch.sh.
 ##
 ## `send FILE` and `check_login` fail unless the service has accepted the request; `why` then prints the reason.
+## From the settings file: `service`; its `url`, `topic`, `login`, `from`, `to` or `program`; and `encryption`, curl's TLS
+## options for mail. From watch.sh: `run`, a folder in RAM, and `now`. `me` is this host's member name.
 . ../../../hosts/scripts/root-only.sh
 
+## `escape` drops control characters and escapes quotes and backslashes. `json` also joins the lines with \n.
 escape() { tr -d '\000-\011\013-\037' | sed 's/["\\]/\\&/g'; }
 json() { escape | awk '{ printf "%s%s", between, $0; between = "\\n" }'; }
 # In curl's configuration a line break would begin another option.
 secret=$(escape <secret | tr -d '\n')
+## `access` is the line of curl's configuration that carries the secret.
 case $service in
   ntfy | matrix) access=${secret:+"header = \"Authorization: Bearer $secret\""} ;;
   webhook) access="url = \"$secret\"" ;;
@@ -26,6 +30,7 @@ request() {
   esac >"$run/errors"
   return 1
 }
+## Tests the server before a message is sent. A hanging server may queue every retry, and deliver duplicates later.
 # answers URL: whether its server answers anything. One that hangs takes each message all the same, and would deliver them all in the end.
 answers() {
   printf 'url = "%s/"\n' "$(server_of "$1")" | curl -q -K - -g -sS --max-time 10 -o /dev/null 2>"$run/errors"
@@ -50,9 +55,11 @@ send() {
     ntfy | webhook) answers "${url:-$secret}" && request -H 'Content-Type: application/json' --data-binary "@$run/body" ${url:+"$url"} ;;
     # The server ignores a message that it has already, should its answer have been lost.
     matrix) answers "$url" && request -X PUT --data-binary "@$run/body" "$url/$(cksum <"$run/body" | tr ' ' -)" ;;
+    ## curl sends the URL's path as the EHLO name. An address literal is what hosts without a public name use.
     # The path is the name by which curl greets the server: as mail programs do, whose hosts have none in public.
     mail) request --crlf $encryption --mail-from "$from" --mail-rcpt "$to" -T "$run/body" "$url/[127.0.0.1]" ;;
     command)
+      ## `root_only` sets `real` to the program's path with links resolved.
       root_only "$program" || { printf '%s is missing, or others than root can replace it\n' "$program" >"$run/errors"; return 1; }
       timeout 25 "$real" "$title" <"$run/rest" >/dev/null 2>"$run/errors" ;;
   esac

@@ -1,5 +1,5 @@
 /**
- * The awk program with which a host picks the most telling line of its etcd's log, to quote it in an alert.
+ * The awk program with which a host picks the most informative line of its etcd's log, to quote it in an alert.
  * find-cause.sh runs it.
  */
 
@@ -7,6 +7,7 @@
 const CAUSES = [
   [
     '"level":"(fatal|panic)"',
+    // The level "critical" in the plain-text log of older etcd releases.
     ' c [|] ',
     '(^| )(panic|fatal error): ',
     'verify(ing)? flags',
@@ -22,7 +23,8 @@ const CAUSES = [
 
 /**
  * Prints the latest line of the highest priority, among the first `depth` groups of CAUSES. Of a JSON line it prints
- * only the fields `msg` and `error`.
+ * only the fields `msg` and `error`. `split("", found)` empties the array. In `field`, 4 is the length of the punctuation in
+ * `"name":"`.
  */
 const PICK_CAUSE = `
 # Lines about requests quote keys, which must not leave the host.
@@ -44,4 +46,5 @@ END {
   print substr(line, 1, 300)
 }`;
 
+/** The values of the placeholders in find-cause.sh. */
 export const CAUSE_VALUES = { CAUSE_COUNT: CAUSES.length, PICK_CAUSE };

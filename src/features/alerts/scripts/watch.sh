@@ -10,6 +10,8 @@ LC_ALL=C; export LC_ALL
 @FIXED_PATH@
 cd @NOTIFY_FOLDER@ || exit 1
 . ./settings
+## `how` is "first" for a test, else empty. `me`, from the settings, is this host's member name.
+## Files: `state` has the known problems, `unsent` the queued messages, and `last` the result that etcd-wizard reads.
 here=$PWD how=${1-} now=$(date +%s)
 # In memory: a full or broken disk must not keep the host from writing, and an SD card has only so many writes.
 run=@NOTIFY_MEMORY@
@@ -18,13 +20,16 @@ for file in state unsent; do [ -e "$run/$file" ] || cat "$file" >"$run/$file" 2>
 
 # report STATE TEXT: for etcd-wizard and for the journal. Copies outlive a boot.
 report() {
+  ## Writes nothing if no message was queued or sent (`changed`) and `last` has the same state and is under 55 minutes old.
   [ -n "${changed-}" ] || [ -z "$(find last -mmin -55 2>/dev/null)" ] || ! grep -q "^$1 " last || return 0
   printf '%s %s %s\n' "$1" "$now" "$2" >"$run/last"
   for file in state unsent last; do cat "$run/$file" >"$file.new" && mv -f "$file.new" "$file"; done 2>/dev/null
   chmod 644 last
   [ "$1" != ok ] || return 0
+  ## systemd sets INVOCATION_ID, and reads the prefix <4> as the level "warning".
   if [ -n "${INVOCATION_ID-}" ]; then printf '<4>%s\n' "$2" >&2; else printf '%s\n' "$2" >&2; logger -t @NOTIFY_UNIT@ -- "$2" 2>/dev/null; fi
 }
+## fail TEXT: records a failed setup and exits, with status 1 only in a test.
 fail() { report unready "$1"; [ "$how" != first ]; exit; }
 
 . ./send-alerts.sh
@@ -49,7 +54,9 @@ finish() {
 }
 
 . ../../../hosts/scripts/is-busy.sh
+## A regular run is skipped while etcd-wizard is changing the cluster.
 if [ "$how" = first ]; then changed=yes; elif is_busy; then exit 0; fi
+## The setup test. Regular runs repeat it until a test message has been accepted.
 # After a setup that failed it tries the same again: without a message that arrived nothing shows that it can write.
 if [ "$how" = first ] || grep -q '^unready ' last 2>/dev/null; then
   for program_needed in curl openssl; do command -v $program_needed >/dev/null || fail "$program_needed is not installed there"; done
@@ -75,6 +82,7 @@ fi
 . ../../../hosts/scripts/to-number.sh
 . ../../../hosts/scripts/is-read-only.sh
 . ./find-cause.sh
+## ask ARGS: curl with this member's client certificate.
 ask() { curl -q -g -s --noproxy '*' --cacert "$ca" --cert "$cert" --key "$key" "$@"; }
 # has_health URL QUERY VALUE
 has_health() { case $(ask --max-time 3 "$1/health?serializable=true$2") in *'"health":"'$3*) ;; *) false ;; esac; }
@@ -92,9 +100,12 @@ look() {
   if [ -n "$dates" ]; then
     from=${dates%%notAfter=*} until=$(seconds "$end")
     from=$(seconds "${from#*=}")
+    ## `expiry` is set if at most 30 days (2592000 s) and at most a quarter of the lifetime are left.
     # Certificates that live for hours or days are late in their last quarter.
     [ $((until - now)) -gt 2592000 ] || [ $(((until - now) * 4)) -gt $((until - from)) ] || expiry=$end
   fi
+  ## curl appends a line with the HTTP status and the duration. Status 000 within 2 s counts as a refused connection, so the
+  ## host is up (rank 1). A member that answers has rank 2, or 3 after 900 s of uptime.
   ## sprintf: mawk would print a time after 2038 as 2.2e+09.
   ask --max-time 10 -w '\n@ %{http_code} %{time_total}\n' "$2/metrics" |
     awk -v name="$1" -v now="$now" -v expiry="$expiry" -v alarm="$(find_alarm "$2")" '
@@ -119,6 +130,8 @@ own() {
     ! is_read_only "$folder" || printf '%s\n' "own frozen $me $folder $(disk_cause)"
   done
   read -r state _ text <../renewal/last && [ "$state" = failed ] && printf '%s\n' "own renewal $me $text"
+  ## The backup job's files. `every` is its interval in seconds and `copy_to` the target of its copies. `saved` and `copied`
+  ## are the times of the last successes.
   [ -e ../snapshots/settings ] && (
     . ../snapshots/settings
     { read -r state at text; read -r _ saved _; } <../snapshots/last
@@ -141,6 +154,7 @@ if [ -s "$run/own" ] || [ -s "$run/disks" ]; then
     chmod 644 "$run/disks.new" && mv -f "$run/disks.new" "$run/disks" && chmod go+x "$run"
 fi
 {
+  ## The log is searched for a cause unless this host's member is up (rank 2 or 3) and has a leader.
   grep -q '^member [^ ]* [23] 1 ' "$run/look.$me" || printf 'cause %s\n' "$(member_cause 2>/dev/null)"
   for member in $members; do cat "$run/look.${member%%=*}"; done
   cat "$run/own"
@@ -150,6 +164,7 @@ fi
 grep '^state ' "$run/judged" >"$run/state"
 if grep -q -E '^(begin|over) ' "$run/judged"; then
   grep -v '^state ' "$run/judged" | while read -r event kind name since detail; do
+    ## For `works` and `stands` (no writes accepted), the remaining fields are just the list of responding members.
     case $event in
       works) printf "$say_works\n" "$kind${name:+ $name}${since:+ $since}${detail:+ $detail}"; continue ;;
       stands) printf "$say_stands\n" "${kind:--}${name:+ $name}${since:+ $since}${detail:+ $detail}"; continue ;;
