@@ -18,6 +18,7 @@ import { writeReminder } from './reminder.ts';
 export async function findClientFolders(io: CommandIo, name: string): Promise<Map<string, string>> {
   const { profile } = await openProfile(io, name);
   const folders = listFolders(await new ClusterState(io.paths.state, profile.name).readClientPlaces());
+  // Reversed, so that a client's first folder wins in the map.
   return new Map(folders.toReversed().map(({ client, folder }) => [client, folder]));
 }
 
@@ -51,8 +52,10 @@ export async function saveReminder(
 ): Promise<SaveResult> {
   const { profile } = await openProfile(io, name);
   const rows = checkedRows ?? (await readCertificateTable(io, profile)).rows;
+  // `recorded` marks a row that comes from this computer's records, so "missing" there says nothing about the host.
   const hasUnrecorded = rows.some(({ state, recorded }) => state === 'missing' && recorded);
-  if (hasUnrecorded && rows.some(({ notAfter }) => notAfter !== undefined))
+  const hasKnownExpiry = rows.some(({ notAfter }) => notAfter !== undefined);
+  if (hasUnrecorded && hasKnownExpiry)
     throw new WizardError('state', t`Check the hosts first: this computer has no record of some certificates.`, {
       why: t`They may expire before the others.`,
       next: [t`To check them and write the file:`, `etcd-wizard certs list ${quote(name)} --ics ${quotePath(file)}`],

@@ -53,16 +53,17 @@ export async function listIssuedClients(
     ? inspectCertificates(ca.client.certificatePem).map(({ subjectKeyId }) => subjectKeyId)
     : [];
   const checkRevocation = (row: IssuedClient): Pick<ClientRow, 'isRevoked' | 'acceptedBy'> => {
-    const record = resolved?.revoked?.find(
+    const revocation = resolved?.revoked?.find(
       (each) => each.fingerprint === row.fingerprint || each.serial === row.serial,
     );
-    const serial = record?.serial ?? row.serial ?? '';
-    // Without a record here, another computer may still have revoked it.
+    const serial = revocation?.serial ?? row.serial ?? '';
+    // Even if this computer knows of no revocation, another computer may still have revoked it.
     const isRefusedByMember = [...refused.values()].some((serials) => serials?.includes(serial));
-    if (!record && !isRefusedByMember) return { isRevoked: false };
-    // Members drop the certificates of an earlier CA from their lists, since they refuse them anyway.
+    if (!revocation && !isRefusedByMember) return { isRevoked: false };
+    // Members drop the certificates of an earlier CA from their CRLs, since they refuse them anyway.
     if (row.issuerKeyId !== undefined && !trustedKeyIds.includes(row.issuerKeyId)) return { isRevoked: true };
     // A member that could not be read counts as accepting it only while the revocation is unfinished.
+    // `operations` are the unfinished runs, and `decided.client` is the client that such a run revokes.
     const isUnfinished = operations.some(({ decided }) => decided.client === row.client);
     const accepts = (serials: readonly string[] | undefined) => (serials ? !serials.includes(serial) : isUnfinished);
     const acceptedBy = [...refused].filter(([, serials]) => accepts(serials)).map(([member]) => member);
@@ -101,10 +102,10 @@ function formatState({ acceptedBy, isRevoked, isCurrent }: Pick<ClientRow, 'acce
 
 /** @returns table rows for the unexpired certificates that were copied or replaced; empty if there are none */
 export function formatIssuedClients(rows: readonly ClientRow[]): string[][] {
-  const elsewhere = rows.filter(
+  const possiblyInUse = rows.filter(
     ({ copies, isCurrent, daysLeft }) => daysLeft >= 0 && (copies.length > 0 || !isCurrent),
   );
-  return elsewhere.map(({ client, daysLeft, notAfter, issuer, isCurrentCa, copies, ...row }) => [
+  return possiblyInUse.map(({ client, daysLeft, notAfter, issuer, isCurrentCa, copies, ...row }) => [
     client,
     formatDaysLeft(daysLeft),
     notAfter.slice(0, 10),

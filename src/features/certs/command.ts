@@ -9,7 +9,7 @@ import type { RevokeOptions } from './revoke/run.ts';
 import type { RotateOptions } from './rotate.ts';
 import type { ExportOptions, RenewOptions } from './run.ts';
 
-const TEXTFILE = [
+const TEXTFILE_OPTION = [
   '--textfile <file>',
   'also write expiry dates for the Prometheus node_exporter textfile collector',
 ] as const;
@@ -27,7 +27,7 @@ export function defineCertsCommands(certs: CliCommand): void {
     )
     .accessOptions()
     .option('--ics <file>', 'also write a calendar reminder for one month before the first expiry')
-    .option(...TEXTFILE)
+    .option(...TEXTFILE_OPTION)
     .examples('etcd-wizard certs list homelab', 'etcd-wizard certs list homelab --ics homelab.ics')
     .runs(async (io, profile: string, options: AccessOptions & { ics?: string; textfile?: string }) =>
       (await import('./list.ts')).listCertificates(io, profile, options),
@@ -42,7 +42,7 @@ export function defineCertsCommands(certs: CliCommand): void {
     .option('--due', 'for cron and timers: never prompt, and print nothing if no renewal is due')
     .option('--timer', 'schedule automatic renewal on this computer; asks for confirmation')
     .option('--remove', 'with --timer: remove the schedule')
-    .option(...TEXTFILE)
+    .option(...TEXTFILE_OPTION)
     .examples('etcd-wizard certs renew homelab', 'etcd-wizard certs renew homelab --timer')
     .runs(async (io, profile: string, options: RenewOptions) =>
       (await import('./run.ts')).renewCertificates(io, profile, options),
@@ -114,6 +114,7 @@ function addRotateCommand(certs: CliCommand): void {
       'etcd-wizard certs rotate-ca homelab --to vault --vault-address https://vault.home:8200',
     )
     .optionsGroup('The new CA, with --to (missing answers are prompted for):');
+  // Each of the setup wizard's questions about the CA becomes an option. --to already answers `caSource`.
   const questions = CA_QUESTIONS.filter(({ id }) => id !== 'caSource');
   for (const question of questions) addAnswerOption(command, question);
   command
@@ -121,8 +122,10 @@ function addRotateCommand(certs: CliCommand): void {
     .accessOptions()
     .runs(
       async (io, profile: string, { to, ...options }: RotateOptions & { to?: string } & Record<string, unknown>) => {
-        const given = questions.flatMap(({ id }) => (options[id] === undefined ? [] : [[id, String(options[id])]]));
-        const answers = Object.fromEntries([...(to === undefined ? [] : [['caSource', to]]), ...given]);
+        const optionAnswers = questions.flatMap(({ id }) =>
+          options[id] === undefined ? [] : [[id, String(options[id])]],
+        );
+        const answers = Object.fromEntries([...(to === undefined ? [] : [['caSource', to]]), ...optionAnswers]);
         return (await import('./rotate.ts')).rotateCa(io, profile, { ...options, given: answers });
       },
     );

@@ -14,6 +14,7 @@ export const certs: Feature = {
       key: 't',
       title: t`Certificates`,
       detail: t`check expiry; renew, export, revoke`,
+      // Lets the app run this command with a key when a result recommends it. Of its flags, only --lost is supported.
       steps: {
         'certs rotate-ca': (args) => {
           if (args.some((each) => each !== '--lost')) return undefined;
@@ -21,6 +22,7 @@ export const certs: Feature = {
           return { title: t`replace the CA; shows the plan first`, key: 'n', operation, after: ['failure', 'success'] };
         },
       },
+      // The submenu in the plain-text menu.
       plain: (tools, name) => ({
         menu: {
           title: t`Certificates for ${name}`,
@@ -35,6 +37,7 @@ export const certs: Feature = {
       start: async (io, name, operation, run) => (await import('./rotate.ts')).rotateInApp(io, name, operation, run),
     },
   },
+  // What is shown after an interrupted run. A replay is a run that applies the whole profile.
   journal: {
     revocation: {
       describe: ({ decided }) =>
@@ -48,8 +51,9 @@ export const certs: Feature = {
     const { profile, state } = access;
     const renewal = (await import('./auto-renewal/health.ts')).createRenewalCheck(access);
     // Damaged records must not prevent the report.
-    const known = await state.read().catch(() => undefined);
-    if (!known?.resolved?.revoked?.length) return renewal;
+    const records = await state.read().catch(() => undefined);
+    const hasRevocations = Boolean(records?.resolved?.revoked?.length);
+    if (!hasRevocations) return renewal;
     return [renewal, (await import('./revoke/health.ts')).createRevokedKeyCheck(profile, state)];
   },
 };

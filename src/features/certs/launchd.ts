@@ -21,13 +21,13 @@ const PROTECTED_FOLDERS = ['Desktop', 'Documents', 'Downloads', 'Library/Mobile 
 /** @throws WizardError `install` */
 function assertReadable({ command, environment }: TimerJob, home: string): void {
   const paths = [...command, ...Object.values(environment)];
-  const folder = PROTECTED_FOLDERS.map((name) => join(home, name)).find((each) =>
+  const protectedFolder = PROTECTED_FOLDERS.map((name) => join(home, name)).find((each) =>
     paths.some((path) => `${path}/`.startsWith(`${each}/`)),
   );
-  if (folder === undefined) return;
+  if (protectedFolder === undefined) return;
   throw new WizardError(
     'install',
-    t`The timer could not start, because macOS keeps background jobs out of ${folder}.`,
+    t`The timer could not start, because macOS keeps background jobs out of ${protectedFolder}.`,
     {
       next: [t`Move etcd-wizard and its files out of that folder, then set up the timer again.`],
     },
@@ -57,7 +57,7 @@ export function createLaunchdScheduler(
     async install(job) {
       assertReadable(job, home);
       await writeAtomic(getPath(job.cluster), renderLaunchAgent(job, getLog(job.cluster)), 0o644);
-      // launchd refuses a second job of that name.
+      // An earlier job is stopped first, because launchd refuses a second one with the same name.
       await run(`${stop(job.cluster)} 2>/dev/null; ${start(job.cluster)}`);
     },
     async remove(cluster) {

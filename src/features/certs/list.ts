@@ -65,11 +65,11 @@ export interface HostAccess {
  * @returns 0 all valid, 2 some are due or not yet revoked everywhere, 1 some expired or are missing, 6 a host could not be read
  */
 export async function listCertificates(
-  given: CommandIo,
+  originalIo: CommandIo,
   name: string,
   { ics, textfile, ...access }: AccessOptions & { ics?: string; textfile?: string },
 ): Promise<number> {
-  const io = await loadSecretFiles(given, access);
+  const io = await loadSecretFiles(originalIo, access);
   const { profile } = await openProfile(io, name);
   const hostAccess: HostAccess = { interaction: await createInteraction(io), signal: io.signal, access };
   const table = await readCertificateTable(io, profile, hostAccess);
@@ -80,6 +80,7 @@ export async function listCertificates(
   const isRevoking = clients.some(({ acceptedBy }) => acceptedBy);
   const progress = await readOperations(io, state, quote(name), isRevoking);
   const reminder = ics === undefined ? undefined : await writeReminder(io, { name, profile, rows, file: ics });
+  // `existing` is the path of another file that is in the way.
   if (reminder && 'existing' in reminder)
     throw new WizardError('bad-input', t`${reminder.existing} already exists and is not a reminder.`, {
       next: [t`Choose another file.`],
@@ -131,7 +132,7 @@ function printJson(io: CommandIo, report: Report): void {
 /** Prints the tables on standard output, and problems and next steps on standard error. */
 async function printText(io: CommandIo, report: Report, state: ClusterState, profileArg: string): Promise<void> {
   const { profile, rows, failed, renewalFailures, rotation, clients, unfinished, running, reminder } = report;
-  for (const line of formatTable([HEAD, ...rows.map(formatRow)])) io.out(line);
+  for (const line of formatTable([CERTIFICATE_HEAD, ...rows.map(formatRow)])) io.out(line);
   const clientRows = formatIssuedClients(clients).map((row) => row.map(cleanLine));
   if (clientRows.length > 0) {
     io.out(t`\nExported client certificates; a replaced certificate stays valid until it expires or is revoked:`);
@@ -144,6 +145,7 @@ async function printText(io: CommandIo, report: Report, state: ClusterState, pro
   for (const line of describeProgress({ running, unfinished })) io.err(cleanLine(line));
   for (const line of listNextSteps(rows, profileArg, report.lacksCaKey)) io.err(line);
   if (rotation && !running) {
+    // Where the clients' files have been exported or installed.
     const places = await state.readClientPlaces();
     for (const line of describeRotation({ profile, profileArg, places }, rotation)) io.err(line);
   }
@@ -161,7 +163,7 @@ export async function readCertificateTable(
   hostAccess?: HostAccess,
 ): Promise<CertificateTable> {
   const state = await new ClusterState(io.paths.state, profile.name).read();
-  const questions = listFactQuestions(profile, undefined, undefined, await io.features?.loadJobs());
+  const factRequests = listFactQuestions(profile, undefined, undefined, await io.features?.loadJobs());
   const facts: HostFacts[] = [];
   const failed: FailedHost[] = [];
   const gather = async ([host, transport]: [string, Transport | WizardError]) => {
@@ -170,7 +172,7 @@ export async function readCertificateTable(
       const { gatherFacts } = await import('../../hosts/facts.ts');
       const hostFacts = await gatherFacts(
         transport,
-        { files: questions.get(host)?.files ?? [] },
+        { files: factRequests.get(host)?.files ?? [] },
         { signal: hostAccess?.signal },
       );
       // Without root, protected files would seem to be missing.
@@ -186,7 +188,7 @@ export async function readCertificateTable(
   };
   if (hostAccess !== undefined) {
     const options = buildConnectOptions(io, hostAccess.interaction, hostAccess.signal, hostAccess.access);
-    await withTransports(profile.hosts, options, (opened) => Promise.all([...opened].map(gather)));
+    await withTransports(profile.hosts, options, (transports) => Promise.all([...transports].map(gather)));
   }
   const { inspectCertificates } = await import('../../pki/certificate.ts');
   const now = Date.now();
@@ -200,6 +202,7 @@ export async function readCertificateTable(
     return why === undefined ? [] : [{ host, why }];
   });
   const { phase, since, verified } = state.rotation ?? {};
+  // The serial numbers in each member's CRL.
   const refused = new Map(
     profile.hosts.map(({ name }) => {
       const hostFacts = facts.find(({ host }) => host === name);
@@ -214,7 +217,7 @@ export const writeTextfile = (file: string, cluster: string, rows: readonly Expi
   writeAtomic(resolve(file), renderTextfile(cluster, rows), 0o644);
 
 const CLIENT_HEAD = [t`client`, t`left`, t`expires`, t`issuer`, t`certificate`, t`copied to`];
-const HEAD = [t`host`, t`certificate`, t`left`, t`expires`, t`issuer`, t`names`];
+const CERTIFICATE_HEAD = [t`host`, t`certificate`, t`left`, t`expires`, t`issuer`, t`names`];
 
 const STATES: Record<ExpiryRow['state'], string> = {
   fine: '',
@@ -265,16 +268,17 @@ function listNextSteps(rows: readonly ExpiryRow[], profileArg: string, lacksKey:
           `etcd-wizard certs rotate-ca ${profileArg}`,
         ]
       : []),
+    // A row without `recorded` was read from the host, so its certificate is really missing.
     ...(leaves.some(({ state, recorded }) => state === 'missing' && recorded === undefined) ? issueSteps : []),
   ];
 }
 
-function getExitCode(rows: readonly ExpiryRow[], failed: number): number {
+function getExitCode(rows: readonly ExpiryRow[], failedHostCount: number): number {
   const has = (...states: ExpiryRow['state'][]) =>
     // A certificate that is only missing from this computer's records may well be on its host.
     rows.some(({ state, recorded }) => states.includes(state) && !(recorded && state === 'missing'));
   if (has('expired', 'missing', 'unreadable')) return EXIT.failed;
-  if (failed > 0) return EXIT.unknown;
+  if (failedHostCount > 0) return EXIT.unknown;
   return has('due') ? EXIT.changes : EXIT.ok;
 }
 

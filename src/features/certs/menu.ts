@@ -27,8 +27,8 @@ export const listCertificateEntries = ({ io, services, prompter }: MenuTools, na
     run: async () => {
       const client = await chooseClient({ services, prompter }, name, t`Export which client?`);
       if (client === undefined) return;
-      const proposal = (await services.findClientFolders(name)).get(client) ?? `./${name}-${client}`;
-      await saveWithPrompts(prompter, t`Folder`, proposal, (folder, replace) =>
+      const defaultFolder = (await services.findClientFolders(name)).get(client) ?? `./${name}-${client}`;
+      await saveWithPrompts(prompter, t`Folder`, defaultFolder, (folder, replace) =>
         services.exportClient(name, client, folder, replace),
       );
     },

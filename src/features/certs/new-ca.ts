@@ -19,7 +19,7 @@ import type { QuestionId } from '../../wizard/types.ts';
 
 /**
  * @param given answers by question id, `caSource` among them
- * @throws WizardError `bad-input` for flags that are not valid, `no-terminal` for an open question
+ * @throws WizardError `bad-input` for flags that are not valid, `no-terminal` for an unanswered question that cannot be asked
  */
 export async function askNewCa(
   io: CommandIo,
@@ -29,28 +29,29 @@ export async function askNewCa(
   const lookups = createWizardLookups(io);
   const context = await lookups.loadWizardContext();
   const answers = new Map(Object.entries(given));
-  let askedId = '';
+  let lastAskedId = '';
   for (;;) {
-    const filled = await answerCaQuestions(file, context, Object.fromEntries(answers), lookups);
-    const problems = filled.problems.filter(({ where }) => answers.has(where));
+    const evaluation = await answerCaQuestions(file, context, Object.fromEntries(answers), lookups);
+    // `where` is a question's id. `evaluation.open` lists the questions that still need an answer.
+    const problems = evaluation.problems.filter(({ where }) => answers.has(where));
     // An invalid answer to the last prompt is asked for again. An invalid flag is an error.
-    const typingError = problems.find(({ where }) => where === askedId);
-    if (problems.length > 0 && typingError === undefined) throw createFlagError(problems);
-    if (typingError) answers.delete(askedId);
-    const nextId = typingError ? askedId : filled.open[0]?.id;
+    const promptProblem = problems.find(({ where }) => where === lastAskedId);
+    if (problems.length > 0 && promptProblem === undefined) throw createFlagError(problems);
+    if (promptProblem) answers.delete(lastAskedId);
+    const nextId = promptProblem ? lastAskedId : evaluation.open[0]?.id;
     const question = CA_QUESTIONS.find(({ id }) => id === nextId);
-    if (question === undefined) return buildCaSection(file, filled);
+    if (question === undefined) return buildCaSection(file, evaluation);
     if (!io.interactive || io.flags.yes || io.flags.json)
       throw new WizardError('no-terminal', question.title, {
-        why: filled.open[0]?.why,
+        why: evaluation.open[0]?.why,
         next: [t`Pass it with --${toFlagName(question.id)}.`],
       });
-    askedId = question.id;
+    lastAskedId = question.id;
     const prompter = createPrompter(io);
     try {
-      if (typingError) prompter.printText(`✗ ${typingError.expected}`);
-      else prompter.printText(`${question.title}  (${question.hint(filled.state.answers)})`);
-      answers.set(askedId, await prompter.text('> '));
+      if (promptProblem) prompter.printText(`✗ ${promptProblem.expected}`);
+      else prompter.printText(`${question.title}  (${question.hint(evaluation.state.answers)})`);
+      answers.set(lastAskedId, await prompter.text('> '));
     } finally {
       prompter.close();
     }
@@ -67,6 +68,7 @@ export function assertSameCa(
   given: Readonly<Record<string, string>>,
 ): void {
   const { answers } = buildAnswers(file);
+  // A flag matches if applying it to the profile's answers changes nothing.
   const isSame = CA_QUESTIONS.every(({ id, parse, format }) => {
     const value = given[id];
     return value === undefined || format({ ...answers, ...parse(value, answers) }) === format(answers);

@@ -34,6 +34,7 @@ export async function writeReminder(
   const { resolved } = await new ClusterState(io.paths.state, profile.name).read();
   const reminder = renderReminder(rows, {
     cluster: profile.name,
+    // The cluster token gives the event a stable ID, so that a newer file replaces it in the calendar.
     identity: resolved?.token ?? profile.etcd.token ?? profile.name,
     profileArg: quote(name),
     machine: hostname(),

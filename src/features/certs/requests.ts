@@ -17,7 +17,7 @@ import { ClusterState } from '../../state/cluster.ts';
 import { MAX_RESPONSE_BYTES, parseCaResponse } from '../../state/requests/ca-response.ts';
 import { getRequestFile, getUsages } from '../../state/requests/readme.ts';
 
-/** @returns 0 */
+/** Prints each CSR and whether its certificate has arrived. @returns the exit code, always 0 */
 export async function showRequests(io: CommandIo, name: string): Promise<number> {
   const state = await openClusterState(io, name);
   const signed = await readSignedCertificates(state, Date.now());
@@ -62,6 +62,7 @@ export async function importCertificates(io: CommandIo, name: string, paths: rea
   const filesWithKey = files
     .map(({ path, bytes }) => parseCaResponse(path, bytes))
     .filter(({ privateKey }) => privateKey);
+  // A file with a `problem` could not be parsed. The text of the problem has FILE in place of its path.
   const unreadableFile = filesWithKey.find(({ problem }) => problem !== undefined);
   if (unreadableFile !== undefined)
     throw new WizardError('bad-input', t`${cleanLine(unreadableFile.name)} cannot be used.`, {
@@ -77,24 +78,28 @@ export async function importCertificates(io: CommandIo, name: string, paths: rea
       },
     );
   }
+  // Maps each copy's name in the request folder to the path that the user typed.
   const pathsByFile = new Map<string, string>();
   for (const { path, bytes } of files) pathsByFile.set(await state.requests.add(path, bytes), path);
   const signed = await readSignedCertificates(state, Date.now());
-  const refused = signed.refused.filter(({ file }) => pathsByFile.has(file));
-  // An unusable file is deleted, or every later run would report it again.
-  for (const { file } of refused) if (!signed.used.includes(file)) await state.requests.remove(file);
+  const refusedImports = signed.refused.filter(({ file }) => pathsByFile.has(file));
+  // An unusable file is deleted, or every later run would report it again. It stays if another certificate in it is used.
+  for (const { file } of refusedImports) if (!signed.used.includes(file)) await state.requests.remove(file);
+  // The progress leaves out the files that were refused just now, because the error below names them.
   if (io.flags.json) io.out(formatJsonLine(toJson(state, signed)));
   else
     reportProgress(io, name, state, {
       ...signed,
       refused: signed.refused.filter(({ file }) => !pathsByFile.has(file)),
     });
-  if (refused.length === 0) return EXIT.ok;
+  if (refusedImports.length === 0) return EXIT.ok;
   throw new WizardError(
     'bad-input',
-    refused.length === 1 ? t`One certificate cannot be used.` : t`${refused.length} certificates cannot be used.`,
+    refusedImports.length === 1
+      ? t`One certificate cannot be used.`
+      : t`${refusedImports.length} certificates cannot be used.`,
     {
-      why: refused.map(({ file, text }) => `${cleanLine(pathsByFile.get(file) ?? file)}: ${text}`).join('\n'),
+      why: refusedImports.map(({ file, text }) => `${cleanLine(pathsByFile.get(file) ?? file)}: ${text}`).join('\n'),
       next: [
         t`List open CSRs and returned certificates:`,
         `etcd-wizard certs requests ${quote(name)}`,

@@ -32,12 +32,12 @@ export interface RotateOptions extends AccessOptions {
   dryRun?: boolean;
 }
 
-/** After `--lost`, the new CA's key is only on this computer, so the user needs a new kit. */
+/** After `--lost`, the new CA's key is only on this computer, so the user needs a new recovery kit. */
 const adviseKit = (name: string): string[] => ['', t`Save a new recovery kit:`, `  ${formatKitCommand(quote(name))}`];
 
 /** @returns the exit code: 0, or with `--dry-run` as for `plan` */
-export async function rotateCa(given: CommandIo, name: string, options: RotateOptions): Promise<number> {
-  const io = await loadSecretFiles(given, options);
+export async function rotateCa(originalIo: CommandIo, name: string, options: RotateOptions): Promise<number> {
+  const io = await loadSecretFiles(originalIo, options);
   const loaded = await openProfile(io, name);
   const current = await new ClusterState(io.paths.state, loaded.profile.name).cas.rotation();
   try {
@@ -61,6 +61,7 @@ interface Target {
  */
 function isTheftContinued({ loaded, current }: Target, { stolen, given }: RotateOptions): boolean {
   if (!stolen) return current?.stolen === true;
+  // `atOnce` marks a rotation that skips the gradual phases, as after a theft.
   return current?.atOnce === true && !hasOwnAuthority(loaded.profile) && given?.caSource !== 'self-signed';
 }
 
@@ -68,41 +69,42 @@ function isTheftContinued({ loaded, current }: Target, { stolen, given }: Rotate
 async function chooseNewCa(io: CommandIo, target: Target, options: RotateOptions): Promise<NewCa> {
   const { name, loaded, current } = target;
   const continuesTheft = isTheftContinued(target, options);
-  const wanted: NewCa = { continuesTheft, isLost: options.lost, allPhases: options.allPhases };
-  if (options.stolen || continuesTheft) wanted.loss = 'stolen';
-  else if (options.lost) wanted.loss = 'lost';
+  const newCa: NewCa = { continuesTheft, isLost: options.lost, allPhases: options.allPhases };
+  if (options.stolen || continuesTheft) newCa.loss = 'stolen';
+  else if (options.lost) newCa.loss = 'lost';
   const continuesRotation = current !== undefined && (!options.stolen || continuesTheft);
   let { given: answers = {} } = options;
   if (options.stolen && !continuesRotation && Object.keys(answers).length === 0) {
     const { wantsSelfSigned } = await import('./theft/run.ts');
     if (await wantsSelfSigned(io, loaded.profile)) answers = { caSource: 'self-signed' };
   }
-  if (Object.keys(answers).length === 0) return wanted;
+  if (Object.keys(answers).length === 0) return newCa;
   const { askNewCa, assertSameCa, toCaFlags } = await import('./new-ca.ts');
   if (!continuesRotation)
-    return { ...wanted, ca: await askNewCa(io, loaded.file, answers), caFlags: toCaFlags(answers) };
-  assertSameCa(loaded, formatCommands(name, wanted).withoutCa, answers);
-  return wanted;
+    return { ...newCa, ca: await askNewCa(io, loaded.file, answers), caFlags: toCaFlags(answers) };
+  assertSameCa(loaded, formatCommands(name, newCa).withoutCa, answers);
+  return newCa;
 }
 
-async function runRotation(given: CommandIo, target: Target, options: RotateOptions): Promise<number> {
-  let io = given;
+async function runRotation(originalIo: CommandIo, target: Target, options: RotateOptions): Promise<number> {
+  let io = originalIo;
   const { name, loaded, current } = target;
-  const wanted = await chooseNewCa(io, target, options);
+  const newCa = await chooseNewCa(io, target, options);
   if (options.dryRun) {
     const access = { interaction: await createInteraction(io), signal: io.signal, access: options };
-    return planRequest(io, await preparePhase(io, name, wanted, access), options);
+    return planRequest(io, await preparePhase(io, name, newCa, access), options);
   }
-  if (wanted.loss === 'stolen') {
-    const wasAsked = wanted.continuesTheft && current?.stolen;
-    const precautions = await (await import('./theft/run.ts')).shutOutThief(io, name, options, wasAsked);
+  if (newCa.loss === 'stolen') {
+    const hasTakenPrecautions = newCa.continuesTheft && current?.stolen;
+    const precautions = await (await import('./theft/run.ts')).shutOutThief(io, name, options, hasTakenPrecautions);
     io = precautions.io;
-    wanted.advice = precautions.advice;
-  } else if (options.lost) wanted.advice = adviseKit(name);
-  // Only plain text goes on to the next phase, because it keeps one phase's result visible above the next plan.
+    newCa.advice = precautions.advice;
+  } else if (options.lost) newCa.advice = adviseKit(name);
+  // Without --all-phases, only the plain-text interface goes on to the next phase, because it keeps one phase's result
+  // visible above the next plan.
   const isPlain = io.appRun === undefined && !(await canUseInk(io));
   const goesOn = options.allPhases === true || (canAsk(io) && isPlain);
-  return runRequest(io, await buildRequest(io, loaded, name, { ...options, ...wanted, goesOn }), options);
+  return runRequest(io, await buildRequest(io, loaded, name, { ...options, ...newCa, goesOn }), options);
 }
 
 export async function rotateInApp(
@@ -114,9 +116,9 @@ export async function rotateInApp(
   const loaded = await openProfile(io, name);
   const current = await new ClusterState(io.paths.state, loaded.profile.name).cas.rotation();
   const given: RotateOptions['given'] = toSelfSigned && current === undefined ? { caSource: 'self-signed' } : {};
-  const wanted = await chooseNewCa(io, { name, loaded, current }, { lost: isLost, given });
-  if (wanted.continuesTheft)
-    wanted.advice = (await (await import('./theft/run.ts')).shutOutThief(io, name, {}, true)).advice;
-  else if (isLost) wanted.advice = adviseKit(name);
-  return rotateCaOperation.start(io, name, { ...wanted, goesOn: false }, run);
+  const newCa = await chooseNewCa(io, { name, loaded, current }, { lost: isLost, given });
+  if (newCa.continuesTheft)
+    newCa.advice = (await (await import('./theft/run.ts')).shutOutThief(io, name, {}, true)).advice;
+  else if (isLost) newCa.advice = adviseKit(name);
+  return rotateCaOperation.start(io, name, { ...newCa, goesOn: false }, run);
 }

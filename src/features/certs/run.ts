@@ -75,11 +75,13 @@ export async function writeBundle(io: CommandIo, name: string, options: ExportOp
     throw new WizardError('state', t`The certificate for "${client.commonName}" has been revoked.`, {
       next: [t`To issue a new one:`, `etcd-wizard replay ${quote(name)}`],
     });
-  const pack = await readLastPack(state);
+  // A pack carries a cluster's state between computers. `provedAt` is when a run last verified the cluster from this one.
+  const lastPack = await readLastPack(state);
   const warning =
-    pack?.isImported && provedAt < pack.at
+    lastPack?.isImported && provedAt < lastPack.at
       ? t`This certificate comes from an imported pack and may have been revoked since. To check: etcd-wizard plan ${quote(name)}`
       : undefined;
+  // Client programs may need the chain up to the root CA, so ca.pem can have more than the CA that the members trust.
   await fetchMissingRoot(profile, state, io.signal);
   const programCa = await buildProgramCa(state, caPem);
   const inOutFolder = (file: string) => join(resolve(options.out), file);
@@ -95,7 +97,7 @@ export async function writeBundle(io: CommandIo, name: string, options: ExportOp
   ];
   const p12 = { path: inOutFolder(`${client.commonName}.p12`), mode: 0o600, content: undefined as Buffer | undefined };
   if (options.p12 || options.p12PasswordFile !== undefined) files.push(p12);
-  // A .p12 differs each time it is written, so any existing one counts.
+  // A .p12 differs each time it is written, so any existing one counts as having other content.
   for (const { path, content } of options.force ? [] : files) {
     const existingText = await readIfExists(path);
     // An earlier export whose ca.pem lacks the root CA is overwritten without --force.
@@ -131,7 +133,9 @@ export async function renewCertificates(
   name: string,
   { all = false, due = false, timer = false, remove = false, ...options }: RenewOptions,
 ): Promise<number> {
-  if ([all || options.dryRun === true, due, timer].filter(Boolean).length > 1 || (remove && !timer))
+  const isManual = all || options.dryRun === true;
+  const modeCount = [isManual, due, timer].filter(Boolean).length;
+  if (modeCount > 1 || (remove && !timer))
     throw new WizardError('usage', t`Use only one of --all/--dry-run, --due and --timer; --remove requires --timer.`, {
       next: [t`Check the usage:`, 'etcd-wizard certs renew --help'],
     });

@@ -5,7 +5,7 @@ export interface Scheduler {
   kind: 'systemd' | 'cron' | 'launchd' | 'task-scheduler';
   /** Socket of the SSH agent that its jobs can use. */
   sshAgent?: string;
-  /** What `install` writes and runs. */
+  /** Lines that show the user what `install` would write and run. */
   preview(job: TimerJob): string[];
   install(job: TimerJob): Promise<void>;
   /** @returns false if there was no such job */

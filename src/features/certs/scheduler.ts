@@ -53,10 +53,10 @@ export async function findScheduler(io: Pick<CommandIo, 'environment' | 'signal'
     const { code, stdout, stderr } = await exec('LC_ALL=C crontab -l', { signal: io.signal });
     const error = stderr.toString().trim();
     // `crontab -l` also fails if the user has no crontab yet. After any other failure, writing would delete the user's jobs.
-    const isKnown = code === 0 || /no crontab|no such file/i.test(error);
-    if (isKnown && isUtf8(stdout)) return stdout.toString();
+    const isTableKnown = code === 0 || /no crontab|no such file/i.test(error);
+    if (isTableKnown && isUtf8(stdout)) return stdout.toString();
     throw new WizardError('install', t`Your crontab could not be read, so it was not changed.`, {
-      why: isKnown ? t`It is not valid UTF-8.` : error,
+      why: isTableKnown ? t`It is not valid UTF-8.` : error,
     });
   };
   return createCronScheduler(readTable, runOrThrow);

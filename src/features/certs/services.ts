@@ -15,7 +15,8 @@ type CertificateServices = Pick<
 >;
 
 export const createCertificateServices = (io: CommandIo): CertificateServices => ({
-  listCertificates: async (name, look) => (await import('./certificate-facts.ts')).listCertificates(io, name, look),
+  listCertificates: async (name, hostAccess) =>
+    (await import('./certificate-facts.ts')).listCertificates(io, name, hostAccess),
   findClientFolders: async (name) => (await import('./certificate-facts.ts')).findClientFolders(io, name),
   async exportClient(name, client, folder, replace) {
     const { writeBundle } = await import('./run.ts');
@@ -34,7 +35,7 @@ export const createCertificateServices = (io: CommandIo): CertificateServices =>
       import('../adopt/adoption.ts'),
     ]);
     const paths = splitPaths(files).map((path) => expandHome(path, io.environment.HOME));
-    // The page shows what is still missing.
+    // The command's output is discarded, because the page itself shows which certificates are still missing.
     await importCertificates({ ...io, out: () => {} }, name, paths);
   },
 });

@@ -31,6 +31,7 @@ export const createTaskScheduler = (): Scheduler => ({
   async install(job) {
     const name = getUnitName(job.cluster);
     const file = join(tmpdir(), `${name}.xml`);
+    // schtasks expects UTF-16 with a byte order mark.
     await writeAtomic(file, Buffer.from(`\ufeff${renderTask(job)}`, 'utf16le'), 0o600);
     const why = run('/Create', '/F', '/TN', name, '/XML', file);
     await rm(file, { force: true });

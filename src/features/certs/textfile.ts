@@ -14,12 +14,12 @@ export interface TextfileOptions extends AccessOptions {
 
 /** This machine has records of what it renewed, so hosts are contacted only if they renew their own certificates. */
 export async function updateTextfile(
-  given: CommandIo,
+  originalIo: CommandIo,
   name: string,
   { textfile, ...access }: TextfileOptions,
 ): Promise<void> {
   if (textfile === undefined) return;
-  const io = await loadSecretFiles(given, access);
+  const io = await loadSecretFiles(originalIo, access);
   const { profile } = await openProfile(io, name);
   const hostAccess = { interaction: await createInteraction(io), signal: io.signal, access };
   const { rows } = await readCertificateTable(io, profile, renewsOnHosts(profile) ? hostAccess : undefined);

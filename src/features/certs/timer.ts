@@ -82,7 +82,7 @@ export async function setUpChosenTimer(io: CommandIo, name: string, access: Acce
   } catch (thrown) {
     const { message, next, cause } = asWizardError(thrown);
     const command = `etcd-wizard certs renew ${quote(name)} --timer`;
-    // The error may be only the cause of the thrown one, because the CA wraps it to add its advice for a lost passphrase.
+    // The password error may be the `cause`, because opening the CA wraps it in an error with advice for a lost passphrase.
     const passwordError = [thrown, cause].find((error) => error instanceof TimerPasswordError);
     if (passwordError !== undefined) {
       const problem = t`Auto-renewal was not set up: a timer cannot type a password. ${message}`;
@@ -90,6 +90,7 @@ export async function setUpChosenTimer(io: CommandIo, name: string, access: Acce
         problem,
         t`Instead, have the hosts alert you before the certificates expire:`,
         `  etcd-wizard notify ${quote(name)}`,
+        // Some secrets have no option that reads them from a file.
         ...(passwordError.flag === undefined
           ? [t`To see how a timer can work without it:`, `  ${command}`]
           : [t`Or keep the password in a file that only you can read:`, `  ${command} ${passwordError.flag}`]),
@@ -105,8 +106,8 @@ export async function setUpChosenTimer(io: CommandIo, name: string, access: Acce
 /** The file options of the installed timer. The app has no flags, and setting a timer up again must not lose them. */
 async function readTimerOptions(io: CommandIo, name: string): Promise<TextfileOptions> {
   const { flags = [] } = (await findInstalledTimer(io, name)) ?? {};
-  const given = FILE_FLAGS.filter(([, flag]) => flags.includes(flag));
-  return Object.fromEntries(given.map(([option, flag]) => [option, flags[flags.indexOf(flag) + 1]]));
+  const presentFlags = FILE_FLAGS.filter(([, flag]) => flags.includes(flag));
+  return Object.fromEntries(presentFlags.map(([option, flag]) => [option, flags[flags.indexOf(flag) + 1]]));
 }
 
 async function installTimer(io: CommandIo, prepared: Awaited<ReturnType<typeof prepareTimer>>): Promise<void> {
@@ -148,9 +149,10 @@ async function prepareTimer(io: CommandIo, name: string, access: TextfileOptions
 
 /** @throws WizardError for relative paths in the profile, which the timer would not find from its own working directory */
 function assertAbsolutePaths({ ca: { existing, vault }, hosts }: LoadedProfile['profile']): void {
-  const local = existing?.host === undefined ? existing : undefined;
+  // With a `host`, the CA's files are on that host and not on this computer.
+  const localCa = existing?.host === undefined ? existing : undefined;
   const keys = hosts.map(({ ssh }) => ssh.identityFile);
-  const paths = new Set([local?.certFile, local?.keyFile, local?.chainFile, vault?.caFile, ...keys]);
+  const paths = new Set([localCa?.certFile, localCa?.keyFile, localCa?.chainFile, vault?.caFile, ...keys]);
   // ssh reads "%d" as the home folder.
   const relative = [...paths].flatMap((path) =>
     path === undefined || isAbsolute(path) || /^[~%]/.test(path) ? [] : path,
@@ -187,8 +189,12 @@ function createJob(io: CommandIo, name: string, cluster: string, access: Textfil
  * @returns hosts that do not answer now
  * @throws WizardError `no-terminal` that names the flag for a secret
  */
-async function checkUnattended(given: CommandIo, target: LoginTarget, sshAgent: string | undefined): Promise<string[]> {
-  const io = await loadSecretFiles({ ...given, interactive: false, secrets: {} }, target.access);
+async function checkUnattended(
+  originalIo: CommandIo,
+  target: LoginTarget,
+  sshAgent: string | undefined,
+): Promise<string[]> {
+  const io = await loadSecretFiles({ ...originalIo, interactive: false, secrets: {} }, target.access);
   const connect = (agent: string | undefined) =>
     tryHostLogins({ ...io, environment: { ...io.environment, SSH_AUTH_SOCK: agent } }, target);
   const unreachable = await connect(sshAgent).catch(async (error: unknown) => {

@@ -29,7 +29,7 @@ import { createRenewal } from './renew/operation.ts';
 import { type TextfileOptions, updateTextfile } from './textfile.ts';
 
 /** Every run fails once the CA has only this many days left, because only its replacement helps then. */
-const CA_DAYS = 30;
+const MIN_CA_DAYS_LEFT = 30;
 
 /** Findings that need the user's attention. They are printed, because an unattended run shows no plan. */
 const PRINTED_FINDINGS = ['client-outdated', 'client-restart', 'ca-ends-early', 'short-lived'];
@@ -37,20 +37,20 @@ const PRINTED_FINDINGS = ['client-outdated', 'client-restart', 'ca-ends-early', 
 type TimerRun = LoginTarget & { access: TextfileOptions };
 
 /** @returns 0, also if nothing was due. @throws WizardError that says why a renewal failed, or what it needs */
-export async function renewUnattended(given: CommandIo, name: string, access: TextfileOptions): Promise<number> {
-  const state = await findState(given, name);
+export async function renewUnattended(originalIo: CommandIo, name: string, access: TextfileOptions): Promise<number> {
+  const state = await findState(originalIo, name);
   try {
-    const flags = { ...given.flags, yes: true };
-    const io = await loadSecretFiles({ ...given, interactive: false, flags }, access);
+    const flags = { ...originalIo.flags, yes: true };
+    const io = await loadSecretFiles({ ...originalIo, interactive: false, flags }, access);
     const target = { name, loaded: await openProfile(io, name), access };
     const isSetUp = await renewIfDue(io, target);
     // The logins are tested only in a timer's run. A shell has an SSH agent and variables that the timer lacks.
-    if (state && isSetUp && !isByHand(given)) await tryLoginsIfDue(io, target, state);
+    if (state && isSetUp && !isByHand(originalIo)) await tryLoginsIfDue(io, target, state);
   } catch (thrown) {
     if (state) await updateTimerRecord(state, { lastRun: { at: Date.now(), failure: toFailure(thrown) } });
     throw thrown;
   }
-  if (state) await recordSuccess(state, given, given.program);
+  if (state) await recordSuccess(state, originalIo, originalIo.program);
   return EXIT.ok;
 }
 
@@ -63,25 +63,26 @@ async function findState(io: CommandIo, name: string): Promise<ClusterState | un
 }
 
 /** @returns false if the cluster has not been set up yet */
-async function renewIfDue(io: CommandIo, { name, loaded: profile, access }: TimerRun): Promise<boolean> {
-  const cluster = profile.profile.name;
-  const { rows } = await readCertificateTable(io, profile.profile);
+async function renewIfDue(io: CommandIo, { name, loaded: { profile }, access }: TimerRun): Promise<boolean> {
+  const cluster = profile.name;
+  const { rows } = await readCertificateTable(io, profile);
   const records = new ClusterState(io.paths.state, cluster);
   const known = await records.read();
   const leaves = rows.filter((row) => !isCa(row));
   // The timer may have been installed before the cluster was set up.
-  const isNew = known.bootstrappedAt === undefined && leaves.every(({ state }) => state === 'missing');
-  // The records of this machine decide whether the hosts are contacted at all. They may be off while nothing is due.
+  const isNotSetUp = known.bootstrappedAt === undefined && leaves.every(({ state }) => state === 'missing');
+  // This computer's records decide whether the hosts are contacted at all, so the hosts may be off while nothing is due.
   const isOutdated = (row: ExpiryRow) => row.state !== 'fine' || isOfFormerCa(row, known);
-  const isDue = leaves.some(isOutdated) || (await hasOutdatedCopies(profile.profile, records));
-  const plan = isDue && !isNew ? await renewDue(io, name, access) : undefined;
+  // A "copy" is a client's certificate as installed on one of that client's hosts.
+  const isDue = leaves.some(isOutdated) || (await hasOutdatedCopies(profile, records));
+  const plan = isDue && !isNotSetUp ? await renewDue(io, name, access) : undefined;
   const renewed = plan === undefined ? [] : listRenewed(plan);
   if (io.flags.json) io.out(formatJsonLine({ renewed }));
   else if (renewed.length > 0) io.out(t`${cluster}: renewed the certificates of ${formatList(renewed)}.`);
   await updateTextfile(io, name, access);
   assertCaLasts(rows, cluster, quote(name));
   if (plan?.skipped) throw createSkippedError(plan, plan.skipped.hosts);
-  return !isNew;
+  return !isNotSetUp;
 }
 
 /** Whether only a former CA has signed the certificate, as on a host that was skipped when the CA was replaced. */
@@ -117,6 +118,7 @@ async function renewDue(io: CommandIo, name: string, access: AccessOptions): Pro
   const { actions, waiting, findings } = plan;
   for (const { id, what, remedy } of findings)
     if (PRINTED_FINDINGS.includes(id)) for (const line of [what, ...remedy]) io.err(cleanLine(line));
+  // `waiting`: the plan needs signatures from an external CA.
   return actions.length > 0 || waiting ? converge(false) : plan;
 }
 
@@ -131,7 +133,7 @@ const listRenewed = ({ actions }: Plan): string[] =>
 
 function assertCaLasts(rows: readonly ExpiryRow[], cluster: string, profileArg: string): void {
   const [first] = rows
-    .filter((row) => isCa(row) && row.daysLeft !== undefined && row.daysLeft <= CA_DAYS)
+    .filter((row) => isCa(row) && row.daysLeft !== undefined && row.daysLeft <= MIN_CA_DAYS_LEFT)
     .toSorted((a, b) => (a.daysLeft ?? 0) - (b.daysLeft ?? 0));
   if (first?.daysLeft === undefined) return;
   const { certificate, daysLeft } = first;

@@ -44,14 +44,16 @@ const OVERDUE_MS = 2 * DAY_MS;
 
 export function listExpiryWarnings(evidence: ExpiryEvidence): string[] {
   const { rows, profileArg, isRotating, now } = evidence;
-  const caEnd = Math.min(...rows.flatMap((row) => (isCa(row) && row.notAfter) || []));
-  if (isRotating || caEnd - now > WARNING_MS) return warnOfLeaves(listLeaves(evidence), evidence);
-  const when = formatRelativeTime(caEnd, now);
+  const firstCaExpiry = Math.min(...rows.flatMap((row) => (isCa(row) && row.notAfter) || []));
+  if (isRotating || firstCaExpiry - now > WARNING_MS) return warnOfLeaves(listLeaves(evidence), evidence);
+  const when = formatRelativeTime(firstCaExpiry, now);
   const command = nameProgram(`etcd-wizard certs rotate-ca ${profileArg}`);
   // A renewal helps only certificates that end before the CA does.
-  const renewableLeaves = listLeaves(evidence).filter(({ info }) => info.notAfter < caEnd - DAY_MS && caEnd > now);
+  const renewableLeaves = listLeaves(evidence).filter(
+    ({ info }) => info.notAfter < firstCaExpiry - DAY_MS && firstCaExpiry > now,
+  );
   return [
-    caEnd < now
+    firstCaExpiry < now
       ? t`the CA expired ${when}. To replace it: ${command}`
       : t`the CA expires ${when}, and all certificates with it. To replace it: ${command}`,
     ...warnOfLeaves(renewableLeaves, evidence),
@@ -61,6 +63,7 @@ export function listExpiryWarnings(evidence: ExpiryEvidence): string[] {
 const isCa = ({ certificate }: ExpiryRow): boolean => certificate.endsWith('CA');
 
 function listLeaves({ profile, rows, samples }: ExpiryEvidence): Leaf[] {
+  // "controller" is this computer, which keeps the clients' certificates.
   const clients = rows.flatMap((row) =>
     row.host === 'controller' && !isCa(row) && row.info
       ? { owner: formatCertificate(row.certificate), info: row.info }
@@ -71,18 +74,19 @@ function listLeaves({ profile, rows, samples }: ExpiryEvidence): Leaf[] {
   const members = profile.hosts.flatMap(({ name }) => {
     const recorded = rows.filter(({ host }) => host === name);
     const server = recorded.find(({ certificate }) => certificate === 'server')?.info;
-    // The certificate of an unverified server may belong to anything.
+    // Only a verified certificate counts, because any server could present another one.
     const presented = samples.find(({ endpoint, tls }) => endpoint.name === name && tls === 'verified')?.chain[0];
     // Another computer may have renewed the member's certificates since this one recorded them.
     const isOutdated = server !== undefined && isReplacedByHost(server, presented);
-    const known = isOutdated ? [] : recorded.map(({ info }) => info);
-    return [presented, ...known].flatMap((info) => (info ? { owner: name, info } : []));
+    const recordedInfos = isOutdated ? [] : recorded.map(({ info }) => info);
+    return [presented, ...recordedInfos].flatMap((info) => (info ? { owner: name, info } : []));
   });
   return [...members, ...clients];
 }
 
 function warnOfLeaves(leaves: readonly Leaf[], evidence: ExpiryEvidence): string[] {
   const { profile, profileArg, timer, isManual, now } = evidence;
+  // "pending": the timer is new and has not run yet.
   const hasTimer = !isManual && (timer === 'on' || timer === 'pending');
   const isOverdue = ({ info }: Leaf) => now > Math.min(getDueTime(info) + OVERDUE_MS, info.notAfter);
   const expiresSoon = ({ info }: Leaf) => info.notAfter - now <= WARNING_MS;

@@ -14,9 +14,9 @@ type Access = Omit<HealthAccess, 'connections'>;
 
 /**
  * How long the installed timer is cached, because reading it may start a program. Setting it up or removing it changes the
- * record, which ends the caching early.
+ * timer's record file, which ends the caching early.
  */
-const READ_TIMER_MS = 10 * 60_000;
+const TIMER_CACHE_MS = 10 * 60_000;
 
 export function createRenewalCheck(access: Access): FeatureCheck {
   const { profile, profileArg, state, throttle } = access;
@@ -29,15 +29,17 @@ export function createRenewalCheck(access: Access): FeatureCheck {
   };
   return throttle(async (): Promise<FeatureHealth> => {
     // Damaged records must not prevent the report.
-    const [evidence, known] = await Promise.all([readTimer(), state.read().catch(() => undefined)]);
+    const [evidence, clusterRecords] = await Promise.all([readTimer(), state.read().catch(() => undefined)]);
     const now = Date.now();
     const { status, warning } = evaluateTimer(evidence, profile.name, now);
     const warnings = warning === undefined ? [] : [warning];
-    if (known === undefined || (known.bootstrappedAt === undefined && !known.adopted))
+    // A cluster that was neither set up nor adopted has no certificates that could expire.
+    if (clusterRecords === undefined || (clusterRecords.bootstrappedAt === undefined && !clusterRecords.adopted))
       return { renewal: status, warnings };
-    const rows = buildExpiryTable({ profile, facts: [], state: known, now, inspect });
-    const isRotating = known.rotation !== undefined;
-    const isManual = Object.values(known.issued).some(({ imported }) => imported);
+    const rows = buildExpiryTable({ profile, facts: [], state: clusterRecords, now, inspect });
+    const isRotating = clusterRecords.rotation !== undefined;
+    // An imported certificate was signed by an external CA, to which the user has to take each CSR.
+    const isManual = Object.values(clusterRecords.issued).some(({ imported }) => imported);
     return {
       renewal: status,
       warnings,
@@ -52,7 +54,8 @@ function createTimerReader({ io, profile, state }: Access): () => Promise<TimerE
   return async () => {
     const record = await readTimerRecord(state);
     const at = performance.now();
-    if (cached && at - cached.at < READ_TIMER_MS && cached.record.since === record.since) return { ...cached, record };
+    // `since` is when the timer was set up, so a different value means a different timer.
+    if (cached && at - cached.at < TIMER_CACHE_MS && cached.record.since === record.since) return { ...cached, record };
     const timer = await findInstalledTimer(io, profile.name);
     if (timer !== undefined && record.since === undefined) {
       // Earlier releases recorded no runs, so the wait for one begins now.

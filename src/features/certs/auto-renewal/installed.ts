@@ -24,11 +24,14 @@ import type { TimerRecord } from './record.ts';
 type TimerIo = Pick<CommandIo, 'environment' | 'paths'>;
 
 export interface InstalledTimer {
-  /** The words before `certs renew`. Empty if the user has changed the command beyond recognition. */
+  /**
+   * The part of the timer's command before `certs renew`, such as Node and the script. Empty if the user has changed
+   * the command beyond recognition.
+   */
   program: string[];
   /** The profile's name or path. */
   profile: string | undefined;
-  /** The words after `--due`. */
+  /** The arguments after the profile, without `--due`. */
   flags: string[];
 }
 
@@ -47,12 +50,12 @@ function run({ environment }: TimerIo, [program = '', ...args]: readonly string[
 
 /** Never rejects. @returns undefined if there is none */
 export async function findInstalledTimer(io: TimerIo, cluster: string): Promise<InstalledTimer | undefined> {
-  const words = await readCommand(io, cluster).catch(() => undefined);
-  if (words === undefined) return undefined;
-  const start = words.findIndex((word, index) => word === 'certs' && words[index + 1] === 'renew');
+  const argv = await readCommand(io, cluster).catch(() => undefined);
+  if (argv === undefined) return undefined;
+  const start = argv.findIndex((word, index) => word === 'certs' && argv[index + 1] === 'renew');
   if (start < 0) return { program: [], profile: undefined, flags: [] };
-  const [profile, ...rest] = words.slice(start + 2);
-  return { program: words.slice(0, start), profile, flags: rest.filter((word) => word !== '--due') };
+  const [profile, ...rest] = argv.slice(start + 2);
+  return { program: argv.slice(0, start), profile, flags: rest.filter((word) => word !== '--due') };
 }
 
 async function readCommand(io: TimerIo, cluster: string): Promise<string[] | undefined> {
@@ -84,14 +87,15 @@ const isMissing = (word: string): boolean => isAbsolute(word) && !word.includes(
 export async function findMissingProgram(
   io: TimerIo,
   { program }: InstalledTimer,
-  { program: lastUsed }: TimerRecord,
+  { program: lastWorkingProgram }: TimerRecord,
 ): Promise<string | undefined> {
   const missingFile = program.find(isMissing);
+  // The launcher is a shell script that looks for another Node if the timer's own is gone. Without it, a missing file is final.
   const launcher = getLauncherPath(io);
   if (missingFile === undefined || missingFile === launcher || !program.includes(launcher)) return missingFile;
   // Node or the program has moved, but the launcher may find another. Its search starts Node several times, so it is skipped if
   // the files of the last successful run still exist.
-  if (lastUsed !== undefined && !lastUsed.some(isMissing)) return undefined;
+  if (lastWorkingProgram !== undefined && !lastWorkingProgram.some(isMissing)) return undefined;
   const command = ['/bin/sh', ...program.slice(program.indexOf(launcher)), '--version'];
   // A timer does not have the PATH of this shell.
   const versionOutput = await run({ ...io, environment: { ...io.environment, PATH: '/usr/bin:/bin' } }, command);

@@ -11,16 +11,17 @@ import SCRIPT from './start-timer.sh';
 
 type LauncherIo = Pick<CommandIo, 'paths' | 'program'>;
 
-/** The script is outside the cluster's folder, because importing a pack can move that folder aside. */
+/** The script is outside the cluster's folder, because importing a recovery kit can move that folder aside. */
 export const getLauncherPath = ({ paths }: Pick<CommandIo, 'paths'>): string => join(paths.state, 'start-timer.sh');
 
 /**
- * Only a program that is started as `node FILE` needs it. The single executable contains its Node, and Windows has no shell for
+ * Only a program that is started as `node FILE` needs the script. The single executable contains its Node, and
+ * Windows has no shell for
  * the script.
  */
 const needsLauncher = ({ program }: LauncherIo): boolean => program.length === 2 && !isWindows();
 
-/** The words before the arguments in a timer's command. */
+/** The start of a timer's command, up to etcd-wizard's own arguments. */
 export const getTimerProgram = (io: LauncherIo): readonly string[] =>
   needsLauncher(io) ? ['/bin/sh', getLauncherPath(io), ...io.program] : io.program;
 

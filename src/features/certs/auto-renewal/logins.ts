@@ -71,13 +71,15 @@ export async function createTimerInteraction(io: CommandIo, name: string): Promi
 export async function tryHostLogins(io: CommandIo, { name, loaded, access }: LoginTarget): Promise<string[]> {
   const hostAccess = { interaction: await createTimerInteraction(io, name), signal: io.signal, access };
   const { failed } = await readCertificateTable(io, loaded.profile, hostAccess);
-  const refused = failed.find(({ error }) => !['connect', 'timeout', 'host-withheld'].includes(error.code));
-  if (refused) throw refused.error;
+  // "host-withheld": the host is off limits after a theft.
+  const refusal = failed.find(({ error }) => !['connect', 'timeout', 'host-withheld'].includes(error.code));
+  if (refusal) throw refusal.error;
   return failed.map(({ host }) => host);
 }
 
 /** @throws WizardError if the CA would not sign */
 export async function tryCaLogin(io: CommandIo, { name, loaded: { file, profile } }: LoginTarget): Promise<void> {
+  // A CA that etcd-wizard keeps on this computer needs only its passphrase. Any other CA is contacted.
   if (hasOwnAuthority(profile)) {
     await openOwnCa(profile, new ClusterState(io.paths.state, profile.name), Date.now, async ({ retry }) => {
       if (retry) throw new WizardError('authentication', t`${SECRETS['ca-passphrase'].what} was rejected.`);
@@ -103,11 +105,11 @@ export async function tryLoginsIfDue(io: CommandIo, target: LoginTarget, state: 
   const { logins: last } = await readTimerRecord(state);
   const at = Date.now();
   const interval = last?.failure || last?.unreachable ? RETRY_MS : INTERVAL_MS;
-  // The clock may have been set back.
+  // The difference is absolute, because the clock may have been set back.
   if (last !== undefined && Math.abs(at - last.at) < interval) return;
   try {
     const unreachableHosts = await tryHostLogins(io, target);
-    // Away from the cluster's network, the CA may be out of reach, too.
+    // If no host answers, this computer is probably on another network, where the CA test would fail, too.
     if (unreachableHosts.length < target.loaded.profile.hosts.length) await tryCaLogin(io, target);
     const unreachable =
       unreachableHosts.length > 0 ? { hosts: unreachableHosts, since: last?.unreachable?.since ?? at } : undefined;

@@ -15,6 +15,7 @@ import type { CommandIo } from '../../../frontends/io.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { readIfExists, writeJson } from '../../../state/files.ts';
 
+/** The maximum keeps a time within the range of `Date`. */
 const time = z.number().min(0).max(8e15);
 const failure = z.object({ code: z.string(), what: z.string() });
 
@@ -43,7 +44,7 @@ type Folder = Pick<ClusterState, 'folder'>;
 
 /** How long a run counts as recent. A laptop may be off for some days, and a user's own job may be weekly. */
 export const RECENT_MS = 8 * DAY_MS;
-const MAX_TEXT = 300;
+const MAX_FAILURE_LENGTH = 300;
 
 const getPath = ({ folder }: Folder): string => join(folder, 'renewal-timer.json');
 
@@ -65,7 +66,8 @@ export async function updateTimerRecord(state: Folder, change: TimerRecord): Pro
 export async function recordSuccess(state: Folder, io: Pick<CommandIo, 'interactive'>, program?: readonly string[]) {
   const at = Date.now();
   const { since, workedAt = 0, workedSince = at } = await readTimerRecord(state);
-  const isOtherThanInstalledTimer = since !== undefined && program === undefined;
+  const hasInstalledTimer = since !== undefined;
+  const isOtherThanInstalledTimer = hasInstalledTimer && program === undefined;
   if (isByHand(io) || isOtherThanInstalledTimer) return updateTimerRecord(state, { lastRun: { at } });
   return updateTimerRecord(state, {
     lastRun: { at },
@@ -84,5 +86,5 @@ export const removeTimerRecord = (state: Folder): Promise<void> =>
 /** Shortens and cleans an error for the record. Its secrets are already redacted, but it may quote a host's output. */
 export function toFailure(thrown: unknown): z.infer<typeof failure> {
   const { code, headline } = asWizardError(thrown);
-  return { code, what: cleanLine(headline).slice(0, MAX_TEXT) };
+  return { code, what: cleanLine(headline).slice(0, MAX_FAILURE_LENGTH) };
 }

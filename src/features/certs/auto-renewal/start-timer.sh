@@ -7,12 +7,13 @@ shift 2
 if [ -x "$node" ] && [ -f "$program" ]; then exec "$node" "$program" "$@"; fi
 
 ## Version managers and Homebrew keep their versions side by side; fnm adds a folder below each.
+## `versions` is the folder above the missing Node's version folder. `other` is each candidate for Node.
 versions=${node%/*/bin/node}
 for other in "$(command -v node)" "$versions"/*/bin/node "${versions%/*}"/*/installation/bin/node \
   "$HOME"/.nvm/versions/node/*/bin/node "$HOME/.volta/bin/node" /opt/homebrew/bin/node /usr/local/bin/node /usr/bin/node; do
   [ -x "$other" ] || continue
   for file in "$program" "${other%/*}/etcd-wizard"; do
-    ## A Node that is too old may still print the program's version.
+    ## Node's version is tested separately, because "--version" of the program may succeed even on a Node that is too old.
     if [ -f "$file" ] && "$other" -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' >/dev/null 2>&1 &&
       "$other" "$file" --version >/dev/null 2>&1; then
       exec "$other" "$file" "$@"

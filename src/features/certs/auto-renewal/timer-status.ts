@@ -29,11 +29,16 @@ const UNREACHABLE_MS = 30 * DAY_MS;
 const formatCommand = (timer: InstalledTimer | undefined, cluster: string, mode: '--timer' | '--due'): string =>
   nameProgram(quoteAll(['etcd-wizard', 'certs', 'renew', timer?.profile ?? cluster, mode, ...(timer?.flags ?? [])]));
 
+/**
+ * The states: `off` without a timer; `dead` if it cannot start or no longer runs; `failing` if its last run or login test failed;
+ * `pending` until its first successful run; else `on`.
+ */
 export function evaluateTimer(
   { timer, missingProgram, record }: TimerEvidence,
   cluster: string,
   now: number,
 ): { status: RenewalStatus; warning?: string } {
+  // `since`: when the timer was set up. `workedSince` to `workedAt`: the latest series of successful runs.
   const { since = now, lastRun, workedAt, workedSince = now, logins } = record;
   // A time far in the future comes from a wrong clock.
   const isRecent = (at: number | undefined) => at !== undefined && Math.abs(now - at) < RECENT_MS;

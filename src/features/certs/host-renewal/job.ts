@@ -22,15 +22,17 @@ export const renewalJob: HostJob = {
       import('../../../ca/vault/host-renewal.ts'),
       import('../../../ca/vault/trusted-cas.ts'),
     ]);
+    // The CA of Vault's server certificate. If the profile's file is gone, the copy in the state folder is used.
     const caFile = vault.caFile && findOriginalOrCopy(vault.caFile, state.folder);
     const caPem = caFile && `${(await readTrustedCas(caFile, Date.now())).join('\n')}\n`;
-    const shared = { profile, vault, caPem, keyAlgorithms: resolved?.keyAlgorithms };
+    const commonInput = { profile, vault, caPem, keyAlgorithms: resolved?.keyAlgorithms };
     const hostRenewals = Object.fromEntries(
       facts.map(({ host, init, package: { manager } }) => [
         host,
-        renderHostRenewal({ ...shared, host, init, isAlpine: manager === 'apk' }),
+        renderHostRenewal({ ...commonInput, host, init, isAlpine: manager === 'apk' }),
       ]),
     );
+    // Without `access`, there are no connections to the hosts and Vault with which to test the logins.
     return { hostRenewals, hostLogins: access && (await testHostLogins(access, facts, hostRenewals, signal)) };
   },
   steps: { 'host-renewal': setUpHostRenewal },

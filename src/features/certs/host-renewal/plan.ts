@@ -49,8 +49,8 @@ const planRemoval = (host: JobHost, why: string): Action[] =>
   });
 
 /**
- * Sets up the job if its files differ, its timer is off, or its login is missing, rejected or untested. This runs in round 2, so
- * that the members' start does not wait for it.
+ * Sets up the job if its files differ, its timer is off, or its login is missing, rejected or untested. A plan's actions run in
+ * rounds; this one is in a later round, so that the members' start does not wait for it.
  */
 function planHostRenewal({ input }: ClusterView, view: HostView): Action[] {
   const { name, facts } = view;
@@ -59,10 +59,10 @@ function planHostRenewal({ input }: ClusterView, view: HostView): Action[] {
   const staleFiles = listStaleFiles(facts, wantedFiles);
   const lastResult = readLastResult(facts.files[RENEWAL.result]?.content);
   const hostReportsRefusal = lastResult?.state === 'failed' && lastResult.text.includes('refuses the login');
-  // A rejected login is replaced only if this computer has a new secret for the host. Otherwise it is only a warning, so that
-  // other work can go on.
-  const isRefused =
-    hostReportsRefusal || (input.hostLogins?.[name] === 'refused' && !input.withoutLogin?.includes(name));
+  // A login that failed this computer's test is replaced only if there is a new secret for the host. Otherwise it is only a
+  // warning, so that other work can go on.
+  const hasNewSecret = !input.withoutLogin?.includes(name);
+  const isRefused = hostReportsRefusal || (input.hostLogins?.[name] === 'refused' && hasNewSecret);
   const needsLogin = facts.files[LOGIN_FILE] === undefined || lastResult === undefined || isRefused;
   if (staleFiles.length === 0 && !needsLogin && !isTimerOff(facts, RENEWAL)) return [];
   return planAction('host-renewal', name, {
@@ -100,6 +100,7 @@ const checkHostLogins: Check = ({ input: { hostLogins = {}, withoutLogin = [] },
   const listHostsWith = (state: LoginState) =>
     hosts.map(({ name }) => name).filter((name) => hostLogins[name] === state);
   const [refused, limited, unknown] = [listHostsWith('refused'), listHostsWith('limited'), listHostsWith('unknown')];
+  // `withoutLogin` names the hosts for which this computer has no secret to install.
   const flags = refused.filter((name) => withoutLogin.includes(name)).map((name) => `--new-credentials ${quote(name)}`);
   const noteUntested = (names: string[], why: string) =>
     note('host-login-untested', names, { what: t`The Vault login on ${formatList(names)} was not tested.`, why });
@@ -109,6 +110,7 @@ const checkHostLogins: Check = ({ input: { hostLogins = {}, withoutLogin = [] },
         what: t`Vault no longer accepts the login on ${formatList(refused)}.`,
         why: t`Automatic renewal fails there until a replay installs a working login.`,
         ...(flags.length > 0 && {
+          // Even after this run, the profile is not fully in effect.
           isUnmet: true,
           remedy: [
             t`Pass the current secret with --vault-credentials FILE, or create a new one:`,
@@ -116,7 +118,7 @@ const checkHostLogins: Check = ({ input: { hostLogins = {}, withoutLogin = [] },
           ],
         }),
       }),
-    // This never changes by itself and needs no action, so the screens do not repeat it.
+    // A test could use up a limited secret ID. That needs no action, so `isAccepted` keeps the screens from repeating the note.
     limited.length > 0 && { ...noteUntested(limited, t`Its secret ID may have a use limit.`), isAccepted: true },
     unknown.length > 0 &&
       noteUntested(

@@ -25,8 +25,9 @@ export async function testHostLogins(
   signal: AbortSignal,
 ): Promise<Record<string, LoginState>> {
   const states: Record<string, LoginState> = {};
-  const test = async (facts: HostFacts) => {
+  const testHost = async (facts: HostFacts) => {
     const [transport, files] = [transports.get(facts.host), wanted[facts.host]];
+    // `source` is the CA, and `source.access` is its connection to Vault.
     if (!transport || !files || facts.files[LOGIN_FILE] === undefined || !source.access) return;
     // The secret may go only to the server to which the host itself sends it. If the profile's Vault settings differ from the
     // host's, it is not tested.
@@ -34,7 +35,7 @@ export async function testHostLogins(
     const login = await readLogin(transport, signal);
     states[facts.host] = login === undefined ? 'unknown' : await source.access.testHostLogin(facts.host, login);
   };
-  await Promise.all(hosts.map(test));
+  await Promise.all(hosts.map(testHost));
   return states;
 }
 

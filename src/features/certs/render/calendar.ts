@@ -8,7 +8,7 @@ import { DAY_MS, formatDay } from '../../../base/time.ts';
 import { getDueTime } from '../../../pki/expiry.ts';
 import type { ExpiryRow } from '../../../plan/expiry-table.ts';
 
-/** RFC 5545, 3.1: longer lines are folded. Without the line break. */
+/** Longer lines are folded (RFC 5545, 3.1). The line break does not count. */
 const MAX_LINE_BYTES = 75;
 /** Begins every file of this kind, so that one can be recognized and replaced. */
 const HEAD = ['BEGIN:VCALENDAR', 'VERSION:2.0', 'PRODID:-//etcd-wizard//certificates//EN'];
@@ -36,8 +36,8 @@ export interface ReminderInput {
 /** @returns undefined if no certificate is known */
 export function renderReminder(rows: readonly ExpiryRow[], input: ReminderInput): Reminder | undefined {
   const isCa = ({ certificate }: ExpiryRow) => certificate.endsWith('CA');
-  // A certificate never outlives its CA, so both may end on about the same day. The CA then counts as first, because a renewal
-  // would not help.
+  // A certificate never outlives its CA, so both may end on about the same day. A renewal would not help then, so a CA is
+  // ranked two days earlier than it expires.
   const rank = (row: ExpiryRow) => (row.notAfter ?? Number.POSITIVE_INFINITY) - (isCa(row) ? 2 * DAY_MS : 0);
   const [first] = rows.toSorted((a, b) => rank(a) - rank(b));
   if (first?.info === undefined) return undefined;

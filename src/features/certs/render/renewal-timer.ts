@@ -19,7 +19,7 @@ export interface TimerJob {
  * The interval between runs. A renewal is due when a third of a certificate's life is left, so this is enough even for a one-day
  * certificate.
  */
-const HOURS = 6;
+const INTERVAL_HOURS = 6;
 
 export const getUnitName = (cluster: string): string => `etcd-wizard-renew-${cluster}`;
 
@@ -36,7 +36,7 @@ export function renderTimerUnits({ cluster, command, environment, removal }: Tim
     [`${name}.service`]: `${head}\n[Service]\n${variables.join('')}ExecStart=${words.join(' ')}\n`,
     [`${name}.timer`]: `${head}
 [Timer]
-OnCalendar=*-*-* 00/${HOURS}:00
+OnCalendar=*-*-* 00/${INTERVAL_HOURS}:00
 # A run that was missed while the computer slept or was off is made up for.
 Persistent=true
 # After waking up, the network needs a moment.
@@ -48,15 +48,17 @@ WantedBy=timers.target
   };
 }
 
+/** The comment that ends this cluster's line in the crontab, by which the line is found again. */
 const getMark = (cluster: string): string => `# etcd-wizard: certificates of ${cluster}`;
 
 /** The user's crontab with this job, which replaces an older one. Cron does not repeat a missed run, but the next one is near. */
 export function addToCrontab(table: string, { cluster, command, environment }: TimerJob): string {
   const variables = Object.entries(environment).map(([key, value]) => `${key}=${value}`);
   const line = quoteAll([...(variables.length > 0 ? ['env', ...variables] : []), ...command]);
+  // The other jobs, with a final line break.
   const others = removeFromCrontab(table, cluster).replace(/([^\n])$/, '$1\n');
   // Cron takes an unescaped "%" for the end of the line.
-  return `${others}17 */${HOURS} * * * ${line.replaceAll('%', '\\%')} ${getMark(cluster)}\n`;
+  return `${others}17 */${INTERVAL_HOURS} * * * ${line.replaceAll('%', '\\%')} ${getMark(cluster)}\n`;
 }
 
 export const removeFromCrontab = (table: string, cluster: string): string =>
@@ -65,8 +67,8 @@ export const removeFromCrontab = (table: string, cluster: string): string =>
     .filter((line) => !line.endsWith(getMark(cluster)))
     .join('\n');
 
-/** Times of day for launchd, which makes up for those that the Mac has slept through. */
-const listHours = (): number[] => Array.from({ length: 24 / HOURS }, (_, index) => index * HOURS);
+/** Times of day for launchd, which catches up on runs that the Mac missed while asleep. */
+const listHours = (): number[] => Array.from({ length: 24 / INTERVAL_HOURS }, (_, index) => index * INTERVAL_HOURS);
 
 const escapeXml = (text: string): string => text.replace(/[<>&"]/g, (character) => `&#${character.charCodeAt(0)};`);
 
@@ -98,7 +100,7 @@ ${times.map((time) => `    ${time}`).join('\n')}
 `;
 }
 
-/** Quotes an argument for a Windows command line. Quotes need no escaping, because no path there has one. */
+/** Quotes an argument for a Windows command line. Quotes need no escaping, because Windows paths cannot contain them. */
 const quoteArgument = (word: string): string => (/[\s&]/.test(word) ? `"${word}"` : word);
 
 /** A task for `schtasks /Create /XML`. It needs no environment, because tasks get the user's variables. */
@@ -110,7 +112,7 @@ export function renderTask({ cluster, command: [program = '', ...words] }: Timer
   </RegistrationInfo>
   <Triggers>
     <TimeTrigger>
-      <Repetition><Interval>PT${HOURS}H</Interval></Repetition>
+      <Repetition><Interval>PT${INTERVAL_HOURS}H</Interval></Repetition>
       <StartBoundary>2026-01-01T00:17:00</StartBoundary>
     </TimeTrigger>
   </Triggers>
@@ -133,7 +135,7 @@ export function renderTask({ cluster, command: [program = '', ...words] }: Timer
 
 const splitWords = (line: string): string[] => splitShellWords(line, () => undefined);
 
-/** The command of a service that {@link renderTimerUnits} wrote. */
+/** The command of a service that {@link renderTimerUnits} wrote. systemd's escapes "%%" and "$$" are undone. */
 export const parseUnitCommand = (unit: string): string[] =>
   splitWords((/^ExecStart=(.*)$/m.exec(unit)?.[1] ?? '').replace(/([%$])\1/g, '$1'));
 

@@ -1,6 +1,6 @@
 /**
  * The operation behind `certs renew`. It only replaces the certificates of existing members that trust the cluster's CA. For any
- * other host, its plan stops and recommends a replay.
+ * other host, its plan stops and recommends a replay, which applies the whole profile.
  */
 
 import { formatList } from '../../../base/format.ts';
@@ -18,6 +18,7 @@ import { type HostView, hasTrustedCa, missedNewCa } from '../../../plan/view.ts'
 import { type Owns, ownFields } from '../../../profile/owned-fields.ts';
 
 const check: Check = (cluster) => {
+  // `anchors` are the kinds of CA that the cluster has: for clients, and possibly a separate one for peers.
   const { input, hosts, anchors, profileArg } = cluster;
   const lacksCaFile = ({ facts, layout }: HostView) =>
     anchors.some((anchor) => facts.files[layout.trust[anchor]] === undefined);
@@ -70,6 +71,7 @@ const addsNames: Owns = (edit) => {
 
 /** @param renews certificates past two thirds of their life, or all */
 export const createRenewal = (profileName: string, renews: 'due' | 'all'): Operation => ({
+  // The user's pending edits to the profile that a renewal applies. All others wait for a replay.
   owns: (edit) => isCertificateSetting(edit) || addsNames(edit),
   allowed: { renews },
   plan: { check },

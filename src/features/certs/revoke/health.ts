@@ -18,26 +18,26 @@ const INTERVAL_MS = 60_000;
 
 /** Only the first call waits for the answer. Later calls return the last result, and refresh it in the background. */
 export function createRevokedKeyCheck(profile: Profile, state: ClusterState): FeatureCheck {
-  let last: FeatureHealth | undefined;
-  let dueAt = 0;
+  let lastResult: FeatureHealth | undefined;
+  let nextCheckAt = 0;
   return async () => {
-    if (performance.now() >= dueAt) {
-      dueAt = performance.now() + INTERVAL_MS;
+    if (performance.now() >= nextCheckAt) {
+      nextCheckAt = performance.now() + INTERVAL_MS;
       const refresh = async () => {
         // Members that are down are reported elsewhere.
-        last = await checkRevokedKey(profile, state).catch(() => ({}));
+        lastResult = await checkRevokedKey(profile, state).catch(() => ({}));
       };
-      if (last === undefined) await refresh();
+      if (lastResult === undefined) await refresh();
       else void refresh();
     }
-    return last ?? {};
+    return lastResult ?? {};
   };
 }
 
 /** @throws if the records are damaged or no member answers */
 async function checkRevokedKey(profile: Profile, state: ClusterState): Promise<FeatureHealth> {
   const { resolved: { revoked = [] } = {}, operations, restore } = await state.read();
-  // An unfinished run is reported anyway, and stores the list when it ends.
+  // `operations` and `restore` are set while a run is unfinished. That is reported anyway, and it stores the list when it ends.
   if (revoked.length === 0 || operations || restore) return {};
   const access = await readMemberAccess(profile, state);
   if (access === undefined) return {};

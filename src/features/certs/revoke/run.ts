@@ -53,7 +53,7 @@ export async function buildRequest(
   const [known, clientLog, givenCertificates, issuedCount] = await Promise.all([
     state.read(),
     state.clientLog.read(),
-    readGiven(files),
+    readCertificateFiles(files),
     state.countIssued(client),
   ]);
   const command = formatOwnCommand(['certs', 'revoke', name, client], {
@@ -64,13 +64,16 @@ export async function buildRequest(
   const loggedCertificates = clientLog.filter((each) => each.client === client);
   const knownCertificates = [...givenCertificates, ...(await findCertificates(client, known, loggedCertificates))];
   const { revoked = [] } = known.resolved ?? {};
-  const isUnknown =
+  const isUnknownClient =
     knownCertificates.length + loggedCertificates.length === 0 && revoked.every((each) => each.client !== client);
-  if (isUnknown && known.bootstrappedAt === undefined) throw createUnknownError(loaded, command, client, clientLog);
+  // If the cluster exists, its members may still know the client; `settle` checks that.
+  if (isUnknownClient && known.bootstrappedAt === undefined)
+    throw createUnknownError(loaded, command, client, clientLog);
   // An interrupted run may have issued the replacement certificate. A resumed run spares it, unless it has left this computer.
   const isResumed =
     known.operations?.some(({ decided }) => decided.client === client) === true ||
     Object.values(known.requests ?? {}).some(({ resume }) => resume === command);
+  // The certificates that have left this computer.
   const exposedFingerprints = [
     ...givenCertificates,
     ...loggedCertificates.filter(({ copies }) => copies.length > 0),
@@ -96,7 +99,7 @@ export async function buildRequest(
     at,
   );
   const notes = noteUnrevocable(unrevocableCount, name, client);
-  if (toRevoke.length === 0 && !isResumed && !isUnknown)
+  if (toRevoke.length === 0 && !isResumed && !isUnknownClient)
     notes.push(t`All known certificates of ${client} are already revoked.`);
   if (dryRun) for (const text of notes) io.err(text);
   const operation: Operation = {
@@ -108,17 +111,18 @@ export async function buildRequest(
       runState.revocation = { certificates };
       return operation;
     },
+    // Runs once the members' hosts are connected, before the plan is made.
     async settle(run, members) {
       // The members' record also lists certificates that other computers have issued.
       const recorded = await listRecorded(members, client, known, run.signal);
-      if (isUnknown && recorded.length === 0) throw createUnknownError(loaded, command, client, clientLog);
+      if (isUnknownClient && recorded.length === 0) throw createUnknownError(loaded, command, client, clientLog);
       const isNew = ({ serial }: CertificateId) =>
         [...knownCertificates, ...revoked, ...certificates].every((each) => each.serial !== serial);
       for (const { serial, fingerprint } of recorded.filter(isNew))
         certificates.push({ serial, fingerprint, client, at, authorities: trustedCas.map(identifyAuthority) });
       return run;
     },
-    // The run replaces the client's key. It is kept, because this run or a resumed one needs it to verify that members refuse it.
+    // The run replaces the client's files. The old ones are kept, to verify later that the members refuse them.
     begin: async ({ state }) => (revokesCurrent ? state.clients.saveRevoked(currentFiles) : undefined),
   };
   const request: ConvergeRequest = {
@@ -208,6 +212,7 @@ async function findCertificates(
     each.copies.flatMap(({ to }) => (isAbsolute(to) ? join(to, `${client}.pem`) : [])),
   );
   const exportedPems = await Promise.all(unique(exportedPaths).map((path) => readFile(path, 'utf8').catch(() => '')));
+  // The client certificates that were issued for the members' hosts.
   const hostPems = Object.entries(issued).flatMap(([id, { certificatePem }]) =>
     /\/(?:client|apiserver)$/.test(id) ? certificatePem : [],
   );
@@ -226,7 +231,7 @@ async function findCertificates(
 }
 
 /** @throws WizardError `bad-input` for a file without a certificate */
-async function readGiven(files: readonly string[]): Promise<CertificateInfo[]> {
+async function readCertificateFiles(files: readonly string[]): Promise<CertificateInfo[]> {
   const read = async (file: string) => {
     const bytes = await readFile(expandHome(file)).catch((cause: Error) => {
       throw new WizardError('bad-input', t`Could not read ${file}.`, { why: cause.message, cause });

@@ -3,6 +3,7 @@
 import { type Flags, formatOwnCommand, formatRetry } from '../../../base/retry.ts';
 
 export interface RotateFlags {
+  /** Why the old CA is given up at once: `--stolen` or `--lost`. Absent for a planned rotation. */
   loss?: 'stolen' | 'lost' | undefined;
   /** `--lost` was given. It can be combined with `--stolen`, and `loss` is then 'stolen'. */
   isLost?: boolean | undefined;

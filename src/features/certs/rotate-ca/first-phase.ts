@@ -25,7 +25,7 @@ import type { RotationStep } from './phases.ts';
 export interface FirstPhaseOptions {
   /** The profile with the new `ca` section. */
   profile: Profile;
-  /** The `ca` section before it was changed, where that is known. */
+  /** The `ca` section before it was changed; undefined if that is unknown. */
   former: Profile['ca'] | undefined;
   state: ControllerState;
   /** PEM of the CAs that were replaced after earlier thefts. */
@@ -43,9 +43,10 @@ export interface FirstPhaseOptions {
 }
 
 interface NewCa {
+  /** By anchor, which is what a CA is trusted for: clients or peers. */
   cas: Partial<Record<Anchor, CaPart>>;
   keys?: RotationStep['keys'];
-  /** A client certificate from the new CA; absent with an external CA. */
+  /** A client certificate from the new CA; absent if the CA cannot sign right away. */
   client?: IssuedLeaf;
 }
 
@@ -53,13 +54,14 @@ interface NewCa {
 export async function createFirstStep(options: FirstPhaseOptions): Promise<RotationStep> {
   const { profile, state, loss, now } = options;
   assertKnown(options);
+  // "Own" CAs are created by etcd-wizard and kept on this computer.
   const { cas: newCas, ...keysAndClient } = await (hasOwnAuthority(profile)
     ? createOwnCas(options)
     : inspectExternalCa(options));
   const cas: Rotation['cas'] = {};
   for (const anchor of ['client', 'peer'] as const) {
     const to = newCas[anchor];
-    if (to) cas[anchor] = { from: getPresentCa(state.ca, anchor, profile), to };
+    if (to) cas[anchor] = { from: getOldCa(state.ca, anchor, profile), to };
   }
   const signer = findOldSigner(options);
   // The phases overlap both CAs to avoid downtime. That protects nothing once a CA has expired, because the members already
@@ -69,6 +71,7 @@ export async function createFirstStep(options: FirstPhaseOptions): Promise<Rotat
   );
   const atOnce = loss !== undefined || hasExpiredCa;
   const rotation: Rotation = {
+    // `trust` adds the new CA beside the old one. `removal` is the last phase, which leaves only the new one.
     phase: atOnce ? 'removal' : 'trust',
     since: now,
     cas,
@@ -97,13 +100,13 @@ async function createOwnCas({ profile, source, passphrase: givenPassphrase, now 
   const passphrase = givenPassphrase ?? (await source.offerPassphrase?.());
   const { encryptKey } = await import('../../../pki/private-key.ts');
   const anchors: Anchor[] = profile.ca.peers === 'same' ? ['client'] : ['client', 'peer'];
-  const minted = new Map<Anchor, CaMaterials>();
+  const createdCas = new Map<Anchor, CaMaterials>();
   for (const anchor of anchors) {
     // The date tells the new CA from the old one, for users and for programs that select a CA by name.
     const commonName = `${getCaName(profile, anchor)} ${new Date(now).toISOString().slice(0, 16).replace('T', ' ')}`;
-    minted.set(anchor, await source.mint(anchor, { commonName, validityDays: getCaDays(profile) }));
+    createdCas.set(anchor, await source.mint(anchor, { commonName, validityDays: getCaDays(profile) }));
   }
-  const entries = [...minted];
+  const entries = [...createdCas];
   return {
     cas: Object.fromEntries(
       entries.map(([anchor, { certificatePem, chainPem }]) => [
@@ -117,7 +120,7 @@ async function createOwnCas({ profile, source, passphrase: givenPassphrase, now 
         passphrase === undefined ? keyPem : encryptKey(keyPem, passphrase),
       ]),
     ),
-    ...(await issueTestClient(profile, minted.get('client'), now)),
+    ...(await issueTestClient(profile, createdCas.get('client'), now)),
   };
 }
 
@@ -149,10 +152,15 @@ async function inspectExternalCa({
   // Logins that this computer lacks are no obstacle: the rotation's plan provides them.
   await source.access?.plan(specs, []);
   const { name, anchors, chainPem, findings, signs } = await source.inspect(specs);
-  const [stop] = findings.filter(({ severity }) => severity === 'stop');
-  if (stop) throw new WizardError('preflight', stop.what, { why: stop.why, next: stop.remedy });
+  const [blockingFinding] = findings.filter(({ severity }) => severity === 'stop');
+  if (blockingFinding)
+    throw new WizardError('preflight', blockingFinding.what, {
+      why: blockingFinding.why,
+      next: blockingFinding.remedy,
+    });
   const certificatePem = anchors.client;
   if (certificatePem === undefined) throw new WizardError('bug', t`${name} has no certificate.`);
+  // The new CA must not accept the certificates of an earlier theft, nor those of this one.
   if (stolen.length > 0) assertUnrelated(name, certificatePem, stolen.join('\n'));
   if (loss === 'stolen') {
     const rotatingCas = Object.values(state.rotation?.cas ?? {}).flatMap(({ from, to }) => [from, to]);
@@ -172,6 +180,7 @@ async function inspectExternalCa({
       ],
     });
   const client = findClient(profile);
+  // A CA that signs only later, from CSRs, cannot issue the test certificate.
   const issued = signs === 'now' && client ? await (await source.open()).issue([client]) : [];
   return {
     cas: { client: { certificatePem, ...(chainPem && { chainPem }) } },
@@ -193,7 +202,7 @@ function assertKnown({ profile: { name }, state, loss, isLost, commands }: First
 }
 
 /** The CA that an anchor rotates away from. If client and peer CAs are being merged, that is both of them. */
-function getPresentCa({ client, peer }: ControllerState['ca'], anchor: Anchor, { ca: { peers } }: Profile): CaPart {
+function getOldCa({ client, peer }: ControllerState['ca'], anchor: Anchor, { ca: { peers } }: Profile): CaPart {
   const oldCa = anchor === 'peer' && peer ? peer : client;
   if (oldCa === undefined) return { certificatePem: '' };
   const mergedPems = peers === 'same' && peer ? [peer.certificatePem] : [];

@@ -29,7 +29,10 @@ export interface RotationStep {
   client?: IssuedLeaf;
 }
 
-/** @param command resumes this phase */
+/**
+ * @param command resumes this phase
+ * @param clients how the phase treats the cluster's clients; `distrustsClients` is set after a theft
+ */
 export const createPhase = (
   step: RotationStep,
   command: string,
@@ -45,6 +48,7 @@ export const createPhase = (
     owns: ownFields('ca', 'certificates.keyAlgorithm', 'certificates.validityDays'),
     // A gradual rotation needs every member, because one that misses a phase would be locked out.
     allowed: step.rotation.atOnce ? { skipsAbsent: true } : {},
+    // The rotation records its own progress, so it needs no entry among the unfinished runs.
     hasOwnRecord: true,
     isGradual: true,
     headline,
@@ -53,8 +57,8 @@ export const createPhase = (
       if (step.begins) state.cas.next = step.rotation;
       return operation;
     },
-    // After a theft, hosts that were not reached are recorded before any key changes, so that no later run gives them new keys
-    // unasked.
+    // After a theft, hosts that were not reached are recorded before any key changes, as "withheld". No later run gives
+    // them new keys without asking.
     async begin({ state, profile }, reached) {
       const missing = profile.hosts.map(({ name }) => name).filter((name) => !reached.has(name));
       if (clients.distrustsClients) await state.saveWithheld((hosts) => [...hosts, ...missing]);
@@ -85,7 +89,7 @@ export function getNextStep(rotation: Rotation, now: number, isGivenUp = false):
 /**
  * Records on this computer that a phase begins.
  *
- * Guard: no key from before a theft is signed. Every `--stolen` passes here, which archives the open CSRs.
+ * After a theft, no older key may be signed. Every `--stolen` run calls this function, which therefore archives the open CSRs.
  * @throws WizardError `state` if another run has begun or ended a phase since this one was planned
  */
 export async function beginPhase(
@@ -96,13 +100,15 @@ export async function beginPhase(
     throw new WizardError('state', t`Another run has since continued the CA rotation for ${profile.name}.`, {
       next: [t`Check its progress:`, `etcd-wizard certs list ${quote(profileName)}`],
     });
-  // Removes a test certificate that an earlier, unrecorded rotation may have left.
+  // The "probe" is a second client certificate, for members that refuse the main one. This removes one
+  // that an earlier, unrecorded rotation may have left.
   if (before === undefined || keys) await state.clients.deleteProbe();
   // This phase replaces the client certificate, so the old one is kept for members that do not trust the new CA yet.
   const replacesClient = rotation.phase === 'certificates' || (rotation.atOnce && before?.phase !== 'certificates');
   const oldClient = replacesClient ? await readClientCredentials(profile, state) : undefined;
   if (client && !rotation.atOnce) await state.clients.saveProbe(client);
   if (oldClient) await state.clients.saveProbe({ certificatePem: oldClient.certPem, keyPem: oldClient.keyPem });
+  // Other CAs than before mean that this rotation replaces an unfinished one.
   if (before && !isDeepStrictEqual(before.cas, rotation.cas)) await state.cas.abandon(before);
   if (rotation.stolen) {
     // The thief may have the keys of open CSRs, so no later run may use them.

@@ -32,7 +32,7 @@ import { createPhase, getNextStep, type RotationStep } from './phases.ts';
 export interface NewCa extends RotateFlags {
   /** The new `ca` section, which the first phase writes to the profile. */
   ca?: ProfileFile['ca'];
-  /** Finishes the rotation that a theft has begun, instead of starting over. */
+  /** Finishes the rotation that an earlier `--stolen` run began, instead of starting over. */
   continuesTheft?: boolean;
   /** Starts over even if a rotation is in progress, because its new CA is gone. */
   abandonsRotation?: boolean;
@@ -56,7 +56,11 @@ export const buildRequest = async (
   around: (converge, run) => rotate(io, reference, options, converge, run),
 });
 
-/** Continues the current rotation, or begins one. @throws WizardError */
+/**
+ * Continues the current rotation, or begins one.
+ * @param converge plans and applies one phase
+ * @throws WizardError
+ */
 export async function rotate(
   io: CommandIo,
   name: string,
@@ -64,6 +68,7 @@ export async function rotate(
   converge: Converge,
   run: RunContext,
 ): Promise<RunEnd> {
+  // `loss` says whether the old CA was "stolen" or "lost". It is absent for a planned rotation.
   const { goesOn = true, allPhases, loss, advice = [] } = options;
   const isStolen = loss === 'stolen';
   const command = formatCommands(name, options).withoutCa;
@@ -71,6 +76,7 @@ export async function rotate(
   for (;;) {
     const request = await preparePhase(io, name, options, { ...run, access: options });
     const { outcome, summary, skipped, plan, applied } = await converge(request, run).catch((thrown: unknown) => {
+      // "waiting": an external CA has yet to sign. After a theft, the error also offers a self-signed CA, which needs no wait.
       throw isStolen && getErrorCode(thrown) === 'waiting' ? withSelfSigned(thrown, command) : thrown;
     });
     // Declining a later phase keeps the result of the earlier ones.
@@ -80,6 +86,7 @@ export async function rotate(
     const remainingAccess = isStolen
       ? listRemainingAccess({ ca, wasExternal: wasExternalCa(request.step), skipped, command })
       : [];
+    // Where the clients' files have been exported or installed.
     const places = await openState(io, request.profile).readClientPlaces();
     const clients = { profile: applied ?? request.profile.profile, profileArg: quote(name), places };
     const steps = listStepsAfter(clients, rotation);
@@ -148,7 +155,7 @@ export async function preparePhase(
       t`Add this to the file, then run the command again without --to:`,
       `ca: ${JSON.stringify(ca)}`,
     ]);
-  const known = await state.read();
+  const records = await state.read();
   const stolenCas = await state.cas.stolen();
   const passphrase = hasOwnAuthority(profile) ? await readNewPassphrase(io, state, profile.name, caAccess) : undefined;
   const { createFirstStep } = await import('./first-phase.ts');
@@ -157,7 +164,7 @@ export async function preparePhase(
       profile,
       // If an interrupted run has already saved the new `ca` section, the old CA's source is unknown.
       former: ca && !isDeepStrictEqual(ca, loaded.file.ca) ? loaded.profile.ca : undefined,
-      state: known,
+      state: records,
       stolen: stolenCas,
       source,
       passphrase,
@@ -187,7 +194,7 @@ function withoutCa(state: ClusterState): ClusterState {
   });
 }
 
-/** The new key gets a passphrase where the old one has one. */
+/** The new key gets a passphrase if the old one has one. */
 async function readNewPassphrase(
   io: CommandIo,
   state: ClusterState,

@@ -28,7 +28,8 @@ const adviseSelfSigned = (command: string): [text: string, command: string] => [
 export function withSelfSigned(thrown: unknown, command: string): WizardError {
   const error = asWizardError(thrown);
   const [text, retry] = adviseSelfSigned(command);
-  if (error.next.includes(nameProgram(retry))) return error;
+  const hasAdviceAlready = error.next.includes(nameProgram(retry));
+  if (hasAdviceAlready) return error;
   return error.extend({ next: [...error.next, text, retry] });
 }
 
@@ -46,19 +47,21 @@ export const warnOfWaiting =
       what: STILL_IN,
       why: t`That has to wait until the external CA has signed.`,
       remedy: adviseSelfSigned(command),
+      // Shows the warning beside the confirmation, even if the user has accepted it before.
       isLoss: true,
     });
 
-interface Result {
+interface FinishedRotation {
   ca: Profile['ca'];
   /** The old CA exists outside this cluster, so the user may want to go back to it. */
   wasExternal: boolean;
+  /** The members that could not be reached, and still trust the old CA. */
   skipped: readonly string[] | undefined;
   command: string;
 }
 
 /** Lists the ways in which the thief could still get in after the rotation has finished. */
-export function listRemainingAccess({ ca, wasExternal, skipped, command }: Result): string[] {
+export function listRemainingAccess({ ca, wasExternal, skipped, command }: FinishedRotation): string[] {
   const lines: string[] = [];
   if (skipped) lines.push('', t`▲ The thief’s certificates still work on the skipped members: ${skipped.join(', ')}.`);
   if (signsAfterLogin({ ca })) {

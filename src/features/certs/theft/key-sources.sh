@@ -1,5 +1,5 @@
 ## Prints sshd's AuthorizedKeysFile and AuthorizedKeysCommand settings. It reads both "sshd -T", which follows every Include, and
-## the files, which alone show Match blocks.
+## the files, because only they show Match blocks.
 {
   sshd -T
   cat /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf

@@ -15,6 +15,7 @@ import { formatKeyCopy, formatPasswordId } from '../../../hosts/auth.ts';
 import { resolveTarget, type SshTarget } from '../../../hosts/ssh-target.ts';
 import type { ProfileHost } from '../../../profile/schema.ts';
 
+/** The type for ssh-keygen, by the name of the key file. Any other name gets ed25519. */
 const KEY_TYPES: Readonly<Record<string, string>> = { id_ecdsa: 'ecdsa', id_rsa: 'rsa' };
 
 /**
@@ -27,7 +28,7 @@ export async function adviseOnNewKey(io: CommandIo, hosts: readonly ProfileHost[
   const copyCommands: string[] = [];
   for (const { name, address, ssh } of hosts) {
     const target = await resolveTarget(name, address, ssh, io);
-    // A login tries a password only after all keys have failed. So a host that has accepted no password has accepted a key.
+    // A login tries a password only after all keys have failed. So if no password was used for this host, a key still works.
     if (!io.secrets.accepted?.secrets.has(formatPasswordId(target))) continue;
     const { path, isNew } = await chooseKeyFile(target, stolen);
     passwordHosts.push(name);
@@ -42,7 +43,8 @@ export async function adviseOnNewKey(io: CommandIo, hosts: readonly ProfileHost[
 }
 
 /**
- * Chooses one of the key files that a login tries: the first that is free or has another key. Overwriting the stolen key is the
+ * Chooses one of the key files that a login tries: the first that does not exist or has another key. Overwriting the
+ * stolen key is the
  * last resort, because other machines may still require it.
  */
 async function chooseKeyFile({ identityFiles }: SshTarget, stolen: string): Promise<{ path: string; isNew: boolean }> {

@@ -25,14 +25,15 @@ import { type KeyRemoval, listLoginKeys, removeLoginKey } from './ssh-key.ts';
 interface Theft {
   io: CommandIo;
   profile: Profile;
+  /** The profile's name or path, as the user typed it. */
   reference: string;
   access: AccessOptions;
 }
 
 interface Precautions {
-  /** For the rest of the command. If the user has named a stolen host, this makes no connection to it. */
+  /** The `io` for the rest of the command. If the user has named a stolen host, it refuses connections to that host. */
   io: CommandIo;
-  /** What is left to do, for the result. */
+  /** Lines for the final summary: what the user still has to do. */
   advice: string[];
 }
 
@@ -62,15 +63,15 @@ export async function wantsSelfSigned(io: CommandIo, profile: Profile): Promise<
  * @param wasAsked an earlier run has taken these steps
  */
 export async function shutOutThief(
-  given: CommandIo,
+  originalIo: CommandIo,
   reference: string,
   access: AccessOptions,
   wasAsked = false,
 ): Promise<Precautions> {
-  const { profile } = await openProfile(given, reference);
+  const { profile } = await openProfile(originalIo, reference);
   const stolen =
-    canAsk(given) && !wasAsked ? await choose<Stolen>(given, t`What was stolen?`, STOLEN_CHOICES) : undefined;
-  const { io, advice } = await takePrecautions({ io: given, profile, reference, access }, stolen);
+    canAsk(originalIo) && !wasAsked ? await choose<Stolen>(originalIo, t`What was stolen?`, STOLEN_CHOICES) : undefined;
+  const { io, advice } = await takePrecautions({ io: originalIo, profile, reference, access }, stolen);
   const secrets = listSecrets(profile, stolen, quote(reference));
   return { io, advice: [...(advice.length > 0 ? ['', ...advice] : []), '', ...secrets] };
 }
@@ -79,6 +80,7 @@ async function takePrecautions(theft: Theft, stolen: Stolen | undefined): Promis
   const { io, reference } = theft;
   if (stolen === 'host') return removeHost(theft);
   if (stolen === 'computer') return { io, advice: await removeStolenKey(theft) };
+  // A recovery kit gives no login to the hosts, so the new CA is enough.
   if (stolen === 'kit') return { io, advice: [] };
   const advice = [
     ...adviseOnKey(theft, t`If a computer was stolen, its SSH key still opens the hosts.`),
@@ -139,11 +141,11 @@ async function removeStolenKey(theft: Theft): Promise<string[]> {
   const removals = await removeLoginKey(io, profile, access, key);
   const problems = listProblems(removals).join(' ');
   const removed = removals.filter(({ isRemoved }) => isRemoved).map(({ host }) => host);
-  const newKey = await adviseOnNewKey(io, removed, key.blob);
-  // The hosts have changed already, and the result is not shown if the user declines the plan that follows.
+  const newKeyAdvice = await adviseOnNewKey(io, removed, key.blob);
+  // This is printed at once: the hosts have changed, and the summary is not shown if the user declines the plan that follows.
   io.err(problems || t`The key was removed from every host, and this computer can still log in.`);
-  for (const line of newKey) io.err(line);
-  return problems === '' ? newKey : [...newKey, ...adviseOnKey(theft, problems)];
+  for (const line of newKeyAdvice) io.err(line);
+  return problems === '' ? newKeyAdvice : [...newKeyAdvice, ...adviseOnKey(theft, problems)];
 }
 
 function listProblems(removals: readonly KeyRemoval[]): string[] {

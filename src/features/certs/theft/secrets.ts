@@ -9,6 +9,7 @@ import { listConsumerKinds } from '../../../profile/consumers.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { formatKitCommand } from '../../../state/last-pack.ts';
 
+/** What was stolen: a computer that runs etcd-wizard, one of the cluster's hosts, or a recovery kit. */
 export type Stolen = 'computer' | 'host' | 'kit';
 
 /** @param stolen undefined if the user could not be asked */
@@ -17,8 +18,8 @@ export function listSecrets(
   stolen: Stolen | undefined,
   profileArg: string,
 ): string[] {
-  const kinds = listConsumerKinds({ consumers });
-  const hasKubeadm = topology === 'stacked' || kinds.includes('kubeadm');
+  const clientPrograms = listConsumerKinds({ consumers });
+  const hasKubeadm = topology === 'stacked' || clientPrograms.includes('kubeadm');
   const secrets = [
     t`passwords and tokens that are stored in etcd, such as Kubernetes secrets`,
     stolen !== 'kit' && t`the SSH and sudo passwords of the hosts`,
@@ -28,7 +29,7 @@ export function listSecrets(
     stolen !== 'kit' &&
       hasKubeadm &&
       t`Kubernetes’ CA and service account keys in /etc/kubernetes/pki, if the thief could read a control plane host`,
-    kinds.includes('k3s') && t`K3s’s token`,
+    clientPrograms.includes('k3s') && t`K3s’s token`,
     signsAfterLogin({ ca }) && t`the logins to Vault`,
     // A stolen host does not give away an intermediate CA's key, which is never on a host.
     stolen !== 'host' &&

@@ -36,26 +36,26 @@ async function withHosts<T>(
   io: CommandIo,
   hosts: readonly ProfileHost[],
   { excludedKey, ...access }: AccessOptions & { excludedKey?: string },
-  work: (opened: Transport | WizardError, host: ProfileHost) => Promise<T>,
+  work: (connection: Transport | WizardError, host: ProfileHost) => Promise<T>,
 ): Promise<T[]> {
   const interaction = await createInteraction(io);
   // This computer's key may be the stolen one, so do not offer to install it.
   const secret: Interaction['secret'] = ({ answerKeyOffer: _, ...question }) => interaction.secret(question);
   const options = buildConnectOptions(io, { ...interaction, secret }, io.signal, access);
-  return withTransports(hosts, { ...options, excludedKey }, async (opened) => {
-    for (const each of opened.values()) if (each instanceof WizardError && each.code === 'interrupted') throw each;
+  return withTransports(hosts, { ...options, excludedKey }, async (connections) => {
+    for (const each of connections.values()) if (each instanceof WizardError && each.code === 'interrupted') throw each;
     const results: T[] = [];
     for (const host of hosts)
-      results.push(await work(opened.get(host.name) ?? new WizardError('bug', host.name), host));
+      results.push(await work(connections.get(host.name) ?? new WizardError('bug', host.name), host));
     return results;
   });
 }
 
 export async function listLoginKeys(io: CommandIo, { hosts }: Profile, access: AccessOptions): Promise<LoginKey[]> {
-  const texts = await withHosts(io, hosts, access, async (opened) => {
-    if (opened instanceof WizardError) return '';
+  const texts = await withHosts(io, hosts, access, async (connection) => {
+    if (connection instanceof WizardError) return '';
     const options = { signal: io.signal, label: t`read the SSH keys` };
-    return (await opened.exec(READ_KEYS, options)).stdout.toString();
+    return (await connection.exec(READ_KEYS, options)).stdout.toString();
   });
   const keys = [...texts.join('\n').matchAll(KEY_LINE)].map(([, blob = '', comment = '']) => {
     const digest = createHash('sha256').update(Buffer.from(blob, 'base64')).digest('base64');
@@ -88,32 +88,38 @@ export function removeLoginKey(
   const backupSuffix = `before-${formatStamp(Date.now())}`;
   const hasOtherLogin = async (host: ProfileHost): Promise<boolean> => {
     const withoutKey = { ...access, excludedKey: blob };
-    const [isOpen] = await withHosts(io, [host], withoutKey, async (opened) => !(opened instanceof WizardError));
-    return isOpen === true;
+    const [canLogIn] = await withHosts(
+      io,
+      [host],
+      withoutKey,
+      async (connection) => !(connection instanceof WizardError),
+    );
+    return canLogIn === true;
   };
-  return withHosts(io, hosts, access, async (opened, host): Promise<KeyRemoval> => {
+  return withHosts(io, hosts, access, async (connection, host): Promise<KeyRemoval> => {
     const { name } = host;
     const keepKey = (problem: string) => ({ host, isRemoved: false, problem });
-    if (opened instanceof WizardError) {
-      if (opened.code === 'host-withheld') return keepKey(`${opened.message} ${t`It still has the key.`}`);
+    if (connection instanceof WizardError) {
+      // "host-withheld": the wizard must not log in to this host, because it may be stolen.
+      if (connection.code === 'host-withheld') return keepKey(`${connection.message} ${t`It still has the key.`}`);
       return keepKey(t`${name} could not be reached, so it still has the key.`);
     }
-    const onlyLogin = t`This computer has no other login to ${name}, so the key stays. Add a new key first, with ssh-keygen and ssh-copy-id.`;
-    if (!(await hasOtherLogin(host))) return keepKey(onlyLogin);
+    const noOtherLoginText = t`This computer has no other login to ${name}, so the key stays. Add a new key first, with ssh-keygen and ssh-copy-id.`;
+    if (!(await hasOtherLogin(host))) return keepKey(noOtherLoginText);
     const label = t`remove the SSH key`;
-    if ((await opened.exec(REMOVE_KEY, { args: [blob, backupSuffix], label })).code !== 0)
+    if ((await connection.exec(REMOVE_KEY, { args: [blob, backupSuffix], label })).code !== 0)
       return keepKey(t`The key could not be removed on ${name}.`);
     // The ssh program cannot be told to skip a key, so check again. The first connection stays open to put the key back.
     if (!(await hasOtherLogin(host).catch(() => false))) {
-      await opened.exec(RESTORE_KEY, { args: [backupSuffix], label });
-      return keepKey(onlyLogin);
+      await connection.exec(RESTORE_KEY, { args: [backupSuffix], label });
+      return keepKey(noOtherLoginText);
     }
     // The same key often opens root's account, too.
     const options = { args: [REMOVE_KEY, blob, backupSuffix], label, privileged: true };
-    const result = await opened.exec(REMOVE_KEY_EVERYWHERE, options).catch(() => undefined);
+    const result = await connection.exec(REMOVE_KEY_EVERYWHERE, options).catch(() => undefined);
     if (result?.code !== 0)
       return { host, isRemoved: true, problem: t`The key may still open other accounts on ${name}.` };
-    return { host, isRemoved: true, otherSources: await listOtherSources(opened) };
+    return { host, isRemoved: true, otherSources: await listOtherSources(connection) };
   });
 }
 
@@ -123,6 +129,7 @@ const SEARCHED = /^(?:none|(?:%h\/|~\/)?\.ssh\/authorized_keys2?)$/;
 async function listOtherSources(transport: Transport): Promise<string[]> {
   const options = { label: t`read the SSH keys`, privileged: true };
   const result = await transport.exec(KEY_SOURCES, options).catch(() => undefined);
+  // If the settings cannot be read, the warning names the setting itself, which may point anywhere.
   if (result?.code !== 0) return ['AuthorizedKeysFile'];
   const sources: string[] = [];
   for (const line of result.stdout.toString().split('\n')) {

@@ -1,6 +1,6 @@
 /**
- * Guard: after a theft, no stolen certificate may chain up to the new CA. A different CA certificate is not enough for that: it
- * may have the old key, or be the old CA's parent. Every `--stolen` passes here, unless the wizard creates the new CA itself.
+ * After a theft, no stolen certificate may chain up to the new CA. A different CA certificate is not enough for that: it
+ * may have the old key, or be the old CA's parent. Every `--stolen` run checks this, unless the wizard creates the new CA itself.
  */
 
 import { X509Certificate } from 'node:crypto';
