@@ -12,6 +12,7 @@ import { type Findings, note, stop, warn } from '../../plan/finding.ts';
 /** Room for the next segment of the write-ahead log, which etcd allocates in one piece. */
 const RESERVE_BYTES = 64 * 2 ** 20;
 
+/** The new database is as large as the part in use. If a member does not report that part, the whole size counts. */
 export const getNeededBytes = ({ sample }: MemberHealth): number =>
   (sample.dbInUseBytes || (sample.dbBytes ?? 0)) + RESERVE_BYTES;
 
@@ -19,7 +20,8 @@ export const getNeededBytes = ({ sample }: MemberHealth): number =>
 export async function readFreeBytes(transport: Transport, dataDir: string, signal: AbortSignal) {
   const readSpace = (privileged: boolean) =>
     transport.exec(FREE_SPACE, { args: [dataDir], privileged, signal, label: t`check free disk space` });
-  // Root is tried first, but is only needed if the data directory is a link or a separate mount in a closed folder.
+  // Root is tried first, but is only needed if the data directory is a link or a separate mount in a folder that only
+  // root can enter.
   const { code, stdout } = await readSpace(true).catch(() => readSpace(false));
   const kilobytes = /^\d+$/.exec(stdout.toString().trim())?.[0];
   return code === 0 && kilobytes !== undefined ? Number(kilobytes) * 1024 : undefined;
@@ -33,7 +35,7 @@ export const describeShortage = (member: MemberHealth, freeBytes: number) => ({
 
 /**
  * @param freeBytes by member, where known
- * @param mayShrink a compaction comes first and may lower the need, so a shortage only warns and is checked again then
+ * @param mayShrink a compaction comes first and may lower the need, so a shortage only warns; it is checked again afterward
  */
 export function checkDiskSpace(
   members: readonly MemberHealth[],

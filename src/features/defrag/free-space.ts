@@ -48,13 +48,14 @@ export interface SpaceResult {
 
 /** An election, after a leader has handed over, ends within seconds. */
 const ELECTION_MS = 5000;
+/** The TTL of the lease that serves as a test write. */
 const LEASE_SECONDS = 5;
 /** How long a member may take after its defragmentation to apply what was written meanwhile. */
 const CATCH_UP_MS = 10 * 60_000;
 
 /** No member has this id: etcd derives ids from a hash. */
 const UNUSED_MEMBER_ID = '1';
-/** etcd commits its database every 100 ms. */
+/** Long enough for one commit of etcd's database, which happens every 100 ms. */
 const COMMIT_MS = 300;
 
 const isDefragmentation = ({ id }: Action): boolean => id.startsWith('defragment:');
@@ -79,8 +80,10 @@ export async function readSpacePlan(
     const draft = planSpace(input, isCompacted);
     const hosts = draft.actions.filter(isDefragmentation).map(({ host }) => host);
     if (hosts.length === 0) return { plan: draft, revision };
-    const free = await Promise.all(hosts.map(async (host) => [host, await target.readFreeBytes?.(host)] as const));
-    return { plan: planSpace({ ...input, freeBytes: new Map(free) }, isCompacted), revision };
+    const freeByHost = await Promise.all(
+      hosts.map(async (host) => [host, await target.readFreeBytes?.(host)] as const),
+    );
+    return { plan: planSpace({ ...input, freeBytes: new Map(freeByHost) }, isCompacted), revision };
   } catch (thrown) {
     if (!(thrown instanceof EndpointError)) throw thrown;
     throw new WizardError('quorum', t`${target.cluster} has no quorum: ${health.quorum}.`, {
@@ -109,9 +112,9 @@ export async function freeSpace(target: SpaceTarget, run: SpaceRun): Promise<Spa
     });
   if (!(await interaction.acceptPlan(plan, false))) return { outcome: 'declined', summary: [t`Nothing was changed.`] };
   const before = await sampleCluster(target);
-  const work = new SpaceReclaimer(target, run, revision);
+  const reclaimer = new SpaceReclaimer(target, run, revision);
   try {
-    await work.carryOut(plan);
+    await reclaimer.carryOut(plan);
   } catch (thrown) {
     if (!signal.aborted) throw withResumeCommand(thrown, target.commands.again);
     throw new WizardError('interrupted', t`Interrupted. Completed steps remain in effect.`, {
@@ -161,6 +164,7 @@ class SpaceReclaimer {
       await this.#changeThrough(host, (client) => this.#compact(client));
       const health = await this.#waitForAllMembers(ELECTION_MS);
       const member = health.members.find(({ name }) => name === host);
+      // `mayPay`: a defragmentation may reclaim enough to be worth it. A returned text is the reason for skipping.
       if (member === undefined || !mayPay(health, member)) return t`too little space to reclaim`;
       await this.#assertDiskSpace(member, health);
       if (health.leader === host) await this.#moveLeadership(member, health);
@@ -177,9 +181,9 @@ class SpaceReclaimer {
   async #assertDiskSpace(member: MemberHealth, health: ClusterHealth): Promise<void> {
     const free = await this.#target.readFreeBytes?.(member.name);
     if (free === undefined || free >= getNeededBytes(member)) return;
-    const recounted = hasNoSpace(health) ? await this.#refreshUsedBytes(member) : member;
-    if (free >= getNeededBytes(recounted)) return;
-    const { what, why, remedy } = describeShortage(recounted, free);
+    const refreshedMember = hasNoSpace(health) ? await this.#refreshUsedBytes(member) : member;
+    if (free >= getNeededBytes(refreshedMember)) return;
+    const { what, why, remedy } = describeShortage(refreshedMember, free);
     const next = [...remedy, t`Then run this again:`, this.#target.commands.again];
     throw new WizardError('remote', what, { host: member.name, partial: true, why, next });
   }
@@ -276,6 +280,7 @@ class SpaceReclaimer {
   }
 
   async #compact(client: EndpointClient): Promise<undefined> {
+    // `#revision` is the revision to compact to; 0 means no compaction.
     if (this.#revision > 0) await client.compact(this.#revision);
     return undefined;
   }

@@ -39,11 +39,13 @@ export const defrag: Feature = {
       title: t`Reclaim space`,
       detail: t`compact and defragment the database`,
       operation: { kind: 'defrag' },
+      // The entry in the plain-text menu.
       plain: ({ io }, name) => ({ run: async () => (await import('./run.ts')).runDefrag(io, name, {}) }),
     },
   ],
   operations: {
     defrag: { start: async (io, name, _operation, run) => (await import('./run.ts')).defragSaved(io, name, run) },
   },
+  // What is shown after an interrupted run.
   journal: { defrag: { describe: () => t`Defragmentation has not finished.` } },
 };

@@ -9,6 +9,7 @@ import { askFirst, type ClusterTarget, sampleLinks, withLinks } from '../../heal
 /** @returns the target with the members that the cluster lists, or unchanged if no endpoint answers */
 export const withAllMembers = <T extends ClusterTarget>(target: T): Promise<T> =>
   withLinks(target, async (links) => {
+    // A link is a connection to one endpoint, and a sample is its status. Only an endpoint with quorum has a current list.
     const samples = await sampleLinks(links);
     const servingLinks = links.filter((_, index) => samples[index]?.quorumRead);
     try {

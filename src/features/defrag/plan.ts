@@ -19,6 +19,7 @@ import { checkDiskSpace } from './disk.ts';
  */
 const KEPT_REVISIONS = 10_000;
 
+/** `isLoss` marks a finding about something that the run takes away. It is shown beside the confirmation. */
 const HISTORY_DELETED = note('history-deleted', [], {
   what: t`Old revisions are deleted permanently. Current values are kept.`,
   why: '',
@@ -54,8 +55,8 @@ export const chooseRevision = ({ health, revision }: Pick<SpaceInput, 'health' |
  */
 export function mayPay(health: ClusterHealth, { sample, quotaBytes }: MemberHealth, compacts = false): boolean {
   const { dbBytes = 0, dbInUseBytes = 0 } = sample;
-  // A full database takes no writes, so etcd has not counted what a compaction freed, and only the file's size tells.
-  // A member whose file is small has been defragmented already, by an interrupted run.
+  // A full database takes no writes, so etcd has not counted what a compaction freed, and only the file's size is known.
+  // A file below 80% of the quota (or of the largest file, if the quota is unknown) was defragmented by an interrupted run.
   if (hasNoSpace(health))
     return dbBytes >= 0.8 * (quotaBytes ?? Math.max(...health.members.map((each) => each.sample.dbBytes ?? 0)));
   return isWorthDefragmenting({ dbBytes, dbInUseBytes: compacts ? 0 : dbInUseBytes }, quotaBytes);
@@ -73,6 +74,7 @@ export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
     .filter(({ role }) => role !== 'learner')
     .sort((a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'));
   const membersToDefragment = members.filter((member) => mayPay(health, member, compacts));
+  // The fields that every plan must have. No cluster token is needed here.
   const base = {
     cluster,
     state: 'running' as const,
@@ -83,9 +85,9 @@ export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
   };
   if (membersToDefragment.length === 0 && !isFull) return { ...base, findings: [], actions: [] };
   const findings = flattenFindings([
-    findObstacles(input),
+    findBlockers(input),
     input.freeBytes && checkDiskSpace(membersToDefragment, input.freeBytes, compacts || isFull),
-    warnOfFaults(membersToDefragment),
+    warnOfKnownBugs(membersToDefragment),
     warnOfOutage(health, membersToDefragment),
   ]);
   if (findings.some(({ severity }) => severity === 'stop')) return { ...base, findings, actions: [] };
@@ -93,6 +95,7 @@ export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
   return {
     ...base,
     findings: compacts ? [...findings, HISTORY_DELETED] : findings,
+    // "mend" is the general kind of action for a repair. `column` is where the run screen shows it.
     actions: [
       ...(compacts
         ? planAction('mend', leaderOrFirst, {
@@ -124,7 +127,7 @@ export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
   };
 }
 
-function findObstacles({ health, commands }: SpaceInput): Findings {
+function findBlockers({ health, commands }: SpaceInput): Findings {
   const absentMembers = listWaitReasons(health);
   return [
     absentMembers.length > 0 &&
@@ -153,7 +156,7 @@ function findObstacles({ health, commands }: SpaceInput): Findings {
 /** Known bugs that strike only if a member is killed during the work, for example by a power cut. */
 const FAULTS_AFTER_KILL = ['killed-defragmentation', 'killed-compaction'];
 
-function warnOfFaults(members: readonly MemberHealth[]): Findings {
+function warnOfKnownBugs(members: readonly MemberHealth[]): Findings {
   const versions = [...new Set(members.flatMap(({ sample }) => (sample.version ? cleanLine(sample.version) : [])))];
   return versions.flatMap((version) => {
     const hosts = members.filter(({ sample }) => sample.version === version).map(({ name }) => name);
@@ -174,7 +177,8 @@ function warnOfFaults(members: readonly MemberHealth[]): Findings {
 }
 
 function warnOfOutage({ total }: ClusterHealth, members: readonly MemberHealth[]): Findings {
-  if (total > 2 || members.length === 0) return undefined;
+  const toleratesFailure = total > 2;
+  if (toleratesFailure || members.length === 0) return undefined;
   return warn(
     'defragmentation-outage',
     members.map(({ name }) => name),

@@ -21,20 +21,27 @@ export interface DefragOptions extends TargetFlags {
   usage?: boolean;
 }
 
-/** @returns 0; with `--dry-run` as `plan` @throws WizardError */
-export async function runDefrag(io: CommandIo, given: string | undefined, options: DefragOptions): Promise<number> {
-  const name = await chooseProfile(io, 'defrag', given, options);
+/**
+ * @returns the exit code: 0, or with `--dry-run` the same as for `plan`
+ * @throws WizardError
+ */
+export async function runDefrag(
+  io: CommandIo,
+  profileArgument: string | undefined,
+  options: DefragOptions,
+): Promise<number> {
+  const name = await chooseProfile(io, 'defrag', profileArgument, options);
   return withTarget(io, name, options, async (target, state) => {
     if (options.usage) return (await import('./show-usage.ts')).showUsage(io, target);
     if (options.dryRun) {
       const emit = createEventPrinter(io);
       const { plan } = await readSpacePlan(target, { emit, signal: io.signal });
-      const isStopped = plan.findings.some(({ severity }) => severity === 'stop');
-      const hasNothing = plan.actions.length === 0 && !isStopped;
-      if (hasNothing && !io.flags.json) io.out(describeNothing(target));
+      const isBlocked = plan.findings.some(({ severity }) => severity === 'stop');
+      const hasNothingToDo = plan.actions.length === 0 && !isBlocked;
+      if (hasNothingToDo && !io.flags.json) io.out(describeNothing(target));
       else emit({ type: 'plan', plan });
-      if (isStopped) return EXIT.failed;
-      return hasNothing ? EXIT.ok : EXIT.changes;
+      if (isBlocked) return EXIT.failed;
+      return hasNothingToDo ? EXIT.ok : EXIT.changes;
     }
     await runWithFrontend(io, target.cluster, (run) => defragment(target, state, run));
     return EXIT.ok;
@@ -45,10 +52,14 @@ export async function runDefrag(io: CommandIo, given: string | undefined, option
 export const defragSaved = (io: CommandIo, name: string, run: RunContext): Promise<RunEnd> =>
   withTarget(io, name, {}, (target, state) => defragment(target, state, run));
 
-/** @param state absent for a cluster without a profile */
+/**
+ * Runs the defragmentation, and records it as unfinished until it ends.
+ * @param state absent for a cluster without a profile, for which nothing is recorded
+ */
 const defragment = (target: SpaceTarget, state: ClusterState | undefined, run: RunContext): Promise<RunEnd> =>
-  state?.operations.track({ kind: 'defrag', command: target.commands.again }, run, (by) => freeSpace(target, by)) ??
-  freeSpace(target, run);
+  state?.operations.track({ kind: 'defrag', command: target.commands.again }, run, (trackedRun) =>
+    freeSpace(target, trackedRun),
+  ) ?? freeSpace(target, run);
 
 /**
  * Runs `work` on the saved cluster `name`. Without a name, it runs on the endpoints that flags or the environment give.
@@ -86,8 +97,9 @@ async function withTarget<T>(
   });
 }
 
-const buildCommands = (cluster: readonly string[]): SpaceTarget['commands'] => ({
-  again: quoteAll(['etcd-wizard', 'defrag', ...cluster]),
-  usage: quoteAll(['etcd-wizard', 'defrag', ...cluster, '--usage']),
-  health: quoteAll(['etcd-wizard', 'health', ...cluster]),
+/** @param clusterArgs the arguments that select the cluster: its profile, or its endpoints and certificates */
+const buildCommands = (clusterArgs: readonly string[]): SpaceTarget['commands'] => ({
+  again: quoteAll(['etcd-wizard', 'defrag', ...clusterArgs]),
+  usage: quoteAll(['etcd-wizard', 'defrag', ...clusterArgs, '--usage']),
+  health: quoteAll(['etcd-wizard', 'health', ...clusterArgs]),
 });

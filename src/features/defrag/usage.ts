@@ -30,7 +30,7 @@ const SAMPLE_SIZE = 20;
 const MAX_PREFIXES = 300;
 const OTHER_PREFIXES = '*';
 
-/** The first two names of a path, as in "/registry/pods/"; "" for keys without one. */
+/** The first two path segments of a key, as in "/registry/pods/"; "" for a key without a slash. */
 export const getPrefix = (key: string): string => /^\/?[^/]*\/(?:[^/]+\/)?/.exec(key)?.[0] ?? '';
 
 interface Group extends PrefixUsage {
@@ -45,6 +45,7 @@ export async function readUsage(
   const groups = new Map<string, Group>();
   let keys = 0;
   let revision = 0;
+  // A single zero byte is the lowest key in etcd.
   for (let from: Buffer | undefined = Buffer.from([0]); from !== undefined; ) {
     signal.throwIfAborted();
     const page: Awaited<ReturnType<EndpointClient['listKeys']>> = await client.listKeys(from, PAGE_KEYS);
@@ -60,6 +61,7 @@ export async function readUsage(
       signal.throwIfAborted();
       sampledBytes += await client.measure(key);
     }
+    // So far, `bytes` has only the keys' names. This adds the sample's average value size for each key.
     group.bytes += Math.round((sampledBytes / Math.max(1, group.sampled.length)) * group.keys);
   }
   const prefixes = [...groups.values()].map(({ sampled: _, ...usage }) => usage);
@@ -73,12 +75,13 @@ function countKey(groups: Map<string, Group>, fact: KeyFacts): void {
   groups.set(prefix, group);
   group.keys += 1;
   group.bytes += fact.key.length;
+  // A key's version in etcd is the number of writes since its creation.
   group.writes += fact.version;
   // Reservoir sampling: each key has the same chance to be in the sample, however many there are.
   if (group.sampled.length < SAMPLE_SIZE) group.sampled.push(fact);
   else {
-    const at = Math.floor(Math.random() * group.keys);
-    if (at < SAMPLE_SIZE) group.sampled[at] = fact;
+    const slot = Math.floor(Math.random() * group.keys);
+    if (slot < SAMPLE_SIZE) group.sampled[slot] = fact;
   }
 }
 
