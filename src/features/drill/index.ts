@@ -30,10 +30,12 @@ export const drill: Feature = {
       title: t`Drill`,
       detail: t`test failover and restore; shows the plan first`,
       operation: { kind: 'drill' },
+      // The entry in the plain-text menu.
       plain: ({ io }, name) => ({ run: () => operation.run(io, name, {}) }),
     },
   ],
   operations: { drill: { start: operation.start } },
+  // What is shown after an interrupted drill. Applying the profile (a replay) starts any member that it left stopped.
   journal: { drill: { describe: () => t`The drill has not finished.`, isFinishedByReplay: true } },
   async createHealthCheck({ state, throttle }) {
     const { reportLastDrill } = await import('./last-drill.ts');

@@ -1,4 +1,4 @@
-/** When this cluster last passed a drill. */
+/** Saves and reports when the cluster last passed a drill: the test of failover, restore and certificate renewal. */
 import { join } from 'node:path';
 import { formatRelativeTime } from '../../base/format.ts';
 import { t } from '../../base/language.ts';

@@ -4,6 +4,7 @@
 ## The work runs in a session of its own, so the member comes back even if the SSH connection or etcd-wizard dies. Signals are
 ## caught, not ignored, because etcd would inherit an ignored signal.
 ## Prints `@stopped` and `@started`. Exits with 70 if the member could not be stopped, and 71 if it could not be started.
+## In the job, `words` is the number of STOP_ARGS, which it shifts away to reach START_SCRIPT.
 job='
 trap : HUP INT TERM PIPE
 seconds=$1 words=$2 stop=$3

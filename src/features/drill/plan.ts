@@ -21,9 +21,9 @@ import { readHostSnapshot } from '../snapshots/schedule/failure.ts';
 
 declare module '../../plan/types.ts' {
   interface FeatureActions {
-    /** Tests a renewal: on a host with its own Vault login, on this computer with the CA. */
+    /** Tests a renewal. A host that renews for itself tests its Vault login; otherwise this computer tests the CA. */
     'drill-renewal': Record<never, never>;
-    /** Restores a snapshot into a temporary folder. `snapshot`: on the host; absent: a new one. */
+    /** Restores a snapshot into a temporary folder. `snapshot` is the host's last backup; without it, a new one is taken. */
     'drill-restore': { snapshot?: { path: string; bytes: number; at: number }; version: string };
     /** Stops the member while a client writes. */
     'drill-pause': { seconds: number };
@@ -34,12 +34,14 @@ declare module '../../plan/types.ts' {
 const PAUSE_SECONDS = 10;
 
 export const DRILL: OperationPlan = {
+  // These actions replace the usual plan, which would make the hosts match the profile.
   replace(cluster) {
     const members = orderRestarts(cluster);
     const findings = flattenFindings([
       ...[checkConnections, checkPrivileges, checkReadAccess, checkUnfinishedRestore, checkUnfinishedRemoval].map(
         (check) => check(cluster),
       ),
+      // A `stop` is a finding that blocks the run. An adopted cluster is blocked until its profile has been applied once.
       stopForAdopted(cluster, t`Until then, their services may have different names.`),
       stopWithoutQuorum(cluster),
       describeOutage(cluster),
@@ -65,6 +67,7 @@ export const DRILL: OperationPlan = {
 };
 
 function planRenewal({ hosts, input: { profile } }: ClusterView): Action[] {
+  // "controller" is this computer.
   const localTest = planAction('drill-renewal', 'controller', {
     column: 'renewal',
     title: t`test whether all certificates can be renewed`,
@@ -81,15 +84,15 @@ function planRenewal({ hosts, input: { profile } }: ClusterView): Action[] {
 }
 
 function planRestore({ name, facts, version = '' }: HostView): Action[] {
-  const saved = readHostSnapshot(facts.files[SNAPSHOTS.result]?.content);
+  const lastBackup = readHostSnapshot(facts.files[SNAPSHOTS.result]?.content);
   return planAction('drill-restore', name, {
     column: 'restore',
-    title: saved
-      ? t`restore its snapshot from ${formatMoment(new Date(saved.at))} into a temporary member`
+    title: lastBackup
+      ? t`restore its snapshot from ${formatMoment(new Date(lastBackup.at))} into a temporary member`
       : t`restore a snapshot of the current data into a temporary member`,
-    why: t`It gets its own directory${saved ? t`, with ${formatBytes(saved.bytes)} of data` : ''}, does not listen on the network and is removed afterward.`,
-    commands: [quoteAll(['etcdutl', 'snapshot', 'restore', saved?.path ?? 'SNAPSHOT', '--data-dir', 'TEMPORARY'])],
-    ...(saved && { snapshot: saved }),
+    why: t`It gets its own directory${lastBackup ? t`, with ${formatBytes(lastBackup.bytes)} of data` : ''}, does not listen on the network and is removed afterward.`,
+    commands: [quoteAll(['etcdutl', 'snapshot', 'restore', lastBackup?.path ?? 'SNAPSHOT', '--data-dir', 'TEMPORARY'])],
+    ...(lastBackup && { snapshot: lastBackup }),
     version,
   });
 }

@@ -27,6 +27,7 @@ function createDrill(command: string): Operation {
   const report: DrillReport = { restores: [], outages: [] };
   return {
     command,
+    // The drill does not apply the profile, so it leaves any differences to a later run.
     allowed: { postpones: true },
     journal: { kind: 'drill' },
     plan: DRILL,
@@ -61,11 +62,12 @@ export function formatReport({ renewal, restores, outages }: DrillReport): strin
     renewal === 'by-hand'
       ? `  ${t`Certificates: not tested, because an external CA signs them.`}`
       : `  ${t`All certificates can be renewed.`}`,
-    ...restores.flatMap(({ host, revision, elapsedMs, at, comparison }) => [
+    // `savedAt` is absent if the drill took a new snapshot, because the host had no backup.
+    ...restores.flatMap(({ host, revision, elapsedMs, at: savedAt, comparison }) => [
       `  ${
-        at === undefined
+        savedAt === undefined
           ? t`${host} can restore the data: revision ${revision}, in ${formatSeconds(elapsedMs)}.`
-          : t`${host} can restore its snapshot from ${formatMoment(new Date(at))}: revision ${revision}, in ${formatSeconds(elapsedMs)}.`
+          : t`${host} can restore its snapshot from ${formatMoment(new Date(savedAt))}: revision ${revision}, in ${formatSeconds(elapsedMs)}.`
       }`,
       `    ${COMPARISONS[comparison]}`,
     ]),

@@ -69,6 +69,7 @@ export async function tryRenewal(
   report: DrillReport,
 ): Promise<void> {
   const { profile, state, source, profileArg } = context;
+  // The action is on a member's host if that renews its own certificates, and else on this computer (CONTROLLER).
   if (host !== CONTROLLER) {
     const { code, stderr } = await getTransport(context, host).exec('exec "$1" check', {
       args: [posix.join(RENEWAL.folder, 'renew.sh')],
@@ -91,6 +92,7 @@ export async function tryRenewal(
   const problem = findings.find(({ severity }) => severity === 'stop');
   if (problem !== undefined)
     throw new WizardError('pki', problem.what, { step: t`renewal`, why: problem.why, next: problem.remedy });
+  // `signs` is "now" unless an external CA has to sign CSRs.
   // Signing is not tested with Vault, which keeps a record of every certificate. The inspection has checked its roles.
   if (signs === 'now' && !signsAfterLogin(profile)) await (await context.authority()).issue(leaves);
   report.renewal = signs === 'now' ? 'works' : 'by-hand';
@@ -104,7 +106,7 @@ export async function tryRestore(
   const { profile, signal, emit, profileArg } = context;
   const transport = getTransport(context, host);
   const { dataDir } = getLayout(profile, { name: host, init: transport.init });
-  const place = { transport, folders: ['/var/tmp', posix.dirname(dataDir)], dataDir, privileged: true };
+  const restoreLocation = { transport, folders: ['/var/tmp', posix.dirname(dataDir)], dataDir, privileged: true };
   const doctorSteps = [t`Diagnose the problem:`, `etcd-wizard doctor ${profileArg}`];
   const next = snapshot
     ? [t`The snapshot is unusable. Take a new one on that host:`, `sudo ${SAVE_SCRIPT} now`]
@@ -117,21 +119,22 @@ export async function tryRestore(
     if (link === undefined) throw new WizardError('bug', t`No connection to ${host}.`);
     const { dbBytes = 0, failedAt } = await link.sample();
     const { client } = link;
+    // The member's checksums at the snapshot's revision. There are none if the member did not answer.
     const hashes = failedAt
       ? []
       : await unlessAborted(snapshot ? readPastHash(client, snapshotRevision) : readHash(client), signal);
-    const open = async function* () {
+    const openSnapshot = async function* () {
       for await (const part of client.snapshot({ idleMs: IDLE_MS, signal })) yield part.bytes;
     };
     const startedAt = performance.now();
-    const restored = await restoreAside(place, {
+    const restored = await restoreAside(restoreLocation, {
       version,
       revision: 0,
       hashes,
       signal,
       next,
       onProgress: () => undefined,
-      source: snapshot ? { hostPath: snapshot.path } : { open },
+      source: snapshot ? { hostPath: snapshot.path } : { open: openSnapshot },
       bytes: snapshot?.bytes ?? dbBytes,
     });
     return {
@@ -165,7 +168,7 @@ async function readPastHash(client: EndpointClient, revision: number | undefined
 
 /** A snapshot download fails if no byte arrives for this long. */
 const IDLE_MS = 60_000;
-/** A Pi with a slow SD card is slow to start. */
+/** The time limit for stopping or starting etcd, long enough for a Raspberry Pi with an SD card. */
 const START_SECONDS = 180;
 
 /** @throws WizardError `quorum` before the member is stopped, if the others would lose their quorum */
@@ -176,13 +179,14 @@ export async function pauseMember(
 ): Promise<void> {
   const { host, seconds } = action;
   await assertQuorumWithout(context, host);
-  const before = await rememberMembers(context, [action]);
+  const membersBefore = await rememberMembers(context, [action]);
   const transport = getTransport(context, host);
   const manager = findServiceManager(context.profile)(transport);
   const [stop, start] = [manager.stop(String(START_SECONDS)), manager.start('start', String(START_SECONDS))];
   const writes = await writeMeanwhile(await getHealthTarget(context), async () => {
     const failure = await runScript(context, host, PAUSE_MEMBER, {
       args: [String(seconds), String(stop.args.length), stop.script, ...stop.args, start.script, ...start.args],
+      // The pause, plus the time limits of the stop and of the start.
       timeoutMs: (seconds + 2 * START_SECONDS) * 1000,
       step: t`stop and start`,
       what: t`etcd could not be stopped and restarted`,
@@ -193,9 +197,9 @@ export async function pauseMember(
     );
     if (context.signal.aborted)
       throw new WizardError('interrupted', t`Interrupted; ${host} will restart etcd automatically.`, { host });
-    if (failure === undefined) return void (await waitForMembers(context, before));
+    if (failure === undefined) return void (await waitForMembers(context, membersBefore));
     // An ordinary start is tried, because its error explains why the member does not start.
-    await startMember(context, { ...action, kind: 'start' }, before);
+    await startMember(context, { ...action, kind: 'start' }, membersBefore);
     throw failure;
   }).catch((thrown: unknown) => {
     if (!(thrown instanceof EndpointError)) throw thrown;

@@ -11,7 +11,7 @@ import { askFirst, type ClusterTarget, sampleLinks, withLinks } from '../../heal
 
 /** Prefix of all keys written here; all are removed again. */
 const DRILL_PREFIX = 'etcd-wizard/drill/';
-/** etcd removes the keys itself after this time if the program dies. Seconds: a member may take minutes to start. */
+/** If this program dies, etcd removes the keys after this time. It is long, because a member may take minutes to start. */
 const LEASE_SECONDS = 15 * 60;
 const INTERVAL_MS = 50;
 
@@ -24,7 +24,10 @@ export interface Writes {
   lost: number;
 }
 
-/** @throws EndpointError if nothing can be written, before the work begins; the errors of the work */
+/**
+ * Runs `work`, and writes keys until it ends.
+ * @throws EndpointError if nothing can be written before the work begins; any error of `work`
+ */
 export const writeMeanwhile = (target: ClusterTarget, work: () => Promise<void>): Promise<Writes> =>
   withLinks(target, async (links) => {
     await sampleLinks(links);
@@ -53,14 +56,14 @@ export const writeMeanwhile = (target: ClusterTarget, work: () => Promise<void>)
 async function writeUntil(
   done: AbortSignal,
   links: readonly Link[],
-  next: (count: number) => [key: string, lease: string],
+  getKeyAndLease: (count: number) => [key: string, lease: string],
 ): Promise<Omit<Writes, 'lost'>> {
   let count = 0;
   let pauseMs = 0;
   let linkIndex = 0;
   let lastWriteAt = performance.now();
   while (!done.aborted) {
-    const [key, lease] = next(count);
+    const [key, lease] = getKeyAndLease(count);
     try {
       await links[linkIndex % links.length]?.client.put(key, '', lease);
       count += 1;
