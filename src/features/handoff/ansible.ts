@@ -28,8 +28,8 @@ export interface AnsibleOptions extends AccessOptions {
  * @throws WizardError `unsupported` for members that systemd does not run, `state` if the hosts differ from the profile, `bad-input` for
  *   existing files with other content
  */
-export async function exportAnsible(given: CommandIo, name: string, options: AnsibleOptions): Promise<number> {
-  const io = await loadSecretFiles(given, options);
+export async function exportAnsible(originalIo: CommandIo, name: string, options: AnsibleOptions): Promise<number> {
+  const io = await loadSecretFiles(originalIo, options);
   const profileArg = quote(name);
   const cluster = await readCluster(io, name, options);
   const { profile } = cluster.input;
@@ -37,8 +37,8 @@ export async function exportAnsible(given: CommandIo, name: string, options: Ans
   const files = Object.entries(renderAnsible(cluster, await findCas(io, cluster)));
   const folder = resolve(options.out);
   for (const [path, text] of options.force ? [] : files) {
-    const before = await readIfExists(join(folder, path));
-    if (before !== undefined && before !== text.toString())
+    const existingText = await readIfExists(join(folder, path));
+    if (existingText !== undefined && existingText !== text.toString())
       throw new WizardError('bad-input', t`${join(folder, path)} already exists with different content.`, {
         next: [t`Choose another folder, or overwrite it with --force.`],
       });
@@ -67,6 +67,7 @@ function assertSupported({ hosts }: ClusterView, profileArg: string): void {
   const reasons = hosts.flatMap(({ name, layout: { kind, versionedFolder, certificateRoot } }) => {
     const unsupported = UNSUPPORTED[kind];
     if (unsupported) return [unsupported(name)];
+    // Only the wizard's own layout keeps certificates in a versioned folder.
     return versionedFolder ? [] : [t`${name} uses kubeadm’s certificate layout, in ${certificateRoot}.`];
   });
   if (reasons.length === 0) return;
@@ -100,8 +101,9 @@ async function readCluster(io: CommandIo, name: string, access: AccessOptions): 
     throw shortenPreflightError(io, thrown);
   });
   const { profile } = request.profile;
-  const isDone = plan?.actions.length === 0 && plan.waiting === undefined;
-  if (cluster && isDone && cluster.hosts.length === profile.hosts.length && !cluster.input.state.rotation)
+  // `waiting` is set while an external CA has yet to sign.
+  const hasNoChanges = plan?.actions.length === 0 && plan.waiting === undefined;
+  if (cluster && hasNoChanges && cluster.hosts.length === profile.hosts.length && !cluster.input.state.rotation)
     return cluster;
   throw new WizardError('state', t`${profile.name} does not match its profile yet, so there is nothing to hand off.`, {
     why: t`Ansible takes over the cluster in its current state.`,
@@ -115,12 +117,13 @@ async function readCluster(io: CommandIo, name: string, access: AccessOptions): 
  */
 async function findCas(io: CommandIo, { input, anchors }: ClusterView): Promise<CaPaths> {
   const { cas } = new ClusterState(io.paths.state, input.profile.name);
-  const found = await Promise.all(
+  // `anchors` names the cluster's CAs: "client", and "peer" if that is separate. A CA that does not qualify gives no entry.
+  const entriesByCa = await Promise.all(
     (hasOwnAuthority(input.profile) ? anchors : []).map(async (anchor) => {
       const [certificate, key] = [cas.path(anchor, 'certificate'), cas.path(anchor, 'key')];
       const info = tryInspect(input, (await readIfExists(certificate)) ?? '');
       return info?.selfSigned && (await readIfExists(key)) !== undefined ? [[anchor, { certificate, key }]] : [];
     }),
   );
-  return found.every((each) => each.length > 0) ? Object.fromEntries(found.flat()) : {};
+  return entriesByCa.every((each) => each.length > 0) ? Object.fromEntries(entriesByCa.flat()) : {};
 }

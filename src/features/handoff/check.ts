@@ -58,7 +58,7 @@ export interface Bundle {
 }
 
 /**
- * Picks the client: the one named by --client, else the consumer's own, else the first whose files exist.
+ * Picks the client: the one named by --client, else the one named after the program, else the first whose files exist.
  * @param profileArg the profile as typed by the user, quoted
  * @throws WizardError `bad-input` for a client that is not in the profile, and for unusable files
  */
@@ -80,20 +80,20 @@ export async function findBundle(
   // The folder of --bundle has the file names that `certs export` writes.
   const getFiles = (client: string): ClientFiles => {
     if (folder === undefined) return state.clients.paths(client);
-    const at = (name: string) => join(resolve(folder), name);
-    return { ca: at('ca.pem'), cert: at(`${client}.pem`), key: at(`${client}-key.pem`) };
+    const inFolder = (name: string) => join(resolve(folder), name);
+    return { ca: inFolder('ca.pem'), cert: inFolder(`${client}.pem`), key: inFolder(`${client}-key.pem`) };
   };
   const ownClient = kind === 'etcdctl' || kind === 'dns' ? undefined : OWN_CLIENT[kind];
   let candidates = clientNames;
   if (namedClient !== undefined) candidates = [namedClient];
   else if (ownClient && clientNames.includes(ownClient)) candidates = [ownClient, ...clientNames];
-  const found = candidates.find((each) => existsSync(getFiles(each).cert));
-  const client = found ?? candidates[0] ?? 'root';
+  const clientWithFiles = candidates.find((each) => existsSync(getFiles(each).cert));
+  const client = clientWithFiles ?? candidates[0] ?? 'root';
   const files = getFiles(client);
   return {
     client,
     files,
-    credentials: found === undefined ? undefined : await readFiles(profile, files),
+    credentials: clientWithFiles === undefined ? undefined : await readFiles(profile, files),
     why: t`the certificate for client ${client} is not on this computer (${files.cert}).`,
     next:
       folder === undefined
@@ -184,9 +184,9 @@ export async function checkMetrics(profile: Profile, from?: (url: string) => Dia
   return { total, answered: total - problems.flat().length, problems: problems.flat(), viaSsh: [] };
 }
 
-/** @param place the machine from which the metrics were read */
-export const formatMetricsCheck = (place: string, { answered, total, problems }: CheckResult): string[] => [
-  t`Checked from ${place}: ${answered} of ${total} members serve metrics.`,
+/** @param origin the machine from which the metrics were read */
+export const formatMetricsCheck = (origin: string, { answered, total, problems }: CheckResult): string[] => [
+  t`Checked from ${origin}: ${answered} of ${total} members serve metrics.`,
   ...problems.map(({ name, error }) => `  ${name}: ${error}`),
 ];
 
@@ -207,8 +207,9 @@ export async function checkFromController(
 
 async function listUnknownNames(profile: Profile): Promise<string[]> {
   const names = listMembers(profile).map(({ clientUrl }) => stripBrackets(new URL(clientUrl).hostname));
-  const found = await Promise.all(
+  // `isIP` returns 0 for a DNS name.
+  const unresolvedNames = await Promise.all(
     names.map(async (name) => (isIP(name) === 0 && (await resolveAddresses(name)).length === 0 ? [name] : [])),
   );
-  return found.flat();
+  return unresolvedNames.flat();
 }

@@ -7,11 +7,12 @@ import type { AnsibleOptions } from './ansible.ts';
 import type { HandoffOptions } from './check.ts';
 import type { runProgramHandoff } from './program.ts';
 
-const KINDS: Record<HandoffKind, { description: string; install?: string; lines: string[] }> = {
+/** The help texts of each subcommand. `install` describes its option --install. */
+const KINDS: Record<HandoffKind, { description: string; install?: string; examples: string[] }> = {
   etcdctl: {
     description: 'etcdctl settings: for this shell, for every login, or as flags',
     install: 'install /etc/profile.d/etcdctl.sh on the members',
-    lines: [
+    examples: [
       'etcd-wizard handoff etcdctl homelab',
       'eval "$(etcd-wizard handoff etcdctl homelab)"',
       'etcd-wizard handoff etcdctl homelab --bundle ./root',
@@ -21,7 +22,7 @@ const KINDS: Record<HandoffKind, { description: string; install?: string; lines:
   kubeadm: {
     description: 'the etcd section of a kubeadm configuration, or kube-apiserver flags',
     install: 'copy the three files to the hosts listed under "consumers" in the profile',
-    lines: [
+    examples: [
       'etcd-wizard handoff kubeadm homelab > kubeadm.yaml',
       'etcd-wizard handoff kubeadm homelab --format v1beta3',
       'etcd-wizard handoff kubeadm homelab --format apiserver',
@@ -31,21 +32,21 @@ const KINDS: Record<HandoffKind, { description: string; install?: string; lines:
   k3s: {
     description: 'K3s datastore settings: config.yaml, environment or flags',
     install: 'copy the three files to the servers listed under "consumers" in the profile',
-    lines: ['etcd-wizard handoff k3s homelab --hosts pi1,pi2,pi3', 'etcd-wizard handoff k3s homelab --format env'],
+    examples: ['etcd-wizard handoff k3s homelab --hosts pi1,pi2,pi3', 'etcd-wizard handoff k3s homelab --format env'],
   },
   patroni: {
     description: 'the etcd3 section of a Patroni configuration',
     install: 'copy the three files to the hosts listed under "consumers" in the profile',
-    lines: ['etcd-wizard handoff patroni homelab --hosts pi@db1,pi@db2', 'etcd-wizard handoff patroni homelab'],
+    examples: ['etcd-wizard handoff patroni homelab --hosts pi@db1,pi@db2', 'etcd-wizard handoff patroni homelab'],
   },
   prometheus: {
     description: 'a Prometheus scrape job; needs no certificate if the members expose a metrics port',
     install: 'copy certificates, and targets or alert rules, to the hosts listed under "consumers" in the profile',
-    lines: ['etcd-wizard handoff prometheus homelab', 'etcd-wizard handoff prometheus homelab --format file-sd'],
+    examples: ['etcd-wizard handoff prometheus homelab', 'etcd-wizard handoff prometheus homelab --format file-sd'],
   },
   dns: {
     description: 'DNS records for the members, or /etc/hosts entries on them',
-    lines: [
+    examples: [
       'etcd-wizard handoff dns homelab --format routeros',
       'etcd-wizard handoff dns homelab --install-hosts',
       'etcd-wizard handoff dns homelab --install-hosts --remove',
@@ -56,9 +57,9 @@ const KINDS: Record<HandoffKind, { description: string; install?: string; lines:
 export function defineHandoffCommands(handoff: CliCommand): void {
   handoff
     .description('generate settings for etcdctl, kubeadm, K3s, Patroni, Prometheus, DNS and Ansible')
-    .examples(...Object.values(KINDS).map(({ lines }) => lines[0] ?? ''));
+    .examples(...Object.values(KINDS).map(({ examples }) => examples[0] ?? ''));
   for (const kind of HANDOFFS) {
-    const { description, install, lines } = KINDS[kind];
+    const { description, install, examples } = KINDS[kind];
     const defaultFormat = kind === 'etcdctl' && isPowerShell() ? 'powershell' : FORMATS[kind][0];
     const command = handoff
       .command(kind)
@@ -68,7 +69,7 @@ export function defineHandoffCommands(handoff: CliCommand): void {
       .addOption(
         handoff.createOption('--format <format>', 'output format').choices(FORMATS[kind]).default(defaultFormat),
       )
-      .examples(...lines)
+      .examples(...examples)
       .runs(async (io, profile: string, options: HandoffOptions) =>
         (await import('./run.ts')).runHandoff(io, kind, profile, options),
       );

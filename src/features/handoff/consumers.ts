@@ -40,6 +40,7 @@ export interface InstallResult {
 
 interface ConsumerFiles {
   profile: Profile;
+  /** The paths, owner and modes of the program's files. */
   place: InstallPlace;
   /** The program keeps its own certificate and key. */
   isCaOnly?: boolean;
@@ -61,12 +62,12 @@ export function locateConsumer(
 
 /**
  * Copies the files after confirmation, then dials every member from each host with them.
- * @param given `bundle` is absent if the program needs no certificate; `kind` names the program in the log of copies
+ * @param request `bundle` is absent if the program needs no certificate; `kind` names the program in the log of copies
  * @returns also the members that failed the check from some host
  */
 export async function installFiles(
   io: CommandIo,
-  given: ConsumerFiles & {
+  request: ConsumerFiles & {
     kind: string;
     hosts: readonly ConnectHost[];
     bundle: Bundle | undefined;
@@ -77,7 +78,7 @@ export async function installFiles(
   access: AccessOptions,
   prompts?: InstallPrompts,
 ): Promise<InstallResult & { failed: string[] }> {
-  const { profile, kind, hosts, bundle, settings } = given;
+  const { profile, kind, hosts, bundle, settings } = request;
   const credentials = bundle?.credentials;
   if (bundle && credentials === undefined) {
     throw new WizardError('state', t`There is nothing to copy.`, {
@@ -86,8 +87,10 @@ export async function installFiles(
     });
   }
   const client = credentials && { name: bundle.client, ...credentials };
-  if (client && given.place.needsRoot)
+  // `needsRoot`: the program verifies the chain up to the root CA, so its CA file must include that.
+  if (client && request.place.needsRoot)
     await fetchMissingRoot(profile, new ClusterState(io.paths.state, profile.name), io.signal);
+  // Secret settings hold an etcd user's password. If the user has another one now, it is changed after the copy.
   const login = client && settings?.isSecret ? await findOtherLogin(io, profile, client.name) : undefined;
   const failed: string[] = [];
   const { changed, problems } = await installOnHosts(io, profile, {
@@ -96,7 +99,7 @@ export async function installFiles(
     access,
     question: login ? t`Copy these files and change the password of etcd user ${login.user}?` : t`Copy these files?`,
     areMembers: false,
-    plan: (transport) => planConsumerFiles(io, transport, { ...given, client, settings: settings ? [settings] : [] }),
+    plan: (transport) => planConsumerFiles(io, transport, { ...request, client, settings: settings ? [settings] : [] }),
     async verify(transport) {
       const from = (url: string) => dialFrom(transport, url);
       const checked = await (credentials ? checkMembers(profile, credentials, { from }) : checkMetrics(profile, from));
@@ -113,11 +116,11 @@ export async function installFiles(
     },
   });
   if (changed === 'declined') io.err(t`Nothing was changed.`);
-  else if (credentials && !given.isCaOnly) {
+  else if (credentials && !request.isCaOnly) {
     await login?.change();
     const { clientLog } = new ClusterState(io.paths.state, profile.name);
     for (const { address } of hosts)
-      await clientLog.add(credentials.certPem, t`${kind} on ${address}`, given.programHost);
+      await clientLog.add(credentials.certPem, t`${kind} on ${address}`, request.programHost);
   }
   return { changed, ok: problems.length === 0, failed };
 }
@@ -154,6 +157,7 @@ export async function planConsumerFiles(
   const ca: ProgramCa =
     client && place.needsRoot ? await buildProgramCa(state, client.caPem) : { pem: client?.caPem ?? '' };
   const wantedFiles = [
+    // The CA file is the first of the list.
     ...(client ? listFiles(place, { ...client, caPem: ca.pem }).slice(0, isCaOnly ? 1 : undefined) : []),
     ...settings.map(({ path, content, isSecret, mode = 0o644 }) => ({
       path,
@@ -191,6 +195,7 @@ export async function planConsumerFiles(
   const changedFiles = wantedFiles.filter((file) => !isInstalled(facts, file, sha256(file.content)));
   const changes = changedFiles.flatMap(({ path, mode }) => {
     const text = publicSettings.find((each) => each.path === path)?.content.trimEnd();
+    // Only public settings are shown with their content.
     if (text === undefined) return t`${path} (client ${client?.name}, ${mode.toString(8)} ${owner}:${group})`;
     return [`${path}:`, ...text.split('\n').map((line) => `+ ${line}`)];
   });
@@ -226,8 +231,7 @@ async function listRecordedCas({ cas, clientLog, installedClients }: ClusterStat
 /**
  * Whether a CA file has only CAs of this cluster, present or past, and their parents.
  *
- * Guard: a client's CA file is replaced only if this computer's records name its CAs, because another etcd's CA in it would be
- * lost. Every installation and update of a program's files passes here.
+ * A client's CA file is replaced only if this computer's records name its CAs, because another etcd's CA in it would be lost.
  */
 async function isOwnCa(state: ClusterState, caPem: string, installedPem: string): Promise<boolean> {
   const ownIds = [...listFingerprints(caPem), ...(await listRecordedCas(state))];

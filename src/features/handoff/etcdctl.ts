@@ -31,6 +31,8 @@ const GROUP_SCRIPT = 'id -gn -- "$1" 2>/dev/null';
  * account other than root can replace it.
  */
 const TEST_SCRIPT = fillScript(testTemplate, { PROFILE_SCRIPT });
+const EXIT_NOT_INSTALLED = 4;
+const EXIT_REPLACEABLE = 71;
 
 interface Account {
   name: string;
@@ -97,7 +99,7 @@ interface WantedFiles {
   /** The folder for replaced files, to name it in the changes. */
   backup?: string;
   user: string | undefined;
-  /** Default: the host's own client. */
+  /** The client whose files this computer sends. Without one, the host's own client certificate is copied. */
   sent: SentClient | undefined;
 }
 
@@ -113,6 +115,7 @@ export async function planEtcdctlFiles(
   const layout = getLayout(profile, { name: transport.host });
   const account = user === undefined ? undefined : await findAccount(io, transport, user);
   const hostFiles = { ca: layout.trust.client, ...layout.certificates.client };
+  // Nested folders, outermost first. The last one holds the user's files.
   const folders = account ? bundleFolders(profile.name, account.name) : [];
   const inUserFolder = (name: string): string => posix.join(folders.at(-1) ?? '/', name);
   const facts = await gatherFileFacts(io, transport, {
@@ -192,7 +195,7 @@ function listBundleFiles(
       next: [t`Bring the cluster up first:`, `etcd-wizard replay ${cluster}`],
     });
   }
-  // Files of a versioned folder are links; their targets are copied.
+  // In the wizard's own layout, certificate files are links into the folder ".current". The link's target is copied.
   const resolveLink = (path: string): string =>
     layout.versionedFolder ? posix.join(posix.dirname(path), '.current', posix.basename(path)) : path;
   return [
@@ -234,11 +237,11 @@ async function testEtcdctl(io: CommandIo, transport: Transport, user?: string): 
     label: t`test etcdctl`,
   };
   const { code, stdout } = await transport.exec(TEST_SCRIPT, options);
-  if (code === 4) {
+  if (code === EXIT_NOT_INSTALLED) {
     io.err(t`${transport.host}: not checked, etcdctl is not installed (on Debian: apt install etcd-client).`);
     return [];
   }
-  if (code === 71) {
+  if (code === EXIT_REPLACEABLE) {
     const path = cleanLine(stdout.toString().trim());
     io.err(t`${transport.host}: not checked, because an account other than root can replace ${path}.`);
     return [];

@@ -22,6 +22,7 @@ export async function installHosts(io: CommandIo, profile: Profile, options: Han
     if (io.flags.json) io.out(formatJsonLine({ changed: [], problems: [] }));
     return EXIT.ok;
   }
+  // A profile without hosts renders an empty block, which removes it.
   const wanted = options.remove ? { ...profile, hosts: [] } : profile;
   let allFacts: Promise<HostFacts[]> | undefined;
   const { changed, problems } = await installOnHosts(io, profile, {
@@ -29,9 +30,9 @@ export async function installHosts(io: CommandIo, profile: Profile, options: Han
     access: options,
     question: options.remove ? t`Remove the block?` : t`Write the block?`,
     areMembers: true,
-    async plan({ host }, backup, all) {
+    async plan({ host }, backup, transports) {
       // Each host's edit depends on the addresses of all members, so their facts are gathered once for all.
-      allFacts ??= Promise.all(all.map((transport) => gatherFileFacts(io, transport, { files: [ETC_HOSTS] })));
+      allFacts ??= Promise.all(transports.map((transport) => gatherFileFacts(io, transport, { files: [ETC_HOSTS] })));
       const members = await allFacts;
       const edits = members.flatMap((facts) => (facts.host === host ? editHostsFiles(wanted, facts, members) : []));
       return toInstall(edits, backup);
@@ -62,9 +63,11 @@ async function findWrongNames(io: CommandIo, { hosts }: Profile, transport: Tran
   const { resolves } = await gatherFileFacts(io, transport, { names: hosts.flatMap(({ dnsNames }) => dnsNames) });
   return hosts.flatMap(({ dnsNames, address }) =>
     dnsNames.flatMap((name) => {
-      const found = resolves[name] ?? [];
-      if (found.map(normalizeIp).includes(normalizeIp(address))) return [];
-      return [t`${transport.host}: ${name} resolves to ${found.join(', ') || t`no address`} instead of ${address}.`];
+      const addresses = resolves[name] ?? [];
+      if (addresses.map(normalizeIp).includes(normalizeIp(address))) return [];
+      return [
+        t`${transport.host}: ${name} resolves to ${addresses.join(', ') || t`no address`} instead of ${address}.`,
+      ];
     }),
   );
 }

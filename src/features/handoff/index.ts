@@ -15,7 +15,9 @@ export const handoff: Feature = {
       key: 'p',
       title: t`Connect a client`,
       detail: t`your own program, etcdctl, Kubernetes and others`,
+      // Lets the app run this command with one keypress when a result recommends it.
       steps: { 'handoff kubeadm': toKubeadmStep },
+      // The submenu in the plain-text menu.
       plain: (tools, name) => ({
         menu: {
           title: t`Client settings for ${name}`,
@@ -31,7 +33,8 @@ export const handoff: Feature = {
   async createClientUpdater(access, operation) {
     const { listCopies } = await import('./connect/copies.ts');
     const copies = await listCopies(access.profile, access.state);
-    // The API servers of a stacked cluster use the members' own files.
+    // A copy is a client's files on one host. A stacked cluster needs the updater even without any, because its API servers use
+    // the members' own files.
     if (copies.length === 0 && access.profile.topology !== 'stacked') return undefined;
     if (operation.disconnectsClients)
       return new (await import('./connect/disconnector.ts')).Disconnector(access, copies);

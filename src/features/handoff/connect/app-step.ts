@@ -1,4 +1,4 @@
-/** Lets the app run a printed `handoff kubeadm` command with a key. */
+/** Lets the app run a printed `handoff kubeadm` command with one keypress. */
 import type { AppStep } from '../../../../components/actions.ts';
 import { t } from '../../../base/language.ts';
 
@@ -8,11 +8,12 @@ export function toKubeadmStep([firstFlag, hosts, flag, value, ...rest]: readonly
   const build = (title: string, settings = {}): AppStep => ({
     title,
     operation: { kind: 'connect', program: 'kubeadm', hosts, ...settings },
+    // The shortcut is offered only after a successful run.
     after: ['success'],
   });
   if (flag === undefined) return build(t`connect kubeadm on ${hosts}`);
   if (flag === '--control-plane-endpoint')
     return build(t`reach Kubernetes at ${value}`, { controlPlaneEndpoint: value });
-  // A command with --pod-network-cidr gets no key, because the user may need another range than the printed one.
+  // A command with --pod-network-cidr gets no shortcut, because the user may need another range than the printed one.
   return undefined;
 }

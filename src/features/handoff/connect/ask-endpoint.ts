@@ -10,7 +10,8 @@ import type { Profile } from '../../../profile/schema.ts';
  */
 export async function askEndpoint(prompter: Prompter, profile: Profile, hosts: string): Promise<string | undefined> {
   if (hosts === NO_HOSTS || findControlPlaneEndpoint(profile) !== undefined) return undefined;
-  const proposal = proposeControlPlaneEndpoint(profile, hosts.split(/[\s,]/)[0] ?? '');
+  const firstHost = hosts.split(/[\s,]/)[0] ?? '';
+  const proposal = proposeControlPlaneEndpoint(profile, firstHost);
   prompter.printText(
     t`Nodes and kubectl reach Kubernetes at one address. With a load balancer or a DNS name, it survives the loss of a host. If you have neither, keep the first host’s address.`,
   );

@@ -4,10 +4,12 @@
 ## certificates follow. Ticks count from boot, so the age stays right when the clock jumps, as a Raspberry Pi's does.
 
 [ -f "$1" ] || exit 0
+## started PID: its start time in ticks since boot. That is field 22 of "stat", or the 20th after the process name.
 started() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f 20; }
 
 pid=0
 [ -z "$3" ] || pid=$(systemctl show -p MainPID --value -- "$3" 2>/dev/null) || pid=0
+## Without a PID from systemd, the process is found by name. If it has no unit, its arguments must also name the CA file.
 for process in /proc/[0-9]*; do
   [ "$pid" = 0 ] || break
   { read -r comm <"$process/comm"; } 2>/dev/null || continue
@@ -16,6 +18,7 @@ for process in /proc/[0-9]*; do
 done
 start=$(started "$pid")
 age=stopped
+## "self" has only just started, so its start time is the present.
 [ -z "$start" ] || age=$(($(started self) - start))
 printf '%s %s %s\n' "$(date +%s.%N)" "$(date -r "$1" +%s.%N)" "$age"
 sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$1" | head -c 65536

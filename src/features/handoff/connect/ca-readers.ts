@@ -26,9 +26,10 @@ export interface ReaderPlace {
   reader: CaReader;
 }
 
-/** The result of measuring one place. */
+/** The result of measuring one CA reader on one host, which is called a place below. */
 export interface Reading {
   place: ReaderPlace;
+  /** The CAs in its file, when the file gained the newest one, and whether the process has started since. */
   seen: ClientProcess;
   /** The command that restarts the program, to paste on this computer. */
   restart: string;
@@ -64,8 +65,8 @@ interface MeasureOptions {
   /** The last reading of this place. */
   before: ClientProcess | undefined;
   /**
-   * Set if a rotation is in progress, so that a CA that `before` lacks came with the file's last write. Otherwise that write may
-   * only have removed an old CA.
+   * Set during a rotation. Any CA that is new since `before` is then assumed to have come with the file's last write. Outside a
+   * rotation, that write may only have removed an old CA.
    */
   isRecent: boolean;
   signal: AbortSignal;
@@ -92,6 +93,7 @@ export async function measureReader(
   let gainedAt = writtenSeconds * 1000;
   if (before && cas.every((each) => before.cas.includes(each))) gainedAt = Math.min(gainedAt, before.gainedAt);
   else if (!isRecent) gainedAt = Math.min(gainedAt, Math.max(...certificates.map(({ notBefore }) => notBefore)));
+  // The script prints "stopped" in place of the ticks if there is no process.
   const status = Number.isNaN(ticks) ? 'stopped' : compareStart(ticks * TICK_MS, hostSeconds * 1000, gainedAt);
   const commands = toRootCommands(transport, [reader.restart(transport.init ?? 'systemd')]);
   return {
@@ -102,8 +104,8 @@ export async function measureReader(
 }
 
 /**
- * Whether the process started after its file gained the CA. If the host's clock is far off, both clocks have to give the same
- * answer.
+ * Whether the process started after its file gained the CA. If the host's clock is far off, its clock and this computer's
+ * have to give the same answer.
  */
 function compareStart(ageMs: number, hostNow: number, gainedAt: number): ClientProcess['status'] {
   const evaluateAt = (now: number) => (now - ageMs >= gainedAt ? 'current' : 'stale');
@@ -122,14 +124,14 @@ export function describePending(places: readonly ReaderPlace[], status: ClientPr
 /** The programs that still need a restart, one entry for all hosts of each. */
 export function groupPending(readings: readonly Reading[]) {
   const pending = readings.filter(({ seen }) => isPending(seen));
-  return [...groupBy(pending, ({ seen }) => `${seen.kind} ${seen.status}`).values()].map((same) => {
-    const places = same.map(({ place }) => place);
-    const isCertain = same[0]?.seen.status === 'stale';
+  return [...groupBy(pending, ({ seen }) => `${seen.kind} ${seen.status}`).values()].map((group) => {
+    const places = group.map(({ place }) => place);
+    const isCertain = group[0]?.seen.status === 'stale';
     return {
       title: describePending(places, isCertain ? 'stale' : 'unknown'),
       isCertain,
       hosts: places.map(({ host }) => host.name),
-      commands: same.map(({ restart }) => restart),
+      commands: group.map(({ restart }) => restart),
     };
   });
 }

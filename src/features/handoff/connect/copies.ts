@@ -43,15 +43,16 @@ export async function listCopies(profile: Profile, state: ClusterState): Promise
   const legacyRecords = readLegacyRecords(log, profile).filter(
     (each) => !savedRecords.some((one) => isSamePlace(one, each)),
   );
+  // `isGone` marks a copy that was disconnected, or removed by the user.
   const records = [...savedRecords, ...legacyRecords].filter(({ isGone }) => !isGone);
   const connected = listConnected(profile);
   if (records.length === 0 && connected.length === 0) return [];
-  const known = await state.read();
+  const clusterRecords = await state.read();
   const isRevoked = ({ isRevoked: wasRevoked, certificate }: InstalledClient): boolean => {
     if (wasRevoked) return true;
     const issued = log.find(({ fingerprint }) => fingerprint === certificate?.fingerprint);
     if (issued === undefined) return false;
-    const revoked = known.resolved?.revoked ?? [];
+    const revoked = clusterRecords.resolved?.revoked ?? [];
     return revoked.some(({ serial, fingerprint }) => serial === issued.serial || fingerprint === issued.fingerprint);
   };
   const copies: Copy[] = connected.flatMap(({ kind, client }) => {
@@ -77,6 +78,7 @@ export async function listCopies(profile: Profile, state: ClusterState): Promise
     const hosts = user === undefined ? listConsumerHosts(profile, kind) : profile.hosts;
     const host = hosts.find(({ name }) => name === record.host);
     if (host === undefined || (kind === 'etcdctl' && user === undefined)) continue;
+    // A program that was connected later has taken over the copy, unless that copy is for another login user.
     const isConnectedSince = copies.some(
       (each) => each.isConnected && each.kind === kind && each.host.name === host.name,
     );
@@ -84,8 +86,8 @@ export async function listCopies(profile: Profile, state: ClusterState): Promise
     if (isConnectedSince && isForLoginUser) continue;
     const client = certificate?.client;
     const isListed = profile.certificates.clients.some(({ commonName }) => commonName === client);
-    const hostsOwn = describeCertificate(known.issued[`${host.name}/client`]?.certificatePem);
-    const isHostsOwn = user !== undefined && !isListed && hostsOwn?.client === client;
+    const hostCertificate = describeCertificate(clusterRecords.issued[`${host.name}/client`]?.certificatePem);
+    const isHostsOwn = user !== undefined && !isListed && hostCertificate?.client === client;
     // A client that has left the profile gets no more updates.
     if (client !== undefined && !isListed && !isHostsOwn) continue;
     copies.push({ kind, host, isConnected: false, client, isHostsOwn, record, isRevoked: isRevoked(record) });
@@ -95,12 +97,13 @@ export async function listCopies(profile: Profile, state: ClusterState): Promise
 
 export function needsCertificate(profile: Profile, kind: ClientKind, host: ClientHost): boolean {
   if (kind === 'prometheus') return !hasPlainMetrics(profile);
-  // In kubeadm's layout, the API server's pair is one of the member's own files.
+  // In kubeadm's layout, the API server's client certificate is one of the member's own files.
   const member = profile.hosts.find(({ address }) => address === host.address);
+  // So kubeadm on such a member's host needs no certificate from this computer.
   return !(kind === 'kubeadm' && member && getLayout(profile, member).certificates.apiserver);
 }
 
-/** "k3s on 10.0.40.1" and "pi on pi1", in the languages of 1.0. */
+/** "k3s on 10.0.40.1" and "pi on pi1", in the languages of release 1.0. `who` is a program, or the login user of etcdctl. */
 const LEGACY_FORMS = [
   /^(?<who>\S+) (?:on|sur) (?<host>\S+)$/,
   /^(?<who>\S+) \((?<host>\S+)\)$/,
@@ -154,43 +157,57 @@ export const listClientCas = async ({ cas }: ClusterState): Promise<string[]> =>
   listFingerprints(await cas.readForClients());
 
 /** The certificate that the copy should have. */
-export function findCurrentCertificate({ client, host, isHostsOwn }: Copy, known: ControllerState): string | undefined {
-  if (isHostsOwn) return known.issued[`${host.name}/client`]?.certificatePem;
-  return client === undefined ? undefined : known.clients[client];
+export function findCurrentCertificate(
+  { client, host, isHostsOwn }: Copy,
+  clusterRecords: ControllerState,
+): string | undefined {
+  if (isHostsOwn) return clusterRecords.issued[`${host.name}/client`]?.certificatePem;
+  return client === undefined ? undefined : clusterRecords.clients[client];
 }
 
 /**
  * Whether the copy's record differs from the current endpoints, certificate or CAs.
  * @param cas from {@link listClientCas}
  */
-export function isOutdated(copy: Copy, profile: Profile, known: ControllerState, cas: readonly string[]): boolean {
+export function isOutdated(
+  copy: Copy,
+  profile: Profile,
+  clusterRecords: ControllerState,
+  cas: readonly string[],
+): boolean {
   const { record, client } = copy;
   if (record === undefined) return true;
   if (record.endpoints && !isDeepStrictEqual(record.endpoints, listEndpoints(profile))) return true;
   if (client === undefined) return false;
-  const current = describeCertificate(findCurrentCertificate(copy, known));
+  const current = describeCertificate(findCurrentCertificate(copy, clusterRecords));
   if (record.certificate?.fingerprint !== current?.fingerprint) return true;
   // Older records do not list their CAs.
-  if (record.cas === undefined) return known.rotation !== undefined;
+  if (record.cas === undefined) return clusterRecords.rotation !== undefined;
   return !isDeepStrictEqual(record.cas, cas);
 }
 
 /** Whether a copy still waits for an update, as when its host was off while its files changed. */
 export async function hasOutdatedCopies(profile: Profile, state: ClusterState): Promise<boolean> {
-  const [copies, known, cas] = await Promise.all([listCopies(profile, state), state.read(), listClientCas(state)]);
-  return copies.some((copy) => copy.record !== undefined && !copy.isRevoked && isOutdated(copy, profile, known, cas));
+  const [copies, clusterRecords, cas] = await Promise.all([
+    listCopies(profile, state),
+    state.read(),
+    listClientCas(state),
+  ]);
+  return copies.some(
+    (copy) => copy.record !== undefined && !copy.isRevoked && isOutdated(copy, profile, clusterRecords, cas),
+  );
 }
 
 /** The command that installs the copy again. @param profileName as the user typed it */
 export function formatInstallCommand(copy: Copy, profile: Profile, profileName: string): string {
   const { kind, client, record } = copy;
-  const words = ['etcd-wizard', 'handoff', kind, profileName];
+  const command = ['etcd-wizard', 'handoff', kind, profileName];
   const names = listConsumerHosts(profile, kind).map(({ name }) => name);
-  if (copy.isConnected) return quoteAll([...words, '--hosts', names.join(',')]);
-  words.push('--install');
-  if (record?.user !== undefined) words.push('--user', record.user);
-  if (client !== undefined && !copy.isHostsOwn) words.push('--client', client);
-  return quoteAll(words);
+  if (copy.isConnected) return quoteAll([...command, '--hosts', names.join(',')]);
+  command.push('--install');
+  if (record?.user !== undefined) command.push('--user', record.user);
+  if (client !== undefined && !copy.isHostsOwn) command.push('--client', client);
+  return quoteAll(command);
 }
 
 /** Records a copy that `--install` made, so that later runs update it. @param pem its certificate, if it has one */

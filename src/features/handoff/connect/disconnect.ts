@@ -64,6 +64,7 @@ export async function disconnect(
   const changesProfile = stayingHosts.length < profileHosts.length;
   const edit = (file: ProfileFile) => withoutHosts(file, kind, hosts);
   const command = formatDisconnectCommand({ profile, profileName: name }, kind, hosts);
+  // etcd-wizard edits only the profiles that it stores itself.
   if (changesProfile && !loaded.stored)
     throw createOwnFileError(loaded, [t`Remove these hosts under consumers in the file, then run:`, command]);
 
@@ -73,6 +74,7 @@ export async function disconnect(
   );
   const connected = listConnected(profile).find((each) => each.kind === kind);
   const client = connected?.client ?? records[0]?.certificate?.client ?? getOwnClient(kind);
+  // A copy is a client's files on one host. A host without a record gets one too, because another computer may have installed it.
   const copies = hosts.flatMap((host): Copy[] => {
     const hostRecords = records.filter((record) => record.host === host.name);
     const copy = { kind, host, isConnected: true, isHostsOwn: false, isRevoked: false };
@@ -84,6 +86,7 @@ export async function disconnect(
     }));
   });
   const connect = buildConnectOptions(io, run.interaction, run.signal, options);
+  // The last argument is empty because no member is connected yet: the disconnector opens all connections itself.
   const disconnector = new Disconnector(
     { io: { ...io, signal: run.signal }, profile, profileName: name, state, connect },
     copies,
@@ -132,6 +135,7 @@ export async function disconnect(
 }
 
 const planProfileEdit = (program: string, hosts: readonly ClientHost[]) =>
+  // "controller" is this computer.
   planAction('client-files', 'controller', {
     title: t`remove ${program} on ${formatList(hosts)} from the profile`,
     why: t`Otherwise a replay would connect it again.`,
@@ -147,11 +151,12 @@ const offerRevocation = (name: string, client: string, staying: readonly ClientH
     : []),
 ];
 
-function withoutHosts(file: ProfileFile, kind: ClientKind, gone: readonly ClientHost[]): ProfileFile {
+function withoutHosts(file: ProfileFile, kind: ClientKind, removedHosts: readonly ClientHost[]): ProfileFile {
   const consumers = file.consumers?.map((consumer) => {
     if (typeof consumer === 'string' || consumer.kind !== kind) return consumer;
-    const members = consumer.members?.filter((name) => !gone.some((host) => host.name === name));
-    const hosts = consumer.hosts?.filter(({ address }) => !gone.some((host) => host.address === address));
+    const members = consumer.members?.filter((name) => !removedHosts.some((host) => host.name === name));
+    const hosts = consumer.hosts?.filter(({ address }) => !removedHosts.some((host) => host.address === address));
+    // Without hosts, the entry is only the program's name.
     if (!members?.length && !hosts?.length) return kind;
     return { ...consumer, ...(members && { members }), ...(hosts && { hosts }) };
   });

@@ -25,7 +25,9 @@ import { PROGRAMS } from './programs.ts';
 
 type Run = Pick<RunContext, 'emit' | 'signal'>;
 
+/** Moves one copy aside. A copy is one program's etcd files on one host. */
 interface Step {
+  /** What was found on that host. */
   on: Inspection;
   action: Action;
   files: string[];
@@ -40,7 +42,7 @@ export class Disconnector implements ClientUpdater {
   readonly #run: ClientAccess;
   readonly #copies: readonly Copy[];
   readonly #connections: ClientConnections;
-  readonly #done: Inspection[] = [];
+  readonly #disconnected: Inspection[] = [];
   #steps: Step[] = [];
   /** True for a disconnect, false for an uninstall. */
   #clusterStays = false;
@@ -77,8 +79,10 @@ export class Disconnector implements ClientUpdater {
 
   async #planStep(copy: Copy): Promise<Step[]> {
     // `isReissued` skips reading the client's current certificate, which does not matter here and may be gone.
-    const on = await inspectCopy(this.#run, copy, this.#connections.get(copy.host), { isReissued: true });
-    const { files, stop, why = '' } = PROGRAMS[copy.kind].planDisconnect?.(on, on.ownFiles) ?? { files: on.ownFiles };
+    const inspection = await inspectCopy(this.#run, copy, this.#connections.get(copy.host), { isReissued: true });
+    const { ownFiles } = inspection;
+    // `stop` has the commands that stop the program first, if it needs that.
+    const { files, stop, why = '' } = PROGRAMS[copy.kind].planDisconnect?.(inspection, ownFiles) ?? { files: ownFiles };
     if (files.length === 0) return [];
     const title = CLIENT_TITLES[copy.kind];
     const actions = planAction('client-files', copy.host.name, {
@@ -91,7 +95,7 @@ export class Disconnector implements ClientUpdater {
       program: copy.kind,
       files,
     });
-    return actions.map((action) => ({ on, action, files }));
+    return actions.map((action) => ({ on: inspection, action, files }));
   }
 
   /**
@@ -117,7 +121,7 @@ export class Disconnector implements ClientUpdater {
       await performAction(step.action, run, async () => {
         try {
           await performStep(step, folder, run.signal);
-          this.#done.push(step.on);
+          this.#disconnected.push(step.on);
           return undefined;
         } catch (thrown) {
           run.signal.throwIfAborted();
@@ -129,7 +133,7 @@ export class Disconnector implements ClientUpdater {
 
   async conclude(): Promise<string[]> {
     const folder = getBackupRoot(this.#run.profile);
-    const lines = groupByProgram(this.#done).flatMap(({ kind, program, hosts }) => [
+    const lines = groupByProgram(this.#disconnected).flatMap(({ kind, program, hosts }) => [
       '',
       t`The etcd files of ${CLIENT_TITLES[kind]} on ${formatList(hosts.map(({ host }) => host))} are now in ${folder}.`,
       ...[getEffect(kind, 'removal', this.#clusterStays) ?? []].flat(),
@@ -150,5 +154,6 @@ async function performStep({ on, action, files }: Step, folder: string, signal: 
     if (code !== 0) throw new WizardError('remote', cleanLine(stderr.toString().trim()));
   };
   if (action.commands.length > 0) await exec(action.commands.join('\n'));
+  // The backup's name is the file's path with dashes: /etc/a/b becomes etc-a-b.
   for (const path of files) await exec(MOVE_ASIDE, path, posix.join(folder, path.slice(1).replaceAll('/', '-')));
 }

@@ -38,21 +38,23 @@ interface Cluster {
 export async function diagnosePrograms(
   cluster: Cluster,
   connect: ConnectOptions,
-  opened: ReadonlyMap<string, Transport | WizardError>,
+  memberConnections: ReadonlyMap<string, Transport | WizardError>,
 ): Promise<ProgramDiagnosis> {
   const { profile, state } = cluster;
   // Damaged records must not prevent the diagnosis of the cluster.
   const copies = await listCopies(profile, state).catch(() => []);
   const [records, rotation] = await Promise.all([readClientProcesses(state), state.cas.rotation()]);
+  // A copy is a client's files on one host. A place is a host with a program that reads its CA file only at startup.
   const places = listReaderPlaces(profile, copies).filter((place) => rotation || isPending(findRecord(records, place)));
   const connections = new ClientConnections(connect, profile.hosts);
   connections.members = new Map(
-    [...opened].flatMap(([name, each]) => (each instanceof WizardError ? [] : [[name, each]])),
+    [...memberConnections].flatMap(([name, each]) => (each instanceof WizardError ? [] : [[name, each]])),
   );
   try {
     await connections.open(places.map(({ host }) => host));
     const { findings, gaps } = await measure(cluster, places, ({ host }) => connections.get(host));
     const currentCas = await listClientCas(state);
+    // An older record lists no CAs, and does not count as lacking one.
     const lacksCurrentCa = ({ record }: Copy) => currentCas.some((ca) => record?.cas?.includes(ca) === false);
     const outdatedCopies = copies.filter((copy) => copy.client && !copy.isRevoked && lacksCurrentCa(copy));
     return { findings: [...findings, ...outdatedCopies.map((copy) => describeOutdated(profile, copy))], gaps };
@@ -61,7 +63,10 @@ export async function diagnosePrograms(
   }
 }
 
-/** For `doctor --client`. @param client the names of its host, and the CA file in its settings */
+/**
+ * For `doctor --client`.
+ * @param client the names of its host, and the CA file in its settings
+ */
 export async function diagnoseProgram(
   cluster: Cluster,
   transport: Transport,
@@ -83,6 +88,7 @@ async function measure(
   getTransport: (place: ReaderPlace) => Transport,
 ): Promise<ProgramDiagnosis> {
   const records = await readClientProcesses(state);
+  // During a rotation, a new CA in a file is assumed to date from the file's last write.
   const isRecent = (await state.cas.stored()) !== undefined;
   const readings: Reading[] = [];
   const gaps: string[] = [];

@@ -1,4 +1,4 @@
-/** Names the programs that a plan affects when it stops, rewinds or removes the cluster. */
+/** Names the programs that a plan affects when it stops, restores or removes the cluster. */
 import { formatList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
@@ -14,6 +14,7 @@ import { PROGRAMS } from './programs.ts';
 /** The IDs of the findings by which a plan declares an outage. */
 const OUTAGES = ['restart-outage', 'rotation-at-once', 'drill-outage'];
 
+/** @returns undefined if the plan leaves the cluster and its data available */
 export function findEvent({ restores }: Operation, { removal, actions, findings }: Plan): ClusterEvent | undefined {
   if (actions.length === 0) return undefined;
   if (removal) return 'removal';
@@ -27,19 +28,21 @@ export function getEffect(kind: ClientKind, event: ClusterEvent, isDisconnect: b
   return isDisconnect ? (effects.disconnect ?? effects[event]) : effects[event];
 }
 
+/** One warning for each program that the event affects. `places` says which program runs on which host. */
 export function describeEffects(
   event: ClusterEvent | undefined,
   places: readonly Pick<Copy, 'kind' | 'host'>[],
   isDisconnect = false,
 ): PreflightFinding[] {
-  return [...groupBy(places, ({ kind }) => kind)].flatMap(([kind, same]) => {
+  return [...groupBy(places, ({ kind }) => kind)].flatMap(([kind, programPlaces]) => {
     const why = event && getEffect(kind, event, isDisconnect);
     if (why === undefined) return [];
-    const hosts = unique(same.map(({ host }) => host.name));
+    const hosts = unique(programPlaces.map(({ host }) => host.name));
     const title = PROGRAMS[kind].caReader?.title ?? CLIENT_TITLES[kind];
     return warn(`client-${event}`, hosts, {
       what: t`This affects ${title} on ${formatList(hosts)}.`,
       why,
+      // Shows the warning beside the confirmation.
       isLoss: true,
     });
   });

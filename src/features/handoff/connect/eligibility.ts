@@ -1,4 +1,7 @@
-/** Decides for one run which copies of client files (copies.ts) the user has asked to connect, and which get no new files. */
+/**
+ * A copy is a client's certificate and settings on one host. These functions decide for one run which copies the user has asked
+ * to connect, and which get no new files.
+ */
 import type { ConvergeOptions } from '../../../engine/options.ts';
 import type { Profile, ProfileHost } from '../../../profile/schema.ts';
 import type { Copy } from './copies.ts';
@@ -16,7 +19,9 @@ export function isWithheld(options: ConvergeOptions, members: readonly ProfileHo
   if (isRequested(options, copy)) return false;
   if (copy.isRevoked) return true;
   const isMember = members.some(({ address }) => address === copy.host.address);
-  return options.operation.distrustsClients === true && copy.client !== undefined && !isMember;
+  const isAfterTheft = options.operation.distrustsClients === true;
+  const hasCertificate = copy.client !== undefined;
+  return isAfterTheft && hasCertificate && !isMember;
 }
 
 /** Whether this run is `handoff KIND --hosts` for the copy's program. */

@@ -2,6 +2,7 @@
 ## member.
 ## Prints `config<tab>FILE` for each configuration file, then lines of `KEY FILE<tab>VALUE` about it.
 
+## `say KEY VALUE` prints such a line. `setting NAME` prints the first value of that YAML key, without quotes.
 say() { printf '%s %s\t%s\n' "$1" "$file" "$2"; }
 setting() { sed -n "s/^$1: *[\"']*\([^\"' ]*\).*/\1/p" "$file" | tr -d '\r' | head -n 1; }
 
@@ -11,6 +12,7 @@ for file in /etc/patroni/*.yml /etc/patroni/*.yaml /etc/patroni.yml /etc/patroni
   say ca "$(grep -o -m 1 '/etc/patroni/etcd-[a-z0-9-]*/ca\.pem' "$file")"
   say scope "$(setting scope)"
   say name "$(setting name)"
+  ## `store` is the etcd3 section without comments. `words` has its words, one a line, and URLs without their scheme.
   store=$(awk '/^[A-Za-z]/ { on = /^etcd3:/ } on { sub(/(^|[ \t])#.*/, ""); print }' "$file")
   words=$(printf '%s\n' "$store" | tr -s " \t\r,\"'{}][" '\n' | sed 's|^https*://||; s|/$||')
   for endpoint in "$@"; do
@@ -32,5 +34,6 @@ for file in /etc/patroni/*.yml /etc/patroni/*.yaml /etc/patroni.yml /etc/patroni
   ## Every promotion starts a timeline. A node has WAL files only of those that it has reached.
   newest=
   for wal in "$data"/pg_wal/????????????????????????; do newest=${wal##*/}; done
+  ## A WAL file's name has 24 hex digits, of which the first 8 are the timeline.
   say timeline "${newest%????????????????}"
 done

@@ -1,6 +1,6 @@
 /**
  * The health report's warnings about client files on hosts: outdated, revoked or expiring copies, and programs that still need a
- * restart. It reads only this computer's records.
+ * restart. A copy is one client's files on one host. It reads only this computer's records.
  */
 import { formatDaysLeft, formatList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/group.ts';
@@ -21,18 +21,18 @@ export async function checkCopies(profile: Profile, state: ClusterState): Promis
   const copies = await listCopies(profile, state);
   const warnings = await listPendingRestarts(profile, state, copies);
   if (copies.length === 0) return { warnings };
-  const [known, cas] = await Promise.all([state.read(), listClientCas(state)]);
-  const outdated = copies.filter((copy) => copy.isRevoked || isOutdated(copy, profile, known, cas));
+  const [clusterRecords, cas] = await Promise.all([state.read(), listClientCas(state)]);
+  const outdated = copies.filter((copy) => copy.isRevoked || isOutdated(copy, profile, clusterRecords, cas));
   for (const group of groupBy(outdated, ({ kind, isRevoked }) => `${kind} ${isRevoked}`).values()) {
     const [first] = group;
     if (first === undefined) continue;
-    const place = t`${CLIENT_TITLES[first.kind]} on ${formatList(group.map(({ host }) => host))}`;
+    const programOnHosts = t`${CLIENT_TITLES[first.kind]} on ${formatList(group.map(({ host }) => host))}`;
     const replay = `etcd-wizard replay ${profile.name}`;
     const command = nameProgram(first.isRevoked ? formatInstallCommand(first, profile, profile.name) : replay);
     warnings.push(
       first.isRevoked
-        ? t`${place} has a revoked certificate. To install a new one: ${command}`
-        : t`${place} has outdated files. To update them: ${command}`,
+        ? t`${programOnHosts} has a revoked certificate. To install a new one: ${command}`
+        : t`${programOnHosts} has outdated files. To update them: ${command}`,
     );
   }
   const clientExpiry = findNextExpiry(profile, copies);
@@ -46,6 +46,7 @@ async function listPendingRestarts(profile: Profile, state: ClusterState, copies
   const records = await readClientProcesses(state);
   if (records.length === 0) return [];
   const { describePending, findRecord, isPending, listReaderPlaces } = await import('./ca-readers.ts');
+  // A place is a host with a program that reads its CA file only at startup.
   const pending = listReaderPlaces(profile, copies).filter((place) => isPending(findRecord(records, place)));
   const command = nameProgram(`etcd-wizard doctor ${profile.name}`);
   return [...groupBy(pending, (place) => `${place.kind} ${findRecord(records, place)?.status}`).values()].flatMap(
@@ -59,9 +60,10 @@ async function listPendingRestarts(profile: Profile, state: ClusterState, copies
 
 function findNextExpiry({ certificates }: Profile, copies: readonly Copy[]): FeatureHealth['clientExpiry'] {
   const now = Date.now();
-  const all = copies.flatMap(({ kind, host, record, isRevoked }) => {
+  const expiries = copies.flatMap(({ kind, host, record, isRevoked }) => {
     if (record?.certificate === undefined || isRevoked) return [];
     const { notAfter } = record.certificate;
+    // The record has no start date, so that is estimated from the profile's validity.
     const notBefore = notAfter - certificates.validityDays * DAY_MS;
     return {
       name: t`${CLIENT_TITLES[kind]} on ${host.name}`,
@@ -69,5 +71,5 @@ function findNextExpiry({ certificates }: Profile, copies: readonly Copy[]): Fea
       isShortLived: isShortLived({ notBefore, notAfter, isCa: false }, now),
     };
   });
-  return all.sort((one, other) => one.daysLeft - other.daysLeft)[0];
+  return expiries.sort((one, other) => one.daysLeft - other.daysLeft)[0];
 }

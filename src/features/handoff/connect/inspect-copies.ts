@@ -1,5 +1,6 @@
 /**
- * Inspects the copies of client files (copies.ts) that a run may have to update, and decides for each whether the run updates it,
+ * A copy is a client's files on one host.
+ * This inspects those that a run may have to update, and decides for each whether the run updates it,
  * only warns of it, or stops. updater.ts builds the plan from the result.
  */
 
@@ -23,6 +24,7 @@ interface Context {
   connections: ClientConnections;
   options: ConvergeOptions;
   plan: Plan;
+  /** This computer's records of the cluster. */
   known: ControllerState;
 }
 
@@ -45,6 +47,7 @@ export const isStop = ({ severity }: PreflightFinding): boolean => severity === 
 /** Connected copies are inspected in every run. Those from `--install` are inspected only if they are outdated, or in a restore. */
 export async function inspectCopies(context: Context, trustedCopies: readonly Copy[]): Promise<Outcome> {
   const { run, connections, options, plan, known } = context;
+  // Set if the run connects a program, restores a snapshot, or changes the members or their addresses, in that order.
   const { connects, restores, formerUrls } = options.operation;
   const cas = await listClientCas(run.state);
   const needsUpdate = (copy: Copy) => isReissued(plan, copy) || isOutdated(copy, run.profile, known, cas);
@@ -115,7 +118,7 @@ function classifyInspection(
   allInspections: readonly Inspection[],
 ): Partial<Outcome> {
   const { copy, isNew, hasNewSettings } = inspection;
-  // This run leaves unapplied edits of the settings that clients have as they are, so it writes no settings.
+  // `keepsSettings`: the clients' files depend on settings of the profile that this run does not apply.
   if (plan.keepsSettings && (isNew || hasNewSettings)) return {};
   const isAskedFor = isRequested(options, copy);
   if (!isNew && !isAskedFor) return { inspections: [inspection] };

@@ -1,5 +1,5 @@
 /**
- * Inspects one copy of a client's files (copies.ts) on its host, and determines which files have to be written. Changes nothing.
+ * Inspects a copy, which is one client's files on one host, and determines which files have to be written. Changes nothing.
  */
 
 import { posix } from 'node:path';
@@ -76,6 +76,7 @@ export async function inspectCopy(
   const credentials = await readCredentials(state, copy, isReissued);
   const settings = PROGRAMS[kind].listSettings(input);
   const settingsPath = settings[0]?.path ?? PROFILE_SCRIPT;
+  // Becomes true if the host's files turn out to be from an earlier cluster at the same addresses.
   let isLeftover = false;
   const mayReplace = async () => {
     isLeftover =
@@ -95,10 +96,14 @@ export async function inspectCopy(
   const installedPem = facts.files[paths.cert]?.content;
   const certificate = findOwnCertificate(installedPem, copy, credentials?.caPem);
   const [localCertificate] = tryInspect(credentials?.certPem);
-  const keepsPair = !isReissued && exists(paths.key) && isBetterCertificate(certificate, localCertificate, revoked);
-  if (credentials && !localCertificate && !isReissued && !keepsPair)
+  // The pair is the certificate and its key.
+  const keepsInstalledPair =
+    !isReissued && exists(paths.key) && isBetterCertificate(certificate, localCertificate, revoked);
+  if (credentials && !localCertificate && !isReissued && !keepsInstalledPair)
     throw new WizardError('state', t`This computer has no client certificate for ${copy.client}.`);
-  const outdatedFiles = planned.files.filter(({ path }) => !keepsPair || (path !== paths.cert && path !== paths.key));
+  const outdatedFiles = planned.files.filter(
+    ({ path }) => !keepsInstalledPair || (path !== paths.cert && path !== paths.key),
+  );
 
   // Missing helper scripts alone are no reason to change a host.
   const missingHelpers = settings.filter(({ isHelper, path }) => isHelper && !exists(path));
@@ -208,8 +213,9 @@ const getLoginUser = ({ label }: Transport): string => label.slice(0, label.last
 
 function getPaths({ name }: Profile, { kind }: Copy, user = ''): ClientFiles {
   if (kind !== 'etcdctl') return getInstallPlace(kind, name).files;
-  const at = (file: string) => posix.join(bundleFolders(name, user)[2], file);
-  return { ca: at(BUNDLE.ca), cert: at(BUNDLE.cert), key: at(BUNDLE.key) };
+  // The third folder is the user's own.
+  const inUserFolder = (file: string) => posix.join(bundleFolders(name, user)[2], file);
+  return { ca: inUserFolder(BUNDLE.ca), cert: inUserFolder(BUNDLE.cert), key: inUserFolder(BUNDLE.key) };
 }
 
 async function buildInput(run: ClientAccess, { kind, client = '' }: Copy, files: ClientFiles): Promise<ProgramInput> {
@@ -225,6 +231,7 @@ async function buildInput(run: ClientAccess, { kind, client = '' }: Copy, files:
     packageOnlyHosts: resolved?.packageOnlyHosts,
     isInstalled: true,
   };
+  // An anonymous client's certificate has no common name, so it logs in to etcd with a password.
   if (kind === 'patroni' && profile.certificates.clients.some((each) => each.commonName === client && each.anonymous))
     input.password = { text: await state.clients.readPassword(client), path: state.clients.getPasswordPath(client) };
   return input;
@@ -285,6 +292,7 @@ async function assertOwnScript(
   text: string | undefined,
   mayReplace: () => Promise<boolean>,
 ): Promise<void> {
+  // The script is this cluster's if it names this cluster's folder, which is the second of `bundleFolders`.
   if (text && isOurScript(text) && (text.includes(`${bundleFolders(name, '')[1]}/`) || (await mayReplace()))) return;
   throw new WizardError('preflight', t`${PROFILE_SCRIPT} was not written for this cluster.`, {
     host,

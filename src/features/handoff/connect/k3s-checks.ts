@@ -44,6 +44,7 @@ export const checkK3s = (server: ProgramHost, all: readonly ProgramHost[]): Find
       why: t`Unless a broader rule allows them, its nodes cannot reach each other.`,
       remedy: trim(listFirewallSteps([server], all)),
     }),
+  // "same" lists the files that already point K3s at this etcd. In a service file, that is done with flags.
   (server.found.get('same') ?? [])
     .filter((file) => /\.service$|init\.d/.test(file))
     .map((file) =>
@@ -85,6 +86,7 @@ function checkData({ host, found, facts, isNew }: ProgramHost): Findings {
     return stop('k3s-has-data', [host], { what, why, remedy });
   }
   if (facts.files[DROP_IN] !== undefined) {
+    // The wizard's drop-in file is there. Only a K3s that has run with it and is being connected anew needs a warning.
     if (!isNew || !found.has('ran')) return [];
     return warn('k3s-was-connected', [host], {
       what: t`K3s on ${host.name} was connected to an etcd before.`,
@@ -93,6 +95,7 @@ function checkData({ host, found, facts, isNew }: ProgramHost): Findings {
     });
   }
   // A server that the user has already moved to this cluster keeps its unused SQLite file.
+  // "other" is a file that sets another datastore, and "same" one that sets this etcd. "ran" is any sign of an earlier start.
   const path = find('other') ?? (found.has('same') ? undefined : (find('sqlite') ?? find('ran')));
   if (path === undefined) return [];
   const why = t`Found ${path}. With these settings, K3s would start as an empty cluster.`;
@@ -109,9 +112,11 @@ const getNodeName = ({ found, facts }: ProgramHost): string =>
  */
 function chooseNodeName(server: ProgramHost, all: readonly ProgramHost[]): string | undefined {
   // With --with-node-id, K3s makes the name unique by itself.
-  const namesakes = all.filter((other) => !other.found.has('nodeid') && getNodeName(other) === getNodeName(server));
-  const keeper = namesakes.find((other) => other.found.has('ran')) ?? namesakes[0];
-  if (keeper === server || !namesakes.includes(server)) return undefined;
+  const hostsWithSameName = all.filter(
+    (other) => !other.found.has('nodeid') && getNodeName(other) === getNodeName(server),
+  );
+  const hostKeepingName = hostsWithSameName.find((other) => other.found.has('ran')) ?? hostsWithSameName[0];
+  if (hostKeepingName === server || !hostsWithSameName.includes(server)) return undefined;
   const name = server.host.name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
   const isUsable = /^[a-z]/.test(name) && all.every((other) => getNodeName(other) !== name);
   return isUsable ? name : `node-${name}`;
@@ -136,13 +141,13 @@ function checkNodeName(server: ProgramHost, all: readonly ProgramHost[]): Findin
 function checkAccess({ input: { profile, client } }: ProgramHost): Findings {
   const { access } = profile.certificates.clients.find(({ commonName }) => commonName === client) ?? {};
   if (access === undefined) return [];
-  const denied = ['/bootstrap', '/registry/'].filter(
+  const deniedPrefixes = ['/bootstrap', '/registry/'].filter(
     (needed) => !access.some(({ prefix, may }) => may === 'write' && needed.startsWith(prefix)),
   );
-  if (denied.length === 0) return [];
-  const wanted = [...access, ...denied.map((prefix) => ({ prefix, may: 'write' }))];
+  if (deniedPrefixes.length === 0) return [];
+  const wanted = [...access, ...deniedPrefixes.map((prefix) => ({ prefix, may: 'write' }))];
   return stop('k3s-access', [], {
-    what: t`The client "${client}" may not write to ${denied.join(', ')}.`,
+    what: t`The client "${client}" may not write to ${deniedPrefixes.join(', ')}.`,
     why: t`K3s does not start without it.`,
     remedy: [t`Set this for the client in the profile:`, `access: ${JSON.stringify(wanted)}`],
   });
@@ -179,6 +184,7 @@ function listFirewallSteps(hosts: readonly ProgramHost[], all: readonly ProgramH
         host,
         facts,
         [
+          // The API server and the kubelet, then Flannel's VXLAN.
           { sources: [...nodes, POD_NETWORK], ports: [6443, 10250] },
           { sources: nodes, ports: [8472], protocol: 'udp' },
         ],

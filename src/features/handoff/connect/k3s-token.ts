@@ -19,7 +19,7 @@ export const BOOTSTRAP = '/bootstrap/';
 const getPassword = (token = ''): string => token.replace(/^K10[^:]*::[^:]*:/, '');
 
 /** Whether the token decrypts K3s's data. K3s names its bootstrap key after a hash of the token (pkg/cluster/encrypt.go). */
-const opensData = (keys: readonly string[], token: string): boolean =>
+const decryptsData = (keys: readonly string[], token: string): boolean =>
   keys.includes(`${BOOTSTRAP}${sha256(getPassword(token)).slice(0, 12)}`);
 
 /**
@@ -30,6 +30,7 @@ const listTokens = (hosts: readonly ProgramHost[], source: 'token' | 'configured
   hosts
     .flatMap(({ found }) => found.get(source) ?? [])
     .map((text) => (source === 'dropin' ? String(parseJson(text) ?? text) : text))
+    // The text comes from a host, so only printable ASCII without spaces is accepted.
     .filter((token) => /^[\x21-\x7e]{1,300}$/.test(token));
 
 /**
@@ -38,13 +39,14 @@ const listTokens = (hosts: readonly ProgramHost[], source: 'token' | 'configured
  */
 function needsFile(host: ProgramHost, token: string | undefined): boolean {
   const [dropInToken] = listTokens([host], 'dropin');
+  // "hastoken": the user's own configuration sets a token, which is not overridden.
   if (dropInToken === undefined && host.found.has('hastoken')) return false;
   const currentToken = dropInToken ?? listTokens([host], 'token')[0];
   return currentToken === undefined ? host.isNew : getPassword(currentToken) !== getPassword(token);
 }
 
 /**
- * Chooses the token, and the hosts that get it. One that opens the data in etcd wins, then a host's, then this computer's.
+ * Chooses the token, and the hosts that get it. One that decrypts the data in etcd wins, then a host's, then this computer's.
  * Without any, a new one is created.
  */
 export async function planToken(hosts: readonly ProgramHost[], access: SecretAccess): Promise<SecretPlan> {
@@ -52,7 +54,8 @@ export async function planToken(hosts: readonly ProgramHost[], access: SecretAcc
   const [storedTokens, keys] = await Promise.all([clients.listPasswords(K3S_TOKEN), access.listKeys(BOOTSTRAP)]);
   const hostTokens = (['token', 'dropin', 'configured'] as const).flatMap((source) => listTokens(hosts, source));
   const emptyPlan = { path: TOKEN_DROP_IN, hosts: [], findings: [], save: async () => ({ lines: [] }) };
-  const verifiedToken = [...hostTokens, ...storedTokens].find((each) => opensData(keys ?? [], each));
+  const verifiedToken = [...hostTokens, ...storedTokens].find((each) => decryptsData(keys ?? [], each));
+  // K3s has data in etcd, but no known token decrypts it.
   if (keys?.length && verifiedToken === undefined) return { ...emptyPlan, findings: warnOfUnknownToken(hosts, access) };
   // The user keeps the token in a file that k3s.sh does not read, and no server has started yet.
   if (verifiedToken === undefined && hostTokens.length === 0 && hosts.some(({ found }) => found.has('hastoken'))) {
@@ -87,7 +90,7 @@ export function listStepsForOlderToken(hosts: readonly ProgramHost[], keys: read
   const commands = hosts.flatMap((host) => {
     const [token] = listTokens([host], 'token');
     const [path] = host.found.get('passwd') ?? [];
-    if (token === undefined || !path?.startsWith('/') || opensData(keys, token)) return [];
+    if (token === undefined || !path?.startsWith('/') || decryptsData(keys, token)) return [];
     return `  ${formatAsRoot(host, quoteAll(['mv', path, `${path}.before-restore`]))}`;
   });
   if (commands.length === 0) return [];
@@ -119,7 +122,7 @@ export async function checkToken(access: SecretAccess): Promise<string[]> {
   const [stored, keys] = await Promise.all([access.state.clients.listPasswords(K3S_TOKEN), access.listKeys(BOOTSTRAP)]);
   if (keys === undefined)
     return [`▲ ${t`The cluster did not respond, so the K3s token in this export was not checked.`}`];
-  if (keys.length === 0 || stored.some((token) => opensData(keys, token))) return [];
+  if (keys.length === 0 || stored.some((token) => decryptsData(keys, token))) return [];
   return [
     `▲ ${t`This export lacks the token that K3s uses, so K3s could not use a restored backup. To add it:`}`,
     `  etcd-wizard replay ${access.profileArg}`,

@@ -12,8 +12,10 @@
 ##   cmdline            the file with a Raspberry Pi's kernel command line
 
 say() { printf '%s\t%s\n' "$1" "$2"; }
+## has PATTERN: searches `text`, which is the current file without comments, and later the firewall rules.
 has() { printf '%s\n' "$text" | grep -qE -e "$1"; }
-## A setting as YAML, flag or variable. The installer writes each word of a command on a line of its own.
+## setting NAME SHORT_FLAG VARIABLE: prints the last value in `text`, whether it is set in YAML, by a flag or by a variable.
+## The value may be on the next line, because the installer writes each word of a command on a line of its own.
 setting() {
   printf '%s\n' "$text" | tr -d "\"'\\\\\r" | tr -s '=\t ' '   ' | awk -v yaml="$1:" -v flags=" --$1 $2 $3 " '
     { for (i = 1; i <= NF; i++) { if (take) value = $i; take = $i == yaml || index(flags, " " $i " ") } }
@@ -55,6 +57,7 @@ for file in "$config" "$config".d/*.yaml "$config".d/*.yml /etc/rancher/k3s/k3s*
   esac
   if has "(^|k3s|command_args=)[[:space:]\"']*agent([[:space:]\"']|\$)"; then
     ## Packages ship an agent's unit to servers, too.
+    ## So a unit counts only if it has run, or is under /etc.
     case $ran$file in yes* | /etc/*) say agent "$file" ;; esac
   else
     say service "${name%.service}"

@@ -16,6 +16,7 @@ export const k3s: Program = {
   listSettings: (input) => [{ path: DROP_IN, content: withHeader(renderK3s({ ...input, format: 'config' }).content) }],
   effects: KUBERNETES_EFFECTS,
   data: { keys: new RegExp(`^${BOOTSTRAP}`) },
+  // K3s reads its CA file only at startup, so it needs a restart during a CA rotation.
   caReader: {
     title: 'K3s',
     process: 'k3s-server',
@@ -24,6 +25,7 @@ export const k3s: Program = {
   },
   check: checkK3s,
   listHostFiles: listNodeNameFile,
+  // The warnings after which K3s cannot start yet.
   requirements: ['k3s-needs-curl', 'k3s-ports-closed', 'k3s-token-unknown'],
   planSecret: planToken,
   checkSecret: checkToken,
@@ -52,6 +54,7 @@ export const k3s: Program = {
     return [...listStepsForOlderToken(hosts, [...keys.keys()]), ...lines];
   },
   planDisconnect(each, files) {
+    // `found` has what k3s.sh printed. "dropin": the wizard's token file exists. "ran": K3s has started before.
     const allFiles = each.found.has('dropin') ? [TOKEN_DROP_IN, ...files] : files;
     if (!isInstalled(each) && !each.found.has('ran')) return { files: allFiles };
     // Release 1.1.0 also wrote these files where K3s is an agent, or has a datastore of its own. That K3s keeps running.

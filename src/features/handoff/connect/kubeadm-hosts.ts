@@ -12,10 +12,12 @@ export const getConfigFile = ({ profile }: ProgramInput): string => `/etc/kubern
 /** Whether the host already runs a control plane. */
 export const hasJoined = ({ found }: ProgramHost): boolean => found.has('joined');
 
+/** Adds the API server's default port if the endpoint has none. */
 export const withPort = (endpoint: string): string => (/:\d+$/.test(endpoint) ? endpoint : `${endpoint}:6443`);
 
 const withoutPort = (endpoint: string): string => endpoint.replace(/:\d+$/, '').replace(/[[\]]/g, '');
 
+/** Whether the endpoint is this host's own IP address or DNS name. */
 export function isAddressOf({ host, input }: ProgramHost, endpoint = ''): boolean {
   const names = input.profile.hosts.find(({ address }) => address === host.address)?.dnsNames ?? [];
   return [host.address, ...names].includes(withoutPort(endpoint));

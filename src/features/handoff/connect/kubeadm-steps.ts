@@ -19,6 +19,7 @@ import { formatAsRoot, type ProgramHost, type ProgramInput, type ProgramState } 
 const FLANNEL_NETWORK = '10.244.0.0/16';
 
 export function listKubeadmSteps(hosts: readonly ProgramHost[], state?: ProgramState): string[] {
+  // `hasData`: etcd already holds a Kubernetes cluster. `address` below is the shared controlPlaneEndpoint.
   const { all = hosts, unreached = [], hasData } = state ?? {};
   const joiningHosts = hosts.filter((each) => !hasJoined(each));
   const [firstJoining] = joiningHosts;
@@ -37,6 +38,7 @@ export function listKubeadmSteps(hosts: readonly ProgramHost[], state?: ProgramS
 
   const initHost = all.find((each) => isAddressOf(each, address)) ?? firstJoining;
   const init = formatInit({ file: getConfigFile(input), flags: formatIgnored([initHost]), hasData });
+  // There is no `kubeadm init` command if etcd may already hold a Kubernetes cluster.
   if (init === undefined) return listStepsWithoutHost(firstJoining, joiningHosts, unreached, hasData);
   const others = all.filter((each) => each !== initHost);
   return [
@@ -71,8 +73,8 @@ function listStepsWithoutHost(
   unreached: readonly ClientHost[],
   hasData: boolean | undefined,
 ): string[] {
-  const again = formatConnect(input, listConsumerHosts(input.profile, 'kubeadm'));
-  const notes = listJoinNotes({ file: getConfigFile(input), flags: formatIgnored(joining), hasData }, again);
+  const connectCommand = formatConnect(input, listConsumerHosts(input.profile, 'kubeadm'));
+  const notes = listJoinNotes({ file: getConfigFile(input), flags: formatIgnored(joining), hasData }, connectCommand);
   if (unreached.length === 0) return notes;
   return [t`Kubernetes may run on ${formatList(unreached)}, which could not be inspected.`, ...notes];
 }
@@ -91,6 +93,7 @@ function formatIgnored(hosts: readonly ProgramHost[]): string {
 }
 
 function listJoinSteps({ host, facts, input }: ProgramHost, joining: readonly ProgramHost[]): string[] {
+  // An empty command yields just the prefix, such as "sudo ".
   const [sudo = ''] = toRootCommands(facts, ['']);
   const describe = (hosts: readonly ProgramHost[], list: typeof listJoinCommands): string[] => {
     if (hosts.length === 0) return [];
@@ -100,9 +103,9 @@ function listJoinSteps({ host, facts, input }: ProgramHost, joining: readonly Pr
       `  ${formatOnHost(host, commands, facts)}`,
     ];
   };
-  const withAddress = joining.filter((each) => isAddressOf(each, findControlPlaneEndpoint(input.profile)));
-  const others = joining.filter((each) => !withAddress.includes(each));
-  return [...describe(withAddress, listDirectJoinCommands), ...describe(others, listJoinCommands)];
+  const sharedAddressHosts = joining.filter((each) => isAddressOf(each, findControlPlaneEndpoint(input.profile)));
+  const others = joining.filter((each) => !sharedAddressHosts.includes(each));
+  return [...describe(sharedAddressHosts, listDirectJoinCommands), ...describe(others, listJoinCommands)];
 }
 
 const ADMIN_COPY = '/etc/kubernetes/admin-direct.conf';

@@ -58,14 +58,14 @@ function listStepsWithoutControlPlane(state: ProgramState): string[] {
   return listKubeadmSteps(state.all, state);
 }
 
+/** The command that runs update-kubernetes.sh on the host with these steps: endpoints, restart or address. */
 const formatScript = (host: ProgramHost, steps: readonly string[]): string =>
   `  ${formatAsRoot(host, `sh ${getScriptFile(host.input)} ${steps.join(' ')}`)}`;
 
 /**
  * Whether the API server uses this cluster, but not exactly its current endpoints.
  *
- * Guard: an API server that uses another etcd, or kubeadm's own on loopback, keeps it. Every result that inspects a connected
- * kubeadm passes here.
+ * It is false for an API server that uses another etcd, or kubeadm's own on loopback, because that one must not be switched.
  */
 function hasOldEndpoints({ found, input }: ProgramHost, { hasData }: ProgramState): boolean {
   const [text = ''] = found.get('endpoints') ?? [];
@@ -74,6 +74,7 @@ function hasOldEndpoints({ found, input }: ProgramHost, { hasData }: ProgramStat
   const validEndpoints = usedEndpoints.filter((url) => input.endpoints.includes(url));
   // With no endpoint in common, all members may have been replaced. Only Kubernetes' data in this cluster shows that.
   if (validEndpoints.length === 0) return hasData === true;
+  // The API server has an endpoint too many, or lacks one.
   return validEndpoints.length < Math.max(usedEndpoints.length, input.endpoints.length);
 }
 
@@ -140,6 +141,7 @@ function listMissingHostSteps(survivor: ProgramHost, state: ProgramState): strin
   const address = findWantedAddress(input);
   const profileHosts = listConsumerHosts(input.profile, 'kubeadm');
   const stayingHosts = profileHosts.filter((host) => missing.every((each) => each.address !== host.address));
+  // The missing host, if any, whose own IP address is Kubernetes' shared address.
   const addressHolder = findMissingHolder(state, address);
   const newAddress = toApiAddress(survivor.host.address);
   const moveCommand = `  ${formatConnect(input, stayingHosts, '--control-plane-endpoint', newAddress)}`;
@@ -163,11 +165,13 @@ function listMissingHostSteps(survivor: ProgramHost, state: ProgramState): strin
 function listIdleMemberSteps(input: ProgramInput, { isMemberChange, missing }: ProgramState): string[] {
   const { profile } = input;
   if (profile.topology !== 'stacked' || !isMemberChange || missing.length > 0) return [];
-  const listed = listConsumerHosts(profile, 'kubeadm');
-  const idle = profile.hosts.filter((host) => listed.every(({ address }) => address !== host.address));
-  if (idle.length === 0) return [];
+  const controlPlaneHosts = listConsumerHosts(profile, 'kubeadm');
+  const membersWithoutControlPlane = profile.hosts.filter((host) =>
+    controlPlaneHosts.every(({ address }) => address !== host.address),
+  );
+  if (membersWithoutControlPlane.length === 0) return [];
   return [
-    t`To run the control plane on ${formatList(idle)} as well:`,
-    `  ${formatConnect(input, [...listed, ...idle])}`,
+    t`To run the control plane on ${formatList(membersWithoutControlPlane)} as well:`,
+    `  ${formatConnect(input, [...controlPlaneHosts, ...membersWithoutControlPlane])}`,
   ];
 }

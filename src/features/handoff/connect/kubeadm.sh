@@ -3,6 +3,7 @@
 
 manifests=/etc/kubernetes/manifests
 [ -e "$manifests/kube-apiserver.yaml" ] || exit 0
+## report KEY PREFIX FILE: prints KEY with what follows PREFIX on the first line of FILE that starts with it.
 report() { printf '%s\t%s\n' "$1" "$(sed -n "s|^[ -]*$2||p" "$3" 2>/dev/null | head -n 1)"; }
 
 printf 'joined\tyes\n'

@@ -26,6 +26,7 @@ export const kubeadm: Program = {
   data: KUBERNETES_DATA,
   // Killing the API server restarts it, because the kubelet starts it again.
   caReader: { title: 'kube-apiserver', process: 'kube-apiserver', restart: () => 'pkill -x kube-apiserver' },
+  // In a stacked cluster, each member's host runs an API server with the member's own CA file.
   listBuiltIn(profile) {
     if (profile.topology !== 'stacked') return [];
     return profile.hosts.map((host) => ({ host, caFile: getLayout(profile, host).trust.client }));
@@ -40,6 +41,7 @@ export const kubeadm: Program = {
   listUpdates: listKubeadmUpdates,
   listNextSteps: listKubeadmSteps,
   checkRemoval(members) {
+    // `isShared`: the kubelet that runs etcd's static pod also belongs to a Kubernetes cluster.
     const nodes = members.filter((view) => view.isControlPlane || view.runtime.isShared(view));
     if (nodes.length === 0) return [];
     return stop('control-plane', nodes, {
@@ -84,6 +86,7 @@ function checkSharedAddress({ profile }: ProgramInput, all: readonly ProgramHost
   if (all.length < 2 || all.some(hasJoined)) return [];
   const address = findControlPlaneEndpoint(profile);
   const addressHolder = all.find((each) => isAddressOf(each, address));
+  // An address that belongs to none of the hosts is a load balancer or a DNS name, which needs no warning.
   if (address !== undefined && addressHolder === undefined) return [];
   return warn('control-plane-address', [], {
     what: addressHolder

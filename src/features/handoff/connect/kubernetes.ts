@@ -22,6 +22,7 @@ export const KUBERNETES_EFFECTS: Program['effects'] = {
 
 export const KUBERNETES_DATA: ProgramData = {
   keys: new RegExp(`^${SYSTEM_NAMESPACE}$`),
+  // Kubernetes acts on stale data if a restore reuses revisions. This says what to restart, if the cluster seems to serve it.
   describeRevisions(keys, profile) {
     const isListed = listConsumerKinds(profile).some((kind) => kind === 'kubeadm' || kind === 'k3s');
     if (!isListed && !usesStaticPods(profile) && !keys.has(SYSTEM_NAMESPACE)) return undefined;

@@ -18,6 +18,7 @@ export async function listProgramSteps(
   inspections: readonly Inspection[],
   listUnreached: (kind: ClientKind) => ClientHost[],
 ): Promise<string[]> {
+  // `formerHost` is the host of a member that has just left. `formerUrls` is set if the members or their addresses changed.
   const { restores, formerHost, formerUrls } = options.operation;
   const lines: string[] = [];
   for (const { kind, program, hosts } of groupByProgram(inspections)) {
@@ -35,6 +36,7 @@ export async function listProgramSteps(
     };
     const [firstToStart, ...othersToStart] = hosts.filter(({ isNew, copy }) => isNew || isRequested(options, copy));
     const steps: string[] = [];
+    // The update commands run helper scripts, which only connected hosts have.
     const canUpdate = hosts.every(({ copy, lacksHelpers }) => copy.isConnected && !lacksHelpers);
     if (program.listUpdates && canUpdate) steps.push(...program.listUpdates(state));
     if (firstToStart) steps.push(...program.listNextSteps([firstToStart, ...othersToStart], state));

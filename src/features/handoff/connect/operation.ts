@@ -1,3 +1,4 @@
 import { defineOperation } from '../../../runner/operation.ts';
 
+/** The operation behind `handoff KIND --hosts`. Its code is loaded on first use. */
 export const connectOperation = defineOperation(() => import('./run.ts'));

@@ -6,9 +6,12 @@ import type { Profile } from '../../../profile/schema.ts';
 import { formatAsRoot, type ProgramHost } from './program.ts';
 
 export interface PatroniInstance {
+  /** The host that it runs on. */
   on: ProgramHost;
+  /** Its configuration file. */
   file: string;
   service: string;
+  /** Patroni's settings `scope` and `name`: the names of its cluster and of this node. */
   scope: string;
   name: string;
   /** It connects to this cluster, with any certificate. Another instance on the same host may use another store. */
@@ -50,6 +53,7 @@ function readInstance(on: ProgramHost, file: string): PatroniInstance {
     isRunning: read('running') !== '' || on.facts.services[service]?.active === 'active',
     isPostgresRunning: read('postgres') !== '',
     isPrimary: read('primary') !== '',
+    // The timeline is in hex, from a WAL file's name.
     timeline: Number.parseInt(read('timeline'), 16) || undefined,
   };
 }

@@ -18,7 +18,7 @@ import type { ProgramData, ProgramHost, ProgramKeys } from './program.ts';
  * lead, `failover` repeats a switchover, and `status` and `optime/leader` hold old WAL positions.
  * `members/` must stay, because it tells a stale node which others to ask.
  */
-const STALE = ['leader', 'sync', 'failover', 'failsafe', 'status', 'optime/leader'];
+const STALE_KEYS = ['leader', 'sync', 'failover', 'failsafe', 'status', 'optime/leader'];
 
 /**
  * The key prefix of each Patroni cluster in a snapshot. Its namespace is configurable, so a cluster is recognized by a value:
@@ -34,10 +34,10 @@ function listScopes(keys: ProgramKeys): string[] {
 }
 
 export const PATRONI_DATA: ProgramData = {
-  keys: new RegExp(`/(?:initialize|members/[^/]+|${STALE.join('|')})$`),
+  keys: new RegExp(`/(?:initialize|members/[^/]+|${STALE_KEYS.join('|')})$`),
   listStaleKeys: (keys) =>
     listScopes(keys)
-      .flatMap((scope) => STALE.map((name) => `${scope}/${name}`))
+      .flatMap((scope) => STALE_KEYS.map((name) => `${scope}/${name}`))
       .filter((name) => keys.has(name)),
   describeRestore(keys) {
     const scopes = listScopes(keys).map((scope) => cleanLine(scope));
@@ -69,7 +69,9 @@ export function checkRestore(
     isRunning && isPostgresRunning && [...keys.keys()].some((key) => key.endsWith(`/${scope}/members/${name}`));
   return listClusters(hosts).map((nodes) => {
     const runningNodes = nodes.filter(({ isRunning }) => isRunning);
+    // The nodes are sorted by timeline, newest first. One with an unknown timeline may be the newest, too.
     const latestNodes = nodes.filter(({ timeline }) => timeline === undefined || timeline === nodes[0]?.timeline);
+    // A latest node that takes no part is a danger only if another node runs and could be elected.
     const absentNodes = latestNodes.filter((node) => !takesPart(node) && runningNodes.some((other) => other !== node));
     const absentHosts = [...absentNodes.map(({ on }) => on.host), ...unreached];
     if (runningNodes.length === 0 || absentHosts.length === 0) return [];
@@ -92,11 +94,11 @@ function listStartSteps(nodes: readonly PatroniInstance[]): string[] {
   const [first, second] = nodes;
   if (first === undefined || stopped.length === 0) return [];
   // A primary that loses etcd demotes itself, and then looks like a replica.
-  const isKnown = first.isRunning || first.isPrimary || first.timeline !== second?.timeline;
+  const isLatestPrimaryKnown = first.isRunning || first.isPrimary || first.timeline !== second?.timeline;
   return [
     t`Start Patroni in this order, and wait for the first host to become the leader. If a host that is not listed here was the latest primary, start that one first:`,
     ...stopped.map((node) => `  ${formatService(node, 'start')}`),
-    ...(isKnown
+    ...(isLatestPrimaryKnown
       ? []
       : [
           t`The data directories do not show which host was the latest primary. Check Patroni’s logs, and start that one first.`,

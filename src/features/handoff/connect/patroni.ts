@@ -23,18 +23,18 @@ import { checkRestore, listStepsAfterRestore, PATRONI_DATA } from './patroni-res
 import { formatAsRoot, type Program, type ProgramInput, restartService } from './program.ts';
 import USE_ETCD from './use-etcd.sh';
 
-const getSection = ({ profile }: ProgramInput): string => `/etc/patroni/etcd-${profile.name}/etcd3.yml`;
+const getSectionFile = ({ profile }: ProgramInput): string => `/etc/patroni/etcd-${profile.name}/etcd3.yml`;
 /**
- * The script that use-etcd.sh is installed as. It is outside /etc/patroni, which may belong to postgres, because root runs it.
+ * The path at which use-etcd.sh is installed. It is outside /etc/patroni, which may belong to postgres, because root runs it.
  */
-const getScript = ({ profile }: ProgramInput): string => `/usr/local/sbin/patroni-use-${profile.name}`;
+const getScriptFile = ({ profile }: ProgramInput): string => `/usr/local/sbin/patroni-use-${profile.name}`;
 
 /**
  * The command that puts the etcd3 section into Patroni's configuration. The user runs it, because that file is the user's and
  * Patroni has no drop-in folder.
  */
-const formatSwitch = ({ on, file }: PatroniInstance, ...more: string[]): string =>
-  formatAsRoot(on, quoteAll([getScript(on.input), file]), ...more);
+const formatSwitch = ({ on, file }: PatroniInstance, ...laterCommands: string[]): string =>
+  formatAsRoot(on, quoteAll([getScriptFile(on.input), file]), ...laterCommands);
 
 const formatRestart = (each: PatroniInstance): string => formatSwitch(each, restartService(each.on, each.service));
 
@@ -52,11 +52,12 @@ const isConnected = ({ isRunning, endpoints }: PatroniInstance): boolean => isRu
 
 /**
  * The commands for instances that already use this cluster, but not yet the wizard's files.
- * @param connected sorted with the replicas first
+ * @param connected the instances that use this cluster, replicas first
  */
 function listSwitchSteps(connected: readonly PatroniInstance[]): string[] {
   const instancesToSwitch = connected.filter(({ usesOurFiles, on }) => !usesOurFiles || on.isNew);
   if (instancesToSwitch.length === 0) return [];
+  // Without a restart, such an instance goes on using the certificate files that the user gave it.
   const keepsOwnFiles = instancesToSwitch.some((each) => !each.usesOurFiles && !needsRestart(each));
   return [
     t`Patroni already uses this cluster. Update its etcd3 section (a backup is kept), replicas first:`,
@@ -66,8 +67,8 @@ function listSwitchSteps(connected: readonly PatroniInstance[]): string[] {
 }
 
 /**
- * A stopping member can answer "unavailable" for 5 s plus two election timeouts, and Patroni then tries no other one.
- * It gives up after 8 to 10 s.
+ * The longest election timeout that is safe. A stopping member can answer "unavailable" for 5 s plus two election timeouts, and
+ * Patroni then tries no other one. Patroni gives up after 8 to 10 s.
  */
 const MAX_SAFE_ELECTION_MS = 1500;
 
@@ -101,12 +102,12 @@ export const patroni: Program = {
     ];
   },
   listSettings(input) {
-    const section = getSection(input);
+    const section = getSectionFile(input);
     const { content, file } = renderPatroni({ ...input, format: 'etcd3' });
     const script = fillScript(USE_ETCD, { FIXED_PATH, SECTION: section, CLUSTER: input.profile.name });
     return [
       file ?? { path: section, content: `${content}\n`, isSecret: true },
-      { path: getScript(input), content: script, mode: 0o755 },
+      { path: getScriptFile(input), content: script, mode: 0o755 },
     ];
   },
   listNextSteps(hosts) {
@@ -116,7 +117,7 @@ export const patroni: Program = {
       .filter(({ found }) => !found.has('config'))
       .map(
         ({ host, input }) =>
-          t`${host.name} has no Patroni configuration yet. When you create it, add the section in ${getSection(input)}.`,
+          t`${host.name} has no Patroni configuration yet. When you create it, add the section in ${getSectionFile(input)}.`,
       );
     lines.push(...adviseOnFailsafe(hosts[0].input));
     const updates = listSwitchSteps(instances.filter(isConnected).reverse());

@@ -1,6 +1,6 @@
 /**
- * Builds the actions and warnings that the copies of client files (copies.ts) add to a run's plan. updater.ts decides which of
- * them apply.
+ * Builds the actions and warnings that copies add to a run's plan. A copy is one client's files on one host.
+ * updater.ts decides which of them apply.
  */
 
 import type { WizardError } from '../../../base/errors.ts';
@@ -23,6 +23,7 @@ import { PROGRAMS } from './programs.ts';
 /** Whether the plan issues a new certificate for this copy. */
 export function isReissued({ actions }: Plan, { client, host, isHostsOwn }: Copy): boolean {
   return actions.some((action) => {
+    // Such a copy has the member's own client certificate, which changes whenever the member gets new certificates.
     if (isHostsOwn) return action.kind === 'rotate-ca' || (action.host === host.name && issuesCertificates(action));
     return (action.kind === 'issue-client' || action.kind === 'import-client') && action.leaf.commonName === client;
   });
@@ -70,19 +71,20 @@ export function describeUpdates(all: readonly Inspection[]): PreflightFinding[] 
 
 /**
  * Warns that a leaving member's host stays a client, if a program is connected there.
- * @param former the host of the member that leaves
+ * @param formerHost the host of the member that leaves
  */
 export async function warnOfFormerMember(
   run: ClientAccess,
   copies: readonly Copy[],
-  former: ClientHost | undefined,
+  formerHost: ClientHost | undefined,
 ): Promise<PreflightFinding[]> {
-  const staying = copies.filter(({ host, isRevoked }) => host.address === former?.address && !isRevoked);
+  const staying = copies.filter(({ host, isRevoked }) => host.address === formerHost?.address && !isRevoked);
   if (staying.length === 0) return [];
-  const isWithheld = (await run.connect.listWithheld()).some(({ address }) => address === former?.address);
+  // A withheld host may be stolen, so the wizard no longer logs in to it.
+  const isWithheld = (await run.connect.listWithheld()).some(({ address }) => address === formerHost?.address);
   return staying.map(({ kind, host }) =>
     warn('client-stays', [host], {
-      what: t`${former?.name} (${host.address}) stays a client, because ${CLIENT_TITLES[kind]} is connected there.`,
+      what: t`${formerHost?.name} (${host.address}) stays a client, because ${CLIENT_TITLES[kind]} is connected there.`,
       why: isWithheld
         ? t`It gets no new files, but its certificate works until it is revoked or the CA is replaced.`
         : t`It keeps its access, and gets new certificates.`,
@@ -126,7 +128,8 @@ export function warnOutdated(
   error: WizardError,
 ): PreflightFinding {
   const isOff = error.code === 'connect' || error.code === 'timeout';
-  const steps = isOff || error.next.length === 0 ? [t`To update them later:`] : [...error.next, t`Then update them:`];
+  const hasOwnAdvice = error.next.length > 0;
+  const steps = isOff || !hasOwnAdvice ? [t`To update them later:`] : [...error.next, t`Then update them:`];
   return warn('client-outdated', [host], {
     isUnmet: true,
     what: t`The files of ${CLIENT_TITLES[kind]} on ${host.name} are outdated and cannot be updated now.`,

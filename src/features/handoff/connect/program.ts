@@ -60,13 +60,17 @@ export type ProgramKeys = ReadonlyMap<string, string>;
 export interface ProgramData {
   /** Matches the keys that the methods below need. Only those are read from a snapshot. */
   keys: RegExp;
-  /** Keys that do harm if an older value comes back. Each name needs a slash, which a restore replaces to set the key aside. */
+  /**
+   * Keys that do harm if an older value comes back. A restore sets each aside by replacing a slash in its name, so it
+   * must have one.
+   */
   listStaleKeys?(keys: ProgramKeys): string[];
   describeRestore?(keys: ProgramKeys): Findings;
-  /** Set if the program acts on stale data when revisions are reused. */
+  /** Implemented by a program that acts on stale data when a restore makes etcd use revision numbers again. */
   describeRevisions?(keys: ProgramKeys, profile: Profile): RevisionUse | undefined;
 }
 
+/** A program that depends on revisions always increasing. */
 export interface RevisionUse {
   program: string;
   /** What to restart after a restore. */
@@ -83,6 +87,7 @@ export interface CaReader {
   restart(init: InitSystem): string;
 }
 
+/** What a program needs to compare a secret, such as K3s's token, with its data in etcd. */
 export interface SecretAccess {
   state: ClusterState;
   profileArg: string;
@@ -95,6 +100,7 @@ export interface SecretAccess {
 
 /** A secret that all hosts of a program share, and without which its backups are useless. */
 export interface SecretPlan {
+  /** The file on the hosts that holds it. */
   path: string;
   /** Names of the hosts that get the file. */
   hosts: string[];
@@ -113,7 +119,10 @@ export interface Program {
   listArguments?(profile: Profile, host: ClientHost): string[];
   /** The files that the wizard writes besides the certificates. The first one names the endpoints. */
   listSettings(input: ProgramInput): SettingsFile[];
-  /** A shell pattern that matches that first file for any cluster name. It is needed if all clusters use the same CA file. */
+  /**
+   * A shell pattern that matches the first file of `listSettings` for any cluster name. It is needed if all clusters
+   * use the same CA file.
+   */
   settingsPattern?: string;
   /** Runs before the settings are first written. @param all every host of the program that was reached */
   check?(host: ProgramHost, all: readonly ProgramHost[]): Findings;

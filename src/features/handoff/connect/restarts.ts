@@ -16,6 +16,7 @@ import { warnOfRestart } from './program.ts';
 
 export class Restarts {
   readonly #connections: ClientConnections;
+  /** A place is one such program on one host, and a reading is the result of measuring it. */
   #readings: Reading[] = [];
   #unreached: ReaderPlace[] = [];
 
@@ -35,6 +36,7 @@ export class Restarts {
     const { state, signal } = options;
     const records = await readClientProcesses(state);
     const places = allPlaces.filter((place) => isAffected || isPending(findRecord(records, place)));
+    // During a rotation, a new CA in a file is assumed to date from the file's last write.
     const isRecent = (await state.cas.stored()) !== undefined;
     await this.#connections.open(
       places.map(({ host }) => host),
@@ -75,11 +77,12 @@ export class Restarts {
   /** @param getsCa whether this plan adds a CA to the program's file at that place */
   async planFindings(
     options: ConvergeOptions,
-    known: ControllerState,
+    clusterRecords: ControllerState,
     getsCa: (place: ReaderPlace) => boolean,
   ): Promise<PreflightFinding[]> {
-    const { rotation, beginsPhase } = known;
+    const { rotation, beginsPhase } = clusterRecords;
     const wantedCas = rotation ? await listClientCas(options.state) : [];
+    // The running programs whose file gets a CA in this run, or still lacks one of the rotation.
     const gainingCa = this.#readings.filter(
       ({ place, seen }) =>
         seen.status !== 'stopped' && (getsCa(place) || wantedCas.some((ca) => !seen.cas.includes(ca))),

@@ -85,12 +85,14 @@ export async function buildRequest(
   };
   const file = apply(loaded.file);
   const profile = parseChangedProfile(file, t`These hosts cannot be used.`, () => '--hosts');
+  // etcd-wizard edits only the profiles that it stores itself. A file that the user maintains must have the fields already.
   if (!loaded.stored && !isDeepStrictEqual(profile, currentProfile))
     throw createOwnFileError(loaded, [
       t`Set these fields in the file, then run the same command again:`,
       `consumers: ${JSON.stringify(file.consumers)}`,
       ...(addsClient ? [`certificates: ${JSON.stringify(file.certificates)}`] : []),
     ]);
+  // `needsRoot`: the program verifies the chain up to the root CA, so its CA file must include that.
   if (kind !== 'etcdctl' && hosts.length > 0 && getInstallPlace(kind, profile.name).needsRoot)
     await fetchMissingRoot(profile, new ClusterState(io.paths.state, profile.name), io.signal);
   const title = CLIENT_TITLES[kind];
@@ -118,11 +120,13 @@ export async function buildRequest(
     profileName: reference,
     edit: { apply, when: 'planned' },
     operation: {
+      // Of the user's pending edits to the profile, this run applies only those to these fields.
       owns: ownFields(['consumers', kind], ['certificates', 'clients', client], ...metricsFields),
       allowed: {},
       command: formatOwnCommand(['handoff', kind, reference], flags),
       connects: { kind, verifies: check && hosts.length > 0 },
       plan: {
+        // A new client has full access. That is unexpected if other clients are limited, or if it only reads metrics.
         check: () => addsClient && (hasLimitedClients(profile) || kind === 'prometheus') && warnOfRights(client),
       },
       headline: describeResult,
@@ -148,23 +152,23 @@ export async function buildRequest(
 function chooseEndpoint(
   { profile, stored }: LoadedProfile,
   hosts: readonly ClientHost[],
-  given: string | undefined,
+  flagValue: string | undefined,
 ): string | undefined {
-  if (given !== undefined && !hostAndPort.safeParse(given).success)
-    throw new WizardError('usage', t`"${given}" is not a valid address.`, {
+  if (flagValue !== undefined && !hostAndPort.safeParse(flagValue).success)
+    throw new WizardError('usage', t`"${flagValue}" is not a valid address.`, {
       why: t`Expected a DNS name or IP address with an optional port, such as k8s.home:6443.`,
     });
   const [first, second] = hosts;
   const proposed = stored && first && second ? proposeControlPlaneEndpoint(profile, first.name) : undefined;
-  return given ?? proposed ?? findControlPlaneEndpoint(profile);
+  return flagValue ?? proposed ?? findControlPlaneEndpoint(profile);
 }
 
-function choosePodSubnet(profile: Profile, given: string | undefined): string | undefined {
-  if (given !== undefined && !subnets.safeParse(given).success)
-    throw new WizardError('usage', t`"${given}" is not a valid address range.`, {
+function choosePodSubnet(profile: Profile, flagValue: string | undefined): string | undefined {
+  if (flagValue !== undefined && !subnets.safeParse(flagValue).success)
+    throw new WizardError('usage', t`"${flagValue}" is not a valid address range.`, {
       next: ['--pod-network-cidr 10.244.0.0/16'],
     });
-  return given ?? findPodSubnet(profile);
+  return flagValue ?? findPodSubnet(profile);
 }
 
 const warnOfRights = (client: string) =>
@@ -179,9 +183,9 @@ const warnOfRights = (client: string) =>
  */
 export function readHosts(profile: Profile, list: string): ClientHost[] {
   if (list === NO_HOSTS) return [];
-  const words = list.split(/[\s,]+/).filter((word) => word !== '');
-  if (words.length === 0) throw refuseHost(profile, list);
-  const hosts = words.map((word) => readHost(profile, word));
+  const entries = list.split(/[\s,]+/).filter((word) => word !== '');
+  if (entries.length === 0) throw refuseHost(profile, list);
+  const hosts = entries.map((word) => readHost(profile, word));
   return uniqueBy(hosts, ({ address }) => address);
 }
 
@@ -242,6 +246,7 @@ function withClient(file: ProfileFile, profile: Profile, kind: ClientKind, commo
   const clients = file.certificates?.clients ?? profile.certificates.clients;
   if (clients.some((each) => each.commonName === commonName)) return file;
   // With authentication on, etcd's gateway rejects certificates that have a common name.
+  // Patroni uses that gateway, so its certificate is anonymous: it has no common name.
   const added = { commonName, ...(kind === 'patroni' && hasLimitedClients(profile) && { anonymous: true }) };
   return { ...file, certificates: { ...file.certificates, clients: [...clients, added] } };
 }

@@ -53,6 +53,7 @@ export async function listKeysAsClient(
 
 async function readKeys(target: ClusterTarget, prefix: string): Promise<string[]> {
   const { askWithQuorum } = await import('../../../health/wait.ts');
+  // The byte 0xff sorts after any text, so this range covers the keys with the prefix.
   const end = Buffer.from(`${prefix}\xff`, 'latin1');
   const { keys } = await askWithQuorum(target, (client) => client.readRange(Buffer.from(prefix), end, MAX_KEYS));
   return keys.map(({ key }) => key.toString('latin1'));

@@ -20,6 +20,7 @@ fail() {
 
 read_flag() { sed -n "s/^ *- --$1=//p" "$manifest"; }
 
+## ask ARGS: kubectl against `server`, which is this host's own API server.
 ask() { kubectl --kubeconfig admin.conf --request-timeout 20s --server "https://$server" "$@"; }
 
 retry() {
@@ -32,6 +33,7 @@ retry() {
 
 has_ended() { for pid; do [ ! -e "/proc/$pid" ] || return 1; done; }
 
+## wait_for_restart PID...: waits until these processes have ended and the API server is ready.
 # The old API server goes on responding while it shuts down.
 wait_for_restart() {
   printf 'Waiting for the API server. This can take a few minutes.\n'
@@ -39,6 +41,7 @@ wait_for_restart() {
   retry ask get --raw /readyz
 }
 
+## edit_file FILE SED_SCRIPT: backs the file up and replaces it atomically.
 # The kubelet would start a temporary file in its manifests folder.
 edit_file() {
   cp -p "$1" "$backups/"
@@ -48,6 +51,7 @@ edit_file() {
   mv .edited "$1"
 }
 
+## edit_config_map NAMESPACE NAME AWK_RULES: the rules must set `found`. A missing ConfigMap is skipped.
 edit_config_map() {
   saved=$backups/$2-before-$step.yaml
   ask get configmap --namespace "$1" "$2" --ignore-not-found --output yaml >"$saved"
@@ -64,6 +68,7 @@ update_endpoints() {
     edit_file "$manifest" "s|--etcd-servers=.*|--etcd-servers=$endpoints|"
   fi
   wait_for_restart $old
+  ## Replaces the items of the endpoint lists. `listing` is true inside such a list.
   edit_config_map kube-system kubeadm-config '
     listing && $1 == "-" { next }
     { listing = /^ +(endpoints|httpEndpoints):$/ }

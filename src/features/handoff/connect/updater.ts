@@ -1,5 +1,6 @@
 /**
- * Keeps the copies of client files (copies.ts) up to date as part of every run. The engine calls `extendPlan`, `begin`, `apply`
+ * A copy is one client's files on one host.
+ * This keeps the copies up to date as part of every run. The engine calls `extendPlan`, `begin`, `apply`
  * and `conclude` in that order. A client's host that fails only causes a warning, unless the user has asked to connect it.
  */
 
@@ -62,7 +63,7 @@ export class CopyUpdater implements ClientUpdater {
   /** The copies that this run updates, or has found up to date. */
   #inspections: Inspection[] = [];
   /** The copies that get no new files, because their hosts may be compromised. */
-  #revoked: Copy[] = [];
+  #withheld: Copy[] = [];
   /** Warnings for the plan, which the summary repeats. */
   #warnings: PreflightFinding[] = [];
   #notes: string[] = [];
@@ -85,31 +86,33 @@ export class CopyUpdater implements ClientUpdater {
   async #plan(options: ConvergeOptions, plan: Plan): Promise<Plan> {
     const { profile, state } = this.#run;
     const { operation } = options;
+    // An outage, a restore or a removal of the cluster, if the plan causes one.
     const event = findEvent(operation, plan);
-    // An operation that replaces the replay, such as a restart, changes nothing that clients have.
+    // An operation with a plan of its own in place of applying the profile, such as a restart, changes nothing that clients have.
     if (operation.plan?.replace) {
       if (event) await this.#restarts.measure(options, listReaderPlaces(profile, []), true);
       return { ...plan, findings: [...plan.findings, ...this.#describeEffects(event)] };
     }
     const known = await state.read();
     const reachedMembers = profile.hosts.filter(({ name }) => !plan.skipped?.hosts.includes(name));
-    this.#revoked = this.#copies.filter((copy) => isWithheld(options, reachedMembers, copy));
-    const trustedCopies = this.#copies.filter((copy) => !this.#revoked.includes(copy));
+    this.#withheld = this.#copies.filter((copy) => isWithheld(options, reachedMembers, copy));
+    const trustedCopies = this.#copies.filter((copy) => !this.#withheld.includes(copy));
     this.#warnings = await warnOfFormerMember(this.#run, trustedCopies, operation.formerHost);
     const { findings, warnings, inspections, revoked } = await inspectCopies(
       { run: this.#run, connections: this.#connections, options, plan, known },
       trustedCopies,
     );
     this.#inspections = inspections;
-    this.#revoked.push(...revoked);
+    this.#withheld.push(...revoked);
     this.#warnings.push(...warnings);
-    this.#warnings.unshift(...warnRevoked(this.#run, this.#revoked));
+    this.#warnings.unshift(...warnRevoked(this.#run, this.#withheld));
     this.#warnings.push(...uniqueBy(flattenFindings(inspections.map(({ caFinding }) => caFinding)), ({ id }) => id));
     await this.#planSecrets(options, plan);
 
     const gainingCa = inspections.filter(({ hasNewCa, isNew }) => hasNewCa && !isNew);
     const isAffected = event !== undefined || known.rotation !== undefined || gainingCa.length > 0;
     await this.#restarts.measure(options, listReaderPlaces(profile, trustedCopies), isAffected);
+    // Whether this plan adds a CA to the file of a program that reads it only at startup.
     const getsCa = ({ kind, host }: ReaderPlace) =>
       gainingCa.some(({ copy }) => copy.kind === kind && copy.host.name === host.name);
     findings.push(...(await this.#restarts.planFindings(options, known, getsCa)));
@@ -161,7 +164,7 @@ export class CopyUpdater implements ClientUpdater {
 
   /** Records the withheld copies as revoked, because a replay that finishes an interrupted run must withhold the same keys. */
   async begin(): Promise<void> {
-    const records = this.#revoked.map(({ kind, host, record }) => ({
+    const records = this.#withheld.map(({ kind, host, record }) => ({
       kind,
       host: host.name,
       ...record,
@@ -182,7 +185,7 @@ export class CopyUpdater implements ClientUpdater {
 
   async apply(options: ConvergeOptions, plan: Plan, stamp: string, touched: Set<string>): Promise<void> {
     const { profile } = this.#run;
-    const all = this.#inspections;
+    const inspections = this.#inspections;
     const secrets = await this.#saveSecrets();
     const backupFolder = `/var/backups/etcd-wizard/${profile.name}/${stamp}`;
     const write = async (each: Inspection) => {
@@ -201,7 +204,7 @@ export class CopyUpdater implements ClientUpdater {
       return undefined;
     };
     // The copies are written one at a time, because several programs may share a host.
-    for (const each of all) {
+    for (const each of inspections) {
       const action = plan.actions.find(({ id }) => id === getActionId(each.copy));
       if (action === undefined) continue;
       await performAction(action, options, () => write(each).catch((thrown) => this.#skip(options, each, thrown)));
@@ -233,6 +236,7 @@ export class CopyUpdater implements ClientUpdater {
       const pem = isGone ? undefined : findCurrentCertificate(copy, known);
       const certificate = describeCertificate(pem);
       if (pem !== undefined && certificate?.fingerprint !== record?.certificate?.fingerprint) {
+        // Only etcdctl's copies from `--install` record a user.
         const place = record?.user === undefined ? t`${kind} on ${host.address}` : t`${user} on ${host.name}`;
         await state.clientLog.add(pem, place);
       }
@@ -259,17 +263,20 @@ export class CopyUpdater implements ClientUpdater {
     }
     if (this.#failure) throw this.#failure;
     const { connects } = options.operation;
-    const all = this.#inspections;
-    const requestedInspections = all.filter(({ copy }) => isRequested(options, copy));
+    const inspections = this.#inspections;
+    const requestedInspections = inspections.filter(({ copy }) => isRequested(options, copy));
     const lines: string[] = [];
     if (connects?.verifies) {
       const { verifyClients } = await import('./verify.ts');
       lines.push(await verifyClients(this.#run, requestedInspections, this.#connections.members));
     }
     // New settings and a new CA need only one restart.
-    const restarts = uniqueBy([...describeUpdates(all), ...this.#restarts.listWarnings()], ({ remedy }) => `${remedy}`);
+    const restarts = uniqueBy(
+      [...describeUpdates(inspections), ...this.#restarts.listWarnings()],
+      ({ remedy }) => `${remedy}`,
+    );
     lines.push(...toSummary([...this.#warnings, ...restarts]), ...this.#notes);
-    lines.push(...(await listProgramSteps(this.#run, options, all, (kind) => this.#listUnreached(kind))));
+    lines.push(...(await listProgramSteps(this.#run, options, inspections, (kind) => this.#listUnreached(kind))));
     return lines.map((line) => cleanLine(line));
   }
 

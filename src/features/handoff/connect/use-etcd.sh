@@ -6,11 +6,13 @@ umask 077
 file=${1:?name the configuration file}
 section=$(cat @SECTION@)
 backups=/var/backups/etcd-wizard/@CLUSTER@/$(date -u +%Y%m%dT%H%M%SZ)
+## The file is read and written as its owner, because that account could have made it a link to one of root's files.
 # With the rights of the file's owner, so that a link leads nowhere else.
 owner=$(stat -c %U -- "$file")
 before=$(su -s /bin/sh "$owner" -c 'cat -- "$0"' "$file")
 # Only the file's owner and Patroni's group may read a password.
 if grep -q '^ *password:' @SECTION@; then
+  ## A mode that ends in 4 to 7 lets everyone read the file.
   case $(stat -L -c %a -- "$file") in
     *[4-7])
       group=$(stat -c %G @SECTION@)
@@ -24,6 +26,7 @@ if grep -q '^ *password:' @SECTION@; then
 fi
 mkdir -p "$backups"
 printf '%s\n' "$before" >"$backups/${file##*/}"
+## `rest` is the configuration without any section for a store.
 rest=$(printf '%s\n' "$before" |
   awk '/^[A-Za-z]/ { store = /^(etcd3?|consul|zookeeper|exhibitor|kubernetes|raft):/ } !store')
 printf '%s\n%s\n' "$rest" "$section" | su -s /bin/sh "$owner" -c 'cat >"$0"' "$file"

@@ -28,14 +28,18 @@ import { PROGRAMS } from './programs.ts';
 type Members = ReadonlyMap<string, Transport>;
 
 /** @returns a line for the summary @throws WizardError `proof` for the first host that cannot connect */
-export async function verifyClients(run: ClientAccess, all: readonly Inspection[], members: Members): Promise<string> {
-  if (all.length === 0) throw new WizardError('connect', t`None of the client’s hosts could be reached.`);
+export async function verifyClients(
+  run: ClientAccess,
+  inspections: readonly Inspection[],
+  members: Members,
+): Promise<string> {
+  if (inspections.length === 0) throw new WizardError('connect', t`None of the client’s hosts could be reached.`);
   const gaps: string[] = [];
   // One at a time: these hosts are often the members, too, and must answer the others' probes.
-  for (const each of all) gaps.push(...(await verifyClient(run, each, members)));
-  const [gap] = gaps;
-  const hosts = formatList(all.map(({ host }) => host));
-  if (gap !== undefined) return `▲ ${t`The client check on ${hosts} is incomplete.`} ${gap}`;
+  for (const each of inspections) gaps.push(...(await verifyClient(run, each, members)));
+  const [firstGap] = gaps;
+  const hosts = formatList(inspections.map(({ host }) => host));
+  if (firstGap !== undefined) return `▲ ${t`The client check on ${hosts} is incomplete.`} ${firstGap}`;
   return t`Checked on ${hosts}: its settings connect to every member.`;
 }
 
@@ -53,6 +57,7 @@ async function verifyClient(
       why: why.join(' '),
       next,
     });
+  // Without a client certificate, Prometheus reads the members' open metrics port.
   if (copy.kind === 'prometheus' && copy.client === undefined) {
     const { problems } = await checkMetrics(profile, (url) => dialFrom(transport, url));
     if (problems.length > 0) throw createError(problems.map(({ name, error }) => `${name}: ${error}`));
@@ -64,21 +69,21 @@ async function verifyClient(
   if (config === undefined) throw new WizardError('bug', t`No etcd endpoint was found in ${file ?? copy.kind}.`);
   const caPem = (await state.cas.read('client'))?.certificatePem;
   const cluster = { name: profile.name, members: listMembers(profile), caPem };
-  // The program may have no unit yet.
+  // The account to test as. It is not read from the program's service, which may not exist yet.
   const user = copy.kind === 'etcdctl' ? inspection.user : (getInstallPlace(copy.kind, profile.name).account ?? 'root');
   const prober = new Prober(host, signal, (url) => isMemberServing(io, profile, url));
   const test = await testClient({ host, config, file, cluster, user, signal, prober });
   const { findings, gaps, client } = diagnoseClient([test], []);
   const [firstFinding] = findings;
   if (firstFinding === undefined) return gaps;
-  // The files are in place, and only etcd's administrator can add the user.
+  // A missing etcd user or role is only reported: the files are right, and only etcd's administrator can add it.
   if (test.probes.length > 0 && test.probes.every(({ access }) => access === 'no-user' || access === 'no-role'))
     return [`${firstFinding.title}.`];
   const isBlocked = client?.checks.some(({ id, state }) => id === 'tcp' && state === 'failed');
-  const rules = isBlocked ? await listFirewallSteps(profile, members, signal) : [];
+  const firewallSteps = isBlocked ? await listFirewallSteps(profile, members, signal) : [];
   throw createError(
     [`${firstFinding.title}.`, ...firstFinding.evidence],
-    rules.length > 0 ? rules : [...firstFinding.fix.words, ...firstFinding.fix.commands],
+    firewallSteps.length > 0 ? firewallSteps : [...firstFinding.fix.words, ...firstFinding.fix.commands],
   );
 }
 
