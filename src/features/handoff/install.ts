@@ -23,6 +23,7 @@ import { confirmAction } from '../../runner/confirm.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { createRunId } from '../../state/run-id.ts';
 
+/** What to write on one host. */
 export interface Install extends Pick<FileBundle, 'files'> {
   /** Descriptions of the changes. Empty: the host is up to date. */
   changes: string[];
@@ -40,9 +41,13 @@ export interface Installation {
   hosts: readonly ConnectHost[];
   access: AccessOptions;
   question: string;
-  /** The hosts are members, so they are locked as in a replay. */
+  /** The hosts are members, so the cluster's lock is taken on them before any write. */
   areMembers: boolean;
-  /** @param backup folder on the host for replaced files @param all the transports of all hosts */
+  /**
+   * Determines what to write on one host.
+   * @param backup the folder on the host that gets the replaced files
+   * @param all the transports of all hosts
+   */
   plan(transport: Transport, backup: string, all: readonly Transport[]): Promise<Install>;
   /** @returns problems that remain after the installation */
   verify(transport: Transport): Promise<string[]>;
@@ -60,8 +65,8 @@ export async function installOnHosts(
 ): Promise<{ changed: string[] | 'declined'; problems: string[] }> {
   const options = buildConnectOptions(io, prompts?.interaction ?? (await createInteraction(io)), io.signal, access);
   const confirm = prompts?.confirm ?? ((text: string) => confirmAction(io, text));
-  return withTransports(hosts, options, async (opened) => {
-    const transports = [...opened.values()].map((each) => {
+  return withTransports(hosts, options, async (transportsOrErrors) => {
+    const transports = [...transportsOrErrors.values()].map((each) => {
       if (each instanceof WizardError) throw each;
       return each;
     });
@@ -70,6 +75,7 @@ export async function installOnHosts(
       transports.map(async (transport) => ({ transport, ...(await plan(transport, backupFolder, transports)) })),
     );
     for (const sameChanges of groupBy(installs, ({ changes }) => changes.join('\n')).values()) {
+      // Hosts with the same changes are listed together.
       const { changes = [] } = sameChanges[0] ?? {};
       const names = sameChanges.map(({ transport }) => transport.host).join(', ');
       io.err(cleanLine(`${names}:${changes.length === 0 ? t` nothing to do` : ''}`));
@@ -78,10 +84,10 @@ export async function installOnHosts(
     const pendingInstalls = installs.filter(({ changes }) => changes.length > 0);
     if (pendingInstalls.length > 0 && !(await confirm(question))) return { changed: 'declined', problems: [] };
     const pendingTransports = new Map(pendingInstalls.map(({ transport }) => [transport.host, transport]));
-    const writeFiles = (signal: AbortSignal, transports: ReadonlyMap<string, Transport>) =>
+    const writeFiles = (signal: AbortSignal, byHost: ReadonlyMap<string, Transport>) =>
       forEachHost(pendingInstalls, async ({ transport, files, folders = [] }) => {
         await putBundle(
-          transports.get(transport.host) ?? transport,
+          byHost.get(transport.host) ?? transport,
           { files, folders, versioned: [], backupFolder },
           { privileged: true, signal },
         );
@@ -113,7 +119,10 @@ export const gatherFileFacts = (
   asked: Partial<Pick<FactQuestions, 'files' | 'secrets' | 'names' | 'etcdctl' | 'services'>>,
 ): Promise<HostFacts> => gatherFacts(transport, asked, { signal: io.signal });
 
-/** Compares content, mode and owner. @param sha256 hex, of the content */
+/**
+ * Whether the host has the file with the wanted content, mode, owner and group.
+ * @param sha256 the hash of the wanted content, in hex
+ */
 export function isInstalled(facts: HostFacts, file: Omit<RemoteFile, 'content'>, sha256: string): boolean {
   const found = facts.files[file.path];
   return (

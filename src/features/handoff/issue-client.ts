@@ -35,13 +35,14 @@ export const canIssue = ({ profile, stored }: LoadedProfile, getsLogin: boolean)
   profile.ca.allowedNames.client === undefined &&
   (signsWithKey(profile) || getsLogin);
 
+/** The prompts and the abort signal of the command within which an operation runs. */
 export type PlanJob = Pick<DoctorJob, 'interaction' | 'signal' | 'confirm' | 'confirmPlan'> & {
-  /** Shows what the run does. Without it, the run cannot wait for a signature. */
+  /** Shows what the run does. Without it, the run ends instead of waiting for an external CA's signature. */
   report?: Emit;
 };
 
 /**
- * Runs an operation as part of other work.
+ * Runs an operation within another command, using that command's prompts.
  * @param question asked after the plan, in plain text
  * @returns false if the plan was declined
  */
@@ -69,11 +70,17 @@ type Client = Profile['certificates']['clients'][number];
 async function needsOnlyCertificate(io: CommandIo, profile: Profile, client: Client): Promise<boolean> {
   const state = new ClusterState(io.paths.state, profile.name);
   const [known, { applied }] = await Promise.all([state.read(), readUnappliedEdits(profile, state)]);
-  if (known.bootstrappedAt === undefined || known.ca.client === undefined) return false;
+  const isClusterSetUp = known.bootstrappedAt !== undefined && known.ca.client !== undefined;
+  if (!isClusterSetUp) return false;
+  // `applied` is the profile without pending edits. Limited clients need etcd users, and "requests" are CSRs.
   return client.access === undefined && !hasLimitedClients(applied) && !canNeedRequests(applied);
 }
 
-/** Adds the client to the profile, and signs its certificate. @returns false if the plan was declined */
+/**
+ * Adds the client to the profile, and signs its certificate.
+ * @param command the command line that resumes this run after an interruption
+ * @returns false if the plan was declined
+ */
 export async function issueClient(
   given: CommandIo,
   loaded: LoadedProfile,
@@ -90,7 +97,9 @@ export async function issueClient(
     return { ...file, certificates: { ...file.certificates, clients: [...others, client] } };
   };
   const request = await settingsOperation.build(io, name, { apply });
+  // Of the user's profile edits, the run applies only this client's entry.
   const owns = ownFields(['certificates', 'clients', commonName]);
+  // A client that needs only a certificate gets a short plan that changes no member. Any other gets a full plan.
   const operation: Operation = (await needsOnlyCertificate(io, loaded.profile, client))
     ? { owns, allowed: { postpones: true }, hasOwnRecord: true, plan: planClient(commonName) }
     : { owns, allowed: {} };

@@ -15,8 +15,8 @@ import { findRefusedNames, renderKubeadmcfg } from './render/kubeadmcfg.ts';
 
 /**
  * @param profileArg the profile as typed by the user, quoted
- * @throws WizardError `usage` for an unknown member, `unsupported` if members are no static pods, `state` before the
- *   first replay, which decides the token
+ * @throws WizardError `usage` for an unknown member, `unsupported` if the members are not static pods,
+ *   `state` if the cluster has no token or version yet, which its first replay (setup run) chooses
  */
 export async function renderMemberFile(
   io: CommandIo,
@@ -31,6 +31,7 @@ export async function renderMemberFile(
       next: [
         formatRetry(`etcd-wizard handoff kubeadm ${profileArg}`, {
           '--member': profile.hosts[0]?.name,
+          // The default format needs no flag.
           '--format': format !== 'v1beta4' && format,
         }),
       ],
@@ -46,6 +47,7 @@ export async function renderMemberFile(
       next: [t`To use this as kubeadm’s external etcd:`, `etcd-wizard handoff kubeadm ${profileArg}`],
     });
   }
+  // `resolved` has the values that earlier runs chose where the profile leaves them open.
   const { resolved } = await new ClusterState(io.paths.state, profile.name).read();
   const version = resolved?.versions?.[member] ?? profile.etcd.version;
   const token = resolved?.token ?? profile.etcd.token;
@@ -72,13 +74,15 @@ export async function renderMemberFile(
   };
 }
 
-/** kubeadm accepts no "_" in names, which profiles may contain. */
+/** Warns of names that the profile allows but kubeadm rejects, such as those with a "_". */
 function listRefusedNames(profile: Profile, member: string): string[] {
-  const { node, sans } = findRefusedNames(profile, member);
+  const { node: isNodeNameRefused, sans } = findRefusedNames(profile, member);
   return [
     ...(sans.length > 0
       ? [t`kubeadm rejects SANs such as ${sans.join(', ')} (RFC 1123), so they are omitted from the file.`]
       : []),
-    ...(node ? [t`kubeadm will reject ${member} as a node name (RFC 1123): change nodeRegistration.name.`] : []),
+    ...(isNodeNameRefused
+      ? [t`kubeadm will reject ${member} as a node name (RFC 1123): change nodeRegistration.name.`]
+      : []),
   ];
 }

@@ -1,6 +1,6 @@
 /**
- * Detects that etcd's user for a client, such as Patroni, has another password than this computer. That happens if the state
- * folder was lost, because a new password is then generated.
+ * Detects that etcd's user for a client, such as Patroni, has a different password than the one stored on this
+ * computer. That happens if the state folder was lost, because a new password is then generated.
  */
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -14,8 +14,8 @@ import type { Profile } from '../../profile/schema.ts';
 import { ClusterState, readMemberAccess } from '../../state/cluster.ts';
 
 /**
- * @returns a function that gives the etcd user this computer's password; undefined if etcd has no such user, already has that
- * password, or cannot be asked
+ * @returns the user, with `change`, which sets its password in etcd to the stored one. Undefined if etcd has no such
+ * user, already has that password, or cannot be asked.
  */
 export async function findOtherLogin(
   io: CommandIo,

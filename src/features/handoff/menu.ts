@@ -1,4 +1,4 @@
-/** Hand-offs in the plain-text menu. */
+/** The plain-text menu's entries for hand-offs: the settings and certificates that a client program needs. */
 
 import {
   FORMAT_DESCRIPTIONS,
@@ -16,7 +16,7 @@ import { BACK, saveWithPrompts } from '../../runner/menu-prompts.ts';
 import { askEndpoint } from './connect/ask-endpoint.ts';
 import { connectOperation } from './connect/operation.ts';
 
-/** Scripts that pipe answers into the menu choose by number or name, so neither may change, here or in the menu of formats. */
+/** Scripts that pipe answers into the menu choose by number or name, so the order and labels of entries must stay. */
 export const listHandoffEntries = (tools: MenuTools, name: string): PlainMenuEntry[] => [
   ...HANDOFFS.map((kind) => ({
     label: kind,
@@ -53,8 +53,8 @@ const buildDisconnectEntry = ({ io, services }: MenuTools, name: string): PlainM
 function buildConnectMenu({ io, services, prompter }: MenuTools, name: string): Menu {
   const connect = async (program: ClientKind) => {
     const { profile } = await services.loadProfile(name);
-    const known = listConsumerHosts(profile, program);
-    const defaultHosts = (known.length > 0 ? known : profile.hosts).map((host) => host.name).join(',');
+    const knownHosts = listConsumerHosts(profile, program);
+    const defaultHosts = (knownHosts.length > 0 ? knownHosts : profile.hosts).map((host) => host.name).join(',');
     const typed = (await prompter.text(`${t`Hosts (members or user@host) [${defaultHosts}]`}: `)).trim();
     if (typed === BACK) return;
     const hosts = typed || defaultHosts;
@@ -62,6 +62,7 @@ function buildConnectMenu({ io, services, prompter }: MenuTools, name: string): 
     if (controlPlaneEndpoint !== BACK) await connectOperation.run(io, name, { program, hosts, controlPlaneEndpoint });
   };
   const ask = async (label: string, proposal: string) => (await prompter.text(`${label} [${proposal}]: `)) || proposal;
+  // For a program that the wizard has no settings for. `isLimited`: it may use only the keys with one prefix.
   const connectOther = async (isLimited: boolean) => {
     const { profile } = await services.loadProfile(name);
     const client = await ask(t`Name`, proposeClient(profile.certificates.clients, isLimited));
@@ -70,7 +71,9 @@ function buildConnectMenu({ io, services, prompter }: MenuTools, name: string): 
     if (prefix === BACK) return;
     const host = await prompter.text(`${t`Its host (blank for this computer)`}: `);
     if (host === BACK) return;
-    const out = host === '' ? (await services.findClientFolders(name)).get(client) : undefined;
+    const isOnThisComputer = host === '';
+    // The folder that has this client's files already, if any.
+    const out = isOnThisComputer ? (await services.findClientFolders(name)).get(client) : undefined;
     await (await import('./program.ts')).runProgramHandoff(io, name, { client, prefix, host, ...(out && { out }) });
   };
   const programs = HANDOFFS.filter((kind) => kind !== 'dns');
@@ -86,9 +89,9 @@ function buildConnectMenu({ io, services, prompter }: MenuTools, name: string): 
 
 /** Prints the settings in the chosen format. The last ones printed can be saved to a file. */
 function buildFormatsMenu({ io, services, prompter }: MenuTools, name: string, kind: HandoffKind): Menu {
-  let printed: string | undefined;
+  let lastPrintedFormat: string | undefined;
   const print = async (format: string) => {
-    printed = format;
+    lastPrintedFormat = format;
     await (await import('./run.ts')).runHandoff(io, kind, name, { format, check: true });
   };
   const save = async (format: string) => {
@@ -100,16 +103,16 @@ function buildFormatsMenu({ io, services, prompter }: MenuTools, name: string, k
   return {
     title: t`Which format? (etcd-wizard handoff ${kind} ${name} --format …)`,
     entries: () => {
-      const format = printed;
-      const forms = FORMATS[kind].map(
+      const format = lastPrintedFormat;
+      const formatEntries = FORMATS[kind].map(
         (each): PlainMenuEntry => ({
           label: each,
           detail: FORMAT_DESCRIPTIONS[`${kind} ${each}`],
           run: () => print(each),
         }),
       );
-      if (format === undefined) return forms;
-      return [...forms, { label: t`Save`, detail: t`write "${format}" to a file`, run: () => save(format) }];
+      if (format === undefined) return formatEntries;
+      return [...formatEntries, { label: t`Save`, detail: t`write "${format}" to a file`, run: () => save(format) }];
     },
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The plan for a new client that needs nothing but a certificate. It replaces the replay's plan, so no member changes and no
- * host has to answer. Pure.
+ * The plan for a new client that needs nothing but a certificate. It is used instead of the full plan, so no member
+ * changes and no host has to answer. Pure.
  */
 
 import { planClients } from '../../plan/client-actions.ts';
@@ -19,12 +19,15 @@ export const planClient = (commonName: string): OperationPlan => ({
     const findings = flattenFindings(CHECKS.map((check) => check(cluster)));
     if (findings.some(({ severity }) => severity === 'stop')) return { findings, actions: [] };
     const actions = planClients(cluster).filter(({ id }) => id === `issue-client:${commonName}`);
+    // `cluster.hosts` has only the hosts that could be inspected. `observed.serving` names the members that serve
+    // requests.
     const servingHosts = cluster.hosts.map(({ name }) => name).filter((name) => observed?.serving.includes(name));
     const absentHosts = profile.hosts.map(({ name }) => name).filter((name) => !servingHosts.includes(name));
     const keyAlgorithms = { ...state.resolved?.keyAlgorithms, ...authority?.keyAlgorithms };
     return {
       findings,
       actions,
+      // The values to record after the run. The recorded etcd versions stay, because no member changes.
       resolved: { versions: {}, ...state.resolved, token: cluster.token, keyAlgorithms },
       ...(absentHosts.length > 0 && { skipped: { hosts: absentHosts, expectsQuorum: servingHosts.length > 0 } }),
     };

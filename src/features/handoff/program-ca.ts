@@ -23,13 +23,17 @@ export interface ProgramCa {
   finding?: PreflightFinding;
 }
 
-/** @param caPem the CAs that members trust: two during a rotation @throws WizardError if a stored certificate is damaged */
+/**
+ * @param caPem the CAs that members trust: two during a rotation
+ * @throws WizardError if a stored certificate is damaged
+ */
 export async function buildProgramCa(state: ClusterState, caPem: string): Promise<ProgramCa> {
   const trusted = parseChain(caPem);
   if (trusted.every(isRoot)) return { pem: caPem };
   const knownCas = await readKnownCas(state);
   const chains = trusted.filter((ca) => !isRoot(ca)).map((ca) => ({ ca, ...orderChain(ca, knownCas, Date.now()) }));
-  // A chain without its root would widen the trust and still be rejected.
+  // `missing` is set if a chain does not reach a root. Adding such a chain would widen the trust, and programs would
+  // still reject it.
   const parentCas = chains.filter(({ missing }) => missing === undefined).flatMap(({ chain }) => chain);
   const addedCas = parentCas.filter(({ info }) => !trusted.some((ca) => ca.info.fingerprint === info.fingerprint));
   const pem = addedCas.length === 0 ? caPem : joinPem([caPem, ...addedCas.map((each) => toCertificatePem(each))]);
@@ -44,6 +48,7 @@ const isRoot = ({ info }: Certificate): boolean => info.selfSigned;
  * signatures match.
  */
 async function readKnownCas({ cas }: ClusterState): Promise<Certificate[]> {
+  // The old and the new CA of an unfinished rotation.
   const { from, to } = (await cas.rotation())?.cas.client ?? {};
   const stored = await readIfExists(cas.path('client', 'chain'));
   return [stored, from?.chainPem, to?.chainPem].flatMap((pem) => parseChain(pem));
@@ -74,19 +79,20 @@ function warnOfMissingRoot({ cas }: ClusterState, ca: Certificate): PreflightFin
  * {@link buildProgramCa} reports the root as unknown.
  */
 export async function fetchMissingRoot(profile: Profile, state: ClusterState, signal: AbortSignal): Promise<void> {
-  if (!signsAfterLogin(profile)) return;
+  const usesVault = signsAfterLogin(profile);
+  if (!usesVault) return;
   const known = await readKnownCas(state);
   const trusted = parseChain((await state.cas.read('client'))?.certificatePem);
   const rootless = trusted.find((ca) => orderChain(ca, known, Date.now()).missing !== undefined);
   if (rootless === undefined) return;
-  const above = await readPublishedChain(profile, state, signal);
-  const { chain, missing } = orderChain(rootless, [...known, ...above], Date.now());
+  const vaultChain = await readPublishedChain(profile, state, signal);
+  const { chain, missing } = orderChain(rootless, [...known, ...vaultChain], Date.now());
   if (missing !== undefined) return;
   const pem = joinPem([...known, ...chain].map((each) => toCertificatePem(each)));
   await writeAtomic(state.cas.path('client', 'chain'), pem, 0o644);
 }
 
-/** Lines for a result. The indented one is a command. */
+/** Formats the finding for a command's output. If it has a remedy, the second line is the command to run. */
 export function formatProgramCa({ finding }: ProgramCa): string[] {
   if (finding === undefined) return [];
   const [advice, command] = finding.remedy;

@@ -62,11 +62,12 @@ export async function connectProgram(
     throw new WizardError('usage', t`"${client}" is not a valid name.`, {
       why: t`Expected ${t`a client name of letters, digits, ".", "_", "-", ":", "@"`}.`,
     });
-  const [host, other] = request.host ? readHosts(loaded.profile, request.host) : [];
-  if (other !== undefined) throw new WizardError('usage', t`Name one host at a time.`);
+  const [host, secondHost] = request.host ? readHosts(loaded.profile, request.host) : [];
+  if (secondHost !== undefined) throw new WizardError('usage', t`Name one host at a time.`);
   if (!(await addClient(io, loaded, request, context))) return undefined;
 
   const state = new ClusterState(io.paths.state, loaded.profile.name);
+  // The profile is read again, because it may have a new client now. Pending edits of other fields are left out.
   const saved = await openProfile(io, name);
   const owns = ownFields(['certificates', 'clients', client]);
   const { applied: profile } = await readUnappliedEdits(saved.profile, state, owns);
@@ -76,11 +77,11 @@ export async function connectProgram(
   if (files === undefined) return undefined;
   const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
   const ca = await buildProgramCa(state, (await state.cas.readForClients()) ?? '');
-  const caFacts = {
+  const caResult = {
     caNotes: formatProgramCa(ca),
     ...(ca.finding?.severity === 'warn' && { isRootMissing: true as const }),
   };
-  return { ...files, endpoints, notes: [...files.notes, ...listNotes(profile, client)], ...caFacts };
+  return { ...files, endpoints, notes: [...files.notes, ...listNotes(profile, client)], ...caResult };
 }
 
 /** The command that resumes this request. Its folder is absolute, because it may be run from another directory. */
@@ -98,7 +99,9 @@ const formatCommand = (io: CommandIo, name: string, { client, prefix, host, out 
  */
 async function isUnfinished(state: ClusterState, client: string, command: string): Promise<boolean> {
   const { requests = {}, clients, operations = [] } = await state.read();
-  if (requests[`client/${client}`] !== undefined && clients[client] === undefined) return true;
+  // `requests` has the open CSRs, and `clients` the issued certificates.
+  const awaitsFirstCertificate = requests[`client/${client}`] !== undefined && clients[client] === undefined;
+  if (awaitsFirstCertificate) return true;
   return (
     operations.some((each) => each.command === command) ||
     Object.values(requests).some(({ resume }) => resume === command)
@@ -115,12 +118,14 @@ async function addClient(io: CommandIo, loaded: LoadedProfile, request: ProgramR
   const command = formatCommand(io, loaded.profile.name, request);
   const existingClient = loaded.profile.certificates.clients.find(({ commonName }) => commonName === client);
   if (existingClient !== undefined && !hasOtherRights(loaded.profile.certificates.clients, request)) {
-    // The user may have added the client to the profile without a replay.
+    // The user may have added the client to the profile without applying that edit.
     const state = new ClusterState(io.paths.state, loaded.profile.name);
-    const { fields } = await readUnappliedEdits(loaded.profile, state);
+    const { fields: unappliedFields } = await readUnappliedEdits(loaded.profile, state);
     const field = `certificates.clients.${client}`;
-    const isPending = fields.includes(field) || (Boolean(prefix) && fields.includes(`${field}.access`));
+    const isPending =
+      unappliedFields.includes(field) || (Boolean(prefix) && unappliedFields.includes(`${field}.access`));
     const needsRun = isPending || (await isUnfinished(state, client, command));
+    // `stored` is false for a profile given by its path, which the wizard does not edit.
     return needsRun && loaded.stored ? issueClient(io, loaded, existingClient, context, command) : true;
   }
   if (existingClient !== undefined)
@@ -136,6 +141,7 @@ async function addClient(io: CommandIo, loaded: LoadedProfile, request: ProgramR
   return issueClient(io, loaded, added, context, command);
 }
 
+/** Writes the client's files on this computer. Returns undefined if the user declines to overwrite other files. */
 async function writeHere(io: CommandIo, name: string, { client, out }: ProgramRequest, { job }: Context) {
   const options = { client, out: expandHome(out || `./etcd-${client}`, io.environment.HOME) };
   let written = await writeBundle(io, name, options);
@@ -157,26 +163,33 @@ interface Installation {
   login: string | undefined;
 }
 
+/** Installs the client's files on a host, and tests them from there. Returns undefined if the user declines. */
 async function installOnHost(io: CommandIo, installation: Installation, { access, job }: Context) {
   const { name, profile, client, host, login } = installation;
   const bundle = await findBundle(io, profile, quote(name), 'etcdctl', { format: '', check: false, client });
   const place = getOtherPlace(`${profile.name}-${client}`, { owner: host.ssh.user }, false);
+  // The installation's output is collected: first for the confirmation, then to explain a failure.
   const lines: string[] = [];
-  const { changed, ok, failed } = await installFiles(
+  const {
+    changed,
+    ok,
+    failed: failedMembers,
+  } = await installFiles(
     { ...io, signal: job.signal, err: (line) => void lines.push(line) },
     { profile, kind: client, bundle, settings: undefined, hosts: [host], place, programHost: login },
     access,
     { interaction: job.interaction, confirm: (question) => job.confirm(lines.splice(0), question) },
   );
   if (changed === 'declined') return undefined;
-  if (!ok && !(await areDown(io, profile, failed)))
+  if (!ok && !(await areDown(io, profile, failedMembers)))
     throw new WizardError('remote', t`The files are installed, but not every member accepts them from ${host.name}.`, {
       why: lines.join('\n'),
       next: [`etcd-wizard doctor ${quote(name)}`],
     });
-  const test = formatHostTest(profile, place.files, ok ? [] : failed);
-  const command = host.ssh.user === undefined ? `sudo ${test}` : test;
-  const notes = ok ? [] : [t`Not tested with ${formatList(failed)}, which this computer cannot reach either.`];
+  const test = formatHostTest(profile, place.files, ok ? [] : failedMembers);
+  const isKeyOwnedByRoot = host.ssh.user === undefined;
+  const command = isKeyOwnedByRoot ? `sudo ${test}` : test;
+  const notes = ok ? [] : [t`Not tested with ${formatList(failedMembers)}, which this computer cannot reach either.`];
   return { files: place.files, notes, host: host.name, testCommand: formatOnHost(host, [command]) };
 }
 
@@ -191,7 +204,10 @@ async function areDown(io: CommandIo, profile: Profile, names: readonly string[]
   return names.every((name) => problems.some((each) => each.name === name));
 }
 
-/** A host is more likely to have curl than etcdctl, but with limited clients etcd refuses these files from curl. */
+/**
+ * The command that tests the files on a host. It prefers curl, which more hosts have than etcdctl. If any client is
+ * limited to a key prefix, etcd's authentication is on, and etcd then accepts these files only over gRPC.
+ */
 function formatHostTest(profile: Profile, files: ProgramFiles['files'], down: readonly string[]): string {
   const members = listMembers(profile).filter(({ name }) => !down.includes(name));
   const endpoints = members.map(({ clientUrl }) => clientUrl);
@@ -240,6 +256,7 @@ export async function runProgramHandoff(
   const report: Emit = (event) => {
     if (event.type === 'note') io.err(event.text);
   };
+  // `appRun` is set if the full-screen app runs this command, and shows its prompts and its result.
   const job = io.appRun
     ? createRunJob(io.appRun, name)
     : { interaction: await createInteraction(io), signal: io.signal, confirm, report };

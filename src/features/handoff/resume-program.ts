@@ -5,10 +5,11 @@ import type { RunContext } from '../../plan/interaction.ts';
 import type { Plan } from '../../plan/types.ts';
 import type { PlanJob } from './issue-client.ts';
 
-/** That screen confirms only plans, so any other question becomes a plan with one step. */
+/** The run screen confirms only plans, so any other question becomes a plan with one step. */
 export function createRunJob({ interaction, signal, emit }: RunContext, cluster: string): PlanJob {
   const confirm = (facts: readonly string[], question: string) => {
     const title = [...facts, question].map((line) => line.trim()).join(' ');
+    // `mend` is the kind of a general step, and `controller` is this computer. The plan is only shown, never applied.
     const actions = planAction('mend', 'controller', { title, why: '' });
     const plan: Plan = { cluster, state: 'running', resolved: { token: '', versions: {} }, findings: [], actions };
     emit({ type: 'plan', plan });
@@ -18,7 +19,7 @@ export function createRunJob({ interaction, signal, emit }: RunContext, cluster:
     interaction,
     signal,
     confirm,
-    confirmPlan: (plan, changed) => interaction.acceptPlan(plan, changed),
+    confirmPlan: (plan, whyShownAgain) => interaction.acceptPlan(plan, whyShownAgain),
     report: emit,
   };
 }

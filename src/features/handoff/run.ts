@@ -1,6 +1,6 @@
 /**
  * `handoff KIND`: prints a client program's settings on standard output, and notes on standard error. With `--install`,
- * `--hosts` or `--disconnect`, it passes on to the module that changes the hosts.
+ * `--hosts` or `--disconnect`, it delegates to the module that changes the hosts.
  */
 
 import { clean, cleanLine } from '../../base/clean.ts';
@@ -59,6 +59,7 @@ export async function runHandoff(
 ): Promise<number> {
   assertOptionsFit(kind, options);
   if (options.disconnect !== undefined && kind !== 'dns') {
+    // `--disconnect` without a value is `true`, and means all of the program's hosts.
     const hosts = options.disconnect === true ? undefined : options.disconnect;
     return (await import('./connect/disconnect.ts')).runDisconnect(given, name, { ...options, program: kind, hosts });
   }
@@ -80,16 +81,20 @@ export async function runHandoff(
   const handoff = await renderHandoff(io, profile, kind, profileArg, options);
   if (!install || kind === 'etcdctl' || kind === 'dns') return printHandoff(io, kind, options, handoff);
   const { installFiles, locateConsumer } = await import('./consumers.ts');
-  const { bundle, file: settings } = handoff;
+  const { bundle, file: settingsFile } = handoff;
   const consumer = locateConsumer(profile, profileArg, kind);
-  const { failed: _, ...installed } = await installFiles(io, { profile, kind, bundle, settings, ...consumer }, options);
+  const { failed: _, ...installed } = await installFiles(
+    io,
+    { profile, kind, bundle, settings: settingsFile, ...consumer },
+    options,
+  );
   if (installed.changed !== 'declined') {
     const state = new ClusterState(io.paths.state, profile.name);
-    const before = await state.installedClients.read();
+    const earlierInstalls = await state.installedClients.read();
     for (const { name: host } of consumer.hosts) {
-      // The record keeps its endpoints if this format writes no file that names them.
-      const kept = before.find((each) => each.kind === kind && each.host === host)?.endpoints;
-      const endpoints = settings && format !== 'alerts' ? listEndpoints(profile) : kept;
+      // The endpoints that are recorded for the host stay the same if this format writes no file that names them.
+      const earlierEndpoints = earlierInstalls.find((each) => each.kind === kind && each.host === host)?.endpoints;
+      const endpoints = settingsFile && format !== 'alerts' ? listEndpoints(profile) : earlierEndpoints;
       await recordInstall(state, { kind, host, endpoints }, bundle?.credentials?.certPem);
     }
   }
@@ -126,9 +131,11 @@ function assertOptionsFit(kind: HandoffKind, options: HandoffOptions): void {
 }
 
 interface Handoff extends Rendered {
+  /** The client's CA, certificate and key on this computer. */
   bundle?: Bundle;
+  /** Which members answered a test from this computer. */
   checked?: CheckResult;
-  /** The result of the check, which comes before the instructions. */
+  /** `checked` as lines for the user, which are printed before the instructions. */
   checkNotes?: string[];
   installed?: InstallResult;
 }
@@ -136,6 +143,7 @@ interface Handoff extends Rendered {
 function printHandoff(io: CommandIo, kind: HandoffKind, { format }: HandoffOptions, handoff: Handoff): number {
   const { content, notes, warning, bundle, checked, checkNotes = [], installed } = handoff;
   if (io.flags.json) {
+    // The files are named only if they exist.
     const { client, files } = bundle?.credentials ? bundle : {};
     const all = warning ? [warning.text, ...notes] : notes;
     io.out(formatJsonLine({ kind, format, content, client, files, checked, installed, notes: all }));
@@ -179,9 +187,10 @@ async function renderHandoff(
   const checked = check ? await runCheck() : undefined;
   const state = new ClusterState(io.paths.state, profile.name);
   const { resolved } = await state.read();
+  // An `anonymous` client's certificate has no common name, so it logs in with a password.
   const hasLogin =
     kind === 'patroni' && profile.certificates.clients.some((each) => each.commonName === client && each.anonymous);
-  const recordedVersion = Object.values(resolved?.versions ?? {}).sort(compareVersions)[0];
+  const oldestRecordedVersion = Object.values(resolved?.versions ?? {}).sort(compareVersions)[0];
   const listKeys = async (prefix: string) => credentials && listKeysAsClient(io, profile, credentials, prefix);
   const rendered = (RENDER[kind] as (input: HandoffInput) => Rendered)({
     profile,
@@ -190,7 +199,7 @@ async function renderHandoff(
     endpoints: listMembers(profile).map(({ clientUrl }) => clientUrl),
     client,
     files,
-    version: checked?.version ?? recordedVersion,
+    version: checked?.version ?? oldestRecordedVersion,
     packageOnlyHosts: resolved?.packageOnlyHosts,
     ...(hasLogin && {
       password: { text: await state.clients.readPassword(client), path: state.clients.getPasswordPath(client) },

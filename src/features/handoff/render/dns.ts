@@ -11,7 +11,7 @@ import type { ProfileHost } from '../../../profile/schema.ts';
 
 type NamedHost = Pick<ProfileHost, 'name' | 'address' | 'dnsNames'>;
 
-const typeOf = (address: string): 'A' | 'AAAA' => (isIPv6(address) ? 'AAAA' : 'A');
+const getRecordType = (address: string): 'A' | 'AAAA' => (isIPv6(address) ? 'AAAA' : 'A');
 
 /** Lines of /etc/hosts; none for hosts without a name. */
 export const listHostsLines = (hosts: readonly NamedHost[]): string[] =>
@@ -20,6 +20,7 @@ export const listHostsLines = (hosts: readonly NamedHost[]): string[] =>
 interface RecordInput {
   hosts: readonly NamedHost[];
   cluster: string;
+  /** The profile's name or path, quoted for a shell. */
   profileArg: string;
   /** Adds reverse records, from each address to the host's first name. */
   ptr: boolean;
@@ -70,7 +71,7 @@ const WRITERS: Record<HandoffInput<'dns'>['format'], (input: RecordInput) => { r
     records: [
       'server:',
       ...hosts.flatMap(({ address, dnsNames }) => [
-        ...dnsNames.map((name) => `  local-data: "${name}. IN ${typeOf(address)} ${address}"`),
+        ...dnsNames.map((name) => `  local-data: "${name}. IN ${getRecordType(address)} ${address}"`),
         ...(ptr ? [`  local-data-ptr: "${address} ${dnsNames[0]}"`] : []),
       ]),
     ],
@@ -83,7 +84,9 @@ const WRITERS: Record<HandoffInput<'dns'>['format'], (input: RecordInput) => { r
   // The names are absolute, with a final dot, so that they are right whatever the zone's origin is.
   bind: ({ hosts, ptr }) => ({
     records: [
-      ...hosts.flatMap(({ address, dnsNames }) => dnsNames.map((name) => `${name}. IN ${typeOf(address)} ${address}`)),
+      ...hosts.flatMap(({ address, dnsNames }) =>
+        dnsNames.map((name) => `${name}. IN ${getRecordType(address)} ${address}`),
+      ),
       ...(ptr
         ? [
             t`; add to the reverse zones:`,
@@ -97,18 +100,19 @@ const WRITERS: Record<HandoffInput<'dns'>['format'], (input: RecordInput) => { r
 
 /** Empty if no host has a name. */
 export function renderDns({
-  profile: { name: cluster, hosts: all, addressing, certificates },
+  profile: { name: cluster, hosts: allHosts, addressing, certificates },
   profileArg,
   format,
   ptr = false,
 }: Pick<HandoffInput<'dns'>, 'profile' | 'profileArg' | 'format' | 'ptr'>): Rendered {
-  const hosts = all.filter(({ dnsNames }) => dnsNames.length > 0);
+  const hosts = allHosts.filter(({ dnsNames }) => dnsNames.length > 0);
   if (hosts.length === 0)
     return {
       content: '',
       notes: [t`No records needed: the hosts of ${cluster} have no DNS names, so members are reached by IP address.`],
     };
-  const hostsWithoutNames = all.filter((host) => !hosts.includes(host)).map(({ name }) => name);
+  const hostsWithoutNames = allHosts.filter((host) => !hosts.includes(host)).map(({ name }) => name);
+  // DNS names that are in every member's certificate. Addresses and wildcards need no record.
   const sharedNames = certificates.extraSans.filter((each) => isIP(each) === 0 && !each.startsWith('*'));
   const { records, notes } = WRITERS[format]({ hosts, cluster, profileArg, ptr });
   return {

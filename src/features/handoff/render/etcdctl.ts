@@ -25,6 +25,7 @@ export function renderEtcdctl(input: HandoffInput<'etcdctl'>): Rendered {
       content: renderPowerShell(input, files),
       notes: [t`For this window:`, `  etcd-wizard handoff etcdctl ${profileArg} | Out-String | Invoke-Expression`],
     };
+  // The remaining format is the login script. All members keep their client files at the same paths.
   const { certificates, trust } = getLayout(profile, profile.hosts[0] ?? { name: '' });
   return {
     content: renderProfileScript(profile.name, input, { ca: trust.client, ...certificates.client }).trimEnd(),
@@ -45,6 +46,7 @@ export const bundleFolders = (cluster: string, user: string): [string, string, s
   const root = '/etc/etcd-wizard';
   return [root, `${root}/${cluster}`, `${root}/${cluster}/${user}`];
 };
+/** The names of a user's client files, in the innermost of the `bundleFolders`. */
 export const BUNDLE = { ca: 'ca.pem', cert: 'client.pem', key: 'client-key.pem' } as const;
 /** Read by every login shell, of dash and busybox too. */
 export const PROFILE_SCRIPT = '/etc/profile.d/etcdctl.sh';
@@ -62,8 +64,9 @@ function listApiLines(version: string | undefined): string[] {
 }
 
 function renderPowerShell({ endpoints, version }: EtcdctlInput, files: ClientFiles): string {
+  const needsApiVariable = listApiLines(version).length > 0;
   const variables = {
-    ...(listApiLines(version).length > 0 && { API: '3' }),
+    ...(needsApiVariable && { API: '3' }),
     ENDPOINTS: endpoints.join(','),
     CACERT: files.ca,
     CERT: files.cert,
@@ -112,11 +115,12 @@ export function renderTestCommand(endpoints: readonly string[], files: ClientFil
 
 /**
  * The login script for every user of a host. It uses the user's own client files if there are any, and else the host's own, which
- * only root can read. Otherwise it sets no variables, because endpoints without certificates would only mislead.
+ * only root can read. If neither is readable, it sets no variables, because endpoints without certificates would only mislead.
  * @param cluster its name, [a-z0-9-]
  * @param host paths of the host's own client certificate and key
  */
 export function renderProfileScript(cluster: string, { endpoints, version }: EtcdctlInput, host: ClientFiles): string {
+  // The shell fills in the user's name at each login.
   const [, , userFolder] = bundleFolders(cluster, '$(id -un)');
   const settings = [...listApiLines(version), `export ETCDCTL_ENDPOINTS=${quote(endpoints.join(','))}`];
   return `# etcdctl for the etcd cluster ${cluster}. ${WRITTEN_BY}, which replaces this file:

@@ -45,6 +45,7 @@ export function replaceHostsBlock(text: string, cluster: string, block: string):
   return `${before}${from > 0 ? '\n' : ''}${block}${lines.slice(to + 1).join('\n')}`;
 }
 
+/** A file with its new `text`, and with its present text as `before`. */
 export interface HostsEdit extends TextFile {
   before: string;
 }
@@ -52,10 +53,9 @@ export interface HostsEdit extends TextFile {
 /**
  * Besides writing the block, takes its names out of lines that give them a wrong address, such as Debian's 127.0.1.1: resolvers would
  * return that address, too.
- * @param members their facts. A line may give a name another address of the same member.
+ * @param members the facts of all members' hosts. A line is left alone if it maps a name to any address of its member.
  * @param facts of the host to change, with {@link ETC_HOSTS}
- * @param hosts none to remove the block
- * @returns the files that have to change
+ * @returns the files that have to change. For a profile without hosts, the block is removed.
  * @throws WizardError if a file cannot be edited safely
  */
 export function editHostsFiles(
@@ -66,9 +66,10 @@ export function editHostsFiles(
   const block = renderHostsBlock(cluster, hosts);
   const allowed = listAllowedAddresses(hosts, members);
   // cloud-init's template has the placeholder {{fqdn}}, which it may fill with one of the block's names for this host.
-  const qualified = [...allowed.keys()].filter((name) => name.startsWith(`${getShortHostname(facts)}.`));
+  const fqdnCandidates = [...allowed.keys()].filter((name) => name.startsWith(`${getShortHostname(facts)}.`));
+  // Only a member's name can be wrong. Names that `allowed` lacks are not ours.
   const isWrong = (word: string, address: string) =>
-    [...expandName(word, facts), ...(word === '{{fqdn}}' ? qualified : [])].some(
+    [...expandName(word, facts), ...(word === '{{fqdn}}' ? fqdnCandidates : [])].some(
       (name) => allowed.get(name)?.includes(normalizeIp(address)) === false,
     );
   const template = facts.cloudInit?.template;
@@ -90,14 +91,15 @@ export function editHostsFiles(
 function listAllowedAddresses(hosts: readonly NamedHost[], members: readonly HostFacts[]): Map<string, string[]> {
   const allowed = new Map<string, string[]>();
   for (const { name, address, dnsNames } of hosts) {
-    const others = members.find(({ host }) => host === name)?.addresses.map((each) => each.address) ?? [];
-    const own = [address, ...others.filter((each) => !isLoopback(each))].map(normalizeIp);
+    const interfaceAddresses = members.find(({ host }) => host === name)?.addresses.map((each) => each.address) ?? [];
+    const memberAddresses = [address, ...interfaceAddresses.filter((each) => !isLoopback(each))].map(normalizeIp);
     for (const each of dnsNames.map((dnsName) => dnsName.toLowerCase()))
-      allowed.set(each, [...(allowed.get(each) ?? []), ...own]);
+      allowed.set(each, [...(allowed.get(each) ?? []), ...memberAddresses]);
   }
   return allowed;
 }
 
+/** Takes the wrong names out of a line, and appends the original line as a comment. */
 function removeNames(line: string, cluster: string, isWrong: (name: string, address: string) => boolean): string {
   const { address = '', names = [] } = parseHostsLine(line) ?? {};
   const kept = names.filter((name) => !isWrong(name, address));
@@ -133,6 +135,7 @@ const createMarksError = (path: string, host: string): WizardError =>
 
 /** The lines that an edit removes and adds. */
 export function diffHostsEdit({ before, text }: HostsEdit): string[] {
+  // Each new line cancels one equal old line. The old lines that remain were removed.
   const removed = before.split('\n');
   const added = text.split('\n').filter((line) => {
     const at = removed.indexOf(line);

@@ -18,13 +18,14 @@ export function renderK3s(input: HandoffInput<'k3s'>): Rendered {
     'datastore-keyfile': files.key,
   };
   const entries = Object.entries(settings);
+  // For each format: its text, and what to do with it.
   const [content, instruction] = {
     config: [
       stringify(settings, { lineWidth: 0 }).trimEnd(),
       t`On every K3s server, add this to /etc/rancher/k3s/config.yaml (root, 0600) before K3s starts.`,
     ],
     // Both systemd's EnvironmentFile and a shell can read this format. K3s's installer, which also upgrades it, rewrites the
-    // service's environment file from the shell's variables. Without these, K3s would start on an empty database.
+    // service's environment file from the shell's variables. If they are not set then, K3s would start on an empty database.
     env: [
       entries.map(([name, value]) => `K3S_${name.toUpperCase().replaceAll('-', '_')}='${value}'`).join('\n'),
       t`On every K3s server, save this as /etc/rancher/k3s/etcd.env. Run "set -a; . /etc/rancher/k3s/etcd.env" before every run of the K3s installer, including upgrades, or K3s starts with no data. --format config avoids this step.`,

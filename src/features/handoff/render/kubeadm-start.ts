@@ -18,13 +18,14 @@ interface KubeadmStart {
   file: string;
   /** Further flags, each with a space before it. */
   flags: string;
-  /** Whether etcd holds Kubernetes' data. Absent if it was not asked, or did not answer. */
+  /** Whether etcd holds Kubernetes' data. Absent if etcd was not asked, or did not answer. */
   hasData?: boolean | undefined;
 }
 
 /**
- * Guard: `kubeadm init` needs an etcd without Kubernetes' data. A second init would give a running cluster another CA, and
- * overwrite its configuration. `handoff kubeadm` passes here, as does every run that connects a new host.
+ * Guard: `kubeadm init` is printed only for an etcd without Kubernetes' data. A second init would give a running
+ * cluster another CA, and overwrite its configuration. `handoff kubeadm` calls this, as does every run that connects a
+ * new host.
  * @returns undefined unless etcd is known to hold no Kubernetes cluster
  */
 export const formatInit = ({ file, flags, hasData }: KubeadmStart): string | undefined =>
@@ -33,6 +34,7 @@ export const formatInit = ({ file, flags, hasData }: KubeadmStart): string | und
 /**
  * Commands that print a fresh join command. The one from `kubeadm init` expires after two hours, and installs the etcd
  * certificates of that time.
+ * @param sudo "sudo " with its space, or empty for root
  */
 export const listJoinCommands = ({ file, flags }: KubeadmStart, sudo: string): string[] => [
   `key=$(${sudo}kubeadm init phase upload-certs --upload-certs --config ${file} | tail -n 1)`,
@@ -42,9 +44,9 @@ export const listJoinCommands = ({ file, flags }: KubeadmStart, sudo: string): s
 
 /**
  * The notes to print if `formatInit` gives no command and no control plane host is known.
- * @param again the command that checks etcd again
+ * @param recheckCommand the command that checks etcd again
  */
-export function listJoinNotes(start: KubeadmStart, again: string): string[] {
+export function listJoinNotes(start: KubeadmStart, recheckCommand: string): string[] {
   const join = [
     t`To add a host, run this on a control plane host that has ${start.file}, and paste its output on the new one:`,
     `  ${listJoinCommands(start, 'sudo ').join(' && ')}`,
@@ -57,7 +59,7 @@ export function listJoinNotes(start: KubeadmStart, again: string): string[] {
     ];
   return [
     t`etcd was not checked for an existing Kubernetes cluster. To create one, run this while etcd is up:`,
-    `  ${again}`,
+    `  ${recheckCommand}`,
     ...join,
   ];
 }

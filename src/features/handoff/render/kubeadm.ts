@@ -24,14 +24,15 @@ export const API_NOTES = {
   v1beta3: t`v1beta3 is for kubeadm before 1.31, and 1.37 rejects it; for newer versions, use --format v1beta4`,
 };
 
-/** A ClusterConfiguration that leaves the members alone, or flags for a unit or a manifest of kube-apiserver. */
+/** Renders a ClusterConfiguration with `etcd.external`, or for the format `apiserver` the flags of kube-apiserver. */
 export function renderKubeadm(input: HandoffInput<'kubeadm'>): Rendered {
   const { profile, format, endpoints } = input;
   const layout = getLayout(profile, profile.hosts[0] ?? { name: '' });
+  // Stacked: the members run on the control plane hosts, which have the API server's certificate and key already.
   const isStacked = profile.topology === 'stacked';
-  const memberPair = isStacked && layout.certificates.apiserver;
-  const { ca, cert, key } = memberPair
-    ? { ca: layout.trust.client, ...memberPair }
+  const apiserverFiles = isStacked && layout.certificates.apiserver;
+  const { ca, cert, key } = apiserverFiles
+    ? { ca: layout.trust.client, ...apiserverFiles }
     : getInstallPlace('kubeadm', profile.name).files;
   const fileNotes = isStacked
     ? [t`The three files are already on every host in this cluster.`]
@@ -42,7 +43,7 @@ export function renderKubeadm(input: HandoffInput<'kubeadm'>): Rendered {
     return { content: lines.join('\n'), notes: fileNotes };
   }
   const podSubnet = findPodSubnet(profile);
-  // The two versions have the same fields here.
+  // v1beta3 and v1beta4 have the same fields here.
   const configuration = {
     apiVersion: `kubeadm.k8s.io/${format}`,
     kind: 'ClusterConfiguration',
@@ -116,23 +117,25 @@ const listStackedNotes = ({ profile, profileArg }: HandoffInput): string[] => [
 ];
 
 /**
- * A reset that keeps the member's data. `kubeadm reset` finds a member by its manifest, else by kubeadm's default data directory, and
+ * The commands for a `kubeadm reset` that keeps the member's data.
+ * `kubeadm reset` finds a member by its manifest, else by kubeadm's default data directory, and
  * ignores whether etcd is external (phases/reset/removeetcdmember.go; reported for 1.32.6 as kubeadm#3225).
  */
 export function listResetCommands({ confFile, waitingFile }: Layout): string[] {
   const reset = 'kubeadm reset --skip-phases=remove-etcd-member';
+  // Only a static pod has a `waitingFile`: the path outside the kubelet's folder where its manifest (`confFile`) is parked.
   if (waitingFile === undefined) return [reset];
   // The reset deletes the manifest, by which the next run recognizes the data as this cluster's, so a copy is kept. A stopped
-  // member's manifest is already there.
+  // member's manifest is parked already.
   return [`sh -c "test -e ${confFile} || exit 0; install -D -m 600 ${confFile} ${waitingFile}"`, reset];
 }
 
 /** Empty if a reset cannot harm the members. */
 export function listResetNotes({ profile, profileArg }: Pick<HandoffInput, 'profile' | 'profileArg'>): string[] {
   const layouts = profile.hosts.map((host) => getLayout(profile, host));
-  const isErased = (folder: string | undefined) => `${folder}/`.startsWith(`${KUBEADM_DATA}/`);
+  const isErasedByReset = (folder: string | undefined) => `${folder}/`.startsWith(`${KUBEADM_DATA}/`);
   const layout = layouts.find(
-    ({ dataDir, walDir }) => usesStaticPods(profile) || isErased(dataDir) || isErased(walDir),
+    ({ dataDir, walDir }) => usesStaticPods(profile) || isErasedByReset(dataDir) || isErasedByReset(walDir),
   );
   if (layout === undefined) return [];
   const commands = listResetCommands(layout).map((command) => `  sudo ${command}`);

@@ -21,7 +21,7 @@ const KUBEADM_PKI = '/etc/kubernetes/pki';
  * wizard. The InitConfiguration is needed: without it kubeadm puts the address of the host on which it is run
  * into every certificate (kubeadm#2334).
  * @param hostName a host of the profile, whose members are static pods
- * @param running version and token as the cluster has them
+ * @param running the etcd version and the cluster token that are in use
  * @throws RangeError when the profile has no such host
  */
 export function renderKubeadmcfg(
@@ -34,8 +34,8 @@ export function renderKubeadmcfg(
   if (host === undefined) throw new RangeError(`${hostName} is not a host of ${profile.name}`);
   const { directory, extraSans } = profile.certificates;
   const settings = buildMemberSettings(profile, host, { ...running, layout: getLayout(profile, host) });
-  // The file lists every flag that kubeadm would not set itself. A missing one would be lost when kubeadm writes the manifest,
-  // even if it restricts clients.
+  // The file lists every flag that kubeadm would not set to the same value itself. Otherwise kubeadm's manifest would lack
+  // it, even a flag that restricts clients.
   const kubeadmFlags = new Map(listKubeadmFlags(profile, running.version));
   const flags = settings.filter(([flag, value]) => kubeadmFlags.get(flag) !== value);
   const apiVersion = `kubeadm.k8s.io/${api}`;
@@ -69,7 +69,7 @@ export function renderKubeadmcfg(
 
 /**
  * Checks a member's names against kubeadm's validation (validation.go of its API).
- * @returns `node`: kubeadm refuses its name as a node name; `sans`: the SANs that kubeadm refuses
+ * @returns `node`: whether kubeadm refuses the member's name as a node name; `sans`: the SANs that kubeadm refuses
  */
 export function findRefusedNames(profile: Profile, hostName: string): { node: boolean; sans: string[] } {
   const names = profile.hosts.find(({ name }) => name === hostName)?.dnsNames ?? [];

@@ -12,6 +12,7 @@ import { getInstallPlace, listFileNotes } from './places.ts';
 
 /** @throws WizardError `preflight` if no settings can make Patroni work with this cluster */
 export function assertPatroniCanConnect({ ca }: Profile, profileArg: string): void {
+  // With `allowedNames.client`, etcd accepts only client certificates that have one of these names.
   if (ca.allowedNames.client === undefined) return;
   const { what, why, remedy } = describePatroniLockout(profileArg);
   throw new WizardError('preflight', what, { why, next: remedy });
@@ -28,12 +29,13 @@ export function renderPatroni(input: HandoffInput<'patroni'>): Rendered {
     cacert: ca,
     cert,
     key,
-    // The login has no effect while etcd's authentication is off.
+    // `password` is set if Patroni logs in as an etcd user. That login is harmless while etcd's authentication is off.
     ...(password && { username: client }),
   };
   const render = (section: object) => stringify({ etcd3: section }, { lineWidth: 0 });
   const path = `${folders[0]?.path}/etcd3.yml`;
   return {
+    // The printed section omits the password. Only the file for the hosts has it.
     content: render(etcd3).trimEnd(),
     ...(password && { file: { path, content: render({ ...etcd3, password: password.text }), isSecret: true } }),
     notes: [

@@ -9,6 +9,7 @@ import { type ClientHost, listConsumerHosts } from '../../../profile/consumers.t
 import type { ClientFiles, ConsumerKind, HandoffInput } from '../../../profile/handoffs.ts';
 import type { Profile } from '../../../profile/schema.ts';
 
+/** The paths, owners and modes of one program's client files on a host. */
 export interface InstallPlace {
   files: ClientFiles;
   folders: { path: string; mode: number; owner: string; group: string }[];
@@ -16,9 +17,9 @@ export interface InstallPlace {
   modes: { certificate: number; key: number };
   owner: string;
   group: string;
-  /** Account that must exist on the host. */
+  /** The program's own account, which must exist on the host. */
   account?: string;
-  /** The program rejects a CA file that ends at an intermediate CA, or may do so. */
+  /** The CA file must include the root CA, because the program may reject a chain that ends at an intermediate. */
   needsRoot?: boolean;
 }
 
@@ -52,12 +53,12 @@ export function getInstallPlace(kind: ConsumerKind, cluster: string): InstallPla
   // Patroni runs as the user of PostgreSQL.
   const group = kind === 'patroni' ? 'postgres' : kind;
   const path = `/etc/${kind}/etcd-${cluster}`;
-  const account = { owner: 'root', group };
+  const ownership = { owner: 'root', group };
   return {
     files: filesIn(path),
-    folders: [{ path, mode: 0o750, ...account }],
+    folders: [{ path, mode: 0o750, ...ownership }],
     modes: { certificate: 0o640, key: 0o640 },
-    ...account,
+    ...ownership,
     account: group,
     needsRoot: kind === 'patroni',
   };
@@ -65,7 +66,7 @@ export function getInstallPlace(kind: ConsumerKind, cluster: string): InstallPla
 
 /**
  * The place for a program that the wizard does not know, as with `handoff program --host`.
- * @param reader the user or group that reads the key; default: root
+ * The second argument names the user or group that reads the key. Default: root.
  * @param isCombined the program takes certificate and key from one file
  */
 export function getOtherPlace(
@@ -86,8 +87,12 @@ export function getOtherPlace(
   };
 }
 
-/** Where clients of a cluster are known to run: its members and the hosts under `consumers`, each once. */
+/**
+ * Where clients of a cluster are known to run: its members and the hosts of the profile's client programs
+ * (`consumers`), each once.
+ */
 export function listClientHosts({ consumers, hosts }: Profile): ClientHost[] {
+  // A consumer that is only a name lists no hosts.
   const others = consumers.flatMap((each) => (typeof each === 'object' ? each.hosts : []));
   const all = [...hosts, ...others.map((host) => ({ ...host, name: host.address }))];
   return all.filter((host, index) => all.findIndex(({ address }) => address === host.address) === index);

@@ -9,9 +9,9 @@ interface Alert {
   summary: string;
 }
 
-/** Failures that are not the caller's own, such as NotFound and Canceled. */
+/** The gRPC codes of server faults. Codes that the caller causes, such as NotFound and Canceled, are left out. */
 const SERVER_ERRORS = 'Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded';
-/** Gauges of the file that `--textfile` writes: epoch seconds. */
+/** The gauges that `certs list --textfile` writes: when a certificate expires, and when it is due for renewal. */
 export const EXPIRY_METRIC = 'etcd_wizard_certificate_expiry_timestamp_seconds';
 export const DUE_METRIC = 'etcd_wizard_certificate_due_timestamp_seconds';
 
@@ -30,10 +30,11 @@ export const listAlerts = (cluster: string, job: string): Alert[] => [
 ];
 
 function listMemberAlerts(job: string): Alert[] {
-  const select = (metric: string, more = '') => `${metric}{job="${job}"${more}}`;
+  const select = (metric: string, extraLabels = '') => `${metric}{job="${job}"${extraLabels}}`;
   const p99 = (metric: string) => `histogram_quantile(0.99, rate(${select(`${metric}_bucket`)}[5m]))`;
-  const calls = (more?: string) => `sum by (job, grpc_method) (rate(${select('grpc_server_handled_total', more)}[5m]))`;
-  const failedCalls = `100 * ${calls(`, grpc_code=~"${SERVER_ERRORS}"`)} / ${calls()}`;
+  const calls = (extraLabels?: string) =>
+    `sum by (job, grpc_method) (rate(${select('grpc_server_handled_total', extraLabels)}[5m]))`;
+  const failedCallsPercent = `100 * ${calls(`, grpc_code=~"${SERVER_ERRORS}"`)} / ${calls()}`;
   const [used, size] = [select('etcd_mvcc_db_total_size_in_use_in_bytes'), select('etcd_mvcc_db_total_size_in_bytes')];
   const member = '{{ $labels.instance }}';
   return [
@@ -100,6 +101,7 @@ function listMemberAlerts(job: string): Alert[] {
       'etcdDatabaseHighFragmentationRatio',
       'warning',
       10,
+      // Databases with less than 100 MiB in use are ignored.
       `${used} / ${size} < 0.5 and ${used} > 104857600`,
       `Half of ${member}’s database is unused: defragment it`,
     ),
@@ -107,14 +109,14 @@ function listMemberAlerts(job: string): Alert[] {
       'etcdHighNumberOfFailedGRPCRequests',
       'warning',
       10,
-      `${failedCalls} > 1`,
+      `${failedCallsPercent} > 1`,
       'Calls of {{ $labels.grpc_method }} fail',
     ),
     alert(
       'etcdHighNumberOfFailedGRPCRequests',
       'critical',
       5,
-      `${failedCalls} > 5`,
+      `${failedCallsPercent} > 5`,
       'Calls of {{ $labels.grpc_method }} fail',
     ),
   ];
@@ -123,15 +125,16 @@ function listMemberAlerts(job: string): Alert[] {
 function listCertificateAlerts(cluster: string): Alert[] {
   const [expiry, due] = [EXPIRY_METRIC, DUE_METRIC].map((metric) => `${metric}{cluster="${cluster}"}`);
   const certificate = 'The {{ $labels.certificate }} certificate of {{ $labels.host }}';
-  const days = '{{ $value | humanizeDuration }}';
+  const timeLeft = '{{ $value | humanizeDuration }}';
   return [
     alert(
       'etcdCertificateExpiresSoon',
       'warning',
       60,
-      // A month before the end, or halfway between the renewal's time and the end for certificates of weeks.
+      // Fires halfway between the renewal date and the expiry, but no earlier than 30 days (2592000 s) before the
+      // expiry.
       `${expiry} - time() < clamp_max((${expiry} - ${due}) / 2, 2592000)`,
-      `${certificate} expires in ${days}`,
+      `${certificate} expires in ${timeLeft}`,
     ),
     alert('etcdCertificateExpired', 'critical', 1, `${expiry} - time() < 0`, `${certificate} has expired`),
   ];

@@ -41,6 +41,7 @@ export function renderPrometheus(input: HandoffInput<'prometheus'>): Rendered {
   const file = { path: targetsFile, content: `${toYaml(groups)}\n` };
   if (format === 'targets')
     return { content: toYaml(groups), notes: [t`Save as ${targetsFile}, or let --install write it.`, ...notes], file };
+  // `scrape` lists the targets in the job itself. `file-sd` refers to the targets file.
   const job = {
     job_name: name,
     scheme,
@@ -88,12 +89,14 @@ function renderAlerts({ name: cluster }: Profile, profileArg: string, job: strin
 
 /** Uses the metrics port if all members open it to other machines with the same scheme. Otherwise uses the client port. */
 function findTargets(profile: Profile) {
-  const open = listOpenMetrics(profile);
-  const scheme = open[0]?.scheme ?? 'https';
+  // The members whose metrics port other machines can reach.
+  const reachableMetrics = listOpenMetrics(profile);
+  const scheme = reachableMetrics[0]?.scheme ?? 'https';
   const members = listMembers(profile);
-  const usesMetricsPort = open.length === members.length && open.every((each) => each.scheme === scheme);
+  const usesMetricsPort =
+    reachableMetrics.length === members.length && reachableMetrics.every((each) => each.scheme === scheme);
   const targets = usesMetricsPort
-    ? open
+    ? reachableMetrics
     : members.map(({ name, clientUrl }) => ({ name, target: clientUrl.replace('https://', '') }));
   return {
     usesMetricsPort,

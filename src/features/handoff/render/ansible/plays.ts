@@ -10,6 +10,7 @@ inventory = inventory.yml
 pipelining = true
 `;
 
+/** A part of a play: the client certificate for its requests to /health. */
 const HEALTH_DEFAULTS = `  module_defaults:
     ansible.builtin.uri:
       ca_path: "{{ etcd_certificate_directory }}/ca.pem"
@@ -18,6 +19,10 @@ const HEALTH_DEFAULTS = `  module_defaults:
       use_proxy: false
 `;
 
+/**
+ * Tasks that stop the play unless enough other members are healthy: a quorum, or all of them in a cluster of one or
+ * two.
+ */
 const CHECK_OTHERS = `    - name: Ask the other members whether they are healthy
       ansible.builtin.uri:
         url: "{{ hostvars[item].etcd_client_url }}/health"

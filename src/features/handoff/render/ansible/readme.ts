@@ -1,5 +1,6 @@
 /**
  * The README of the folder that `handoff ansible` writes.
+ * @param profileArg the profile's name or path, quoted for a shell
  * @param renews the folder has renew.yml, so Ansible can renew certificates
  */
 export const renderReadme = (cluster: string, profileArg: string, renews: boolean): string => `# ${cluster}

@@ -18,44 +18,48 @@ import { CONFIGURATION, HANDLERS, PLAYBOOK, RENEWAL, RENEWAL_TASKS, renderTasks 
 import { renderReadme } from './readme.ts';
 import { createTemplate, hasJinja } from './template.ts';
 
-/** The paths of the CAs' files on this computer. */
+/** The paths of the CAs' files on this computer, by what the CA is trusted for (`client` or `peer`). */
 export type CaPaths = Partial<Record<Anchor, { certificate: string; key: string }>>;
 
 const ROLE = 'roles/etcd';
 type Variables = Record<string, unknown>;
 
 /**
- * @param cluster matches its profile; systemd runs all members, and their certificates are in a versioned folder
+ * @param cluster must match its profile, run under systemd, and keep its certificates behind the link `.current`
  * @param caPaths the CAs that Ansible may sign with; empty if the wizard or the hosts renew the certificates
  * @returns contents by path in the folder
  */
 export function renderAnsible(cluster: ClusterView, caPaths: CaPaths): Record<string, string | Buffer> {
   const { hosts } = cluster;
   const { profile } = cluster.input;
-  const texts = hosts.map((view) => renderMemberFiles(cluster, view).files.map(({ text }) => text));
+  const fileTextsByHost = hosts.map((view) => renderMemberFiles(cluster, view).files.map(({ text }) => text));
   // Each member's first file is its etcd.conf, and the second its systemd unit.
-  const [settings, unit] = [0, 1].map((index) => createTemplate(texts.map((files) => files[index] ?? '')));
+  const [settingsTemplate, unitTemplate] = [0, 1].map((index) =>
+    createTemplate(fileTextsByHost.map((files) => files[index] ?? '')),
+  );
   const renews = Object.keys(caPaths).length > 0;
   const variables = hosts.map((view) => ({
     ...listVariables(view),
     ...(renews && { etcd_certificates: checkHostCertificates(cluster, view).map(({ leaf }) => describeLeaf(leaf)) }),
   }));
-  const { common, own } = splitCommon(variables);
+  const { common, own: hostVariables } = splitCommon(variables);
   const inventory = Object.fromEntries(
     hosts.map(({ name, host, member }, index) => [
       name,
       {
         ...listConnection(host),
         etcd_client_url: member.clientUrl,
-        ...settings?.values[index],
-        ...unit?.values[index],
-        ...own[index],
+        ...settingsTemplate?.values[index],
+        ...unitTemplate?.values[index],
+        ...hostVariables[index],
       },
     ]),
   );
+  // All hosts have the same CA files and CRL, so the first host's are used.
   const [firstHost] = hosts;
   const trustedCaFiles = firstHost ? listTrusted(firstHost.layout) : [];
   const revocations = firstHost?.facts.files[firstHost.layout.revocations]?.base64;
+  // A CRL file counts only if etcd is configured to use it on its client or peer port.
   const hasRevocations = revocations !== undefined && getRevocations(cluster).ports.length > 0;
   return {
     'README.md': renderReadme(profile.name, cluster.profileArg, renews),
@@ -65,8 +69,8 @@ export function renderAnsible(cluster: ClusterView, caPaths: CaPaths): Record<st
     'group_vars/etcd_members.yml': `---\n${toYaml(common)}${renews ? renderRenewalVariables(cluster, caPaths) : ''}`,
     [`${ROLE}/tasks/main.yml`]: renderTasks(hasRevocations),
     [`${ROLE}/handlers/main.yml`]: HANDLERS,
-    [`${ROLE}/templates/etcd.conf.j2`]: settings?.text ?? '',
-    [`${ROLE}/templates/etcd.service.j2`]: unit?.text ?? '',
+    [`${ROLE}/templates/etcd.conf.j2`]: settingsTemplate?.text ?? '',
+    [`${ROLE}/templates/etcd.service.j2`]: unitTemplate?.text ?? '',
     ...Object.fromEntries(
       trustedCaFiles.map((path) => [
         `${ROLE}/files/${posix.basename(path)}`,
@@ -84,19 +88,19 @@ function renderRenewalVariables({ input }: ClusterView, caPaths: CaPaths): strin
     etcd_cas: caPaths,
     etcd_key: describeKey(keyAlgorithm),
     etcd_certificate_lifetime: `+${validityDays}d`,
-    // A third of the lifetime, in hours.
+    // A third of the lifetime, in hours: 24 / 3 for each day.
     etcd_renew_before: `+${validityDays * 8}h`,
   };
   return `\n# For renew.yml. The CAs' files are on this computer; keys stay out of this folder.\n${toYaml(variables)}`;
 }
 
-/** How Ansible reaches the host. What the profile leaves out comes from ~/.ssh/config here, too. */
+/** How Ansible reaches the host. Like the wizard, Ansible takes missing settings from ~/.ssh/config. */
 function listConnection({ address, ssh }: ProfileHost): Variables {
   const { host = address, user, port, identityFile, jump } = ssh;
   return {
     ansible_host: host,
     ...(user !== undefined && { ansible_user: user }),
-    // Hosts without sudo are reached as root.
+    // Root needs no sudo, which such a host may lack.
     ...(user === 'root' && { ansible_become: false }),
     ...(port !== undefined && { ansible_port: port }),
     ...(identityFile !== undefined && { ansible_ssh_private_key_file: identityFile }),

@@ -32,6 +32,7 @@ const escapeJinja = (text: string): string => text.replace(/\{[{%#]/g, (mark) =>
 const toVariable = (name: string): string =>
   `etcd_${name.replace(/^ETCD_/, '').replace(/([a-z])(?=[A-Z])/g, '$1_')}`.toLowerCase();
 
+/** @returns the settings by name, and as `rest` the text after the last one */
 function parseSettings(text: string): { settings: Map<string, Setting>; rest: string } {
   const settings = new Map<string, Setting>();
   let end = 0;
@@ -43,23 +44,24 @@ function parseSettings(text: string): { settings: Map<string, Setting>; rest: st
 }
 
 /**
- * Settings that are the same on all hosts stay text. The others become variables, and a setting that only some hosts have depends on
- * its variable.
+ * Settings that are the same on all hosts stay text. The others become variables, and a setting that only some hosts have is
+ * written only where its variable is defined.
  */
 export function createTemplate(texts: readonly string[]): Template {
-  const hosts = texts.map(parseSettings);
+  const parsedFiles = texts.map(parseSettings);
+  // The names of all hosts' settings, merged in the order of the files.
   const names: string[] = [];
-  for (const { settings } of hosts) {
-    let previous = -1;
+  for (const { settings } of parsedFiles) {
+    let previousIndex = -1;
     for (const name of settings.keys()) {
-      // A setting that only some hosts have stays after its neighbour.
-      if (!names.includes(name)) names.splice(previous + 1, 0, name);
-      previous = names.indexOf(name);
+      // A setting that only some hosts have is inserted after the one that precedes it on this host.
+      if (!names.includes(name)) names.splice(previousIndex + 1, 0, name);
+      previousIndex = names.indexOf(name);
     }
   }
   const values: Values[] = texts.map(() => ({}));
   const lines = names.map((name) => {
-    const settingByHost = hosts.map(({ settings }) => settings.get(name));
+    const settingByHost = parsedFiles.map(({ settings }) => settings.get(name));
     const [first] = settingByHost.filter((each) => each !== undefined);
     if (first === undefined) return '';
     const { before, quote } = first;
@@ -74,5 +76,5 @@ export function createTemplate(texts: readonly string[]): Template {
     const line = `${start}{{ ${variable} }}${quote}\n`;
     return settingByHost.includes(undefined) ? `{% if ${variable} is defined %}\n${line}{% endif %}\n` : line;
   });
-  return { text: lines.join('') + escapeJinja(hosts[0]?.rest ?? ''), values };
+  return { text: lines.join('') + escapeJinja(parsedFiles[0]?.rest ?? ''), values };
 }
